@@ -4,10 +4,10 @@
 #include <memory>
 
 #include "core/posix/posix_error.h"
-#include "sim/cli/cli.h"
-#include "sim/cli/print_result.h"
-#include "sim/cli/real/own_folder.h"
-#include "sim/cli/real/real_bench.h"
+#include "sim/console/cli.h"
+#include "sim/console/print_result.h"
+#include "sim/real/own_folder.h"
+#include "sim/real/real_bench.h"
 #include "sim/search/bench.h"
 
 namespace quorate::cli {

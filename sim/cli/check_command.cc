@@ -1,10 +1,10 @@
 // quorate check FILE [--memory-mib N]
 #include <memory>
 
-#include "sim/cli/check/check_history.h"
-#include "sim/cli/check/history_file.h"
-#include "sim/cli/cli.h"
-#include "sim/cli/print_result.h"
+#include "sim/console/cli.h"
+#include "sim/console/print_result.h"
+#include "sim/history/check_history.h"
+#include "sim/history/history_file.h"
 
 namespace quorate::cli {
 

@@ -1,4 +1,4 @@
-#include "sim/cli/cli.h"
+#include "sim/console/cli.h"
 
 #include <doctest/doctest.h>
 

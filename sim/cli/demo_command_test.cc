@@ -6,8 +6,8 @@
 #include <nlohmann/json.hpp>
 #include <sstream>
 
-#include "sim/cli/real/demo.h"
-#include "sim/cli/real/processes_fixture.h"
+#include "sim/real/demo.h"
+#include "sim/real/processes_fixture.h"
 
 using namespace quorate;
 using namespace quorate::cli;

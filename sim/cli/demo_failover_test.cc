@@ -7,7 +7,7 @@
 #include <nlohmann/json.hpp>
 #include <sstream>
 
-#include "sim/cli/real/processes_fixture.h"
+#include "sim/real/processes_fixture.h"
 
 using namespace quorate;
 using namespace quorate::cli;

@@ -3,8 +3,8 @@
 #include <memory>
 
 #include "reports/words.h"
-#include "sim/cli/cli.h"
 #include "sim/cli/scenario_arguments.h"
+#include "sim/console/cli.h"
 #include "sim/scenario/scenario_json.h"
 #include "sim/scenario/scenario_names.h"
 #include "sim/scenario/wording.h"

@@ -3,8 +3,8 @@
 #include <sstream>
 
 #include "sim/cli/arguments.h"
-#include "sim/cli/as_typed.h"
-#include "sim/cli/cli.h"
+#include "sim/console/as_typed.h"
+#include "sim/console/cli.h"
 
 namespace quorate::cli {
 

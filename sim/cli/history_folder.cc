@@ -7,7 +7,7 @@
 #include <optional>
 #include <system_error>
 
-#include "sim/cli/out_file.h"
+#include "sim/console/out_file.h"
 
 namespace quorate::cli {
 

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/cli/shell_fixture.h"
+#include "sim/console/shell_fixture.h"
 
 namespace installed_test {
 namespace {

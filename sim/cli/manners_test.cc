@@ -9,7 +9,7 @@
 #include <csignal>
 #include <string>
 
-#include "sim/cli/shell_fixture.h"
+#include "sim/console/shell_fixture.h"
 
 namespace manners_test {
 namespace {

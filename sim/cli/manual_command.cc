@@ -1,9 +1,9 @@
 // quorate manual man|bash|zsh
 #include <memory>
 
-#include "sim/cli/cli.h"
 #include "sim/cli/completion.h"
 #include "sim/cli/man_page.h"
+#include "sim/console/cli.h"
 
 namespace quorate::cli {
 

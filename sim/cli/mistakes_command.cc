@@ -6,9 +6,9 @@
 
 #include "reports/mistakes_text.h"
 #include "reports/words.h"
-#include "sim/cli/cli.h"
-#include "sim/cli/print_result.h"
 #include "sim/cli/scenario_arguments.h"
+#include "sim/console/cli.h"
+#include "sim/console/print_result.h"
 #include "sim/scenario/wording.h"
 #include "sim/search/find_mistakes.h"
 

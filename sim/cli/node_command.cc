@@ -10,11 +10,11 @@
 #include "core/posix/monotonic_clock.h"
 #include "core/posix/posix_error.h"
 #include "core/posix/process.h"
-#include "sim/cli/cli.h"
-#include "sim/cli/real/cluster_file.h"
-#include "sim/cli/real/fact_pipe.h"
-#include "sim/cli/real/line_output.h"
-#include "sim/cli/real/node_log.h"
+#include "sim/console/cli.h"
+#include "sim/real/cluster_file.h"
+#include "sim/real/fact_pipe.h"
+#include "sim/real/line_output.h"
+#include "sim/real/node_log.h"
 
 namespace quorate::cli {
 

@@ -10,10 +10,10 @@
 #include <thread>
 
 #include "core/base/instrumented.h"
-#include "sim/cli/real/cluster_file.h"
-#include "sim/cli/real/own_port.h"
-#include "sim/cli/real/processes_fixture.h"
-#include "sim/cli/real/resp_client.h"
+#include "sim/real/cluster_file.h"
+#include "sim/real/own_port.h"
+#include "sim/real/processes_fixture.h"
+#include "sim/real/resp_client.h"
 
 using namespace quorate;
 using namespace quorate::cli;

@@ -1,10 +1,10 @@
 // Do real members elect a leader, and does any of them serve? Three `quorate node` as processes.
 #include <doctest/doctest.h>
 
-#include "sim/cli/real/catch_up.h"
-#include "sim/cli/real/processes_fixture.h"
-#include "sim/cli/real/real_error.h"
-#include "sim/cli/real/resp_client.h"
+#include "sim/real/catch_up.h"
+#include "sim/real/processes_fixture.h"
+#include "sim/real/real_error.h"
+#include "sim/real/resp_client.h"
 
 using namespace quorate;
 using namespace quorate::cli;

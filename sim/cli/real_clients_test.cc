@@ -5,9 +5,9 @@
 #include <csignal>
 #include <iostream>
 
-#include "sim/cli/real/cluster_file.h"
-#include "sim/cli/real/own_port.h"
-#include "sim/cli/real/processes_fixture.h"
+#include "sim/real/cluster_file.h"
+#include "sim/real/own_port.h"
+#include "sim/real/processes_fixture.h"
 
 using namespace quorate;
 using namespace quorate::cli;

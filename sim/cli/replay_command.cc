@@ -5,12 +5,12 @@
 #include <optional>
 
 #include "core/posix/posix_error.h"
-#include "sim/cli/cli.h"
-#include "sim/cli/out_file.h"
-#include "sim/cli/print_result.h"
-#include "sim/cli/real/real_error.h"
-#include "sim/cli/real/real_replay.h"
 #include "sim/cli/scenario_arguments.h"
+#include "sim/console/cli.h"
+#include "sim/console/out_file.h"
+#include "sim/console/print_result.h"
+#include "sim/real/real_error.h"
+#include "sim/real/real_replay.h"
 #include "sim/scenario/wording.h"
 #include "sim/search/picture.h"
 #include "sim/search/run.h"

@@ -14,9 +14,9 @@
 #include <sstream>
 #include <utility>
 
-#include "sim/cli/as_typed.h"
-#include "sim/cli/cli.h"
 #include "sim/cli/help_text.h"
+#include "sim/console/as_typed.h"
+#include "sim/console/cli.h"
 #include "sim/scenario/scenario_error.h"
 #include "sim/scenario/wording.h"
 

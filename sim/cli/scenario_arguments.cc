@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "sim/cli/cli.h"
 #include "sim/cli/scenario_library.h"
+#include "sim/console/cli.h"
 #include "sim/mistakes/mistakes.h"
 #include "sim/search/example_run.h"
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "core/protocol/rules.h"
-#include "sim/scenario/scenario.h"
+#include "sim/spec/scenario.h"
 
 namespace quorate::cli {
 

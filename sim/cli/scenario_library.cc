@@ -4,7 +4,7 @@
 #include <system_error>
 
 #include "sim/check/probes.h"
-#include "sim/cli/bad_input.h"
+#include "sim/console/bad_input.h"
 #include "sim/scenario/scenario_json.h"
 #include "sim/scenario/wording.h"
 

@@ -2,9 +2,9 @@
 #include <algorithm>
 #include <memory>
 
-#include "sim/cli/cli.h"
-#include "sim/cli/print_result.h"
 #include "sim/cli/scenario_library.h"
+#include "sim/console/cli.h"
+#include "sim/console/print_result.h"
 #include "sim/scenario/wording.h"
 
 namespace quorate::cli {

@@ -5,7 +5,7 @@
 #include <nlohmann/json.hpp>
 #include <string>
 
-#include "sim/cli/shell_fixture.h"
+#include "sim/console/shell_fixture.h"
 
 namespace scenarios_command_test {
 namespace {

@@ -2,8 +2,8 @@
 #include <iostream>
 #include <memory>
 
-#include "sim/cli/cli.h"
 #include "sim/cli/scenario_arguments.h"
+#include "sim/console/cli.h"
 #include "sim/scenario/scenario_json.h"
 #include "sim/search/shrink.h"
 

@@ -8,10 +8,10 @@
 #include <memory>
 
 #include "core/posix/posix_error.h"
-#include "sim/cli/cli.h"
-#include "sim/cli/print_result.h"
-#include "sim/cli/real/real_error.h"
-#include "sim/cli/real/stress.h"
+#include "sim/console/cli.h"
+#include "sim/console/print_result.h"
+#include "sim/real/real_error.h"
+#include "sim/real/stress.h"
 
 namespace quorate::cli {
 

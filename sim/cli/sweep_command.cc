@@ -5,11 +5,11 @@
 
 #include "reports/junit_report.h"
 #include "reports/progress.h"
-#include "sim/cli/cli.h"
 #include "sim/cli/history_folder.h"
-#include "sim/cli/out_file.h"
-#include "sim/cli/print_result.h"
 #include "sim/cli/scenario_arguments.h"
+#include "sim/console/cli.h"
+#include "sim/console/out_file.h"
+#include "sim/console/print_result.h"
 #include "sim/search/sweep.h"
 
 namespace quorate::cli {

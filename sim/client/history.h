@@ -6,7 +6,7 @@
 
 #include "core/base/time.h"
 #include "core/wire/resp.h"
-#include "sim/scenario/scenario.h"
+#include "sim/spec/scenario.h"
 
 namespace quorate::sim {
 

@@ -21,7 +21,7 @@
 #include "core/wire/resp.h"
 #include "sim/client/client.h"
 #include "sim/client/history.h"
-#include "sim/scenario/scenario.h"
+#include "sim/spec/scenario.h"
 #include "sim/world/world.h"
 
 namespace quorate::sim {

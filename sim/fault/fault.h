@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/scenario/scenario.h"
+#include "sim/spec/scenario.h"
 #include "sim/world/world.h"
 
 namespace quorate::sim {

@@ -4,7 +4,7 @@
 #include <cstdint>
 
 #include "core/base/time.h"
-#include "sim/scenario/scenario.h"
+#include "sim/spec/scenario.h"
 
 namespace quorate::sim {
 

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "sim/fault/fault.h"
-#include "sim/scenario/scenario.h"
+#include "sim/spec/scenario.h"
 #include "sim/world/world.h"
 
 namespace quorate::sim {

@@ -6,8 +6,8 @@
 #include <cstdint>
 #include <optional>
 
-#include "sim/scenario/scenario.h"
 #include "sim/search/explore.h"
+#include "sim/spec/scenario.h"
 
 namespace quorate::sim {
 

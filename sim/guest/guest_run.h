@@ -6,7 +6,7 @@
 #include <cstdint>
 
 #include "sim/guest/guest_result.h"
-#include "sim/scenario/scenario.h"
+#include "sim/spec/scenario.h"
 
 namespace quorate::sim {
 

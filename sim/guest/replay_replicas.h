@@ -7,7 +7,7 @@
 #include <string>
 
 #include "reports/result.h"
-#include "sim/scenario/scenario.h"
+#include "sim/spec/scenario.h"
 
 namespace quorate::sim {
 

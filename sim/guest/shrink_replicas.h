@@ -9,8 +9,8 @@
 #include <optional>
 #include <string>
 
-#include "sim/scenario/scenario.h"
 #include "sim/search/shrink.h"
+#include "sim/spec/scenario.h"
 
 namespace quorate::sim {
 

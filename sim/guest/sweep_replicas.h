@@ -12,7 +12,7 @@
 
 #include "reports/result.h"
 #include "sim/guest/coverage.h"
-#include "sim/scenario/scenario.h"
+#include "sim/spec/scenario.h"
 
 namespace quorate::sim {
 

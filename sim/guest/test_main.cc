@@ -11,9 +11,9 @@
 
 #include "reports/junit_report.h"
 #include "reports/progress.h"
-#include "sim/cli/cli.h"
-#include "sim/cli/out_file.h"
-#include "sim/cli/print_result.h"
+#include "sim/console/cli.h"
+#include "sim/console/out_file.h"
+#include "sim/console/print_result.h"
 #include "sim/guest/explore_replicas.h"
 #include "sim/guest/replay_replicas.h"
 #include "sim/guest/shrink_replicas.h"

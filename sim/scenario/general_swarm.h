@@ -12,7 +12,7 @@
 #pragma once
 
 #include "sim/mistakes/mistakes.h"
-#include "sim/scenario/scenario.h"
+#include "sim/spec/scenario.h"
 
 namespace quorate::sim {
 

@@ -9,9 +9,9 @@
 #include <string>
 #include <type_traits>
 
-#include "sim/scenario/scenario.h"
 #include "sim/scenario/scenario_names.h"
 #include "sim/scenario/shape.h"
+#include "sim/spec/scenario.h"
 
 namespace quorate::sim::reading {
 

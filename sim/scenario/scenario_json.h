@@ -10,8 +10,8 @@
 #include <string>
 #include <string_view>
 
-#include "sim/scenario/scenario.h"
 #include "sim/scenario/scenario_error.h"
+#include "sim/spec/scenario.h"
 
 namespace quorate::sim {
 

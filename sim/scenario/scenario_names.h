@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/scenario/scenario.h"
+#include "sim/spec/scenario.h"
 
 namespace quorate::sim {
 

@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "sim/scenario/place.h"
-#include "sim/scenario/scenario.h"
+#include "sim/spec/scenario.h"
 
 namespace quorate::sim::reading {
 

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "sim/scenario/json_value.h"
-#include "sim/scenario/scenario.h"
 #include "sim/scenario/scenario_names.h"
+#include "sim/spec/scenario.h"
 
 namespace quorate::sim::reading {
 

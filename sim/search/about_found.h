@@ -5,8 +5,8 @@
 #include <string>
 
 #include "sim/check/verdict.h"
-#include "sim/scenario/scenario.h"
 #include "sim/scenario/wording.h"
+#include "sim/spec/scenario.h"
 
 namespace quorate::sim {
 

@@ -14,8 +14,8 @@
 
 #include "reports/result.h"
 #include "sim/fault/plan.h"
-#include "sim/scenario/scenario.h"
 #include "sim/search/decided.h"
+#include "sim/spec/scenario.h"
 
 namespace quorate::sim {
 

@@ -21,7 +21,7 @@
 #include "core/log/wal.h"
 #include "core/protocol/facts.h"
 #include "core/wire/resp.h"
-#include "sim/scenario/scenario.h"
+#include "sim/spec/scenario.h"
 
 namespace quorate::sim {
 

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "sim/mistakes/mistakes.h"
-#include "sim/scenario/scenario.h"
+#include "sim/spec/scenario.h"
 
 namespace quorate::sim {
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "sim/check/judge.h"
-#include "sim/scenario/scenario.h"
+#include "sim/spec/scenario.h"
 #include "sim/world/world.h"
 
 namespace quorate::sim {

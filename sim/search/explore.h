@@ -18,7 +18,7 @@
 
 #include "core/protocol/rules.h"
 #include "sim/check/verdict.h"
-#include "sim/scenario/scenario.h"
+#include "sim/spec/scenario.h"
 
 namespace quorate::sim {
 

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "reports/result.h"
-#include "sim/scenario/scenario.h"
+#include "sim/spec/scenario.h"
 
 namespace quorate::sim {
 

@@ -16,8 +16,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/scenario/scenario.h"
 #include "sim/search/course.h"
+#include "sim/spec/scenario.h"
 
 namespace quorate::sim {
 

@@ -9,7 +9,7 @@
 
 #include "core/protocol/rules.h"
 #include "reports/diagram.h"
-#include "sim/scenario/scenario.h"
+#include "sim/spec/scenario.h"
 
 namespace quorate::sim {
 

@@ -15,7 +15,7 @@
 
 #include "core/protocol/rules.h"
 #include "reports/result.h"
-#include "sim/scenario/scenario.h"
+#include "sim/spec/scenario.h"
 
 namespace quorate::sim {
 

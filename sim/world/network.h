@@ -19,7 +19,7 @@
 #include "core/base/ids.h"
 #include "core/base/time.h"
 #include "core/env/env.h"
-#include "sim/scenario/scenario.h"
+#include "sim/spec/scenario.h"
 #include "sim/world/wire_tap.h"
 
 namespace quorate::sim {

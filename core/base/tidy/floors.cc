@@ -19,9 +19,10 @@ constexpr std::array kFloors{
     Floor{"core/wire/", 2},      // what travels
     Floor{"core/protocol/", 3},  // what decides
     Floor{"core/env/", 4},       // Clock, Socket, Disk; the driver
-    Floor{"core/posix/", 5},     // the real world; for sim/cli only
+    Floor{"core/posix/", 5},     // the real world; no simulated code includes it
     Floor{"core/replica/", 6},   // replication code of others
     Floor{"reports/", 7},        // the shape of a result; its writers
+    Floor{"sim/spec/", 7},       // a scenario as plain data
     Floor{"sim/linear/", 8},     // is a history linearizable
     Floor{"sim/process/", 8},    // foreign code in processes of its own
     Floor{"sim/world/", 8},      // a cluster as one value
@@ -31,8 +32,11 @@ constexpr std::array kFloors{
     Floor{"sim/mistakes/", 10},  // the core with one decision wrong
     Floor{"sim/scenario/", 11},  // what is played
     Floor{"sim/search/", 12},    // run, sweep, bench
+    Floor{"sim/history/", 12},   // stored histories
+    Floor{"sim/console/", 13},   // what command lines share
+    Floor{"sim/real/", 13},      // clusters of real processes
     Floor{"sim/guest/", 14},     // replicas of others under test
-    Floor{"sim/cli/", 13},       // the executable
+    Floor{"sim/cli/", 14},       // the executable
 };
 
 const Floor* floor_of(std::string_view path) {
@@ -47,9 +51,8 @@ bool may_include(std::string_view from, std::string_view to) {
   if (mine == nullptr || theirs == nullptr) return false;
   if (mine == theirs) return true;
   if (theirs->folder == "core/posix/")
-    return mine->folder == "sim/cli/" || from == "core/replica/serve.cc";
-  const bool plain_data = to == "sim/scenario/scenario.h";
-  if (plain_data && from.starts_with("sim/")) return true;
+    return mine->folder == "sim/cli/" || mine->folder == "sim/real/" ||
+           from == "core/replica/serve.cc";
   return theirs->rank < mine->rank;
 }
 

@@ -98,7 +98,7 @@ TEST_CASE("tidy: an include of a lower floor or the same folder, is fine") {
   CHECK(found("core/log/wal.cc", "core/log/wal.h").empty());
   CHECK(found("core/env/driver.h", "core/base/ids.h").empty());
   CHECK(found("sim/cli/demo.cc", "core/posix/member.h").empty());
-  CHECK(found("sim/world/world.h", "sim/scenario/scenario.h").empty());
+  CHECK(found("sim/world/world.h", "sim/spec/scenario.h").empty());
   CHECK(found("sim/check/checker.h", "sim/fault/fault.h").empty());
   CHECK(include_findings("core/log/wal.h", "// #include \"sim/cli/main.h\"\n").empty());
 }

@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <string>
 
-#include "sim/cli/shell_fixture.h"
+#include "sim/console/shell_fixture.h"
 
 namespace {
 

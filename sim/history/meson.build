@@ -1,0 +1,21 @@
+# sim/history: stored histories, read and judged.
+history_sources = files(
+  'check_history.cc',
+  'history_file.cc',
+  'history_line.cc',
+  'why.cc',
+)
+
+needs = [linear_dep, scenario_dep, reports_dep]
+history_dep = declare_dependency(
+  link_with: static_library('history', history_sources, implicit_include_directories: false,
+    override_options: small_effort,
+    dependencies: needs),
+  dependencies: needs)
+
+tests += {'sim/history': [history_dep, [
+  'check_history',
+  'history_file',
+]]}
+
+fuzzers += {'history': files('history_fuzz.cc')}
