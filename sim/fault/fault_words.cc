@@ -1,57 +1,48 @@
-// A fault in words, for the trace.
+// A fault in words, for the trace: the `trace` of its row, filled in.
+#include "core/base/check.h"
 #include "sim/fault/fault.h"
 
 namespace quorate::sim {
 
-std::string describe(const PlannedFault& fault, Profile profile) {
+namespace {
+
+std::string filled_in(std::string_view blank, const PlannedFault& fault, Profile profile) {
+  const auto in_ms = [](Duration time) { return std::to_string(time.us() / 1000) + " ms"; };
   const std::string node = node_name(fault.node, profile);
   const std::string peer = fault.peer.is_none() ? "all others" : node_name(fault.peer, profile);
-  const std::string lasts = std::to_string(fault.lasts.us() / 1000) + " ms";
-  const bool is_whole = fault.by.us() % 1000 == 0;
-  const std::string by = is_whole ? std::to_string(fault.by.us() / 1000) + " ms"
-                                  : std::to_string(fault.by.us()) + " us";
-  switch (fault.kind) {
-    case FaultKind::delay:
-      return "messages from " + node + " to " + peer + " take " + by + " longer for " + lasts;
-    case FaultKind::hold:
-      return (fault.lsn.is_none()
-                  ? "the next message from "
-                  : "the message with LSN=" + std::to_string(fault.lsn.value()) + " from ") +
-             node + " to " + peer + " is held for " + by;
-    case FaultKind::cut: return "the connection between " + node + " and " + peer + " breaks";
-    case FaultKind::partition:
-      return "nothing gets through from " +
-             (fault.direction == Direction::from_peer ? peer + " to " + node
-                                                      : node + " to " + peer) +
-             (fault.direction == Direction::both ? " or back" : "") + " for " + lasts;
-    case FaultKind::corrupt:
-      return "one byte of the next " +
-             std::string(fault.part == CorruptPart::record ? "record"
-                         : fault.part == CorruptPart::head ? "frame header"
-                                                           : "ack") +
-             " from " + node + " to " + peer + " will be damaged";
-    case FaultKind::inject_ack:
-      return "an ack that must not be counted appears on the connection from " + node + " to " +
-             peer;
-    case FaultKind::crash:
-      return node + (fault.kills ? " is killed" : " loses power") +
-             (fault.restart_after
-                  ? ", back in " + std::to_string(fault.restart_after->us() / 1000) + " ms"
-                  : " for good");
-    case FaultKind::pause: return node + " is paused for " + lasts;
-    case FaultKind::slow_disk: return "syncs of " + node + " take " + by + " longer for " + lasts;
-    case FaultKind::disk_full:
-      return "the disk of " + node +
-             (fault.room.is_none()
-                  ? " is full for "
-                  : " has room for only " + std::to_string(fault.room.value()) + " bytes for ") +
-             lasts;
-    case FaultKind::fail_sync: return "the next sync of " + node + " will fail";
-    case FaultKind::damage_disk:
-      return "a record on the disk of " + node + " will be damaged at its next start";
-    case FaultKind::wake_up: return node + " gets a spurious wake-up every " + by + " for " + lasts;
+  if (blank == "node") return node;
+  if (blank == "peer") return peer;
+  if (blank == "for") return in_ms(fault.lasts);
+  if (blank == "by")
+    return fault.by.us() % 1000 == 0 ? in_ms(fault.by) : std::to_string(fault.by.us()) + " us";
+  if (blank == "message")
+    return fault.lsn.is_none() ? "the next message"
+                               : "the message with LSN=" + std::to_string(fault.lsn.value());
+  if (blank == "direction") {
+    if (fault.direction == Direction::from_peer) return "from " + peer + " to " + node;
+    return "from " + node + " to " + peer + (fault.direction == Direction::both ? " or back" : "");
   }
-  return "?";
+  if (blank == "part") {
+    if (fault.part == CorruptPart::record) return "record";
+    return fault.part == CorruptPart::head ? "frame header" : "ack";
+  }
+  if (blank == "goes down") return fault.kills ? "is killed" : "loses power";
+  if (blank == "restart")
+    return fault.restart_after ? ", back in " + in_ms(*fault.restart_after) : " for good";
+  QUORATE_CHECK(blank == "is full", "the trace of a fault's row has only known blanks");
+  if (fault.room.is_none()) return "is full";
+  return "has room for only " + std::to_string(fault.room.value()) + " bytes";
+}
+
+}  // namespace
+
+std::string describe(const PlannedFault& fault, Profile profile) {
+  std::string text(row_of(fault.kind).trace);
+  for (std::size_t open = 0; (open = text.find('{')) != std::string::npos;) {
+    const std::size_t size = text.find('}') - open + 1;
+    text.replace(open, size, filled_in(text.substr(open + 1, size - 2), fault, profile));
+  }
+  return text;
 }
 
 }  // namespace quorate::sim

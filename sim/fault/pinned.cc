@@ -31,22 +31,15 @@ FaultEntry entry_of(const PlannedFault& fault, bool elects) {
   entry.node = name_of(fault.node, elects);
   const std::int64_t for_ms = fault.lasts.us() / 1000;
   if (fault.restart_after) entry.restart_after_ms = fault.restart_after->us() / 1000;
-  switch (fault.kind) {
-    case FaultKind::crash:
-      if (fault.of_next_leader) entry.next_leader = NextLeader{for_ms, fault.by.us()};
-      entry.kills = fault.kills;
-      entry.at_next_append = fault.at_next_append;
-      entry.survives_percent = fault.kills ? 0 : fault.survives_percent;
-      entry.torn = fault.torn;
-      return entry;
-    case FaultKind::delay:
-    case FaultKind::hold:
-    case FaultKind::cut:
-    case FaultKind::partition:
-    case FaultKind::corrupt:
-    case FaultKind::inject_ack: entry.peer = name_of(fault.peer, elects); break;
-    default: break;
+  if (fault.kind == FaultKind::crash) {
+    if (fault.of_next_leader) entry.next_leader = NextLeader{for_ms, fault.by.us()};
+    entry.kills = fault.kills;
+    entry.at_next_append = fault.at_next_append;
+    entry.survives_percent = fault.kills ? 0 : fault.survives_percent;
+    entry.torn = fault.torn;
+    return entry;
   }
+  if (row_of(fault.kind).takes("peer")) entry.peer = name_of(fault.peer, elects);
   entry.for_ms = for_ms;
   entry.by_us = fault.by.us();
   entry.direction = fault.direction;

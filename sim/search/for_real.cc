@@ -66,13 +66,8 @@ bool is_made_on_the_wire(const PlannedFault& fault) {
 }
 
 std::string why_not_for_real(const PlannedFault& fault, const Course& course) {
-  switch (fault.kind) {
-    case FaultKind::slow_disk: return "a real disk can't be slowed down for one process only";
-    case FaultKind::disk_full: return "a real disk can't be filled up for one process only";
-    case FaultKind::fail_sync: return "a real disk can't be made to fail a sync and lose the data";
-    case FaultKind::inject_ack: return "the relay can't create messages";
-    default: break;
-  }
+  if (const std::string_view why = row_of(fault.kind).not_real; !why.empty())
+    return std::string(why);
   const bool elects = course.node.elects();
   if (!elects && is_made_on_the_wire(fault)) return {};
   if (fault.kind == FaultKind::corrupt && fault.peer.is_none() && course.node.members > 2 &&
@@ -91,18 +86,8 @@ std::string why_not_for_real(const PlannedFault& fault, const Course& course) {
 }
 
 std::string made_by(const PlannedFault& fault) {
-  switch (fault.kind) {
-    case FaultKind::crash:
-      return "SIGKILL: the power failure loses no bytes here, so it has the same effect";
-    case FaultKind::pause: return "SIGSTOP and SIGCONT";
-    case FaultKind::damage_disk: return "a flipped bit in its file before the restart";
-    case FaultKind::wake_up: return "PINGs, which wake the node and change nothing";
-    case FaultKind::corrupt:
-      return is_made_on_the_wire(fault)
-                 ? "a relay between the nodes, in the message with the record"
-                 : "a relay between the nodes";
-    default: return "a relay between the nodes";
-  }
+  return std::string(row_of(fault.kind).real_by) +
+         (is_made_on_the_wire(fault) ? ", in the message with the record" : "");
 }
 
 std::string told_of(const PlannedFault& fault, Profile profile) {

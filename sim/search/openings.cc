@@ -49,34 +49,32 @@ class Menu {
 
   void add(FaultKind kind) {
     at_.fault = kind;
-    switch (kind) {
-      case FaultKind::cut:
-      case FaultKind::hold:
-      case FaultKind::delay:
-      case FaultKind::corrupt:
-      case FaultKind::inject_ack:
-        for (std::uint32_t from = 1; from <= nodes_; ++from)
-          for (std::uint32_t to = 1; to <= nodes_; ++to)
-            if (from != to && (elects_ || from == 1 || to == 1)) strike_link(from, to);
-        return;
-      default:
-        for (std::uint32_t n = 1; n <= nodes_; ++n) strike_node(node_name(NodeId(n), profile_));
+    // A partition is tried between a node and all others.
+    const bool of_a_link = row_of(kind).takes("peer") && kind != FaultKind::partition;
+    for (std::uint32_t from = 1; from <= nodes_; ++from) {
+      if (!of_a_link) strike_node(node_name(NodeId(from), profile_));
+      for (std::uint32_t to = 1; of_a_link && to <= nodes_; ++to)
+        if (from != to && (elects_ || from == 1 || to == 1)) strike_link(from, to);
     }
   }
 
   void strike_node(const std::string& node) {
     FaultEntry fault = at_;
     fault.node = node;
-    switch (fault.fault) {
-      case FaultKind::damage_disk: return all_.push_back(fault);
-      case FaultKind::crash: all_.push_back(fault); break;  // and never comes back
-      case FaultKind::wake_up: fault.by_us = 1000; break;
-      default: break;
-    }
+    if (fault.fault == FaultKind::crash) all_.push_back(fault);  // and never comes back
+    add_each_length(fault);
+  }
+
+  std::vector<FaultEntry> all() { return std::move(all_); }
+
+ private:
+  void add_each_length(FaultEntry fault) {
+    const FaultRow& row = row_of(fault.fault);
     for (const std::int64_t ms : kLasts_ms) {
-      const bool restarts = fault.fault == FaultKind::crash || fault.fault == FaultKind::fail_sync;
-      (restarts ? fault.restart_after_ms.emplace() : fault.for_ms) = ms;
-      if (fault.fault == FaultKind::slow_disk) fault.by_us = ms * 1000;
+      if (row.takes("restart_after_ms")) fault.restart_after_ms = ms;
+      if (row.takes("for_ms")) fault.for_ms = ms;
+      if (row.takes("by_us")) fault.by_us = fault.fault == FaultKind::wake_up ? 1000 : ms * 1000;
+      if (!all_.empty() && all_.back() == fault) return;  // this kind has no length
       all_.push_back(fault);
       if (fault.fault != FaultKind::crash) continue;
       all_.push_back(fault);
@@ -87,9 +85,6 @@ class Menu {
     }
   }
 
-  std::vector<FaultEntry> all() { return std::move(all_); }
-
- private:
   void strike_link(std::uint32_t from, std::uint32_t to) {
     FaultEntry fault = at_;
     fault.node = node_name(NodeId(from), profile_);
@@ -115,12 +110,7 @@ class Menu {
           if (may_follow) all_.push_back(fault);
         }
         return;
-      default:
-        for (const std::int64_t ms : kLasts_ms) {
-          fault.by_us = ms * 1000;
-          if (fault.fault == FaultKind::delay) fault.for_ms = ms;
-          all_.push_back(fault);
-        }
+      default: add_each_length(fault);
     }
   }
 

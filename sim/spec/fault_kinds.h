@@ -1,0 +1,157 @@
+// The kinds of fault, one row each.
+//
+// The scenario reader, the schema, scenarios/keys.md, the trace, `explore`, `shrink` and
+// `replay --real` read the row. What a fault does is in sim/fault/fault.cc, and what a cluster owes
+// under it in sim/fault/README.md.
+#pragma once
+
+#include <algorithm>
+#include <array>
+#include <cstddef>
+#include <string_view>
+
+namespace quorate::sim {
+
+// Add new kinds at the end: a seed's draws depend on the number.
+enum class FaultKind {
+  delay,
+  hold,
+  cut,
+  partition,
+  corrupt,
+  inject_ack,
+  crash,
+  pause,
+  slow_disk,
+  disk_full,
+  fail_sync,
+  damage_disk,
+  wake_up,
+};
+
+struct FaultRow {
+  using Keys = std::array<std::string_view, 8>;  // rows of sim/scenario/fault_keys.cc
+
+  FaultKind kind;
+  std::string_view word;
+  std::string_view about;
+  Keys required = {};      // besides `node` and the time
+  Keys optional = {};      // with `peer` it strikes links, otherwise a node
+  std::string_view trace;  // sim/fault/fault_words.cc fills in the braces
+  // Either how sim/real/real_faults.cc does it to real processes, or why it can't be done.
+  std::string_view real_by = {};
+  std::string_view not_real = {};
+  bool own_nodes_only = false;  // it knows quorate's formats, so replicas under test are spared
+
+  constexpr bool needs(std::string_view key) const {
+    return std::find(required.begin(), required.end(), key) != required.end();
+  }
+  constexpr bool takes(std::string_view key) const {
+    return needs(key) || std::find(optional.begin(), optional.end(), key) != optional.end();
+  }
+};
+
+inline constexpr std::string_view kByRelay = "a relay between the nodes";
+
+inline constexpr auto kFaultRows = std::to_array<FaultRow>({
+    {.kind = FaultKind::delay,
+     .word = "delay",
+     .about = "messages of a link take longer for a while",
+     .required = {"for_ms", "by_us"},
+     .optional = {"peer"},
+     .trace = "messages from {node} to {peer} take {by} longer for {for}",
+     .real_by = kByRelay},
+    {.kind = FaultKind::hold,
+     .word = "hold",
+     .about = "one message, and so all after it, is held for a time",
+     .required = {"by_us"},
+     .optional = {"peer", "lsn"},
+     .trace = "{message} from {node} to {peer} is held for {by}",
+     .real_by = kByRelay},
+    {.kind = FaultKind::cut,
+     .word = "cut",
+     .about = "the connection between two nodes breaks",
+     .optional = {"peer"},
+     .trace = "the connection between {node} and {peer} breaks",
+     .real_by = kByRelay},
+    {.kind = FaultKind::partition,
+     .word = "partition",
+     .about = "nothing gets through for a while",
+     .required = {"for_ms"},
+     .optional = {"peer", "direction"},
+     .trace = "nothing gets through {direction} for {for}",
+     .real_by = kByRelay},
+    {.kind = FaultKind::corrupt,
+     .word = "corrupt",
+     .about = "one bit changes on its way",
+     .optional = {"peer", "part", "lsn", "count"},
+     .trace = "one byte of the next {part} from {node} to {peer} will be damaged",
+     .real_by = kByRelay},
+    {.kind = FaultKind::inject_ack,
+     .word = "inject_ack",
+     .about = "an ack that must not be counted appears on a connection",
+     .optional = {"peer", "ack"},
+     .trace = "an ack that must not be counted appears on the connection from {node} to {peer}",
+     .not_real = "the relay can't create messages",
+     .own_nodes_only = true},
+    {.kind = FaultKind::crash,
+     .word = "crash",
+     .about = "a node loses its memory, and everything that its disk had not synced",
+     .optional = {"restart_after_ms", "survives_percent", "torn", "kills", "at_next_append",
+                  "next_leader"},
+     .trace = "{node} {goes down}{restart}",
+     .real_by = "SIGKILL: the power failure loses no bytes here, so it has the same effect"},
+    {.kind = FaultKind::pause,
+     .word = "pause",
+     .about = "a node stands still for a while",
+     .required = {"for_ms"},
+     .trace = "{node} is paused for {for}",
+     .real_by = "SIGSTOP and SIGCONT"},
+    {.kind = FaultKind::slow_disk,
+     .word = "slow_disk",
+     .about = "syncs take longer for a while",
+     .required = {"for_ms", "by_us"},
+     .trace = "syncs of {node} take {by} longer for {for}",
+     .not_real = "a real disk can't be slowed down for one process only"},
+    {.kind = FaultKind::disk_full,
+     .word = "disk_full",
+     .about = "appends for which there is no room are refused for a while",
+     .required = {"for_ms"},
+     .optional = {"room_bytes"},
+     .trace = "the disk of {node} {is full} for {for}",
+     .not_real = "a real disk can't be filled up for one process only"},
+    {.kind = FaultKind::fail_sync,
+     .word = "fail_sync",
+     .about = "the next sync fails, and what it should have kept is lost",
+     .optional = {"restart_after_ms"},
+     .trace = "the next sync of {node} will fail",
+     .not_real = "a real disk can't be made to fail a sync and lose the data"},
+    {.kind = FaultKind::damage_disk,
+     .word = "damage_disk",
+     .about = "one bit of a stored record changes; it shows at the next start",
+     .optional = {"lsn"},
+     .trace = "a record on the disk of {node} will be damaged at its next start",
+     .real_by = "a flipped bit in its file before the restart",
+     .own_nodes_only = true},
+    {.kind = FaultKind::wake_up,
+     .word = "wake_up",
+     .about = "a node is woken for nothing, every `by_us`",
+     .required = {"for_ms", "by_us"},
+     .trace = "{node} gets a spurious wake-up every {by} for {for}",
+     .real_by = "PINGs, which wake the node and change nothing"},
+});
+
+inline constexpr int kFaultKinds = static_cast<int>(kFaultRows.size());
+
+constexpr const FaultRow& row_of(FaultKind kind) {
+  return kFaultRows.at(static_cast<std::size_t>(kind));
+}
+
+static_assert(std::all_of(kFaultRows.begin(), kFaultRows.end(),
+                          [](const FaultRow& row) {
+                            return row_of(row.kind).word == row.word &&
+                                   row.real_by.empty() != row.not_real.empty();
+                          }),
+              "rows are in the order of the enumerators, each with either real_by or not_real");
+
+}  // namespace quorate::sim
