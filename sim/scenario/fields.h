@@ -1,7 +1,8 @@
 // Which key fills which member? A table an object, which is its reader, its writer and its
 // description at once.
 //
-//   const Fields<DiskSpec> disk{{field("sync", &DiskSpec::sync, delay(0, kLongestUs))}};
+//   const Fields<DiskSpec> disk{{field("sync", &DiskSpec::sync, delay(0, kLongestUs), "a
+//   sentence")}};
 //
 // Members whose keys are not given keep what they have, the defaults of scenario.h; and members
 // that have those are not written.
@@ -36,12 +37,12 @@ struct Fields {
   Words beside = {};            // as in Shape
 };
 
-// An object whose key `by` chooses the table.
+// An object whose key `by` chooses the table. Each table begins with that key, and its one word.
 template <class Owner>
 struct Variants {
   std::string_view by;
   std::string_view by_default;
-  std::vector<std::pair<std::string_view, Fields<Owner>>> tables;
+  std::vector<Fields<Owner>> tables;
 };
 
 template <class Owner>
@@ -59,9 +60,9 @@ Shape shape_of(const Variants<Owner>& variants) {
   Shape shape = of_kind(ShapeKind::variants);
   shape.by = variants.by;
   shape.by_default = variants.by_default;
-  for (const auto& [word, table] : variants.tables) {
-    shape.words.push_back(word);
-    shape.variants.push_back({word, shape_of(table)});
+  for (const Fields<Owner>& table : variants.tables) {
+    shape.words.push_back(table.fields.front().key.shape.words.front());
+    shape.variants.emplace_back(shape_of(table)).family = variants.by;
   }
   return shape;
 }
@@ -79,16 +80,9 @@ void read_object(const JsonValue& value, const Place& at, const Fields<Owner>& t
 template <class Owner>
 void read_object(const JsonValue& value, const Place& at, const Variants<Owner>& variants,
                  const Shape& shape, const std::string& /*the variant's own*/, Owner& into) {
-  const JsonObject& object = need_object(value, at, shape);
-  const JsonValue* by = find(object, variants.by);
-  if (by == nullptr && variants.by_default.empty()) at.key(variants.by).complain("must be given");
-  const std::string_view chosen =
-      by == nullptr ? variants.by_default
-                    : std::string_view(read_word(*by, at.key(variants.by), words(shape.words)));
-  for (std::size_t i = 0; i < variants.tables.size(); ++i)
-    if (variants.tables[i].first == chosen)
-      read_object(value, at, variants.tables[i].second, shape.variants[i].object,
-                  std::string(variants.by) + ' ' + in_quotes(chosen), into);
+  const std::size_t i = variant_of(need_object(value, at, shape), at, shape);
+  read_object(value, at, variants.tables[i], shape.variants[i],
+              std::string(variants.by) + ' ' + in_quotes(shape.words[i]), into);
 }
 
 template <class Owner>
@@ -102,25 +96,26 @@ JsonObject write_object(const Owner& owner, const Fields<Owner>& table) {
   JsonObject object;
   for (const Field<Owner>& field : table.fields)
     if (auto value =
-            field.write(owner, field.key.need == Need::required || field.key.key == needed))
+            field.write(owner, field.key.use.need == Need::required || field.key.key == needed))
       object.push_back({std::string(field.key.key), std::move(*value)});
   return object;
 }
 
 template <class Owner>
 JsonObject write_object(const Owner& owner, const Variants<Owner>& variants) {
-  for (const auto& [word, table] : variants.tables)
-    for (const Field<Owner>& field : table.fields)
-      if (field.key.key == variants.by && *field.write(owner, true)->text() == word)
-        return write_object(owner, table);
+  for (const Fields<Owner>& table : variants.tables) {
+    const Field<Owner>& by = table.fields.front();
+    if (*by.write(owner, true)->text() == by.key.shape.words.front())
+      return write_object(owner, table);
+  }
   return {};
 }
 
 // A member of any type that read_value and write_value know.
 template <class Owner, class Member>
 Field<Owner> field(std::string_view key, Member Owner::*member, const Shape& shape,
-                   Need need = Need::optional) {
-  return {{key, shape, need},
+                   const KeyUse& use = {}) {
+  return {{key, shape, use, write_value(Owner().*member)},
           [member, shape](const JsonValue& value, const Place& at, Owner& into) {
             read_value(value, at, shape, into.*member);
           },
@@ -132,24 +127,22 @@ Field<Owner> field(std::string_view key, Member Owner::*member, const Shape& sha
 
 // A key that is checked and then means nothing.
 template <class Owner>
-Field<Owner> unused_field(std::string_view key, const Shape& shape) {
-  return {{key, shape, Need::optional},
+Field<Owner> unused_field(std::string_view key, const Shape& shape, const KeyUse& use) {
+  return {{key, shape, use},
           [shape](const JsonValue& value, const Place& at, Owner&) {
             std::string ignored;
-            if (shape.kind == ShapeKind::word)
-              read_word(value, at, shape);
-            else
-              read_value(value, at, shape, ignored);
+            read_value(value, at, shape, ignored);
           },
           [](const Owner&, bool) { return std::optional<JsonValue>(); }};
 }
 
 // A member that is an object with a table of its own, or one that is there or not (std::optional).
 template <class Owner, class Member, class Part>
-Field<Owner> part(std::string_view key, Member Owner::*member, const Fields<Part>& table) {
+Field<Owner> part(std::string_view key, Member Owner::*member, const Fields<Part>& table,
+                  const KeyUse& use = {}) {
   constexpr bool kIsOptional = !std::is_same_v<Member, Part>;
   const Shape shape = shape_of(table);
-  return {{key, shape, Need::optional},
+  return {{key, shape, use},
           [member, table, shape](const JsonValue& value, const Place& at, Owner& into) {
             if constexpr (kIsOptional)
               read_object(value, at, table, shape, "", (into.*member).emplace());
@@ -169,9 +162,9 @@ Field<Owner> part(std::string_view key, Member Owner::*member, const Fields<Part
 // what one of them is called in a complaint.
 template <class Owner, class Item, class Table>
 Field<Owner> items(std::string_view key, std::vector<Item> Owner::*member, Limits limits,
-                   const Table& table, Need need = Need::optional, const std::string& whose = "") {
+                   const Table& table, const KeyUse& use = {}, const std::string& whose = "") {
   const Shape shape = list(shape_of(table), limits.min, limits.max);
-  return {{key, shape, need},
+  return {{key, shape, use},
           [member, table, shape, whose](const JsonValue& value, const Place& at, Owner& into) {
             const JsonList& given = need_list(value, at, shape);
             (into.*member).assign(given.size(), Item{});

@@ -134,17 +134,4 @@ void read_value(const JsonValue& value, const Place& at, const Shape& shape,
     read_value(list[i], at.item(i), shape.items.front(), into[i]);
 }
 
-const std::string& read_word(const JsonValue& value, const Place& at, const Shape& shape) {
-  const std::string* word = value.text();
-  if (word == nullptr) complain_of_kind(value, at, shape);
-  if (std::find(shape.words.begin(), shape.words.end(), *word) == shape.words.end()) {
-    if (shape.words.size() == 1)
-      at.complain("only " + in_quotes(shape.words.front()) + " is known so far, not " +
-                  in_quotes(*word));
-    at.complain("there is no " + in_quotes(*word) + did_you_mean(*word, shape.words) +
-                " (known: " + joined(shape.words) + ")");
-  }
-  return *word;
-}
-
 }  // namespace quorate::sim::reading

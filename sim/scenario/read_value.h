@@ -26,9 +26,6 @@ void read_value(const JsonValue& value, const Place& at, const Shape& shape,
 void read_value(const JsonValue& value, const Place& at, const Shape& shape,
                 std::vector<std::string>& into);  // each once
 
-// The word at that place, one of the shape's words.
-const std::string& read_word(const JsonValue& value, const Place& at, const Shape& shape);
-
 template <class Enum>
 requires std::is_enum_v<Enum>
 void read_value(const JsonValue& value, const Place& at, const Shape& shape, Enum& into) {

@@ -27,31 +27,32 @@ void number_nodes(Scenario& scenario) {
   }
 }
 
+Scenario read_keys(std::string_view text, const std::string& name, Profile by_default) {
+  Scenario scenario;
+  scenario.file = name;
+  scenario.profile = by_default;
+  read_object(parse_json(text, name), Place(name), scenario_keys(), scenario_shape(), "", scenario);
+  return scenario;
+}
+
 }  // namespace
 
 Scenario read_scenario_text(std::string_view text, const std::string& name,
                             std::span<const std::string_view> known_probes) {
-  const JsonValue json = parse_json(text, name);
-  const Place whole(name);
-  Scenario scenario;
-  scenario.file = name;
-  read_object(json, whole, scenario_keys(), scenario_shape(), "", scenario);
-  check_own_nodes(scenario, whole);
-  check_sense(scenario, whole, known_probes);
+  Scenario scenario = read_keys(text, name, Scenario().profile);
+  const bool elects = scenario.profile == Profile::replicated_log;
+  check_sense(scenario, Place(name), elects ? Played::elected_leader : Played::fixed_leader,
+              known_probes);
   number_nodes(scenario);
   return scenario;
 }
 
 Scenario read_replicas_scenario(std::string_view text, const std::string& name) {
-  const JsonValue json = parse_json(text, name);
-  const Place whole(name);
-  Scenario scenario;
-  scenario.file = name;
-  // For its names of nodes, and for faults that look for the leader.
-  scenario.profile = Profile::replicated_log;
-  read_object(json, whole, scenario_keys(), scenario_shape(), "", scenario);
-  check_replicas(scenario, whole);
-  check_sense(scenario, whole, {});
+  // That profile for its names of nodes, and for faults that look for the leader.
+  Scenario scenario = read_keys(text, name, Profile::replicated_log);
+  if (scenario.profile != Profile::replicated_log)
+    Place(name).key("profile").complain("replicas under test have no profile: leave it out");
+  check_sense(scenario, Place(name), Played::replicas, {});
   number_nodes(scenario);
   return scenario;
 }

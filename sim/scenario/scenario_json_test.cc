@@ -115,6 +115,20 @@ TEST_CASE("scenario_json: what belongs to the other profile, is refused") {
   CHECK(refusal(operation(R"("node": "node-1")")) == "/workload/operations/0/node" + of_log);
 }
 
+TEST_CASE("scenario_json: a key of another kind of node may state its default") {
+  CHECK(read(R"("cluster": {"nodes": {"min": 3, "max": 3}}, "network": {"late_percent": 0})") ==
+        read(R"("seed": 1)"));
+  CHECK(refusal(R"("network": {"late_percent": 1})")
+            .starts_with("/network/late_percent: only replicas under test have this"));
+}
+
+TEST_CASE("scenario_json: the example in the README is a scenario") {
+  const std::string page = reading::bytes_of_json_file(QUORATE_SOURCE_ROOT "/scenarios/README.md");
+  const std::size_t begin = page.find("```json\n") + 8;
+  const std::string example = page.substr(begin, page.find("```", begin) - begin);
+  CHECK(read_scenario_text(example, "README.md").faults.size() == 2);
+}
+
 TEST_CASE("scenario_json: a time that is over before the next heartbeat, is refused") {
   const std::string elects = R"("profile": "replicated_log", )";
   const auto too_short = [](const std::string& key, int heartbeat, int time) {
@@ -248,7 +262,7 @@ TEST_CASE("scenario_json: every kind of fault with all its keys, is read") {
     {"fault": "damage_disk", "at_ms": 1, "node": "leader", "lsn": 4},
     {"fault": "wake_up", "at_ms": 1, "node": "leader", "for_ms": 2, "by_us": 3}])")
                           .faults;
-  REQUIRE(faults.size() == kFaultKinds);
+  REQUIRE(faults.size() == 13);
   for (std::size_t i = 0; i < faults.size(); ++i) CHECK(faults[i].fault == FaultKind(i));
   CHECK(faults[0].by_us == 3);
   CHECK(faults[1].lsn == 4);

@@ -1,7 +1,5 @@
 #include "sim/scenario/scenario_keys.h"
 
-#include "sim/scenario/fault_keys.h"
-
 namespace quorate::sim::reading {
 
 namespace {
@@ -13,6 +11,7 @@ constexpr std::int64_t kLongestKey = 65'535;     // as the record format has it
 constexpr std::int64_t kLongestValue = 1 << 20;  // the same
 constexpr std::int64_t kLongestDrawnValue = 65'536;
 constexpr std::int64_t kMostOperations = 100'000;
+constexpr std::int64_t kMostFaults = 10'000;
 constexpr std::int64_t kMostKeys = 1000;
 constexpr std::int64_t kMostUnderWay = 64;  // of one client
 constexpr std::int64_t kMostProbes = 100;
@@ -26,82 +25,156 @@ Shape count() { return range(0, kMostRequests); }
 
 Fields<ClusterSpec> cluster_keys() {
   return {{
-      field("followers", &ClusterSpec::followers, range(1, kMostFollowers)),
-      field("quorum", &ClusterSpec::quorum, words(words_of<QuorumRule>())),
-      field("nodes", &ClusterSpec::nodes, range(1, kMostFollowers + 1)),
-      field("election", &ClusterSpec::election, words(words_of<ElectionRule>())),
-      field("election_timeout_ms", &ClusterSpec::election_timeout_ms, range(1, kLongestMs)),
-      field("eager_percent", &ClusterSpec::eager_percent, percent()),
+      field("followers", &ClusterSpec::followers, range(1, kMostFollowers),
+            {"F, the number of followers", kFixedLeader}),
+      field("quorum", &ClusterSpec::quorum, words(words_of<QuorumRule>()),
+            {"how many acks are a quorum: F / 2 + 1 of the followers alone, or a majority of all F "
+             "+ 1 nodes, the leader counted",
+             kFixedLeader}),
+      field("nodes", &ClusterSpec::nodes, range(1, kMostFollowers + 1),
+            {"how many nodes", kNoFixedLeader}),
+      field("election", &ClusterSpec::election, words(words_of<ElectionRule>()),
+            {"who may win: one whose log is the most up-to-date of its majority, or anyone, who "
+             "then takes over the best log of its majority",
+             kElectedLeader}),
+      field("election_timeout_ms", &ClusterSpec::election_timeout_ms, range(1, kLongestMs),
+            {"each node draws its own: a node that hears from no leader for this time, and up to "
+             "twice as long, stands for election; a leader that hears from no majority for this "
+             "time steps down; more than heartbeat_ms",
+             kElectedLeader}),
+      field("eager_percent", &ClusterSpec::eager_percent, percent(),
+            {"percentage of seeds with one node that stands after the shortest election timeout, "
+             "though as a leader it steps down after its own",
+             kElectedLeader}),
       field("stands_after_ms", &ClusterSpec::stands_after_ms,
-            list(whole(1, kLongestMs), 1, kMostFollowers + 1)),
+            list(whole(1, kLongestMs), 1, kMostFollowers + 1),
+            {"after how many milliseconds without a leader node-1, node-2, ... stands for "
+             "election, instead of a drawn time; two nodes with the same time may compete for ever",
+             kElectedLeader}),
       field("names", &ClusterSpec::names,
-            list(text(1, kLongestName, TextForm::name), 1, kMostFollowers + 1)),
-      field("snapshot_bytes", &ClusterSpec::snapshot_bytes, range(0, kMostLogBytes)),
-      field("log_kept_bytes", &ClusterSpec::log_kept_bytes, range(0, kMostLogBytes)),
-      field("max_sessions", &ClusterSpec::max_sessions, range(1, kMostSessions)),
-      field("write_timeout_ms", &ClusterSpec::write_timeout_ms, whole(1, kLongestMs)),
-      field("heartbeat_ms", &ClusterSpec::heartbeat_ms, whole(1, kLongestMs)),
-      field("peer_silence_ms", &ClusterSpec::peer_silence_ms, range(1, kLongestMs)),
-      field("ship_bytes", &ClusterSpec::ship_bytes, range(1, kMostShipBytes)),
-      field("gathers_percent", &ClusterSpec::gathers_percent, percent()),
+            list(text(1, kLongestName, TextForm::name), 1, kMostFollowers + 1),
+            {"what node-1, node-2, ... is called in this file and in its trace: a capital letter, "
+             "letters and digits",
+             kNoFixedLeader}),
+      field("snapshot_bytes", &ClusterSpec::snapshot_bytes, range(0, kMostLogBytes),
+            {"a node takes a snapshot when its log has grown by this many bytes, or by the size of "
+             "the last snapshot if that is more, and drops the records that it covers; 0: never",
+             kElectedLeader}),
+      field(
+          "log_kept_bytes", &ClusterSpec::log_kept_bytes, range(0, kMostLogBytes),
+          {"how much of the log before a snapshot is kept, for followers that are slightly behind",
+           kElectedLeader}),
+      field("max_sessions", &ClusterSpec::max_sessions, range(1, kMostSessions),
+            {"how many clients' sessions are remembered; a new one replaces the oldest",
+             kElectedLeader}),
+      field("write_timeout_ms", &ClusterSpec::write_timeout_ms, whole(1, kLongestMs),
+            "how long a write waits for its quorum before its client gets a timeout"),
+      field("heartbeat_ms", &ClusterSpec::heartbeat_ms, whole(1, kLongestMs),
+            {"interval between heartbeats of an idle node", kOwnNodes}),
+      field("peer_silence_ms", &ClusterSpec::peer_silence_ms, range(1, kLongestMs),
+            {"a connection that is silent for this time is closed; more than heartbeat_ms",
+             kOwnNodes}),
+      field("ship_bytes", &ClusterSpec::ship_bytes, range(1, kMostShipBytes),
+            {"the most bytes of records in a frame, unless one record is larger; eight times as "
+             "much may be in flight to a node",
+             kOwnNodes}),
+      field("gathers_percent", &ClusterSpec::gathers_percent, percent(),
+            {"percentage of seeds whose nodes handle everything that arrives at one time in one "
+             "turn, as real ones do; in the others each event has its own turn",
+             kOwnNodes}),
   }};
 }
 
 Fields<NetworkSpec> network_keys() {
   return {{
-      field("delay", &NetworkSpec::delay, delay(0, kLongestUs)),
-      field("split_percent", &NetworkSpec::split_percent, percent()),
-      field("join_percent", &NetworkSpec::join_percent, percent()),
-      field("short_write_percent", &NetworkSpec::short_write_percent, percent()),
-      field("late_percent", &NetworkSpec::late_percent, percent()),
-      field("twice_percent", &NetworkSpec::twice_percent, percent()),
+      field("delay", &NetworkSpec::delay, delay(0, kLongestUs),
+            "how long each message takes, one way, in microseconds"),
+      field("split_percent", &NetworkSpec::split_percent, percent(),
+            "how often a write arrives in two pieces"),
+      field("join_percent", &NetworkSpec::join_percent, percent(),
+            "how often a write waits for the next one and arrives with it"),
+      field("short_write_percent", &NetworkSpec::short_write_percent, percent(),
+            "how often a socket takes only a part of a write"),
+      field("late_percent", &NetworkSpec::late_percent, percent(),
+            {"how often a message comes late, after others", kReplicas}),
+      field("twice_percent", &NetworkSpec::twice_percent, percent(),
+            {"how often a message comes once more, later", kReplicas}),
   }};
 }
 
-Fields<DiskSpec> disk_keys() { return {{field("sync", &DiskSpec::sync, delay(0, kLongestUs))}}; }
+Fields<DiskSpec> disk_keys() {
+  return {{field("sync", &DiskSpec::sync, delay(0, kLongestUs),
+                 "how long a sync takes, in microseconds")}};
+}
 
 Fields<ClockSpec> clock_keys() {
-  return {{field("drift_ppm", &ClockSpec::drift_ppm, range(-kFastestDriftPpm, kFastestDriftPpm))}};
+  return {{field("drift_ppm", &ClockSpec::drift_ppm, range(-kFastestDriftPpm, kFastestDriftPpm),
+                 "how many millionths each node's clock runs too fast, or too slow if negative")}};
 }
 
-Fields<Operation> operation_keys(OperationKind kind) {
-  const Need only_if_named = kind == OperationKind::set ? Need::optional : Need::required;
+Fields<Operation> operation_keys(OperationKind kind, std::string_view about, Scope scope = {}) {
   Fields<Operation> table{{
-      field("op", &Operation::op, words({to_text(kind)}), only_if_named),
-      field("at_ms", &Operation::at_ms, whole(0, kLongestMs)),
-      field("client", &Operation::client, whole(1, kMostClients)),
-      field("key", &Operation::key, text(1, kLongestKey), Need::required),
-      field("node", &Operation::node, text(1, kLongestText)),
+      field("op", &Operation::op, words({to_text(kind)}),
+            {about, kind == OperationKind::set ? Need::optional : Need::required, scope}),
+      field("at_ms", &Operation::at_ms, whole(0, kLongestMs),
+            "when, at the earliest: a client has one request at a time, or as many as `pipeline` "
+            "says"),
+      field("client", &Operation::client, whole(1, kMostClients), "which client asks: 1, 2, ..."),
+      field("key", &Operation::key, text(1, kLongestKey), {"the key", Need::required}),
+      field("node", &Operation::node, text(1, kLongestText),
+            {"the only node to ask, once; without it any node, again and again until there is an "
+             "answer",
+             kElectedLeader}),
   }};
   if (kind == OperationKind::cas)
-    table.fields.push_back(field("from", &Operation::from, text(0, kLongestValue), Need::required));
+    table.fields.push_back(field("from", &Operation::from, text(0, kLongestValue),
+                                 {"the expected old value", Need::required}));
   if (kind == OperationKind::set || kind == OperationKind::cas)
-    table.fields.push_back(
-        field("value", &Operation::value, text(0, kLongestValue), Need::required));
+    table.fields.push_back(field("value", &Operation::value, text(0, kLongestValue),
+                                 {"the value to write", Need::required}));
   return table;
 }
 
 Variants<Operation> operations() {
-  Variants<Operation> variants{"op", to_text(OperationKind::set), {}};
-  for (const auto& [kind, word] : names<OperationKind>())
-    variants.tables.emplace_back(word, operation_keys(kind));
-  return variants;
+  return {"op",
+          "set",
+          {operation_keys(OperationKind::set, "write `value`"),
+           operation_keys(OperationKind::get, "read the key"),
+           operation_keys(OperationKind::del, "delete the key"),
+           operation_keys(OperationKind::cas, "write `value` if the key holds `from`",
+                          kElectedLeader)}};
 }
 
 Fields<WorkloadSpec> workload_keys() {
   Fields<WorkloadSpec> table{{
-      field("clients", &WorkloadSpec::clients, range(1, kMostClients)),
-      field("keys", &WorkloadSpec::keys, range(1, kMostKeys)),
-      field("writes", &WorkloadSpec::writes, range(0, kMostWrites)),
-      field("value_bytes", &WorkloadSpec::value_bytes, range(0, kLongestDrawnValue)),
-      field("think_us", &WorkloadSpec::think_us, range(0, kLongestUs)),
-      field("reads_percent", &WorkloadSpec::reads_percent, percent()),
-      field("deletes_percent", &WorkloadSpec::deletes_percent, percent()),
-      field("cas_percent", &WorkloadSpec::cas_percent, percent()),
-      field("pipeline", &WorkloadSpec::pipeline, range(1, kMostUnderWay)),
-      field("pipelined_percent", &WorkloadSpec::pipelined_percent, percent()),
-      field("asks_leader_percent", &WorkloadSpec::asks_leader_percent, percent()),
-      items("operations", &WorkloadSpec::operations, {1, kMostOperations}, operations()),
+      field("clients", &WorkloadSpec::clients, range(1, kMostClients), "how many clients"),
+      field("keys", &WorkloadSpec::keys, range(1, kMostKeys), "how many keys they write to"),
+      field("writes", &WorkloadSpec::writes, range(0, kMostWrites),
+            "how many writes, of all clients together; how many gets, when `reads_percent` is 100. "
+            "One more follows if none has succeeded since the last fault (ack_quorum)"),
+      field("value_bytes", &WorkloadSpec::value_bytes, range(0, kLongestDrawnValue),
+            "length of a value; all values differ if they are long enough"),
+      field("think_us", &WorkloadSpec::think_us, range(0, kLongestUs),
+            "a client's pause between an answer and its next request"),
+      field("reads_percent", &WorkloadSpec::reads_percent, percent(),
+            "percentage of gets among the requests"),
+      field("deletes_percent", &WorkloadSpec::deletes_percent, percent(),
+            "percentage of deletions among the writes"),
+      field("cas_percent", &WorkloadSpec::cas_percent, percent(),
+            {"percentage of the other writes that compare first", kNoFixedLeader}),
+      field("pipeline", &WorkloadSpec::pipeline, range(1, kMostUnderWay),
+            {"how many requests a client may have in flight on its connection: it sends the next "
+             "ones before the first is answered",
+             kOwnClients}),
+      field("pipelined_percent", &WorkloadSpec::pipelined_percent, percent(),
+            {"percentage of clients that pipeline; the others have one request at a time",
+             kOwnClients}),
+      field("asks_leader_percent", &WorkloadSpec::asks_leader_percent, percent(),
+            {"percentage of clients that know the leader and ask it; the others stay with any node "
+             "as long as it answers",
+             kElectedLeader}),
+      items("operations", &WorkloadSpec::operations, {1, kMostOperations}, operations(),
+            {"the requests one by one", kOwnClients}),
   }};
   table.alone = "operations";
   table.beside = {"pipeline"};
@@ -110,14 +183,20 @@ Fields<WorkloadSpec> workload_keys() {
 
 Fields<ExpectSpec> expect_keys() {
   return {{
-      field("ok", &ExpectSpec::ok, count()),
-      field("timeout", &ExpectSpec::timeout, count()),
-      field("error", &ExpectSpec::error, count()),
-      field("lost", &ExpectSpec::lost, count()),
-      field("write_ms", &ExpectSpec::write_ms, range(0, kLongestMs)),
-      field("last_lsn", &ExpectSpec::last_lsn, range(0, kHighestLsn)),
-      field("reached", &ExpectSpec::reached, list(text(1, kLongestText), 0, kMostProbes)),
-      field("digest", &ExpectSpec::digest, text(16, 16, TextForm::digest)),
+      field("ok", &ExpectSpec::ok, count(), "requests answered OK or with a value"),
+      field("timeout", &ExpectSpec::timeout, count(), "requests whose outcome is unknown"),
+      field("error", &ExpectSpec::error, count(), "requests refused: nothing has happened"),
+      field("lost", &ExpectSpec::lost, count(),
+            "requests whose connection broke before the answer"),
+      field("write_ms", &ExpectSpec::write_ms, range(0, kLongestMs),
+            "how long each successful write took, as its client saw it, rounded down"),
+      field("last_lsn", &ExpectSpec::last_lsn, range(0, kHighestLsn),
+            {"the leader's last LSN at the end", kOwnNodes}),
+      field("reached", &ExpectSpec::reached,
+            list(text(1, kLongestText, TextForm::probe), 0, kMostProbes),
+            {"probes that must have been seen at least once", kOwnNodes}),
+      field("digest", &ExpectSpec::digest, text(16, 16, TextForm::digest),
+            "the digest of the run with the scenario's own seed"),
   }};
 }
 
@@ -125,19 +204,27 @@ Fields<ExpectSpec> expect_keys() {
 
 const Fields<Scenario>& scenario_keys() {
   static const Fields<Scenario> table{{
-      unused_field<Scenario>("$schema", text(0, kLongestText)),
-      field("about", &Scenario::about, text(1, kLongestAbout, TextForm::sentence), Need::required),
-      field("profile", &Scenario::profile, words(words_of<Profile>())),
-      field("seed", &Scenario::seed, of_kind(ShapeKind::seed)),
-      part("cluster", &Scenario::cluster, cluster_keys()),
-      part("network", &Scenario::network, network_keys()),
-      part("disk", &Scenario::disk, disk_keys()),
-      part("clock", &Scenario::clock, clock_keys()),
-      part("workload", &Scenario::workload, workload_keys()),
-      items("faults", &Scenario::faults, {0, kMostFaults}, fault_keys()),
-      part("random_faults", &Scenario::random_faults, random_fault_keys()),
-      field("recover_within_ms", &Scenario::recover_within_ms, whole(1, kLongestMs)),
-      part("expect", &Scenario::expect, expect_keys()),
+      unused_field<Scenario>("$schema", text(0, kLongestText), "where the schema is; for editors"),
+      field("about", &Scenario::about, text(1, kLongestAbout, TextForm::sentence),
+            {"one sentence on one line: what this scenario shows", Need::required}),
+      field("profile", &Scenario::profile, words(words_of<Profile>()),
+            "the protocol's profile: a fixed leader, or an elected one"),
+      field("seed", &Scenario::seed, of_kind(ShapeKind::seed),
+            "the seed of `quorate replay`, unless one is given"),
+      part("cluster", &Scenario::cluster, cluster_keys(),
+           "one leader and its followers; or nodes that elect one of them"),
+      part("network", &Scenario::network, network_keys(), "the links between the nodes"),
+      part("disk", &Scenario::disk, disk_keys(), "each node's disk"),
+      part("clock", &Scenario::clock, clock_keys(), "each node's clock"),
+      part("workload", &Scenario::workload, workload_keys(), "what the clients do"),
+      items("faults", &Scenario::faults, {0, kMostFaults}, fault_keys(),
+            "faults given one by one, the same for every seed"),
+      part("random_faults", &Scenario::random_faults, random_fault_keys(),
+           "faults drawn by the seed"),
+      field("recover_within_ms", &Scenario::recover_within_ms, whole(1, kLongestMs),
+            "how soon the cluster must have recovered after the last fault has ended"),
+      part("expect", &Scenario::expect, expect_keys(),
+           "the expected result, with every seed; the protocol's own checks always run"),
   }};
   return table;
 }

@@ -1,8 +1,8 @@
-// Which keys may a scenario have? All of them, with their limits, in one tree of tables.
+// The keys of a scenario: one row each, with its member, limits, sentence and scope. The default is
+// the member's initial value in sim/spec/scenario.h.
 //
-// The one place to add a key: a line here, a member in scenario.h, and then scenario_schema_test
-// asks for the same in scenarios/schema/scenario.schema.json and in scenarios/README.md.
-// The faults' keys stand in fault_keys.h.
+// Reader and writer run on these tables. The JSON schema and scenarios/keys.md are generated from
+// them (generated_fixture.h).
 #pragma once
 
 #include "sim/scenario/fields.h"
@@ -18,8 +18,10 @@ inline constexpr std::int64_t kMostRequests = 10'000'000;  // what an expectatio
 inline constexpr std::int64_t kHighestLsn = 1'000'000;     // that a scenario may name
 
 const Fields<Scenario>& scenario_keys();
+Variants<FaultEntry> fault_keys();
+Fields<RandomFaultsSpec> random_fault_keys();
 
-// What may stand in a scenario: the whole tree, to read by and to compare the schema with.
+// The whole tree of tables, without the members.
 const Shape& scenario_shape();
 
 }  // namespace quorate::sim::reading

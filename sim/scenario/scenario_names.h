@@ -1,7 +1,7 @@
 // Which word stands for which enumerator? The one place of both, for JSON, trace and report alike.
 //
 // Each enumerator is spelt as its word, so that one grep finds it everywhere. The reader, the
-// published schema (checked by scenario_schema_test) and all messages take their words from here.
+// published schema and all messages take their words from here.
 #pragma once
 
 #include <optional>

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "sim/check/probes.h"
+#include "sim/scenario/scenario_keys.h"
 #include "sim/scenario/wording.h"
 
 namespace quorate::sim::reading {
@@ -56,31 +57,33 @@ class NodeNames {
 
 constexpr std::string_view kSilence = "peer_silence_ms", kElection = "election_timeout_ms";
 
-// What belongs to the other profile would change nothing here, and so is a misunderstanding.
-void check_profile(const Scenario& scenario, const Place& whole) {
-  const bool elects = scenario.profile == Profile::replicated_log;
-  const ClusterSpec usual;
-  const auto foreign = [&](bool is_set, const Place& at) {
-    if (is_set)
-      at.complain(
-          elects ? "this belongs to the profile ack_quorum, but the profile here is replicated_log"
-                 : "this belongs to the profile replicated_log, but the profile here is "
-                   "ack_quorum");
-  };
-  const ClusterSpec& cluster = scenario.cluster;
-  const Place at = whole.key("cluster");
-  foreign(elects && cluster.followers != usual.followers, at.key("followers"));
-  foreign(elects && cluster.quorum != usual.quorum, at.key("quorum"));
-  foreign(!elects && cluster.nodes != usual.nodes, at.key("nodes"));
-  foreign(!elects && cluster.election != usual.election, at.key("election"));
-  foreign(!elects && cluster.election_timeout_ms != usual.election_timeout_ms,
-          at.key("election_timeout_ms"));
-  foreign(!elects && cluster.eager_percent != usual.eager_percent, at.key("eager_percent"));
-  foreign(!elects && !cluster.stands_after_ms.empty(), at.key("stands_after_ms"));
-  foreign(!elects && !cluster.names.empty(), at.key("names"));
-  foreign(!elects && cluster.snapshot_bytes != usual.snapshot_bytes, at.key("snapshot_bytes"));
-  foreign(!elects && cluster.log_kept_bytes != usual.log_kept_bytes, at.key("log_kept_bytes"));
-  foreign(!elects && cluster.max_sessions != usual.max_sessions, at.key("max_sessions"));
+void check_scope(const Scope& scope, const Place& at, Played played) {
+  if (played == Played::replicas ? !scope.replicas : !scope.fixed_leader && !scope.elected_leader)
+    at.complain(scope.why);
+  if (played == Played::elected_leader && !scope.elected_leader)
+    at.complain("this belongs to the profile ack_quorum, but the profile here is replicated_log");
+  if (played == Played::fixed_leader && !scope.fixed_leader)
+    at.complain("this belongs to the profile replicated_log, but the profile here is ack_quorum");
+}
+
+// A key of another kind of node would change nothing here, and so is a misunderstanding. `value` is
+// as the writer gives it: without the keys that have their defaults.
+void check_scopes(const JsonValue& value, const Shape& shape, const Place& at, Played played) {
+  if (const JsonList* items = value.list())
+    for (std::size_t i = 0; i < items->size(); ++i)
+      check_scopes((*items)[i], shape.items.front(), at.item(i), played);
+  if (shape.kind == ShapeKind::variants)
+    check_scopes(value, shape.variants[variant_of(*value.object(), at, shape)], at, played);
+  for (const KeyShape& key : shape.keys) {
+    const JsonValue* given = find(*value.object(), key.key);
+    if (given == nullptr) continue;
+    const Place here = at.key(key.key);
+    check_scope(key.use.scope, here, played);
+    check_scopes(*given, key.shape, here, played);
+  }
+}
+
+void check_lists_by_node(const ClusterSpec& cluster, const Place& at) {
   const auto need_nodes = [&](std::size_t items, const Place& place) {
     if (static_cast<std::int64_t>(items) > cluster.nodes.max)
       place.complain("there are " + std::to_string(items) + ", but no more than " +
@@ -88,18 +91,6 @@ void check_profile(const Scenario& scenario, const Place& whole) {
   };
   need_nodes(cluster.stands_after_ms.size(), at.key("stands_after_ms"));
   need_nodes(cluster.names.size(), at.key("names"));
-  const Place workload = whole.key("workload");
-  foreign(!elects && scenario.workload.cas_percent != 0, workload.key("cas_percent"));
-  foreign(!elects && scenario.workload.asks_leader_percent != 0,
-          workload.key("asks_leader_percent"));
-  const NodeNames nodes(scenario);
-  for (std::size_t i = 0; i < scenario.workload.operations.size(); ++i) {
-    const Operation& operation = scenario.workload.operations[i];
-    const Place place = workload.key("operations").item(i);
-    foreign(!elects && operation.op == OperationKind::cas, place.key("op"));
-    foreign(!elects && !operation.node.empty(), place.key("node"));
-    if (!operation.node.empty()) nodes.check_numbered(operation.node, place.key("node"));
-  }
 }
 
 // Its keys that mean something only beside others, or only without them.
@@ -155,11 +146,16 @@ std::string_view shorter_than_a_heartbeat(const Scenario& scenario) {
   return elects && cluster.election_timeout_ms.min <= cluster.heartbeat_ms ? kElection : "";
 }
 
-void check_sense(const Scenario& scenario, const Place& whole,
+void check_sense(const Scenario& scenario, const Place& whole, Played played,
                  std::span<const std::string_view> known_probes) {
-  check_profile(scenario, whole);
+  check_scopes({write_object(scenario, scenario_keys())}, scenario_shape(), whole, played);
+  check_lists_by_node(scenario.cluster, whole.key("cluster"));
   check_heartbeats(scenario, whole.key("cluster"));
   const NodeNames nodes(scenario);
+  const Place operations = whole.key("workload").key("operations");
+  for (std::size_t i = 0; i < scenario.workload.operations.size(); ++i)
+    if (const std::string& node = scenario.workload.operations[i].node; !node.empty())
+      nodes.check_numbered(node, operations.item(i).key("node"));
   const Place faults = whole.key("faults");
   for (std::size_t i = 0; i < scenario.faults.size(); ++i)
     check_fault(scenario.faults[i], faults.item(i), nodes,

@@ -10,14 +10,12 @@
 
 namespace quorate::sim::reading {
 
+enum class Played { fixed_leader, elected_leader, replicas };
+
 // Complains (ScenarioError) about the first thing that makes none; `whole` is the scenario's place.
 // Names in expect.reached must be among known_probes, unless that is empty.
-void check_sense(const Scenario& scenario, const Place& whole,
+void check_sense(const Scenario& scenario, const Place& whole, Played played,
                  std::span<const std::string_view> known_probes);
-
-// These two complain about what only the other kind of node has.
-void check_own_nodes(const Scenario& scenario, const Place& whole);
-void check_replicas(const Scenario& scenario, const Place& whole);
 
 // The key of the cluster whose time is over before the next heartbeat comes, so that a sound
 // cluster breaks its own connections, or has an election again and again. Empty: there is none.

@@ -12,12 +12,6 @@ Words words_of(const std::vector<KeyShape>& keys) {
   return words;
 }
 
-bool has_key(const Shape& shape, std::string_view key) {
-  for (const KeyShape& known : shape.keys)
-    if (known.key == key) return true;
-  return false;
-}
-
 void check_exactly_one(const JsonObject& object, const Place& at, const Words& keys) {
   if (keys.empty()) return;
   std::string_view given;
@@ -56,8 +50,7 @@ std::string what_is_wanted(const Shape& shape) {
     case ShapeKind::delay:
       return "a whole number " + from_to(shape.limits) +
              ", or {\"min\": .., \"max\": .., \"distribution\": ..}";
-    case ShapeKind::word:
-      return (shape.words.size() == 1 ? "the word " : "one of the words ") + joined(shape.words);
+    case ShapeKind::word: return "one of the words " + joined(shape.words);
     case ShapeKind::text: return "a text";
     case ShapeKind::flag: return "true or false";
     case ShapeKind::list: return "a list";
@@ -68,17 +61,6 @@ std::string what_is_wanted(const Shape& shape) {
 }
 
 }  // namespace
-
-std::string_view pattern_of(TextForm form) {
-  switch (form) {
-    case TextForm::any: return "";
-    case TextForm::sentence: return "^ *[^ \\x00-\\x1f\\x7f][^\\x00-\\x1f\\x7f]*$";
-    case TextForm::node: return "^(leader|follower-[1-6]|node-[1-7]|[A-Z][A-Za-z0-9]*)$";
-    case TextForm::name: return "^[A-Z][A-Za-z0-9]*$";
-    case TextForm::digest: return "^[0-9a-f]{16}$";
-  }
-  return "";
-}
 
 Shape whole(std::int64_t min, std::int64_t max) {
   return within_limits(ShapeKind::whole, min, max);
@@ -142,17 +124,34 @@ const JsonList& need_list(const JsonValue& value, const Place& at, const Shape& 
   return *list;
 }
 
+const std::string& read_word(const JsonValue& value, const Place& at, const Shape& shape) {
+  const std::string* word = value.text();
+  if (word == nullptr) complain_of_kind(value, at, words(shape.words));
+  if (std::find(shape.words.begin(), shape.words.end(), *word) == shape.words.end())
+    at.complain("there is no " + in_quotes(*word) + did_you_mean(*word, shape.words) +
+                " (known: " + joined(shape.words) + ")");
+  return *word;
+}
+
+std::size_t variant_of(const JsonObject& object, const Place& at, const Shape& shape) {
+  std::string_view word = shape.by_default;
+  if (const JsonValue* by = find(object, shape.by)) word = read_word(*by, at.key(shape.by), shape);
+  if (word.empty()) at.key(shape.by).complain("must be given");
+  const Words& all = shape.words;
+  return static_cast<std::size_t>(std::find(all.begin(), all.end(), word) - all.begin());
+}
+
 void check_keys(const JsonObject& object, const Place& at, const Shape& shape,
                 const std::string& whose) {
   const Words known = words_of(shape.keys);
   for (const JsonMember& member : object) {
-    if (has_key(shape, member.key)) continue;
+    if (std::find(known.begin(), known.end(), member.key) != known.end()) continue;
     at.key(member.key)
         .complain((whose.empty() ? "there is no such key" : whose + " has no such key") +
                   did_you_mean(member.key, known) + " (keys: " + joined(known) + ")");
   }
   for (const KeyShape& key : shape.keys)
-    if (key.need == Need::required && find(object, key.key) == nullptr)
+    if (key.use.need == Need::required && find(object, key.key) == nullptr)
       at.key(key.key).complain(whose.empty() ? "must be given" : whose + " needs this key");
   check_exactly_one(object, at, shape.exactly_one_of);
   check_alone(object, at, shape);

@@ -1,7 +1,6 @@
 // What may stand at a place of a scenario? A description of one value, as data.
 //
-// The reader is driven by it (read_value, fields), and scenario_schema_test walks it beside the
-// published JSON Schema: so neither can know a key, a word or a limit that the other doesn't.
+// The reader is driven by it (read_value, fields); schema and reference page are generated from it.
 #pragma once
 
 #include <cstdint>
@@ -40,15 +39,48 @@ enum class TextForm {
   node,      // leader, follower-1, node-1, ... or a name; whether there is one is checked later
   name,      // of a node: a capital letter, and letters and digits
   digest,    // 16 lower-case hexadecimal digits
+  probe,     // the name of one; whether it is known is checked later
 };
-
-// The same as a regular expression, for the published schema; "" for any.
-std::string_view pattern_of(TextForm form);
 
 enum class Need { optional, required };
 
+// The kinds of node for which a key has a meaning. For the others it must keep its default.
+struct Scope {
+  bool fixed_leader = true;
+  bool elected_leader = true;
+  bool replicas = true;
+  // The complaint when it is set for replicas but belongs to quorate's own nodes, or the reverse.
+  const char* why = "only quorate's own nodes have this, and here replicas of your own are played";
+};
+inline constexpr Scope kFixedLeader{.elected_leader = false, .replicas = false};
+inline constexpr Scope kElectedLeader{.fixed_leader = false, .replicas = false};
+inline constexpr Scope kNoFixedLeader{.fixed_leader = false};
+inline constexpr Scope kOwnNodes{.replicas = false};
+inline constexpr Scope kOwnClients{
+    .replicas = false,
+    .why = "clients of replicas under test have one request at a time, and draw it"};
+inline constexpr Scope kOwnRecords{.replicas = false,
+                                   .why = "nobody knows the numbers of your records: leave it out"};
+inline constexpr Scope kReplicas{.fixed_leader = false,
+                                 .elected_leader = false,
+                                 .why =
+                                     "only replicas under test have this (quorate/test.h): "
+                                     "quorate's own nodes speak TCP, which keeps the order"};
+
+// What a key is for. A row writes "sentence", {"sentence", scope} or {"sentence", need}.
+struct KeyUse {
+  KeyUse(Need needed = Need::optional) : need(needed) {}
+  KeyUse(const char* sentence) : about(sentence) {}
+  KeyUse(std::string_view sentence, Scope where) : about(sentence), scope(where) {}
+  KeyUse(std::string_view sentence, Need needed, Scope where = {})
+      : about(sentence), need(needed), scope(where) {}
+
+  std::string_view about;
+  Need need = Need::optional;
+  Scope scope;
+};
+
 struct KeyShape;
-struct VariantShape;
 
 struct Shape {
   ShapeKind kind = ShapeKind::whole;
@@ -62,18 +94,15 @@ struct Shape {
   Words beside;            // ... but these
   std::string_view by;
   std::string_view by_default;  // the variant when `by` is not given; "": it must be given
-  std::vector<VariantShape> variants;
+  std::vector<Shape> variants;  // an object for each of `words`
+  std::string_view family;      // objects of one family share their keys' documentation
 };
 
 struct KeyShape {
   std::string_view key;
   Shape shape;
-  Need need = Need::optional;
-};
-
-struct VariantShape {
-  std::string_view word;
-  Shape object;
+  KeyUse use;
+  JsonValue by_default = {};  // null: none
 };
 
 Shape whole(std::int64_t min, std::int64_t max);
@@ -94,6 +123,12 @@ bool within(Limits limits, std::int64_t number);
 // The object or the list that `value` must be (a list with as many items as it may have).
 const JsonObject& need_object(const JsonValue& value, const Place& at, const Shape& shape);
 const JsonList& need_list(const JsonValue& value, const Place& at, const Shape& shape);
+
+// The index of the variant that the object is.
+std::size_t variant_of(const JsonObject& object, const Place& at, const Shape& shape);
+
+// The word at that place, one of the shape's words.
+const std::string& read_word(const JsonValue& value, const Place& at, const Shape& shape);
 
 // Complains about the first key that `shape` (an object's) doesn't have, about keys that are
 // missing and about keys that exclude each other. `whose` says in a message whose keys they are: ""

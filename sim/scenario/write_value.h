@@ -27,7 +27,7 @@ requires std::is_enum_v<Enum> JsonValue write_value(Enum value) {
 
 template <class Value>
 JsonValue write_value(const std::optional<Value>& value) {
-  return write_value(*value);
+  return value ? write_value(*value) : JsonValue();
 }
 
 template <class Item>
