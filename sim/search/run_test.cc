@@ -307,6 +307,14 @@ TEST_CASE("run: an expected digest, is compared with the scenario's own seed onl
   CHECK(verdict(scenario, 8) == "");
 }
 
+TEST_CASE("run: another value of the same length gives another digest") {
+  Scenario scenario = five();
+  scenario.workload.operations = {{0, 1, OperationKind::set, "k", "one"}};
+  const std::uint64_t one = run(scenario, 1).digest;
+  scenario.workload.operations[0].value = "two";
+  CHECK(run(scenario, 1).digest != one);
+}
+
 // ---- the trace
 
 TEST_CASE("run: its trace, tells each fact on a line with its time and node") {

@@ -4,19 +4,42 @@
 // a sweep adds up those of its runs, so that the order of the runs doesn't.
 #pragma once
 
+#include <bit>
 #include <cstdint>
+
+#include "core/base/bytes.h"
 
 namespace quorate::sim {
 
 class Digest {
  public:
   void add(std::uint64_t word) {
-    state_ = (state_ ^ word) * 0x9E3779B97F4A7C15u;
+    state_ = (state_ ^ word) * kOdd;
     state_ ^= state_ >> 29;
+  }
+  // Every message passes here, so it takes 16 bytes per step; the last step overlaps the one
+  // before.
+  void add(ByteSpan bytes) {
+    constexpr std::size_t kStep = 16;
+    std::uint64_t sum = bytes.size() * kOdd;
+    const auto step = [&sum](const Byte* at) {
+      sum = std::rotl((sum ^ load_le<std::uint64_t>(at)) * kOdd, 29) +
+            load_le<std::uint64_t>(at + 8) * kOdd;
+    };
+    if (bytes.size() < kStep) {
+      for (const Byte byte : bytes) sum = sum * kOdd + byte;
+    } else {
+      const Byte* const last = bytes.data() + bytes.size() - kStep;
+      for (const Byte* at = bytes.data(); at < last; at += kStep) step(at);
+      step(last);
+    }
+    add(sum);
   }
   std::uint64_t value() const { return state_; }
 
  private:
+  static constexpr std::uint64_t kOdd = 0x9E3779B97F4A7C15u;
+
   std::uint64_t state_ = 0xCBF29CE484222325u;
 };
 

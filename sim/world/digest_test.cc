@@ -18,7 +18,7 @@ std::uint64_t digest_of(std::initializer_list<std::uint64_t> words) {
 
 }  // namespace
 
-// From another implementation (Python). Scenarios have digests pinned in them.
+// From another implementation (Python).
 TEST_CASE("digest: known words, give the same everywhere") {
   CHECK(digest_of({}) == 0xcbf29ce484222325);
   CHECK(digest_of({0}) == 0xf8bb92ce26585846);
@@ -38,6 +38,20 @@ TEST_CASE("digest: histories that differ in one bit, all differ") {
     digests.push_back(digest_of({std::uint64_t{1} << bit, 7}));
     digests.push_back(digest_of({7, std::uint64_t{1} << bit}));
   }
+  std::sort(digests.begin(), digests.end());
+  CHECK(std::adjacent_find(digests.begin(), digests.end()) == digests.end());
+}
+
+TEST_CASE("digest: each bit of a message counts, and so does its length") {
+  std::vector<std::uint64_t> digests;
+  for (std::size_t size = 0; size <= 50; ++size)
+    for (std::size_t bit = 0; bit <= 8 * size; ++bit) {
+      quorate::Bytes bytes(size);
+      if (bit < 8 * size) bytes[bit / 8] = static_cast<quorate::Byte>(1u << bit % 8);
+      Digest digest;
+      digest.add(bytes);
+      digests.push_back(digest.value());
+    }
   std::sort(digests.begin(), digests.end());
   CHECK(std::adjacent_find(digests.begin(), digests.end()) == digests.end());
 }

@@ -4,22 +4,247 @@
 
 namespace quorate::sim {
 
-// What has arrived gives up its place; if that is not much, there are more places.
-void Arrivals::make_room() {
-  constexpr std::size_t kFirst = 4;
-  if (first_ <= end_ / 2) places_.resize(places_.size() * 2 + kFirst);
-  std::copy(places_.begin() + first_, places_.begin() + end_, places_.begin());
-  end_ -= first_;
-  first_ = 0;
+namespace {
+
+// The `whom` of a link's draws.
+std::uint64_t both(Party from, Party to) { return (std::uint64_t{from} << 32) | to; }
+
+// When a message arrives that would take `delay_us` on a link without faults.
+inline Time arrival_over(Link& link, Time now, std::int64_t delay_us) {
+  if (now < link.slow_until) delay_us += link.slow_us;
+  if (link.hold_us > 0) [[unlikely]] {
+    delay_us += link.hold_us;
+    link.hold_us = 0;
+  }
+  return std::max(now, link.blocked_until) + microseconds(delay_us);
 }
 
-void Stream::clear() {
-  bytes.clear();
-  written = arrived = 0;
-  drop_arrivals();
-  last_at = Time();
-  ended = writer_waits = false;
-  tap.clear();
+// All that has been written to `reader` arrives at that time, or with the bytes before it.
+inline void schedule(Timeline& time, std::uint32_t index, Pipe& pipe, std::uint32_t reader,
+                     Time at) {
+  Stream& stream = pipe.to[reader];
+  at = std::max(at, stream.last_at);
+  stream.last_at = at;
+  if (!stream.arrivals.empty() && stream.arrivals.back().at == at) {  // it joins the one before
+    stream.arrivals.back().up_to = stream.written;
+    return;
+  }
+  stream.arrivals.push({at, stream.written});
+  time.queue.push(at, EventKind::arrival, index, pipe.use, static_cast<std::uint8_t>(reader));
+}
+
+}  // namespace
+
+void Network::reset(const NetworkSpec& spec, const Choice& choice, std::uint32_t clients) {
+  delay_ = spec.delay;
+  odds_ = Odds(spec);
+  choice_ = choice;
+  free_pipes_.clear();
+  for (std::uint32_t index = static_cast<std::uint32_t>(pipes_.size()); index-- > 0;) {
+    pipes_[index].in_use = false;
+    ++pipes_[index].use;
+    free_pipes_.push_back(index);
+  }
+  parties_ = kFirstClient + clients;
+  links_.clear();
+  links_.resize(std::size_t{parties_} * parties_);
+}
+
+// ---- connections
+
+Time Network::draw_arrival(Time now, Party from, Party to) {
+  Link& out = link(from, to);
+  return arrival_over(out, now, choice_.in(delay_, Purpose::delay, both(from, to), out.messages++));
+}
+
+std::uint32_t Network::open(Timeline& time, Party from, Party to) {
+  if (free_pipes_.empty()) {
+    free_pipes_.push_back(static_cast<std::uint32_t>(pipes_.size()));
+    pipes_.emplace_back();
+  }
+  const std::uint32_t index = free_pipes_.back();
+  free_pipes_.pop_back();
+  Pipe& pipe = pipes_[index];
+  pipe.in_use = true;
+  pipe.ends[0] = from;
+  pipe.ends[1] = to;
+  pipe.sockets[0] = pipe.sockets[1] = SocketId();
+  pipe.open[0] = true;
+  pipe.open[1] = false;
+  pipe.vanished[0] = pipe.vanished[1] = pipe.refused = pipe.broken = false;
+  pipe.to[0].clear();
+  pipe.to[1].clear();
+  // What was said on an earlier connection is never heard again on this one.
+  link(from, to).acked_on_connection = link(to, from).acked_on_connection = false;
+  time.queue.push(draw_arrival(time.now, from, to), EventKind::dial_in, index, pipe.use);
+  return index;
+}
+
+void Network::close(Timeline& time, std::uint32_t index, std::uint32_t end) {
+  Pipe& pipe = pipes_[index];
+  if (!pipe.open[end]) return;
+  pipe.open[end] = false;
+  pipe.to[end].drop_arrivals();
+  const std::uint32_t other = 1 - end;
+  if (pipe.open[other] && !pipe.broken) {
+    pipe.to[other].ends = true;
+    schedule(time, index, pipe, other, draw_arrival(time.now, pipe.ends[end], pipe.ends[other]));
+  }
+  pipe.vanished[other] = false;  // nobody is left who could wonder
+  free_if_done(index);
+}
+
+void Network::free_if_done(std::uint32_t index) {
+  Pipe& pipe = pipes_[index];
+  if (!pipe.in_use || pipe.open[0] || pipe.open[1] || pipe.vanished[0] || pipe.vanished[1]) return;
+  pipe.in_use = false;
+  ++pipe.use;
+  free_pipes_.push_back(index);
+}
+
+void Network::cut(Timeline& time, NodeId a, NodeId b) {
+  for (std::uint32_t index = 0; index < pipes_.size(); ++index) {
+    Pipe& pipe = pipes_[index];
+    const bool between = (pipe.ends[0] == a.value() && pipe.ends[1] == b.value()) ||
+                         (pipe.ends[0] == b.value() && pipe.ends[1] == a.value());
+    if (!pipe.in_use || !between || !pipe.open[1] || pipe.broken) continue;
+    pipe.broken = true;
+    for (const std::uint32_t end : {0u, 1u}) {
+      pipe.to[end].drop_arrivals();
+      if (pipe.open[end])
+        time.queue.push(time.now, EventKind::reset, index, pipe.use,
+                        static_cast<std::uint8_t>(end));
+    }
+  }
+}
+
+void Network::node_is_gone(Timeline& time, NodeId id, bool silent) {
+  for (std::uint32_t index = 0; index < pipes_.size(); ++index) {
+    Pipe& pipe = pipes_[index];
+    if (!pipe.in_use) continue;
+    for (const std::uint32_t end : {0u, 1u}) {
+      if (pipe.ends[end] != id.value() || !pipe.open[end]) continue;
+      pipe.open[end] = false;
+      pipe.to[end].drop_arrivals();
+      const bool told = pipe.open[1 - end] && !pipe.broken;
+      if (told && silent) pipe.vanished[end] = true;
+      if (told && !silent) {
+        Link& out = link(pipe.ends[end], pipe.ends[1 - end]);
+        const Time at = std::max({time.now, out.blocked_until, pipe.to[1 - end].last_at});
+        time.queue.push(at, EventKind::reset, index, pipe.use, static_cast<std::uint8_t>(1 - end));
+      }
+      free_if_done(index);
+    }
+  }
+}
+
+void Network::node_is_back(Timeline& time, NodeId id) {
+  for (std::uint32_t index = 0; index < pipes_.size(); ++index) {
+    Pipe& pipe = pipes_[index];
+    if (!pipe.in_use) continue;
+    for (const std::uint32_t end : {0u, 1u}) {
+      if (pipe.ends[end] != id.value() || !pipe.vanished[end]) continue;
+      pipe.vanished[end] = false;
+      if (pipe.open[1 - end]) {
+        const Time at = std::max(draw_arrival(time.now, pipe.ends[end], pipe.ends[1 - end]),
+                                 pipe.to[1 - end].last_at);
+        time.queue.push(at, EventKind::reset, index, pipe.use, static_cast<std::uint8_t>(1 - end));
+      }
+      free_if_done(index);
+    }
+  }
+}
+
+// ---- bytes
+
+Network::Write Network::draw_write(std::uint32_t index, std::uint32_t end, std::size_t size) {
+  Pipe& pipe = pipes_[index];
+  Link& out = link(pipe.ends[end], pipe.ends[1 - end]);
+  const std::uint64_t whom = both(pipe.ends[end], pipe.ends[1 - end]);
+  const Fate fate(choice_.draw(Purpose::message_fate, whom, out.messages));
+  const std::int64_t delay_us = choice_.in(delay_, Purpose::delay, whom, out.messages);
+  return {pipe, out, index, 1 - end, fate, delay_us, size};
+}
+
+Network::Write Network::take(Timeline& time, std::uint32_t index, std::uint32_t end, ByteSpan bytes,
+                             bool may_be_short) {
+  Write write = draw_write(index, end, bytes.size());
+  Stream& stream = write.pipe.to[write.reader];
+  const bool shortens = may_be_short && write.fate.shorten(odds_);
+  if (shortens || stream.bytes.size() + write.size > kSocketBuffer)
+    write.size = take_a_part(time, index, write.reader, write.size, shortens);
+  stream.bytes.append(bytes.first(write.size));
+  stream.written += write.size;
+  return write;
+}
+
+// Returns how many of `size` bytes the socket takes.
+std::size_t Network::take_a_part(Timeline& time, std::uint32_t index, std::uint32_t reader,
+                                 std::size_t size, bool shortens) {
+  Pipe& pipe = pipes_[index];
+  Stream& stream = pipe.to[reader];
+  std::size_t taken = std::min(kSocketBuffer - std::min(kSocketBuffer, stream.bytes.size()), size);
+  if (shortens && taken > 1) {
+    const Party from = pipe.ends[1 - reader], to = pipe.ends[reader];
+    taken =
+        1 + choice_.below(taken - 1, Purpose::split_at, both(from, to), link(from, to).messages);
+    // And no room for the rest, for a moment.
+    time.queue.push(time.now + microseconds(50), EventKind::writable, index, pipe.use,
+                    static_cast<std::uint8_t>(1 - reader));
+  }
+  if (taken < size) stream.writer_waits = true;
+  return taken;
+}
+
+void Network::send(Timeline& time, const Write& write) {
+  Time at = arrival_over(write.link, time.now, write.delay_us);
+  // It waits for the next one: whatever is written until then arrives with it.
+  if (write.fate.join(odds_)) at = at + microseconds(delay_.us.max);
+  if (write.size > 1 && write.fate.split(odds_))
+    at = split(time, write.index, write.reader, at, write.size);
+  ++write.link.messages;
+  schedule(time, write.index, write.pipe, write.reader, at);
+}
+
+// A part of those `size` bytes arrives at that time already. Returns when the rest does.
+Time Network::split(Timeline& time, std::uint32_t index, std::uint32_t reader, Time at,
+                    std::size_t size) {
+  Pipe& pipe = pipes_[index];
+  Stream& stream = pipe.to[reader];
+  const Party from = pipe.ends[1 - reader], to = pipe.ends[reader];
+  const std::uint64_t first =
+      1 + choice_.below(size - 1, Purpose::split_at, both(from, to), link(from, to).messages);
+  at = std::max(at, stream.last_at);
+  stream.arrivals.push({at, stream.written - size + first});
+  stream.last_at = at;
+  time.queue.push(at, EventKind::arrival, index, pipe.use, static_cast<std::uint8_t>(reader));
+  return at + microseconds(1 + delay_.us.min / 4);
+}
+
+bool Network::inject(Timeline& time, NodeId from, NodeId to, ByteSpan frame) {
+  for (std::uint32_t index = 0; index < pipes_.size(); ++index) {
+    Pipe& pipe = pipes_[index];
+    if (!pipe.in_use || pipe.broken || !pipe.open[0] || !pipe.open[1]) continue;
+    for (const std::uint32_t end : {0u, 1u}) {
+      if (pipe.ends[end] != from.value() || pipe.ends[1 - end] != to.value()) continue;
+      Stream& stream = pipe.to[1 - end];
+      if (!stream.tap.empty() || stream.written == 0) continue;  // in the middle of a frame
+      stream.bytes.append(frame);
+      stream.written += frame.size();
+      send(time, draw_write(index, end, frame.size()));
+      return true;
+    }
+  }
+  return false;
+}
+
+void Network::read(Timeline& time, std::uint32_t index, std::uint32_t end, std::size_t count,
+                   Byte* to) {
+  Pipe& pipe = pipes_[index];
+  pipe.to[end].take(count, to);
+  if (pipe.to[end].writer_waits) [[unlikely]]
+    time.queue.push(time.now, EventKind::writable, index, pipe.use,
+                    static_cast<std::uint8_t>(1 - end));
 }
 
 }  // namespace quorate::sim

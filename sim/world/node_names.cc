@@ -13,24 +13,6 @@ NodeId node_by_name(std::string_view name, bool elects) {
   return NodeId(static_cast<std::uint32_t>(digit - '0') + (elects ? 0 : 1));
 }
 
-Generation World::leads(NodeId id) const {
-  if (const Server* foreign = server(id)) return Generation(foreign->leads());
-  const Node* node = driver(id) == nullptr ? nullptr : driver(id)->node();
-  return node == nullptr || !node->leads() ? Generation() : node->log().generation();
-}
-
-NodeId World::who_leads() const {
-  NodeId found;
-  Generation newest;
-  for (std::uint32_t n = 1; n <= node_count(); ++n) {
-    const Generation generation = leads(NodeId(n));
-    if (generation.is_none() || generation < newest) continue;
-    found = NodeId(n);
-    newest = generation;
-  }
-  return found;
-}
-
 std::string with_names(std::string text, std::span<const std::string> names) {
   constexpr std::string_view kPrefix = "node-";
   if (names.empty()) return text;
