@@ -45,12 +45,6 @@ const std::vector<std::string>& names() {
 // Nothing is expected of the general swarm but what the checks of the protocol ask for anyway.
 bool is_swarm(const std::string& name) { return name.find("_swarm") != std::string::npos; }
 
-bool is_empty(const ExpectSpec& expect) {
-  ExpectSpec none;
-  none.digest = expect.digest;
-  return expect == none;
-}
-
 std::string verdict(Runner& runner, const Scenario& scenario, std::uint64_t seed,
                     const Rules& rules = sound_rules()) {
   const RunOutcome outcome = runner.run(scenario, seed, rules);
@@ -160,8 +154,8 @@ TEST_CASE("scenarios: each file, says what it shows and what must come out") {
     const Scenario scenario = read(name);
     CHECK(scenario.about.size() > 40);
     CHECK(scenario.about.ends_with('.'));
-    CHECK(scenario.expect.digest.has_value());
-    CHECK(is_empty(scenario.expect) == is_swarm(name));
+    CHECK_FALSE(scenario.expect.digest.has_value());  // it would change with the code
+    CHECK((scenario.expect == ExpectSpec()) == is_swarm(name));
   }
 }
 
