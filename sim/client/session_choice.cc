@@ -64,7 +64,7 @@ bool SessionClients::choose_explicit(World& world, Client& client, SessionOperat
   operation.key = next.key;
   operation.value = next.value;
   operation.from = next.from;
-  client.pinned = next.node.empty() ? NodeId() : node_by_name(next.node, true);
+  client.pinned = topology_of(Profile::replicated_log).node_named(next.node);
   return true;
 }
 

@@ -4,7 +4,7 @@
 
 #include "core/log/record_codec.h"
 #include "core/wire/frame.h"
-#include "sim/world/node_names.h"
+#include "sim/spec/topology.h"
 
 namespace quorate::sim {
 
@@ -179,7 +179,7 @@ void Faults::strike_link(World& world, const PlannedFault& fault) {
 // the newest generation, or if nobody does, the last node that is up.
 void Faults::find_leader(const World& world, PlannedFault& fault) {
   if (fault.peer.is_none() && fault.kind == FaultKind::inject_ack)
-    fault.peer = world.elects() ? kWhoLeads : NodeId(1);  // whom else would one acknowledge to
+    fault.peer = topology_of(world.config().profile).leader;  // nobody else gets acks
   if (fault.node != kWhoLeads && fault.peer != kWhoLeads) return;
   NodeId found = world.who_leads();
   for (std::uint32_t n = world.node_count(); found.is_none() && n > 0; --n)

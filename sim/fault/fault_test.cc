@@ -8,8 +8,8 @@
 
 #include "core/log/record_codec.h"
 #include "core/log/wal.h"
+#include "sim/spec/topology.h"
 #include "sim/world/live_world.h"
-#include "sim/world/node_names.h"
 
 using namespace quorate;
 using namespace quorate::sim;

@@ -4,7 +4,7 @@
 
 #include "core/protocol/facts.h"
 #include "sim/fault/plan.h"
-#include "sim/world/node_names.h"
+#include "sim/spec/topology.h"
 
 namespace quorate::sim {
 

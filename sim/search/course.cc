@@ -128,7 +128,7 @@ class Recorder final : public ClientEar, public SessionWatcher {
     std::uint64_t number = 0;
     for (const Operation& operation : scenario_.workload.operations)
       if (operation.client == static_cast<std::int64_t>(asked.client) && ++number == asked.number)
-        return operation.node.empty() ? NodeId() : node_by_name(operation.node, true);
+        return topology_of(Profile::replicated_log).node_named(operation.node);
     return {};
   }
   void marked() { history_.push_back({now(), decisions_.marks()}); }

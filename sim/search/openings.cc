@@ -8,6 +8,7 @@
 
 #include "core/protocol/facts.h"
 #include "sim/fault/pinned.h"
+#include "sim/spec/topology.h"
 
 namespace quorate::sim {
 
@@ -40,9 +41,8 @@ class Menu {
  public:
   Menu(const Opening& opening, const Scenario& scenario)
       : profile_(scenario.profile),
-        elects_(profile_ == Profile::replicated_log),
-        nodes_(static_cast<std::uint32_t>(elects_ ? scenario.cluster.nodes.max
-                                                  : scenario.cluster.followers.max + 1)) {
+        topology_(topology_of(profile_)),
+        nodes_(topology_.most_nodes(scenario.cluster)) {
     at_.after = opening.after;
     if (!opening.after) strike_at(at_, opening.at);
   }
@@ -54,7 +54,7 @@ class Menu {
     for (std::uint32_t from = 1; from <= nodes_; ++from) {
       if (!of_a_link) strike_node(node_name(NodeId(from), profile_));
       for (std::uint32_t to = 1; of_a_link && to <= nodes_; ++to)
-        if (from != to && (elects_ || from == 1 || to == 1)) strike_link(from, to);
+        if (topology_.are_connected(NodeId(from), NodeId(to))) strike_link(from, to);
     }
   }
 
@@ -89,8 +89,8 @@ class Menu {
     FaultEntry fault = at_;
     fault.node = node_name(NodeId(from), profile_);
     fault.peer = node_name(NodeId(to), profile_);
-    const bool may_lead = elects_ || from == 1;
-    const bool may_follow = elects_ || from != 1;
+    const bool may_lead = topology_.may_lead(NodeId(from));
+    const bool may_follow = topology_.may_follow(NodeId(from));
     switch (fault.fault) {
       case FaultKind::cut:
         if (from < to) all_.push_back(fault);
@@ -115,7 +115,7 @@ class Menu {
   }
 
   Profile profile_;
-  bool elects_;
+  Topology topology_;
   std::uint32_t nodes_;
   FaultEntry at_;
   std::vector<FaultEntry> all_;

@@ -1,0 +1,48 @@
+// The shape of a profile's cluster: how its nodes are counted and named, and which may lead.
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+
+#include "core/base/ids.h"
+#include "sim/spec/scenario.h"
+
+namespace quorate::sim {
+
+// Stands for the node that leads when a fault strikes.
+inline constexpr NodeId kWhoLeads{1000};
+
+struct Topology {
+  Range ClusterSpec::*size;  // the key that says how large the cluster is
+  std::string_view noun;     // what that key counts: they are named noun-1, noun-2, ...
+  NodeId leader;             // what the name "leader" means
+
+  constexpr bool has_fixed_leader() const { return leader != kWhoLeads; }
+  // The nodes that `size` does not count.
+  constexpr std::uint32_t uncounted() const { return has_fixed_leader() ? 1 : 0; }
+  constexpr std::uint32_t most_nodes(const ClusterSpec& cluster) const {
+    return static_cast<std::uint32_t>((cluster.*size).max) + uncounted();
+  }
+
+  constexpr bool may_lead(NodeId node) const { return !has_fixed_leader() || node == leader; }
+  constexpr bool may_follow(NodeId node) const { return node != leader; }
+  constexpr bool are_connected(NodeId a, NodeId b) const {
+    return a != b && (may_lead(a) || may_lead(b));
+  }
+
+  // None for an unknown name.
+  constexpr NodeId node_named(std::string_view name) const {
+    if (name == "leader") return leader;
+    if (name.size() != noun.size() + 2 || !name.starts_with(noun) || name[noun.size()] != '-' ||
+        name.back() < '1' || name.back() > '9')
+      return {};
+    return NodeId(static_cast<std::uint32_t>(name.back() - '0') + uncounted());
+  }
+};
+
+constexpr Topology topology_of(Profile profile) {
+  if (profile == Profile::ack_quorum) return {&ClusterSpec::followers, "follower", NodeId(1)};
+  return {&ClusterSpec::nodes, "node", kWhoLeads};
+}
+
+}  // namespace quorate::sim
