@@ -34,9 +34,9 @@ constexpr std::array kFloors{
     Floor{"sim/search/", 12},    // run, sweep, bench
     Floor{"sim/history/", 12},   // stored histories
     Floor{"sim/console/", 13},   // what command lines share
-    Floor{"sim/real/", 13},      // clusters of real processes
+    Floor{"sim/real/", 14},      // clusters of real processes
     Floor{"sim/guest/", 14},     // replicas of others under test
-    Floor{"sim/cli/", 14},       // the executable
+    Floor{"sim/cli/", 15},       // the executable
 };
 
 const Floor* floor_of(std::string_view path) {
