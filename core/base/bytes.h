@@ -3,6 +3,8 @@
 // Each takes a pointer to at least as many bytes as the number has; the caller has checked that.
 #pragma once
 
+#include <quorate/units.h>
+
 #include <bit>
 #include <cstddef>
 #include <cstdint>
@@ -12,10 +14,6 @@
 #include <vector>
 
 namespace quorate {
-
-using Byte = std::uint8_t;
-using ByteSpan = std::span<const Byte>;
-using Bytes = std::vector<Byte>;
 
 // A copy, so that it becomes one instruction: g++ 12 makes no single load of a loop over the bytes.
 static_assert(std::endian::native == std::endian::little,

@@ -12,6 +12,8 @@
 // new object is made, and its start() gets what was on the disk.
 #pragma once
 
+#include <quorate/hooks.h>
+
 #include <chrono>
 #include <cstdint>
 #include <optional>
@@ -31,7 +33,8 @@ struct RequestId {
 };
 
 // What a replica may ask for, during a call. Good for as long as the replica lives.
-class Host {
+// From TestHooks it has applied(), broken(), note() and reached().
+class Host : public TestHooks {
  public:
   using Node = std::uint32_t;     // 1 to members(); 0: none
   using Text = std::string_view;  // any bytes; what a replica is handed is good during the call
@@ -85,29 +88,14 @@ class Host {
   virtual void answer_unknown(const RequestId&) = 0;   // it may have happened, or may yet
   // This replica has no such request. In a test that ends the run and names the request.
   virtual void answer_not_understood(const RequestId&, Text why) = 0;
-
-  // ---- what a test listens to; without one these do nothing
-  // The state machine has carried out that command, the index-th one (1, 2, ...). No two nodes may
-  // differ in it. Call it: few things find more bugs.
-  virtual void applied(std::uint64_t index, Text command) = 0;
-  // An assertion of your own has failed: the run ends with these words.
-  virtual void broken(Text why) = 0;
-  // A line of the trace.
-  virtual void note(Text line) = 0;
-  // A situation that tests should meet. A sweep says how often it did.
-  virtual void reached(Text situation) = 0;
-
- protected:
-  ~Host() = default;
 };
 
-class Replica {
+// From Inspectable it has leads(), describe(), state() and explain(), which are worth overriding.
+class Replica : public Inspectable {
  public:
   using Node = Host::Node;
   using Text = Host::Text;
   using Duration = Host::Duration;
-
-  virtual ~Replica() = default;
 
   // A process has begun. `records` is its log: all that was ever durable, and maybe more.
   virtual void start(Host&, std::span<const Text> records) = 0;
@@ -117,16 +105,6 @@ class Replica {
   virtual void on_timer(Host&) {}
   // The first `appends` appends of this life are on the disk.
   virtual void on_durable(Host&, std::uint64_t /*appends*/) {}
-
-  // ---- optional: for tests
-  // The term in which this replica leads, or 0: some faults look for the leader.
-  virtual std::uint64_t leads() const { return 0; }
-  // Where it stands, in one line. The trace shows it whenever it changes.
-  virtual std::string describe() const { return {}; }
-  // What it holds: the same on all nodes once nothing is under way.
-  virtual std::string state() const { return {}; }
-  // A message in a few words, for traces.
-  virtual std::string explain(Text message) const { return std::string(message); }
 };
 
 }  // namespace quorate

@@ -1,0 +1,56 @@
+// Your replication code as bytes: its own frames on sockets, its own format in a file.
+//
+// For code whose framing and recovery should meet short writes, flipped bits and torn pages.
+// quorate/replica.h does all that for you, and is the easier way to test a protocol.
+//
+// A Server does no I/O but through its Env. Each call is one turn. Nothing else may reach it: no
+// other clock, socket, file, thread or source of chance. Then a run repeats, to the last byte.
+// Unlike a Replica's messages, what it writes leaves at once, whether its disk has synced or not.
+//
+// Clients speak RESP2, as those of Redis do (quorate/resp.h).
+#pragma once
+
+#include <quorate/env.h>
+#include <quorate/hooks.h>
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+
+namespace quorate {
+
+class Server : public Inspectable {
+ public:
+  // A process has begun. Its file has what an earlier one left, which need not be durable yet.
+  virtual void start(Env& env) = 0;
+  // Another node or a client has connected.
+  virtual void accepted_peer(Env& env, SocketId socket) = 0;
+  virtual void accepted_client(Env& env, SocketId socket) = 0;
+  // The outcome of Sockets::dial(). The socket has to be closed in either case.
+  virtual void dialed(Env& env, SocketId socket, bool established) = 0;
+  virtual void readable(Env& env, SocketId socket) = 0;
+  virtual void writable(Env& env, SocketId socket) = 0;
+  // The outcome of Disk::start_sync(). After a failure later syncs lie, as on Linux: halt.
+  virtual void synced(Env& env, bool succeeded) = 0;
+  // next_deadline() has come.
+  virtual void time_passed(Env& /*env*/) {}
+  // A spurious wake-up.
+  virtual void woken(Env& /*env*/) {}
+
+  // These two are asked after each turn.
+  virtual Time next_deadline() const { return Time::never(); }
+  // True ends the process. The simulator starts a new one after a while.
+  virtual bool halted() const { return false; }
+};
+
+// What a Server is constructed from.
+struct ServerSettings {
+  NodeId id;
+  std::uint32_t members = 0;  // their ids are 1 to `members`
+  std::uint64_t seed = 0;     // for its random numbers: another one for each node and each start
+  TestHooks* test = nullptr;  // set by test_main(), sweep() and serve(); outlives the server
+};
+
+using ServerMaker = std::function<std::unique_ptr<Server>(const ServerSettings&)>;
+
+}  // namespace quorate
