@@ -1,12 +1,36 @@
 #include "core/env/driver.h"
 
 #include <algorithm>
+#include <limits>
+#include <string>
 #include <utility>
 
 #include "core/base/check.h"
+#include "core/env/info.h"
+#include "core/protocol/cluster_number.h"
 #include "core/wire/frame.h"
 
 namespace quorate {
+
+namespace {
+
+constexpr std::size_t kLeastRoom = 256;
+
+// Was that decided about bytes that the disk has refused, from that LSN on? A state that was built
+// anew stays so, and builds up again.
+bool is_undone(const Fact& fact, Lsn refused) {
+  switch (fact.kind) {
+    case FactKind::appended:
+    case FactKind::snapshot_taken:
+    case FactKind::log_cut:
+    case FactKind::generation_entered: return true;
+    case FactKind::shipped:
+    case FactKind::reshipped: return fact.a >= fact.lsn.value() && fact.a >= refused.value();
+    default: return false;
+  }
+}
+
+}  // namespace
 
 Driver::Driver(const NodeConfig& config, const Rules& rules, std::vector<std::string> addresses,
                DriverStorage storage)
@@ -195,6 +219,408 @@ void Driver::halt(Env& env) {
   dirty_.clear();
   resumed_.clear();
   facts_on_disk_ = 0;
+}
+
+// ---- hellos: a peer is a member of our cluster, and the one that we dialed
+
+Message Driver::hello() const { return {config_.id, node_->log().generation(), node_->hello()}; }
+
+bool Driver::take_hello(Env& env, Connection& connection, const Message& message) {
+  const auto* hello = std::get_if<Hello>(&message.body);
+  if (hello == nullptr || message.from.is_none()) return false;
+  if (!is_welcome(connection, message.from, *hello)) {
+    // Who has dialed learns from our hello what is wrong. A new connection takes it, or it is lost.
+    if (!connection.peer.is_none()) return false;
+    scratch_.clear();
+    encode_frame(this->hello(), {}, scratch_);
+    [[maybe_unused]] const auto sent = env.sockets.write(connection.socket, scratch_);
+    return false;
+  }
+  if (Connection* before = connections_.of_peer(message.from)) drop(env, *before);
+  connections_.name(connection, message.from);
+  tell(PeerConnected{message.from, message.generation, *hello});
+  return true;
+}
+
+bool Driver::is_welcome(const Connection& connection, NodeId from, const Hello& hello) {
+  const std::uint64_t ours = std::get<Hello>(this->hello().body).cluster;
+  if (!is_one_cluster(hello.cluster, ours)) {
+    effects_.note(FactKind::foreign_cluster, from, Lsn(), hello.cluster, ours);
+    return false;
+  }
+  if (from.value() > config_.members) return false;
+  const bool is_dialed = connection.peer.is_none() || connection.peer == from;
+  const bool concerns_us = config_.elects() || config_.is_leader() || from == NodeConfig::leader();
+  if (is_dialed && concerns_us && from != config_.id) return true;
+  effects_.note(FactKind::misplaced, from, Lsn(), connection.peer.value(), config_.id.value());
+  return false;
+}
+
+// ---- input from peers and clients
+
+// Frame after frame. Less than one may be left.
+void Driver::take_frames(Env& env, Connection& connection) {
+  while (!connection.in.empty()) {
+    const FrameScan scan = scan_frame(connection.in.bytes());
+    if (scan.status == FrameStatus::incomplete) return;
+    if (scan.status == FrameStatus::damaged) {
+      damaged_frame(env, connection);
+      continue;
+    }
+    if (connection.kind == ConnectionKind::pending) {
+      if (!take_hello(env, connection, scan.message)) return drop(env, connection);
+    } else {
+      tell(PeerSaid{connection.peer, scan.message, scan.records});
+    }
+    connection.in.consume(scan.size);
+  }
+}
+
+void Driver::read_from(Env& env, Connection& connection) {
+  if (!node_ || connection.kind == ConnectionKind::dialing) return;
+  if (connection.kind == ConnectionKind::client)
+    hear_client(env, connection);
+  else
+    hear_peer(env, connection);
+}
+
+// All that has come, or up to where the connection is dropped.
+void Driver::hear_peer(Env& env, Connection& connection) {
+  static_assert(frame_format::kMaxFrame < kMaxBuffered, "there is room for a frame");
+  for (bool had_all = false; !had_all && connection.kind != ConnectionKind::unused;) {
+    const Result<Taken> got = env.sockets.read(connection.socket, connection.in.room(kLeastRoom));
+    if (!got) {
+      if (got.error() != ErrorKind::would_block) drop(env, connection);
+      return;
+    }
+    connection.in.added(got.value().bytes);
+    had_all = got.value().is_all;
+    take_frames(env, connection);
+    most_buffered_ = std::max(most_buffered_, connection.in.size());
+  }
+}
+
+void Driver::hear_client(Env& env, Connection& connection) {
+  bool had_all = false;
+  while (connection.kind != ConnectionKind::unused && !connection.ends) {
+    if (connection.in.size() >= kMaxBuffered) return;
+    // One that doesn't take its answers, or has enough under way, is not read from.
+    connection.held =
+        connection.unanswered >= kMaxUnanswered || connection.out.size() >= kMaxAnswers ||
+        (connection.waits &&
+         (connection.in.size() >= kMaxWaiting || connection.arrivals.size() >= kMaxArrivals));
+    if (connection.held || had_all) return;
+    std::span<Byte> room = connection.in.room(kLeastRoom);
+    if (connection.waits)
+      room = room.first(std::min(room.size(), kMaxWaiting - connection.in.size()));
+    const Result<Taken> got = env.sockets.read(connection.socket, room);
+    if (!got) {
+      const bool is_over = got.error() != ErrorKind::would_block;
+      // One that has said all may wait for answers still, or for its turn to ask: then it is looked
+      // at again.
+      connection.held = is_over && (connection.unanswered > 0 || connection.waits);
+      connection.ends = is_over && !connection.held && !connection.out.empty();
+      if (connection.ends)
+        mark(connection);
+      else if (is_over && !connection.held)
+        drop(env, connection);
+      return;
+    }
+    connection.in.added(got.value().bytes);
+    had_all = got.value().is_all;
+    take_what_came(connection);
+    most_buffered_ = std::max(most_buffered_, connection.in.size());
+  }
+}
+
+void Driver::damaged_frame(Env& env, Connection& connection) {
+  effects_.note(FactKind::frame_damaged, connection.peer, Lsn());
+  if (rules_->closes_on_damaged_head())
+    drop(env, connection);
+  else
+    connection.in.consume(1);  // a mistake: looks for the next frame inside the broken one
+}
+
+// What was to go out on a connection that is over must not go out on the next one.
+void Driver::forget_sends(NodeId peer) {
+  const auto is_to = [peer](const Send& send) { return send.to == peer; };
+  std::erase_if(effects_.sends, is_to);
+}
+
+// What has to wait for its turn does so from now on.
+void Driver::take_what_came(Connection& connection) {
+  connection.waits = take_requests(connection);
+  if (!connection.waits) return;
+  const std::uint64_t come = connection.taken + connection.in.size();
+  if (connection.arrivals.empty() || connection.arrivals.back().up_to < come)
+    connection.arrivals.push_back({come, now_});
+}
+
+// Whether one that has come whole waits for those before it.
+bool Driver::take_requests(Connection& connection) {
+  RespArguments arguments;
+  while (connection.kind == ConnectionKind::client && !connection.ends && !connection.in.empty()) {
+    if (connection.unanswered >= kMaxUnanswered) return true;
+    if (!may_ask(connection)) {  // goes on when it has been flushed
+      mark(connection);
+      return true;
+    }
+    const RequestScan scan = scan_request(connection.in.bytes(), arguments);
+    scratch_.clear();
+    if (scan.status == RespStatus::incomplete) {
+      connection.in.consume(scan.consumed);  // empty ones, that nobody answers
+      connection.taken += scan.consumed;
+      if (connection.in.size() < kMaxBuffered) return false;
+      encode_error(scratch_, "ERR Protocol error: the request is too large");
+    } else if (scan.status == RespStatus::malformed) {
+      encode_error(scratch_, "ERR Protocol error: " + std::string(scan.reason));
+    } else {
+      const Command command = understand(connection, arguments);
+      if (connection.unanswered > 0 && must_wait(connection, command)) return true;
+      take_request(connection, command, scan.consumed);
+      connection.in.consume(scan.consumed);
+      connection.taken += scan.consumed;
+      if (!connection.in.empty() && !rules_->keeps_requests_behind()) connection.in.clear();
+      continue;
+    }
+    if (connection.unanswered > 0) return true;
+    connection.out.append(scratch_);
+    connection.ends = true;
+    mark(connection);
+  }
+  return false;
+}
+
+// Answers leave in the order of their requests: all but a write waits for the writes before. An
+// elected leader reads only when a majority has confirmed it, and would show a write behind the
+// read: so that one waits, too. A read behind one that the node has just answered need not, as long
+// as there is room for the values of both.
+bool Driver::must_wait(const Connection& connection, const Command& command) const {
+  if (command.kind != CommandKind::request) return true;
+  if (command.request == RequestKind::get && connection.reads && has_answered_last(connection) &&
+      connection.out.size() + effects_.values.size() < kMaxAnswers)
+    return false;
+  if (node_->is_crowded(command.key.size() + command.value.size())) return true;
+  const bool is_behind_read = connection.reads && config_.elects();
+  return (command.request == RequestKind::get || is_behind_read) && rules_->reads_wait_for_writes();
+}
+
+// In this turn, and the answer is about to leave.
+bool Driver::has_answered_last(const Connection& connection) const {
+  if (effects_.replies.empty()) return false;
+  const Reply& last = effects_.replies.back();
+  return last.client.value() == connection.socket.value() && last.sequence == connection.requests;
+}
+
+// How long ago had the next `size` bytes come? Those that need not wait come just now.
+Duration Driver::waited(Connection& connection, std::size_t size) const {
+  auto& arrivals = connection.arrivals;
+  const std::uint64_t end = connection.taken + size;
+  const auto at = std::find_if(arrivals.begin(), arrivals.end(),
+                               [end](const Connection::Arrival& a) { return a.up_to >= end; });
+  const Duration waited = at == arrivals.end() ? Duration() : now_ - at->at;
+  arrivals.erase(arrivals.begin(), at != arrivals.end() && at->up_to == end ? at + 1 : at);
+  return waited;
+}
+
+// What waits to be told, to this client or in this turn to all, has a bound.
+bool Driver::may_ask(const Connection& connection) const {
+  return connection.out.size() < kMaxAnswers && effects_.values.size() < kMaxAnswers &&
+         effects_.payloads.size() < kMaxAnswers;
+}
+
+// What it answers is in scratch_.
+Command Driver::understand(const Connection& connection, const RespArguments& arguments) {
+  const Command command = read_command(arguments, connection.version, scratch_);
+  if (command.once.is_none() || config_.elects()) return command;
+  encode_error(scratch_, "ERR ONCE needs the profile replicated_log");
+  return {};
+}
+
+// What understand() has answered is in scratch_.
+void Driver::take_request(Connection& connection, const Command& command, std::size_t size) {
+  const Duration waited = connection.arrivals.empty() ? Duration() : this->waited(connection, size);
+  if (command.kind == CommandKind::request) {
+    ++connection.requests;
+    ++connection.unanswered;
+    connection.reads = command.request == RequestKind::get;
+    return tell(ClientRequest{ClientId(connection.socket.value()), connection.requests,
+                              command.request, command.key, command.value, command.from,
+                              command.once, waited});
+  }
+  if (command.kind == CommandKind::info) encode_bulk(scratch_, info_text(*node_));
+  if (command.kind == CommandKind::hello) {
+    connection.version = command.version;
+    write_hello(*node_, connection.socket.value(), command.version, scratch_);
+  }
+  connection.out.append(scratch_);
+  connection.ends = command.kind == CommandKind::quit;
+  mark(connection);
+}
+
+// ---- the end of a turn: append, send, answer, sync
+
+void Driver::append(Env& env) {
+  const Wal& wal = node_->log().wal();
+  const Status appended = env.disk.append(wal.bytes(written_, wal.end()));
+  if (!appended) return append_refused(appended.error());
+  written_ = wal.end();
+  facts_on_disk_ = effects_.facts.size();
+}
+
+void Driver::encode(const Send& send, Connection& connection) {
+  const bool has_payload = send.payload_size > 0;
+  if (connection.out.size() < kMaxAnswers ||
+      !(has_payload || std::holds_alternative<Confirm>(send.message.body)))
+    return encode_frame(
+        send.message,
+        has_payload ? ByteSpan(effects_.payloads).subspan(send.payload_at, send.payload_size)
+                    : node_->log().wal().bytes(send.from_byte, send.to_byte),
+        connection.out);
+  // Nobody keeps more for a peer that takes it slowly. A part of a snapshot is asked for again, and
+  // so is whether we still lead; of a client's request the time ends, as if it had been lost on its
+  // way.
+  const auto* answer = std::get_if<Forwarded>(&send.message.body);
+  if (answer == nullptr) return;
+  Message busy = send.message;
+  busy.body = Forwarded{answer->ticket, ReplyKind::busy, 0};
+  encode_frame(busy, {}, connection.out);
+}
+
+void Driver::send(const Send& send) {
+  Connection* connection = connections_.of_peer(send.to);
+  if (connection == nullptr) return;
+  encode(send, *connection);
+  mark(*connection);
+}
+
+void Driver::send_all() {
+  for (const Send& message : effects_.sends) send(message);
+  effects_.sends.clear();
+}
+
+void Driver::answer(Connection& connection, ByteSpan bytes) {
+  connection.out.append(bytes);
+  mark(connection);
+  --connection.unanswered;
+}
+
+void Driver::reply(const Reply& reply) {
+  Connection* connection = connections_.find(SocketId(reply.client.value()));
+  if (connection == nullptr || connection->kind != ConnectionKind::client) return;
+  ByteSpan text = as_bytes(kRespOk);
+  if (reply.kind != ReplyKind::ok) {
+    scratch_.clear();
+    write_reply(reply, effects_.values, addresses_, connection->version, scratch_);
+    text = scratch_;
+  }
+  if (reply.sequence != connection->requests - connection->unanswered + 1 &&
+      rules_->answers_in_order()) {
+    effects_.note(FactKind::answer_kept, NodeId(), Lsn(), reply.sequence, reply.client.value());
+    connection->early.push_back({reply.sequence, Bytes(text.begin(), text.end())});
+    return;
+  }
+  answer(*connection, text);
+  while (!connection->early.empty()) {
+    const std::uint64_t due = connection->requests - connection->unanswered + 1;
+    const auto at = std::find_if(connection->early.begin(), connection->early.end(),
+                                 [due](const Connection::Answer& a) { return a.request == due; });
+    if (at == connection->early.end()) return;
+    answer(*connection, at->bytes);
+    connection->early.erase(at);
+  }
+}
+
+void Driver::reply_all() {
+  for (const Reply& answer : effects_.replies) reply(answer);
+  effects_.replies.clear();
+}
+
+void Driver::flush(Env& env, Connection& connection) {
+  while (!connection.out.empty()) {
+    const Result<std::size_t> sent = env.sockets.write(connection.socket, connection.out.bytes());
+    if (!sent) {
+      most_buffered_ = std::max(most_buffered_, connection.out.size());
+      if (sent.error() != ErrorKind::would_block) return drop(env, connection);
+      if (connection.out.size() > kMaxBuffered) return drop(env, connection);  // it never reads
+      return;
+    }
+    if (!rules_->keeps_unsent_bytes()) {
+      connection.out.clear();
+      return;
+    }
+    connection.out.consume(sent.value());
+  }
+  if (connection.ends) {
+    drop(env, connection);
+  } else if (connection.held || (connection.kind == ConnectionKind::client &&
+                                 connection.unanswered == 0 && !connection.in.empty())) {
+    push(resumed_, slot_of(connection.socket));
+  }
+}
+
+void Driver::flush(Env& env) {
+  for (std::size_t i = 0; i < dirty_.size(); ++i) {
+    Connection& connection = connections_.at_slot(dirty_[i]);
+    connection.dirty = false;
+    if (connection.kind != ConnectionKind::unused) flush(env, connection);
+  }
+  dirty_.clear();
+}
+
+void Driver::perform(Env& env) {
+  if (!effects_.halt && node_->log().wal().end() != written_) append(env);
+  if (effects_.halt) return halt(env);
+  if (!effects_.drop_head.is_none()) [[unlikely]] {
+    env.disk.drop(effects_.drop_head);
+    effects_.drop_head = ByteCount();
+  }
+  if (!effects_.sends.empty()) send_all();
+  if (!effects_.replies.empty()) reply_all();
+  // Always: what was answered to a peer alone, or to nobody, has left no reply behind.
+  effects_.values.clear();
+  effects_.payloads.clear();
+  if (!effects_.dials.empty()) dial_wanted(env);
+  if (!effects_.hang_ups.empty()) hang_up(env);
+  if (!dirty_.empty()) flush(env);
+}
+
+void Driver::end_turn(Env& env) {
+  if (gathering_ || !node_ || halted_) return;
+  if (!told_ && dirty_.empty()) return;  // nothing has come of it, of half a frame for instance
+  int rounds = 0;
+  do {
+    node_->step(now_, TurnEnded{}, effects_);
+    told_ = false;
+    perform(env);
+    if (!resumed_.empty() && ++rounds < kMostRounds) resume(env);
+  } while ((told_ || !dirty_.empty()) && !halted_);
+  facts_on_disk_ = 0;
+  if (halted_ || syncing_ || durable_ >= written_) return;
+  syncing_ = true;
+  sync_covers_ = written_;
+  env.disk.start_sync();
+}
+
+// ---- a disk that takes no more
+
+// What rests on the refused bytes must not leave, and what was noted of them has not happened.
+void Driver::append_refused(ErrorKind why) {
+  const auto noted = static_cast<std::ptrdiff_t>(effects_.facts.size());
+  if (why == ErrorKind::disk_full)
+    node_->step(now_, AppendRefused{written_}, effects_);
+  else
+    node_->step(now_, SyncFailed{}, effects_);
+  std::erase_if(effects_.sends, [this](const Send& send) { return send.to_byte > written_; });
+  Facts& facts = effects_.facts;
+  const auto begin = facts.begin() + static_cast<std::ptrdiff_t>(facts_on_disk_);
+  const auto end = facts.begin() + noted;
+  Lsn refused = Lsn(std::numeric_limits<std::uint64_t>::max());
+  for (auto fact = begin; fact != end; ++fact)
+    if (fact->kind == FactKind::appended) refused = std::min(refused, fact->lsn);
+  facts.erase(
+      std::remove_if(begin, end, [refused](const Fact& fact) { return is_undone(fact, refused); }),
+      end);
 }
 
 }  // namespace quorate

@@ -104,7 +104,7 @@ class Wal {
   // Requires snapshot().lsn <= keep <= last_lsn().
   void cut(Lsn keep, Lsn restore_until);
 
-  // ---- snapshots (wal_snapshot.cc)
+  // ---- snapshots
 
   // The newest that is whole.
   const SnapshotId& snapshot() const { return snapshot_.id; }

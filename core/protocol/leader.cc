@@ -6,6 +6,29 @@
 
 namespace quorate {
 
+namespace {
+
+void answer_now(const ClientRequest& event, const WriteResult& with, Effects& out) {
+  out.reply({event.client, event.sequence, with.kind, with.count, 0, 0});
+}
+
+void refuse(const ClientRequest& event, const WriteResult& why, Effects& out) {
+  out.note(FactKind::request_refused, NodeId(), Lsn(), static_cast<std::uint64_t>(why.kind),
+           event.client.value());
+  answer_now(event, why, out);
+}
+
+// Is a record of that request in the log, and not applied yet?
+bool is_under_way(const ReplicatedLog& log, const Once& once) {
+  for (Lsn lsn = log.applied().next(); lsn <= log.last(); lsn = lsn.next()) {
+    const RecordView record = log.wal().record(lsn);
+    if (record.client == once.client && record.sequence == once.sequence) return true;
+  }
+  return false;
+}
+
+}  // namespace
+
 Leader::Leader(const NodeConfig& config) : self_(config.id) {
   for (std::uint32_t n = 1; n <= config.members; ++n)
     if (NodeId(n) != self_) progress_.emplace_back().node = NodeId(n);
@@ -198,6 +221,318 @@ void Leader::append_refused(NodeState& node, Effects& out) {
         std::min(follower.shipped, std::max(follower.shipped_before, follower.next.prev()));
   }
   pending_.refuse_after(node.log.last(), out);
+}
+
+// ---- client requests
+
+void Leader::request(NodeState& node, Time now, const ClientRequest& event, Effects& out) {
+  if (!serving_) return refuse(event, {ReplyKind::loading, 0}, out);
+  const bool is_read = event.kind == RequestKind::get;
+  if (is_read && (!node.config.elects() || leadership_.has_led_since(now, event.waited)))
+    return node.read(event.client, event.sequence, event.key, out);
+  if (!event.once.is_none() && answer_repeat(node, event, out)) return;
+  if (pending_.size() + leadership_.waiting() >= node.config.max_waits)
+    return refuse(event, {ReplyKind::busy, 0}, out);
+  if (is_read) return leadership_.read(node, event, now);
+  write(node, now, event, out);
+}
+
+// What the table says is committed, so it may be told at once, whoever leads by now. A write that
+// is in the log and not committed yet is appended once more: whichever record is applied first
+// takes effect, and both are answered alike.
+bool Leader::answer_repeat(const NodeState& node, const ClientRequest& event, Effects& out) const {
+  const Sessions& sessions = node.log.sessions();
+  const Sessions::Session* const session = sessions.find(event.once.client);
+  switch (sessions.judge(*node.rules, event.once, session)) {
+    case OnceVerdict::applies: break;
+    case OnceVerdict::repeats:
+      out.note(FactKind::answered_again, NodeId(), session->lsn, 0, event.client.value());
+      answer_now(event, session->result, out);
+      return true;
+    case OnceVerdict::older: refuse(event, {ReplyKind::old_sequence, 0}, out); return true;
+    case OnceVerdict::unknown:
+      refuse(event, {ReplyKind::no_session, sessions.dropped_up_to().value()}, out);
+      return true;
+  }
+  if (!node.rules->answers_uncommitted_repeat() || !is_under_way(node.log, event.once))
+    return false;
+  const bool counts = event.kind != RequestKind::set;
+  answer_now(event, {counts ? ReplyKind::count : ReplyKind::ok, 1}, out);
+  return true;
+}
+
+void Leader::write(NodeState& node, Time now, const ClientRequest& event, Effects& out) {
+  Op op = Op::set;
+  Bytes cas;
+  std::string_view value = event.value;
+  if (event.kind == RequestKind::del) op = Op::del;
+  if (event.kind == RequestKind::cas) {
+    op = Op::cas;
+    encode_cas({event.from, event.value}, cas);
+    value = as_text(cas);
+  }
+  // Whose it is: see record_format.h.
+  const Once whose = node.config.elects() ? event.once : Once{event.client, event.sequence};
+  const Lsn lsn = node.log.append(whose.client, whose.sequence, op, event.key, value);
+  out.note(FactKind::appended, NodeId(), lsn, node.log.generation().value());
+  pending_.push({lsn, node.began(now, event), event.client, event.sequence, op != Op::set});
+}
+
+bool Leader::answer_reads(NodeState& node, Effects& out) {
+  constexpr std::size_t kMostValues = std::size_t{1} << 20;  // bytes, beside one more value
+  const std::size_t confirmed = leadership_.confirmed_reads(node);
+  std::size_t answered = 0;
+  for (; answered < confirmed && out.values.size() < kMostValues; ++answered) {
+    const Leadership::Read& waited = leadership_.reads()[answered];
+    node.read(waited.client, waited.sequence, waited.key, out);
+  }
+  if (answered == 0) return confirmed == 0;
+  leadership_.drop_first(answered);
+  out.note(FactKind::reads_confirmed, NodeId(), node.high_water_mark, 0, answered);
+  return answered == confirmed;
+}
+
+// ---- ships, at the end of each turn
+
+bool Leader::window_is_open(const NodeState& node, const Progress& follower) const {
+  const Wal& wal = node.log.wal();
+  const auto end = [&wal](Lsn lsn) { return lsn > wal.base() ? wal.end_of(lsn) : wal.begin(); };
+  const Lsn out = std::max(follower.next.prev(), follower.match);
+  // What was dropped for a snapshot is still on its way, and nobody knows how much that was.
+  if (follower.match < wal.base()) return false;
+  return end(out) - end(follower.match) < node.config.window_bytes;
+}
+
+void Leader::ship(NodeState& node, Time now, Progress& follower, Effects& out) {
+  if (follower.next <= node.log.wal().base()) return offer(node, now, follower, out);
+  if (follower.state == Progress::State::probing) {
+    if (!follower.asked) ship_run(node, now, follower, out);
+    follower.asked = true;
+  } else if (follower.state == Progress::State::streaming) {
+    while (follower.next <= node.log.last() && window_is_open(node, follower))
+      ship_run(node, now, follower, out);
+  }
+}
+
+// What it lacks is in our log no more.
+void Leader::offer(NodeState& node, Time now, Progress& follower, Effects& out) {
+  using State = Progress::State;
+  if (follower.state != State::probing && follower.state != State::streaming) return;
+  if (!node.rules->offers_snapshot()) {  // a mistake: as if it had all that
+    follower.next = node.log.wal().base().next();
+    follower.asked = false;
+    return;
+  }
+  offer_snapshot(node, now, follower.node, false, out);
+  follower.state = State::installing;
+  follower.asked_at = Lsn();  // the answer is one to the offer
+  follower.shipped = std::max(follower.shipped, node.log.wal().snapshot().lsn);
+}
+
+bool Leader::moves_snapshot() const {
+  if (adoption_ && adoption_->takes_snapshot()) return true;
+  return std::any_of(progress_.begin(), progress_.end(), [](const Progress& follower) {
+    return follower.state == Progress::State::installing;
+  });
+}
+
+void Leader::ship_run(NodeState& node, Time now, Progress& follower, Effects& out) {
+  const Wal& wal = node.log.wal();
+  const Lsn first = follower.next;
+  const bool empty = first > wal.last_lsn();
+  const Lsn last = empty ? first.prev() : wal.run_from(first, node.config.ship_bytes);
+  const auto records = static_cast<std::uint32_t>(last.value() + 1 - first.value());
+  const Ship ship{first.prev(),      wal.generation_at(first.prev()),
+                  generation_start_, node.high_water_mark,
+                  wal.last_lsn(),    records};
+  if (empty)
+    node.send(follower.node, ship, now, out);
+  else
+    node.send(follower.node, ship, now, out, wal.begin_of(first), wal.end_of(last));
+  const bool again = first <= follower.shipped && !empty;
+  out.note(again ? FactKind::reshipped : FactKind::shipped, follower.node, first, last.value(),
+           static_cast<std::uint64_t>(needed(node)));
+  follower.asked_at = first.prev();
+  follower.next = last.next();
+  follower.shipped = std::max(follower.shipped, last);
+}
+
+void Leader::ship_again_from(Progress& follower, Lsn lsn) {
+  follower.next = lsn;
+  follower.asked = false;
+}
+
+void Leader::turn_ended(NodeState& node, Time now, Effects& out) {
+  if (announced_)
+    for (Progress& follower : progress_) {
+      follower.shipped_before = follower.shipped;
+      if (!has_all(node, follower)) ship(node, now, follower, out);
+    }
+  Time waits_until = Time::never();
+  if (!pending_.empty()) {
+    pending_.answer(*node.rules, node.high_water_mark, {}, out);
+    waits_until = pending_.deadline(*node.rules, node.config.write_timeout, node.woken_last);
+  }
+  if (node.config.elects()) {
+    if (leadership_.waiting() > 0) {
+      leadership_.turn_ended(node, now, out);
+      if (!answer_reads(node, out)) waits_until = now;  // the rest in a turn of its own
+    }
+    waits_until = std::min(waits_until, leadership_.reads_deadline(node));
+  }
+  node.deadlines.set(DeadlineName::quorum_wait, waits_until);
+}
+
+// ---- messages from followers
+
+void Leader::message(NodeState& node, Time now, const PeerSaid& event, Effects& out) {
+  const ByteCount before = node.log.wal().end();
+  if (const auto* said = std::get_if<Ack>(&event.message.body)) {
+    ack(node, now, event, *said, out);
+    if (node.config.elects()) leadership_.heard(event.peer, now);
+  } else if (const auto* give = std::get_if<Give>(&event.message.body)) {
+    leadership_.heard(event.peer, now);
+    if (restore_ && restore_->given(node, now, event, *give, out)) begin_generation(node, now, out);
+    if (adoption_ && adoption_->given(node, now, event, *give, out)) take_office(node, now, out);
+  } else if (const auto* chunk = std::get_if<Chunk>(&event.message.body)) {
+    leadership_.heard(event.peer, now);
+    if (adoption_ && adoption_->offered(node, now, event, *chunk, out)) take_office(node, now, out);
+  } else if (const auto* want = std::get_if<Want>(&event.message.body)) {
+    give_snapshot(node, now, event.peer, *want, false, out);
+    Progress& follower = progress(event.peer);
+    follower.shipped = std::max(follower.shipped, node.log.wal().snapshot().lsn);
+    leadership_.heard(event.peer, now);
+  } else if (const auto* confirmed = std::get_if<Confirmed>(&event.message.body)) {
+    leadership_.heard(event.peer, now);
+    leadership_.confirmed(event.peer, confirmed->round);
+  }
+  // However long the log is that it takes over: its time is over when nothing more of it comes.
+  if (adoption_ && node.log.wal().end() > before)
+    node.deadlines.set(DeadlineName::election, now + node.config.election_timeout);
+}
+
+void Leader::ack(NodeState& node, Time now, const PeerSaid& event, const Ack& ack, Effects& out) {
+  if (!announced_) return;
+  Progress& follower = progress(event.peer);
+  const AckVerdict verdict =
+      node.rules->judge_ack({ack, event.message.from, event.message.generation, event.peer,
+                             node.log.generation(), follower});
+  if (verdict == AckVerdict::counts)
+    ack_success(node, follower, ack.lsn, out);
+  else
+    ack_failure(node, now, follower, ack.lsn, verdict, out);
+}
+
+void Leader::ack_failure(NodeState& node, Time now, Progress& follower, Lsn lsn, AckVerdict verdict,
+                         Effects& out) {
+  switch (verdict) {
+    case AckVerdict::counts: break;
+    case AckVerdict::crc_failure:
+      out.note(FactKind::crc_failure_heard, follower.node, lsn);
+      if (node.rules->reships_after_crc_failure()) ship_again_from(follower, lsn);
+      break;
+    case AckVerdict::mismatch:
+      out.note(FactKind::mismatch_heard, follower.node, lsn);
+      // A full disk stays full: its pause goes on.
+      if (follower.state != Progress::State::no_space) follower.state = Progress::State::probing;
+      ship_again_from(follower, agreed(node.log.wal(), follower, lsn).next());
+      break;
+    case AckVerdict::no_space:
+      out.note(FactKind::no_space_heard, follower.node, lsn);
+      follower.state = Progress::State::no_space;
+      follower.next = std::min(lsn, node.log.last().next());
+      follower.retry_at = now + node.config.no_space_pause;
+      node.deadlines.bring_forward(DeadlineName::no_space, follower.retry_at);
+      break;
+    case AckVerdict::duplicate:
+      if (lsn == follower.match) ++follower.repeats;
+      [[fallthrough]];
+    case AckVerdict::stale_generation:
+    case AckVerdict::foreign:
+    case AckVerdict::never_shipped:
+      out.note(
+          FactKind::ack_refused, follower.node, lsn,
+          static_cast<std::uint64_t>(verdict) - static_cast<std::uint64_t>(AckVerdict::duplicate));
+      break;
+  }
+}
+
+Lsn Leader::agreed(const Wal& wal, const Progress& follower, Lsn answered) {
+  const Lsn there = std::min(answered, wal.last_lsn());
+  const Generation ours = wal.generation_at(there);
+  if (answered != follower.asked_at || ours.is_none()) return there;
+  // Its record there is of an older generation than ours, and so are all before it: ours of that
+  // generation are passed over at once, and not one by one.
+  const Lsn older = wal.last_of_generation(Generation(ours.value() - 1), there);
+  return there > wal.base() ? std::max(older, wal.base()) : older;
+}
+
+void Leader::ack_success(NodeState& node, Progress& follower, Lsn lsn, Effects& out) {
+  if (follower.state != Progress::State::absent) follower.state = Progress::State::streaming;
+  follower.asked_at = Lsn();
+  if (lsn > follower.match) follower.repeats = 0;
+  follower.match = std::max(follower.match, std::min(lsn, node.log.last()));
+  follower.next = std::max(follower.next, follower.match.next());
+  const auto acks = std::count_if(progress_.begin(), progress_.end(),
+                                  [lsn](const Progress& one) { return one.match >= lsn; });
+  out.note(FactKind::ack_counted, follower.node, lsn, 0, static_cast<std::uint64_t>(acks));
+  advance(node, out);
+}
+
+// ---- the high-water mark, and what follows from it
+
+Lsn Leader::on_quorum(const NodeState& node, int acks) const {
+  HeldLsns held;
+  for (const Progress& follower : progress_) held.add(node.rules->counted(follower));
+  const Lsn last = node.log.last();
+  if (!node.config.elects())
+    return node.rules->limited_by_leader(std::min(held.by(acks, last), last), node.log.durable());
+  held.add(node.rules->counts_itself(node.log.durable(), last));
+  const Lsn mark = std::min(held.by(acks + 1, last), last);
+  if (mark <= node.high_water_mark) return node.high_water_mark;
+  const bool counts =
+      node.rules->commits_by_count(node.log.wal().generation_at(mark), node.log.generation());
+  return counts ? mark : node.high_water_mark;
+}
+
+int Leader::acks_for(const NodeState& node, Lsn lsn) const {
+  int acks = 0;
+  for (const Progress& follower : progress_)
+    if (node.rules->counted(follower) >= lsn) ++acks;
+  return acks;
+}
+
+void Leader::advance(NodeState& node, Effects& out) {
+  if (!announced_) return;
+  const int acks = needed(node);
+  // Most acks come before the one that makes the quorum, or after it.
+  const bool may_rise = acks_for(node, node.high_water_mark.next()) >= acks;
+  const Lsn mark = may_rise ? on_quorum(node, acks) : node.high_water_mark;
+  if (mark > node.high_water_mark) {
+    node.high_water_mark = mark;
+    out.note(FactKind::quorum_reached, NodeId(), mark,
+             static_cast<std::uint64_t>(acks_for(node, mark)), static_cast<std::uint64_t>(acks));
+  }
+  const Lsn limit = node.rules->leader_applies(node.high_water_mark, node.log.last());
+  if (node.log.applied() < limit) apply(node, limit, out);
+  if (serving_) return;
+  // An elected leader's own first entry follows what its log held.
+  const Lsn awaited = node.config.elects() ? generation_start_.next() : generation_start_;
+  if (node.high_water_mark < awaited && node.rules->waits_for_quorum_at_start()) return;
+  serving_ = true;
+  out.note(FactKind::serving, NodeId(), generation_start_);
+}
+
+void Leader::apply(NodeState& node, Lsn limit, Effects& out) {
+  while (node.log.applied() < limit) {
+    const Applied applied = node.log.apply_next();
+    const Lsn lsn = node.log.applied();
+    out.note(FactKind::applied, NodeId(), lsn);
+    if (applied.verdict != OnceVerdict::applies)
+      out.note(FactKind::had_no_effect, NodeId(), lsn, static_cast<std::uint64_t>(applied.verdict));
+    pending_.applied(lsn, applied.result);
+    pending_.answer(*node.rules, node.high_water_mark, lsn, out);
+  }
 }
 
 }  // namespace quorate

@@ -80,7 +80,7 @@ class Node {
   void on(Time now, const ClientRequest& event, Effects& out);
   void turn_ended(Time now, Effects& out);
 
-  // ---- the profile replicated_log (node_elects.cc, node_forwards.cc)
+  // ---- the profile replicated_log
   template <class Happened>
   void step_elected(Time now, const Happened& happened, Effects& out) {
     const std::size_t replies = out.replies.size();

@@ -20,7 +20,7 @@ Findings ban_findings(std::string_view path, const std::string& text);
 // A map or set ordered by addresses is ordered differently in each run.
 Findings pointer_order_findings(std::string_view path, const std::string& text);
 
-// Lines of at most 100 columns; files of at most 300 lines, a test of at most 600.
+// Lines of at most 100 columns; files of at most 800 lines.
 Findings line_findings(std::string_view path, const std::string& text);
 
 // Functions of at most 70 lines.

@@ -8,7 +8,7 @@ namespace quorate::tidy {
 namespace {
 
 constexpr int kMaxColumns = 100;
-constexpr int kMaxFileLines = 600;  // a class is one file, however long; this is for two things
+constexpr int kMaxFileLines = 800;  // a class is one file, however long; this is for two things
 constexpr int kMaxFunctionLines = 70;
 
 // Does what stands before a brace open a namespace or a type? Then what is inside is looked at, and

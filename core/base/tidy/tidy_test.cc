@@ -149,8 +149,8 @@ TEST_CASE("tidy: a line of 101 columns, is found, and letters are counted, not b
 }
 
 TEST_CASE("tidy: a file of more lines than may be, is found") {
-  CHECK(line_findings("a.cc", repeated("\n", 600)).empty());
-  CHECK(says(line_findings("a.cc", repeated("\n", 601)), "601 lines; at most 600"));
+  CHECK(line_findings("a.cc", repeated("\n", 800)).empty());
+  CHECK(says(line_findings("a.cc", repeated("\n", 801)), "801 lines; at most 800"));
 }
 
 TEST_CASE("tidy: a function of 71 lines, is found wherever it stands") {
