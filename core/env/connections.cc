@@ -34,14 +34,6 @@ void Connections::name(Connection& connection, NodeId peer) {
   slot_of_peer_[peer.value()] = slot_of(connection.socket);
 }
 
-void Connections::clear() {
-  for (Connection& connection : by_slot_) {
-    connection.kind = ConnectionKind::unused;
-    connection.in.release();
-    connection.out.release();
-  }
-}
-
 Connection* Connections::to_peer(NodeId peer) {
   if (Connection* connection = of_peer(peer)) return connection;
   for (Connection& connection : by_slot_) {

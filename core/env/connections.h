@@ -18,9 +18,6 @@ class Connections {
   // Requires that there is no other.
   void name(Connection& connection, NodeId peer);
 
-  // None is left. Their buffers keep their storage, unless that is larger than most need.
-  void clear();
-
   // Null where there is none (any more).
   Connection* find(SocketId socket) {
     const std::uint32_t slot = slot_of(socket);

@@ -32,27 +32,8 @@ bool is_undone(const Fact& fact, Lsn refused) {
 
 }  // namespace
 
-Driver::Driver(const NodeConfig& config, const Rules& rules, std::vector<std::string> addresses,
-               DriverStorage storage)
-    : config_(config),
-      rules_(&rules),
-      kv_(std::move(storage.kv)),
-      effects_(std::move(storage.effects)),
-      connections_(std::move(storage.connections)),
-      dirty_(std::move(storage.dirty)),
-      resumed_(std::move(storage.resumed)),
-      scratch_(std::move(storage.scratch)),
-      addresses_(std::move(addresses)) {}
-
-DriverStorage Driver::give_storage() {
-  effects_.clear();
-  connections_.clear();
-  dirty_.clear();
-  resumed_.clear();
-  scratch_.clear();
-  return {std::move(effects_), std::move(connections_), std::move(dirty_),
-          std::move(resumed_), std::move(scratch_),     node_ ? node_->give_kv() : std::move(kv_)};
-}
+Driver::Driver(const NodeConfig& config, const Rules& rules, std::vector<std::string> addresses)
+    : config_(config), rules_(&rules), addresses_(std::move(addresses)) {}
 
 // ---- start
 
@@ -74,7 +55,6 @@ void Driver::start(Env& env) {
 void Driver::start_node(Env& env) {
   node_.emplace(config_, *rules_, std::move(found_->first), found_->second);
   found_.reset();
-  node_->reuse(std::move(kv_));
   node_->start(now_, effects_);
   told_ = true;
   // Whoever came before we were ready has been kept waiting.

@@ -28,17 +28,6 @@
 
 namespace quorate {
 
-// What a driver has had its lists and buffers in, with nothing in it. A simulator starts thousands
-// of drivers a second, and the next one that gets it need not ask for so much memory again.
-struct DriverStorage {
-  Effects effects;
-  Connections connections;
-  std::vector<std::uint32_t> dirty;
-  std::vector<std::uint32_t> resumed;
-  Bytes scratch;
-  Kv kv;
-};
-
 class Driver {
  public:
   // A client may have so many writes under way on one connection before it is made to wait.
@@ -61,8 +50,7 @@ class Driver {
 
   // `rules` must outlive the driver and its copies. Who must ask another node is told where that
   // one's clients find it: node n is at addresses[n - 1], where that is known.
-  Driver(const NodeConfig& config, const Rules& rules, std::vector<std::string> addresses = {},
-         DriverStorage storage = {});
+  Driver(const NodeConfig& config, const Rules& rules, std::vector<std::string> addresses = {});
 
   // Reads the log, and starts the node as soon as what it found is durable: bytes that a crashed
   // process had not synced may be in the file and still be lost.
@@ -88,9 +76,6 @@ class Driver {
     gathering_ = false;
     end_turn(env);
   }
-
-  // Ends the driver: no other call may follow.
-  DriverStorage give_storage();
 
   Time next_deadline() const {
     if (!node_ || halted_) return Time::never();
@@ -173,7 +158,6 @@ class Driver {
   NodeConfig config_;
   const Rules* rules_;
   std::optional<Node> node_;
-  Kv kv_;                                             // for the node to come
   std::optional<std::pair<Wal, WalRecovery>> found_;  // read, not durable yet
   Time now_;                                          // of the present turn
   Effects effects_;

@@ -422,15 +422,3 @@ TEST_CASE("driver: INFO, tells how the node stands") {
     CHECK(info.find(std::string(line) + "\r\n") != std::string::npos);
   }
 }
-
-TEST_CASE("driver: one that gets the storage of another, finds nothing in it") {
-  LeaderStage leader;
-  leader.asks(leader.client(11), set("k", "v") + "PING\r\nGE");  // two wait, and a part of a third
-  DriverStage next{NodeConfig()};
-  next.driver = Driver(NodeConfig(), sound_rules(), {}, leader.driver.give_storage());
-  next.driver.start(next.env);
-  next.driver.synced(next.env, true);
-  next.asks(next.client(11), "PING\r\n");
-  CHECK(next.at(SocketId(11)).out == "+PONG\r\n");
-  CHECK(next.world.sockets.size() == 1);
-}

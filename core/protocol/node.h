@@ -65,10 +65,6 @@ class Node {
   // leader alone does.
   Lsn high_water_mark() const { return state_.high_water_mark; }
 
-  // Memory for the state of a node that comes after this one (Kv).
-  Kv give_kv() { return state_.log.give_kv(); }
-  void reuse(Kv cleared) { state_.log.reuse(std::move(cleared)); }
-
  private:
   void on(Time now, const PeerConnected& event, Effects& out);
   void on(Time now, const PeerGone& event, Effects& out);

@@ -75,8 +75,6 @@ class ReplicatedLog {
     return machine_.apply(wal_.record(applied_), asks_sessions);
   }
   void apply_again(const RecordView& record) { machine_.apply(record); }
-  Kv give_kv() { return machine_.give_kv(); }
-  void reuse(Kv cleared) { machine_.reuse(std::move(cleared)); }
 
  private:
   void rebuild(Lsn up_to);

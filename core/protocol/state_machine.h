@@ -4,8 +4,6 @@
 // the same state. Without sessions (profile ack_quorum) each record takes effect.
 #pragma once
 
-#include <utility>
-
 #include "core/protocol/kv.h"
 #include "core/protocol/sessions.h"
 
@@ -35,14 +33,6 @@ class StateMachine {
   }
 
   const Kv& kv() const { return kv_; }
-  // Ends it: the memory of its keys and values is for another one, if that holds nothing yet.
-  Kv give_kv() {
-    kv_.clear();
-    return std::move(kv_);
-  }
-  void reuse(Kv cleared) {
-    if (kv_.size() == 0) kv_ = std::move(cleared);
-  }
   const Sessions& sessions() const { return sessions_; }
 
  private:
