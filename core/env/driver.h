@@ -16,6 +16,8 @@
 // behind others, and it is read from only while its answers leave.
 #pragma once
 
+#include <quorate/server.h>
+
 #include <optional>
 #include <string>
 #include <vector>
@@ -28,7 +30,7 @@
 
 namespace quorate {
 
-class Driver {
+class Driver final : public Server {
  public:
   // A client may have so many writes under way on one connection before it is made to wait.
   static constexpr std::uint32_t kMaxUnanswered = 128;
@@ -54,17 +56,17 @@ class Driver {
 
   // Reads the log, and starts the node as soon as what it found is durable: bytes that a crashed
   // process had not synced may be in the file and still be lost.
-  void start(Env& env);
+  void start(Env& env) override;
 
-  void accepted_peer(Env& env, SocketId socket);
-  void accepted_client(Env& env, SocketId socket);
-  void dialed(Env& env, SocketId socket, bool established);
-  void readable(Env& env, SocketId socket);
-  void writable(Env& env, SocketId socket);
-  void synced(Env& env, bool succeeded);
-  void time_passed(Env& env);
+  void accepted_peer(Env& env, SocketId socket) override;
+  void accepted_client(Env& env, SocketId socket) override;
+  void dialed(Env& env, SocketId socket, bool established) override;
+  void readable(Env& env, SocketId socket) override;
+  void writable(Env& env, SocketId socket) override;
+  void synced(Env& env, bool succeeded) override;
+  void time_passed(Env& env) override;
   // Woken for nothing.
-  void woken(Env& env);
+  void woken(Env& env) override;
 
   // Until end() the calls above are parts of one turn: what follows from them goes out at its end,
   // so that the writes of many clients are one ship to each follower and one sync.
@@ -77,7 +79,7 @@ class Driver {
     end_turn(env);
   }
 
-  Time next_deadline() const {
+  Time next_deadline() const override {
     if (!node_ || halted_) return Time::never();
     if (!resumed_.empty()) [[unlikely]]
       return now_;
@@ -86,7 +88,10 @@ class Driver {
   // What was decided in the last turn.
   const Facts& facts() const { return effects_.facts; }
   // The node has stopped for good: it must be started anew, from its disk.
-  bool halted() const { return halted_; }
+  bool halted() const override { return halted_; }
+  std::uint64_t leads() const override {
+    return node_ && node_->leads() ? node_->log().generation().value() : 0;
+  }
 
   // Its cluster number, with the log's origin as far as that is known (cluster_number.h).
   std::uint64_t cluster() const { return node_ ? node_->config().cluster : config_.cluster; }

@@ -1,10 +1,10 @@
 // What has happened in the real world since the loop looked last? Plain data, for the driver.
 #pragma once
 
+#include <quorate/server.h>
+
 #include <cstdint>
 #include <vector>
-
-#include "core/env/env.h"
 
 namespace quorate {
 
@@ -24,5 +24,19 @@ struct Happening {
 };
 
 using Happenings = std::vector<Happening>;
+
+// Calls the function of the server that fits.
+inline void deliver(Server& server, Env& env, const Happening& happening) {
+  switch (happening.kind) {
+    case Happening::Kind::peer_accepted: return server.accepted_peer(env, happening.socket);
+    case Happening::Kind::client_accepted: return server.accepted_client(env, happening.socket);
+    case Happening::Kind::established: return server.dialed(env, happening.socket, true);
+    case Happening::Kind::dial_failed: return server.dialed(env, happening.socket, false);
+    case Happening::Kind::readable: return server.readable(env, happening.socket);
+    case Happening::Kind::writable: return server.writable(env, happening.socket);
+    case Happening::Kind::synced: return server.synced(env, true);
+    case Happening::Kind::sync_failed: return server.synced(env, false);
+  }
+}
 
 }  // namespace quorate

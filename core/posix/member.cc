@@ -132,7 +132,7 @@ bool Member::turn(Time until) {
 void Member::tell(const Happenings& happenings, bool look_at_clock) {
   Env env = loop_.env();
   driver_.begin(env);
-  for (const Happening& happening : happenings) tell(env, happening);
+  for (const Happening& happening : happenings) deliver(driver_, env, happening);
   // After a sync the next one is made as that was.
   const bool is_lone = happenings.size() == 1;
   if (!is_lone || happenings.front().kind != Happening::Kind::synced)
@@ -140,19 +140,6 @@ void Member::tell(const Happenings& happenings, bool look_at_clock) {
   if (look_at_clock && env.clock.now() >= driver_.next_deadline()) driver_.time_passed(env);
   driver_.end(env);
   report();
-}
-
-void Member::tell(Env& env, const Happening& happening) {
-  switch (happening.kind) {
-    case Happening::Kind::peer_accepted: return driver_.accepted_peer(env, happening.socket);
-    case Happening::Kind::client_accepted: return driver_.accepted_client(env, happening.socket);
-    case Happening::Kind::established: return driver_.dialed(env, happening.socket, true);
-    case Happening::Kind::dial_failed: return driver_.dialed(env, happening.socket, false);
-    case Happening::Kind::readable: return driver_.readable(env, happening.socket);
-    case Happening::Kind::writable: return driver_.writable(env, happening.socket);
-    case Happening::Kind::synced: return driver_.synced(env, true);
-    case Happening::Kind::sync_failed: return driver_.synced(env, false);
-  }
 }
 
 void Member::report() {

@@ -86,7 +86,6 @@ class Member {
 
  private:
   void tell(const Happenings& happenings, bool look_at_clock);
-  void tell(Env& env, const Happening& happening);
   void report();
 
   MemberConfig config_;

@@ -12,19 +12,6 @@ namespace quorate {
 
 namespace {
 
-void tell(Server& server, Env& env, const Happening& happening) {
-  switch (happening.kind) {
-    case Happening::Kind::peer_accepted: return server.accepted_peer(env, happening.socket);
-    case Happening::Kind::client_accepted: return server.accepted_client(env, happening.socket);
-    case Happening::Kind::established: return server.dialed(env, happening.socket, true);
-    case Happening::Kind::dial_failed: return server.dialed(env, happening.socket, false);
-    case Happening::Kind::readable: return server.readable(env, happening.socket);
-    case Happening::Kind::writable: return server.writable(env, happening.socket);
-    case Happening::Kind::synced: return server.synced(env, true);
-    case Happening::Kind::sync_failed: return server.synced(env, false);
-  }
-}
-
 PollLoopSettings loop_settings(const ServeSettings& settings) {
   if (settings.self == 0 || settings.self > settings.nodes.size())
     throw std::invalid_argument("serve(): there is no node " + std::to_string(settings.self) +
@@ -55,7 +42,7 @@ Served serve(const std::function<std::unique_ptr<Replica>()>& make, const ServeS
   server.start(env);
   while (!server.halted() && !loop.is_stopped()) {
     for (const Happening& happening : loop.wait(server.next_deadline())) {
-      tell(server, env, happening);
+      deliver(server, env, happening);
       if (server.halted()) break;
     }
     if (!server.halted() && env.clock.now() >= server.next_deadline()) server.time_passed(env);
