@@ -6,8 +6,8 @@
 #include "core/posix/posix_error.h"
 #include "sim/console/cli.h"
 #include "sim/console/print_result.h"
+#include "sim/real/bench.h"
 #include "sim/real/own_folder.h"
-#include "sim/real/real_bench.h"
 #include "sim/search/bench.h"
 
 namespace quorate::cli {
@@ -32,7 +32,7 @@ int bench_real(const BenchArguments& options) {
   if (std::isnan(options.seconds))
     throw BadInput("--seconds: must be a number");  // Range lets it by
   catch_interrupts(SecondInterrupt::is_nothing);  // the first one cleans up
-  RealBench bench;
+  BenchPlan bench;
   bench.clients = options.clients;
   bench.rounds = options.rounds;
   bench.round = Duration(static_cast<std::int64_t>(options.seconds * 1e6));

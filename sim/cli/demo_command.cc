@@ -11,8 +11,8 @@
 #include "sim/console/as_typed.h"
 #include "sim/console/cli.h"
 #include "sim/real/demo.h"
+#include "sim/real/errors.h"
 #include "sim/real/failover.h"
-#include "sim/real/real_error.h"
 #include "sim/scenario/scenario_names.h"
 #include "sim/scenario/wording.h"
 

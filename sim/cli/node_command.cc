@@ -27,7 +27,7 @@ struct NodeArguments {
   std::string config;
   std::string id;
   bool facts = false;
-  // What a parent that runs a cluster asks of its children (real_cluster.h).
+  // What a parent that runs a cluster asks of its children (local_cluster.h).
   int facts_fd = -1;
   bool few_facts = false;
   std::int64_t stands_after_us = 0;

@@ -2,8 +2,8 @@
 #include <doctest/doctest.h>
 
 #include "sim/real/catch_up.h"
+#include "sim/real/errors.h"
 #include "sim/real/processes_fixture.h"
-#include "sim/real/real_error.h"
 #include "sim/real/resp_client.h"
 
 using namespace quorate;
@@ -11,8 +11,8 @@ using namespace quorate::cli;
 
 namespace {
 
-RealClusterSettings settings(ElectionRule election) {
-  RealClusterSettings settings;
+ClusterSettings settings(ElectionRule election) {
+  ClusterSettings settings;
   settings.program = QUORATE_BINARY;
   settings.node.profile = Profile::replicated_log;
   settings.node.election = election;
@@ -33,7 +33,7 @@ struct Elected : TestFolder {
             RespClient(cluster.clients_of(NodeId(n)), until).ask(words, until);
         return (answer.kind == RespKind::integer ? std::to_string(answer.integer) : answer.text) ==
                wanted;
-      } catch (const RealError&) {  // it doesn't listen yet
+      } catch (const ClusterError&) {  // it doesn't listen yet
         return false;
       }
     });
@@ -42,7 +42,7 @@ struct Elected : TestFolder {
     return comes_true([&] { return cluster.output_of(node).find(text) != std::string::npos; });
   }
 
-  RealCluster cluster;
+  LocalCluster cluster;
 };
 
 }  // namespace

@@ -9,8 +9,8 @@
 #include "sim/console/cli.h"
 #include "sim/console/out_file.h"
 #include "sim/console/print_result.h"
-#include "sim/real/real_error.h"
-#include "sim/real/real_replay.h"
+#include "sim/real/errors.h"
+#include "sim/real/replay.h"
 #include "sim/scenario/wording.h"
 #include "sim/search/picture.h"
 #include "sim/search/run.h"
@@ -35,7 +35,7 @@ int run_for_real(const sim::Scenario& scenario, std::uint64_t seed, bool json) {
   // Once is enough: it cleans up and ends at once. A second one must not keep it from that.
   catch_interrupts(SecondInterrupt::is_nothing);
   try {
-    RealPlayOptions how;
+    PlayOptions how;
     how.interrupted = &interrupted();
     const reports::RealReplayResult result = replay_for_real(scenario, seed, how);
     const int verdict = result.outcome == "not_for_real" ? kUndecided

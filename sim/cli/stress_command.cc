@@ -10,7 +10,7 @@
 #include "core/posix/posix_error.h"
 #include "sim/console/cli.h"
 #include "sim/console/print_result.h"
-#include "sim/real/real_error.h"
+#include "sim/real/errors.h"
 #include "sim/real/stress.h"
 
 namespace quorate::cli {
@@ -82,7 +82,7 @@ int run(const StressArguments& options) {
     end_progress();
     std::cerr << "quorate: stress: interrupted before anything was written\n";
     return kInterrupted;
-  } catch (const RealError& error) {
+  } catch (const ClusterError& error) {
     end_progress();
     std::cerr << "quorate: stress: " << error.what() << '\n';
     return kViolated;

@@ -1,6 +1,6 @@
 #include "sim/real/catch_up.h"
 
-#include "sim/real/real_error.h"
+#include "sim/real/errors.h"
 #include "sim/real/resp_client.h"
 
 namespace quorate::cli {
@@ -13,13 +13,13 @@ std::uint64_t number_in(const std::string& info, const std::string& name) {
   return at == std::string::npos ? 0 : std::stoull(info.substr(at + name.size() + 2));
 }
 
-std::string info_of(const RealCluster& cluster, NodeId node, Time until) {
+std::string info_of(const LocalCluster& cluster, NodeId node, Time until) {
   return RespClient(cluster.clients_of(node), until).ask({"INFO"}, until).text;
 }
 
 }  // namespace
 
-NodeId who_leads(const RealCluster& cluster, Time until) {
+NodeId who_leads(const LocalCluster& cluster, Time until) {
   if (!cluster.elects()) return NodeConfig::leader();
   NodeId leader;
   std::uint64_t newest = 0;  // a deposed leader may not know it yet
@@ -33,7 +33,7 @@ NodeId who_leads(const RealCluster& cluster, Time until) {
   return leader;
 }
 
-std::string who_is_late(const RealCluster& cluster, Time until) {
+std::string who_is_late(const LocalCluster& cluster, Time until) {
   try {
     const NodeId leads = who_leads(cluster, until);
     if (leads.is_none()) return "nobody leads";
@@ -49,7 +49,7 @@ std::string who_is_late(const RealCluster& cluster, Time until) {
                ", the leader's ended at LSN=" + std::to_string(last);
     }
     return {};
-  } catch (const RealError& error) {
+  } catch (const ClusterError& error) {
     return error.what();  // it may not listen yet
   }
 }

@@ -3,15 +3,15 @@
 
 #include <string>
 
-#include "sim/real/real_cluster.h"
+#include "sim/real/local_cluster.h"
 
 namespace quorate::cli {
 
-// In the greatest generation that anybody leads; none: nobody does. Throws RealError.
-NodeId who_leads(const RealCluster& cluster, Time until);
+// In the greatest generation that anybody leads; none: nobody does. Throws ClusterError.
+NodeId who_leads(const LocalCluster& cluster, Time until);
 
 // Who lacks something, in a sentence; empty: all logs end at the same LSN, durable, and the leader
 // knows that they do. Requires that all run. A node that can't be asked until then is late, too.
-std::string who_is_late(const RealCluster& cluster, Time until);
+std::string who_is_late(const LocalCluster& cluster, Time until);
 
 }  // namespace quorate::cli

@@ -5,8 +5,8 @@
 
 #include "core/posix/monotonic_clock.h"
 #include "reports/words.h"
-#include "sim/real/real_cluster.h"
-#include "sim/real/real_error.h"
+#include "sim/real/errors.h"
+#include "sim/real/local_cluster.h"
 #include "sim/real/resp_client.h"
 #include "sim/real/story.h"
 
@@ -22,8 +22,8 @@ std::string ms(Duration span) { return std::to_string(span.us() / 1000) + " ms";
 
 Lsn damaged(const DemoPlan& plan) { return Lsn((plan.writes + 1) / 2); }
 
-RealClusterSettings settings_of(const DemoPlan& plan) {
-  RealClusterSettings settings;
+ClusterSettings settings_of(const DemoPlan& plan) {
+  ClusterSettings settings;
   settings.node.members = plan.followers + 1;
   settings.node.quorum = plan.quorum;
   settings.node.write_timeout = kDemoWriteTimeout;
@@ -147,30 +147,31 @@ class Demo {
     const int needed = plan_.acks_needed();
     const std::string what = "LSN=" + std::to_string(n);
     if (uncertain == 0 && ok != (in_time >= needed))
-      throw RealError(what + (ok ? " was answered OK without its quorum"
-                                 : " was not answered OK, though a quorum of followers is there: " +
-                                       result_.writes.back().answer));
+      throw ClusterError(what +
+                         (ok ? " was answered OK without its quorum"
+                             : " was not answered OK, though a quorum of followers is there: " +
+                                   result_.writes.back().answer));
     const Duration least = !ok ? kDemoWriteTimeout : quick < needed ? plan_.delay : Duration();
     if (took < least)
-      throw RealError(what + " was answered after " + ms(took) + ", before the " + ms(least) +
-                      " that it must take");
+      throw ClusterError(what + " was answered after " + ms(took) + ", before the " + ms(least) +
+                         " that it must take");
   }
 
   template <class Done>
   void hear_until(const std::string& what, Done done) {
     for (const Time until = cluster_.deadline() + plan_.delay; !done();) {
-      for (const RealFact& fact : cluster_.more(seen_, until)) {
+      for (const NodeFact& fact : cluster_.more(seen_, until)) {
         ++seen_;
         story_.hear(fact);
       }
-      if (!done() && moment() >= until) throw RealError("waited in vain until " + what);
+      if (!done() && moment() >= until) throw ClusterError("waited in vain until " + what);
     }
   }
 
   const DemoPlan& plan_;
   reports::DemoResult& result_;
   Story::Teller tell_;
-  RealCluster cluster_;
+  LocalCluster cluster_;
   Story story_;
   std::size_t seen_ = 0;  // facts
   std::optional<RespClient> client_;
@@ -229,7 +230,7 @@ reports::DemoResult play(const DemoPlan& plan,
   result.simulated = "quorate replay " + simulated_by(plan) + " --trace";
   try {
     Demo(plan, result, tell).play();
-  } catch (const RealError& error) {
+  } catch (const ClusterError& error) {
     result.failure = error.what();
   }
   return result;

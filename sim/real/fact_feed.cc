@@ -50,7 +50,7 @@ std::size_t FactFeed::count() const {
   return facts_.size();
 }
 
-std::vector<RealFact> FactFeed::after(std::size_t seen, Time until) const {
+std::vector<NodeFact> FactFeed::after(std::size_t seen, Time until) const {
   std::unique_lock lock(mutex_);
   const std::uint64_t ends = ends_seen_;
   news_.wait_until(lock, as_chrono(until),

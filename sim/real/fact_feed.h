@@ -32,7 +32,7 @@ class FactFeed {
 
   std::size_t count() const;
   // Those behind the first `seen`. Waits until there is one, until a pipe ends, or until then.
-  std::vector<RealFact> after(std::size_t seen, Time until) const;
+  std::vector<NodeFact> after(std::size_t seen, Time until) const;
   // Has all that this node could say been heard? (Its process has closed the pipe.)
   bool has_ended(NodeId node) const;
   // Waits for that.
@@ -52,7 +52,7 @@ class FactFeed {
   mutable std::mutex mutex_;
   mutable std::condition_variable news_;
   std::deque<Pipe> pipes_;  // a deque: the thread reads from one while others are added
-  std::vector<RealFact> facts_;
+  std::vector<NodeFact> facts_;
   std::uint64_t open_ = 0;  // a bit for each node whose pipe is open
   std::uint64_t ends_seen_ = 0;
   bool ends_ = false;

@@ -23,7 +23,7 @@ static_assert(sizeof(Piped) == 48 && std::is_trivially_copyable_v<Piped>);
 
 }  // namespace
 
-void FactWriter::add(const RealFact& fact) {
+void FactWriter::add(const NodeFact& fact) {
   if (fd_ < 0) return;
   const Piped piped{fact.at.us(),
                     fact.fact.lsn.value(),
@@ -48,7 +48,7 @@ void FactWriter::flush() {
   bytes_.clear();
 }
 
-void FactParser::take(std::string_view bytes, std::vector<RealFact>& facts) {
+void FactParser::take(std::string_view bytes, std::vector<NodeFact>& facts) {
   rest_ += bytes;
   std::size_t at = 0;
   for (; rest_.size() - at >= sizeof(Piped); at += sizeof(Piped)) {

@@ -16,7 +16,7 @@
 
 namespace quorate::cli {
 
-struct RealFact {
+struct NodeFact {
   NodeId node;  // who decided it
   Time at;
   Fact fact;
@@ -28,7 +28,7 @@ class FactWriter {
   // -1: nobody listens. The descriptor stays open.
   explicit FactWriter(int fd) : fd_(fd) {}
 
-  void add(const RealFact& fact);
+  void add(const NodeFact& fact);
   // Waits for room. When nobody reads any more, the rest is dropped, now and later.
   void flush();
 
@@ -41,7 +41,7 @@ class FactWriter {
 class FactParser {
  public:
   // Appends to `facts` those that are whole.
-  void take(std::string_view bytes, std::vector<RealFact>& facts);
+  void take(std::string_view bytes, std::vector<NodeFact>& facts);
 
  private:
   std::string rest_;

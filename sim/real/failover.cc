@@ -3,9 +3,9 @@
 #include <optional>
 
 #include "reports/words.h"
+#include "sim/real/errors.h"
 #include "sim/real/failover_stage.h"
 #include "sim/real/logs.h"
-#include "sim/real/real_error.h"
 #include "sim/real/resp_client.h"
 
 namespace quorate::cli {
@@ -75,7 +75,7 @@ class Failover : FailoverStage {
       settle();
       told(answer);
       if (answer.is_ok()) return;
-      if (moment() > until) throw RealError(key_of(n) + " could not be written: " + answer.text);
+      if (moment() > until) throw ClusterError(key_of(n) + " could not be written: " + answer.text);
       pause();
     }
   }
@@ -88,7 +88,7 @@ class Failover : FailoverStage {
       told(answer);
       if ((answer.kind == RespKind::nil ? "(nil)" : answer.text) == wanted) return;
       if (answer.kind != RespKind::error || moment() > until)
-        throw RealError(key + " must read as " + wanted);
+        throw ClusterError(key + " must read as " + wanted);
       pause();
     }
   }
@@ -155,7 +155,7 @@ class Failover : FailoverStage {
       if (!answer && story().leader() == old_) return kill(client);
       hold(old_, false);
       if (answer) told(*answer);
-      if (moment() > until) throw RealError("no leader led for long enough to be killed");
+      if (moment() > until) throw ClusterError("no leader led for long enough to be killed");
       // It was deposed meanwhile, on a machine or a disk that stood still. The entry may be in a
       // log: its client asks again until it is, and the next one is the one to be lost.
       write(lost_, old_);
@@ -168,7 +168,7 @@ class Failover : FailoverStage {
     failover_.cut_lsn = story().durable(old_).value();
     FailoverStage::kill(old_);
     if (is_answered(client))
-      throw RealError(key_of(lost_) + " was answered before it was committed");
+      throw ClusterError(key_of(lost_) + " was answered before it was committed");
     tell("client: the connection is over, without an answer: the fate of " + key_of(lost_) +
          " is unknown");
     result_.writes.push_back({failover_.cut_lsn, "no answer", 0});
@@ -187,7 +187,7 @@ class Failover : FailoverStage {
     try {
       client.receive(cluster().deadline());
       return true;
-    } catch (const RealError&) {
+    } catch (const ClusterError&) {
       return false;
     }
   }
@@ -197,9 +197,9 @@ class Failover : FailoverStage {
     for (std::uint32_t n = 1; n <= kFailoverNodes; ++n) {
       const Lsn at = place_of(key_of(lost_), cluster().log(NodeId(n)));
       if (at.is_none() == (NodeId(n) == old_))
-        throw RealError(key_of(lost_) +
-                        (at.is_none() ? " is not in the log of " : " is in the log of ") +
-                        name(NodeId(n)));
+        throw ClusterError(key_of(lost_) +
+                           (at.is_none() ? " is not in the log of " : " is in the log of ") +
+                           name(NodeId(n)));
     }
     tell("disks: " + lsn_text(Lsn(failover_.cut_lsn)) + ", " + pair_of(lost_) +
          ", is in the log of " + name(old_) + " alone: it was never committed");
@@ -224,12 +224,12 @@ class Failover : FailoverStage {
     const Wal log = cluster().log(last);
     for (std::uint32_t n = 1; n <= kFailoverNodes; ++n)
       if (!hold_the_same(log, cluster().log(NodeId(n))))
-        throw RealError("the log of " + name(NodeId(n)) + " is not like that of " + name(last));
+        throw ClusterError("the log of " + name(NodeId(n)) + " is not like that of " + name(last));
     std::uint32_t number = 0;
     for (reports::DemoWrite& write : result_.writes) {
       if (write.answer != "OK") continue;
       write.lsn = place_of(key_of(++number), log).value();
-      if (write.lsn == 0) throw RealError(key_of(number) + " was told OK and is in no log");
+      if (write.lsn == 0) throw ClusterError(key_of(number) + " was told OK and is in no log");
       ++result_.committed;
     }
     for (Lsn lsn = log.base().next(); lsn <= log.last_lsn(); lsn = lsn.next()) tell_entry(log, lsn);
@@ -280,7 +280,7 @@ reports::DemoResult play_failover(const std::atomic<bool>* interrupted,
   result.simulated = "quorate replay failover_amid_a_write --trace";
   try {
     Failover(result, tell, interrupted).play();
-  } catch (const RealError& error) {
+  } catch (const ClusterError& error) {
     result.failure = error.what();
   }
   return result;

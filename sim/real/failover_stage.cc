@@ -4,8 +4,8 @@ namespace quorate::cli {
 
 namespace {
 
-RealClusterSettings settings_of(const std::atomic<bool>* interrupted) {
-  RealClusterSettings settings;
+ClusterSettings settings_of(const std::atomic<bool>* interrupted) {
+  ClusterSettings settings;
   settings.node.members = kFailoverNodes;
   settings.node.profile = Profile::replicated_log;
   settings.node.election_timeout = milliseconds(400);
@@ -60,7 +60,7 @@ void FailoverStage::cut_wires(NodeId node) {
 }
 
 void FailoverStage::hear(Time until) {
-  for (const RealFact& fact : cluster_.more(seen_, until)) {
+  for (const NodeFact& fact : cluster_.more(seen_, until)) {
     ++seen_;
     story_.hear(fact);
   }

@@ -5,9 +5,9 @@
 #pragma once
 
 #include "core/posix/monotonic_clock.h"
+#include "sim/real/errors.h"
 #include "sim/real/failover_story.h"
-#include "sim/real/real_cluster.h"
-#include "sim/real/real_error.h"
+#include "sim/real/local_cluster.h"
 
 namespace quorate::cli {
 
@@ -18,7 +18,7 @@ class FailoverStage {
   // Starts nobody. Throws PosixError.
   FailoverStage(const std::atomic<bool>* interrupted, FailoverStory::Teller tell);
 
-  RealCluster& cluster() { return cluster_; }
+  LocalCluster& cluster() { return cluster_; }
   FailoverStory& story() { return story_; }
   const std::atomic<bool>* interrupted() const { return interrupted_; }
   std::string name(NodeId node) const { return cluster_.name_of(node); }
@@ -37,12 +37,12 @@ class FailoverStage {
   // What of its bytes is on the way is lost, and its connections end.
   void cut_wires(NodeId node);
 
-  // Throws RealError "waited in vain until <what>", and Interrupted.
+  // Throws ClusterError "waited in vain until <what>", and Interrupted.
   template <class Done>
   void hear_until(const std::string& what, Done done) {
     for (const Time until = cluster_.deadline(); !done();) {
       hear(moment() + kLook);
-      if (!done() && moment() >= until) throw RealError("waited in vain until " + what);
+      if (!done() && moment() >= until) throw ClusterError("waited in vain until " + what);
     }
   }
 
@@ -57,7 +57,7 @@ class FailoverStage {
 
   const std::atomic<bool>* interrupted_;
   FailoverStory::Teller tell_;
-  RealCluster cluster_;
+  LocalCluster cluster_;
   FailoverStory story_;
   std::size_t seen_ = 0;  // facts
 };

@@ -16,7 +16,7 @@ bool is_ship(const Fact& fact) {
 
 }  // namespace
 
-void FailoverStory::hear(const RealFact& fact) {
+void FailoverStory::hear(const NodeFact& fact) {
   at(fact.node).facts.push_back(fact.fact);
   tell_all();
 }

@@ -25,7 +25,7 @@ class FailoverStory {
   using Teller = std::function<void(const std::string& line)>;
   FailoverStory(std::uint32_t members, Teller tell) : members_(members), tell_(std::move(tell)) {}
 
-  void hear(const RealFact& fact);
+  void hear(const NodeFact& fact);
   // A process was begun, or begun again.
   void began(NodeId node);
   // A process was ended: nothing that it may not have said is waited for.

@@ -149,12 +149,12 @@ TEST_CASE("fact pipe: facts cut anywhere, come out whole and as they were") {
     writer.add({NodeId(n), Time(n * 10), Fact{FactKind::shipped, NodeId(n + 1), Lsn(n), n, 7}});
   writer.flush();
   FactParser parser;
-  std::vector<RealFact> facts;
+  std::vector<NodeFact> facts;
   char byte = 0;
   for (int i = 0; i < 5 * 48 && ::read(out.get(), &byte, 1) == 1; ++i)
     parser.take({&byte, 1}, facts);
   REQUIRE(facts.size() == 5);
-  const RealFact& last = facts.back();
+  const NodeFact& last = facts.back();
   CHECK((last.node == NodeId(5) && last.at == Time(50) && last.fact.kind == FactKind::shipped));
   CHECK((last.fact.peer == NodeId(6) && last.fact.lsn == Lsn(5)));
   CHECK((last.fact.a == 5 && last.fact.b == 7));

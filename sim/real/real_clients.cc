@@ -1,6 +1,6 @@
 #include "sim/real/real_clients.h"
 
-#include "sim/real/real_error.h"
+#include "sim/real/errors.h"
 
 namespace quorate::cli {
 
@@ -14,7 +14,7 @@ void RealClients::ask(const sim::CourseRequest& request, Time now) {
   Client& client = begin(request, now);
   try {
     if (client.connection) client.connection->try_receive();  // is it over?
-  } catch (const RealError&) {
+  } catch (const ClusterError&) {
     client.connection.reset();
   }
   send(client, now);
@@ -38,7 +38,7 @@ void RealClients::send(Client& client, Time now) {
       case sim::OperationKind::cas: break;  // of the other profile
     }
     client.is_sent = true;
-  } catch (const RealError&) {
+  } catch (const ClusterError&) {
     client.connection.reset();
     client.tries_at = now + kRedial;
   }
@@ -54,7 +54,7 @@ void RealClients::poll(Time now) {
           end(client, sim::words_of(answer->kind, answer->text, answer->integer));
           continue;
         }
-      } catch (const RealError&) {
+      } catch (const ClusterError&) {
         client.connection.reset();
         end(client, sim::kLost);
         continue;

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "sim/real/real_error.h"
+#include "sim/real/errors.h"
 #include "sim/scenario/scenario_names.h"
 
 namespace quorate::cli {
@@ -72,7 +72,7 @@ void RealSessions::send(Client& client, Time now) {
       client.connection.emplace(nodes_[client.node], now + kConnects, interrupted_);
     client.connection->send(words_for(*client.request, who, sequence), client.gives_up_at);
     client.is_sent = true;
-  } catch (const RealError&) {  // it is down, so it has not happened there
+  } catch (const ClusterError&) {  // it is down, so it has not happened there
     again(client, now);
   }
 }
@@ -108,7 +108,7 @@ void RealSessions::poll(Time now) {
         hear(client, *answer, now);
       else if (now >= client.gives_up_at)
         give_up(client, now);
-    } catch (const RealError&) {  // the connection is over
+    } catch (const ClusterError&) {  // the connection is over
       client.may_have_happened = true;
       again(client, now);
     }

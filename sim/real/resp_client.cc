@@ -11,7 +11,7 @@
 #include "core/posix/monotonic_clock.h"
 #include "core/posix/poll_set.h"
 #include "core/posix/posix_error.h"
-#include "sim/real/real_error.h"
+#include "sim/real/errors.h"
 
 namespace quorate::cli {
 
@@ -99,6 +99,6 @@ void RespClient::wait_for(short events, Time until, const char* what) const {
   }
 }
 
-void RespClient::fail(const std::string& why) const { throw RealError(address_ + " " + why); }
+void RespClient::fail(const std::string& why) const { throw ClusterError(address_ + " " + why); }
 
 }  // namespace quorate::cli

@@ -26,13 +26,13 @@ struct RespAnswer {
 
 class RespClient {
  public:
-  // Connects to "host:port". Throws RealError when it can't be until then, PosixError for an
+  // Connects to "host:port". Throws ClusterError when it can't be until then, PosixError for an
   // address that is none, and Interrupted as soon as `interrupted` is set.
   RespClient(const std::string& address, Time until,
              const std::atomic<bool>* interrupted = nullptr);
 
   // Sends a request and waits for its answer; an array is only counted (`integer`). Throws
-  // RealError when none comes until then, or the connection is over: then it can't be used any
+  // ClusterError when none comes until then, or the connection is over: then it can't be used any
   // more.
   RespAnswer ask(std::initializer_list<std::string_view> words, Time until);
   // The two halves of it, for pipelining.
@@ -41,7 +41,7 @@ class RespClient {
   }
   void send(std::span<const std::string_view> words, Time until);
   RespAnswer receive(Time until);
-  // The answer if all of it is here. Throws RealError when the connection is over.
+  // The answer if all of it is here. Throws ClusterError when the connection is over.
   std::optional<RespAnswer> try_receive();
 
  private:

@@ -2,8 +2,8 @@
 
 #include "core/posix/monotonic_clock.h"
 #include "sim/real/catch_up.h"
+#include "sim/real/errors.h"
 #include "sim/real/logs.h"
-#include "sim/real/real_error.h"
 #include "sim/real/resp_client.h"
 #include "sim/real/stress_check.h"
 
@@ -12,7 +12,7 @@ namespace quorate::cli {
 namespace {
 
 // Returns whether all have an answer now. Who leads may have been deposed meanwhile.
-bool ask_missing(const RealCluster& cluster, Time until, ServedKeys& served) {
+bool ask_missing(const LocalCluster& cluster, Time until, ServedKeys& served) {
   const NodeId leader = who_leads(cluster, until);
   if (leader.is_none()) return false;
   RespClient client(cluster.clients_of(leader), until);
@@ -28,14 +28,14 @@ bool ask_missing(const RealCluster& cluster, Time until, ServedKeys& served) {
 
 }  // namespace
 
-ServedKeys keys_served(const RealCluster& cluster, Time until) {
+ServedKeys keys_served(const LocalCluster& cluster, Time until) {
   ServedKeys served;
   while (!ask_missing(cluster, until, served))
-    if (moment() >= until) throw RealError("no leader has answered for every key");
+    if (moment() >= until) throw ClusterError("no leader has answered for every key");
   return served;
 }
 
-std::string wrongly_served(const ServedKeys& served, const RealCluster& cluster) {
+std::string wrongly_served(const ServedKeys& served, const LocalCluster& cluster) {
   const Wal log = cluster.log(NodeId(1));
   const auto state = state_at(log, log.last_lsn());
   if (!state) return "the log of " + cluster.name_of(NodeId(1)) + " adds up to no state";

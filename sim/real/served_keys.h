@@ -6,16 +6,16 @@
 #include <map>
 #include <string>
 
-#include "sim/real/real_cluster.h"
+#include "sim/real/local_cluster.h"
 
 namespace quorate::cli {
 
 using ServedKeys = std::map<std::string, std::string>;  // "" where there is no value
 
-// All keys of the stress, asked of who leads. Throws RealError where one has no answer by then.
-ServedKeys keys_served(const RealCluster& cluster, Time until);
+// All keys of the stress, asked of who leads. Throws ClusterError where one has no answer by then.
+ServedKeys keys_served(const LocalCluster& cluster, Time until);
 
 // The first that isn't what the log of node 1 adds up to, in a sentence; empty: there is none.
-std::string wrongly_served(const ServedKeys& served, const RealCluster& cluster);
+std::string wrongly_served(const ServedKeys& served, const LocalCluster& cluster);
 
 }  // namespace quorate::cli

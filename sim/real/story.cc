@@ -14,7 +14,7 @@ bool has_status(const Fact& ack, AckStatus status) {
 
 }  // namespace
 
-void Story::hear(const RealFact& fact) {
+void Story::hear(const NodeFact& fact) {
   if (fact.node == NodeConfig::leader())
     leader_.push_back(fact.fact);
   else if (fact.fact.kind == FactKind::ack_sent)

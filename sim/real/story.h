@@ -28,7 +28,7 @@ class Story {
   using Teller = std::function<void(const std::string& line)>;
   explicit Story(Teller tell) : tell_(std::move(tell)) {}
 
-  void hear(const RealFact& fact);
+  void hear(const NodeFact& fact);
   // That follower's process was ended: nothing that it may not have said is waited for.
   void ended(NodeId follower);
 

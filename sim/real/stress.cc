@@ -8,8 +8,8 @@
 #include "core/posix/posix_error.h"
 #include "core/protocol/quorum.h"
 #include "sim/real/catch_up.h"
-#include "sim/real/real_cluster.h"
-#include "sim/real/real_error.h"
+#include "sim/real/errors.h"
+#include "sim/real/local_cluster.h"
 #include "sim/real/redis_load.h"
 #include "sim/real/served_keys.h"
 #include "sim/real/stress_lives.h"
@@ -29,8 +29,8 @@ constexpr Duration kLastLoad = milliseconds(300);     // before the last kills, 
 constexpr int kTickMs = 5;
 constexpr NodeId kLeader = NodeConfig::leader();
 
-RealClusterSettings settings_of(const StressPlan& plan) {
-  RealClusterSettings settings;
+ClusterSettings settings_of(const StressPlan& plan) {
+  ClusterSettings settings;
   settings.node.members = plan.followers + 1;
   settings.node.write_timeout = kWriteTimeout;
   settings.node.profile = plan.elects ? Profile::replicated_log : Profile::ack_quorum;
@@ -70,7 +70,7 @@ class Stress {
       result_.benchmark_runs = redis_.runs();
       count(load.history());
       judge(load.history());
-    } catch (const RealError& error) {
+    } catch (const ClusterError& error) {
       result_.failure = error.what();
     }
     lives_.count();
@@ -215,8 +215,8 @@ class Stress {
       const std::string late = who_is_late(cluster_, until);
       if (late.empty()) return;
       if (moment() > until)
-        throw RealError(late + ", within " + std::to_string(kStressPatience.us() / 1'000'000) +
-                        " s");
+        throw ClusterError(late + ", within " + std::to_string(kStressPatience.us() / 1'000'000) +
+                           " s");
     }
   }
 
@@ -231,7 +231,8 @@ class Stress {
   void stop(NodeId node) {
     const Ended ended = cluster_.stop(node);
     if (ended.code != 0 || ended.signal != 0)
-      throw RealError(cluster_.name_of(node) + " was told to stop and ended with " + ended.text());
+      throw ClusterError(cluster_.name_of(node) + " was told to stop and ended with " +
+                         ended.text());
   }
 
   std::vector<std::string> served_at() const {
@@ -255,7 +256,7 @@ class Stress {
   const StressPlan& plan_;
   reports::StressResult& result_;
   sim::Choice choice_;
-  RealCluster cluster_;
+  LocalCluster cluster_;
   int needed_;                 // acks
   std::vector<Time> back_at_;  // by node
   StressLives lives_;

@@ -16,7 +16,7 @@ void StressLives::killed(NodeId node) {
 
 NodeId StressLives::leader() {
   if (!cluster_.elects()) return NodeConfig::leader();
-  for (const RealFact& fact : cluster_.facts().after(seen_, Time())) {
+  for (const NodeFact& fact : cluster_.facts().after(seen_, Time())) {
     ++seen_;
     if (fact.fact.kind == FactKind::elected) leader_ = fact.node;
   }
@@ -24,7 +24,7 @@ NodeId StressLives::leader() {
 }
 
 // The leader has heard of it, or it has found a leader or is one.
-bool StressLives::joined(const Life& life, const RealFact& fact) const {
+bool StressLives::joined(const Life& life, const NodeFact& fact) const {
   const FactKind kind = fact.fact.kind;
   if (cluster_.elects())
     return fact.node == life.node && (kind == FactKind::leader_found || kind == FactKind::elected);
@@ -33,8 +33,8 @@ bool StressLives::joined(const Life& life, const RealFact& fact) const {
 }
 
 void StressLives::count() {
-  const std::vector<RealFact> facts = cluster_.facts().after(0, Time());
-  for (const RealFact& fact : facts) {
+  const std::vector<NodeFact> facts = cluster_.facts().after(0, Time());
+  for (const NodeFact& fact : facts) {
     const FactKind kind = fact.fact.kind;
     result_.torn_tails += kind == FactKind::torn_tail_cut ? 1 : 0;
     result_.snapshots_taken += kind == FactKind::snapshot_taken ? 1 : 0;
@@ -48,7 +48,7 @@ void StressLives::count() {
     const auto end =
         life.end == 0 ? facts.end() : facts.begin() + static_cast<std::ptrdiff_t>(life.end);
     const bool has =
-        std::any_of(begin, end, [&](const RealFact& fact) { return joined(life, fact); });
+        std::any_of(begin, end, [&](const NodeFact& fact) { return joined(life, fact); });
     ++(has ? result_.rejoined : result_.never_rejoined);
   }
 }

@@ -5,14 +5,14 @@
 #include <vector>
 
 #include "reports/result.h"
-#include "sim/real/real_cluster.h"
+#include "sim/real/local_cluster.h"
 
 namespace quorate::cli {
 
 class StressLives {
  public:
   // Outlives neither.
-  StressLives(const RealCluster& cluster, reports::StressResult& result)
+  StressLives(const LocalCluster& cluster, reports::StressResult& result)
       : cluster_(cluster), result_(result) {}
 
   void started(NodeId node);
@@ -29,9 +29,9 @@ class StressLives {
     std::size_t begin = 0;  // among the facts
     std::size_t end = 0;
   };
-  bool joined(const Life& life, const RealFact& fact) const;
+  bool joined(const Life& life, const NodeFact& fact) const;
 
-  const RealCluster& cluster_;
+  const LocalCluster& cluster_;
   reports::StressResult& result_;
   std::vector<Life> lives_;  // from a restart on; of a leader for good none
   NodeId leader_;

@@ -1,4 +1,4 @@
-#include "sim/real/real_faults.h"
+#include "sim/real/fault_injector.h"
 
 #include <algorithm>
 #include <filesystem>
@@ -7,7 +7,7 @@
 
 #include "core/base/check.h"
 #include "core/log/record_codec.h"
-#include "sim/real/real_error.h"
+#include "sim/real/errors.h"
 #include "sim/search/for_real.h"
 #include "sim/world/node_names.h"
 
@@ -38,7 +38,7 @@ Direction seen_by_relay(bool is_dialer, Direction direction) {
 
 }  // namespace
 
-RealFaults::RealFaults(RealCluster& cluster, const std::vector<PlannedFault>& faults)
+FaultInjector::FaultInjector(LocalCluster& cluster, const std::vector<PlannedFault>& faults)
     : cluster_(cluster), faults_(faults), has_struck_(faults.size(), false) {
   for (const PlannedFault& fault : faults_) {
     if (!is_on_a_link(fault)) continue;
@@ -52,7 +52,7 @@ RealFaults::RealFaults(RealCluster& cluster, const std::vector<PlannedFault>& fa
 }
 
 // Is that the link, or one of those, that it strikes?
-bool RealFaults::concerns(const PlannedFault& fault, const Ends& ends) {
+bool FaultInjector::concerns(const PlannedFault& fault, const Ends& ends) {
   const auto fits = [](NodeId meant, std::uint32_t node) {
     return meant.is_none() || meant == sim::kWhoLeads || meant == NodeId(node);
   };
@@ -60,7 +60,7 @@ bool RealFaults::concerns(const PlannedFault& fault, const Ends& ends) {
          (fits(fault.node, ends.target) && fits(fault.peer, ends.dialer));
 }
 
-void RealFaults::begin() {
+void FaultInjector::begin() {
   for (const PlannedFault& fault : faults_)
     if (sim::is_made_on_the_wire(fault))
       each_relay(fault, Direction::to_peer, [&](const Ends&, Relay& relay, Direction way) {
@@ -69,13 +69,13 @@ void RealFaults::begin() {
 }
 
 template <class Act>
-void RealFaults::each_relay(const PlannedFault& fault, Direction direction, Act act) {
+void FaultInjector::each_relay(const PlannedFault& fault, Direction direction, Act act) {
   for (const Ends& ends : lines_)
     if (concerns(fault, ends))
       act(ends, relay_on(ends), seen_by_relay(fault.node == NodeId(ends.dialer), direction));
 }
 
-void RealFaults::strike(std::size_t index, Time now) {
+void FaultInjector::strike(std::size_t index, Time now) {
   const PlannedFault& fault = faults_[index];
   switch (fault.kind) {
     case FaultKind::delay: on_link(index, Way::delay); break;
@@ -109,7 +109,7 @@ void RealFaults::strike(std::size_t index, Time now) {
   }
 }
 
-void RealFaults::end(std::size_t index) {
+void FaultInjector::end(std::size_t index) {
   const PlannedFault& fault = faults_[index];
   switch (fault.kind) {
     case FaultKind::delay: off_link(index, Way::delay); break;
@@ -128,7 +128,7 @@ void RealFaults::end(std::size_t index) {
   }
 }
 
-void RealFaults::on_link(std::size_t index, Way way) {
+void FaultInjector::on_link(std::size_t index, Way way) {
   const PlannedFault& fault = faults_[index];
   const Direction direction = way == Way::block ? fault.direction : Direction::to_peer;
   each_relay(fault, direction, [&](const Ends& ends, Relay& relay, Direction seen) {
@@ -143,7 +143,7 @@ void RealFaults::on_link(std::size_t index, Way way) {
   });
 }
 
-void RealFaults::off_link(std::size_t index, Way way) {
+void FaultInjector::off_link(std::size_t index, Way way) {
   for (auto owner = owners_.begin(); owner != owners_.end();) {
     const auto& [ends, one, what] = owner->first;
     if (owner->second != index || what != way) {
@@ -158,7 +158,7 @@ void RealFaults::off_link(std::size_t index, Way way) {
   }
 }
 
-void RealFaults::restart(std::size_t index) {
+void FaultInjector::restart(std::size_t index) {
   const NodeId node = faults_[index].node;
   if (!has_struck_[index] || cluster_.runs(node)) return;
   for (const std::size_t damaged : damages_)
@@ -168,7 +168,7 @@ void RealFaults::restart(std::size_t index) {
 }
 
 // One bit in the last byte of the record. The last record of a file is spared, as in the simulator.
-void RealFaults::damage(const PlannedFault& fault) const {
+void FaultInjector::damage(const PlannedFault& fault) const {
   const std::string path = cluster_.log_path(fault.node);
   const auto [begin, file] = cluster_.log_file(fault.node);
   std::size_t place = 0;   // of the byte
@@ -191,11 +191,11 @@ void RealFaults::damage(const PlannedFault& fault) const {
   out.seekp(static_cast<std::streamoff>(begin.value() + place));
   out.put(static_cast<char>(file[place] ^ 1));
   out.flush();
-  if (!out) throw RealError(path + " can't be damaged");
+  if (!out) throw ClusterError(path + " can't be damaged");
 }
 
 // For a real process there is no wake-up for nothing; a PING is one that decides nothing.
-void RealFaults::wake(WakeUp& wake_up, Time now) {
+void FaultInjector::wake(WakeUp& wake_up, Time now) {
   const PlannedFault& fault = faults_[wake_up.index];
   if (now < wake_up.next || !cluster_.runs(fault.node)) return;
   wake_up.next = now + fault.by;
@@ -206,16 +206,16 @@ void RealFaults::wake(WakeUp& wake_up, Time now) {
     while (wake_up.client->try_receive()) {
     }
     wake_up.client->send({"PING"}, until);
-  } catch (const RealError&) {
+  } catch (const ClusterError&) {
     wake_up.client.reset();  // it has gone down meanwhile
   }
 }
 
-void RealFaults::poll(Time now) {
+void FaultInjector::poll(Time now) {
   for (WakeUp& wake_up : wake_ups_) wake(wake_up, now);
 }
 
-void RealFaults::end_all() {
+void FaultInjector::end_all() {
   for (std::size_t i = 0; i < faults_.size(); ++i) end(i);
 }
 

@@ -1,4 +1,4 @@
-#include "sim/real/real_cluster.h"
+#include "sim/real/local_cluster.h"
 
 #include <fcntl.h>
 #include <unistd.h>
@@ -13,7 +13,7 @@
 #include "core/posix/monotonic_clock.h"
 #include "core/posix/posix_error.h"
 #include "sim/real/cluster_file.h"
-#include "sim/real/real_error.h"
+#include "sim/real/errors.h"
 
 namespace quorate::cli {
 
@@ -33,7 +33,7 @@ std::string last_line(std::string text) {
 
 }  // namespace
 
-RealCluster::RealCluster(const RealClusterSettings& settings)
+LocalCluster::LocalCluster(const ClusterSettings& settings)
     : settings_(settings), folder_("quorate_real") {
   QUORATE_CHECK(members() >= 1 && members() <= kMaxMembers, "1 to 32 members");
   seats_.resize(members());
@@ -45,34 +45,34 @@ RealCluster::RealCluster(const RealClusterSettings& settings)
   }
 }
 
-std::string RealCluster::file(NodeId node, const char* ending) const {
+std::string LocalCluster::file(NodeId node, const char* ending) const {
   return folder() + "/" + name_of(node) + ending;
 }
-std::string RealCluster::log_path(NodeId node) const {
+std::string LocalCluster::log_path(NodeId node) const {
   return folder() + "/data/" + name_of(node) + "/log";
 }
-LogFile RealCluster::log_file(NodeId node) const {
+LogFile LocalCluster::log_file(NodeId node) const {
   try {
     return read_log_file(log_path(node));
   } catch (const PosixError& error) {
-    throw RealError(error.what());
+    throw ClusterError(error.what());
   }
 }
-Wal RealCluster::log(NodeId node) const {
+Wal LocalCluster::log(NodeId node) const {
   WalRecovery found;
   return log_file(node).recover(found);
 }
-std::string RealCluster::output_of(NodeId node) const {
+std::string LocalCluster::output_of(NodeId node) const {
   return text_of_file(file(node, ".out")) + text_of_file(file(node, ".err"));
 }
 
-Relay& RealCluster::relay(NodeId dialer, NodeId target) {
+Relay& LocalCluster::relay(NodeId dialer, NodeId target) {
   std::unique_ptr<Relay>& relay = at(dialer).relays[target];
   if (!relay) relay = std::make_unique<Relay>(peers_of(target));
   return *relay;
 }
 
-void RealCluster::write_config(NodeId node) const {
+void LocalCluster::write_config(NodeId node) const {
   ClusterFile cluster;
   const NodeConfig& config = settings_.node;
   cluster.profile = config.profile;
@@ -105,27 +105,27 @@ void RealCluster::write_config(NodeId node) const {
 
 // ---- lives
 
-void RealCluster::start_all() {
+void LocalCluster::start_all() {
   const std::size_t before = feed_.count();
   for (std::uint32_t n = 1; n <= members(); ++n) start(NodeId(n));
   if (elects()) return await_elected(before);
   const std::size_t life = at(NodeConfig::leader()).life;
-  await("the leader served", life, [](const RealFact& fact) {
+  await("the leader served", life, [](const NodeFact& fact) {
     return fact.node == NodeConfig::leader() && fact.fact.kind == FactKind::serving;
   });
   // The first ack of a connection says that the two logs agree: what is written is shipped at once.
   const FactKind agreed = settings_.every_fact ? FactKind::ack_counted : FactKind::peer_connected;
   for (std::uint32_t n = 2; n <= members(); ++n)
-    await(name_of(NodeId(n)) + " joined the leader", life, [n, agreed](const RealFact& fact) {
+    await(name_of(NodeId(n)) + " joined the leader", life, [n, agreed](const NodeFact& fact) {
       return fact.node == NodeConfig::leader() && fact.fact.kind == agreed &&
              fact.fact.peer == NodeId(n);
     });
 }
 
-void RealCluster::await_elected(std::size_t seen) {
+void LocalCluster::await_elected(std::size_t seen) {
   NodeId leader;
   std::map<NodeId, NodeId> follows;
-  await("a leader served and all followed it", seen, [&](const RealFact& fact) {
+  await("a leader served and all followed it", seen, [&](const NodeFact& fact) {
     if (fact.fact.kind == FactKind::leader_found) follows[fact.node] = fact.fact.peer;
     if (fact.fact.kind == FactKind::serving) leader = fact.node;
     if (fact.fact.kind == FactKind::stepped_down && fact.node == leader) leader = NodeId();
@@ -136,7 +136,7 @@ void RealCluster::await_elected(std::size_t seen) {
   });
 }
 
-void RealCluster::start(NodeId node) {
+void LocalCluster::start(NodeId node) {
   Seat& seat = at(node);
   QUORATE_CHECK(!seat.child, "it does not run");
   write_config(node);
@@ -158,13 +158,13 @@ void RealCluster::start(NodeId node) {
   feed_.add(node, std::move(from_child));
 }
 
-void RealCluster::kill(NodeId node) {
+void LocalCluster::kill(NodeId node) {
   QUORATE_CHECK(runs(node), "it runs");
   at(node).child->signal(SIGKILL);
   bury(node);
 }
 
-Ended RealCluster::stop(NodeId node) {
+Ended LocalCluster::stop(NodeId node) {
   QUORATE_CHECK(runs(node), "it runs");
   at(node).child->signal(SIGTERM);
   // Only if need be: who examines its own memory at its end (a sanitizer) stops its threads by a
@@ -175,24 +175,24 @@ Ended RealCluster::stop(NodeId node) {
 
 // Waits for its end, and until all that it said has been heard: so no fact of an earlier life ever
 // comes behind one of a later.
-Ended RealCluster::bury(NodeId node) {
+Ended LocalCluster::bury(NodeId node) {
   const Time until = deadline();
   const std::optional<Ended> ended = at(node).child->wait(until);
-  if (!ended) throw RealError(name_of(node) + " did not end in time");
+  if (!ended) throw ClusterError(name_of(node) + " did not end in time");
   at(node).child.reset();
   at(node).paused = false;
   if (!feed_.wait_for_end(node, until))
-    throw RealError("the facts of " + name_of(node) + " did not end in time");
+    throw ClusterError("the facts of " + name_of(node) + " did not end in time");
   return *ended;
 }
 
-void RealCluster::pause(NodeId node) {
+void LocalCluster::pause(NodeId node) {
   QUORATE_CHECK(runs(node), "it runs");
   at(node).child->signal(SIGSTOP);
   at(node).paused = true;
 }
 
-void RealCluster::resume(NodeId node) {
+void LocalCluster::resume(NodeId node) {
   QUORATE_CHECK(runs(node), "it runs");
   at(node).child->signal(SIGCONT);
   at(node).paused = false;
@@ -200,41 +200,42 @@ void RealCluster::resume(NodeId node) {
 
 // ---- what they decide
 
-Time RealCluster::deadline() const { return moment() + settings_.patience; }
+Time LocalCluster::deadline() const { return moment() + settings_.patience; }
 
-void RealCluster::check_lives() {
+void LocalCluster::check_lives() {
   for (std::uint32_t n = 1; n <= members(); ++n) {
     const NodeId node(n);
     if (!runs(node) || !feed_.has_ended(node)) continue;
     const std::optional<Ended> ended = at(node).child->wait(deadline());
-    throw RealError(name_of(node) + " has ended by itself (" +
-                    (ended ? ended->text() : "still ending") + "): " + last_line(output_of(node)));
+    throw ClusterError(name_of(node) + " has ended by itself (" +
+                       (ended ? ended->text() : "still ending") +
+                       "): " + last_line(output_of(node)));
   }
 }
 
-std::vector<RealFact> RealCluster::more(std::size_t seen, Time until) {
+std::vector<NodeFact> LocalCluster::more(std::size_t seen, Time until) {
   for (;;) {
     if (settings_.interrupted != nullptr && settings_.interrupted->load()) throw Interrupted();
     const Time slice = std::min(until, moment() + kClusterSlice);
-    std::vector<RealFact> facts = feed_.after(seen, slice);
+    std::vector<NodeFact> facts = feed_.after(seen, slice);
     if (!facts.empty()) return facts;
     check_lives();
     if (moment() >= until) return {};
   }
 }
 
-void RealCluster::await(const std::string& what, std::size_t seen, const Wanted& wanted) {
+void LocalCluster::await(const std::string& what, std::size_t seen, const Wanted& wanted) {
   const Time began = moment(), until = deadline();
   for (;;) {
-    const std::vector<RealFact> facts = more(seen, until);
-    for (const RealFact& fact : facts) {
+    const std::vector<NodeFact> facts = more(seen, until);
+    for (const NodeFact& fact : facts) {
       ++seen;
       if (wanted(fact)) return;
     }
     if (!facts.empty()) check_lives();  // more() has done so otherwise
     if (moment() >= until)
-      throw RealError("waited in vain, for " + std::to_string((moment() - began).us() / 1000) +
-                      " ms, until " + what);
+      throw ClusterError("waited in vain, for " + std::to_string((moment() - began).us() / 1000) +
+                         " ms, until " + what);
   }
 }
 

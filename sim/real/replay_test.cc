@@ -1,4 +1,4 @@
-#include "sim/real/real_replay.h"
+#include "sim/real/replay.h"
 
 #include <doctest/doctest.h>
 
@@ -8,8 +8,8 @@
 
 #include "core/log/record_codec.h"
 #include "sim/check/probes.h"
+#include "sim/real/guarantees.h"
 #include "sim/real/processes_fixture.h"
-#include "sim/real/real_owed.h"
 #include "sim/scenario/scenario_json.h"
 #include "sim/search/course.h"
 
@@ -18,8 +18,8 @@ using namespace quorate::cli;
 
 namespace {
 
-RealPlayOptions options() {
-  RealPlayOptions options;
+PlayOptions options() {
+  PlayOptions options;
   options.program = QUORATE_BINARY;
   return options;
 }
@@ -139,9 +139,9 @@ TEST_CASE("real replay: clients of another course, the worlds part, and that is 
   const TestFolder folder;
   sim::Course course = sim::course_of(scenario_of("redis_wait_and_failover"), 1);
   course.requests[0].value = "another value";
-  RealPlayOptions hasty = options();
+  PlayOptions hasty = options();
   hasty.patience = milliseconds(1000);
-  const RealPlayed played = play_for_real(course, hasty);
+  const PlayedCourse played = play_course(course, hasty);
   CHECK(played.broken == "");
   CHECK(sim::first_difference(course.decided, played.decided).has_value());
 }
@@ -154,9 +154,9 @@ TEST_CASE("real replay: a majority that is down for good, what is owed in the en
                 [](const sim::Step& step) { return step.does != sim::Step::Does::request; });
   course.faults.clear();
   course.stands_after.assign(3, milliseconds(60'000));  // nobody ever stands
-  RealPlayOptions hasty = options();
+  PlayOptions hasty = options();
   hasty.patience = milliseconds(200);
-  CHECK(play_for_real(course, hasty).broken == "no leader has written anything");
+  CHECK(play_course(course, hasty).broken == "no leader has written anything");
 }
 
 TEST_CASE("real owed: a write that was told OK and is in no log, and one that is") {
@@ -216,9 +216,9 @@ TEST_CASE("real replay: a real cluster with another quorum rule, differs at the 
   const TestFolder folder;
   sim::Course course = sim::course_of(scenario_of("four_followers_two_down"), 1);
   course.node.quorum = QuorumRule::majority_of_all;
-  RealPlayOptions hasty = options();
+  PlayOptions hasty = options();
   hasty.patience = milliseconds(500);
-  const RealPlayed played = play_for_real(course, hasty);
+  const PlayedCourse played = play_course(course, hasty);
   const auto parting = sim::first_difference(course.decided, played.decided);
   REQUIRE(parting);
   CHECK(parting->about == "what client 1 was told, request 1 (set \"record-1\")");
@@ -230,9 +230,9 @@ TEST_CASE("real replay: an ack that does not come, is waited for only so long") 
   const TestFolder folder;
   sim::Course course = sim::course_of(scenario_of("five_records"), 1);
   course.end.raise(sim::Marks::Of::acked, 3, 6);
-  RealPlayOptions hasty = options();
+  PlayOptions hasty = options();
   hasty.patience = milliseconds(100);
-  CHECK(play_for_real(course, hasty).waited_for == "follower-2 has acknowledged up to LSN=6");
+  CHECK(play_course(course, hasty).waited_for == "follower-2 has acknowledged up to LSN=6");
 }
 
 TEST_CASE("real replay: the command, one JSON object with these keys") {

@@ -1,5 +1,5 @@
-// How does a command get a cluster of real processes, and leave nothing behind? A RealCluster: each
-// member is a child that runs `quorate node` on loopback.
+// How does a command get a cluster of real processes, and leave nothing behind? A LocalCluster:
+// each member is a child that runs `quorate node` on loopback.
 //
 // It has a folder of its own (cluster files, logs, what the children print) and ports of its own,
 // also while a member is down. Its destructor ends every child, waits for it and removes the
@@ -26,7 +26,7 @@
 
 namespace quorate::cli {
 
-struct RealClusterSettings {
+struct ClusterSettings {
   NodeConfig node;  // of each, as far as cluster_file.h can say it: times in whole milliseconds
   std::vector<Duration> election_timeouts;  // by node, where it is not that one
   std::vector<Duration> stands_after;       // by node, instead of what it draws; zero: it draws
@@ -37,10 +37,10 @@ struct RealClusterSettings {
   const std::atomic<bool>* interrupted = nullptr;  // once set, waits throw Interrupted
 };
 
-class RealCluster {
+class LocalCluster {
  public:
   // Makes folder and ports; starts nobody. Throws PosixError.
-  explicit RealCluster(const RealClusterSettings& settings);
+  explicit LocalCluster(const ClusterSettings& settings);
 
   std::uint32_t members() const { return settings_.node.members; }
   bool elects() const { return settings_.node.elects(); }
@@ -52,7 +52,7 @@ class RealCluster {
   // It stays when this object ends, for who wants to look at what went wrong.
   void keep_folder() { folder_.keep(); }
   std::string log_path(NodeId node) const;
-  // Read now, also while it runs: then the last record may be torn. Both throw RealError.
+  // Read now, also while it runs: then the last record may be torn. Both throw ClusterError.
   LogFile log_file(NodeId node) const;
   Wal log(NodeId node) const;
   std::string output_of(NodeId node) const;  // what it has printed so far, errors last
@@ -62,7 +62,7 @@ class RealCluster {
   // lower. Throws PosixError.
   Relay& relay(NodeId dialer, NodeId target = NodeConfig::leader());
 
-  // ---- lives; each returns when it is so. Throw RealError, Interrupted, PosixError.
+  // ---- lives; each returns when it is so. Throw ClusterError, Interrupted, PosixError.
 
   // Starts all and waits until each follower has agreed with the leader (in replicated_log: knows
   // who leads) and writes are served.
@@ -76,7 +76,7 @@ class RealCluster {
   // SIGSTOP and SIGCONT.
   void pause(NodeId node);
   void resume(NodeId node);
-  // Throws RealError if one has ended that was not told to.
+  // Throws ClusterError if one has ended that was not told to.
   void check_lives();
   bool runs(NodeId node) const { return at(node).child != nullptr; }
   pid_t pid(NodeId node) const { return at(node).child ? at(node).child->pid() : -1; }
@@ -87,14 +87,14 @@ class RealCluster {
   // Where the facts of its present life begin among all facts.
   std::size_t life_of(NodeId node) const { return at(node).life; }
 
-  using Wanted = std::function<bool(const RealFact&)>;
-  // Waits until one of the facts behind the first `seen` is as wanted. Throws RealError "waited in
-  // vain, ..., until <what>" when there is none within `patience`, and as soon as a member that
+  using Wanted = std::function<bool(const NodeFact&)>;
+  // Waits until one of the facts behind the first `seen` is as wanted. Throws ClusterError "waited
+  // in vain, ..., until <what>" when there is none within `patience`, and as soon as a member that
   // should run has ended.
   void await(const std::string& what, std::size_t seen, const Wanted& wanted);
   // The new facts behind the first `seen`; waits until there are some, but not beyond `until`. For
   // who looks at all of them. Throws like await, but not because nothing came.
-  std::vector<RealFact> more(std::size_t seen, Time until);
+  std::vector<NodeFact> more(std::size_t seen, Time until);
 
   // `patience` from now.
   Time deadline() const;
@@ -116,7 +116,7 @@ class RealCluster {
   Ended bury(NodeId node);
   void await_elected(std::size_t seen);
 
-  RealClusterSettings settings_;
+  ClusterSettings settings_;
   OwnFolder folder_;
   FactFeed feed_;
   std::vector<Seat> seats_;  // the children end first

@@ -13,16 +13,16 @@
 #include <vector>
 
 #include "sim/fault/fault.h"
-#include "sim/real/real_cluster.h"
+#include "sim/real/local_cluster.h"
 #include "sim/real/resp_client.h"
 
 namespace quorate::cli {
 
-class RealFaults {
+class FaultInjector {
  public:
   // Puts the relays in their places: before the cluster starts. Both outlive this. The node of a
   // fault that is meant for whoever leads (sim::kWhoLeads) is known before that strikes.
-  RealFaults(RealCluster& cluster, const std::vector<sim::PlannedFault>& faults);
+  FaultInjector(LocalCluster& cluster, const std::vector<sim::PlannedFault>& faults);
 
   // The cluster runs: what is made on the wire waits there from now on.
   void begin();
@@ -60,7 +60,7 @@ class RealFaults {
   void wake(WakeUp& wake_up, Time now);
   void damage(const sim::PlannedFault& fault) const;
 
-  RealCluster& cluster_;
+  LocalCluster& cluster_;
   const std::vector<sim::PlannedFault>& faults_;
   std::set<Ends> lines_;  // those with a relay
   // Which fault has the last word there? By relay, direction and way.

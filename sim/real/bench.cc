@@ -1,4 +1,4 @@
-#include "sim/real/real_bench.h"
+#include "sim/real/bench.h"
 
 #include <sys/socket.h>
 #include <unistd.h>
@@ -65,7 +65,7 @@ Figures median(const std::vector<Figures>& rounds) {
 
 class Rounds {
  public:
-  explicit Rounds(const RealBench& bench) : bench_(bench), folder_(kFolder, bench.folder) {}
+  explicit Rounds(const BenchPlan& bench) : bench_(bench), folder_(kFolder, bench.folder) {}
   const std::string& folder() const { return folder_.path(); }
 
   // No commits: it gave up.
@@ -124,13 +124,13 @@ class Rounds {
     return figures;
   }
 
-  const RealBench& bench_;
+  const BenchPlan& bench_;
   OwnFolder folder_;
 };
 
 }  // namespace
 
-reports::RealBenchResult run(const RealBench& bench) {
+reports::RealBenchResult run(const BenchPlan& bench) {
   Rounds rounds(bench);
   reports::RealBenchResult result;
   result.followers = kFollowers;

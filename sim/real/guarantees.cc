@@ -1,4 +1,4 @@
-#include "sim/real/real_owed.h"
+#include "sim/real/guarantees.h"
 
 #include <sstream>
 
@@ -13,7 +13,7 @@ constexpr std::uint64_t kMemoryMib = 64;
 
 }  // namespace
 
-std::string differing_logs(const RealCluster& cluster) {
+std::string differing_logs(const LocalCluster& cluster) {
   NodeId first;
   Wal log;
   for (std::uint32_t n = 1; n <= cluster.members(); ++n) {

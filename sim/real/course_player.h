@@ -7,7 +7,7 @@
 // comparison says what is missing.
 //
 // Nodes that elect their leader are started at the scenario's zero, each stands for election when
-// the scenario says, and when all is over it is judged what they owe (real_owed.h).
+// the scenario says, and when all is over it is judged what they owe (guarantees.h).
 #pragma once
 
 #include <atomic>
@@ -19,21 +19,21 @@
 
 namespace quorate::cli {
 
-struct RealPlayOptions {
+struct PlayOptions {
   std::string program = kThisProgram;
   const std::atomic<bool>* interrupted = nullptr;
   Duration patience = milliseconds(4000);  // with each step, beyond the write timeout
 };
 
-struct RealPlayed {
+struct PlayedCourse {
   std::vector<sim::Decided> decided;
   std::string waited_for;  // the first thing that did not come in time; empty: all came
   std::string broken;      // what nodes that elect their leader owed in the end, and have not kept
   Duration late;           // how late this machine was, at the most, when it had to do something
 };
 
-// Nothing is left when it returns or throws (RealError when a member ends by itself; Interrupted;
-// PosixError). Requires that all faults of the course can be made for real.
-RealPlayed play_for_real(const sim::Course& course, const RealPlayOptions& options);
+// Nothing is left when it returns or throws (ClusterError when a member ends by itself;
+// Interrupted; PosixError). Requires that all faults of the course can be made for real.
+PlayedCourse play_course(const sim::Course& course, const PlayOptions& options);
 
 }  // namespace quorate::cli

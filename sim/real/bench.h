@@ -15,7 +15,7 @@
 
 namespace quorate::cli {
 
-struct RealBench {
+struct BenchPlan {
   std::vector<int> clients{1, 64};
   int rounds = 5;
   Duration round = milliseconds(1000);  // what is measured of it, after the warm-up
@@ -25,6 +25,6 @@ struct RealBench {
 };
 
 // Requires a process with one thread. When it gives up, the cases that are done. Throws PosixError.
-reports::RealBenchResult run(const RealBench& bench);
+reports::RealBenchResult run(const BenchPlan& bench);
 
 }  // namespace quorate::cli

@@ -1,8 +1,8 @@
-#include "sim/real/real_replay.h"
+#include "sim/real/replay.h"
 
 #include <algorithm>
 
-#include "sim/real/real_error.h"
+#include "sim/real/errors.h"
 #include "sim/search/for_real.h"
 #include "sim/search/run.h"
 #include "sim/world/node_names.h"
@@ -51,7 +51,7 @@ std::vector<std::string> owed() {
 
 // Compares what was played. Where nodes elect their leader, another course is no difference: what
 // is owed has been judged.
-void compare(const sim::Course& course, const RealPlayed& played, const RealPlayOptions& options,
+void compare(const sim::Course& course, const PlayedCourse& played, const PlayOptions& options,
              reports::RealReplayResult& result) {
   const bool elects = course.node.elects();
   result.late_us = played.late.us();
@@ -69,7 +69,7 @@ void compare(const sim::Course& course, const RealPlayed& played, const RealPlay
 }
 
 // Plays the real world once.
-void play(const sim::Course& course, const RealPlayOptions& options,
+void play(const sim::Course& course, const PlayOptions& options,
           reports::RealReplayResult& result) {
   ++result.plays;
   result.parting.reset();
@@ -77,8 +77,8 @@ void play(const sim::Course& course, const RealPlayOptions& options,
   result.broken.clear();
   result.late_us = 0;
   try {
-    compare(course, play_for_real(course, options), options, result);
-  } catch (const RealError& error) {
+    compare(course, play_course(course, options), options, result);
+  } catch (const ClusterError& error) {
     result.parting = {"process", "what became of the processes", "they ran as the faults had it",
                       error.what()};
     result.outcome = "differs";
@@ -88,7 +88,7 @@ void play(const sim::Course& course, const RealPlayOptions& options,
 }  // namespace
 
 reports::RealReplayResult replay_for_real(const sim::Scenario& scenario, std::uint64_t seed,
-                                          const RealPlayOptions& options) {
+                                          const PlayOptions& options) {
   reports::RealReplayResult result;
   result.scenario = scenario.file;
   result.about = scenario.about;

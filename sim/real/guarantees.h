@@ -10,13 +10,13 @@
 #include <string>
 #include <vector>
 
-#include "sim/real/real_cluster.h"
+#include "sim/real/local_cluster.h"
 #include "sim/real/real_sessions.h"
 
 namespace quorate::cli {
 
 // Of those that run, as their files are now.
-std::string differing_logs(const RealCluster& cluster);
+std::string differing_logs(const LocalCluster& cluster);
 // `log` is that of one of them, when they are alike.
 std::string lost_write(const Wal& log, std::span<const DoneWrite> done);
 std::string contradiction_in(const std::string& history);

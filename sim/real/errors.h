@@ -6,7 +6,7 @@
 namespace quorate::cli {
 
 // What was waited for did not come, or somebody was not there. what() is one line.
-class RealError : public std::runtime_error {
+class ClusterError : public std::runtime_error {
  public:
   using std::runtime_error::runtime_error;
 };

@@ -1,4 +1,4 @@
-#include "sim/real/real_play.h"
+#include "sim/real/course_player.h"
 
 #include <algorithm>
 #include <memory>
@@ -6,10 +6,10 @@
 #include "core/posix/monotonic_clock.h"
 #include "sim/client/client.h"
 #include "sim/client/session_clients.h"
+#include "sim/real/fault_injector.h"
+#include "sim/real/guarantees.h"
+#include "sim/real/local_cluster.h"
 #include "sim/real/real_clients.h"
-#include "sim/real/real_cluster.h"
-#include "sim/real/real_faults.h"
-#include "sim/real/real_owed.h"
 #include "sim/real/real_sessions.h"
 #include "sim/world/node_names.h"
 
@@ -20,8 +20,8 @@ namespace {
 constexpr Duration kPlaySlice = milliseconds(1);  // how soon an answer is seen
 constexpr Duration kLook = milliseconds(10);      // between two looks at the logs
 
-RealClusterSettings settings_of(const sim::Course& course, const RealPlayOptions& options) {
-  RealClusterSettings settings;
+ClusterSettings settings_of(const sim::Course& course, const PlayOptions& options) {
+  ClusterSettings settings;
   settings.node = course.node;
   settings.election_timeouts = course.election_timeouts;
   settings.stands_after = course.stands_after;
@@ -32,9 +32,9 @@ RealClusterSettings settings_of(const sim::Course& course, const RealPlayOptions
 
 Time now() { return moment(); }
 
-class RealPlay {
+class CoursePlayer {
  public:
-  RealPlay(const sim::Course& course, const RealPlayOptions& options)
+  CoursePlayer(const sim::Course& course, const PlayOptions& options)
       : course_(course),
         patience_(course.node.write_timeout + options.patience),
         decisions_(course.node.profile),
@@ -61,7 +61,7 @@ class RealPlay {
     askers_ = std::move(sessions);
   }
 
-  RealPlayed play() {
+  PlayedCourse play() {
     begin();
     zero_ = now();
     hear(zero_);
@@ -90,7 +90,7 @@ class RealPlay {
     }
     for (std::uint32_t n = 1; n <= cluster_.members(); ++n) cluster_.start(NodeId(n));
     for (std::uint32_t n = 1; n <= cluster_.members(); ++n)
-      cluster_.await(cluster_.name_of(NodeId(n)) + " has started", 0, [n](const RealFact& fact) {
+      cluster_.await(cluster_.name_of(NodeId(n)) + " has started", 0, [n](const NodeFact& fact) {
         return fact.node == NodeId(n) && fact.fact.kind == FactKind::started;
       });
   }
@@ -99,7 +99,7 @@ class RealPlay {
 
   void hear(Time until) {
     const Time slice = std::min(until, now() + kPlaySlice);
-    for (const RealFact& fact : cluster_.more(seen_, slice)) {
+    for (const NodeFact& fact : cluster_.more(seen_, slice)) {
       ++seen_;
       decisions_.heard(since_zero(fact.at), fact.node, fact.fact);
       if (fact.fact.kind == FactKind::elected) leader_ = fact.node;
@@ -178,10 +178,10 @@ class RealPlay {
   const sim::Course& course_;
   Duration patience_;
   sim::Decisions decisions_;
-  RealPlayed played_;
-  RealCluster cluster_;
+  PlayedCourse played_;
+  LocalCluster cluster_;
   std::vector<sim::PlannedFault> resolved_;  // its faults, with the node that leads for the leader
-  RealFaults faults_;
+  FaultInjector faults_;
   std::unique_ptr<RealAskers> askers_;
   const RealSessions* sessions_ = nullptr;  // the same, where nodes elect
   NodeId leader_;                           // who was elected last
@@ -192,8 +192,8 @@ class RealPlay {
 
 }  // namespace
 
-RealPlayed play_for_real(const sim::Course& course, const RealPlayOptions& options) {
-  return RealPlay(course, options).play();
+PlayedCourse play_course(const sim::Course& course, const PlayOptions& options) {
+  return CoursePlayer(course, options).play();
 }
 
 }  // namespace quorate::cli

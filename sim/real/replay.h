@@ -4,11 +4,11 @@
 // without their times (sim/search/decided.h). Where a machine came so late that its own pauses may
 // have decided something, a difference proves nothing: it is noted, and played again.
 // Where nodes elect their leader acks are not compared, and a difference is no failure: a machine
-// that is a little slower may elect another one. What is owed then is judged (real_owed.h).
+// that is a little slower may elect another one. What is owed then is judged (guarantees.h).
 #pragma once
 
 #include "reports/result.h"
-#include "sim/real/real_play.h"
+#include "sim/real/course_player.h"
 #include "sim/spec/scenario.h"
 
 namespace quorate::cli {
@@ -17,8 +17,8 @@ namespace quorate::cli {
 inline constexpr Duration kTooLate = milliseconds(30);
 inline constexpr std::uint64_t kMostPlays = 3;
 
-// Throws what play_for_real throws, but not for a member that ends by itself: that is a difference.
+// Throws what play_course throws, but not for a member that ends by itself: that is a difference.
 reports::RealReplayResult replay_for_real(const sim::Scenario& scenario, std::uint64_t seed,
-                                          const RealPlayOptions& options);
+                                          const PlayOptions& options);
 
 }  // namespace quorate::cli

@@ -1,12 +1,12 @@
-#include "sim/real/real_cluster.h"
+#include "sim/real/local_cluster.h"
 
 #include <doctest/doctest.h>
 
 #include <csignal>
 
 #include "core/posix/listener.h"
+#include "sim/real/errors.h"
 #include "sim/real/processes_fixture.h"
-#include "sim/real/real_error.h"
 #include "sim/real/resp_client.h"
 
 using namespace quorate;
@@ -16,8 +16,8 @@ namespace {
 
 constexpr NodeId kLeader(1), kFirst(2), kSecond(3);
 
-RealClusterSettings settings() {
-  RealClusterSettings settings;
+ClusterSettings settings() {
+  ClusterSettings settings;
   settings.program = QUORATE_BINARY;
   settings.node.write_timeout = milliseconds(5000);  // the machine may be busy with other things
   settings.node.peer_silence = milliseconds(3000);
@@ -25,17 +25,15 @@ RealClusterSettings settings() {
 }
 
 struct Running : TestFolder {
-  RealCluster cluster;
+  LocalCluster cluster;
 
-  explicit Running(const RealClusterSettings& how = settings()) : cluster(how) {
-    cluster.start_all();
-  }
+  explicit Running(const ClusterSettings& how = settings()) : cluster(how) { cluster.start_all(); }
   RespAnswer ask(std::initializer_list<std::string_view> words, NodeId node = kLeader) {
     return RespClient(cluster.clients_of(node), test_deadline()).ask(words, test_deadline());
   }
   // Has `node` decided that, in its present life?
   bool decides(NodeId node, FactKind kind, Lsn lsn = {}) {
-    cluster.await("it was decided", cluster.life_of(node), [&](const RealFact& fact) {
+    cluster.await("it was decided", cluster.life_of(node), [&](const NodeFact& fact) {
       return fact.node == node && fact.fact.kind == kind && fact.fact.lsn >= lsn;
     });
     return true;
@@ -46,7 +44,7 @@ template <class Action>
 std::string error_of(Action action) {
   try {
     action();
-  } catch (const RealError& error) {
+  } catch (const ClusterError& error) {
     return error.what();
   }
   return "";
@@ -72,7 +70,7 @@ TEST_CASE("real cluster: it serves, and followers say where the leader is") {
 
 TEST_CASE("real cluster: each member is killed and started again, and nothing is forgotten") {
   Running running;
-  RealCluster& cluster = running.cluster;
+  LocalCluster& cluster = running.cluster;
   CHECK(running.ask({"SET", "k", "v"}).is_ok());
   for (const NodeId node : {kFirst, kSecond, kLeader}) {
     cluster.kill(node);
@@ -87,7 +85,7 @@ TEST_CASE("real cluster: each member is killed and started again, and nothing is
 
 TEST_CASE("real cluster: a member that is stopped, says so and ends well, even from a pause") {
   Running running;
-  RealCluster& cluster = running.cluster;
+  LocalCluster& cluster = running.cluster;
   CHECK(cluster.stop(kFirst).text() == "exit code 0");
   CHECK(contains(cluster.output_of(kFirst), "follower-1: stopped, as it was told to\n"));
   cluster.pause(kSecond);
@@ -96,13 +94,13 @@ TEST_CASE("real cluster: a member that is stopped, says so and ends well, even f
 
 TEST_CASE("real cluster: a log that can't be read, is an error and not an empty log") {
   Running running;
-  RealCluster& cluster = running.cluster;
+  LocalCluster& cluster = running.cluster;
   CHECK(running.ask({"SET", "k", "v"}).is_ok());
   cluster.stop(kFirst);
   CHECK(cluster.log_file(kFirst).bytes.size() ==
         std::filesystem::file_size(cluster.log_path(kFirst)));
   std::filesystem::remove(cluster.log_path(kFirst));
-  CHECK_THROWS_AS(cluster.log_file(kFirst), RealError);
+  CHECK_THROWS_AS(cluster.log_file(kFirst), ClusterError);
 }
 
 TEST_CASE("real cluster: a paused follower holds up a write, until it goes on") {
@@ -117,24 +115,24 @@ TEST_CASE("real cluster: a paused follower holds up a write, until it goes on") 
 
 TEST_CASE("real cluster: a follower dials through a relay, that damages a record") {
   TestFolder folder;
-  RealCluster cluster(settings());
+  LocalCluster cluster(settings());
   Relay& relay = cluster.relay(kFirst);
   cluster.start_all();
   relay.corrupt_next(sim::CorruptPart::record);
   RespClient client(cluster.clients_of(kLeader), test_deadline());
   CHECK(client.ask({"SET", "k", "v"}, test_deadline()).is_ok());
-  cluster.await("the record came damaged", 0, [](const RealFact& fact) {
+  cluster.await("the record came damaged", 0, [](const NodeFact& fact) {
     return fact.node == kFirst && fact.fact.kind == FactKind::record_damaged;
   });
 }
 
 TEST_CASE("real cluster: only changes of state are asked for, and nothing else is heard") {
-  RealClusterSettings few = settings();
+  ClusterSettings few = settings();
   few.every_fact = false;
   Running running(few);
   CHECK(running.ask({"SET", "k", "v"}).is_ok());
   for (const NodeId node : {kLeader, kFirst, kSecond}) running.cluster.stop(node);
-  for (const RealFact& fact : running.cluster.more(0, test_deadline()))
+  for (const NodeFact& fact : running.cluster.more(0, test_deadline()))
     CHECK((fact.fact.kind != FactKind::appended && fact.fact.kind != FactKind::shipped));
 }
 
@@ -143,30 +141,30 @@ TEST_CASE("real cluster: a member ends by itself, and whoever waits is told whic
   ::kill(running.cluster.pid(kFirst), SIGKILL);
   const std::string error = error_of([&] {
     running.cluster.await("never", running.cluster.facts().count(),
-                          [](const RealFact&) { return false; });
+                          [](const NodeFact&) { return false; });
   });
   CHECK(contains(error, "follower-1 has ended by itself (signal 9): "));
 }
 
 TEST_CASE("real cluster: what is waited for does not come, and it is said what that was") {
   const TestFolder folder;
-  RealClusterSettings hasty = settings();
+  ClusterSettings hasty = settings();
   hasty.patience = milliseconds(60);
   const std::string error = error_of(
-      [&] { RealCluster(hasty).await("pigs flew", 0, [](const RealFact&) { return false; }); });
+      [&] { LocalCluster(hasty).await("pigs flew", 0, [](const NodeFact&) { return false; }); });
   CHECK(error.starts_with("waited in vain, for "));
   CHECK(error.ends_with(" ms, until pigs flew"));
 }
 
 TEST_CASE("real cluster: an interrupt, ends every wait") {
   std::atomic<bool> interrupted{false};
-  RealClusterSettings how = settings();
+  ClusterSettings how = settings();
   how.interrupted = &interrupted;
   Running running(how);
   RespClient client(running.cluster.clients_of(kLeader), test_deadline(), &interrupted);
   interrupted = true;
   CHECK_THROWS_AS(running.cluster.await("never", running.cluster.facts().count(),
-                                        [](const RealFact&) { return false; }),
+                                        [](const NodeFact&) { return false; }),
                   Interrupted);
   CHECK_THROWS_AS(client.receive(test_deadline()), Interrupted);
 }
@@ -185,7 +183,7 @@ TEST_CASE("real cluster: it is over, and there is no process, no file and no por
   TestFolder folder;
   std::string port;
   {
-    RealCluster cluster(settings());
+    LocalCluster cluster(settings());
     cluster.start_all();
     cluster.pause(kSecond);
     port = cluster.peers_of(kLeader);
@@ -196,7 +194,7 @@ TEST_CASE("real cluster: it is over, and there is no process, no file and no por
 }
 
 TEST_CASE("real cluster: nodes that elect, have a leader once they are started, and each serves") {
-  RealClusterSettings how = settings();
+  ClusterSettings how = settings();
   how.node.profile = Profile::replicated_log;
   const Running running(how);
   for (std::uint32_t n = 1; n <= 3; ++n) {
