@@ -15,7 +15,7 @@
 #include <vector>
 
 #include "sim/real/child.h"
-#include "sim/search/course.h"
+#include "sim/real/course.h"
 
 namespace quorate::cli {
 

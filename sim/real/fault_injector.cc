@@ -8,7 +8,7 @@
 #include "core/base/check.h"
 #include "core/log/record_codec.h"
 #include "sim/real/errors.h"
-#include "sim/search/for_real.h"
+#include "sim/real/for_real.h"
 #include "sim/world/node_names.h"
 
 namespace quorate::cli {

@@ -2,7 +2,7 @@
 // signals, and a bit flipped in a file.
 //
 // A real fault is to do what sim/fault/README.md says of it; what can't be made is not asked for
-// (sim/search/for_real.h). One thread.
+// (sim/real/for_real.h). One thread.
 #pragma once
 
 #include <compare>

@@ -7,7 +7,9 @@ real_sources = files(
   'catch_up.cc',
   'child.cc',
   'cluster_file.cc',
+  'course.cc',
   'course_player.cc',
+  'decided.cc',
   'demo.cc',
   'fact_feed.cc',
   'fact_pipe.cc',
@@ -15,6 +17,7 @@ real_sources = files(
   'failover_stage.cc',
   'failover_story.cc',
   'fault_injector.cc',
+  'for_real.cc',
   'guarantees.cc',
   'line_output.cc',
   'local_cluster.cc',
@@ -48,7 +51,9 @@ real_dep = declare_dependency(
 
 tests += {'sim/real': [real_dep, [
   'cluster_file',
+  'decided',
   'failover_story',
+  'for_real',
   'local_cluster',
   'node_log',
   'relay',

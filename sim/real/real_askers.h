@@ -14,14 +14,14 @@
 
 #include "core/base/check.h"
 #include "core/base/time.h"
+#include "sim/real/course.h"
 #include "sim/real/resp_client.h"
-#include "sim/search/course.h"
 
 namespace quorate::cli {
 
 class RealAskers {
  public:
-  // `words` as of sim/search/decided.h.
+  // `words` as of sim/real/decided.h.
   using Ended = std::function<void(const sim::CourseRequest& request, const std::string& words)>;
 
   virtual ~RealAskers() = default;

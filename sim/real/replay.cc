@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "sim/real/errors.h"
-#include "sim/search/for_real.h"
+#include "sim/real/for_real.h"
 #include "sim/search/run.h"
 #include "sim/world/node_names.h"
 

@@ -8,10 +8,10 @@
 
 #include "core/log/record_codec.h"
 #include "sim/check/probes.h"
+#include "sim/real/course.h"
 #include "sim/real/guarantees.h"
 #include "sim/real/processes_fixture.h"
 #include "sim/scenario/scenario_json.h"
-#include "sim/search/course.h"
 
 using namespace quorate;
 using namespace quorate::cli;

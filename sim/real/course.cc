@@ -1,4 +1,4 @@
-#include "sim/search/course.h"
+#include "sim/real/course.h"
 
 #include <algorithm>
 #include <map>

@@ -1,4 +1,4 @@
-#include "sim/search/for_real.h"
+#include "sim/real/for_real.h"
 
 #include <doctest/doctest.h>
 

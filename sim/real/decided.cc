@@ -1,4 +1,4 @@
-#include "sim/search/decided.h"
+#include "sim/real/decided.h"
 
 #include <algorithm>
 

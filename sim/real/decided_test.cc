@@ -1,11 +1,11 @@
-#include "sim/search/decided.h"
+#include "sim/real/decided.h"
 
 #include <doctest/doctest.h>
 
 #include "core/wire/message.h"
 #include "sim/check/probes.h"
+#include "sim/real/course.h"
 #include "sim/scenario/scenario_json.h"
-#include "sim/search/course.h"
 
 using namespace quorate;
 using namespace quorate::sim;

@@ -16,7 +16,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/search/course.h"
+#include "sim/real/course.h"
 #include "sim/spec/scenario.h"
 
 namespace quorate::sim {

@@ -14,7 +14,7 @@
 
 #include "reports/result.h"
 #include "sim/fault/plan.h"
-#include "sim/search/decided.h"
+#include "sim/real/decided.h"
 #include "sim/spec/scenario.h"
 
 namespace quorate::sim {
