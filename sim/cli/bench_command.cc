@@ -39,7 +39,7 @@ int bench_real(const BenchArguments& options) {
   namespace fs = std::filesystem;
   const fs::path folder = options.folder.empty() ? folder_for_temporary_files() : options.folder;
   bench.folder = fs::absolute(folder).lexically_normal().string();
-  bench.gives_up = [] { return interrupted().load(); };
+  bench.interrupted = &interrupted();
   bench.progress = show_progress;
   try {
     const reports::RealBenchResult result = run(bench);

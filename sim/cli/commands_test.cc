@@ -569,7 +569,7 @@ TEST_CASE("commands: bench --real and Ctrl-C, ends with what it has and leaves n
 TEST_CASE("commands: bench --real killed, takes its processes with it") {
   Scenarios shell;
   CHECK(shell.run(std::string(kLeft) + "$Q bench --real --seconds 600 --folder . & B=$!; "
-                                       "until [ $(left | wc -l) -ge 5 ]; do :; done; kill -9 $B; "
+                                       "until [ $(left | wc -l) -ge 4 ]; do :; done; kill -9 $B; "
                                        "while [ -n \"$(left)\" ]; do :; done") == 0);
 }
 

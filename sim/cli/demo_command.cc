@@ -10,9 +10,9 @@
 #include "reports/json_report.h"
 #include "sim/console/as_typed.h"
 #include "sim/console/cli.h"
-#include "sim/real/demo.h"
 #include "sim/real/errors.h"
-#include "sim/real/failover.h"
+#include "sim/real/failover_demo.h"
+#include "sim/real/lesson_demo.h"
 #include "sim/scenario/scenario_names.h"
 #include "sim/scenario/wording.h"
 
@@ -23,14 +23,10 @@ namespace {
 constexpr std::uint32_t kRejoinFollowers = 4;  // so that there is a quorum without the one
 
 struct DemoArguments {
-  std::uint32_t writes = 5;
-  std::uint32_t followers = 2;
+  DemoPlan plan;
   CLI::Option* followers_given = nullptr;
   std::string delay_ack;
-  std::uint32_t kill = 0;
   std::string quorum = "followers_majority";
-  bool corrupt = false;
-  bool rejoin = false;
   bool failover = false;
   bool json = false;
 };
@@ -65,14 +61,9 @@ void read_delay(const std::string& text, DemoPlan& plan) {
 }
 
 DemoPlan plan_of(const DemoArguments& options) {
-  DemoPlan plan;
-  plan.writes = options.writes;
-  plan.followers =
-      options.rejoin && options.followers_given->empty() ? kRejoinFollowers : options.followers;
+  DemoPlan plan = options.plan;
+  if (plan.rejoin && options.followers_given->empty()) plan.followers = kRejoinFollowers;
   plan.quorum = quorum_of(options.quorum);
-  plan.kill = options.kill;
-  plan.corrupt = options.corrupt;
-  plan.rejoin = options.rejoin;
   plan.interrupted = &interrupted();
   if (plan.kill > plan.followers)
     throw BadInput("--kill: there are only " + std::to_string(plan.followers) + " followers");
@@ -83,19 +74,16 @@ DemoPlan plan_of(const DemoArguments& options) {
 }
 
 std::string last_lines(const reports::DemoResult& result) {
-  const std::string end = result.failover ? end_of_failover(result)
-                                          : std::to_string(result.committed) + "/" +
-                                                std::to_string(result.writes.size()) +
-                                                " records committed with quorum";
+  const std::string count = std::to_string(result.committed);
+  std::string end = count + "/";
+  if (result.failover)
+    end += count + " writes that were told OK are in every log\n" +
+           lsn_text(Lsn(result.failover->cut_lsn)) + " of generation " +
+           std::to_string(result.failover->old_generation) +
+           ", of which nobody was told OK, is in none";
+  else
+    end += std::to_string(result.writes.size()) + " records committed with quorum";
   return end + "\n\nsame run in the simulator: " + as_typed(result.simulated) + "\n";
-}
-
-using Tell = std::function<void(const std::string&)>;
-
-reports::DemoResult play(const DemoArguments& options, const DemoPlan& plan, const Tell& say) {
-  for (const std::string& line : options.failover ? about_failover() : about(plan)) say(line);
-  say("");
-  return options.failover ? play_failover(plan.interrupted, say) : play(plan, say);
 }
 
 int run(const DemoArguments& options) {
@@ -107,7 +95,8 @@ int run(const DemoArguments& options) {
     if (!options.json && !print(text + '\n')) throw NotPrinted();
   };
   try {
-    const reports::DemoResult result = play(options, plan, say);
+    const reports::DemoResult result =
+        options.failover ? play_failover(plan.interrupted, say) : play_lesson(plan, say);
     bool is_written = true;
     if (options.json) {
       std::ostringstream out;
@@ -135,24 +124,24 @@ Command add_demo(CLI::App& app) {
   CLI::App* command =
       app.add_subcommand("demo", "Run the lesson on quorums with real processes on loopback");
   const auto options = std::make_shared<DemoArguments>();
-  command->add_option("--writes", options->writes, "number of records to write (default: 5)")
+  command->add_option("--writes", options->plan.writes, "number of records to write (default: 5)")
       ->check(CLI::Range(1, 10'000));
   options->followers_given = command
-                                 ->add_option("--followers", options->followers,
+                                 ->add_option("--followers", options->plan.followers,
                                               "number of followers (default: 2; 4 with --rejoin)")
                                  ->check(CLI::Range(1, 31));
   command->add_option("--delay-ack", options->delay_ack,
                       "follower-2=500ms: delay the acks of that follower");
-  CLI::Option* kill = command->add_option("--kill", options->kill,
+  CLI::Option* kill = command->add_option("--kill", options->plan.kill,
                                           "kill this many followers before the first write");
   kill->check(CLI::Range(0, 31));
   command->add_option("--quorum", options->quorum,
                       "followers_majority (the default): F / 2 + 1 of the F followers; "
                       "majority_of_all: a majority of all nodes, including the leader");
-  command->add_flag("--corrupt", options->corrupt,
+  command->add_flag("--corrupt", options->plan.corrupt,
                     "flip a bit of one record on its way to follower-1");
   command
-      ->add_flag("--rejoin", options->rejoin,
+      ->add_flag("--rejoin", options->plan.rejoin,
                  "stop the last follower, write on, and start it again")
       ->excludes(kill);
   const std::vector<CLI::Option*> of_the_lesson =

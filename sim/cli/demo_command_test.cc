@@ -6,7 +6,7 @@
 #include <nlohmann/json.hpp>
 #include <sstream>
 
-#include "sim/real/demo.h"
+#include "sim/real/lesson_demo.h"
 #include "sim/real/processes_fixture.h"
 
 using namespace quorate;

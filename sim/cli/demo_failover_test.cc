@@ -116,7 +116,7 @@ TEST_CASE("demo: Ctrl-C at any moment of a failover, leaves nothing") {
       REQUIRE_MESSAGE(run.says(moment), moment, run.out(), run.err());
       for (int i = 0; i < 3; ++i) run.signal(signal);
       const int code = run.code();
-      CHECK((code == 130 || code == 0));  // 0: it was over before
+      CHECK_MESSAGE((code == 130 || code == 0), code, run.err());  // 0: it was over before
       CHECK(folder.nothing_is_left());
     }
   }

@@ -12,7 +12,7 @@
 #include "core/posix/process.h"
 #include "sim/console/cli.h"
 #include "sim/real/cluster_file.h"
-#include "sim/real/fact_pipe.h"
+#include "sim/real/fact_file.h"
 #include "sim/real/line_output.h"
 #include "sim/real/node_log.h"
 

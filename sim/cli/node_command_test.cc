@@ -48,7 +48,7 @@ class Site : public TestFolder {
     return Run(*this, arguments);
   }
   RespAnswer ask(std::initializer_list<std::string_view> words) const {
-    return RespClient(cluster.members[0].clients, test_deadline()).ask(words, test_deadline());
+    return RespClient(cluster.members[0].clients).ask(words, test_deadline());
   }
   // Runs it, and expects nothing but one line of errors that has these words.
   void refuses(const std::string& name, const std::string& words) const {

@@ -1,8 +1,8 @@
 // Do real members elect a leader, and does any of them serve? Three `quorate node` as processes.
 #include <doctest/doctest.h>
 
-#include "sim/real/catch_up.h"
 #include "sim/real/errors.h"
+#include "sim/real/local_cluster.h"
 #include "sim/real/processes_fixture.h"
 #include "sim/real/resp_client.h"
 
@@ -30,7 +30,7 @@ struct Elected : TestFolder {
       try {
         const Time until = test_deadline();
         const RespAnswer answer =
-            RespClient(cluster.clients_of(NodeId(n)), until).ask(words, until);
+            RespClient(cluster.clients_of(NodeId(n))).ask(words, until);
         return (answer.kind == RespKind::integer ? std::to_string(answer.integer) : answer.text) ==
                wanted;
       } catch (const ClusterError&) {  // it doesn't listen yet
@@ -59,7 +59,8 @@ TEST_CASE("node: three that elect their leader, serve at each, and go on when it
     CHECK(nodes.comes_to(2, {"ONCE", "7", "1", "CAS", "k", "3", "4"}, "1"));
     NodeId first;
     REQUIRE(comes_true([&] {
-      first = who_leads(nodes.cluster, test_deadline());
+      nodes.cluster.poll();
+      first = nodes.cluster.leader();
       return !first.is_none();
     }));
     CHECK(nodes.says(first, "is elected leader of generation"));

@@ -18,12 +18,7 @@ namespace quorate::cli {
 namespace {
 
 struct StressArguments {
-  std::uint32_t kills = 100;
-  std::uint32_t followers = 2;
-  int clients = 16;
-  std::size_t value_bytes = 0;
-  bool leader_too = false;
-  bool elected = false;
+  StressPlan plan;
   std::string election = "most_up_to_date";
   std::int64_t snapshot_bytes = static_cast<std::int64_t>(NodeConfig().snapshot_bytes.value());
   std::string seed = "1";
@@ -44,16 +39,10 @@ std::string on_the_path(const std::string& program) {
 }
 
 StressPlan plan_of(const StressArguments& options) {
-  StressPlan plan;
-  plan.kills = options.kills;
-  plan.followers = options.followers;
-  plan.clients = options.clients;
-  plan.value_bytes = options.value_bytes;
-  plan.leader_too = options.leader_too;
-  plan.elects = options.elected;
+  StressPlan plan = options.plan;
   if (options.election == to_text(ElectionRule::adopt)) plan.election = ElectionRule::adopt;
   plan.snapshot_bytes = ByteCount(static_cast<std::uint64_t>(options.snapshot_bytes));
-  if (options.elected && options.redis_benchmark)
+  if (plan.elects && options.redis_benchmark)
     throw BadInput("--redis-benchmark: writes to the leader of `ack_quorum`, not with --elected");
   plan.seed = parse_seed("--seed", options.seed);
   plan.allowance = Duration(parse_duration_us(options.allowance, "--allowance"));
@@ -99,21 +88,22 @@ Command add_stress(CLI::App& app) {
       "stress",
       "Kill members of a real cluster under load, and check that no confirmed write is lost");
   const auto options = std::make_shared<StressArguments>();
-  command->add_option("--kills", options->kills, "number of kills (default: 100)")
+  command->add_option("--kills", options->plan.kills, "number of kills (default: 100)")
       ->check(CLI::Range(0, 100'000));
-  command->add_option("--followers", options->followers, "number of followers (default: 2)")
+  command->add_option("--followers", options->plan.followers, "number of followers (default: 2)")
       ->check(CLI::Range(1, 31));
   command
-      ->add_option("--clients", options->clients,
+      ->add_option("--clients", options->plan.clients,
                    "connections, one write in flight on each (default: 16)")
       ->check(CLI::Range(1, 1000));
   command
-      ->add_option("--value-bytes", options->value_bytes,
+      ->add_option("--value-bytes", options->plan.value_bytes,
                    "minimum size of a value; a snapshot holds 300 of them")
       ->check(CLI::Range(0, 10'000));
-  command->add_flag("--leader-too", options->leader_too, "kill the leader, too, every fourth time");
+  command->add_flag("--leader-too", options->plan.leader_too,
+                    "kill the leader, too, every fourth time");
   CLI::Option* elected =
-      command->add_flag("--elected", options->elected,
+      command->add_flag("--elected", options->plan.elects,
                         "let --followers + 1 nodes elect their leader; any of them may be killed");
   command
       ->add_option("--election", options->election,

@@ -1,20 +1,12 @@
 #include "sim/real/bench.h"
 
-#include <sys/socket.h>
-#include <unistd.h>
-
 #include <algorithm>
-#include <sstream>
+#include <deque>
 
-#include "core/posix/listener.h"
-#include "core/posix/member.h"
 #include "core/posix/posix_error.h"
-#include "core/wire/resp.h"
 #include "sim/real/bench_floor.h"
-#include "sim/real/bench_load.h"
-#include "sim/real/bench_process.h"
-#include "sim/real/own_folder.h"
-#include "sim/real/own_port.h"
+#include "sim/real/local_cluster.h"
+#include "sim/real/write_load.h"
 
 namespace quorate::cli {
 
@@ -22,28 +14,16 @@ namespace {
 
 constexpr std::uint32_t kFollowers = 2;
 constexpr std::size_t kValueBytes = 100;
+constexpr std::uint64_t kBenchKeys = 10'000;
+constexpr Duration kBenchPatience = milliseconds(20'000);
 constexpr const char* kFolder = "quorate_bench";
 
 using Figures = reports::RealBenchFigures;
 
-Fd listening(std::string& where) {
-  Fd fd = bound_to_own_port(where);
-  if (::listen(fd.get(), SOMAXCONN) != 0) throw_errno("a port of the benchmark");
-  return fd;
-}
-
-Figures figures_of(const std::string& report) {
-  std::istringstream in(report);
-  LoadFigures load;
-  in >> load.commits >> load.elapsed_us >> load.p50_us >> load.p99_us;
-  Figures figures;
-  if (!in) return figures;
-  figures.commits = load.commits;
-  figures.commits_per_second =
-      static_cast<double>(load.commits) * 1e6 / static_cast<double>(load.elapsed_us);
-  figures.p50_us = static_cast<double>(load.p50_us);
-  figures.p99_us = static_cast<double>(load.p99_us);
-  return figures;
+double percentile(std::vector<std::uint32_t>& all, std::size_t percent) {
+  const auto nth = all.begin() + static_cast<std::ptrdiff_t>((all.size() - 1) * percent / 100);
+  std::nth_element(all.begin(), nth, all.end());
+  return *nth;
 }
 
 double median(std::vector<double> figures) {
@@ -68,60 +48,76 @@ class Rounds {
   explicit Rounds(const BenchPlan& bench) : bench_(bench), folder_(kFolder, bench.folder) {}
   const std::string& folder() const { return folder_.path(); }
 
-  // No commits: it gave up.
-  Figures floor(int clients, bool synced) {
-    std::string peers_at, clients_at;
-    const Fd peers = listening(peers_at), asking = listening(clients_at);
-    const OwnFolder files(kFolder, folder_.path());
-    const auto file = [&](std::uint32_t n) {
-      return synced ? files.path() + "/" + std::to_string(n) : std::string();
-    };
-    std::vector<BenchProcess> nodes;
-    nodes.emplace_back([&](int) { bench_floor::lead(peers, kFollowers, asking, file(0)); });
-    for (std::uint32_t n = 1; n <= kFollowers; ++n)
-      nodes.emplace_back([&, n](int) { bench_floor::follow(peers_at, file(n)); });
-    const Bytes message(bench_floor::kMessage, Byte{'x'});
-    return load({clients_at, clients, {}, {}, message, 0, std::string(bench_floor::kAnswer)});
-  }
-
-  Figures ours(int clients, bool synced) {
-    const OwnFolder files(kFolder, folder_.path());
-    MemberConfig config;
-    config.node.members = kFollowers + 1;
-    // The machine may be busy with other things: no node is given up for that.
-    config.node.write_timeout = config.node.peer_silence = milliseconds(10'000);
-    config.synced = synced;
-    const std::vector<OwnPort> ports(std::size_t{2} * (kFollowers + 1));
-    for (std::uint32_t n = 0; n <= kFollowers; ++n)
-      config.places.push_back({ports[2 * n].address(), ports[2 * n + 1].address()});
-    std::vector<BenchProcess> nodes;
-    for (std::uint32_t n = 0; n <= kFollowers; ++n) {
-      config.node.id = NodeId(n + 1);
-      config.folder = files.make(std::to_string(n));
-      nodes.emplace_back([&config](int) { Member(config).run(); });
+  reports::RealBenchCase compare(int clients, bool synced) const {
+    std::vector<Figures> ours, floor;
+    std::vector<double> shares;
+    for (int round = 0; round < bench_.rounds; ++round) {
+      bench_.progress(std::to_string(clients) + (synced ? " synced" : " unsynced") + ", round " +
+                      std::to_string(round + 1) + " of " + std::to_string(bench_.rounds));
+      floor.push_back(measure_floor(clients, synced));
+      ours.push_back(measure_cluster(clients, synced));
+      shares.push_back(ours.back().commits_per_second / floor.back().commits_per_second);
     }
-    Bytes request;
-    const std::string key = "key:" + std::string(Load::kKeyDigits, '0');
-    encode_request(request, {"SET", key, std::string(kValueBytes, 'x')});
-    const std::size_t key_at = as_text(request).find(key) + 4;
-    return load({config.places.front().clients, clients, {}, {}, request, key_at, "+OK\r\n"});
+    return {static_cast<std::uint64_t>(clients), synced, median(ours), median(floor),
+            median(shares)};
   }
 
  private:
-  Figures load(Load load) {
-    load.measured = bench_.round;
-    load.warm_up = std::max(Duration(bench_.round.us() / 5), milliseconds(100));
-    BenchProcess client([&load](int report) {
-      const LoadFigures figures = measure(load);
-      std::ostringstream text;
-      text << figures.commits << ' ' << figures.elapsed_us << ' ' << figures.p50_us << ' '
-           << figures.p99_us << '\n';
-      [[maybe_unused]] const auto written = ::write(report, text.str().data(), text.str().size());
+  Figures measure_floor(int clients, bool synced) const {
+    const OwnPort peers, entry;
+    const Listener for_peers(parse_address(peers.address()), "the floor's followers");
+    const Listener for_clients(parse_address(entry.address()), "the floor's clients");
+    const OwnFolder files(kFolder, folder());
+    const auto file = [&](std::uint32_t n) {
+      return synced ? files.path() + "/" + std::to_string(n) : std::string();
+    };
+    std::deque<Child> nodes;
+    nodes.emplace_back([&] { bench_floor::lead(for_peers, kFollowers, for_clients, file(0)); });
+    for (std::uint32_t n = 1; n <= kFollowers; ++n)
+      nodes.emplace_back([&] { bench_floor::follow(peers.address(), file(n)); });
+    return measure(entry.address(), clients,
+                   [](std::uint64_t, Bytes& to) { to.resize(bench_floor::kMessage, 'x'); });
+  }
+
+  Figures measure_cluster(int clients, bool synced) const {
+    ClusterSettings settings;
+    settings.node.members = kFollowers + 1;
+    // The machine may be busy with other things: no node is given up for that.
+    settings.node.write_timeout = settings.node.peer_silence = milliseconds(10'000);
+    settings.synced = synced;
+    settings.every_fact = false;
+    settings.parent_folder = folder();
+    settings.interrupted = bench_.interrupted;
+    LocalCluster cluster(settings);
+    cluster.start_all();
+    const std::string value(kValueBytes, 'x');
+    return measure(cluster.clients_of(cluster.leader()), clients, [&](std::uint64_t n, Bytes& to) {
+      encode_request(to, {"SET", "key" + std::to_string(kBenchKeys + n % kBenchKeys), value});
     });
-    const Figures figures = figures_of(client.report(bench_.gives_up));
-    if (figures.commits == 0 && !bench_.gives_up())
-      throw PosixError("the benchmark's load has failed");
-    return figures;
+  }
+
+  // Counts the writes that are answered within the round, which follows a warm-up. On a disk too
+  // slow for that, the round lasts until its first answer.
+  Figures measure(const std::string& address, int clients,
+                  const decltype(WriteLoad::encode)& encode) const {
+    const Time begin = moment() + std::max(Duration(bench_.round.us() / 5), milliseconds(100));
+    Time end = begin + bench_.round;
+    std::vector<std::uint32_t> took_us;
+    took_us.reserve(1 << 20);
+    const auto fail = [](const std::string& why) { throw ClusterError("a write failed: " + why); };
+    const auto count = [&](std::uint64_t, const TimedWrite& write, const std::string& detail) {
+      if (write.fate != WriteFate::ok) fail(detail);
+      if (took_us.empty()) end = std::max(end, write.ended_at());
+      if (write.ended_at() >= begin && write.ended_at() <= end) took_us.push_back(write.took_us);
+    };
+    const auto goes_on = [&] {
+      throw_if_interrupted(bench_.interrupted);
+      return moment() < (took_us.empty() ? end + kBenchPatience : end);
+    };
+    run(WriteLoad{{address}, clients, kBenchPatience, encode, count, fail, goes_on});
+    if (took_us.empty()) fail(address + " took no connection");
+    return {static_cast<double>(took_us.size()) * 1e6 / static_cast<double>((end - begin).us()),
+            percentile(took_us, 50), percentile(took_us, 99), took_us.size()};
   }
 
   const BenchPlan& bench_;
@@ -139,24 +135,14 @@ reports::RealBenchResult run(const BenchPlan& bench) {
   result.seconds_per_round = static_cast<double>(bench.round.us()) / 1e6;
   result.folder = bench.folder;
   result.file_system = file_system_of(rounds.folder());
-  for (const bool synced : {false, true}) {
-    for (const int clients : bench.clients) {
-      std::vector<Figures> ours, floor;
-      std::vector<double> shares;
-      for (int round = 0; round < bench.rounds; ++round) {
-        bench.progress(std::to_string(clients) + (synced ? " synced" : " unsynced") + ", round " +
-                       std::to_string(round + 1) + " of " + std::to_string(bench.rounds));
-        floor.push_back(rounds.floor(clients, synced));
-        ours.push_back(rounds.ours(clients, synced));
-        if (bench.gives_up()) {
-          result.interrupted = true;
-          return result;
-        }
-        shares.push_back(ours.back().commits_per_second / floor.back().commits_per_second);
-      }
-      result.cases.push_back({static_cast<std::uint64_t>(clients), synced, median(ours),
-                              median(floor), median(shares)});
-    }
+  try {
+    for (const bool synced : {false, true})
+      for (const int clients : bench.clients)
+        result.cases.push_back(rounds.compare(clients, synced));
+  } catch (const Interrupted&) {
+    result.interrupted = true;
+  } catch (const ClusterError& error) {
+    throw PosixError(error.what());
   }
   return result;
 }

@@ -10,9 +10,8 @@
 #include <deque>
 
 #include "core/base/bytes.h"
-#include "core/posix/address.h"
-#include "core/posix/listener.h"
 #include "core/posix/posix_error.h"
+#include "sim/real/dial.h"
 
 namespace quorate::cli::bench_floor {
 
@@ -50,10 +49,11 @@ bool send_all(int fd, ByteSpan bytes) {
   return true;
 }
 
-Fd accepted(const Fd& listener) {
-  Fd fd(::accept4(listener.get(), nullptr, nullptr, SOCK_CLOEXEC));
+Fd accepted(const Listener& listener) {
+  pollfd one{listener.fd(), POLLIN, 0};
+  ::poll(&one, 1, -1);
+  Fd fd(::accept4(listener.fd(), nullptr, nullptr, SOCK_CLOEXEC));
   if (!fd) throw_errno("the floor's accept");
-  set_tcp_options(fd.get());
   return fd;
 }
 
@@ -73,13 +73,14 @@ struct Counter {  // of 8 bytes, as they come
 
 class Leader {
  public:
-  Leader(const Fd& peers, std::size_t followers, const Fd& clients, const std::string& file)
+  Leader(const Listener& peers, std::size_t followers, const Listener& clients,
+         const std::string& file)
       : listener_(clients), file_(file), counters_(followers) {
     for (std::size_t n = 0; n < followers; ++n) {
       fds_.push_back(accepted(peers));
       set_.push_back({fds_.back().get(), POLLIN, 0});
     }
-    set_.push_back({clients.get(), POLLIN, 0});
+    set_.push_back({clients.fd(), POLLIN, 0});
   }
 
   // False: a follower is gone.
@@ -135,7 +136,7 @@ class Leader {
     }
   }
 
-  const Fd& listener_;
+  const Listener& listener_;
   File file_;
   std::vector<Counter> counters_;  // of the followers, who come first in the set
   std::vector<Fd> fds_;
@@ -149,7 +150,8 @@ class Leader {
 
 }  // namespace
 
-void lead(const Fd& peers, std::size_t followers, const Fd& clients, const std::string& file) {
+void lead(const Listener& peers, std::size_t followers, const Listener& clients,
+          const std::string& file) {
   Leader leader(peers, followers, clients, file);
   while (leader.turn()) {
   }
@@ -157,11 +159,8 @@ void lead(const Fd& peers, std::size_t followers, const Fd& clients, const std::
 
 void follow(const std::string& leader, const std::string& name) {
   const File file(name);
-  const Address address = parse_address(leader);
-  const Fd fd(::socket(address.family(), SOCK_STREAM | SOCK_CLOEXEC, 0));
-  if (!fd || ::connect(fd.get(), address.get(), address.size) != 0)
-    throw_errno("the floor's follower");
-  set_tcp_options(fd.get());
+  const Fd fd = dial_loopback(parse_address(leader));
+  if (!fd) throw_errno("the floor's follower");
   pollfd set{fd.get(), POLLIN, 0};
   for (std::uint64_t had = 0;;) {
     if (::poll(&set, 1, -1) < 0) continue;

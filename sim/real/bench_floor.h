@@ -9,9 +9,8 @@
 
 #include <string>
 #include <string_view>
-#include <vector>
 
-#include "core/base/fd.h"
+#include "core/posix/listener.h"
 
 namespace quorate::cli::bench_floor {
 
@@ -19,7 +18,8 @@ inline constexpr std::size_t kMessage = 100;  // bytes
 inline constexpr std::string_view kAnswer = "+OK\r\n";
 
 // Both run until their connections end. An empty file name: not synced.
-void lead(const Fd& peers, std::size_t followers, const Fd& clients, const std::string& file);
+void lead(const Listener& peers, std::size_t followers, const Listener& clients,
+          const std::string& file);
 void follow(const std::string& leader, const std::string& file);
 
 }  // namespace quorate::cli::bench_floor

@@ -9,6 +9,7 @@
 
 #include <cerrno>
 #include <csignal>
+#include <iostream>
 
 #include "core/base/fd.h"
 #include "core/posix/monotonic_clock.h"
@@ -23,10 +24,8 @@ namespace {
 constexpr int kGift = 3;
 constexpr int kNoExec = 127;
 
-// What the child does between fork and exec: only what a signal handler might do, too. No signal is
-// taken yet.
-[[noreturn]] void become(const char* program, char* const* arguments, pid_t parent,
-                         const int (&standard)[3], int gift) {
+// These two run between fork and exec, and make only calls that are safe in a signal handler.
+void detach_from(pid_t parent) {
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (::getppid() != parent) ::_exit(kNoExec);  // it died before that was set
   ::setpgid(0, 0);
@@ -34,6 +33,10 @@ constexpr int kNoExec = 127;
   sigset_t none;
   sigemptyset(&none);
   ::sigprocmask(SIG_SETMASK, &none, nullptr);
+}
+
+[[noreturn]] void become(const char* program, char* const* arguments, const int (&standard)[3],
+                         int gift) {
   for (int number = 0; number < 3; ++number)
     if (::dup2(standard[number], number) < 0) ::_exit(kNoExec);
   // dup2 of a descriptor to itself would keep its close-on-exec.
@@ -69,11 +72,23 @@ Child::Child(const std::string& program, const std::vector<std::string>& argumen
   const Fd to_out = open_high(out, O_WRONLY | O_CREAT | O_APPEND);
   const Fd to_err = open_high(err, O_WRONLY | O_CREAT | O_APPEND);
   const int standard[3] = {nothing.get(), to_out.get(), to_err.get()};
+  spawn([&] { become(program.c_str(), pointers.data(), standard, gift); });
+}
+
+void Child::spawn(const std::function<void()>& body) {
   const pid_t parent = ::getpid();
   const SignalsBlocked blocked;  // so that no handler of the parent's ever runs in the child
   pid_ = ::fork();
-  if (pid_ < 0) throw_errno("a process of its own for " + (words.size() > 1 ? words[1] : ""));
-  if (pid_ == 0) become(program.c_str(), pointers.data(), parent, standard, gift);
+  if (pid_ < 0) throw_errno("a new process");
+  if (pid_ > 0) return;
+  detach_from(parent);
+  try {
+    body();
+  } catch (const std::exception& error) {
+    std::cerr << "quorate: " << error.what() << std::endl;
+    ::_exit(1);
+  }
+  ::_exit(0);
 }
 
 Child::~Child() {

@@ -2,12 +2,13 @@
 //
 // A child dies with its parent, whatever ends that (PR_SET_PDEATHSIG); the kernel sends it when the
 // *thread* that started the child ends, so start children from a thread that stays.
-// A child is in a process group of its own: Ctrl-C reaches the parent, who decides. It holds no
-// descriptor of the parent's but those that it is given.
+// A child is in a process group of its own: Ctrl-C reaches the parent, who decides. A program holds
+// no descriptor of the parent's but those that it is given.
 #pragma once
 
 #include <sys/types.h>
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -34,6 +35,8 @@ class Child {
   // run shows as exit code 127.
   Child(const std::string& program, const std::vector<std::string>& arguments,
         const std::string& out, const std::string& err, int gift);
+  // Runs `body` in a fork, so this process must have one thread. An exception is printed.
+  explicit Child(const std::function<void()>& body) { spawn(body); }
   // SIGKILL, and waits.
   ~Child();
   Child(const Child&) = delete;
@@ -46,6 +49,8 @@ class Child {
   std::optional<Ended> ended() { return wait(Time()); }
 
  private:
+  void spawn(const std::function<void()>& body);
+
   pid_t pid_ = -1;
   std::optional<Ended> ended_;
 };

@@ -1,24 +1,20 @@
 #include "sim/real/course_player.h"
 
 #include <algorithm>
-#include <memory>
 
-#include "core/posix/monotonic_clock.h"
 #include "sim/client/client.h"
 #include "sim/client/session_clients.h"
+#include "sim/real/course_clients.h"
 #include "sim/real/fault_injector.h"
 #include "sim/real/guarantees.h"
 #include "sim/real/local_cluster.h"
-#include "sim/real/real_clients.h"
-#include "sim/real/real_sessions.h"
 #include "sim/world/node_names.h"
 
 namespace quorate::cli {
 
 namespace {
 
-constexpr Duration kPlaySlice = milliseconds(1);  // how soon an answer is seen
-constexpr Duration kLook = milliseconds(10);      // between two looks at the logs
+constexpr Duration kLook = milliseconds(10);  // between two looks at the logs
 
 ClusterSettings settings_of(const sim::Course& course, const PlayOptions& options) {
   ClusterSettings settings;
@@ -30,7 +26,13 @@ ClusterSettings settings_of(const sim::Course& course, const PlayOptions& option
   return settings;
 }
 
-Time now() { return moment(); }
+CourseClients::Settings clients_of(const LocalCluster& cluster, const sim::Course& course,
+                                   const PlayOptions& options) {
+  const bool has_session = cluster.elects();
+  const Duration extra = has_session ? sim::SessionClients::kPatience : sim::Clients::kPatience;
+  return {cluster.serving_addresses(), has_session, course.node.write_timeout + extra,
+          options.interrupted};
+}
 
 class CoursePlayer {
  public:
@@ -40,43 +42,38 @@ class CoursePlayer {
         decisions_(course.node.profile),
         cluster_(settings_of(course, options)),
         resolved_(course.faults),
-        faults_(cluster_, resolved_) {
-    const auto ended = [this](const sim::CourseRequest& request, const std::string& words) {
-      decisions_.answered(since_zero(now()), request.client, request.number, request.op,
-                          request.key, words);
-    };
-    const Duration write = course.node.write_timeout;
-    if (!cluster_.elects()) {
-      askers_ = std::make_unique<RealClients>(cluster_.clients_of(NodeConfig::leader()),
-                                              write + sim::Clients::kPatience, options.interrupted,
-                                              ended);
-      return;
-    }
-    std::vector<std::string> nodes;
-    for (std::uint32_t n = 1; n <= cluster_.members(); ++n)
-      nodes.push_back(cluster_.clients_of(NodeId(n)));
-    auto sessions = std::make_unique<RealSessions>(nodes, write + sim::SessionClients::kPatience,
-                                                   options.interrupted, ended);
-    sessions_ = sessions.get();
-    askers_ = std::move(sessions);
+        faults_(cluster_, resolved_),
+        clients_(clients_of(cluster_, course, options),
+                 [this](const sim::CourseRequest& request, const std::string& words) {
+                   decisions_.answered(since_zero(moment()), request.client, request.number,
+                                       request.op, request.key, words);
+                 }) {
+    cluster_.on_fact([this](const NodeFact& fact) {
+      decisions_.heard(since_zero(fact.at), fact.node, fact.fact);
+    });
   }
 
   PlayedCourse play() {
     begin();
-    zero_ = now();
-    hear(zero_);
+    zero_ = moment();
     for (const sim::Step& step : course_.steps) {
       Time due = zero_ + Duration(step.at.us()) + behind_;
-      while (now() < due) hear(due);
+      while (moment() < due) hear(due);
       wait_for(step);
-      behind_ = behind_ + std::max(Duration(), now() - due);
+      behind_ = behind_ + std::max(Duration(), moment() - due);
       take(step);
     }
     wait_for({{}, sim::Step::Does::end, 0, course_.end});
-    for (const Time until = now() + patience_; !askers_->all_idle() && now() < until;) hear(until);
+    for (const Time until = moment() + patience_; !clients_.all_idle() && moment() < until;)
+      hear(until);
     faults_.end_all();
-    if (cluster_.elects()) judge();
-    end_all();
+    if (cluster_.elects())
+      check_guarantees();
+    else
+      cluster_.stop_all();
+    cluster_.poll();
+    for (const NodeId node : cluster_.nodes()) decisions_.log(node, cluster_.log(node));
+    cluster_.stop_all();
     played_.decided = decisions_.all();
     return std::move(played_);
   }
@@ -88,52 +85,47 @@ class CoursePlayer {
       cluster_.start_all();
       return faults_.begin();
     }
-    for (std::uint32_t n = 1; n <= cluster_.members(); ++n) cluster_.start(NodeId(n));
-    for (std::uint32_t n = 1; n <= cluster_.members(); ++n)
-      cluster_.await(cluster_.name_of(NodeId(n)) + " has started", 0, [n](const NodeFact& fact) {
-        return fact.node == NodeId(n) && fact.fact.kind == FactKind::started;
-      });
+    for (const NodeId node : cluster_.nodes()) cluster_.start(node);
+    for (const NodeId node : cluster_.nodes())
+      cluster_.await(cluster_.name_of(node) + " had started",
+                     [&] { return cluster_.has_started(node); });
   }
 
-  Time since_zero(Time at) const { return Time((at - zero_).us()); }
+  Time since_zero(Time at) const { return at < zero_ ? Time() : Time((at - zero_).us()); }
 
   void hear(Time until) {
-    const Time slice = std::min(until, now() + kPlaySlice);
-    for (const NodeFact& fact : cluster_.more(seen_, slice)) {
-      ++seen_;
-      decisions_.heard(since_zero(fact.at), fact.node, fact.fact);
-      if (fact.fact.kind == FactKind::elected) leader_ = fact.node;
-    }
-    played_.late = std::max(played_.late, now() - slice);
-    askers_->poll(now());
-    faults_.poll(now());
+    const Time slice = std::min(until, moment() + LocalCluster::kTick);
+    cluster_.poll(slice);
+    played_.late = std::max(played_.late, moment() - slice);
+    clients_.poll();
+    faults_.poll(moment());
   }
 
   // Until the real world has come as far as the simulated one had.
   void wait_for(const sim::Step& step) {
     const bool asks = step.does == sim::Step::Does::request;
     const auto missing = [&]() -> std::string {
-      if (asks && !askers_->is_idle(course_.requests[step.which].client))
+      if (asks && !clients_.is_idle(course_.requests[step.which].client))
         return "client " + std::to_string(course_.requests[step.which].client) + " was answered";
       return played_.waited_for.empty()
                  ? decisions_.marks().behind(step.before, course_.node.profile)
                  : "";
     };
-    const Time until = now() + patience_;
+    const Time until = moment() + patience_;
     std::string what;
-    while (!(what = missing()).empty() && now() < until) hear(until);
+    while (!(what = missing()).empty() && moment() < until) hear(until);
     if (played_.waited_for.empty()) played_.waited_for = what;
   }
 
   void take(const sim::Step& step) {
     switch (step.does) {
       case sim::Step::Does::request:
-        if (askers_->is_idle(course_.requests[step.which].client))
-          askers_->ask(course_.requests[step.which], now());
+        if (clients_.is_idle(course_.requests[step.which].client))
+          clients_.ask(course_.requests[step.which]);
         break;
       case sim::Step::Does::strike:
         find_leader(resolved_[step.which]);
-        faults_.strike(step.which, now());
+        faults_.strike(step.which, moment());
         break;
       case sim::Step::Does::restart: faults_.restart(step.which); break;
       case sim::Step::Does::end: faults_.end(step.which); break;
@@ -143,36 +135,24 @@ class CoursePlayer {
   // Whoever leads now is meant: the one that was elected last, or if it is down, another that runs.
   void find_leader(sim::PlannedFault& fault) {
     if (fault.node != sim::kWhoLeads && fault.peer != sim::kWhoLeads) return;
-    NodeId found = leader_;
-    for (std::uint32_t n = cluster_.members(); n > 0; --n)
+    NodeId found = cluster_.leader();
+    for (std::uint32_t n = course_.node.members; n > 0; --n)
       if (found.is_none() || !cluster_.runs(found)) found = NodeId(n);
     if (fault.node == sim::kWhoLeads) fault.node = found;
     if (fault.peer == sim::kWhoLeads) fault.peer = found;
-    if (fault.peer == fault.node) fault.peer = NodeId(fault.node.value() % cluster_.members() + 1);
+    if (fault.peer == fault.node)
+      fault.peer = NodeId(fault.node.value() % course_.node.members + 1);
   }
 
-  // All faults are over: what is owed now?
-  void judge() {
-    const Time until = now() + patience_ + course_.recover_within;
-    while (!(played_.broken = differing_logs(cluster_)).empty() && now() < until)
-      hear(now() + kLook);
-    note_logs();
-    for (std::uint32_t n = 1; n <= cluster_.members() && played_.broken.empty(); ++n)
-      if (cluster_.runs(NodeId(n)))
-        played_.broken = lost_write(cluster_.log(NodeId(n)), sessions_->done());
-    if (played_.broken.empty()) played_.broken = contradiction_in(sessions_->history());
-  }
-
-  void note_logs() {
-    for (std::uint32_t n = 1; n <= cluster_.members(); ++n)
-      decisions_.log(NodeId(n), cluster_.log(NodeId(n)));
-  }
-
-  void end_all() {
-    for (std::uint32_t n = 1; n <= cluster_.members(); ++n)
-      if (cluster_.runs(NodeId(n))) cluster_.stop(NodeId(n));
-    if (!cluster_.elects()) note_logs();
-    while (cluster_.facts().count() > seen_) hear(now());
+  // Requires that all faults are over.
+  void check_guarantees() {
+    std::string& broken = played_.broken;
+    const Time until = moment() + patience_ + course_.recover_within;
+    while (!(broken = differing_logs(cluster_, cluster_.running())).empty() && moment() < until)
+      cluster_.poll_for(kLook);
+    for (const NodeId node : cluster_.running())
+      if (broken.empty()) broken = lost_write(cluster_.log(node), clients_.done());
+    if (broken.empty()) broken = contradiction_in(clients_.history());
   }
 
   const sim::Course& course_;
@@ -182,11 +162,8 @@ class CoursePlayer {
   LocalCluster cluster_;
   std::vector<sim::PlannedFault> resolved_;  // its faults, with the node that leads for the leader
   FaultInjector faults_;
-  std::unique_ptr<RealAskers> askers_;
-  const RealSessions* sessions_ = nullptr;  // the same, where nodes elect
-  NodeId leader_;                           // who was elected last
-  std::size_t seen_ = 0;                    // facts
-  Time zero_;
+  CourseClients clients_;
+  Time zero_ = Time::never();  // of the scenario, on this machine
   Duration behind_;
 };
 

@@ -1,20 +1,32 @@
-// What went wrong with real processes? Nothing that the user typed, and no bug of theirs for sure.
+// The exceptions of work with real processes, and the units in their messages.
 #pragma once
 
+#include <atomic>
 #include <stdexcept>
+#include <string>
+
+#include "core/base/ids.h"
+#include "core/base/time.h"
 
 namespace quorate::cli {
 
-// What was waited for did not come, or somebody was not there. what() is one line.
+// A member is unreachable, has died or did not do what was expected. what() is one line.
 class ClusterError : public std::runtime_error {
  public:
   using std::runtime_error::runtime_error;
 };
 
-// Ctrl-C came meanwhile: give up, clean up, and end.
+// Ctrl-C: give up, clean up, and end.
 class Interrupted : public std::runtime_error {
  public:
   Interrupted() : std::runtime_error("interrupted") {}
 };
+
+inline void throw_if_interrupted(const std::atomic<bool>* interrupted) {
+  if (interrupted != nullptr && interrupted->load()) throw Interrupted();
+}
+
+inline std::string lsn_text(Lsn lsn) { return "LSN=" + std::to_string(lsn.value()); }
+inline std::string ms_text(Duration span) { return std::to_string(span.us() / 1000) + " ms"; }
 
 }  // namespace quorate::cli

@@ -42,7 +42,7 @@ FaultInjector::FaultInjector(LocalCluster& cluster, const std::vector<PlannedFau
     : cluster_(cluster), faults_(faults), has_struck_(faults.size(), false) {
   for (const PlannedFault& fault : faults_) {
     if (!is_on_a_link(fault)) continue;
-    for (std::uint32_t high = 2; high <= cluster_.members(); ++high)
+    for (std::uint32_t high = 2; high <= cluster_.nodes().size(); ++high)
       for (std::uint32_t low = 1; low < (cluster_.elects() ? high : 2); ++low) {
         if (!concerns(fault, {high, low})) continue;
         lines_.insert({high, low});
@@ -100,11 +100,11 @@ void FaultInjector::strike(std::size_t index, Time now) {
       break;
     case FaultKind::pause:
       if (!cluster_.runs(fault.node)) break;
-      cluster_.pause(fault.node);
+      cluster_.set_paused(fault.node, true);
       paused_by_[fault.node.value()] = index;
       break;
     case FaultKind::damage_disk: damages_.push_back(index); break;
-    case FaultKind::wake_up: wake_ups_.push_back({index, now, nullptr}); break;
+    case FaultKind::wake_up: wake_ups_.push_back({index, now, std::nullopt}); break;
     default: QUORATE_CHECK(false, "it can be made for real"); break;
   }
 }
@@ -118,7 +118,7 @@ void FaultInjector::end(std::size_t index) {
       if (const auto owner = paused_by_.find(fault.node.value());
           owner != paused_by_.end() && owner->second == index) {
         paused_by_.erase(owner);
-        cluster_.resume(fault.node);
+        cluster_.set_paused(fault.node, false);
       }
       break;
     case FaultKind::wake_up:
@@ -201,8 +201,7 @@ void FaultInjector::wake(WakeUp& wake_up, Time now) {
   wake_up.next = now + fault.by;
   try {
     const Time until = now + milliseconds(1000);
-    if (!wake_up.client)
-      wake_up.client = std::make_unique<RespClient>(cluster_.clients_of(fault.node), until);
+    if (!wake_up.client) wake_up.client = cluster_.connect(fault.node);
     while (wake_up.client->try_receive()) {
     }
     wake_up.client->send({"PING"}, until);

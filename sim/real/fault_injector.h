@@ -7,7 +7,7 @@
 
 #include <compare>
 #include <map>
-#include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -39,7 +39,7 @@ class FaultInjector {
   struct WakeUp {
     std::size_t index = 0;
     Time next;
-    std::unique_ptr<RespClient> client;
+    std::optional<RespClient> client;
   };
 
   // A relay stands between two nodes, of which the higher number dials the lower.

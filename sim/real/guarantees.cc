@@ -13,23 +13,15 @@ constexpr std::uint64_t kMemoryMib = 64;
 
 }  // namespace
 
-std::string differing_logs(const LocalCluster& cluster) {
-  NodeId first;
-  Wal log;
-  for (std::uint32_t n = 1; n <= cluster.members(); ++n) {
-    const NodeId node(n);
-    if (!cluster.runs(node)) continue;
-    Wal its = cluster.log(node);
-    if (first.is_none()) {
-      first = node;
-      log = std::move(its);
-    } else if (!hold_the_same(log, its)) {
-      return "the logs of " + cluster.name_of(first) + " and " + cluster.name_of(node) +
-             ", which end at LSN=" + std::to_string(log.last_lsn().value()) +
-             " and LSN=" + std::to_string(its.last_lsn().value()) + ", are not alike";
-    }
-  }
-  return first.is_none() || !log.last_lsn().is_none() ? "" : "no leader has written anything";
+std::string differing_logs(const LocalCluster& cluster, const std::vector<NodeId>& nodes) {
+  if (nodes.empty()) return {};
+  const Wal log = cluster.log(nodes.front());
+  for (const NodeId node : std::span(nodes).subspan(1))
+    if (const Wal other = cluster.log(node); !hold_the_same(log, other))
+      return "the logs of " + cluster.name_of(nodes.front()) + " and " + cluster.name_of(node) +
+             ", which end at " + lsn_text(log.last_lsn()) + " and " + lsn_text(other.last_lsn()) +
+             ", are not alike";
+  return log.last_lsn().is_none() ? "no leader has written anything" : "";
 }
 
 std::string lost_write(const Wal& log, std::span<const DoneWrite> done) {

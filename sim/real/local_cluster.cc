@@ -1,25 +1,19 @@
 #include "sim/real/local_cluster.h"
 
-#include <fcntl.h>
-#include <unistd.h>
+#include <poll.h>
 
 #include <algorithm>
 #include <csignal>
-#include <filesystem>
 #include <fstream>
 #include <iterator>
 
 #include "core/base/check.h"
-#include "core/posix/monotonic_clock.h"
 #include "core/posix/posix_error.h"
 #include "sim/real/cluster_file.h"
-#include "sim/real/errors.h"
 
 namespace quorate::cli {
 
 namespace {
-
-constexpr Duration kClusterSlice = milliseconds(50);  // how soon an interrupt is seen
 
 std::string text_of_file(const std::string& path) {
   std::ifstream file(path, std::ios::binary);
@@ -34,23 +28,34 @@ std::string last_line(std::string text) {
 }  // namespace
 
 LocalCluster::LocalCluster(const ClusterSettings& settings)
-    : settings_(settings), folder_("quorate_real") {
-  QUORATE_CHECK(members() >= 1 && members() <= kMaxMembers, "1 to 32 members");
-  seats_.resize(members());
-  for (std::uint32_t n = 1; n <= members(); ++n) {
-    const std::string data = folder() + "/data/" + name_of(NodeId(n));
-    std::error_code error;
-    std::filesystem::create_directories(data, error);
-    if (error) throw PosixError("the data folder " + data + ": " + error.message());
+    : settings_(settings),
+      folder_("quorate_real", settings.parent_folder),
+      seats_(settings.node.members) {
+  QUORATE_CHECK(!seats_.empty() && seats_.size() <= kMaxMembers, "1 to 32 members");
+  if (!elects()) leader_ = NodeConfig::leader();
+  folder_.make("data");
+  for (NodeId node(1); node.value() <= seats_.size(); node = node.next()) {
+    nodes_.push_back(node);
+    folder_.make("data/" + name_of(node));
   }
 }
 
-std::string LocalCluster::file(NodeId node, const char* ending) const {
-  return folder() + "/" + name_of(node) + ending;
+std::vector<std::string> LocalCluster::serving_addresses() const {
+  std::vector<std::string> addresses;
+  for (const NodeId node : nodes_)
+    if (elects() || node == leader_) addresses.push_back(clients_of(node));
+  return addresses;
 }
-std::string LocalCluster::log_path(NodeId node) const {
-  return folder() + "/data/" + name_of(node) + "/log";
+
+Relay& LocalCluster::relay(NodeId one, NodeId other) {
+  const auto [target, dialer] = std::minmax(one, other);
+  std::unique_ptr<Relay>& between = at(dialer).relays[target];
+  if (!between) between = std::make_unique<Relay>(peers_of(target));
+  return *between;
 }
+
+// ---- files
+
 LogFile LocalCluster::log_file(NodeId node) const {
   try {
     return read_log_file(log_path(node));
@@ -58,18 +63,14 @@ LogFile LocalCluster::log_file(NodeId node) const {
     throw ClusterError(error.what());
   }
 }
+
 Wal LocalCluster::log(NodeId node) const {
   WalRecovery found;
   return log_file(node).recover(found);
 }
+
 std::string LocalCluster::output_of(NodeId node) const {
   return text_of_file(file(node, ".out")) + text_of_file(file(node, ".err"));
-}
-
-Relay& LocalCluster::relay(NodeId dialer, NodeId target) {
-  std::unique_ptr<Relay>& relay = at(dialer).relays[target];
-  if (!relay) relay = std::make_unique<Relay>(peers_of(target));
-  return *relay;
 }
 
 void LocalCluster::write_config(NodeId node) const {
@@ -89,11 +90,10 @@ void LocalCluster::write_config(NodeId node) const {
   cluster.write_timeout_ms = config.write_timeout.us() / 1000;
   cluster.heartbeat_ms = config.heartbeat.us() / 1000;
   cluster.peer_silence_ms = config.peer_silence.us() / 1000;
-  for (std::uint32_t n = 1; n <= members(); ++n) {
-    const Seat& seat = at(NodeId(n));
-    const std::string name = name_of(NodeId(n));
-    cluster.members.push_back({name, seat.peers.address(), seat.clients.address(), "data/" + name});
-  }
+  cluster.synced = settings_.synced;
+  for (const NodeId member : nodes_)
+    cluster.members.push_back(
+        {name_of(member), peers_of(member), clients_of(member), "data/" + name_of(member)});
   for (const auto& [target, relay] : at(node).relays)
     cluster.members[target.value() - 1].peers = relay->address();
   const std::string path = file(node, ".json");
@@ -103,47 +103,19 @@ void LocalCluster::write_config(NodeId node) const {
   if (!out) throw PosixError(path + " can't be written");
 }
 
-// ---- lives
+// ---- processes
 
 void LocalCluster::start_all() {
-  const std::size_t before = feed_.count();
-  for (std::uint32_t n = 1; n <= members(); ++n) start(NodeId(n));
-  if (elects()) return await_elected(before);
-  const std::size_t life = at(NodeConfig::leader()).life;
-  await("the leader served", life, [](const NodeFact& fact) {
-    return fact.node == NodeConfig::leader() && fact.fact.kind == FactKind::serving;
-  });
-  // The first ack of a connection says that the two logs agree: what is written is shipped at once.
-  const FactKind agreed = settings_.every_fact ? FactKind::ack_counted : FactKind::peer_connected;
-  for (std::uint32_t n = 2; n <= members(); ++n)
-    await(name_of(NodeId(n)) + " joined the leader", life, [n, agreed](const NodeFact& fact) {
-      return fact.node == NodeConfig::leader() && fact.fact.kind == agreed &&
-             fact.fact.peer == NodeId(n);
-    });
-}
-
-void LocalCluster::await_elected(std::size_t seen) {
-  NodeId leader;
-  std::map<NodeId, NodeId> follows;
-  await("a leader served and all followed it", seen, [&](const NodeFact& fact) {
-    if (fact.fact.kind == FactKind::leader_found) follows[fact.node] = fact.fact.peer;
-    if (fact.fact.kind == FactKind::serving) leader = fact.node;
-    if (fact.fact.kind == FactKind::stepped_down && fact.node == leader) leader = NodeId();
-    const auto with_it = std::count_if(follows.begin(), follows.end(), [&](const auto& one) {
-      return one.first != leader && one.second == leader;
-    });
-    return !leader.is_none() && static_cast<std::uint32_t>(with_it) + 1 == members();
-  });
+  for (const NodeId node : nodes_) start(node);
+  await("a leader served and all had joined it", [this] { return is_complete(); });
 }
 
 void LocalCluster::start(NodeId node) {
   Seat& seat = at(node);
   QUORATE_CHECK(!seat.child, "it does not run");
+  read_facts();  // the last ones of its previous process
+  seat.reported = {};
   write_config(node);
-  int ends[2];
-  if (::pipe2(ends, O_CLOEXEC) != 0) throw_errno("a pipe");
-  Fd from_child(ends[0]);
-  const Fd to_parent(ends[1]);
   std::vector<std::string> arguments{
       "node", "--config", file(node, ".json"), "--id", name_of(node), "--facts-fd", "3"};
   if (!settings_.every_fact) arguments.push_back("--few-facts");
@@ -153,90 +125,107 @@ void LocalCluster::start(NodeId node) {
     arguments.push_back(std::to_string(settings_.stands_after[place].us()));
   }
   seat.child = std::make_unique<Child>(settings_.program, arguments, file(node, ".out"),
-                                       file(node, ".err"), to_parent.get());
-  seat.life = feed_.count();
-  feed_.add(node, std::move(from_child));
+                                       file(node, ".err"), facts_.fd());
 }
 
-void LocalCluster::kill(NodeId node) {
+void LocalCluster::kill(NodeId node) { end(node, SIGKILL); }
+
+Ended LocalCluster::stop(NodeId node) { return end(node, SIGTERM); }
+
+Ended LocalCluster::end(NodeId node, int signal) {
   QUORATE_CHECK(runs(node), "it runs");
-  at(node).child->signal(SIGKILL);
-  bury(node);
-}
-
-Ended LocalCluster::stop(NodeId node) {
-  QUORATE_CHECK(runs(node), "it runs");
-  at(node).child->signal(SIGTERM);
-  // Only if need be: who examines its own memory at its end (a sanitizer) stops its threads by a
-  // SIGSTOP, which a stray SIGCONT would take away.
-  if (at(node).paused) resume(node);
-  return bury(node);
-}
-
-// Waits for its end, and until all that it said has been heard: so no fact of an earlier life ever
-// comes behind one of a later.
-Ended LocalCluster::bury(NodeId node) {
-  const Time until = deadline();
-  const std::optional<Ended> ended = at(node).child->wait(until);
+  at(node).child->signal(signal);
+  // Only if need be: a leak sanitizer stops its own threads at exit, and SIGCONT would undo that.
+  if (at(node).paused) set_paused(node, false);
+  const std::optional<Ended> ended = at(node).child->wait(deadline());
   if (!ended) throw ClusterError(name_of(node) + " did not end in time");
   at(node).child.reset();
-  at(node).paused = false;
-  if (!feed_.wait_for_end(node, until))
-    throw ClusterError("the facts of " + name_of(node) + " did not end in time");
   return *ended;
 }
 
-void LocalCluster::pause(NodeId node) {
-  QUORATE_CHECK(runs(node), "it runs");
-  at(node).child->signal(SIGSTOP);
-  at(node).paused = true;
+// So that the logs stay as they are, a fixed leader goes first and an elected one last: its
+// successor would append an entry.
+std::string LocalCluster::stop_all() {
+  std::vector<NodeId> order = running();
+  if (elects() && std::erase(order, leader_) > 0) order.push_back(leader_);
+  std::string unclean;
+  for (const NodeId node : order)
+    if (const Ended ended = stop(node); ended.code != 0 || ended.signal != 0)
+      unclean = name_of(node) + " was told to stop and ended with " + ended.text();
+  return unclean;
 }
 
-void LocalCluster::resume(NodeId node) {
+void LocalCluster::set_paused(NodeId node, bool paused) {
   QUORATE_CHECK(runs(node), "it runs");
-  at(node).child->signal(SIGCONT);
-  at(node).paused = false;
+  at(node).child->signal(paused ? SIGSTOP : SIGCONT);
+  at(node).paused = paused;
 }
 
-// ---- what they decide
+std::vector<NodeId> LocalCluster::running() const {
+  std::vector<NodeId> up = nodes_;
+  std::erase_if(up, [this](NodeId node) { return !runs(node); });
+  return up;
+}
 
-Time LocalCluster::deadline() const { return moment() + settings_.patience; }
+// ---- facts
 
-void LocalCluster::check_lives() {
-  for (std::uint32_t n = 1; n <= members(); ++n) {
-    const NodeId node(n);
-    if (!runs(node) || !feed_.has_ended(node)) continue;
-    const std::optional<Ended> ended = at(node).child->wait(deadline());
-    throw ClusterError(name_of(node) + " has ended by itself (" +
-                       (ended ? ended->text() : "still ending") +
-                       "): " + last_line(output_of(node)));
+bool LocalCluster::read_facts() {
+  const std::vector<NodeFact> facts = facts_.read_new();
+  for (const NodeFact& fact : facts) {
+    note(fact.node, fact.fact);
+    if (listener_) listener_(fact);
+  }
+  return !facts.empty();
+}
+
+void LocalCluster::note(NodeId node, const Fact& fact) {
+  // The first ack on a connection says that the logs agree, so the next write is shipped at once.
+  const FactKind joined = settings_.every_fact ? FactKind::ack_counted : FactKind::peer_connected;
+  if (!elects() && node == leader_ && fact.kind == joined) at(fact.peer).reported.leader = node;
+  Reported& reported = at(node).reported;
+  switch (fact.kind) {
+    case FactKind::started: reported.started = true; break;
+    case FactKind::serving: reported.serves = true; break;
+    case FactKind::stepped_down: reported.serves = false; break;
+    case FactKind::leader_found: reported.leader = fact.peer; break;
+    case FactKind::elected:
+      reported.leader = node;
+      if (fact.a >= generation_) leader_ = node;
+      generation_ = std::max(generation_, fact.a);
+      break;
+    default: break;
   }
 }
 
-std::vector<NodeFact> LocalCluster::more(std::size_t seen, Time until) {
-  for (;;) {
-    if (settings_.interrupted != nullptr && settings_.interrupted->load()) throw Interrupted();
-    const Time slice = std::min(until, moment() + kClusterSlice);
-    std::vector<NodeFact> facts = feed_.after(seen, slice);
-    if (!facts.empty()) return facts;
-    check_lives();
-    if (moment() >= until) return {};
-  }
+bool LocalCluster::is_complete() const {
+  return !leader_.is_none() && std::all_of(nodes_.begin(), nodes_.end(), [this](NodeId node) {
+    return node == leader_ ? at(node).reported.serves : at(node).reported.leader == leader_;
+  });
 }
 
-void LocalCluster::await(const std::string& what, std::size_t seen, const Wanted& wanted) {
-  const Time began = moment(), until = deadline();
-  for (;;) {
-    const std::vector<NodeFact> facts = more(seen, until);
-    for (const NodeFact& fact : facts) {
-      ++seen;
-      if (wanted(fact)) return;
-    }
-    if (!facts.empty()) check_lives();  // more() has done so otherwise
+// ---- waiting
+
+void LocalCluster::poll(Time until) {
+  throw_if_interrupted(settings_.interrupted);
+  if (!read_facts()) {
+    const timespec pause{0, std::clamp(until - moment(), Duration(), kTick).us() * 1000};
+    ::ppoll(nullptr, 0, &pause, nullptr);
+    read_facts();
+  }
+  for (const NodeId node : running())
+    if (const std::optional<Ended> ended = at(node).child->ended())
+      throw ClusterError(name_of(node) + " has ended by itself (" + ended->text() +
+                         "): " + last_line(output_of(node)));
+}
+
+void LocalCluster::poll_for(Duration span) {
+  for (const Time until = moment() + span; moment() < until;) poll(until);
+}
+
+void LocalCluster::await(const std::string& what, const std::function<bool()>& done) {
+  for (const Time until = deadline(); !done(); poll(until))
     if (moment() >= until)
-      throw ClusterError("waited in vain, for " + std::to_string((moment() - began).us() / 1000) +
-                         " ms, until " + what);
-  }
+      throw ClusterError("waited in vain, for " + ms_text(settings_.patience) + ", until " + what);
 }
 
 }  // namespace quorate::cli

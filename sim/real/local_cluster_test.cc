@@ -2,6 +2,7 @@
 
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <csignal>
 
 #include "core/posix/listener.h"
@@ -12,6 +13,7 @@
 using namespace quorate;
 using namespace quorate::cli;
 
+namespace local_cluster_test {
 namespace {
 
 constexpr NodeId kLeader(1), kFirst(2), kSecond(3);
@@ -26,15 +28,21 @@ ClusterSettings settings() {
 
 struct Running : TestFolder {
   LocalCluster cluster;
+  std::vector<NodeFact> facts;
 
-  explicit Running(const ClusterSettings& how = settings()) : cluster(how) { cluster.start_all(); }
-  RespAnswer ask(std::initializer_list<std::string_view> words, NodeId node = kLeader) {
-    return RespClient(cluster.clients_of(node), test_deadline()).ask(words, test_deadline());
+  explicit Running(const ClusterSettings& how = settings()) : cluster(how) {
+    cluster.on_fact([this](const NodeFact& fact) { facts.push_back(fact); });
+    cluster.start_all();
   }
-  // Has `node` decided that, in its present life?
+  RespAnswer ask(std::initializer_list<std::string_view> words, NodeId node = kLeader) {
+    return RespClient(cluster.clients_of(node)).ask(words, test_deadline());
+  }
+  // Has `node` decided that?
   bool decides(NodeId node, FactKind kind, Lsn lsn = {}) {
-    cluster.await("it was decided", cluster.life_of(node), [&](const NodeFact& fact) {
-      return fact.node == node && fact.fact.kind == kind && fact.fact.lsn >= lsn;
+    cluster.await("it was decided", [&] {
+      return std::any_of(facts.begin(), facts.end(), [&](const NodeFact& fact) {
+        return fact.node == node && fact.fact.kind == kind && fact.fact.lsn >= lsn;
+      });
     });
     return true;
   }
@@ -56,7 +64,7 @@ bool contains(const std::string& text, const std::string& part) {
 
 }  // namespace
 
-TEST_CASE("real cluster: it serves, and followers say where the leader is") {
+TEST_CASE("local cluster: it serves, and followers say where the leader is") {
   Running running;
   CHECK(running.ask({"SET", "k", "v"}).is_ok());
   CHECK(running.ask({"GET", "k"}).text == "v");
@@ -68,7 +76,7 @@ TEST_CASE("real cluster: it serves, and followers say where the leader is") {
   CHECK(running.ask({"GET", "k"}).kind == RespKind::nil);
 }
 
-TEST_CASE("real cluster: each member is killed and started again, and nothing is forgotten") {
+TEST_CASE("local cluster: each member is killed and started again, and nothing is forgotten") {
   Running running;
   LocalCluster& cluster = running.cluster;
   CHECK(running.ask({"SET", "k", "v"}).is_ok());
@@ -76,6 +84,7 @@ TEST_CASE("real cluster: each member is killed and started again, and nothing is
     cluster.kill(node);
     CHECK_FALSE(cluster.runs(node));
     cluster.start(node);
+    running.facts.clear();
     CHECK(running.decides(node, FactKind::started, Lsn(1)));
   }
   CHECK(running.decides(kLeader, FactKind::serving));
@@ -83,16 +92,16 @@ TEST_CASE("real cluster: each member is killed and started again, and nothing is
   CHECK(running.ask({"SET", "k", "w"}).is_ok());
 }
 
-TEST_CASE("real cluster: a member that is stopped, says so and ends well, even from a pause") {
+TEST_CASE("local cluster: a member that is stopped, says so and ends well, even from a pause") {
   Running running;
   LocalCluster& cluster = running.cluster;
   CHECK(cluster.stop(kFirst).text() == "exit code 0");
   CHECK(contains(cluster.output_of(kFirst), "follower-1: stopped, as it was told to\n"));
-  cluster.pause(kSecond);
+  cluster.set_paused(kSecond, true);
   CHECK(cluster.stop(kSecond).text() == "exit code 0");
 }
 
-TEST_CASE("real cluster: a log that can't be read, is an error and not an empty log") {
+TEST_CASE("local cluster: a log that can't be read, is an error and not an empty log") {
   Running running;
   LocalCluster& cluster = running.cluster;
   CHECK(running.ask({"SET", "k", "v"}).is_ok());
@@ -103,89 +112,88 @@ TEST_CASE("real cluster: a log that can't be read, is an error and not an empty 
   CHECK_THROWS_AS(cluster.log_file(kFirst), ClusterError);
 }
 
-TEST_CASE("real cluster: a paused follower holds up a write, until it goes on") {
+TEST_CASE("local cluster: a paused follower holds up a write, until it goes on") {
   Running running;
-  running.cluster.pause(kSecond);
-  RespClient client(running.cluster.clients_of(kLeader), test_deadline());
+  running.cluster.set_paused(kSecond, true);
+  RespClient client(running.cluster.clients_of(kLeader));
   client.send({"SET", "k", "v"}, test_deadline());
   CHECK(running.decides(kFirst, FactKind::ack_sent, Lsn(1)));
-  running.cluster.resume(kSecond);
+  running.cluster.set_paused(kSecond, false);
   CHECK(client.receive(test_deadline()).is_ok());
 }
 
-TEST_CASE("real cluster: a follower dials through a relay, that damages a record") {
+TEST_CASE("local cluster: a follower dials through a relay, that damages a record") {
   TestFolder folder;
   LocalCluster cluster(settings());
   Relay& relay = cluster.relay(kFirst);
   cluster.start_all();
   relay.corrupt_next(sim::CorruptPart::record);
-  RespClient client(cluster.clients_of(kLeader), test_deadline());
+  RespClient client(cluster.clients_of(kLeader));
   CHECK(client.ask({"SET", "k", "v"}, test_deadline()).is_ok());
-  cluster.await("the record came damaged", 0, [](const NodeFact& fact) {
-    return fact.node == kFirst && fact.fact.kind == FactKind::record_damaged;
+  bool is_damaged = false;
+  cluster.on_fact([&](const NodeFact& fact) {
+    is_damaged |= fact.node == kFirst && fact.fact.kind == FactKind::record_damaged;
   });
+  cluster.await("the record came damaged", [&] { return is_damaged; });
 }
 
-TEST_CASE("real cluster: only changes of state are asked for, and nothing else is heard") {
+TEST_CASE("local cluster: only changes of state are asked for, and nothing else is heard") {
   ClusterSettings few = settings();
   few.every_fact = false;
   Running running(few);
   CHECK(running.ask({"SET", "k", "v"}).is_ok());
-  for (const NodeId node : {kLeader, kFirst, kSecond}) running.cluster.stop(node);
-  for (const NodeFact& fact : running.cluster.more(0, test_deadline()))
+  CHECK(running.cluster.stop_all().empty());
+  running.cluster.poll();
+  REQUIRE(!running.facts.empty());
+  for (const NodeFact& fact : running.facts)
     CHECK((fact.fact.kind != FactKind::appended && fact.fact.kind != FactKind::shipped));
 }
 
-TEST_CASE("real cluster: a member ends by itself, and whoever waits is told which and why") {
+TEST_CASE("local cluster: a member ends by itself, and whoever waits is told which and why") {
   Running running;
   ::kill(running.cluster.pid(kFirst), SIGKILL);
-  const std::string error = error_of([&] {
-    running.cluster.await("never", running.cluster.facts().count(),
-                          [](const NodeFact&) { return false; });
-  });
+  const std::string error = error_of([&] { running.cluster.await("never", [] { return false; }); });
   CHECK(contains(error, "follower-1 has ended by itself (signal 9): "));
 }
 
-TEST_CASE("real cluster: what is waited for does not come, and it is said what that was") {
+TEST_CASE("local cluster: what is waited for does not come, and it is said what that was") {
   const TestFolder folder;
   ClusterSettings hasty = settings();
   hasty.patience = milliseconds(60);
-  const std::string error = error_of(
-      [&] { LocalCluster(hasty).await("pigs flew", 0, [](const NodeFact&) { return false; }); });
+  const std::string error =
+      error_of([&] { LocalCluster(hasty).await("pigs flew", [] { return false; }); });
   CHECK(error.starts_with("waited in vain, for "));
   CHECK(error.ends_with(" ms, until pigs flew"));
 }
 
-TEST_CASE("real cluster: an interrupt, ends every wait") {
+TEST_CASE("local cluster: an interrupt, ends every wait") {
   std::atomic<bool> interrupted{false};
   ClusterSettings how = settings();
   how.interrupted = &interrupted;
   Running running(how);
-  RespClient client(running.cluster.clients_of(kLeader), test_deadline(), &interrupted);
+  RespClient client(running.cluster.clients_of(kLeader), &interrupted);
   interrupted = true;
-  CHECK_THROWS_AS(running.cluster.await("never", running.cluster.facts().count(),
-                                        [](const NodeFact&) { return false; }),
-                  Interrupted);
+  CHECK_THROWS_AS(running.cluster.await("never", [] { return false; }), Interrupted);
   CHECK_THROWS_AS(client.receive(test_deadline()), Interrupted);
 }
 
-TEST_CASE("real cluster: whoever asks a member that is not there, is told so") {
+TEST_CASE("local cluster: whoever asks a member that is not there, is told so") {
   Running running;
   const std::string where = running.cluster.clients_of(kFirst);
-  RespClient client(where, test_deadline());
+  RespClient client(where);
   running.cluster.kill(kFirst);
   CHECK(contains(error_of([&] { client.ask({"PING"}, test_deadline()); }), where));
-  CHECK(contains(error_of([&] { RespClient again(where, test_deadline()); }),
+  CHECK(contains(error_of([&] { RespClient again(where); }),
                  where + " can't be connected to: Connection refused"));
 }
 
-TEST_CASE("real cluster: it is over, and there is no process, no file and no port") {
+TEST_CASE("local cluster: it is over, and there is no process, no file and no port") {
   TestFolder folder;
   std::string port;
   {
     LocalCluster cluster(settings());
     cluster.start_all();
-    cluster.pause(kSecond);
+    cluster.set_paused(kSecond, true);
     port = cluster.peers_of(kLeader);
     CHECK((folder.processes() == 3 && folder.clusters() == 1));
   }
@@ -193,14 +201,16 @@ TEST_CASE("real cluster: it is over, and there is no process, no file and no por
   CHECK_NOTHROW(Listener(parse_address(port), "a test"));
 }
 
-TEST_CASE("real cluster: nodes that elect, have a leader once they are started, and each serves") {
+TEST_CASE("local cluster: nodes that elect, have a leader once they are started, and each serves") {
   ClusterSettings how = settings();
   how.node.profile = Profile::replicated_log;
   const Running running(how);
   for (std::uint32_t n = 1; n <= 3; ++n) {
     CHECK(running.cluster.name_of(NodeId(n)) == "node-" + std::to_string(n));
     const Time until = test_deadline();
-    RespClient client(running.cluster.clients_of(NodeId(n)), until);
+    RespClient client(running.cluster.clients_of(NodeId(n)));
     CHECK(comes_true([&] { return client.ask({"SET", "k", "v"}, until).is_ok(); }));
   }
 }
+
+}  // namespace local_cluster_test

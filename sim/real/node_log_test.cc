@@ -2,11 +2,6 @@
 
 #include <doctest/doctest.h>
 
-#include <unistd.h>
-
-#include "core/base/fd.h"
-#include "sim/real/fact_pipe.h"
-
 using namespace quorate;
 using namespace quorate::cli;
 
@@ -137,25 +132,4 @@ TEST_CASE("node log: a member that nobody comes to, says so once, and one that i
   CHECK(told(3, FactKind::started).starts_with("no other member is connected yet"));
   CHECK(told(3, FactKind::peer_connected) == "");
   CHECK(told(1, FactKind::started) == "");
-}
-
-TEST_CASE("fact pipe: facts cut anywhere, come out whole and as they were") {
-  int ends[2];
-  REQUIRE(::pipe(ends) == 0);
-  const Fd out(ends[0]);
-  const Fd in(ends[1]);
-  FactWriter writer(in.get());
-  for (std::uint32_t n = 1; n <= 5; ++n)
-    writer.add({NodeId(n), Time(n * 10), Fact{FactKind::shipped, NodeId(n + 1), Lsn(n), n, 7}});
-  writer.flush();
-  FactParser parser;
-  std::vector<NodeFact> facts;
-  char byte = 0;
-  for (int i = 0; i < 5 * 48 && ::read(out.get(), &byte, 1) == 1; ++i)
-    parser.take({&byte, 1}, facts);
-  REQUIRE(facts.size() == 5);
-  const NodeFact& last = facts.back();
-  CHECK((last.node == NodeId(5) && last.at == Time(50) && last.fact.kind == FactKind::shipped));
-  CHECK((last.fact.peer == NodeId(6) && last.fact.lsn == Lsn(5)));
-  CHECK((last.fact.a == 5 && last.fact.b == 7));
 }

@@ -11,9 +11,6 @@
 
 namespace quorate::cli {
 
-// A socket bound to a port on 127.0.0.1 that the kernel picks. Throws PosixError.
-Fd bound_to_own_port(std::string& address);
-
 class OwnPort {
  public:
   // On 127.0.0.1. Throws PosixError.
@@ -22,7 +19,7 @@ class OwnPort {
   const std::string& address() const { return address_; }  // "127.0.0.1:port"
 
  private:
-  std::string address_;  // before fd_, whose making fills it in
+  std::string address_;
   Fd fd_;
 };
 

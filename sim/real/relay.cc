@@ -1,28 +1,17 @@
 #include "sim/real/relay.h"
 
-#include <fcntl.h>
-#include <sys/socket.h>
-
 #include <algorithm>
-#include <csignal>
 
-#include "core/posix/listener.h"
 #include "core/posix/monotonic_clock.h"
 #include "core/posix/poll_set.h"
-#include "core/posix/posix_error.h"
 #include "core/posix/signals_blocked.h"
-#include "sim/real/own_port.h"
 
 namespace quorate::cli {
 
 using sim::Direction;
 
 Relay::Relay(const std::string& target)
-    : target_(parse_address(target)), listener_(bound_to_own_port(address_)) {
-  if (::fcntl(listener_.get(), F_SETFL, O_NONBLOCK) != 0 ||
-      ::listen(listener_.get(), SOMAXCONN) != 0)
-    throw_errno("a relay's port");
-  set_tcp_options(listener_.get());
+    : target_(parse_address(target)), listener_(parse_address(address()), "a relay") {
   // Signals are for the other threads.
   const SignalsBlocked blocked;
   thread_ = std::thread([this] { work(); });
@@ -72,7 +61,7 @@ void Relay::work() {
   std::unique_lock lock(mutex_);
   std::vector<pollfd> set;
   while (!ends_) {
-    set = {{waker_.fd(), POLLIN, 0}, {listener_.get(), POLLIN, 0}};
+    set = {{waker_.fd(), POLLIN, 0}, {listener_.fd(), POLLIN, 0}};
     const Time before = moment();
     Time until = Time::never();
     for (RelayLink& link : links_) {
@@ -108,11 +97,9 @@ void Relay::act(const std::vector<pollfd>& set) {
 }
 
 void Relay::accept_all() {
-  for (;;) {
-    Fd fd(::accept4(listener_.get(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC));
-    if (!fd) return;
-    links_.emplace_back(std::move(fd));
-  }
+  int error = 0;
+  for (Fd fd; listener_.accept(fd, error) == Listener::Knock::somebody;)
+    links_.emplace_back(std::exchange(fd, {}));
 }
 
 }  // namespace quorate::cli

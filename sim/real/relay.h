@@ -21,9 +21,9 @@
 #include <thread>
 #include <vector>
 
-#include "core/base/fd.h"
-#include "core/posix/address.h"
+#include "core/posix/listener.h"
 #include "core/posix/waker.h"
+#include "sim/real/own_port.h"
 #include "sim/real/relay_link.h"
 
 namespace quorate::cli {
@@ -38,7 +38,7 @@ class Relay {
   Relay& operator=(const Relay&) = delete;
 
   // "127.0.0.1:port"
-  const std::string& address() const { return address_; }
+  const std::string& address() const { return port_.address(); }
 
   // Every frame waits so long. 0: no more.
   void delay(sim::Direction direction, Duration by);
@@ -63,8 +63,8 @@ class Relay {
   void accept_all();
 
   Address target_;
-  std::string address_;  // before listener_, whose making fills it in
-  Fd listener_;
+  OwnPort port_;
+  Listener listener_;
   Waker waker_;
 
   std::mutex mutex_;  // guards all below; the thread lets go of it to poll

@@ -5,7 +5,7 @@
 #include <cerrno>
 #include <utility>
 
-#include "core/posix/listener.h"
+#include "sim/real/dial.h"
 
 namespace quorate::cli {
 
@@ -25,12 +25,10 @@ void close_by_reset(Fd& fd) {
 void RelayLink::gather(const RelayFaults& faults, Time now, std::vector<pollfd>& to) {
   for (const int side : {0, 1}) {
     short events = 0;
-    if (fds_[side] && (side == 0 || stage_ == Stage::open)) {
+    if (fds_[side]) {
       if (to_[1 - side].has_room()) events |= POLLIN;
       const bool open = stage_ == Stage::open && !faults.is_blocked(to_[side].direction());
       if (open && full_[side] && !to_[side].ready(now).empty()) events |= POLLOUT;
-    } else if (fds_[side] && stage_ == Stage::connecting) {
-      events = POLLOUT;
     }
     // One that nothing is expected of is left out: poll would speak of its end again and again.
     to.push_back({events == 0 ? -1 : fds_[side].get(), events, 0});
@@ -49,7 +47,6 @@ Time RelayLink::next_at(const RelayFaults& faults) const {
 // ---- a turn
 
 void RelayLink::act(const pollfd* found, const Address& target, Time now, RelayFaults& faults) {
-  if (stage_ == Stage::connecting && found[1].revents != 0) dialed();
   for (const int side : {0, 1})
     if (!over() && (found[side].events & POLLIN) != 0 && found[side].revents != 0)
       read_from(side, now, faults);
@@ -75,22 +72,9 @@ void RelayLink::reset() {
   stage_ = Stage::over;
 }
 
-// ---- the target
-
 void RelayLink::dial(const Address& target) {
-  stage_ = Stage::connecting;
-  fds_[1] = Fd(::socket(target.family(), SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
-  if (fds_[1]) set_tcp_options(fds_[1].get());
-  const bool begun = fds_[1] && (::connect(fds_[1].get(), target.get(), target.size) == 0 ||
-                                 errno == EINPROGRESS || errno == EINTR);
-  if (!begun) reset();
-}
-
-void RelayLink::dialed() {
-  int error = 0;
-  socklen_t size = sizeof(error);
-  const bool asked = ::getsockopt(fds_[1].get(), SOL_SOCKET, SO_ERROR, &error, &size) == 0;
-  if (!asked || error != 0 || is_self_connected(fds_[1].get())) return reset();
+  fds_[1] = dial_loopback(target);
+  if (!fds_[1]) return reset();
   stage_ = Stage::open;
 }
 

@@ -1,7 +1,7 @@
 // What is one connection through a relay? Two sockets, and a stream each way between them.
 //
 // Side 0 is the dialer, who is there from the beginning; side 1 the target, which is dialed as soon
-// as to_peer is open. Not thread-safe; never blocks.
+// as to_peer is open. Not thread-safe; blocks only to dial, on loopback.
 #pragma once
 
 #include <poll.h>
@@ -29,10 +29,9 @@ class RelayLink {
   bool over() const { return stage_ == Stage::over; }
 
  private:
-  enum class Stage { held, connecting, open, over };
+  enum class Stage { held, open, over };
 
   void dial(const Address& target);
-  void dialed();
   void read_from(int side, Time now, RelayFaults& faults);
   void write_to(int side, Time now);
   void pass_end(int side);

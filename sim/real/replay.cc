@@ -43,7 +43,7 @@ void count(const sim::Course& course, reports::RealReplayResult& result) {
   }
 }
 
-std::vector<std::string> owed() {
+std::vector<std::string> guarantees() {
   return {"all nodes that run hold the same log, byte for byte (L1)",
           "each write that was told OK is in it (S1)",
           "what the clients were told is linearizable (S15)"};
@@ -61,7 +61,7 @@ void compare(const sim::Course& course, const PlayedCourse& played, const PlayOp
     result.parting = {word_of(parts->kind), parts->about, parts->simulated, parts->real};
   else if (!played.waited_for.empty() && !elects)
     result.parting = {"process", "how far the world came", played.waited_for,
-                      "not within " + std::to_string(options.patience.us() / 1000) + " ms"};
+                      "not within " + ms_text(options.patience)};
   result.outcome = !result.broken.empty() ? "broken"
                    : !result.parting      ? "agrees"
                    : elects               ? "holds"
@@ -107,7 +107,7 @@ reports::RealReplayResult replay_for_real(const sim::Scenario& scenario, std::ui
     return result;
   }
   count(course, result);
-  if (course.node.elects()) result.owed = owed();
+  if (course.node.elects()) result.owed = guarantees();
   for (;;) {
     play(course, options, result);
     // What is owed doesn't rest on speed.

@@ -16,6 +16,7 @@
 using namespace quorate;
 using namespace quorate::cli;
 
+namespace replay_test {
 namespace {
 
 PlayOptions options() {
@@ -159,7 +160,7 @@ TEST_CASE("real replay: a majority that is down for good, what is owed in the en
   CHECK(play_course(course, hasty).broken == "no leader has written anything");
 }
 
-TEST_CASE("real owed: a write that was told OK and is in no log, and one that is") {
+TEST_CASE("guarantees: a write that was told OK and is in no log, and one that is") {
   Bytes file;
   encode_record({Generation(1), Lsn(1), ClientId(1), 1, Op::set, "k", "v"}, file);
   WalRecovery found;
@@ -171,7 +172,7 @@ TEST_CASE("real owed: a write that was told OK and is in no log, and one that is
   CHECK(lost_write({}, done) == "client 1's set of k was told OK and is in no log");
 }
 
-TEST_CASE("real owed: what nobody can explain of what the clients saw, is said") {
+TEST_CASE("guarantees: what nobody can explain of what the clients saw, is said") {
   std::string history;
   reports::append_history_line(
       history, {0, reports::HistoryType::invoke, reports::HistoryF::read, "k", {}, {}, {}, {}, 1});
@@ -271,3 +272,5 @@ TEST_CASE("real replay: interrupted, nothing is left behind") {
   CHECK(run.code() == 130);
   CHECK(folder.nothing_is_left());
 }
+
+}  // namespace replay_test

@@ -1,40 +1,34 @@
 #include "sim/real/resp_client.h"
 
-#include <fcntl.h>
-#include <poll.h>
-#include <sys/socket.h>
-
 #include <algorithm>
-#include <cerrno>
 
-#include "core/posix/listener.h"
 #include "core/posix/monotonic_clock.h"
 #include "core/posix/poll_set.h"
 #include "core/posix/posix_error.h"
-#include "sim/real/errors.h"
+#include "sim/real/dial.h"
 
 namespace quorate::cli {
 
 namespace {
 
-constexpr Duration kClientSlice = milliseconds(50);  // how soon an interrupt is seen
+bool has_code(const RespAnswer& answer, std::initializer_list<std::string_view> codes) {
+  const std::string_view code = std::string_view(answer.text).substr(0, answer.text.find(' '));
+  return answer.kind == RespKind::error && std::count(codes.begin(), codes.end(), code) > 0;
+}
 
 }  // namespace
 
-RespClient::RespClient(const std::string& address, Time until, const std::atomic<bool>* interrupted)
-    : address_(address), interrupted_(interrupted) {
-  const Address to = parse_address(address);
-  fd_ = Fd(::socket(to.family(), SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
-  if (!fd_) throw_errno("a socket");
-  set_tcp_options(fd_.get());
-  if (::connect(fd_.get(), to.get(), to.size) == 0) return;
-  if (errno != EINPROGRESS) fail("can't be connected to: " + errno_text(errno));
-  wait_for(POLLOUT, until, "took no connection");
-  int error = 0;
-  socklen_t size = sizeof(error);
-  ::getsockopt(fd_.get(), SOL_SOCKET, SO_ERROR, &error, &size);
-  if (error != 0) fail("can't be connected to: " + errno_text(error));
-  if (is_self_connected(fd_.get())) fail("can't be connected to: nobody is there");
+bool RespAnswer::is_uncertain() const { return has_code(*this, {"TIMEOUT", "DEPOSED"}); }
+
+bool RespAnswer::is_refusal() const {
+  return has_code(*this, {"NOTLEADER", "LOADING", "TRYAGAIN", "DISKFULL"});
+}
+
+RespClient::RespClient(std::string address, const std::atomic<bool>* interrupted)
+    : address_(std::move(address)),
+      interrupted_(interrupted),
+      fd_(dial_loopback(parse_address(address_))) {
+  if (!fd_) fail("can't be connected to: " + errno_text(errno));
 }
 
 RespAnswer RespClient::ask(std::initializer_list<std::string_view> words, Time until) {
@@ -42,61 +36,62 @@ RespAnswer RespClient::ask(std::initializer_list<std::string_view> words, Time u
   return receive(until);
 }
 
-void RespClient::send(std::span<const std::string_view> words, Time until) {
+void RespClient::send(std::initializer_list<std::string_view> words, Time until) {
   Bytes request;
   encode_request(request, words);
-  for (std::size_t sent = 0; sent < request.size();) {
-    const ssize_t count =
-        ::send(fd_.get(), request.data() + sent, request.size() - sent, MSG_NOSIGNAL);
+  send_encoded(request, until);
+}
+
+void RespClient::send_encoded(ByteSpan request, Time until) {
+  while (!request.empty()) {
+    const ssize_t count = ::send(fd(), request.data(), request.size(), MSG_NOSIGNAL | MSG_DONTWAIT);
     if (count >= 0)
-      sent += static_cast<std::size_t>(count);
-    else if (errno == EAGAIN)
-      wait_for(POLLOUT, until, "took no more of a request");
-    else if (errno != EINTR)
+      request = request.subspan(static_cast<std::size_t>(count));
+    else if (errno != EAGAIN)
       fail("is gone: " + errno_text(errno));
+    else if (!wait_for(POLLOUT, until))
+      fail("took no more of a request in time");
   }
 }
 
 RespAnswer RespClient::receive(Time until) {
-  for (;;) {
-    if (std::optional<RespAnswer> answer = try_receive()) return *answer;
-    wait_for(POLLIN, until, "has not answered");
-  }
+  if (std::optional<RespAnswer> answer = try_receive(until)) return *answer;
+  fail("has not answered in time");
 }
 
-std::optional<RespAnswer> RespClient::try_receive() {
+std::optional<RespAnswer> RespClient::try_receive(Time until) {
   for (;;) {
     RespReply reply;
-    const ReplyScan scan = scan_reply(in_, reply);
-    if (scan.status == RespStatus::malformed) fail("answers no RESP2: " + std::string(scan.reason));
+    const ReplyScan scan = scan_reply(in_.bytes(), reply);
+    if (scan.status == RespStatus::malformed)
+      throw MalformedAnswer(address_ + " answers no RESP2: " + std::string(scan.reason));
     if (scan.status == RespStatus::whole) {
       RespAnswer answer{reply.kind, std::string(reply.text), reply.integer};
       if (reply.kind == RespKind::array) answer.integer = static_cast<std::int64_t>(reply.count);
-      in_.erase(in_.begin(), in_.begin() + static_cast<std::ptrdiff_t>(scan.consumed));
+      in_.consume(scan.consumed);
       return answer;
     }
-    Byte room[16384];
-    const ssize_t count = ::recv(fd_.get(), room, sizeof(room), 0);
+    const std::span<Byte> room = in_.room(4096);
+    const ssize_t count = ::recv(fd(), room.data(), room.size(), MSG_DONTWAIT);
     if (count > 0)
-      in_.insert(in_.end(), room, room + count);
+      in_.added(static_cast<std::size_t>(count));
     else if (count == 0)
       fail("has closed the connection");
-    else if (errno == EAGAIN)
-      return std::nullopt;
-    else if (errno != EINTR)
+    else if (errno != EAGAIN)
       fail("is gone: " + errno_text(errno));
+    else if (!wait_for(POLLIN, until))
+      return std::nullopt;
   }
 }
 
-void RespClient::wait_for(short events, Time until, const char* what) const {
-  for (;;) {
-    if (interrupted_ != nullptr && interrupted_->load()) throw Interrupted();
-    const Time now = moment();
-    pollfd one{fd_.get(), events, 0};
-    const int ready = ::poll(&one, 1, poll_timeout_ms(now, std::min(until, now + kClientSlice)));
-    if (ready > 0) return;
-    if (moment() >= until) fail(std::string(what) + " in time");
+bool RespClient::wait_for(short events, Time until) const {
+  constexpr Duration kSlice = milliseconds(50);  // how soon an interrupt is seen
+  for (Time now = moment(); now < until; now = moment()) {
+    throw_if_interrupted(interrupted_);
+    pollfd one{fd(), events, 0};
+    if (::poll(&one, 1, poll_timeout_ms(now, std::min(until, now + kSlice))) > 0) return true;
   }
+  return false;
 }
 
 void RespClient::fail(const std::string& why) const { throw ClusterError(address_ + " " + why); }

@@ -1,57 +1,65 @@
-// How does this process ask a node something? One blocking connection that speaks RESP2.
+// One RESP2 connection to a node on this machine. All clients of a real cluster are built on it.
 //
-// Every wait has an end: a point in time, or Ctrl-C. One thread.
+// Every wait ends at a given time, or with Interrupted as soon as `interrupted` is set. After a
+// ClusterError the connection can't be used any more. One thread.
 #pragma once
 
-#include <atomic>
 #include <initializer_list>
 #include <optional>
-#include <span>
 #include <string>
 #include <string_view>
 
+#include "core/base/buffer.h"
 #include "core/base/fd.h"
-#include "core/base/time.h"
 #include "core/wire/resp.h"
+#include "sim/real/errors.h"
 
 namespace quorate::cli {
 
 struct RespAnswer {
   RespKind kind = RespKind::nil;
-  std::string text;  // of simple, error and bulk
-  std::int64_t integer = 0;
+  std::string text;          // of simple, error and bulk
+  std::int64_t integer = 0;  // of an array: the number of its elements
 
   bool is_ok() const { return kind == RespKind::simple && text == "OK"; }
+  // An error after which a write may still take effect.
+  bool is_uncertain() const;
+  // An error that promises that nothing was done; a later try may succeed.
+  bool is_refusal() const;
+};
+
+// The node sent bytes that are not RESP2.
+class MalformedAnswer : public ClusterError {
+ public:
+  using ClusterError::ClusterError;
 };
 
 class RespClient {
  public:
-  // Connects to "host:port". Throws ClusterError when it can't be until then, PosixError for an
-  // address that is none, and Interrupted as soon as `interrupted` is set.
-  RespClient(const std::string& address, Time until,
-             const std::atomic<bool>* interrupted = nullptr);
+  // Connects to "host:port". Throws ClusterError, and PosixError for a malformed address.
+  explicit RespClient(std::string address, const std::atomic<bool>* interrupted = nullptr);
 
-  // Sends a request and waits for its answer; an array is only counted (`integer`). Throws
-  // ClusterError when none comes until then, or the connection is over: then it can't be used any
-  // more.
+  // Sends a request and waits for its answer.
   RespAnswer ask(std::initializer_list<std::string_view> words, Time until);
-  // The two halves of it, for pipelining.
-  void send(std::initializer_list<std::string_view> words, Time until) {
-    send(std::span(words.begin(), words.size()), until);
-  }
-  void send(std::span<const std::string_view> words, Time until);
+  // The two halves of it.
+  void send(std::initializer_list<std::string_view> words, Time until);
+  void send_encoded(ByteSpan request, Time until);
   RespAnswer receive(Time until);
-  // The answer if all of it is here. Throws ClusterError when the connection is over.
-  std::optional<RespAnswer> try_receive();
+  // Like receive(), but a missing answer is no error. By default it does not wait.
+  std::optional<RespAnswer> try_receive(Time until = Time());
+
+  int fd() const { return fd_.get(); }
+  // The bytes received after the last answer.
+  std::string_view unread() const { return as_text(in_.bytes()); }
 
  private:
-  void wait_for(short events, Time until, const char* what) const;
+  bool wait_for(short events, Time until) const;
   [[noreturn]] void fail(const std::string& why) const;
 
   std::string address_;
   const std::atomic<bool>* interrupted_;
   Fd fd_;
-  Bytes in_;
+  Buffer in_;
 };
 
 }  // namespace quorate::cli

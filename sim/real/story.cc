@@ -14,122 +14,250 @@ bool has_status(const Fact& ack, AckStatus status) {
 
 }  // namespace
 
-void Story::hear(const NodeFact& fact) {
-  if (fact.node == NodeConfig::leader())
-    leader_.push_back(fact.fact);
-  else if (fact.fact.kind == FactKind::ack_sent)
-    at(fact.node).acks.push_back(fact.fact);
-  while (tell_acks() || tell_leader()) {
-  }
+Story::Story(Profile profile, std::uint32_t members, LineSink sink)
+    : profile_(profile), sink_(std::move(sink)), nodes_(members) {
+  if (elects()) return;
+  winner_ = NodeConfig::leader();
+  at(winner_).serves = true;
 }
 
-void Story::ended(NodeId follower) {
-  at(follower).ended = true;
-  while (tell_acks() || tell_leader()) {
-  }
+void Story::hear(NodeId node, const Fact& fact) {
+  if (!elects() && node != winner_ && fact.kind != FactKind::ack_sent) return;
+  at(node).untold.push_back(fact);
+  tell_all();
 }
 
-bool Story::tell_acks() {
-  bool told = false;
-  for (std::uint32_t n = 2; n <= kMaxMembers; ++n) {
-    Follower& follower = at(NodeId(n));
-    while (!follower.acks.empty()) {
-      const Fact ack = follower.acks.front();
-      if (!may_tell_ack(follower, NodeId(n))) break;
-      follower.acks.pop_front();
-      told = true;
-      const bool failure = has_status(ack, AckStatus::crc_failure);
-      if (failure) {
-        follower.awaits_reship = true;
-        ++follower.failures_told;
+void Story::ended(NodeId node) {
+  at(node).runs = false;
+  tell_all();
+}
+
+void Story::restarted(NodeId node) {
+  Node fresh;
+  fresh.is_catching_up = true;
+  fresh.ack_told = of(node).ack_told;
+  at(node) = fresh;
+  for (Node& other : nodes_) other.shipped_to.erase(node);
+}
+
+NodeId Story::leader() const {
+  return !winner_.is_none() && of(winner_).runs && of(winner_).serves ? winner_ : NodeId();
+}
+
+bool Story::is_replicated() const {
+  if (leader().is_none()) return false;
+  return std::all_of(nodes_.begin(), nodes_.end(), [this](const Node& node) {
+    if (!node.runs || &node == &of(winner_)) return true;
+    const bool follows = node.follows == winner_ && node.follows_in == generation_.value();
+    return (follows || !elects()) && node.acked >= of(winner_).appended;
+  });
+}
+
+bool Story::is_settled() const {
+  return is_replicated() && of(winner_).committed >= of(winner_).appended;
+}
+
+// ---- the order
+
+void Story::tell_all() {
+  for (bool told = true; told;) {
+    told = false;
+    for (NodeId node(1); node.value() <= nodes_.size(); node = node.next()) {
+      std::deque<Fact>& untold = at(node).untold;
+      for (; !untold.empty(); untold.pop_front()) {
+        const Fact& fact = untold.front();
+        if (!is_cause_told(node, fact) || is_spare_ack(node, fact)) break;
+        if (has_line(node, fact)) sink_(line_of(node, fact));
+        note_role(node, fact);
+        note_log(node, fact);
+        told = true;
       }
-      // What it had acknowledged before, it only confirms on a new connection.
-      const bool is_new = has_status(ack, AckStatus::success) && ack.lsn > follower.acked;
-      if (is_new) follower.acked = ack.lsn;
-      if (failure || is_new) say(NodeId(n), narrate(ack));
     }
   }
-  return told;
 }
 
-// Requires that there is an ack to tell.
-bool Story::may_tell_ack(const Follower& follower, NodeId node) const {
-  const Fact& ack = follower.acks.front();
-  if (ack.lsn > shipped_ || follower.awaits_reship) return false;
-  if (ack.lsn <= committed_ || !has_status(ack, AckStatus::success)) return true;
-  // What the leader says next rests on it, or there is still one missing.
-  if (!leader_.empty() && leader_.front().peer == node && !may_tell(leader_.front())) return true;
-  const auto told = std::count_if(followers_.begin(), followers_.end(),
-                                  [&ack](const Follower& one) { return one.acked >= ack.lsn; });
-  return static_cast<std::uint64_t>(told) < needed_;
-}
-
-bool Story::tell_leader() {
-  if (leader_.empty() || !may_tell(leader_.front())) return false;
-  const Fact fact = leader_.front();
-  leader_.pop_front();
-  tell_of_leader(fact);
-  return true;
-}
-
-// Has its cause been told?
-bool Story::may_tell(const Fact& fact) const {
-  const Follower& follower = at(fact.peer);
-  if (fact.kind == FactKind::ack_counted) return follower.ended || follower.acked >= fact.lsn;
-  if (fact.kind == FactKind::crc_failure_heard)
-    return follower.ended || follower.failures_told > follower.failures_heard;
-  return true;
-}
-
-void Story::tell_of_leader(const Fact& fact) {
-  Follower& follower = at(fact.peer);
+bool Story::is_cause_told(NodeId node, const Fact& fact) const {
+  const Node& self = of(node);
+  const Node& peer = fact.peer.is_none() ? self : of(fact.peer);
+  if (!peer.runs) return true;
   switch (fact.kind) {
-    case FactKind::shipped: return tell_shipped(fact);
+    case FactKind::vote_given:
+      return peer.stood_in >= fact.a || (fact.b == 1 && peer.canvassed_in >= fact.a);
+    case FactKind::vote_refused: return std::max(peer.canvassed_in, peer.stood_in) >= fact.a;
+    case FactKind::vote_counted:
+      return &peer == &self ||
+             (self.stood_in < fact.a ? peer.would_vote_in : peer.voted_in) >= fact.a;
+    case FactKind::leader_found: return peer.elected_in >= fact.a;
+    case FactKind::ack_sent:
+      return !self.awaits_reship &&
+             (peer.shipped >= fact.lsn || (elects() && peer.elected_in == 0));
+    // A follower that has moved on to a newer leader will tell of no more acks to this one.
+    case FactKind::ack_counted: return peer.acked >= fact.lsn || peer.follows_in > self.elected_in;
+    case FactKind::crc_failure_heard: return peer.awaits_reship;
+    case FactKind::log_cut:
+      return self.follows.is_none() || !of(self.follows).runs ||
+             of(self.follows).shipped_to.contains(node);
+    case FactKind::appended:
+    case FactKind::shipped:
+    case FactKind::reads_confirmed:
+    case FactKind::answered_again:
+      return std::none_of(nodes_.begin(), nodes_.end(),
+                          [](const Node& one) { return one.runs && one.is_asked; });
+    default: return true;
+  }
+}
+
+// Enough other acks have been told for a quorum that has not, and the leader can go on without it.
+bool Story::is_spare_ack(NodeId node, const Fact& ack) const {
+  if (elects() || ack.kind != FactKind::ack_sent || !has_status(ack, AckStatus::success))
+    return false;
+  if (ack.lsn <= of(winner_).committed) return false;
+  const std::deque<Fact>& next = of(winner_).untold;
+  if (!next.empty() && next.front().peer == node && !is_cause_told(winner_, next.front()))
+    return false;
+  const auto told = std::count_if(nodes_.begin(), nodes_.end(),
+                                  [&ack](const Node& one) { return one.acked >= ack.lsn; });
+  return static_cast<std::uint64_t>(told) >= acks_needed_;
+}
+
+// ---- the lines
+
+bool Story::has_line(NodeId node, const Fact& fact) const {
+  const Node& self = of(node);
+  switch (fact.kind) {
+    case FactKind::stood:
+    case FactKind::vote_given:
+    case FactKind::vote_refused:
+    case FactKind::elected:
+    case FactKind::adoption_begun:
+    case FactKind::adopted:
+    case FactKind::leader_found:
+    case FactKind::stepped_down:
     case FactKind::reshipped:
-      follower.awaits_reship = false;
-      return say(NodeConfig::leader(), narrate(fact));
-    case FactKind::ack_counted: follower.counted = std::max(follower.counted, fact.lsn); return;
-    case FactKind::crc_failure_heard: ++follower.failures_heard; return;
     case FactKind::quorum_reached:
-      committed_ = fact.lsn;
-      return say(NodeConfig::leader(), narrate(fact));
-    case FactKind::wait_timed_out: ++settled_; return say(NodeConfig::leader(), narrate(fact));
-    case FactKind::write_answered:
-    case FactKind::request_refused: ++settled_; return;
+    case FactKind::wait_timed_out:
+    case FactKind::forwarded:
+    case FactKind::reads_confirmed:
+    case FactKind::answered_again:
+    case FactKind::had_no_effect:
+    case FactKind::log_cut:
+    case FactKind::torn_tail_cut:
+    case FactKind::damage_found:
+    case FactKind::peer_silent: return true;
+    case FactKind::serving: return !self.serves;
+    case FactKind::started:
+    case FactKind::generation_entered: return self.is_catching_up;
+    case FactKind::appended: return node == watched_;
+    case FactKind::synced: return node == watched_ && fact.lsn > self.durable;
+    case FactKind::peer_gone:
+      return (!elects() || !of(fact.peer).runs) && !self.lost_peers.contains(fact.peer);
+    case FactKind::peer_connected: return self.serves && of(fact.peer).is_catching_up;
+    // Not an ack that only confirms an earlier one.
+    case FactKind::ack_sent:
+      return !has_status(fact, AckStatus::success) || fact.lsn > self.ack_told;
+    // Not an empty probe, nor the same record on its way to the next follower.
+    case FactKind::shipped:
+      return Lsn(fact.a) >= fact.lsn &&
+             (Lsn(fact.a) > self.shipped || of(fact.peer).is_catching_up);
+    default: return false;
+  }
+}
+
+std::string Story::line_of(NodeId node, const Fact& fact) const {
+  std::string text = narrate(fact, profile_);
+  if (fact.kind == FactKind::shipped) {
+    const std::string to = " to " + node_name(fact.peer, profile_);
+    if (of(fact.peer).is_catching_up)
+      text.erase(text.find(to) + to.size());  // no client waits for this quorum
+    else
+      text.erase(text.find(to), to.size());  // one line stands for all followers
+  }
+  return node_name(node, profile_) + ": " + text;
+}
+
+// ---- the state
+
+void Story::note_role(NodeId node, const Fact& fact) {
+  Node& self = at(node);
+  switch (fact.kind) {
+    case FactKind::stood:
+      (fact.b == 1 ? self.canvassed_in : self.stood_in) = fact.a;
+      self.follows = NodeId();
+      break;
+    case FactKind::vote_given: (fact.b == 1 ? self.would_vote_in : self.voted_in) = fact.a; break;
+    case FactKind::elected:
+      self.elected_in = fact.a;
+      self.shipped = self.appended = fact.lsn;
+      self.committed = Lsn();
+      self.shipped_to.clear();
+      self.is_asked = false;  // a leader forwards nothing
+      if (Generation(fact.a) > generation_) winner_ = node;
+      generation_ = std::max(generation_, Generation(fact.a));
+      break;
+    case FactKind::serving:
+      self.serves = true;
+      self.is_asked = false;
+      break;
+    case FactKind::stepped_down:
+      self.serves = false;
+      self.follows = NodeId();
+      break;
+    case FactKind::leader_found:
+      self.follows = fact.peer;
+      self.follows_in = fact.a;
+      self.acked = Lsn();
+      break;
+    case FactKind::peer_gone:
+      self.lost_peers.insert(fact.peer);
+      at(fact.peer).awaits_reship = false;
+      if (fact.peer == self.follows) self.follows = NodeId();
+      break;
     case FactKind::peer_connected:
-    case FactKind::peer_gone: return tell_peer(fact);
-    default: return;
+      self.lost_peers.erase(fact.peer);
+      self.shipped_to.erase(fact.peer);
+      break;
+    case FactKind::forwarded:
+    case FactKind::request_refused: self.is_asked = false; break;
+    default: break;
   }
 }
 
-void Story::tell_shipped(const Fact& fact) {
-  if (fact.a < fact.lsn.value()) return;  // it only asks whether the logs agree
-  Follower& follower = at(fact.peer);
-  const bool is_new = Lsn(fact.a) > shipped_;
-  if (!is_new && !follower.is_back) return;  // the same record, to the next follower
-  std::string text = narrate(fact);
-  if (is_new && !follower.is_back) {
-    const std::string whom = " to " + node_name(fact.peer);
-    text.erase(text.find(whom), whom.size());
-  } else {
-    text.erase(text.find(','));  // nobody waits for it
-  }
-  needed_ = fact.b;
-  shipped_ = std::max(shipped_, Lsn(fact.a));
-  follower.is_back = follower.is_back && Lsn(fact.a) < shipped_;
-  say(NodeConfig::leader(), text);
-}
-
-void Story::tell_peer(const Fact& fact) {
-  Follower& follower = at(fact.peer);
-  follower.connected = fact.kind == FactKind::peer_connected;
-  follower.awaits_reship = false;
-  if (!follower.connected) {
-    say(NodeConfig::leader(), narrate(fact));
-  } else if (follower.ended) {
-    follower.ended = false;
-    follower.is_back = true;
-    say(NodeConfig::leader(), narrate(fact));
+void Story::note_log(NodeId node, const Fact& fact) {
+  Node& self = at(node);
+  switch (fact.kind) {
+    case FactKind::started: self.appended = self.durable = self.ack_told = fact.lsn; break;
+    case FactKind::appended: self.appended = fact.lsn; break;
+    case FactKind::synced: self.durable = fact.lsn; break;
+    case FactKind::quorum_reached: self.committed = fact.lsn; break;
+    case FactKind::reads_confirmed: ++reads_; break;
+    case FactKind::wait_timed_out:
+      if (elects()) break;
+      [[fallthrough]];
+    case FactKind::write_answered:
+    case FactKind::answered_again: answered_ = std::max(answered_, fact.lsn); break;
+    case FactKind::log_cut:
+      self.appended = fact.lsn;
+      self.durable = std::min(self.durable, fact.lsn);
+      self.ack_told = std::min(self.ack_told, fact.lsn);
+      self.has_truncated = true;
+      break;
+    case FactKind::shipped:
+    case FactKind::reshipped:
+      self.shipped_to.insert(fact.peer);
+      self.shipped = std::max(self.shipped, Lsn(fact.a));
+      if (fact.kind == FactKind::shipped)
+        acks_needed_ = fact.b;
+      else
+        at(fact.peer).awaits_reship = false;
+      break;
+    case FactKind::ack_sent:
+      self.awaits_reship = has_status(fact, AckStatus::crc_failure);
+      if (!has_status(fact, AckStatus::success)) break;
+      self.acked = std::max(self.acked, fact.lsn);
+      self.ack_told = std::max(self.ack_told, fact.lsn);
+      if (self.acked >= of(fact.peer).appended) self.is_catching_up = false;
+      break;
+    default: break;
   }
 }
 

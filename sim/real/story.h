@@ -1,76 +1,106 @@
-// In which order is it told, what several processes have decided? Causes before what they cause.
+// Turns the facts of several processes into the lines of a demo, causes before effects.
 //
-// The facts of one node come in order; those of two come as their pipes are read, so a leader may
-// seem to have counted an ack that its follower has not sent yet. Here the leader's facts are the
-// thread of the story: an ack is told after the ship that it answers, what the leader makes of it
-// after that, and an ack that the quorum did not need after the quorum. The lesson's lines and no
-// others:
+// Each node's facts arrive in order, but a leader may seem to count an ack that its follower has
+// not sent yet (fact_file.h). So a fact waits until its cause has been told: a vote for the
+// request, an election for its votes, an ack for the shipment, a quorum for its acks. Nothing waits
+// for a process that has ended. Elections, the path of each write and the return of a node get
+// lines:
 //
-//   leader: shipped record LSN=1, waiting for quorum (Q=2)
+//   leader: shipped record LSN=1, waiting for quorum (Q=1)
 //   follower-1: ack LSN=1 status=OK
 //   leader: quorum reached for LSN=1 (1/1 acks)
 //
-// and where they happen: a ship that is repeated, a timeout, who has gone and who is back.
+// With a fixed leader it keeps to the lesson: followers tell only their acks, and an ack that the
+// quorum did not need comes after the quorum.
 #pragma once
 
-#include <array>
 #include <deque>
 #include <functional>
+#include <set>
 #include <string>
+#include <vector>
 
-#include "core/protocol/config.h"
-#include "sim/real/fact_pipe.h"
+#include "core/protocol/facts.h"
 
 namespace quorate::cli {
 
+using LineSink = std::function<void(const std::string& line)>;
+
 class Story {
  public:
-  using Teller = std::function<void(const std::string& line)>;
-  explicit Story(Teller tell) : tell_(std::move(tell)) {}
+  // The state of a node since its last start, as far as it has been told.
+  struct Node {
+    std::deque<Fact> untold;
+    bool runs = true;
+    bool is_catching_up = false;  // after a restart
+    bool is_asked = false;        // a client's request is on its way to it
+    bool has_truncated = false;
+    std::set<NodeId> lost_peers;
+    Lsn appended, durable;
 
-  void hear(const NodeFact& fact);
-  // That follower's process was ended: nothing that it may not have said is waited for.
-  void ended(NodeId follower);
+    // The newest generation in which it did so:
+    std::uint64_t canvassed_in = 0, stood_in = 0, elected_in = 0;
+    std::uint64_t would_vote_in = 0, voted_in = 0, follows_in = 0;
 
-  // ---- what has been told so far
-  Lsn committed() const { return committed_; }  // a quorum holds all up to here
-  Lsn acked(NodeId follower) const { return at(follower).acked; }
-  Lsn counted(NodeId follower) const { return at(follower).counted; }
-  bool is_connected(NodeId follower) const { return at(follower).connected; }
-  // What the leader has answered, or timed out: so many requests.
-  std::size_t settled() const { return settled_; }
+    // As a leader:
+    bool serves = false;
+    Lsn shipped, committed;
+    std::set<NodeId> shipped_to;  // on their present connections
 
- private:
-  struct Follower {
-    std::deque<Fact> acks;  // not told yet
-    Lsn acked;
-    Lsn counted;
-    int failures_told = 0;   // acks with a CRC failure
-    int failures_heard = 0;  // by the leader
+    // As a follower:
+    NodeId follows;
+    Lsn acked;     // to its present leader
+    Lsn ack_told;  // to any leader
     bool awaits_reship = false;
-    bool connected = false;
-    bool ended = false;    // since it was last connected
-    bool is_back = false;  // what it has missed is on its way
   };
 
-  Follower& at(NodeId node) { return followers_[node.value() % followers_.size()]; }
-  const Follower& at(NodeId node) const { return followers_[node.value() % followers_.size()]; }
-  bool tell_acks();
-  bool tell_leader();
-  bool may_tell(const Fact& fact) const;
-  bool may_tell_ack(const Follower& follower, NodeId node) const;
-  void tell_of_leader(const Fact& fact);
-  void tell_shipped(const Fact& fact);
-  void tell_peer(const Fact& fact);
-  void say(NodeId who, const std::string& what) { tell_(node_name(who) + ": " + what); }
+  // All members run at first.
+  Story(Profile profile, std::uint32_t members, LineSink sink);
 
-  Teller tell_;
-  std::deque<Fact> leader_;  // not told yet
-  std::array<Follower, kMaxMembers + 1> followers_;
-  Lsn shipped_;
-  std::uint64_t needed_ = 0;  // acks
-  Lsn committed_;
-  std::size_t settled_ = 0;
+  void hear(NodeId node, const Fact& fact);
+  void ended(NodeId node);
+  void restarted(NodeId node);
+  // A request is about to be sent to that node: its forwarding is told before the leader's work.
+  void asks(NodeId node) { at(node).is_asked = !at(node).serves; }
+  // From now on that node's appends and syncs get lines, too. None: nobody's.
+  void watch_disk(NodeId node) { watched_ = node; }
+
+  // ---- what has been told so far
+
+  const Node& of(NodeId node) const { return nodes_[node.value() - 1]; }
+  // The running node that serves in the newest generation, or none.
+  NodeId leader() const;
+  Generation generation() const { return generation_; }
+  // There is a leader, and all running nodes follow it and have acknowledged its whole log.
+  bool is_replicated() const;
+  // That, and the whole log is committed.
+  bool is_settled() const;
+  // The newest write with a final answer. A timeout is final only with a fixed leader, whose
+  // clients don't repeat writes.
+  Lsn answered() const { return answered_; }
+  // How often a leader has answered reads.
+  std::size_t reads() const { return reads_; }
+
+ private:
+  Node& at(NodeId node) { return nodes_[node.value() - 1]; }
+  bool elects() const { return profile_ == Profile::replicated_log; }
+  void tell_all();
+  bool is_cause_told(NodeId node, const Fact& fact) const;
+  bool is_spare_ack(NodeId node, const Fact& ack) const;
+  bool has_line(NodeId node, const Fact& fact) const;
+  std::string line_of(NodeId node, const Fact& fact) const;
+  void note_role(NodeId node, const Fact& fact);
+  void note_log(NodeId node, const Fact& fact);
+
+  Profile profile_;
+  LineSink sink_;
+  std::vector<Node> nodes_;
+  NodeId watched_;
+  NodeId winner_;  // of the newest generation
+  Generation generation_;
+  Lsn answered_;
+  std::size_t reads_ = 0;
+  std::uint64_t acks_needed_ = 0;
 };
 
 }  // namespace quorate::cli

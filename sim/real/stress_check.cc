@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "core/base/check.h"
+#include "sim/real/errors.h"
 #include "sim/real/logs.h"
 
 namespace quorate::cli {
@@ -14,8 +15,6 @@ constexpr std::uint64_t kKeys = 300;
 constexpr char kFill = '.';
 constexpr std::string_view kValuePrefix = "stress-write-";
 
-std::string ms(std::int64_t us) { return std::to_string(us / 1000) + " ms"; }
-std::string at(Lsn lsn) { return "LSN=" + std::to_string(lsn.value()); }
 std::string named(std::uint64_t n) { return "write " + std::to_string(n); }
 
 bool number_of(std::string_view value, std::uint64_t& n) {
@@ -61,10 +60,10 @@ void StressCheck::fail(const std::string& sentence) {
 void StressCheck::check_answers() {
   const std::int64_t most_us = rules_.deadline.us() + rules_.allowance.us();
   for (std::uint64_t n = 0; n < history_.writes.size(); ++n) {
-    const StressWrite& write = history_.writes[n];
+    const TimedWrite& write = history_.writes[n];
     if (write.is_answered() && write.took_us > most_us)
-      fail(named(n) + " was answered after " + ms(write.took_us) + ": its deadline is " +
-           ms(rules_.deadline.us()) + ", and " + ms(rules_.allowance.us()) +
+      fail(named(n) + " was answered after " + ms_text(Duration(write.took_us)) +
+           ": its deadline is " + ms_text(rules_.deadline) + ", and " + ms_text(rules_.allowance) +
            " are allowed for scheduling");
   }
   for (std::uint64_t n = 0; n < history_.writes.size(); ++n)
@@ -95,7 +94,7 @@ void StressCheck::check_whole(const Node& node, const WalRecovery& found) {
          " torn bytes, though its node was stopped and not killed");
   if (!node.log.restore_until().is_none())
     fail("the log of " + node.name + " lacks what its node once vouched for, up to " +
-         at(node.log.restore_until()));
+         lsn_text(node.log.restore_until()));
 }
 
 // ---- two logs
@@ -116,17 +115,17 @@ void StressCheck::compare(const Node& one, const Node& other) {
   const std::string both = "the logs of " + calls(one) + " and " + other.name;
   const Lsn end = agreed(ours, its);
   if (const Lsn lsn = first_difference(ours, its, end); !lsn.is_none())
-    return fail(both + " differ at " + at(lsn));
+    return fail(both + " differ at " + lsn_text(lsn));
   if (!ours.snapshot().is_none() || !its.snapshot().is_none()) {
     const std::optional<StateMachine> mine = state_at(ours, end), there = state_at(its, end);
     if (mine && there && ours.generation_at(end) == its.generation_at(end) &&
         !are_alike(*mine, *there))
-      return fail(both + " add up to different states at " + at(end));
+      return fail(both + " add up to different states at " + lsn_text(end));
   }
   if (ours.last_lsn() != its.last_lsn() && not_caught_up_.empty())
-    not_caught_up_ = "the log of " + other.name + " ends at " + at(its.last_lsn()) + ", " +
+    not_caught_up_ = "the log of " + other.name + " ends at " + lsn_text(its.last_lsn()) + ", " +
                      (rules_.elects ? "that of " + one.name : "the leader's") + " at " +
-                     at(ours.last_lsn());
+                     lsn_text(ours.last_lsn());
 }
 
 std::string StressCheck::calls(const Node& node) const {
@@ -152,7 +151,7 @@ bool StressCheck::is_write(const std::string& where, std::string_view key, std::
 void StressCheck::read_snapshot(Node& node) {
   const Lsn lsn = node.log.snapshot().lsn;
   if (lsn.is_none()) return;
-  const std::string where = "the snapshot of " + node.name + " at " + at(lsn);
+  const std::string where = "the snapshot of " + node.name + " at " + lsn_text(lsn);
   const std::optional<StateMachine> state = state_at(node.log, lsn);
   if (!state) return fail(where + " is no state");
   for (const auto* entry : state->kv().in_order())
@@ -166,13 +165,13 @@ void StressCheck::find(const Node& node, const RecordView& record) {
     foreign_ += nodes_.empty() ? 1 : 0;
     return;
   }
-  const std::string where = "the log of " + node.name + " at " + at(record.lsn);
+  const std::string where = "the log of " + node.name + " at " + lsn_text(record.lsn);
   if (!is_write(where, record.key, record.value, n)) return;
   const std::uint32_t bit = std::uint32_t{1} << nodes_.size();
   if ((held_[n] & bit) != 0) fail(where + " holds " + named(n) + " a second time");
   held_[n] |= bit;
   if (rules_.elects && !places_[n].is_none() && places_[n] != record.lsn)
-    fail(where + " holds " + named(n) + ", and another log has it at " + at(places_[n]));
+    fail(where + " holds " + named(n) + ", and another log has it at " + lsn_text(places_[n]));
   places_[n] = record.lsn;
 }
 
@@ -182,10 +181,9 @@ bool StressCheck::holds(std::size_t node, std::uint64_t n) const {
   if (!places_[n].is_none()) return places_[n] <= it.log.base();
   const auto value = it.values.find(stress_key(n));
   if (it.log.base().is_none() || value == it.values.end()) return false;
-  const StressWrite& there = history_.writes[value->second];
-  const Time answered = there.asked_at + microseconds(there.took_us);
+  const TimedWrite& there = history_.writes[value->second];
   return value->second == n || there.fate != WriteFate::ok ||
-         answered >= history_.writes[n].asked_at;
+         there.ended_at() >= history_.writes[n].asked_at;
 }
 
 std::string StressCheck::verdict_on(std::uint64_t n) const {

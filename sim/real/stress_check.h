@@ -29,29 +29,13 @@
 
 #include "core/base/time.h"
 #include "core/posix/log_file.h"
+#include "sim/real/write_load.h"
 
 namespace quorate::cli {
 
-enum class WriteFate : std::uint8_t {
-  unanswered,  // neither an answer nor an end of the connection
-  ok,
-  timeout,  // fate unknown; where nodes elect, also because the leader was deposed
-  refused,  // nothing was done
-  lost,     // the connection ended before the answer
-};
-
-// The write with number n, from 0 on, is the nth of its history.
-struct StressWrite {
-  Time asked_at;              // when its request was about to be sent
-  std::uint32_t took_us = 0;  // until its answer was read
-  WriteFate fate = WriteFate::unanswered;
-
-  bool is_answered() const { return fate != WriteFate::unanswered && fate != WriteFate::lost; }
-};
-
 struct StressHistory {
-  std::vector<StressWrite> writes;
-  std::string odd_answer;  // the first that no write can have; empty: none
+  std::vector<TimedWrite> writes;  // by their numbers
+  std::string odd_answer;          // the first that no write can have; empty: none
 };
 
 // What write n sets, and to what: a text of at least so many bytes. Each value occurs once; the

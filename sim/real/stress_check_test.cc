@@ -281,8 +281,8 @@ TEST_CASE("stress_check: a snapshot with an older value of a key, lacks what was
   while (stress_key(other) != stress_key(0)) ++other;
   StressHistory history;
   history.writes.resize(other + 1, {Time(), 1000, WriteFate::lost});
-  StressWrite& first = history.writes[0];
-  StressWrite& second = history.writes[other];
+  TimedWrite& first = history.writes[0];
+  TimedWrite& second = history.writes[other];
   first = {Time(1000), 1000, WriteFate::ok};
   const auto verdict = [&](const std::string& text) {
     return elected_verdict(history, {text, text, text}, StressLogs::stopped);

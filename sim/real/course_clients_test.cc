@@ -1,0 +1,84 @@
+#include "sim/real/course_clients.h"
+
+#include <doctest/doctest.h>
+
+#include "sim/real/processes_fixture.h"
+#include "sim/real/scripted_node_fixture.h"
+
+using namespace quorate;
+using namespace quorate::cli;
+
+namespace course_clients_test {
+namespace {
+
+constexpr bool kSession = true;
+
+// Node 1 is down, node 2 follows its script.
+struct Bed {
+  Bed(bool has_session, std::deque<std::string> replies, Duration patience = kTestPatience)
+      : node(std::move(replies)),
+        clients({{down.address(), node.address()}, has_session, patience, nullptr},
+                [this](const sim::CourseRequest&, const std::string& words) { told = words; }) {}
+
+  std::string set(NodeId only = {}) {
+    sim::CourseRequest request;
+    request.key = "k";
+    request.value = "v";
+    request.node = only;
+    clients.ask(request);
+    REQUIRE(comes_true([this] {
+      node.poll();
+      clients.poll();
+      return clients.all_idle();
+    }));
+    return told;
+  }
+
+  OwnPort down;
+  ScriptedNode node;
+  std::string told;
+  CourseClients clients;
+};
+
+}  // namespace
+
+TEST_CASE("course clients: with a session a write is repeated under its number") {
+  Bed bed(kSession, {ScriptedNode::kHangUp, "-TIMEOUT x\r\n", "+OK\r\n", "+OK\r\n"});
+  CHECK(bed.set() == "OK");
+  CHECK(bed.set() == "OK");
+  CHECK(bed.node.requests() ==
+        "ONCE 1 1 SET k v; ONCE 1 1 SET k v; ONCE 1 1 SET k v; ONCE 1 2 SET k v; ");
+  CHECK(bed.clients.done().size() == 2);
+}
+
+TEST_CASE("course clients: without a session no write is sent twice") {
+  Bed bed(!kSession, {ScriptedNode::kHangUp, "-TIMEOUT x\r\n"});
+  CHECK(bed.set() == sim::kLost);
+  CHECK(bed.set() == "TIMEOUT (an error)");
+  CHECK(bed.node.requests() == "SET k v; SET k v; ");
+  CHECK(bed.clients.done().empty());
+}
+
+TEST_CASE("course clients: a request that names a node gets one try") {
+  Bed bed(kSession, {"-NOTLEADER x\r\n", ScriptedNode::kHangUp});
+  CHECK(bed.set(NodeId(1)) == sim::kRefused);
+  CHECK(bed.set(NodeId(2)) == sim::kRefused);
+  CHECK(bed.set(NodeId(2)) == sim::kUnknown);
+}
+
+TEST_CASE("course clients: an error after an uncertain try leaves the write unknown") {
+  CHECK(Bed(kSession, {"-TIMEOUT x\r\n", "-ERR x\r\n"}).set() == sim::kUnknown);
+}
+
+TEST_CASE("course clients: a connection that was closed between requests costs no try") {
+  Bed bed(kSession, {"+OK\r\n", "+OK\r\n"});
+  CHECK(bed.set(NodeId(2)) == "OK");
+  bed.node.hang_up();
+  CHECK(bed.set(NodeId(2)) == "OK");
+}
+
+TEST_CASE("course clients: a silent node is given up") {
+  CHECK(Bed(kSession, {}, milliseconds(20)).set(NodeId(2)) == sim::kUnknown);
+}
+
+}  // namespace course_clients_test
