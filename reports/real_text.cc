@@ -16,6 +16,8 @@ Verdict verdict_on(const RealReplayResult& replay) {
   if (replay.outcome == "agrees") return {"the real and the simulated run agree", Paint::good};
   if (replay.outcome == "differs") return {"THE REAL AND THE SIMULATED RUN DIFFER", Paint::bad};
   if (replay.outcome == "holds") return {"the runs differ, but every guarantee holds", Paint::good};
+  if (replay.outcome == "broken" && replay.plays == 0)
+    return {"THE SIMULATED RUN VIOLATES A CHECK", Paint::bad};
   if (replay.outcome == "broken") return {"A GUARANTEE IS BROKEN", Paint::bad};
   return {"can't be played with real processes: nothing was compared", Paint::plain};
 }
@@ -46,7 +48,7 @@ std::string faults_of(const RealReplayResult& replay) {
   return text;
 }
 
-std::string owed_by(const RealReplayResult& replay) {
+std::string guarantees_of(const RealReplayResult& replay) {
   if (!replay.broken.empty()) return "\n" + replay.broken + "\n";
   std::string text;
   for (const std::string& sentence : replay.owed) text += "  " + sentence + "\n";
@@ -69,10 +71,11 @@ void write_text(std::ostream& out, const RealReplayResult& replay, TextOptions o
   const Verdict verdict = verdict_on(replay);
   std::string text = replay.scenario + ", seed " + std::to_string(replay.seed) + ": " +
                      painted(verdict.words, verdict.paint, options.colour) + "\n";
-  text += replay.about + "\n" + replay.cluster + "\n";
+  text += replay.about + "\n";
+  if (!replay.cluster.empty()) text += replay.cluster + "\n";
   for (const std::string& reason : replay.why_not)
     text += "\nNot with real processes: " + reason + "\n";
-  if (replay.plays > 0) text += owed_by(replay);
+  text += guarantees_of(replay);
   if (replay.parting) text += where_they_part(*replay.parting);
   if (!replay.waited_for.empty())
     text += "\nThe real run was stopped, since it waited too long for this: " + replay.waited_for +

@@ -98,8 +98,8 @@ reports::RealReplayResult replay_for_real(const sim::Scenario& scenario, std::ui
   result.cluster = course.cluster;
   if (course.violated) {
     result.outcome = "broken";
-    result.broken = "In the simulated world already, so nothing was played for real: " +
-                    course.violated->check + ": " + course.violated->sentence;
+    result.broken = course.violated->sentence + " (check " + course.violated->check +
+                    ", in the simulator; nothing was played with real processes)";
     return result;
   }
   if (is_not_for_real(scenario, course, result)) {

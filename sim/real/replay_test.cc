@@ -264,6 +264,20 @@ TEST_CASE("real replay: what can not be compared has an exit code and a word of 
   CHECK(with_trace.code() == 2);
 }
 
+TEST_CASE("real replay: a run that fails in the simulator is reported with replay's sentence") {
+  const TestFolder folder;
+  const std::string file = folder.path() + "/wrong.json";
+  std::ofstream(file) << R"({"about": "Expects too much.", "expect": {"timeout": 1},
+                             "workload": {"operations": [{"key": "k", "value": "v"}]}})";
+  Run simulated(folder, {"replay", file, "--json"}), real(folder, {"replay", "--real", file});
+  REQUIRE(simulated.code() == 1);
+  REQUIRE(real.code() == 1);
+  const nlohmann::json violation = nlohmann::json::parse(simulated.out())["violations"][0];
+  for (const char* part : {"sentence", "check"})
+    CHECK_MESSAGE(real.out().find(violation[part].get<std::string>()) != std::string::npos,
+                  real.out());
+}
+
 TEST_CASE("real replay: interrupted, nothing is left behind") {
   const TestFolder folder;
   Run run(folder, {"replay", "--real", path_of("slow_ack_500ms")});
