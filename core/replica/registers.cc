@@ -1,4 +1,5 @@
 #include <quorate/registers.h>
+#include <quorate/resp.h>
 #include <quorate/words.h>
 
 #include <vector>
@@ -24,6 +25,16 @@ void Registers::Answer::send(Host& host, const RequestId& to) const {
     case Kind::count: return host.answer_count(to, count);
     case Kind::not_understood: return host.answer_not_understood(to, *value);
   }
+}
+
+std::string Registers::Answer::bytes() const {
+  switch (kind) {
+    case Kind::ok: return resp::ok();
+    case Kind::value: return resp::value(value);
+    case Kind::count: return resp::count(count);
+    case Kind::not_understood: break;
+  }
+  return resp::not_understood(*value);
 }
 
 Registers::Answer Registers::apply(std::string_view command) {

@@ -43,28 +43,14 @@ void ReplicaServer::start(Env& env) {
 template <class Call>
 void ReplicaServer::call(const char* name, std::uint32_t from, std::string_view text, Call call) {
   if (halted_) return;
-  if (witness_ != nullptr) witness_->call_begins(settings_.id, name, from, text);
   const std::size_t before = said_.size();
   if (witness_ == nullptr)
     call();
-  else
-    watched(call);
+  else if (!witness_->watch(settings_.id, name, from, text, call))
+    halted_ = true;
   // What it has said by send_now() is not among them.
   for (std::size_t i = before; i < said_.size(); ++i) said_[i].after = log_.written();
   if (stops_) halted_ = true;
-}
-
-// In a test an exception is a finding like others, and ends the run.
-template <class Call>
-void ReplicaServer::watched(Call& call) {
-  try {
-    call();
-    witness_->call_ends(settings_.id);
-  } catch (const std::exception& thrown) {
-    witness_->call_ends(settings_.id);
-    witness_->threw(settings_.id, thrown.what());
-    halted_ = true;
-  }
 }
 
 void ReplicaServer::end_turn() {
@@ -151,9 +137,11 @@ void ReplicaServer::synced(Env& env, bool succeeded) {
 void ReplicaServer::time_passed(Env& env) {
   env_ = &env;
   if (late_post_ != nullptr)
-    for (LatePost::Message due; late_post_->take_due(env.clock.now(), due);)
+    for (LatePost::Message due; late_post_->take_due(env.clock.now(), due);) {
+      note("an older message from node-" + std::to_string(due.from) + " arrives");
       call("on_message", due.from, due.text,
            [&] { replica_->on_message(*this, due.from, due.text); });
+    }
   if (env.clock.now() >= wake_at_) {
     wake_at_ = Time::never();
     call("on_timer", 0, {}, [this] { replica_->on_timer(*this); });
@@ -170,7 +158,8 @@ Time ReplicaServer::next_deadline() const {
 }
 
 void ReplicaServer::deliver(std::uint32_t from, std::string_view message) {
-  if (late_post_ != nullptr && !late_post_->takes(env_->clock.now(), from, message)) return;
+  if (late_post_ != nullptr && !late_post_->takes(env_->clock.now(), from, message))
+    return note("a message from node-" + std::to_string(from) + " is held back");
   call("on_message", from, message, [&] { replica_->on_message(*this, from, message); });
 }
 
@@ -318,7 +307,6 @@ void ReplicaServer::send(Node to, Text message) {
 
 void ReplicaServer::send_now(Node to, Text message) {
   if (halted_ || !may_send(to, message.size())) return;
-  if (witness_ != nullptr) witness_->sent(settings_.id, to, message);
   if (to_peers_[to] == 0) return;  // lost: there is no connection
   Line& line = lines_[to_peers_[to] - 1];
   if (line.out.size() > kMostUnsent) return close(line);
@@ -342,7 +330,7 @@ void ReplicaServer::wake_after(Duration after) {
   wake_at_ = env_->clock.now() + microseconds(std::max<std::int64_t>(after.count(), 0));
 }
 
-void ReplicaServer::answer(const RequestId& to, const Bytes& bytes) {
+void ReplicaServer::answer(const RequestId& to, std::string bytes) {
   if (to == RequestId{}) return;
   Line* line = find(SocketId(to.client));
   if (line == nullptr) return;  // the client has gone
@@ -352,43 +340,7 @@ void ReplicaServer::answer(const RequestId& to, const Bytes& bytes) {
     return broken("a request is answered twice: number " + std::to_string(to.number) +
                   " of its connection");
   asked->is_answered = true;
-  said_.push_back({Said::What::answer, log_.written(), 0, to, std::string(as_text(bytes))});
-}
-
-void ReplicaServer::answer_ok(const RequestId& to) {
-  Bytes bytes;
-  encode_simple(bytes, "OK");
-  answer(to, bytes);
-}
-
-void ReplicaServer::answer_value(const RequestId& to, std::optional<Text> value) {
-  Bytes bytes;
-  value ? encode_bulk(bytes, *value) : encode_nil(bytes);
-  answer(to, bytes);
-}
-
-void ReplicaServer::answer_count(const RequestId& to, std::int64_t count) {
-  Bytes bytes;
-  encode_integer(bytes, count);
-  answer(to, bytes);
-}
-
-void ReplicaServer::answer_elsewhere(const RequestId& to, Node leader) {
-  Bytes bytes;
-  encode_error(bytes, "NOTLEADER ask node " + std::to_string(leader));
-  answer(to, bytes);
-}
-
-void ReplicaServer::answer_unknown(const RequestId& to) {
-  Bytes bytes;
-  encode_error(bytes, "TIMEOUT it may have happened, or may yet");
-  answer(to, bytes);
-}
-
-void ReplicaServer::answer_not_understood(const RequestId& to, Text why) {
-  Bytes bytes;
-  encode_error(bytes, "ERR " + std::string(why));
-  answer(to, bytes);
+  said_.push_back({Said::What::answer, log_.written(), 0, to, std::move(bytes)});
 }
 
 void ReplicaServer::applied(std::uint64_t index, Text command) {

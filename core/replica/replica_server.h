@@ -15,6 +15,7 @@
 #include <vector>
 
 #include <quorate/replica.h>
+#include <quorate/resp.h>
 
 #include "core/base/buffer.h"
 #include "core/base/bytes.h"
@@ -90,25 +91,31 @@ class ReplicaServer final : public Server, private Host {
   std::uint64_t replace_log(std::span<const Text> records) override;
   void wake_after(Duration after) override;
   void stop() override { stops_ = true; }
-  void answer_ok(const RequestId& to) override;
-  void answer_value(const RequestId& to, std::optional<Text> value) override;
-  void answer_count(const RequestId& to, std::int64_t count) override;
-  void answer_elsewhere(const RequestId& to, Node leader) override;
-  void answer_unknown(const RequestId& to) override;
-  void answer_not_understood(const RequestId& to, Text why) override;
+  void answer_ok(const RequestId& to) override { answer(to, resp::ok()); }
+  void answer_value(const RequestId& to, std::optional<Text> value) override {
+    answer(to, resp::value(value));
+  }
+  void answer_count(const RequestId& to, std::int64_t count) override {
+    answer(to, resp::count(count));
+  }
+  void answer_elsewhere(const RequestId& to, Node leader) override {
+    answer(to, resp::elsewhere(leader));
+  }
+  void answer_unknown(const RequestId& to) override { answer(to, resp::unknown()); }
+  void answer_not_understood(const RequestId& to, Text why) override {
+    answer(to, resp::not_understood(why));
+  }
   void applied(std::uint64_t index, Text command) override;
   void broken(Text why) override;
   void note(Text line) override;
   void reached(Text situation) override;
 
-  void answer(const RequestId& to, const Bytes& bytes);
+  void answer(const RequestId& to, std::string bytes);
   bool may_send(Node to, std::size_t size);
 
   // A call of the replica: what it says meanwhile leaves when what it appends is durable.
   template <class Call>
   void call(const char* name, std::uint32_t from, std::string_view text, Call call);
-  template <class Call>
-  void watched(Call& call);
   void end_turn();
   void release();
   void leave(Said& said);

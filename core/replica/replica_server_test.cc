@@ -7,6 +7,7 @@
 
 #include "core/env/driver_fixture.h"
 #include "core/replica/replica_frame.h"
+#include "core/replica/witness_fixture.h"
 
 using namespace quorate;
 
@@ -27,20 +28,6 @@ struct Scripted final : Replica {
   void on_request(Host& host, const RequestId& id, Text command) override {
     asked(host, id, command);
   }
-};
-
-struct Heard final : Witness {
-  void call_begins(NodeId, const char*, std::uint32_t, std::string_view) override {}
-  void call_ends(NodeId) override {}
-  void applied(NodeId, std::uint64_t index, std::string_view command) override {
-    lines.push_back(std::to_string(index) + " " + std::string(command));
-  }
-  void sent(NodeId, std::uint32_t, std::string_view) override {}
-  void noted(NodeId, std::string_view) override {}
-  void reached(std::string_view) override {}
-  void broken(NodeId, std::string_view why) override { lines.emplace_back(why); }
-  void threw(NodeId, std::string_view what) override { lines.emplace_back(what); }
-  std::vector<std::string> lines;
 };
 
 // Node 1 of three. Its client is on socket 11, and node 2 writes to it on socket 21.
@@ -135,7 +122,7 @@ TEST_CASE("replica server: an exception is told, and ends the process") {
   };
   stage.start();
   stage.ask({"GET", "k"});
-  CHECK(stage.heard.lines == std::vector<std::string>{"no such key"});
+  CHECK(stage.heard.lines == std::vector<std::string>{"no such key (in on_request)"});
   CHECK(stage.server.halted());
 }
 

@@ -32,13 +32,21 @@ std::uint64_t new_seed() {
 }  // namespace
 
 Served serve(const std::function<std::unique_ptr<Replica>()>& make, const ServeSettings& settings) {
+  const ServerMaker make_server = [&make](const ServerSettings& about) {
+    return std::make_unique<ReplicaServer>(make(), about, nullptr, nullptr);
+  };
+  return serve(make_server, settings);
+}
+
+Served serve(const ServerMaker& make, const ServeSettings& settings) {
   PollLoop loop(loop_settings(settings));
   ignore_write_signals();
   stop_on_signals(loop.stop_fd());
-  const ServerSettings about{NodeId(settings.self),
-                             static_cast<std::uint32_t>(settings.nodes.size()), new_seed()};
+  TestHooks no_test;
+  const auto members = static_cast<std::uint32_t>(settings.nodes.size());
+  const std::unique_ptr<Server> made = make({NodeId(settings.self), members, new_seed(), &no_test});
+  Server& server = *made;
   Env env = loop.env();
-  ReplicaServer server(make(), about, nullptr, nullptr);
   server.start(env);
   while (!server.halted() && !loop.is_stopped()) {
     for (const Happening& happening : loop.wait(server.next_deadline())) {

@@ -5,6 +5,8 @@
 #pragma once
 
 #include <cstdint>
+#include <exception>
+#include <string>
 #include <string_view>
 
 #include "core/base/ids.h"
@@ -23,13 +25,28 @@ class Witness {
 
   // The index-th command was carried out, and all that was appended before is durable.
   virtual void applied(NodeId node, std::uint64_t index, std::string_view command) = 0;
-  virtual void sent(NodeId node, std::uint32_t to, std::string_view message) = 0;
   virtual void noted(NodeId node, std::string_view line) = 0;
   virtual void reached(std::string_view situation) = 0;
   // The replica's own assertion, or its Host used as nobody may: the run is over.
   virtual void broken(NodeId node, std::string_view why) = 0;
   // The call under way has thrown an exception.
   virtual void threw(NodeId node, std::string_view what) = 0;
+
+  // Makes one call of the code under test. False: it has thrown, which is a finding like others.
+  template <class Call>
+  bool watch(NodeId node, const char* name, std::uint32_t from, std::string_view text,
+             const Call& call) {
+    call_begins(node, name, from, text);
+    bool has_returned = true;
+    try {
+      call();
+    } catch (const std::exception& thrown) {
+      threw(node, std::string(thrown.what()) + " (in " + name + ")");
+      has_returned = false;
+    }
+    call_ends(node);
+    return has_returned;
+  }
 };
 
 }  // namespace quorate

@@ -11,7 +11,6 @@
 #include "sim/console/print_result.h"
 #include "sim/real/errors.h"
 #include "sim/real/replay.h"
-#include "sim/scenario/wording.h"
 #include "sim/search/picture.h"
 #include "sim/search/run.h"
 
@@ -47,16 +46,6 @@ int run_for_real(const sim::Scenario& scenario, std::uint64_t seed, bool json) {
   } catch (const PosixError& error) {
     throw BadInput("replay --real: " + std::string(error.what()));
   }
-}
-
-// A name that promises another format would make a file that no program opens.
-void check_is_svg(const std::string& path) {
-  const std::size_t dot = std::min(path.find_last_of("./"), path.size());
-  for (const std::string_view other :
-       {".png", ".jpg", ".jpeg", ".gif", ".webp", ".bmp", ".tiff", ".pdf", ".ps"})
-    if (path.size() - dot == other.size() && sim::reading::has_part(path.substr(dot), other))
-      throw BadInput("--picture: " + path + ": a picture is written as SVG, which browsers show; "
-                     "name it " + path.substr(0, dot) + ".svg");
 }
 
 int run(const ReplayArguments& options) {

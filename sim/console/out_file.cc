@@ -11,6 +11,7 @@
 #include <system_error>
 
 #include "sim/console/cli.h"
+#include "sim/scenario/wording.h"
 
 namespace quorate::cli {
 
@@ -91,6 +92,17 @@ bool OutFile::close() {
     std::cerr << "quorate: " << option_ << ": " << path_
               << " could not be written whole: " << reason(error) << '\n';
   return error == 0;
+}
+
+void check_is_svg(const std::string& path) {
+  const std::size_t dot = std::min(path.find_last_of("./"), path.size());
+  for (const std::string_view other :
+       {".png", ".jpg", ".jpeg", ".gif", ".webp", ".bmp", ".tiff", ".pdf", ".ps"})
+    if (path.size() - dot == other.size() && sim::reading::has_part(path.substr(dot), other))
+      throw BadInput("--picture: " + path +
+                     ": a picture is written as SVG, which browsers show; "
+                     "name it " +
+                     path.substr(0, dot) + ".svg");
 }
 
 }  // namespace quorate::cli

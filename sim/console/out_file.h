@@ -33,4 +33,7 @@ class OutFile {
   std::ostringstream text_;
 };
 
+// For --picture. Throws BadInput if the name promises another format: no program would open it.
+void check_is_svg(const std::string& path);
+
 }  // namespace quorate::cli

@@ -1,84 +1,50 @@
 #include "sim/guest/explore_replicas.h"
 
-#include <iostream>
-#include <memory>
-#include <nlohmann/json.hpp>
+#include <sstream>
 #include <string>
-#include <utility>
 
-#include "core/protocol/rules.h"
-#include "sim/guest/checks.h"
 #include "sim/guest/guest_nodes.h"
-#include "sim/guest/guest_result.h"
-#include "sim/guest/shrink_replicas.h"
-#include "sim/process/workers.h"
-#include "sim/scenario/scenario_json.h"
-#include "sim/search/run.h"
+#include "sim/guest/scenario_player.h"
+#include "sim/search/openings.h"
 
 namespace quorate::sim {
 
 namespace {
 
-using nlohmann::json;
-
-constexpr char kScenarioMark = '\x1f';  // before each scenario that is printed
-
-struct Playing {
-  explicit Playing(const Testing& testing) : nodes(testing), runner(nodes) {}
-  GuestNodes nodes;
-  Runner runner;
-};
-
-std::string explored(const Testing& testing, const Scenario& scenario, std::uint64_t seed,
-                     int faults) {
-  ExploreOptions options;
-  options.faults = faults;
-  options.kinds = {FaultKind::crash,     FaultKind::partition, FaultKind::pause,
-                   FaultKind::cut,       FaultKind::hold,      FaultKind::slow_disk,
-                   FaultKind::disk_full, FaultKind::fail_sync};
-  options.runner = [&testing] {
-    const auto playing = std::make_shared<Playing>(testing);
-    return std::shared_ptr<Runner>(playing, &playing->runner);
-  };
-  options.begins = [](const Scenario& next) {
-    std::cout << kScenarioMark << write_replicas_scenario(for_replicas(next)) << std::flush;
-  };
-  const Explored found = explore(scenario, seed, sound_rules(), options);
-  std::uint64_t runs = 0;
-  for (const std::uint64_t count : found.runs) runs += count;
-  json all = {found.openings, runs};
-  if (found.broken) {
-    const Violated& violated = found.broken->violated;
-    all.push_back(write_replicas_scenario(for_replicas(found.broken->scenario)));
-    all.push_back({violated.check, violated.clause, violated.sentence, violated.at.us()});
-  }
-  return all.dump(-1, ' ', false, json::error_handler_t::replace);
+// Requires a run that doesn't end its process.
+std::vector<Opening> openings_of(const Testing& testing, const Scenario& scenario, Time from) {
+  const std::optional<Played> played = play_one([&] {
+    GuestNodes nodes(testing);
+    Runner runner(nodes);
+    std::string times;
+    for (const Opening& opening : look_for_openings(runner, scenario, sound_rules(), from).openings)
+      times += std::to_string(opening.at.us()) + ' ';
+    return times;
+  });
+  std::vector<Opening> openings;
+  std::istringstream times(played ? played->answer : "");
+  for (std::int64_t us = 0; times >> us;) openings.push_back({Time(us), {}});
+  return openings;
 }
 
 }  // namespace
 
-ExploredReplicas explore_replicas(const Testing& testing, const Scenario& scenario,
-                                  std::uint64_t seed, int faults) {
-  WorkerSettings settings;
-  settings.cpu_ms = 3'600'000;  // of all runs together
-  const std::optional<Played> played =
-      play_one([&] { return explored(testing, scenario, seed, faults); }, settings);
-  ExploredReplicas result;
-  if (!played) return result;
-  if (played->death) {
-    const std::string text = played->output.substr(played->output.rfind(kScenarioMark) + 1);
-    result.broken = {
-        read_replicas_scenario(text.substr(0, text.rfind('}') + 1), scenario.file),
-        {kAlive.name, kAlive.clause, words(*played->death), Time(played->death->place.at_us)}};
-    return result;
-  }
-  const json all = json::parse(played->answer);
-  result.moments = all[0];
-  result.runs = all[1];
-  if (all.size() > 2)
-    result.broken = {read_replicas_scenario(all[2].get<std::string>(), scenario.file),
-                     {all[3][0], all[3][1], all[3][2], Time(all[3][3].get<std::int64_t>())}};
-  return result;
+Explored explore_replicas(const Testing& testing, const Scenario& scenario, std::uint64_t seed,
+                          ExploreOptions options) {
+  ScenarioPlayer player(testing, options.interrupted);
+  options.jobs = 1;
+  options.kinds = {FaultKind::crash,     FaultKind::partition, FaultKind::pause,
+                   FaultKind::cut,       FaultKind::hold,      FaultKind::slow_disk,
+                   FaultKind::disk_full, FaultKind::fail_sync};
+  options.play = [&player](const Scenario& candidate) { return player.play(candidate); };
+  options.look = [&](const Scenario& candidate, Time from) {
+    Looked looked{player.play(candidate), {}};
+    if (!looked.violated) looked.openings = openings_of(testing, candidate, from);
+    return looked;
+  };
+  Explored explored = explore(scenario, seed, sound_rules(), options);
+  if (explored.broken) explored.broken->scenario = for_replicas(explored.broken->scenario);
+  return explored;
 }
 
 }  // namespace quorate::sim

@@ -1,25 +1,16 @@
-// Every fault at every moment of one run of replicas under test.
+// Each fault at each moment of one run of replicas under test.
 #pragma once
 
 #include <quorate/test.h>
 
 #include <cstdint>
-#include <optional>
 
 #include "sim/search/explore.h"
-#include "sim/spec/scenario.h"
 
 namespace quorate::sim {
 
-struct ExploredReplicas {
-  std::uint64_t moments = 0;  // of the run as it is
-  std::uint64_t runs = 0;
-  std::optional<Explored::Broken> broken;
-};
-
-// As explore() of quorate's own nodes, in one process. If a replica ends that, the run that it was
-// in is what broke.
-ExploredReplicas explore_replicas(const Testing& testing, const Scenario& scenario,
-                                  std::uint64_t seed, int faults);
+// Of `options` it reads the number of faults, `interrupted` and `progress`.
+Explored explore_replicas(const Testing& testing, const Scenario& scenario, std::uint64_t seed,
+                          ExploreOptions options);
 
 }  // namespace quorate::sim

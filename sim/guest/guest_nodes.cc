@@ -1,11 +1,13 @@
 #include "sim/guest/guest_nodes.h"
 
 #include <algorithm>
+#include <array>
 #include <bit>
 #include <iostream>
 #include <utility>
 
 #include "core/replica/replica_server.h"
+#include "core/replica/watched_server.h"
 #include "sim/guest/model_conversation.h"
 #include "sim/guest/register_conversation.h"
 #include "sim/process/place.h"
@@ -27,6 +29,16 @@ std::string milliseconds_of(quorate::Duration took) {
   return std::to_string(tenths / 10) + "." + std::to_string(tenths % 10) + " ms";
 }
 
+// `nodes` are all of the class that the invariant takes.
+template <class Node>
+std::string broken_by(const std::function<std::string(std::span<const Node* const>)>& invariant,
+                      const std::vector<const Inspectable*>& nodes) {
+  if (!invariant) return {};
+  std::array<const Node*, kMaxNodes> typed{};
+  for (std::size_t i = 0; i < nodes.size(); ++i) typed[i] = static_cast<const Node*>(nodes[i]);
+  return invariant(std::span(typed).first(nodes.size()));
+}
+
 }  // namespace
 
 GuestNodes::GuestNodes(const Testing& testing)
@@ -43,12 +55,19 @@ std::unique_ptr<Server> GuestNodes::make(const ServerSettings& settings) {
   clocks_[at] = world_->clock(settings.id).shows(world_->now());
   here->enter(settings.id.value(), world_->now().us(), "its constructor");
   begin_turn(clocks_[at].us(), dice_[at]);
-  std::unique_ptr<Replica> replica = testing_.make();
+  std::unique_ptr<Server> server;
+  Witness& witness = *this;
+  if (testing_.make_server) {
+    auto made = std::make_unique<WatchedServer>(testing_.make_server, settings, witness);
+    replicas_[at] = &made->server();
+    server = std::move(made);
+  } else {
+    auto made = std::make_unique<ReplicaServer>(testing_.make(), settings, &witness, &posts_[at]);
+    replicas_[at] = &made->replica();
+    server = std::move(made);
+  }
   end_turn();
   here->leave();
-  auto server = std::make_unique<ReplicaServer>(std::move(replica), settings,
-                                                static_cast<Witness*>(this), &posts_[at]);
-  replicas_[at] = &server->replica();
   described_[at].clear();
   return server;
 }
@@ -151,7 +170,13 @@ Coverage GuestNodes::coverage(std::uint64_t faults) const {
 }
 
 void GuestNodes::tell(NodeId node, const std::string& what) {
-  trace_->tell(world_->now(), name_of(node), what);
+  if (trace_ != nullptr) trace_->tell(world_->now(), name_of(node), what);
+  if (notes_ != nullptr) notes_->push_back({node, what});
+}
+
+std::string GuestNodes::explain(NodeId node, std::string_view message) const {
+  const Inspectable* const code = replicas_[node.value() - 1];
+  return code == nullptr ? std::string(message) : code->explain(message);
 }
 
 // ---- Witness
@@ -160,11 +185,10 @@ void GuestNodes::call_begins(NodeId node, const char* call, std::uint32_t from,
                              std::string_view text) {
   const std::string_view name = call;
   is_ending_ = name == "its destructor";
+  if (name == "start") tell(node, "starts");
   if (trace_ != nullptr && !is_ending_) {
-    if (name == "start") tell(node, "starts");
     if (name == "on_message")
-      tell(node, "gets from node-" + std::to_string(from) + ": " +
-                     shown(replicas_[node.value() - 1]->explain(text)));
+      tell(node, "gets from node-" + std::to_string(from) + ": " + shown(explain(node, text)));
     if (is_printed_) print_trace();
   }
   // A world that ends takes its nodes with it, and must not be asked any more.
@@ -176,7 +200,10 @@ void GuestNodes::call_begins(NodeId node, const char* call, std::uint32_t from,
 }
 
 void GuestNodes::call_ends(NodeId node) {
-  if (!is_ending_) look(node);
+  if (is_ending_)
+    replicas_[node.value() - 1] = nullptr;
+  else
+    look(node);
   end_turn();
   here->leave();
 }
@@ -190,28 +217,26 @@ void GuestNodes::print_trace() {
 
 void GuestNodes::look(NodeId node) {
   const std::size_t at = node.value() - 1;
-  if (trace_ != nullptr) {
+  if (is_telling()) {
     std::string described = replicas_[at]->describe();
-    if (described != described_[at]) tell(node, described);
+    if (described != described_[at]) tell(node, reading::shown(described, 2 * kLongestShown));
     described_[at] = std::move(described);
   }
-  if (!testing_.invariant) return;
-  for (std::uint32_t n = 1; n <= replicas_.size(); ++n)
-    if (n != node.value() && !world_->is_up(NodeId(n))) replicas_[n - 1] = nullptr;
-  const std::string broken = testing_.invariant(replicas_);
+  const std::string broken = testing_.make_server ? broken_by(testing_.server_invariant, replicas_)
+                                                  : broken_by(testing_.invariant, replicas_);
   if (!broken.empty()) judge_.violate(kInvariant, broken);
 }
 
 void GuestNodes::applied(NodeId node, std::uint64_t index, std::string_view command) {
   ++coverage_.applied;
-  if (trace_ != nullptr)
+  if (is_telling())
     tell(node, "has carried out command " + std::to_string(index) + ": " + shown(command));
   conversation_->carried_out(index, command);
   judge_.applied(node, index, command);
 }
 
 void GuestNodes::noted(NodeId node, std::string_view line) {
-  if (trace_ != nullptr) tell(node, shown(line));
+  if (is_telling()) tell(node, shown(line));
 }
 
 void GuestNodes::reached(std::string_view situation) {

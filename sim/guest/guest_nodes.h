@@ -15,6 +15,7 @@
 #include "sim/guest/guest_judge.h"
 #include "sim/guest/request_clients.h"
 #include "sim/search/node_kind.h"
+#include "sim/search/picture.h"
 #include "sim/search/trace.h"
 
 namespace quorate::sim {
@@ -35,6 +36,10 @@ class GuestNodes final : public NodeKind, private Witness, private RequestWatche
     trace_ = trace;
     is_printed_ = is_printed;
   }
+  // For a picture: what the nodes say of themselves is appended there.
+  void set_notes(std::vector<NodeNote>* notes) { notes_ = notes; }
+  // A message in the words of that node's code; as it is, if the node is down.
+  std::string explain(NodeId node, std::string_view message) const;
   // Of the run before; `faults` are those that struck.
   Coverage coverage(std::uint64_t faults) const;
 
@@ -52,6 +57,7 @@ class GuestNodes final : public NodeKind, private Witness, private RequestWatche
   std::string difference(std::uint32_t down_for_good) const;
   std::string with_whom(std::uint32_t down_for_good) const;
   void look(NodeId node);  // after a call of its replica
+  bool is_telling() const { return trace_ != nullptr || notes_ != nullptr; }
   void print_trace();
   void tell(NodeId node, const std::string& what);
 
@@ -60,7 +66,6 @@ class GuestNodes final : public NodeKind, private Witness, private RequestWatche
                    std::string_view text) override;
   void call_ends(NodeId node) override;
   void applied(NodeId node, std::uint64_t index, std::string_view command) override;
-  void sent(NodeId, std::uint32_t, std::string_view) override {}
   void noted(NodeId node, std::string_view line) override;
   void reached(std::string_view situation) override;
   void broken(NodeId node, std::string_view why) override;
@@ -78,18 +83,19 @@ class GuestNodes final : public NodeKind, private Witness, private RequestWatche
   RequestClients clients_;
   GuestJudge judge_;
   World* world_ = nullptr;
-  bool changes_ = false;                  // the clients ask for changes
-  std::vector<const Replica*> replicas_;  // by node - 1; null: down
-  std::vector<std::string> described_;    // by node - 1
-  std::vector<LatePost> posts_;           // by node - 1
-  std::vector<std::uint64_t> dice_;       // by node - 1: of what its code draws from the system
-  std::vector<Time> clocks_;              // by node - 1: what its clock showed last
-  Time now_;                              // of the last call
-  bool is_ending_ = false;                // the replica under way is being destroyed
-  Time asks_since_;                       // the clients were done; never: not yet
+  bool changes_ = false;                      // the clients ask for changes
+  std::vector<const Inspectable*> replicas_;  // by node - 1; null: down
+  std::vector<std::string> described_;        // by node - 1
+  std::vector<LatePost> posts_;               // by node - 1
+  std::vector<std::uint64_t> dice_;           // by node - 1: of what its code draws from the system
+  std::vector<Time> clocks_;                  // by node - 1: what its clock showed last
+  Time now_;                                  // of the last call
+  bool is_ending_ = false;                    // the replica under way is being destroyed
+  Time asks_since_;                           // the clients were done; never: not yet
   Time answered_at_;
   Coverage coverage_;
   Trace* trace_ = nullptr;
+  std::vector<NodeNote>* notes_ = nullptr;
   bool is_printed_ = false;
   std::size_t printed_ = 0;  // lines
 };

@@ -10,6 +10,8 @@
 #include <sstream>
 
 #include "reports/text_report.h"
+#include "sim/guest/draw_replicas.h"
+#include "sim/guest/explore_replicas.h"
 #include "sim/guest/replay_replicas.h"
 #include "sim/guest/shrink_replicas.h"
 #include "sim/guest/swarms.h"
@@ -199,6 +201,31 @@ TEST_CASE("guests: a failing run shrinks to the faults that matter, and still fa
       sim::read_replicas_scenario(sim::write_replicas_scenario(shrunk->scenario), "smaller.json");
   CHECK(sim::replay_replicas(subject, read, read.seed, {}).violations.size() == 1);
   CHECK_FALSE(sim::shrink_replicas(testing<Mistake::none>(), small, 1, nullptr, {}).has_value());
+}
+
+TEST_CASE("guests: explore finds the one crash that matters, and outlives a replica that aborts") {
+  const sim::Scenario quiet = sim::read_replicas_scenario(
+      R"({"about": "x", "workload": {"writes": 3, "reads_percent": 60, "think_us": 3000}})",
+      "quiet.json");
+  const sim::Explored explored = sim::explore_replicas(testing<Mistake::aborts>(), quiet, 1, {});
+  REQUIRE(explored.broken.has_value());
+  CHECK(explored.broken->violated.check == "always_alive");
+  Testing subject = testing<Mistake::none>();
+  subject.invariant = [](std::span<const Replica* const> all) {
+    if (all[2] != nullptr && all[0] == nullptr) std::abort();
+    return std::string();
+  };
+  const sim::Explored crashed = sim::explore_replicas(subject, quiet, 1, {});
+  REQUIRE(crashed.broken.has_value());
+  REQUIRE(crashed.broken->scenario.faults.size() == 1);
+  CHECK(crashed.broken->scenario.faults[0].node == "node-1");
+}
+
+TEST_CASE("guests: the picture of a run whose process dies ends with that death") {
+  const sim::Scenario quiet = sim::read_replicas_scenario(R"({"about": "x"})", "quiet.json");
+  const std::string svg = sim::draw_replicas(testing<Mistake::aborts>(), quiet, 1).value_or("");
+  CHECK(has(svg, "0 SET k0"));
+  CHECK(has(svg, "(always_alive)"));
 }
 
 TEST_CASE("guests: within a test a sweep is a text, empty when all is well") {

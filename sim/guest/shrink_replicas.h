@@ -20,7 +20,4 @@ std::optional<Shrunk> shrink_replicas(
     const std::atomic<bool>* interrupted,
     const std::function<void(const std::string& is, std::uint64_t runs)>& progress);
 
-// Without what only quorate's own nodes have, which drawing a seed has filled in.
-Scenario for_replicas(Scenario scenario);
-
 }  // namespace quorate::sim

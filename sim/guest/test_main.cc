@@ -6,6 +6,7 @@
 #include <exception>
 #include <iostream>
 #include <memory>
+#include <numeric>
 #include <optional>
 #include <sstream>
 
@@ -14,6 +15,7 @@
 #include "sim/console/cli.h"
 #include "sim/console/out_file.h"
 #include "sim/console/print_result.h"
+#include "sim/guest/draw_replicas.h"
 #include "sim/guest/explore_replicas.h"
 #include "sim/guest/replay_replicas.h"
 #include "sim/guest/shrink_replicas.h"
@@ -49,6 +51,7 @@ struct SweepArguments {
 struct RunArguments {
   std::string scenario;
   std::string seed;
+  std::string picture;
   bool trace = false;
   bool json = false;
 };
@@ -103,13 +106,31 @@ std::uint64_t seed_of(const sim::Scenario& scenario, const RunArguments& argumen
   return arguments.seed.empty() ? scenario.seed : cli::parse_seed("--seed", arguments.seed);
 }
 
+bool write_picture(cli::OutFile& file, const Program& program, const sim::Scenario& scenario,
+                   std::uint64_t seed) {
+  const std::optional<std::string> svg = sim::draw_replicas(program.testing, scenario, seed);
+  if (!svg) {
+    std::cerr << program.name << ": --picture: a node dies at its start or in explain()\n";
+    return false;
+  }
+  file.text() << *svg;
+  return file.close();
+}
+
 int run_replay(const Program& program, const RunArguments& arguments) {
   const sim::Scenario scenario = sim::read_replicas_scenario_of(arguments.scenario);
-  const reports::ReplayResult result =
-      sim::replay_replicas(program.testing, scenario, seed_of(scenario, arguments),
-                           {.program = program.name, .trace = arguments.trace});
-  return cli::exit_code(result.violations.empty() ? cli::kFine : cli::kViolated,
-                        cli::print_result(result, arguments.json));
+  const std::uint64_t seed = seed_of(scenario, arguments);
+  cli::check_is_svg(arguments.picture);
+  std::optional<cli::OutFile> picture;
+  if (!arguments.picture.empty())
+    picture.emplace("--picture", arguments.picture, std::vector{arguments.scenario});
+  const cli::Report report =
+      cli::report_as(arguments.json, picture && picture->is_standard_output());
+  const reports::ReplayResult result = sim::replay_replicas(
+      program.testing, scenario, seed, {.program = program.name, .trace = arguments.trace});
+  bool is_written = !picture || write_picture(*picture, program, scenario, seed);
+  is_written = cli::print_result(result, report) && is_written;
+  return cli::exit_code(result.violations.empty() ? cli::kFine : cli::kViolated, is_written);
 }
 
 // The scenario goes to standard output, for a file; what it shows to standard error, for a person.
@@ -136,14 +157,25 @@ int run_shrink(const Program& program, const RunArguments& arguments) {
 // As run_shrink().
 int run_explore(const Program& program, const RunArguments& arguments, int faults) {
   const sim::Scenario scenario = sim::read_replicas_scenario_of(arguments.scenario);
-  const sim::ExploredReplicas explored =
-      sim::explore_replicas(program.testing, scenario, seed_of(scenario, arguments), faults);
-  const std::string runs = reports::counted(explored.runs, "run") + " with up to " +
-                           reports::counted(static_cast<std::uint64_t>(faults), "fault") +
-                           ", at any of " + reports::counted(explored.moments, "moment");
+  cli::catch_interrupts();
+  sim::ExploreOptions options;
+  options.faults = faults;
+  options.interrupted = &cli::interrupted();
+  options.progress = [](std::uint64_t runs, int, std::size_t tried, std::size_t moments) {
+    cli::show_progress(reports::counted(runs, "run") + ", at moment " + std::to_string(tried + 1) +
+                       " of " + std::to_string(moments));
+  };
+  const sim::Explored explored =
+      sim::explore_replicas(program.testing, scenario, seed_of(scenario, arguments), options);
+  cli::end_progress();
+  const std::string runs =
+      reports::counted(std::reduce(explored.runs.begin(), explored.runs.end()), "run") +
+      " with up to " + reports::counted(static_cast<std::uint64_t>(faults), "fault") +
+      ", at any of " + reports::counted(explored.openings, "moment");
   if (!explored.broken) {
-    std::cerr << "no check is violated in " << runs << '\n';
-    return cli::kFine;
+    std::cerr << "no check is violated in " << runs
+              << (cli::interrupted() ? " (interrupted)\n" : "\n");
+    return cli::verdict_of(false, cli::interrupted());
   }
   const bool is_written = cli::print(sim::write_replicas_scenario(explored.broken->scenario));
   std::cerr << explored.broken->violated.check << ": " << explored.broken->violated.sentence
@@ -194,6 +226,7 @@ Command add_replay(CLI::App& app, const Program& program) {
   const auto arguments =
       add_run_options(command, "the run to play (default: the scenario's own seed)");
   command->add_flag("--trace", arguments->trace, "print each event on a line");
+  command->add_option("--picture", arguments->picture, "draw the run as this SVG file");
   command->add_flag("--json", arguments->json, "print one JSON object and nothing else");
   return [arguments, &program] { return run_replay(program, *arguments); };
 }

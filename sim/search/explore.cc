@@ -36,15 +36,16 @@ struct Round {
   }
 };
 
-std::shared_ptr<Runner> new_runner(const ExploreOptions& options) {
-  return options.runner ? options.runner() : std::make_shared<Runner>();
+Looked look_at(Runner& runner, const Scenario& scenario, const Rules& rules,
+               const ExploreOptions& options, Time from) {
+  return options.look ? options.look(scenario, from)
+                      : look_for_openings(runner, scenario, rules, from);
 }
 
 // One thread's part of a round.
 class Explorer {
  public:
-  explicit Explorer(Round& round)
-      : round_(round), runner_(new_runner(round.options)), scenario_(round.scenario) {}
+  explicit Explorer(Round& round) : round_(round), scenario_(round.scenario) {}
 
   void work(std::uint64_t runs_before, bool reports_progress) {
     const std::size_t openings = round_.openings.size();
@@ -80,7 +81,7 @@ class Explorer {
   }
 
   bool breaks_behind(Time at, int faults) {
-    const Looked looked = look_for_openings(*runner_, scenario_, round_.rules, at);
+    const Looked looked = look_at(runner_, scenario_, round_.rules, round_.options, at);
     return std::any_of(looked.openings.begin(), looked.openings.end(),
                        [&](const Opening& opening) { return breaks_at(opening, faults); });
   }
@@ -95,15 +96,15 @@ class Explorer {
   }
 
   std::optional<Violated> played(const Rules& rules) {
-    if (round_.options.begins) round_.options.begins(scenario_);
-    return runner_->run(scenario_, scenario_.seed, rules).violated;
+    if (round_.options.play) return round_.options.play(scenario_);
+    return runner_.run(scenario_, scenario_.seed, rules).violated;
   }
 
   // Nobody waits for what this thread may still find.
   bool is_over() const { return round_.is_interrupted() || nth_ > round_.broken; }
 
   Round& round_;
-  std::shared_ptr<Runner> runner_;
+  Runner runner_;
   Scenario scenario_;  // with the faults of the present run
   std::size_t nth_ = 0;
   std::optional<Explored::Broken> broken_;
@@ -127,8 +128,8 @@ Explored explore(const Scenario& scenario, std::uint64_t seed, const Rules& rule
   keep_freed_memory();
   Scenario whole = pinned(scenario, seed);
   whole.expect = {};  // that was said of the run as it is
-  if (options.begins) options.begins(whole);
-  const Looked looked = look_for_openings(*new_runner(options), whole, rules, Time());
+  Runner runner;
+  const Looked looked = look_at(runner, whole, rules, options, Time());
   Explored explored;
   explored.openings = looked.openings.size();
   explored.runs.push_back(1);

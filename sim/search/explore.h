@@ -11,7 +11,6 @@
 #include <atomic>
 #include <cstdint>
 #include <functional>
-#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -22,17 +21,16 @@
 
 namespace quorate::sim {
 
-class Runner;
+struct Looked;
 
 struct ExploreOptions {
   int faults = 1;  // so many at most, beside those of the scenario itself
   std::vector<FaultKind> kinds;
   int jobs = 1;
   std::string mistake;  // what `rules` has wrong, for the words alone
-  // Makes the runner of each thread, where other nodes than quorate's own are played ...
-  std::function<std::shared_ptr<Runner>()> runner = {};
-  // ... and hears of each run before it begins, since such nodes may end their process.
-  std::function<void(const Scenario&)> begins = {};
+  // For nodes that are played in another process: a run's violation, and look_for_openings().
+  std::function<std::optional<Violated>(const Scenario&)> play = {};
+  std::function<Looked(const Scenario&, Time from)> look = {};
   // Once it is true, what was played so far is the result.
   const std::atomic<bool>* interrupted = nullptr;
   // Called by one thread now and then: so many runs so far, and at so many of the openings for a

@@ -36,23 +36,23 @@ bool is_plain_to_see(const Fact& fact, const Facts& turn) {
 
 class Painter final : public Narrator, public ClientEar, public SessionWatcher {
  public:
-  explicit Painter(const Scenario& scenario) : scenario_(scenario) {}
+  Painter(const Scenario& scenario, Depiction& how)
+      : scenario_(scenario), how_(how), traffic_(how.size_of) {}
 
-  Diagram paint(std::uint64_t seed, const Rules& rules, bool plays_on) {
-    Runner runner;
-    runner.play_on(plays_on);
+  Diagram paint(Runner& runner, std::uint64_t seed, const Rules& rules) {
     runner.set_ear(this, this);
     world_ = &runner.world();
     bool goes_on = runner.begin(scenario_, seed, rules, this);
     nodes_ = runner.world().node_count();
     name_lanes(runner.plan().clients);
     look(runner, {});
-    while (goes_on) {
+    while (goes_on && world_->next_at() < how_.until) {
       goes_on = runner.advance();
       look(runner, runner.last());
     }
-    runner.end();
-    if (!runner.verdict().sound()) broke(*runner.verdict().violated());
+    if (!how_.violated) runner.end();
+    if (const auto& last = how_.violated ? how_.violated : runner.verdict().violated())
+      broke(*last);
     draw_turns({});
     leave_out_routine();
     leave_out_start();
@@ -126,6 +126,9 @@ class Painter final : public Narrator, public ClientEar, public SessionWatcher {
     const Time now = runner.world().now();
     const std::vector<Carried> news = traffic_.look(runner.world(), last);
     draw_turns(news);
+    for (const NodeNote& note : std::exchange(how_.notes, {}))
+      diagram_.moments[moment_of(lane_of(note.node.value()), now)].lines.push_back(
+          named(note.text));
     for (const Carried& message : news) take(message, now);
     first_of_step_ = diagram_.moments.size();
   }
@@ -161,7 +164,7 @@ class Painter final : public Narrator, public ClientEar, public SessionWatcher {
 
   void take(const Carried& message, Time now) {
     if (message.fate == Carried::Fate::said) {
-      const MessageWords words = message_words(message.from, message.to, message.bytes);
+      const MessageWords words = how_.words(message.from, message.to, message.bytes);
       diagram_.messages.push_back({reading::shown(words.text, kLongestText),
                                    moment_of(lane_of(message.from), now),
                                    lane_of(message.to),
@@ -201,7 +204,8 @@ class Painter final : public Narrator, public ClientEar, public SessionWatcher {
   void leave_out_start() {
     std::size_t first = 0;
     while (first < diagram_.moments.size() && !begins_story(diagram_.moments[first])) ++first;
-    if (scenario_.profile != Profile::ack_quorum || first == diagram_.moments.size()) return;
+    if (!topology_of(scenario_.profile).has_fixed_leader() || first == diagram_.moments.size())
+      return;
     for (std::size_t n = diagram_.messages.size(); n-- > 0;) {
       const Diagram::Message& message = diagram_.messages[n];
       if (message.said < first && (!message.came || *message.came >= first)) first = message.said;
@@ -237,6 +241,7 @@ class Painter final : public Narrator, public ClientEar, public SessionWatcher {
   }
 
   const Scenario& scenario_;
+  Depiction& how_;
   const World* world_ = nullptr;
   Diagram diagram_;
   Traffic traffic_;
@@ -251,9 +256,18 @@ class Painter final : public Narrator, public ClientEar, public SessionWatcher {
 
 Diagram picture_of(const Scenario& scenario, std::uint64_t seed, const Rules& rules,
                    const std::string& mistake, bool plays_on) {
-  Diagram diagram = Painter(scenario).paint(seed, rules, plays_on);
-  diagram.title = scenario.file + ", seed " + std::to_string(seed) +
-                  (mistake.empty() ? "" : ", with the mistake " + mistake);
+  Runner runner;
+  runner.play_on(plays_on);
+  Depiction how;
+  Diagram diagram = picture_of(runner, scenario, seed, rules, how);
+  if (!mistake.empty()) diagram.title += ", with the mistake " + mistake;
+  return diagram;
+}
+
+Diagram picture_of(Runner& runner, const Scenario& scenario, std::uint64_t seed, const Rules& rules,
+                   Depiction& how) {
+  Diagram diagram = Painter(scenario, how).paint(runner, seed, rules);
+  diagram.title = scenario.file + ", seed " + std::to_string(seed);
   diagram.about = scenario.about;
   return diagram;
 }

@@ -5,11 +5,17 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
+#include <optional>
 #include <string>
+#include <vector>
 
 #include "core/protocol/rules.h"
 #include "reports/diagram.h"
+#include "sim/check/verdict.h"
+#include "sim/search/message_words.h"
 #include "sim/spec/scenario.h"
+#include "sim/world/traffic.h"
 
 namespace quorate::sim {
 
@@ -17,5 +23,25 @@ namespace quorate::sim {
 // only to the first broken check.
 reports::Diagram picture_of(const Scenario& scenario, std::uint64_t seed, const Rules& rules,
                             const std::string& mistake, bool plays_on = false);
+
+class Runner;
+
+struct NodeNote {
+  NodeId node;
+  std::string text;
+};
+
+// How to read a run; by default, one of quorate's own nodes.
+struct Depiction {
+  MessageSize size_of = size_of_frame;
+  std::function<MessageWords(Party from, Party to, ByteSpan message)> words = message_words;
+  std::vector<NodeNote> notes = {};  // what nodes add during a step is drawn after it
+  // For a run whose end is known: nothing from `until` on is played, and that violation is drawn.
+  Time until = Time::never();
+  std::optional<Violated> violated = {};
+};
+
+reports::Diagram picture_of(Runner& runner, const Scenario& scenario, std::uint64_t seed,
+                            const Rules& rules, Depiction& how);
 
 }  // namespace quorate::sim

@@ -15,6 +15,7 @@ void SimDisk::cut(ByteCount to) {
   file.resize(std::min<std::size_t>(to.value(), file.size()));
   durable = std::min(durable, size());
   sync_target = std::min(sync_target, size());
+  dropped = std::min(dropped, size());
 }
 
 Bytes SimDisk::read() const {

@@ -11,7 +11,7 @@ namespace {
 
 // Of the message that begins there; 0: it is not whole. What is none goes as a whole: who reads it
 // has lost his place, too.
-std::size_t size_of_first(Party from, Party to, ByteSpan bytes) {
+std::size_t size_of_first(Party from, Party to, ByteSpan bytes, MessageSize size_of) {
   if (bytes.empty()) return 0;
   if (is_client(from)) {
     RespArguments arguments;
@@ -25,12 +25,16 @@ std::size_t size_of_first(Party from, Party to, ByteSpan bytes) {
     if (scan.status == RespStatus::incomplete) return 0;
     return scan.status == RespStatus::whole ? scan.consumed : bytes.size();
   }
+  return size_of(bytes);
+}
+
+}  // namespace
+
+std::size_t size_of_frame(ByteSpan bytes) {
   const FrameScan scan = scan_frame(bytes);
   if (scan.status == FrameStatus::incomplete) return 0;
   return scan.status == FrameStatus::whole ? scan.size : bytes.size();
 }
-
-}  // namespace
 
 std::vector<Carried> Traffic::look(const World& world, const Happening& last) {
   seen_.clear();
@@ -64,7 +68,7 @@ void Traffic::follow(Line& line, const Pipe& pipe, std::uint32_t end, bool had_t
 }
 
 void Traffic::split(Line& line) {
-  while (const std::size_t size = size_of_first(line.from, line.to, line.part)) {
+  while (const std::size_t size = size_of_first(line.from, line.to, line.part, size_of_)) {
     const auto end = line.part.begin() + static_cast<std::ptrdiff_t>(size);
     seen_.push_back(
         {Carried::Fate::said, said_, line.from, line.to, Bytes(line.part.begin(), end)});

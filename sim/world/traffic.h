@@ -24,8 +24,14 @@ struct Carried {
   Bytes bytes;  // when it is said: all of it, as it travels
 };
 
+// The size of the message between nodes with which these bytes begin; 0: it is not whole yet.
+using MessageSize = std::size_t (*)(ByteSpan bytes);
+std::size_t size_of_frame(ByteSpan bytes);  // of quorate's own nodes
+
 class Traffic {
  public:
+  explicit Traffic(MessageSize size_of = size_of_frame) : size_of_(size_of) {}
+
   // What has become of messages since the last look. To be asked after each step of one run; `last`
   // is what that step returned.
   std::vector<Carried> look(const World& world, const Happening& last);
@@ -48,6 +54,7 @@ class Traffic {
   void split(Line& line);
   void settle(Line& line, Carried::Fate fate);
 
+  MessageSize size_of_;
   std::vector<Line> lines_;  // by pipe and end
   std::vector<Carried> seen_;
   std::size_t said_ = 0;

@@ -12,11 +12,15 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <type_traits>
 #include <vector>
 
 #include <quorate/replica.h>
 
 namespace quorate {
+
+class Server;  // quorate/server.h
+struct ServerSettings;
 
 struct ServeSettings {
   struct Node {
@@ -33,9 +37,17 @@ struct ServeSettings {
 // Throws std::runtime_error when an address or the folder can't be used.
 enum class Served { stopped, interrupted };
 Served serve(const std::function<std::unique_ptr<Replica>()>& make, const ServeSettings& settings);
-template <class MyReplica>
+// The same for a Server, until it has halted.
+Served serve(const std::function<std::unique_ptr<Server>(const ServerSettings&)>& make,
+             const ServeSettings& settings);
+
+template <class MyNode>
 Served serve(const ServeSettings& settings) {
-  return serve([] { return std::make_unique<MyReplica>(); }, settings);
+  if constexpr (std::is_base_of_v<Replica, MyNode>)
+    return serve([] { return std::make_unique<MyNode>(); }, settings);
+  else
+    return serve([](const ServerSettings& given) { return std::make_unique<MyNode>(given); },
+                 settings);
 }
 
 }  // namespace quorate

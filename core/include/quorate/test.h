@@ -13,15 +13,19 @@
 #include <memory>
 #include <span>
 #include <string>
+#include <type_traits>
 
 #include <quorate/replica.h>
 #include <quorate/workload.h>
 
 namespace quorate {
 
+class Server;  // quorate/server.h
+struct ServerSettings;
+
 struct Testing {
   // A new process of a node begins.
-  std::function<std::unique_ptr<Replica>()> make;
+  std::function<std::unique_ptr<Replica>()> make = {};
   // Looked at after each turn of a node: what is broken, or "". A node that is down is null.
   std::function<std::string(std::span<const Replica* const>)> invariant = {};
   // What the clients ask; null: registers ...
@@ -29,6 +33,18 @@ struct Testing {
   // ... with SET and GET, and these two unless your replicas don't have them.
   bool has_del = true;
   bool has_cas = true;
+  // For a Server, instead of `make` and `invariant`.
+  std::function<std::unique_ptr<Server>(const ServerSettings&)> make_server = {};
+  std::function<std::string(std::span<const Server* const>)> server_invariant = {};
+
+  // For a Replica with a default constructor, or a Server that takes its ServerSettings.
+  template <class MyNode>
+  static Testing of() {
+    if constexpr (std::is_base_of_v<Replica, MyNode>)
+      return {.make = [] { return std::make_unique<MyNode>(); }};
+    else
+      return {.make_server = [](const auto& given) { return std::make_unique<MyNode>(given); }};
+  }
 };
 
 struct Sweep {
@@ -40,16 +56,16 @@ struct Sweep {
 
 // Returns what broke and how to see it again, or "".
 std::string sweep(const Testing& testing, const Sweep& options = {});
-template <class MyReplica>
+template <class MyNode>
 std::string sweep(const Sweep& options = {}) {
-  return sweep(Testing{[] { return std::make_unique<MyReplica>(); }}, options);
+  return sweep(Testing::of<MyNode>(), options);
 }
 
 // The whole main() of a test program. Exit codes: 0 nothing broke, 1 something did, 2 bad input.
 int test_main(int argc, char** argv, const Testing& testing);
-template <class MyReplica>
+template <class MyNode>
 int test_main(int argc, char** argv) {
-  return test_main(argc, argv, Testing{[] { return std::make_unique<MyReplica>(); }});
+  return test_main(argc, argv, Testing::of<MyNode>());
 }
 
 }  // namespace quorate

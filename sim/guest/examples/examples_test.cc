@@ -35,6 +35,24 @@ TEST_CASE("examples: the first one loses a read after a crash, and shrinks to th
   CHECK(first.text_of("smaller.json").find("\"fault\": \"crash\"") != std::string::npos);
 }
 
+TEST_CASE("examples: a picture shows the messages, the crash and the violation") {
+  Example first("first");
+  CHECK(first.run("./first replay small --seed 5 --picture -") == 1);
+  CHECK(first.out.starts_with("<"));
+  CHECK(first.says(">0 SET k0 c1.0<"));
+  CHECK(first.says("node-1 loses power"));
+  CHECK(first.says("(always_linearizable)"));
+  CHECK(first.run("./first replay small --picture run.png") == 2);
+}
+
+TEST_CASE("examples: a Server's own framing and recovery meet damage and torn tails") {
+  Example mirror("mirror");
+  CHECK(mirror.run("./mirror sweep --seeds 20 --json") == 0);
+  CHECK(mirror.says("a torn tail"));
+  CHECK(mirror.says("a damaged message"));
+  CHECK(mirror.run("TRUSTS_FILE=1 ./mirror sweep power_cuts") == 1);
+}
+
 TEST_CASE("examples: the replicated log is sound") {
   Example log("log");
   CHECK(log.run("./log sweep --seeds 20") == 0);

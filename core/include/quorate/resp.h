@@ -1,0 +1,25 @@
+// The clients' protocol, RESP2, for a Server. A Replica has no need of this.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace quorate::resp {
+
+enum class Scan { whole, incomplete, malformed };
+
+// Moves the first request out of the bytes that a client has sent, as one line: `SET k0 v1`.
+// Changes nothing unless it is whole.
+Scan take_request(std::string& received, std::string& request);
+
+// The bytes of an answer. They mean the same as Host's answer_ok(), answer_value() and so on.
+std::string ok();
+std::string value(std::optional<std::string_view> found);
+std::string count(std::int64_t number);
+std::string elsewhere(std::uint32_t leader = 0);
+std::string unknown();
+std::string not_understood(std::string_view why);
+
+}  // namespace quorate::resp

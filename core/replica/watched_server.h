@@ -1,0 +1,93 @@
+// A user's Server under test. It stands between that server and the world, shows each call to a
+// witness, and turns a misuse of the Env into a finding with a name: the simulated Env itself
+// trusts its caller.
+#pragma once
+
+#include <quorate/server.h>
+
+#include <cstdint>
+#include <deque>
+#include <memory>
+#include <set>
+#include <string>
+
+#include "core/replica/witness.h"
+
+namespace quorate {
+
+class WatchedServer final : public Server, private TestHooks, private Sockets, private Disk {
+ public:
+  // `witness` must outlive it.
+  WatchedServer(const ServerMaker& make, const ServerSettings& settings, Witness& witness);
+  ~WatchedServer() override;
+  WatchedServer(const WatchedServer&) = delete;
+  WatchedServer& operator=(const WatchedServer&) = delete;
+
+  void start(Env& env) override;
+  void accepted_peer(Env& env, SocketId socket) override;
+  void accepted_client(Env& env, SocketId socket) override;
+  void dialed(Env& env, SocketId socket, bool established) override;
+  void readable(Env& env, SocketId socket) override;
+  void writable(Env& env, SocketId socket) override;
+  void synced(Env& env, bool succeeded) override;
+  void time_passed(Env& env) override;
+  void woken(Env& env) override;
+  Time next_deadline() const override { return server_->next_deadline(); }
+  bool halted() const override { return has_thrown_ || server_->halted(); }
+  std::uint64_t leads() const override { return server_->leads(); }
+
+  const Server& server() const { return *server_; }
+
+ private:
+  struct Applied {
+    std::uint64_t index = 0;
+    std::string command;
+    std::uint64_t appends = 0;  // it counts when these are durable
+  };
+
+  template <class... Arguments>
+  void turn(const char* name, void (Server::*call)(Env&, Arguments...), Env& env,
+            Arguments... arguments);
+  // Returns `holds`; if not, the run is over.
+  bool require(bool holds, const char* misuse);
+
+  // ---- TestHooks
+  void applied(std::uint64_t index, std::string_view command) override {
+    applied_.push_back({index, std::string(command), appends_});
+  }
+  void broken(std::string_view why) override { witness_.broken(settings_.id, why); }
+  void note(std::string_view line) override { witness_.noted(settings_.id, line); }
+  void reached(std::string_view situation) override { witness_.reached(situation); }
+
+  // ---- Sockets
+  Result<SocketId> dial(NodeId peer) override;
+  Result<Taken> read(SocketId socket, std::span<Byte> to) override;
+  Result<std::size_t> write(SocketId socket, ByteSpan bytes) override;
+  void close(SocketId socket) override;
+
+  // ---- Disk
+  ByteCount begin() const override { return world().disk.begin(); }
+  Result<Bytes> read() override { return world().disk.read(); }
+  Status append(ByteSpan bytes) override;
+  Status cut(ByteCount size) override;
+  void drop(ByteCount before) override;
+  void start_sync() override;
+
+  Env& world() const;  // throws between turns
+
+  ServerSettings settings_;
+  Witness& witness_;
+  Env* env_ = nullptr;  // during a turn
+  std::set<SocketId> open_;
+  std::set<SocketId> unconnected_;  // of those
+  std::deque<Applied> applied_;
+  ByteCount dropped_;
+  std::uint64_t appends_ = 0;
+  std::uint64_t sync_covers_ = 0;  // appends
+  std::uint64_t durable_ = 0;      // appends
+  bool is_syncing_ = false;
+  bool has_thrown_ = false;
+  std::unique_ptr<Server> server_;
+};
+
+}  // namespace quorate
