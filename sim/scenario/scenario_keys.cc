@@ -103,8 +103,13 @@ Fields<NetworkSpec> network_keys() {
 }
 
 Fields<DiskSpec> disk_keys() {
-  return {{field("sync", &DiskSpec::sync, delay(0, kLongestUs),
-                 "how long a sync takes, in microseconds")}};
+  return {{
+      field("sync", &DiskSpec::sync, delay(0, kLongestUs),
+            "how long a sync takes, in microseconds"),
+      field("page_sectors", &DiskSpec::page_sectors, whole(0, 128),
+            "the size of a page in sectors of 512 bytes: after a power loss each unsynced page is "
+            "there or reads as zeros, in any order; 0: bytes reach the disk in order"),
+  }};
 }
 
 Fields<ClockSpec> clock_keys() {

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "core/base/mix.h"
+
 namespace quorate::sim {
 
 void SimDisk::clear() {
@@ -58,6 +60,15 @@ void SimDisk::crash(ByteCount keep, std::size_t torn, std::uint64_t noise) {
   durable = size();
   constexpr std::uint64_t kParts = 3;
   dropped = ByteCount(dropped.value() * (noise % (kParts + 1)) / kParts);
+}
+
+void SimDisk::lose_pages(std::size_t page_sectors, std::uint64_t noise) {
+  const std::size_t page = page_sectors * 512;
+  if (page == 0) return;
+  for (std::size_t at = durable.value(), end = 0; at < file.size(); at = end) {
+    end = std::min(file.size(), (at / page + 1) * page);
+    if (mix(noise + at / page) % 2 == 0) std::fill(file.data() + at, file.data() + end, Byte{0});
+  }
 }
 
 }  // namespace quorate::sim

@@ -60,6 +60,8 @@ struct SimDisk {
   bool end_sync();
   // Power is lost: of what isn't durable, `keep` bytes stay, the last `torn` of them changed.
   void crash(ByteCount keep, std::size_t torn, std::uint64_t noise);
+  // Before crash(): each page that is not durable may never have reached the disk, and is zeros.
+  void lose_pages(std::size_t page_sectors, std::uint64_t noise);
   // The process dies, the machine stays up: nothing is lost, nothing becomes durable.
   void kill() { syncing = false; }
 };

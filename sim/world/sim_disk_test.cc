@@ -2,6 +2,7 @@
 
 #include <doctest/doctest.h>
 
+#include <set>
 #include <algorithm>
 #include <string>
 #include <string_view>
@@ -300,4 +301,20 @@ TEST_CASE("sim_disk: a crash, brings back some of what was dropped, all of it or
     disk.kill();
     CHECK(disk.dropped == ByteCount(noise % 4 * 100));
   }
+}
+
+TEST_CASE("sim_disk: unsynced pages are lost whole and in any order, durable bytes never") {
+  std::set<std::string> outcomes;
+  for (std::uint64_t noise = 0; noise < 100; ++noise) {
+    SimDisk disk;
+    disk.append(Bytes(1500, 1));
+    disk.durable = ByteCount(100);
+    disk.lose_pages(1, noise);
+    const auto kept = [&disk](int from, int to) {
+      return std::count(disk.file.begin() + from, disk.file.begin() + to, 1);
+    };
+    CHECK(kept(0, 100) == 100);
+    outcomes.insert(std::to_string(kept(100, 512)) + " " + std::to_string(kept(512, 1024)));
+  }
+  CHECK(outcomes == std::set<std::string>{"0 0", "0 512", "412 0", "412 512"});
 }
