@@ -10,9 +10,25 @@ namespace quorate::sim {
 
 namespace {
 
-constexpr std::uint32_t kHaltedRestart = Faults::kAlarms - 64;  // + the node
+constexpr std::uint32_t kNodeRestart = Faults::kAlarms - 64;  // + the node
 
 constexpr std::uint32_t bit(NodeId node) { return std::uint32_t{1} << (node.value() - 1); }
+
+// One machine's part in a power cut.
+void lose_power(World& world, NodeId node, Duration lasts, std::uint32_t index,
+                Observer& observer) {
+  if (!world.is_up(node)) return;
+  const auto draw = [&](Range range, Purpose purpose) {
+    return world.choice().in(range, purpose, node.value(), index);
+  };
+  const auto unsynced = static_cast<std::int64_t>(world.disk(node).unsynced().value());
+  const std::int64_t keep =
+      std::clamp(draw({-unsynced, 2 * unsynced}, Purpose::survives), {}, unsynced);
+  world.lose_power(node, ByteCount(static_cast<std::uint64_t>(keep)), 0,
+                   world.choice().draw(Purpose::torn_bit, node.value(), index), observer);
+  const Duration down(draw({lasts.us() / 2, lasts.us()}, Purpose::fault_restart));
+  world.set_alarm(world.now() + down, kNodeRestart + node.value());
+}
 
 }  // namespace
 
@@ -48,8 +64,8 @@ const PlannedFault* Faults::fired(World& world, std::uint32_t what, Observer& ob
 }
 
 const PlannedFault* Faults::alarm(World& world, std::uint32_t what, Observer& observer) {
-  if (what >= kHaltedRestart) {
-    restart(world, NodeId(what - kHaltedRestart), observer);
+  if (what >= kNodeRestart) {
+    restart(world, NodeId(what - kNodeRestart), observer);
     return nullptr;
   }
   const std::uint32_t index = what / 4;
@@ -145,6 +161,11 @@ bool Faults::strike(World& world, std::uint32_t index, Observer& observer) {
     case FaultKind::damage_disk: damages_.push_back(index); break;
     case FaultKind::wake_up:
       world.set_alarm(world.now() + fault.by, alarm_of(index, kRepeat));
+      break;
+    case FaultKind::power_cut:
+      lose_power(world, fault.node, fault.lasts, index, observer);
+      each_peer(world, fault,
+                [&](NodeId peer) { lose_power(world, peer, fault.lasts, index, observer); });
       break;
   }
   return true;
@@ -252,7 +273,7 @@ void Faults::halted(World& world, NodeId node, Observer& observer) {
     }
     pause = *failed->restart_after;
   }
-  world.set_alarm(world.now() + pause, kHaltedRestart + node.value());
+  world.set_alarm(world.now() + pause, kNodeRestart + node.value());
   lasts_until(world.now() + pause);
 }
 

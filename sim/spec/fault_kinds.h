@@ -27,6 +27,7 @@ enum class FaultKind {
   fail_sync,
   damage_disk,
   wake_up,
+  power_cut,
 };
 
 struct FaultRow {
@@ -139,6 +140,13 @@ inline constexpr auto kFaultRows = std::to_array<FaultRow>({
      .required = {"for_ms", "by_us"},
      .trace = "{node} gets a spurious wake-up every {by} for {for}",
      .real_by = "PINGs, which wake the node and change nothing"},
+    {.kind = FaultKind::power_cut,
+     .word = "power_cut",
+     .about = "several machines lose power at one moment: the node and its peer, or all",
+     .required = {"for_ms"},
+     .optional = {"peer"},
+     .trace = "{node} and {peer} lose power for {for}",
+     .not_real = "a real machine keeps what a killed process has not synced"},
 });
 
 inline constexpr int kFaultKinds = static_cast<int>(kFaultRows.size());
