@@ -72,6 +72,9 @@ const PlannedFault* Faults::alarm(World& world, std::uint32_t what, Observer& ob
   switch (static_cast<Phase>(what % 4)) {
     case kStrike: return fired(world, index, observer);
     case kRestart: restart(world, faults_[index].node, observer); return nullptr;
+    case kEnd:
+      each_peer(world, faults_[index], [&](NodeId peer) { world.cut(faults_[index].node, peer); });
+      return nullptr;
     case kRepeat: {
       const PlannedFault& fault = faults_[index];
       if (world.now() >= fault.at + fault.lasts) return nullptr;
@@ -167,6 +170,10 @@ bool Faults::strike(World& world, std::uint32_t index, Observer& observer) {
       each_peer(world, fault,
                 [&](NodeId peer) { lose_power(world, peer, fault.lasts, index, observer); });
       break;
+    case FaultKind::black_hole:
+      strike_link(world, fault);
+      world.set_alarm(until, alarm_of(index, kEnd));
+      break;
   }
   return true;
 }
@@ -186,6 +193,7 @@ void Faults::strike_link(World& world, const PlannedFault& fault) {
                   [&](Link& link) { link.hold_us = fault.by.us(); });
       lasts_until(world.now() + fault.by);
       break;
+    case FaultKind::black_hole:
     case FaultKind::partition:
       each_link(world, fault, fault.direction,
                 [&](Link& link) { link.blocked_until = std::max(link.blocked_until, until); });

@@ -44,7 +44,7 @@ std::string describe(const PlannedFault& fault, Profile profile = Profile::ack_q
 class Faults {
  public:
   // An alarm's number says which fault and what about it.
-  enum Phase : std::uint32_t { kStrike, kRestart, kRepeat };
+  enum Phase : std::uint32_t { kStrike, kRestart, kRepeat, kEnd };
   static constexpr std::uint32_t alarm_of(std::size_t index, Phase phase) {
     return static_cast<std::uint32_t>(index) * 4 + phase;
   }

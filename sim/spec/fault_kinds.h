@@ -28,6 +28,7 @@ enum class FaultKind {
   damage_disk,
   wake_up,
   power_cut,
+  black_hole,
 };
 
 struct FaultRow {
@@ -147,6 +148,13 @@ inline constexpr auto kFaultRows = std::to_array<FaultRow>({
      .optional = {"peer"},
      .trace = "{node} and {peer} lose power for {for}",
      .not_real = "a real machine keeps what a killed process has not synced"},
+    {.kind = FaultKind::black_hole,
+     .word = "black_hole",
+     .about = "a partition that ends with broken connections, so that what it held up is lost",
+     .required = {"for_ms"},
+     .optional = {"peer", "direction"},
+     .trace = "messages {direction} are lost for {for}",
+     .not_real = "the relay holds messages or cuts connections, but not as one fault"},
 });
 
 inline constexpr int kFaultKinds = static_cast<int>(kFaultRows.size());
