@@ -327,7 +327,8 @@ std::uint64_t ReplicaServer::replace_log(std::span<const Text> records) {
 }
 
 void ReplicaServer::wake_after(Duration after) {
-  wake_at_ = env_->clock.now() + microseconds(std::max<std::int64_t>(after.count(), 0));
+  const std::int64_t us = after.count() > 0 ? (after.count() - 1) / clock_speed() + 1 : 0;
+  wake_at_ = env_->clock.now() + microseconds(us);
 }
 
 void ReplicaServer::answer(const RequestId& to, std::string bytes) {

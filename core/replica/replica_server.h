@@ -83,7 +83,7 @@ class ReplicaServer final : public Server, private Host {
   // ---- Host
   Node self() const override { return settings_.id.value(); }
   Node members() const override { return settings_.members; }
-  Duration now() const override { return Duration(env_->clock.now().us()); }
+  Duration now() const override { return Duration(env_->clock.now().us() * clock_speed()); }
   std::uint64_t random() override;
   void send(Node to, Text message) override;
   void send_now(Node to, Text message) override;
@@ -111,6 +111,7 @@ class ReplicaServer final : public Server, private Host {
   void reached(Text situation) override;
 
   void answer(const RequestId& to, std::string bytes);
+  std::int64_t clock_speed() const { return witness_ == nullptr ? 1 : witness_->clock_speed(); }
   bool may_send(Node to, std::size_t size);
 
   // A call of the replica: what it says meanwhile leaves when what it appends is durable.

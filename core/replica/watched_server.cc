@@ -20,7 +20,7 @@ template <class... Arguments>
 void WatchedServer::turn(const char* name, void (Server::*call)(Env&, Arguments...), Env& env,
                          Arguments... arguments) {
   const std::size_t before = applied_.size();
-  Env checked{env.clock, *this, *this};
+  Env checked{*this, *this, *this};
   env_ = &env;
   has_thrown_ =
       !witness_.watch(settings_.id, name, 0, {}, [&] { (*server_.*call)(checked, arguments...); });
@@ -64,6 +64,12 @@ void WatchedServer::synced(Env& env, bool succeeded) {
 void WatchedServer::time_passed(Env& env) { turn("time_passed", &Server::time_passed, env); }
 
 void WatchedServer::woken(Env& env) { turn("woken", &Server::woken, env); }
+
+Time WatchedServer::next_deadline() const {
+  const Time deadline = server_->next_deadline();
+  if (deadline == Time::never() || deadline <= Time()) return deadline;
+  return Time((deadline.us() - 1) / witness_.clock_speed() + 1);
+}
 
 // ---- the Env's contract
 

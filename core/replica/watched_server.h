@@ -15,7 +15,11 @@
 
 namespace quorate {
 
-class WatchedServer final : public Server, private TestHooks, private Sockets, private Disk {
+class WatchedServer final : public Server,
+                            private TestHooks,
+                            private Clock,
+                            private Sockets,
+                            private Disk {
  public:
   // `witness` must outlive it.
   WatchedServer(const ServerMaker& make, const ServerSettings& settings, Witness& witness);
@@ -32,7 +36,7 @@ class WatchedServer final : public Server, private TestHooks, private Sockets, p
   void synced(Env& env, bool succeeded) override;
   void time_passed(Env& env) override;
   void woken(Env& env) override;
-  Time next_deadline() const override { return server_->next_deadline(); }
+  Time next_deadline() const override;
   bool halted() const override { return has_thrown_ || server_->halted(); }
   std::uint64_t leads() const override { return server_->leads(); }
 
@@ -58,6 +62,9 @@ class WatchedServer final : public Server, private TestHooks, private Sockets, p
   void broken(std::string_view why) override { witness_.broken(settings_.id, why); }
   void note(std::string_view line) override { witness_.noted(settings_.id, line); }
   void reached(std::string_view situation) override { witness_.reached(situation); }
+
+  // ---- Clock
+  Time now() const override { return Time(world().clock.now().us() * witness_.clock_speed()); }
 
   // ---- Sockets
   Result<SocketId> dial(NodeId peer) override;

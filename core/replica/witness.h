@@ -32,6 +32,9 @@ class Witness {
   // The call under way has thrown an exception.
   virtual void threw(NodeId node, std::string_view what) = 0;
 
+  // Testing::clock_speed; at least 1.
+  virtual std::int64_t clock_speed() const { return 1; }
+
   // Makes one call of the code under test. False: it has thrown, which is a finding like others.
   template <class Call>
   bool watch(NodeId node, const char* name, std::uint32_t from, std::string_view text,

@@ -54,7 +54,7 @@ std::unique_ptr<Server> GuestNodes::make(const ServerSettings& settings) {
   dice_[at] = settings.seed;
   clocks_[at] = world_->clock(settings.id).shows(world_->now());
   here->enter(settings.id.value(), world_->now().us(), "its constructor");
-  begin_turn(clocks_[at].us(), dice_[at]);
+  begin_turn(clocks_[at].us() * clock_speed(), dice_[at]);
   std::unique_ptr<Server> server;
   Witness& witness = *this;
   if (testing_.make_server) {
@@ -196,7 +196,7 @@ void GuestNodes::call_begins(NodeId node, const char* call, std::uint32_t from,
   const std::size_t at = node.value() - 1;
   if (!is_ending_) clocks_[at] = world_->clock(node).shows(now_);
   here->enter(node.value(), now_.us(), call, text, from);
-  begin_turn(clocks_[at].us(), dice_[at]);
+  begin_turn(clocks_[at].us() * clock_speed(), dice_[at]);
 }
 
 void GuestNodes::call_ends(NodeId node) {

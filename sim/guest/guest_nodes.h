@@ -64,6 +64,7 @@ class GuestNodes final : public NodeKind, private Witness, private RequestWatche
   // ---- Witness
   void call_begins(NodeId node, const char* call, std::uint32_t from,
                    std::string_view text) override;
+  std::int64_t clock_speed() const override { return std::max<int>(testing_.clock_speed, 1); }
   void call_ends(NodeId node) override;
   void applied(NodeId node, std::uint64_t index, std::string_view command) override;
   void noted(NodeId node, std::string_view line) override;

@@ -316,3 +316,24 @@ TEST_CASE("guests: keys that only quorate's own nodes have are refused with the 
           R"({"about": "x", "faults": [{"fault": "damage_disk", "at_ms": 1, "node": "node-1"}]})"),
       "/faults/0/fault"));
 }
+
+TEST_CASE("guests: with a clock speed of 10 a replica's second passes in 100 ms") {
+  struct Sleeper final : Replica {
+    void start(Host& host, std::span<const Text>) override {
+      began = host.now();
+      host.wake_after(std::chrono::seconds(1));
+    }
+    void on_timer(Host& host) override {
+      host.broken(std::to_string((host.now() - began).count()));
+    }
+    void on_message(Host&, Node, Text) override {}
+    void on_request(Host&, const RequestId&, Text) override {}
+    Duration began{};
+  };
+  Testing subject = Testing::of<Sleeper>();
+  subject.clock_speed = 10;
+  const sim::Scenario quiet = sim::read_replicas_scenario(R"({"about": "x"})", "quiet.json");
+  const reports::Violation woken = sim::replay_replicas(subject, quiet, 1, {}).violations.at(0);
+  CHECK(woken.sentence.ends_with(": 1000000"));
+  CHECK(woken.at_us == 100'000);
+}

@@ -33,6 +33,9 @@ struct Testing {
   // ... with SET and GET, and these two unless your replicas don't have them.
   bool has_del = true;
   bool has_cas = true;
+  // Your nodes' clocks run this many times as fast as the simulation's. The built-in scenarios are
+  // made for election timeouts of about 150 ms; if yours is fixed at a second, say 7.
+  std::uint16_t clock_speed = 1;
   // For a Server, instead of `make` and `invariant`.
   std::function<std::unique_ptr<Server>(const ServerSettings&)> make_server = {};
   std::function<std::string(std::span<const Server* const>)> server_invariant = {};
