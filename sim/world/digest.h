@@ -4,7 +4,6 @@
 // a sweep adds up those of its runs, so that the order of the runs doesn't.
 #pragma once
 
-#include <bit>
 #include <cstdint>
 
 #include "core/base/bytes.h"
@@ -23,8 +22,9 @@ class Digest {
     constexpr std::size_t kStep = 16;
     std::uint64_t sum = bytes.size() * kOdd;
     const auto step = [&sum](const Byte* at) {
-      sum = std::rotl((sum ^ load_le<std::uint64_t>(at)) * kOdd, 29) +
-            load_le<std::uint64_t>(at + 8) * kOdd;
+      const __uint128_t product = __uint128_t{sum ^ load_le<std::uint64_t>(at)} *
+                                  (kOdd ^ load_le<std::uint64_t>(at + 8));
+      sum = static_cast<std::uint64_t>(product) ^ static_cast<std::uint64_t>(product >> 64);
     };
     if (bytes.size() < kStep) {
       for (const Byte byte : bytes) sum = sum * kOdd + byte;
