@@ -26,6 +26,14 @@ Json json_of(const Answers& answers) {
           {"lost", answers.lost}};
 }
 
+Json json_of(const FaultPair& pair) {
+  return {{"one", pair.one}, {"other", pair.other}, {"runs", pair.runs}};
+}
+
+Json json_of(const RequestCount& count) {
+  return {{"verb", count.verb}, {"asked", count.asked}, {"answered", count.answered}};
+}
+
 Json json_of(const SweptScenario& scenario);
 Json json_of(const RealBenchCase& one);
 Json json_of(const DemoWrite& write);
@@ -57,9 +65,12 @@ Json json_of(const ReplayResult& run) {
           {"violations", array_of(run.violations)},
           {"trace", run.trace},
           {"repro", run.repro},
+          {"shrink", or_null(run.shrink)},
           {"history", or_null(run.history)},
           {"shown_by", or_null(run.unshown.shown_by)}};
 }
+
+Json json_of(const std::optional<ReplayResult>& run) { return run ? json_of(*run) : Json(nullptr); }
 
 Json json_of(const SweptScenario& scenario) {
   return {{"file", scenario.file},
@@ -69,7 +80,43 @@ Json json_of(const SweptScenario& scenario) {
           {"digest", hex16(scenario.digest)},
           {"seconds", scenario.seconds},
           {"idle_faults", scenario.idle_faults},
-          {"first", scenario.first ? json_of(*scenario.first) : Json(nullptr)}};
+          {"first", json_of(scenario.first)},
+          {"path", scenario.path},
+          {"fingerprint", hex16(scenario.fingerprint)},
+          {"swarm", scenario.is_swarm}};
+}
+
+Json json_of(const Failure& failure, const SweepResult& sweep) {
+  Json broken = Json::array();
+  for (const BrokenSeeds& one : failure.broken)
+    broken.push_back({{"scenario", one.scenario},
+                      {"file", sweep.scenarios[one.scenario].file},
+                      {"runs", one.runs},
+                      {"seeds", one.seeds}});
+  const QuickestRun& run = failure.quickest;
+  return {{"id", failure_id(failure.check, failure.place)},
+          {"check", failure.check},
+          {"place", failure.place},
+          {"runs", runs_of(failure)},
+          {"broken", std::move(broken)},
+          {"first", json_of(failure.first)},
+          {"quickest", {{"scenario", run.scenario}, {"seed", run.seed}, {"events", run.events}}},
+          {"shrunk", or_null(failure.shrunk)}};
+}
+
+Json json_of(const KeptFailure& kept, const SweepResult& sweep) {
+  return {{"file", kept.file},
+          {"state", to_text(state_of(kept, sweep))},
+          {"check", kept.check},
+          {"place", kept.place},
+          {"commit", or_null(kept.commit)},
+          {"was_mended", kept.was_mended},
+          {"played", kept.is_played},
+          {"story", json_of(kept.story)}};
+}
+
+Json json_of(const Shards& shards) {
+  return {{"count", shards.count}, {"included", shards.included}, {"missing", shards.missing}};
 }
 
 Json json_of(const SweepResult& sweep) {
@@ -86,9 +133,22 @@ Json json_of(const SweepResult& sweep) {
             {"seconds", sweep.seconds},
             {"scenarios", array_of(sweep.scenarios)},
             {"probes", array_of(sweep.probes)},
-            {"shown_by", or_null(sweep.unshown.shown_by)}};
+            {"shown_by", or_null(sweep.unshown.shown_by)},
+            {"verdict", to_text(verdict_of(sweep))},
+            {"program", sweep.program},
+            {"commit", or_null(sweep.commit)},
+            {"plan", sweep.plan},
+            {"shards", json_of(sweep.shards)},
+            {"needed_probes", sweep.needed_probes},
+            {"fault_pairs", array_of(sweep.fault_pairs)},
+            {"failure_rate_below", or_null(failure_rate_bound(sweep))},
+            {"failures", Json::array()},
+            {"kept", Json::array()}};
+  for (const Failure& failure : sweep.failures) json["failures"].push_back(json_of(failure, sweep));
+  for (const KeptFailure& kept : sweep.kept) json["kept"].push_back(json_of(kept, sweep));
+  if (!sweep.requests.empty()) json["requests"] = array_of(sweep.requests);
   if (!sweep.not_looked_at.empty()) json["not_looked_at"] = sweep.not_looked_at;
-  if (!sweep.never_answered.empty()) json["never_answered"] = sweep.never_answered;
+  if (const std::string why = never_answered(sweep); !why.empty()) json["never_answered"] = why;
   return json;
 }
 

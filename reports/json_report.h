@@ -9,6 +9,7 @@
 #include <ostream>
 
 #include "reports/result.h"
+#include "reports/sweep_result.h"
 
 namespace quorate::reports {
 
@@ -16,6 +17,7 @@ namespace quorate::reports {
 void write_json(std::ostream& out, const ReplayResult& run);
 
 // An object. `first` of a scenario is an object as of a replay, or null when nothing broke.
+// sim/sweep/result_file.cc reads it back.
 void write_json(std::ostream& out, const SweepResult& sweep);
 
 // An array, with an object for each mistake: name, rule, about, source; after a search also

@@ -90,6 +90,7 @@ TEST_CASE("reports: a replay in JSON, every member under its own name") {
     "two"
   ],
   "repro": "quorate replay a.json --seed 7",
+  "shrink": null,
   "history": "seen.jsonl",
   "shown_by": null
 }
@@ -111,7 +112,23 @@ TEST_CASE("reports: an empty sweep in JSON, every member is there") {
   "seconds": 0.0,
   "scenarios": [],
   "probes": [],
-  "shown_by": null
+  "shown_by": null,
+  "verdict": "passed",
+  "program": "",
+  "commit": null,
+  "plan": "",
+  "shards": {
+    "count": 1,
+    "included": [
+      1
+    ],
+    "missing": []
+  },
+  "needed_probes": [],
+  "fault_pairs": [],
+  "failure_rate_below": null,
+  "failures": [],
+  "kept": []
 }
 )");
 }
@@ -124,7 +141,7 @@ TEST_CASE("reports: a sweep in JSON, first is a run or null") {
   CHECK(json["scenarios"][0] == nlohmann::json::parse(R"({
     "file": "a.json", "about": "About.", "runs": 10, "violations": 0,
     "digest": "00000000000000ff", "seconds": 0.5, "idle_faults": [],
-    "first": null})"));
+    "first": null, "path": "", "fingerprint": "0000000000000000", "swarm": false})"));
   CHECK(json["scenarios"][1]["first"] == parsed(violated()));
 }
 

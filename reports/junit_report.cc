@@ -4,7 +4,9 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <vector>
 
+#include "reports/failure_text.h"
 #include "reports/violation_text.h"
 #include "reports/words.h"
 #include "reports/xml.h"
@@ -42,6 +44,7 @@ std::string properties_of(const SweepResult& sweep) {
   std::string out = "    <properties>\n";
   out +=
       property("seeds", std::to_string(sweep.first_seed) + ".." + std::to_string(sweep.last_seed));
+  if (!sweep.commit.empty()) out += property("commit", sweep.commit);
   if (!sweep.mistake.empty()) out += property("mistake", sweep.mistake);
   out += property("jobs", std::to_string(sweep.jobs));
   out += property("runs", std::to_string(sweep.runs));
@@ -54,63 +57,130 @@ std::string properties_of(const SweepResult& sweep) {
   return out + "    </properties>\n";
 }
 
-std::string why_not_run(const SweepResult& sweep) {
-  if (sweep.interrupted) return "not run: the sweep was interrupted";
-  if (sweep.stopped_early) return "not run: the sweep stopped at the first violation";
-  return "not run";
-}
+struct TestCase {
+  std::string name;
+  std::string classname = "quorate.sweep";
+  std::string file = {};
+  double seconds = 0;
+  std::string outcome = {};  // the element: failure, error or skipped; empty: it passed
+  std::string type = {};
+  std::string message = {};
+  std::string details = {};
+  std::string output = {};
 
-std::string failure_of(const SweptScenario& scenario) {
-  const std::string broken =
-      grouped(scenario.violations) + " of " + counted(scenario.runs, "run") + " violated";
-  std::string check = "violation";
-  std::string message = broken;
-  std::string text = broken + '\n';
-  if (scenario.first && !scenario.first->violations.empty()) {
-    check = scenario.first->violations.front().check;
-    message = scenario.first->violations.front().sentence;
-    text = "Seed " + std::to_string(scenario.first->seed) + ", the least of them: " + broken +
-           "\n\n" + violation_text(*scenario.first);
+  void fail_with(const ReplayResult& story) {
+    outcome = "failure";
+    if (story.violations.empty()) return;
+    type = story.violations.front().check;
+    message = story.violations.front().sentence;
+    details += violation_text(story);
   }
-  return "      <failure" + attribute("message", message) + attribute("type", check) + ">" +
-         text_lines(text) + "</failure>\n";
+};
+
+std::string xml_of(const TestCase& test, JunitDialect dialect) {
+  const bool has_file = dialect == JunitDialect::common && !test.file.empty();
+  std::string out = "    <testcase" + attribute("name", test.name) +
+                    attribute("classname", test.classname) +
+                    (has_file ? attribute("file", test.file) : "") +
+                    attribute("time", seconds_text(test.seconds)) + ">\n";
+  if (!test.outcome.empty()) {
+    out += "      <" + test.outcome + attribute("message", test.message);
+    if (!test.type.empty()) out += attribute("type", test.type);
+    out += test.details.empty() ? "/>\n"
+                                : ">" + text_lines(test.details) + "</" + test.outcome + ">\n";
+  }
+  if (!test.output.empty())
+    out += "      <system-out>" + text_lines(test.output) + "</system-out>\n";
+  return out + "    </testcase>\n";
 }
 
-std::string case_of(const SweepResult& sweep, const SweptScenario& scenario) {
-  std::string out = "    <testcase" + attribute("name", scenario.file) +
-                    attribute("classname", "quorate.sweep") +
-                    attribute("time", seconds_text(scenario.seconds)) + ">\n";
-  if (scenario.violations > 0)
-    out += failure_of(scenario);
-  else if (scenario.runs == 0)
-    out += "      <skipped" + attribute("message", why_not_run(sweep)) + "/>\n";
-  if (scenario.runs > 0)
-    out += "      <system-out>" + escaped(scenario.about) + (scenario.about.empty() ? "" : "\n") +
-           counted(scenario.runs, "run") + ", digest " + hex16(scenario.digest) + "</system-out>\n";
-  return out + "    </testcase>\n";
+// Many reporters show one <failure> of a case only, so that one has all of them.
+std::string failures_in(const SweepResult& sweep, std::size_t scenario) {
+  const std::optional<ReplayResult>& told = sweep.scenarios[scenario].first;
+  std::string text;
+  for (const Failure& failure : sweep.failures) {
+    for (const BrokenSeeds& broken : failure.broken) {
+      if (broken.scenario != scenario) continue;
+      text += '\n' + failure.check + ", " + counted(broken.runs, "run") + ": " + failure.place +
+              '\n' + wrapped("seeds " + seeds_text(broken), 2, kTextColumns);
+      const bool has_story = failure.first && &broken == &failure.broken.front();
+      if (has_story && !(told && told->seed == failure.first->seed))
+        text += '\n' + violation_text(*failure.first);
+    }
+  }
+  return text;
+}
+
+TestCase scenario_case(const SweepResult& sweep, std::size_t index) {
+  const SweptScenario& scenario = sweep.scenarios[index];
+  TestCase test{.name = scenario.file, .file = scenario.path, .seconds = scenario.seconds};
+  if (scenario.runs == 0) {
+    test.outcome = "skipped";
+    test.message = sweep.interrupted ? "not run: the sweep was interrupted" : "not run";
+    return test;
+  }
+  test.output = scenario.about + (scenario.about.empty() ? "" : "\n") +
+                counted(scenario.runs, "run") + ", digest " + hex16(scenario.digest);
+  if (scenario.violations == 0) return test;
+  test.outcome = "failure";
+  test.type = "violation";
+  test.message =
+      grouped(scenario.violations) + " of " + counted(scenario.runs, "run") + " violated";
+  test.details = test.message + '\n';
+  if (scenario.first) {
+    test.details = "Seed " + std::to_string(scenario.first->seed) +
+                   ", the least of them: " + test.details + '\n';
+    test.fail_with(*scenario.first);
+  }
+  test.details += failures_in(sweep, index);
+  return test;
+}
+
+TestCase kept_case(const SweepResult& sweep, const KeptFailure& kept) {
+  TestCase test{.name = kept.file, .classname = "quorate.kept", .file = kept.file};
+  test.output = to_text(state_of(kept, sweep));
+  if (kept.story) {
+    test.fail_with(*kept.story);
+  } else if (const Failure* failure = failure_of(kept, sweep)) {
+    test.fail_with(failure->first.value_or(ReplayResult()));
+  } else if (!kept.is_played) {
+    test.outcome = "skipped";
+    test.message = "not played";
+  }
+  return test;
+}
+
+std::vector<TestCase> cases_of(const SweepResult& sweep) {
+  std::vector<TestCase> tests;
+  for (std::size_t i = 0; i < sweep.scenarios.size(); ++i) tests.push_back(scenario_case(sweep, i));
+  for (const KeptFailure& kept : sweep.kept) tests.push_back(kept_case(sweep, kept));
+  const auto object = [&tests](const char* name, const char* outcome, const std::string& why) {
+    if (!why.empty()) tests.push_back({.name = name, .outcome = outcome, .message = why});
+  };
+  object("all shards finish", "error", missing_shards_text(sweep.shards));
+  object("requests are answered", "failure", never_answered(sweep));
+  object("needed probes are reached", "failure", missed_probes_text(sweep));
+  return tests;
 }
 
 }  // namespace
 
-void write_junit(std::ostream& out, const SweepResult& sweep) {
-  std::uint64_t failures = 0;
-  std::uint64_t skipped = 0;
+void write_junit(std::ostream& out, const SweepResult& sweep, JunitDialect dialect) {
+  const std::vector<TestCase> tests = cases_of(sweep);
+  const auto count = [&tests](std::string_view outcome) {
+    return std::to_string(std::count_if(
+        tests.begin(), tests.end(), [&](const TestCase& test) { return test.outcome == outcome; }));
+  };
   std::string cases;
-  for (const SweptScenario& scenario : sweep.scenarios) {
-    if (scenario.violations > 0)
-      ++failures;
-    else if (scenario.runs == 0)
-      ++skipped;
-    cases += case_of(sweep, scenario);
-  }
+  for (const TestCase& test : tests) cases += xml_of(test, dialect);
   const std::string counts = attribute("name", "quorate sweep") +
-                             attribute("tests", std::to_string(sweep.scenarios.size())) +
-                             attribute("failures", std::to_string(failures)) +
-                             attribute("errors", "0") +
+                             attribute("tests", std::to_string(tests.size())) +
+                             attribute("failures", count("failure")) +
+                             attribute("errors", count("error")) +
                              attribute("time", seconds_text(sweep.seconds));
   const std::string text = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites" + counts +
                            ">\n  <testsuite" + counts +
-                           attribute("skipped", std::to_string(skipped)) + ">\n" +
+                           attribute("skipped", count("skipped")) + ">\n" +
                            properties_of(sweep) + cases + "  </testsuite>\n</testsuites>\n";
   out.write(text.data(), static_cast<std::streamsize>(text.size()));
 }

@@ -84,7 +84,7 @@ To see it again:
       <system-out>8 runs, digest 0000000000000002</system-out>
     </testcase>
     <testcase name="d.json" classname="quorate.sweep" time="0.000">
-      <skipped message="not run: the sweep stopped at the first violation"/>
+      <skipped message="not run"/>
     </testcase>
   </testsuite>
 </testsuites>

@@ -70,41 +70,6 @@ struct ReplayResult {
   std::string not_judged = {};  // the check that had too much to look through; empty: none
 };
 
-// One scenario file of a sweep.
-struct SweptScenario {
-  std::string file;
-  std::string about;
-  std::uint64_t runs = 0;
-  std::uint64_t violations = 0;  // runs with at least one
-  std::uint64_t digest = 0;      // over all its runs, whatever their order
-  double seconds = 0;            // processor time of its runs
-  std::optional<ReplayResult>
-      first;  // the run of the least seed that broke something, with its trace
-  // Faults of the scenario that in no run struck before the last client was done.
-  std::vector<std::string> idle_faults = {};
-};
-
-struct SweepResult {
-  std::uint64_t first_seed = 0;
-  std::uint64_t last_seed = 0;  // the last one asked for; with --for, or interrupted, reached
-  std::string mistake;
-  int jobs = 1;
-  bool interrupted = false;    // Ctrl-C: the verdict so far
-  bool stopped_early = false;  // at the first violation, without --keep-going
-  std::uint64_t runs = 0;
-  std::uint64_t violations = 0;
-  std::uint64_t not_judged = 0;  // runs of which one check could say nothing
-  std::uint64_t digest = 0;
-  double seconds = 0;  // by the wall clock
-  std::vector<SweptScenario> scenarios;
-  std::vector<Probe> probes;  // all of them; those with count 0 were never reached
-  // Of replicas under test: what no run has looked at, a sentence each; and requests that none has
-  // ever answered, which makes the verdict worthless.
-  std::vector<std::string> not_looked_at = {};
-  std::string never_answered = {};
-  UnshownMistake unshown = {};  // as in a replay
-};
-
 struct MistakeResult {
   std::string name;
   std::string rule;    // the decision that it gets wrong

@@ -14,10 +14,6 @@
 namespace quorate::reports {
 namespace {
 
-std::string range_of_seeds(const SweepResult& sweep) {
-  return std::to_string(sweep.first_seed) + ".." + std::to_string(sweep.last_seed);
-}
-
 // Of a check that gave up.
 constexpr const char* kTooMuch = ": too many possible orders";
 
@@ -45,102 +41,6 @@ std::string reached_by(const ReplayResult& run) {
   return "\nProbes reached, and how often:\n" + table.text(2);
 }
 
-bool is_unfinished(const SweepResult& sweep, const SweptScenario& scenario) {
-  if (!sweep.interrupted && !sweep.stopped_early) return false;
-  return scenario.runs == 0 || scenario.runs - 1 < sweep.last_seed - sweep.first_seed;
-}
-
-Cell verdict_on(const SweepResult& sweep, const SweptScenario& scenario) {
-  if (scenario.violations > 0)
-    return {"VIOLATED in " + counted(scenario.violations, "run"), Paint::bad};
-  if (scenario.runs == 0) return {"not run"};
-  return {is_unfinished(sweep, scenario) ? "passed so far" : "passed", Paint::good};
-}
-
-std::string rows_of(const SweepResult& sweep, bool colour) {
-  if (sweep.scenarios.empty()) return {};
-  Table table({Align::left, Align::right, Align::left, Align::left}, colour);
-  table.row({{"scenario"}, {"runs"}, {"verdict"}, {"digest"}});
-  for (const SweptScenario& scenario : sweep.scenarios)
-    table.row({{scenario.file},
-               {grouped(scenario.runs)},
-               verdict_on(sweep, scenario),
-               {scenario.runs == 0 ? "" : hex16(scenario.digest)}});
-  return table.text(0) + '\n';
-}
-
-std::string headline_of(const SweepResult& sweep, bool colour) {
-  const std::string scenarios = counted(sweep.scenarios.size(), "scenario");
-  if (sweep.runs == 0) return "nothing run: " + scenarios + '\n';
-  if (sweep.violations == 0) {
-    const bool cut_short = sweep.interrupted || sweep.stopped_early;
-    return painted("passed", Paint::good, colour) + (cut_short ? " so far: " : ": ") +
-           counted(sweep.runs, "run") + " of " + scenarios + ", no violation\n";
-  }
-  const auto violated = static_cast<std::uint64_t>(
-      std::count_if(sweep.scenarios.begin(), sweep.scenarios.end(),
-                    [](const SweptScenario& scenario) { return scenario.violations > 0; }));
-  return painted("VIOLATED", Paint::bad, colour) + ": " + grouped(sweep.violations) + " of " +
-         counted(sweep.runs, "run") + ", in " + grouped(violated) + " of " + scenarios + '\n';
-}
-
-std::string totals_of(const SweepResult& sweep) {
-  const auto reached =
-      static_cast<std::uint64_t>(std::count_if(sweep.probes.begin(), sweep.probes.end(),
-                                               [](const Probe& probe) { return probe.count > 0; }));
-  Table table({Align::left, Align::left}, false);
-  if (sweep.interrupted) table.row({{"interrupted"}, {"the result so far"}});
-  if (sweep.stopped_early)
-    table.row({{"stopped"}, {"at the first violation; --keep-going plays the rest"}});
-  table.row({{"seeds"}, {range_of_seeds(sweep)}});
-  if (!sweep.mistake.empty()) table.row({{"mistake"}, {sweep.mistake + ", switched on"}});
-  table.row({{"time"},
-             {wall_time(sweep.seconds) + " with " +
-              counted(static_cast<std::uint64_t>(std::max(sweep.jobs, 0)), "job")}});
-  if (sweep.runs > 0 && sweep.seconds > 0)
-    table.row(
-        {{"speed"}, {grouped(per_second(sweep.runs, sweep.seconds), 0) + " seeds per second"}});
-  if (sweep.not_judged > 0)
-    table.row(
-        {{"not judged"}, {"what clients saw in " + counted(sweep.not_judged, "run") + kTooMuch}});
-  if (sweep.runs > 0) table.row({{"digest"}, {hex16(sweep.digest)}});
-  if (!sweep.probes.empty())
-    table.row(
-        {{"probes"}, {grouped(reached) + " of " + grouped(sweep.probes.size()) + " reached"}});
-  return table.text(2);
-}
-
-// One that stopped at its first violation had no time to reach them: that says nothing.
-std::string never_reached_by(const SweepResult& sweep) {
-  std::string names;
-  if (sweep.stopped_early) return names;
-  for (const Probe& probe : sweep.probes)
-    if (probe.count == 0) names += "  " + printable(probe.name) + '\n';
-  return names.empty() ? names : "\nProbes that no run reached:\n" + names;
-}
-
-std::string not_looked_at_by(const SweepResult& sweep, TextOptions options) {
-  std::string text;
-  if (!sweep.never_answered.empty())
-    text += '\n' + painted("WORTHLESS", Paint::bad, options.colour) + ": " +
-            printable(sweep.never_answered) + '\n';
-  if (!sweep.not_looked_at.empty()) text += "\nNot checked in any run:\n";
-  for (const std::string& what : sweep.not_looked_at)
-    text += wrapped(printable(what), 2, options.columns);
-  return text;
-}
-
-std::string violations_of(const SweepResult& sweep, bool colour) {
-  std::string out;
-  for (const SweptScenario& scenario : sweep.scenarios) {
-    if (!scenario.first) continue;
-    out += '\n' + painted("VIOLATED", Paint::bad, colour) + ": " + printable(scenario.file) +
-           ", seed " + std::to_string(scenario.first->seed) + "\n\n" +
-           violation_text(*scenario.first);
-  }
-  return out;
-}
-
 // With two decimals, but never as 0.00 what is not nothing.
 std::string measured(double number) {
   return number > 0 && number < 0.005 ? "< 0.01" : grouped(number, 2);
@@ -165,12 +65,6 @@ void write_text(std::ostream& out, const ReplayResult& run, TextOptions options)
           reached_by(run) + untested_text(run, options.columns);
   if (!run.violations.empty()) text += '\n' + violation_text(run);
   put(out, text);
-}
-
-void write_text(std::ostream& out, const SweepResult& sweep, TextOptions options) {
-  put(out, rows_of(sweep, options.colour) + headline_of(sweep, options.colour) + totals_of(sweep) +
-               never_reached_by(sweep) + untested_text(sweep, options.columns) +
-               not_looked_at_by(sweep, options) + violations_of(sweep, options.colour));
 }
 
 void write_text(std::ostream& out, const MistakesResult& mistakes, TextOptions options) {

@@ -9,6 +9,7 @@
 #include <ostream>
 
 #include "reports/result.h"
+#include "reports/sweep_result.h"
 #include "reports/words.h"
 
 namespace quorate::reports {
@@ -21,7 +22,7 @@ struct TextOptions {
 // The trace if there is one, then the verdict and the figures, then what broke.
 void write_text(std::ostream& out, const ReplayResult& run, TextOptions options = {});
 
-// A row a scenario, the verdict and the totals, the probes never reached, then what broke in each.
+// A row a scenario, the verdict and the totals, what was never met, then the failures.
 void write_text(std::ostream& out, const SweepResult& sweep, TextOptions options = {});
 
 // Without a search what there is; with one what was found, by which check, and what is missing.

@@ -127,7 +127,8 @@ TEST_CASE("reports: a sweep that passed, a row a scenario and the totals") {
         "  time    1.60 s with 2 jobs\n"
         "  speed   12,500 seeds per second\n"
         "  digest  0000000000c0ffee\n"
-        "  probes  2 of 2 reached\n");
+        "  probes  2 of 2 reached\n"
+        "  bound   fewer than 1 in 6,676 such runs fail (95 % confidence)\n");
 }
 
 TEST_CASE("reports: a history that nobody could judge, is told") {
@@ -146,7 +147,9 @@ TEST_CASE("reports: a sweep that ran to its end, names the probes that it never 
   SweepResult sweep = two_scenarios();
   sweep.probes[1].count = 0;
   CHECK(text_of(sweep).ends_with(
-      "  probes  1 of 2 reached\n\nProbes that no run reached:\n  sometimes_b\n"));
+      "  probes  1 of 2 reached\n"
+      "  bound   fewer than 1 in 6,676 such runs fail (95 % confidence)\n"
+      "\nProbes that no run reached:\n  sometimes_b\n"));
 }
 
 TEST_CASE("reports: a sweep stopped at a violation, what broke stands last") {
@@ -160,16 +163,17 @@ TEST_CASE("reports: a sweep stopped at a violation, what broke stands last") {
   sweep.scenarios[1].runs = 8;
   sweep.scenarios[1].violations = 1;
   sweep.scenarios[1].first = violated();
+  sweep.failures = {{"always_ok_is_durable", "somewhere", {{1, 1, {7}}}, violated()}};
   sweep.scenarios.push_back({"c.json", "", 0, 0, 0, 0, {}});
   sweep.probes[1].count = 0;
   CHECK(text_of(sweep) ==
         "scenario          runs  verdict            digest\n"
-        "scenarios/a.json   999  passed so far      0000000000000001\n"
+        "scenarios/a.json   999  passed             0000000000000001\n"
         "b.json               8  VIOLATED in 1 run  0000000000000002\n"
         "c.json               0  not run\n"
         "\n"
         "VIOLATED: 1 of 1,007 runs, in 1 of 3 scenarios\n"
-        "  stopped  at the first violation; --keep-going plays the rest\n"
+        "  stopped  each scenario at its first violation; --keep-going plays the rest\n"
         "  seeds    0..9999\n"
         "  mistake  ok_before_quorum, switched on\n"
         "  time     1.60 s with 1 job\n"

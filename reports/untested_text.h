@@ -5,6 +5,7 @@
 #include <string>
 
 #include "reports/result.h"
+#include "reports/sweep_result.h"
 #include "reports/words.h"
 
 namespace quorate::reports {

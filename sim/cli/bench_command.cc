@@ -4,6 +4,7 @@
 #include <memory>
 
 #include "core/posix/posix_error.h"
+#include "sim/cli/commands.h"
 #include "sim/console/cli.h"
 #include "sim/console/print_result.h"
 #include "sim/real/bench.h"

@@ -1,6 +1,7 @@
 // quorate check FILE [--memory-mib N]
 #include <memory>
 
+#include "sim/cli/commands.h"
 #include "sim/console/cli.h"
 #include "sim/console/print_result.h"
 #include "sim/history/check_history.h"

@@ -34,7 +34,9 @@ Values values_of(const Argument& argument) {
   const bool is_scenario = argument.about.find("scenario") != std::string::npos;
   if (name == "--scenario" || (name == "FILE" && is_scenario)) return {Completes::scenarios, {}};
   const bool is_free = argument.value == "N" || name == "WORD" || name == "--seed" ||
-                       name == "--seeds" || name == "--for" || name == "--id";
+                       name == "--seeds" || name == "--for" || name == "--id" ||
+                       name == "--first-seed" || name == "--commit" || name == "--shard" ||
+                       name == "--need-probe";
   return {is_free ? Completes::nothing : Completes::files, {}};
 }
 

@@ -8,6 +8,7 @@
 #include "core/posix/posix_error.h"
 #include "core/protocol/facts.h"
 #include "reports/json_report.h"
+#include "sim/cli/commands.h"
 #include "sim/console/as_typed.h"
 #include "sim/console/cli.h"
 #include "sim/real/errors.h"

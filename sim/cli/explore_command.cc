@@ -3,6 +3,7 @@
 #include <memory>
 
 #include "reports/words.h"
+#include "sim/cli/commands.h"
 #include "sim/cli/scenario_arguments.h"
 #include "sim/console/cli.h"
 #include "sim/scenario/scenario_json.h"

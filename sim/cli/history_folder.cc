@@ -1,11 +1,8 @@
 #include "sim/cli/history_folder.h"
 
-#include <unistd.h>
-
 #include <algorithm>
 #include <filesystem>
 #include <optional>
-#include <system_error>
 
 #include "sim/console/out_file.h"
 
@@ -29,45 +26,28 @@ std::string name_of(const reports::SweepResult& result, const std::string& file)
   return name;
 }
 
-bool write_one(const std::string& path, const std::string& lines) {
-  try {
-    OutFile file(kOption, path);
-    file.text() << lines;
-    return file.close();
-  } catch (const BadInput& error) {  // the folder could be written to before
-    std::cerr << "quorate: " << error.what() << '\n';
-    return false;
-  }
-}
-
 }  // namespace
 
 HistoryFolder::HistoryFolder(const std::string& path) : path_(path) {
-  if (path_.empty()) return;
-  std::error_code error;
-  std::filesystem::create_directories(path_, error);
-  if (!error && !std::filesystem::is_directory(path_, error))
-    throw BadInput(std::string(kOption) + ": " + path_ + " is no folder");
-  if (error)
-    throw BadInput(std::string(kOption) + ": can't make the folder " + path_ + ": " +
-                   error.message());
-  if (::access(path_.c_str(), W_OK | X_OK) != 0)
-    throw BadInput(std::string(kOption) + ": can't write into the folder " + path_);
+  if (!path_.empty()) make_folder(kOption, path_);
 }
 
 bool HistoryFolder::write(reports::SweepResult& result) const {
   if (path_.empty()) return true;
   bool is_whole = true;
-  for (reports::SweptScenario& scenario : result.scenarios) {
-    if (!scenario.first) continue;
+  const auto write_one = [&](std::optional<reports::ReplayResult>& run) {
+    if (!run) return;
     const std::string name =
-        name_of(result, scenario.file) + "-" + std::to_string(scenario.first->seed) + ".jsonl";
+        name_of(result, run->scenario) + "-" + std::to_string(run->seed) + ".jsonl";
     const std::string path = (std::filesystem::path(path_) / name).string();
-    if (write_one(path, scenario.first->history_lines))
-      scenario.first->history = path;
+    if (write_file(kOption, path, run->history_lines))
+      run->history = path;
     else
       is_whole = false;
-  }
+  };
+  for (reports::SweptScenario& scenario : result.scenarios) write_one(scenario.first);
+  for (reports::Failure& failure : result.failures) write_one(failure.first);
+  for (reports::KeptFailure& kept : result.kept) write_one(kept.story);
   return is_whole;
 }
 

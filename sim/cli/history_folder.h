@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "reports/result.h"
+#include "reports/sweep_result.h"
 
 namespace quorate::cli {
 

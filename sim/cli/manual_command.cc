@@ -1,6 +1,7 @@
 // quorate manual man|bash|zsh
 #include <memory>
 
+#include "sim/cli/commands.h"
 #include "sim/cli/completion.h"
 #include "sim/cli/man_page.h"
 #include "sim/console/cli.h"

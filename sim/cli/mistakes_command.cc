@@ -6,6 +6,7 @@
 
 #include "reports/mistakes_text.h"
 #include "reports/words.h"
+#include "sim/cli/commands.h"
 #include "sim/cli/scenario_arguments.h"
 #include "sim/console/cli.h"
 #include "sim/console/print_result.h"

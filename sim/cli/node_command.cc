@@ -10,6 +10,7 @@
 #include "core/posix/monotonic_clock.h"
 #include "core/posix/posix_error.h"
 #include "core/posix/process.h"
+#include "sim/cli/commands.h"
 #include "sim/console/cli.h"
 #include "sim/real/cluster_file.h"
 #include "sim/real/fact_file.h"

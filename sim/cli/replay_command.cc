@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "core/posix/posix_error.h"
+#include "sim/cli/commands.h"
 #include "sim/cli/scenario_arguments.h"
 #include "sim/console/cli.h"
 #include "sim/console/out_file.h"

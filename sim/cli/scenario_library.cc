@@ -7,6 +7,7 @@
 #include "sim/console/bad_input.h"
 #include "sim/scenario/scenario_json.h"
 #include "sim/scenario/wording.h"
+#include "sim/sweep/failure_file.h"
 
 namespace quorate::cli {
 
@@ -41,6 +42,8 @@ std::string meant_by(const std::string& word) {
   return sim::reading::did_you_mean_one_of(stem, known);
 }
 
+bool is_name(const std::string& word) { return word.find_first_of("/.") == std::string::npos; }
+
 sim::Scenario read_named(const std::string& name) {
   sim::Scenario scenario =
       sim::read_scenario_file((find_folder() / (name + ".json")).string(), sim::probe_names());
@@ -73,20 +76,26 @@ std::vector<sim::Scenario> read_library() {
   return scenarios;
 }
 
+std::string scenario_path(const std::string& word) {
+  std::error_code none;
+  if (!is_name(word) || (fs::exists(word, none) && !is_folder(word))) return word;
+  const fs::path named = find_folder() / (word + ".json");
+  return fs::exists(named, none) ? named.string() : word;
+}
+
 sim::Scenario read_scenario(const std::string& word) {
   if (word == "-")
     throw sim::ScenarioError(
         "-: a scenario is read from a file, so that a run can be played again; save it first");
+  if (scenario_path(word) != word) return read_named(word);
   std::error_code none;
-  const fs::file_status status = fs::status(word, none);
-  const bool is_name = word.find_first_of("/.") == std::string::npos;
-  if (is_name && (!fs::exists(status) || fs::is_directory(status))) {
-    if (fs::exists(find_folder() / (word + ".json"), none)) return read_named(word);
-  }
-  if (status.type() == fs::file_type::not_found)
+  if (fs::status(word, none).type() == fs::file_type::not_found)
     throw sim::ScenarioError(word + ": there is no such file" +
-                             (is_name ? ", and no scenario of that name" : "") + meant_by(word) +
-                             (is_name ? " (`quorate scenarios` lists them)" : ""));
+                             (is_name(word) ? ", and no scenario of that name" : "") +
+                             meant_by(word) +
+                             (is_name(word) ? " (`quorate scenarios` lists them)" : ""));
+  if (const std::optional<std::string> shrunk = sim::shrunk_scenario_in(word))
+    return sim::read_scenario_text(*shrunk, word, sim::probe_names());
   return sim::read_scenario_file(word, sim::probe_names());
 }
 

@@ -21,7 +21,10 @@ std::vector<std::string> scenario_names();
 std::vector<sim::Scenario> read_library();
 
 // The scenario that a command line means by this word: that file or, where there is none, the one
-// of that name, whose `file` is the name. Throws ScenarioError, with names that are like it.
+// of that name, whose `file` is the name. A kept failure stands for its shrunk scenario. Throws
+// ScenarioError, with names that are like it.
 sim::Scenario read_scenario(const std::string& word);
+// The file that it is read from.
+std::string scenario_path(const std::string& word);
 
 }  // namespace quorate::cli

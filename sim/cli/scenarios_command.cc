@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <memory>
 
+#include "sim/cli/commands.h"
 #include "sim/cli/scenario_library.h"
 #include "sim/console/cli.h"
 #include "sim/console/print_result.h"

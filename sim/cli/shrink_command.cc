@@ -2,6 +2,7 @@
 #include <iostream>
 #include <memory>
 
+#include "sim/cli/commands.h"
 #include "sim/cli/scenario_arguments.h"
 #include "sim/console/cli.h"
 #include "sim/scenario/scenario_json.h"

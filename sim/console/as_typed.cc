@@ -16,7 +16,7 @@ std::string typed_program(kName);
 bool begins_command(std::string_view rest) {
   for (const std::string_view command :
        {" replay", " sweep", " shrink", " explore", " check", " demo", " mistakes", " bench",
-        " node", " stress", " scenarios", " manual", " --help"})
+        " node", " stress", " scenarios", " manual", " merge", " --help"})
     if (rest.starts_with(command)) return true;
   return false;
 }

@@ -1,15 +1,11 @@
-// What can be typed? The commands of quorate, each in a file of its own.
+// What all command lines share: exit codes, interrupts, common arguments, and the terminal.
 //
-// Each adds its subcommand and, when it was the one, runs and returns the exit code: 0 fine, 1 a
-// check was violated, 2 bad input, 3 a bug in quorate itself, 4 undecided (`check`, `replay
-// --real`), 130 interrupted. What the machine refuses (a folder, a port, room for the output) is of
-// the user's choice, and so bad input, too. With --json one JSON object goes to standard output and
-// nothing else does.
+// What the machine refuses (a folder, a port, room for the output) is of the user's choice, and so
+// bad input, too. With --json one JSON object goes to standard output and nothing else does.
 #pragma once
 
 #include <unistd.h>
 
-#include <CLI/CLI.hpp>
 #include <atomic>
 #include <cstdint>
 #include <functional>
@@ -27,31 +23,12 @@ inline constexpr int kViolated = 1;
 inline constexpr int kBadInput = 2;
 inline constexpr int kNotWritten = kBadInput;  // the output was not, and that has been said
 inline constexpr int kOurBug = 3;
-inline constexpr int kUndecided = 4;      // check, replay --real: nothing could be said
+inline constexpr int kUndecided = 4;      // check, replay --real, merge: nothing could be said
+inline constexpr int kProbesMissed = 5;   // --need-probes
 inline constexpr int kInterrupted = 130;  // as a shell says it of SIGINT
 
 // Runs the command when it was chosen.
 using Command = std::function<int()>;
-
-Command add_replay(CLI::App& app);
-Command add_shrink(CLI::App& app);
-Command add_explore(CLI::App& app);
-Command add_sweep(CLI::App& app);
-Command add_mistakes(CLI::App& app);
-Command add_bench(CLI::App& app);
-Command add_node(CLI::App& app);
-Command add_demo(CLI::App& app);
-Command add_stress(CLI::App& app);
-Command add_check(CLI::App& app);
-Command add_manual(CLI::App& app);
-Command add_scenarios(CLI::App& app);
-
-// ---- shared by the commands
-
-inline constexpr const char* kScenarioHelp =
-    "a scenario: a file, or a name that `quorate scenarios` lists";
-inline constexpr const char* kMistakeHelp =
-    "switch on a known mistake in the core (`quorate mistakes` lists them)";
 
 // Set by Ctrl-C and SIGTERM, for commands that look; they end all the others, as any process. A
 // second one ends the process at once, or is nothing more (and then a terminal that is closed is an

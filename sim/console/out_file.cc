@@ -86,10 +86,13 @@ OutFile::OutFile(const std::string& option, const std::string& path,
 }
 
 bool OutFile::close() {
-  if (is_standard_output()) return print(text_.str());
-  const int error = replace(path_, text_.str());
+  return is_standard_output() ? print(text_.str()) : write_file(option_, path_, text_.str());
+}
+
+bool write_file(const std::string& option, const std::string& path, const std::string& text) {
+  const int error = replace(path, text);
   if (error != 0)
-    std::cerr << "quorate: " << option_ << ": " << path_
+    std::cerr << "quorate: " << option << ": " << path
               << " could not be written whole: " << reason(error) << '\n';
   return error == 0;
 }
@@ -103,6 +106,15 @@ void check_is_svg(const std::string& path) {
                      ": a picture is written as SVG, which browsers show; "
                      "name it " +
                      path.substr(0, dot) + ".svg");
+}
+
+void make_folder(const std::string& option, const std::string& path) {
+  std::error_code error, none;
+  fs::create_directories(path, error);
+  if (!fs::is_directory(path, none))
+    throw BadInput(option + ": can't make the folder " + path + ": " + error.message());
+  if (::access(path.c_str(), W_OK | X_OK) != 0)
+    throw BadInput(option + ": can't write into the folder " + path);
 }
 
 }  // namespace quorate::cli

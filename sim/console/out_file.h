@@ -36,4 +36,10 @@ class OutFile {
 // For --picture. Throws BadInput if the name promises another format: no program would open it.
 void check_is_svg(const std::string& path);
 
+// Writes a file in the same way, at once. False: it could not be written, and that has been said.
+bool write_file(const std::string& option, const std::string& path, const std::string& text);
+
+// Makes the folder where there is none. Throws BadInput unless files can be written into it.
+void make_folder(const std::string& option, const std::string& path);
+
 }  // namespace quorate::cli

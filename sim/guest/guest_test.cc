@@ -185,7 +185,7 @@ TEST_CASE("guests: a replica that waits for all nodes learns how many were up") 
 TEST_CASE("guests: requests that are never answered make a sweep worthless, and it says so") {
   const reports::SweepResult result = swept(testing<Mistake::never_deletes>(), "long_partitions");
   CHECK(result.violations == 0);
-  CHECK(has(result.never_answered, "DEL was asked "));
+  CHECK(has(never_answered(result), "DEL was asked "));
 }
 
 TEST_CASE("guests: a failing run shrinks to the faults that matter, and still fails") {

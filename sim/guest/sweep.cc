@@ -55,7 +55,7 @@ std::string sweep_all(const Testing& testing, const Sweep& wanted) {
   const reports::SweepResult result = sim::sweep_replicas(testing, scenarios, options);
   for (const reports::SweptScenario& scenario : result.scenarios)
     if (scenario.first) return story_of(*scenario.first);
-  return result.never_answered;
+  return never_answered(result);
 }
 
 }  // namespace

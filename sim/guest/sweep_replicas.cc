@@ -94,7 +94,8 @@ class Tally {
       result_.probes.push_back({situation, count});
     if (result_.violations == 0) {
       result_.not_looked_at = not_looked_at(coverage_);
-      result_.never_answered = never_answered(coverage_);
+      for (const auto& [verb, one] : coverage_.requests)
+        result_.requests.push_back({verb, one.asked, one.answered});
     }
     return std::move(result_);
   }
@@ -162,14 +163,6 @@ std::vector<std::string> not_looked_at(const Coverage& coverage) {
     missing.push_back("whether all nodes come to the same state: no replica has a state()");
   if (coverage.faults == 0) missing.push_back("faults: none has struck");
   return missing;
-}
-
-std::string never_answered(const Coverage& coverage) {
-  constexpr std::uint64_t kOften = 20;
-  for (const auto& [verb, requests] : coverage.requests)
-    if (requests.asked >= kOften && requests.answered == 0)
-      return verb + " was asked " + reports::grouped(requests.asked) + " times and never answered";
-  return {};
 }
 
 }  // namespace quorate::sim

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "reports/result.h"
+#include "reports/sweep_result.h"
 #include "sim/guest/coverage.h"
 #include "sim/spec/scenario.h"
 
@@ -35,8 +35,5 @@ reports::SweepResult sweep_replicas(const Testing& testing, const std::vector<Sc
 
 // What these runs have not looked at, a sentence each.
 std::vector<std::string> not_looked_at(const Coverage& coverage);
-// Requests that were asked often and never answered: the kind that makes a sweep worthless. Empty:
-// there are none.
-std::string never_answered(const Coverage& coverage);
 
 }  // namespace quorate::sim

@@ -2,6 +2,7 @@
 // quorate.
 #include <quorate/test.h>
 
+#include <CLI/CLI.hpp>
 #include <csignal>
 #include <exception>
 #include <iostream>
@@ -98,7 +99,7 @@ int run_sweep(const Program& program, const SweepArguments& arguments) {
     reports::write_junit(junit->text(), result);
     is_written = junit->close() && is_written;
   }
-  const bool is_violated = result.violations > 0 || !result.never_answered.empty();
+  const bool is_violated = result.violations > 0 || !never_answered(result).empty();
   return cli::exit_code(cli::verdict_of(is_violated, result.interrupted), is_written);
 }
 

@@ -137,13 +137,13 @@ class Builder : public nlohmann::json_sax<nlohmann::json> {
   bool complete_ = false;
 };
 
-JsonValue parsed(std::string_view text, const Source& source) {
+JsonValue parsed(std::string_view text, const Source& source, std::size_t largest = kLargestText) {
   // Some editors begin a file so, and lines of several files may have been put together.
   if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
-  if (text.size() > kLargestText)
+  if (text.size() > largest)
     complain_about_syntax(
         source, text,
-        {0, "the text is larger than " + std::to_string(kLargestText) + " bytes, the limit"});
+        {0, "the text is larger than " + std::to_string(largest) + " bytes, the limit"});
   if (const auto fault = unreadable_bytes(text)) complain_about_syntax(source, text, *fault);
   Builder builder(text, source);
   nlohmann::json::sax_parse(text.begin(), text.end(), &builder);  // throws, or has read all of it
@@ -193,8 +193,8 @@ std::string in_lines(const JsonValue& value, std::size_t indent, const std::stri
 
 std::string json_text(const JsonValue& value) { return in_lines(value, 0, "") + '\n'; }
 
-JsonValue parse_json(std::string_view text, const std::string& name) {
-  return parsed(text, {name});
+JsonValue parse_json(std::string_view text, const std::string& name, std::size_t largest) {
+  return parsed(text, {name}, largest);
 }
 
 JsonValue parse_json_line(std::string_view text, const std::string& name, std::size_t line) {
@@ -216,13 +216,16 @@ std::ifstream open_file(const std::string& path) {
   return file;
 }
 
-std::string bytes_of_json_file(const std::string& path) {
+std::string bytes_of_json_file(const std::string& path, std::size_t largest) {
   std::ifstream file = open_file(path);
   // Read to the end instead of asking for the size, so that a pipe can be read too.
-  std::string bytes(kLargestText + 1, '\0');
-  file.read(bytes.data(), static_cast<std::streamsize>(bytes.size()));
+  std::string bytes;
+  for (char part[1 << 16]; file && bytes.size() <= largest;) {
+    file.read(part, sizeof part);
+    bytes.append(part, static_cast<std::size_t>(file.gcount()));
+  }
   if (file.bad()) throw ScenarioError(path + ": can't be read to its end");
-  bytes.resize(static_cast<std::size_t>(file.gcount()));
+  if (bytes.size() > largest) bytes.resize(largest + 1);
   return bytes;
 }
 

@@ -22,7 +22,8 @@ inline constexpr std::size_t kDeepestNesting = 16;  // lists and objects, the ou
 
 // Throws ScenarioError "name: place: cause"; the place is a line and a column for what is no JSON,
 // and a JSON pointer for a key given twice and for nesting that is too deep.
-JsonValue parse_json(std::string_view text, const std::string& name);
+JsonValue parse_json(std::string_view text, const std::string& name,
+                     std::size_t largest = kLargestText);
 
 // The same for one line of a file of such: the place is "line 7, column 3", or "line 7: " and a
 // pointer. Requires line > 0.
@@ -34,6 +35,6 @@ std::string json_text(const JsonValue& value);
 // Both throw ScenarioError "path: cause".
 std::ifstream open_file(const std::string& path);
 // The file's bytes, or one more than may be read.
-std::string bytes_of_json_file(const std::string& path);
+std::string bytes_of_json_file(const std::string& path, std::size_t largest = kLargestText);
 
 }  // namespace quorate::sim::reading

@@ -31,11 +31,12 @@ constexpr std::array kFloors{
     Floor{"sim/check/", 10},     // who judges
     Floor{"sim/mistakes/", 10},  // the core with one decision wrong
     Floor{"sim/scenario/", 11},  // what is played
-    Floor{"sim/search/", 12},    // run, sweep, bench
+    Floor{"sim/search/", 12},    // run, shrink, explore, bench
     Floor{"sim/history/", 12},   // stored histories
     Floor{"sim/console/", 13},   // what command lines share
+    Floor{"sim/sweep/", 14},     // many seeds, on many machines
     Floor{"sim/real/", 14},      // clusters of real processes
-    Floor{"sim/guest/", 14},     // replicas of others under test
+    Floor{"sim/guest/", 15},     // replicas of others under test
     Floor{"sim/cli/", 15},       // the executable
 };
 

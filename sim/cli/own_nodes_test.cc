@@ -1,4 +1,4 @@
-#include "sim/search/sweep.h"
+#include "sim/cli/own_nodes.h"
 
 #include <doctest/doctest.h>
 
@@ -9,11 +9,14 @@
 #include "sim/mistakes/mistakes.h"
 #include "sim/scenario/general_swarm.h"
 #include "sim/search/run.h"
+#include "sim/sweep/story.h"
+#include "sim/sweep/sweep.h"
+
+namespace own_nodes_test {
 
 using namespace quorate;
 using namespace quorate::sim;
 
-namespace sweep_test {
 namespace {
 
 const Rules& mistake(std::string_view name) { return *find_mistake(name)->rules; }
@@ -30,12 +33,11 @@ class Swept {
  public:
   explicit Swept(const Scenario& scenario) : Swept(std::vector<Scenario>{scenario}) {}
   explicit Swept(std::vector<Scenario> scenarios) : scenarios_(std::move(scenarios)) {
-    options_.rules = &sound_rules();
     options_.wall_us = [] { return 0; };
   }
   Swept& seeds(std::uint64_t first, std::uint64_t last) {
-    options_.first_seed = first;
-    options_.last_seed = last;
+    options_.plan.first_seed = first;
+    options_.plan.last_seed = last;
     return *this;
   }
   Swept& jobs(int count) {
@@ -47,13 +49,17 @@ class Swept {
     return *this;
   }
   Swept& with(std::string_view name) {
-    options_.rules = &mistake(name);
-    options_.mistake = name;
+    rules_ = &mistake(name);
+    mistake_ = name;
+    return *this;
+  }
+  Swept& with(const Rules& rules) {
+    rules_ = &rules;
     return *this;
   }
   // For so many microseconds of a clock that goes on by one whenever it is looked at.
   Swept& for_us(std::int64_t us) {
-    options_.lasts_us = us;
+    options_.plan.lasts_us = us;
     options_.wall_us = [this] { return clock_++; };
     return *this;
   }
@@ -61,16 +67,21 @@ class Swept {
   Swept& interrupted_after(std::uint64_t runs) {
     interrupted_ = runs == 0;
     options_.interrupted = &interrupted_;
-    options_.progress = [this, runs](std::uint64_t done, std::uint64_t) {
+    options_.progress = [this, runs](std::uint64_t done, std::uint64_t, std::uint64_t) {
       if (done >= runs) interrupted_ = true;
     };
     return *this;
   }
   SweepOptions& options() { return options_; }
-  reports::SweepResult go() { return sweep(scenarios_, options_); }
+  reports::SweepResult go() {
+    cli::OwnNodes nodes(*rules_, mistake_, false);
+    return sweep(nodes, scenarios_, options_);
+  }
 
  private:
   std::vector<Scenario> scenarios_;
+  const Rules* rules_ = &sound_rules();
+  std::string mistake_;
   SweepOptions options_;
   std::atomic<bool> interrupted_{false};
   std::atomic<std::int64_t> clock_{0};
@@ -120,13 +131,11 @@ TEST_CASE("sweep: a hundred seeds, are a hundred runs, and all are sound") {
 
 TEST_CASE("sweep: a run that breaks only behind others, is told as what it is") {
   const WrongOnce rules;
-  Swept swept(five());
-  swept.options().rules = &rules;
-  const reports::SweepResult result = swept.seeds(0, 999).go();
+  const reports::SweepResult result = Swept(five()).with(rules).seeds(0, 999).go();
   REQUIRE((result.violations == 1 && result.scenarios[0].first));
   const reports::ReplayResult& first = *result.scenarios[0].first;
   REQUIRE(first.violations.size() == 1);
-  CHECK(first.violations[0].sentence.find("has leaked into it") != std::string::npos);
+  CHECK(first.violations[0].sentence.ends_with(kNotAlone));
   CHECK(first.repro.empty());
 }
 
@@ -179,7 +188,7 @@ TEST_CASE("sweep: what breaks, is reported with its least seed, whatever the job
     for (const int jobs : {1, 2, 5}) {
       const reports::SweepResult result =
           Swept(general_swarm()).seeds(0, 999).with(name).jobs(jobs).go();
-      CHECK((result.stopped_early && result.violations >= 1 && result.runs < 1000));
+      CHECK((result.stopped_early && result.violations == 1 && result.runs == least + 1));
       REQUIRE(result.scenarios[0].first);
       CHECK_MESSAGE(result.scenarios[0].first->seed == least, name, ", jobs ", jobs);
     }
@@ -230,6 +239,14 @@ TEST_CASE("sweep: of several scenarios, each has its own figures and its own fir
   CHECK(result.scenarios[1].first->scenario == "six.json");
 }
 
+TEST_CASE("sweep: a violation ends its own scenario, and the others are played to their end") {
+  Scenario broken = five();
+  broken.expect.ok = Range{6, 6};
+  const reports::SweepResult result = Swept({broken, five(), broken}).seeds(0, 99).jobs(2).go();
+  CHECK((result.stopped_early && result.violations == 2));
+  CHECK((result.scenarios[0].runs == 1 && result.scenarios[1].runs == 100));
+}
+
 // ---- the end
 
 TEST_CASE("sweep: interrupted, has the verdict so far") {
@@ -273,8 +290,9 @@ TEST_CASE("sweep: for a time, stops at a violation all the same") {
 TEST_CASE("sweep: its progress, only ever grows, and ends at all runs") {
   std::uint64_t last = 0;
   Swept swept(five());
-  swept.seeds(0, 499).options().progress = [&](std::uint64_t runs, std::uint64_t violations) {
-    CHECK((runs > last && violations == 0));
+  swept.seeds(0, 499).options().progress = [&](std::uint64_t runs, std::uint64_t total,
+                                               std::uint64_t violations) {
+    CHECK((runs > last && total == 500 && violations == 0));
     last = runs;
   };
   swept.go();
@@ -287,7 +305,7 @@ TEST_CASE("sweep: of nothing, is nothing") {
 }
 
 TEST_CASE("sweep: of the widest range and many files, plays something") {
-  for (const std::size_t files : {64u, 65u, 100u}) {  // 64 times 2^58 blocks are 2^64
+  for (const std::size_t files : {64u, 65u, 100u}) {  // more runs than 2^64
     const std::vector<Scenario> many(files, five());
     const reports::SweepResult result =
         Swept(many).seeds(0, UINT64_MAX - 1).interrupted_after(100).go();
@@ -295,4 +313,4 @@ TEST_CASE("sweep: of the widest range and many files, plays something") {
   }
 }
 
-}  // namespace sweep_test
+}  // namespace own_nodes_test

@@ -1,0 +1,37 @@
+#include "reports/failure_text.h"
+
+#include "reports/utf8.h"
+#include "reports/words.h"
+
+namespace quorate::reports {
+
+std::string seeds_text(const BrokenSeeds& broken, std::size_t most) {
+  const std::vector<std::uint64_t>& seeds = broken.seeds;
+  std::string text;
+  std::size_t next = 0;
+  for (std::size_t words = 0; words < most && next < seeds.size(); ++words) {
+    const std::size_t first = next++;
+    while (next < seeds.size() && seeds[next] == seeds[next - 1] + 1) ++next;
+    text += (first == 0 ? "" : " ") + std::to_string(seeds[first]);
+    if (next - first > 1) text += ".." + std::to_string(seeds[next - 1]);
+  }
+  return next < broken.runs ? text + " and " + grouped(broken.runs - next) + " more" : text;
+}
+
+std::string missing_shards_text(const Shards& shards) {
+  std::string list;
+  for (const std::uint64_t shard : shards.missing)
+    list += (list.empty() ? "" : ",") + std::to_string(shard);
+  if (list.empty()) return list;
+  return (shards.missing.size() == 1 ? "shard " : "shards ") + list + " of " +
+         std::to_string(shards.count) + " did not finish";
+}
+
+std::string missed_probes_text(const SweepResult& sweep) {
+  std::string text;
+  for (const std::string& name : missed_probes(sweep))
+    text += (text.empty() ? "no run reached " : ", ") + printable(name);
+  return text;
+}
+
+}  // namespace quorate::reports

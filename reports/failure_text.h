@@ -1,0 +1,20 @@
+// What went wrong in a sweep, in the words that its text, JUnit and SARIF reports share.
+#pragma once
+
+#include <cstddef>
+#include <string>
+
+#include "reports/sweep_result.h"
+
+namespace quorate::reports {
+
+// "3 7 10..14 and 20 more": at most `most` seeds and ranges.
+std::string seeds_text(const BrokenSeeds& broken, std::size_t most = BrokenSeeds::kMostListed);
+
+// "shards 3,7 of 16 did not finish"; the list is as sbatch --array takes it. Empty if all did.
+std::string missing_shards_text(const Shards& shards);
+
+// "no run reached sometimes_a, sometimes_b". Empty if all needed probes were reached.
+std::string missed_probes_text(const SweepResult& sweep);
+
+}  // namespace quorate::reports

@@ -1,0 +1,111 @@
+#include "reports/sarif_report.h"
+
+#include <cctype>
+#include <map>
+#include <string>
+
+#include "reports/failure_text.h"
+#include "reports/json_put.h"
+#include "reports/source_line.h"
+#include "reports/utf8.h"
+#include "reports/words.h"
+
+namespace quorate::reports {
+namespace {
+
+std::string uri_of(const std::string& path) {
+  constexpr std::string_view kDigits = "0123456789ABCDEF";
+  std::string uri = path.starts_with('/') ? "file://" : "";
+  for (const char c : path) {
+    const auto byte = static_cast<unsigned char>(c);
+    if (std::isalnum(byte) != 0 || std::string_view("/-._~").find(c) != std::string_view::npos)
+      uri += c;
+    else
+      uri += {'%', kDigits[byte >> 4], kDigits[byte & 15]};
+  }
+  return uri;
+}
+
+// In a message, brackets would make a link and braces a placeholder.
+Json sarif_message(const std::string& text) {
+  std::string plain;
+  for (const char c : text) {
+    if (c == '[' || c == ']') plain += '\\';
+    if (c == '{' || c == '}') plain += c;
+    plain += c;
+  }
+  return {{"text", plain}};
+}
+
+class SarifRun {
+ public:
+  explicit SarifRun(const SweepResult& sweep) : sweep_(sweep) {
+    for (const Failure& failure : sweep.failures) {
+      const BrokenSeeds& first = failure.broken.front();
+      const SweptScenario& scenario = sweep.scenarios[first.scenario];
+      add(failure.check, failure.place, failure.first, scenario.path,
+          counted(runs_of(failure), "run") + " failed this way. Seeds of " + scenario.file + ": " +
+              seeds_text(first, 10));
+    }
+    for (const KeptFailure& kept : sweep.kept)
+      if (kept.story && failure_of(kept, sweep) == nullptr)
+        add(kept.check, kept.place, kept.story, kept.file, "Kept in " + kept.file);
+  }
+
+  Json json() const {
+    Json run;
+    Json& driver = run["tool"]["driver"];
+    driver["name"] = "quorate";
+    driver["rules"] = Json::array();
+    for (const auto& [check, about] : rules_)
+      driver["rules"].push_back({{"id", check}, {"shortDescription", sarif_message(about)}});
+    run["invocations"].push_back(invocation());
+    run["results"] = results_;
+    return run;
+  }
+
+ private:
+  void add(const std::string& check, const std::string& place,
+           const std::optional<ReplayResult>& story, const std::string& file,
+           const std::string& runs) {
+    const Violation* violation =
+        story && !story->violations.empty() ? &story->violations.front() : nullptr;
+    const bool has_clause = violation != nullptr && !violation->clause_says.empty();
+    rules_.emplace(check, has_clause ? violation->clause + ": " + violation->clause_says : check);
+    std::string text =
+        printable(violation != nullptr ? violation->sentence : place) + ".\n" + printable(runs);
+    if (story && !story->repro.empty()) text += "\nTo see it again: " + printable(story->repro);
+
+    const SourceLine source = source_line_in(place).value_or(SourceLine{file, 1});
+    Json result{{"ruleId", check}, {"level", "error"}, {"message", sarif_message(text)}};
+    Json& location = result["locations"][0]["physicalLocation"];
+    location["artifactLocation"]["uri"] = uri_of(source.file);
+    location["region"]["startLine"] = source.line;
+    // Under the one name that GitHub reads.
+    result["partialFingerprints"]["primaryLocationLineHash"] = failure_id(check, place);
+    results_.push_back(std::move(result));
+  }
+
+  Json invocation() const {
+    Json notes = Json::array();
+    const std::string interrupted = sweep_.interrupted ? "the sweep was interrupted" : "";
+    for (const std::string& note : {missing_shards_text(sweep_.shards), interrupted,
+                                    never_answered(sweep_), missed_probes_text(sweep_)})
+      if (!note.empty()) notes.push_back({{"level", "error"}, {"message", sarif_message(note)}});
+    return {{"executionSuccessful", notes.empty()}, {"toolExecutionNotifications", notes}};
+  }
+
+  const SweepResult& sweep_;
+  std::map<std::string, std::string> rules_;
+  Json results_ = Json::array();
+};
+
+}  // namespace
+
+void write_sarif(std::ostream& out, const SweepResult& sweep) {
+  put(out, Json{{"$schema", "https://json.schemastore.org/sarif-2.1.0.json"},
+                {"version", "2.1.0"},
+                {"runs", Json::array({SarifRun(sweep).json()})}});
+}
+
+}  // namespace quorate::reports

@@ -1,0 +1,19 @@
+// The line of C or C++ that a message names, as failed assertions and sanitizers do.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace quorate::reports {
+
+struct SourceLine {
+  std::string file;
+  std::uint32_t line = 0;  // from 1
+};
+
+// The first "path/name.cc:17" in the text.
+std::optional<SourceLine> source_line_in(std::string_view text);
+
+}  // namespace quorate::reports

@@ -1,0 +1,100 @@
+// Failures, shards and coverage, as text, JUnit and SARIF show them.
+#include <doctest/doctest.h>
+
+#include <nlohmann/json.hpp>
+#include <sstream>
+
+#include "reports/failure_text.h"
+#include "reports/junit_report.h"
+#include "reports/sarif_report.h"
+#include "reports/text_report.h"
+
+namespace quorate::reports::sweep_reports_test {
+
+SweepResult clean() {
+  SweepResult sweep;
+  sweep.runs = 1000;
+  sweep.scenarios = {{"a", "", 1000, 0, 0, 0, {}, {}, "my scenarios/a#1.json"}};
+  return sweep;
+}
+
+SweepResult broken() {
+  SweepResult sweep = clean();
+  sweep.violations = sweep.scenarios[0].violations = 5;
+  sweep.failures = {{"always_a", "[click](here) {0}", {{0, 4, {3, 7, 8, 9}}}},
+                    {"invariant", "src/log.cc:17", {{0, 1, {5}}}}};
+  return sweep;
+}
+
+bool text_has(const SweepResult& sweep, const char* part) {
+  std::ostringstream out;
+  write_text(out, sweep);
+  return out.str().find(part) != std::string::npos;
+}
+
+bool junit_has(const SweepResult& sweep, const char* part,
+               JunitDialect dialect = JunitDialect::common) {
+  std::ostringstream out;
+  write_junit(out, sweep, dialect);
+  return out.str().find(part) != std::string::npos;
+}
+
+nlohmann::json sarif_run(const SweepResult& sweep) {
+  std::ostringstream out;
+  write_sarif(out, sweep);
+  return nlohmann::json::parse(out.str())["runs"][0];
+}
+
+TEST_CASE("reports: broken seeds are listed by check and place") {
+  CHECK(text_has(broken(), "    a: 3 7..9\n\n  invariant, 1 run\n  src/log.cc:17\n    a: 5\n"));
+  CHECK(junit_has(broken(), "  seeds 3 7..9\n\ninvariant, 1 run: src/log.cc:17\n  seeds 5\n"));
+  CHECK(seeds_text({0, 2000, {1, 2, 5, 9}}, 2) == "1..2 5 and 1,997 more");
+}
+
+TEST_CASE("reports: a JUnit case names its file, unless the reader is strict") {
+  CHECK(junit_has(clean(), " file=\"my scenarios/a#1.json\""));
+  CHECK_FALSE(junit_has(clean(), " file=", JunitDialect::strict));
+}
+
+TEST_CASE("reports: SARIF locates a failure at its line of code, or else at its scenario") {
+  const nlohmann::json results = sarif_run(broken())["results"];
+  REQUIRE(results.size() == 2);
+  const auto location = [&](std::size_t i) {
+    return results[i]["locations"][0]["physicalLocation"];
+  };
+  CHECK(location(0)["artifactLocation"]["uri"] == "my%20scenarios/a%231.json");
+  CHECK(location(1)["artifactLocation"]["uri"] == "src/log.cc");
+  CHECK(location(1)["region"]["startLine"] == 17);
+  CHECK(results[0]["message"]["text"].get<std::string>().starts_with(R"(\[click\](here) {{0}})"));
+}
+
+TEST_CASE("reports: none of them passes a sweep with missing shards") {
+  SweepResult sweep = clean();
+  CHECK(sarif_run(sweep)["invocations"][0]["executionSuccessful"] == true);
+  sweep.shards = {4, {1, 3}, {2, 4}};
+  CHECK(sarif_run(sweep)["invocations"][0]["executionSuccessful"] == false);
+  CHECK(junit_has(sweep, "<error message=\"shards 2,4 of 4 did not finish\"/>"));
+  CHECK(text_has(sweep, "\nINCONCLUSIVE: 1,000 runs"));
+}
+
+TEST_CASE("reports: the bound on the failure rate rests on the judged runs of swarms") {
+  SweepResult sweep = clean();
+  CHECK(*failure_rate_bound(sweep) == doctest::Approx(0.0029912));
+  sweep.scenarios.push_back({"swarm", "", 2, 0, 0, 0, {}, {}, "", 0, true});
+  sweep.not_judged = 1;
+  CHECK(*failure_rate_bound(sweep) == doctest::Approx(0.95));
+  CHECK_FALSE(failure_rate_bound(broken()));
+}
+
+TEST_CASE("reports: pairs of faults that never met are named") {
+  SweepResult sweep = clean();
+  sweep.fault_pairs = {{"crash", "cut", 3}, {"crash", "pause", 0}};
+  CHECK(text_has(sweep, "1 of 2 pairs of kinds met"));
+  CHECK(text_has(sweep, "Faults that met in no run:\n  crash+pause\n"));
+}
+
+TEST_CASE("reports: the id of a failure is a plain file name, and the same in every release") {
+  CHECK(failure_id("../x", "a") == "___x-8601ec8c");
+}
+
+}  // namespace quorate::reports::sweep_reports_test

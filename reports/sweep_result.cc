@@ -1,0 +1,112 @@
+#include "reports/sweep_result.h"
+
+#include <algorithm>
+#include <cctype>
+#include <cmath>
+
+#include "reports/words.h"
+
+namespace quorate::reports {
+
+SweepVerdict verdict_of(const SweepResult& sweep) {
+  const auto fails = [](const KeptFailure& kept) { return kept.story.has_value(); };
+  if (sweep.violations > 0 || std::any_of(sweep.kept.begin(), sweep.kept.end(), fails))
+    return SweepVerdict::violated;
+  if (!sweep.shards.missing.empty()) return SweepVerdict::incomplete;
+  if (sweep.interrupted) return SweepVerdict::interrupted;
+  if (!never_answered(sweep).empty()) return SweepVerdict::worthless;
+  return missed_probes(sweep).empty() ? SweepVerdict::passed : SweepVerdict::probes_missed;
+}
+
+std::string_view to_text(SweepVerdict verdict) {
+  switch (verdict) {
+    case SweepVerdict::violated: return "violated";
+    case SweepVerdict::incomplete: return "incomplete";
+    case SweepVerdict::interrupted: return "interrupted";
+    case SweepVerdict::worthless: return "worthless";
+    case SweepVerdict::probes_missed: return "probes_missed";
+    case SweepVerdict::passed: return "passed";
+  }
+  return "?";
+}
+
+KeptState state_of(const KeptFailure& kept, const SweepResult& sweep) {
+  if (kept.is_new) return KeptState::is_new;
+  if (kept.story || failure_of(kept, sweep) != nullptr)
+    return kept.was_mended ? KeptState::failing_again : KeptState::still_failing;
+  if (!kept.is_played) return KeptState::not_played;
+  return kept.was_mended ? KeptState::still_mended : KeptState::mended;
+}
+
+std::string_view to_text(KeptState state) {
+  switch (state) {
+    case KeptState::is_new: return "new";
+    case KeptState::still_failing: return "still_failing";
+    case KeptState::failing_again: return "failing_again";
+    case KeptState::mended: return "mended";
+    case KeptState::still_mended: return "still_mended";
+    case KeptState::not_played: return "not_played";
+  }
+  return "?";
+}
+
+const Failure* failure_of(const KeptFailure& kept, const SweepResult& sweep) {
+  for (const Failure& failure : sweep.failures)
+    if (failure.check == kept.check && failure.place == kept.place) return &failure;
+  return nullptr;
+}
+
+const KeptFailure* kept_of(const Failure& failure, const SweepResult& sweep) {
+  for (const KeptFailure& kept : sweep.kept)
+    if (failure.check == kept.check && failure.place == kept.place) return &kept;
+  return nullptr;
+}
+
+std::uint64_t runs_of(const Failure& failure) {
+  std::uint64_t runs = 0;
+  for (const BrokenSeeds& broken : failure.broken) runs += broken.runs;
+  return runs;
+}
+
+std::uint64_t fingerprint_of(std::string_view text) {
+  std::uint64_t hash = 0xCBF29CE484222325u;
+  for (const char c : text) hash = (hash ^ static_cast<unsigned char>(c)) * 0x100000001B3u;
+  return hash;
+}
+
+std::string failure_id(const std::string& check, const std::string& place) {
+  std::string name = check.substr(0, 100);
+  std::replace_if(
+      name.begin(), name.end(), [](unsigned char c) { return std::isalnum(c) == 0; }, '_');
+  return name + '-' + hex16(fingerprint_of(place)).substr(8);
+}
+
+std::vector<std::string> missed_probes(const SweepResult& sweep) {
+  std::vector<std::string> missed = sweep.needed_probes;
+  for (const Probe& probe : sweep.probes)
+    if (probe.count > 0) std::erase(missed, probe.name);
+  return missed;
+}
+
+std::string never_answered(const SweepResult& sweep) {
+  constexpr std::uint64_t kOften = 20;
+  if (sweep.violations > 0) return {};
+  for (const RequestCount& count : sweep.requests)
+    if (count.asked >= kOften && count.answered == 0)
+      return count.verb + " was asked " + grouped(count.asked) + " times and never answered";
+  return {};
+}
+
+std::optional<double> failure_rate_bound(const SweepResult& sweep) {
+  const SweepVerdict verdict = verdict_of(sweep);
+  if (verdict == SweepVerdict::violated || verdict == SweepVerdict::worthless) return {};
+  std::uint64_t runs = 0;
+  for (const SweptScenario& scenario : sweep.scenarios)
+    if (scenario.is_swarm) runs += scenario.runs;
+  if (runs == 0) runs = sweep.runs;
+  if (runs <= sweep.not_judged) return {};
+  // Solves (1 - rate)^runs = 0.05; about 3 / runs.
+  return -std::expm1(std::log(0.05) / static_cast<double>(runs - sweep.not_judged));
+}
+
+}  // namespace quorate::reports

@@ -1,0 +1,156 @@
+// The result of a sweep, or of several shards merged: plain data, and what follows from it.
+//
+// Nothing that can be derived is stored, so a merged result needs no more than sums and unions to
+// equal the result of a single sweep.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "reports/result.h"
+
+namespace quorate::reports {
+
+struct SweptScenario {
+  std::string file;  // as it was named on the command line
+  std::string about;
+  std::uint64_t runs = 0;
+  std::uint64_t violations = 0;       // runs with at least one
+  std::uint64_t digest = 0;           // over all its runs, whatever their order
+  double seconds = 0;                 // processor time of its runs
+  std::optional<ReplayResult> first;  // the story of its lowest broken seed
+  // Faults of the scenario that in no run struck before the last client was done.
+  std::vector<std::string> idle_faults = {};
+  std::string path = {};          // of its file; relative if that is below the working directory
+  std::uint64_t fingerprint = 0;  // of its contents
+  bool is_swarm = false;          // it draws its faults from the seed
+};
+
+// The runs of one scenario that failed in the same way.
+struct BrokenSeeds {
+  static constexpr std::size_t kMostListed = 10'000;
+
+  std::size_t scenario = 0;  // an index into SweepResult::scenarios
+  std::uint64_t runs = 0;
+  std::vector<std::uint64_t> seeds = {};  // ascending; the lowest kMostListed
+};
+
+// The run of a failure that had the fewest events.
+struct QuickestRun {
+  std::uint64_t events = 0;
+  std::size_t scenario = 0;
+  std::uint64_t seed = 0;
+  friend auto operator<=>(const QuickestRun&, const QuickestRun&) = default;
+};
+
+// All runs that broke the same check at the same place.
+struct Failure {
+  std::string check;
+  // "src/log.cc:17" where the violation names a line of code; else its sentence without the parts
+  // that vary from run to run.
+  std::string place;
+  std::vector<BrokenSeeds> broken = {};    // in the order of the scenarios; never empty
+  std::optional<ReplayResult> first = {};  // the story of the first seed in `broken`
+  QuickestRun quickest = {};
+  std::string shrunk = {};  // the quickest run as the text of a minimal scenario; may be empty
+};
+
+// A file of the failure folder.
+struct KeptFailure {
+  std::string file;
+  std::string check;
+  std::string place;
+  std::string commit;  // at which it was found
+  bool is_new = false;
+  bool was_mended = false;  // before this sweep
+  bool is_played = false;
+  std::optional<ReplayResult> story = {};  // if it was played and failed
+};
+
+// In how many runs two kinds of fault both struck while clients were at work.
+struct FaultPair {
+  std::string one;
+  std::string other;
+  std::uint64_t runs = 0;
+};
+
+// The requests to replicas under test that begin with one word.
+struct RequestCount {
+  std::string verb;
+  std::uint64_t asked = 0;
+  std::uint64_t answered = 0;
+};
+
+// Shards are numbered from 1. A sweep that was not split is shard 1 of 1.
+struct Shards {
+  std::uint64_t count = 1;
+  std::vector<std::uint64_t> included = {1};  // their runs are in this result; ascending
+  std::vector<std::uint64_t> missing = {};    // after a merge: absent or interrupted; ascending
+};
+
+struct SweepResult {
+  std::uint64_t first_seed = 0;
+  std::uint64_t last_seed = 0;  // the last one asked for; with --for, or interrupted, reached
+  std::string mistake;
+  int jobs = 1;
+  bool interrupted = false;    // Ctrl-C: the verdict so far
+  bool stopped_early = false;  // a scenario ended at its first violation
+  std::uint64_t runs = 0;
+  std::uint64_t violations = 0;
+  std::uint64_t not_judged = 0;  // runs of which one check could say nothing
+  std::uint64_t digest = 0;
+  double seconds = 0;  // by the wall clock; of several shards, the sum
+  std::vector<SweptScenario> scenarios;
+  std::vector<Probe> probes;               // those with count 0 were never reached
+  std::vector<std::string> needed_probes;  // the sweep does not pass without them
+  std::vector<FaultPair> fault_pairs;      // all that could meet, sorted
+  std::vector<Failure> failures;           // sorted by check and place
+  std::vector<KeptFailure> kept;           // sorted by file
+  std::string program;                     // whose nodes were swept
+  std::string commit;                      // empty: unknown
+  std::string plan;                        // the seeds that were asked for, in words
+  Shards shards;
+  UnshownMistake unshown;  // as in a replay
+  // Of replicas under test only.
+  std::vector<std::string> not_looked_at;  // by any run, a sentence each
+  std::vector<RequestCount> requests;      // sorted
+};
+
+// The first of these that applies.
+enum class SweepVerdict { violated, incomplete, interrupted, worthless, probes_missed, passed };
+SweepVerdict verdict_of(const SweepResult& sweep);
+std::string_view to_text(SweepVerdict verdict);
+
+// How a kept failure has changed since the sweep before.
+enum class KeptState { is_new, still_failing, failing_again, mended, still_mended, not_played };
+KeptState state_of(const KeptFailure& kept, const SweepResult& sweep);
+std::string_view to_text(KeptState state);
+inline bool is_failing(KeptState state) { return state <= KeptState::failing_again; }
+
+// The counterpart with the same check and place, or null.
+const Failure* failure_of(const KeptFailure& kept, const SweepResult& sweep);
+const KeptFailure* kept_of(const Failure& failure, const SweepResult& sweep);
+
+std::uint64_t runs_of(const Failure& failure);
+
+// FNV-1a: the same on every machine and in every release.
+std::uint64_t fingerprint_of(std::string_view text);
+// "always_logs_match-5f3a09c1": names a failure from one sweep to the next. Safe as a file name.
+std::string failure_id(const std::string& check, const std::string& place);
+
+// The needed probes that no run reached.
+std::vector<std::string> missed_probes(const SweepResult& sweep);
+
+// A sentence on a request that was often asked and never answered, which makes a clean sweep
+// worthless. Empty if there is none.
+std::string never_answered(const SweepResult& sweep);
+
+// The greatest failure rate at which this many clean runs still have a chance of 5 %. Where there
+// are swarms only their runs count. Nothing after a violation.
+std::optional<double> failure_rate_bound(const SweepResult& sweep);
+
+}  // namespace quorate::reports

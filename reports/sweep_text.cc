@@ -1,0 +1,216 @@
+// A sweep as text: a row for each scenario, the totals, what was not tested, and the failures.
+#include <algorithm>
+#include <cmath>
+#include <string>
+
+#include "reports/failure_text.h"
+#include "reports/table.h"
+#include "reports/text_report.h"
+#include "reports/untested_text.h"
+#include "reports/utf8.h"
+#include "reports/violation_text.h"
+
+namespace quorate::reports {
+namespace {
+
+template <class Items, class Predicate>
+std::string share_of(const Items& items, Predicate counts) {
+  return grouped(static_cast<std::uint64_t>(std::count_if(items.begin(), items.end(), counts))) +
+         " of " + grouped(items.size());
+}
+
+class SweepText {
+ public:
+  SweepText(const SweepResult& sweep, TextOptions options) : sweep_(sweep), options_(options) {}
+
+  std::string whole() const {
+    return rows() + headline() + totals() + never_met() + untested_text(sweep_, options_.columns) +
+           not_looked_at() + failures() + kept_stories() + kept() + objections();
+  }
+
+ private:
+  std::string alarm(std::string_view word) const {
+    return painted(word, Paint::bad, options_.colour) + ": ";
+  }
+
+  Cell verdict_on(const SweptScenario& scenario) const {
+    if (scenario.violations > 0)
+      return {"VIOLATED in " + counted(scenario.violations, "run"), Paint::bad};
+    if (scenario.runs == 0) return {"not run"};
+    const bool is_unfinished =
+        !sweep_.shards.missing.empty() ||
+        (sweep_.interrupted && scenario.runs - 1 < sweep_.last_seed - sweep_.first_seed);
+    return {is_unfinished ? "passed so far" : "passed", Paint::good};
+  }
+
+  std::string rows() const {
+    if (sweep_.scenarios.empty()) return {};
+    Table table({Align::left, Align::right, Align::left, Align::left}, options_.colour);
+    table.row({{"scenario"}, {"runs"}, {"verdict"}, {"digest"}});
+    for (const SweptScenario& scenario : sweep_.scenarios)
+      table.row({{scenario.file},
+                 {grouped(scenario.runs)},
+                 verdict_on(scenario),
+                 {scenario.runs == 0 ? "" : hex16(scenario.digest)}});
+    return table.text(0) + '\n';
+  }
+
+  std::string headline() const {
+    const std::string scenarios = counted(sweep_.scenarios.size(), "scenario");
+    if (sweep_.violations > 0) {
+      std::uint64_t violated = 0;
+      for (const SweptScenario& scenario : sweep_.scenarios) violated += scenario.violations > 0;
+      return alarm("VIOLATED") + grouped(sweep_.violations) + " of " + counted(sweep_.runs, "run") +
+             ", in " + grouped(violated) + " of " + scenarios + '\n';
+    }
+    if (sweep_.runs == 0) return "nothing run: " + scenarios + '\n';
+    const std::string runs = counted(sweep_.runs, "run") + " of " + scenarios + ", no violation\n";
+    const std::string passed = painted("passed", Paint::good, options_.colour);
+    switch (verdict_of(sweep_)) {
+      case SweepVerdict::passed: return passed + ": " + runs;
+      case SweepVerdict::interrupted: return passed + " so far: " + runs;
+      case SweepVerdict::violated: return alarm("VIOLATED") + "by a kept failure; in " + runs;
+      default: return alarm("INCONCLUSIVE") + runs;
+    }
+  }
+
+  std::string totals() const {
+    Table table({Align::left, Align::left}, false);
+    const auto row = [&table](const char* name, const std::string& value) {
+      table.row({{name}, {value}});
+    };
+    if (sweep_.interrupted) row("interrupted", "the result so far");
+    if (sweep_.stopped_early)
+      row("stopped", "each scenario at its first violation; --keep-going plays the rest");
+    row("seeds", std::to_string(sweep_.first_seed) + ".." + std::to_string(sweep_.last_seed));
+    const Shards& shards = sweep_.shards;
+    const bool is_merged = shards.included.size() != 1 || !shards.missing.empty();
+    if (is_merged)
+      row("shards", grouped(shards.count - shards.missing.size()) + " of " + grouped(shards.count) +
+                        " finished");
+    else if (shards.count > 1)
+      row("shard", std::to_string(shards.included.front()) + "/" + std::to_string(shards.count));
+    if (!sweep_.commit.empty()) row("commit", sweep_.commit);
+    if (!sweep_.mistake.empty()) row("mistake", sweep_.mistake + ", switched on");
+    row("time", wall_time(sweep_.seconds) + " with " +
+                    counted(static_cast<std::uint64_t>(std::max(sweep_.jobs, 0)), "job") +
+                    (is_merged ? ", all shards added up" : ""));
+    if (sweep_.runs > 0 && sweep_.seconds > 0)
+      row("speed", grouped(per_second(sweep_.runs, sweep_.seconds), 0) + " seeds per second" +
+                       (is_merged ? " and shard" : ""));
+    if (sweep_.not_judged > 0)
+      row("not judged", "what clients saw in " + counted(sweep_.not_judged, "run") +
+                            ": too many possible orders");
+    if (sweep_.runs > 0) row("digest", hex16(sweep_.digest));
+    if (!sweep_.probes.empty())
+      row("probes",
+          share_of(sweep_.probes, [](const Probe& probe) { return probe.count > 0; }) + " reached");
+    if (!sweep_.fault_pairs.empty())
+      row("faults", share_of(sweep_.fault_pairs, [](const FaultPair& pair) {
+                      return pair.runs > 0;
+                    }) + " pairs of kinds met in one run");
+    if (const std::optional<double> bound = failure_rate_bound(sweep_); bound && *bound < 0.5)
+      row("bound", "fewer than 1 in " + grouped(std::floor(1 / *bound), 0) +
+                       " such runs fail (95 % confidence)");
+    return table.text(2);
+  }
+
+  // A sweep that stopped at a violation had no time to meet them: that says nothing.
+  std::string never_met() const {
+    if (sweep_.stopped_early) return {};
+    std::string probes, pairs;
+    for (const Probe& probe : sweep_.probes)
+      if (probe.count == 0) probes += "  " + printable(probe.name) + '\n';
+    for (const FaultPair& pair : sweep_.fault_pairs)
+      if (pair.runs == 0 && sweep_.violations == 0)
+        pairs += printable(pair.one + '+' + pair.other) + ' ';
+    return (probes.empty() ? "" : "\nProbes that no run reached:\n" + probes) +
+           (pairs.empty() ? ""
+                          : "\nFaults that met in no run:\n" + wrapped(pairs, 2, options_.columns));
+  }
+
+  std::string not_looked_at() const {
+    std::string text;
+    for (const std::string& what : sweep_.not_looked_at)
+      text += wrapped(printable(what), 2, options_.columns);
+    return text.empty() ? text : "\nNot checked in any run:\n" + text;
+  }
+
+  std::string story(const ReplayResult& run) const {
+    return '\n' + alarm("VIOLATED") + printable(run.scenario) + ", seed " +
+           std::to_string(run.seed) + "\n\n" + violation_text(run);
+  }
+
+  std::string failures() const {
+    constexpr std::size_t kMostSeeds = 1000;
+    std::string list, stories;
+    for (const Failure& failure : sweep_.failures) {
+      list += "\n  " + printable(failure.check) + ", " + counted(runs_of(failure), "run") + '\n' +
+              wrapped(printable(failure.place), 2, options_.columns);
+      for (const BrokenSeeds& broken : failure.broken)
+        list += wrapped(printable(sweep_.scenarios[broken.scenario].file) + ": " +
+                            seeds_text(broken, kMostSeeds),
+                        4, options_.columns);
+      if (failure.first) stories += story(*failure.first);
+    }
+    if (sweep_.failures.empty()) {
+      for (const SweptScenario& scenario : sweep_.scenarios)
+        if (scenario.first) stories += story(*scenario.first);
+      return stories;
+    }
+    // The story of a single broken run says it all.
+    return sweep_.violations > 1 ? "\nBroken seeds, by check and place:\n" + list + stories
+                                 : stories;
+  }
+
+  // Of those that no seed of this sweep has shown.
+  std::string kept_stories() const {
+    std::string text;
+    for (const KeptFailure& one : sweep_.kept)
+      if (one.story && failure_of(one, sweep_) == nullptr) text += story(*one.story);
+    return text;
+  }
+
+  std::string kept() const {
+    if (sweep_.kept.empty()) return {};
+    Table table({Align::left, Align::left, Align::left}, options_.colour);
+    std::uint64_t still_mended = 0;
+    for (const KeptFailure& one : sweep_.kept) {
+      const KeptState state = state_of(one, sweep_);
+      if (state == KeptState::still_mended) {
+        ++still_mended;
+        continue;
+      }
+      std::string words(to_text(state));
+      std::replace(words.begin(), words.end(), '_', ' ');
+      table.row({{words, state == KeptState::mended ? Paint::good : Paint::bad},
+                 {one.file},
+                 {one.is_new || one.commit.empty() ? "" : "found at " + one.commit.substr(0, 12)}});
+    }
+    if (still_mended > 0)
+      table.row({{"still mended", Paint::good}, {counted(still_mended, "file")}});
+    return "\nKept failures:\n" + table.text(2);
+  }
+
+  // Why a sweep would not pass even without a violation.
+  std::string objections() const {
+    const auto line = [this](std::string_view word, const std::string& why) {
+      return why.empty() ? why : '\n' + alarm(word) + printable(why) + '\n';
+    };
+    return line("WORTHLESS", never_answered(sweep_)) +
+           line("PROBES MISSED", sweep_.stopped_early ? "" : missed_probes_text(sweep_)) +
+           line("INCOMPLETE", missing_shards_text(sweep_.shards));
+  }
+
+  const SweepResult& sweep_;
+  TextOptions options_;
+};
+
+}  // namespace
+
+void write_text(std::ostream& out, const SweepResult& sweep, TextOptions options) {
+  const std::string text = SweepText(sweep, options).whole();
+  out.write(text.data(), static_cast<std::streamsize>(text.size()));
+}
+
+}  // namespace quorate::reports

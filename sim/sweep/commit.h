@@ -1,0 +1,17 @@
+// The commit that a sweep tests, and the seeds that belong to it.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+namespace quorate::sim {
+
+// HEAD of the git repository around the working directory; without one, what GitHub or GitLab say
+// in the environment. Empty if unknown.
+std::string current_commit();
+
+// A multiple of 10^9, so that two commits hardly ever play the same seeds, and below 2^53, so that
+// readers of JSON that have only doubles keep every digit. 0 for an unknown commit.
+std::uint64_t first_seed_of(const std::string& commit);
+
+}  // namespace quorate::sim

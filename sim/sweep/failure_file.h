@@ -1,0 +1,32 @@
+// One file of a failure folder: a run that failed, and the smallest scenario that fails like it.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+namespace quorate::sim {
+
+struct FailureFile {
+  std::string check;
+  std::string place;
+  std::string scenario;  // as the sweep named it
+  std::uint64_t seed = 0;
+  std::string mistake;     // that was switched on
+  std::string commit;      // at which it was found
+  bool is_mended = false;  // the last sweep could not make it fail
+  std::string shrunk;      // the text of a scenario; may be empty
+  friend bool operator==(const FailureFile&, const FailureFile&) = default;
+};
+
+// Throws ScenarioError with file, place and cause.
+FailureFile read_failure_file(const std::string& path);
+
+// JSON for people to read and to commit. Throws ScenarioError if `shrunk` is not JSON.
+std::string failure_file_text(const FailureFile& file);
+
+// The text of the shrunk scenario if `path` is a failure file, so that any command can play one.
+// Throws ScenarioError if it is one that has none.
+std::optional<std::string> shrunk_scenario_in(const std::string& path);
+
+}  // namespace quorate::sim

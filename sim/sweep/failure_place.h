@@ -1,0 +1,23 @@
+// The place of a violation: what tells two failures of one check apart, whatever their seeds.
+#pragma once
+
+#include <string>
+
+#include "sim/check/verdict.h"
+#include "sim/spec/scenario.h"
+
+namespace quorate::sim {
+
+// - Of a missed expectation, the scenario's name.
+// - Of a sentence that names a line of code, that line: "src/log.cc:17".
+// - Else the main clause of the sentence, with a * for nodes, numbers, commands and quoted text:
+//   "* wrote * to its log although it had arrived damaged".
+std::string failure_place(const Violated& violated, const Scenario& scenario);
+
+// The check is about a scenario's `expect`.
+inline bool is_expectation(const std::string& check) { return check.starts_with("expect_"); }
+
+// Without "." and "..", and relative if it is below the working directory: as a code host knows it.
+std::string project_path(const std::string& path);
+
+}  // namespace quorate::sim

@@ -1,0 +1,37 @@
+// Everything that `sweep` and `merge` write: the report, JUnit, SARIF and the failure folder.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "reports/sweep_result.h"
+#include "sim/console/out_file.h"
+#include "sim/console/print_result.h"
+#include "sim/sweep/arguments.h"
+#include "sim/sweep/failure_folder.h"
+
+namespace quorate::cli {
+
+class SweepOutputs {
+ public:
+  // Finds out before the work whether all can be written; `inputs` must not be among it. A shard
+  // leaves the failure folder to the merge. Throws BadInput and ScenarioError.
+  SweepOutputs(ReportArguments arguments, std::vector<std::string> inputs, bool is_shard);
+
+  const std::optional<sim::FailureFolder>& failures() const { return failures_; }
+
+  // Adds the needed probes and the kept failures to `result`, and writes it; as JSON also to
+  // `result_file`, if one is given. Returns the exit code.
+  int write(reports::SweepResult& result, const std::string& result_file = {});
+
+ private:
+  ReportArguments arguments_;
+  bool is_shard_;
+  Report report_;
+  std::optional<OutFile> junit_;
+  std::optional<OutFile> sarif_;
+  std::optional<sim::FailureFolder> failures_;
+};
+
+}  // namespace quorate::cli

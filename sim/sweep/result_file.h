@@ -1,0 +1,25 @@
+// Results of sweeps as files. Their format is that of `sweep --json`.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "reports/sweep_result.h"
+#include "sim/sweep/merge.h"
+#include "sim/sweep/shard.h"
+
+namespace quorate::sim {
+
+// "shard-03-of-16.json"
+std::string result_file_name(Shard shard);
+
+// Throws ScenarioError with `name`, place and cause.
+reports::SweepResult parse_result(std::string_view text, const std::string& name);
+
+// Reads these files, and the shard-*.json in these folders and below them. An empty file is left
+// out: it is what `--json >FILE` leaves of a shard that died. Throws ScenarioError, or BadInput if
+// there is no result at all.
+std::vector<ShardResult> read_results(const std::vector<std::string>& paths);
+
+}  // namespace quorate::sim

@@ -1,0 +1,140 @@
+#include "sim/sweep/schedule.h"
+
+#include <algorithm>
+#include <cmath>
+
+namespace quorate::sim {
+
+namespace {
+
+constexpr std::uint64_t kTestsPart = 10;  // regression tests get one part in ten
+
+// At the end of a round the jobs wait for its slowest run, so rounds should be long.
+constexpr std::int64_t kRoundUs = 2'000'000;
+constexpr std::uint64_t kRoundRunsPerJob = 16'384;
+
+}  // namespace
+
+std::string plan_text(const SweepPlan& plan) {
+  const std::string seeds = "seeds " + std::to_string(plan.first_seed) + "..";
+  if (plan.lasts_us) return seeds + " for a time";
+  return seeds + std::to_string(plan.last_seed) + (plan.favours_swarms ? " of swarms" : "");
+}
+
+bool is_swarm(const Scenario& scenario) {
+  const std::vector<RandomFault>& faults = scenario.random_faults.faults;
+  return std::any_of(faults.begin(), faults.end(),
+                     [](const RandomFault& fault) { return fault.chance_percent > 0; });
+}
+
+Schedule::Seeds::Seeds(std::size_t scenario, std::optional<std::uint64_t> own, std::uint64_t first,
+                       std::uint64_t last, Shard shard)
+    : step_(shard.count) {
+  // Seeds are dealt out in turn, for each scenario beginning with another shard.
+  const auto distance_to_ours = [&](std::uint64_t seed) {
+    return (shard.number - 1 + step_ - (seed % step_ + scenario) % step_) % step_;
+  };
+  if (distance_to_ours(first) <= last - first) {
+    first_ = first + distance_to_ours(first);
+    size_ = (last - first_) / step_ + 1;
+  }
+  if (!own || distance_to_ours(*own) != 0) return;
+  own_ = own;
+  is_own_in_range_ = *own >= first && *own <= last;
+  if (!is_own_in_range_ && size_ < UINT64_MAX) ++size_;
+}
+
+std::uint64_t Schedule::Seeds::operator[](std::uint64_t nth) const {
+  if (!own_) return first_ + nth * step_;
+  if (nth == 0) return *own_;
+  const std::uint64_t seed = first_ + (nth - 1) * step_;
+  return is_own_in_range_ && seed >= *own_ ? seed + step_ : seed;
+}
+
+Schedule::Schedule(const std::vector<Scenario>& scenarios, const SweepPlan& plan, int jobs)
+    : lasts_us_(plan.lasts_us), jobs_(static_cast<std::uint64_t>(jobs)), reached_(plan.first_seed) {
+  const bool has_swarms = std::any_of(scenarios.begin(), scenarios.end(), is_swarm);
+  for (const Scenario& scenario : scenarios) {
+    std::optional<std::uint64_t> own;
+    if (plan.favours_swarms && !is_swarm(scenario)) own = scenario.seed;
+    const bool is_test = own && has_swarms;
+    const std::uint64_t span = (plan.last_seed - plan.first_seed) / (is_test ? kTestsPart : 1);
+    const Seeds seeds(lanes_.size(), own, plan.first_seed, plan.first_seed + span, plan.shard);
+    lanes_.push_back({.seeds = seeds, .is_test = is_test, .left = seeds.size()});
+  }
+}
+
+std::vector<PlannedRun> Schedule::next_round(std::int64_t elapsed_us) const {
+  std::vector<PlannedRun> round;
+  if (is_in_first_round()) {
+    for (std::size_t i = 0; i < lanes_.size(); ++i)
+      if (lanes_[i].runs == 0 && lanes_[i].left > 0) round.push_back({i, lanes_[i].seeds[0]});
+    return round;
+  }
+  if (is_out_of_time(elapsed_us)) return round;
+  const std::vector<double> owed = runs_owed(elapsed_us);
+  for (std::size_t i = 0; i < lanes_.size(); ++i) {
+    const Lane& lane = lanes_[i];
+    // A lane at most doubles: the first runs are a poor estimate of its speed.
+    const std::uint64_t count = std::min(
+        {static_cast<std::uint64_t>(std::ceil(owed[i])), std::max(lane.runs, jobs_), lane.left});
+    for (std::uint64_t n = 0; n < count; ++n) round.push_back({i, lane.seeds[lane.runs + n]});
+  }
+  return round;
+}
+
+// By lane. Under a time limit: as many runs as bring it up to its share of the time at the end of
+// the round. The shares are of time, not of runs, or the slowest swarm would take nearly all of it.
+std::vector<double> Schedule::runs_owed(std::int64_t elapsed_us) const {
+  double swarms = 0, tests = 0, total_us = 0;
+  for (const Lane& lane : lanes_) {
+    if (lane.left == 0) continue;
+    ++(lane.is_test ? tests : swarms);
+    total_us += lane.spent_us;
+  }
+  const auto most = static_cast<double>(kRoundRunsPerJob * jobs_);
+  std::vector<double> owed(lanes_.size(), lasts_us_ ? 0 : most / std::max(swarms + tests, 1.0));
+  if (!lasts_us_ || swarms == 0) return owed;
+
+  const std::int64_t round_us = std::min(kRoundUs, (*lasts_us_ - elapsed_us) / 2 + 1000);
+  total_us += static_cast<double>(round_us) * static_cast<double>(jobs_);
+  const double tests_us = tests == 0 ? 0 : total_us / kTestsPart;
+  for (std::size_t i = 0; i < lanes_.size(); ++i) {
+    const Lane& lane = lanes_[i];
+    if (lane.left == 0) continue;
+    const double share_us = lane.is_test ? tests_us / tests : (total_us - tests_us) / swarms;
+    const double run_us = lane.spent_us / static_cast<double>(lane.runs);
+    owed[i] = std::clamp((share_us - lane.spent_us) / run_us, 0.0, most);
+  }
+  return owed;
+}
+
+void Schedule::played(const PlannedRun& run, std::int64_t took_us) {
+  Lane& lane = lanes_[run.scenario];
+  ++lane.runs;
+  --lane.left;
+  lane.spent_us += static_cast<double>(std::max<std::int64_t>(took_us, 1));
+  if (!lane.seeds.is_own(run.seed)) reached_ = std::max(reached_, run.seed);
+}
+
+void Schedule::stop(std::size_t scenario) { lanes_[scenario].left = 0; }
+
+bool Schedule::is_in_first_round() const {
+  return std::any_of(lanes_.begin(), lanes_.end(),
+                     [](const Lane& lane) { return lane.runs == 0 && lane.left > 0; });
+}
+
+bool Schedule::is_out_of_time(std::int64_t elapsed_us) const {
+  return lasts_us_ && elapsed_us >= *lasts_us_ && !is_in_first_round();
+}
+
+std::uint64_t Schedule::runs_left() const {
+  std::uint64_t left = 0;
+  for (const Lane& lane : lanes_) {
+    if (lasts_us_ || lane.left > UINT64_MAX - left) return 0;
+    left += lane.left;
+  }
+  return left;
+}
+
+}  // namespace quorate::sim

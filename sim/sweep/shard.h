@@ -1,0 +1,25 @@
+// One of several equal parts of a sweep, and how a command line or a batch engine names it.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <string>
+
+namespace quorate::sim {
+
+struct Shard {
+  static constexpr std::uint64_t kMost = 100'000;
+
+  std::uint64_t number = 1;  // from 1 to `count`
+  std::uint64_t count = 1;
+  friend bool operator==(const Shard&, const Shard&) = default;
+};
+
+// The value of an environment variable, or null: getenv.
+using Environment = std::function<const char*(const char* name)>;
+
+// "3/16"; "auto/16" takes the number from the engine that started this process, and "auto" the
+// count as well. Throws BadInput.
+Shard parse_shard(const std::string& text, const Environment& environment);
+
+}  // namespace quorate::sim
