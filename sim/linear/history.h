@@ -1,11 +1,13 @@
 // What did the clients of some registers do, and what were they told? Plain data, in order.
 //
-// A register holds one value and begins as kNull. Keys and values are small numbers that the caller
-// gives out: equal values have equal numbers. A delete is a write of kNull. The order of the events
-// is all that is known of time: an operation that ended before another began came before it.
+// A register holds one value and begins as History::initial. Keys and values are small numbers that
+// the caller gives out: equal values have equal numbers. A delete is a write of kNull. The order of
+// the events is all that is known of time: an operation that ended before another began came before
+// it.
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 namespace quorate::sim::linear {
@@ -36,6 +38,21 @@ struct Operation {
   Key key = 0;
   Value value = kNull;  // what was read, or is written; of a cas what it writes if it finds `from`
   Value from = kNull;   // of a cas
+
+  // The value that it certainly found.
+  std::optional<Value> seen() const {
+    if (fate != Fate::ok) return std::nullopt;
+    if (kind == Kind::cas && swapped) return from;
+    if (kind == Kind::read || removed == Removed::nothing) return value;
+    return std::nullopt;
+  }
+  // The value that the register certainly held right after it.
+  std::optional<Value> held() const {
+    if (fate != Fate::ok || (kind == Kind::cas && !swapped)) return std::nullopt;
+    return value;
+  }
+  // Whether it has written `value`, or may have.
+  bool may_write() const { return kind != Kind::read && (fate == Fate::unknown || held()); }
 };
 
 struct Event {
@@ -48,6 +65,7 @@ struct Event {
 struct History {
   std::vector<Operation> operations;  // in the order in which they began
   std::vector<Event> events;          // the first happened first
+  Value initial = kNull;              // of every register
 
   OpId begin(const Operation& operation) {
     const auto op = static_cast<OpId>(operations.size());

@@ -243,7 +243,7 @@ class SlowJudge {
         if (operation.key == key && takes_[op] && operation.fate != Fate::failed)
           left.push_back(op);
       }
-      if (!some_order(left, kNull)) return false;
+      if (!some_order(left, history_.initial)) return false;
     }
     return true;
   }

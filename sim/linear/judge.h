@@ -2,7 +2,7 @@
 //
 // Registers are independent: each key is judged alone, and a history is linearizable when every
 // key's is (Herlihy and Wing's locality). A judge keeps its storage: one that has judged a history
-// judges the next one of its size without allocating.
+// judges the next one of its size without allocating, unless the search is a long one.
 //
 // A contradiction is a set of operations such that no order explains them, whatever the others did:
 // even if each of the others happened at any time after it began, or never (and the reads among
@@ -18,14 +18,16 @@
 #include "sim/linear/history.h"
 #include "sim/linear/problem.h"
 #include "sim/linear/search.h"
+#include "sim/linear/stale_read.h"
 
 namespace quorate::sim::linear {
 
 struct Limits {
   std::uint64_t search_bytes = std::uint64_t{1} << 29;  // of configurations, at a time
   std::uint64_t shrink_bytes = std::uint64_t{1} << 21;  // likewise, in each step of shrinking
-  std::uint64_t shrink_configurations = 1'000'000;      // in all of its steps
-  std::uint64_t first_bad_tries = kAnyNumber;           // of first_bad(), for all keys together
+  // Shrinking may take as many tries as the verdict took, or these if that is more.
+  std::uint64_t shrink_tries = 1'000'000;
+  std::uint64_t first_bad_tries = kAnyNumber;  // of first_bad(), for all keys together
 };
 
 struct Contradiction {
@@ -34,6 +36,7 @@ struct Contradiction {
   // these alone all that is said above is true. In the same order.
   std::vector<OpId> may;
   bool is_minimal = true;  // false: within the limits it could not be told whether it is
+  OpId stuck_at = kNone;   // no order that was tried got past its end; kNone if none was tried
 };
 
 class Judge {
@@ -43,14 +46,18 @@ class Judge {
   // The history must live, and stay as it is, as long as the others are called.
   void take(const History& history);
   Key keys() const { return static_cast<Key>(starts_.size() - 1); }
-  // Requires key < keys(), here and below. Nothing known of a key is linearizable.
+  // Requires key < keys(), here and below.
+  std::span<const Event> events_of(Key key) const {
+    return {events_.data() + starts_[key], starts_[key + 1] - starts_[key]};
+  }
+  // Nothing known of a key is linearizable.
   Outcome judge(Key key);
   // Of the key that was judged last. Requires that it is linearizable: an order, as ids of the
   // history's operations; those of unknown fate that are not in it did not happen.
   std::vector<OpId> order();
   std::uint64_t configurations() const { return search_.configurations(); }
 
-  // Requires a key that is not linearizable.
+  // Requires that the key was judged last, and is not linearizable.
   Contradiction contradiction(Key key);
 
   // Is it linearizable because its operations came one after the other, and each found what those
@@ -63,11 +70,11 @@ class Judge {
   Outcome outcome() const { return outcome_; }
 
  private:
-  std::span<const Event> events_of(Key key) const {
-    return {events_.data() + starts_[key], starts_[key + 1] - starts_[key]};
-  }
   Outcome judge(Key key, std::uint64_t most_tries);
   Outcome try_with(std::span<const Event> events);
+  void take_all(std::span<const OpId> ops, Take take);
+  bool explain_by_writes(std::vector<OpId>& writes, std::span<const Event> events);
+  void keep_only_the_needed(std::span<const Event> events);
   void keep_up_to_where_it_is_stuck(std::span<const Event> events);
   void take_up_to(OpId last, std::span<const Event> events);
   void keep_the_last_that_suffice(std::span<const Event> events);
@@ -82,13 +89,14 @@ class Judge {
   std::vector<std::size_t> starts_{0};
   Problem problem_;
   Search search_;
+  StaleReadFinder stale_reads_;
   Outcome outcome_ = Outcome::linearizable;
 
   // While a contradiction is looked for.
   std::vector<Take> takes_;
   std::vector<OpId> needed_;
   bool is_minimal_ = true;
-  std::uint64_t spent_ = 0;  // configurations
+  std::uint64_t tries_left_ = 0;
 };
 
 }  // namespace quorate::sim::linear

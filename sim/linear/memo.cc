@@ -27,9 +27,13 @@ std::uint64_t full_hash(const Configuration& c, std::size_t words) {
 }  // namespace
 
 void Memo::clear(std::size_t words) {
+  if (blocks_.size() > 1) *this = Memo();  // or it would count against the next search's bound
   words_ = words;
-  entries_.clear();
-  masks_.clear();
+  size_ = 0;
+  for (Block& block : blocks_) {
+    block.entries.clear();
+    block.masks.clear();
+  }
   exact_.assign(kFirstTable, kNone);
   chains_.assign(kFirstTable, kNone);
 }
@@ -39,14 +43,14 @@ bool Memo::equal(const Entry& entry, const Configuration& other) const {
 }
 
 bool Memo::same(std::size_t number, const Configuration& other) const {
-  if (!equal(entries_[number], other)) return false;
-  const std::uint64_t* masks = masks_.data() + number * 2 * words_;
+  if (!equal(entry_at(number), other)) return false;
+  const std::uint64_t* masks = masks_at(number);
   return std::equal(masks, masks + words_, other.need) &&
          std::equal(masks + words_, masks + 2 * words_, other.have);
 }
 
 bool Memo::as_good(std::size_t number, const Configuration& other) const {
-  const std::uint64_t* need = masks_.data() + number * 2 * words_;
+  const std::uint64_t* need = masks_at(number);
   const std::uint64_t* have = need + words_;
   for (std::size_t i = 0; i < words_; ++i)
     if ((need[i] & ~other.need[i]) != 0 || (other.have[i] & ~have[i]) != 0) return false;
@@ -55,7 +59,7 @@ bool Memo::as_good(std::size_t number, const Configuration& other) const {
 
 std::size_t Memo::place_of_chain(const Configuration& c) const {
   std::size_t place = place_hash(c.at, c.value) & (chains_.size() - 1);
-  while (chains_[place] != kNone && !equal(entries_[chains_[place]], c))
+  while (chains_[place] != kNone && !equal(entry_at(chains_[place]), c))
     place = (place + 1) & (chains_.size() - 1);
   return place;
 }
@@ -65,29 +69,34 @@ bool Memo::add(const Configuration& c) {
   int looks = 0;
   for (std::uint32_t i = chains_[chain]; i != kNone && looks < kLooksBack; ++looks) {
     if (as_good(i, c)) return false;
-    i = entries_[i].earlier;
+    i = entry_at(i).earlier;
   }
   std::size_t place = full_hash(c, words_) & (exact_.size() - 1);
   while (exact_[place] != kNone) {
     if (same(exact_[place], c)) return false;
     place = (place + 1) & (exact_.size() - 1);
   }
-  const auto number = static_cast<std::uint32_t>(entries_.size());
-  entries_.push_back({c.at, c.value, chains_[chain]});
-  masks_.insert(masks_.end(), c.need, c.need + words_);
-  masks_.insert(masks_.end(), c.have, c.have + words_);
+  if (size_ == blocks_.size() * kPerBlock) blocks_.emplace_back().entries.reserve(kPerBlock);
+  const auto number = static_cast<std::uint32_t>(size_++);
+  Block& block = blocks_.back();
+  block.entries.push_back({c.at, c.value, chains_[chain]});
+  block.masks.reserve(kPerBlock * 2 * words_);
+  block.masks.insert(block.masks.end(), c.need, c.need + words_);
+  block.masks.insert(block.masks.end(), c.have, c.have + words_);
   exact_[place] = number;
   chains_[chain] = number;
-  if (entries_.size() * 2 > exact_.size()) grow();
+  if (size_ * 2 > exact_.size()) grow();
   return true;
 }
 
 void Memo::grow() {
   const std::size_t size = exact_.size() * 2;
-  exact_.assign(size, kNone);
-  chains_.assign(size, kNone);
+  for (std::vector<std::uint32_t>* table : {&exact_, &chains_}) {
+    if (table->capacity() < size) *table = std::vector<std::uint32_t>();  // the old one goes first
+    table->assign(size, kNone);
+  }
   // In their order, so that the latest of a chain comes to stand in front again.
-  for (std::uint32_t number = 0; number < entries_.size(); ++number) {
+  for (std::uint32_t number = 0; number < size_; ++number) {
     const Configuration c = at(number);
     chains_[place_of_chain(c)] = number;
     std::size_t place = full_hash(c, words_) & (size - 1);
@@ -97,13 +106,14 @@ void Memo::grow() {
 }
 
 std::uint64_t Memo::bytes() const {
-  return entries_.size() * (sizeof(Entry) + 2 * words_ * sizeof(std::uint64_t)) +
-         (exact_.size() + chains_.size()) * sizeof(std::uint32_t);
+  const std::size_t places = (size_ + 1) * 2 > exact_.size() ? 2 * exact_.size() : exact_.size();
+  return (size_ + 1) * (sizeof(Entry) + 2 * words_ * sizeof(std::uint64_t)) +
+         2 * places * sizeof(std::uint32_t);
 }
 
 Configuration Memo::at(std::size_t number) const {
-  const std::uint64_t* masks = masks_.data() + number * 2 * words_;
-  return {entries_[number].at, entries_[number].value, masks, masks + words_};
+  const std::uint64_t* masks = masks_at(number);
+  return {entry_at(number).at, entry_at(number).value, masks, masks + words_};
 }
 
 }  // namespace quorate::sim::linear

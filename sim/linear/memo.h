@@ -34,7 +34,8 @@ class Memo {
   // False: it was met before, or one that is as good. Otherwise it is kept, as number size() - 1.
   bool add(const Configuration& configuration);
 
-  std::size_t size() const { return entries_.size(); }
+  std::size_t size() const { return size_; }
+  // The memory that it holds after one more add(), and at no time before more than that.
   std::uint64_t bytes() const;
   // Good until the next add().
   Configuration at(std::size_t number) const;
@@ -46,6 +47,19 @@ class Memo {
     std::uint32_t earlier = kNone;  // the one met before it at the same end with the same value
   };
 
+  // Storage grows by blocks, because a vector that doubles would overshoot any bound.
+  static constexpr std::size_t kPerBlock = 1024;
+  struct Block {
+    std::vector<Entry> entries;
+    std::vector<std::uint64_t> masks;  // need and have of each entry, `words_` words each
+  };
+
+  const Entry& entry_at(std::size_t number) const {
+    return blocks_[number / kPerBlock].entries[number % kPerBlock];
+  }
+  const std::uint64_t* masks_at(std::size_t number) const {
+    return blocks_[number / kPerBlock].masks.data() + number % kPerBlock * 2 * words_;
+  }
   bool equal(const Entry& entry, const Configuration& other) const;
   bool same(std::size_t number, const Configuration& other) const;
   bool as_good(std::size_t number, const Configuration& other) const;
@@ -53,8 +67,8 @@ class Memo {
   void grow();
 
   std::size_t words_ = 1;
-  std::vector<Entry> entries_;
-  std::vector<std::uint64_t> masks_;  // need and have of each entry, `words_` words each
+  std::size_t size_ = 0;
+  std::vector<Block> blocks_;
   // Open addressing, a power of two, at most half full. Numbers of entries, or kNone.
   std::vector<std::uint32_t> exact_;   // by all of a configuration
   std::vector<std::uint32_t> chains_;  // by end and value: the latest of them

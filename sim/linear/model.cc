@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "core/base/text_numbers.h"
+#include "sim/linear/drop_in_groups.h"
 #include "sim/linear/model_search.h"
 
 namespace quorate::sim::linear {
@@ -90,26 +91,17 @@ class ObjectJudge {
     for (const Event& event : events)
       if (!event.is_end && history_.operations[event.op].answer) left.push_back(event.op);
     std::uint64_t tries = limits_.shrink_tries;
-    for (std::size_t size = left.size() / 2; size > 0; size /= 2) {
-      for (std::size_t from = 0; from < left.size();) {
-        if (tries == 0) {
-          is_minimal = false;
-          return left;
-        }
-        const auto begin = left.begin() + static_cast<std::ptrdiff_t>(from);
-        const auto end = begin + static_cast<std::ptrdiff_t>(std::min(size, left.size() - from));
-        std::for_each(begin, end, [this](OpId op) { takes_[op] = Take::perhaps; });
-        const Outcome outcome = search_.run(events, takes_, std::min(tries, kMostAtOnce));
-        tries -= std::min(tries, search_.tries() + events.size());  // to read them takes time, too
-        if (outcome == Outcome::not_linearizable) {
-          left.erase(begin, end);
-          continue;
-        }
-        if (outcome == Outcome::undecided && size == 1) is_minimal = false;
-        std::for_each(begin, end, [this](OpId op) { takes_[op] = Take::as_told; });
-        from += size;
-      }
-    }
+    drop_in_groups(left, [&](std::span<const OpId> group) {
+      for (const OpId op : group) takes_[op] = Take::perhaps;
+      const Outcome outcome = tries == 0
+                                  ? Outcome::undecided
+                                  : search_.run(events, takes_, std::min(tries, kMostAtOnce));
+      tries -= std::min(tries, search_.tries() + events.size());  // to read them takes time, too
+      if (outcome == Outcome::not_linearizable) return true;
+      if (outcome == Outcome::undecided && group.size() == 1) is_minimal = false;
+      for (const OpId op : group) takes_[op] = Take::as_told;
+      return false;
+    });
     return left;
   }
 

@@ -45,6 +45,7 @@ void Problem::build(const History& history, std::span<const Event> events,
                     std::span<const Take> takes) {
   forget();
   ask_all(history, events, takes);
+  initial_ = history.initial < seen_.size() ? local(history.initial) : kOther;
   last_asked_.assign(values_, 0);
   last_needed_.assign(values_, 0);
   last_written_.assign(values_, 0);

@@ -61,6 +61,7 @@ class Problem {
   // `op` of an event is an index of ops().
   std::span<const Event> events() const { return events_; }
   std::uint32_t slots() const { return slots_; }
+  Value initial() const { return initial_; }
   Value values() const { return values_; }  // all are smaller
   // Is there anybody who sees this value, or whether it is there, whose end is not before `at`?
   // When there is not, the register may as well hold kOther.
@@ -105,6 +106,7 @@ class Problem {
   std::vector<ProblemOp> ops_;
   std::vector<Event> events_;
   std::uint32_t slots_ = 0;
+  Value initial_ = kNull;
   Value values_ = 0;
   std::vector<std::uint32_t> last_asked_;  // by the values: the last end of who asks for it, or 0
   std::uint32_t last_differs_ = 0;

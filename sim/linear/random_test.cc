@@ -29,7 +29,7 @@ Shape small_shape(std::uint64_t seed) {
 // Is this order one that explains the history? Judged by itself, without the search.
 bool explains(const History& history, const std::vector<OpId>& order) {
   std::vector<std::uint32_t> place(history.operations.size(), kNone);
-  Value held = kNull;
+  Value held = history.initial;
   for (std::uint32_t i = 0; i < order.size(); ++i) {
     const Operation& op = history.operations[order[i]];
     if (place[order[i]] != kNone || op.fate == Fate::failed) return false;
@@ -65,7 +65,8 @@ TEST_CASE("linear: 60,000 drawn histories, are judged as by trying every order")
   int linearizable = 0, not_linearizable = 0;
   for (std::uint64_t seed = 0; seed < quorate::some_of(60'000u); ++seed) {
     CAPTURE(seed);
-    const History history = DrawnHistory(seed, small_shape(seed)).draw();
+    History history = DrawnHistory(seed, small_shape(seed)).draw();
+    if (seed % 4 == 0) history.initial = 1;
     judge.take(history);
     REQUIRE(judge.keys() == 1);
     const Outcome outcome = judge.judge(0);
@@ -76,6 +77,7 @@ TEST_CASE("linear: 60,000 drawn histories, are judged as by trying every order")
       REQUIRE(explains(history, judge.order()));
     } else {
       ++not_linearizable;
+      REQUIRE(judge.first_bad() == 0);  // the search alone, which stale reads did not reach
     }
   }
   CHECK(linearizable > quorate::some_of(10'000));
@@ -143,7 +145,8 @@ TEST_CASE("linear: contradictions of drawn histories, can't lose any operation")
   int contradictions = 0, with_helpers = 0, with_deletes = 0;
   for (std::uint64_t seed = 0; seed < 12'000; ++seed) {
     CAPTURE(seed);
-    const History history = DrawnHistory(seed, small_shape(seed)).draw();
+    History history = DrawnHistory(seed, small_shape(seed)).draw();
+    if (seed % 4 == 0) history.initial = 1;
     judge.take(history);
     if (judge.judge(0) == Outcome::linearizable) continue;
     ++contradictions;
@@ -176,4 +179,30 @@ TEST_CASE("linear: contradictions of drawn histories, can't lose any operation")
   CHECK(contradictions > 1'500);
   CHECK(with_helpers > 100);
   CHECK(with_deletes > 100);
+}
+
+TEST_CASE("linear: two reads that contradict each other need no search, though values repeat") {
+  Shape shape;
+  shape.processes = 20;
+  shape.operations = 7'000;
+  shape.values = 50;
+  shape.unknown_percent = 0;
+  History history = DrawnHistory(1, shape).draw();
+  for (OpId op = 0; op < history.operations.size(); ++op)
+    if (history.operations[op].fate == Fate::unknown && history.operations[op].value == 8)
+      history.end_ok(op);
+  Judge judge;
+  judge.take(history);
+  REQUIRE(judge.judge(0) == Outcome::linearizable);
+  for (const Value value : {7U, 8U}) {
+    history.begin({.kind = Kind::write, .value = 7});  // never answered
+    history.end_ok_read(history.begin({}), value);
+  }
+  const auto last = static_cast<OpId>(history.operations.size() - 1);
+  judge = Judge(Limits{.search_bytes = 0, .shrink_tries = 0});
+  judge.take(history);
+  REQUIRE(judge.judge(0) == Outcome::not_linearizable);
+  const Contradiction found = judge.contradiction(0);
+  CHECK(found.must == std::vector<OpId>{last - 2, last});
+  CHECK(found.is_minimal);
 }

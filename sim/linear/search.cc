@@ -25,7 +25,9 @@ Outcome Search::run(Problem& problem, std::uint64_t most_bytes, std::uint64_t mo
     make(move);
     if (is_lost(left)) continue;
     if (arrive() == Arrived::at_the_end) return Outcome::linearizable;
-    if (memo_.bytes() > most_bytes) return Outcome::undecided;
+    const std::size_t path_bytes = frames_.size() * sizeof(Frame) + moves_.size() * sizeof(Move);
+    // Twice, since a vector is there twice while it grows.
+    if (memo_.bytes() + 2 * path_bytes > most_bytes) return Outcome::undecided;
   }
   return Outcome::not_linearizable;
 }
@@ -36,7 +38,7 @@ void Search::begin(const Problem& problem) {
   events_ = problem.events();
   words_ = std::max<std::size_t>(1, (problem.slots() + 63) / 64);
   at_ = 0;
-  value_ = kNull;
+  value_ = problem_->initial();
   masks_.assign(2 * words_, 0);
   writes_.assign(words_, 0);
   holders_.assign(problem.slots(), kNone);
@@ -44,6 +46,7 @@ void Search::begin(const Problem& problem) {
   frames_.clear();
   moves_.clear();
   tries_ = 0;
+  furthest_ = 0;
   if (asked_.size() < problem.values()) asked_.resize(problem.values());
 }
 
@@ -51,6 +54,7 @@ void Search::begin(const Problem& problem) {
 Search::Arrived Search::arrive() {
   look();
   if (go_on()) return Arrived::at_the_end;
+  furthest_ = std::max(furthest_, at_);
   if (!problem_->is_asked_for(value_, at_)) value_ = kOther;
   if (!memo_.add({at_, value_, need(), have()})) return Arrived::where_it_was;
   const auto first_move = static_cast<std::uint32_t>(moves_.size());
@@ -130,7 +134,7 @@ std::span<const std::uint32_t> Search::order() {
   std::vector<Move> made;
   for (const Frame& frame : frames_) made.push_back(moves_[frame.next_move - 1]);
   walk_back_to(0);
-  value_ = kNull;
+  value_ = problem_->initial();
   std::fill(masks_.begin(), masks_.end(), 0);
   trail_ = &order_;
   bool ended = go_on();

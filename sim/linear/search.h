@@ -59,6 +59,8 @@ class Search {
   std::span<const std::uint32_t> order();
   std::uint64_t configurations() const { return memo_.size(); }
   std::uint64_t tries() const { return tries_; }
+  // The operation whose end was the furthest that any order reached; kNone if none was tried.
+  OpId stuck_at() const { return furthest_ == 0 ? kNone : ops_[events_[furthest_].op].id; }
 
  private:
   struct Move {
@@ -126,6 +128,7 @@ class Search {
   std::vector<Frame> frames_;
   std::vector<Move> moves_;
   std::uint64_t tries_ = 0;
+  std::uint32_t furthest_ = 0;
 
   // While the moves of one configuration are found.
   struct Asked {

@@ -114,7 +114,7 @@ TEST_CASE("linear: registers, are judged one by one") {
 }
 
 TEST_CASE("linear: writes seen in two orders by two readers, contradict them") {
-  CHECK(verdict("A:w1 B:w2 C:r C=1 D:r D=2 C:r C=2 D:r D=1 A. B.") == "(A:w1) (B:w2) C:r D:r D:r");
+  CHECK(verdict("A:w1 B:w2 C:r C=1 D:r D=2 C:r C=2 D:r D=1 A. B.") == "(A:w1) (B:w2) C:r C:r D:r");
 }
 
 TEST_CASE("linear: a bound of memory, makes it undecided and never wrong") {
@@ -142,15 +142,13 @@ TEST_CASE("linear: that one changed nothing, is a part of what contradicts each 
 }
 
 TEST_CASE("linear: a contradiction that can't be shrunk to its end, says so") {
-  Shape shape;
-  shape.processes = 10;
-  shape.operations = 200;
-  shape.lies_percent = 10;
-  const History history = DrawnHistory(1, shape).draw();
-  Judge judge({1 << 29, 1 << 21, 10});
+  const History history = told("A:w1 B:w2 C:r C=1 C:r C=2 C:r C=1 A. B. A:w1 A. B:w2 B.").history;
+  Judge judge(Limits{.shrink_bytes = 0, .shrink_tries = 0});
   judge.take(history);
   REQUIRE(judge.judge(0) == Outcome::not_linearizable);
-  CHECK_FALSE(judge.contradiction(0).is_minimal);
+  const Contradiction found = judge.contradiction(0);
+  CHECK_FALSE(found.is_minimal);
+  CHECK(found.stuck_at == 4);
 }
 
 TEST_CASE("linear: a judge that has judged others, judges as a new one") {

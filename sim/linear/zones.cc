@@ -20,7 +20,7 @@ void Problem::find_zones() {
     // One that may be left out happened if somebody saw its value, at any time from then on.
     zones_[op.value].add(at, op.optional ? kNone : op.end);
   }
-  zones_[kNull].writers = zones_[kOther].writers = 0;  // there at the beginning; and many values
+  zones_[initial_].writers = zones_[kOther].writers = 0;  // there at the start; and many values
   std::erase_if(zones_, [](const Zone& zone) { return zone.writers != 1 || zone.end == kNone; });
 }
 
