@@ -35,6 +35,7 @@ Json json_of(const CheckedKey& key) {
   json["operations"] = Json::array();
   for (const CheckedOperation& op : key.operations) json["operations"].push_back(json_of(op));
   json["others"] = key.others;
+  if (!key.hint.empty()) json["hint"] = key.hint;
   return json;
 }
 
@@ -44,7 +45,7 @@ void write_json(std::ostream& out, const CheckResult& check) {
   Json json = Json::object();
   json["file"] = check.file;
   json["linearizable"] = check.contradictions.empty() ? Json(true) : Json(false);
-  if (check.contradictions.empty() && !check.undecided.empty()) json["linearizable"] = nullptr;
+  if (!check.is_decided()) json["linearizable"] = nullptr;
   json["operations"] = check.operations;
   json["unknown"] = check.unknown;
   json["failed"] = check.failed;
@@ -54,6 +55,8 @@ void write_json(std::ostream& out, const CheckResult& check) {
   json["undecided"] = Json::array();
   for (const std::string& key : check.undecided) json["undecided"].push_back(json_of_text(key));
   json["memory_mib"] = check.memory_mib;
+  json["answered"] = check.answered();
+  json["notes"] = check.notes;
   put(out, json);
 }
 

@@ -18,15 +18,17 @@ struct CheckedOperation {
   std::uint64_t begin_line = 0, end_line = 0;  // 0: it has no end
   std::optional<std::int64_t> begin_time, end_time;
   bool is_needed = true;  // false: perhaps it happened; the contradiction stands either way
+  std::uint32_t begin_event = 0, end_event = 0;  // they order the events of one line
 };
 
 // Why one key is not linearizable.
 struct CheckedKey {
-  std::string key;                           // as JSON text
+  std::string key;                           // as JSON text; null in a history without keys
   std::string sentence;                      // why these contradict each other
   bool is_minimal = true;                    // false: that no less would do could not be told
   std::vector<CheckedOperation> operations;  // in the order in which they began
   std::uint64_t others = 0;                  // operations on this key that are not shown
+  std::string hint = {};                     // an option that may be missing
 };
 
 // Is a stored history linearizable?
@@ -39,6 +41,13 @@ struct CheckResult {
   std::vector<CheckedKey> contradictions;  // one a key that is not linearizable
   std::vector<std::string> undecided;      // keys for which the memory did not suffice
   std::uint64_t memory_mib = 0;            // that was allowed
+  std::vector<std::string> notes = {};     // on what the reader has passed over
+
+  // Without any answer every history is linearizable, and nothing is shown by that.
+  std::uint64_t answered() const { return operations - unknown - failed; }
+  bool is_decided() const {
+    return !contradictions.empty() || (undecided.empty() && answered() > 0);
+  }
 };
 
 }  // namespace quorate::reports

@@ -13,6 +13,7 @@ namespace {
 
 constexpr std::size_t kWidestDrawing = 60;
 constexpr std::size_t kLongestValue = 24;
+constexpr std::size_t kMostRows = 100;
 
 std::string short_of(const std::string& value) {
   const std::string text = printable(value);
@@ -41,8 +42,8 @@ class Drawing {
  public:
   explicit Drawing(const std::vector<CheckedOperation>& operations) {
     for (const CheckedOperation& op : operations) {
-      columns_[op.begin_line] = 0;
-      if (has_end(op)) columns_[op.end_line] = 0;
+      columns_[{op.begin_line, op.begin_event}] = 0;
+      if (has_end(op)) columns_[{op.end_line, op.end_event}] = 0;
     }
     const std::size_t step = columns_.size() * 4 <= kWidestDrawing ? 4 : 2;
     for (auto& [line, column] : columns_) {
@@ -54,11 +55,11 @@ class Drawing {
 
   std::string of(const CheckedOperation& op) const {
     if (width_ == 0) return "";
-    const std::size_t begin = columns_.at(op.begin_line);
+    const std::size_t begin = columns_.at({op.begin_line, op.begin_event});
     std::string row(begin, ' ');
     row += '|';
     if (!has_end(op)) return row + std::string(width_ - begin - 1, '-') + ">";
-    return row + std::string(columns_.at(op.end_line) - begin - 1, '-') + '|';
+    return row + std::string(columns_.at({op.end_line, op.end_event}) - begin - 1, '-') + '|';
   }
 
  private:
@@ -66,23 +67,36 @@ class Drawing {
     return op.end_line != 0 && op.outcome != "unknown";
   }
 
-  std::map<std::uint64_t, std::size_t> columns_;  // by line
+  std::map<std::pair<std::uint64_t, std::uint32_t>, std::size_t> columns_;  // by line and event
   std::size_t width_ = 0;
 };
+
+std::string table_of(const std::vector<CheckedOperation>& operations) {
+  if (operations.size() > kMostRows) return "  They are too many for a table; --json lists them.\n";
+  const Drawing drawing(operations);
+  Table table({Align::left, Align::right, Align::left, Align::left}, false);
+  table.row({{"lines"}, {"process"}, {"operation"}, {"from start to end"}});
+  for (const CheckedOperation& op : operations)
+    table.row({{lines_of(op)}, {std::to_string(op.process)}, {what(op)}, {drawing.of(op)}});
+  return table.text(2);
+}
+
+std::string register_name(const std::string& key) {
+  return key == "null" ? "the register" : "key " + printable(key);
+}
 
 std::string contradiction_of(const CheckedKey& key) {
   const auto needed = static_cast<std::uint64_t>(
       std::count_if(key.operations.begin(), key.operations.end(),
                     [](const CheckedOperation& op) { return op.is_needed; }));
-  std::string text = "\nkey " + printable(key.key) + ": ";
+  const bool only_reads =
+      std::all_of(key.operations.begin(), key.operations.end(),
+                  [](const CheckedOperation& op) { return !op.is_needed || op.f == "read"; });
+  std::string text = '\n' + register_name(key.key) + ": ";
   text += needed == 1 ? "this operation can't be explained\n\n"
-                      : "these " + grouped(needed) + " operations contradict each other\n\n";
-  const Drawing drawing(key.operations);
-  Table table({Align::left, Align::right, Align::left, Align::left}, false);
-  table.row({{"lines"}, {"process"}, {"operation"}, {"from start to end"}});
-  for (const CheckedOperation& op : key.operations)
-    table.row({{lines_of(op)}, {std::to_string(op.process)}, {what(op)}, {drawing.of(op)}});
-  text += table.text(2) + "\n" + wrapped(printable(key.sentence), 2, kTextColumns);
+                      : "these " + grouped(needed) + (only_reads ? " reads" : " operations") +
+                            " contradict each other\n\n";
+  text += table_of(key.operations) + "\n" + wrapped(printable(key.sentence), 2, kTextColumns);
   std::string about;
   if (needed < key.operations.size())
     about += "Operations in brackets may or may not have happened: it makes no difference. ";
@@ -94,13 +108,13 @@ std::string contradiction_of(const CheckedKey& key) {
            : needed == 1   ? ""
                            : "Without any one of the " + grouped(needed) +
                                " there is an order that explains the rest.";
-  return text + wrapped(about, 2, kTextColumns);
+  return text + wrapped(about, 2, kTextColumns) + wrapped(printable(key.hint), 2, kTextColumns);
 }
 
 }  // namespace
 
 void write_text(std::ostream& out, const CheckResult& check, TextOptions options) {
-  const bool decided = check.undecided.empty();
+  const bool decided = check.is_decided();
   std::string text = !check.contradictions.empty()
                          ? painted("NOT LINEARIZABLE", Paint::bad, options.colour)
                      : decided ? painted("linearizable", Paint::good, options.colour)
@@ -115,10 +129,13 @@ void write_text(std::ostream& out, const CheckResult& check, TextOptions options
   if (!check.contradictions.empty())
     keys += ", " + grouped(check.contradictions.size()) + " not linearizable";
   table.row({{"keys"}, {keys}});
+  for (const std::string& note : check.notes) table.row({{"note"}, {printable(note)}});
   text += table.text(2);
+  if (check.answered() == 0)
+    text += "\nNo operation ended with ok, so there is no answer to judge.\n";
   for (const CheckedKey& key : check.contradictions) text += contradiction_of(key);
   for (const std::string& key : check.undecided)
-    text += "\nkey " + printable(key) + ": undecided, " + grouped(check.memory_mib) +
+    text += '\n' + register_name(key) + ": undecided, " + grouped(check.memory_mib) +
             " MiB were not enough (--memory-mib allows more)\n";
   out.write(text.data(), static_cast<std::streamsize>(text.size()));
 }

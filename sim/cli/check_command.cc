@@ -1,4 +1,4 @@
-// quorate check FILE [--memory-mib N]
+// quorate check FILE [--initial VALUE] [--memory-mib N]
 #include <memory>
 
 #include "sim/cli/commands.h"
@@ -6,6 +6,7 @@
 #include "sim/console/print_result.h"
 #include "sim/history/check_history.h"
 #include "sim/history/history_file.h"
+#include "sim/history/history_line.h"
 
 namespace quorate::cli {
 
@@ -13,16 +14,18 @@ namespace {
 
 struct CheckArguments {
   std::string file;
+  std::string initial = "null";
   std::uint64_t memory_mib = 512;
   bool json = false;
 };
 
 int run(const CheckArguments& options) {
+  const std::string initial = typed_value(options.initial, "--initial");
   const reports::CheckResult result =
-      check_history(read_history_file(options.file), options.memory_mib);
+      check_history(read_history_file(options.file, initial), options.memory_mib);
   const bool is_written = print_result(result, options.json);
   if (!result.contradictions.empty()) return kViolated;
-  return exit_code(result.undecided.empty() ? kFine : kUndecided, is_written);
+  return exit_code(result.is_decided() ? kFine : kUndecided, is_written);
 }
 
 }  // namespace
@@ -31,12 +34,17 @@ Command add_check(CLI::App& app) {
   CLI::App* command =
       app.add_subcommand("check", "Check a recorded history: is every key linearizable?");
   const auto options = std::make_shared<CheckArguments>();
-  command->add_option("FILE", options->file, "the history in JSON Lines, or - for standard input")
+  command
+      ->add_option("FILE", options->file,
+                   "the history in JSON Lines or EDN, or - for standard input")
       ->required();
   command
+      ->add_option("--initial", options->initial,
+                   "the value that every register begins with (default: null)")
+      ->type_name("VALUE");
+  command
       ->add_option("--memory-mib", options->memory_mib,
-                   "memory for the search of one key (default: 512); the process may take\n"
-                   "twice as much")
+                   "the most memory for the search, besides the history (default: 512)")
       ->check(CLI::Range(1, 1 << 20));
   command->add_flag("--json", options->json, "print one JSON object");
   command->footer(
@@ -44,10 +52,10 @@ Command add_check(CLI::App& app) {
       "  {\"process\": 0, \"type\": \"invoke\", \"f\": \"write\", \"key\": \"k1\", \"value\": 3}\n"
       "  {\"process\": 0, \"type\": \"ok\", \"f\": \"write\", \"key\": \"k1\", \"value\": 3}\n"
       "type: invoke, ok, fail (it did not happen), info (nobody knows). f: read, write, cas; the\n"
-      "value of a cas is [from, to], and its ok line says \"swapped\": true or false. Every key "
-      "is\n"
-      "a register that begins as null. sim/linear/README.md has the details.\n"
-      "Exit codes: 0 linearizable, 1 not, 2 bad input, 4 undecided: it needs more memory.");
+      "value of a cas is [from, to]; if it found another value, its ok has \"swapped\": false.\n"
+      "Jepsen's history.edn is read as it is. sim/linear/README.md has the details.\n"
+      "Exit codes: 0 linearizable, 1 not, 2 bad input, 4 undecided: it needs more memory, or\n"
+      "no operation was answered.");
   return [options] { return run(*options); };
 }
 

@@ -84,6 +84,25 @@ TEST_CASE("check command: one that is not, is refused with the contradiction, an
   CHECK(shell.err == "");
 }
 
+TEST_CASE("check command: a history without any answer is undecided") {
+  Histories shell;
+  CHECK(shell.run("head -1 fine.jsonl | $Q check -") == 4);
+  CHECK(shell.out.find("there is no answer to judge") != std::string::npos);
+  CHECK(shell.run("head -1 fine.jsonl | $Q check - --json") == 4);
+  CHECK(nlohmann::json::parse(shell.out)["linearizable"].is_null());
+}
+
+TEST_CASE("check command: --initial takes a number or a text") {
+  Histories shell;
+  const std::string reads_3 = "tail -2 fine.jsonl | $Q check - --initial ";
+  CHECK(shell.run(reads_3 + "3") == 0);
+  CHECK(shell.run(reads_3 + "'\"3\"'") == 1);
+  CHECK(shell.run(reads_3 + "empty") == 1);
+  CHECK(shell.out.find("begin as \"empty\". If yours begin as 3") != std::string::npos);
+  CHECK(shell.run(reads_3 + "1.5") == 2);
+  CHECK(shell.err.starts_with("quorate: --initial: "));
+}
+
 TEST_CASE("check command: a minus, is standard input") {
   Histories shell;
   CHECK(shell.run("$Q check - <stale.jsonl") == 1);
@@ -143,17 +162,18 @@ TEST_CASE("check command: what its memory does not suffice for, is undecided, wi
   shape.reads_percent = 30;
   shape.unknown_percent = shape.failed_percent = 2;
   History history = DrawnHistory(0, shape).draw();
-  for (std::size_t i = 3'600;; ++i) {
-    Operation& op = history.operations.at(i);
-    if (op.kind != Kind::read || op.fate != Fate::ok) continue;
-    op.value = 1 + op.value % 50;
-    break;
-  }
+  // A value is written once and swapped away twice: only a search through all before it shows that.
+  history.end_ok(history.begin({.kind = Kind::write, .value = 51}));
+  const Operation swap{.kind = Kind::cas, .value = 1, .from = 51};
+  for (const OpId op : {history.begin(swap), history.begin(swap)}) history.end_ok_cas(op, true);
   shell.write("hard.jsonl", lines_of(history));
   CHECK(shell.run("$Q check hard.jsonl --memory-mib 1") == 4);
   CHECK(shell.out.find("key 0: undecided, 1 MiB were not enough") != std::string::npos);
   CHECK(shell.run("$Q check hard.jsonl --memory-mib 1 --json") == 4);
   CHECK(nlohmann::json::parse(shell.out)["linearizable"].is_null());
+  if (quorate::kInstrumented) return;  // sanitizers take memory of their own
+  // 24 MiB for the search, 6 for the history and the rest.
+  CHECK(shell.run("ulimit -d 30720; $Q check hard.jsonl --memory-mib 24") == 4);
 }
 
 TEST_CASE("check command: 10,000 operations of 20 clients on 10 keys, are judged" *

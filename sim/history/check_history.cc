@@ -30,24 +30,31 @@ reports::CheckedOperation shown(const HistoryFile& file, OpId id, bool is_needed
   shown.end_line = told.end_line;
   shown.begin_time = told.begin_time;
   shown.end_time = told.end_time;
+  shown.begin_event = told.begin_event;
+  shown.end_event = told.end_event;
   shown.is_needed = is_needed;
   return shown;
 }
 
-reports::CheckedKey shown(const HistoryFile& file, Key key, const Contradiction& contradiction) {
+reports::CheckedKey shown(const HistoryFile& file, Key key, Judge& judge) {
+  const Contradiction contradiction = judge.contradiction(key);
+  std::vector<OpId> of_key;
+  for (const Event& event : judge.events_of(key))
+    if (!event.is_end) of_key.push_back(event.op);
+  const Explanation explanation = why(file, of_key, contradiction);
   reports::CheckedKey shown_key;
   shown_key.key = file.keys[key];
   shown_key.is_minimal = contradiction.is_minimal;
-  shown_key.sentence = why(file, contradiction);
+  shown_key.sentence = explanation.sentence;
+  shown_key.hint = explanation.hint;
   std::vector<OpId> both;
   std::merge(contradiction.must.begin(), contradiction.must.end(), contradiction.may.begin(),
              contradiction.may.end(), std::back_inserter(both));
   for (const OpId id : both)
     shown_key.operations.push_back(shown(
         file, id, std::binary_search(contradiction.must.begin(), contradiction.must.end(), id)));
-  const auto& operations = file.history.operations;
-  const auto all = std::count_if(operations.begin(), operations.end(), [&](const Operation& op) {
-    return op.key == key && op.fate != Fate::failed;
+  const auto all = std::count_if(of_key.begin(), of_key.end(), [&](OpId op) {
+    return file.history.operations[op].fate != Fate::failed;
   });
   shown_key.others = static_cast<std::uint64_t>(all) - both.size();
   return shown_key;
@@ -60,6 +67,7 @@ reports::CheckResult check_history(const HistoryFile& file, std::uint64_t memory
   result.file = file.name;
   result.operations = file.told.size();
   result.keys = file.keys.size();
+  result.notes = file.notes;
   result.memory_mib = memory_mib;
   for (const Operation& op : file.history.operations) {
     result.unknown += op.fate == Fate::unknown ? 1 : 0;
@@ -73,7 +81,7 @@ reports::CheckResult check_history(const HistoryFile& file, std::uint64_t memory
     const Outcome outcome = judge.judge(key);
     if (outcome == Outcome::undecided) result.undecided.push_back(file.keys[key]);
     if (outcome == Outcome::not_linearizable)
-      result.contradictions.push_back(shown(file, key, judge.contradiction(key)));
+      result.contradictions.push_back(shown(file, key, judge));
   }
   return result;
 }

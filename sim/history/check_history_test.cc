@@ -43,9 +43,9 @@ std::string lines(const std::string& text) {
   return all;
 }
 
-reports::CheckResult checked(const std::string& text) {
+reports::CheckResult checked(const std::string& text, const std::string& initial = "null") {
   std::istringstream in(lines(text));
-  return check_history(read_history(in, "h.jsonl"), 64);
+  return check_history(read_history(in, "h.jsonl", initial), 64);
 }
 
 std::string sentence(const std::string& text) {
@@ -140,4 +140,20 @@ TEST_CASE("check: a result, has all that is shown") {
   CHECK((!key.operations[0].is_needed && key.operations[1].is_needed));
   CHECK((key.operations[2].f == "read" && key.operations[2].process == 2));
   CHECK((key.operations[2].begin_line == 6 && key.operations[2].end_line == 7));
+}
+
+TEST_CASE("check: a stale read beside a fresh one is shown with the write that it missed") {
+  CHECK(sentence("0w1 0. 0w2 0. 1r 2r 2=2 1=1") ==
+        "The read (lines 5-8) saw 1, but that was gone: the write of 1 (lines 1-2) had ended "
+        "before the write of 2 (lines 3-4) began, and that one had ended before the read began.");
+}
+
+TEST_CASE("check: registers may begin with another value, and a first read of one hints at it") {
+  const std::string history = "0r 0=0 0w1 0. 1r 1=1";
+  CHECK(checked(history).contradictions.at(0).hint ==
+        "Registers were taken to begin as null. If yours begin as 0, say so with --initial.");
+  CHECK(checked(history, "0").contradictions.empty());
+  CHECK(checked("0wnull 0f", "0").contradictions.empty());
+  CHECK(checked("0r 0=null", "0").contradictions.size() == 1);
+  CHECK(checked("0w1 0. 1r 1=0").contradictions.at(0).hint.empty());
 }

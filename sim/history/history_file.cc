@@ -2,11 +2,15 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <map>
+#include <set>
 #include <streambuf>
 #include <system_error>
 
+#include "reports/words.h"
+#include "sim/history/edn.h"
 #include "sim/history/history_line.h"
 #include "sim/scenario/json_text.h"
 #include "sim/scenario/wording.h"
@@ -24,26 +28,75 @@ using sim::reading::Place;
 constexpr const char* kWhoFinds =
     "only an ok write of null, a delete, says whether there was something";
 
+// Watches the events' times. They decide nothing, and threads that read a clock before they log
+// make them step back a little. A step over most of the history means that it is not in order.
+class Timeline {
+ public:
+  void add(std::int64_t time, std::size_t line) {
+    first_ = std::min(first_, time);
+    last_ = std::max(last_, time);
+    if (before_last(time) <= step_back_) return;
+    step_back_ = before_last(time);
+    line_ = line;
+  }
+
+  void check(HistoryFile& file) const {
+    constexpr std::uint64_t kAlwaysSmall = 1000;
+    if (step_back_ == 0) return;
+    const std::string step = std::to_string(step_back_);
+    if (step_back_ > std::max(kAlwaysSmall, before_last(first_) / 2))
+      place_of_line(file.name, line_)
+          .key("time")
+          .complain("the time goes back by " + step +
+                    ", most of the history; sort the events by time");
+    file.notes.push_back("the time steps back by up to " + step + " (line " +
+                         std::to_string(line_) + "); the file's order decides");
+  }
+
+ private:
+  std::uint64_t before_last(std::int64_t time) const {
+    return static_cast<std::uint64_t>(last_) - static_cast<std::uint64_t>(time);
+  }
+
+  std::int64_t first_ = INT64_MAX, last_ = INT64_MIN;
+  std::uint64_t step_back_ = 0;  // the largest
+  std::size_t line_ = 0;         // of that step
+};
+
 class Reader {
  public:
-  explicit Reader(const std::string& name) {
+  Reader(const std::string& name, const std::string& initial) {
     file_.name = name;
     file_.values.push_back("null");
     values_.emplace("null", sim::linear::kNull);
+    file_.history.initial = number_of(initial, values_, file_.values);
   }
 
-  void line(std::string_view text, std::size_t number) {
+  void add(const sim::reading::JsonValue& event, std::size_t number) {
+    constexpr std::size_t kMostIgnoredShown = 8;
     number_ = number;
-    const HistoryLine line = read_history_line(text, file_.name, number);
-    check_time(line);
-    if (line.type == LineType::invoke)
-      begin(line);
+    const std::optional<HistoryLine> line = read_history_line(event, place(), keyed_);
+    if (!line) {
+      ++nemesis_events_;
+      return;
+    }
+    keyed_ = line->keyed;
+    for (const std::string_view field : line->ignored)
+      if (ignored_.size() < kMostIgnoredShown) ignored_.insert(shown(field));
+    if (line->time) timeline_.add(*line->time, number);
+    if (line->type == LineType::invoke)
+      begin(*line);
     else
-      end(line);
+      end(*line);
   }
 
   HistoryFile take() {
-    if (file_.told.empty()) throw ScenarioError(file_.name + ": there is no event in it");
+    if (number_ == 0) throw ScenarioError(file_.name + ": there is no event in it");
+    if (nemesis_events_ > 0)
+      file_.notes.push_back(reports::counted(nemesis_events_, "event") + " of the nemesis skipped");
+    const sim::reading::Words ignored(ignored_.begin(), ignored_.end());
+    if (!ignored.empty()) file_.notes.push_back("fields ignored: " + sim::reading::joined(ignored));
+    timeline_.check(file_);
     return std::move(file_);
   }
 
@@ -56,14 +109,8 @@ class Reader {
     return "process " + std::to_string(line.process);
   }
 
-  void check_time(const HistoryLine& line) {
-    if (!line.time) return;
-    if (time_ && *line.time < *time_)
-      place().key("time").complain("the time goes back, from " + std::to_string(*time_) +
-                                   " in line " + std::to_string(time_line_) + " to " +
-                                   std::to_string(*line.time));
-    time_ = line.time;
-    time_line_ = number_;
+  std::uint32_t next_event() const {
+    return static_cast<std::uint32_t>(file_.history.events.size());
   }
 
   void begin(const HistoryLine& line) {
@@ -71,11 +118,10 @@ class Reader {
       complain(process(line) + " begins another operation, but that of line " +
                std::to_string(file_.told[other->second].begin_line) + " has not ended");
     if (!line.f) place().key("f").complain("it is missing");
-    if (!line.key) place().key("key").complain("it is missing");
+    if (!line.key)
+      place().key(keyed_ == Keyed::by_pair ? "value" : "key").complain("it is missing");
     if (line.swapped) place().key("swapped").complain("only an ok cas says whether it swapped");
     if (line.found) place().key("found").complain(kWhoFinds);
-    if (*line.f == Kind::read && line.value && *line.value != "null")
-      place().key("value").complain("a read does not know its value before it is ok; write null");
     if (*line.f != Kind::read && !line.value)
       place().key("value").complain(*line.f == Kind::cas ? "it is missing: a cas has [from, to]"
                                                          : "it is missing: what is written?");
@@ -86,8 +132,8 @@ class Reader {
     op.key = number_of(*line.key, keys_, file_.keys);
     if (line.value) op.value = number_of(*line.value, values_, file_.values);
     if (line.from) op.from = number_of(*line.from, values_, file_.values);
+    file_.told.push_back({line.process, number_, 0, line.time, {}, next_event()});
     open_.emplace(line.process, file_.history.begin(op));
-    file_.told.push_back({line.process, number_, 0, line.time, {}});
   }
 
   void end(const HistoryLine& line) {
@@ -105,14 +151,13 @@ class Reader {
     const bool tells_swapped = op.kind == Kind::cas && line.type == LineType::ok;
     if (line.swapped && !tells_swapped)
       place().key("swapped").complain("only an ok cas says whether it swapped");
-    if (!line.swapped && tells_swapped)
-      place().key("swapped").complain("it is missing: did the cas find its value? true or false");
     const bool deletes = op.kind == Kind::write && op.value == sim::linear::kNull;
     if (line.found && !(deletes && line.type == LineType::ok))
       place().key("found").complain(kWhoFinds);
     open_.erase(found);
     file_.told[id].end_line = number_;
     file_.told[id].end_time = line.time;
+    file_.told[id].end_event = next_event();
     finish(line, id);
   }
 
@@ -121,8 +166,6 @@ class Reader {
     if (op.kind == Kind::read) {
       if (line.from) at.complain("a read has one value, not a list");
       if (line.type == LineType::ok && !line.value) at.complain("it is missing: what was read?");
-      if (line.type != LineType::ok && line.value && *line.value != "null")
-        at.complain("a read that is not ok has read nothing; write null");
       return;
     }
     if (!line.value) return;
@@ -148,14 +191,14 @@ class Reader {
     else if (history.operations[id].kind == Kind::read)
       history.end_ok_read(id, number_of(*line.value, values_, file_.values));
     else if (history.operations[id].kind == Kind::cas)
-      history.end_ok_cas(id, *line.swapped);
+      history.end_ok_cas(id, line.swapped.value_or(true));
     else if (line.found)
       history.end_ok_delete(id, *line.found);
     else
       history.end_ok(id);
   }
 
-  static std::string shown(const std::string& text) { return sim::reading::shown(text, 40); }
+  static std::string shown(std::string_view text) { return sim::reading::shown(text, 40); }
 
   static std::uint32_t number_of(const std::string& text,
                                  std::map<std::string, std::uint32_t>& numbers,
@@ -170,8 +213,10 @@ class Reader {
   std::size_t number_ = 0;
   std::map<std::string, std::uint32_t> keys_, values_;
   std::map<std::uint64_t, OpId> open_;  // by process
-  std::optional<std::int64_t> time_;
-  std::size_t time_line_ = 0;
+  std::optional<Keyed> keyed_;
+  std::uint64_t nemesis_events_ = 0;
+  std::set<std::string> ignored_;
+  Timeline timeline_;
 };
 
 bool is_blank(std::string_view text) {
@@ -186,19 +231,20 @@ bool begins_list(std::string_view text) {
   return next == std::string_view::npos || text[next] == '{';
 }
 
-// False at the end. Reads at most one byte more than a line may have.
-bool next_line(std::istream& in, std::string& line) {
-  line.clear();
-  for (int c = in.get(); c != std::istream::traits_type::eof(); c = in.get()) {
-    if (c == '\n') return true;
-    if (c == '\r') {  // alone it ends a line, too
-      if (in.peek() == '\n') in.get();
-      return true;
-    }
-    line += static_cast<char>(c);
-    if (line.size() > kLongestLine) return true;
+void read_json_lines(Input& input, const EventSink& sink) {
+  for (std::string line; input.peek() != Input::kEnd; line.clear()) {
+    const std::size_t number = input.line();
+    const auto refuse = [&](const std::string& cause) {
+      throw ScenarioError(input.name() + ": line " + std::to_string(number) + ": " + cause);
+    };
+    for (int c = 0; line.size() <= kLongestLine && (c = input.get()) != Input::kEnd && c != '\n';)
+      line += static_cast<char>(c);
+    if (begins_list(line))
+      refuse("this is a JSON list, but a history has one event per line; jq -c '.[]' converts it");
+    if (line.size() > kLongestLine)
+      refuse("it is longer than " + std::to_string(kLongestLine) + " bytes, the limit");
+    if (!is_blank(line)) sink(sim::reading::parse_json_line(line, input.name(), number), number);
   }
-  return !line.empty();
 }
 
 constexpr const char* kStandardInput = "standard input";
@@ -222,36 +268,27 @@ class StandardInput : public std::streambuf {
   char room_[1 << 16];
 };
 
-HistoryFile read_standard_input() {
+HistoryFile read_standard_input(const std::string& initial) {
   StandardInput buffer;
   std::istream in(&buffer);
   in.exceptions(std::ios::badbit);  // what the buffer throws gets through
-  return read_history(in, kStandardInput);
+  return read_history(in, kStandardInput, initial);
 }
 
 }  // namespace
 
-HistoryFile read_history(std::istream& in, const std::string& name) {
-  Reader reader(name);
-  std::string line;
-  for (std::size_t number = 1; next_line(in, line); ++number) {
-    if (line.size() > kLongestLine)
-      throw ScenarioError(name + ": line " + std::to_string(number) + ": it is longer than " +
-                          std::to_string(kLongestLine) + " bytes, the limit");
-    if (begins_list(line))
-      throw ScenarioError(name + ": line " + std::to_string(number) +
-                          ": this is a JSON list; a history has one event per line, without "
-                          "brackets around them or commas between them (JSON Lines)");
-    if (!is_blank(line)) reader.line(line, number);
-  }
-  if (in.bad()) throw ScenarioError(name + ": can't be read to its end");
+HistoryFile read_history(std::istream& in, const std::string& name, const std::string& initial) {
+  Reader reader(name, initial);
+  Input input(in, name);
+  const auto read_events = looks_like_edn(input.ahead()) ? read_edn : read_json_lines;
+  read_events(input, [&reader](const auto& event, std::size_t line) { reader.add(event, line); });
   return reader.take();
 }
 
-HistoryFile read_history_file(const std::string& path) {
-  if (path == "-") return read_standard_input();
+HistoryFile read_history_file(const std::string& path, const std::string& initial) {
+  if (path == "-") return read_standard_input(initial);
   std::ifstream file = sim::reading::open_file(path);
-  return read_history(file, path);
+  return read_history(file, path, initial);
 }
 
 }  // namespace quorate::cli

@@ -1,7 +1,7 @@
-// What happened, according to a file? The reader of stored histories: JSON Lines, one event a line.
+// The reader of stored histories, in JSON Lines or EDN.
 //
-// sim/linear/README.md tells the format to people. A history is read whole or not at all: whatever
-// is unknown, misspelt, missing or without a meaning is an error that names file, line and cause.
+// sim/linear/README.md describes the formats. A history is read whole or not at all: whatever is
+// misspelt, missing or without a meaning is an error that names file, line and cause.
 #pragma once
 
 #include <cstdint>
@@ -10,12 +10,12 @@
 #include <string>
 #include <vector>
 
+#include "sim/history/input.h"
 #include "sim/linear/history.h"
 #include "sim/scenario/scenario_error.h"
 
 namespace quorate::cli {
 
-inline constexpr std::size_t kLongestLine = std::size_t{1} << 20;  // bytes
 inline constexpr std::size_t kMostOperations = 10'000'000;
 
 // Of one operation what does not matter for the judgement.
@@ -24,6 +24,7 @@ struct ToldOperation {
   std::uint64_t begin_line = 0;
   std::uint64_t end_line = 0;  // 0: it has none
   std::optional<std::int64_t> begin_time, end_time;
+  std::uint32_t begin_event = 0, end_event = 0;  // places in History::events
 };
 
 struct HistoryFile {
@@ -33,11 +34,14 @@ struct HistoryFile {
   // As JSON texts, by their numbers in the history: 3, "abc", null.
   std::vector<std::string> keys;
   std::vector<std::string> values;
+  std::vector<std::string> notes;  // on what the reader has passed over
 };
 
 // Both throw ScenarioError, one line: file, line, cause. `name` stands for the file in messages.
-HistoryFile read_history(std::istream& in, const std::string& name);
+// `initial` is the value that every register begins with, as JSON text.
+HistoryFile read_history(std::istream& in, const std::string& name,
+                         const std::string& initial = "null");
 // "-" is standard input.
-HistoryFile read_history_file(const std::string& path);
+HistoryFile read_history_file(const std::string& path, const std::string& initial = "null");
 
 }  // namespace quorate::cli

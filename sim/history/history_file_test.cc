@@ -153,11 +153,10 @@ TEST_CASE("history file: what is no event, is refused with what was meant") {
 
 TEST_CASE("history file: an invoke that lacks something or knows too much, is refused") {
   refused(R"({"process":0,"type":"invoke","key":1})", "line 1: /f: ", "missing");
-  refused(R"({"process":0,"type":"invoke","f":"read"})", "line 1: /key: ", "missing");
+  refused(kRead + "\n" + R"({"process":0,"type":"invoke","f":"read"})",
+          "line 2: /key: ", "missing");
   refused(R"({"process":0,"type":"invoke","f":"write","key":1})", "line 1: /value: ", "missing");
   refused(R"({"process":0,"type":"invoke","f":"cas","key":1})", "line 1: /value: ", "[from, to]");
-  refused(R"({"process":0,"type":"invoke","f":"read","key":1,"value":3})",
-          "line 1: /value: ", "write null");
   refused(R"({"process":0,"type":"invoke","f":"read","key":1,"swapped":true})",
           "line 1: /swapped: ", "only an ok cas");
   refused(R"({"process":0,"type":"invoke","f":"write","key":1,"value":null,"found":true})",
@@ -178,11 +177,9 @@ TEST_CASE("history file: an end that does not fit its beginning, is refused with
   refused(ended(R"("type":"ok","found":true)"), "line 2: /found: ", "only an ok write of null");
   refused(ended(R"("type":"ok","found":1)"), "line 2: /found: ", "true or false");
   refused(cas_ended(R"("type":"ok","swapped":true,"found":true)"), "line 2: /found: ", "a delete");
-  refused(ended(R"("type":"ok","time":4)"), "line 2: /time: ", "from 5 in line 1 to 4");
   refused(read_ended(R"("type":"ok")"), "line 2: /value: ", "what was read?");
   refused(read_ended(R"("type":"ok","value":[1,2])"), "line 2: /value: ", "not a list");
-  refused(read_ended(R"("type":"info","value":3)"), "line 2: /value: ", "has read nothing");
-  refused(cas_ended(R"("type":"ok","value":[1,2])"), "line 2: /swapped: ", "missing");
+  refused(cas_ended(R"("type":"ok","swaped":false)"), "line 2: /swaped: ", "did you mean");
   refused(cas_ended(R"("type":"ok","swapped":1)"), "line 2: /swapped: ", "true or false");
   refused(cas_ended(R"("type":"info","swapped":true)"), "line 2: /swapped: ", "only an ok cas");
   refused(cas_ended(R"("type":"ok","swapped":true,"value":[1,3])"),

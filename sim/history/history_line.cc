@@ -1,7 +1,7 @@
 #include "sim/history/history_line.h"
 
+#include <algorithm>
 #include <array>
-#include <nlohmann/json.hpp>
 
 #include "sim/scenario/json_text.h"
 #include "sim/scenario/wording.h"
@@ -13,8 +13,11 @@ namespace {
 using namespace sim::reading;
 using sim::linear::Kind;
 
-constexpr std::array<std::string_view, 10> kKeys{"process", "type",  "f",    "key",   "value",
-                                                 "swapped", "found", "time", "index", "error"};
+constexpr std::array<std::string_view, 11> kKeys{"process", "type",    "f",        "key",
+                                                 "value",   "swapped", "found",    "time",
+                                                 "index",   "error",   "exception"};
+constexpr std::size_t kDecidingKeys =
+    6;  // the first ones: a typo there could accuse a sound system
 constexpr std::array<std::string_view, 4> kTypes{"invoke", "ok", "fail", "info"};
 constexpr std::array<std::string_view, 3> kKinds{"read", "write", "cas"};
 
@@ -23,15 +26,17 @@ class Line {
  public:
   Line(const JsonObject& object, const Place& place) : object_(object), place_(place) {}
 
-  void refuse_unknown_keys() const {
+  // Tests add fields of their own. One that resembles a missing field is a typo.
+  Words unknown_keys() const {
+    Words unknown;
     for (const JsonMember& member : object_) {
-      bool is_known = false;
-      for (const std::string_view key : kKeys) is_known |= key == member.key;
-      if (!is_known)
-        place_.key(member.key)
-            .complain("there is no such key" + did_you_mean(member.key, kKeys) +
-                      " (known: " + joined(kKeys) + ")");
+      if (std::find(kKeys.begin(), kKeys.end(), member.key) != kKeys.end()) continue;
+      const std::string_view meant = nearest(member.key, {kKeys.data(), kDecidingKeys});
+      if (!meant.empty() && find(meant) == nullptr)
+        place(member.key).complain("there is no such key; did you mean " + in_quotes(meant) + '?');
+      unknown.push_back(member.key);
     }
+    return unknown;
   }
 
   const JsonValue* find(std::string_view key) const { return sim::reading::find(object_, key); }
@@ -73,17 +78,40 @@ std::string simple(const JsonValue& value, const Place& place, std::string_view 
                      std::string(what));
     return number->digits;
   }
-  if (const std::string* text = value.text()) return nlohmann::json(*text).dump();
-  if (const bool* flag = value.flag()) return *flag ? "true" : "false";
   if (value.list() != nullptr || value.object() != nullptr)
     place.complain(what_it_is(value) + " is no " + std::string(what));
-  return "null";
+  return json_line(value);
+}
+
+std::string key_of(const JsonValue& key, const Place& place) {
+  if (key.text() == nullptr && key.number() == nullptr)
+    place.complain("a key is a whole number or a text, not " + what_it_is(key));
+  return simple(key, place, "key");
+}
+
+bool is_pair(const JsonValue* value) {
+  return value != nullptr && value->list() != nullptr && value->list()->size() == 2;
+}
+
+Keyed keyed_like(const Line& line, std::optional<Kind> f) {
+  if (line.find("key") != nullptr) return Keyed::by_field;
+  const JsonValue* value = line.find("value");
+  const bool has_key = is_pair(value) && (f != Kind::cas || is_pair(&value->list()->back()));
+  return has_key ? Keyed::by_pair : Keyed::not_at_all;
 }
 
 void read_values(const Line& line, HistoryLine& read) {
   const JsonValue* value = line.find("value");
-  if (value == nullptr) return;
-  const Place place = line.place("value");
+  // Without an answer the value means nothing; Jepsen's clients put errors there.
+  if (value == nullptr || read.type == LineType::fail || read.type == LineType::info) return;
+  Place place = line.place("value");
+  if (read.keyed == Keyed::by_pair) {
+    if (!is_pair(value)) place.complain("must be [key, value], as in the first operation");
+    read.key = key_of(value->list()->front(), place.item(0));
+    value = &value->list()->back();
+    place = place.item(1);
+  }
+  if (read.type == LineType::invoke && read.f == Kind::read) return;  // Knossos fills it in
   if (read.f != Kind::cas && (read.f || value->list() == nullptr)) {
     read.value = simple(*value, place, "value: null, a whole number, a text, true or false");
     return;
@@ -101,7 +129,7 @@ void read_numbers(const Line& line, HistoryLine& read) {
   const JsonValue& process = line.need("process");
   const auto number = process.number() != nullptr ? process.number()->as_uint64() : std::nullopt;
   if (!number)
-    line.place("process").complain("a process is a whole number from 0 on, not " +
+    line.place("process").complain("a process is a whole number from 0 on, or nemesis, not " +
                                    what_it_is(process));
   read.process = *number;
   const JsonValue* time = line.find("time");
@@ -119,22 +147,33 @@ Place place_of_line(const std::string& name, std::size_t number) {
 
 std::string_view word_for(Kind kind) { return kKinds[static_cast<std::size_t>(kind)]; }
 
-HistoryLine read_history_line(std::string_view text, const std::string& name, std::size_t number) {
-  const JsonValue json = parse_json_line(text, name, number);
-  const Place place = place_of_line(name, number);
-  if (json.object() == nullptr)
-    place.complain("an event is an object, {\"process\": 0, ...}, not " + what_it_is(json));
-  const Line line(*json.object(), place);
-  line.refuse_unknown_keys();
+std::string typed_value(const std::string& typed, const std::string& option) {
+  if (typed == "nil") return "null";
+  const bool is_json = typed == "null" || typed == "true" || typed == "false" ||
+                       typed.find_first_of("-0123456789\"[{") == 0;
+  const std::string word = typed.substr(typed.starts_with(':') ? 1 : 0);
+  return simple(parse_json(is_json ? typed : '"' + word + '"', option), Place(option), "value");
+}
+
+std::optional<HistoryLine> read_history_line(const JsonValue& event, const Place& place,
+                                             std::optional<Keyed> keyed) {
+  if (event.object() == nullptr)
+    place.complain("an event is an object, {\"process\": 0, ...}, not " + what_it_is(event));
+  const Line line(*event.object(), place);
+  const JsonValue* process = line.find("process");
+  if (process != nullptr && process->text() != nullptr && *process->text() == "nemesis") return {};
 
   HistoryLine read;
+  read.ignored = line.unknown_keys();
   read_numbers(line, read);
   read.type = static_cast<LineType>(line.word(line.need("type"), "type", kTypes));
   if (const JsonValue* f = line.find("f")) read.f = static_cast<Kind>(line.word(*f, "f", kKinds));
+  read.keyed = keyed ? *keyed : keyed_like(line, read.f);
+  if (read.keyed == Keyed::not_at_all) read.key = "null";
   if (const JsonValue* key = line.find("key")) {
-    read.key = simple(*key, line.place("key"), "key: a whole number or a text");
-    if (key->text() == nullptr && key->number() == nullptr)
-      line.place("key").complain("a key is a whole number or a text, not " + what_it_is(*key));
+    if (read.keyed != Keyed::by_field)
+      line.place("key").complain("the first operation has none; give a key to all or to none");
+    read.key = key_of(*key, line.place("key"));
   }
   read_values(line, read);
   read.swapped = line.flag("swapped");

@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "sim/linear/history.h"
 #include "sim/scenario/json_value.h"
@@ -16,7 +17,13 @@ namespace quorate::cli {
 
 enum class LineType { invoke, ok, fail, info };
 
+// How a history names its registers: by a field `key`, by values [key, value], or not at all
+// because there is one.
+enum class Keyed { by_field, by_pair, not_at_all };
+
 struct HistoryLine {
+  Keyed keyed = Keyed::by_field;
+  std::vector<std::string_view> ignored;  // fields of the test's own; they point into the event
   std::uint64_t process = 0;
   LineType type = LineType::invoke;
   std::optional<sim::linear::Kind> f;
@@ -28,8 +35,15 @@ struct HistoryLine {
   std::optional<std::int64_t> time;
 };
 
-// Throws ScenarioError. Where f is not said, a list is taken for the value of a cas.
-HistoryLine read_history_line(std::string_view text, const std::string& name, std::size_t number);
+// Nothing for an event of Jepsen's nemesis. `keyed` is that of the events before, if any. Where f
+// is not said, a list is taken for the value of a cas. Throws ScenarioError.
+std::optional<HistoryLine> read_history_line(const sim::reading::JsonValue& event,
+                                             const sim::reading::Place& place,
+                                             std::optional<Keyed> keyed);
+
+// A value as typed on a command line, as JSON text: 0, null or nil, "0"; any other word is a text.
+// Throws ScenarioError, which names `option`.
+std::string typed_value(const std::string& typed, const std::string& option);
 
 // "name: line 7"
 sim::reading::Place place_of_line(const std::string& name, std::size_t number);

@@ -1,6 +1,7 @@
 # sim/history: stored histories, read and judged.
 history_sources = files(
   'check_history.cc',
+  'edn.cc',
   'history_file.cc',
   'history_line.cc',
   'why.cc',
@@ -16,6 +17,7 @@ history_dep = declare_dependency(
 tests += {'sim/history': [history_dep, [
   'check_history',
   'history_file',
+  'jepsen',
 ]]}
 
 fuzzers += {'history': files('history_fuzz.cc')}

@@ -13,22 +13,34 @@ using namespace sim::linear;
 
 class Why {
  public:
-  Why(const HistoryFile& file, const Contradiction& contradiction)
-      : file_(file), ops_(file.history.operations), must_(contradiction.must) {
-    begins_.resize(ops_.size());
-    ends_.resize(ops_.size(), kNone);
-    for (std::uint32_t at = 0; at < file.history.events.size(); ++at) {
-      const Event& event = file.history.events[at];
-      if (!event.is_end)
-        begins_[event.op] = at;
-      else if (ops_[event.op].fate == Fate::ok)
-        ends_[event.op] = at;
-    }
+  Why(const HistoryFile& file, std::span<const OpId> of_key, const Contradiction& contradiction)
+      : file_(file),
+        ops_(file.history.operations),
+        initial_(file.history.initial),
+        of_key_(of_key),
+        must_(contradiction.must) {
+    // Those that ended last are the likeliest to have got a wrong answer. Pairs of them are
+    // compared with all others, so their number is bounded.
+    constexpr std::size_t kMostSuspects = 8;
+    std::sort(must_.begin(), must_.end(), [&](OpId a, OpId b) { return end_of(a) > end_of(b); });
+    must_.resize(std::min(must_.size(), kMostSuspects));
   }
 
-  std::string sentence() {
-    // Who ended last is the likeliest to have been told wrong.
-    std::sort(must_.begin(), must_.end(), [&](OpId a, OpId b) { return ends_[a] > ends_[b]; });
+  std::string stuck_at(OpId op) const {
+    return " The search got no further than " + name(op) + ".";
+  }
+
+  // A value that nothing wrote, seen before any other was known to be there.
+  std::string hint() const {
+    const OpId op = must_.front();
+    if (from_nowhere(op).empty()) return {};
+    for (const OpId other : of_key_)
+      if (ops_[other].held() && end_of(other) < begin_of(op)) return {};
+    return "Registers were taken to begin as " + text_of(initial_) + ". If yours begin as " +
+           text_of(*ops_[op].seen()) + ", say so with --initial.";
+  }
+
+  std::string sentence() const {
     for (const auto reason :
          {&Why::from_nowhere, &Why::gone_before, &Why::backwards, &Why::too_often, &Why::not_found,
           &Why::not_there, &Why::not_brought_back}) {
@@ -44,14 +56,14 @@ class Why {
  private:
   // It saw what nobody wrote.
   std::string from_nowhere(OpId op) const {
-    const auto value = seen(op);
-    if (!value || *value == kNull) return {};
+    const auto value = ops_[op].seen();
+    if (!value || *value == initial_) return {};
     std::optional<OpId> failed, later;
-    for (OpId other = 0; other < ops_.size(); ++other) {
-      if (!would_write(other, *value, op) || other == op) continue;
+    for (const OpId other : of_key_) {
+      if (!would_write(other, *value) || other == op) continue;
       if (ops_[other].fate == Fate::failed)
         failed = other;
-      else if (begins_[other] > ends_[op])
+      else if (begin_of(other) > end_of(op))
         later = later ? later : other;
       else
         return {};
@@ -67,13 +79,13 @@ class Why {
 
   // What it saw had gone before it began, and did not come back.
   std::string gone_before(OpId op) const {
-    const auto value = seen(op);
+    const auto value = ops_[op].seen();
     if (!value) return {};
     for (const OpId other : must_) {
-      const auto held = held_by(other);
-      if (other == op || !held || *held == *value || ends_[other] > begins_[op]) continue;
+      const auto held = ops_[other].held();
+      if (other == op || !held || *held == *value || end_of(other) > begin_of(op)) continue;
       const Writers writers = writers_of(*value, op);
-      if (writers.last_end > begins_[other] && writers.count > 0) continue;
+      if (writers.last_end > begin_of(other) && writers.count > 0) continue;
       std::string text = who(op) + " saw " + text_of(*value) + ", but that was gone: ";
       text += writers.count == 0 ? "nothing writes " + text_of(*value) + ", and "
               : writers.count == 1
@@ -91,13 +103,13 @@ class Why {
 
   // It saw the older of two values after another had seen the newer.
   std::string backwards(OpId op) const {
-    const auto value = seen(op);
+    const auto value = ops_[op].seen();
     if (!value) return {};
     for (const OpId other : must_) {
-      const auto newer = seen(other);
-      if (other == op || !newer || *newer == *value || ends_[other] > begins_[op]) continue;
+      const auto newer = ops_[other].seen();
+      if (other == op || !newer || *newer == *value || end_of(other) > begin_of(op)) continue;
       const Writers old_ones = writers_of(*value, op), new_ones = writers_of(*newer, other);
-      if (new_ones.count == 0 || *newer == kNull) continue;
+      if (new_ones.count == 0 || *newer == initial_) continue;
       if (old_ones.count > 0 && old_ones.last_end > new_ones.first_begin) continue;
       const std::string old_text = text_of(*value), new_text = text_of(*newer);
       return who(op) + " saw " + old_text + ", although " + name(other) +
@@ -119,9 +131,9 @@ class Why {
         static_cast<std::size_t>(std::count_if(must_.begin(), must_.end(), [&](OpId other) {
           return takes_away(other) && ops_[other].from == value;
         }));
-    std::size_t brought = value == kNull ? 1 : 0;
-    for (OpId other = 0; other < ops_.size(); ++other)
-      if (ops_[other].fate != Fate::failed && would_write(other, value, op) &&
+    std::size_t brought = value == initial_ ? 1 : 0;
+    for (const OpId other : of_key_)
+      if (ops_[other].fate != Fate::failed && would_write(other, value) &&
           !(ops_[other].kind == Kind::cas && ops_[other].from == value))
         ++brought;
     if (takers <= brought) return {};
@@ -135,12 +147,12 @@ class Why {
     if (ops_[op].kind != Kind::cas || ops_[op].swapped) return {};
     const Value value = ops_[op].from;
     for (const OpId other : must_) {
-      const auto held = held_by(other);
-      if (other == op || !held || *held != value || ends_[other] > begins_[op]) continue;
+      const auto held = ops_[other].held();
+      if (other == op || !held || *held != value || end_of(other) > begin_of(op)) continue;
       bool is_alone = true;
-      for (OpId third = 0; third < ops_.size(); ++third)
-        if (third != other && is_writer(third, op) && ops_[third].value != value)
-          is_alone &= ends_[third] < begins_[other] || begins_[third] > ends_[op];
+      for (const OpId third : of_key_)
+        if (third != other && ops_[third].may_write() && ops_[third].value != value)
+          is_alone &= end_of(third) < begin_of(other) || begin_of(third) > end_of(op);
       if (is_alone)
         return who(op) + " did not find " + text_of(value) + ", although " + name(other) +
                " had ended before it began and nothing else was written from then on.";
@@ -152,17 +164,17 @@ class Why {
   std::string not_there(OpId op) const {
     if (ops_[op].removed != Removed::something) return {};
     const auto is_alone = [&](std::uint32_t from) {
-      for (OpId other = 0; other < ops_.size(); ++other)
-        if (is_writer(other, op) && ops_[other].value != kNull && begins_[other] < ends_[op] &&
-            ends_[other] > from)
+      for (const OpId other : of_key_)
+        if (ops_[other].may_write() && ops_[other].value != kNull && begin_of(other) < end_of(op) &&
+            end_of(other) > from)
           return false;
       return true;
     };
-    if (is_alone(0))
+    if (initial_ == kNull && is_alone(0))
       return who(op) + " found something, but nothing that began before it ended writes anything.";
     for (const OpId other : must_)
-      if (other != op && held_by(other) == kNull && ends_[other] < begins_[op] &&
-          is_alone(begins_[other]))
+      if (other != op && ops_[other].held() == kNull && end_of(other) < begin_of(op) &&
+          is_alone(begin_of(other)))
         return who(op) + " found something, although " + name(other) +
                " had ended before it began and nothing was written from then on.";
     return {};
@@ -170,10 +182,10 @@ class Why {
 
   // Of two: the later saw what was not there when the earlier was open, or the other way round.
   std::string not_brought_back(OpId op) const {
-    const auto value = seen(op);
+    const auto value = ops_[op].seen();
     if (!value || must_.size() != 2) return {};
     const OpId other = must_[0] == op ? must_[1] : must_[0];
-    if (ends_[other] > begins_[op]) return {};
+    if (end_of(other) > begin_of(op)) return {};
     const Operation& it = ops_[other];
     const std::string not_found =
         it.kind == Kind::cas && !it.swapped ? " and did not find " + text_of(it.from) : "";
@@ -191,37 +203,25 @@ class Why {
   // Those of that value on the key of `op`, itself left out.
   Writers writers_of(Value value, OpId op) const {
     Writers found;
-    for (OpId other = 0; other < ops_.size(); ++other) {
-      if (other == op || !is_writer(other, op) || ops_[other].value != value) continue;
-      if (begins_[other] > ends_[op]) continue;  // too late for it
+    for (const OpId other : of_key_) {
+      if (other == op || !ops_[other].may_write() || ops_[other].value != value) continue;
+      if (begin_of(other) > end_of(op)) continue;  // too late for it
       if (found.count++ == 0) found.first = other;
-      found.last_end = std::max(found.last_end, ends_[other]);
-      found.first_begin = std::min(found.first_begin, begins_[other]);
+      found.last_end = std::max(found.last_end, end_of(other));
+      found.first_begin = std::min(found.first_begin, begin_of(other));
     }
     return found;
   }
 
-  bool is_writer(OpId other, OpId op) const {
-    return ops_[other].fate != Fate::failed && would_write(other, ops_[other].value, op);
+  std::uint32_t begin_of(OpId op) const { return file_.told[op].begin_event; }
+  std::uint32_t end_of(OpId op) const {
+    return ops_[op].fate == Fate::ok ? file_.told[op].end_event : kNone;
   }
-  // If it happened; a cas that is known not to have swapped wrote nothing.
-  bool would_write(OpId other, Value value, OpId op) const {
-    const Operation& it = ops_[other];
-    if (it.key != ops_[op].key || it.kind == Kind::read || it.value != value) return false;
-    return it.kind == Kind::write || it.fate != Fate::ok || it.swapped;
-  }
-  std::optional<Value> seen(OpId op) const {
+  // Had it not failed.
+  bool would_write(OpId op, Value value) const {
     const Operation& it = ops_[op];
-    if (it.kind == Kind::read) return it.value;
-    if (it.kind == Kind::cas && it.swapped) return it.from;
-    if (it.removed == Removed::nothing) return kNull;
-    return std::nullopt;
-  }
-  // What the register certainly held at some moment while it was open.
-  std::optional<Value> held_by(OpId op) const {
-    const Operation& it = ops_[op];
-    if (it.kind == Kind::cas && !it.swapped) return std::nullopt;
-    return it.value;
+    return it.value == value &&
+           (it.may_write() || (it.kind != Kind::read && it.fate == Fate::failed));
   }
   bool takes_away(OpId op) const {
     return ops_[op].kind == Kind::cas && ops_[op].swapped && ops_[op].from != ops_[op].value;
@@ -253,14 +253,20 @@ class Why {
 
   const HistoryFile& file_;
   const std::vector<Operation>& ops_;
+  Value initial_;
+  std::span<const OpId> of_key_;
   std::vector<OpId> must_;
-  std::vector<std::uint32_t> begins_, ends_;
 };
 
 }  // namespace
 
-std::string why(const HistoryFile& file, const Contradiction& contradiction) {
-  return Why(file, contradiction).sentence();
+Explanation why(const HistoryFile& file, std::span<const OpId> of_key,
+                const Contradiction& contradiction) {
+  const Why reasons(file, of_key, contradiction);
+  Explanation found{reasons.sentence(), reasons.hint()};
+  if (!contradiction.is_minimal && contradiction.stuck_at != kNone)
+    found.sentence += reasons.stuck_at(contradiction.stuck_at);
+  return found;
 }
 
 }  // namespace quorate::cli

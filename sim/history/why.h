@@ -4,6 +4,7 @@
 // be: it is a contradiction by itself. Where no such sentence fits, a general one says so.
 #pragma once
 
+#include <span>
 #include <string>
 
 #include "sim/history/history_file.h"
@@ -11,6 +12,13 @@
 
 namespace quorate::cli {
 
-std::string why(const HistoryFile& file, const sim::linear::Contradiction& contradiction);
+struct Explanation {
+  std::string sentence;
+  std::string hint;  // if it may all be due to another initial value
+};
+
+// `of_key` are all operations on the contradiction's key, in order; the time is linear in them.
+Explanation why(const HistoryFile& file, std::span<const sim::linear::OpId> of_key,
+                const sim::linear::Contradiction& contradiction);
 
 }  // namespace quorate::cli

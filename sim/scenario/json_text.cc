@@ -191,6 +191,8 @@ std::string in_lines(const JsonValue& value, std::size_t indent, const std::stri
 
 }  // namespace
 
+std::string json_line(const JsonValue& value) { return in_one_line(value); }
+
 std::string json_text(const JsonValue& value) { return in_lines(value, 0, "") + '\n'; }
 
 JsonValue parse_json(std::string_view text, const std::string& name, std::size_t largest) {

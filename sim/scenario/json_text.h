@@ -31,6 +31,8 @@ JsonValue parse_json_line(std::string_view text, const std::string& name, std::s
 
 // The text, as a person would write it: what fits into a line of 100 columns stands in one.
 std::string json_text(const JsonValue& value);
+// All in one line, without a line feed.
+std::string json_line(const JsonValue& value);
 
 // Both throw ScenarioError "path: cause".
 std::ifstream open_file(const std::string& path);
