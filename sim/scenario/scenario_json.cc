@@ -12,19 +12,23 @@ using namespace reading;
 
 namespace {
 
+template <class Rename>
+void rename_nodes(Scenario& scenario, Rename rename) {
+  for (Operation& operation : scenario.workload.operations) rename(operation.node);
+  for (FaultEntry& fault : scenario.faults) {
+    rename(fault.node);
+    rename(fault.peer);
+    if (fault.after) rename(fault.after->node);
+  }
+}
+
 // From here on nodes are told by their numbers, whatever they are called in the file.
 void number_nodes(Scenario& scenario) {
   const std::vector<std::string>& names = scenario.cluster.names;
-  const auto number = [&names](std::string& node) {
+  rename_nodes(scenario, [&names](std::string& node) {
     const auto found = std::find(names.begin(), names.end(), node);
     if (found != names.end()) node = "node-" + std::to_string(found - names.begin() + 1);
-  };
-  for (Operation& operation : scenario.workload.operations) number(operation.node);
-  for (FaultEntry& fault : scenario.faults) {
-    number(fault.node);
-    number(fault.peer);
-    if (fault.after) number(fault.after->node);
-  }
+  });
 }
 
 Scenario read_keys(std::string_view text, const std::string& name, Profile by_default) {
@@ -68,7 +72,12 @@ std::string write_replicas_scenario(Scenario scenario) {
 }
 
 std::string write_scenario(const Scenario& scenario) {
-  return json_text({write_object(scenario, scenario_keys())});
+  Scenario named = scenario;
+  rename_nodes(named, [&names = scenario.cluster.names](std::string& node) {
+    for (std::size_t i = 0; i < names.size(); ++i)
+      if (node == "node-" + std::to_string(i + 1)) node = names[i];
+  });
+  return json_text({write_object(named, scenario_keys())});
 }
 
 }  // namespace quorate::sim

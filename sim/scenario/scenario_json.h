@@ -31,7 +31,8 @@ Scenario read_scenario_text(std::string_view text, const std::string& name,
 // is refused.
 Scenario read_replicas_scenario(std::string_view text, const std::string& name);
 
-// The text from which the same scenario is read; what has its default is left out.
+// The text from which the same scenario is read; what has its default is left out, and nodes that
+// have names are called by them.
 std::string write_scenario(const Scenario& scenario);
 std::string write_replicas_scenario(Scenario scenario);
 

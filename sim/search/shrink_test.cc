@@ -95,8 +95,50 @@ TEST_CASE("simpler: a scenario with slow heartbeats, becomes none that can't be 
   slow.cluster.heartbeat_ms = 300;
   slow.cluster.election_timeout_ms = slow.cluster.peer_silence_ms = {600, 600};
   for (const Simplification& simplification : kSimplifications)
-    for (const Scenario& simpler : simplification.of(pinned(slow, 1)))
+    simplification.offer(pinned(slow, 1), [&](const Scenario& simpler) {
       CHECK(read_scenario_text(write_scenario(simpler), "simpler.json").profile == slow.profile);
+      return false;
+    });
+}
+
+TEST_CASE("shrink: a node that has a name is called by it everywhere") {
+  const Scenario scenario =
+      read_scenario_file(QUORATE_SOURCE_ROOT "/scenarios/book_jupiter_adopts_b1.json");
+  const auto shrunk = shrink(scenario, scenario.seed, rules_with("adopts_nothing"));
+  REQUIRE(shrunk);
+  const std::string text = write_scenario(shrunk->scenario);
+  CHECK(text.find("\"node\": ") != std::string::npos);
+  CHECK(text.find("node-") == std::string::npos);
+}
+
+TEST_CASE("shrink: an elected leader is called by its number") {
+  const Rules& rules = rules_with("adopts_nothing");
+  Scenario scenario =
+      read_scenario_file(QUORATE_SOURCE_ROOT "/scenarios/book_jupiter_adopts_b1.json");
+  for (FaultEntry& fault : scenario.faults)
+    if (fault.node == "node-1") fault.node = "leader";
+  REQUIRE(write_scenario(scenario).find("\"leader\"") != std::string::npos);
+  const auto shrunk = shrink(scenario, scenario.seed, rules);
+  REQUIRE(shrunk);
+  CHECK_FALSE(shrunk->scenario.faults.empty());
+  CHECK(write_scenario(shrunk->scenario).find("\"leader\"") == std::string::npos);
+}
+
+TEST_CASE("shrink: long keys and values become as short as the failure allows") {
+  const std::string key(300, 'k');
+  Scenario scenario;
+  scenario.workload.operations = {{0, 1, OperationKind::set, key, std::string(5000, 'v')},
+                                  {0, 1, OperationKind::set, key, std::string(6000, 'v')}};
+  ShrinkOptions options;
+  options.play = [](const Scenario& tried) -> std::optional<Violated> {
+    const std::vector<Operation>& ops = tried.workload.operations;
+    if (ops.size() == 2 && ops[0].key == ops[1].key && ops[1].value.size() > 70) return Violated();
+    return std::nullopt;
+  };
+  const auto ops = shrink(scenario, 1, sound_rules(), options)->scenario.workload.operations;
+  CHECK(ops.at(0).key == "t1");
+  CHECK(ops.at(0).value == "t2");
+  CHECK(ops.at(1).value.size() == 100);
 }
 
 TEST_CASE("shrink: the same again, gives the same again") {

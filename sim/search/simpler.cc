@@ -2,10 +2,13 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <map>
+#include <set>
 #include <string>
 #include <utility>
 
 #include "sim/scenario/scenario_sense.h"
+#include "sim/spec/topology.h"
 
 namespace quorate::sim {
 
@@ -14,13 +17,14 @@ namespace {
 // Copies of a scenario, each with a change of its own.
 class Changed {
  public:
-  explicit Changed(const Scenario& from) : from_(from) {}
+  Changed(const Scenario& from, const Attempt& attempt) : from_(from), attempt_(attempt) {}
 
   template <class Change>
   void with(Change change) {
+    if (is_over_) return;
     Scenario copy = from_;
     change(copy);
-    if (!(copy == from_)) copies_.push_back(std::move(copy));
+    is_over_ = copy != from_ && attempt_(copy);
   }
   // The list of that size without a part of it: each of the largest, then of half that size, and so
   // on to each item.
@@ -34,11 +38,11 @@ class Changed {
           list.erase(first, first + static_cast<std::ptrdiff_t>(std::min(part, size - begin)));
         });
   }
-  std::vector<Scenario> take() { return std::move(copies_); }
 
  private:
   const Scenario& from_;
-  std::vector<Scenario> copies_;
+  const Attempt& attempt_;
+  bool is_over_ = false;
 };
 
 // The least, then the round numbers below the value: 1, 2, 5, 10, 20, ...
@@ -88,39 +92,35 @@ void remove_node(Scenario& scenario, std::int64_t gone) {
   erase_nth(scenario.cluster.names, gone);
 }
 
-std::vector<Scenario> fewer_nodes(const Scenario& from) {
-  const auto count =
-      from.profile == Profile::replicated_log ? &ClusterSpec::nodes : &ClusterSpec::followers;
+void fewer_nodes(const Scenario& from, const Attempt& attempt) {
+  const auto count = topology_of(from.profile).size;
   const std::int64_t now = (from.cluster.*count).max;
-  Changed changed(from);
+  Changed changed(from, attempt);
   for (std::int64_t gone = now; gone > 0 && now > 1; --gone)
     changed.with([&](Scenario& copy) {
       remove_node(copy, gone);
       copy.cluster.*count = {now - 1, now - 1};
     });
-  return changed.take();
 }
 
 // ---- less to do
 
-std::vector<Scenario> fewer_faults(const Scenario& from) {
-  Changed changed(from);
-  changed.without_parts(from.faults.size(), from.faults.size(),
-                        [](Scenario& copy) -> auto& { return copy.faults; });
-  return changed.take();
+void fewer_faults(const Scenario& from, const Attempt& attempt) {
+  Changed changed(from, attempt);
+  changed.without_parts(
+      from.faults.size(), from.faults.size(), [](Scenario & copy) -> auto& { return copy.faults; });
 }
 
-std::vector<Scenario> fewer_requests(const Scenario& from) {
-  Changed changed(from);
+void fewer_requests(const Scenario& from, const Attempt& attempt) {
+  Changed changed(from, attempt);
   const std::size_t requests = from.workload.operations.size();
   if (requests > 1)  // without any, others would be drawn
-    changed.without_parts(requests, requests / 2,
-                          [](Scenario& copy) -> auto& { return copy.workload.operations; });
-  return changed.take();
+    changed.without_parts(
+        requests, requests / 2, [](Scenario & copy) -> auto& { return copy.workload.operations; });
 }
 
-std::vector<Scenario> less_work(const Scenario& from) {
-  Changed changed(from);
+void less_work(const Scenario& from, const Attempt& attempt) {
+  Changed changed(from, attempt);
   const WorkloadSpec& work = from.workload;
   const auto fewer = [&](Range WorkloadSpec::*member) {
     std::vector<std::int64_t> counts = lower((work.*member).max, 1);
@@ -132,7 +132,7 @@ std::vector<Scenario> less_work(const Scenario& from) {
     changed.with([&](Scenario& copy) { copy.workload.*member = 0; });
   };
   fewer(&WorkloadSpec::pipeline);
-  if (!work.operations.empty()) return changed.take();  // nothing else is drawn
+  if (!work.operations.empty()) return;  // nothing else is drawn
   fewer(&WorkloadSpec::writes);
   fewer(&WorkloadSpec::clients);
   fewer(&WorkloadSpec::keys);
@@ -142,15 +142,14 @@ std::vector<Scenario> less_work(const Scenario& from) {
   none(&WorkloadSpec::deletes_percent);
   none(&WorkloadSpec::cas_percent);
   none(&WorkloadSpec::asks_leader_percent);
-  return changed.take();
 }
 
 // ---- easier to read
 
 // Where every message and every sync takes as long as any other, the times of a trace tell what
 // follows from what; and where nothing is drawn, any seed shows it.
-std::vector<Scenario> plainer_world(const Scenario& from) {
-  Changed changed(from);
+void plainer_world(const Scenario& from, const Attempt& attempt) {
+  Changed changed(from, attempt);
   const auto even = [&](Delay& (*of)(Scenario&), const Delay& now, std::int64_t us, Delay usual) {
     const Delay all_alike{{us, us}, Distribution::uniform};
     if (now == all_alike) return;
@@ -184,18 +183,73 @@ std::vector<Scenario> plainer_world(const Scenario& from) {
   if (from.workload.operations.empty())
     changed.with([](Scenario& copy) { copy.workload.value_bytes = WorkloadSpec().value_bytes; });
   if (from.workload.pipeline.max == 1)
-    changed.with([](Scenario& copy) {
-      copy.workload.pipelined_percent = WorkloadSpec().pipelined_percent;
-    });
-  return changed.take();
+    changed.with(
+        [](Scenario& copy) { copy.workload.pipelined_percent = WorkloadSpec().pipelined_percent; });
+}
+
+constexpr std::int64_t kShortText = 16;  // bytes
+
+std::set<std::string> texts_of(const WorkloadSpec& work) {
+  std::set<std::string> texts;
+  for (const Operation& op : work.operations) texts.insert({op.key, op.value, op.from});
+  return texts;
+}
+
+// Replaces keys and values of more than `bytes` (all, or `only` that one) by t1, t2, ..., padded to
+// that length unless it is the least. Equal texts stay equal, and different ones different.
+void shorten(WorkloadSpec& work, std::int64_t bytes, const std::string* only) {
+  const std::set<std::string> taken = texts_of(work);
+  std::map<std::string, std::string> replaced;
+  std::size_t number = 0;
+  for (Operation& op : work.operations) {
+    for (std::string* text : {&op.key, &op.from, &op.value}) {
+      if (std::ssize(*text) <= bytes || (only != nullptr && *text != *only)) continue;
+      std::string& shorter = replaced[*text];
+      while (shorter.empty() || taken.contains(shorter)) {
+        shorter = 't' + std::to_string(++number);
+        if (bytes > kShortText) shorter.resize(static_cast<std::size_t>(bytes), '.');
+      }
+      *text = shorter;
+    }
+  }
+}
+
+void shorter_texts(const Scenario& from, const Attempt& attempt) {
+  Changed changed(from, attempt);
+  for (const std::int64_t bytes : lower(from.workload.value_bytes.max, kShortText))
+    changed.with([bytes](Scenario& copy) { copy.workload.value_bytes = {bytes, bytes}; });
+  changed.with([](Scenario& copy) { shorten(copy.workload, kShortText, nullptr); });
+  for (const std::string& text : texts_of(from.workload))
+    for (const std::int64_t bytes : lower(std::ssize(text), kShortText))
+      changed.with([&](Scenario& copy) { shorten(copy.workload, bytes, &text); });
+}
+
+// Where nodes elect, `leader` beside `node-2` leaves open whether they are the same node.
+void numbered_leaders(const Scenario& from, const Attempt& attempt) {
+  if (topology_of(from.profile).has_fixed_leader()) return;
+  Changed changed(from, attempt);
+  std::vector<std::string> nodes;
+  for (std::int64_t n = 1; n <= from.cluster.nodes.max; ++n)
+    nodes.push_back("node-" + std::to_string(n));
+  for (std::size_t i = 0; i < from.faults.size(); ++i) {
+    const FaultEntry& fault = from.faults[i];
+    if (fault.next_leader || (fault.node != "leader" && fault.peer != "leader")) continue;
+    // Both ends are tried: if the numbered one was leading, the fault has struck another link.
+    for (const std::string& node : nodes)
+      for (const std::string& peer : fault.peer.empty() ? std::vector{fault.peer} : nodes)
+        if (node != peer)
+          changed.with([&](Scenario& copy) {
+            copy.faults[i].node = node;
+            copy.faults[i].peer = peer;
+          });
+  }
 }
 
 // Any seed may do by now: then the first.
-std::vector<Scenario> smaller_seed(const Scenario& from) {
-  Changed changed(from);
+void smaller_seed(const Scenario& from, const Attempt& attempt) {
+  Changed changed(from, attempt);
   for (std::uint64_t seed = 1; seed < std::min<std::uint64_t>(from.seed, 20); ++seed)
     changed.with([seed](Scenario& copy) { copy.seed = seed; });
-  return changed.take();
 }
 
 // The next round time before and behind, if this one is less round.
@@ -209,8 +263,8 @@ std::vector<std::int64_t> rounder(std::int64_t us) {
   return found;
 }
 
-std::vector<Scenario> plainer_faults(const Scenario& from) {
-  Changed changed(from);
+void plainer_faults(const Scenario& from, const Attempt& attempt) {
+  Changed changed(from, attempt);
   for (std::size_t i = 0; i < from.faults.size(); ++i) {
     const FaultEntry& fault = from.faults[i];
     const auto with = [&](auto change) {
@@ -236,13 +290,13 @@ std::vector<Scenario> plainer_faults(const Scenario& from) {
     with([](FaultEntry& copy) { copy.count = 1; });
     with([](FaultEntry& copy) { copy.room_bytes = 0; });
   }
-  return changed.take();
 }
 
 }  // namespace
 
 const std::vector<Simplification> kSimplifications{
-    {fewer_faults, 20},  {fewer_nodes, 20},   {fewer_requests, 20}, {less_work, 20},
-    {plainer_world, 20}, {plainer_faults, 0}, {smaller_seed, 0}};
+    {fewer_faults, 20},  {fewer_nodes, 20},   {fewer_requests, 20},
+    {less_work, 20},     {plainer_world, 20}, {shorter_texts, 0},
+    {plainer_faults, 0}, {smaller_seed, 0},   {numbered_leaders, 0}};
 
 }  // namespace quorate::sim

@@ -6,15 +6,20 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <vector>
 
 #include "sim/spec/scenario.h"
 
 namespace quorate::sim {
 
+// Gets one simpler scenario, which it may keep. True: no more are wanted.
+using Attempt = std::function<bool(Scenario& simpler)>;
+
 struct Simplification {
-  // The boldest first. Requires a scenario as pinned() gives it; so are the results.
-  std::vector<Scenario> (*of)(const Scenario&);
+  // Offers the copies one at a time, the boldest first. Requires a scenario as pinned() gives it;
+  // so are the copies.
+  void (*offer)(const Scenario&, const Attempt&);
   // After such a change so much else comes at another time that the same bug may well show with
   // another seed: so many more are worth a try.
   std::uint64_t other_seeds = 0;
