@@ -117,6 +117,19 @@ void check_fault(const FaultEntry& fault, const Place& at, const NodeNames& node
     at.key("peer").complain("a link has two ends, but node is " + in_quotes(fault.node) + " too");
 }
 
+// Or else the run would be played up to its limit, and then reported as a violation.
+void check_wake_ups(const std::vector<FaultEntry>& faults, const Place& at) {
+  std::int64_t wake_ups = 0;
+  for (std::size_t i = 0; i < faults.size(); ++i) {
+    if (faults[i].fault != FaultKind::wake_up || faults[i].after) continue;
+    wake_ups += faults[i].for_ms * 1000 / faults[i].by_us;
+    if (wake_ups > kMostEvents)
+      at.item(i).key("by_us").complain("this makes " + std::to_string(wake_ups) +
+                                       " wake-ups, but a run has at most " +
+                                       std::to_string(kMostEvents) + " events");
+  }
+}
+
 // Or else the scenario would fail each time, and for no fault of the cluster.
 void check_probe_can_come_up(const std::string& name, Profile profile, const Place& at) {
   const auto names = probe_names();
@@ -160,6 +173,7 @@ void check_sense(const Scenario& scenario, const Place& whole, Played played,
   for (std::size_t i = 0; i < scenario.faults.size(); ++i)
     check_fault(scenario.faults[i], faults.item(i), nodes,
                 scenario.profile == Profile::replicated_log);
+  check_wake_ups(scenario.faults, faults);
 
   if (known_probes.empty()) return;
   const Place reached = whole.key("expect").key("reached");

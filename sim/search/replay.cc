@@ -72,6 +72,7 @@ reports::ReplayResult replay(const Scenario& scenario, std::uint64_t seed, const
   Trace trace(scenario, runner.world());
   runner.set_ear(&trace, &trace);
   runner.play_on(extras.plays_on);
+  if (!extras.trace) trace.keep_only_last(kLastLines);
   const RunOutcome outcome = runner.run(scenario, seed, rules, &trace);
   std::vector<std::string>& lines = trace.lines();
   reports::ReplayResult result;

@@ -19,6 +19,8 @@
 
 namespace quorate::sim {
 
+inline constexpr std::int64_t kMostEvents = 20'000'000;  // of one run
+
 struct Range {
   std::int64_t min = 0;
   std::int64_t max = 0;
