@@ -1,40 +1,37 @@
-// An ack on the wire means: durable on that follower, and equal to the leader's record.
-//
-// Fault model: holds under every fault; a node whose log was damaged at rest acknowledges nothing
-// before it has it back.
+// Compares each ack on the wire with the disks of its sender and of the leader.
 #pragma once
 
-#include "sim/check/court.h"
+#include "sim/check/check.h"
 
 namespace quorate::sim {
 
-class AlwaysAckIsDurable {
- public:
-  static constexpr const char* kName = "always_ack_is_durable";
-  static constexpr const char* kClause = "S2";
+struct AlwaysAckIsDurable : Check {
+  static constexpr About kAbout{
+      "always_ack_is_durable", "S2", kOwnNodes,
+      "what a node acknowledges is durable there and equal to the leader's log"};
 
-  // Requires a frame that is an ack.
-  static void said(Court& court, NodeId node, const TappedFrame& frame, bool leader_is_intact) {
-    if (frame.status != 0 || frame.lsn.is_none()) return;
-    const NodeTruth& truth = court.truth(node);
-    const auto what = [node, &frame] {
-      return node_name(node) + " acknowledged " + lsn_text(frame.lsn);
-    };
-    if (truth.is_broken())
-      return court.violate(kName, kClause,
-                           [=] { return what() + " before it had recovered its damaged log"; });
-    if (frame.lsn > truth.durable_lsn())
-      return court.violate(kName, kClause, [=, &truth] {
-        return what() + ", but only " + lsn_text(truth.durable_lsn()) + " is durable there";
-      });
-    // What a leader of an earlier generation wrote, or one that has crashed since, can't be
-    // compared.
-    const NodeTruth& leader = court.leader();
-    if (!leader_is_intact || leader.is_broken() || frame.generation != leader.generation()) return;
-    if (frame.lsn > leader.last() ||
-        leader.record(frame.lsn).chain != truth.record(frame.lsn).chain)
-      court.violate(kName, kClause,
-                    [=] { return what() + ", but up to there its log differs from the leader's"; });
+  void on(const event::Said& said) const {
+    const auto& [node, leader, kind, frame] = said;
+    const bool elects = evidence().is(kElectedLeader);
+    const Lsn ever_durable = evidence().ever_durable[node];
+    if (elects && frame.log_end > ever_durable)
+      violate("{} reported that its log ends at {}, but only {} was ever durable there", node,
+              frame.log_end, ever_durable);
+    if (!said.acknowledges()) return;
+    // An ack may have waited for room in its socket while the node went on, and cut its log.
+    if (elects && frame.generation < log(node).generation() && frame.lsn <= ever_durable) return;
+    if (log(node).is_broken())
+      violate("{} acknowledged {} before it had recovered its damaged log", node, frame.lsn);
+    if (frame.lsn > log(node).left_by_crash())
+      violate("{} acknowledged {}, but only {} is durable there", node, frame.lsn,
+              log(node).durable_lsn());
+    // The leader's log may have changed since, by a crash or in a later generation.
+    if (contains(evidence().restarted, leader) || log(leader).is_broken() ||
+        frame.generation != log(leader).generation())
+      return;
+    if (!log(node).agrees_with(log(leader), frame.lsn))
+      violate("{} acknowledged {}, but up to there its log differs from the leader's", node,
+              frame.lsn);
   }
 };
 

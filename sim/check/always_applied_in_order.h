@@ -1,51 +1,44 @@
-// Records are applied once, in LSN order; by a follower when they are durable, by the leader when
-// they are on a quorum. A state that is built anew begins at the first record again.
-//
-// Fault model: holds under every fault.
+// Follows what each node reports as applied. What is too early for elected nodes,
+// always_mark_is_backed says.
 #pragma once
 
-#include <vector>
+#include <algorithm>
+#include <utility>
 
-#include "sim/check/court.h"
+#include "sim/check/check.h"
 
 namespace quorate::sim {
 
-class AlwaysAppliedInOrder {
+class AlwaysAppliedInOrder : public Check {
  public:
-  static constexpr const char* kName = "always_applied_in_order";
-  static constexpr const char* kClause = "S3";
+  static constexpr About kAbout{"always_applied_in_order", "S3", kOwnNodes,
+                                "records are applied once, in LSN order, and not too early"};
 
-  void begin(std::size_t nodes) { applied_.assign(nodes, Lsn()); }
-
-  // What takes back what was applied.
-  void decided(NodeId node, const Fact& fact) {
-    Lsn& newest = applied_[node.value() - 1];
-    switch (fact.kind) {
-      case FactKind::started: newest = Lsn(); break;
-      case FactKind::state_rebuilt: newest = fact.lsn; break;
-      // Until the state is built anew (state_rebuilt), what was applied of the cut part stays in
-      // it; the final comparison of states sees a node that never does so.
-      case FactKind::log_cut: newest = std::min(newest, fact.lsn); break;
-      default: break;
-    }
+  void on(const event::Started& started) { applied_[started.node] = Lsn(); }
+  void on(const event::Decided<FactKind::started>& fact) {
+    applied_[fact.node] = log(fact.node).snapshot();
   }
-  void applied(Court& court, NodeId node, Lsn lsn) {
-    Lsn& newest = applied_[node.value() - 1];
-    const Lsn before = newest;
-    if (lsn != before.next())
-      return court.violate(kName, kClause, [=] {
-        return node_name(node) + " applied " + lsn_text(lsn) + " after " + lsn_text(before);
-      });
-    newest = lsn;
-    if (node == NodeId(1) ? !court.is_on_quorum(lsn) : lsn > court.truth(node).durable_lsn())
-      court.violate(kName, kClause, [=] {
-        return node_name(node) + " applied " + lsn_text(lsn) + " before it was " +
-               (node == NodeId(1) ? "on a quorum" : "durable");
-      });
+  void on(const event::Decided<FactKind::state_rebuilt>& fact) { applied_[fact.node] = fact.lsn; }
+  void on(const event::Decided<FactKind::snapshot_installed>& fact) {
+    applied_[fact.node] = fact.lsn;
+  }
+  // A node that never rebuilds its state after this is caught by eventually_converges.
+  void on(const event::Decided<FactKind::log_cut>& fact) {
+    applied_[fact.node] = std::min(applied_[fact.node], fact.lsn);
+  }
+
+  void on(const event::Decided<FactKind::applied>& fact) {
+    const Lsn before = std::exchange(applied_[fact.node], fact.lsn);
+    if (fact.lsn != before.next()) violate("{} applied {} after {}", fact.node, fact.lsn, before);
+    if (!evidence().is(kFixedLeader)) return;
+    if (fact.node == kLeader && !evidence().is_on_quorum(fact.lsn))
+      violate("{} applied {} before it was on a quorum", fact.node, fact.lsn);
+    if (fact.node != kLeader && fact.lsn > log(fact.node).durable_lsn())
+      violate("{} applied {} before it was durable", fact.node, fact.lsn);
   }
 
  private:
-  std::vector<Lsn> applied_;
+  PerNode<Lsn> applied_{};
 };
 
 }  // namespace quorate::sim

@@ -1,56 +1,50 @@
-// A write that was OK'd is durable on a quorum at that moment, is what the client asked for, and
-// stays.
-//
-// Fault model: holds under every fault. A follower whose disk was damaged at rest is counted among
-// those that hold it until it has its log back: no protocol can keep a byte from rotting.
+// Counts the disks that hold an OK'd write. A follower that was damaged at rest counts until it has
+// its log back: no protocol can keep a byte from rotting.
 #pragma once
 
-#include "sim/check/court.h"
+#include "reports/words.h"
+#include "sim/check/check.h"
 
 namespace quorate::sim {
 
-class AlwaysOkIsOnQuorum {
+class AlwaysOkIsOnQuorum : public Check {
  public:
-  static constexpr const char* kName = "always_ok_is_on_quorum";
-  static constexpr const char* kClause = "S1";
+  static constexpr About kAbout{
+      "always_ok_is_on_quorum", "S1", kFixedLeader,
+      "a write that is OK'd is durable on a quorum, is what its client asked for, and stays"};
 
-  static void answered_ok(Court& court, const OpenRequest& request) {
-    if (request.lsn.is_none())
-      return court.violate(kName, kClause,
-                           [] { return "a write was answered OK, but the leader never wrote it"; });
-    if (request.lsn > court.ok_lsn) {
-      court.ok_lsn = request.lsn;
-      court.ok_chain = request.chain;
-    }
-    // Where the followers lack it and the leader's disk is late, too, the followers matter more.
-    const int holders = court.holders(request.lsn, request.chain);
-    if (holders < court.needed)
-      return court.violate(kName, kClause, [&court, &request, holders] {
-        return "the write of " + lsn_text(request.lsn) + " was answered OK when " +
-               court.missing_text(holders);
-      });
-    if (request.lsn > court.leader().durable_lsn())
-      return court.violate(kName, kClause, [&request] {
-        return "the write of " + lsn_text(request.lsn) +
-               " was answered OK before the leader's own copy was durable";
-      });
+  void on(const event::RequestLogged& logged) const {
+    if (!is_record_of(logged.record, *logged.exchange.request))
+      violate("{} is not what its client asked for", logged.record.lsn);
   }
 
-  // Some node's log has become shorter.
-  static void log_shrank(Court& court, NodeId node) {
-    if (court.ok_lsn.is_none()) return;
-    const NodeTruth& leader = court.leader();
-    const bool leader_has =
-        court.ok_lsn <= leader.last() && leader.record(court.ok_lsn).chain == court.ok_chain;
-    if (!leader_has && !leader.is_broken())
-      return court.violate(
-          kName, kClause,
-          "the leader no longer has " + lsn_text(court.ok_lsn) + ", which was answered OK");
-    const int holders = court.holders(court.ok_lsn, court.ok_chain);
-    if (holders < court.needed)
-      court.violate(kName, kClause,
-                    lsn_text(court.ok_lsn) + " was answered OK, then " + node_name(node) +
-                        " lost it and " + court.missing_text(holders));
+  void on(const event::Answered& answered) const {
+    if (answered.outcome != Outcome::ok || !answered.request.is_write()) return;
+    const Lsn lsn = answered.exchange.lsn;
+    if (lsn.is_none()) return violate("a write was answered OK, but the leader never wrote it");
+    const int holders = evidence().followers_holding(lsn, answered.exchange.chain);
+    if (1 + holders < evidence().quorum)
+      violate("the write of {} was answered OK when {}", lsn, too_few(holders));
+    if (lsn > log(kLeader).durable_lsn())
+      violate("the write of {} was answered OK before the leader's own copy was durable", lsn);
+  }
+
+  void on(const event::LogShrank& shrank) const {
+    const Lsn lsn = evidence().ok_lsn;
+    if (lsn.is_none()) return;
+    if (!log(kLeader).has(lsn, evidence().ok_chain) && !log(kLeader).is_broken())
+      violate("the leader no longer has {}, which was answered OK", lsn);
+    const int holders = evidence().followers_holding(lsn, evidence().ok_chain);
+    if (1 + holders < evidence().quorum)
+      violate("{} was answered OK, then {} lost it and {}", lsn, shrank.node, too_few(holders));
+  }
+
+ private:
+  [[gnu::cold]] std::string too_few(int holders) const {
+    const std::string some = reports::counted(static_cast<unsigned>(holders), "follower");
+    return format("{} had it on disk: a quorum is the leader and {}",
+                  holders == 0 ? "no follower" : "only " + some,
+                  reports::counted(static_cast<unsigned>(evidence().quorum - 1), "ack"));
   }
 };
 

@@ -1,52 +1,50 @@
-// A write whose quorum the leader has heard of is answered with success: it never times out for
-// want of acks that are there, because some follower is slow or down for good.
-//
-// Fault model: holds under every fault. What the leader has heard is taken from its own counting;
-// that this counting is right is for always_ok_is_on_quorum to say. An ack is there no longer once
-// its follower connects and says that its log ends before it: what it acknowledged has rotted away.
+// Follows the acks that the leader has counted. That it counts right is for always_ok_is_on_quorum
+// to say.
 #pragma once
 
+#include <algorithm>
 #include <vector>
 
-#include "sim/check/court.h"
+#include "sim/check/check.h"
 
 namespace quorate::sim {
 
-class AlwaysQuorumAnswers {
+class AlwaysQuorumAnswers : public Check {
  public:
-  static constexpr const char* kName = "always_quorum_answers";
-  static constexpr const char* kClause = "S10";
+  static constexpr About kAbout{"always_quorum_answers", "S10", kFixedLeader,
+                                "a write whose quorum the leader has heard of does not time out"};
 
-  void begin(std::size_t nodes) { counted_.assign(nodes, Lsn()); }
-  void leader_is_gone() { begin(counted_.size()); }
-
-  void ack_counted(NodeId follower, Lsn lsn) {
-    Lsn& counted = counted_[follower.value() - 1];
-    counted = std::max(counted, lsn);
+  void on(const event::WentDown& down) {
+    if (down.node == kLeader) counted_ = {};
+  }
+  void on(const event::Decided<FactKind::ack_counted>& fact) {
+    counted_[fact.peer] = std::max(counted_[fact.peer], fact.lsn);
+  }
+  // A follower says where its log ends: what it had acknowledged beyond that has rotted away.
+  void on(const event::Decided<FactKind::peer_connected>& fact) {
+    if (fact.node == kLeader) counted_[fact.peer] = std::min(counted_[fact.peer], fact.lsn);
   }
 
-  // It has told the leader where its log ends.
-  void connected(NodeId follower, Lsn last) {
-    Lsn& counted = counted_[follower.value() - 1];
-    counted = std::min(counted, last);
+  // What counts is what was heard when the first byte left. If the socket was full until now, the
+  // answer may have been decided earlier still.
+  void on(const event::AnswerBegins& answer) {
+    const Lsn lsn = answer.exchange.lsn;
+    if (answer.line.partial.bytes()[0] != '-' || lsn.is_none() || lsn > log(kLeader).durable_lsn())
+      return;
+    if (answer.line.blocked_until == now() && answer.line.blocked_since != now()) return;
+    const auto acks =
+        std::count_if(counted_.begin(), counted_.end(), [lsn](Lsn acked) { return acked >= lsn; });
+    if (1 + acks >= evidence().quorum) had_quorum_.push_back(lsn);
   }
 
-  // Has the leader heard of a quorum for that write?
-  bool is_heard(const Court& court, const OpenRequest& request) const {
-    if (request.lsn.is_none() || request.lsn > court.leader().durable_lsn()) return false;
-    int acks = 0;
-    for (const Lsn counted : counted_) acks += counted >= request.lsn ? 1 : 0;
-    return acks >= court.needed;
-  }
-
-  static void answered_timeout(Court& court, const OpenRequest& request) {
-    if (request.quorum_was_heard)
-      court.violate(kName, kClause,
-                    lsn_text(request.lsn) + " timed out although a quorum had acknowledged it");
+  void on(const event::Answered& answered) {
+    if (answered.outcome == Outcome::timeout && std::erase(had_quorum_, answered.exchange.lsn) > 0)
+      violate("{} timed out although a quorum had acknowledged it", answered.exchange.lsn);
   }
 
  private:
-  std::vector<Lsn> counted_;  // by node, in this life of the leader
+  PerNode<Lsn> counted_{};
+  std::vector<Lsn> had_quorum_;  // and were answered with an error
 };
 
 }  // namespace quorate::sim

@@ -1,72 +1,41 @@
-// A read shows a value that is on a quorum, and none older than what was OK'd before it began; a
-// del's count is right. A read also stands between the writes of its own connection: it shows none
-// older than those in front of it that were OK'd (S11), and none of those behind it.
-//
-// Fault model: holds under every fault.
+// Compares what reads and dels answer with the leader's log.
 #pragma once
 
-#include <string>
-#include <string_view>
-#include <vector>
-
-#include "core/base/crc32.h"
-#include "core/base/text_numbers.h"
-#include "core/protocol/kv.h"
-#include "sim/check/court.h"
+#include "sim/check/check.h"
 
 namespace quorate::sim {
 
-class AlwaysReadsCommitted {
+class AlwaysReadsCommitted : public Check {
  public:
-  static constexpr const char* kName = "always_reads_committed";
-  static constexpr const char* kClause = "S4";
+  static constexpr About kAbout{"always_reads_committed", "S4", kFixedLeader,
+                                "a read shows what is on a quorum, and nothing older than was OK'd "
+                                "before it; a del counts right"};
 
-  void begin() {
-    keys_.clear();
-    for (Versions& versions : versions_) versions.clear();
+  void on(const event::Answered& answered) const {
+    if (answered.outcome != Outcome::ok) return;
+    const std::string& key = answered.request.key;
+    if (answered.request.op == OperationKind::del)
+      removed(key, answered.exchange.lsn, answered.reply.integer);
+    if (answered.request.is_write()) return;
+    const Evidence::Reading found =
+        evidence().reading(key, answered.reply, answered.exchange.ok_before, Lsn());
+    if (found.is_right) return;
+    if (!found.missed.is_none())
+      violate("a read of \"{}\" did not show {}, which was answered OK before the read began", key,
+              found.missed);
+    else if (!found.too_early.is_none())
+      violate("a read of \"{}\" showed {} before it was on a quorum", key, found.too_early);
+    else
+      violate("a read of \"{}\" showed a value that no client has written", key);
   }
-
-  // Requires a set or a del.
-  void leader_appended(const NodeTruth::Added& added) {
-    versions_of(added.key())
-        .push_back({added.record->lsn, added.op == Op::set, crc32(as_bytes(added.value()))});
-  }
-
-  void leader_log_shrank(const Court& court) {
-    for (Versions& versions : versions_)
-      while (!versions.empty() && versions.back().lsn > court.leader().last()) versions.pop_back();
-  }
-
-  // `value` null: there was none. `own_before`: the last write in front of it, on its connection,
-  // that was OK'd. `own_behind`: the first one behind it that is in the log already, if any.
-  void read(Court& court, const OpenRequest& request, const std::string_view* value, Lsn own_before,
-            Lsn own_behind);
-
-  // Does the leader's log, up to there, add up to that state? False where it may be so, too: what
-  // damage took out of the log and gave back is not known any more.
-  bool adds_up_to(const Kv& state, Lsn up_to) const;
-
-  // The del of that request was answered so.
-  void removed(Court& court, const OpenRequest& request, std::int64_t count);
 
  private:
-  static void not_shown(Court& court, const OpenRequest& request, Lsn lsn);
-
-  struct Version {
-    Lsn lsn;
-    bool is_set = false;
-    std::uint32_t crc = 0;
-  };
-  using Versions = std::vector<Version>;  // in the order of the leader's log
-
-  Versions& versions_of(std::string_view key) {
-    const std::uint32_t number = keys_.number(key);
-    if (number >= versions_.size()) versions_.resize(number + 1);
-    return versions_[number];
+  void removed(std::string_view key, Lsn lsn, std::int64_t count) const {
+    const bool was_absent = evidence().reading(key, RespReply(), lsn, lsn).is_right;
+    if (count != (was_absent ? 0 : 1))
+      violate("the del of {} was answered {}, but removed {}", lsn, count,
+              was_absent ? "0 keys" : "1 key");
   }
-
-  TextNumbers keys_;
-  std::vector<Versions> versions_;  // by the key's number; their storage is kept
 };
 
 }  // namespace quorate::sim

@@ -1,34 +1,32 @@
-// After a start a node's log is what its file really holds: everything sound up to the first
-// damage, nothing torn, nothing invented; and nothing sound is cut from the file.
-//
-// Fault model: holds under every fault but damage to the file's very last record, which nobody can
-// tell from a torn tail.
+// Compares what a node makes of its file with an independent reading of it. Damage to the very last
+// record can't be told from a torn tail (X1).
 #pragma once
 
-#include "sim/check/court.h"
+#include "sim/check/check.h"
 
 namespace quorate::sim {
 
-class AlwaysRecoveryIsHonest {
- public:
-  static constexpr const char* kName = "always_recovery_is_honest";
-  static constexpr const char* kClause = "S7";
+struct AlwaysRecoveryIsHonest : Check {
+  static constexpr About kAbout{
+      "always_recovery_is_honest", "S7", kOwnNodes,
+      "after a start a node's log is what its file holds, and nothing intact is cut"};
 
-  static void started(Court& court, NodeId node, Lsn last) {
-    const NodeTruth& truth = court.truth(node);
-    if (last != truth.last())
-      court.violate(kName, kClause,
-                    node_name(node) + " started with a log up to " + lsn_text(last) +
-                        ", but its file has records up to " + lsn_text(truth.last()));
+  void on(const event::Decided<FactKind::started>& fact) const {
+    if (fact.lsn != log(fact.node).last())
+      violate("{} started with a log up to {}, but its file has records up to {}", fact.node,
+              fact.lsn, log(fact.node).last());
   }
 
-  static void cut(Court& court, NodeId node, ByteCount size) {
-    const NodeTruth& truth = court.truth(node);
-    if (size < truth.whole_end())
-      court.violate(kName, kClause,
-                    node_name(node) + " truncated its file to " + std::to_string(size.value()) +
-                        " bytes, but intact records reach to byte " +
-                        std::to_string(truth.whole_end().value()));
+  void on(const event::Truncates& cut) const {
+    if (cut.size < log(cut.node).whole_end())
+      violate("{} truncated its file to {} bytes, but intact records reach to byte {}", cut.node,
+              cut.size.value(), log(cut.node).whole_end().value());
+  }
+
+  void on(const event::Answered& answered) const {
+    if (evidence().is(kFixedLeader) && log(kLeader).is_broken() &&
+        answered.outcome != Outcome::error)
+      violate("the leader answered a request before it had recovered its damaged log");
   }
 };
 

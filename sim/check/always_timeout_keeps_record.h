@@ -1,45 +1,40 @@
-// A write that timed out is never OK'd afterwards, and its record stays in the leader's log, to be
-// shipped still: "fate unknown" is neither a yes nor a no.
-//
-// Fault model: holds until the leader loses power; what it had not synced may be lost then.
+// Remembers the writes that timed out: "unknown" is neither a yes nor a no. Only a crash before the
+// sync, or damage at rest, may take one.
 #pragma once
 
 #include <vector>
 
-#include "sim/check/court.h"
+#include "sim/check/check.h"
 
 namespace quorate::sim {
 
-class AlwaysTimeoutKeepsRecord {
+class AlwaysTimeoutKeepsRecord : public Check {
  public:
-  static constexpr const char* kName = "always_timeout_keeps_record";
-  static constexpr const char* kClause = "S5";
+  static constexpr About kAbout{"always_timeout_keeps_record", "S5", kFixedLeader,
+                                "the record of a write that timed out stays in the leader's log"};
 
-  void begin() { timed_out_.clear(); }
+  void on(const event::Answered& answered) {
+    if (answered.outcome == Outcome::timeout && !answered.exchange.lsn.is_none())
+      timed_out_.push_back(answered.exchange);
+  }
+  void on(const event::Damaged& damaged) {
+    if (damaged.node == kLeader) timed_out_.clear();
+  }
 
-  void answered_timeout(const OpenRequest& request) {
-    if (!request.lsn.is_none()) timed_out_.push_back({request.lsn, request.chain});
-  }
-  void leader_crashed(const Court& court) {
-    std::erase_if(timed_out_,
-                  [&court](const Record& record) { return record.lsn > court.leader().last(); });
-  }
-  void leader_log_shrank(Court& court) const {
-    const NodeTruth& leader = court.leader();
-    if (leader.is_broken()) return;
-    for (const Record& record : timed_out_)
-      if (record.lsn > leader.last() || leader.record(record.lsn).chain != record.chain)
-        return court.violate(kName, kClause,
-                             "the leader removed " + lsn_text(record.lsn) +
-                                 " from its log, though it had answered that write with a timeout");
+  void on(const event::LogShrank& shrank) {
+    if (shrank.node != kLeader) return;
+    const DiskLog& leader = log(kLeader);
+    if (shrank.crashed)
+      std::erase_if(timed_out_, [&](const Exchange& write) { return write.lsn > leader.last(); });
+    for (const Exchange& write : timed_out_)
+      if (!leader.is_broken() && !leader.has(write.lsn, write.chain))
+        violate(
+            "the leader removed {} from its log, though it had answered that write with a timeout",
+            write.lsn);
   }
 
  private:
-  struct Record {
-    Lsn lsn;
-    std::uint64_t chain = 0;
-  };
-  std::vector<Record> timed_out_;
+  std::vector<Exchange> timed_out_;
 };
 
 }  // namespace quorate::sim

@@ -1,188 +1,336 @@
 #include "sim/check/checker.h"
 
 #include <algorithm>
+#include <array>
+#include <utility>
 
-#include "sim/check/always_ack_is_durable.h"
-#include "sim/check/always_ok_is_on_quorum.h"
-#include "sim/check/always_recovery_is_honest.h"
+#include "sim/check/checks.h"
 
 namespace quorate::sim {
 
-namespace {
+template <class Listener, class Event>
+concept Hears = requires(Listener listener, Event event) {
+  listener.on(event);
+};
 
-// By the lesson's and the book's words, not by the code under test.
-int followers_needed(QuorumRule rule, int followers) {
-  const int all = followers + 1;
-  if (followers == 0) return 0;
-  return rule == QuorumRule::followers_majority ? followers / 2 + 1 : all / 2 + 1 - 1;
-}
+// One of each check. The list is walked at compile time: an event costs only the checks that look
+// at it, and these are inlined into one function.
+template <class>
+struct Each;
+template <class... All>
+struct Each<std::tuple<All...>> : All... {
+  static constexpr About kAbouts[] = {All::kAbout...};
+  template <class Event>
+  static constexpr Kinds kHeardOf = ((Hears<All, Event> ? All::kAbout.kinds : 0) | ...);
 
-// What every write brings about, and no check or probe asks for.
-constexpr bool is_usual_in_ack_quorum(FactKind kind) {
-  switch (kind) {
-    case FactKind::appended:
-    case FactKind::synced:
-    case FactKind::ack_sent:
-    case FactKind::write_answered: return true;
-    default: return false;
+  Each(const Evidence& evidence, Verdict& verdict) {
+    (All::attach(All::kAbout, evidence, verdict), ...);
   }
+  template <Kinds Kind, class Event>
+  void tell(const Event& event) {
+    (tell_one<Kind, All>(event), ...);
+  }
+  template <Kinds Kind, class One, class Event>
+  void tell_one(const Event& event) {
+    if constexpr (Hears<One, Event> && (One::kAbout.kinds & Kind) != 0) One::on(event);
+  }
+};
+
+struct Checker::List : Each<Checks> {
+  using Each::Each;
+};
+
+std::span<const About> all_checks() { return Each<Checks>::kAbouts; }
+
+Checker::Checker() = default;
+Checker::~Checker() = default;
+
+template <class Event>
+void Checker::tell(const Event& event) {
+  if constexpr (List::kHeardOf<Event> != 0) {
+    if (evidence_.is(kFixedLeader))
+      list_->tell<kFixedLeader>(event);
+    else if (evidence_.is(kElectedLeader))
+      list_->tell<kElectedLeader>(event);
+    else
+      list_->tell<kGuests>(event);
+  }
+  if constexpr (Hears<ProbeCounter, Event>) probes_.on(event);
 }
 
-}  // namespace
-
-void Checker::begin(const World& world, std::uint32_t clients, Duration write_timeout,
-                    QuorumRule quorum, std::uint32_t pipeline) {
-  forget();
-  const std::uint32_t nodes = world.node_count();
-  court_.world = &world;
-  court_.verdict = &verdict_;
-  court_.followers = static_cast<int>(nodes) - 1;
-  court_.needed = followers_needed(quorum, court_.followers);
-  court_.write_timeout = write_timeout;
-  court_.leader_life = 0;
-  court_.damages_overlap = false;
-  court_.ok_lsn = Lsn();
-  court_.ok_chain = 0;
-  court_.nodes.resize(nodes);
-  for (NodeTruth& node : court_.nodes) node.clear();
-  court_.requests.begin(clients, pipeline);
-  logs_agree_.begin();
-  applied_in_order_.begin(nodes);
-  crc_failure_is_reshipped_.begin();
-  timeout_keeps_record_.begin();
-  reads_committed_.begin();
-  quorum_answers_.begin(nodes);
-  leader_is_intact_ = leader_has_started_ = true;
-  restoring_ = 0;
+void Checker::begin(const World& world, const UnderTest& under_test, std::uint32_t clients,
+                    std::uint32_t pipeline) {
+  evidence_.begin(world, under_test, clients, pipeline);
+  verdict_ = {};
+  probes_ = ProbeCounter(evidence_);
+  list_ = std::make_unique<List>(evidence_, verdict_);
 }
 
-// ---- disks
+event::Settling::Next Checker::settle(const event::Settling& settling) {
+  evidence_.first_settling = std::min(evidence_.first_settling, evidence_.now());
+  evidence_.settled_by =
+      std::max(evidence_.first_settling, settling.faults_over_at) + settling.within;
+  tell(settling);
+  return settling.next;
+}
+
+void Checker::end(NodeSet down_for_good) { tell(event::RunEnded{down_for_good}); }
+
+void Checker::violate(const About& check, std::string sentence) {
+  verdict_.violate(check.name, check.clause, std::move(sentence), evidence_.now());
+}
+
+// ---- disks and processes
 
 void Checker::appended(NodeId node, ByteSpan bytes) {
-  NodeTruth& truth = court_.nodes[node.value() - 1];
+  if (evidence_.is(kGuests)) return;
+  DiskLog& log = evidence_.logs[node];
+  Ledger& ledger = evidence_.ledger;
+  const bool is_fixed_leader = evidence_.is(kFixedLeader) && node == kLeader;
   bool is_cut = false;
-  while (const NodeTruth::Added* added = truth.append_next(bytes)) {
-    if (added->op <= Op::del) {
-      logs_agree_.appended(court_, node, *added);
-      if (node == kLeader) leader_appended(*added);
-    } else {
-      if (node == kLeader && added->op == Op::generation) leader_is_intact_ = true;
-      is_cut = is_cut || added->op == Op::cut;
-    }
+  while (const DiskLog::Added* added = log.append_next(bytes)) {
+    const bool is_entry = is_data(added->op) && added->sound;
+    tell(event::Appended{node, *added, is_entry ? ledger.written(*added) : Ledger::Writing::again});
+    if (is_entry && is_fixed_leader) request_logged(*added);
+    if (is_entry) continue;
+    is_cut = is_cut || added->op == Op::cut;
+    if (added->op == Op::generation) evidence_.restarted &= ~bit(node);
+    const Lsn lsn = added->snapshot.lsn;
+    if (added->op == Op::snapshot && added->installs && !lsn.is_none() && lsn <= ledger.committed())
+      log.installed(ledger.chain(lsn));
   }
-  if (is_cut) log_shrank(node);
-  if ((restoring_ & bit(node)) != 0 && !truth.is_broken()) {
-    restoring_ &= ~bit(node);
-    if (node != kLeader) probes_.saw(ProbeId::follower_restored);
+  if (log.bytes_are_malformed()) tell(event::Malformed{node});
+  if (is_cut) tell(event::LogShrank{node, false});
+  if (contains(evidence_.damaged, node) && !log.is_broken()) {
+    evidence_.damaged &= ~bit(node);
+    if (!is_fixed_leader) probes_.saw(ProbeId::follower_restored);
   }
-}
-
-void Checker::log_shrank(NodeId node) {
-  AlwaysOkIsOnQuorum::log_shrank(court_, node);
-  if (node != kLeader) return;
-  reads_committed_.leader_log_shrank(court_);
-  timeout_keeps_record_.leader_log_shrank(court_);
 }
 
 void Checker::cut(NodeId node, ByteCount size) {
-  AlwaysRecoveryIsHonest::cut(court_, node, size);
-  court_.nodes[node.value() - 1].cut_file(size);
+  tell(event::Truncates{node, size});
+  evidence_.logs[node].cut_file(size);
+}
+
+void Checker::dropped(NodeId node, ByteCount before) {
+  tell(event::DropsHead{node, before});
+  evidence_.logs[node].dropped(before);
 }
 
 void Checker::durable(NodeId node, ByteCount up_to) {
-  court_.nodes[node.value() - 1].durable(up_to);
+  const Lsn before = evidence_.logs[node].durable_lsn();
+  evidence_.logs[node].durable(up_to);
+  became_durable(node, before);
 }
 
-void Checker::leader_is_gone() {
-  leader_is_intact_ = leader_has_started_ = false;
-  ++court_.leader_life;
-  for (ClientLine& line : court_.requests.lines()) {
-    line.answer.clear();
-    line.is_blocked = false;
-  }
-  crc_failure_is_reshipped_.leader_is_gone();
-  quorum_answers_.leader_is_gone();
+void Checker::became_durable(NodeId node, Lsn before) {
+  if (!evidence_.is(kElectedLeader)) return;
+  const DiskLog& log = evidence_.logs[node];
+  evidence_.ever_durable[node] = std::max(evidence_.ever_durable[node], log.durable_lsn());
+  tell(event::BecameDurable{node, !evidence_.ledger.durable(node, log, before)});
 }
 
 void Checker::crashed(NodeId node, ByteSpan file, ByteCount durable) {
-  NodeTruth& truth = court_.nodes[node.value() - 1];
-  if (file.size() > truth.durable_bytes().value()) probes_.saw(ProbeId::unsynced_bytes_survived);
-  truth.crashed(file, durable);
-  if (node == kLeader) {
-    leader_is_gone();
-    timeout_keeps_record_.leader_crashed(court_);
-  }
-  crc_failure_is_reshipped_.follower_is_gone(node, court_.now());
-  log_shrank(node);
-}
-
-void Checker::damaged(NodeId node, ByteSpan file) {
-  NodeTruth& truth = court_.nodes[node.value() - 1];
-  court_.damages_overlap = court_.any_is_broken(node);
-  truth.damaged(file);
-  if (truth.is_broken()) restoring_ |= bit(node);
-  if (node == kLeader) timeout_keeps_record_.begin();  // what rots away is nobody's fault
-}
-
-void Checker::started(NodeId node) {
-  if (node == kLeader) leader_has_started_ = false;
+  DiskLog& log = evidence_.logs[node];
+  const Lsn before = log.durable_lsn();
+  if (file.size() > log.durable_bytes().value()) probes_.saw(ProbeId::unsynced_bytes_survived);
+  log.crashed(file, durable);
+  became_durable(node, before);  // what was not synced and is left, stays
+  halted(node);
+  tell(event::LogShrank{node, true});
 }
 
 void Checker::halted(NodeId node) {
-  if (node == kLeader) leader_is_gone();
-  crc_failure_is_reshipped_.follower_is_gone(node, court_.now());
+  evidence_.starting |= bit(node);
+  evidence_.restarted |= bit(node);
+  for (ClientLine& line : evidence_.lines)
+    if (line.node == node) line.node = NodeId();
+  tell(event::WentDown{node});
 }
 
-// ---- what is said
-
-void Checker::said(NodeId node, NodeId peer, const TappedFrame& frame) {
-  if (frame.kind == TappedKind::ack)
-    return AlwaysAckIsDurable::said(court_, node, frame, leader_is_intact_);
-  if (frame.kind == TappedKind::ship && node == kLeader)
-    crc_failure_is_reshipped_.ships(peer, frame);
+void Checker::damaged(NodeId node, ByteSpan file) {
+  evidence_.logs[node].damaged(file);
+  if (evidence_.logs[node].is_broken()) {
+    evidence_.damaged |= bit(node);
+    evidence_.damages_overlap = evidence_.still_damaged() != bit(node);
+  }
+  tell(event::Damaged{node});
 }
 
-void Checker::decided(NodeId node, const Facts& facts) {
-  for (const Fact& fact : facts) {
-    if (is_usual_in_ack_quorum(fact.kind)) continue;
-    switch (fact.kind) {
-      case FactKind::applied: applied_in_order_.applied(court_, node, fact.lsn); break;
-      case FactKind::shipped: probes_.shipped(fact); break;
-      case FactKind::ack_counted: quorum_answers_.ack_counted(fact.peer, fact.lsn); break;
-      case FactKind::quorum_reached: quorum_reached(fact); break;
-      default: decided_seldom(node, fact); break;
+void Checker::started(NodeId node) {
+  evidence_.starting |= bit(node);
+  tell(event::Started{node});
+}
+
+// ---- what nodes say and decide
+
+[[gnu::flatten]] void Checker::said(NodeId node, NodeId peer, const TappedFrame& frame) {
+  tell(event::Said{node, peer, frame.kind, frame});
+}
+
+// Null where nobody looks at that kind of fact.
+template <FactKind Kind>
+constexpr Checker::FactTeller Checker::teller() {
+  using Decided = event::Decided<Kind>;
+  if constexpr (List::kHeardOf<Decided> == 0 && !Hears<ProbeCounter, Decided>)
+    return is_routine(Kind) ? nullptr : &count_fact;
+  else
+    return &tell_fact<Kind>;
+}
+
+void Checker::count_fact(Checker& checker, NodeId node, const Fact& fact) {
+  checker.probes_.decided(node, fact);
+}
+
+template <FactKind Kind>
+[[gnu::flatten]] void Checker::tell_fact(Checker& checker, NodeId node, const Fact& fact) {
+  if constexpr (!is_routine(Kind)) count_fact(checker, node, fact);
+  if constexpr (Kind == FactKind::started) checker.has_read_its_log(node);
+  checker.tell(event::Decided<Kind>{fact, node});
+}
+
+[[gnu::flatten]] void Checker::decided(NodeId node, const Facts& facts) {
+  static constexpr auto kTellers = []<std::size_t... Kind>(std::index_sequence<Kind...>) {
+    return std::array{teller<FactKind{Kind}>()...};
+  }
+  (std::make_index_sequence<static_cast<std::size_t>(FactKind::kind_count)>());
+  for (const Fact& fact : facts)
+    if (const FactTeller tell_it = kTellers[static_cast<std::size_t>(fact.kind)])
+      tell_it(*this, node, fact);
+  tell(event::TurnOver{node});
+}
+
+// It could read no request before.
+void Checker::has_read_its_log(NodeId node) {
+  evidence_.starting &= ~bit(node);
+  for (ClientLine& line : evidence_.lines)
+    for (std::uint64_t n = line.answered + 1; line.node == node && n <= line.reached; ++n)
+      line.exchange(n).reached_at = evidence_.now();
+}
+
+void Checker::carried_out(NodeId node, std::uint64_t index, std::string_view command) {
+  constexpr std::uint64_t kMostCommands = 1'000'000;
+  std::vector<Evidence::Command>& commands = evidence_.commands;
+  if (index > 0 && index <= kMostCommands) {
+    if (index > commands.size()) commands.resize(index);
+    if (commands[index - 1].by.is_none()) commands[index - 1] = {node, std::string(command)};
+  }
+  evidence_.history.carried_out(index, command);
+  tell(event::CarriedOut{node, index, command});
+}
+
+// ---- a request, from its client to the node and back
+
+void Checker::began(const Request& request) {
+  if (!evidence_.is(kFixedLeader)) evidence_.history.began(request);
+}
+
+void Checker::sent(const Request& request) {
+  ClientLine& line = evidence_.lines[request.client];
+  if (request.nth == 1) line.connect(request.node, request.pipe);
+  line.sent = request.nth;
+  line.exchange(request.nth) = {&request, evidence_.ok_lsn};
+}
+
+void Checker::reached(NodeId, const ClientBytes& come, Time at) {
+  ClientLine& line = evidence_.lines[come.client];
+  if (come.pipe != line.pipe) return;  // the rest of an earlier connection
+  line.socket = come.socket;
+  for (; line.reached < line.sent; ++line.reached) {
+    Exchange& next = line.exchange(line.reached + 1);
+    if (next.request == nullptr || next.request->ends_at > come.up_to) return;
+    next.has_reached = true;
+    next.reached_at = at;
+    next.was_behind = line.answered < line.reached;
+    next.may_be_unread =
+        next.was_behind &&
+        (line.is_blocked || next.request->ends_at - line.answered_bytes > kReadAhead);
+  }
+}
+
+// Without a session a record names its request by the leader's socket and its number there.
+void Checker::request_logged(const DiskLog::Added& added) {
+  const RecordView record = read_record(added.bytes);
+  for (ClientLine& line : evidence_.lines) {
+    if (line.socket.value() != record.client.value()) continue;
+    Exchange& exchange = line.exchange(record.sequence);
+    if (exchange.request == nullptr || exchange.request->nth != record.sequence) return;
+    tell(event::RequestLogged{line, exchange, record});
+    line.appended = record.sequence;
+    exchange.lsn = record.lsn;
+    exchange.chain = added.record->chain;
+  }
+}
+
+void Checker::answered(NodeId node, std::uint32_t client, ByteSpan bytes, bool all) {
+  ClientLine& line = evidence_.lines[client];
+  const Time now = evidence_.now();
+  if (line.is_blocked) line.blocked_until = now;
+  line.partial.append(bytes);
+  while (!line.partial.empty()) {
+    Exchange& exchange = line.exchange(line.answered + 1);
+    if (line.answered == line.sent || exchange.request == nullptr)
+      return tell(event::StrayAnswer{node, "a request was answered twice"});
+    // In the turn of its start a node answers before it reports that it has started.
+    if (contains(evidence_.starting, node)) exchange.reached_at = now;
+    if (exchange.answered_at == Time::never()) {
+      exchange.answered_at = now;
+      tell(event::AnswerBegins{line, exchange});
     }
+    RespReply reply;
+    const ReplyScan scan = scan_reply(line.partial.bytes(), reply);
+    if (scan.status == RespStatus::incomplete) break;
+    if (scan.status == RespStatus::malformed)
+      return tell(event::StrayAnswer{node, "an answer is not valid RESP2"});
+    answer_is_whole(node, line, exchange, reply);
+    line.partial.consume(scan.consumed);
   }
-  if (node == kLeader) crc_failure_is_reshipped_.turn_over(court_);
-  const Driver* driver = court_.world->driver(node);
-  const std::size_t buffered = driver == nullptr ? 0 : driver->most_buffered();
-  if (buffered > kBufferBound)
-    court_.violate(kBuffersBounded, kBuffersBoundedClause, [=] {
-      return node_name(node) + " buffers " + std::to_string(buffered) + " bytes for one connection";
-    });
+  if (!all && !line.is_blocked && line.blocked_until != now) line.blocked_since = now;
+  if (!all) line.blocked_until = now;
+  line.is_blocked = !all;
 }
 
-void Checker::decided_seldom(NodeId node, const Fact& fact) {
-  probes_.decided(node, fact);
-  applied_in_order_.decided(node, fact);
-  if (fact.kind == FactKind::started) AlwaysRecoveryIsHonest::started(court_, node, fact.lsn);
-  if (node != kLeader) return;
-  if (fact.kind == FactKind::started) {
-    leader_has_started_ = true;
-    read_from_now_on();
-  }
-  if (fact.kind == FactKind::crc_failure_heard)
-    crc_failure_is_reshipped_.crc_failure_heard(court_, fact.peer, fact.lsn);
-  if (fact.kind == FactKind::peer_connected) quorum_answers_.connected(fact.peer, fact.lsn);
-  if (fact.kind == FactKind::no_space_heard) crc_failure_is_reshipped_.no_space_heard(fact.peer);
-  if (fact.kind == FactKind::peer_gone || fact.kind == FactKind::peer_connected)
-    crc_failure_is_reshipped_.connection_changed(fact.peer);
+void Checker::answer_is_whole(NodeId node, ClientLine& line, Exchange& exchange,
+                              const RespReply& reply) {
+  const Request& request = *std::exchange(exchange.request, nullptr);
+  const Outcome outcome = outcome_of(reply);
+  tell(event::Answered{node, line, exchange, request, reply, outcome,
+                       evidence_.deadline(node, exchange)});
+  ++line.answered;
+  line.answered_bytes = request.ends_at;
+  line.timed_out_last = outcome == Outcome::timeout && exchange.was_behind;
+  if (outcome != Outcome::ok) return;
+  line.ok_lsn = std::max(line.ok_lsn, exchange.lsn);
+  if (exchange.lsn <= evidence_.ok_lsn) return;
+  evidence_.ok_lsn = exchange.lsn;
+  evidence_.ok_chain = exchange.chain;
 }
 
-void Checker::quorum_reached(const Fact& fact) {
-  if (fact.a >= static_cast<std::uint64_t>(court_.followers)) return;
-  for (std::uint32_t n = 2; n <= court_.world->node_count(); ++n)
-    if (!court_.world->is_up(NodeId(n))) return probes_.saw(ProbeId::quorum_with_follower_down);
+void Checker::ended(const Request& request, const Answer& answer) {
+  if (!evidence_.is(kFixedLeader)) evidence_.history.ended(request, answer, evidence_.now());
+  count(request, answer.outcome);
+  Exchange& last_try = evidence_.lines[request.client].exchange(request.nth);
+  const bool is_open = request.tries > 0 && last_try.request == &request;
+  const Ledger::Entry* record = nullptr;
+  if (answer.outcome == Outcome::ok && request.is_write() && !request.session.is_none())
+    record = evidence_.ledger.committed_write(request.session, request.sequence);
+  tell(event::RequestEnded{request, answer, is_open ? &last_try : nullptr, record});
+  if (is_open) last_try.request = nullptr;
+}
+
+void Checker::count(const Request& request, Outcome outcome) {
+  evidence_.answered_at = evidence_.now();
+  switch (outcome) {
+    case Outcome::ok: ++evidence_.answers.ok; break;
+    case Outcome::timeout: ++evidence_.answers.timeout; break;
+    case Outcome::error: ++evidence_.answers.error; break;
+    case Outcome::lost: ++evidence_.answers.lost; break;
+  }
+  if (outcome != Outcome::ok || !request.is_write()) return;
+  const std::int64_t took_us = (evidence_.now() - request.began_at).us();
+  evidence_.least_write_us = std::min(evidence_.least_write_us, took_us);
+  evidence_.most_write_us = std::max(evidence_.most_write_us, took_us);
+  evidence_.written_at = std::max(evidence_.written_at, request.began_at);
 }
 
 }  // namespace quorate::sim

@@ -1,97 +1,86 @@
-// Who judges? All checks together: hears what the world and the clients tell, keeps the truth, and
-// asks each check what it has to say.
+// The judge of a run, for every kind of node: it hears the world and the clients, keeps the
+// evidence, and tells each event to the checks that apply (checks.h).
 #pragma once
 
-#include <vector>
+#include <memory>
+#include <span>
 
-#include "core/base/buffer.h"
-#include "core/wire/resp.h"
-#include "sim/check/always_applied_in_order.h"
-#include "sim/check/always_crc_failure_is_reshipped.h"
-#include "sim/check/always_logs_agree.h"
-#include "sim/check/always_quorum_answers.h"
-#include "sim/check/always_reads_committed.h"
-#include "sim/check/always_timeout_keeps_record.h"
-#include "sim/check/court.h"
-#include "sim/check/judge.h"
-#include "sim/world/world.h"
+#include "sim/check/check.h"
+#include "sim/check/probe_counter.h"
+#include "sim/world/observer.h"
 
 namespace quorate::sim {
 
-class Checker final : public Judge {
+// In the order of the list.
+std::span<const About> all_checks();
+
+class Checker final : public Observer, public ClientListener {
  public:
-  // What a node may hold in the buffers of one connection, one way, in bytes.
-  static constexpr std::size_t kBufferBound = std::size_t{2} << 20;
-  // So much of a client's requests a leader reads although those in front are not answered, in
-  // bytes.
+  // A node reads this many bytes of requests that wait for their turn (S6).
   static constexpr std::uint64_t kReadAhead = std::uint64_t{1} << 20;
-  static constexpr const char* kBuffersBounded = "always_buffers_bounded";
-  static constexpr const char* kBuffersBoundedClause = "S9";
-  static constexpr const char* kOneAnswer = "always_one_answer";
-  static constexpr const char* kOneAnswerClause = "S6";
-  static constexpr const char* kNothingDoneClause = "S5";  // the same check, of a refusal
-  static constexpr const char* kWritesSucceed = "eventually_writes_succeed";
-  static constexpr const char* kWritesSucceedClause = "L2";
 
-  // Begins anew, in the storage of before. The world must stay where it is until the run is over.
-  // A client has at most `pipeline` requests under way.
-  void begin(const World& world, std::uint32_t clients, Duration write_timeout, QuorumRule quorum,
-             std::uint32_t pipeline = 1);
+  Checker();
+  ~Checker() override;
 
-  const Court& court() const { return court_; }
+  // Begins anew. The world must stay where it is until the run is over. A client has at most
+  // `pipeline` requests open.
+  void begin(const World& world, const UnderTest& under_test, std::uint32_t clients,
+             std::uint32_t pipeline);
+  // Time::never(): not yet, or no longer.
+  void writes_must_succeed_from(Time at) { evidence_.must_succeed_from = at; }
+  event::Settling::Next settle(const event::Settling& settling);
+  void end(NodeSet down_for_good);
 
-  // Judge
-  bool quorum_is_possible(std::uint32_t down_for_good) const override;
-  bool may_refuse_for_ever(std::uint32_t down_for_good) const override;
-  bool has_converged(std::uint32_t down_for_good) const override;
-  std::string waits_for(std::uint32_t down_for_good) const override;
-  std::string differing_state(std::uint32_t down_for_good) const override;
-  Lsn committed() const override;
-  Lsn last_lsn() const override { return court_.leader().last(); }
+  const Evidence& evidence() const { return evidence_; }
+  const Probes& probes() const { return probes_; }
+  const Verdict& verdict() const { return verdict_; }
+  Verdict& verdict() { return verdict_; }
+
+  // From users' replicas.
+  void carried_out(NodeId node, std::uint64_t index, std::string_view command);
+  void violate(const About& check, std::string sentence);
 
   // Observer
   void appended(NodeId node, ByteSpan bytes) override;
   void cut(NodeId node, ByteCount size) override;
+  void dropped(NodeId node, ByteCount before) override;
   void durable(NodeId node, ByteCount up_to) override;
   void crashed(NodeId node, ByteSpan file, ByteCount durable) override;
   void damaged(NodeId node, ByteSpan file) override;
   void started(NodeId node) override;
   void halted(NodeId node) override;
   void said(NodeId node, NodeId peer, const TappedFrame& frame) override;
-  void reached(NodeId node, const ClientBytes& come, Time at) override;
-  void answered(NodeId node, std::uint32_t client, ByteSpan bytes, bool all) override;
   void corrupted(NodeId, NodeId, Lsn) override {}
   void decided(NodeId node, const Facts& facts) override;
+  void reached(NodeId node, const ClientBytes& come, Time at) override;
+  void answered(NodeId node, std::uint32_t client, ByteSpan bytes, bool all) override;
 
-  // ClientWatcher
-  void invoked(std::uint32_t client, const ClientRequestView& request) override;
-  void ended(std::uint32_t client, const ClientRequestView& request, Outcome outcome) override;
+  // ClientListener
+  void began(const Request& request) override;
+  void sent(const Request& request) override;
+  void ended(const Request& request, const Answer& answer) override;
 
  private:
-  void leader_appended(const NodeTruth::Added& added);
-  void decided_seldom(NodeId node, const Fact& fact);
-  void quorum_reached(const Fact& fact);
-  void log_shrank(NodeId node);
-  void leader_is_gone();
-  void read_from_now_on();
-  void answer_begins(const ClientLine& line, OpenRequest& request);
-  void answer(std::uint32_t client, ClientLine& line, OpenRequest& request, const RespReply& reply);
-  [[gnu::cold]] void answer_error(const ClientLine& line, const OpenRequest& request,
-                                  bool timed_out);
-  Lsn first_write_behind(std::uint32_t client, const ClientLine& line, std::uint64_t sequence);
+  struct List;
+  using FactTeller = void (*)(Checker&, NodeId, const Fact&);
 
-  static constexpr NodeId kLeader{1};
+  template <class Event>
+  void tell(const Event& event);
+  template <FactKind Kind>
+  static constexpr FactTeller teller();
+  template <FactKind Kind>
+  static void tell_fact(Checker& checker, NodeId node, const Fact& fact);
+  static void count_fact(Checker& checker, NodeId node, const Fact& fact);
+  void became_durable(NodeId node, Lsn before);
+  void has_read_its_log(NodeId node);
+  void request_logged(const DiskLog::Added& added);
+  void answer_is_whole(NodeId node, ClientLine& line, Exchange& exchange, const RespReply& reply);
+  void count(const Request& request, Outcome outcome);
 
-  Court court_;
-  AlwaysLogsAgree logs_agree_;
-  AlwaysAppliedInOrder applied_in_order_;
-  AlwaysCrcFailureIsReshipped crc_failure_is_reshipped_;
-  AlwaysTimeoutKeepsRecord timeout_keeps_record_;
-  AlwaysReadsCommitted reads_committed_;
-  AlwaysQuorumAnswers quorum_answers_;
-  bool leader_is_intact_ = true;    // its log is what it wrote: no crash since its generation began
-  bool leader_has_started_ = true;  // has read its log, and so can answer
-  std::uint32_t restoring_ = 0;  // followers that have lost records to damage (bit n: node n + 1)
+  Evidence evidence_;
+  Verdict verdict_;
+  ProbeCounter probes_;
+  std::unique_ptr<List> list_;  // so that only checker.cc compiles the checks
 };
 
 }  // namespace quorate::sim

@@ -1,103 +1,111 @@
 #include "sim/check/client_history.h"
 
-#include "core/base/check.h"
+#include <algorithm>
 
 namespace quorate::sim {
 
-namespace {
-
-linear::Kind kind_of(OperationKind op) {
-  if (op == OperationKind::get) return linear::Kind::read;
-  return op == OperationKind::cas ? linear::Kind::cas : linear::Kind::write;
-}
-
-}  // namespace
-
-void ClientHistory::begin(std::uint32_t clients) {
+void ClientHistory::begin(std::uint32_t clients, const linear::Model* model) {
+  model_ = model;
+  commands_ = {};
   history_.clear();
   keys_.clear();
   values_.clear();
   open_.resize(clients);
-  said_.clear();
-  asked_last_.assign(clients, {});
+  spans_.clear();
 }
 
-void ClientHistory::began(std::uint32_t client, const SessionOperation& operation) {
-  linear::Operation op;
-  op.kind = kind_of(operation.op);
-  op.key = key_of(operation.key);
-  const bool writes = operation.op == OperationKind::set || operation.op == OperationKind::cas;
-  if (writes) op.value = value_of(operation.value);
-  if (operation.op == OperationKind::cas) op.from = value_of(operation.from);
-  std::vector<linear::OpId>& open = open_[client];
-  if (open.size() <= operation.place) open.resize(operation.place + std::size_t{1});
-  open[operation.place] = history_.begin(op);
-  said_.push_back({client, operation.began_at});
-  asked_last_[client] = op;
-}
-
-const linear::Operation& ClientHistory::ended(std::uint32_t client,
-                                              const SessionOperation& operation, Outcome outcome,
-                                              const Found& found) {
-  const linear::OpId op = open_[client][operation.place];
-  end(op, outcome, found);
-  return history_.operations[op];
-}
-
-void ClientHistory::end(linear::OpId op, Outcome outcome, const Found& found) {
-  if (outcome == Outcome::error) return history_.end_failed(op);
-  if (outcome != Outcome::ok) return history_.end_unknown(op);
-  switch (history_.operations[op].kind) {
-    case linear::Kind::read:
-      return history_.end_ok_read(op, found.has_value ? value_of(found.value) : linear::kNull);
-    case linear::Kind::cas: return history_.end_ok_cas(op, found.changed);
-    case linear::Kind::write: break;
+void ClientHistory::began(const Request& request) {
+  std::vector<linear::OpId>& open = open_[request.client];
+  if (open.size() <= request.place) open.resize(request.place + std::size_t{1});
+  spans_.push_back({request.client, request.began_at, request.began_at});
+  if (model_ != nullptr) {
+    open[request.place] =
+        commands_.begin(request.client + 1, text_of(request), request.began_at.us());
+    return;
   }
-  if (history_.operations[op].value == linear::kNull && found.says_changed)
-    return history_.end_ok_delete(op, found.changed);
+  linear::Operation op;
+  op.kind = request.is_write() ? linear::Kind::write : linear::Kind::read;
+  op.key = keys_.number(request.key);
+  if (request.has_value()) op.value = value_of(request.value);
+  if (request.op == OperationKind::cas) {
+    op.kind = linear::Kind::cas;
+    op.from = value_of(request.from);
+  }
+  open[request.place] = history_.begin(op);
+}
+
+void ClientHistory::ended(const Request& request, const Answer& answer, Time at) {
+  const linear::OpId op = id(request);
+  spans_[op].ended_at = at;
+  if (model_ != nullptr) {
+    if (answer.outcome == Outcome::error) commands_.end_failed(op);
+    if (answer.outcome == Outcome::ok) commands_.end(op, answer.text());
+    return;
+  }
+  if (answer.outcome == Outcome::error) return history_.end_failed(op);
+  if (answer.outcome != Outcome::ok) return history_.end_unknown(op);
+  if (request.op == OperationKind::get)
+    return history_.end_ok_read(op, answer.has_value() ? value_of(answer.value()) : linear::kNull);
+  if (request.op == OperationKind::cas) return history_.end_ok_cas(op, answer.changed());
+  if (request.op == OperationKind::del && answer.has_count())
+    return history_.end_ok_delete(op, answer.changed());
   history_.end_ok(op);
 }
 
-bool ClientHistory::found_own_later(std::uint32_t client, std::uint32_t place) const {
+void ClientHistory::carried_out(std::uint64_t index, std::string_view command) {
+  if (model_ != nullptr && index == commands_.carried_out.size() + 1)
+    commands_.carried_out.emplace_back(command);
+}
+
+bool ClientHistory::found_own_later(const Request& read) const {
   const std::vector<linear::Operation>& all = history_.operations;
-  const linear::OpId read = open_[client][place];
-  const linear::Operation& found = all[read];
+  const linear::Operation& found = all[id(read)];
   const auto wrote_it = [&](linear::OpId op) {
     return all[op].kind != linear::Kind::read && all[op].key == found.key &&
            all[op].value == found.value;
   };
   if (found.value == linear::kNull) return false;
-  linear::OpId later = read + 1;
-  while (later < all.size() && !(said_[later].client == client && wrote_it(later))) ++later;
+  linear::OpId later = id(read) + 1;
+  while (later < all.size() && !(spans_[later].client == read.client && wrote_it(later))) ++later;
   if (later == all.size()) return false;
   for (linear::OpId op = 0; op < all.size(); ++op)
-    if (wrote_it(op) && (op < read || said_[op].client != client)) return false;
+    if (wrote_it(op) && (op < id(read) || spans_[op].client != read.client)) return false;
   return true;
 }
 
-std::string ClientHistory::contradiction() {
-  latest_ = {};
+ClientHistory::Finding ClientHistory::judge() const {
+  if (model_ != nullptr) {
+    const linear::ModelVerdict verdict = linear::judge(*model_, commands_);
+    if (verdict.outcome != linear::Outcome::not_linearizable)
+      return {verdict.outcome == linear::Outcome::undecided};
+    return {false, verdict.why, last_end(verdict.contradiction)};
+  }
   judge_.take(history_);
   const linear::Key bad = judge_.first_bad();
-  if (judge_.outcome() != linear::Outcome::not_linearizable) return {};
+  if (judge_.outcome() != linear::Outcome::not_linearizable)
+    return {judge_.outcome() == linear::Outcome::undecided};
+  const std::vector<linear::OpId> operations = judge_.contradiction(bad).must;
   std::string text;
-  for (const linear::OpId op : judge_.contradiction(bad).must) {
-    text += (text.empty() ? "" : "; ") + words(op);
-    if (said_[op].began_at >= latest_.began_at)
-      latest_ = {said_[op].client, said_[op].began_at};
-  }
-  return "no order of these operations explains their answers: " + text;
+  for (const linear::OpId op : operations) text += (text.empty() ? "" : "; ") + words(op);
+  return {false, "no order of these operations explains their answers: " + text,
+          last_end(operations)};
+}
+
+Time ClientHistory::last_end(const std::vector<linear::OpId>& operations) const {
+  Time last;
+  for (const linear::OpId op : operations) last = std::max(last, spans_[op].ended_at);
+  return last;
 }
 
 std::string_view ClientHistory::shown(linear::Value wanted) const {
-  return wanted == linear::kNull ? "nothing" : value(wanted).substr(0, 24);
+  return wanted == linear::kNull ? "nothing" : values_.text(wanted - kFirstValue).substr(0, 24);
 }
 
 std::string ClientHistory::words(linear::OpId op) const {
   const linear::Operation& operation = history_.operations[op];
-  const Said& said = said_[op];
-  const std::string key(this->key(operation.key));
-  std::string text = "client " + std::to_string(said.client + 1);
+  const Span& span = spans_[op];
+  const std::string key(keys_.text(operation.key));
+  std::string text = "client " + std::to_string(span.client + 1);
   const std::string of(shown(operation.value));
   switch (operation.kind) {
     case linear::Kind::read: text += " read " + of + " of " + key; break;
@@ -113,7 +121,7 @@ std::string ClientHistory::words(linear::OpId op) const {
       break;
   }
   if (operation.fate == linear::Fate::unknown) text += ", maybe";
-  return text + " (from " + std::to_string(said.began_at.us() / 1000) + " ms on)";
+  return text + " (from " + std::to_string(span.began_at.us() / 1000) + " ms on)";
 }
 
 }  // namespace quorate::sim

@@ -1,7 +1,5 @@
-// Is what the clients saw linearizable? Their history, kept as it happens, and judged at the end.
-//
-// Keys and values get numbers in the order in which they come. Fault model: holds under every
-// fault; a write whose fate is unknown may have happened at any time after it began, or never.
+// What the clients saw, kept as it happens, and the search for an order that explains it: as
+// registers, or by the model of a user's workload.
 #pragma once
 
 #include <string>
@@ -9,81 +7,62 @@
 #include <vector>
 
 #include "core/base/text_numbers.h"
-#include "sim/client/session_clients.h"
+#include "sim/client/request.h"
 #include "sim/linear/judge.h"
+#include "sim/linear/model.h"
 
 namespace quorate::sim {
 
 class ClientHistory {
  public:
-  static constexpr const char* kName = "always_linearizable";
-  static constexpr const char* kClause = "S15";
-  // A second or two. Nearly all histories need no more than one try a write.
+  // A second or two. Nearly all histories need no more than one try per write.
   static constexpr std::uint64_t kMostTries = 300'000;
 
   explicit ClientHistory(std::uint64_t most_tries = kMostTries)
       : judge_(linear::Limits{.first_bad_tries = most_tries}) {}
 
-  void begin(std::uint32_t clients);
-  void began(std::uint32_t client, const SessionOperation& operation);
-  // Returns the operation in numbers, with what it has found. Good until the next one begins.
-  const linear::Operation& ended(std::uint32_t client, const SessionOperation& operation,
-                                 Outcome outcome, const Found& found);
+  // `model`: null for registers. It must stay until the next begin().
+  void begin(std::uint32_t clients, const linear::Model* model = nullptr);
+  void began(const Request& request);
+  void ended(const Request& request, const Answer& answer, Time at);
+  // A hint at the order of the requests: the command that was carried out as the index-th.
+  void carried_out(std::uint64_t index, std::string_view command);
 
-  // Has the read that ended last at that place of the client found what nobody but that client has
-  // written, and that only after the read began?
-  bool found_own_later(std::uint32_t client, std::uint32_t place) const;
+  // Of registers, and of a request that is open or has just ended. Keys are numbered from 0.
+  linear::Key key_of(const Request& request) const { return history_.operations[id(request)].key; }
+  // Whether the read found what only its own client has written, and only after the read began.
+  bool found_own_later(const Request& read) const;
 
-  // Equal texts have equal numbers, whether clients say them or the logs do.
-  linear::Key key_of(std::string_view text) { return keys_.number(text); }
-  linear::Value value_of(std::string_view text) { return values_.number(text) + kFirstValue; }
-  // The same, of who has a guess: it is tried before the text is looked up.
-  linear::Key key_of(std::string_view text, linear::Key likely) {
-    return keys_.has(likely, text) ? likely : key_of(text);
-  }
-  linear::Value value_of(std::string_view text, linear::Value likely) {
-    return likely != linear::kNull && value(likely) == text ? likely : value_of(text);
-  }
-  // The newest that a client has asked. Most of what is written on its behalf is just that.
-  const linear::Operation& asked_last(std::size_t client) const { return asked_last_[client]; }
-
-  std::string_view key(linear::Key key) const { return keys_.text(key); }
-  // Requires that it is not kNull.
-  std::string_view value(linear::Value value) const { return values_.text(value - kFirstValue); }
-  std::uint32_t keys() const { return keys_.size(); }
-
-  // The operations that contradict each other, in words. Empty: there are none, or it could not be
-  // judged.
-  std::string contradiction();
-  // Of the last contradiction(): who began the latest of those operations, and when.
-  struct Latest {
-    std::uint32_t client = 0;
-    Time began_at;
+  struct Finding {
+    bool is_undecided = false;       // the search was given up: nothing is known
+    std::string contradiction = {};  // in words; empty: none was found
+    Time at = {};                    // when the last of its operations ended
   };
-  const Latest& latest() const { return latest_; }
-  // Of the last contradiction(): was the search for an order given up? Nothing is known then.
-  bool is_undecided() const { return judge_.outcome() == linear::Outcome::undecided; }
+  Finding judge() const;
   const linear::History& history() const { return history_; }
 
  private:
-  struct Said {  // what words need of an operation, by its id
+  struct Span {
     std::uint32_t client = 0;
     Time began_at;
+    Time ended_at;
   };
 
-  void end(linear::OpId op, Outcome outcome, const Found& found);
+  linear::OpId id(const Request& request) const { return open_[request.client][request.place]; }
+  linear::Value value_of(std::string_view text) { return values_.number(text) + kFirstValue; }
+  Time last_end(const std::vector<linear::OpId>& operations) const;
   std::string words(linear::OpId op) const;
   std::string_view shown(linear::Value value) const;
 
   static constexpr linear::Value kFirstValue = linear::kNull + 1;
 
-  linear::History history_;
-  linear::Judge judge_;
-  TextNumbers keys_, values_;                    // of values: beginning at kFirstValue
+  const linear::Model* model_ = nullptr;
+  linear::ModelHistory commands_;  // where there is a model
+  linear::History history_;        // where there is none
+  mutable linear::Judge judge_;    // keeps its storage
+  TextNumbers keys_, values_;
   std::vector<std::vector<linear::OpId>> open_;  // by client and place
-  std::vector<Said> said_;
-  Latest latest_;
-  std::vector<linear::Operation> asked_last_;  // by client
+  std::vector<Span> spans_;                      // by operation
 };
 
 }  // namespace quorate::sim

@@ -7,6 +7,8 @@
 #include <string>
 #include <utility>
 
+#include "sim/check/trial.h"
+
 using namespace quorate;
 using namespace quorate::sim;
 
@@ -16,31 +18,34 @@ struct Told {
   Told() { history.begin(3); }
   Told& ask(std::uint32_t client, OperationKind op, const std::string& value = "",
             const std::string& from = "", const std::string& key = "k", std::uint32_t place = 0) {
-    history.began(client - 1, {op, key, value, from, 0, Time() + milliseconds(++ms), place});
+    Request& request = open[{client, place}] = {op, key, value, from};
+    request.client = client - 1;
+    request.place = place;
+    request.began_at = Time() + milliseconds(++ms);
+    history.began(request);
     return *this;
   }
-  Told& end(std::uint32_t client, Outcome outcome, const Found& found = {},
+  Told& end(std::uint32_t client, Outcome outcome, const RespReply& reply = {},
             std::uint32_t place = 0) {
-    SessionOperation operation;
-    operation.place = place;
-    history.ended(client - 1, operation, outcome, found);
+    history.ended(open[{client, place}], {outcome, reply}, Time() + milliseconds(ms));
     return *this;
   }
   Told& set(std::uint32_t client, const std::string& value, Outcome outcome = Outcome::ok) {
     return ask(client, OperationKind::set, value).end(client, outcome);
   }
   Told& del(std::uint32_t client, bool removed = true) {
-    return ask(client, OperationKind::del).end(client, Outcome::ok, {false, "", removed});
+    return ask(client, OperationKind::del).end(client, Outcome::ok, count_reply(removed));
   }
   Told& get(std::uint32_t client, const std::string& value, const std::string& key = "k") {
     return ask(client, OperationKind::get, "", "", key)
-        .end(client, Outcome::ok, {!value.empty(), value, false});
+        .end(client, Outcome::ok, value_reply(value));
   }
   Told& cas(std::uint32_t client, const std::string& from, const std::string& to, bool changed) {
-    return ask(client, OperationKind::cas, to, from).end(client, Outcome::ok, {false, "", changed});
+    return ask(client, OperationKind::cas, to, from).end(client, Outcome::ok, count_reply(changed));
   }
-  bool sound() { return history.contradiction().empty(); }
+  bool sound() { return history.judge().contradiction.empty(); }
   ClientHistory history;
+  std::map<std::pair<std::uint32_t, std::uint32_t>, Request> open;
   std::int64_t ms = 0;
 };
 
@@ -69,7 +74,7 @@ TEST_CASE("client_history: a del that removed nothing, found nothing, and the ot
   CHECK(Told().set(1, "a", Outcome::lost).del(2).del(3, false).sound());
   Told told;
   told.set(1, "a").del(2, false);
-  CHECK(told.history.contradiction().find("client 2 found nothing to delete in k") !=
+  CHECK(told.history.judge().contradiction.find("client 2 found nothing to delete in k") !=
         std::string::npos);
 }
 
@@ -101,7 +106,7 @@ TEST_CASE("client_history: operations at the same time, may come in any order") 
 TEST_CASE("client_history: a contradiction, is told in words with who and when") {
   Told told;
   told.set(1, "a").get(2, "");
-  CHECK(told.history.contradiction() ==
+  CHECK(told.history.judge().contradiction ==
         "no order of these operations explains their answers: client 1 wrote a to k (from 1 ms "
         "on); client 2 read nothing of k (from 2 ms on)");
 }
@@ -116,7 +121,7 @@ TEST_CASE("client_history: one that is too hard to judge, is undecided and accus
     all.ask(3, OperationKind::set, "a").end(1, Outcome::ok).end(2, Outcome::ok);
     all.end(3, Outcome::ok).get(4, "b").get(4, "a");
     const bool is_sound = all.sound();
-    return std::pair(is_sound, all.history.is_undecided());
+    return std::pair(is_sound, all.history.judge().is_undecided);
   };
   CHECK(told(ClientHistory::kMostTries) == std::pair(false, false));
   CHECK(told(0) == std::pair(true, true));

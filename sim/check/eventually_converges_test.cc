@@ -13,7 +13,7 @@ using namespace quorate::sim;
 namespace eventually_converges_test {
 namespace {
 
-constexpr NodeId kLeader(1), kFirst(2);
+constexpr NodeId kFirst(2);
 
 // A cluster that is judged while it runs. A client writes, as long as it may.
 class Judged {
@@ -23,7 +23,8 @@ class Judged {
     WorldSettings settings = calm_settings(followers);
     settings.node.quorum = quorum;
     world.reset(settings, rules, 1);
-    checker.begin(world, 1, settings.node.write_timeout, quorum);
+    checker.begin(world, {kFixedLeader}, 1, 1);
+    check_.attach(EventuallyConverges::kAbout, checker.evidence(), verdict_);
     for (std::uint32_t n = 1; n <= followers + 1; ++n) world.start(NodeId(n), checker);
     pipe_ = world.client_dial(kFirstClient, kLeader);
   }
@@ -57,15 +58,14 @@ class Judged {
   }
 
   bool has_converged(std::uint32_t down = 0) const {
-    return EventuallyConverges::has_converged(checker.court(), down);
+    const event::Settling settling{down, false, false, Time(), world.now(), Duration()};
+    check_.on(settling);
+    return settling.next == event::Settling::Next::end;
   }
-  std::string waits_for(std::uint32_t down = 0) const {
-    return EventuallyConverges::waits_for(checker.court(), down);
-  }
-  // By the checker, which knows what the leader wrote; the replayed log must say the same.
-  std::string differing_state() const {
-    CHECK(EventuallyConverges::differing_state(checker.court(), 0) == checker.differing_state(0));
-    return checker.differing_state(0);
+  std::string waits_for(std::uint32_t down = 0) const { return check_.waits_for(down); }
+  std::string differing_state() {
+    check_.on(event::RunEnded{0});
+    return verdict_.sound() ? "" : verdict_.violated()->sentence;
   }
 
   World world;
@@ -82,6 +82,8 @@ class Judged {
     CHECK(has_converged(2) == waits_for(2).empty());
   }
   std::uint32_t pipe_ = 0;
+  EventuallyConverges check_;
+  Verdict verdict_;
 };
 
 }  // namespace
@@ -148,7 +150,7 @@ TEST_CASE(
 TEST_CASE("eventually_converges: what is possible without some, is by the rule's own count") {
   const auto possible = [](std::uint32_t followers, QuorumRule rule, std::uint32_t down) {
     const Judged judged(followers, sound_rules(), rule);
-    return EventuallyConverges::quorum_is_possible(judged.checker.court(), down);
+    return judged.checker.evidence().quorum_is_possible(down);
   };
   CHECK(possible(4, QuorumRule::followers_majority, 0b00010));
   CHECK_FALSE(possible(4, QuorumRule::followers_majority, 0b00110));
@@ -190,7 +192,7 @@ TEST_CASE("eventually_converges: damage within the budget, is no excuse") {
     judged.until(20).write("a").for_ms(5).write("b").for_ms(5);
     for (const NodeId node : damaged) judged.world.kill(node, judged.checker);
     for (const NodeId node : damaged) judged.world.damage(node, 90, 1, judged.checker);
-    return EventuallyConverges::is_damaged_beyond_budget(judged.checker.court(), down);
+    return judged.checker.evidence().may_refuse_for_ever(down);
   };
   CHECK_FALSE(beyond({}, 0b11110));
   CHECK_FALSE(beyond({kFirst}, 0));
@@ -207,8 +209,8 @@ TEST_CASE("eventually_converges: two damaged one after the other, are within the
   for (const NodeId node : {kFirst, NodeId(3), kLeader}) {
     judged.world.kill(node, judged.checker);
     judged.world.damage(node, 90, 1, judged.checker);
-    CHECK(judged.checker.court().any_is_broken());
-    CHECK_FALSE(judged.checker.court().damages_overlap);
+    CHECK(judged.checker.evidence().still_damaged() == bit(node));
+    CHECK_FALSE(judged.checker.evidence().damages_overlap);
     CHECK(judged.start(node).for_ms(900).has_converged());
   }
 }

@@ -173,11 +173,11 @@ TEST_CASE("pipelined: acks that come while its socket takes nothing, came after 
 TEST_CASE("pipelined: what waits behind more than a leader reads ahead, may be answered later") {
   for (const std::uint64_t size : {Checker::kReadAhead, Checker::kReadAhead + 1}) {
     Trial trial;
-    ClientRequestView large;
-    large.sequence = 2;
+    Request large;
+    large.nth = 2;
     large.ends_at = size;
     trial.ask(1);
-    trial.checker.invoked(0, large);
+    trial.checker.sent(large);
     trial.checker.reached(kLeader, {0, 0, SocketId(100), size}, trial.world.now());
     trial.hold(kLeader, 1).at(Trial::kTimeout).tell("-TIMEOUT");
     trial.at(Trial::kTimeout + microseconds(1)).tell("-LOADING");

@@ -1,7 +1,7 @@
 #include "sim/check/probes.h"
 
 #include "core/protocol/rules.h"
-#include "sim/check/truth.h"
+#include "sim/check/per_node.h"
 
 namespace quorate::sim {
 
@@ -164,6 +164,10 @@ std::string_view probe_about(ProbeId probe) {
 
 std::span<const std::string_view> probe_names() { return kNames; }
 
+void Probes::saw(ProbeId probe) {
+  if (!profile_ || is_of(probe, *profile_)) ++counts_[static_cast<std::size_t>(probe)];
+}
+
 void Probes::refused(AckRefusal why) {
   switch (why) {
     case AckRefusal::duplicate: return saw(ProbeId::ack_duplicate_refused);
@@ -173,7 +177,8 @@ void Probes::refused(AckRefusal why) {
   }
 }
 
-void Probes::decided_elected(const Fact& fact) {
+void Probes::decided(NodeId node, const Fact& fact) {
+  const bool is_leader = node == NodeConfig::leader();
   switch (fact.kind) {
     case FactKind::vote_refused:
       switch (static_cast<VoteRefusal>(fact.b)) {
@@ -207,21 +212,6 @@ void Probes::decided_elected(const Fact& fact) {
       if (static_cast<ReplyKind>(fact.a) == ReplyKind::loading)
         saw(ProbeId::request_refused_while_loading);
       return;
-    case FactKind::crc_failure_heard:
-    case FactKind::reshipped:
-    case FactKind::shipped:
-    case FactKind::ship_repeated:
-    case FactKind::state_rebuilt:
-    case FactKind::torn_tail_cut:
-    case FactKind::peer_silent:
-    case FactKind::sync_failed: return decided(NodeId(2), fact);
-    default: return;
-  }
-}
-
-void Probes::decided(NodeId node, const Fact& fact) {
-  const bool is_leader = node == NodeId(1);
-  switch (fact.kind) {
     case FactKind::ack_refused: refused(static_cast<AckRefusal>(fact.a)); break;
     case FactKind::crc_failure_heard: damaged_at_ |= bit(fact.peer); break;
     case FactKind::reshipped:
@@ -231,7 +221,9 @@ void Probes::decided(NodeId node, const Fact& fact) {
     case FactKind::frame_damaged:
       saw(is_leader ? ProbeId::ack_damaged : ProbeId::frame_head_damaged);
       break;
-    case FactKind::shipped: shipped(fact); break;
+    case FactKind::shipped:
+      if (fact.a > fact.lsn.value()) saw(ProbeId::several_records_in_a_ship);
+      break;
     case FactKind::ship_repeated: saw(ProbeId::ship_repeated); break;
     case FactKind::log_cut:
       if (!is_leader && fact.a > fact.lsn.value()) saw(ProbeId::follower_tail_cut);
@@ -249,10 +241,6 @@ void Probes::decided(NodeId node, const Fact& fact) {
       saw(is_leader ? ProbeId::leader_disk_full : ProbeId::follower_disk_full);
       break;
     case FactKind::sync_failed: saw(ProbeId::sync_failed); break;
-    case FactKind::request_refused:
-      if (static_cast<ReplyKind>(fact.a) == ReplyKind::loading)
-        saw(ProbeId::request_refused_while_loading);
-      break;
     case FactKind::answer_kept: saw(ProbeId::answer_kept); break;
     default: break;
   }

@@ -8,6 +8,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string_view>
 
@@ -89,9 +90,29 @@ std::string_view probe_name(ProbeId probe);       // sometimes_...
 std::string_view probe_about(ProbeId probe);      // what has come up, in a sentence
 std::span<const std::string_view> probe_names();  // in the order of the enumerators
 
+// Whether every write brings that fact about. No probe counts these.
+constexpr bool is_routine(FactKind kind) {
+  switch (kind) {
+    case FactKind::appended:
+    case FactKind::synced:
+    case FactKind::ack_sent:
+    case FactKind::ack_counted:
+    case FactKind::quorum_reached:
+    case FactKind::mark_learned:
+    case FactKind::applied:
+    case FactKind::write_answered:
+    case FactKind::forward_ended: return true;
+    default: return false;
+  }
+}
+
 class Probes {
  public:
-  void saw(ProbeId probe) { ++counts_[static_cast<std::size_t>(probe)]; }
+  Probes() = default;
+  // Counts only the probes of that profile.
+  explicit Probes(Profile profile) : profile_(profile) {}
+
+  void saw(ProbeId probe);
   std::uint64_t count(ProbeId probe) const { return counts_[static_cast<std::size_t>(probe)]; }
   void add(const Probes& others) {
     for (std::size_t i = 0; i < kProbes; ++i) counts_[i] += others.counts_[i];
@@ -103,16 +124,11 @@ class Probes {
 
   // What a node has decided.
   void decided(NodeId node, const Fact& fact);
-  // The same, of the profile replicated_log.
-  void decided_elected(const Fact& fact);
-  // The same, of both, of what every write brings about.
-  void shipped(const Fact& fact) {
-    if (fact.a > fact.lsn.value()) saw(ProbeId::several_records_in_a_ship);
-  }
 
  private:
   void refused(AckRefusal why);
 
+  std::optional<Profile> profile_;
   std::array<std::uint64_t, kProbes> counts_{};
   std::uint32_t damaged_at_ = 0;  // by node: it has said that a record came damaged
 };

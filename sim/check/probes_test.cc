@@ -85,7 +85,7 @@ TEST_CASE("probes: what a follower decides, counts for its probe") {
 TEST_CASE("probes: what becomes of the logs of nodes that elect, counts for its probe") {
   const auto seen_of = [](FactKind kind, ProbeId probe) {
     Probes probes;
-    probes.decided_elected({kind, NodeId(), Lsn(8), 1, 2});
+    probes.decided(kFollower, {kind, NodeId(), Lsn(8), 1, 2});
     return probes.count(probe);
   };
   CHECK(seen_of(FactKind::log_dropped, ProbeId::log_dropped) == 1);

@@ -1,13 +1,13 @@
-// What would the checks say of this history? A world in which nothing happens but what a test
-// tells.
+// For tests of the checks: a world in which nothing happens but what the test tells.
 //
-// For tests only. No node runs: the test says what reached the disks, what was said, asked and
-// answered, and the checker hears it as it would from the world. In short:
-//   Trial().ask(1).hold(kLeader, 1).hold(kFirst, 1).hold(kSecond, 1).tell("+OK").verdict() == ""
-// LSN n is the n-th request of client 0: SET k v<n>, unless it is said otherwise.
+// No node runs. The test says what reached the disks, what was said, decided, asked and answered,
+// and the checker hears it as it would from the world:
+//   Trial().ask(1).all_hold(1).tell("+OK").verdict() == ""
+//   Trial(elected(3)).hold(1, "a@1").hold(2, "a@1").cut_log(2, 0).verdict() != ""
 #pragma once
 
-#include <deque>
+#include <map>
+#include <sstream>
 #include <string>
 #include <utility>
 #include <vector>
@@ -19,140 +19,208 @@
 
 namespace quorate::sim {
 
-inline constexpr NodeId kLeader{1}, kFirst{2}, kSecond{3};
+inline constexpr NodeId kFirst{2}, kSecond{3};  // followers of kLeader
 
-// A record's content.
+struct TrialCluster {
+  Kinds kind = kFixedLeader;
+  std::uint32_t members = 3;
+  QuorumRule rule = QuorumRule::followers_majority;
+};
+inline TrialCluster elected(std::uint32_t members = 3) { return {kElectedLeader, members}; }
+
+// The content of a record. By default LSN n is the nth request of client 0: SET k v<n>.
 struct What {
   std::string key = "k";
   std::string value = "";  // "": v and the LSN
   std::uint64_t generation = 1;
   Op op = Op::set;
-  std::uint32_t client = 0;
   std::uint64_t sequence = 0;  // of the client's request; 0: the LSN
 };
+
+// The reply to a get ("": there is no such key), and to a del or cas.
+inline RespReply value_reply(std::string_view value) {
+  return {value.empty() ? RespKind::nil : RespKind::bulk, value};
+}
+inline RespReply count_reply(bool changed) { return {RespKind::integer, {}, changed ? 1 : 0}; }
 
 class Trial {
  public:
   static constexpr Duration kTimeout = milliseconds(300);
   static constexpr std::uint64_t kRequestBytes = 100;  // whatever is asked
 
-  explicit Trial(std::uint32_t followers = 2, QuorumRule rule = QuorumRule::followers_majority)
-      : files_(followers + 1), durable_(followers + 1) {
-    world.reset(calm_settings(followers), sound_rules(), 2);
-    checker.begin(world, 2, kTimeout, rule, 8);
-  }
+  struct Who : NodeId {  // a node, or its number
+    Who(NodeId node) : NodeId(node) {}
+    Who(std::uint32_t number) : NodeId(number) {}
+  };
 
-  Trial(const Trial&) = delete;  // the checker knows where the world is
-  Trial& operator=(const Trial&) = delete;
+  explicit Trial(const TrialCluster& cluster = {}) {
+    WorldSettings settings = calm_settings(cluster.members - 1);
+    settings.node.quorum = cluster.rule;
+    settings.node.write_timeout = kTimeout;
+    if (cluster.kind != kFixedLeader) settings.node.profile = Profile::replicated_log;
+    world.reset(settings, sound_rules(), 2);
+    checker.begin(world, {cluster.kind}, 2, 8);
+  }
 
   // ---- disks
 
   static Bytes record(std::uint64_t lsn, const What& what) {
     const std::string value =
-        what.op == Op::del ? "" : (what.value.empty() ? "v" + std::to_string(lsn) : what.value);
-    Bytes bytes;
-    encode_record({Generation(what.generation), Lsn(lsn), ClientId(socket_of(what.client).value()),
-                   what.sequence == 0 ? lsn : what.sequence, what.op, what.key, value},
-                  bytes);
-    return bytes;
+        what.value.empty() && what.op != Op::del ? "v" + std::to_string(lsn) : what.value;
+    return encoded({Generation(what.generation), Lsn(lsn), ClientId(socket_of(0).value()),
+                    what.sequence == 0 ? lsn : what.sequence, what.op, what.key, value});
   }
-  Trial& write(NodeId node, std::uint64_t lsn, const What& what = {}) {
-    return append(node, record(lsn, what));
+  // "a@1": k = a, in generation 1. "a@1/2.7": by session 2, as its write 7. "+@2": a leader's
+  // first.
+  static Bytes record_of(std::uint64_t lsn, const std::string& word) {
+    const auto after = [&word](char mark) {
+      const std::size_t found = word.find(mark);
+      return found == std::string::npos ? 0 : std::stoull(word.substr(found + 1));
+    };
+    const bool first = word[0] == '+';
+    return encoded({Generation(after('@')), Lsn(lsn), ClientId(after('/')), after('.'),
+                    first ? Op::noop : Op::set, first ? "" : "k",
+                    first ? "" : word.substr(0, word.find('@'))});
   }
-  Trial& append(NodeId node, const Bytes& bytes) {
-    append_bytes(file(node), bytes);
+  Trial& append(Who node, const Bytes& bytes) {
+    append_bytes(files_[node], bytes);
     checker.appended(node, bytes);
     return *this;
   }
-  Trial& sync(NodeId node) {
-    durable_[node.value() - 1] = file(node).size();
-    checker.durable(node, ByteCount(file(node).size()));
+  Trial& write(Who node, std::uint64_t lsn, const What& what = {}) {
+    return append(node, record(lsn, what));
+  }
+  // "a@1 b@1", after what is there.
+  Trial& write(Who node, const std::string& words) {
+    std::istringstream in(words);
+    for (std::string word; in >> word;) append(node, record_of(log(node).last().value() + 1, word));
     return *this;
   }
-  Trial& hold(NodeId node, std::uint64_t lsn, const What& what = {}) {
+  Trial& sync(Who node) {
+    checker.durable(node, ByteCount(file_size(node)));
+    return *this;
+  }
+  Trial& hold(Who node, std::uint64_t lsn, const What& what = {}) {
     return write(node, lsn, what).sync(node);
   }
+  Trial& hold(Who node, const std::string& words) { return write(node, words).sync(node); }
   Trial& all_hold(std::uint64_t lsn, const What& what = {}) {
-    for (std::uint32_t n = 1; n <= files_.size(); ++n) hold(NodeId(n), lsn, what);
+    for (const NodeId node : evidence().nodes) hold(node, lsn, what);
     return *this;
   }
-  // The node takes back all after `keep`, which is of generation 1, by a record of its log.
-  Trial& cut_log(NodeId node, std::uint64_t keep, std::uint64_t restore_until = 0) {
+  Trial& all_hold(const std::string& words) {
+    for (const NodeId node : evidence().nodes) hold(node, words);
+    return *this;
+  }
+  // It enters that generation, with its vote for that node (0: for nobody), not durable yet.
+  Trial& enter(Who node, std::uint64_t generation, std::uint32_t vote = 0) {
+    return append(node, encoded({Generation(generation),
+                                 log(node).last(),
+                                 ClientId(file_size(node)),
+                                 vote,
+                                 Op::generation,
+                                 {},
+                                 {}}));
+  }
+  Trial& all_enter(std::uint64_t generation, std::uint32_t vote = 0) {
+    for (const NodeId node : evidence().nodes) enter(node, generation, vote).sync(node);
+    return *this;
+  }
+  // The node takes back all after `keep`, by a record of its log.
+  Trial& cut_log(Who node, std::uint64_t keep, std::uint64_t restore_until = 0) {
     Byte value[8];
     store_le(value, restore_until);
-    Bytes bytes;
-    encode_record({Generation(1),
-                   Lsn(keep),
-                   ClientId(),
-                   keep > 0 ? 1u : 0u,
-                   Op::cut,
-                   {},
-                   as_text({value, restore_until > keep ? 8u : 0u})},
-                  bytes);
-    return append(node, bytes);
+    return append(node, encoded({log(node).generation(), Lsn(keep), ClientId(file_size(node)),
+                                 log(node).record(Lsn(keep)).generation.value(), Op::cut, "",
+                                 as_text({value, restore_until > keep ? 8u : 0u})}));
   }
-  Trial& enter(NodeId node, std::uint64_t generation) {
-    Bytes bytes;
-    encode_record({Generation(generation), Lsn(), ClientId(), 0, Op::generation, {}, {}}, bytes);
-    return append(node, bytes);
-  }
-  // Power is lost: what was not durable is gone.
-  Trial& crash(NodeId node) {
-    file(node).resize(durable_[node.value() - 1]);
-    checker.crashed(node, file(node), ByteCount(file(node).size()));
+  Trial& cut_file(Who node, std::size_t bytes) {
+    files_[node].resize(bytes);
+    checker.cut(node, ByteCount(bytes));
     return *this;
   }
-  Trial& damage(NodeId node, std::size_t byte) {
-    file(node)[byte] ^= 1;
-    checker.damaged(node, file(node));
+  // It loses power, and with it what was not durable, and starts again.
+  Trial& crash(Who node) { return crash_with(node, log(node).durable_bytes().value()); }
+  Trial& crash_with(Who node, std::size_t bytes_left) {
+    files_[node].resize(bytes_left);
+    checker.crashed(node, files_[node], ByteCount(bytes_left));
+    checker.started(node);
     return *this;
   }
-  Bytes& file(NodeId node) { return files_[node.value() - 1]; }
+  Trial& damage(Who node, std::size_t byte) {
+    files_[node][byte] ^= 1;
+    checker.damaged(node, files_[node]);
+    return *this;
+  }
+  std::size_t file_size(Who node) const { return files_[node].size(); }
 
   // ---- what is said and decided
 
-  Trial& ack(NodeId node, std::uint64_t lsn, AckStatus status = AckStatus::success,
-             std::uint64_t generation = 1) {
-    return say(node, kLeader, {node, Generation(generation), Ack{Lsn(lsn), status}});
-  }
-  Trial& ship(NodeId to, std::uint64_t lsn) {
-    Ship ship;
-    ship.prev_lsn = Lsn(lsn - 1);
-    ship.records = 1;
-    return say(kLeader, to, {kLeader, Generation(1), ship}, record(lsn, {}));
-  }
-  Trial& decide(NodeId node, FactKind kind, std::uint64_t lsn = 0, NodeId peer = NodeId(),
-                std::uint64_t a = 0) {
-    checker.decided(node, {{kind, peer, Lsn(lsn), a, 0}});
+  Trial& say(Who from, Who to, std::uint64_t generation, const MessageBody& body,
+             const Bytes& records = {}) {
+    Bytes frame;
+    encode_frame({from, Generation(generation), body}, records, frame);
+    checker.said(from, to, tap_frame(frame));
     return *this;
   }
-  Trial& turn(NodeId node) {
+  Trial& would_vote(Who voter, Who candidate, std::uint64_t proposed) {
+    return say(voter, candidate, proposed - 1, Vote{Generation(proposed), {}, {}, true, true});
+  }
+  Trial& ask_votes(Who candidate, Who peer, std::uint64_t generation) {
+    return say(candidate, peer, generation, VoteRequest{Generation(generation), {}, {}, false});
+  }
+  Trial& vote(Who voter, Who candidate, std::uint64_t generation) {
+    return say(voter, candidate, generation, Vote{Generation(generation), {}, {}, false, true});
+  }
+  Trial& ack(Who node, Who leader, std::uint64_t generation, std::uint64_t lsn,
+             AckStatus status = AckStatus::success) {
+    return say(node, leader, generation, Ack{Lsn(lsn), status});
+  }
+  Trial& ack(Who node, std::uint64_t lsn, AckStatus status = AckStatus::success) {
+    return ack(node, kLeader, 1, lsn, status);
+  }
+  Trial& confirm(Who leader, Who peer, std::uint64_t generation, std::uint64_t mark = 0) {
+    return say(leader, peer, generation, Confirm{1, Lsn(mark)});
+  }
+  Trial& ship(Who leader, Who peer, std::uint64_t generation, std::uint64_t mark = 0) {
+    Ship head;
+    head.high_water_mark = Lsn(mark);
+    return say(leader, peer, generation, head);
+  }
+  Trial& ship(Who follower, std::uint64_t lsn) {
+    Ship head;
+    head.prev_lsn = Lsn(lsn - 1);
+    head.records = 1;
+    return say(kLeader, follower, 1, head, record(lsn, {}));
+  }
+  Trial& decide(Who node, FactKind kind, std::uint64_t lsn = 0, NodeId peer = NodeId()) {
+    checker.decided(node, {{kind, peer, Lsn(lsn), 0, 0}});
+    return *this;
+  }
+  Trial& apply(Who node, std::uint64_t lsn) { return decide(node, FactKind::applied, lsn); }
+  Trial& turn(Who node) {
     checker.decided(node, {});
     return *this;
   }
 
-  // ---- clients
+  // ---- requests on the wire to node 1, of clients 0 and 1
 
   // The client's nth request on its connection (with 1 it begins a new one) is sent ...
   Trial& send(std::uint64_t nth, OperationKind op = OperationKind::set,
               const std::string& key = "k", const std::string& value = "",
               std::uint32_t client = 0) {
-    texts_.push_back(
-        {key, op == OperationKind::set && value.empty() ? "v" + std::to_string(nth) : value});
-    ClientRequestView view;
-    view.op = op;
-    view.key = texts_.back().first;
-    view.value = texts_.back().second;
-    view.sequence = nth;
-    view.ends_at = nth * kRequestBytes;
-    view.pipe = client;
-    view.invoked_at = world.now();
-    views_[client].resize(nth);
-    views_[client].back() = view;
-    checker.invoked(client, view);
+    Request& request = begin({.op = op,
+                              .key = key,
+                              .value = value.empty() ? "v" + std::to_string(nth) : value,
+                              .client = client,
+                              .place = static_cast<std::uint32_t>(nth)});
+    request.pipe = client;
+    request.nth = nth;
+    request.ends_at = nth * kRequestBytes;
+    checker.sent(request);
     return *this;
   }
-  // ... and has come to the leader, with all before it, but for so many bytes.
+  // ... and has arrived, with all before it, but for `but` bytes.
   Trial& come(std::uint64_t nth, std::uint64_t but = 0, std::uint32_t client = 0) {
     checker.reached(kLeader, {client, client, socket_of(client), nth * kRequestBytes - but},
                     world.now());
@@ -165,7 +233,7 @@ class Trial {
   Trial& get(const std::string& key = "k", std::uint32_t client = 1) {
     return ask(1, OperationKind::get, key, "", client);
   }
-  // The leader answers: "+OK", ":1", "$2\r\nv1", "$-1", "-TIMEOUT".
+  // The node answers: "+OK", ":1", "$2\r\nv1", "$-1", "-TIMEOUT".
   Trial& tell(const std::string& answer, std::uint32_t client = 0) {
     checker.answered(kLeader, client, as_bytes(answer + "\r\n"), true);
     return *this;
@@ -175,11 +243,29 @@ class Trial {
     checker.answered(kLeader, client, as_bytes(bytes), false);
     return *this;
   }
-  // The client has heard the answer to its nth request, or to its last one.
+  // The client's nth request, or its last one, is over.
   Trial& end(Outcome outcome, std::uint32_t client = 0, std::uint64_t nth = 0) {
-    const std::vector<ClientRequestView>& views = views_[client];
-    checker.ended(client, nth == 0 ? views.back() : views[nth - 1], outcome);
+    return end(client + 1, outcome, {}, nth == 0 ? evidence().lines[client].sent : nth);
+  }
+
+  // ---- whole requests for the key k, as the clients with sessions 1 and 2 see them
+
+  Trial& open(std::uint32_t session, OperationKind op, std::uint64_t sequence,
+              const std::string& value = "", const std::string& from = "",
+              std::uint32_t place = 0) {
+    begin({op, "k", value, from, {}, ClientId(session), sequence, session - 1, place});
     return *this;
+  }
+  Trial& end(std::uint32_t session, Outcome outcome, const RespReply& reply = {},
+             std::uint64_t place = 0) {
+    checker.ended(requests_.at({session - 1, place}), {outcome, reply});
+    return *this;
+  }
+  Trial& set(std::uint32_t session, std::uint64_t sequence, const std::string& value) {
+    return open(session, OperationKind::set, sequence, value);
+  }
+  Trial& read(std::uint32_t session, const std::string& found) {
+    return open(session, OperationKind::get, 0).end(session, Outcome::ok, value_reply(found));
   }
 
   // ---- time
@@ -190,33 +276,41 @@ class Trial {
     return *this;
   }
 
-  // ---- what came of it: the name of the check that was violated, "" if all is sound
-  std::string verdict() const {
-    return checker.verdict().sound() ? "" : checker.verdict().violated()->check;
+  // ---- what came of it; "" if all is sound
+
+  std::string verdict() const { return violated().check; }
+  std::string clause() const { return violated().clause; }
+  std::string sentence() const { return violated().sentence; }
+  // No node runs, so none is waited for.
+  std::string at_the_end() {
+    checker.end(~NodeSet());
+    return verdict();
   }
-  std::string clause() const {
-    return checker.verdict().sound() ? "" : checker.verdict().violated()->clause;
-  }
-  std::string sentence() const {
-    return checker.verdict().sound() ? "" : checker.verdict().violated()->sentence;
-  }
+  const Evidence& evidence() const { return checker.evidence(); }
+  const DiskLog& log(Who node) const { return evidence().logs[node]; }
 
   World world;
   Checker checker;
 
  private:
   static SocketId socket_of(std::uint32_t client) { return SocketId(100 + client); }
-  Trial& say(NodeId from, NodeId to, const Message& message, const Bytes& records = {}) {
-    Bytes frame;
-    encode_frame(message, records, frame);
-    checker.said(from, to, tap_frame(frame));
-    return *this;
+  static Bytes encoded(const RecordView& record) {
+    Bytes bytes;
+    encode_record(record, bytes);
+    return bytes;
   }
+  Request& begin(const Request& wanted) {
+    Request& request = requests_[{wanted.client, wanted.place}] = wanted;
+    request.began_at = world.now();
+    request.tries = 1;
+    request.node = kLeader;
+    checker.began(request);
+    return request;
+  }
+  Violated violated() const { return checker.verdict().violated().value_or(Violated()); }
 
-  std::vector<Bytes> files_;
-  std::vector<std::size_t> durable_;
-  std::deque<std::pair<std::string, std::string>> texts_;  // that views point into
-  std::vector<ClientRequestView> views_[2];                // by client, of its connection
+  PerNode<Bytes> files_;
+  std::map<std::pair<std::uint32_t, std::uint64_t>, Request> requests_;  // by client and place
 };
 
 }  // namespace quorate::sim

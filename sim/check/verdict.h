@@ -5,6 +5,7 @@
 
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include "core/base/time.h"
@@ -26,6 +27,8 @@ class Verdict {
   bool sound() const { return !violated_; }
   const std::optional<Violated>& violated() const { return violated_; }
   void clear() { violated_.reset(); }
+
+  std::string_view not_judged;  // the check that had too much to search; empty: none
 
  private:
   std::optional<Violated> violated_;

@@ -8,7 +8,6 @@
 #include <sstream>
 
 #include "core/base/instrumented.h"
-#include "sim/check/client_history.h"
 #include "sim/check/probes.h"
 #include "sim/client/client_recorder.h"
 #include "sim/history/check_history.h"
@@ -71,13 +70,13 @@ struct Verdicts {
   void add(const sim::Scenario& scenario, std::uint64_t seed, const Rules& rules) {
     sim::Runner runner;
     sim::ClientRecorder recorder(runner.world());
-    runner.set_ear(&recorder, &recorder);
+    runner.set_listener(&recorder);
     const sim::RunOutcome outcome = runner.run(scenario, seed, rules);
     std::istringstream lines(recorder.lines());
     const reports::CheckResult result = check_history(read_history(lines, "it"), 64);
     const bool holds = result.contradictions.empty() && result.undecided.empty();
     const bool is_judged =
-        !outcome.violated || outcome.violated->check == sim::ClientHistory::kName;
+        !outcome.violated || outcome.violated->check == "always_linearizable";
     if (!is_judged)
       ++others;
     else if (holds != !outcome.violated)
@@ -130,7 +129,7 @@ TEST_CASE("history: of one leader for good, is linearizable, with pipelines, del
   scenario.expect = {};
   sim::Runner runner;
   sim::ClientRecorder recorder(runner.world());
-  runner.set_ear(&recorder, &recorder);
+  runner.set_listener(&recorder);
   runner.run(scenario, scenario.seed, sound_rules());
   CHECK(recorder.lines().find("\"process\":64,") != std::string::npos);
 }

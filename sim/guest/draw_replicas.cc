@@ -42,7 +42,7 @@ std::string draw(const Testing& testing, const Scenario& scenario, std::uint64_t
     // A message that repeats the one before it is taken for a heartbeat.
     return {.text = text, .is_routine = std::exchange(last_on_link[{from, to}], text) == text};
   };
-  Runner runner(nodes);
+  Runner runner(nodes.kind());
   std::ostringstream svg;
   reports::write_svg(svg, picture_of(runner, scenario, seed, sound_rules(), how));
   return svg.str();

@@ -15,7 +15,7 @@ namespace {
 std::vector<Opening> openings_of(const Testing& testing, const Scenario& scenario, Time from) {
   const std::optional<Played> played = play_one([&] {
     GuestNodes nodes(testing);
-    Runner runner(nodes);
+    Runner runner(nodes.kind());
     std::string times;
     for (const Opening& opening : look_for_openings(runner, scenario, sound_rules(), from).openings)
       times += std::to_string(opening.at.us()) + ' ';

@@ -1,15 +1,16 @@
 #include "sim/guest/guest_nodes.h"
 
-#include <algorithm>
+#include <quorate/words.h>
+
 #include <array>
-#include <bit>
+#include <functional>
 #include <iostream>
 #include <utility>
 
 #include "core/replica/replica_server.h"
 #include "core/replica/watched_server.h"
-#include "sim/guest/model_conversation.h"
-#include "sim/guest/register_conversation.h"
+#include "sim/check/always_alive.h"
+#include "sim/check/always_invariant.h"
 #include "sim/process/place.h"
 #include "sim/process/simulated_system.h"
 #include "sim/scenario/wording.h"
@@ -19,9 +20,8 @@ namespace quorate::sim {
 namespace {
 
 constexpr std::size_t kLongestShown = 80;  // of a text, in a line of the trace
-// Followers learn what was committed from the leader's next message, so they are given this time.
-constexpr quorate::Duration kLearns = milliseconds(50);
 
+std::string name_of(NodeId node) { return node_name(node, Profile::replicated_log); }
 std::string shown(std::string_view text) { return reading::shown(text, kLongestShown); }
 
 std::string milliseconds_of(quorate::Duration took) {
@@ -42,11 +42,16 @@ std::string broken_by(const std::function<std::string(std::span<const Node* cons
 }  // namespace
 
 GuestNodes::GuestNodes(const Testing& testing)
-    : testing_(testing), make_([this](const ServerSettings& of) { return make(of); }) {
-  if (testing.workload)
-    conversation_ = std::make_unique<ModelConversation>(*testing.workload);
-  else
-    conversation_ = std::make_unique<RegisterConversation>(testing.has_del, testing.has_cas);
+    : testing_(testing), kind_{{kGuests}, kGuestManners} {
+  kind_.under_test.state = [this](NodeId node) { return replicas_[node.value() - 1]->state(); };
+  kind_.manners.has_del = testing.has_del;
+  kind_.manners.has_cas = testing.has_cas;
+  kind_.make_server = std::bind_front(&GuestNodes::make, this);
+  kind_.listener = this;
+  kind_.begin = std::bind_front(&GuestNodes::begin, this);
+  if (!testing.workload) return;
+  kind_.under_test.model = &model_.emplace(*testing.workload);
+  kind_.make_request = std::bind_front(&GuestNodes::ask_workload, this);
 }
 
 std::unique_ptr<Server> GuestNodes::make(const ServerSettings& settings) {
@@ -72,9 +77,10 @@ std::unique_ptr<Server> GuestNodes::make(const ServerSettings& settings) {
   return server;
 }
 
-void GuestNodes::begin(World& world, const Plan& plan) {
+void GuestNodes::begin(World& world, const Plan& plan, Checker& checker) {
   world_ = &world;
-  judge_.begin(world, *conversation_);
+  checker_ = &checker;
+  thrown_.assign(plan.clients, 0);
   const std::size_t nodes = world.node_count();
   replicas_.assign(nodes, nullptr);
   described_.assign(nodes, {});
@@ -87,83 +93,22 @@ void GuestNodes::begin(World& world, const Plan& plan) {
     posts_[n].twice_percent = static_cast<std::uint32_t>(plan.world.network.twice_percent);
     posts_[n].seed = world.choice().draw(Purpose::late_messages, n, 0);
   }
-  asks_since_ = Time::never();
-  answered_at_ = Time();
   coverage_ = {};
   coverage_.runs = 1;
 }
 
-bool GuestNodes::begin_clients(World& world, const ClientsSettings& settings) {
-  changes_ = settings.writes > 0 && (testing_.workload || settings.reads_percent < 100);
-  conversation_->begin(world, settings);
-  clients_.begin(world, settings, *conversation_, *this);
-  return clients_.all_done();
-}
-
-bool GuestNodes::tell_client(World& world, const Happening& happening) {
-  clients_.happened(world, happening);
-  return clients_.all_done();
-}
-
-// A change succeeds again, and then all nodes come to hold the same. Some protocols commit what is
-// old only with what is new, so changes go on while the nodes differ.
-NodeKind::Next GuestNodes::next(World& world, const Faults& faults) {
-  if (!changes_) return Next::end;
-  asks_since_ = std::min(asks_since_, world.now());
-  const bool serves = clients_.changed_at() >= faults.over_at();
-  const std::string differs = difference(faults.down_for_good());
-  if (serves && differs.empty()) {
-    judge_.set_missing({});
-    return Next::end;
-  }
-  const quorate::Duration grace = judge_.must_succeed_from() - faults.over_at();
-  const std::string within = " within " + std::to_string(grace.us() / 1000) +
-                             " ms after the last fault and the last request";
-  judge_.set_missing(serves ? differs : "a change to succeed");
-  if (world.now() > std::max(faults.over_at(), asks_since_) + grace) {
-    if (serves)
-      judge_.violate(kAgrees, differs + within);
-    else
-      judge_.violate(kServes, "no change succeeds" + within + with_whom(faults.down_for_good()));
-    return Next::end;
-  }
-  if (serves && world.now() < answered_at_ + kLearns) return Next::go_on;
-  clients_.ask_once_more(world, microseconds(1));
-  return Next::ask_more;
-}
-
-// Whoever waits for all nodes should learn why that is too many.
-std::string GuestNodes::with_whom(std::uint32_t down_for_good) const {
-  const std::uint32_t all = world_->node_count();
-  const auto down = static_cast<std::uint32_t>(std::popcount(down_for_good));
-  if (down == 0) return {};
-  return ", with " + std::to_string(all - down) + " of " + std::to_string(all) +
-         " nodes up: a majority has to be enough";
-}
-
-std::string GuestNodes::difference(std::uint32_t down_for_good) const {
-  std::string first;
-  NodeId whose;
-  for (std::uint32_t n = 1; n <= world_->node_count(); ++n) {
-    if ((down_for_good >> (n - 1) & 1) != 0) continue;
-    if (!world_->is_up(NodeId(n))) return name_of(NodeId(n)) + " is down";
-    const std::string state = replicas_[n - 1]->state();
-    if (state.empty()) continue;
-    if (whose.is_none()) {
-      first = state;
-      whose = NodeId(n);
-    } else if (state != first) {
-      return name_of(NodeId(n)) + " has the state " + shown(state) + ", and " + name_of(whose) +
-             " " + shown(first);
-    }
-  }
-  return {};
+void GuestNodes::ask_workload(Request& request, std::uint64_t nth) {
+  const auto dice = [this, client = request.client] {
+    return world_->choice().draw(Purpose::client_kind, client, thrown_[client]++);
+  };
+  request.value = testing_.workload->ask(dice, request.client, nth);
+  request.words = quorate::words(request.value);
 }
 
 Coverage GuestNodes::coverage(std::uint64_t faults) const {
   Coverage coverage = coverage_;
   coverage.faults = faults;
-  coverage.undecided = judge_.not_judged().empty() ? 0 : 1;
+  coverage.undecided = checker_->verdict().not_judged.empty() ? 0 : 1;
   for (std::uint32_t n = 1; n <= world_->node_count(); ++n)
     if (world_->is_up(NodeId(n)) && !replicas_[n - 1]->state().empty()) coverage.states = 1;
   return coverage;
@@ -224,15 +169,14 @@ void GuestNodes::look(NodeId node) {
   }
   const std::string broken = testing_.make_server ? broken_by(testing_.server_invariant, replicas_)
                                                   : broken_by(testing_.invariant, replicas_);
-  if (!broken.empty()) judge_.violate(kInvariant, broken);
+  if (!broken.empty()) checker_->violate(AlwaysInvariant::kAbout, broken);
 }
 
 void GuestNodes::applied(NodeId node, std::uint64_t index, std::string_view command) {
   ++coverage_.applied;
   if (is_telling())
     tell(node, "has carried out command " + std::to_string(index) + ": " + shown(command));
-  conversation_->carried_out(index, command);
-  judge_.applied(node, index, command);
+  checker_->carried_out(node, index, command);
 }
 
 void GuestNodes::noted(NodeId node, std::string_view line) {
@@ -244,40 +188,35 @@ void GuestNodes::reached(std::string_view situation) {
 }
 
 void GuestNodes::broken(NodeId node, std::string_view why) {
-  judge_.violate(kInvariant, name_of(node) + ": " + std::string(why));
+  checker_->violate(AlwaysInvariant::kAbout, name_of(node) + ": " + std::string(why));
 }
 
 void GuestNodes::threw(NodeId node, std::string_view what) {
-  judge_.violate(kAlive, name_of(node) + " has thrown an exception: " + std::string(what));
+  checker_->violate(AlwaysAlive::kAbout,
+                    name_of(node) + " has thrown an exception: " + std::string(what));
 }
 
-// ---- RequestWatcher
+// ---- ClientListener
 
-void GuestNodes::asks(std::uint32_t client, NodeId node, const std::string& text) {
+void GuestNodes::sent(const Request& request) {
   if (trace_ != nullptr)
-    trace_->tell(world_->now(), "client-" + std::to_string(client + 1),
-                 "asks " + name_of(node) + ": " + shown(text));
+    trace_->tell(world_->now(), "client-" + std::to_string(request.client + 1),
+                 "asks " + name_of(request.node) + ": " + shown(text_of(request)));
 }
 
-void GuestNodes::gets(std::uint32_t client, const std::string& text, Outcome outcome,
-                      const std::string& answer, quorate::Duration took, bool changes) {
-  answered_at_ = world_->now();
-  judge_.answered(outcome, changes, took);
-  Coverage::Requests& requests = coverage_.requests[text.substr(0, text.find(' '))];
+void GuestNodes::ended(const Request& request, const Answer& answer) {
+  Coverage::Requests& requests = coverage_.requests[std::string(verb_of(request))];
   ++requests.asked;
-  requests.answered += outcome == Outcome::ok ? 1 : 0;
+  requests.answered += answer.outcome == Outcome::ok ? 1 : 0;
   if (trace_ == nullptr) return;
-  const std::string what = outcome == Outcome::ok ? "gets " + (answer.empty() ? "nothing" : answer)
-                           : outcome == Outcome::error
-                               ? "gives up, as no node has taken it"
-                               : "gets no answer, so the outcome is unknown";
-  trace_->tell(world_->now(), "client-" + std::to_string(client + 1),
-               shown(text) + ": " + shown(what) + ", after " + milliseconds_of(took));
-}
-
-void GuestNodes::not_understood(NodeId node, const std::string& text, std::string_view why) {
-  judge_.violate(kUnderstood,
-                 name_of(node) + " does not understand " + shown(text) + ": " + std::string(why));
+  std::string what = "gets no answer, so the outcome is unknown";
+  if (answer.reply && answer.outcome != Outcome::timeout)
+    what = "gets " + (answer.text().empty() ? "nothing" : answer.text());
+  else if (answer.outcome == Outcome::error)
+    what = "gives up, as no node has taken it";
+  trace_->tell(world_->now(), "client-" + std::to_string(request.client + 1),
+               shown(text_of(request)) + ": " + shown(what) + ", after " +
+                   milliseconds_of(world_->now() - request.began_at));
 }
 
 }  // namespace quorate::sim

@@ -4,16 +4,15 @@
 #include <quorate/test.h>
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "core/replica/late_post.h"
 #include "core/replica/witness.h"
-#include "sim/guest/conversation.h"
 #include "sim/guest/coverage.h"
-#include "sim/guest/guest_judge.h"
-#include "sim/guest/request_clients.h"
+#include "sim/guest/workload_model.h"
 #include "sim/search/node_kind.h"
 #include "sim/search/picture.h"
 #include "sim/search/trace.h"
@@ -23,7 +22,7 @@ namespace quorate::sim {
 // Before each line of a trace that is printed.
 inline constexpr char kTraceMark = '\x1e';
 
-class GuestNodes final : public NodeKind, private Witness, private RequestWatcher {
+class GuestNodes final : private Witness, private ClientListener {
  public:
   // `testing` must outlive it.
   explicit GuestNodes(const Testing& testing);
@@ -43,19 +42,12 @@ class GuestNodes final : public NodeKind, private Witness, private RequestWatche
   // Of the run before; `faults` are those that struck.
   Coverage coverage(std::uint64_t faults) const;
 
-  // ---- NodeKind
-  const ServerMaker* servers() const override { return &make_; }
-  void begin(World& world, const Plan& plan) override;
-  Judge& judge() override { return judge_; }
-  bool begin_clients(World& world, const ClientsSettings& settings) override;
-  bool tell_client(World& world, const Happening& happening) override;
-  Next next(World& world, const Faults& faults) override;
+  const NodeKind& kind() const { return kind_; }
 
  private:
   std::unique_ptr<Server> make(const ServerSettings& settings);
-  // What the replicas that should be up don't agree on, in words; empty: they agree.
-  std::string difference(std::uint32_t down_for_good) const;
-  std::string with_whom(std::uint32_t down_for_good) const;
+  void begin(World& world, const Plan& plan, Checker& checker);
+  void ask_workload(Request& request, std::uint64_t nth);
   void look(NodeId node);  // after a call of its replica
   bool is_telling() const { return trace_ != nullptr || notes_ != nullptr; }
   void print_trace();
@@ -72,19 +64,16 @@ class GuestNodes final : public NodeKind, private Witness, private RequestWatche
   void broken(NodeId node, std::string_view why) override;
   void threw(NodeId node, std::string_view what) override;
 
-  // ---- RequestWatcher
-  void asks(std::uint32_t client, NodeId node, const std::string& text) override;
-  void gets(std::uint32_t client, const std::string& text, Outcome outcome,
-            const std::string& answer, Duration took, bool changes) override;
-  void not_understood(NodeId node, const std::string& text, std::string_view why) override;
+  // ---- ClientListener
+  void sent(const Request& request) override;
+  void ended(const Request& request, const Answer& answer) override;
 
   const Testing& testing_;
-  ServerMaker make_;
-  std::unique_ptr<Conversation> conversation_;
-  RequestClients clients_;
-  GuestJudge judge_;
+  std::optional<WorkloadModel> model_;
+  NodeKind kind_;
+  Checker* checker_ = nullptr;
   World* world_ = nullptr;
-  bool changes_ = false;                      // the clients ask for changes
+  std::vector<std::uint64_t> thrown_;         // by client: dice for the workload so far
   std::vector<const Inspectable*> replicas_;  // by node - 1; null: down
   std::vector<std::string> described_;        // by node - 1
   std::vector<LatePost> posts_;               // by node - 1
@@ -92,8 +81,6 @@ class GuestNodes final : public NodeKind, private Witness, private RequestWatche
   std::vector<Time> clocks_;                  // by node - 1: what its clock showed last
   Time now_;                                  // of the last call
   bool is_ending_ = false;                    // the replica under way is being destroyed
-  Time asks_since_;                           // the clients were done; never: not yet
-  Time answered_at_;
   Coverage coverage_;
   Trace* trace_ = nullptr;
   std::vector<NodeNote>* notes_ = nullptr;

@@ -3,7 +3,7 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
-#include "sim/guest/checks.h"
+#include "sim/check/always_alive.h"
 
 namespace quorate::sim {
 
@@ -78,7 +78,8 @@ GuestResult result_of(const Played& played) {
     at = Time(result.ended_at_us);
   }
   if (!sentence.empty() && !result.violated)
-    result.violated = Violated{kAlive.name, kAlive.clause, std::move(sentence), at};
+    result.violated =
+        Violated{AlwaysAlive::kAbout.name, AlwaysAlive::kAbout.clause, std::move(sentence), at};
   return result;
 }
 

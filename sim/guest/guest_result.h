@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/check/judge.h"
+#include "sim/check/evidence.h"
 #include "sim/check/verdict.h"
 #include "sim/guest/coverage.h"
 #include "sim/process/workers.h"

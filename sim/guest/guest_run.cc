@@ -8,7 +8,7 @@ namespace quorate::sim {
 GuestResult run_replicas(const Testing& testing, const Scenario& scenario, std::uint64_t seed,
                          Story story) {
   GuestNodes nodes(testing);
-  Runner runner(nodes);
+  Runner runner(nodes.kind());
   Trace trace(scenario, runner.world());
   if (story != Story::none) nodes.set_trace(&trace, story == Story::printed);
   const RunOutcome outcome =

@@ -6,8 +6,9 @@
 #include <utility>
 
 #include "reports/words.h"
+#include "sim/check/always_linearizable.h"
+#include "sim/check/always_repeats.h"
 #include "sim/check/clauses.h"
-#include "sim/guest/checks.h"
 #include "sim/guest/guest_nodes.h"
 #include "sim/guest/guest_run.h"
 #include "sim/process/workers.h"
@@ -90,8 +91,8 @@ reports::ReplayResult replay_replicas(const Testing& testing, const Scenario& sc
   std::vector<Violated> violated;
   if (run.violated) violated.push_back(*run.violated);
   if (run.digest != again.digest || run.trace != again.trace)
-    violated.push_back(
-        {kRepeats.name, kRepeats.clause, parting(run, again), Time(run.ended_at_us)});
+    violated.push_back({AlwaysRepeats::kAbout.name, AlwaysRepeats::kAbout.clause,
+                        parting(run, again), Time(run.ended_at_us)});
   reports::ReplayResult result;
   result.scenario = scenario.file;
   result.about = scenario.about;
@@ -105,7 +106,7 @@ reports::ReplayResult replay_replicas(const Testing& testing, const Scenario& sc
   result.answers = {run.answers.ok, run.answers.timeout, run.answers.error, run.answers.lost};
   for (const auto& [situation, count] : run.coverage.reached)
     result.probes.push_back({situation, count});
-  if (run.coverage.undecided > 0) result.not_judged = kLinearizable.name;
+  if (run.coverage.undecided > 0) result.not_judged = AlwaysLinearizable::kAbout.name;
   result.repro = command(options.program, "replay", scenario, seed) + " --trace";
   for (const Violated& one : violated) {
     reports::Violation violation;

@@ -11,14 +11,24 @@ namespace quorate::sim {
 
 namespace {
 
+// With a session, the last of several refusals says nothing about the request as a whole.
+std::string answer_text(const Request& request, const Answer& answer) {
+  if (request.session.is_none()) {
+    if (!answer.reply) return request.has_begun ? kLost : kNeverSent;
+    return words_of(answer.reply->kind, answer.reply->text, answer.reply->integer);
+  }
+  if (answer.outcome != Outcome::ok) return answer.outcome == Outcome::error ? kRefused : kUnknown;
+  return words_of(request.op, answer.has_value(), answer.value(), answer.changed());
+}
+
 // Follows one run and writes down its course.
-class Recorder final : public ClientEar, public SessionWatcher {
+class Recorder final : public ClientListener {
  public:
   Recorder(Course& course, const Scenario& scenario)
       : course_(course), scenario_(scenario), decisions_(scenario.profile) {}
 
   void play(std::uint64_t seed) {
-    runner_.set_ear(this, this);
+    runner_.set_listener(this);
     bool goes_on = runner_.begin(scenario_, seed, sound_rules());
     course_.node = runner_.plan().world.node;
     course_.faults = runner_.plan().faults;
@@ -48,63 +58,29 @@ class Recorder final : public ClientEar, public SessionWatcher {
     add_faults();
   }
 
-  void invoked(std::uint32_t, const ClientRequestView&) override {}
-  void told(std::uint32_t client, const RespReply& reply) override {
-    asks(client).words = words_of(reply.kind, reply.text, reply.integer);
-  }
-  void ended(std::uint32_t client, const ClientRequestView& view, Outcome outcome) override {
-    Asks& mine = asks(client);
-    Request request;
-    request.asked.client = client + 1;
-    request.asked.number = ++mine.requests;
-    request.asked.op = view.op;
-    request.asked.key = view.key;
-    request.asked.value = view.value;
-    const bool was_sent = view.sequence > 0;
-    request.at = request.sent_at = was_sent ? view.invoked_at : now();
+  void ended(const sim::Request& of, const Answer& answer) override {
+    Request& request = requests_.emplace_back();
+    request.asked.client = of.client + 1;
+    request.asked.number = ++ended_[of.client];
+    request.asked.op = of.op;
+    request.asked.key = of.key;
+    request.asked.value = of.value;
+    request.asked.from = of.from;
+    request.asked.node = of.pinned;
+    request.at = request.sent_at = of.has_begun ? of.began_at : now();
     request.ended_at = now();
-    request.outcome = outcome;
-    if (was_sent) {
-      const OpenRequest& open = runner_.court().requests.request(client, view.sequence);
-      request.asked.lsn = open.lsn;
-      if (open.has_reached) request.at = std::max(request.at, open.reached_at);
+    request.outcome = answer.outcome;
+    if (of.session.is_none() && of.has_begun) {
+      const Exchange& only_try = runner_.evidence().lines[of.client].exchange(of.nth);
+      request.asked.lsn = only_try.lsn;
+      if (only_try.has_reached) request.at = std::max(request.at, only_try.reached_at);
     }
-    if (mine.words.empty()) mine.words = was_sent ? kLost : kNeverSent;
-    decisions_.answered(now(), client + 1, mine.requests, view.op, request.asked.key, mine.words);
+    decisions_.answered(now(), of.client + 1, request.asked.number, of.op, of.key,
+                        answer_text(of, answer));
     marked();
-    requests_.push_back(std::move(request));
-    mine.words.clear();
-  }
-
-  void began(std::uint32_t, const SessionOperation&) override {}
-  void ended(std::uint32_t client, const SessionOperation& operation, Outcome outcome,
-             const Found& found) override {
-    Request request;
-    request.asked.client = client + 1;
-    request.asked.number = ++asks(client).requests;
-    request.asked.op = operation.op;
-    request.asked.key = operation.key;
-    request.asked.value = operation.value;
-    request.asked.from = operation.from;
-    request.asked.node = pinned(request.asked);
-    request.at = request.sent_at = operation.began_at;
-    request.ended_at = now();
-    request.outcome = outcome;
-    const std::string words =
-        outcome == Outcome::ok ? words_of(operation.op, found.has_value, found.value, found.changed)
-        : outcome == Outcome::error ? kRefused
-                                    : kUnknown;
-    decisions_.answered(now(), client + 1, request.asked.number, operation.op, operation.key,
-                        words);
-    marked();
-    requests_.push_back(std::move(request));
   }
 
  private:
-  struct Asks {
-    std::uint64_t requests = 0;
-    std::string words;
-  };
   struct Request {
     CourseRequest asked;
     Time sent_at;
@@ -119,18 +95,6 @@ class Recorder final : public ClientEar, public SessionWatcher {
   };
 
   Time now() const { return runner_.world().now(); }
-  Asks& asks(std::uint32_t client) {
-    if (asks_.size() <= client) asks_.resize(client + 1);
-    return asks_[client];
-  }
-  // Whom does the scenario name for that operation of its list?
-  NodeId pinned(const CourseRequest& asked) const {
-    std::uint64_t number = 0;
-    for (const Operation& operation : scenario_.workload.operations)
-      if (operation.client == static_cast<std::int64_t>(asked.client) && ++number == asked.number)
-        return topology_of(Profile::replicated_log).node_named(operation.node);
-    return {};
-  }
   void marked() { history_.push_back({now(), decisions_.marks()}); }
 
   void hear(NodeId node) {
@@ -220,7 +184,7 @@ class Recorder final : public ClientEar, public SessionWatcher {
   const Scenario& scenario_;
   Runner runner_;
   Decisions decisions_;
-  std::vector<Asks> asks_;  // by client
+  std::map<std::uint32_t, std::uint64_t> ended_;  // requests, by client
   std::vector<NodeState> nodes_;
   std::vector<Request> requests_;
   std::vector<std::pair<Time, Marks>> history_;

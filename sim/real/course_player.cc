@@ -2,8 +2,7 @@
 
 #include <algorithm>
 
-#include "sim/client/client.h"
-#include "sim/client/session_clients.h"
+#include "sim/client/manners.h"
 #include "sim/real/course_clients.h"
 #include "sim/real/fault_injector.h"
 #include "sim/real/guarantees.h"
@@ -29,7 +28,7 @@ ClusterSettings settings_of(const sim::Course& course, const PlayOptions& option
 CourseClients::Settings clients_of(const LocalCluster& cluster, const sim::Course& course,
                                    const PlayOptions& options) {
   const bool has_session = cluster.elects();
-  const Duration extra = has_session ? sim::SessionClients::kPatience : sim::Clients::kPatience;
+  const Duration extra = (has_session ? sim::kSessionManners : sim::kPlainManners).patience;
   return {cluster.serving_addresses(), has_session, course.node.write_timeout + extra,
           options.interrupted};
 }

@@ -11,7 +11,7 @@ namespace {
 
 class Expectations {
  public:
-  Expectations(const World& world, Judge& judge) : world_(world), judge_(judge) {}
+  Expectations(const World& world, Checker& checker) : world_(world), checker_(checker) {}
 
   void number(const char* what, const std::optional<Range>& range, std::int64_t value) {
     if (!range || (value >= range->min && value <= range->max)) return;
@@ -23,7 +23,7 @@ class Expectations {
   }
   void reached(const std::string& name) {
     for (std::size_t i = 0; i < kProbes; ++i)
-      if (probe_names()[i] == name && judge_.probes().count(static_cast<ProbeId>(i)) == 0)
+      if (probe_names()[i] == name && checker_.probes().count(static_cast<ProbeId>(i)) == 0)
         broken("expect_reached", "the scenario expects " + name + ", which never happened");
   }
   void digest(const std::string& wanted) {
@@ -34,30 +34,30 @@ class Expectations {
 
  private:
   void broken(const char* check, const std::string& sentence) {
-    judge_.verdict().violate(check, "", sentence, world_.now());
+    checker_.verdict().violate(check, "", sentence, world_.now());
   }
 
   const World& world_;
-  Judge& judge_;
+  Checker& checker_;
 };
 
 }  // namespace
 
 void check_expectations(const ExpectSpec& wanted, bool has_digest, const World& world,
-                        Judge& judge) {
-  Expectations expect(world, judge);
-  const AnswerCounts& got = judge.answers();
+                        Checker& checker) {
+  Expectations expect(world, checker);
+  const AnswerCounts& got = checker.evidence().answers;
   expect.number("requests answered OK", wanted.ok, static_cast<std::int64_t>(got.ok));
   expect.number("requests timed out", wanted.timeout, static_cast<std::int64_t>(got.timeout));
   expect.number("requests refused", wanted.error, static_cast<std::int64_t>(got.error));
   expect.number("requests lost", wanted.lost, static_cast<std::int64_t>(got.lost));
   expect.number("the leader's last LSN", wanted.last_lsn,
-                static_cast<std::int64_t>(judge.last_lsn().value()));
-  if (wanted.write_ms && judge.least_write_us() <= judge.most_write_us()) {
+                static_cast<std::int64_t>(checker.evidence().last_lsn().value()));
+  if (wanted.write_ms && checker.evidence().least_write_us <= checker.evidence().most_write_us) {
     expect.number("milliseconds of the fastest write", wanted.write_ms,
-                  judge.least_write_us() / 1000);
+                  checker.evidence().least_write_us / 1000);
     expect.number("milliseconds of the slowest write", wanted.write_ms,
-                  judge.most_write_us() / 1000);
+                  checker.evidence().most_write_us / 1000);
   }
   for (const std::string& name : wanted.reached) expect.reached(name);
   if (wanted.digest && has_digest) expect.digest(*wanted.digest);

@@ -1,15 +1,15 @@
 // What must come out according to the scenario itself: its answers, probes and digest.
 #pragma once
 
-#include "sim/check/judge.h"
+#include "sim/check/checker.h"
 #include "sim/spec/scenario.h"
 #include "sim/world/world.h"
 
 namespace quorate::sim {
 
-// Tells the judge's verdict what is not so at the end of a run. `has_digest`: the run is the one
+// Tells the checker's verdict what is not so at the end of a run. `has_digest`: the run is the one
 // whose digest the scenario names.
 void check_expectations(const ExpectSpec& wanted, bool has_digest, const World& world,
-                        Judge& judge);
+                        Checker& checker);
 
 }  // namespace quorate::sim

@@ -34,13 +34,13 @@ bool is_plain_to_see(const Fact& fact, const Facts& turn) {
          });
 }
 
-class Painter final : public Narrator, public ClientEar, public SessionWatcher {
+class Painter final : public Narrator, public ClientListener {
  public:
   Painter(const Scenario& scenario, Depiction& how)
       : scenario_(scenario), how_(how), traffic_(how.size_of) {}
 
   Diagram paint(Runner& runner, std::uint64_t seed, const Rules& rules) {
-    runner.set_ear(this, this);
+    runner.set_listener(this);
     world_ = &runner.world();
     bool goes_on = runner.begin(scenario_, seed, rules, this);
     nodes_ = runner.world().node_count();
@@ -70,15 +70,8 @@ class Painter final : public Narrator, public ClientEar, public SessionWatcher {
   }
 
   // A client's answer says how long it took.
-  void invoked(std::uint32_t, const ClientRequestView&) override {}
-  void told(std::uint32_t, const RespReply&) override {}
-  void ended(std::uint32_t client, const ClientRequestView& request, Outcome outcome) override {
-    waited(client, request.invoked_at, outcome);
-  }
-  void began(std::uint32_t, const SessionOperation&) override {}
-  void ended(std::uint32_t client, const SessionOperation& operation, Outcome outcome,
-             const Found&) override {
-    waited(client, operation.began_at, outcome);
+  void ended(const Request& request, const Answer& answer) override {
+    waited(request.client, request.began_at, answer.outcome);
   }
 
  private:

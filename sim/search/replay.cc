@@ -2,11 +2,14 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "core/protocol/quorum.h"
+#include "reports/words.h"
 #include "sim/check/clauses.h"
 #include "sim/client/client_recorder.h"
 #include "sim/scenario/scenario_names.h"
 #include "sim/search/run.h"
 #include "sim/search/trace.h"
+#include "sim/spec/topology.h"
 
 namespace quorate::sim {
 
@@ -27,7 +30,7 @@ std::string history_of(const Scenario& scenario, std::uint64_t seed, const Rules
   Runner runner;
   runner.play_on(plays_on);
   ClientRecorder recorder(runner.world());
-  runner.set_ear(&recorder, &recorder);
+  runner.set_listener(&recorder);
   runner.run(scenario, seed, rules);
   return recorder.lines();
 }
@@ -45,14 +48,14 @@ reports::Violation violation_of(const Violated& violated) {
 }  // namespace
 
 std::string cluster_text(const Scenario& scenario, std::uint32_t followers) {
-  const bool elects = scenario.profile == Profile::replicated_log;
+  const ClusterSpec& cluster = scenario.cluster;
   const std::uint64_t nodes = std::uint64_t{followers} + 1;
-  const QuorumRule rule = elects ? QuorumRule::majority_of_all : scenario.cluster.quorum;
-  const int acks = acks_needed(rule, static_cast<int>(followers));
-  return (elects ? reports::counted(nodes, "node") + ", election by " +
-                       std::string(to_text(scenario.cluster.election))
-                 : "1 leader, " + reports::counted(followers, "follower")) +
-         "; " + reports::quorum_of(nodes, static_cast<std::uint64_t>(acks));
+  if (!topology_of(scenario.profile).has_fixed_leader())
+    return reports::counted(nodes, "node") + ", election by " +
+           std::string(to_text(cluster.election)) + "; " + reports::quorum_of(nodes, nodes / 2);
+  const int acks = acks_needed(cluster.quorum, static_cast<int>(followers));
+  return "1 leader, " + reports::counted(followers, "follower") + "; " +
+         reports::quorum_of(nodes, static_cast<std::uint64_t>(acks));
 }
 
 std::string place_of_fault(const Scenario& scenario, std::size_t index, FaultKind kind) {
@@ -70,7 +73,7 @@ reports::ReplayResult replay(const Scenario& scenario, std::uint64_t seed, const
                              const std::string& mistake, ReplayExtras extras) {
   Runner runner;
   Trace trace(scenario, runner.world());
-  runner.set_ear(&trace, &trace);
+  runner.set_listener(&trace);
   runner.play_on(extras.plays_on);
   if (!extras.trace) trace.keep_only_last(kLastLines);
   const RunOutcome outcome = runner.run(scenario, seed, rules, &trace);

@@ -61,7 +61,7 @@ struct Narrated {
   explicit Narrated(const Scenario& scenario, std::uint64_t seed = 1) {
     Runner runner;
     Trace trace(scenario, runner.world());
-    runner.set_ear(&trace, &trace);
+    runner.set_listener(&trace);
     outcome = runner.run(scenario, seed, sound_rules(), &trace);
     lines = std::move(trace.lines());
   }

@@ -1,0 +1,21 @@
+// Looks at a node's buffers after each of its turns.
+#pragma once
+
+#include "sim/check/check.h"
+
+namespace quorate::sim {
+
+struct AlwaysBuffersBounded : Check {
+  static constexpr About kAbout{"always_buffers_bounded", "S9", kOwnNodes,
+                                "no connection holds more than 2 MiB, one way"};
+
+  static constexpr std::size_t kMostBytes = std::size_t{2} << 20;
+
+  void on(const event::TurnOver& turn) const {
+    const Driver* driver = world().driver(turn.node);
+    if (driver != nullptr && driver->most_buffered() > kMostBytes)
+      violate("{} buffers {} bytes for one connection", turn.node, driver->most_buffered());
+  }
+};
+
+}  // namespace quorate::sim

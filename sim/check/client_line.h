@@ -1,0 +1,58 @@
+// A client's present connection as the wire shows it: which requests were sent, which have reached
+// the node, and which are answered. Answers come in the order of the requests.
+#pragma once
+
+#include <cstdint>
+#include <vector>
+
+#include "core/base/buffer.h"
+#include "core/env/env.h"
+#include "sim/client/request.h"
+
+namespace quorate::sim {
+
+// One try of a request.
+struct Exchange {
+  const Request* request = nullptr;  // null once it is answered or given up
+  Lsn ok_before = {};                // the greatest LSN that was OK'd when it was sent
+  bool has_reached = false;          // its last byte is at the node's machine ...
+  Time reached_at = {};              // ... since then, or since the node could read it
+  bool was_behind = false;           // earlier ones were not answered yet when it came
+  bool may_be_unread = false;        // the node need not have read it then (S6)
+  Time answered_at = Time::never();  // when the first byte of the answer left
+  Lsn lsn = {};                      // where a fixed leader has appended it; none: not yet
+  std::uint64_t chain = 0;
+};
+
+// What begins anew with each connection.
+struct LineState {
+  NodeId node = {};  // none: it has gone down, and owes no answer
+  std::uint32_t pipe = 0;
+  SocketId socket = {};    // the node's end; none: nothing has arrived there yet
+  std::uint64_t sent = 0;  // requests, as are the next three
+  std::uint64_t reached = 0;
+  std::uint64_t appended = 0;
+  std::uint64_t answered = 0;
+  std::uint64_t answered_bytes = 0;  // of the requests that are answered
+  Lsn ok_lsn = {};                   // the greatest LSN that was OK'd on it
+  bool timed_out_last = false;       // the last answer was a timeout, of a request that was behind
+  // While the node's socket takes less than it is given, an answer that is ready can't leave.
+  bool is_blocked = false;
+  Time blocked_since = Time::never();
+  Time blocked_until = {};
+};
+
+struct ClientLine : LineState {
+  // Requires that it is one of the last that were sent.
+  Exchange& exchange(std::uint64_t nth) { return ring[nth & (ring.size() - 1)]; }
+  const Exchange& exchange(std::uint64_t nth) const { return ring[nth & (ring.size() - 1)]; }
+  void connect(NodeId to, std::uint32_t by_pipe) {
+    static_cast<LineState&>(*this) = {to, by_pipe};
+    partial.clear();
+  }
+
+  std::vector<Exchange> ring;  // a power of two, no smaller than the pipeline
+  Buffer partial;              // what has left of an answer that is not whole yet
+};
+
+}  // namespace quorate::sim

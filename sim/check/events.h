@@ -1,0 +1,125 @@
+// The events that a check can look at. Unless said otherwise, the evidence already includes the
+// event. References are good during the call.
+#pragma once
+
+#include "sim/check/evidence.h"
+
+namespace quorate::sim::event {
+
+// ---- disks and processes
+
+struct Appended {  // any record
+  NodeId node;
+  const DiskLog::Added& added;
+  Ledger::Writing writing;  // of a sound data record
+};
+struct Malformed {  // what it has appended is no continuation of its log
+  NodeId node;
+};
+struct BecameDurable {
+  NodeId node;
+  bool contradicts_commit;
+};
+struct LogShrank {  // or may have: by a cut, or by a crash
+  NodeId node;
+  bool crashed;
+};
+struct Truncates {  // its file, before the evidence has it
+  NodeId node;
+  ByteCount size;
+};
+struct DropsHead {  // likewise
+  NodeId node;
+  ByteCount before;
+};
+struct Damaged {  // at rest
+  NodeId node;
+};
+struct WentDown {
+  NodeId node;
+};
+struct Started {  // its process; Decided<FactKind::started> says that it has read its log
+  NodeId node;
+};
+
+// ---- what nodes say and decide
+
+struct Said {
+  NodeId node;
+  NodeId peer;
+  TappedKind kind;
+  const TappedFrame& frame;
+
+  bool is(TappedKind wanted) const { return kind == wanted; }
+  bool leads() const { return is(TappedKind::ship) || is(TappedKind::confirm); }
+  bool acknowledges() const {
+    return is(TappedKind::ack) && frame.status == 0 && !frame.lsn.is_none();
+  }
+  bool stands() const { return is(TappedKind::vote_request) && !frame.is_pre; }
+  bool votes() const { return is(TappedKind::vote) && frame.granted && !frame.is_pre; }
+};
+// Told when the turn is over, and so after what the node wrote and said in it.
+template <FactKind>
+struct Decided : Fact {
+  NodeId node;
+};
+struct TurnOver {
+  NodeId node;
+};
+struct CarriedOut {  // by a guest, durably
+  NodeId node;
+  std::uint64_t index;
+  std::string_view command;
+};
+
+// ---- clients
+
+struct RequestLogged {  // by a fixed leader, before the line has it
+  const ClientLine& line;
+  const Exchange& exchange;
+  const RecordView& record;
+};
+struct AnswerBegins {  // its first byte has left
+  const ClientLine& line;
+  const Exchange& exchange;
+};
+struct Answered {  // its last byte has left, before the line has it
+  NodeId node;
+  const ClientLine& line;
+  const Exchange& exchange;
+  const Request& request;
+  const RespReply& reply;
+  Outcome outcome;
+  Time deadline;
+};
+struct StrayAnswer {
+  NodeId node;
+  const char* fault;
+};
+struct RequestEnded {  // at its client
+  const Request& request;
+  const Answer& answer;
+  const Exchange* unanswered;   // its last try, if that is still open
+  const Ledger::Entry* record;  // of an OK'd write with a session, if it is committed
+};
+
+// ---- the end
+
+// Told after each step once the clients are done and the faults are over. The run ends unless a
+// check asks for more.
+struct Settling {
+  enum class Next : std::uint8_t { end, wait, write };
+
+  NodeSet gone;  // down for good
+  bool had_faults;
+  bool may_write;  // clients can be asked for another write, and it is owed success
+  Time faults_over_at;
+  Time since;  // that, or when the clients were done, whichever is later
+  Duration within;
+  mutable Next next = Next::end;
+};
+struct RunEnded {
+  NodeSet gone;
+};
+
+}  // namespace quorate::sim::event

@@ -1,0 +1,117 @@
+#include "sim/check/evidence.h"
+
+#include <bit>
+
+namespace quorate::sim {
+
+void Evidence::begin(const World& of, const UnderTest& judged, std::uint32_t clients,
+                     std::uint32_t pipeline) {
+  static_cast<RunTotals&>(*this) = {};
+  world = &of;
+  under_test = judged;
+  const std::uint32_t members = of.node_count();
+  nodes.clear();
+  for (std::uint32_t n = 1; n <= members; ++n) logs[nodes.emplace_back(n)].clear();
+  // By the lesson's and the book's words, not by the code under test.
+  const bool of_followers =
+      is(kFixedLeader) && members > 1 && of.config().quorum == QuorumRule::followers_majority;
+  quorum = static_cast<int>(of_followers ? 1 + (members - 1) / 2 + 1 : members / 2 + 1);
+  ledger.begin(members, is(kElectedLeader) ? StateMachine(sound_rules(), of.config().max_sessions)
+                                           : StateMachine());
+  lines.resize(clients);
+  for (ClientLine& line : lines) {
+    line.connect(NodeId(), 0);
+    line.ring.assign(std::bit_ceil(pipeline), {});
+  }
+  history.begin(clients, under_test.model);
+  commands.clear();
+}
+
+Lsn Evidence::committed() const {
+  if (is(kGuests)) return Lsn(commands.size());
+  if (is(kElectedLeader)) return ledger.committed();
+  Lsn lsn = logs[kLeader].durable_lsn();
+  while (!is_on_quorum(lsn)) lsn = lsn.prev();
+  return lsn;
+}
+
+Lsn Evidence::last_lsn() const {
+  return is(kGuests) || leader().is_none() ? committed() : logs[leader()].last();
+}
+
+bool Evidence::quorum_is_possible(NodeSet gone) const {
+  if (is(kFixedLeader) && contains(gone, kLeader)) return false;
+  return std::ssize(nodes) - std::popcount(gone) >= quorum;
+}
+
+NodeSet Evidence::still_damaged() const {
+  NodeSet broken = 0;
+  for (const NodeId node : nodes) broken |= logs[node].is_broken() ? bit(node) : 0;
+  return broken & damaged;
+}
+
+// A damaged node neither votes nor acknowledges. A fixed leader that is damaged needs a witness of
+// every quorum that there was.
+bool Evidence::may_refuse_for_ever(NodeSet gone) const {
+  const NodeSet broken = damaged == 0 ? 0 : still_damaged();
+  if (broken == 0) return false;
+  if (damages_overlap) return true;
+  if (is(kElectedLeader)) return !quorum_is_possible(gone | broken);
+  return contains(broken, kLeader) && std::popcount(gone | broken) >= quorum;
+}
+
+int Evidence::followers_holding(Lsn lsn, std::uint64_t chain) const {
+  int count = 0;
+  for (const NodeId node : std::span(nodes).subspan(1))
+    count += logs[node].holds(lsn, chain) ? 1 : 0;
+  return count;
+}
+
+bool Evidence::is_on_quorum(Lsn lsn) const {
+  const DiskLog& log = logs[kLeader];
+  if (lsn.is_none()) return true;
+  if (lsn > log.durable_lsn()) return log.is_broken();
+  return 1 + followers_holding(lsn, log.record(lsn).chain) >= quorum;
+}
+
+// From the newest write to the oldest: one that is not on a quorum may look like an older one that
+// is.
+Evidence::Reading Evidence::reading(std::string_view key, const RespReply& reply, Lsn from,
+                                    Lsn before) const {
+  Reading found;
+  const std::span<const std::uint32_t> writes = ledger.writes_to(key);
+  for (auto index = writes.rbegin(); index != writes.rend() && found.missed.is_none(); ++index) {
+    const Ledger::Entry& write = ledger.entry(*index);
+    if (!logs[kLeader].has(write.lsn, write.chain)) continue;
+    const bool is_shown = shows(reply, ledger.content(write));
+    if (!before.is_none() && write.lsn >= before) {
+      if (is_shown && reply.kind != RespKind::nil) found.too_late = write.lsn;
+      continue;
+    }
+    if (is_shown && is_on_quorum(write.lsn)) return {true};
+    if (is_shown) found.too_early = write.lsn;
+    if (write.lsn <= from) found.missed = write.lsn;
+  }
+  found.is_right = found.missed.is_none() && reply.kind == RespKind::nil;
+  return found;
+}
+
+bool is_record_of(const RecordView& record, const Request& request) {
+  if (record.key != request.key) return false;
+  switch (request.op) {
+    case OperationKind::get: return false;
+    case OperationKind::set: return record.op == Op::set && record.value == request.value;
+    case OperationKind::del: return record.op == Op::del && record.value.empty();
+    case OperationKind::cas: break;
+  }
+  const std::optional<CasValue> cas = read_cas(record.value);
+  return record.op == Op::cas && cas && cas->from == request.from && cas->to == request.value;
+}
+
+bool shows(const RespReply& reply, const RecordView& record) {
+  if (record.op == Op::del) return reply.kind == RespKind::nil;
+  const std::optional<CasValue> cas = record.op == Op::cas ? read_cas(record.value) : std::nullopt;
+  return reply.kind == RespKind::bulk && reply.text == (cas ? cas->to : record.value);
+}
+
+}  // namespace quorate::sim

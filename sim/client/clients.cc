@@ -1,0 +1,354 @@
+#include "sim/client/clients.h"
+
+#include <algorithm>
+#include <charconv>
+#include <utility>
+
+#include "core/base/check.h"
+
+namespace quorate::sim {
+
+namespace {
+
+constexpr Duration kAfterRefusal = milliseconds(15);  // the rest of a client that never retries
+constexpr Duration kBetweenLooks = milliseconds(30);  // the least rest of one that watches
+
+// The number that ends the text; 0: there is none.
+std::uint64_t last_number(std::string_view text) {
+  std::uint64_t number = 0;
+  std::from_chars(text.data() + (text.rfind(' ') + 1), text.data() + text.size(), number);
+  return number;
+}
+
+}  // namespace
+
+void Clients::begin(World& world, const ClientsSettings& settings,
+                    std::initializer_list<ClientListener*> listeners) {
+  world_ = &world;
+  settings_ = settings;
+  listeners_ = listeners;
+  std::erase(listeners_, nullptr);
+  clients_.resize(settings.clients);
+  done_ = writers_ = 0;
+  const Choice& choice = world.choice();
+  const Manners& manners = settings.manners;
+  for (std::uint32_t n = 0; n < settings.clients; ++n) {
+    Client& client = clients_[n];
+    static_cast<Progress&>(client) = {};
+    client.number = n;
+    client.script.begin(settings_, n);
+    client.line.clear();
+    disconnect(client);
+    const bool pipelines = manners.pipelines && choice.percent(settings.pipelined_percent,
+                                                               Purpose::client_pipelines, n, 0);
+    client.places.resize(pipelines ? settings.pipeline : 1);
+    for (Place& place : client.places) place.is_open = false;
+    if (manners.retry == Retry::with_session) client.session = ClientId(n + 1);
+    client.pause = manners.pause;
+    client.follows_leader =
+        choice.percent(settings.asks_leader_percent, Purpose::client_asks_leader, n, 0);
+    writers_ += client.script.only_reads() ? 0 : 1;
+    wake(client, microseconds(choice.in(Range{0, 999}, Purpose::client_start, n, 0)));
+    choose_node(client);
+  }
+}
+
+void Clients::happened(const Happening& happening) {
+  if (happening.kind == Happening::Kind::alarm) {
+    Client& client = clients_[(happening.what - kAlarms) / 2];
+    return happening.what % 2 == 0 ? woken(client) : check_patience(client);
+  }
+  Client& client = clients_[happening.party - kFirstClient];
+  switch (happening.kind) {
+    case Happening::Kind::connected: client.link = Link::connected; return send(client);
+    case Happening::Kind::refused: choose_node(client); return pause(client);
+    case Happening::Kind::writable: return flush(client);
+    default: return read(client);
+  }
+}
+
+bool Clients::draw_writes() const {
+  return settings_.writes > 0 && settings_.operations.empty() &&
+         (settings_.make_request || settings_.reads_percent < 100);
+}
+
+void Clients::write_once_more() {
+  Client& client = clients_.front();
+  client.script.add_write();
+  client.is_done = client.has_asked_all = false;
+  --done_;
+  ++writers_;
+  fill_pipeline(client);
+}
+
+void Clients::wake(const Client& client, Duration after) {
+  world_->set_alarm(world_->now() + after, kAlarms + 2 * client.number);
+}
+
+// An alarm ends the pause, if there is one, and otherwise the rest of one place.
+void Clients::woken(Client& client) {
+  if (client.link == Link::pausing) {
+    client.link = Link::none;
+    ask(client);
+    if (retries()) return;
+  } else if (client.resting > 0) {
+    --client.resting;
+  }
+  fill_pipeline(client);
+}
+
+// ---- asking
+
+void Clients::fill_pipeline(Client& client) {
+  const std::size_t before = client.line.size();
+  if (client.follows_leader && before == 0) move_to(client, world_->who_leads());
+  while (client.line.size() + client.resting < client.places.size() && has_next(client))
+    open(client);
+  if (client.line.size() > before) return ask(client);
+  if (before > 0 || !client.has_asked_all || client.is_done) return;
+  if (client.resting > 0 && retries()) return;
+  client.is_done = true;
+  ++done_;
+  writers_ -= client.script.only_reads() ? 0 : 1;
+}
+
+// Whether there is something to ask now. Sets an alarm for a listed operation that is due later.
+bool Clients::has_next(Client& client) {
+  client.has_asked_all = client.script.is_over(writers_ > 0);
+  const Operation* listed = client.script.listed();
+  if (listed == nullptr) return !client.has_asked_all;
+  if (!client.line.empty() && !(listed->node.empty() && client.line[0]->pinned.is_none()))
+    return false;
+  const Time due = Time() + milliseconds(listed->at_ms);
+  if (world_->now() >= due) return true;
+  if (std::exchange(client.called_at, due) != due) wake(client, due - world_->now());
+  return false;
+}
+
+void Clients::open(Client& client) {
+  std::uint32_t place = 0;
+  while (client.places[place].is_open) ++place;
+  Place& request = *client.line.emplace_back(&client.places[place]);
+  request.client = client.number;
+  request.place = place;
+  client.script.take(world_->choice(), request);
+  request.session = client.session;
+  request.sequence = request.is_write() ? ++client.writes : 0;
+  request.tries = 0;
+  request.is_open = true;
+  request.has_begun = request.is_sent = request.may_have_happened = false;
+  request.began_at = client.tried_at = world_->now();
+  request.gives_up_at = world_->now() + settings_.write_timeout + settings_.manners.patience;
+  watch(client);
+  move_to(client, request.pinned);
+  if (retries()) announce(request);
+}
+
+void Clients::announce(Request& request) {
+  request.has_begun = true;
+  request.began_at = world_->now();
+  for (ClientListener* listener : listeners_) listener->began(request);
+}
+
+void Clients::ask(Client& client) {
+  if (client.link == Link::connected) return send(client);
+  if (client.link != Link::none) return;
+  client.link = Link::dialing;
+  client.tried_at = world_->now();
+  client.pipe = world_->client_dial(kFirstClient + client.number, client.node);
+}
+
+// All that has not been sent on this connection, in one write.
+void Clients::send(Client& client) {
+  if (client.is_leaving) return;
+  const bool waits_for_room = !client.out.empty();
+  for (Place* request : client.line) {
+    if (std::exchange(request->is_sent, true)) continue;
+    const std::size_t before = client.out.size();
+    encode(*request, client.out);
+    ++request->tries;
+    request->node = client.node;
+    request->pipe = client.pipe;
+    request->nth = ++client.sent;
+    request->ends_at = client.sent_bytes += client.out.size() - before;
+    if (!request->has_begun) announce(*request);
+    for (ClientListener* listener : listeners_) listener->sent(*request);
+  }
+  client.tried_at = world_->now();
+  if (!waits_for_room) flush(client);
+}
+
+void Clients::flush(Client& client) {
+  if (!client.out.empty())
+    client.out.consume(world_->client_write(client.pipe, client.out.bytes()));
+}
+
+// ---- answers
+
+void Clients::read(Client& client) {
+  const bool stands = world_->client_read(client.pipe, client.in);
+  bool is_answered = false;
+  while (!client.in.empty()) {
+    RespReply reply;
+    const ReplyScan scan = scan_reply(client.in.bytes(), reply);
+    if (scan.status == RespStatus::incomplete) break;
+    Place* request = scan.status == RespStatus::whole ? first_sent(client) : nullptr;
+    QUORATE_CHECK(request != nullptr, "a node answers only what was asked, in RESP2");
+    hear(client, *request, reply);
+    client.in.consume(scan.consumed);
+    is_answered = true;
+    if (client.is_leaving && first_sent(client) == nullptr) leave(client);
+  }
+  // A client that never retries sends its next requests before it sees that the connection is over.
+  if (is_answered && !retries()) fill_pipeline(client);
+  if (!stands && client.has_pipe()) leave(client);
+  if (is_answered && retries()) fill_pipeline(client);
+}
+
+Clients::Place* Clients::first_sent(const Client& client) {
+  for (Place* request : client.line)
+    if (request->is_sent) return request;
+  return nullptr;
+}
+
+bool Clients::may_retry(const Place& request) const {
+  if (!retries()) return request.tries == 0;
+  return !request.session.is_none() || !request.is_write() || !request.may_have_happened;
+}
+
+void Clients::hear(Client& client, Place& request, const RespReply& reply) {
+  Answer answer{outcome_of(reply), reply};
+  request.is_sent = false;
+  if (answer.outcome == Outcome::timeout) request.may_have_happened = true;
+  if (answer.outcome == Outcome::ok) {
+    client.script.learn(request, answer);
+    client.pause = settings_.manners.pause;
+  } else if (is_worth_retrying(reply) && may_retry(request)) {
+    client.is_leaving = true;
+    if (settings_.manners.follows_hints && reply.text.starts_with("NOTLEADER")) {
+      const std::uint64_t named = last_number(reply.text);
+      if (named <= world_->node_count() && named != client.node.value())
+        client.hint = NodeId(static_cast<std::uint32_t>(named));
+    }
+    return;
+  } else if (!request.session.is_none()) {
+    if (renumber(client, request, reply.text)) return send(client);
+    if (request.may_have_happened) answer.outcome = Outcome::lost;
+  }
+  end(client, request, answer);
+}
+
+// A write that was refused for its session or sequence, and has not happened, gets new ones and
+// goes to the end of the line. A dropped session's successor is numbered above all that the node
+// dropped.
+bool Clients::renumber(Client& client, Place& request, std::string_view refusal) {
+  const bool is_dropped = refusal.starts_with("NOSESSION");
+  while (is_dropped && client.session.value() <= last_number(refusal))
+    client.session = ClientId(client.session.value() + settings_.clients);
+  if (request.may_have_happened || !(is_dropped || refusal.starts_with("OLDSEQUENCE")))
+    return false;
+  request.session = client.session;
+  if (request.sequence < client.writes) request.sequence = ++client.writes;
+  std::erase(client.line, &request);
+  client.line.push_back(&request);
+  return true;
+}
+
+// The request's place is free again: at once, or after a rest.
+void Clients::end(Client& client, Place& request, const Answer& answer) {
+  for (ClientListener* listener : listeners_) listener->ended(request, answer);
+  request.is_open = false;
+  client.line.erase(std::find(client.line.begin(), client.line.end(), &request));
+  Duration rest = settings_.think;
+  if (client.script.watches()) rest = std::max(rest, kBetweenLooks);
+  if (answer.outcome != Outcome::ok && retries()) rest = std::max(rest, microseconds(1));
+  if (answer.outcome == Outcome::error && !retries()) rest = kAfterRefusal;
+  if (rest.us() == 0) return;
+  ++client.resting;
+  wake(client, rest);
+}
+
+// ---- giving up, and going elsewhere
+
+Time Clients::patience_ends(const Client& client) const {
+  Time first = Time::never();
+  for (const Place* request : client.line) first = std::min(first, request->gives_up_at);
+  if (!settings_.manners.times_tries) return first;
+  return std::min(first, client.tried_at + settings_.write_timeout);
+}
+
+void Clients::watch(Client& client) {
+  if (client.line.empty() || std::exchange(client.is_watched, true)) return;
+  world_->set_alarm(patience_ends(client), kAlarms + 2 * client.number + 1);
+}
+
+void Clients::check_patience(Client& client) {
+  client.is_watched = false;
+  if (client.line.empty()) return;
+  world_->now() < patience_ends(client) ? watch(client) : leave(client);
+}
+
+// The connection is over, or of no more use: ends what can't be tried again, and retries the rest.
+void Clients::leave(Client& client) {
+  disconnect(client);
+  choose_node(client);
+  if (client.line.empty()) return;
+  for (std::size_t i = 0; i < client.line.size();) {
+    Place& request = *client.line[i];
+    const bool is_lost = request.may_have_happened && (request.is_write() || !retries());
+    if (may_retry(request) && request.pinned.is_none() && world_->now() < request.gives_up_at)
+      ++i;
+    else
+      end(client, request, {is_lost ? Outcome::lost : Outcome::error});
+  }
+  client.tried_at = world_->now();
+  watch(client);
+  if (!retries()) fill_pipeline(client);
+  if (!client.line.empty()) retries() && client.hint.is_none() ? pause(client) : ask(client);
+  client.hint = NodeId();
+}
+
+void Clients::disconnect(Client& client) {
+  if (client.has_pipe()) world_->client_close(client.pipe);
+  client.link = Link::none;
+  client.is_leaving = false;
+  client.sent = client.sent_bytes = 0;
+  client.in.clear();
+  client.out.clear();
+  for (Place* request : client.line)
+    if (std::exchange(request->is_sent, false)) request->may_have_happened = true;
+}
+
+void Clients::move_to(Client& client, NodeId node) {
+  if (node.is_none() || node == client.node) return;
+  disconnect(client);
+  client.node = node;
+}
+
+// Another node than the present one, where there is a choice.
+void Clients::choose_node(Client& client) {
+  if (!client.line.empty() && !client.line[0]->pinned.is_none() &&
+      world_->now() < client.line[0]->gives_up_at)
+    return;
+  const std::uint32_t nodes = world_->node_count();
+  const auto drawn = 1 + static_cast<std::uint32_t>(world_->choice().below(
+                             nodes, Purpose::client_node, client.number, client.moves++));
+  const bool knows_leader = client.follows_leader || client.script.only_reads();
+  const NodeId leader = knows_leader ? world_->who_leads() : client.hint;
+  if (!settings_.manners.only_node.is_none())
+    client.node = settings_.manners.only_node;
+  else if (!leader.is_none() && leader != client.node)
+    client.node = leader;
+  else
+    client.node = NodeId(NodeId(drawn) == client.node ? drawn % nodes + 1 : drawn);
+}
+
+// A reader's pauses don't grow: it is there to see what a leader shows right after its election.
+void Clients::pause(Client& client) {
+  client.link = Link::pausing;
+  wake(client, client.pause);
+  if (!client.script.only_reads())
+    client.pause = std::min(client.pause + client.pause, settings_.manners.longest_pause);
+}
+
+}  // namespace quorate::sim

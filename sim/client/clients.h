@@ -1,0 +1,113 @@
+// The simulated clients, of every kind of node: RESP2 over one connection each.
+//
+// A client has one request open, or as many as its pipeline holds; what it can send at once leaves
+// in one write, and the nth answer is taken for the nth request. When its node is gone, refuses, or
+// can't say what became of a request, the client ends what its manners don't let it retry and takes
+// the rest to another node, until its patience is over. A request that is pinned to a node is asked
+// there, once, with none beside it.
+#pragma once
+
+#include <cstdint>
+#include <vector>
+
+#include "core/base/buffer.h"
+#include "sim/client/request.h"
+#include "sim/client/script.h"
+#include "sim/world/world.h"
+
+namespace quorate::sim {
+
+class Clients {
+ public:
+  // Their alarms: kAlarms + 2 * client for the next step, + 1 for the end of patience.
+  static constexpr std::uint32_t kAlarms = 1u << 24;
+
+  // The world and the listeners must stay until the run is over. Null listeners are skipped.
+  void begin(World& world, const ClientsSettings& settings,
+             std::initializer_list<ClientListener*> listeners);
+  // Requires an event of a client's pipe, or one of their alarms.
+  void happened(const Happening& happening);
+
+  bool all_done() const { return done_ == clients_.size(); }
+  bool draw_writes() const;
+  // One more write, by the first client. Requires all_done() and draw_writes().
+  void write_once_more();
+
+ private:
+  enum class Link : std::uint8_t { none, pausing, dialing, connected };
+
+  struct Place : Request {
+    bool is_open = false;
+    bool is_sent = false;  // on the present connection, and not answered there
+    bool may_have_happened = false;
+    Time gives_up_at;
+  };
+  // What begins anew with each run.
+  struct Progress {
+    std::uint32_t number = 0;
+    Link link = Link::none;
+    NodeId node;  // whom it asks
+    NodeId hint;  // whom that node has named as its leader
+    std::uint32_t pipe = 0;
+    std::uint64_t sent = 0;  // requests on this connection
+    std::uint64_t sent_bytes = 0;
+    bool follows_leader = false;  // it knows who leads, and goes there between two requests
+    bool is_leaving = false;      // as soon as all that was sent here is answered
+    bool is_watched = false;      // an alarm is set for the end of its patience
+    bool has_asked_all = false;
+    bool is_done = false;
+    std::uint32_t resting = 0;  // places that stay free until an alarm
+    ClientId session;
+    std::uint64_t writes = 0;
+    std::uint64_t moves = 0;  // times it has drawn a node
+    Duration pause;           // the next one
+    Time tried_at;            // when it last began, dialed or sent something
+    Time called_at;           // of the alarm for the next listed operation
+
+    bool has_pipe() const { return link == Link::dialing || link == Link::connected; }
+  };
+  struct Client : Progress {
+    Script script;
+    Buffer in;
+    Buffer out;  // what the pipe had no room for
+    std::vector<Place> places;
+    std::vector<Place*> line;  // the open ones, in the order of their answers
+  };
+
+  bool retries() const { return settings_.manners.retry != Retry::never; }
+  bool may_retry(const Place& request) const;
+  void wake(const Client& client, Duration after);
+  void woken(Client& client);
+
+  void fill_pipeline(Client& client);
+  bool has_next(Client& client);
+  void open(Client& client);
+  void announce(Request& request);
+  void ask(Client& client);
+  void send(Client& client);
+  void flush(Client& client);
+
+  void read(Client& client);
+  static Place* first_sent(const Client& client);
+  void hear(Client& client, Place& request, const RespReply& reply);
+  bool renumber(Client& client, Place& request, std::string_view refusal);
+  void end(Client& client, Place& request, const Answer& answer);
+
+  Time patience_ends(const Client& client) const;
+  void watch(Client& client);
+  void check_patience(Client& client);
+  void leave(Client& client);
+  void disconnect(Client& client);
+  void move_to(Client& client, NodeId node);
+  void choose_node(Client& client);
+  void pause(Client& client);
+
+  World* world_ = nullptr;
+  ClientsSettings settings_;
+  std::vector<ClientListener*> listeners_;
+  std::vector<Client> clients_;
+  std::size_t done_ = 0;
+  std::size_t writers_ = 0;  // that are not done
+};
+
+}  // namespace quorate::sim

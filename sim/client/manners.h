@@ -1,0 +1,48 @@
+// How the clients of a kind of node behave: whom they ask, how long they wait, what they retry.
+#pragma once
+
+#include <cstdint>
+
+#include "core/base/ids.h"
+#include "core/base/time.h"
+
+namespace quorate::sim {
+
+enum class Retry : std::uint8_t {
+  never,         // each request is sent once, and ends with whatever comes of that
+  if_harmless,   // reads, and writes that surely have not happened
+  with_session,  // all: a write carries (session, sequence) in each try, and takes effect once
+};
+
+struct Manners {
+  Retry retry = Retry::never;
+  NodeId only_node = {};                   // none: any node may be asked
+  Duration patience = milliseconds(3000);  // for a request, beyond the write timeout
+  Duration pause = milliseconds(20);       // before it dials again, doubled each time ...
+  Duration longest_pause = pause;          // ... up to this, until a request succeeds
+  // Nodes need not keep a deadline: the client ends a try itself, after the write timeout.
+  bool times_tries = false;
+  bool follows_hints = false;  // "NOTLEADER ask node 2"
+  // Where there are reads, every third client only reads. It never waits for a write, so it stays
+  // with a leader that has lost its majority and is the first at a new one.
+  bool has_readers = false;
+  bool pipelines = true;
+  bool has_del = true;
+  bool has_cas = true;
+  bool keeps_values_short = false;  // a value has `value_bytes`, even if its name needs more
+};
+
+// Of the profile ack_quorum.
+inline constexpr Manners kPlainManners{.only_node = NodeId(1),
+                                       .patience = milliseconds(2000),
+                                       .pause = milliseconds(10),
+                                       .has_cas = false,
+                                       .keeps_values_short = true};
+// Of the profile replicated_log.
+inline constexpr Manners kSessionManners{
+    .retry = Retry::with_session, .longest_pause = milliseconds(160), .has_readers = true};
+// Of users' replicas.
+inline constexpr Manners kGuestManners{
+    .retry = Retry::if_harmless, .times_tries = true, .follows_hints = true, .pipelines = false};
+
+}  // namespace quorate::sim

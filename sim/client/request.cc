@@ -1,0 +1,68 @@
+#include "sim/client/request.h"
+
+namespace quorate::sim {
+
+namespace {
+
+// Calls `use` with the words of the command.
+template <class Use>
+void with_words(const Request& request, const Use& use) {
+  switch (request.op) {
+    case OperationKind::get: return use("GET", request.key);
+    case OperationKind::set: return use("SET", request.key, request.value);
+    case OperationKind::del: return use("DEL", request.key);
+    case OperationKind::cas: return use("CAS", request.key, request.from, request.value);
+  }
+}
+
+}  // namespace
+
+void encode(const Request& request, Buffer& to) {
+  if (!request.words.empty()) {
+    Bytes bytes;
+    encode_request(bytes,
+                   std::vector<std::string_view>(request.words.begin(), request.words.end()));
+    return to.append(bytes);
+  }
+  with_words(request, [&](const auto&... words) {
+    if (request.session.is_none() || !request.is_write()) return encode_request(to, {words...});
+    encode_request(to, {"ONCE", std::to_string(request.session.value()),
+                        std::to_string(request.sequence), words...});
+  });
+}
+
+std::string_view verb_of(const Request& request) {
+  if (!request.words.empty()) return request.words.front();
+  std::string_view verb;
+  with_words(request, [&](const char* first, const auto&...) { verb = first; });
+  return verb;
+}
+
+std::string text_of(const Request& request) {
+  if (!request.words.empty()) return request.value;
+  std::string text;
+  with_words(request, [&](const auto&... words) { (text.append(words).append(" "), ...); });
+  text.pop_back();
+  return text;
+}
+
+bool fits(const RespReply& reply, const Request& request) {
+  if (reply.kind == RespKind::error || !request.words.empty()) return true;
+  if (request.op == OperationKind::set) return reply.kind == RespKind::simple && reply.text == "OK";
+  if (request.is_write()) return reply.kind == RespKind::integer;
+  return reply.kind == RespKind::bulk || reply.kind == RespKind::nil;
+}
+
+Outcome outcome_of(const RespReply& reply) {
+  if (reply.kind != RespKind::error) return Outcome::ok;
+  const bool is_unknown = reply.text.starts_with("TIMEOUT") || reply.text.starts_with("DEPOSED");
+  return is_unknown ? Outcome::timeout : Outcome::error;
+}
+
+bool is_worth_retrying(const RespReply& reply) {
+  for (const std::string_view code : {"NOTLEADER", "LOADING", "TRYAGAIN", "DISKFULL"})
+    if (reply.kind == RespKind::error && reply.text.starts_with(code)) return true;
+  return outcome_of(reply) == Outcome::timeout;
+}
+
+}  // namespace quorate::sim

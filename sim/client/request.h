@@ -1,0 +1,91 @@
+// A client's request and its answer: as data, as RESP2, and as events for a listener.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/base/buffer.h"
+#include "core/base/ids.h"
+#include "core/base/time.h"
+#include "core/wire/resp.h"
+#include "sim/spec/scenario.h"
+
+namespace quorate::sim {
+
+// One request from its beginning to its end, however many tries that takes.
+struct Request {
+  OperationKind op = OperationKind::get;
+  std::string key = {};
+  std::string value = {};  // of a set or cas: what is to be written
+  std::string from = {};   // of a cas: what must be there
+  // A command of a user's own workload is sent as these words. It counts as a set whose value is
+  // the command's text.
+  std::vector<std::string> words = {};
+  ClientId session = {};       // none: the client has none
+  std::uint64_t sequence = 0;  // of a write, in its session
+
+  std::uint32_t client = 0;  // from 0
+  std::uint32_t place = 0;   // in the client's pipeline: no two open requests have the same
+  NodeId pinned = {};        // the only node that may be asked; none: any
+  bool has_begun = false;    // see ClientListener::began
+  Time began_at = {};
+  std::uint32_t tries = 0;
+
+  // Of the latest try:
+  NodeId node = {};
+  std::uint32_t pipe = 0;
+  std::uint64_t nth = 0;      // on its connection, from 1
+  std::uint64_t ends_at = 0;  // bytes of the connection up to and including its own
+
+  bool is_write() const { return op != OperationKind::get; }
+  bool has_value() const { return op == OperationKind::set || op == OperationKind::cas; }
+};
+
+enum class Outcome : std::uint8_t {
+  ok,       // written, or read
+  timeout,  // the node says that it may or may not have happened
+  error,    // it has not happened
+  lost,     // no answer: it may or may not have happened
+};
+
+struct Answer {
+  Outcome outcome = Outcome::ok;
+  std::optional<RespReply> reply = {};  // none: the client gave up
+
+  // These require a reply.
+  bool has_value() const { return reply->kind == RespKind::bulk; }  // a get found the key
+  std::string_view value() const { return has_value() ? reply->text : std::string_view(); }
+  bool has_count() const { return reply->kind == RespKind::integer; }
+  bool changed() const { return has_count() && reply->integer == 1; }  // a del or cas took effect
+  std::string text() const {
+    return has_count() ? std::to_string(reply->integer) : std::string(reply->text);
+  }
+};
+
+// Appends the request as RESP2. A write with a session goes inside ONCE.
+void encode(const Request& request, Buffer& to);
+// "SET", and "SET k0 c1.3".
+std::string_view verb_of(const Request& request);
+std::string text_of(const Request& request);
+
+// Whether the reply is an error, or of the kind that such a request gets.
+bool fits(const RespReply& reply, const Request& request);
+// Never Outcome::lost.
+Outcome outcome_of(const RespReply& reply);
+// Whether it is an error after which another try, or another node, may succeed.
+bool is_worth_retrying(const RespReply& reply);
+
+// A request stays at its address until ended() returns; an answer is good during the call.
+class ClientListener {
+ public:
+  virtual ~ClientListener() = default;
+  // Where clients never retry, a request begins when it is sent; so one may end that never began.
+  virtual void began(const Request&) {}
+  virtual void sent(const Request&) {}  // each try
+  virtual void ended(const Request&, const Answer&) {}
+};
+
+}  // namespace quorate::sim

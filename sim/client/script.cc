@@ -1,0 +1,108 @@
+#include "sim/client/script.h"
+
+#include <algorithm>
+#include <charconv>
+
+#include "sim/spec/topology.h"
+
+namespace quorate::sim {
+
+namespace {
+
+constexpr std::size_t kNamedBytes = 16;  // are enough for the name of a value
+constexpr std::size_t kMostDigits = 20;
+
+// Writes the letter and the number, and returns their end.
+char* write_name(char* at, char letter, std::uint64_t number) {
+  *at++ = letter;
+  return std::to_chars(at, at + kMostDigits, number).ptr;
+}
+
+}  // namespace
+
+void Script::begin(const ClientsSettings& settings, std::uint32_t client) {
+  settings_ = &settings;
+  client_ = client;
+  only_reads_ = settings.reads_percent >= 100 ||
+                (settings.manners.has_readers && settings.reads_percent > 0 && client % 3 == 2);
+  skip_to_own(settings.operations);
+  left_ = (settings.writes + settings.clients - 1 - client) / settings.clients;
+  drawn_ = short_values_ = 0;
+  const bool swaps =
+      settings.cas_percent > 0 && settings.operations.empty() && !settings.make_request;
+  seen_.assign(swaps ? settings.keys : 0, {});
+}
+
+void Script::skip_to_own(std::span<const Operation> rest) {
+  while (!rest.empty() && rest.front().client != client_ + 1) rest = rest.subspan(1);
+  listed_ = rest;
+}
+
+bool Script::is_over(bool others_write) const {
+  if (!settings_->operations.empty()) return listed_.empty();
+  return watches() ? !others_write : left_ == 0;
+}
+
+void Script::take(const Choice& choice, Request& request) {
+  if (const Operation* next = listed()) {
+    request.op = next->op;
+    request.key = next->key;
+    request.value = next->value;
+    request.from = next->from;
+    request.pinned = topology_of(Profile::replicated_log).node_named(next->node);
+    return skip_to_own(listed_.subspan(1));
+  }
+  const std::uint64_t nth = drawn_++;
+  request.pinned = NodeId();
+  request.op = settings_->make_request ? OperationKind::set : draw_kind(choice, nth);
+  if (request.is_write() || settings_->reads_percent >= 100) --left_;
+  if (settings_->make_request) return settings_->make_request(request, nth);
+  const std::uint64_t key = choice.below(settings_->keys, Purpose::client_key, client_, nth);
+  char name[1 + kMostDigits];
+  request.key = std::string_view(name, write_name(name, 'k', key));
+  request.from.clear();
+  request.value.clear();
+  if (request.op == OperationKind::cas) request.from = seen_[key];
+  if (request.op == OperationKind::cas && request.from.empty()) request.op = OperationKind::set;
+  if (request.has_value()) name_value(nth, request.value);
+}
+
+// One draw, of which each question takes two decimal digits.
+OperationKind Script::draw_kind(const Choice& choice, std::uint64_t nth) const {
+  const ClientsSettings& wanted = *settings_;
+  if (only_reads_) return OperationKind::get;
+  if (wanted.reads_percent + wanted.deletes_percent + wanted.cas_percent == 0)
+    return OperationKind::set;
+  const auto drawn = static_cast<std::int64_t>(choice.below(
+      wanted.manners.has_cas ? 1'000'000 : 10'000, Purpose::client_kind, client_, nth));
+  if (drawn % 100 < wanted.reads_percent) return OperationKind::get;
+  if (wanted.manners.has_del && drawn / 100 % 100 < wanted.deletes_percent)
+    return OperationKind::del;
+  if (wanted.manners.has_cas && drawn / 10'000 < wanted.cas_percent) return OperationKind::cas;
+  return OperationKind::set;
+}
+
+void Script::name_value(std::uint64_t nth, std::string& to) {
+  const std::size_t size = settings_->value_bytes;
+  if (settings_->manners.keeps_values_short && size < kNamedBytes) {
+    // A number in base 256 whose digits begin at '0', so that the first ones can be read.
+    std::uint64_t number = short_values_++ * settings_->clients + client_;
+    to.resize(size);
+    for (std::size_t i = size; i-- > 0; number >>= 8) to[i] = static_cast<char>('0' + number);
+    return;
+  }
+  char name[2 + 2 * kMostDigits];
+  char* const end = write_name(write_name(name, 'c', client_ + 1), '.', nth);
+  to.assign(std::max(size, static_cast<std::size_t>(end - name)), '.');
+  std::copy(name, end, to.begin());
+}
+
+void Script::learn(const Request& request, const Answer& answer) {
+  if (seen_.empty()) return;
+  std::size_t key = 0;
+  std::from_chars(request.key.data() + 1, request.key.data() + request.key.size(), key);
+  if (request.op == OperationKind::get) seen_[key] = answer.value();
+  if (request.op == OperationKind::set || answer.changed()) seen_[key] = request.value;
+}
+
+}  // namespace quorate::sim
