@@ -66,8 +66,10 @@ void CourseClients::ask(const sim::CourseRequest& request) {
     client.node = request.node.value() - 1;
     client.connection.reset();
   }
+  // A client that can't repeat a request first checks its connection. One with a session does not,
+  // like the simulated one, which learns of a power failure only by asking.
   try {
-    if (client.connection) client.connection->try_receive();
+    if (client.connection && !settings_.has_session) client.connection->try_receive();
   } catch (const ClusterError&) {  // the node has closed it since the last request
     client.connection.reset();
   }

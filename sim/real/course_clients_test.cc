@@ -70,11 +70,13 @@ TEST_CASE("course clients: an error after an uncertain try leaves the write unkn
   CHECK(Bed(kSession, {"-TIMEOUT x\r\n", "-ERR x\r\n"}).set() == sim::kUnknown);
 }
 
-TEST_CASE("course clients: a connection that was closed between requests costs no try") {
-  Bed bed(kSession, {"+OK\r\n", "+OK\r\n"});
-  CHECK(bed.set(NodeId(2)) == "OK");
-  bed.node.hang_up();
-  CHECK(bed.set(NodeId(2)) == "OK");
+TEST_CASE("course clients: only a client without a session checks its connection before use") {
+  for (const bool has_session : {false, true}) {
+    Bed bed(has_session, {"+OK\r\n", "+OK\r\n"});
+    CHECK(bed.set(NodeId(2)) == "OK");
+    bed.node.hang_up();
+    CHECK(bed.set(NodeId(2)) == (has_session ? sim::kUnknown : "OK"));
+  }
 }
 
 TEST_CASE("course clients: a silent node is given up") {
