@@ -239,7 +239,7 @@ TEST_CASE("demo: Ctrl-C in the middle, leaves nothing, however often it comes") 
   for (const int signal : {SIGINT, SIGTERM, SIGHUP}) {
     const TestFolder folder;
     Run run(folder, {"demo", "--followers", "4", "--kill", "2", "--writes", "1000"});
-    REQUIRE(run.says("leader: no quorum for LSN=1 in time"));
+    REQUIRE(run.says(ship(1, 3)));
     CHECK(folder.processes() == 3);
     for (int i = 0; i < 3; ++i) run.signal(signal);
     CHECK(run.code() == 130);
@@ -260,18 +260,15 @@ TEST_CASE("demo: Ctrl-C at any moment, leaves nothing") {
 }
 
 TEST_CASE("demo: a child is killed in the middle, and it is said which, and nothing is left") {
-  const TestFolder folder;
-  Run run(folder, {"demo", "--followers", "4", "--kill", "2", "--writes", "1000"});
-  REQUIRE(run.says("leader: no quorum for LSN=1 in time"));
-  for (const auto& entry : fs::directory_iterator("/proc")) {
-    const std::string line = bytes_of_file((entry.path() / "cmdline").string());
-    if (line.find(folder.path()) != std::string::npos &&
-        line.find("follower-1.json") != std::string::npos)
-      ::kill(std::stoi(entry.path().filename().string()), SIGKILL);
+  for (const std::string member : {"leader", "follower-1"}) {
+    const TestFolder folder;
+    Run run(folder, {"demo", "--followers", "4", "--kill", "2", "--writes", "1000"});
+    REQUIRE(run.says(ship(1, 3)));
+    folder.kill_member(member);
+    CHECK(run.code() == 1);
+    CHECK(run.err().find(member + " has ended by itself (signal 9)") != std::string::npos);
+    CHECK(folder.nothing_is_left());
   }
-  CHECK(run.code() == 1);
-  CHECK(run.err().find("follower-1 has ended by itself (signal 9)") != std::string::npos);
-  CHECK(folder.nothing_is_left());
 }
 
 TEST_CASE("demo: there is no folder for temporary files, and that is said") {
@@ -285,7 +282,7 @@ TEST_CASE("demo: there is no folder for temporary files, and that is said") {
 TEST_CASE("demo: it is killed itself, and its children die with it") {
   const TestFolder folder;
   Run run(folder, {"demo", "--followers", "4", "--kill", "2", "--writes", "1000"});
-  REQUIRE(run.says("leader: no quorum for LSN=1 in time"));
+  REQUIRE(run.says(ship(1, 3)));
   run.signal(SIGKILL);
   CHECK(run.code() == -1);
   CHECK(comes_true([&] { return folder.processes() == 0; }));

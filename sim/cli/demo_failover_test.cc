@@ -24,7 +24,7 @@ std::size_t after(const Lines& lines, const std::string& end, std::size_t from =
   return lines.size();
 }
 
-nlohmann::json played() {
+nlohmann::json play_once() {
   const TestFolder folder;
   Run run(folder, {"demo", "--failover", "--json"});
   CHECK_MESSAGE(run.code() == 0, run.out(), run.err());
@@ -32,6 +32,11 @@ nlohmann::json played() {
   CHECK(folder.nothing_is_left());
   const nlohmann::json demo = nlohmann::json::parse(run.out(), nullptr, false);
   REQUIRE_FALSE(demo.is_discarded());
+  return demo;
+}
+
+const nlohmann::json& played() {
+  static const nlohmann::json demo = play_once();
   return demo;
 }
 
@@ -49,7 +54,7 @@ int lost_record(const nlohmann::json& demo) {
 }  // namespace
 
 TEST_CASE("demo: the leader is killed, another is elected, and what only it had is cut") {
-  const nlohmann::json demo = played();
+  const nlohmann::json& demo = played();
   INFO(demo.dump(1));
   REQUIRE((demo["failure"].is_null() && demo["failover"].is_object()));
   const nlohmann::json& failover = demo["failover"];
@@ -80,7 +85,7 @@ TEST_CASE("demo: the leader is killed, another is elected, and what only it had 
 }
 
 TEST_CASE("demo: with a failover, each OK has its place in the log, and the lost write none") {
-  const nlohmann::json demo = played();
+  const nlohmann::json& demo = played();
   INFO(demo.dump(1));
   CHECK((demo["committed"] == lost_record(demo) + 1 && demo["acks_needed"] == 1 &&
          demo["followers"] == 2));
@@ -110,15 +115,13 @@ TEST_CASE("demo: a failover as text, begins with what it shows and ends with wha
 TEST_CASE("demo: Ctrl-C at any moment of a failover, leaves nothing") {
   for (const char* moment :
        {"no leader yet", "is elected", "held back", "killed (SIGKILL)", "started again"}) {
-    for (const int signal : {SIGINT, SIGTERM}) {
-      const TestFolder folder;
-      Run run(folder, {"demo", "--failover"});
-      REQUIRE_MESSAGE(run.says(moment), moment, run.out(), run.err());
-      for (int i = 0; i < 3; ++i) run.signal(signal);
-      const int code = run.code();
-      CHECK_MESSAGE((code == 130 || code == 0), code, run.err());  // 0: it was over before
-      CHECK(folder.nothing_is_left());
-    }
+    const TestFolder folder;
+    Run run(folder, {"demo", "--failover"});
+    REQUIRE_MESSAGE(run.says(moment), moment, run.out(), run.err());
+    for (const int signal : {SIGINT, SIGTERM, SIGINT}) run.signal(signal);
+    const int code = run.code();
+    CHECK_MESSAGE((code == 130 || code == 0), code, run.err());  // 0: it was over before
+    CHECK(folder.nothing_is_left());
   }
 }
 

@@ -37,6 +37,16 @@ nlohmann::json stressed(const Words& flags) {
   return json;
 }
 
+// Waits until writes have been answered: the 16 clients of a run have sent more than 16.
+bool comes_under_load(const TestFolder& folder) {
+  return comes_true([&] {
+    for (const auto& entry : std::filesystem::directory_iterator(folder.path()))
+      if (bytes_of_file(entry.path() / "data/leader/log").find("write-99") != std::string::npos)
+        return true;
+    return false;
+  });
+}
+
 }  // namespace
 
 TEST_CASE("stress: six kills of followers, and every OK is in the logs") {
@@ -74,17 +84,10 @@ TEST_CASE("stress: nobody is killed, and it is still judged") {
 TEST_CASE("stress: a node ends by itself, and it is said which, and the folder stays") {
   const TestFolder folder;
   Run run(folder, with(kPatient, {"--kills", "1000"}));
-  REQUIRE(comes_true([&] { return folder.processes() == 3; }));
-  ::poll(nullptr, 0, 300);
-  for (const auto& entry : std::filesystem::directory_iterator("/proc")) {
-    const std::string line = bytes_of_file((entry.path() / "cmdline").string());
-    if (line.find(folder.path()) != std::string::npos &&
-        line.find("/leader.json") != std::string::npos)
-      ::kill(std::stoi(entry.path().filename().string()), SIGKILL);
-  }
+  REQUIRE(comes_under_load(folder));
+  folder.kill_member("leader");
   CHECK(run.code() == 1);
   const std::string said = run.out() + run.err();
-  if (run.out().empty()) return;  // the machine is so busy that it had not begun
   CHECK_MESSAGE(said.find("leader has ended by itself (signal 9)") != std::string::npos, said);
   CHECK(said.find("logs and outputs are in " + folder.path()) != std::string::npos);
   CHECK((folder.clusters() == 1 && folder.processes() == 0));
@@ -141,11 +144,10 @@ TEST_CASE("stress: Ctrl-C under load, gives the verdict so far and leaves nothin
   for (const int signal : {SIGINT, SIGHUP}) {
     const TestFolder folder;
     Run run(folder, with(kPatient, {"--kills", "1000"}));
-    REQUIRE(comes_true([&] { return folder.processes() == 3; }));
-    ::poll(nullptr, 0, 700);
+    REQUIRE(comes_under_load(folder));
     for (int i = 0; i < 3; ++i) run.signal(signal);
     CHECK(run.code() == 130);
-    CHECK((run.out().starts_with("passed so far: ") || run.err().find("before anything") < 100));
+    CHECK(run.out().starts_with("passed so far: "));
     CHECK(folder.nothing_is_left());
   }
 }

@@ -8,6 +8,7 @@
 #include <doctest/doctest.h>
 #include <poll.h>
 
+#include <csignal>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
@@ -55,6 +56,15 @@ class TestFolder {
       if (bytes_of_file((entry.path() / "cmdline").string()).find(path()) != std::string::npos)
         ++count;
     return count;
+  }
+  // SIGKILL for that member of the cluster in this folder.
+  void kill_member(const std::string& name) const {
+    for (const auto& entry : std::filesystem::directory_iterator("/proc")) {
+      const std::string line = bytes_of_file((entry.path() / "cmdline").string());
+      if (line.find(path()) != std::string::npos &&
+          line.find("/" + name + ".json") != std::string::npos)
+        ::kill(std::stoi(entry.path().filename().string()), SIGKILL);
+    }
   }
   // How many clusters have their folder here?
   int clusters() const {

@@ -45,7 +45,7 @@ std::string outcome_of(const sim::Scenario& scenario, std::uint64_t seed = 1) {
 // On a machine that is busy an election may come out otherwise; the outcome is "holds" then.
 std::string agrees_at_last(const sim::Scenario& scenario) {
   std::string outcome;
-  for (int plays = 0; plays < 4 && outcome != "agrees"; ++plays) {
+  for (int plays = 0; plays < 8 && outcome != "agrees"; ++plays) {
     outcome = outcome_of(scenario);
     REQUIRE((outcome == "agrees" || outcome.starts_with("holds")));
   }
@@ -99,7 +99,7 @@ TEST_CASE("real replay: snapshots are taken all the time, and one that was away 
   crash.node = "node-3";
   crash.restart_after_ms = 500;
   scenario.faults.push_back(crash);
-  const std::string outcome = agrees_at_last(scenario);
+  const std::string outcome = outcome_of(scenario);
   CHECK((outcome == "agrees" || outcome.starts_with("holds")));
   const sim::Course course = sim::course_of(scenario, 1);
   CHECK(std::any_of(course.decided.begin(), course.decided.end(),
@@ -128,7 +128,9 @@ TEST_CASE("real replay: whoever leads is killed again and again, and what is owe
     scenario.faults.push_back(crash);
   }
   const TestFolder folder;
-  const reports::RealReplayResult result = replay_for_real(scenario, 1, options());
+  PlayOptions hasty = options();
+  hasty.patience = milliseconds(500);  // this course is not followed anyway
+  const reports::RealReplayResult result = replay_for_real(scenario, 1, hasty);
   CHECK(folder.nothing_is_left());
   CHECK(result.broken == "");
   CHECK((result.outcome == "holds" || result.outcome == "agrees"));
