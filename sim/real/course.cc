@@ -4,22 +4,13 @@
 #include <map>
 #include <utility>
 
+#include "sim/search/node_kind.h"
 #include "sim/search/run.h"
 #include "sim/world/node_names.h"
 
 namespace quorate::sim {
 
 namespace {
-
-// With a session, the last of several refusals says nothing about the request as a whole.
-std::string answer_text(const Request& request, const Answer& answer) {
-  if (request.session.is_none()) {
-    if (!answer.reply) return request.has_begun ? kLost : kNeverSent;
-    return words_of(answer.reply->kind, answer.reply->text, answer.reply->integer);
-  }
-  if (answer.outcome != Outcome::ok) return answer.outcome == Outcome::error ? kRefused : kUnknown;
-  return words_of(request.op, answer.has_value(), answer.value(), answer.changed());
-}
 
 // Follows one run and writes down its course.
 class Recorder final : public ClientListener {
@@ -31,6 +22,8 @@ class Recorder final : public ClientListener {
     runner_.set_listener(this);
     bool goes_on = runner_.begin(scenario_, seed, sound_rules());
     course_.node = runner_.plan().world.node;
+    course_.client_patience =
+        course_.node.write_timeout + own_nodes(scenario_.profile).manners.patience;
     course_.faults = runner_.plan().faults;
     for (std::uint32_t n = 0; n < course_.node.members; ++n)
       course_.election_timeouts.push_back(milliseconds(runner_.world().choice().in(
@@ -60,13 +53,7 @@ class Recorder final : public ClientListener {
 
   void ended(const sim::Request& of, const Answer& answer) override {
     Request& request = requests_.emplace_back();
-    request.asked.client = of.client + 1;
-    request.asked.number = ++ended_[of.client];
-    request.asked.op = of.op;
-    request.asked.key = of.key;
-    request.asked.value = of.value;
-    request.asked.from = of.from;
-    request.asked.node = of.pinned;
+    request.asked = {of, ++ended_[of.client], Lsn()};
     request.at = request.sent_at = of.has_begun ? of.began_at : now();
     request.ended_at = now();
     request.outcome = answer.outcome;
@@ -76,7 +63,7 @@ class Recorder final : public ClientListener {
       if (only_try.has_reached) request.at = std::max(request.at, only_try.reached_at);
     }
     decisions_.answered(now(), of.client + 1, request.asked.number, of.op, of.key,
-                        answer_text(of, answer));
+                        words_of(of, answer));
     marked();
   }
 
@@ -174,10 +161,10 @@ class Recorder final : public ClientListener {
   }
 
   void add(Time at, Step::Does does, std::size_t which) {
-    Step step{at, does, which, {}};
-    for (const auto& [when, marks] : history_)
-      if (when < at) step.before = marks;
-    course_.steps.push_back(step);
+    const auto later = std::partition_point(history_.begin(), history_.end(),
+                                            [at](const auto& entry) { return entry.first < at; });
+    course_.steps.push_back(
+        {at, does, which, later == history_.begin() ? Marks() : std::prev(later)->second});
   }
 
   Course& course_;

@@ -28,15 +28,9 @@ struct Step {
   Marks before;           // what had been decided by then
 };
 
-struct CourseRequest {
-  std::uint32_t client = 1;
+struct CourseRequest : Request {
   std::uint64_t number = 1;  // of that client's
-  OperationKind op = OperationKind::set;
-  std::string key;
-  std::string value;
-  std::string from;  // of a cas
-  NodeId node;       // who alone is asked, of a session; none: anyone
-  Lsn lsn;           // of a write: where the leader appended it; none: it did not
+  Lsn lsn;                   // of a write: where the leader appended it; none: it did not
 };
 
 // A node went down with bytes in its file that no disk had; so many of them were lost.
@@ -49,6 +43,7 @@ struct UnsyncedEnd {
 
 struct Course {
   NodeConfig node;
+  Duration client_patience;  // with one request
   // By node (replicated_log): what the seed has drawn; and when it stands, where that is not drawn.
   std::vector<Duration> election_timeouts;
   std::vector<Duration> stands_after;

@@ -1,5 +1,4 @@
-// The clients that send the requests of a course to a real cluster, and the record of what they
-// got.
+// The clients that send the requests of a course to a real cluster, and their history.
 //
 // They behave like the simulated ones (sim/client). Each has one request at a time, and tries one
 // node after the other until it is answered or its patience ends. With a session it repeats a
@@ -13,7 +12,6 @@
 #include <string>
 #include <vector>
 
-#include "reports/history_lines.h"
 #include "sim/real/course.h"
 #include "sim/real/resp_client.h"
 
@@ -21,7 +19,7 @@ namespace quorate::cli {
 
 // A write that was answered OK.
 struct DoneWrite {
-  std::uint32_t client = 0;
+  std::uint64_t session = 0;
   std::uint64_t sequence = 0;
   std::string what;  // "client 1's set of x"
 };
@@ -30,8 +28,7 @@ class CourseClients {
  public:
   struct Settings {
     std::vector<std::string> addresses;  // of node 1, 2, ...; they need not listen yet
-    bool has_session = false;
-    Duration patience;  // with one request
+    Duration patience;                   // with one request
     const std::atomic<bool>* interrupted = nullptr;
   };
   // Gets the outcome of each request, in the words of decided.h.
@@ -42,7 +39,7 @@ class CourseClients {
 
   bool is_idle(std::uint32_t client) const;
   bool all_idle() const;
-  // Requires an idle client. The request must stay valid until it has ended.
+  // Requires an idle client.
   void ask(const sim::CourseRequest& request);
   void poll();
 
@@ -51,14 +48,16 @@ class CourseClients {
 
  private:
   struct Client {
-    const sim::CourseRequest* request = nullptr;
+    sim::CourseRequest request;
+    bool is_idle = true;
     std::optional<RespClient> connection;
     std::size_t node = 0;            // index of the address
-    std::uint64_t sequence = 0;      // of its last write
     bool is_sent = false;            // and not answered
     bool may_have_happened = false;  // in an earlier try
     Time tries_at;
     Time gives_up_at;
+
+    bool has_session() const { return !request.session.is_none(); }
   };
 
   void advance(Client& client);
@@ -66,7 +65,7 @@ class CourseClients {
   void receive(Client& client, const RespAnswer& answer);
   void retry(Client& client);
   void give_up(Client& client);
-  void end(Client& client, const reports::HistoryEvent& event, const std::string& words);
+  void end(Client& client, const sim::Answer& answer);
 
   Settings settings_;
   Listener listener_;

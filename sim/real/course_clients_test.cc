@@ -17,14 +17,17 @@ constexpr bool kSession = true;
 struct Bed {
   Bed(bool has_session, std::deque<std::string> replies, Duration patience = kTestPatience)
       : node(std::move(replies)),
-        clients({{down.address(), node.address()}, has_session, patience, nullptr},
-                [this](const sim::CourseRequest&, const std::string& words) { told = words; }) {}
-
-  std::string set(NodeId only = {}) {
-    sim::CourseRequest request;
+        clients({{down.address(), node.address()}, patience, nullptr},
+                [this](const sim::CourseRequest&, const std::string& words) { told = words; }) {
+    request.op = sim::OperationKind::set;
     request.key = "k";
     request.value = "v";
-    request.node = only;
+    if (has_session) request.session = ClientId(1);
+  }
+
+  std::string set(NodeId only = {}) {
+    ++request.sequence;
+    request.pinned = only;
     clients.ask(request);
     REQUIRE(comes_true([this] {
       node.poll();
@@ -36,6 +39,7 @@ struct Bed {
 
   OwnPort down;
   ScriptedNode node;
+  sim::CourseRequest request;
   std::string told;
   CourseClients clients;
 };

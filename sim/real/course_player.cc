@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "sim/client/manners.h"
 #include "sim/real/course_clients.h"
 #include "sim/real/fault_injector.h"
 #include "sim/real/guarantees.h"
@@ -25,14 +24,6 @@ ClusterSettings settings_of(const sim::Course& course, const PlayOptions& option
   return settings;
 }
 
-CourseClients::Settings clients_of(const LocalCluster& cluster, const sim::Course& course,
-                                   const PlayOptions& options) {
-  const bool has_session = cluster.elects();
-  const Duration extra = (has_session ? sim::kSessionManners : sim::kPlainManners).patience;
-  return {cluster.serving_addresses(), has_session, course.node.write_timeout + extra,
-          options.interrupted};
-}
-
 class CoursePlayer {
  public:
   CoursePlayer(const sim::Course& course, const PlayOptions& options)
@@ -42,9 +33,9 @@ class CoursePlayer {
         cluster_(settings_of(course, options)),
         resolved_(course.faults),
         faults_(cluster_, resolved_),
-        clients_(clients_of(cluster_, course, options),
+        clients_({cluster_.serving_addresses(), course.client_patience, options.interrupted},
                  [this](const sim::CourseRequest& request, const std::string& words) {
-                   decisions_.answered(since_zero(moment()), request.client, request.number,
+                   decisions_.answered(since_zero(moment()), request.client + 1, request.number,
                                        request.op, request.key, words);
                  }) {
     cluster_.on_fact([this](const NodeFact& fact) {
@@ -105,7 +96,8 @@ class CoursePlayer {
     const bool asks = step.does == sim::Step::Does::request;
     const auto missing = [&]() -> std::string {
       if (asks && !clients_.is_idle(course_.requests[step.which].client))
-        return "client " + std::to_string(course_.requests[step.which].client) + " was answered";
+        return "client " + std::to_string(course_.requests[step.which].client + 1) +
+               " was answered";
       return played_.waited_for.empty()
                  ? decisions_.marks().behind(step.before, course_.node.profile)
                  : "";

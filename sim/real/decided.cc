@@ -169,12 +169,11 @@ std::string words_of(RespKind kind, std::string_view text, std::int64_t integer)
   return "?";
 }
 
-std::string words_of(OperationKind op, bool has_value, std::string_view value, bool changed) {
-  switch (op) {
-    case OperationKind::get: return has_value ? shown(value) : "nil";
-    case OperationKind::set: return "OK";
-    default: return changed ? "1" : "0";
-  }
+std::string words_of(const Request& request, const Answer& answer) {
+  if (!request.session.is_none() && answer.outcome != Outcome::ok)
+    return answer.outcome == Outcome::error ? kRefused : kUnknown;
+  if (!answer.reply) return request.has_begun ? kLost : kNeverSent;
+  return words_of(answer.reply->kind, answer.reply->text, answer.reply->integer);
 }
 
 std::optional<Difference> first_difference(const std::vector<Decided>& simulated,

@@ -20,7 +20,7 @@
 #include "core/base/time.h"
 #include "core/log/wal.h"
 #include "core/protocol/facts.h"
-#include "core/wire/resp.h"
+#include "sim/client/request.h"
 #include "sim/spec/scenario.h"
 
 namespace quorate::sim {
@@ -90,8 +90,9 @@ class Decisions {
 // What a client was told, as two worlds would say it: OK, a value, nil, a number, or the first word
 // of an error.
 std::string words_of(RespKind kind, std::string_view text, std::int64_t integer);
-// The same of a client with a session, which asks again and again: only what came of it at last.
-std::string words_of(OperationKind op, bool has_value, std::string_view value, bool changed);
+// The same for a whole request. With a session the last of several errors says nothing about it, so
+// only its outcome counts.
+std::string words_of(const Request& request, const Answer& answer);
 // A record that a snapshot has taken the place of. When that comes to be is up to each world's
 // speed: it is no difference.
 inline constexpr const char* kInSnapshot = "a snapshot stands for it";

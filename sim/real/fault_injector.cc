@@ -19,17 +19,6 @@ using sim::PlannedFault;
 
 namespace {
 
-bool is_on_a_link(const PlannedFault& fault) {
-  switch (fault.kind) {
-    case FaultKind::delay:
-    case FaultKind::hold:
-    case FaultKind::cut:
-    case FaultKind::partition:
-    case FaultKind::corrupt: return true;
-    default: return false;
-  }
-}
-
 // A fault's direction is seen from its node, a relay's from who dials.
 Direction seen_by_relay(bool is_dialer, Direction direction) {
   if (direction == Direction::both || is_dialer) return direction;
@@ -41,7 +30,7 @@ Direction seen_by_relay(bool is_dialer, Direction direction) {
 FaultInjector::FaultInjector(LocalCluster& cluster, const std::vector<PlannedFault>& faults)
     : cluster_(cluster), faults_(faults), has_struck_(faults.size(), false) {
   for (const PlannedFault& fault : faults_) {
-    if (!is_on_a_link(fault)) continue;
+    if (!sim::row_of(fault.kind).takes("peer")) continue;
     for (std::uint32_t high = 2; high <= cluster_.nodes().size(); ++high)
       for (std::uint32_t low = 1; low < (cluster_.elects() ? high : 2); ++low) {
         if (!concerns(fault, {high, low})) continue;

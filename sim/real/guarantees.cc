@@ -30,11 +30,11 @@ std::string lost_write(const Wal& log, std::span<const DoneWrite> done) {
   for (const DoneWrite& write : done) {
     int count = 0;
     // Its session has come as far: what the snapshot stands for holds it, or what came after it.
-    const Sessions::Session* session = state->sessions().find(ClientId(write.client));
+    const Sessions::Session* session = state->sessions().find(ClientId(write.session));
     if (session != nullptr && session->sequence >= write.sequence) continue;
     for (Lsn lsn = log.base().next(); lsn <= log.last_lsn(); lsn = lsn.next()) {
       const RecordView record = log.record(lsn);
-      count += record.client.value() == write.client && record.sequence == write.sequence ? 1 : 0;
+      count += record.client.value() == write.session && record.sequence == write.sequence ? 1 : 0;
     }
     if (count == 0) return write.what + " was told OK and is in no log";
   }

@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/log/record_codec.h"
+#include "reports/history_lines.h"
 #include "sim/check/probes.h"
 #include "sim/real/course.h"
 #include "sim/real/guarantees.h"
@@ -152,7 +153,7 @@ TEST_CASE("real replay: clients of another course, the worlds part, and that is 
 TEST_CASE("real replay: a majority that is down for good, what is owed in the end can't hold") {
   const TestFolder folder;
   sim::Course course = sim::course_of(scenario_of("partition_isolates_the_leader"), 1);
-  course.recover_within = milliseconds(300);
+  course.client_patience = course.recover_within = milliseconds(300);
   std::erase_if(course.steps,
                 [](const sim::Step& step) { return step.does != sim::Step::Does::request; });
   course.faults.clear();

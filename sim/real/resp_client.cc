@@ -9,21 +9,6 @@
 
 namespace quorate::cli {
 
-namespace {
-
-bool has_code(const RespAnswer& answer, std::initializer_list<std::string_view> codes) {
-  const std::string_view code = std::string_view(answer.text).substr(0, answer.text.find(' '));
-  return answer.kind == RespKind::error && std::count(codes.begin(), codes.end(), code) > 0;
-}
-
-}  // namespace
-
-bool RespAnswer::is_uncertain() const { return has_code(*this, {"TIMEOUT", "DEPOSED"}); }
-
-bool RespAnswer::is_refusal() const {
-  return has_code(*this, {"NOTLEADER", "LOADING", "TRYAGAIN", "DISKFULL"});
-}
-
 RespClient::RespClient(std::string address, const std::atomic<bool>* interrupted)
     : address_(std::move(address)),
       interrupted_(interrupted),

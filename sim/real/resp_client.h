@@ -11,7 +11,7 @@
 
 #include "core/base/buffer.h"
 #include "core/base/fd.h"
-#include "core/wire/resp.h"
+#include "sim/client/request.h"
 #include "sim/real/errors.h"
 
 namespace quorate::cli {
@@ -21,11 +21,12 @@ struct RespAnswer {
   std::string text;          // of simple, error and bulk
   std::int64_t integer = 0;  // of an array: the number of its elements
 
+  RespReply view() const { return {kind, text, integer, 0}; }
   bool is_ok() const { return kind == RespKind::simple && text == "OK"; }
   // An error after which a write may still take effect.
-  bool is_uncertain() const;
+  bool is_uncertain() const { return sim::outcome_of(view()) == sim::Outcome::timeout; }
   // An error that promises that nothing was done; a later try may succeed.
-  bool is_refusal() const;
+  bool is_refusal() const { return sim::is_worth_retrying(view()) && !is_uncertain(); }
 };
 
 // The node sent bytes that are not RESP2.

@@ -198,12 +198,11 @@ TEST_CASE("story: a write at a follower, is passed on before it is shipped and a
   told.hear(kThree, FactKind::forwarded, kOne, 0, 1, 7);
   CHECK_FALSE(told.story.is_settled());
   told.hear(kThree, FactKind::ack_sent, kOne, 2, 0);
+  const std::string quorum =
+      "node-1: quorum reached (the leader and 1 ack): the high-water mark is LSN=2";
   CHECK(told.lines == Lines{"node-3: forwards a client's request to node-1",
                             "node-1: shipped record LSN=2, waiting for 1 ack",
-                            "node-2: ack LSN=2 status=OK",
-                            "node-1: quorum reached (the leader and 1 ack): the high-water mark is "
-                            "LSN=2",
-                            "node-3: ack LSN=2 status=OK"});
+                            "node-2: ack LSN=2 status=OK", quorum, "node-3: ack LSN=2 status=OK"});
   CHECK(told.story.is_settled());
 }
 
