@@ -38,6 +38,7 @@ void Faults::begin(World& world, const std::vector<PlannedFault>& faults, Durati
   armed_.assign(faults_.size(), false);
   has_struck_.assign(faults_.size(), false);
   await_leader_.clear();
+  churns_.clear();
   restart_pause_ = restart_pause;
   over_at_ = Time();
   struck_ = 0;
@@ -76,7 +77,13 @@ const PlannedFault* Faults::alarm(World& world, std::uint32_t what, Observer& ob
       each_peer(world, faults_[index], [&](NodeId peer) { world.cut(faults_[index].node, peer); });
       return nullptr;
     case kRepeat: {
-      const PlannedFault& fault = faults_[index];
+      PlannedFault& fault = faults_[index];
+      if (fault.kind == FaultKind::churn) {
+        Churn& churn = *std::ranges::find(churns_, what, &Churn::alarm);
+        if (!churn.wake(world)) return nullptr;
+        fault.minority = churn.minority();
+        return &fault;
+      }
       if (world.now() >= fault.at + fault.lasts) return nullptr;
       world.wake(fault.node, observer);
       world.set_alarm(world.now() + fault.by, what);
@@ -174,6 +181,9 @@ bool Faults::strike(World& world, std::uint32_t index, Observer& observer) {
       strike_link(world, fault);
       world.set_alarm(until, alarm_of(index, kEnd));
       break;
+    case FaultKind::churn:
+      churns_.emplace_back(world, fault.node, until, fault.by, alarm_of(index, kRepeat));
+      break;
   }
   return true;
 }
@@ -231,6 +241,7 @@ bool Faults::waits_for_next_leader(const World& world, std::uint32_t index) {
 void Faults::turn_over(World& world, NodeId node) {
   const Generation generation = world.leads(node);
   if (generation.is_none()) return;
+  for (Churn& churn : churns_) churn.leads(world, node, generation);
   std::erase_if(await_leader_, [&](const AwaitsLeader& waits) {
     PlannedFault& fault = faults_[waits.index];
     if (world.now() >= fault.at + fault.lasts) return true;  // too late

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/fault/churn.h"
 #include "sim/spec/scenario.h"
 #include "sim/world/world.h"
 
@@ -36,6 +37,7 @@ struct PlannedFault {
   Lsn lsn;  // of the record meant; none: any
   std::int64_t count = 1;
   ByteCount room;  // disk_full: so much fits still
+  std::optional<std::uint32_t> minority;  // churn, once it has begun: the nodes that are cut off
 };
 
 // One line about it, for the trace.
@@ -60,7 +62,7 @@ class Faults {
   const PlannedFault* alarm(World& world, std::uint32_t what, Observer& observer);
   const PlannedFault* fired(World& world, std::uint32_t what, Observer& observer);
   // Does one wait for the next leader? Then it must hear of each turn of a node that is up.
-  bool awaits_leader() const { return !await_leader_.empty(); }
+  bool awaits_leader() const { return !await_leader_.empty() || !churns_.empty(); }
   void turn_over(World& world, NodeId node);
   // The node has stopped itself.
   void halted(World& world, NodeId node, Observer& observer);
@@ -106,6 +108,7 @@ class Faults {
   std::vector<bool> armed_;       // by fault: it waits for its moment, or has done so
   std::vector<bool> has_struck_;  // by fault
   std::vector<AwaitsLeader> await_leader_;
+  std::vector<Churn> churns_;
   std::vector<std::uint32_t> damages_;  // faults that damage a record at their node's next start
   Duration restart_pause_;
   Time over_at_;

@@ -34,9 +34,18 @@ std::string filled_in(std::string_view blank, const PlannedFault& fault, Profile
   return "has room for only " + std::to_string(fault.room.value()) + " bytes";
 }
 
+std::string groups_text(std::uint32_t minority, Profile profile) {
+  std::string nodes;
+  for (std::uint32_t n = 1; n <= kMaxNodes; ++n)
+    if ((minority >> (n - 1) & 1) != 0)
+      nodes += (nodes.empty() ? "" : " and ") + node_name(NodeId(n), profile);
+  return nodes.empty() ? "no node is cut off now" : "cut off from the others now: " + nodes;
+}
+
 }  // namespace
 
 std::string describe(const PlannedFault& fault, Profile profile) {
+  if (fault.minority) return groups_text(*fault.minority, profile);
   std::string text(row_of(fault.kind).trace);
   for (std::size_t open = 0; (open = text.find('{')) != std::string::npos;) {
     const std::size_t size = text.find('}') - open + 1;

@@ -29,6 +29,7 @@ enum class FaultKind {
   wake_up,
   power_cut,
   black_hole,
+  churn,
 };
 
 struct FaultRow {
@@ -155,6 +156,12 @@ inline constexpr auto kFaultRows = std::to_array<FaultRow>({
      .optional = {"peer", "direction"},
      .trace = "messages {direction} are lost for {for}",
      .not_real = "the relay holds messages or cuts connections, but not as one fault"},
+    {.kind = FaultKind::churn,
+     .word = "churn",
+     .about = "the node is cut off, and then each new leader within `by_us` of its election",
+     .required = {"for_ms", "by_us"},
+     .trace = "for {for} each new leader is cut off within {by}",
+     .not_real = "real elections are not seen in time to strike within them"},
 });
 
 inline constexpr int kFaultKinds = static_cast<int>(kFaultRows.size());

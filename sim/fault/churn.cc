@@ -1,0 +1,90 @@
+#include "sim/fault/churn.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace quorate::sim {
+
+namespace {
+
+// A link's partition can't be called off, so it is imposed for this long and renewed.
+constexpr Duration kLease = milliseconds(15);
+// How long it waits for an election before it picks another victim.
+constexpr Duration kNoElection = milliseconds(600);
+
+bool separates(std::uint32_t minority, Party a, Party b) {
+  return (minority >> (a - 1) & 1) != (minority >> (b - 1) & 1);
+}
+
+}  // namespace
+
+Churn::Churn(World& world, NodeId first, Time until, Duration longest_reign, std::uint32_t alarm)
+    : until_(until), longest_reign_(longest_reign), alarm_(alarm), victim_(first) {
+  world.set_alarm(world.now(), alarm_);
+}
+
+std::uint32_t Churn::draw(const World& world, std::uint64_t bound) {
+  // Not keyed by its place in the plan, so that `shrink` can drop other faults.
+  const auto whom = static_cast<std::uint64_t>(longest_reign_.us());
+  return static_cast<std::uint32_t>(world.choice().below(bound, Purpose::churn, whom, drawn_++));
+}
+
+void Churn::leads(World& world, NodeId node, Generation generation) {
+  if (generation <= newest_ || world.now() >= until_) return;
+  newest_ = generation;
+  victim_ = node;
+  // Each order of magnitude alike: before its first message arrives, after one round trip, later.
+  const auto longest = static_cast<std::uint64_t>(longest_reign_.us()) >> draw(world, 6);
+  strike_at_ = world.now() + microseconds(draw(world, longest + 1));
+  world.set_alarm(strike_at_, alarm_);
+  if (draw(world, 2) == 0) return;
+  heal_at_ = world.now();  // the last leader meets the new one in its first moments
+  world.set_alarm(heal_at_, alarm_);
+}
+
+bool Churn::wake(World& world) {
+  const Time now = world.now();
+  const std::uint32_t before = minority_;
+  if (now >= until_ || now >= heal_at_) {
+    heal_at_ = Time::never();
+    regroup(world, 0);
+  }
+  if (now >= until_) return minority_ != before;
+  if (now >= strike_at_) {
+    strike_at_ = now + kNoElection;
+    regroup(world, draw_minority(world));
+  }
+  if (now >= renew_at_) {
+    renew_at_ = std::min(until_, now + kLease);
+    world.set_alarm(renew_at_, alarm_);
+  }
+  for (Party from = 1; from <= world.node_count(); ++from)
+    for (Party to = 1; to <= world.node_count(); ++to) {
+      Time& blocked_until = world.link(from, to).blocked_until;
+      // Beyond the renewal, which may come after an arrival of the same instant.
+      if (separates(minority_, from, to))
+        blocked_until = std::max(blocked_until, renew_at_ + microseconds(1));
+    }
+  return minority_ != before;
+}
+
+// The victim, and up to half of the nodes with it.
+std::uint32_t Churn::draw_minority(const World& world) {
+  const std::uint32_t nodes = world.node_count();
+  const NodeId victim = std::exchange(victim_, NodeId());
+  std::uint32_t minority = 1u << (victim.is_none() ? draw(world, nodes) : victim.value() - 1);
+  for (std::uint32_t more = nodes / 2; more > 1; --more)
+    if (draw(world, 3) != 0) minority |= 1u << draw(world, nodes);
+  return minority;
+}
+
+// Where two nodes can reach each other again, what was held up is mostly lost, and sometimes late.
+void Churn::regroup(World& world, std::uint32_t minority) {
+  for (Party a = 1; a <= world.node_count(); ++a)
+    for (Party b = a + 1; b <= world.node_count(); ++b)
+      if (separates(minority_, a, b) && !separates(minority, a, b) && draw(world, 3) != 0)
+        world.cut(NodeId(a), NodeId(b));
+  minority_ = minority;
+}
+
+}  // namespace quorate::sim

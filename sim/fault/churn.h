@@ -1,0 +1,48 @@
+// The fault `churn`: a partition that follows the leader.
+//
+// Faults that strike at drawn times depose a leader about three times per run, mostly long after it
+// has settled. Commit rules fail in the first moments of a term, and over several terms in a row
+// (figure 8 of the Raft paper). So this one waits for each election, cuts the winner off soon after
+// it, alone or with a minority, and lets the earlier victims back in. Where nobody is elected it
+// moves on by itself, which suits protocols without a leader.
+#pragma once
+
+#include <cstdint>
+
+#include "sim/world/world.h"
+
+namespace quorate::sim {
+
+class Churn {
+ public:
+  // Begins now, with `first` as its victim. A leader is cut off within `longest_reign`. The alarms
+  // that it sets have the number `alarm`.
+  Churn(World& world, NodeId first, Time until, Duration longest_reign, std::uint32_t alarm);
+
+  std::uint32_t alarm() const { return alarm_; }
+  // The nodes that are cut off from the rest; bit n is node n + 1.
+  std::uint32_t minority() const { return minority_; }
+
+  // That node leads after its turn.
+  void leads(World& world, NodeId node, Generation generation);
+  // One of its alarms has gone off. Returns whether minority() has changed.
+  bool wake(World& world);
+
+ private:
+  std::uint32_t draw(const World& world, std::uint64_t bound);
+  std::uint32_t draw_minority(const World& world);
+  void regroup(World& world, std::uint32_t minority);
+
+  Time until_;
+  Duration longest_reign_;
+  std::uint32_t alarm_;
+  NodeId victim_;  // none: any
+  Generation newest_;
+  Time strike_at_;
+  Time renew_at_;
+  Time heal_at_ = Time::never();
+  std::uint32_t minority_ = 0;
+  std::uint64_t drawn_ = 0;
+};
+
+}  // namespace quorate::sim
