@@ -565,3 +565,33 @@ TEST_CASE("fault: every kind, has its own words for the trace") {
   CHECK(describe(Fault(FaultKind::cut, kLeader)) ==
         "the connection between leader and all others breaks");
 }
+
+TEST_CASE("fault: a power cut takes the node and its peer down, or all, and brings them back") {
+  Drama two({Fault(FaultKind::power_cut, kLeader).with(kFirst).at(10).for_ms(40)});
+  CHECK((!two.until(29).is_up(kLeader) && !two.is_up(kFirst) && two.is_up(kSecond)));
+  Drama all({Fault(FaultKind::power_cut, kLeader).at(10).for_ms(40)});
+  for (const NodeId node : {kLeader, kFirst, kSecond}) CHECK_FALSE(all.until(29).is_up(node));
+  for (const NodeId node : {kLeader, kFirst, kSecond}) CHECK(all.until(50).is_up(node));
+}
+
+TEST_CASE("fault: what a black hole has held up is lost, unlike after a partition") {
+  for (const FaultKind kind : {FaultKind::partition, FaultKind::black_hole}) {
+    Drama drama({Fault(kind, kLeader).at(10).for_ms(20)});
+    const std::size_t held_up = drama.until(29).size(kFirst);
+    CHECK((drama.until(33).size(kFirst) > held_up) == (kind == FaultKind::partition));
+  }
+}
+
+TEST_CASE("fault: churn deposes leader after leader, and ends on time") {
+  WorldSettings settings = calm_settings(2);
+  settings.node.profile = Profile::replicated_log;
+  settings.election_timeout_ms = {100, 100};
+  Drama drama({Fault(FaultKind::churn, kWhoLeads).at(300).for_ms(3000).by_us(20'000)}, settings);
+  const auto generation = [&] { return drama.world().leads(drama.world().who_leads()); };
+  drama.until(4000);
+  const Generation last = generation();
+  CHECK(last > Generation(8));
+  CHECK(drama.told.ends_with("no node is cut off now\n"));
+  drama.until(4700);
+  CHECK(generation() == last);
+}

@@ -111,6 +111,8 @@ const Caught kCaught[] = {
     {"ack_and_vote_in_one_turn", "votes_before_durable", kOneVote},
     {"late_confirmation", "reads_unconfirmed", kLinear},
     {"read_behind_a_round", "reads_unconfirmed", kLinear},
+    {"all_machines_lose_power", "acks_before_sync", kAckIsTrue},
+    {"each_leader_is_cut_off", "follower_keeps_its_own", kAckIsTrue},
     {"led_again", "believes_older_generation", "always_committed_stays"},
 };
 
