@@ -16,6 +16,7 @@
 #include <iostream>
 #include <stdexcept>
 #include <system_error>
+#include <utility>
 
 // Is a sanitizer in this program? Its signal handlers have more to say than the signal.
 extern "C" [[gnu::weak]] void __sanitizer_set_death_callback(void (*)());
@@ -208,12 +209,16 @@ void Worker::look(std::int64_t since_ms) {
   const std::uint64_t begun = slot_->begun;
   if (begun != looked_at_) {
     looked_at_ = begun;
-    cpu_before_ms_ = usage.cpu_ms;
+    cpu_before_ms_ = cpu_at_progress_ms_ = usage.cpu_ms;
     asleep_ms_ = 0;
     return;
   }
   if (usage.is_asleep) asleep_ms_ += since_ms;
-  if (usage.cpu_ms - cpu_before_ms_ >= settings_.cpu_ms) end(Death::Cause::endless);
+  const std::int64_t virtual_us = std::atomic_ref(slot_->place.at_us).load();
+  if (std::exchange(virtual_us_, virtual_us) != virtual_us) cpu_at_progress_ms_ = usage.cpu_ms;
+  if (usage.cpu_ms - cpu_at_progress_ms_ >= settings_.cpu_ms ||
+      usage.cpu_ms - cpu_before_ms_ >= WorkerSettings::kSlowRun * settings_.cpu_ms)
+    end(Death::Cause::endless);
   if (asleep_ms_ >= settings_.asleep_ms) end(Death::Cause::asleep);
 }
 

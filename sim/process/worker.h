@@ -65,6 +65,8 @@ class Worker {
   // What look() has seen of the run under way.
   std::uint64_t looked_at_ = 0;
   std::int64_t cpu_before_ms_ = 0;
+  std::int64_t virtual_us_ = 0;
+  std::int64_t cpu_at_progress_ms_ = 0;  // when that last changed
   std::int64_t asleep_ms_ = 0;
   std::optional<Death::Cause> ended_for_;
 };

@@ -38,7 +38,9 @@ struct Played {
 struct WorkerSettings {
   unsigned jobs = 1;                   // processes at a time
   std::uint64_t runs_per_process = 0;  // 0: as many as there are
-  // Of one run. What counts is the process' own CPU time, so a busy machine makes no difference.
+  // A run is endless when its virtual time stands still for this much CPU time, or when it takes
+  // kSlowRun times as much in all. A busy machine makes no difference.
+  static constexpr std::int64_t kSlowRun = 10;
   std::int64_t cpu_ms = kInstrumented ? 60'000 : 3'000;  // a sanitizer takes its time
   // How long it may sleep in system calls, as seen by looking at it now and then.
   std::int64_t asleep_ms = 3'000;

@@ -203,3 +203,13 @@ TEST_CASE("workers: a player keeps its process from request to request") {
   CHECK(player.play(long_one)->answer.starts_with(long_one));
   CHECK(player.play("a")->answer != first);
 }
+
+TEST_CASE("workers: a slow run whose virtual time advances is not taken for an endless one") {
+  WorkerSettings settings;
+  settings.cpu_ms = 100;
+  const auto slow = [] {
+    while (std::clock() < CLOCKS_PER_SEC * 3 / 10) here->enter(1, std::clock(), "on_timer");
+    return std::string("done");
+  };
+  CHECK(play_one(slow, settings)->answer == "done");
+}
