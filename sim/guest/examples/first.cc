@@ -9,10 +9,11 @@ using namespace quorate;
 
 struct Primary : Replica {
   std::vector<std::string> log;
-  std::map<Node, std::size_t> has;           // so much of the log
+  std::map<Node, std::size_t> has;           // entries of the log, by node
   std::map<std::size_t, RequestId> waiting;  // by place in the log
   std::size_t done = 0;
   Registers registers;
+
   void start(Host& host, std::span<const Text> records) override {
     log.assign(records.begin(), records.end());
     on_timer(host);
@@ -24,7 +25,7 @@ struct Primary : Replica {
     host.append(log.emplace_back(command));
     on_timer(host);
   }
-  void on_timer(Host& host) override {  // sends what others lack
+  void on_timer(Host& host) override {  // sends what the others lack
     for (Node n = 2; host.self() == 1 && n <= host.members(); ++n)
       for (auto i = has[n]; i < log.size(); ++i) host.send(n, std::to_string(i) + " " + log[i]);
     host.wake_after(std::chrono::milliseconds(50));
@@ -36,9 +37,8 @@ struct Primary : Replica {
       return host.send(1, std::to_string(log.size()));
     }
     has[from] = place, has[1] = log.size();
-    for (; std::ranges::count_if(has, [&](auto& of) { return of.second > done; }) * 2 >
-           host.members();
-         ++done)
+    const auto is_held = [&](auto& of) { return of.second > done; };
+    for (; std::ranges::count_if(has, is_held) * 2 > host.members(); ++done)
       registers.apply(host, done + 1, log[done], waiting[done]);
   }
 };
