@@ -57,7 +57,7 @@ class EventQueue {
   void clear() { count_ = 0; }
 
  private:
-  void make_room();
+  [[gnu::noinline]] void make_room();
 
   std::vector<Event> places_;  // the first count_ of them are taken, the next one to happen last
   std::size_t count_ = 0;

@@ -67,13 +67,13 @@ class Network {
   const std::vector<Pipe>& pipes() const { return pipes_; }
 
   // Begins a dial, and returns its pipe.
-  [[gnu::cold]] std::uint32_t open(Timeline& time, Party from, Party to);
-  [[gnu::cold]] void close(Timeline& time, std::uint32_t index, std::uint32_t end);
+  [[gnu::cold, gnu::noinline]] std::uint32_t open(Timeline& time, Party from, Party to);
+  [[gnu::cold, gnu::noinline]] void close(Timeline& time, std::uint32_t index, std::uint32_t end);
   // Breaks all connections between two nodes. Both learn of it at once.
-  [[gnu::cold]] void cut(Timeline& time, NodeId a, NodeId b);
+  [[gnu::cold, gnu::noinline]] void cut(Timeline& time, NodeId a, NodeId b);
   // Closes a node's ends. If it goes `silent`, its peers learn of it only from node_is_back().
-  [[gnu::cold]] void node_is_gone(Timeline& time, NodeId id, bool silent);
-  [[gnu::cold]] void node_is_back(Timeline& time, NodeId id);
+  [[gnu::cold, gnu::noinline]] void node_is_gone(Timeline& time, NodeId id, bool silent);
+  [[gnu::cold, gnu::noinline]] void node_is_back(Timeline& time, NodeId id);
 
   // A write has two steps, so that a fault can damage or hold the bytes in between. take() requires
   // an open reader, and a writer that is not waiting for room; send() a write that is not empty.
@@ -81,7 +81,7 @@ class Network {
              bool may_be_short);
   void send(Timeline& time, const Write& write);
   // Puts a frame between those that `from` sends to `to`. False: there is no place for it.
-  [[gnu::cold]] bool inject(Timeline& time, NodeId from, NodeId to, ByteSpan frame);
+  [[gnu::cold, gnu::noinline]] bool inject(Timeline& time, NodeId from, NodeId to, ByteSpan frame);
   // Requires count <= the stream's readable().
   void read(Timeline& time, std::uint32_t index, std::uint32_t end, std::size_t count, Byte* to);
 
@@ -94,11 +94,12 @@ class Network {
 
  private:
   Write draw_write(std::uint32_t index, std::uint32_t end, std::size_t size);
-  [[gnu::cold]] std::size_t take_a_part(Timeline& time, std::uint32_t index, std::uint32_t reader,
-                                        std::size_t size, bool shortens);
+  [[gnu::cold, gnu::noinline]] std::size_t take_a_part(Timeline& time, std::uint32_t index,
+                                                       std::uint32_t reader, std::size_t size,
+                                                       bool shortens);
   [[gnu::noinline]] Time split(Timeline& time, std::uint32_t index, std::uint32_t reader, Time at,
                                std::size_t size);
-  [[gnu::cold]] void free_if_done(std::uint32_t index);
+  [[gnu::cold, gnu::noinline]] void free_if_done(std::uint32_t index);
 
   Delay delay_;
   Odds odds_;

@@ -59,7 +59,7 @@ class Arrivals {
   }
 
  private:
-  void make_room();
+  [[gnu::noinline]] void make_room();
 
   std::vector<Arrival> places_;  // those from first_ to end_ are under way
   std::uint32_t first_ = 0;

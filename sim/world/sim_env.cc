@@ -23,7 +23,8 @@ Result<Taken> SimEnv::read(SocketId socket, std::span<Byte> to) {
   return Taken{count, count == there && !stream.ended};
 }
 
-Result<std::size_t> SimEnv::write(SocketId socket, ByteSpan bytes) {
+// Flattened, as is World::step(): every message passes both.
+[[gnu::flatten]] Result<std::size_t> SimEnv::write(SocketId socket, ByteSpan bytes) {
   if (node_.doomed) return bytes.size();
   const std::uint32_t held = node_.sockets[slot_of(socket)] - 1;
   world_.bytes_digest_.add(bytes);

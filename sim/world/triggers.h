@@ -55,13 +55,15 @@ class Triggers {
   std::vector<std::uint32_t>& fired() { return fired_; }
 
   // The node has done that to the records `first` to `last`. Returns whether its turn is doomed.
-  [[gnu::cold]] bool moment(NodeId node, Moment did, Lsn first, Lsn last);
+  [[gnu::cold, gnu::noinline]] bool moment(NodeId node, Moment did, Lsn first, Lsn last);
   // A frame has been written, and its arrival is not scheduled yet: may hold up the link.
-  [[gnu::cold]] void hold(NodeId from, NodeId to, const TappedFrame& frame, Link& link);
+  [[gnu::cold, gnu::noinline]] void hold(NodeId from, NodeId to, const TappedFrame& frame,
+                                         Link& link);
   // May flip a bit of the `size` bytes at `offset` of the stream. They are `frame`, or of an
   // unknown format if that is null. Returns the damaged record, which is none if no record was hit.
-  [[gnu::cold]] std::optional<Lsn> corrupt(NodeId from, NodeId to, const TappedFrame* frame,
-                                           Stream& stream, std::uint64_t offset, std::size_t size);
+  [[gnu::cold, gnu::noinline]] std::optional<Lsn> corrupt(NodeId from, NodeId to,
+                                                          const TappedFrame* frame, Stream& stream,
+                                                          std::uint64_t offset, std::size_t size);
 
  private:
   Choice choice_;
