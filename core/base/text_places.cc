@@ -59,7 +59,7 @@ void TextPlaces::grow() {
 
 std::size_t TextPlaces::slot_of(std::uint32_t hash, std::uint32_t place) const {
   std::size_t at = hash & mask();
-  while (slots_[at].taken_by != place + 1) at = (at + 1) & mask();
+  while (slots_[at].taken_by != place + 1 || slots_[at].hash != hash) at = (at + 1) & mask();
   return at;
 }
 

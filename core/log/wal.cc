@@ -6,7 +6,6 @@
 
 #include "core/base/check.h"
 #include "core/base/crc32.h"
-#include "core/base/long_list.h"
 
 namespace quorate {
 
@@ -58,11 +57,11 @@ std::string_view key_of(const SnapshotId& id, Byte (&key)[kId]) {
 Wal Wal::recover(Bytes file, WalRecovery& found, ByteCount begin) {
   found = {};
   Wal wal;
-  wal.bytes_ = std::move(file);
+  wal.mirror_ = LogMirror(begin, std::move(file));
   wal.begin_ = begin;
   // A head is dropped only for a snapshot that is durable: where none can be read, that is damage.
   wal.damaged_ = !begin.is_none();
-  const ByteSpan bytes(wal.bytes_);
+  const ByteSpan bytes = wal.mirror_.from(begin);
   std::size_t at = 0;
   bool is_begin = begin.is_none();  // what was dropped ends anywhere
   while (at < bytes.size()) {
@@ -110,7 +109,7 @@ Wal Wal::recover(Bytes file, WalRecovery& found, ByteCount begin) {
       at = bytes.size();
     }
   }
-  wal.bytes_.resize(at);
+  wal.mirror_.truncate(begin + ByteCount(at));
   wal.plain_from_ = wal.end();
   return wal;
 }
@@ -170,7 +169,8 @@ Lsn Wal::last_of_generation(Generation generation, Lsn at_most) const {
 
 Lsn Wal::run_from(Lsn first, ByteCount at_most) const {
   Lsn last = first;
-  const ByteCount limit = index_.at(first).offset + at_most;
+  const ByteCount from = begin_of(first);
+  const ByteCount limit = from + std::min(at_most, ByteCount(mirror_.from(from).size()));
   while (last < last_lsn()) {
     const LogIndex::Entry& next = index_.at(last.next());
     if (next.offset != end_of(last) || next.offset + ByteCount(next.size) > limit) break;
@@ -192,16 +192,12 @@ Lsn Wal::append(Generation generation, ClientId client, std::uint64_t sequence, 
   return lsn;
 }
 
-void Wal::write(const RecordView& record) {
-  make_long_room(bytes_, record_format::kMaxRecord);
-  encode_record(record, bytes_);
-}
+void Wal::write(const RecordView& record) { encode_record(record, mirror_.tail()); }
 
 void Wal::append_shipped(const RecordView& record, ByteSpan encoded) {
   QUORATE_CHECK(record.lsn == last_lsn().next(), "a log has no holes");
   const ByteCount offset = end();
-  make_long_room(bytes_, encoded.size());
-  append_bytes(bytes_, encoded);
+  append_bytes(mirror_.tail(), encoded);
   live_in(record.generation, NodeId());
   index_.add({offset, record.generation, static_cast<std::uint32_t>(encoded.size())});
   got_back(record.lsn);
@@ -259,15 +255,16 @@ void Wal::append_note(Op op, Lsn lsn, std::uint64_t sequence, std::string_view v
 
 void Wal::forget_unwritten(ByteCount end) {
   QUORATE_CHECK(end <= this->end(), "the file can't be ahead of its mirror");
-  bytes_.resize((end - begin_).value());
+  mirror_.truncate(end);
   if (end >= plain_from_) {  // as with most: a full disk may refuse one write after the other
     Lsn keep = last_lsn();
     while (keep > base() && begin_of(keep) >= end) keep = keep.prev();
     QUORATE_CHECK(keep == base() || end_of(keep) <= end, "a file ends with a whole record");
+    forget_chunks(end);
     return index_.cut(keep);
   }
   WalRecovery found;
-  *this = recover(std::move(bytes_), found, begin_);
+  *this = recover(std::move(mirror_).join(begin_), found, begin_);
   QUORATE_CHECK(!found.torn(), "a file ends with a whole record");
 }
 
@@ -281,9 +278,9 @@ bool Wal::begin_with(const RecordView& record, ByteCount offset, ByteCount end) 
     return false;
   if (note->starts_at > note->follows_at || note->follows_at > offset || note->base > id->lsn)
     return false;
-  Bytes bytes;
-  read_partial(bytes);
-  if (crc32(bytes) != id->crc) return false;
+  std::uint32_t crc = 0;
+  for (const StoredSnapshot::Chunk& chunk : partial_.chunks) crc = crc32(bytes_of(chunk), crc);
+  if (crc != id->crc) return false;
   snapshot_ = std::exchange(partial_, {});
   snapshot_.note_end = end;
   note_ = *note;
@@ -336,24 +333,26 @@ void Wal::replay_chunk(const RecordView& record, ByteCount offset) {
 
 // ---- reading snapshots
 
-void Wal::read(const StoredSnapshot& snapshot, Bytes& to) const {
+void Wal::read_snapshot(Bytes& to) const {
   to.clear();
-  for (const StoredSnapshot::Chunk& chunk : snapshot.chunks)
-    append_bytes(to, as_bytes(read_record(bytes(chunk.offset, end())).value));
+  for (const StoredSnapshot::Chunk& chunk : snapshot_.chunks) append_bytes(to, bytes_of(chunk));
 }
 
-ByteSpan Wal::snapshot_bytes(std::uint64_t at) const {
-  QUORATE_CHECK(at < snapshot_.id.size, "a snapshot ends there");
-  auto chunk =
-      std::upper_bound(snapshot_.chunks.begin(), snapshot_.chunks.end(), at,
-                       [](std::uint64_t a, const StoredSnapshot::Chunk& b) { return a < b.at; });
-  --chunk;
-  return as_bytes(read_record(bytes(chunk->offset, end())).value).subspan(at - chunk->at);
+ByteSpan Wal::bytes_of(const StoredSnapshot::Chunk& chunk) const {
+  return as_bytes(read_record(mirror_.from(chunk.offset)).value);
+}
+
+ByteSpan Wal::bytes_of(const StoredSnapshot& snapshot, std::uint64_t at) const {
+  QUORATE_CHECK(at < snapshot.held, "a snapshot ends there");
+  const auto chunk =
+      std::ranges::upper_bound(snapshot.chunks, at, {}, &StoredSnapshot::Chunk::at) - 1;
+  return bytes_of(*chunk).subspan(at - chunk->at);
 }
 
 // ---- writing snapshots
 
 void Wal::append_chunk(const SnapshotId& id, std::uint64_t at, ByteSpan bytes) {
+  const bool replaces = at == 0 && !partial_.id.is_none();
   if (at == 0) partial_ = {id, {}, 0, {}};
   QUORATE_CHECK(partial_.id == id && at == partial_.held, "a snapshot has no holes");
   QUORATE_CHECK(!bytes.empty() && bytes.size() <= id.size - at, "a chunk lies in its snapshot");
@@ -363,7 +362,15 @@ void Wal::append_chunk(const SnapshotId& id, std::uint64_t at, ByteSpan bytes) {
          as_text(bytes)});
   partial_.chunks.push_back({offset, at});
   partial_.held += bytes.size();
-  plain_from_ = end();
+  if (replaces) plain_from_ = end();
+}
+
+void Wal::forget_chunks(ByteCount from) {
+  while (!partial_.chunks.empty() && partial_.chunks.back().offset >= from) {
+    partial_.held = partial_.chunks.back().at;
+    partial_.chunks.pop_back();
+  }
+  if (partial_.chunks.empty()) partial_ = {};
 }
 
 void Wal::append_snapshot_note(const Note& note) {
@@ -404,14 +411,11 @@ ByteCount Wal::needed_from() const {
 }
 
 void Wal::drop_head() {
-  const ByteCount needed = needed_from();
   if (note_.base > base()) {
     index_.drop_up_to(note_.base);
     base_generation_ = note_.base_generation;
   }
-  bytes_.erase(bytes_.begin(),
-               bytes_.begin() + static_cast<std::ptrdiff_t>((needed - begin_).value()));
-  begin_ = needed;
+  begin_ = needed_from();
 }
 
 }  // namespace quorate

@@ -20,8 +20,10 @@
 #include <vector>
 
 #include "core/base/bytes.h"
+#include "core/base/check.h"
 #include "core/base/ids.h"
 #include "core/log/log_index.h"
+#include "core/log/log_mirror.h"
 #include "core/log/record_codec.h"
 #include "core/log/snapshot_format.h"
 
@@ -72,19 +74,21 @@ class Wal {
   bool is_damaged() const { return damaged_; }
 
   ByteCount begin() const { return begin_; }
-  ByteCount end() const { return begin_ + ByteCount(bytes_.size()); }
+  ByteCount end() const { return mirror_.end(); }
   // Where the record begins and ends in the file. Requires base() < lsn <= last_lsn().
   ByteCount begin_of(Lsn lsn) const { return index_.at(lsn).offset; }
   ByteCount end_of(Lsn lsn) const { return index_.at(lsn).offset + ByteCount(index_.at(lsn).size); }
-  // Requires begin() <= from <= to <= end(), or from == to: no bytes.
+  // Requires begin() <= from <= to <= end() within one segment (seal()), or from == to: no bytes.
   ByteSpan bytes(ByteCount from, ByteCount to) const {
     if (from == to) return {};
-    return ByteSpan(bytes_).subspan((from - begin_).value(), (to - from).value());
+    const ByteSpan rest = mirror_.from(from);
+    QUORATE_CHECK((to - from).value() <= rest.size(), "a view of the log lies in one segment");
+    return rest.first((to - from).value());
   }
   // Views into the mirror: good until the log changes. Requires base() < lsn <= last_lsn().
   RecordView record(Lsn lsn) const { return read_record(record_bytes(lsn)); }
   ByteSpan record_bytes(Lsn lsn) const {
-    return ByteSpan(bytes_).subspan((index_.at(lsn).offset - begin_).value(), index_.at(lsn).size);
+    return mirror_.from(index_.at(lsn).offset).first(index_.at(lsn).size);
   }
   // Records from `first` on that lie side by side, up to `at_most` bytes but at least one record:
   // the last one's LSN. Requires base() < first <= last_lsn().
@@ -117,9 +121,10 @@ class Wal {
   std::uint64_t partial_held() const { return partial_.held; }
   // The bytes of the newest one from there on, as many as lie side by side. A view into the mirror.
   // Requires at < snapshot().size.
-  ByteSpan snapshot_bytes(std::uint64_t at) const;
-  void read_snapshot(Bytes& to) const { read(snapshot_, to); }
-  void read_partial(Bytes& to) const { read(partial_, to); }
+  ByteSpan snapshot_bytes(std::uint64_t at) const { return bytes_of(snapshot_, at); }
+  // The same of the partial one. Requires at < partial_held().
+  ByteSpan partial_bytes(std::uint64_t at) const { return bytes_of(partial_, at); }
+  void read_snapshot(Bytes& to) const;
 
   // Appends the next bytes of that snapshot; at 0 it begins, and another that was begun is given
   // up. Requires that they are not empty, and at == partial_held() if it is not 0.
@@ -133,6 +138,17 @@ class Wal {
   // Drops what is before needed_from(). Requires that the file is durable up to snapshot_end().
   void drop_head();
 
+  // ---- the mirror
+
+  // Ends the mirror's last segment at `written` if it has `segment_bytes` by then. Requires that
+  // the file has all up to there, and that a record ends there.
+  void seal(ByteCount written, ByteCount segment_bytes) {
+    if (written >= mirror_.tail_begin() + segment_bytes) [[unlikely]]
+      mirror_.seal(written, segment_bytes + ByteCount(segment_bytes.value() / 2));
+  }
+  // Frees the memory of dropped bytes. Requires before <= begin().
+  void release(ByteCount before) { mirror_.release(before); }
+
   // The file took the mirror only up to `end`: the log becomes what it was there.
   void forget_unwritten(ByteCount end);
 
@@ -144,7 +160,9 @@ class Wal {
   // Then begins with what follows it.
   bool begin_behind(const RecordView& record, ByteCount end);
   void replay_chunk(const RecordView& record, ByteCount offset);
-  void read(const StoredSnapshot& snapshot, Bytes& to) const;
+  ByteSpan bytes_of(const StoredSnapshot::Chunk& chunk) const;
+  ByteSpan bytes_of(const StoredSnapshot& snapshot, std::uint64_t at) const;
+  void forget_chunks(ByteCount from);
   void append_snapshot_note(const snapshot_format::Note& note);
   void write(const RecordView& record);
   void append_note(Op op, Lsn lsn, std::uint64_t sequence, std::string_view value,
@@ -155,8 +173,8 @@ class Wal {
   void live_in(Generation generation, NodeId vote);
   void got_back(Lsn lsn);
 
-  Bytes bytes_;
-  ByteCount begin_;  // of its first byte
+  LogMirror mirror_;
+  ByteCount begin_;  // all before is dropped
   LogIndex index_;   // of the data records
   Generation base_generation_;
   StoredSnapshot snapshot_;
@@ -166,7 +184,7 @@ class Wal {
   NodeId voted_for_;
   Lsn restore_until_;
   bool damaged_ = false;  // the index ends before the file does
-  // Behind that place there are data records alone, of which the index knows and nothing else.
+  // From here on there are only data records and chunks of partial_, which are easy to take back.
   ByteCount plain_from_;
 };
 

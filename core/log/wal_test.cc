@@ -580,3 +580,26 @@ TEST_CASE("wal: random damage, never loses a record without a word") {
     REQUIRE(wal.end() == ByteCount(file.size()));
   }
 }
+
+TEST_CASE("wal: a sealed record never moves, and a run ends with its segment") {
+  Wal wal;
+  const auto append = [&wal](int records) {
+    for (; records > 0; --records) {
+      const ByteCount written = wal.end();
+      wal.append(Generation(1), ClientId(), 0, Op::set, "k", "vv");  // 50 bytes
+      wal.seal(written, ByteCount(200));
+    }
+  };
+  append(5);
+  const Byte* const first = wal.record_bytes(Lsn(1)).data();
+  append(95);
+  CHECK(wal.record_bytes(Lsn(1)).data() == first);
+  CHECK(wal.run_from(Lsn(2), ByteCount(1000)) == Lsn(4));
+  CHECK(wal.run_from(Lsn(5), ByteCount(1000)) == Lsn(8));
+
+  const ByteCount end = wal.end();
+  wal.cut(Lsn(3), Lsn());
+  wal.forget_unwritten(end);  // reads all segments anew
+  REQUIRE(wal.last_lsn() == Lsn(100));
+  for (Lsn lsn(1); lsn <= wal.last_lsn(); lsn = lsn.next()) CHECK(wal.record(lsn).lsn == lsn);
+}

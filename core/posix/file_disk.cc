@@ -8,7 +8,6 @@
 #include <utility>
 
 #include "core/base/check.h"
-#include "core/base/long_list.h"
 #include "core/posix/log_file.h"
 
 namespace quorate {
@@ -85,10 +84,7 @@ void FileDisk::open_log() {
 Result<Bytes> FileDisk::read() {
   // From the disk: the kernel may have a copy still of what an earlier process wrote in vain.
   ::posix_fadvise(log_.get(), 0, 0, POSIX_FADV_DONTNEED);
-  const std::size_t size = (size_ - begin_).value();
-  Bytes bytes;
-  make_long_room(bytes, size);
-  bytes.resize(size);
+  Bytes bytes((size_ - begin_).value());
   std::size_t got = 0;
   while (got < bytes.size()) {
     const ssize_t count = ::pread(log_.get(), bytes.data() + got, bytes.size() - got,

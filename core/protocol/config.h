@@ -47,6 +47,9 @@ struct NodeConfig {
   ByteCount ship_bytes{64 << 10};
   ByteCount window_bytes{512 << 10};  // shipped to a follower and not yet acknowledged, at most
   std::size_t max_waits = 4096;       // writes that wait for their quorum; more are refused as busy
+  // Work that grows with the state (applying a backlog, writing or reading a snapshot) is done in
+  // steps of about this size, and the node serves in between. At least 1.
+  ByteCount step_bytes{1 << 20};
 
   // Of the profile replicated_log. When its log has grown by so many bytes, or by its last
   // snapshot's size if that is more, a node takes a snapshot and cuts the log before it, but for

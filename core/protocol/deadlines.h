@@ -21,6 +21,7 @@ enum class DeadlineName : std::size_t {
   election,    // a leader must have been heard by then
   leadership,  // a majority must have been heard by then
   forwarded,   // the leader must have answered by then
+  step,        // the next step of long work is due
   count
 };
 

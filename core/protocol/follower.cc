@@ -260,6 +260,12 @@ void Follower::synced(NodeState& node, Time now, Effects& out) {
   acknowledge(node, now, out);
 }
 
+void Follower::apply_backlog(NodeState& node, Effects& out) {
+  const Lsn limit = may_apply(node);
+  if (node.log.applied() < limit) apply(node, node.log.end_of_step(limit), out);
+  if (node.log.applied() < limit) node.has_long_work = true;
+}
+
 void Follower::apply(NodeState& node, Lsn limit, Effects& out) {
   while (node.log.applied() < limit) {
     const Applied applied = node.log.apply_next(node.rules->followers_keep_sessions());

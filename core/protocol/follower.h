@@ -38,6 +38,8 @@ class Follower {
   // `generation_lost`: the record of the generation just entered was among what the disk refused.
   void append_refused(NodeState& node, Time now, bool generation_lost, Effects& out);
   void deadline(NodeState& node, Time now, Effects& out);
+  // Applies one step of what it may apply.
+  void apply_backlog(NodeState& node, Effects& out);
 
   // A node says hello to each peer it gets a connection with, before anything else.
   static Hello hello(const NodeState& node);
@@ -70,13 +72,20 @@ class Follower {
   Lsn may_ack(const NodeState& node) const;
   void acknowledge(NodeState& node, Time now, Effects& out);
   void send_ack(NodeState& node, Time now, NodeId leader, Lsn lsn, AckStatus status, Effects& out);
-  // Applies what it may: nothing, in most turns.
+  static Lsn may_apply(const NodeState& node) {
+    if (!node.config.elects()) return node.log.durable();
+    return std::min(
+        node.rules->follower_applies(node.high_water_mark, node.log.durable(), node.log.last()),
+        node.log.last());
+  }
+  // Applies what it may: nothing, in most turns. More than a step is left to apply_backlog().
   void apply(NodeState& node, Effects& out) {
-    Lsn limit = node.log.durable();
-    if (node.config.elects())
-      limit = std::min(node.rules->follower_applies(node.high_water_mark, limit, node.log.last()),
-                       node.log.last());
-    if (node.log.applied() < limit) apply(node, limit, out);
+    const Lsn limit = may_apply(node);
+    if (node.log.applied() >= limit) return;
+    if (node.log.is_within_step(limit))
+      apply(node, limit, out);
+    else
+      node.has_long_work = true;
   }
   void apply(NodeState& node, Lsn limit, Effects& out);
 

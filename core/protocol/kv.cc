@@ -53,7 +53,7 @@ int Kv::apply(const RecordView& record) {
 }
 
 std::uint32_t Kv::place_of(std::string_view key, std::uint32_t hash) const {
-  return places_.find(hash, [&](std::uint32_t place) { return entries_[place].key == key; });
+  return index(hash).find(hash, [&](std::uint32_t place) { return entries_[place].key == key; });
 }
 
 const std::string* Kv::find(std::string_view key) const {
@@ -71,18 +71,22 @@ void Kv::set(std::string_view key, std::string_view value) {
     if (place == entries_.size()) entries_.emplace_back();
     entries_[place].key.assign(key);
     entries_[place].hash = hash;
-    places_.add(hash, place);
+    index(hash).add(hash, place);
+    if (size_ == kSplitAt && shards_.empty()) split_index();
+  } else if (place < unwalked_) {
+    place = preserve(place);
   }
   entries_[place].value.assign(value);
 }
 
 // The last one takes its place.
 void Kv::remove(std::uint32_t place) {
+  if (place < unwalked_) place = preserve(place);
   Entry& gone = entries_[place];
   Entry& last = entries_[--size_];
-  places_.remove(gone.hash, place);
+  index(gone.hash).remove(gone.hash, place);
   if (&gone != &last) {
-    places_.move(last.hash, static_cast<std::uint32_t>(size_), place);
+    index(last.hash).move(last.hash, static_cast<std::uint32_t>(size_), place);
     std::swap(gone, last);
   }
   forget(last.key);
@@ -95,6 +99,50 @@ void Kv::clear() {
     forget(entries_[size_ - 1].value);
   }
   places_.clear();
+  shards_.clear();
+  end_walk();
+}
+
+bool Kv::discard(std::size_t count) {
+  entries_.resize(entries_.size() - std::min(count, entries_.size()));
+  return !entries_.empty();
+}
+
+void Kv::split_index() {
+  shards_.resize(std::size_t{1} << kShardBits);
+  for (std::uint32_t place = 0; place < size_; ++place)
+    index(entries_[place].hash).add(entries_[place].hash, place);
+  places_ = {};
+}
+
+void Kv::begin_walk() {
+  end_walk();
+  unwalked_ = static_cast<std::uint32_t>(size_);
+}
+
+const Kv::Entry* Kv::walk() {
+  if (preserved_walked_ < preserved_.size()) return &preserved_[preserved_walked_++];
+  preserved_.clear();
+  preserved_walked_ = 0;
+  return unwalked_ == 0 ? nullptr : &entries_[--unwalked_];
+}
+
+void Kv::end_walk() {
+  unwalked_ = 0;
+  preserved_.clear();
+  preserved_walked_ = 0;
+}
+
+std::uint32_t Kv::preserve(std::uint32_t place) {
+  Entry& entry = entries_[place];
+  Entry& next = entries_[--unwalked_];
+  preserved_.push_back(entry);
+  if (place != unwalked_) {
+    index(entry.hash).move(entry.hash, place, unwalked_);
+    index(next.hash).move(next.hash, unwalked_, place);
+    std::swap(entry, next);
+  }
+  return unwalked_;
 }
 
 // Entries that are compared lie anywhere in memory, and waiting for that is what sorting a million

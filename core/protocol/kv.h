@@ -36,15 +36,43 @@ class Kv {
   bool operator==(const Kv& other) const;
   // Keeps its memory, but for that of long texts: new entries take it.
   void clear();
+  // Frees up to `count` entries of a state that is no longer used. Returns whether any are left.
+  bool discard(std::size_t count);
+
+  // Begins a walk over the entries as they are now. Writes may go on: an entry that the walk has
+  // not reached is copied before it changes.
+  void begin_walk();
+  // The next entry of the walk, in no particular order; nullptr at its end. Good until the next
+  // change.
+  const Entry* walk();
+  void end_walk();
 
  private:
+  // A hash table doubles in one go, so from kSplitAt keys on the index is many tables, each of
+  // which doubles at its own time.
+  static constexpr std::size_t kSplitAt = std::size_t{1} << 14;
+  static constexpr int kShardBits = 8;
+
   std::span<const Entry> entries() const { return {entries_.data(), size_}; }
   std::uint32_t place_of(std::string_view key, std::uint32_t hash) const;
   void remove(std::uint32_t place);
+  // Saves an unwalked entry for the walk and moves it among the walked. Returns its new place.
+  std::uint32_t preserve(std::uint32_t place);
+  void split_index();
+  const TextPlaces& index(std::uint32_t hash) const {
+    return shards_.empty() ? places_ : shards_[hash >> (32 - kShardBits)];
+  }
+  TextPlaces& index(std::uint32_t hash) {
+    return shards_.empty() ? places_ : shards_[hash >> (32 - kShardBits)];
+  }
 
   std::vector<Entry> entries_;  // the first size_ of them; the others are free
   std::size_t size_ = 0;
-  TextPlaces places_;
+  TextPlaces places_;  // until there are shards
+  std::vector<TextPlaces> shards_;
+  std::uint32_t unwalked_ = 0;  // the walk goes from the last place down
+  std::vector<Entry> preserved_;
+  std::size_t preserved_walked_ = 0;
 };
 
 }  // namespace quorate

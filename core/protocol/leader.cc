@@ -329,11 +329,11 @@ void Leader::offer(NodeState& node, Time now, Progress& follower, Effects& out) 
   follower.shipped = std::max(follower.shipped, node.log.wal().snapshot().lsn);
 }
 
-bool Leader::moves_snapshot() const {
-  if (adoption_ && adoption_->takes_snapshot()) return true;
-  return std::any_of(progress_.begin(), progress_.end(), [](const Progress& follower) {
-    return follower.state == Progress::State::installing;
-  });
+Transfer Leader::transfer() const {
+  if (adoption_ && adoption_->takes_snapshot()) return Transfer::incoming;
+  for (const Progress& follower : progress_)
+    if (follower.state == Progress::State::installing) return Transfer::outgoing;
+  return Transfer::none;
 }
 
 void Leader::ship_run(NodeState& node, Time now, Progress& follower, Effects& out) {
@@ -514,13 +514,27 @@ void Leader::advance(NodeState& node, Effects& out) {
              static_cast<std::uint64_t>(acks_for(node, mark)), static_cast<std::uint64_t>(acks));
   }
   const Lsn limit = node.rules->leader_applies(node.high_water_mark, node.log.last());
-  if (node.log.applied() < limit) apply(node, limit, out);
+  if (node.log.applied() < limit) {
+    // Once it serves, a read must see all that is committed. Until then a backlog can wait.
+    if (!serving_ && !node.log.is_within_step(limit)) {
+      node.has_long_work = true;
+      return;
+    }
+    apply(node, limit, out);
+  }
   if (serving_) return;
   // An elected leader's own first entry follows what its log held.
   const Lsn awaited = node.config.elects() ? generation_start_.next() : generation_start_;
   if (node.high_water_mark < awaited && node.rules->waits_for_quorum_at_start()) return;
   serving_ = true;
   out.note(FactKind::serving, NodeId(), generation_start_);
+}
+
+void Leader::apply_backlog(NodeState& node, Effects& out) {
+  if (serving_ || !announced_) return;
+  const Lsn limit = node.rules->leader_applies(node.high_water_mark, node.log.last());
+  if (node.log.applied() < limit) apply(node, node.log.end_of_step(limit), out);
+  advance(node, out);
 }
 
 void Leader::apply(NodeState& node, Lsn limit, Effects& out) {

@@ -43,6 +43,8 @@ class Leader {
   void deadline(NodeState& node, Time now, Effects& out);
   void request(NodeState& node, Time now, const ClientRequest& event, Effects& out);
   void turn_ended(NodeState& node, Time now, Effects& out);
+  // Before it serves: applies one step of what is committed.
+  void apply_backlog(NodeState& node, Effects& out);
 
   bool is_serving() const { return serving_; }
   // See Node::is_crowded.
@@ -50,7 +52,7 @@ class Leader {
     return pending_.size() + leadership_.waiting() >= node.config.max_waits / 2;
   }
   // Is our snapshot on its way to a follower, or, before we serve, another's to us?
-  bool moves_snapshot() const;
+  Transfer transfer() const;
 
  private:
   Progress& progress(NodeId peer) {

@@ -21,6 +21,7 @@ protocol_sources = files(
   'restore.cc',
   'rules.cc',
   'sessions.cc',
+  'snapshot_writer.cc',
   'snapshots.cc',
   'state_codec.cc',
   'state_machine.cc',
@@ -58,6 +59,7 @@ tests += {'core/protocol': [protocol_dep, [
   'rules',
   'sessions',
   'snapshot_intake',
+  'snapshot_writer',
   'snapshots',
   'state_codec',
 ]]}

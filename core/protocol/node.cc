@@ -17,7 +17,8 @@ Node::Node(const NodeConfig& config, const Rules& rules, Wal wal, const WalRecov
   state_.config = config;
   state_.rules = &rules;
   state_.log = ReplicatedLog(
-      std::move(wal), config.elects() ? StateMachine(rules, config.max_sessions) : StateMachine());
+      std::move(wal), config.elects() ? StateMachine(rules, config.max_sessions) : StateMachine(),
+      config.step_bytes);
   state_.links = Links(config);
   state_.high_water_mark = state_.log.applied();  // what a snapshot holds, is committed
   if (config.is_leader()) role_ = Leader(config);
@@ -118,15 +119,19 @@ void Node::on(Time now, const AppendRefused& event, Effects& out) {
   const Generation before = state_.log.generation();
   const Lsn applied = state_.log.applied();
   const SnapshotId snapshot = state_.log.wal().snapshot();
+  if (const SnapshotWriter* writer = state_.log.writer();
+      writer != nullptr && writer->written_to() > event.end)
+    put_off_snapshot(state_, now, writer->id(), out);
   state_.log.forget_unwritten(event.end);
   if (state_.log.wal().snapshot() != snapshot) put_off_snapshot(state_, now, snapshot, out);
   out.note(FactKind::disk_refused, NodeId(), state_.log.last().next());
   if (state_.log.applied() != applied)
-    out.note(FactKind::state_rebuilt, NodeId(), state_.log.applied());
+    state_.state_rebuilt(std::min(applied, state_.log.last()), out);
   voter_.forget();
   // Without room to go beyond the votes that damage may have hidden, it could give one twice.
   if (state_.log.generation() < beyond_damage_) out.halt = true;
-  if (state_.config.elects() && !is_serving()) {
+  const bool is_in_office = leads() && state_.log.wal().last_generation() == before;
+  if (state_.config.elects() && !is_in_office) {
     // A cut or a snapshot that the disk refused is undone: what was learned to be committed with it
     // is not what is there.
     state_.high_water_mark = state_.log.applied();
@@ -164,15 +169,32 @@ void Node::on(Time now, const ClientRequest& event, Effects& out) {
   pass_on(now, event, out);
 }
 
-bool Node::moves_snapshot() const {
-  if (const auto* leader = std::get_if<Leader>(&role_)) return leader->moves_snapshot();
+Transfer Node::transfer() const {
+  if (const auto* leader = std::get_if<Leader>(&role_)) return leader->transfer();
   const auto* follower = std::get_if<Follower>(&role_);
-  return follower != nullptr && follower->takes_snapshot();
+  return follower != nullptr && follower->takes_snapshot() ? Transfer::incoming : Transfer::none;
+}
+
+// A driver may end a turn several times at one instant, so steps are spaced by the clock.
+void Node::take_step(Time now, Effects& out) {
+  constexpr Duration kStepInterval = milliseconds(1);
+  if (now >= next_step_) {
+    next_step_ = now + kStepInterval;
+    state_.has_long_work = false;
+    if (auto* leader = std::get_if<Leader>(&role_))
+      leader->apply_backlog(state_, out);
+    else if (auto* follower = std::get_if<Follower>(&role_))
+      follower->apply_backlog(state_, out);
+    continue_tending(state_, now, out);
+  }
+  state_.deadlines.set(DeadlineName::step, state_.has_long_work ? next_step_ : Time::never());
 }
 
 void Node::turn_ended(Time now, Effects& out) {
   const bool takes_snapshots = !state_.config.snapshot_bytes.is_none();
-  if (takes_snapshots && state_.config.elects()) tend_log(state_, now, moves_snapshot(), out);
+  if (takes_snapshots && state_.config.elects() && needs_tending(state_))
+    tend_log(state_, now, transfer(), out);
+  if (state_.has_long_work) take_step(now, out);
   auto* leader = std::get_if<Leader>(&role_);
   if (leader == nullptr) return;
   if (!state_.config.elects()) return leader->turn_ended(state_, now, out);

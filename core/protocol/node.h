@@ -8,6 +8,7 @@
 // effects, appends first; call step(DeadlinePassed) when next_deadline() has come.
 #pragma once
 
+#include <limits>
 #include <variant>
 
 #include "core/protocol/candidate.h"
@@ -36,8 +37,8 @@ class Node {
     state_.woken_last = now;
   }
   void step(Time now, const TurnEnded&, Effects& out) {
-    // Only a leader, or who takes snapshots, has anything to do then.
-    if (leads() || !state_.config.snapshot_bytes.is_none()) turn_ended(now, out);
+    if (leads() || !state_.config.snapshot_bytes.is_none() || state_.has_long_work)
+      turn_ended(now, out);
     state_.woken_last = now;
   }
   void step(Time now, const Event& event, Effects& out);
@@ -75,6 +76,7 @@ class Node {
   void on(Time now, const DeadlinePassed& event, Effects& out);
   void on(Time now, const ClientRequest& event, Effects& out);
   void turn_ended(Time now, Effects& out);
+  [[gnu::cold]] void take_step(Time now, Effects& out);
 
   // ---- the profile replicated_log
   template <class Happened>
@@ -105,7 +107,7 @@ class Node {
   void greet(Time now, const PeerConnected& event, Effects& out);
   void hear(Time now, const PeerSaid& event, Effects& out);
   bool hears_leader(Time now) const;
-  bool moves_snapshot() const;
+  Transfer transfer() const;
   void beat(Time now, Effects& out);
   // A client's request that is another's to answer.
   void pass_on(Time now, const ClientRequest& event, Effects& out);
@@ -116,6 +118,7 @@ class Node {
   WalRecovery found_;
   Generation beyond_damage_;  // damage may have hidden a vote in any generation before it
   std::variant<Leader, Follower, Candidate> role_;
+  Time next_step_{std::numeric_limits<std::int64_t>::min()};  // of long work, at the earliest
   Voter voter_;
   Forwards forwards_;
 };

@@ -25,6 +25,9 @@ struct NodeState {
   Time snapshot_put_off;  // until then none is taken: the disk had no room for the last one
   Time woken_last;        // when the step before this one was
   std::uint64_t election_draws = 0;  // deadlines drawn so far
+  // Work is left that takes more than one turn. Node::take_step clears this, and whoever still has
+  // some after the step sets it again.
+  bool has_long_work = false;
 
   // Has its log begun, so that it stays with its origin? A fixed leader's has when that starts.
   bool has_origin() const { return config.is_leader() || log.has_begun(); }
@@ -34,7 +37,12 @@ struct NodeState {
     const Lsn before = log.last();
     const bool rebuilt = log.cut(keep, restore_until, rules->rebuilds_after_cut());
     out.note(FactKind::log_cut, NodeId(), keep, before.value());
-    if (rebuilt) out.note(FactKind::state_rebuilt, NodeId(), keep);
+    if (rebuilt) state_rebuilt(keep, out);
+  }
+  // The state was built anew, and should reach `up_to`.
+  void state_rebuilt(Lsn up_to, Effects& out) {
+    out.note(FactKind::state_rebuilt, NodeId(), log.applied());
+    if (log.has_garbage() || log.applied() < up_to) has_long_work = true;
   }
 
   // Since when does a request wait that has its turn now? Since it came, whoever was before it.

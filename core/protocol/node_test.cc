@@ -482,3 +482,25 @@ TEST_CASE(
     REQUIRE(Life(number, true).lived(100) == "");
   }
 }
+
+TEST_CASE("node: after a restart it applies its log in steps, and serves when all is applied") {
+  for (const Profile profile : {Profile::ack_quorum, Profile::replicated_log}) {
+    NodeConfig config = config_of(1, 0);
+    config.profile = profile;
+    config.quorum = QuorumRule::majority_of_all;
+    config.step_bytes = ByteCount(200);  // four records
+    Stage stage(config);
+    stage.start().sync().sync();
+    for (int n = 0; n < 40; ++n) stage.request("set k " + std::to_string(n)).sync();
+    stage.crash();
+    const ReplicatedLog& log = stage.start().sync().sync().node().log();
+    std::uint64_t ms = 0;
+    while (!stage.node().is_serving()) {
+      REQUIRE(++ms < 20);
+      CHECK(log.applied() <= Lsn(4 * ms));
+      stage.let_pass_until(static_cast<std::int64_t>(ms));
+    }
+    CHECK(ms >= 8);
+    CHECK(stage.state() == "k=39");
+  }
+}

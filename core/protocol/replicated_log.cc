@@ -8,12 +8,17 @@
 
 namespace quorate {
 
-ReplicatedLog::ReplicatedLog(Wal wal, StateMachine machine)
+ReplicatedLog::ReplicatedLog(Wal wal, StateMachine machine, ByteCount step_bytes)
     : wal_(std::move(wal)),
       machine_(std::move(machine)),
       synced_(wal_.end()),
-      durable_(wal_.last_lsn()) {
-  load_snapshot();
+      durable_(wal_.last_lsn()),
+      step_bytes_(step_bytes),
+      released_(wal_.begin()) {
+  wal_.seal(synced_, segment_bytes());
+  if (!wal_.snapshot().is_none()) load_snapshot();
+  // A transfer that a restart has interrupted: catch up now, while nobody waits for this node.
+  if (wal_.partial().lsn > last() && wal_.partial_held() > step_bytes_.value()) decode_partial();
 }
 
 void ReplicatedLog::enter(Generation generation, NodeId vote) {
@@ -38,22 +43,47 @@ bool ReplicatedLog::cut(Lsn keep, Lsn restore_until, bool rebuilds) {
 }
 
 void ReplicatedLog::load_snapshot() {
-  machine_.clear();
   applied_ = wal_.snapshot().lsn;
-  if (applied_.is_none()) return;
-  wal_.read_snapshot(scratch_);
-  QUORATE_CHECK(machine_.restore(scratch_), "a snapshot with a sound CRC is a state");
+  if (applied_.is_none()) {
+    replace_state(DecodedState());
+    return;
+  }
+  StateDecoder decoder;
+  for (std::uint64_t at = 0; at < wal_.snapshot().size;) {
+    const ByteSpan piece = wal_.snapshot_bytes(at);
+    decoder.add(piece);
+    at += piece.size();
+  }
+  QUORATE_CHECK(replace_state(std::move(decoder).finish()),
+                "a snapshot with a sound CRC is a state");
+}
+
+bool ReplicatedLog::replace_state(std::optional<DecodedState> state) {
+  abandon_snapshot();
+  if (!state || !machine_.restore(*state)) return false;
+  if (state->kv.size() * kEntryCostBytes > step_bytes_.value()) old_kv_ = std::move(state->kv);
+  return true;
 }
 
 void ReplicatedLog::rebuild(Lsn up_to) {
   load_snapshot();
   QUORATE_CHECK(applied_ <= up_to, "what a snapshot stands for can't be taken back");
-  while (applied_ < up_to) apply_next();
+  if (applied_ == up_to) return;
+  for (const Lsn end = end_of_step(up_to); applied_ < end;) apply_next();
+}
+
+Lsn ReplicatedLog::end_of_step(Lsn limit) const {
+  Lsn end = applied_.next();
+  while (end < limit && is_within_step(end.next())) end = end.next();
+  return end;
 }
 
 void ReplicatedLog::forget_unwritten(ByteCount end) {
   const Lsn base = wal_.base();
   wal_.forget_unwritten(end);
+  // If the log was read anew, it is one piece, and what is about to be sent must stay in one.
+  wal_.seal(end, segment_bytes());
+  if (writer_ && writer_->written_to() > end) writer_->refused();
   generation_end_ = std::min(generation_end_, end);
   durable_ = std::min(durable_, last());
   // A cut that the file didn't take is undone: what it took back is in the log again, and durable
@@ -66,8 +96,7 @@ void ReplicatedLog::forget_unwritten(ByteCount end) {
 
 void ReplicatedLog::take_snapshot(Lsn up_to, Lsn base, ByteCount chunk_bytes) {
   scratch_.clear();
-  // Room for all of it at once, since a node stands still meanwhile: what the state holds was
-  // written to the log, or came with its last snapshot.
+  // What the state holds was written to the log, or came with its last snapshot.
   scratch_.reserve((wal_.end() - wal_.begin()).value());
   machine_.encode(scratch_);
   const SnapshotId id{up_to, wal_.generation_at(up_to), scratch_.size(), crc32(scratch_)};
@@ -80,10 +109,56 @@ void ReplicatedLog::take_snapshot(Lsn up_to, Lsn base, ByteCount chunk_bytes) {
   wal_.finish_snapshot(base);
 }
 
+void ReplicatedLog::begin_snapshot(Lsn up_to) {
+  incoming_.reset();
+  writer_.emplace(machine_, up_to, wal_.generation_at(up_to));
+}
+
+void ReplicatedLog::finish_snapshot(Lsn base) {
+  wal_.finish_snapshot(base);
+  old_writer_ = std::exchange(writer_, {});
+}
+
+void ReplicatedLog::abandon_snapshot() {
+  if (!writer_) return;
+  machine_.kv().end_walk();
+  old_writer_ = std::exchange(writer_, {});
+}
+
+ByteCount ReplicatedLog::release_head() {
+  released_ = std::min(wal_.begin(), released_ + segment_bytes());
+  wal_.release(released_);
+  return released_;
+}
+
+void ReplicatedLog::free_garbage() {
+  if (old_writer_ && !old_writer_->discard(kStepsPerSegment)) old_writer_.reset();
+  if (old_kv_ && !old_kv_->discard(step_bytes_.value() / kEntryCostBytes + 1)) old_kv_.reset();
+}
+
+void ReplicatedLog::append_chunk(const SnapshotId& id, std::uint64_t at, ByteSpan bytes) {
+  abandon_snapshot();
+  wal_.append_chunk(id, at, bytes);
+  if (id.size > step_bytes_.value()) decode_partial();
+}
+
+void ReplicatedLog::decode_partial() {
+  if (!incoming_ || incoming_->id != wal_.partial()) incoming_ = Incoming{wal_.partial(), 0, 0, {}};
+  while (incoming_->size < wal_.partial_held()) {
+    const ByteSpan piece = wal_.partial_bytes(incoming_->size);
+    incoming_->decoder.add(piece);
+    incoming_->crc = crc32(piece, incoming_->crc);
+    incoming_->size += piece.size();
+  }
+}
+
 bool ReplicatedLog::install_partial(Lsn restore_until, bool at_once_durable) {
   const SnapshotId id = wal_.partial();
-  wal_.read_partial(scratch_);
-  if (crc32(scratch_) != id.crc || !machine_.restore(scratch_)) {
+  decode_partial();
+  const bool is_sound =
+      incoming_->crc == id.crc && replace_state(std::move(incoming_->decoder).finish());
+  incoming_.reset();
+  if (!is_sound) {
     wal_.give_up_partial();
     return false;
   }
@@ -97,6 +172,7 @@ bool ReplicatedLog::install_partial(Lsn restore_until, bool at_once_durable) {
 
 bool ReplicatedLog::synced(ByteCount up_to) {
   synced_ = std::max(synced_, up_to);
+  wal_.seal(up_to, segment_bytes());
   const Lsn before = durable_;
   if (durable_ < wal_.base()) {
     if (!is_durable(wal_.snapshot_end())) return false;

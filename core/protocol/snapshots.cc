@@ -20,14 +20,19 @@ ByteCount grown(const ReplicatedLog& log) {
   return end > since ? end - since : ByteCount();
 }
 
+// A node that may not vouch for its log has no word on what it adds up to.
+bool vouches(const NodeState& node) {
+  const Wal& wal = node.log.wal();
+  return node.log.durable() >= node.vouches_from && wal.restore_until().is_none() &&
+         !wal.is_damaged();
+}
+
 bool is_due(const NodeState& node, bool one_moves) {
   const Wal& wal = node.log.wal();
   const std::uint64_t size = grown(node.log).value();
   const std::uint64_t due = std::max(node.config.snapshot_bytes.value(), wal.snapshot().size);
   if (size < due || (one_moves && size / kPutOff < due)) return false;
-  // Who may not vouch for its log has no word on what it adds up to.
-  return node.log.durable() >= node.vouches_from && wal.restore_until().is_none() &&
-         !wal.is_damaged() && node.log.is_durable(wal.snapshot_end());
+  return vouches(node) && node.log.is_durable(wal.snapshot_end());
 }
 
 // Up to there the log may go with a snapshot that reaches to `up_to`.
@@ -47,23 +52,62 @@ void drop_head(NodeState& node, Effects& out) {
     if (send.to_byte > send.from_byte && send.from_byte < needed) return;
   const ByteCount before = wal.begin();
   node.log.drop_head();
-  out.drop_head = wal.begin();
+  out.drop_head = node.log.release_head();
+  if (node.log.has_head_to_release()) node.has_long_work = true;
   out.note(FactKind::log_dropped, NodeId(), wal.base(), (wal.begin() - before).value());
+}
+
+void snapshot_taken(NodeState& node, Lsn base, Effects& out) {
+  const SnapshotId& id = node.log.wal().snapshot();
+  out.note(FactKind::snapshot_taken, NodeId(), id.lsn, id.size, base.value());
+  if (!node.rules->keeps_log_until_durable()) drop_head(node, out);
+}
+
+// A step waits until the chunks before it are durable, so no write waits for a long sync.
+bool writer_may_continue(const NodeState& node, Time now) {
+  const SnapshotWriter* const writer = node.log.writer();
+  return writer != nullptr && now >= node.snapshot_put_off &&
+         node.log.is_durable(writer->written_to());
+}
+
+void continue_snapshot(NodeState& node, Effects& out) {
+  const Lsn up_to = node.log.writer()->id().lsn;
+  if (!vouches(node) || up_to > node.log.last()) return node.log.abandon_snapshot();
+  if (!node.log.continue_snapshot(node.config.ship_bytes)) return;
+  const Lsn base = low_water_mark(node, up_to);
+  node.log.finish_snapshot(base);
+  snapshot_taken(node, base, out);
 }
 
 }  // namespace
 
 // ---- one's own
 
-void tend_log(NodeState& node, Time now, bool one_moves, Effects& out) {
+void tend_log(NodeState& node, Time now, Transfer transfer, Effects& out) {
   const Wal& wal = node.log.wal();
   if (node.log.can_drop_head()) drop_head(node, out);
-  if (now < node.snapshot_put_off || !is_due(node, one_moves)) return;
+  if (node.log.writer() != nullptr) {
+    if (writer_may_continue(node, now)) node.has_long_work = true;
+    return;
+  }
+  if (now < node.snapshot_put_off || !is_due(node, transfer != Transfer::none)) return;
   const Lsn up_to = node.rules->snapshot_up_to(node.log.applied(), node.log.last());
-  const Lsn base = low_water_mark(node, up_to);
-  node.log.take_snapshot(up_to, base, node.config.ship_bytes);
-  out.note(FactKind::snapshot_taken, NodeId(), up_to, wal.snapshot().size, base.value());
-  if (!node.rules->keeps_log_until_durable()) drop_head(node, out);
+  if (wal.end() - wal.begin() <= node.config.step_bytes) {  // the state is no larger than its log
+    const Lsn base = low_water_mark(node, up_to);
+    node.log.take_snapshot(up_to, base, node.config.ship_bytes);
+    snapshot_taken(node, base, out);
+  } else if (transfer != Transfer::incoming) {  // a log holds one partial snapshot at a time
+    node.log.begin_snapshot(up_to);
+    node.has_long_work = true;
+  }
+}
+
+void continue_tending(NodeState& node, Time now, Effects& out) {
+  if (writer_may_continue(node, now)) continue_snapshot(node, out);
+  if (node.log.has_head_to_release()) out.drop_head = node.log.release_head();
+  node.log.free_garbage();
+  if (writer_may_continue(node, now) || node.log.has_head_to_release() || node.log.has_garbage())
+    node.has_long_work = true;
 }
 
 void put_off_snapshot(NodeState& node, Time now, const SnapshotId& refused, Effects& out) {
@@ -120,6 +164,7 @@ SnapshotIntake::Came SnapshotIntake::take(NodeState& node, Time now, const PeerS
   if (!chunk.has_record) {
     under_way_ = true;
     id_ = chunk.id;
+    node.log.abandon_snapshot();
     if (wal.partial() == id_ && wal.partial_held() == id_.size)
       return install(node, now, event.peer, out);  // all of it is here since before a crash
     ask(node, now, event.peer, out, wal.partial() == id_);
@@ -177,6 +222,7 @@ SnapshotIntake::Came SnapshotIntake::install(NodeState& node, Time now, NodeId g
     return Came::goes_on;
   }
   under_way_ = false;
+  if (node.log.has_garbage()) node.has_long_work = true;
   // Until it is durable, what our disk has is the log before.
   if (waits) node.vouches_from = std::max(node.vouches_from, id_.lsn);
   node.high_water_mark = std::max(node.high_water_mark, id_.lsn);

@@ -19,10 +19,21 @@
 
 namespace quorate {
 
+// Whether a snapshot is on its way from this node, or to it.
+enum class Transfer : std::uint8_t { none, outgoing, incoming };
+
 // To be looked at when a turn ends: drops what is needed no longer, takes a snapshot when it is
-// time for one. While one is on its way to somebody or to us (`one_moves`) the next is put off, so
-// that the way comes to an end; but not for ever. Requires that it takes any (snapshot_bytes).
-void tend_log(NodeState& node, Time now, bool one_moves, Effects& out);
+// time for one, or begins to if the state may be larger than a step. During a transfer the next one
+// is put off, so that the transfer ends; but not for ever. Requires that it takes any
+// (snapshot_bytes).
+void tend_log(NodeState& node, Time now, Transfer transfer, Effects& out);
+// False after most turns: tend_log() would find nothing to do.
+inline bool needs_tending(const NodeState& node) {
+  const Wal& wal = node.log.wal();
+  return wal.end() - wal.snapshot_end() >= node.config.snapshot_bytes || node.log.can_drop_head();
+}
+// One step of what is left: writing a snapshot, giving back memory and disk space.
+void continue_tending(NodeState& node, Time now, Effects& out);
 // The disk had no room for that one: the next one waits for a second, so that records which there
 // is room for are not refused together with it each time.
 void put_off_snapshot(NodeState& node, Time now, const SnapshotId& refused, Effects& out);

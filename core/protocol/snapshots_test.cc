@@ -395,3 +395,29 @@ TEST_CASE("snapshots: a node that was away while the others cut their logs, gets
     CHECK(council.node(away).node().log().last() == council.node(leader).node().log().last());
   }
 }
+
+TEST_CASE("snapshots: a state of many steps is written, sent and installed while writes go on") {
+  Council council(3, [](NodeConfig& config) {
+    config.snapshot_bytes = ByteCount(2000);
+    config.log_kept_bytes = ByteCount(100);
+    config.ship_bytes = ByteCount(70);
+    config.step_bytes = ByteCount(300);
+  });
+  const std::uint32_t leader = council.start().elect();
+  const std::uint32_t away = leader % 3 + 1;
+  const ReplicatedLog& log = council.node(leader).node().log();
+  int served_meanwhile = 0;
+  for (int n = 0; n < 200; ++n) {
+    if (n == 30) council.crash(away);
+    council.request(leader, "set k" + std::to_string(n % 90) + " " + std::to_string(n));
+    REQUIRE(council.answers(leader).ends_with(":ok"));
+    if (log.writer() != nullptr) ++served_meanwhile;
+    council.pass(5);
+  }
+  CHECK(served_meanwhile > 10);
+  council.start(away).pass(2000);
+  CHECK(council.node(away).story().find("installed the snapshot") != std::string::npos);
+  CHECK(council.node(away).state() == council.node(leader).state());
+  CHECK(council.node(leader).dropped() == log.wal().needed_from().value());
+  CHECK_FALSE(log.has_garbage());
+}

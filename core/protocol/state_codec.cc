@@ -1,5 +1,7 @@
 #include "core/protocol/state_codec.h"
 
+#include <utility>
+
 #include "core/log/record_format.h"
 
 namespace quorate {
@@ -13,40 +15,11 @@ void put(Bytes& to, Unsigned number) {
   append_bytes(to, bytes);
 }
 
-// Takes numbers and texts off the front; once something is missing, all is.
-class Reader {
- public:
-  explicit Reader(ByteSpan from) : rest_(from) {}
-
-  template <class Unsigned>
-  Unsigned number() {
-    const std::string_view bytes = text(sizeof(Unsigned));
-    return sound_ ? load_le<Unsigned>(as_bytes(bytes).data()) : Unsigned();
-  }
-  std::string_view text(std::size_t size) {
-    sound_ = sound_ && size <= rest_.size();
-    if (!sound_) return {};
-    const std::string_view taken = as_text(rest_.first(size));
-    rest_ = rest_.subspan(size);
-    return taken;
-  }
-  bool sound() const { return sound_; }
-  bool at_end() const { return rest_.empty(); }
-
- private:
-  ByteSpan rest_;
-  bool sound_ = true;
-};
-
-Sessions::Session read_session(Reader& from, bool& sound) {
-  Sessions::Session session;
-  session.sequence = from.number<std::uint64_t>();
-  const Byte kind = from.number<Byte>();
-  sound = sound && kind <= static_cast<Byte>(ReplyKind::damaged);
-  session.result.kind = static_cast<ReplyKind>(kind);
-  session.result.count = from.number<std::uint64_t>();
-  session.lsn = Lsn(from.number<std::uint64_t>());
-  return session;
+template <class Unsigned>
+Unsigned take_number(Buffer& from) {
+  const auto number = load_le<Unsigned>(from.bytes().data());
+  from.consume(sizeof(Unsigned));
+  return number;
 }
 
 // Entries in order lie anywhere in memory: those to come are fetched while one is written.
@@ -61,7 +34,7 @@ void fetch_ahead(const std::vector<const Kv::Entry*>& entries, std::size_t n) {
 
 }  // namespace
 
-void encode_state(const Kv& kv, const Sessions& sessions, Bytes& to) {
+void encode_sessions(const Sessions& sessions, Bytes& to) {
   put(to, sessions.dropped_up_to().value());
   put(to, std::uint64_t{sessions.size()});
   for (const auto& [client, session] : sessions.all()) {
@@ -71,42 +44,73 @@ void encode_state(const Kv& kv, const Sessions& sessions, Bytes& to) {
     put(to, session.result.count);
     put(to, session.lsn.value());
   }
+}
+
+void encode_entry(const Kv::Entry& entry, Bytes& to) {
+  Byte sizes[EncodedEntry::kFixed];
+  store_le(sizes, static_cast<std::uint16_t>(entry.key.size()));
+  store_le(sizes + 2, static_cast<std::uint32_t>(entry.value.size()));
+  append_bytes(to, sizes);
+  append_bytes(to, as_bytes(entry.key));
+  append_bytes(to, as_bytes(entry.value));
+}
+
+void encode_state(const Kv& kv, const Sessions& sessions, Bytes& to) {
+  encode_sessions(sessions, to);
   const std::vector<const Kv::Entry*> entries = kv.in_order();
   for (std::size_t n = 0; n < entries.size(); ++n) {
     fetch_ahead(entries, n);
-    const Kv::Entry* const entry = entries[n];
-    put(to, static_cast<std::uint16_t>(entry->key.size()));
-    put(to, static_cast<std::uint32_t>(entry->value.size()));
-    append_bytes(to, as_bytes(entry->key));
-    append_bytes(to, as_bytes(entry->value));
+    encode_entry(*entries[n], to);
   }
 }
 
+void StateDecoder::add(ByteSpan piece) {
+  if (!sound_) return;
+  pending_.append(piece);
+  if (sessions_left_ != 0U) take_sessions();
+  if (sessions_left_ == 0U) take_entries();
+}
+
+void StateDecoder::take_sessions() {
+  constexpr std::size_t kHeadBytes = 8 + 8;
+  constexpr std::size_t kSessionBytes = 8 + 8 + 1 + 8 + 8;
+  if (!sessions_left_) {
+    if (pending_.size() < kHeadBytes) return;
+    state_.dropped_up_to = ClientId(take_number<std::uint64_t>(pending_));
+    sessions_left_ = take_number<std::uint64_t>(pending_);
+  }
+  for (; *sessions_left_ > 0 && pending_.size() >= kSessionBytes; --*sessions_left_) {
+    const ClientId client(take_number<std::uint64_t>(pending_));
+    Sessions::Session session;
+    session.sequence = take_number<std::uint64_t>(pending_);
+    session.result.kind = static_cast<ReplyKind>(take_number<Byte>(pending_));
+    session.result.count = take_number<std::uint64_t>(pending_);
+    session.lsn = Lsn(take_number<std::uint64_t>(pending_));
+    sound_ = sound_ && session.result.kind <= ReplyKind::damaged &&
+             (state_.sessions.empty() || state_.sessions.rbegin()->first < client);
+    state_.sessions.emplace_hint(state_.sessions.end(), client, session);
+  }
+}
+
+void StateDecoder::take_entries() {
+  while (const std::optional<EncodedEntry> entry = read_entry(pending_.bytes())) {
+    sound_ = sound_ && entry->value.size() <= record_format::kMaxValue &&
+             (state_.kv.size() == 0 || last_key_ < entry->key);
+    state_.kv.set(entry->key, entry->value);
+    last_key_ = entry->key;
+    pending_.consume(entry->size());
+  }
+}
+
+std::optional<DecodedState> StateDecoder::finish() && {
+  if (!sound_ || sessions_left_ != 0U || !pending_.empty()) return {};
+  return std::move(state_);
+}
+
 std::optional<DecodedState> decode_state(ByteSpan from) {
-  Reader reader(from);
-  DecodedState state;
-  bool sound = true;
-  state.dropped_up_to = ClientId(reader.number<std::uint64_t>());
-  const std::uint64_t sessions = reader.number<std::uint64_t>();
-  for (std::uint64_t n = 0; n < sessions && reader.sound(); ++n) {
-    const ClientId client(reader.number<std::uint64_t>());
-    const Sessions::Session session = read_session(reader, sound);
-    sound = sound && (state.sessions.empty() || state.sessions.rbegin()->first < client);
-    state.sessions.emplace_hint(state.sessions.end(), client, session);
-  }
-  if (state.sessions.size() != sessions) return {};
-  for (std::string_view before; reader.sound() && !reader.at_end();) {
-    const std::size_t key_size = reader.number<std::uint16_t>();
-    const std::size_t value_size = reader.number<std::uint32_t>();
-    const std::string_view key = reader.text(key_size);
-    const std::string_view value = reader.text(value_size);
-    sound =
-        sound && value_size <= record_format::kMaxValue && (state.kv.size() == 0 || before < key);
-    if (reader.sound()) state.kv.set(key, value);
-    before = key;
-  }
-  if (!reader.sound() || !sound) return {};
-  return state;
+  StateDecoder decoder;
+  decoder.add(from);
+  return std::move(decoder).finish();
 }
 
 }  // namespace quorate

@@ -11,7 +11,10 @@
 
 #include <map>
 #include <optional>
+#include <string>
+#include <string_view>
 
+#include "core/base/buffer.h"
 #include "core/base/bytes.h"
 #include "core/protocol/kv.h"
 #include "core/protocol/sessions.h"
@@ -19,11 +22,51 @@
 namespace quorate {
 
 void encode_state(const Kv& kv, const Sessions& sessions, Bytes& to);
+// Its parts: all that comes before the entries, and one entry.
+void encode_sessions(const Sessions& sessions, Bytes& to);
+void encode_entry(const Kv::Entry& entry, Bytes& to);
+
+struct EncodedEntry {
+  static constexpr std::size_t kFixed = 2 + 4;
+
+  std::string_view key;
+  std::string_view value;
+  std::size_t size() const { return kFixed + key.size() + value.size(); }
+};
+
+// The entry at the front; nothing if the bytes end before it does.
+inline std::optional<EncodedEntry> read_entry(ByteSpan from) {
+  if (from.size() < EncodedEntry::kFixed) return {};
+  const std::size_t key = load_le<std::uint16_t>(from.data());
+  const std::size_t value = load_le<std::uint32_t>(from.data() + 2);
+  const ByteSpan rest = from.subspan(EncodedEntry::kFixed);
+  if (rest.size() < key + value) return {};
+  return EncodedEntry{as_text(rest.first(key)), as_text(rest.subspan(key, value))};
+}
 
 struct DecodedState {
   Kv kv;
   std::map<ClientId, Sessions::Session> sessions;
   ClientId dropped_up_to;
+};
+
+// Decodes a state that comes in pieces, which may be cut anywhere.
+class StateDecoder {
+ public:
+  void add(ByteSpan piece);
+  // The state, as decode_state() of all pieces would return it.
+  std::optional<DecodedState> finish() &&;
+
+ private:
+  // Each takes what is complete off the front.
+  void take_sessions();
+  void take_entries();
+
+  DecodedState state_;
+  Buffer pending_;
+  std::optional<std::uint64_t> sessions_left_;  // nothing: their number has not come yet
+  std::string last_key_;
+  bool sound_ = true;
 };
 
 // Nothing if these bytes are no state, or one in another order. Never reads past them.

@@ -2,8 +2,6 @@
 
 #include <utility>
 
-#include "core/protocol/state_codec.h"
-
 namespace quorate {
 
 Applied StateMachine::apply(const RecordView& record, bool asks_sessions) {
@@ -31,16 +29,22 @@ WriteResult StateMachine::take_effect(const RecordView& record) {
   return {counts ? ReplyKind::count : ReplyKind::ok, static_cast<std::uint64_t>(count)};
 }
 
-void StateMachine::encode(Bytes& to) const {
+const Sessions& StateMachine::saved_sessions() const {
   static const Sessions none;
-  encode_state(kv_, rules_ == nullptr || rules_->snapshots_sessions() ? sessions_ : none, to);
+  return rules_ == nullptr || rules_->snapshots_sessions() ? sessions_ : none;
 }
+
+void StateMachine::encode(Bytes& to) const { encode_state(kv_, saved_sessions(), to); }
 
 bool StateMachine::restore(ByteSpan state) {
   std::optional<DecodedState> decoded = decode_state(state);
-  if (!decoded || decoded->sessions.size() > sessions_.most()) return false;
-  kv_ = std::move(decoded->kv);
-  sessions_.restore(std::move(decoded->sessions), decoded->dropped_up_to);
+  return decoded && restore(*decoded);
+}
+
+bool StateMachine::restore(DecodedState& state) {
+  if (state.sessions.size() > sessions_.most()) return false;
+  std::swap(kv_, state.kv);
+  sessions_.restore(std::move(state.sessions), state.dropped_up_to);
   return true;
 }
 

@@ -6,6 +6,7 @@
 
 #include "core/protocol/kv.h"
 #include "core/protocol/sessions.h"
+#include "core/protocol/state_codec.h"
 
 namespace quorate {
 
@@ -27,12 +28,17 @@ class StateMachine {
   // All of it as bytes, and back (state_codec.h). What is no state is refused, and changes nothing.
   void encode(Bytes& to) const;
   bool restore(ByteSpan state);
+  // The same of a decoded state, which receives the former keys in exchange.
+  bool restore(DecodedState& state);
+  // The sessions as they go into a snapshot.
+  const Sessions& saved_sessions() const;
   void clear() {
     kv_.clear();
     sessions_.clear();
   }
 
   const Kv& kv() const { return kv_; }
+  Kv& kv() { return kv_; }
   const Sessions& sessions() const { return sessions_; }
 
  private:
