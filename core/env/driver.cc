@@ -169,6 +169,11 @@ void Driver::hang_up(Env& env) {
   effects_.hang_ups.clear();
 }
 
+void Driver::check_room(Env& env) {
+  for (const RoomQuery& query : std::exchange(effects_.room_queries, {}))
+    tell(RoomChecked{query, env.disk.has_room(query.bytes)});
+}
+
 // Clients that were not read from, and may go on.
 void Driver::resume(Env& env) {
   for (std::size_t i = 0; i < resumed_.size(); ++i) {
@@ -562,6 +567,7 @@ void Driver::perform(Env& env) {
   effects_.payloads.clear();
   if (!effects_.dials.empty()) dial_wanted(env);
   if (!effects_.hang_ups.empty()) hang_up(env);
+  if (!effects_.room_queries.empty()) check_room(env);
   if (!dirty_.empty()) flush(env);
 }
 

@@ -143,6 +143,7 @@ class Driver final : public Server {
   void reply_all();
   [[gnu::cold]] void dial_wanted(Env& env);
   [[gnu::cold]] void hang_up(Env& env);
+  [[gnu::cold]] void check_room(Env& env);
   void resume(Env& env);
   void append(Env& env);
   [[gnu::cold]] void append_refused(ErrorKind why);

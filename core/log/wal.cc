@@ -211,6 +211,7 @@ void Wal::got_back(Lsn lsn) {
 
 void Wal::enter(Generation generation, NodeId vote) {
   QUORATE_CHECK(generation > generation_, "the generation clock only goes forward");
+  before_enter_ = {end() + ByteCount(record_format::kFixed), generation_, voted_for_, plain_from_};
   live_in(generation, vote);
   append_note(Op::generation, last_lsn(), vote.value(), {});
 }
@@ -256,6 +257,11 @@ void Wal::append_note(Op op, Lsn lsn, std::uint64_t sequence, std::string_view v
 void Wal::forget_unwritten(ByteCount end) {
   QUORATE_CHECK(end <= this->end(), "the file can't be ahead of its mirror");
   mirror_.truncate(end);
+  if (end < plain_from_ && plain_from_ == before_enter_.note_end && !damaged_) {
+    generation_ = before_enter_.generation;
+    voted_for_ = before_enter_.voted_for;
+    plain_from_ = std::exchange(before_enter_, {}).plain_from;
+  }
   if (end >= plain_from_) {  // as with most: a full disk may refuse one write after the other
     Lsn keep = last_lsn();
     while (keep > base() && begin_of(keep) >= end) keep = keep.prev();

@@ -186,6 +186,14 @@ class Wal {
   bool damaged_ = false;  // the index ends before the file does
   // From here on there are only data records and chunks of partial_, which are easy to take back.
   ByteCount plain_from_;
+  // What the last enter() has changed. A node with a full disk tries to enter its peers' generation
+  // again and again, and must not read its whole log anew each time.
+  struct {
+    ByteCount note_end;
+    Generation generation;
+    NodeId voted_for;
+    ByteCount plain_from;
+  } before_enter_;
 };
 
 }  // namespace quorate

@@ -2,7 +2,9 @@
 
 #include <fcntl.h>
 #include <sys/file.h>
+#include <sys/resource.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 
 #include <cerrno>
 #include <utility>
@@ -112,6 +114,19 @@ Status FileDisk::append(ByteSpan bytes) {
     bytes = bytes.subspan(static_cast<std::size_t>(count));
   }
   return Done{};
+}
+
+// Reserving the blocks is the only way to ask that also heeds quotas. Later appends use them.
+bool FileDisk::has_room(ByteCount bytes) {
+  rlimit limit{};
+  if (::getrlimit(RLIMIT_FSIZE, &limit) == 0 && (size_ + bytes).value() > limit.rlim_cur)
+    return false;
+  if (::fallocate(log_.get(), FALLOC_FL_KEEP_SIZE, static_cast<off_t>(size_.value()),
+                  static_cast<off_t>(bytes.value())) == 0)
+    return true;
+  if (kind_of(errno) == ErrorKind::disk_full) return false;
+  struct statvfs space {};
+  return ::fstatvfs(log_.get(), &space) == 0 && space.f_bavail * space.f_frsize >= bytes.value();
 }
 
 Status FileDisk::cut(ByteCount size) {

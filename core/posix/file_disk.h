@@ -43,6 +43,7 @@ class FileDisk final : public Disk {
   ByteCount begin() const override { return begin_; }
   Result<Bytes> read() override;
   Status append(ByteSpan bytes) override;
+  bool has_room(ByteCount bytes) override;
   Status cut(ByteCount size) override;
   // Punches a hole, where the file system can do that; where it can't, the file only grows.
   void drop(ByteCount before) override;

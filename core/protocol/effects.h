@@ -66,6 +66,15 @@ struct SyncFailed {};
 struct AppendRefused {
   ByteCount end;
 };
+// Would the disk take that many bytes? An effect, which RoomChecked answers in the same turn.
+struct RoomQuery {
+  NodeId asker;  // a leader, or this node itself
+  ByteCount bytes;
+};
+struct RoomChecked {
+  RoomQuery query;
+  bool has_room = false;
+};
 struct DeadlinePassed {};
 struct ClientRequest {
   ClientId client;
@@ -81,7 +90,7 @@ struct ClientRequest {
 struct TurnEnded {};
 
 using Event = std::variant<PeerConnected, PeerGone, PeerSaid, Synced, SyncFailed, AppendRefused,
-                           DeadlinePassed, ClientRequest, TurnEnded>;
+                           RoomChecked, DeadlinePassed, ClientRequest, TurnEnded>;
 
 // ---- effects
 
@@ -112,6 +121,7 @@ struct Effects {
   Bytes payloads;
   std::vector<NodeId> dials;
   std::vector<NodeId> hang_ups;
+  std::vector<RoomQuery> room_queries;
   ByteCount drop_head;  // of the file nothing before that place is needed; none: nothing new
   Facts facts;
   bool halt = false;  // this node's word is worth nothing any more: stop it
@@ -123,6 +133,7 @@ struct Effects {
     payloads.clear();
     dials.clear();
     hang_ups.clear();
+    room_queries.clear();
     drop_head = ByteCount();
     facts.clear();
     halt = false;

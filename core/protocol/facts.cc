@@ -94,6 +94,7 @@ std::string_view to_text(StepDown why) {
     case StepDown::newer_generation: return "newer_generation";
     case StepDown::no_majority: return "no_majority";
     case StepDown::no_log: return "no_log";
+    case StepDown::handed_over: return "handed_over";
     case StepDown::disk_full: return "disk_full";
   }
   return "?";

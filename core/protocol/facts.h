@@ -98,6 +98,7 @@ enum class StepDown : std::uint8_t {
   no_majority,       // none was heard in time
   no_log,            // the best log could not be had in time
   disk_full,         // there is no room for the first entry of its generation
+  handed_over,       // its disk is full, and a majority has room
 };
 
 struct Fact {

@@ -87,6 +87,10 @@ struct LetterWords {
            (m.has_record ? " at " + std::to_string(m.at) : "") +
            (m.for_adoption ? " to adopt" : "");
   }
+  std::string operator()(const AskRoom& ask) const {
+    return "room for " + std::to_string(ask.bytes.value()) + " bytes?";
+  }
+  std::string operator()(const HasRoom&) const { return "has room"; }
   std::string operator()(const Want& m) const {
     return "wants " + snapshot(m.id) + " " + std::to_string(m.at) + ".." + std::to_string(m.to);
   }

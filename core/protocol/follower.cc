@@ -76,6 +76,9 @@ void Follower::message(NodeState& node, Time now, const PeerSaid& event, Effects
     take_chunk(node, now, event, *chunk, out);
   } else if (const auto* want = std::get_if<Want>(&event.message.body)) {
     give_snapshot(node, now, event.peer, *want, true, out);
+  } else if (const auto* ask = std::get_if<AskRoom>(&event.message.body)) {
+    const bool may_vote = !damaged_ && node.log.durable() >= node.vouches_from;
+    if (may_vote) out.room_queries.push_back({event.peer, ask->bytes});
   }
 }
 
@@ -309,6 +312,15 @@ void Follower::await_leader(NodeState& node, Time now) {
   node.deadlines.set(DeadlineName::election, now + patience_);
 }
 
+bool Follower::lets_others_stand(NodeState& node, Time now) {
+  constexpr int kMostPasses = 3;
+  if (passes_ == kMostPasses) return false;
+  ++passes_;
+  wants_to_stand_ = false;
+  await_leader(node, now);
+  return true;
+}
+
 void Follower::generation_entered() {
   has_heard_ = false;
   leader_ = NodeId();
@@ -332,6 +344,7 @@ void Follower::follow(NodeState& node, Time now, NodeId leader, Effects& out) {
   has_heard_ = true;
   if (leader == leader_) return;
   leader_ = leader;
+  passes_ = 0;
   verified_ = Lsn();
   acked_ = Lsn();
   ack_owed_ = false;

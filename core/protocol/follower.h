@@ -21,6 +21,9 @@ class Follower {
   // none is heard in time.
   void await_leader(NodeState& node, Time now);
   bool wants_to_stand() const { return wants_to_stand_; }
+  // It wants to stand, but has no room: lets the others go first. Returns false once they have had
+  // their chance, since its log may be the only one that can win.
+  bool lets_others_stand(NodeState& node, Time now);
   bool hears_leader(const NodeState& node, Time now) const {
     return has_heard_ && now < heard_ + node.config.election_timeout;
   }
@@ -95,6 +98,7 @@ class Follower {
   bool ack_owed_ = false;       // the leader has asked, and waits for what is being synced
   bool awaits_reship_ = false;  // something was missing; what comes behind it is let pass
   bool wants_to_stand_ = false;
+  std::uint8_t passes_ = 0;  // elections left to others since it last found a leader
   Time ship_came_;          // the last one, or since when we wait for one
   bool has_heard_ = false;  // a leader of the present generation ...
   Time heard_;              // ... at that time last; or else we wait for one since then

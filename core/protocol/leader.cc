@@ -199,7 +199,7 @@ void Leader::deadline(NodeState& node, Time now, Effects& out) {
   }
 }
 
-void Leader::append_refused(NodeState& node, Effects& out) {
+void Leader::append_refused(NodeState& node, Time now, ByteCount writes, Effects& out) {
   // Without its first entry it doesn't lead, and the log that it has taken over went with that.
   if (node.config.elects() && node.log.wal().last_generation() < node.log.generation())
     is_over_ = StepDown::disk_full;
@@ -221,6 +221,7 @@ void Leader::append_refused(NodeState& node, Effects& out) {
         std::min(follower.shipped, std::max(follower.shipped_before, follower.next.prev()));
   }
   pending_.refuse_after(node.log.last(), out);
+  if (node.config.elects() && serving_ && !writes.is_none()) handover_.ask(node, now, writes, out);
 }
 
 // ---- client requests
@@ -405,6 +406,8 @@ void Leader::message(NodeState& node, Time now, const PeerSaid& event, Effects& 
   } else if (const auto* confirmed = std::get_if<Confirmed>(&event.message.body)) {
     leadership_.heard(event.peer, now);
     leadership_.confirmed(event.peer, confirmed->round);
+  } else if (const auto* room = std::get_if<HasRoom>(&event.message.body)) {
+    if (handover_.answered(node, event.peer, *room)) is_over_ = StepDown::handed_over;
   }
   // However long the log is that it takes over: its time is over when nothing more of it comes.
   if (adoption_ && node.log.wal().end() > before)

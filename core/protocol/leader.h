@@ -5,8 +5,8 @@
 // then waiting until what the log held at the start is on a quorum again, then serving. In the
 // profile replicated_log the generation was taken by the candidate; the parts are: adopting (only
 // under that election rule, see adoption.h), then a first entry of its own generation, then waiting
-// until that is committed, and all before it, then serving, until it is over: a newer generation or
-// a lost majority ends it.
+// until that is committed, and all before it, then serving, until it is over: a newer generation,
+// a lost majority or a full disk ends it.
 #pragma once
 
 #include <cstdint>
@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "core/protocol/adoption.h"
+#include "core/protocol/handover.h"
 #include "core/protocol/leadership.h"
 #include "core/protocol/node_state.h"
 #include "core/protocol/pending_writes.h"
@@ -39,7 +40,8 @@ class Leader {
   void gone(NodeState& node, Time now, NodeId peer, Effects& out);
   void message(NodeState& node, Time now, const PeerSaid& event, Effects& out);
   void synced(NodeState& node, Time now, Effects& out);
-  void append_refused(NodeState& node, Effects& out);
+  // `writes`: the size of what was refused, if that was writes alone.
+  void append_refused(NodeState& node, Time now, ByteCount writes, Effects& out);
   void deadline(NodeState& node, Time now, Effects& out);
   void request(NodeState& node, Time now, const ClientRequest& event, Effects& out);
   void turn_ended(NodeState& node, Time now, Effects& out);
@@ -107,6 +109,7 @@ class Leader {
   std::optional<Restore> restore_;
   std::optional<Adoption> adoption_;
   Leadership leadership_;  // of the profile replicated_log
+  Handover handover_;      // likewise
   std::optional<StepDown> is_over_;
   Lsn generation_start_;    // the log's last when this generation began
   bool announced_ = false;  // the generation is durable: we may speak

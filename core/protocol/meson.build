@@ -44,6 +44,7 @@ tests += {'core/protocol': [protocol_dep, [
   'follower',
   'follower_elected',
   'forwards',
+  'handover',
   'kv',
   'leader',
   'leadership',

@@ -83,6 +83,7 @@ std::string step_down_text(StepDown why) {
     case StepDown::newer_generation: return "there is a newer generation";
     case StepDown::no_majority: return "no majority answered in time";
     case StepDown::no_log: return "the most up-to-date log of its majority did not arrive in time";
+    case StepDown::handed_over: return "its disk is full, and a majority has room";
     case StepDown::disk_full: return "its disk has no room for its first entry";
   }
   return "?";

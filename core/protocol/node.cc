@@ -119,11 +119,13 @@ void Node::on(Time now, const AppendRefused& event, Effects& out) {
   const Generation before = state_.log.generation();
   const Lsn applied = state_.log.applied();
   const SnapshotId snapshot = state_.log.wal().snapshot();
-  if (const SnapshotWriter* writer = state_.log.writer();
-      writer != nullptr && writer->written_to() > event.end)
-    put_off_snapshot(state_, now, writer->id(), out);
+  const SnapshotWriter* const writer = state_.log.writer();
+  SnapshotId lost =
+      writer != nullptr && writer->written_to() > event.end ? writer->id() : SnapshotId();
+  refused_ = state_.log.wal().end() - event.end;
   state_.log.forget_unwritten(event.end);
-  if (state_.log.wal().snapshot() != snapshot) put_off_snapshot(state_, now, snapshot, out);
+  if (state_.log.wal().snapshot() != snapshot) lost = snapshot;
+  if (!lost.is_none()) put_off_snapshot(state_, now, lost, out);
   out.note(FactKind::disk_refused, NodeId(), state_.log.last().next());
   if (state_.log.applied() != applied)
     state_.state_rebuilt(std::min(applied, state_.log.last()), out);
@@ -139,11 +141,21 @@ void Node::on(Time now, const AppendRefused& event, Effects& out) {
       state_.vouches_from = state_.log.wal().restore_until();
   }
   if (auto* leader = std::get_if<Leader>(&role_))
-    leader->append_refused(state_, out);
+    leader->append_refused(state_, now, lost.is_none() ? refused_ : ByteCount(), out);
   else if (std::holds_alternative<Candidate>(role_))
     become_follower(now, out);  // without room for its generation, or its vote, it can't stand
   else
     std::get<Follower>(role_).append_refused(state_, now, state_.log.generation() < before, out);
+}
+
+void Node::on(Time now, const RoomChecked& event, Effects& out) {
+  if (event.query.asker != state_.config.id) {
+    if (event.has_room) state_.send(event.query.asker, HasRoom{event.query.bytes}, now, out);
+    return;
+  }
+  auto* follower = std::get_if<Follower>(&role_);
+  if (follower == nullptr || !follower->wants_to_stand()) return;
+  if (event.has_room || !follower->lets_others_stand(state_, now)) refused_ = ByteCount();
 }
 
 void Node::on(Time now, const DeadlinePassed&, Effects& out) {
@@ -235,6 +247,7 @@ void Node::change_role(Time now, Effects& out) {
     become_follower(now, out);
   } else if (auto* follower = std::get_if<Follower>(&role_)) {
     if (!follower->wants_to_stand()) return;
+    if (!refused_.is_none()) return out.room_queries.push_back({state_.config.id, refused_});
     role_.emplace<Candidate>().stand(state_, now, out);
   }
   const auto* candidate = std::get_if<Candidate>(&role_);

@@ -73,6 +73,7 @@ class Node {
   void on(Time now, const Synced& event, Effects& out);
   void on(Time now, const SyncFailed& event, Effects& out);
   void on(Time now, const AppendRefused& event, Effects& out);
+  void on(Time now, const RoomChecked& event, Effects& out);
   void on(Time now, const DeadlinePassed& event, Effects& out);
   void on(Time now, const ClientRequest& event, Effects& out);
   void turn_ended(Time now, Effects& out);
@@ -117,6 +118,7 @@ class Node {
   NodeState state_;
   WalRecovery found_;
   Generation beyond_damage_;  // damage may have hidden a vote in any generation before it
+  ByteCount refused_;         // the last append that found no room: checked again before standing
   std::variant<Leader, Follower, Candidate> role_;
   Time next_step_{std::numeric_limits<std::int64_t>::min()};  // of long work, at the earliest
   Voter voter_;

@@ -244,7 +244,10 @@ class Stage {
     effects_.hang_ups.clear();
     effects_.dials.clear();
     halted_ = halted_ || effects_.halt;
-    return !halted_ && node_->log().wal().end() > ByteCount(file_.size());
+    const std::vector<RoomQuery> queries = std::exchange(effects_.room_queries, {});
+    for (const RoomQuery& query : queries)
+      node_->step(now_, RoomChecked{query, !disk_is_full}, effects_);
+    return !halted_ && (!queries.empty() || node_->log().wal().end() > ByteCount(file_.size()));
   }
   void append() {
     const ByteCount written(file_.size());

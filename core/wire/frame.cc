@@ -138,6 +138,8 @@ void fields(Head& head, Body& body) {
     head.field(body.at);
     head.field(body.for_adoption);
     head.field(body.has_record);
+  } else if constexpr (std::is_same_v<Plain, AskRoom> || std::is_same_v<Plain, HasRoom>) {
+    head.field(body.bytes);
   } else {
     static_assert(std::is_same_v<Plain, Want>);
     head.field(body.id);
@@ -150,7 +152,7 @@ constexpr std::size_t kSnapshotId = 8 + 8 + 8 + 4;
 constexpr std::size_t kBodySizes[] = {
     8 + 8 + 8 + 1,           8 + 8 + 8 + 8 + 8 + 4, 8 + 1, 8, 8 + 8, 8 + 8 + 8 + 1 + 4,
     8 + 8 + 8 + 1,           8 + 8 + 8 + 1 + 1,     8 + 8, 8, 8 + 1, 8 + 1 + 8,
-    kSnapshotId + 8 + 1 + 1, kSnapshotId + 8 + 8};
+    kSnapshotId + 8 + 1 + 1, kSnapshotId + 8 + 8,   8,     8};
 static_assert(std::size(kBodySizes) == std::variant_size_v<MessageBody>);
 
 constexpr std::size_t head_size(std::size_t kind_index) {

@@ -21,6 +21,8 @@
 //   forwarded  ticket:8 reply:1 number:8
 //   chunk      snapshot at:8 for_adoption:1 has_record:1
 //   want       snapshot at:8 to:8
+//   ask_room   bytes:8
+//   has_room   bytes:8
 //   snapshot := lsn:8 generation:8 size:8 crc32:4
 //
 // Records carry their own CRC and are not covered here, so the two damages stay apart: a damaged
@@ -53,7 +55,9 @@ enum class FrameKind : std::uint8_t {
   forward,
   forwarded,
   chunk,
-  want
+  want,
+  ask_room,
+  has_room
 };
 
 namespace frame_format {

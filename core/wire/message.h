@@ -144,8 +144,19 @@ struct Want {
   std::uint64_t to = 0;
 };
 
-using MessageBody = std::variant<Hello, Ship, Ack, Heartbeat, Fetch, Give, VoteRequest, Vote,
-                                 Confirm, Confirmed, Forward, Forwarded, Chunk, Want>;
+// A leader whose disk has refused a write, to its followers: would yours take that many bytes?
+struct AskRoom {
+  ByteCount bytes;
+};
+
+// The answer, if it would.
+struct HasRoom {
+  ByteCount bytes;
+};
+
+using MessageBody =
+    std::variant<Hello, Ship, Ack, Heartbeat, Fetch, Give, VoteRequest, Vote, Confirm, Confirmed,
+                 Forward, Forwarded, Chunk, Want, AskRoom, HasRoom>;
 
 struct Message {
   NodeId from;

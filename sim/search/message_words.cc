@@ -56,6 +56,10 @@ struct Speaker {
     if (!chunk.has_record) return "snapshot up to " + lsn_text(chunk.id.lsn) + "?";
     return "snapshot, byte " + std::to_string(chunk.at);
   }
+  std::string operator()(const AskRoom& ask) const {
+    return "room for " + std::to_string(ask.bytes.value()) + " bytes?";
+  }
+  std::string operator()(const HasRoom&) const { return "has room"; }
   std::string operator()(const Want& want) const {
     return "yes, from byte " + std::to_string(want.at);
   }

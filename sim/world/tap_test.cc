@@ -111,6 +111,8 @@ TEST_CASE("tap: every kind of frame, is read as the format has it and not before
   both_read_alike(Chunk{{Lsn(16), Generation(3), 17, 18}, 19, false, true},
                   records_after(Lsn(), Generation(7), "a"));
   both_read_alike(Chunk{{Lsn(16), Generation(3), 17, 18}, 0, true, false});
+  both_read_alike(AskRoom{ByteCount(21)});
+  both_read_alike(HasRoom{ByteCount(22)});
   both_read_alike(Want{{Lsn(16), Generation(3), 17, 18}, 19, 20});
 }
 

@@ -27,7 +27,9 @@ enum class TappedKind : std::uint8_t {
   forward = 11,
   forwarded = 12,
   chunk = 13,
-  want = 14
+  want = 14,
+  ask_room = 15,
+  has_room = 16
 };
 
 struct TappedFrame {
@@ -63,7 +65,9 @@ inline constexpr std::size_t kTappedHeads[] = {0,
                                                kTappedBody + 9,
                                                kTappedBody + 17,
                                                kTappedBody + 38,
-                                               kTappedBody + 44};
+                                               kTappedBody + 44,
+                                               kTappedBody + 8,
+                                               kTappedBody + 8};
 
 // The length of the frame that begins here; 0 if not enough is there to tell or to hold it whole,
 // or if these bytes are no frame (a node with a mistake may lose its place in its own stream).

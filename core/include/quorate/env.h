@@ -61,6 +61,8 @@ class Disk {
   virtual Result<Bytes> read() = 0;
   // All of it or nothing (disk_full, io_error).
   virtual Status append(ByteSpan bytes) = 0;
+  // Whether an append of that many bytes would find room now.
+  virtual bool has_room(ByteCount /*bytes*/) { return true; }
   // Drops what comes after `size`.
   virtual Status cut(ByteCount size) = 0;
   // What is before that place is needed no longer, and its room may be given back: all of it, a

@@ -1,0 +1,40 @@
+// When an elected leader whose disk is full makes way for another.
+//
+// Votes and a leader's first entry need room, too, and disks with the same log tend to fill up
+// together. A leader that just stepped down could leave a cluster that elects nobody and serves no
+// reads. So it asks first, and steps down only if followers with room are a majority without it.
+#pragma once
+
+#include <bit>
+#include <cstdint>
+#include <optional>
+
+#include "core/protocol/node_state.h"
+
+namespace quorate {
+
+class Handover {
+ public:
+  // The disk has refused writes of that size. Asks all followers, once per election timeout.
+  void ask(NodeState& node, Time now, ByteCount refused, Effects& out) {
+    constexpr ByteCount kForElection(4096);
+    if (asked_ && now < *asked_ + node.config.election_timeout) return;
+    asked_ = now;
+    bytes_ = refused + kForElection;
+    with_room_ = 0;
+    for (std::uint32_t n = 1; n <= node.config.members; ++n)
+      if (node.links.is_connected(NodeId(n))) node.send(NodeId(n), AskRoom{bytes_}, now, out);
+  }
+  // Returns whether it is time to step down.
+  bool answered(const NodeState& node, NodeId follower, const HasRoom& answer) {
+    if (asked_ && answer.bytes >= bytes_) with_room_ |= Links::bit(follower);
+    return std::popcount(with_room_) >= node.config.majority();
+  }
+
+ private:
+  std::optional<Time> asked_;
+  ByteCount bytes_;
+  std::uint32_t with_room_ = 0;  // a bit each, as in Links
+};
+
+}  // namespace quorate
