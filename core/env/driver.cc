@@ -42,7 +42,8 @@ void Driver::start(Env& env) {
   Result<Bytes> file = env.disk.read();
   if (!file) return halt(env);
   WalRecovery found;
-  Wal wal = Wal::recover(std::move(file).value(), found, env.disk.begin());
+  const ByteCount durable = rules_->expects_lost_pages() ? env.disk.known_durable() : Wal::kAll;
+  Wal wal = Wal::recover(std::move(file).value(), found, env.disk.begin(), durable);
   if (found.torn() && rules_->cuts_torn_tail() && !env.disk.cut(wal.end())) return halt(env);
   written_ = wal.end();
   found_.emplace(std::move(wal), found);

@@ -42,6 +42,36 @@ bool is_cut_short(ByteSpan tail) {
   return size_of_damaged(tail).value_or(0) > tail.size();
 }
 
+bool is_zeros(ByteSpan bytes) {
+  return std::ranges::all_of(bytes, [](Byte byte) { return byte == 0; });
+}
+
+// Is the record sound but for the first `lost` bytes of its CRC, 1 to 3?
+bool is_sound_after(ByteSpan tail, std::size_t lost) {
+  using namespace record_format;
+  const RecordScan scan = scan_record(tail, CrcCheck::no);
+  if (scan.status != RecordStatus::whole) return false;
+  const std::uint32_t crc = crc32(tail.subspan(kLength, scan.size - kLength));
+  return (crc ^ load_le<std::uint32_t>(tail.data() + kCrc)) >> (8 * lost) == 0;
+}
+
+// Does the unsound record at `offset`, with which `tail` begins, touch a sector that the disk never
+// got? That reads as zeros: all of it, or from where the file ended when it was written last.
+bool lacks_sector(ByteSpan tail, ByteCount offset) {
+  using namespace record_format;
+  constexpr std::size_t kSector = 512;
+  const std::size_t first = kSector - offset.value() % kSector;
+  if (tail.size() < std::max(first, kFixed)) return false;
+  // A CRC may begin with zeros by chance.
+  if (is_zeros(tail.first(first)) && (first >= kLength || is_sound_after(tail, first))) return true;
+  // Where the record's size is lost, the sector holds one of its three lengths.
+  const std::size_t size =
+      size_of_damaged(tail).value_or(kFixed + load_le<std::uint16_t>(tail.data() + kKeyLength));
+  for (std::size_t at = first; at < size && at + kSector <= tail.size(); at += kSector)
+    if (is_zeros(tail.subspan(at, kSector))) return true;
+  return false;
+}
+
 Lsn lsn_in(std::string_view value) {
   if (value.size() != sizeof(std::uint64_t)) return Lsn();
   return Lsn(load_le<std::uint64_t>(as_bytes(value).data()));
@@ -54,7 +84,7 @@ std::string_view key_of(const SnapshotId& id, Byte (&key)[kId]) {
 
 }  // namespace
 
-Wal Wal::recover(Bytes file, WalRecovery& found, ByteCount begin) {
+Wal Wal::recover(Bytes file, WalRecovery& found, ByteCount begin, ByteCount known_durable) {
   found = {};
   Wal wal;
   wal.mirror_ = LogMirror(begin, std::move(file));
@@ -64,6 +94,7 @@ Wal Wal::recover(Bytes file, WalRecovery& found, ByteCount begin) {
   const ByteSpan bytes = wal.mirror_.from(begin);
   std::size_t at = 0;
   bool is_begin = begin.is_none();  // what was dropped ends anywhere
+  bool is_unwritten = false;
   while (at < bytes.size()) {
     const RecordScan scan = scan_record(bytes.subspan(at));
     const ByteCount offset = begin + ByteCount(at);
@@ -89,7 +120,8 @@ Wal Wal::recover(Bytes file, WalRecovery& found, ByteCount begin) {
       at += scan.size;
       continue;
     }
-    const std::size_t next = next_sound(bytes, at, is_begin);
+    is_unwritten = offset >= known_durable && lacks_sector(bytes.subspan(at), offset);
+    const std::size_t next = is_unwritten ? bytes.size() : next_sound(bytes, at, is_begin);
     if (next == bytes.size()) {
       found.torn_bytes = ByteCount(bytes.size() - at);
       break;
@@ -104,7 +136,7 @@ Wal Wal::recover(Bytes file, WalRecovery& found, ByteCount begin) {
     if (!found.corrupt()) found.damaged_at = begin + ByteCount(at);
     // What may be the lost snapshot's note is no torn tail. But one that is must go like any other:
     // by its length it would swallow the notes that are written next.
-    if (!is_cut_short(bytes.subspan(at))) {
+    if (!is_unwritten && !is_cut_short(bytes.subspan(at))) {
       found.damaged_bytes = found.damaged_bytes + std::exchange(found.torn_bytes, ByteCount());
       at = bytes.size();
     }

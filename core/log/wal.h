@@ -31,7 +31,7 @@ namespace quorate {
 
 // What recovery found. Three answers: whole, torn, corrupt. (Torn and corrupt may come together.)
 struct WalRecovery {
-  ByteCount torn_bytes;  // behind the last sound record, cut from the mirror: the file must follow
+  ByteCount torn_bytes;  // what a crash left unfinished, cut from the mirror: the file must follow
   ByteCount damaged_bytes;  // before a sound record: lost. Never cut, never passed over in silence
   ByteCount damaged_at;     // the first of them
   bool torn() const { return !torn_bytes.is_none(); }
@@ -40,6 +40,8 @@ struct WalRecovery {
 
 class Wal {
  public:
+  static constexpr ByteCount kAll{UINT64_MAX};
+
   Wal() = default;
 
   // Reads a whole file, of which all before `begin` was dropped; what was dropped and is there
@@ -48,7 +50,10 @@ class Wal {
   // does a snapshot that can't be read although a head was dropped for it; restore_until() says up
   // to where this node may have vouched for the log. Source: Protocol-Aware Recovery (FAST '18): a
   // crash and a corruption are different things.
-  static Wal recover(Bytes file, WalRecovery& found, ByteCount begin = {});
+  // Beyond `known_durable` (Disk) the tail is torn from the first record that lacks a sector,
+  // whatever follows: a sync that covered anything later would have written that sector.
+  static Wal recover(Bytes file, WalRecovery& found, ByteCount begin = {},
+                     ByteCount known_durable = kAll);
 
   // The low-water mark: of the records up to there only the snapshot is left. 0: all are here.
   Lsn base() const { return index_.base(); }

@@ -603,3 +603,43 @@ TEST_CASE("wal: a sealed record never moves, and a run ends with its segment") {
   REQUIRE(wal.last_lsn() == Lsn(100));
   for (Lsn lsn(1); lsn <= wal.last_lsn(); lsn = lsn.next()) CHECK(wal.record(lsn).lsn == lsn);
 }
+
+TEST_CASE("wal: unsynced sectors that are lost in any order are a torn tail, at any alignment") {
+  for (std::size_t padding = 0; padding < 512; ++padding) {
+    Wal wal;
+    wal.append(Generation(1), ClientId(), 0, Op::set, "", std::string(padding, 'p'));
+    const ByteCount durable = wal.end();
+    wal.append(Generation(1), ClientId(), 0, Op::set, std::string(600, 'k'), std::string(600, 'v'));
+    for (int n = 0; n < 30; ++n) wal.append(Generation(1), ClientId(), 0, Op::del, "key", "");
+    const ByteSpan whole = wal.bytes(ByteCount(), wal.end());
+    for (unsigned lost = 1; lost < 16; ++lost) {  // a bit for each sector
+      Bytes file(whole.begin(), whole.end());
+      for (std::size_t at = durable.value(); at < file.size(); ++at)
+        if ((lost >> (at / 512) & 1) != 0) file[at] = 0;
+      const ByteCount intact(
+          static_cast<std::uint64_t>(std::ranges::mismatch(file, whole).in1 - file.begin()));
+      if (intact == wal.end()) continue;
+      WalRecovery found;
+      const Wal left = Wal::recover(file, found, {}, durable);
+      REQUIRE((found.torn() && !found.corrupt() && left.restore_until().is_none()));
+      REQUIRE((left.end() <= intact && intact < wal.end_of(left.last_lsn().next())));
+      Wal::recover(file, found, {}, wal.end());
+      REQUIRE(found.corrupt());
+    }
+  }
+}
+
+TEST_CASE("wal: a flipped bit is damage even where nothing is known to be durable") {
+  Wal wal;
+  for (int n = 0; n < 20; ++n)
+    wal.append(Generation(1), ClientId(), 0, Op::set, "k", std::string(25, 'v'));
+  const ByteSpan whole = wal.bytes(ByteCount(), wal.end());
+  for (std::size_t bit = 0; bit < 8 * wal.end_of(Lsn(19)).value(); ++bit) {
+    Bytes file(whole.begin(), whole.end());
+    file[bit / 8] ^= static_cast<Byte>(1U << bit % 8);
+    if (file[511] == 0) continue;  // a record begins there: just what a lost sector leaves
+    file.resize(4096);  // lost pages, which a damaged length reaches into
+    WalRecovery found;
+    REQUIRE(Wal::recover(file, found, {}, ByteCount()).restore_until() == Lsn(20));
+  }
+}

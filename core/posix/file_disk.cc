@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <utility>
 
@@ -39,7 +40,7 @@ ErrorKind kind_of(int error) {
 
 // ---- opening
 
-FileDisk::FileDisk(const FileDiskSettings& settings) : settings_(settings) {
+FileDisk::FileDisk(const FileDiskSettings& settings) : settings_(settings), mark_(settings.folder) {
   if (!settings_.sync) settings_.sync = fdatasync_of;
   if (!settings_.punch) settings_.punch = punch_hole;
   folder_ = Fd(::open(settings_.folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
@@ -76,9 +77,28 @@ void FileDisk::open_log() {
   if (!S_ISREG(status.st_mode)) throw PosixError("the log " + name + " is no regular file");
   size_ = ByteCount(static_cast<std::uint64_t>(status.st_size));
   begin_ = begin_of_data(log_.get());
+  open_mark();
   // At every start, not only when the file is new: whoever made it may have died before this.
   if (settings_.synced && ::fsync(folder_.get()) != 0)
     throw_errno("the data folder " + settings_.folder + " can't be synced");
+}
+
+void FileDisk::open_mark() {
+  known_durable_ = std::min(mark_.read().value_or(size_), size_);
+  // The mark lies beyond all that was dropped. If it doesn't, either the very first pages never
+  // arrived, or this is not the log that it was kept for: a copy of another member's, say.
+  if (known_durable_ <= begin_ && known_durable_ < size_) {
+    WalRecovery found;
+    if (known_durable_.is_none() &&
+        read_log_file(settings_.folder + "/log").recover(found).snapshot().is_none())
+      begin_ = ByteCount();
+    else
+      known_durable_ = size_;
+  }
+  if (settings_.synced)
+    mark_.open(known_durable_);
+  else
+    mark_.remove();
 }
 
 // ---- the file
@@ -137,6 +157,8 @@ Status FileDisk::cut(ByteCount size) {
 
 void FileDisk::drop(ByteCount before) {
   if (before <= begin_ || !can_drop_) return;
+  update_mark();
+  mark_.sync_beyond(before);  // or recovery could take the hole for pages that never arrived
   const int error = settings_.punch(log_.get(), before);
   if (error == 0) begin_ = before;
   // Another error may pass: a full disk can have no room for what a hole takes.
@@ -151,6 +173,7 @@ bool FileDisk::cut_back(ByteCount size) {
     return false;
   }
   size_ = size;
+  sync_covers_ = std::min(sync_covers_, size);
   return true;
 }
 
@@ -164,6 +187,7 @@ ErrorKind FileDisk::failed(const char* what, int error) {
 void FileDisk::start_sync() {
   QUORATE_CHECK(!syncing_, "one sync at a time");
   syncing_ = true;
+  sync_covers_ = size_;
   if (sync_failed_)
     at_once_ = false;
   else if (!worker_)
@@ -172,6 +196,10 @@ void FileDisk::start_sync() {
     due_ = true;
   else
     worker_->start();
+}
+
+void FileDisk::update_mark() {
+  if (const auto offset = std::exchange(unmarked_, {})) mark_.set(*offset);
 }
 
 std::optional<bool> FileDisk::take_done() {
@@ -183,7 +211,10 @@ std::optional<bool> FileDisk::take_done() {
   const std::optional<int> error = ended_ ? std::exchange(ended_, {}) : worker_->take();
   if (!error) return {};
   syncing_ = false;
-  if (*error == 0) return true;
+  if (*error == 0) {
+    unmarked_ = sync_covers_;
+    return true;
+  }
   failed("syncing", *error);
   sync_failed_ = true;
   return false;

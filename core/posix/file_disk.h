@@ -7,6 +7,7 @@
 //   where it says so, it is left to the loop (leave_syncs()), on its own thread.
 // - What is dropped becomes a hole in the file, so that an offset stays what it is; after a start
 //   the file is read from its first byte on that isn't one.
+// - A second file remembers how far the log was synced (durable_mark.h).
 // - A failed sync stays failed: the kernel may have dropped what it could not write and call it
 //   clean, so a second try would succeed and mean nothing (PostgreSQL's fsyncgate). Each later one
 //   is told as failed, without a call; and read() looks past the kernel's copy, at what the disk
@@ -23,6 +24,7 @@
 
 #include "core/base/fd.h"
 #include "core/env/env.h"
+#include "core/posix/durable_mark.h"
 #include "core/posix/sync_worker.h"
 
 namespace quorate {
@@ -39,8 +41,10 @@ class FileDisk final : public Disk {
   // Locks the folder, opens or makes the file, and syncs the folder. Throws PosixError, which names
   // the folder.
   explicit FileDisk(const FileDiskSettings& settings);
+  ~FileDisk() override { update_mark(); }
 
   ByteCount begin() const override { return begin_; }
+  ByteCount known_durable() const override { return known_durable_; }
   Result<Bytes> read() override;
   Status append(ByteSpan bytes) override;
   bool has_room(ByteCount bytes) override;
@@ -65,12 +69,16 @@ class FileDisk final : public Disk {
   // Whether the sync succeeded, once; nothing while it is under way.
   std::optional<bool> take_done();
 
+  // Writes down how far the last sync reached. Call it when the answers that waited have left.
+  void update_mark();
+
   // Why the last call that failed did so; empty: none has.
   const std::string& last_error() const { return last_error_; }
 
  private:
   void lock_folder();
   void open_log();
+  void open_mark();
   ErrorKind failed(const char* what, int error);
   bool cut_back(ByteCount size);
 
@@ -78,6 +86,10 @@ class FileDisk final : public Disk {
   Fd folder_;
   Fd lock_;
   Fd log_;
+  DurableMark mark_;
+  ByteCount known_durable_;  // at the start
+  ByteCount sync_covers_;
+  std::optional<ByteCount> unmarked_;  // synced up to there, and not in the mark yet
   ByteCount begin_;
   ByteCount size_;
   bool syncing_ = false;

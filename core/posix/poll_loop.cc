@@ -45,6 +45,7 @@ void PollLoop::say(const std::string& text) const {
 
 const Happenings& PollLoop::wait(Time until) {
   happenings_.clear();
+  disk_.update_mark();
   if (disk_.is_done_at_once() || disk_.is_sync_left()) until = Time();
   const int ready = set_.wait(std::min(until, accept_again_));
   clock_.look();

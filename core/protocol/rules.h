@@ -177,6 +177,10 @@ class Rules {
   // Is what the log holds beyond the known high-water mark kept at a start? Yes: it may be
   // committed, and whoever leads next will say (KIP-101, first case).
   virtual bool keeps_beyond_mark_at_start() const { return true; }
+  // Is a page of zeros in what may never have been synced a torn tail, even with sound records
+  // after it? Yes: disks write pages in any order, and after a power cut of all machines nobody
+  // could give it back.
+  virtual bool expects_lost_pages() const { return true; }
   // Is a torn tail cut from the file before anything is appended behind it? Yes (amelie #17).
   virtual bool cuts_torn_tail() const { return true; }
 

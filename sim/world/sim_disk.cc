@@ -16,6 +16,7 @@ void SimDisk::clear() {
 void SimDisk::cut(ByteCount to) {
   file.resize(std::min<std::size_t>(to.value(), file.size()));
   durable = std::min(durable, size());
+  known_durable = std::min(known_durable, size());
   sync_target = std::min(sync_target, size());
   dropped = std::min(dropped, size());
 }

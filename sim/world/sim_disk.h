@@ -21,6 +21,7 @@ struct SimDisk {
 
   Bytes file;
   ByteCount durable;
+  ByteCount known_durable;  // lags as far as Disk allows: only a drop moves it
   ByteCount sync_target;
   bool syncing = false;
 
@@ -40,7 +41,10 @@ struct SimDisk {
   void clear();
   void append(ByteSpan bytes) { append_bytes(file, bytes); }
   void cut(ByteCount to);
-  void drop(ByteCount before) { dropped = std::max(dropped, std::min(before, size())); }
+  void drop(ByteCount before) {
+    dropped = std::max(dropped, std::min(before, size()));
+    known_durable = durable;
+  }
   ByteCount begin() const { return ByteCount(dropped.value() / kBlock * kBlock); }
   // What the file takes up: what is dropped is given back in whole blocks.
   ByteCount taken() const { return std::max(size(), begin()) - begin(); }

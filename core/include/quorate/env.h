@@ -59,6 +59,9 @@ class Disk {
   virtual ByteCount begin() const = 0;
   // The whole file from begin() on, as it is now; that says nothing of what is durable.
   virtual Result<Bytes> read() = 0;
+  // At a start: earlier processes had made the file durable at least up to there, which includes
+  // all that they dropped. It may lag. Beyond it a power cut may have left pages of zeros.
+  virtual ByteCount known_durable() const { return ByteCount(UINT64_MAX); }
   // All of it or nothing (disk_full, io_error).
   virtual Status append(ByteSpan bytes) = 0;
   // Whether an append of that many bytes would find room now.
