@@ -1,0 +1,52 @@
+// Data folders that released versions wrote must open, and answer what they answered then.
+//
+// released/COMMIT/PROFILE has the folders of three stopped members, by their numbers, and
+// expected.txt: a key and its value on each line; "[]" is the empty value, none a deleted key.
+#include <doctest/doctest.h>
+
+#include <filesystem>
+#include <fstream>
+
+#include "core/posix/cluster_fixture.h"
+
+using namespace quorate;
+
+namespace {
+
+// Asks until there is a leader that serves.
+std::string served(RawClient& client, std::initializer_list<std::string_view> words) {
+  for (const Time end = from_now(kPatience);; ::poll(nullptr, 0, 10)) {
+    std::string head = client.ask(words);
+    if (head == "$-1") return "";
+    if (head.starts_with('$')) return client.line() + (head == "$0" ? "[]" : "");
+    if (!head.starts_with('-') || moment() >= end) return head;
+  }
+}
+
+}  // namespace
+
+TEST_CASE("released: the data folders of commit 9fb4745 open, and take further writes") {
+  for (const Profile profile : {Profile::ack_quorum, Profile::replicated_log}) {
+    const auto released = std::filesystem::path(QUORATE_SOURCE_ROOT) /
+                          "core/posix/released/9fb4745" / to_text(profile);
+    CAPTURE(released);
+    Cluster cluster;
+    cluster.config().node.profile = profile;
+    for (const std::uint32_t n : {1U, 2U, 3U}) {
+      std::filesystem::copy(released / std::to_string(n), cluster.config(n).folder);
+      std::filesystem::permissions(cluster.log(n), std::filesystem::perms::owner_write,
+                                   std::filesystem::perm_options::add);
+      cluster.start(n);
+    }
+    RawClient client(cluster.port(1));
+    CHECK(served(client, {"SET", "later", "v"}) == "+OK");
+    if (profile == Profile::replicated_log)  // its session knows this request
+      CHECK(served(client, {"ONCE", "7", "101", "CAS", "once-key", "once-value", "again"}) == ":1");
+    std::ifstream expected(released / "expected.txt");
+    int keys = 0;
+    for (std::string key, value; std::getline(expected, key, ' ') && std::getline(expected, value);
+         ++keys)
+      CHECK_MESSAGE(served(client, {"GET", key}) == value, key);
+    CHECK(keys >= 10);
+  }
+}
