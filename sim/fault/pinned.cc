@@ -70,6 +70,7 @@ Scenario pinned(const Scenario& scenario, std::uint64_t seed) {
   (elects ? cluster.nodes : cluster.followers) = only(node.members - (elects ? 0 : 1));
   cluster.peer_silence_ms = only(node.peer_silence.us() / 1000);
   cluster.ship_bytes = only(node.ship_bytes);
+  cluster.step_bytes = only(node.step_bytes);
   cluster.snapshot_bytes = only(node.snapshot_bytes);
   cluster.log_kept_bytes = only(node.log_kept_bytes);
   cluster.max_sessions = only(static_cast<std::int64_t>(node.max_sessions));

@@ -78,6 +78,10 @@ Fields<ClusterSpec> cluster_keys() {
             {"the most bytes of records in a frame, unless one record is larger; eight times as "
              "much may be in flight to a node",
              kOwnNodes}),
+      field("step_bytes", &ClusterSpec::step_bytes, range(1, kMostLogBytes),
+            {"how much of a snapshot, or of a backlog of records, a node handles per millisecond; "
+             "a low value makes a small state behave like a large one",
+             kOwnNodes}),
       field("gathers_percent", &ClusterSpec::gathers_percent, percent(),
             {"percentage of seeds whose nodes handle everything that arrives at one time in one "
              "turn, as real ones do; in the others each event has its own turn",

@@ -172,6 +172,7 @@ void plainer_world(const Scenario& from, const Attempt& attempt) {
   };
   usual(&ClusterSpec::snapshot_bytes);
   usual(&ClusterSpec::log_kept_bytes);
+  usual(&ClusterSpec::step_bytes);
   usual(&ClusterSpec::max_sessions);
   usual(&ClusterSpec::eager_percent);
   usual(&ClusterSpec::gathers_percent);

@@ -54,6 +54,7 @@ struct ClusterSpec {
   Range snapshot_bytes{0, 0};
   Range log_kept_bytes{0, 0};
   Range max_sessions{1024, 1024};
+  Range step_bytes{1 << 20, 1 << 20};
   friend bool operator==(const ClusterSpec&, const ClusterSpec&) = default;
 };
 
