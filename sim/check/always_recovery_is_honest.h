@@ -17,6 +17,13 @@ struct AlwaysRecoveryIsHonest : Check {
               fact.lsn, log(fact.node).last());
   }
 
+  void on(const event::Damaged& damage) { ever_damaged_ |= bit(damage.node); }
+
+  void on(const event::Decided<FactKind::damage_found>& fact) const {
+    if (!contains(ever_damaged_, fact.node))
+      violate("{} reports a damaged log, but its disk has lost nothing that was synced", fact.node);
+  }
+
   void on(const event::Truncates& cut) const {
     if (cut.size < log(cut.node).whole_end())
       violate("{} truncated its file to {} bytes, but intact records reach to byte {}", cut.node,
@@ -28,6 +35,9 @@ struct AlwaysRecoveryIsHonest : Check {
         answered.outcome != Outcome::error)
       violate("the leader answered a request before it had recovered its damaged log");
   }
+
+ private:
+  NodeSet ever_damaged_ = 0;
 };
 
 }  // namespace quorate::sim

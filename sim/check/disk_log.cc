@@ -183,13 +183,14 @@ void DiskLog::drop_last() {
 }
 
 void DiskLog::crashed(ByteSpan file, ByteCount durable) {
-  // What was not durable may be gone or torn: only whole and sound entries are left.
+  // What was not durable may be gone or torn, in any order: the log ends at the first such entry.
   const auto is_left = [this, file](const Entry& entry) {
     if (entry.end() <= durable_bytes_) return true;
     if (entry.end().value() > file.size()) return false;
     return sound(file, entry);
   };
-  while (!entries_.empty() && !is_left(entries_.back())) drop_last();
+  for (auto gone = entries_.end() - std::ranges::find_if_not(entries_, is_left); gone > 0; --gone)
+    drop_last();
   size_ = ByteCount(file.size());
   durable_bytes_ = durable;
   rebuild();

@@ -163,6 +163,9 @@ struct ServesAtOnce final : Rules {
 struct TakesDamageForTheEnd final : Rules {
   bool restores_after_damage() const override { return false; }
 };
+struct TakesLostPageForDamage final : Rules {
+  bool expects_lost_pages() const override { return false; }
+};
 struct KeepsTornTail final : Rules {
   bool cuts_torn_tail() const override { return false; }
 };
@@ -253,6 +256,9 @@ const Mistake kMistakes[] = {
      "FAST '18, NATS #7556, pebble #453", wrong<TakesDamageForTheEnd>()},
     {"keeps_torn_tail", "cuts_torn_tail", "appends records after a torn tail", "amelie #17",
      wrong<KeepsTornTail>()},
+    {"takes_lost_page_for_damage", "expects_lost_pages",
+     "waits to be given back unsynced pages that a power cut kept from the disk",
+     "quorate at commit 9fb4745", wrong<TakesLostPageForDamage>()},
     {"sync_covers_later", "durable_after_sync",
      "takes records for durable that were appended while the sync was running", "Redpanda #3114",
      wrong<SyncCoversLater>()},

@@ -106,6 +106,8 @@ const Caught kCaught[] = {
     {"first_entry_shown_again", "acks_before_sync", kAckIsTrue},
     {"heartbeats_amid_ships", "acks_before_sync", kAckIsTrue},
     {"long_tail_of_a_deposed_leader", "follower_keeps_its_own", kLogsAgree},
+    {"leader_with_a_full_disk", "votes_before_durable", kOneVote},
+    {"power_cut_loses_pages_elected", "takes_lost_page_for_damage", "always_recovery_is_honest"},
     {"adopts_a_long_log", "adopts_nothing", kComplete},
     {"read_in_front_of_an_own_write", "reads_ahead_of_writes", "always_answers_in_order"},
     {"ack_and_vote_in_one_turn", "votes_before_durable", kOneVote},

@@ -100,6 +100,7 @@ const Catches kCatches[] = {
     {"pause_over_the_deadline", {"restarts_timeout", "waits_for_ever", "ok_at_deadline"}},
     {"rejoin_after_five_missed_records", {"forgets_missed_records", "resumes_where_it_stopped"}},
     {"slow_ack_500ms", {"quorum_is_one", "quorum_rounds_up_half"}},
+    {"power_cut_loses_pages", {"takes_lost_page_for_damage"}},
     {"torn_tail_at_restart", {"keeps_torn_tail"}},
     {"two_competing_writes", {"sync_covers_later"}},
     {"two_down_majority_of_all", {"quorum_is_all", "quorum_is_one"}},
