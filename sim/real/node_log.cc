@@ -66,7 +66,10 @@ std::string NodeLog::sentence_on(Link& link, const Fact& fact, Time now) {
   if (link.brief < kTooOften) return narrate(fact, profile_);
   is_unsteady_ = true;
   if (link.brief > kTooOften || !was_over) return "";
-  return "the connection to " + node_name(fact.peer, profile_) +
+  const std::string connection = "the connection to " + node_name(fact.peer, profile_);
+  if (!refused_.is_none())
+    return connection + " can't last: the disk has no room for its generation";
+  return connection +
          " never lasts: do two processes run with one --id, or do the members' heartbeat_ms and "
          "peer_silence_ms differ? No more of it until it does";
 }
@@ -106,6 +109,9 @@ std::string NodeLog::sentence(const Fact& fact, Time now) {
   if (is_said(fact)) return "";
   if (fact.kind == FactKind::peer_connected || fact.kind == FactKind::peer_gone || is_silent(fact))
     return sentence_on(links_[fact.peer], fact, now);
+  if (fact.kind == FactKind::leader_found && links_[fact.peer].brief >= kTooOften &&
+      !refused_.is_none())
+    return "";
   if (is_change_of_state(fact.kind)) return narrate(fact, profile_);
   const std::uint32_t peer =
       fact.peer.is_none() ? 0U : std::uint32_t{1} << ((fact.peer.value() - 1) % 32);

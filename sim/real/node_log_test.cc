@@ -133,3 +133,13 @@ TEST_CASE("node log: a member that nobody comes to, says so once, and one that i
   CHECK(told(3, FactKind::peer_connected) == "");
   CHECK(told(1, FactKind::started) == "");
 }
+
+TEST_CASE("node log: connections that end for lack of room are blamed on the disk, once") {
+  NodeLog log;
+  std::string text;
+  for (int n = 0; n < 20; ++n)
+    for (const FactKind kind : {FactKind::peer_connected, FactKind::leader_found,
+                                FactKind::disk_refused, FactKind::peer_gone})
+      text += said(log, kind, NodeId(2));
+  CHECK(text.ends_with("can't last: the disk has no room for its generation"));
+}
