@@ -284,3 +284,16 @@ TEST_CASE("log file: what can't be read, is an error that names it") {
 }
 
 }  // namespace file_disk_test
+
+TEST_CASE("file_disk: asking for room heeds the limit, and leaves the file as it is") {
+  const TempFolder folder;
+  FileDisk disk({folder.path(), true, {}, {}});
+  REQUIRE(disk.append(as_bytes("four")).ok());
+  const auto has_room = [&disk](std::uint64_t bytes) {
+    const FileLimit limit(5004);
+    return disk.has_room(ByteCount(bytes));
+  };
+  CHECK(has_room(5000));
+  CHECK_FALSE(has_room(5001));
+  CHECK(std::filesystem::file_size(folder.path() + "/log") == 4);
+}
