@@ -283,8 +283,6 @@ TEST_CASE("log file: what can't be read, is an error that names it") {
   CHECK(read_log_file(folder.path() + "/empty").bytes.empty());
 }
 
-}  // namespace file_disk_test
-
 TEST_CASE("file_disk: asking for room heeds the limit, and leaves the file as it is") {
   const TempFolder folder;
   FileDisk disk({folder.path(), true, {}, {}});
@@ -297,3 +295,5 @@ TEST_CASE("file_disk: asking for room heeds the limit, and leaves the file as it
   CHECK_FALSE(has_room(5001));
   CHECK(std::filesystem::file_size(folder.path() + "/log") == 4);
 }
+
+}  // namespace file_disk_test
