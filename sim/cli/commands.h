@@ -20,6 +20,7 @@ Command add_node(CLI::App& app);
 Command add_demo(CLI::App& app);
 Command add_stress(CLI::App& app);
 Command add_check(CLI::App& app);
+Command add_checks(CLI::App& app);
 Command add_manual(CLI::App& app);
 Command add_scenarios(CLI::App& app);
 

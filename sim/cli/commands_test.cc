@@ -291,6 +291,13 @@ TEST_CASE(
   CHECK((found[0]["median_seeds"] == 1 && found[0]["seeds_by_start"].size() == 1));
 }
 
+TEST_CASE("commands: checks lists each check with its clause and the nodes it applies to") {
+  Shell shell;
+  CHECK(shell.run("$Q checks") == 0);
+  CHECK(shell.out.find("always_has_majority (S17, replicated_log)\n  a ") != std::string::npos);
+  CHECK(shell.out.find("always_alive (your replicas)\n") != std::string::npos);
+}
+
 TEST_CASE("commands: mistakes from several starts, a median that is too far ends with 1") {
   Scenarios shell;
   const std::string find = "$Q mistakes --find --only quorum_is_all --starts 5";

@@ -84,7 +84,7 @@ int run_command(int argc, char** argv) {
       {"explore", add_explore(app)},   {"check", add_check(app)}, {"demo", add_demo(app)},
       {"mistakes", add_mistakes(app)}, {"bench", add_bench(app)}, {"node", add_node(app)},
       {"stress", add_stress(app)},     {"manual", add_manual(app)},
-      {"scenarios", add_scenarios(app)}, {"merge", add_merge(app)}};
+      {"scenarios", add_scenarios(app)}, {"merge", add_merge(app)}, {"checks", add_checks(app)}};
   // Only now, or each command would have it, too.
   app.footer(
       "To begin:\n"
