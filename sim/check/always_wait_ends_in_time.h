@@ -34,8 +34,8 @@ class AlwaysWaitEndsInTime : public Check {
       return;
     const Time deadline = evidence().deadline(node, *ended.unanswered);
     if (now() > std::max(deadline, world().paused_until(node)))
-      violate("a request was never answered: its deadline passed {} us ago",
-              (now() - deadline).us());
+      violate("{} has not answered client {}, whose deadline passed {} us ago", node,
+              ended.request.client + 1, (now() - deadline).us());
   }
 
  private:

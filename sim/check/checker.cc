@@ -68,8 +68,6 @@ void Checker::begin(const World& world, const UnderTest& under_test, std::uint32
 
 event::Settling::Next Checker::settle(const event::Settling& settling) {
   evidence_.first_settling = std::min(evidence_.first_settling, evidence_.now());
-  evidence_.settled_by =
-      std::max(evidence_.first_settling, settling.faults_over_at) + settling.within;
   tell(settling);
   return settling.next;
 }

@@ -2,6 +2,8 @@
 // event. References are good during the call.
 #pragma once
 
+#include <algorithm>
+
 #include "sim/check/evidence.h"
 
 namespace quorate::sim::event {
@@ -117,6 +119,11 @@ struct Settling {
   Time since;  // that, or when the clients were done, whichever is later
   Duration within;
   mutable Next next = Next::end;
+
+  // The end of `within`, counted from when the clients were done for the first time.
+  Time first_deadline(const Evidence& evidence) const {
+    return std::max(evidence.first_settling, faults_over_at) + within;
+  }
 };
 struct RunEnded {
   NodeSet gone;

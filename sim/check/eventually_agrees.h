@@ -16,7 +16,7 @@ class EventuallyAgrees : public Check {
     if (!settling.may_write || settling.next != Next::end) return;
     difference_ = difference(settling.gone);
     if (difference_.empty()) return;
-    if (now() > evidence().settled_by)
+    if (now() > settling.first_deadline(evidence()))
       return violate("{} within {} ms after the last fault and the last request", difference_,
                      settling.within.us() / 1000);
     settling.next = now() < evidence().answered_at + kLearns ? Next::wait : Next::write;

@@ -13,7 +13,7 @@ struct EventuallyServes : Check {
 
   void on(const event::Settling& settling) const {
     if (!settling.may_write || evidence().written_at >= settling.faults_over_at) return;
-    if (now() <= evidence().settled_by) {
+    if (now() <= settling.first_deadline(evidence())) {
       settling.next = event::Settling::Next::write;
       return;
     }

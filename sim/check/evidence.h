@@ -48,8 +48,7 @@ struct RunTotals {
   std::int64_t least_write_us = std::numeric_limits<std::int64_t>::max();
   std::int64_t most_write_us = 0;
   Time must_succeed_from = Time::never();  // requests that begin from then on (L2)
-  Time settled_by;  // the end of Settling::within, not put off by the writes that checks ask for
-  Time first_settling = Time::never();
+  Time first_settling = Time::never();     // not put off by the writes that checks ask for
 
   Lsn ok_lsn;  // the greatest LSN that a fixed leader has OK'd
   std::uint64_t ok_chain = 0;
