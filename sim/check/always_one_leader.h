@@ -1,4 +1,5 @@
 // Counts the votes on the disks when a node first acts as a leader, whatever it has counted itself.
+// Of users' replicas only leads() is known.
 #pragma once
 
 #include <map>
@@ -9,13 +10,18 @@ namespace quorate::sim {
 
 class AlwaysOneLeader : public Check {
  public:
-  static constexpr About kAbout{
-      "always_one_leader", "S12", kElectedLeader,
-      "a generation has one leader, for which a majority has a vote on disk"};
+  static constexpr About kAbout{"always_one_leader", "S12", kElectedLeader | kGuests,
+                                "no two nodes lead in one generation (term)"};
 
   void on(const event::Said& said) {
     if (said.leads() && said.frame.generation != led_[said.node])
       leads(said.node, said.frame.generation);
+  }
+
+  void on(const event::TurnOver& turn) {
+    if (!evidence().is(kGuests)) return;
+    const Generation term = world().leads(turn.node);
+    if (!term.is_none() && term != led_[turn.node]) leads(turn.node, term);
   }
 
  private:
@@ -25,7 +31,7 @@ class AlwaysOneLeader : public Check {
     if (leader->second != node)
       violate("{} leads {}, but {} is the leader of that generation", node, generation,
               leader->second);
-    if (!is_new) return;
+    if (!is_new || evidence().is(kGuests)) return;
     int votes = 0;
     for (const NodeId voter : evidence().nodes)
       votes += log(voter).has_vote(generation, node) ? 1 : 0;

@@ -18,6 +18,7 @@ struct Coverage {
   std::uint64_t faults = 0;                      // that struck while clients were asking
   std::uint64_t undecided = 0;                   // runs whose history took too long to judge
   std::uint64_t states = 0;                      // runs at whose end state() said something
+  std::uint64_t leader_changes = 0;              // by leads()
   std::map<std::string, Requests> requests;      // by their first word
   std::map<std::string, std::uint64_t> reached;  // what Host::reached() has named
 
@@ -27,6 +28,7 @@ struct Coverage {
     faults += other.faults;
     undecided += other.undecided;
     states += other.states;
+    leader_changes += other.leader_changes;
     for (const auto& [verb, one] : other.requests) {
       requests[verb].asked += one.asked;
       requests[verb].answered += one.answered;

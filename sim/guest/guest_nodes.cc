@@ -93,6 +93,7 @@ void GuestNodes::begin(World& world, const Plan& plan, Checker& checker) {
     posts_[n].twice_percent = static_cast<std::uint32_t>(plan.world.network.twice_percent);
     posts_[n].seed = world.choice().draw(Purpose::late_messages, n, 0);
   }
+  term_ = 0;
   coverage_ = {};
   coverage_.runs = 1;
 }
@@ -166,6 +167,11 @@ void GuestNodes::look(NodeId node) {
     std::string described = replicas_[at]->describe();
     if (described != described_[at]) tell(node, reading::shown(described, 2 * kLongestShown));
     described_[at] = std::move(described);
+  }
+  if (const std::uint64_t term = replicas_[at]->leads(); term > term_) {
+    coverage_.leader_changes += term_ != 0 && node != leader_ ? 1 : 0;
+    term_ = term;
+    leader_ = node;
   }
   const std::string broken = testing_.make_server ? broken_by(testing_.server_invariant, replicas_)
                                                   : broken_by(testing_.invariant, replicas_);

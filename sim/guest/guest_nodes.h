@@ -81,6 +81,8 @@ class GuestNodes final : private Witness, private ClientListener {
   std::vector<Time> clocks_;                  // by node - 1: what its clock showed last
   Time now_;                                  // of the last call
   bool is_ending_ = false;                    // the replica under way is being destroyed
+  NodeId leader_;                             // of the newest term so far
+  std::uint64_t term_ = 0;
   Coverage coverage_;
   Trace* trace_ = nullptr;
   std::vector<NodeNote>* notes_ = nullptr;

@@ -14,7 +14,8 @@ using nlohmann::json;
 json encode(const Coverage& of) {
   json requests = json::object();
   for (const auto& [verb, one] : of.requests) requests[verb] = {one.asked, one.answered};
-  return {of.applied, of.faults, of.undecided, of.states, std::move(requests), of.reached};
+  return {of.applied,          of.faults,  of.undecided,     of.states,
+          std::move(requests), of.reached, of.leader_changes};
 }
 
 Coverage decode_coverage(const json& from) {
@@ -26,6 +27,7 @@ Coverage decode_coverage(const json& from) {
   of.states = from[3];
   for (const auto& [verb, one] : from[4].items()) of.requests[verb] = {one[0], one[1]};
   of.reached = from[5].get<std::map<std::string, std::uint64_t>>();
+  of.leader_changes = from[6];
   return of;
 }
 

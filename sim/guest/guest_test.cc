@@ -33,6 +33,7 @@ enum class Mistake {
   knows_no_cas,     //
   waits_for_all,    // though a majority has to be enough
   own_order,        // node 2 carries out something else
+  all_lead,         // in one term
   reads_real_clock  // and decides by it
 };
 
@@ -79,6 +80,7 @@ class Primary final : public Replica {
       ++done_;
     }
   }
+  std::uint64_t leads() const override { return kMistake == Mistake::all_lead ? 7 : 0; }
 
  private:
   bool is_on_majority(Host& host) const {
@@ -129,7 +131,8 @@ bool has(const std::string& text, std::string_view part) {
 TEST_CASE("guests: a sound replica passes, and the sweep says what it has not looked at") {
   const reports::SweepResult result = swept(testing<Mistake::none>(), "power_cuts");
   CHECK((result.runs == 30 && result.violations == 0));
-  REQUIRE(result.not_looked_at.size() == 1);
+  REQUIRE(result.not_looked_at.size() == 2);
+  CHECK(has(result.not_looked_at[1], "a change of leader"));
   CHECK(has(result.not_looked_at[0], "no replica has a state()"));
   std::ostringstream text;
   reports::write_text(text, result);
@@ -155,6 +158,7 @@ TEST_CASE("guests: what a replica does wrong has a check that names it") {
   CHECK(has(found<Mistake::aborts>(), "always_alive: node-"));
   CHECK(has(found<Mistake::aborts>(), "on_message(\"2 "));
   CHECK(has(found<Mistake::throws>(), "has thrown an exception: no room for a third"));
+  CHECK(has(found<Mistake::all_lead>(), "always_one_leader: node-2 leads generation 7, but"));
   CHECK(has(found<Mistake::own_order>(), "always_applied_alike: command 2 is "));
   CHECK(has(found<Mistake::knows_no_cas>("power_cuts"), "does not understand CAS k"));
   CHECK(found<Mistake::reads_real_clock>().empty());  // it gets the simulated one, and repeats

@@ -161,6 +161,8 @@ std::vector<std::string> not_looked_at(const Coverage& coverage) {
         "whether all nodes carry out the same commands: no replica calls Host::applied()");
   if (coverage.states == 0)
     missing.push_back("whether all nodes come to the same state: no replica has a state()");
+  if (coverage.leader_changes == 0)
+    missing.push_back("a change of leader: no replica has leads(), or the first leader stayed");
   if (coverage.faults == 0) missing.push_back("faults: none has struck");
   return missing;
 }

@@ -27,7 +27,8 @@ class TestHooks {
 // All of these are optional.
 class Inspectable {
  public:
-  // The term in which this node leads, or 0: some faults look for the leader.
+  // The term in which this node leads, or 0. Some faults look for the leader, and two nodes that
+  // lead in one term are a violation.
   virtual std::uint64_t leads() const { return 0; }
   // Its role and progress, in one line. The trace shows it whenever it changes.
   virtual std::string describe() const { return {}; }

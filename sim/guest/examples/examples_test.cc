@@ -57,6 +57,7 @@ TEST_CASE("examples: the replicated log is sound") {
   Example log("log");
   CHECK(log.run("./log sweep --seeds 20") == 0);
   CHECK(log.says("no violation"));
+  CHECK_FALSE(log.says("a change of leader"));
 }
 
 TEST_CASE("examples: the register is sound, and without its write back it is not") {
