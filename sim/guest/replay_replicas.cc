@@ -1,17 +1,16 @@
 #include "sim/guest/replay_replicas.h"
 
 #include <algorithm>
-#include <filesystem>
 #include <sstream>
 #include <utility>
 
 #include "reports/words.h"
 #include "sim/check/always_linearizable.h"
 #include "sim/check/always_repeats.h"
-#include "sim/check/clauses.h"
 #include "sim/guest/guest_nodes.h"
 #include "sim/guest/guest_run.h"
 #include "sim/process/workers.h"
+#include "sim/search/run.h"
 
 namespace quorate::sim {
 
@@ -76,12 +75,6 @@ std::string parting(const GuestResult& one, const GuestResult& other) {
          "a global that an earlier run has changed";
 }
 
-std::string command(const std::string& program, const char* verb, const Scenario& scenario,
-                    std::uint64_t seed) {
-  return reports::shell_word(program) + ' ' + verb + ' ' + reports::shell_word(scenario.file) +
-         " --seed " + std::to_string(seed);
-}
-
 }  // namespace
 
 reports::ReplayResult replay_replicas(const Testing& testing, const Scenario& scenario,
@@ -107,21 +100,9 @@ reports::ReplayResult replay_replicas(const Testing& testing, const Scenario& sc
   for (const auto& [situation, count] : run.coverage.reached)
     result.probes.push_back({situation, count});
   if (run.coverage.undecided > 0) result.not_judged = AlwaysLinearizable::kAbout.name;
-  result.repro = command(options.program, "replay", scenario, seed) + " --trace";
-  for (const Violated& one : violated) {
-    reports::Violation violation;
-    violation.check = one.check;
-    violation.clause = one.clause;
-    violation.clause_says = clause_says(one.clause);
-    violation.sentence = one.sentence;
-    violation.at_us = one.at.us();
-    violation.last_lines = lines_up_to(run.trace, one.at);
-    result.violations.push_back(std::move(violation));
-    // What is shrunk must not be what is written.
-    const bool is_taken = std::filesystem::path(scenario.file).filename() == "smaller.json";
-    result.shrink = command(options.program, "shrink", scenario, seed) +
-                    (is_taken ? " >smallest.json" : " >smaller.json");
-  }
+  add_violations(result, violated, options.program);
+  for (reports::Violation& one : result.violations)
+    one.last_lines = lines_up_to(run.trace, Time(one.at_us));
   if (options.trace) result.trace = std::move(run.trace);
   return result;
 }

@@ -17,10 +17,10 @@ namespace {
 
 constexpr std::ptrdiff_t kLastLines = 24;
 
-std::string command(const char* verb, const Scenario& scenario, std::uint64_t seed,
-                    const std::string& mistake) {
-  const std::string text = std::string("quorate ") + verb + ' ' +
-                           reports::shell_word(scenario.file) + " --seed " + std::to_string(seed);
+std::string command(const std::string& program, const char* verb, const std::string& file,
+                    std::uint64_t seed, const std::string& mistake) {
+  const std::string text = reports::shell_word(program) + ' ' + verb + ' ' +
+                           reports::shell_word(file) + " --seed " + std::to_string(seed);
   return mistake.empty() ? text : text + " --mistake " + reports::shell_word(mistake);
 }
 
@@ -66,7 +66,20 @@ std::string place_of_fault(const Scenario& scenario, std::size_t index, FaultKin
 
 std::string repro_command(const Scenario& scenario, std::uint64_t seed,
                           const std::string& mistake) {
-  return command("replay", scenario, seed, mistake) + " --trace";
+  return command("quorate", "replay", scenario.file, seed, mistake) + " --trace";
+}
+
+void add_violations(reports::ReplayResult& result, const std::vector<Violated>& violations,
+                    const std::string& program) {
+  const auto to = [&](const char* verb) {
+    return command(program, verb, result.scenario, result.seed, result.mistake);
+  };
+  result.repro = to("replay") + " --trace";
+  if (violations.empty()) return;
+  for (const Violated& violated : violations) result.violations.push_back(violation_of(violated));
+  // What is shrunk must not be what is written.
+  const bool is_taken = std::filesystem::path(result.scenario).filename() == "smaller.json";
+  result.shrink = to("shrink") + (is_taken ? " >smallest.json" : " >smaller.json");
 }
 
 reports::ReplayResult replay(const Scenario& scenario, std::uint64_t seed, const Rules& rules,
@@ -105,17 +118,11 @@ reports::ReplayResult replay(const Scenario& scenario, std::uint64_t seed, const
       result.struck_late.push_back(place);
   }
   result.not_judged = outcome.not_judged;
-  result.repro = repro_command(scenario, seed, mistake);
+  add_violations(result, runner.broken(), "quorate");
   if (outcome.violated) {
-    for (const Violated& violated : runner.broken())
-      result.violations.push_back(violation_of(violated));
     const auto last = static_cast<std::ptrdiff_t>(trace.before_first_broken());
     const std::ptrdiff_t first = std::max(last - kLastLines, std::ptrdiff_t{0});
     result.violations.front().last_lines.assign(lines.begin() + first, lines.begin() + last);
-    // What is shrunk must not be what is written.
-    const bool is_taken = std::filesystem::path(scenario.file).filename() == "smaller.json";
-    result.shrink = command("shrink", scenario, seed, mistake) +
-                    (is_taken ? " >smallest.json" : " >smaller.json");
   }
   if (extras.history) result.history_lines = history_of(scenario, seed, rules, extras.plays_on);
   if (extras.trace) result.trace = std::move(lines);
