@@ -29,6 +29,7 @@
 #include "sim/check/always_quorum_answers.h"
 #include "sim/check/always_reads_committed.h"
 #include "sim/check/always_recovery_is_honest.h"
+#include "sim/check/always_refusal_has_cause.h"
 #include "sim/check/always_repeats.h"
 #include "sim/check/always_snapshot_is_true.h"
 #include "sim/check/always_timeout_keeps_record.h"
@@ -63,6 +64,7 @@ using Checks = std::tuple<
     AlwaysTimeoutKeepsRecord,
     AlwaysQuorumAnswers,
     AlwaysWaitEndsInTime,
+    AlwaysRefusalHasCause,
     AlwaysCrcFailureIsReshipped,
     AlwaysBuffersBounded,
     EventuallyConverges,

@@ -23,6 +23,7 @@ constexpr Clause kOwed[] = {
     {"S16", "a node that can't win starts no generation"},
     {"S17", "a leader has a majority"},
     {"S18", "a snapshot equals the log that it replaces"},
+    {"S19", "a refusal has a cause"},
     {"L1", "the cluster recovers"},
     {"L2", "requests succeed again"},
 };
