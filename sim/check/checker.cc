@@ -166,6 +166,10 @@ void Checker::started(NodeId node) {
   tell(event::Said{node, peer, frame.kind, frame});
 }
 
+void Checker::corrupted(NodeId node, NodeId peer, Lsn) { tell(event::Corrupted{node, peer}); }
+void Checker::forged(NodeId node) { tell(event::Forged{node}); }
+void Checker::hung_up(NodeId node, NodeId peer) { tell(event::HungUp{node, peer}); }
+
 // Null where nobody looks at that kind of fact.
 template <FactKind Kind>
 constexpr Checker::FactTeller Checker::teller() {

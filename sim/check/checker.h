@@ -50,7 +50,9 @@ class Checker final : public Observer, public ClientListener {
   void started(NodeId node) override;
   void halted(NodeId node) override;
   void said(NodeId node, NodeId peer, const TappedFrame& frame) override;
-  void corrupted(NodeId, NodeId, Lsn) override {}
+  void corrupted(NodeId node, NodeId peer, Lsn record) override;
+  void forged(NodeId node) override;
+  void hung_up(NodeId node, NodeId peer) override;
   void decided(NodeId node, const Facts& facts) override;
   void reached(NodeId node, const ClientBytes& come, Time at) override;
   void answered(NodeId node, std::uint32_t client, ByteSpan bytes, bool all) override;

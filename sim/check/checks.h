@@ -16,6 +16,7 @@
 #include "sim/check/always_committed_stays.h"
 #include "sim/check/always_crc_failure_is_reshipped.h"
 #include "sim/check/always_has_majority.h"
+#include "sim/check/always_hears_sound_peers.h"
 #include "sim/check/always_invariant.h"
 #include "sim/check/always_leader_is_complete.h"
 #include "sim/check/always_linearizable.h"
@@ -67,6 +68,7 @@ using Checks = std::tuple<
     AlwaysRefusalHasCause,
     AlwaysCrcFailureIsReshipped,
     AlwaysBuffersBounded,
+    AlwaysHearsSoundPeers,
     EventuallyConverges,
     EventuallyWritesSucceed,
     AlwaysLinearizable,

@@ -24,6 +24,7 @@ constexpr Clause kOwed[] = {
     {"S17", "a leader has a majority"},
     {"S18", "a snapshot equals the log that it replaces"},
     {"S19", "a refusal has a cause"},
+    {"S20", "a sound peer is heard"},
     {"L1", "the cluster recovers"},
     {"L2", "requests succeed again"},
 };

@@ -60,6 +60,17 @@ struct Said {
   bool stands() const { return is(TappedKind::vote_request) && !frame.is_pre; }
   bool votes() const { return is(TappedKind::vote) && frame.granted && !frame.is_pre; }
 };
+struct Corrupted {  // a frame, on its way
+  NodeId node;
+  NodeId peer;
+};
+struct Forged {  // a frame with another sender's name, on connections from that node
+  NodeId node;
+};
+struct HungUp {  // on a connection that works
+  NodeId node;
+  NodeId peer;
+};
 // Told when the turn is over, and so after what the node wrote and said in it.
 template <FactKind>
 struct Decided : Fact {

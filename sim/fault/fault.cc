@@ -156,7 +156,10 @@ bool Faults::strike(World& world, std::uint32_t index, Observer& observer) {
       world.arm(
           ArmedCorruption{fault.node, fault.peer, fault.part, fault.lsn, fault.count, index});
       break;
-    case FaultKind::inject_ack: inject_ack(world, fault); break;
+    case FaultKind::inject_ack:
+      if (fault.ack == InjectedAck::foreign) observer.forged(fault.node);
+      inject_ack(world, fault);
+      break;
     case FaultKind::crash: crash(world, index, observer); break;
     case FaultKind::pause:
       if (world.is_up(fault.node)) world.pause(fault.node, until);

@@ -168,7 +168,11 @@ TEST_CASE("run: a cluster that doesn't recover, is told what it waits for") {
   crash.restart_after_ms = 20;
   scenario.faults = {crash};
   CHECK(verdict(scenario) == "");
-  const std::string said = verdict(scenario, 1, mistake("forgets_missed_records"));
+  Runner runner;
+  runner.play_on(true);  // past the follower's hanging up
+  runner.run(scenario, 1, mistake("forgets_missed_records"));
+  REQUIRE_FALSE(runner.broken().empty());
+  const std::string said = runner.broken().back().check + ": " + runner.broken().back().sentence;
   CHECK_MESSAGE(
       said.starts_with("eventually_converges: the cluster has not recovered within 100 ms "
                        "after the last fault: it is waiting for follower-1 to"),

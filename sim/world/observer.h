@@ -42,12 +42,16 @@ class Observer {
   virtual void halted(NodeId node) = 0;
   // A frame has left the node for that peer, before anything happens to it on its way.
   virtual void said(NodeId node, NodeId peer, const TappedFrame& frame) = 0;
+  // The node closes a connection to that peer that works: it is not cut, closed or backed up.
+  virtual void hung_up(NodeId /*node*/, NodeId /*peer*/) {}
   // A client's bytes have reached the node's machine; and the node has answered some: these, and
   // more if its socket did not take `all` that it was given.
   virtual void reached(NodeId node, const ClientBytes& come, Time at) = 0;
   virtual void answered(NodeId node, std::uint32_t client, ByteSpan bytes, bool all) = 0;
   // A frame's bytes were changed on their way; `record` none when its head was hit.
   virtual void corrupted(NodeId node, NodeId peer, Lsn record) = 0;
+  // A frame with another sender's name is put on connections from that node.
+  virtual void forged(NodeId /*node*/) {}
   // A turn is over: what was decided.
   virtual void decided(NodeId node, const Facts& facts) = 0;
 };

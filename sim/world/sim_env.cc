@@ -50,6 +50,10 @@ void SimEnv::close(SocketId socket) {
   if (node_.doomed) return;
   const std::uint32_t held = node_.sockets[slot_of(socket)] - 1;
   node_.sockets[slot_of(socket)] = 0;
+  const Pipe& pipe = world_.pipes()[held / 2];
+  const std::uint32_t other = 1 - held % 2;
+  const bool works = pipe.open[other] && !pipe.broken && !pipe.to[other].writer_waits;
+  if (works && !is_client(pipe.ends[other])) observer_.hung_up(id_, NodeId(pipe.ends[other]));
   world_.network_.close(world_.time_, held / 2, held % 2);
 }
 
