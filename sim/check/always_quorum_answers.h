@@ -11,13 +11,14 @@ namespace quorate::sim {
 
 class AlwaysQuorumAnswers : public Check {
  public:
-  static constexpr About kAbout{"always_quorum_answers", "S10", kFixedLeader,
-                                "a write whose quorum the leader has heard of does not time out"};
+  static constexpr About kAbout{"always_quorum_answers", "S10", kOwnNodes,
+                                "a write whose quorum the leader has heard of succeeds"};
 
   void on(const event::WentDown& down) {
     if (down.node == kLeader) counted_ = {};
   }
   void on(const event::Decided<FactKind::ack_counted>& fact) {
+    if (evidence().is(kElectedLeader)) return must_commit(fact);
     counted_[fact.peer] = std::max(counted_[fact.peer], fact.lsn);
   }
   // A follower says where its log ends: what it had acknowledged beyond that has rotted away.
@@ -43,6 +44,20 @@ class AlwaysQuorumAnswers : public Check {
   }
 
  private:
+  // A majority of followers is enough, whatever the leader's own disk does.
+  void must_commit(const event::Decided<FactKind::ack_counted>& ack) const {
+    if (static_cast<int>(ack.b) < evidence().quorum) return;
+    const Node* leader = evidence().running(ack.node);
+    if (ack.lsn > ledger().committed() || leader == nullptr || ack.lsn <= leader->high_water_mark())
+      return;
+    const DiskLog& own = log(ack.node);
+    if (ack.lsn > own.last() || own.record(ack.lsn).generation != world().leads(ack.node)) return;
+    violate(
+        "{} has not committed {}, although {} followers, a majority of all nodes, have "
+        "acknowledged it",
+        ack.node, ack.lsn, ack.b);
+  }
+
   PerNode<Lsn> counted_{};
   std::vector<Lsn> had_quorum_;  // and were answered with an error
 };

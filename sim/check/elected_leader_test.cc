@@ -276,6 +276,21 @@ TEST_CASE("elected: what is applied before it is committed, violates always_mark
         "always_mark_is_backed");
 }
 
+// ---- always_quorum_answers
+
+TEST_CASE("elected: a leader commits what a majority of followers has acknowledged") {
+  struct NeverCommits final : Rules {
+    bool commits_by_count(Generation, Generation) const override { return false; }
+  };
+  const auto verdict = [](const Rules& rules) {
+    Trial trial(elected(), rules);
+    for (const NodeId node : trial.evidence().nodes) trial.world.start(node, trial.checker);
+    return trial.at(milliseconds(1000)).verdict();
+  };
+  CHECK(verdict(sound_rules()) == "");
+  CHECK(verdict(NeverCommits()) == "always_quorum_answers");
+}
+
 // ---- always_applied_in_order
 
 TEST_CASE("elected: records, are applied once and in order, in each life anew") {

@@ -1,7 +1,7 @@
 // For tests of the checks: a world in which nothing happens but what the test tells.
 //
-// No node runs. The test says what reached the disks, what was said, decided, asked and answered,
-// and the checker hears it as it would from the world:
+// No node runs unless the test starts it. It says what reached the disks, what was said, decided,
+// asked and answered, and the checker hears it as it would from the world:
 //   Trial().ask(1).all_hold(1).tell("+OK").verdict() == ""
 //   Trial(elected(3)).hold(1, "a@1").hold(2, "a@1").cut_log(2, 0).verdict() != ""
 #pragma once
@@ -53,12 +53,12 @@ class Trial {
     Who(std::uint32_t number) : NodeId(number) {}
   };
 
-  explicit Trial(const TrialCluster& cluster = {}) {
+  explicit Trial(const TrialCluster& cluster = {}, const Rules& rules = sound_rules()) {
     WorldSettings settings = calm_settings(cluster.members - 1);
     settings.node.quorum = cluster.rule;
     settings.node.write_timeout = kTimeout;
     if (cluster.kind != kFixedLeader) settings.node.profile = Profile::replicated_log;
-    world.reset(settings, sound_rules(), 2);
+    world.reset(settings, rules, 2);
     checker.begin(world, {cluster.kind}, 2, 8);
   }
 
