@@ -19,15 +19,19 @@ class AlwaysAsksFirst : public Check {
   void on(const event::Said& said) {
     const Generation proposed = said.frame.proposed;
     if (said.is(TappedKind::vote) && said.frame.granted && said.frame.is_pre)
-      would_elect_[said.peer][proposed] |= bit(said.node);
+      voters(said.peer, proposed) |= bit(said.node);
     if (!said.stands()) return;
-    const int would = std::popcount(bit(said.node) | would_elect_[said.node][proposed]);
+    const int would = std::popcount(bit(said.node) | voters(said.node, proposed));
     if (would < evidence().quorum)
       violate("{} stands for election in {}, but only {} of {} nodes would have voted for it",
               said.node, proposed, would, world().node_count());
   }
 
  private:
+  [[gnu::noinline]] NodeSet& voters(NodeId candidate, Generation proposed) {
+    return would_elect_[candidate][proposed];
+  }
+
   // Of all its campaigns: a request may leave late, to a peer that has not read for long.
   PerNode<std::map<Generation, NodeSet>> would_elect_;
 };

@@ -55,14 +55,17 @@ class Check {
   }
 
  private:
-  std::string text(NodeId node) const { return node_name(node, world().config().profile); }
+  [[gnu::noinline]] std::string text(NodeId node) const {
+    return node_name(node, world().config().profile);
+  }
   static std::string text(Lsn lsn) { return "LSN=" + text(lsn.value()); }
   static std::string text(Generation generation) {
     return "generation " + text(generation.value());
   }
   static std::string text(std::integral auto number) { return std::to_string(number); }
   static std::string text(std::string_view part) { return std::string(part); }
-  static std::string fill(std::string_view rest, std::initializer_list<std::string> parts) {
+  [[gnu::noinline]] static std::string fill(std::string_view rest,
+                                            std::initializer_list<std::string> parts) {
     std::string filled;
     for (const std::string& part : parts) {
       const std::size_t at = rest.find("{}");

@@ -27,11 +27,11 @@ struct Each<std::tuple<All...>> : All... {
     (All::attach(All::kAbout, evidence, verdict), ...);
   }
   template <Kinds Kind, class Event>
-  void tell(const Event& event) {
+  [[gnu::always_inline]] void tell(const Event& event) {
     (tell_one<Kind, All>(event), ...);
   }
   template <Kinds Kind, class One, class Event>
-  void tell_one(const Event& event) {
+  [[gnu::always_inline]] void tell_one(const Event& event) {
     if constexpr (Hears<One, Event> && (One::kAbout.kinds & Kind) != 0) One::on(event);
   }
 };
@@ -46,7 +46,7 @@ Checker::Checker() = default;
 Checker::~Checker() = default;
 
 template <class Event>
-void Checker::tell(const Event& event) {
+[[gnu::always_inline]] inline void Checker::tell(const Event& event) {
   if constexpr (List::kHeardOf<Event> != 0) {
     if (evidence_.is(kFixedLeader))
       list_->tell<kFixedLeader>(event);
@@ -163,6 +163,11 @@ void Checker::started(NodeId node) {
 // ---- what nodes say and decide
 
 [[gnu::flatten]] void Checker::said(NodeId node, NodeId peer, const TappedFrame& frame) {
+  // Nearly all frames are of these kinds, and a constant spares each check its own comparisons.
+  using enum TappedKind;
+  if (frame.kind == ack) return tell(event::Said{node, peer, ack, frame});
+  if (frame.kind == ship) return tell(event::Said{node, peer, ship, frame});
+  if (frame.kind == heartbeat) return tell(event::Said{node, peer, heartbeat, frame});
   tell(event::Said{node, peer, frame.kind, frame});
 }
 
@@ -185,13 +190,13 @@ void Checker::count_fact(Checker& checker, NodeId node, const Fact& fact) {
 }
 
 template <FactKind Kind>
-[[gnu::flatten]] void Checker::tell_fact(Checker& checker, NodeId node, const Fact& fact) {
+void Checker::tell_fact(Checker& checker, NodeId node, const Fact& fact) {
   if constexpr (!is_routine(Kind)) count_fact(checker, node, fact);
   if constexpr (Kind == FactKind::started) checker.has_read_its_log(node);
   checker.tell(event::Decided<Kind>{fact, node});
 }
 
-[[gnu::flatten]] void Checker::decided(NodeId node, const Facts& facts) {
+void Checker::decided(NodeId node, const Facts& facts) {
   static constexpr auto kTellers = []<std::size_t... Kind>(std::index_sequence<Kind...>) {
     return std::array{teller<FactKind{Kind}>()...};
   }
@@ -296,8 +301,11 @@ void Checker::answer_is_whole(NodeId node, ClientLine& line, Exchange& exchange,
                               const RespReply& reply) {
   const Request& request = *std::exchange(exchange.request, nullptr);
   const Outcome outcome = outcome_of(reply);
+  const Duration took = exchange.answered_at - exchange.reached_at;
+  const bool is_far =
+      outcome == Outcome::ok && 4 * took.us() < evidence_.world->config().write_timeout.us();
   tell(event::Answered{node, line, exchange, request, reply, outcome,
-                       evidence_.deadline(node, exchange)});
+                       is_far ? Time::never() : evidence_.deadline(node, exchange)});
   ++line.answered;
   line.answered_bytes = request.ends_at;
   line.timed_out_last = outcome == Outcome::timeout && exchange.was_behind;

@@ -92,7 +92,7 @@ class DiskLog {
     return lsn <= last() && record(lsn).chain == chain;
   }
   // Whether that vote is durable in the file.
-  bool has_vote(Generation generation, NodeId candidate) const;
+  [[gnu::noinline]] bool has_vote(Generation generation, NodeId candidate) const;
   // Up to there both hold the same; what snapshots stand for is judged when they come.
   bool agrees_with(const DiskLog& other, Lsn lsn) const {
     if (lsn > last() || lsn > other.last()) return false;

@@ -103,7 +103,7 @@ struct Answered {  // its last byte has left, before the line has it
   const Request& request;
   const RespReply& reply;
   Outcome outcome;
-  Time deadline;
+  Time deadline;  // Time::never() for a success that is far from it
 };
 struct StrayAnswer {
   NodeId node;

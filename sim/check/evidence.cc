@@ -60,13 +60,6 @@ bool Evidence::may_refuse_for_ever(NodeSet gone) const {
   return contains(broken, kLeader) && std::popcount(gone | broken) >= quorum;
 }
 
-int Evidence::followers_holding(Lsn lsn, std::uint64_t chain) const {
-  int count = 0;
-  for (const NodeId node : std::span(nodes).subspan(1))
-    count += logs[node].holds(lsn, chain) ? 1 : 0;
-  return count;
-}
-
 bool Evidence::is_on_quorum(Lsn lsn) const {
   const DiskLog& log = logs[kLeader];
   if (lsn.is_none()) return true;

@@ -101,7 +101,12 @@ struct Evidence : RunTotals {
   NodeSet still_damaged() const;
 
   // ---- where the leader is fixed
-  int followers_holding(Lsn lsn, std::uint64_t chain) const;
+  int followers_holding(Lsn lsn, std::uint64_t chain) const {
+    int count = 0;
+    for (const NodeId node : std::span(nodes).subspan(1))
+      count += logs[node].holds(lsn, chain) ? 1 : 0;
+    return count;
+  }
   bool is_on_quorum(Lsn lsn) const;  // the leader's record there
 
   // A read's answer, compared with the writes to its key in the leader's log.

@@ -22,24 +22,14 @@ void Ledger::begin(std::uint32_t members, StateMachine empty) {
   snapshots_.clear();
 }
 
-template <class T>
-std::uint32_t Ledger::find(Lsn lsn, T Entry::*member, T value) const {
-  std::uint32_t index = lsn.value() < newest_.size() ? newest_[lsn.value()] : 0;
-  while (index != 0 && entries_[index].*member != value) index = entries_[index].older;
-  return index;
-}
-
-Ledger::Writing Ledger::written(const DiskLog::Added& added) {
+void Ledger::add(const DiskLog::Added& added) {
   const DiskRecord& record = *added.record;
-  const std::uint32_t known = find(record.lsn, &Entry::generation, record.generation);
-  if (known != 0 && entries_[known].chain == record.chain) return Writing::again;
   while (newest_.size() <= record.lsn.value()) newest_.push_back(0);
   const std::uint32_t older =
       std::exchange(newest_[record.lsn.value()], static_cast<std::uint32_t>(entries_.size()));
   entries_.push_back(
       {record.lsn, record.generation, record.chain, record.sequence, bytes_.size(), older});
   append_bytes(bytes_, added.bytes);
-  return known == 0 ? Writing::first : Writing::contradicts;
 }
 
 bool Ledger::durable(NodeId node, const DiskLog& log, Lsn before) {

@@ -36,7 +36,13 @@ class Ledger {
   // `empty`: the state before the first record.
   void begin(std::uint32_t members, StateMachine empty);
   // Requires a sound data record.
-  Writing written(const DiskLog::Added& added);
+  Writing written(const DiskLog::Added& added) {
+    const std::uint32_t known =
+        find(added.record->lsn, &Entry::generation, added.record->generation);
+    if (known != 0 && entries_[known].chain == added.record->chain) return Writing::again;
+    add(added);
+    return known == 0 ? Writing::first : Writing::contradicts;
+  }
   // A node's log has become durable after `before`. False: that commits something that contradicts
   // an earlier commit.
   bool durable(NodeId node, const DiskLog& log, Lsn before);
@@ -77,7 +83,12 @@ class Ledger {
 
   // The newest entry at that LSN whose member has that value; 0: none.
   template <class T>
-  std::uint32_t find(Lsn lsn, T Entry::*member, T value) const;
+  std::uint32_t find(Lsn lsn, T Entry::*member, T value) const {
+    std::uint32_t index = lsn.value() < newest_.size() ? newest_[lsn.value()] : 0;
+    while (index != 0 && entries_[index].*member != value) index = entries_[index].older;
+    return index;
+  }
+  void add(const DiskLog::Added& added);
   bool commit(const DiskLog& log, Lsn up_to);
 
   int majority_ = 0;
