@@ -334,7 +334,7 @@ void Clients::choose_node(Client& client) {
   const auto drawn = 1 + static_cast<std::uint32_t>(world_->choice().below(
                              nodes, Purpose::client_node, client.number, client.moves++));
   const bool knows_leader = client.follows_leader || client.script.only_reads();
-  const NodeId leader = knows_leader ? world_->who_leads() : client.hint;
+  const NodeId leader = knows_leader && client.hint.is_none() ? world_->who_leads() : client.hint;
   if (!settings_.manners.only_node.is_none())
     client.node = settings_.manners.only_node;
   else if (!leader.is_none() && leader != client.node)

@@ -42,7 +42,10 @@ inline constexpr Manners kPlainManners{.only_node = NodeId(1),
 inline constexpr Manners kSessionManners{
     .retry = Retry::with_session, .longest_pause = milliseconds(160), .has_readers = true};
 // Of users' replicas.
-inline constexpr Manners kGuestManners{
-    .retry = Retry::if_harmless, .times_tries = true, .follows_hints = true, .pipelines = false};
+inline constexpr Manners kGuestManners{.retry = Retry::if_harmless,
+                                       .times_tries = true,
+                                       .follows_hints = true,
+                                       .has_readers = true,
+                                       .pipelines = false};
 
 }  // namespace quorate::sim

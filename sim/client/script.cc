@@ -25,6 +25,7 @@ void Script::begin(const ClientsSettings& settings, std::uint32_t client) {
   client_ = client;
   only_reads_ = settings.reads_percent >= 100 ||
                 (settings.manners.has_readers && settings.reads_percent > 0 && client % 3 == 2);
+  if (settings.make_request) only_reads_ = false;  // nobody knows which of those are reads
   skip_to_own(settings.operations);
   left_ = (settings.writes + settings.clients - 1 - client) / settings.clients;
   drawn_ = short_values_ = 0;
