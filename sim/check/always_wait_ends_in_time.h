@@ -28,12 +28,14 @@ class AlwaysWaitEndsInTime : public Check {
   }
 
   void on(const event::RequestEnded& ended) const {
-    const NodeId node = evidence().lines[ended.request.client].node;
+    const ClientLine& line = evidence().lines[ended.request.client];
+    const NodeId node = line.node;
     if (ended.unanswered == nullptr || !is_timed(*ended.unanswered) || node.is_none() ||
         contains(evidence().starting, node))
       return;
     const Time deadline = evidence().deadline(node, *ended.unanswered);
-    if (now() > std::max(deadline, world().paused_until(node)))
+    if (!line.is_blocked &&
+        std::min(now(), line.closed_at) > std::max(deadline, world().paused_until(node)))
       violate("{} has not answered client {}, whose deadline passed {} us ago", node,
               ended.request.client + 1, (now() - deadline).us());
   }

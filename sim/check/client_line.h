@@ -40,6 +40,7 @@ struct LineState {
   bool is_blocked = false;
   Time blocked_since = Time::never();
   Time blocked_until = {};
+  Time closed_at = Time::never();  // by the client: no answer can reach it after that
 };
 
 struct ClientLine : LineState {

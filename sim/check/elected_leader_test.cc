@@ -438,6 +438,14 @@ TEST_CASE("elected: a request that is never answered violates S6 if its node has
   }
 }
 
+TEST_CASE("elected: a client that has left before the deadline is owed no answer") {
+  for (const std::int64_t leaves_at : {300, 301}) {
+    Trial trial(elected());
+    trial.ask(1).at(milliseconds(leaves_at)).checker.disconnected(0);
+    CHECK(trial.at(milliseconds(900)).end(Outcome::lost).clause() == (leaves_at > 300 ? "S6" : ""));
+  }
+}
+
 TEST_CASE("elected: each try gets one answer, of its own kind") {
   CHECK(Trial(elected()).ask(1).tell("-LOADING").tell("+OK").verdict() == "always_one_answer");
   CHECK(Trial(elected()).ask(1, OperationKind::cas).tell("+OK").clause() == "S11");

@@ -310,6 +310,8 @@ void Clients::leave(Client& client) {
 
 void Clients::disconnect(Client& client) {
   if (client.has_pipe()) world_->client_close(client.pipe);
+  if (client.sent > 0)
+    for (ClientListener* listener : listeners_) listener->disconnected(client.number);
   client.link = Link::none;
   client.is_leaving = false;
   client.sent = client.sent_bytes = 0;

@@ -86,6 +86,7 @@ class ClientListener {
   virtual void began(const Request&) {}
   virtual void sent(const Request&) {}  // each try
   virtual void ended(const Request&, const Answer&) {}
+  virtual void disconnected(std::uint32_t /*client*/) {}
 };
 
 }  // namespace quorate::sim
