@@ -225,7 +225,9 @@ void Clients::hear(Client& client, Place& request, const RespReply& reply) {
     client.pause = settings_.manners.pause;
   } else if (is_worth_retrying(reply) && may_retry(request)) {
     client.is_leaving = true;
-    if (settings_.manners.follows_hints && reply.text.starts_with("NOTLEADER")) {
+    // After more tries than there are nodes, the hints may go round in a circle.
+    if (settings_.manners.follows_hints && request.tries % (world_->node_count() + 1) != 0 &&
+        reply.text.starts_with("NOTLEADER")) {
       const std::uint64_t named = last_number(reply.text);
       if (named <= world_->node_count() && named != client.node.value())
         client.hint = NodeId(static_cast<std::uint32_t>(named));

@@ -33,6 +33,7 @@ enum class Mistake {
   knows_no_cas,     //
   waits_for_all,    // though a majority has to be enough
   own_order,        // node 2 carries out something else
+  passes_on,        // each node names the next one as its leader
   all_lead,         // in one term
   reads_real_clock  // and decides by it
 };
@@ -45,6 +46,8 @@ class Primary final : public Replica {
     on_timer(host);
   }
   void on_request(Host& host, const RequestId& id, Text command) override {
+    if (kMistake == Mistake::passes_on)
+      return host.answer_elsewhere(id, host.self() % host.members() + 1);
     if (host.self() != 1) return host.answer_elsewhere(id, 1);
     if (kMistake == Mistake::reads_memory && command.starts_with("GET"))
       return registers_.read(host, command, id);
@@ -137,6 +140,13 @@ TEST_CASE("guests: a sound replica passes, and the sweep says what it has not lo
   std::ostringstream text;
   reports::write_text(text, result);
   CHECK(has(text.str(), "Not checked in any run:\n  whether all nodes come to the same state"));
+}
+
+TEST_CASE("guests: hints that go round in a circle end, even if messages take no time") {
+  sim::Scenario scenario = sim::read_replicas_scenario_of("small");
+  scenario.network.delay.us = {0, 0};
+  const auto run = sim::replay_replicas(testing<Mistake::passes_on>(), scenario, 1, {});
+  CHECK(run.violations.at(0).check == "eventually_serves");
 }
 
 TEST_CASE("guests: a sweep has one result, whatever the number of processes") {
