@@ -153,11 +153,6 @@ class SweepText {
                         4, options_.columns);
       if (failure.first) stories += story(*failure.first);
     }
-    if (sweep_.failures.empty()) {
-      for (const SweptScenario& scenario : sweep_.scenarios)
-        if (scenario.first) stories += story(*scenario.first);
-      return stories;
-    }
     // The story of a single broken run says it all.
     return sweep_.violations > 1 ? "\nBroken seeds, by check and place:\n" + list + stories
                                  : stories;

@@ -61,16 +61,6 @@ int complain(const CLI::App& app, const CLI::App* command, const CLI::ParseError
   return kBadInput;
 }
 
-// An empty word is most often a variable of a script that was never set. It would pass for an
-// option that was left out: another run than the one that was meant, and that one may be fine.
-void refuse_empty_words(const CLI::App& command) {
-  for (const CLI::Option* option : command.get_options()) {
-    const std::vector<std::string>& words = option->results();
-    if (std::find(words.begin(), words.end(), "") != words.end())
-      throw BadInput(option->get_name() + ": the value is empty");
-  }
-}
-
 int run_command(int argc, char** argv) {
   CLI::App app{
       "A replicated key-value store, and a simulator that tests it: thousands of runs\n"

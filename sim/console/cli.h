@@ -51,6 +51,15 @@ SeedRange parse_seeds(const std::string& text);
 // "30s", "500ms", "10m", "2h", in microseconds, for `option`. Throws BadInput.
 std::int64_t parse_duration_us(const std::string& text, const std::string& option = "--for");
 
+// An empty word is most often a variable of a script that was never set. It would pass for an
+// option that was left out: another run than the one that was meant, and that one may be fine.
+template <class App>  // CLI::App
+void refuse_empty_words(const App& command) {
+  for (const auto* option : command.get_options())
+    for (const std::string& word : option->results())
+      if (word.empty()) throw BadInput(option->get_name() + ": the value is empty");
+}
+
 int default_jobs();
 std::int64_t wall_us();
 bool is_terminal(int descriptor);

@@ -13,7 +13,6 @@ struct Coverage {
     std::uint64_t answered = 0;
   };
 
-  std::uint64_t runs = 0;
   std::uint64_t applied = 0;                     // calls of Host::applied()
   std::uint64_t faults = 0;                      // that struck while clients were asking
   std::uint64_t undecided = 0;                   // runs whose history took too long to judge
@@ -23,7 +22,6 @@ struct Coverage {
   std::map<std::string, std::uint64_t> reached;  // what Host::reached() has named
 
   void add(const Coverage& other) {
-    runs += other.runs;
     applied += other.applied;
     faults += other.faults;
     undecided += other.undecided;

@@ -95,7 +95,6 @@ void GuestNodes::begin(World& world, const Plan& plan, Checker& checker) {
   }
   term_ = 0;
   coverage_ = {};
-  coverage_.runs = 1;
 }
 
 void GuestNodes::ask_workload(Request& request, std::uint64_t nth) {

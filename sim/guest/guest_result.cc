@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "sim/check/always_alive.h"
+#include "sim/sweep/story.h"
 
 namespace quorate::sim {
 
@@ -20,7 +21,6 @@ json encode(const Coverage& of) {
 
 Coverage decode_coverage(const json& from) {
   Coverage of;
-  of.runs = 1;
   of.applied = from[0];
   of.faults = from[1];
   of.undecided = from[2];
@@ -39,8 +39,9 @@ std::string text_of(const json& value) {
 }  // namespace
 
 std::string GuestResult::encoded() const {
-  json all = {digest,        events,       ended_at_us,      nodes, answers.ok, answers.timeout,
-              answers.error, answers.lost, encode(coverage), trace, commands};
+  json all = {digest,        events,           ended_at_us,      nodes, answers.ok, answers.timeout,
+              answers.error, answers.lost,     encode(coverage), trace, commands,   took_us,
+              struck.kinds,  struck.any_drawn, struck.idle};
   if (violated)
     all.push_back({violated->check, violated->clause, violated->sentence, violated->at.us()});
   return text_of(all);
@@ -57,8 +58,10 @@ GuestResult GuestResult::decoded(std::string_view text) {
   result.coverage = decode_coverage(all[8]);
   result.trace = all[9].get<std::vector<std::string>>();
   result.commands = all[10];
-  if (all.size() > 11) {
-    const json& broken = all[11];
+  result.took_us = all[11];
+  result.struck = {all[12], all[13], all[14].get<std::vector<std::size_t>>()};
+  if (all.size() > 15) {
+    const json& broken = all[15];
     result.violated =
         Violated{broken[0], broken[1], broken[2], Time(broken[3].get<std::int64_t>())};
   }
@@ -70,7 +73,6 @@ GuestResult result_of(const Played& played) {
   std::string sentence;
   Time at;
   if (played.death) {
-    result.coverage.runs = 1;
     sentence = words(*played.death);
     at = Time(played.death->place.at_us);
     if (played.died_after_others) sentence += kNotAlone;

@@ -11,13 +11,9 @@
 #include "sim/check/verdict.h"
 #include "sim/guest/coverage.h"
 #include "sim/process/workers.h"
+#include "sim/search/run_summary.h"
 
 namespace quorate::sim {
-
-// Ends the sentence of a violation that is there after other runs in the same process only.
-inline constexpr const char* kNotAlone =
-    "; this run alone does not show it: an earlier one has left something behind, in globals or in "
-    "damaged memory";
 
 struct GuestResult {
   std::uint64_t digest = 0;
@@ -27,6 +23,8 @@ struct GuestResult {
   std::uint64_t commands = 0;  // carried out, the most of any node
   AnswerCounts answers;
   Coverage coverage;
+  StruckFaults struck;
+  std::int64_t took_us = 0;  // on this machine; only a sweep measures it
   std::optional<Violated> violated;
   std::vector<std::string> trace;  // when asked for
 

@@ -22,6 +22,7 @@ GuestResult run_replicas(const Testing& testing, const Scenario& scenario, std::
   result.answers = outcome.answers;
   result.violated = outcome.violated;
   result.coverage = nodes.coverage(outcome.faults);
+  result.struck = struck_faults(runner, scenario);
   if (story == Story::kept) result.trace = std::move(trace.lines());
   return result;
 }

@@ -18,6 +18,7 @@
 #include "sim/guest/sweep_replicas.h"
 #include "sim/scenario/scenario_error.h"
 #include "sim/scenario/scenario_json.h"
+#include "sim/sweep/sweep.h"
 
 using namespace quorate;
 
@@ -105,14 +106,14 @@ Testing testing() {
   return {[] { return std::make_unique<Primary<kMistake>>(); }};
 }
 
-reports::SweepResult swept(const Testing& of, const char* scenario, unsigned jobs = 2,
+reports::SweepResult swept(const Testing& of, const char* scenario, int jobs = 2,
                            std::uint64_t seeds = 30) {
-  sim::ReplicaSweepOptions options;
-  options.last_seed = seeds - 1;
+  sim::SweepOptions options;
+  options.plan.last_seed = seeds - 1;
   options.jobs = jobs;
-  options.program = "./test";
   options.wall_us = [] { return std::int64_t{0}; };
-  return sim::sweep_replicas(of, {sim::read_replicas_scenario_of(scenario)}, options);
+  sim::SweptReplicas replicas(of, "./test");
+  return sim::sweep(replicas, {sim::read_replicas_scenario_of(scenario)}, options);
 }
 
 // The first violation that a sweep finds, in words.
@@ -147,6 +148,17 @@ TEST_CASE("guests: hints that go round in a circle end, even if messages take no
   scenario.network.delay.us = {0, 0};
   const auto run = sim::replay_replicas(testing<Mistake::passes_on>(), scenario, 1, {});
   CHECK(run.violations.at(0).check == "eventually_serves");
+}
+
+TEST_CASE("guests: a sweep knows the probes that were listed, and the faults that met") {
+  Testing subject = testing<Mistake::none>();
+  subject.probes = {"a snapshot"};
+  const reports::SweepResult result = swept(subject, "long_partitions");
+  REQUIRE(result.probes.size() == 1);
+  CHECK((result.probes[0].name == "a snapshot" && result.probes[0].count == 0));
+  std::uint64_t met = 0;
+  for (const reports::FaultPair& pair : result.fault_pairs) met += pair.runs;
+  CHECK(met > 0);
 }
 
 TEST_CASE("guests: a sweep has one result, whatever the number of processes") {

@@ -9,6 +9,7 @@
 #include "sim/scenario/scenario_error.h"
 #include "sim/scenario/scenario_json.h"
 #include "sim/scenario/wording.h"
+#include "sim/sweep/failure_file.h"
 
 namespace quorate::sim {
 
@@ -30,7 +31,17 @@ Scenario read_replicas_scenario_of(const std::string& name_or_file) {
         "there is neither a file nor a built-in scenario " + reading::in_quotes(name_or_file) +
         reading::did_you_mean(name_or_file, names) + " (built in: " + reading::joined(names) + ")");
   }
+  if (const std::optional<std::string> shrunk = shrunk_scenario_in(name_or_file))
+    return read_replicas_scenario(*shrunk, name_or_file);
   return read_replicas_scenario(reading::bytes_of_json_file(name_or_file), name_or_file);
+}
+
+std::vector<Scenario> read_replicas_scenarios(std::vector<std::string> names) {
+  if (names.empty())
+    for (const Swarm& swarm : swarms()) names.emplace_back(swarm.name);
+  std::vector<Scenario> scenarios;
+  for (const std::string& name : names) scenarios.push_back(read_replicas_scenario_of(name));
+  return scenarios;
 }
 
 }  // namespace quorate::sim

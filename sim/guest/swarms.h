@@ -17,7 +17,9 @@ struct Swarm {
 // Small ones first: what they find is quickly read.
 const std::vector<Swarm>& swarms();
 
-// A built-in one by its name, or else a file. Throws ScenarioError.
+// A built-in one by its name, or else a file, which may be a kept failure. Throws ScenarioError.
 Scenario read_replicas_scenario_of(const std::string& name_or_file);
+// Each of these; without any, all that are built in.
+std::vector<Scenario> read_replicas_scenarios(std::vector<std::string> names);
 
 }  // namespace quorate::sim

@@ -11,6 +11,7 @@
 #include "sim/guest/replay_replicas.h"
 #include "sim/guest/swarms.h"
 #include "sim/guest/sweep_replicas.h"
+#include "sim/sweep/sweep.h"
 
 namespace quorate {
 
@@ -41,18 +42,18 @@ std::string replay_one(const Testing& testing, const std::string& which) {
 
 std::string sweep_all(const Testing& testing, const Sweep& wanted) {
   if (wanted.seeds == 0) return "a sweep of 0 seeds tests nothing";
-  std::vector<sim::Scenario> scenarios;
-  if (!wanted.scenario.empty())
-    scenarios.push_back(sim::read_replicas_scenario_of(wanted.scenario));
-  else
-    for (const sim::Swarm& swarm : sim::swarms())
-      scenarios.push_back(sim::read_replicas_scenario_of(std::string(swarm.name)));
-  sim::ReplicaSweepOptions options;
-  options.first_seed = wanted.first;
-  options.last_seed = wanted.first + (wanted.seeds - 1);
-  options.jobs = wanted.jobs > 0 ? wanted.jobs : static_cast<unsigned>(cli::default_jobs());
+  if (wanted.first > sim::kLastSeed - (wanted.seeds - 1))
+    return "the seeds go beyond the last one, " + std::to_string(sim::kLastSeed);
+  std::vector<std::string> names;
+  if (!wanted.scenario.empty()) names.push_back(wanted.scenario);
+  sim::SweepOptions options;
+  options.plan = {wanted.first, wanted.first + (wanted.seeds - 1)};
+  options.jobs = wanted.jobs > 0 ? static_cast<int>(wanted.jobs) : cli::default_jobs();
   options.wall_us = cli::wall_us;
-  const reports::SweepResult result = sim::sweep_replicas(testing, scenarios, options);
+  options.interrupted = &cli::interrupted();
+  sim::SweptReplicas replicas(testing, "");
+  const reports::SweepResult result =
+      sim::sweep(replicas, sim::read_replicas_scenarios(names), options);
   for (const reports::SweptScenario& scenario : result.scenarios)
     if (scenario.first) return story_of(*scenario.first);
   return never_answered(result);

@@ -1,39 +1,34 @@
-// Many runs of replicas under test, each in a process that may die of it.
+// Replicas under test as the subject of a sweep. Runs are played in processes that may die of them.
 #pragma once
 
 #include <quorate/test.h>
 
-#include <atomic>
-#include <cstdint>
-#include <functional>
-#include <optional>
 #include <string>
-#include <vector>
+#include <utility>
 
-#include "reports/sweep_result.h"
-#include "sim/guest/coverage.h"
-#include "sim/spec/scenario.h"
+#include "sim/sweep/subject.h"
 
 namespace quorate::sim {
 
-struct ReplicaSweepOptions {
-  std::uint64_t first_seed = 0;
-  std::uint64_t last_seed = 999;
-  std::optional<std::int64_t> lasts_us;  // sweep for this time instead
-  unsigned jobs = 1;
-  bool keep_going = false;
-  std::string program;  // as it was called, for the commands that are printed
-  std::function<std::int64_t()> wall_us;
-  std::function<void(std::uint64_t runs, std::uint64_t violations)> progress;
-  const std::atomic<bool>* interrupted = nullptr;
+class SweptReplicas final : public Subject {
+ public:
+  // `testing` must outlive it. `called_as` begins the commands that are printed.
+  SweptReplicas(const Testing& testing, std::string called_as)
+      : testing_(testing), called_as_(std::move(called_as)) {}
+
+  std::string program() const override;
+  Scenario read(const std::string& name) const override;
+  Scenario parse(std::string_view text, const std::string& name) const override;
+  std::string path_of(const Scenario& scenario) const override;
+  std::vector<std::string> probes_of(const std::vector<Scenario>& scenarios) const override;
+  Covered play(const std::vector<Scenario>& scenarios, const std::vector<PlannedRun>& runs,
+               int jobs, const TakeRun& take) override;
+  reports::ReplayResult replay(const Scenario& scenario, std::uint64_t seed) const override;
+  std::string shrunk(const Scenario& scenario, std::uint64_t seed) const override;
+
+ private:
+  const Testing& testing_;
+  std::string called_as_;
 };
-
-// All seeds of the first scenario (with a time limit: 1,000), then the first seed of each other
-// one, the second one of each, and so on. What it finds does not depend on the number of jobs.
-reports::SweepResult sweep_replicas(const Testing& testing, const std::vector<Scenario>& scenarios,
-                                    const ReplicaSweepOptions& options);
-
-// What these runs have not looked at, a sentence each.
-std::vector<std::string> not_looked_at(const Coverage& coverage);
 
 }  // namespace quorate::sim

@@ -1,5 +1,5 @@
-// The program of a test: sweep, replay, shrink and scenarios, with the words and exit codes of
-// quorate.
+// The program of a test: sweep, merge, replay, shrink and scenarios, with the words and exit codes
+// of quorate.
 #include <quorate/test.h>
 
 #include <CLI/CLI.hpp>
@@ -11,8 +11,6 @@
 #include <optional>
 #include <sstream>
 
-#include "reports/junit_report.h"
-#include "reports/progress.h"
 #include "sim/console/cli.h"
 #include "sim/console/out_file.h"
 #include "sim/console/print_result.h"
@@ -25,6 +23,7 @@
 #include "sim/scenario/scenario_error.h"
 #include "sim/scenario/scenario_json.h"
 #include "sim/scenario/wording.h"
+#include "sim/sweep/commands.h"
 
 namespace quorate {
 
@@ -39,16 +38,6 @@ struct Program {
   std::string name;  // as it was called
 };
 
-struct SweepArguments {
-  std::vector<std::string> scenarios;
-  std::string seeds = "0..999";
-  std::string lasts;
-  int jobs = cli::default_jobs();
-  bool keep_going = false;
-  bool json = false;
-  std::string junit;
-};
-
 struct RunArguments {
   std::string scenario;
   std::string seed;
@@ -57,50 +46,10 @@ struct RunArguments {
   bool json = false;
 };
 
-std::vector<sim::Scenario> scenarios_of(const std::vector<std::string>& names) {
-  std::vector<sim::Scenario> scenarios;
-  for (const std::string& name : names) scenarios.push_back(sim::read_replicas_scenario_of(name));
-  if (names.empty())
-    for (const sim::Swarm& swarm : sim::swarms())
-      scenarios.push_back(sim::read_replicas_scenario_of(std::string(swarm.name)));
-  return scenarios;
-}
-
-int run_sweep(const Program& program, const SweepArguments& arguments) {
-  cli::catch_interrupts();
-  const std::vector<sim::Scenario> scenarios = scenarios_of(arguments.scenarios);
-  const cli::SeedRange seeds = cli::parse_seeds(arguments.seeds);
-  std::optional<cli::OutFile> junit;
-  if (!arguments.junit.empty()) junit.emplace("--junit", arguments.junit, arguments.scenarios);
-  sim::ReplicaSweepOptions options;
-  options.first_seed = seeds.first;
-  options.last_seed = seeds.last;
-  if (!arguments.lasts.empty()) options.lasts_us = cli::parse_duration_us(arguments.lasts);
-  options.jobs = static_cast<unsigned>(arguments.jobs);
-  options.keep_going = arguments.keep_going;
-  options.program = program.name;
-  options.wall_us = cli::wall_us;
-  options.interrupted = &cli::interrupted();
-  const std::int64_t began = cli::wall_us();
-  const std::uint64_t total =
-      options.lasts_us ? 0 : (seeds.last - seeds.first + 1) * scenarios.size();
-  std::int64_t shown_at = 0;
-  options.progress = [&](std::uint64_t runs, std::uint64_t violations) {
-    const std::int64_t now = cli::wall_us();
-    if (now - shown_at < 100'000) return;
-    shown_at = now;
-    cli::show_progress(reports::progress_line(runs, total, static_cast<double>(now - began) / 1e6,
-                                              violations, cli::terminal_columns() - 1));
-  };
-  const reports::SweepResult result = sim::sweep_replicas(program.testing, scenarios, options);
-  cli::end_progress();
-  bool is_written = cli::print_result(result, arguments.json);
-  if (junit) {
-    reports::write_junit(junit->text(), result);
-    is_written = junit->close() && is_written;
-  }
-  const bool is_violated = result.violations > 0 || !never_answered(result).empty();
-  return cli::exit_code(cli::verdict_of(is_violated, result.interrupted), is_written);
+// Runs name only the probes that they reach, so without a list none could ever be missed.
+void check_probes_are_listed(const Program& program, const cli::ReportArguments& arguments) {
+  if (arguments.needs_all_probes && program.testing.probes.empty())
+    throw BadInput("--need-probes: Testing::probes is empty; list them there, or use --need-probe");
 }
 
 std::uint64_t seed_of(const sim::Scenario& scenario, const RunArguments& arguments) {
@@ -198,19 +147,27 @@ int run_scenarios(const std::string& name) {
 Command add_sweep(CLI::App& app, const Program& program) {
   CLI::App* command = app.add_subcommand(
       "sweep", "Play scenarios with many seeds, and give a verdict (without a command: this)");
-  const auto arguments = std::make_shared<SweepArguments>();
+  const auto arguments = std::make_shared<cli::SweepArguments>();
   command->add_option("SCENARIO", arguments->scenarios,
                       "files, or names of built-in ones (default: all of those)");
-  CLI::Option* seeds = command->add_option("--seeds", arguments->seeds,
-                                           "a range like 0..9999, or a count (default: 0..999)");
-  command->add_option("--for", arguments->lasts, "run for this time instead: 30s, 10m, 2h")
-      ->excludes(seeds);
   command->add_option("--jobs", arguments->jobs, "processes at a time (default: one per core)")
       ->check(CLI::Range(1, 1024));
-  command->add_flag("--keep-going", arguments->keep_going, "don't stop at the first violation");
-  command->add_flag("--json", arguments->json, "print one JSON object and nothing else");
-  command->add_option("--junit", arguments->junit, "write JUnit XML to this file, too");
-  return [arguments, &program] { return run_sweep(program, *arguments); };
+  cli::add_sweep_options(*command, *arguments);
+  return [arguments, &program] {
+    cli::catch_interrupts();
+    check_probes_are_listed(program, arguments->report);
+    sim::SweptReplicas replicas(program.testing, program.name);
+    return cli::run_sweep(*arguments, replicas, sim::read_replicas_scenarios(arguments->scenarios));
+  };
+}
+
+Command add_merge(CLI::App& app, const Program& program) {
+  const auto arguments = std::make_shared<cli::MergeArguments>();
+  cli::add_merge_options(*app.add_subcommand("merge", cli::kMergeHelp), *arguments);
+  return [arguments, &program] {
+    check_probes_are_listed(program, arguments->report);
+    return cli::run_merge(*arguments);
+  };
 }
 
 std::shared_ptr<RunArguments> add_run_options(CLI::App* command, const char* seed) {
@@ -265,11 +222,10 @@ int run_program(int argc, char** argv, const Program& program) {
       "partitions, and checks what clients get."};
   app.name(program.name);
   app.require_subcommand(1);
-  const std::pair<const char*, Command> commands[] = {{"sweep", add_sweep(app, program)},
-                                                      {"replay", add_replay(app, program)},
-                                                      {"shrink", add_shrink(app, program)},
-                                                      {"explore", add_explore(app, program)},
-                                                      {"scenarios", add_scenarios(app)}};
+  const std::pair<const char*, Command> commands[] = {
+      {"sweep", add_sweep(app, program)},     {"merge", add_merge(app, program)},
+      {"replay", add_replay(app, program)},   {"shrink", add_shrink(app, program)},
+      {"explore", add_explore(app, program)}, {"scenarios", add_scenarios(app)}};
   std::vector<std::string> typed(argv + 1, argv + argc);
   const bool asks_for_help = !typed.empty() && (typed[0] == "--help" || typed[0] == "-h");
   if (typed.empty() || (typed[0].starts_with('-') && !asks_for_help))
@@ -288,6 +244,7 @@ int run_program(int argc, char** argv, const Program& program) {
     const int code = app.exit(error, out, std::cerr);
     return code != 0 ? cli::kBadInput : cli::exit_code(cli::kFine, cli::print(out.str()));
   }
+  cli::refuse_empty_words(*app.get_subcommands().front());
   for (const auto& [name, command] : commands)
     if (app.got_subcommand(name)) return command();
   return cli::kBadInput;

@@ -36,11 +36,11 @@ class Subject {
   // The file to which reports link for this scenario.
   virtual std::string path_of(const Scenario& scenario) const = 0;
 
-  // All probes that these scenarios could reach; empty if only runs can tell.
+  // The probes that these scenarios should reach. Sorted, if runs may name further ones.
   virtual std::vector<std::string> probes_of(const std::vector<Scenario>&) const { return {}; }
 
   // Plays `jobs` runs at a time. Calls `take` on this thread, in the order of `runs`, until it
-  // returns false. Runs that were not taken count for nothing.
+  // returns false. Runs that were not taken count for nothing. Requires at least one run.
   virtual Covered play(const std::vector<Scenario>& scenarios, const std::vector<PlannedRun>& runs,
                        int jobs, const TakeRun& take) = 0;
 

@@ -48,7 +48,7 @@ const std::vector<Ban>& bans() {
                                                "core/replica/serve"};
   const std::vector<std::string_view> real_figures{
       "reports/", "core/base/crc32_compare.cc", "sim/cli/", "sim/console/", "sim/history/",
-      "sim/real/", "sim/search/bench", replaced.front(), "sim/guest/test_main.cc", "sim/sweep/"};
+      "sim/real/", "sim/search/bench", replaced.front(), "sim/sweep/"};
   const std::vector<std::string_view> real_threads{
       "core/posix/", "sim/cli/", "sim/console/", "sim/real/", "sim/search/", replaced.front()};
   // clang-format off

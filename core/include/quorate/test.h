@@ -14,6 +14,7 @@
 #include <span>
 #include <string>
 #include <type_traits>
+#include <vector>
 
 #include <quorate/replica.h>
 #include <quorate/workload.h>
@@ -39,6 +40,8 @@ struct Testing {
   // For a Server, instead of `make` and `invariant`.
   std::function<std::unique_ptr<Server>(const ServerSettings&)> make_server = {};
   std::function<std::string(std::span<const Server* const>)> server_invariant = {};
+  // The situations that your nodes report by reached(). A sweep names those that no run met.
+  std::vector<std::string> probes = {};
 
   // For a Replica with a default constructor, or a Server that takes its ServerSettings.
   template <class MyNode>

@@ -53,6 +53,34 @@ TEST_CASE("examples: a Server's own framing and recovery meet damage and torn ta
   CHECK(mirror.run("TRUSTS_FILE=1 ./mirror sweep power_cuts") == 1);
 }
 
+TEST_CASE("examples: shards of a test program merge to one sweep, whose failures are kept") {
+  Example first("first");
+  const std::string sweep = "./first sweep small --first-seed 3 --seeds 40 --failures kept ";
+  const std::string timeless = " | grep -vE '^  (time|speed|shards) '";
+  first.run(sweep + "--sarif whole.sarif" + timeless + "; mv kept whole");
+  const std::string whole = first.out;
+  CHECK(first.says("\n  new  kept/always_linearizable-"));
+  first.run("for n in 1 2 3; do " + sweep + "--shard $n/3 --results r; done");
+  first.run("./first merge r --failures kept --sarif merged.sarif" + timeless);
+  CHECK(first.out == whole);
+  CHECK(first.run("diff -r kept whole && cmp merged.sarif whole.sarif") == 0);
+  CHECK(first.run("$Q merge r") == 1);
+  CHECK(first.run("set kept/*; ./first replay $1") == 1);
+
+  Example log("log");
+  CHECK(log.run("./log sweep small --seeds 1 --failures " + (first.path() / "kept").string()) == 0);
+  CHECK(log.says("\n  mended  "));
+}
+
+TEST_CASE("examples: a sweep can insist on the probes that its program lists") {
+  Example mirror("mirror");
+  mirror.write("calm.json", R"({"about": "No faults."})");
+  CHECK(mirror.run("./mirror sweep calm.json --seeds 2 --need-probes") == 5);
+  CHECK(mirror.says("no run reached a damaged message, a torn tail"));
+  CHECK(mirror.run("./mirror sweep --shard \"$UNSET\"") == 2);
+  CHECK(Example("first").run("./first --need-probes") == 2);  // it lists none
+}
+
 TEST_CASE("examples: the replicated log is sound") {
   Example log("log");
   CHECK(log.run("./log sweep --seeds 20") == 0);

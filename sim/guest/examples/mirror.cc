@@ -179,4 +179,8 @@ class Mirror final : public Server {
 
 }  // namespace
 
-int main(int argc, char** argv) { return test_main<Mirror>(argc, argv); }
+int main(int argc, char** argv) {
+  Testing testing = Testing::of<Mirror>();
+  testing.probes = {"a torn tail", "a damaged message"};
+  return test_main(argc, argv, testing);
+}
