@@ -98,7 +98,7 @@ struct SweepResult {
   std::string mistake;
   int jobs = 1;
   bool interrupted = false;    // Ctrl-C: the verdict so far
-  bool stopped_early = false;  // a scenario ended at its first violation
+  bool stopped_early = false;  // after the first violation, without --keep-going
   std::uint64_t runs = 0;
   std::uint64_t violations = 0;
   std::uint64_t not_judged = 0;  // runs of which one check could say nothing

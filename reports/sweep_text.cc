@@ -38,8 +38,8 @@ class SweepText {
       return {"VIOLATED in " + counted(scenario.violations, "run"), Paint::bad};
     if (scenario.runs == 0) return {"not run"};
     const bool is_unfinished =
-        !sweep_.shards.missing.empty() ||
-        (sweep_.interrupted && scenario.runs - 1 < sweep_.last_seed - sweep_.first_seed);
+        !sweep_.shards.missing.empty() || sweep_.interrupted ||
+        (sweep_.stopped_early && scenario.runs - 1 < sweep_.last_seed - sweep_.first_seed);
     return {is_unfinished ? "passed so far" : "passed", Paint::good};
   }
 
@@ -81,7 +81,7 @@ class SweepText {
     };
     if (sweep_.interrupted) row("interrupted", "the result so far");
     if (sweep_.stopped_early)
-      row("stopped", "each scenario at its first violation; --keep-going plays the rest");
+      row("stopped", "after the first violation; --keep-going plays the rest");
     row("seeds", std::to_string(sweep_.first_seed) + ".." + std::to_string(sweep_.last_seed));
     const Shards& shards = sweep_.shards;
     const bool is_merged = shards.included.size() != 1 || !shards.missing.empty();

@@ -168,12 +168,12 @@ TEST_CASE("reports: a sweep stopped at a violation, what broke stands last") {
   sweep.probes[1].count = 0;
   CHECK(text_of(sweep) ==
         "scenario          runs  verdict            digest\n"
-        "scenarios/a.json   999  passed             0000000000000001\n"
+        "scenarios/a.json   999  passed so far      0000000000000001\n"
         "b.json               8  VIOLATED in 1 run  0000000000000002\n"
         "c.json               0  not run\n"
         "\n"
         "VIOLATED: 1 of 1,007 runs, in 1 of 3 scenarios\n"
-        "  stopped  each scenario at its first violation; --keep-going plays the rest\n"
+        "  stopped  after the first violation; --keep-going plays the rest\n"
         "  seeds    0..9999\n"
         "  mistake  ok_before_quorum, switched on\n"
         "  time     1.60 s with 1 job\n"
@@ -199,7 +199,7 @@ TEST_CASE("reports: a sweep that was interrupted, passed only so far") {
   sweep.interrupted = true;
   sweep.scenarios[1].runs = 1;
   const std::string text = text_of(sweep);
-  CHECK(contains(text, "\nscenarios/a.json  10,000  passed         0000000000000001\n"));
+  CHECK(contains(text, "\nscenarios/a.json  10,000  passed so far  0000000000000001\n"));
   CHECK(contains(text, "\nb.json                 1  passed so far  0000000000000002\n"));
   CHECK(contains(text,
                  "\npassed so far: 20,000 runs of 2 scenarios, no violation\n"

@@ -239,12 +239,12 @@ TEST_CASE("sweep: of several scenarios, each has its own figures and its own fir
   CHECK(result.scenarios[1].first->scenario == "six.json");
 }
 
-TEST_CASE("sweep: a violation ends its own scenario, and the others are played to their end") {
+TEST_CASE("sweep: a violation ends its own scenario, and the others get their first 16 runs") {
   Scenario broken = five();
   broken.expect.ok = Range{6, 6};
   const reports::SweepResult result = Swept({broken, five(), broken}).seeds(0, 99).jobs(2).go();
   CHECK((result.stopped_early && result.violations == 2));
-  CHECK((result.scenarios[0].runs == 1 && result.scenarios[1].runs == 100));
+  CHECK((result.scenarios[0].runs == 1 && result.scenarios[1].runs == 16));
 }
 
 // ---- the end

@@ -90,10 +90,9 @@ sim::Scenario read_scenario(const std::string& word) {
   if (scenario_path(word) != word) return read_named(word);
   std::error_code none;
   if (fs::status(word, none).type() == fs::file_type::not_found)
-    throw sim::ScenarioError(word + ": there is no such file" +
-                             (is_name(word) ? ", and no scenario of that name" : "") +
-                             meant_by(word) +
-                             (is_name(word) ? " (`quorate scenarios` lists them)" : ""));
+    throw sim::ScenarioError(
+        word + ": there is no such file" + (is_name(word) ? ", and no scenario of that name" : "") +
+        meant_by(word) + (is_name(word) ? " (`quorate scenarios` lists them)" : ""));
   if (const std::optional<std::string> shrunk = sim::shrunk_scenario_in(word))
     return sim::read_scenario_text(*shrunk, word, sim::probe_names());
   return sim::read_scenario_file(word, sim::probe_names());

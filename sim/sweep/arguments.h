@@ -63,7 +63,7 @@ void add_sweep_options(App& command, SweepArguments& to) {
                      "where seeds begin (default: 0; with --for, derived from the commit)");
   command.add_option("--commit", to.commit, "the commit under test (default: git's HEAD)");
   command.add_flag("--keep-going", to.keep_going,
-                   "do not stop a scenario at its first violation (implied by the next three)");
+                   "do not stop after the first violation (implied by the next three)");
   command.add_option("--failures", to.report.failures,
                      "play the failures in this folder first, and keep new ones there");
   command.add_option("--shard", to.shard,

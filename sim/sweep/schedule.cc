@@ -1,6 +1,7 @@
 #include "sim/sweep/schedule.h"
 
 #include <algorithm>
+#include <bit>
 #include <cmath>
 
 namespace quorate::sim {
@@ -8,6 +9,8 @@ namespace quorate::sim {
 namespace {
 
 constexpr std::uint64_t kTestsPart = 10;  // regression tests get one part in ten
+
+constexpr std::uint64_t kFirstStage = 16;  // runs
 
 // At the end of a round the jobs wait for its slowest run, so rounds should be long.
 constexpr std::int64_t kRoundUs = 2'000'000;
@@ -73,11 +76,13 @@ std::vector<PlannedRun> Schedule::next_round(std::int64_t elapsed_us) const {
   }
   if (is_out_of_time(elapsed_us)) return round;
   const std::vector<double> owed = runs_owed(elapsed_us);
+  const std::uint64_t end = stage_end();
   for (std::size_t i = 0; i < lanes_.size(); ++i) {
     const Lane& lane = lanes_[i];
-    // A lane at most doubles: the first runs are a poor estimate of its speed.
-    const std::uint64_t count = std::min(
-        {static_cast<std::uint64_t>(std::ceil(owed[i])), std::max(lane.runs, jobs_), lane.left});
+    // Under a time limit a lane at most doubles: its first runs are a poor estimate of its speed.
+    const std::uint64_t most = lasts_us_ ? std::max(lane.runs, jobs_) : end - lane.runs;
+    const std::uint64_t count =
+        std::min({static_cast<std::uint64_t>(std::ceil(owed[i])), most, lane.left});
     for (std::uint64_t n = 0; n < count; ++n) round.push_back({i, lane.seeds[lane.runs + n]});
   }
   return round;
@@ -117,7 +122,18 @@ void Schedule::played(const PlannedRun& run, std::int64_t took_us) {
   if (!lane.seeds.is_own(run.seed)) reached_ = std::max(reached_, run.seed);
 }
 
-void Schedule::stop(std::size_t scenario) { lanes_[scenario].left = 0; }
+void Schedule::wind_down(std::size_t scenario) {
+  const std::uint64_t end = lasts_us_ ? kFirstStage : stage_end();
+  for (Lane& lane : lanes_) lane.left = std::min(lane.left, end - std::min(lane.runs, end));
+  lanes_[scenario].left = 1;
+}
+
+std::uint64_t Schedule::stage_end() const {
+  std::uint64_t end = UINT64_MAX;
+  for (const Lane& lane : lanes_)
+    if (lane.left > 0) end = std::min(end, std::bit_ceil(lane.runs + 1));
+  return std::max(end, kFirstStage);
+}
 
 bool Schedule::is_in_first_round() const {
   return std::any_of(lanes_.begin(), lanes_.end(),

@@ -5,7 +5,8 @@
 //
 // Each scenario has a fixed sequence of seeds, and a sweep plays a prefix of each. Time and the
 // number of jobs decide only how the sequences are cut into rounds and, under a time limit, how
-// long the prefixes get. The first round has one run of every scenario.
+// long the prefixes get. The first round has one run of every scenario. Without a time limit they
+// then advance together, in stages that end after 16, 32, 64, ... runs of each.
 #pragma once
 
 #include <cstdint>
@@ -43,8 +44,10 @@ class Schedule {
   // The next runs; none when the sweep is over. Those that are not reported as played come again.
   std::vector<PlannedRun> next_round(std::int64_t elapsed_us) const;
   void played(const PlannedRun& run, std::int64_t took_us);
-  // No further seeds of this scenario.
-  void stop(std::size_t scenario);
+  // The run that is about to be reported as played has failed, and the sweep should end soon. Its
+  // scenario plays no further seed. The others finish their stage or, under a time limit, their
+  // first one: so none is left unplayed, and where they end does not depend on the jobs.
+  void wind_down(std::size_t scenario);
 
   // Never before each scenario has had a run.
   bool is_out_of_time(std::int64_t elapsed_us) const;
@@ -81,6 +84,7 @@ class Schedule {
 
   std::vector<double> runs_owed(std::int64_t elapsed_us) const;
   bool is_in_first_round() const;
+  std::uint64_t stage_end() const;
 
   std::optional<std::int64_t> lasts_us_;
   std::uint64_t jobs_;

@@ -65,6 +65,28 @@ TEST_CASE("every scenario is played once, however short the time") {
         std::vector<Seeds>{{500}, {7}, {500}});
 }
 
+TEST_CASE("after a violation the other scenarios finish their stage, whatever the jobs") {
+  const auto runs_until = [](std::uint64_t broken_seed, int jobs) {
+    Schedule schedule({swarm(), swarm(), swarm()}, {0, 99'999}, jobs);
+    std::vector<int> runs(3);
+    for (auto round = schedule.next_round(0); !round.empty(); round = schedule.next_round(0)) {
+      for (const PlannedRun& run : round) {
+        const bool fails = run.scenario == 1 && run.seed == broken_seed;
+        if (fails) schedule.wind_down(run.scenario);
+        schedule.played(run, 1);
+        ++runs[run.scenario];
+        if (fails) break;
+      }
+    }
+    return runs;
+  };
+  for (const int jobs : {1, 64}) {
+    CHECK(runs_until(0, jobs) == std::vector{16, 1, 16});
+    CHECK(runs_until(63, jobs) == std::vector{64, 64, 64});
+    CHECK(runs_until(9000, jobs) == std::vector{16'384, 9001, 16'384});
+  }
+}
+
 TEST_CASE("any number of shards plays each run exactly once") {
   const std::vector<Scenario> scenarios{swarm(), test_with_seed(UINT64_MAX), test_with_seed(12)};
   for (const std::uint64_t first : Seeds{10, kLastSeed - 49}) {

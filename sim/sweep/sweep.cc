@@ -14,13 +14,12 @@ reports::SweepResult sweep(Subject& subject, const std::vector<Scenario>& scenar
   std::uint64_t total = 0;
 
   const TakeRun take = [&](const PlannedRun& run, const RunSummary& summary) {
+    const bool stops = summary.violated && !options.keep_going;
+    if (stops) schedule.wind_down(run.scenario);
     schedule.played(run, summary.took_us);
     tally.add(run, summary);
     if (options.progress) options.progress(tally.runs(), total, tally.violations());
-    if (summary.violated && !options.keep_going) {
-      schedule.stop(run.scenario);
-      return false;  // the rest of the round is planned anew, without that scenario
-    }
+    if (stops) return false;  // the rest of the round is planned anew
     return !options.is_interrupted() && !schedule.is_out_of_time(elapsed_us());
   };
   while (!options.is_interrupted()) {

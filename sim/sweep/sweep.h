@@ -18,7 +18,7 @@ namespace quorate::sim {
 struct SweepOptions {
   SweepPlan plan;
   int jobs = 1;
-  bool keep_going = false;                // otherwise each scenario ends at its first violation
+  bool keep_going = false;                // otherwise it ends soon after the first violation
   std::function<std::int64_t()> wall_us;  // this machine's clock
   // Called after each run. `total` is 0 where it is not known.
   std::function<void(std::uint64_t runs, std::uint64_t total, std::uint64_t violations)> progress;
