@@ -6,9 +6,11 @@ import os
 import pathlib
 import re
 import shutil
+import socket
 import subprocess
 import sys
 import tempfile
+import time
 import unittest
 
 BUILD = pathlib.Path(sys.argv.pop(1)).resolve()
@@ -22,6 +24,25 @@ def blocks(page):
 
 def block_with(part):
     return next(text for _, text in blocks("README.md") if part in text)
+
+
+def free_port():
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        return listener.getsockname()[1]
+
+
+def ask(ports, request):
+    """The first answer of any node that is no refusal."""
+    for port in ports * 200:
+        try:
+            with socket.create_connection(("127.0.0.1", port), timeout=2) as client:
+                client.sendall(request + b"\r\n")
+                if (answer := client.recv(100))[:1] not in b"-":
+                    return answer
+        except OSError:
+            pass
+        time.sleep(0.05)
+    return None
 
 
 class Outside(unittest.TestCase):
@@ -82,6 +103,39 @@ class Outside(unittest.TestCase):
     def test_the_first_program_does_what_its_page_quotes(self):
         self.assertEqual(block_with("struct Primary"), (self.folder / "first.cc").read_text())
         self.play(block_with("$ ./first"))
+
+    def with_main(self, example, main):
+        """Writes an example to mine.cc, with something else in place of its main()."""
+        text = (PAGES / "examples" / example).read_text()
+        (self.folder / "mine.cc").write_text(text[:text.index("int main(")] + main)
+
+    def test_a_served_replica_keeps_a_write_when_all_are_killed(self):
+        ports = {port: free_port() for port in (7001, 7002, 7003, 7101, 7102, 7103)}
+        self.with_main("log.cc", re.sub(r"7[01]0\d", lambda port: str(ports[int(port[0])]),
+                                        block_with("serve<")))
+        self.shell("g++ mine.cc $(pkg-config --cflags --libs quorate-serve) && mkdir 1 2 3")
+        for request, answer in (b"SET k v", b"+OK\r\n"), (b"GET k", b"$1\r\nv\r\n"):
+            nodes = [subprocess.Popen(["./a.out", node], cwd=self.folder) for node in "123"]
+            try:
+                self.assertEqual(ask(list(ports.values())[:3], request), answer)
+            finally:
+                for node in nodes:
+                    node.kill()
+                    node.wait()
+
+    @unittest.skipIf(subprocess.call(["pkg-config", "gtest_main"]), "GoogleTest is not installed")
+    def test_googletest_fails_for_the_bug_and_for_an_expectation_within_a_replica(self):
+        self.with_main("first.cc", "#include <gtest/gtest.h>\n" + block_with("TEST(") + """
+            struct Picky : Primary {
+              void on_request(Host& host, const RequestId& id, Text command) override {
+                EXPECT_EQ(host.self(), 7u);
+                Primary::on_request(host, id, command);
+              }
+            };
+            TEST(Picky, Fails) { EXPECT_EQ(sweep<Picky>({.seeds = 1, .scenario = "small"}), ""); }""")
+        self.shell("g++ mine.cc $(pkg-config --cflags --libs quorate gtest_main)")
+        self.assertIn("QUORATE_REPLAY=small:", self.shell("./a.out --gtest_filter='Primary*'", 1))
+        self.assertIn("host.self()", self.shell("./a.out --gtest_filter='Picky*'", 1))
 
     def test_a_meson_project_finds_the_planted_bug(self):
         (self.folder / "meson.build").write_text(block_with("dependency('quorate'"))
