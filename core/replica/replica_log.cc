@@ -1,5 +1,6 @@
 #include "core/replica/replica_log.h"
 
+#include <stdexcept>
 #include <utility>
 
 #include "core/replica/replica_frame.h"
@@ -45,6 +46,9 @@ bool ReplicaLog::open(Disk& disk, std::vector<std::string>& records) {
     sound = at;
   }
   written_ = begin + sound;
+  if (sound < file.size() && written_ < disk.known_durable().value())
+    throw std::runtime_error("the log is damaged at byte " + std::to_string(written_) +
+                             ", within its synced part; the file is left as it is");
   return sound == file.size() || disk.cut(ByteCount(written_)).ok();
 }
 

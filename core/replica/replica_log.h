@@ -18,7 +18,8 @@ namespace quorate {
 
 class ReplicaLog {
  public:
-  // Reads what an earlier life has left. False: the disk has failed.
+  // Reads what an earlier life has left. False: the disk has failed. Throws std::runtime_error for
+  // damage in what was durable: to truncate there would take back votes and acks.
   bool open(Disk& disk, std::vector<std::string>& records);
 
   // These two return false when the disk has refused. Nothing of the log is changed then.

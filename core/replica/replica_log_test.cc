@@ -12,6 +12,7 @@ namespace {
 
 struct File final : Disk {
   ByteCount begin() const override { return ByteCount(first); }
+  ByteCount known_durable() const override { return durable; }
   Result<Bytes> read() override {
     return Bytes(bytes.begin() + static_cast<std::ptrdiff_t>(first), bytes.end());
   }
@@ -30,6 +31,7 @@ struct File final : Disk {
   Bytes bytes;
   std::size_t first = 0;
   std::uint64_t dropped = 0;
+  ByteCount durable;
   int syncs = 0;
   bool is_full = false;
 };
@@ -137,4 +139,14 @@ TEST_CASE("replica log: an append is durable when a sync that began after it has
   file.is_full = true;
   CHECK_FALSE(log.append(file, "three"));
   CHECK(log.appends() == 2);
+}
+
+TEST_CASE("replica log: damage in its synced part is an error, and nothing is truncated") {
+  File file = written({"one", "two"});
+  file.durable = ByteCount(file.bytes.size());
+  file.bytes[ReplicaFrame::kHead] ^= 1;
+  ReplicaLog log;
+  Records records;
+  CHECK_THROWS_AS(log.open(file, records), std::runtime_error);
+  CHECK(file.bytes.size() == file.durable.value());
 }

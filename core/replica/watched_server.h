@@ -75,6 +75,8 @@ class WatchedServer final : public Server,
   // ---- Disk
   ByteCount begin() const override { return world().disk.begin(); }
   Result<Bytes> read() override { return world().disk.read(); }
+  ByteCount known_durable() const override { return world().disk.known_durable(); }
+  bool has_room(ByteCount bytes) override { return world().disk.has_room(bytes); }
   Status append(ByteSpan bytes) override;
   Status cut(ByteCount size) override;
   void drop(ByteCount before) override;
