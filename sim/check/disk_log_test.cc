@@ -42,7 +42,7 @@ Bytes cut_record(std::uint64_t keep, std::uint64_t restore_until = 0) {
   return bytes;
 }
 
-// A truth that has been told of a file with the values of records_after() in generation 1, all of
+// A log that has been told of a file with the values of records_after() in generation 1, all of
 // it durable: Told("a b c").
 struct Told : DiskLog {
   explicit Told(const std::string& values) {
@@ -106,7 +106,7 @@ struct Life {
     const ByteSpan grown = wal.bytes(disk.size(), wal.end());
     append_bytes(clean, grown);
     disk.append(grown);
-    tell(truth, grown);
+    tell(on_disk, grown);
   }
   static void tell(DiskLog& to, ByteSpan bytes) {
     while (const DiskLog::Added* added = to.append_next(bytes)) {
@@ -127,7 +127,7 @@ struct Life {
   void sync() {
     disk.begin_sync();
     disk.end_sync();
-    truth.durable(disk.durable);
+    on_disk.durable(disk.durable);
   }
   void enter() {
     wal.enter(wal.generation().next());
@@ -183,8 +183,8 @@ struct Life {
   void drop() {
     if (wal.snapshot_end() > disk.durable || wal.needed_from() <= wal.begin()) return;
     wal.drop_head();
-    REQUIRE(wal.begin() <= truth.needed_from());
-    truth.dropped(wal.begin());
+    REQUIRE(wal.begin() <= on_disk.needed_from());
+    on_disk.dropped(wal.begin());
     disk.drop(wal.begin());
     ++dropped;
   }
@@ -193,13 +193,13 @@ struct Life {
     const std::uint64_t torn = draw(20);
     disk.crash(ByteCount(keep), torn, mix(draw(1'000'000)));
     clean.resize(disk.file.size());
-    truth.dropped(disk.dropped);
-    truth.crashed(disk.file, disk.durable);
+    on_disk.dropped(disk.dropped);
+    on_disk.crashed(disk.file, disk.durable);
     start();
   }
   void kill() {
     disk.kill();
-    truth.crashed(disk.file, disk.durable);
+    on_disk.crashed(disk.file, disk.durable);
     start();
   }
   // A bit of any durable record but the file's last one; or but what follows a torn one, which
@@ -215,7 +215,7 @@ struct Life {
     ++damages;
     const std::size_t at = draw(last);
     disk.file[at] ^= static_cast<Byte>(1 << draw(8));
-    truth.damaged(disk.file);
+    on_disk.damaged(disk.file);
     kill();
   }
   Wal read(WalRecovery& found) const { return Wal::recover(disk.read(), found, disk.begin()); }
@@ -225,7 +225,7 @@ struct Life {
     if (found.torn()) {
       disk.cut(wal.end());
       clean.resize(disk.file.size());
-      truth.cut_file(wal.end());
+      on_disk.cut_file(wal.end());
     }
     if (wal.is_damaged()) {  // as a follower does: it asks for the rest again
       wal.cut(wal.last_lsn(), wal.restore_until());
@@ -260,7 +260,7 @@ struct Life {
   SimDisk disk;
   Bytes clean;  // the file without the damage, and with what was dropped
   SnapshotId given;
-  DiskLog truth;
+  DiskLog on_disk;
   int taken = 0, installed = 0, dropped = 0, damages = 0;
 };
 
@@ -275,14 +275,15 @@ void same(const DiskLog& a, const DiskLog& b) {
     REQUIRE(a.record(lsn).chain == b.record(lsn).chain);
 }
 
-void same(const DiskLog& truth, const Wal& wal) {
-  REQUIRE(truth.last() == wal.last_lsn());
-  REQUIRE(truth.snapshot() == wal.snapshot().lsn);
-  REQUIRE(truth.generation() == wal.generation());
-  for (Lsn lsn = std::max(truth.base(), wal.base()).next(); lsn <= truth.last(); lsn = lsn.next()) {
-    REQUIRE(truth.record(lsn).generation == wal.generation_at(lsn));
-    REQUIRE(truth.record(lsn).end == wal.end_of(lsn));
-    REQUIRE(truth.record(lsn).lsn == lsn);
+void same(const DiskLog& on_disk, const Wal& wal) {
+  REQUIRE(on_disk.last() == wal.last_lsn());
+  REQUIRE(on_disk.snapshot() == wal.snapshot().lsn);
+  REQUIRE(on_disk.generation() == wal.generation());
+  for (Lsn lsn = std::max(on_disk.base(), wal.base()).next(); lsn <= on_disk.last();
+       lsn = lsn.next()) {
+    REQUIRE(on_disk.record(lsn).generation == wal.generation_at(lsn));
+    REQUIRE(on_disk.record(lsn).end == wal.end_of(lsn));
+    REQUIRE(on_disk.record(lsn).lsn == lsn);
   }
 }
 
@@ -298,26 +299,26 @@ TEST_CASE("disk_log: whatever a file lives through, is what reading it from scra
     for (int step = 0; step < 100; ++step) {
       CAPTURE(step);
       const bool starts = life.step();
-      REQUIRE_FALSE(life.truth.bytes_are_malformed());
-      broken += life.truth.is_broken() ? 1 : 0;
-      records = std::max<std::size_t>(records, life.truth.last().value());
+      REQUIRE_FALSE(life.on_disk.bytes_are_malformed());
+      broken += life.on_disk.is_broken() ? 1 : 0;
+      records = std::max<std::size_t>(records, life.on_disk.last().value());
       WalRecovery found;
       const Wal read = life.read(found);
-      same(life.truth, life.wal);
-      same(life.truth, read);
-      DiskLog again = life.truth;
+      same(life.on_disk, life.wal);
+      same(life.on_disk, read);
+      DiskLog again = life.on_disk;
       again.damaged(life.disk.file);
       same(again, read);
       REQUIRE(again.base() == read.base());
-      REQUIRE(life.truth.base() <= read.base());  // who has seen what is before, knows it still
-      if (starts) REQUIRE(life.truth.base() == read.base());
+      REQUIRE(life.on_disk.base() <= read.base());  // who has seen what is before, knows it still
+      if (starts) REQUIRE(life.on_disk.base() == read.base());
       // What a snapshot was taken of, behind damage, is known only to who saw it then.
       const bool any = life.taken + life.installed > 0;
       if (life.damages > 0 && any) continue;
       const DiskLog scratch = life.scratch();
-      same(life.truth, scratch);
+      same(life.on_disk, scratch);
       REQUIRE(scratch.base() == read.base());
-      if (starts) REQUIRE(life.truth.durable_lsn() == scratch.durable_lsn());
+      if (starts) REQUIRE(life.on_disk.durable_lsn() == scratch.durable_lsn());
     }
     taken += life.taken;
     installed += life.installed;
@@ -329,33 +330,33 @@ TEST_CASE("disk_log: whatever a file lives through, is what reading it from scra
 }
 
 TEST_CASE("disk_log: an append, tells what is in it") {
-  DiskLog truth;
+  DiskLog on_disk;
   Bytes bytes = record(1, 3, "value");
   append_bytes(bytes, record(2, 3, "", Op::del));
   append_bytes(bytes, cut_record(1, 9));
   ByteSpan rest = bytes;
-  const DiskLog::Added* added = truth.append_next(rest);
+  const DiskLog::Added* added = on_disk.append_next(rest);
   REQUIRE(added != nullptr);
   CHECK((added->op == Op::set && added->key() == "k" && added->value() == "value"));
   CHECK((added->record->lsn == Lsn(1) && added->record->generation == Generation(3)));
   CHECK((added->client() == ClientId(7) && added->record->sequence == 1 && added->sound));
-  added = truth.append_next(rest);
+  added = on_disk.append_next(rest);
   REQUIRE(added != nullptr);
   CHECK((added->op == Op::del && added->record->lsn == Lsn(2)));
-  added = truth.append_next(rest);
+  added = on_disk.append_next(rest);
   REQUIRE(added != nullptr);
   CHECK((added->op == Op::cut && added->record->lsn == Lsn(1) && added->restore_until == Lsn(9)));
   CHECK((added->cut_last == Lsn(2) && added->first_taken != 0));
-  CHECK((rest.empty() && truth.append_next(rest) == nullptr));
+  CHECK((rest.empty() && on_disk.append_next(rest) == nullptr));
 }
 
 TEST_CASE("disk_log: what is appended, is in the log at once and durable when it is said to be") {
-  Told truth("a");
-  truth.add(record(2, 1, "b"));
-  CHECK((truth.last() == Lsn(2) && truth.durable_lsn() == Lsn(1)));
-  truth.durable(ByteCount(truth.file.size() - 1));  // all but its last byte
-  CHECK(truth.durable_lsn() == Lsn(1));
-  CHECK(truth.sync().durable_lsn() == Lsn(2));
+  Told on_disk("a");
+  on_disk.add(record(2, 1, "b"));
+  CHECK((on_disk.last() == Lsn(2) && on_disk.durable_lsn() == Lsn(1)));
+  on_disk.durable(ByteCount(on_disk.file.size() - 1));  // all but its last byte
+  CHECK(on_disk.durable_lsn() == Lsn(1));
+  CHECK(on_disk.sync().durable_lsn() == Lsn(2));
 }
 
 TEST_CASE("disk_log: two logs, have the same chain up to where they are the same, and no further") {
@@ -374,70 +375,70 @@ TEST_CASE("disk_log: a record of another generation, is another record") {
 }
 
 TEST_CASE("disk_log: a cut, takes back what follows, and what is written then is another history") {
-  Told truth("a b c");
-  const std::uint64_t before = truth.record(Lsn(3)).chain;
-  truth.add(cut_record(1));
-  CHECK((truth.last() == Lsn(1) && truth.durable_lsn() == Lsn(1)));
-  truth.add(record(2, 2, "x")).add(record(3, 2, "c"));
-  CHECK((truth.last() == Lsn(3) && truth.durable_lsn() == Lsn(1)));
-  CHECK(truth.sync().durable_lsn() == Lsn(3));
-  CHECK(truth.record(Lsn(3)).chain != before);
+  Told on_disk("a b c");
+  const std::uint64_t before = on_disk.record(Lsn(3)).chain;
+  on_disk.add(cut_record(1));
+  CHECK((on_disk.last() == Lsn(1) && on_disk.durable_lsn() == Lsn(1)));
+  on_disk.add(record(2, 2, "x")).add(record(3, 2, "c"));
+  CHECK((on_disk.last() == Lsn(3) && on_disk.durable_lsn() == Lsn(1)));
+  CHECK(on_disk.sync().durable_lsn() == Lsn(3));
+  CHECK(on_disk.record(Lsn(3)).chain != before);
 }
 
 TEST_CASE("disk_log: a cut that a crash takes back, brings back what it had cut") {
-  Told truth("a b c");
-  const Bytes before = truth.file;
-  truth.add(cut_record(1));
-  truth.crashed(before, ByteCount(before.size()));
-  CHECK((truth.last() == Lsn(3) && truth.durable_lsn() == Lsn(3)));
+  Told on_disk("a b c");
+  const Bytes before = on_disk.file;
+  on_disk.add(cut_record(1));
+  on_disk.crashed(before, ByteCount(before.size()));
+  CHECK((on_disk.last() == Lsn(3) && on_disk.durable_lsn() == Lsn(3)));
 }
 
 TEST_CASE("disk_log: a torn record, is not there") {
-  Told truth("a b");
-  truth.add(record(3, 1, "c")).add(record(4, 1, "d"));
-  truth.file.back() ^= 1;
-  truth.crashed(truth.file, ByteCount(truth.file.size()));
-  CHECK(truth.last() == Lsn(3));
-  truth.file.resize(truth.file.size() - 50);
-  truth.crashed(truth.file, ByteCount(truth.file.size()));
-  CHECK(truth.last() == Lsn(3));  // it is durable now: a crash can't take it
+  Told on_disk("a b");
+  on_disk.add(record(3, 1, "c")).add(record(4, 1, "d"));
+  on_disk.file.back() ^= 1;
+  on_disk.crashed(on_disk.file, ByteCount(on_disk.file.size()));
+  CHECK(on_disk.last() == Lsn(3));
+  on_disk.file.resize(on_disk.file.size() - 50);
+  on_disk.crashed(on_disk.file, ByteCount(on_disk.file.size()));
+  CHECK(on_disk.last() == Lsn(3));  // it is durable now: a crash can't take it
 }
 
 TEST_CASE(
     "disk_log: a node whose log was damaged, is broken until it durably holds all of it again") {
-  Told truth("a b c");
-  truth.damage(60);  // in the second record
-  CHECK((truth.is_broken() && truth.last() == Lsn(1)));
-  truth.add(cut_record(1, 3));
-  CHECK(truth.is_broken());
-  truth.add(record(2, 1, "b")).sync();
-  CHECK(truth.is_broken());
-  truth.add(record(3, 1, "c"));
-  CHECK(truth.is_broken());  // not durable yet
-  CHECK_FALSE(truth.sync().is_broken());
+  Told on_disk("a b c");
+  on_disk.damage(60);  // in the second record
+  CHECK((on_disk.is_broken() && on_disk.last() == Lsn(1)));
+  on_disk.add(cut_record(1, 3));
+  CHECK(on_disk.is_broken());
+  on_disk.add(record(2, 1, "b")).sync();
+  CHECK(on_disk.is_broken());
+  on_disk.add(record(3, 1, "c"));
+  CHECK(on_disk.is_broken());  // not durable yet
+  CHECK_FALSE(on_disk.sync().is_broken());
 }
 
 // No protocol can keep a byte from rotting: what was held counts until the node has it back.
 TEST_CASE(
     "disk_log: a record that rotted away, counts as held until the log is whole, and others "
     "don't") {
-  Told truth("a b c");
-  const std::uint64_t chain = truth.record(Lsn(3)).chain;
-  CHECK(truth.holds(Lsn(3), chain));
-  CHECK_FALSE(truth.holds(Lsn(3), chain + 1));
-  CHECK_FALSE(truth.holds(Lsn(4), chain));
-  truth.damage(60);
-  CHECK(truth.holds(Lsn(3), chain));
-  CHECK_FALSE(truth.holds(Lsn(4), chain));
-  truth.add(cut_record(1)).add(record(2, 2, "x")).sync();
-  CHECK_FALSE(truth.holds(Lsn(3), chain));
+  Told on_disk("a b c");
+  const std::uint64_t chain = on_disk.record(Lsn(3)).chain;
+  CHECK(on_disk.holds(Lsn(3), chain));
+  CHECK_FALSE(on_disk.holds(Lsn(3), chain + 1));
+  CHECK_FALSE(on_disk.holds(Lsn(4), chain));
+  on_disk.damage(60);
+  CHECK(on_disk.holds(Lsn(3), chain));
+  CHECK_FALSE(on_disk.holds(Lsn(4), chain));
+  on_disk.add(cut_record(1)).add(record(2, 2, "x")).sync();
+  CHECK_FALSE(on_disk.holds(Lsn(3), chain));
 }
 
 TEST_CASE("disk_log: bytes that are no record or don't follow, are seen") {
   const auto malformed = [](const Bytes& bytes) {
-    Told truth("a b");
-    truth.add(bytes);
-    return truth.bytes_are_malformed();
+    Told on_disk("a b");
+    on_disk.add(bytes);
+    return on_disk.bytes_are_malformed();
   };
   CHECK_FALSE(malformed(record(3, 1, "c")));
   CHECK(malformed(record(4, 1, "d")));  // a hole
@@ -451,31 +452,32 @@ TEST_CASE("disk_log: bytes that are no record or don't follow, are seen") {
 }
 
 TEST_CASE("disk_log: a record written although it is damaged, is told as such") {
-  DiskLog truth;
+  DiskLog on_disk;
   Bytes bytes = record(1, 1, "a");
   bytes.back() ^= 1;
   ByteSpan rest = bytes;
-  CHECK_FALSE(truth.append_next(rest)->sound);
+  CHECK_FALSE(on_disk.append_next(rest)->sound);
 }
 
 TEST_CASE("disk_log: a file that is cut, has what is left") {
-  Told truth("a b c");
-  const std::size_t size = truth.file.size() / 3;
-  truth.cut_file(ByteCount(2 * size));
-  CHECK((truth.last() == Lsn(2) && truth.durable_lsn() == Lsn(2)));
-  truth.cut_file(ByteCount(2 * size - 1));
-  CHECK((truth.last() == Lsn(1) && truth.whole_end() == ByteCount(size)));
+  Told on_disk("a b c");
+  const std::size_t size = on_disk.file.size() / 3;
+  on_disk.cut_file(ByteCount(2 * size));
+  CHECK((on_disk.last() == Lsn(2) && on_disk.durable_lsn() == Lsn(2)));
+  on_disk.cut_file(ByteCount(2 * size - 1));
+  CHECK((on_disk.last() == Lsn(1) && on_disk.whole_end() == ByteCount(size)));
 }
 
 TEST_CASE("disk_log: cleared, is as new") {
-  Told truth("a b");
-  truth.damage(60);
-  truth.clear();
-  CHECK((truth.last().is_none() && truth.durable_lsn().is_none() && truth.generation().is_none()));
-  CHECK((!truth.is_broken() && truth.whole_end().is_none()));
-  truth.append(record(1, 1, "a"));
-  CHECK(truth.last() == Lsn(1));
-  CHECK_FALSE(truth.bytes_are_malformed());
+  Told on_disk("a b");
+  on_disk.damage(60);
+  on_disk.clear();
+  CHECK((on_disk.last().is_none() && on_disk.durable_lsn().is_none() &&
+         on_disk.generation().is_none()));
+  CHECK((!on_disk.is_broken() && on_disk.whole_end().is_none()));
+  on_disk.append(record(1, 1, "a"));
+  CHECK(on_disk.last() == Lsn(1));
+  CHECK_FALSE(on_disk.bytes_are_malformed());
 }
 
 }  // namespace truth_test

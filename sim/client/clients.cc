@@ -243,7 +243,7 @@ void Clients::hear(Client& client, Place& request, const RespReply& reply) {
 // A write that was refused for its session or sequence, and has not happened, gets new ones and
 // goes to the end of the line. A dropped session's successor is numbered above all that the node
 // dropped.
-bool Clients::renumber(Client& client, Place& request, std::string_view refusal) {
+bool Clients::renumber(Client& client, Place& request, std::string_view refusal) const {
   const bool is_dropped = refusal.starts_with("NOSESSION");
   while (is_dropped && client.session.value() <= last_number(refusal))
     client.session = ClientId(client.session.value() + settings_.clients);

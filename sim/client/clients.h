@@ -90,7 +90,7 @@ class Clients {
   void read(Client& client);
   static Place* first_sent(const Client& client);
   void hear(Client& client, Place& request, const RespReply& reply);
-  bool renumber(Client& client, Place& request, std::string_view refusal);
+  bool renumber(Client& client, Place& request, std::string_view refusal) const;
   void end(Client& client, Place& request, const Answer& answer);
 
   Time patience_ends(const Client& client) const;
