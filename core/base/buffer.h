@@ -27,8 +27,9 @@ class Buffer {
   void added(std::size_t count) { end_ += count; }
   void append(ByteSpan bytes) {
     if (bytes.empty()) return;
-    std::memcpy(room(bytes.size()).data(), bytes.data(), bytes.size());
+    Byte* const at = room(bytes.size()).data();
     added(bytes.size());
+    std::memcpy(at, bytes.data(), bytes.size());
   }
 
   // Drops bytes from the front. Requires count <= size().
@@ -49,7 +50,7 @@ class Buffer {
   }
 
  private:
-  void make_room(std::size_t least) {
+  [[gnu::noinline]] void make_room(std::size_t least) {
     if (begin_ > 0) {
       std::memmove(storage_.data(), storage_.data() + begin_, size());
       end_ -= begin_;

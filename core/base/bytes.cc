@@ -2,6 +2,10 @@
 
 namespace quorate {
 
-void append_bytes(Bytes& to, ByteSpan from) { to.insert(to.end(), from.begin(), from.end()); }
+void append_bytes(Bytes& to, ByteSpan from) {
+  constexpr std::size_t kFirstBytes = 128;  // instead of growing with each small piece
+  if (to.data() == nullptr) to.reserve(kFirstBytes);
+  to.insert(to.end(), from.begin(), from.end());
+}
 
 }  // namespace quorate

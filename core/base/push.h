@@ -17,7 +17,9 @@ namespace quorate {
 
 template <class Item>
 [[gnu::cold, gnu::noinline]] void make_room(std::vector<Item>& in) {
-  constexpr std::size_t kFirstBytes = 4096;  // at once, instead of room for 1, 2, 4, 8 ...
+  // At once, instead of room for 1, 2, 4, 8 ... glibc keeps freed blocks up to this size at hand.
+  constexpr std::size_t kFirstBytes = 1024;
+  static_assert(sizeof(Item) <= kFirstBytes);
   const std::size_t items = std::max(2 * in.size(), kFirstBytes / sizeof(Item));
   make_long_room(in, items - in.size());
   in.reserve(items);

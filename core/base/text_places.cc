@@ -29,13 +29,12 @@ std::uint32_t TextPlaces::hash_of(std::string_view text) {
   constexpr std::size_t kWord = sizeof(std::uint64_t);
   const Byte* const at = as_bytes(text).data();
   const std::size_t size = text.size();
+  if (size < kWord) return static_cast<std::uint32_t>(mix(size ^ short_word(at, size)));
   if (size > kLong) return crc32(as_bytes(text));
   std::uint64_t hash = size;
   for (std::size_t done = 0; done + kWord < size; done += kWord)
     hash = mix(hash ^ load_le<std::uint64_t>(at + done));
-  hash = mix(hash ^
-             (size >= kWord ? load_le<std::uint64_t>(at + size - kWord) : short_word(at, size)));
-  return static_cast<std::uint32_t>(hash);
+  return static_cast<std::uint32_t>(mix(hash ^ load_le<std::uint64_t>(at + size - kWord)));
 }
 
 void TextPlaces::add(std::uint32_t hash, std::uint32_t place) {
