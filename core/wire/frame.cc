@@ -195,14 +195,16 @@ void append_frame(const Message& message, ByteSpan records, To& to) {
   QUORATE_CHECK(records.empty() || carries_records(kKindIndex), "a kind that carries no records");
   QUORATE_CHECK(records.size() <= kMaxRecordBytes, "more records than a frame may carry");
   Byte* const frame = grow(to, kHeadBytes + records.size());
-  store_be32(frame + kLength, static_cast<std::uint32_t>(kHeadBytes - 4 + records.size()));
+  const auto length = static_cast<std::uint32_t>(kHeadBytes - 4 + records.size());
+  store_be32(frame + kLength, length);
+  store_be32(frame + kHeadCrc, length);  // for now, so that what the CRC covers is in one piece
   frame[kKind] = static_cast<Byte>(kKindIndex + 1);
   HeadWriter head(frame + kHead);
   head.field(message.generation);
   head.field(message.from);
   fields(head, *std::get_if<kKindIndex>(&message.body));
   QUORATE_CHECK(head.end() == frame + kHeadBytes, "a head has the size its kind says");
-  store_le(frame + kHeadCrc, head_crc<kKindIndex>(frame));
+  store_le(frame + kHeadCrc, crc32({frame + kHeadCrc, frame + kHeadBytes}));
   if (!records.empty()) std::memcpy(frame + kHeadBytes, records.data(), records.size());
 }
 

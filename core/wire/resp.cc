@@ -203,6 +203,19 @@ RespStatus scan_one_reply(Cursor& cursor, RespReply& reply) {
   }
 }
 
+// The `count` elements of an array that lies `depth` deep.
+[[gnu::noinline]] RespStatus scan_elements(Cursor& cursor, std::size_t count, std::size_t depth) {
+  if (depth > kRespMaxDepth) return cursor.fail("arrays are nested too deep");
+  RespStatus status = RespStatus::whole;
+  for (; status == RespStatus::whole && count > 0; --count) {
+    RespReply element;
+    status = scan_one_reply(cursor, element);
+    if (status == RespStatus::whole && element.kind == RespKind::array)
+      status = scan_elements(cursor, element.count, depth + 1);
+  }
+  return status;
+}
+
 }  // namespace
 
 void RespArguments::add_far(std::string_view argument) {
@@ -227,31 +240,17 @@ RequestScan scan_request(ByteSpan in, RespArguments& arguments) {
   return {RespStatus::incomplete, start, {}};
 }
 
-ReplyScan scan_reply(ByteSpan in, RespReply& reply) {
+[[gnu::flatten]] ReplyScan scan_reply(ByteSpan in, RespReply& reply) {
   if (as_text(in).starts_with(kRespOk)) {
     reply = {RespKind::simple, as_text(in.subspan(1, 2)), 0, 0};
     return {RespStatus::whole, kRespOk.size(), {}};
   }
   Cursor cursor(in, 0);
   RespReply first;
-  // Of each array around the cursor: the elements still to come, the one at the cursor included.
-  std::array<std::size_t, kRespMaxDepth> pending;
-  std::size_t depth = 0;
-  for (bool is_first = true;; is_first = false) {
-    RespReply one;
-    const RespStatus status = scan_one_reply(cursor, one);
-    if (status != RespStatus::whole) return {status, 0, cursor.reason()};
-    if (is_first) first = one;
-    if (one.kind == RespKind::array) {
-      if (depth == kRespMaxDepth) return {RespStatus::malformed, 0, "arrays are nested too deep"};
-      if (one.count > 0) {
-        pending[depth++] = one.count;
-        continue;
-      }
-    }
-    while (depth > 0 && --pending[depth - 1] == 0) --depth;
-    if (depth == 0) break;
-  }
+  RespStatus status = scan_one_reply(cursor, first);
+  if (status == RespStatus::whole && first.kind == RespKind::array)
+    status = scan_elements(cursor, first.count, 1);
+  if (status != RespStatus::whole) return {status, 0, cursor.reason()};
   reply = first;
   return {RespStatus::whole, cursor.at(), {}};
 }

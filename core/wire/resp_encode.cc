@@ -59,8 +59,9 @@ void append_line(Bytes& to, char type, std::string_view text) {
   to.push_back(static_cast<Byte>(type));
   const auto begin = static_cast<std::ptrdiff_t>(to.size());
   append_bytes(to, as_bytes(text.substr(0, kRespMaxLine)));
-  std::replace_if(
-      to.begin() + begin, to.end(), [](Byte c) { return c == '\r' || c == '\n'; }, Byte{' '});
+  for (const char end : kCrlf)
+    if (text.find(end) != text.npos)
+      std::replace(to.begin() + begin, to.end(), static_cast<Byte>(end), Byte{' '});
   append_bytes(to, as_bytes(kCrlf));
 }
 
