@@ -171,7 +171,6 @@ Command small_talk(const RespArguments& arguments, RespVersion version, Bytes& a
 }
 
 std::string not_leader_text(std::uint64_t leader, std::span<const std::string> addresses) {
-  if (leader == 0) return "NOTLEADER no leader is known; nothing was done";
   const bool is_known = leader <= addresses.size() && !addresses[leader - 1].empty();
   return "NOTLEADER node " + std::to_string(leader) + " leads" +
          (is_known ? ", at " + addresses[leader - 1] : "") + "; nothing was done";
@@ -205,7 +204,10 @@ void write_reply(const Reply& reply, ByteSpan values, std::span<const std::strin
                                   : "TIMEOUT no quorum in time; the fate of this write is unknown");
     case ReplyKind::loading:
       return encode_error(to, "LOADING the log is not on a quorum yet; nothing was done");
-    case ReplyKind::not_leader: return encode_error(to, not_leader_text(reply.count, addresses));
+    case ReplyKind::not_leader:
+      if (reply.count == 0)
+        return encode_error(to, "NOTLEADER no leader is known; nothing was done");
+      return encode_error(to, not_leader_text(reply.count, addresses));
     case ReplyKind::deposed:
       return encode_error(
           to,

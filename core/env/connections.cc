@@ -7,8 +7,12 @@
 namespace quorate {
 
 Connection& Connections::open(SocketId socket, ConnectionKind kind, NodeId peer) {
+  constexpr std::size_t kFirstSlots = 5;  // a few peers and clients
   const std::uint32_t slot = slot_of(socket);
-  if (slot >= by_slot_.size()) by_slot_.resize(slot + 1);
+  if (slot >= by_slot_.size()) {
+    by_slot_.reserve(kFirstSlots);
+    by_slot_.resize(slot + 1);
+  }
   Connection& connection = by_slot_[slot];
   QUORATE_CHECK(connection.kind == ConnectionKind::unused, "a socket's slot is in use");
   connection.socket = socket;

@@ -97,7 +97,7 @@ void Driver::dialed(Env& env, SocketId socket, bool established) {
   end_turn(env);
 }
 
-void Driver::readable(Env& env, SocketId socket) {
+[[gnu::flatten]] void Driver::readable(Env& env, SocketId socket) {
   begin_turn(env);
   Connection* connection = connections_.find(socket);
   if (connection == nullptr || !node_) return;
@@ -256,7 +256,8 @@ void Driver::take_frames(Env& env, Connection& connection) {
     if (connection.kind == ConnectionKind::pending) {
       if (!take_hello(env, connection, scan.message)) return drop(env, connection);
     } else {
-      tell(PeerSaid{connection.peer, scan.message, scan.records});
+      const ByteSpan frame = connection.in.bytes().first(scan.size);
+      tell(PeerSaid{connection.peer, scan.message, frame.subspan(scan.head_size)});
     }
     connection.in.consume(scan.size);
   }
@@ -517,7 +518,7 @@ void Driver::reply(const Reply& reply) {
   }
 }
 
-void Driver::reply_all() {
+[[gnu::flatten]] void Driver::reply_all() {
   for (const Reply& answer : effects_.replies) reply(answer);
   effects_.replies.clear();
 }
@@ -572,7 +573,7 @@ void Driver::perform(Env& env) {
   if (!dirty_.empty()) flush(env);
 }
 
-void Driver::end_turn(Env& env) {
+[[gnu::flatten]] void Driver::end_turn(Env& env) {
   if (gathering_ || !node_ || halted_) return;
   if (!told_ && dirty_.empty()) return;  // nothing has come of it, of half a frame for instance
   int rounds = 0;

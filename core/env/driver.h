@@ -102,9 +102,9 @@ class Driver final : public Server {
 
  private:
   // Closes the connection; tells the node if it was a peer's.
-  [[gnu::cold]] void drop(Env& env, Connection& connection);
+  [[gnu::noinline]] void drop(Env& env, Connection& connection);
 
-  [[gnu::cold]] void start_node(Env& env);
+  [[gnu::cold, gnu::noinline]] void start_node(Env& env);
   // Of the turn before only the facts are left: perform() takes the rest off its lists.
   void begin_turn(Env& env) {
     if (gathering_) return;
@@ -117,16 +117,17 @@ class Driver final : public Server {
     node_->step(now_, happened, effects_);
     told_ = true;
   }
-  void end_turn(Env& env);
+  [[gnu::noinline]] void end_turn(Env& env);
 
   void read_from(Env& env, Connection& connection);
   void hear_peer(Env& env, Connection& connection);
-  void hear_client(Env& env, Connection& connection);
+  [[gnu::noinline]] void hear_client(Env& env, Connection& connection);
   void take_frames(Env& env, Connection& connection);
-  [[gnu::cold]] bool take_hello(Env& env, Connection& connection, const Message& message);
+  [[gnu::cold, gnu::noinline]] bool take_hello(Env& env, Connection& connection,
+                                               const Message& message);
   Message hello() const;
   bool is_welcome(const Connection& connection, NodeId from, const Hello& hello);
-  [[gnu::cold]] void damaged_frame(Env& env, Connection& connection);
+  [[gnu::cold, gnu::noinline]] void damaged_frame(Env& env, Connection& connection);
   Command understand(const Connection& connection, const RespArguments& arguments);
   void take_what_came(Connection& connection);
   bool take_requests(Connection& connection);
@@ -135,23 +136,23 @@ class Driver final : public Server {
   bool has_answered_last(const Connection& connection) const;
   Duration waited(Connection& connection, std::size_t size) const;
   bool may_ask(const Connection& connection) const;
-  [[gnu::cold]] void forget_sends(NodeId peer);
+  [[gnu::cold, gnu::noinline]] void forget_sends(NodeId peer);
 
   // The effects; each may bring about more. What is performed is taken off its list.
   void perform(Env& env);
   void send_all();
-  void reply_all();
-  [[gnu::cold]] void dial_wanted(Env& env);
-  [[gnu::cold]] void hang_up(Env& env);
-  [[gnu::cold]] void check_room(Env& env);
-  void resume(Env& env);
+  [[gnu::noinline]] void reply_all();
+  [[gnu::cold, gnu::noinline]] void dial_wanted(Env& env);
+  [[gnu::cold, gnu::noinline]] void hang_up(Env& env);
+  [[gnu::cold, gnu::noinline]] void check_room(Env& env);
+  [[gnu::noinline]] void resume(Env& env);
   void append(Env& env);
-  [[gnu::cold]] void append_refused(ErrorKind why);
+  [[gnu::cold, gnu::noinline]] void append_refused(ErrorKind why);
   void send(const Send& send);
   void encode(const Send& send, Connection& connection);
   void reply(const Reply& reply);
   void answer(Connection& connection, ByteSpan bytes);
-  [[gnu::cold]] void dial(Env& env, NodeId peer);
+  [[gnu::cold, gnu::noinline]] void dial(Env& env, NodeId peer);
   void flush(Env& env);
   void flush(Env& env, Connection& connection);
   void mark(Connection& connection) {
@@ -159,7 +160,7 @@ class Driver final : public Server {
     connection.dirty = true;
     push(dirty_, slot_of(connection.socket));
   }
-  [[gnu::cold]] void halt(Env& env);
+  [[gnu::cold, gnu::noinline]] void halt(Env& env);
 
   NodeConfig config_;
   const Rules* rules_;

@@ -49,19 +49,6 @@ void encode_record(const RecordView& record, Bytes& to) {
   store_le(at + kCrc, crc32({at + kLength, size - kLength}));
 }
 
-RecordView read_record(ByteSpan from) {
-  const Byte* at = from.data();
-  const std::size_t key = load_le<std::uint16_t>(at + kKeyLength);
-  const std::size_t value = load_le<std::uint32_t>(at + kKey + key);
-  return {Generation(load_le<std::uint64_t>(at + kGeneration)),
-          Lsn(load_le<std::uint64_t>(at + kLsn)),
-          ClientId(load_le<std::uint64_t>(at + kClient)),
-          load_le<std::uint64_t>(at + kSequence),
-          static_cast<Op>(at[kOp]),
-          as_text({at + kKey, key}),
-          as_text({at + kFixed + key, value})};
-}
-
 RecordScan scan_record(ByteSpan from, CrcCheck check) {
   if (from.size() < kPrefix) return {RecordStatus::incomplete, 0, {}};
   const RecordScan damaged{RecordStatus::damaged, 0, {}};

@@ -55,7 +55,19 @@ std::optional<std::size_t> size_of_damaged(ByteSpan from);
 
 // What scan_record() reads, without the CRC: for bytes that were checked before (our own log in
 // memory). Requires that a whole record begins at `from`.
-RecordView read_record(ByteSpan from);
+inline RecordView read_record(ByteSpan from) {
+  using namespace record_format;
+  const Byte* at = from.data();
+  const std::size_t key = load_le<std::uint16_t>(at + kKeyLength);
+  const std::size_t value = load_le<std::uint32_t>(at + kKey + key);
+  return {Generation(load_le<std::uint64_t>(at + kGeneration)),
+          Lsn(load_le<std::uint64_t>(at + kLsn)),
+          ClientId(load_le<std::uint64_t>(at + kClient)),
+          load_le<std::uint64_t>(at + kSequence),
+          static_cast<Op>(at[kOp]),
+          as_text({at + kKey, key}),
+          as_text({at + kFixed + key, value})};
+}
 
 // The value of a cas record: write `to` where the key has the value `from`; nothing: where it is
 // not there.

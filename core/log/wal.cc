@@ -200,6 +200,7 @@ Lsn Wal::last_of_generation(Generation generation, Lsn at_most) const {
 }
 
 Lsn Wal::run_from(Lsn first, ByteCount at_most) const {
+  if (first == last_lsn()) return first;
   Lsn last = first;
   const ByteCount from = begin_of(first);
   const ByteCount limit = from + std::min(at_most, ByteCount(mirror_.from(from).size()));

@@ -84,8 +84,8 @@ void Follower::message(NodeState& node, Time now, const PeerSaid& event, Effects
 
 // ---- ships
 
-void Follower::shipped(NodeState& node, Time now, const PeerSaid& event, const Ship& ship,
-                       Effects& out) {
+[[gnu::flatten]] void Follower::shipped(NodeState& node, Time now, const PeerSaid& event,
+                                        const Ship& ship, Effects& out) {
   if (node.config.elects()) {
     follow(node, now, event.peer, out);
   } else if (!in_generation(node, event.peer, event.message.generation, out)) {
@@ -258,7 +258,7 @@ void Follower::send_ack(NodeState& node, Time now, NodeId leader, Lsn lsn, AckSt
   node.send(leader, Ack{lsn, status}, now, out);
 }
 
-void Follower::synced(NodeState& node, Time now, Effects& out) {
+[[gnu::flatten]] void Follower::synced(NodeState& node, Time now, Effects& out) {
   apply(node, out);
   acknowledge(node, now, out);
 }

@@ -58,18 +58,19 @@ class Follower {
   void shipped(NodeState& node, Time now, const PeerSaid& event, const Ship& ship, Effects& out);
   bool prev_matches(NodeState& node, Time now, NodeId leader, const Ship& ship, Effects& out);
   // Says where our logs may agree. `there`: we hold a record with that LSN.
-  void mismatch(NodeState& node, Time now, NodeId leader, const Ship& ship, bool there,
-                Effects& out);
+  [[gnu::noinline]] void mismatch(NodeState& node, Time now, NodeId leader, const Ship& ship,
+                                  bool there, Effects& out);
   bool take_records(NodeState& node, Time now, const PeerSaid& event, const Ship& ship,
                     Effects& out);
   bool take(NodeState& node, NodeId leader, const RecordView& record, ByteSpan encoded,
             Effects& out);
   // Is it here already? What is there in its place is cut.
-  bool has(NodeState& node, NodeId leader, const RecordView& record, Effects& out);
+  [[gnu::noinline]] bool has(NodeState& node, NodeId leader, const RecordView& record,
+                             Effects& out);
   void take_chunk(NodeState& node, Time now, const PeerSaid& event, const Chunk& chunk,
                   Effects& out);
-  void cut(NodeState& node, Lsn keep, Lsn restore_until, Effects& out);
-  void begin_restore(NodeState& node, Effects& out);
+  [[gnu::noinline]] void cut(NodeState& node, Lsn keep, Lsn restore_until, Effects& out);
+  [[gnu::noinline]] void begin_restore(NodeState& node, Effects& out);
   void give(NodeState& node, Time now, NodeId leader, const Fetch& fetch, Effects& out);
 
   Lsn may_ack(const NodeState& node) const;

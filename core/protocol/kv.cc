@@ -30,7 +30,7 @@ std::uint64_t head_of(std::string_view text) {
 
 }  // namespace
 
-int Kv::apply(const RecordView& record) {
+[[gnu::flatten]] int Kv::apply(const RecordView& record) {
   switch (record.op) {
     case Op::set: set(record.key, record.value); return 0;
     case Op::del: {
@@ -64,19 +64,27 @@ const std::string* Kv::find(std::string_view key) const {
 void Kv::set(std::string_view key, std::string_view value) {
   const std::uint32_t hash = TextPlaces::hash_of(key);
   std::uint32_t place = place_of(key, hash);
-  if (place == TextPlaces::kNowhere) {
-    place = static_cast<std::uint32_t>(size_++);
-    if (place == entries_.capacity()) [[unlikely]]
-      make_room(entries_);
-    if (place == entries_.size()) entries_.emplace_back();
-    entries_[place].key.assign(key);
-    entries_[place].hash = hash;
-    index(hash).add(hash, place);
-    if (size_ == kSplitAt && shards_.empty()) split_index();
-  } else if (place < unwalked_) {
+  if (place == TextPlaces::kNowhere)
+    place = add(key, hash);
+  else if (place < unwalked_)
     place = preserve(place);
-  }
-  entries_[place].value.assign(value);
+  std::string& held = entries_[place].value;
+  if (held.size() == value.size())
+    value.copy(held.data(), value.size());
+  else
+    held.assign(value);
+}
+
+std::uint32_t Kv::add(std::string_view key, std::uint32_t hash) {
+  const auto place = static_cast<std::uint32_t>(size_++);
+  if (place == entries_.capacity()) [[unlikely]]
+    make_room(entries_);
+  if (place == entries_.size()) entries_.emplace_back();
+  entries_[place].key.assign(key);
+  entries_[place].hash = hash;
+  index(hash).add(hash, place);
+  if (size_ == kSplitAt && shards_.empty()) split_index();
+  return place;
 }
 
 // The last one takes its place.
@@ -167,8 +175,8 @@ std::vector<const Kv::Entry*> Kv::in_order() const {
 
 bool Kv::operator==(const Kv& other) const {
   return size_ == other.size_ && std::ranges::all_of(entries(), [&](const Entry& entry) {
-           const std::string* const its = other.find(entry.key);
-           return its != nullptr && *its == entry.value;
+           const std::uint32_t place = other.place_of(entry.key, entry.hash);
+           return place != TextPlaces::kNowhere && other.entries_[place].value == entry.value;
          });
 }
 

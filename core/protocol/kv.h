@@ -55,9 +55,11 @@ class Kv {
 
   std::span<const Entry> entries() const { return {entries_.data(), size_}; }
   std::uint32_t place_of(std::string_view key, std::uint32_t hash) const;
-  void remove(std::uint32_t place);
+  // Returns the place of the new entry, whose value is still to be set.
+  [[gnu::noinline]] std::uint32_t add(std::string_view key, std::uint32_t hash);
+  [[gnu::noinline]] void remove(std::uint32_t place);
   // Saves an unwalked entry for the walk and moves it among the walked. Returns its new place.
-  std::uint32_t preserve(std::uint32_t place);
+  [[gnu::noinline]] std::uint32_t preserve(std::uint32_t place);
   void split_index();
   const TextPlaces& index(std::uint32_t hash) const {
     return shards_.empty() ? places_ : shards_[hash >> (32 - kShardBits)];

@@ -30,6 +30,7 @@ bool is_under_way(const ReplicatedLog& log, const Once& once) {
 }  // namespace
 
 Leader::Leader(const NodeConfig& config) : self_(config.id) {
+  progress_.reserve(config.members);
   for (std::uint32_t n = 1; n <= config.members; ++n)
     if (NodeId(n) != self_) progress_.emplace_back().node = NodeId(n);
 }
@@ -363,7 +364,7 @@ void Leader::ship_again_from(Progress& follower, Lsn lsn) {
   follower.asked = false;
 }
 
-void Leader::turn_ended(NodeState& node, Time now, Effects& out) {
+[[gnu::flatten]] void Leader::turn_ended(NodeState& node, Time now, Effects& out) {
   if (announced_)
     for (Progress& follower : progress_) {
       follower.shipped_before = follower.shipped;
@@ -414,7 +415,8 @@ void Leader::message(NodeState& node, Time now, const PeerSaid& event, Effects& 
     node.deadlines.set(DeadlineName::election, now + node.config.election_timeout);
 }
 
-void Leader::ack(NodeState& node, Time now, const PeerSaid& event, const Ack& ack, Effects& out) {
+[[gnu::flatten]] void Leader::ack(NodeState& node, Time now, const PeerSaid& event, const Ack& ack,
+                                  Effects& out) {
   if (!announced_) return;
   Progress& follower = progress(event.peer);
   const AckVerdict verdict =

@@ -72,14 +72,14 @@ class Leader {
   }
   // Ships what the follower lacks, as far as its window allows; a question when it is being probed.
   void ship(NodeState& node, Time now, Progress& follower, Effects& out);
-  void offer(NodeState& node, Time now, Progress& follower, Effects& out);
+  [[gnu::noinline]] void offer(NodeState& node, Time now, Progress& follower, Effects& out);
   void ship_run(NodeState& node, Time now, Progress& follower, Effects& out);
   bool window_is_open(const NodeState& node, const Progress& follower) const;
 
   void ack(NodeState& node, Time now, const PeerSaid& event, const Ack& ack, Effects& out);
   void ack_success(NodeState& node, Progress& follower, Lsn lsn, Effects& out);
-  void ack_failure(NodeState& node, Time now, Progress& follower, Lsn lsn, AckVerdict verdict,
-                   Effects& out);
+  [[gnu::noinline]] void ack_failure(NodeState& node, Time now, Progress& follower, Lsn lsn,
+                                     AckVerdict verdict, Effects& out);
   // Where may our logs agree, when the follower has answered a ship with that?
   static Lsn agreed(const Wal& wal, const Progress& follower, Lsn answered);
   // At the end of the turn, ship from there on.
@@ -101,7 +101,7 @@ class Leader {
   void write(NodeState& node, Time now, const ClientRequest& event, Effects& out);
   // Answers reads that are confirmed. Returns whether those are all: the values of one turn have a
   // bound, or many large ones would take up the memory, and the time in which others must hear us.
-  bool answer_reads(NodeState& node, Effects& out);
+  [[gnu::noinline]] bool answer_reads(NodeState& node, Effects& out);
 
   NodeId self_;
   std::vector<Progress> progress_;  // of all others, by their numbers

@@ -4,19 +4,17 @@
 
 namespace quorate {
 
-template <class Mark>
-Mark Leadership::of_majority(const NodeState& node, const std::array<Mark, kMaxMembers>& marks,
-                             Mark own) const {
-  std::array<Mark, kMaxMembers> all = marks;
-  all[place(node.config.id)] = own;
+Time Leadership::majority_heard(const NodeState& node, Time now) const {
+  std::array<Time, kMaxMembers> all = heard_;
+  all[place(node.config.id)] = now;
   const auto end = all.begin() + node.config.members;
   const auto rank = all.begin() + (node.config.majority() - 1);
-  std::nth_element(all.begin(), rank, end, [](Mark a, Mark b) { return a > b; });
+  std::nth_element(all.begin(), rank, end, [](Time a, Time b) { return a > b; });
   return *rank;
 }
 
 bool Leadership::has_majority(NodeState& node, Time now) {
-  const Time lapses_at = of_majority(node, heard_, now) + node.config.election_timeout;
+  const Time lapses_at = majority_heard(node, now) + node.config.election_timeout;
   const bool is_alone = node.config.majority() == 1;
   const bool has_it = is_alone || now < lapses_at;
   node.deadlines.set(DeadlineName::leadership, is_alone ? Time::never()
@@ -58,9 +56,12 @@ void Leadership::ask(NodeState& node, Time now, NodeId peer, Effects& out) {
 
 std::size_t Leadership::confirmed_reads(const NodeState& node) const {
   if (!node.rules->confirms_reads()) return reads_.size();
-  const std::uint64_t round = of_majority(node, confirmed_, begun_);
-  const auto first_open = std::find_if(reads_.begin(), reads_.end(),
-                                       [round](const Read& read) { return read.round > round; });
+  const auto first_open = std::ranges::partition_point(reads_, [&](const Read& read) {
+    int confirming = 1;  // this node
+    for (std::uint32_t n = 0; n < node.config.members; ++n)
+      confirming += confirmed_[n] >= read.round ? 1 : 0;
+    return read.round <= begun_ && confirming >= node.config.majority();
+  });
   return static_cast<std::size_t>(first_open - reads_.begin());
 }
 

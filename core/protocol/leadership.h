@@ -81,10 +81,8 @@ class Leadership {
   static std::size_t place(NodeId node) { return node.value() - 1; }
   void begin_round(NodeState& node, Time now, Effects& out);
   void ask(NodeState& node, Time now, NodeId peer, Effects& out);
-  // The greatest value that a majority, the leader itself counted as `own`, has reached.
-  template <class Mark>
-  Mark of_majority(const NodeState& node, const std::array<Mark, kMaxMembers>& marks,
-                   Mark own) const;
+  // Since when a majority has been heard. The leader hears itself `now`.
+  Time majority_heard(const NodeState& node, Time now) const;
 
   std::array<Time, kMaxMembers> heard_{};
   std::array<Time, kMaxMembers> asked_{};

@@ -10,18 +10,11 @@
 namespace quorate {
 
 Node::Node(const NodeConfig& config, const Rules& rules, Wal wal, const WalRecovery& found)
-    : found_(found), role_(Follower()) {
+    : state_(config, rules, std::move(wal)), found_(found), role_(Follower()) {
   QUORATE_CHECK(config.members >= 1 && config.members <= kMaxMembers, "a cluster of 1 to 32 nodes");
   QUORATE_CHECK(!config.id.is_none() && config.id.value() <= config.members,
                 "a node is a member of its cluster");
-  state_.config = config;
-  state_.rules = &rules;
-  state_.log = ReplicatedLog(
-      std::move(wal), config.elects() ? StateMachine(rules, config.max_sessions) : StateMachine(),
-      config.step_bytes);
-  state_.links = Links(config);
-  state_.high_water_mark = state_.log.applied();  // what a snapshot holds, is committed
-  if (config.is_leader()) role_ = Leader(config);
+  if (config.is_leader()) role_.emplace<Leader>(config);
 }
 
 bool Node::is_serving() const {
@@ -200,19 +193,6 @@ void Node::take_step(Time now, Effects& out) {
     continue_tending(state_, now, out);
   }
   state_.deadlines.set(DeadlineName::step, state_.has_long_work ? next_step_ : Time::never());
-}
-
-void Node::turn_ended(Time now, Effects& out) {
-  const bool takes_snapshots = !state_.config.snapshot_bytes.is_none();
-  if (takes_snapshots && state_.config.elects() && needs_tending(state_))
-    tend_log(state_, now, transfer(), out);
-  if (state_.has_long_work) take_step(now, out);
-  auto* leader = std::get_if<Leader>(&role_);
-  if (leader == nullptr) return;
-  if (!state_.config.elects()) return leader->turn_ended(state_, now, out);
-  const std::size_t replies = out.replies.size();
-  leader->turn_ended(state_, now, out);
-  if (out.replies.size() > replies) hand_back(now, replies, out);
 }
 
 // ---- generations and roles (profile replicated_log)

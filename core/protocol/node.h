@@ -17,6 +17,7 @@
 #include "core/protocol/forwards.h"
 #include "core/protocol/leader.h"
 #include "core/protocol/node_state.h"
+#include "core/protocol/snapshots.h"
 
 namespace quorate {
 
@@ -37,8 +38,13 @@ class Node {
     state_.woken_last = now;
   }
   void step(Time now, const TurnEnded&, Effects& out) {
-    if (leads() || !state_.config.snapshot_bytes.is_none() || state_.has_long_work)
-      turn_ended(now, out);
+    if (needs_tending(state_)) tend_log(state_, now, transfer(), out);
+    if (state_.has_long_work) take_step(now, out);
+    if (auto* leader = std::get_if<Leader>(&role_)) {
+      const std::size_t replies = out.replies.size();
+      leader->turn_ended(state_, now, out);
+      if (state_.config.elects() && out.replies.size() > replies) hand_back(now, replies, out);
+    }
     state_.woken_last = now;
   }
   void step(Time now, const Event& event, Effects& out);
@@ -76,7 +82,6 @@ class Node {
   void on(Time now, const RoomChecked& event, Effects& out);
   void on(Time now, const DeadlinePassed& event, Effects& out);
   void on(Time now, const ClientRequest& event, Effects& out);
-  void turn_ended(Time now, Effects& out);
   [[gnu::cold]] void take_step(Time now, Effects& out);
 
   // ---- the profile replicated_log
@@ -106,7 +111,7 @@ class Node {
   // Is what the peer says of our generation? Enters a newer one; tells the peer of an older one.
   bool is_current(Time now, NodeId peer, Generation generation, Effects& out);
   void greet(Time now, const PeerConnected& event, Effects& out);
-  void hear(Time now, const PeerSaid& event, Effects& out);
+  [[gnu::noinline]] void hear(Time now, const PeerSaid& event, Effects& out);
   bool hears_leader(Time now) const;
   Transfer transfer() const;
   void beat(Time now, Effects& out);

@@ -4,6 +4,8 @@
 // step at a time.
 #pragma once
 
+#include <utility>
+
 #include "core/protocol/config.h"
 #include "core/protocol/deadlines.h"
 #include "core/protocol/effects.h"
@@ -14,6 +16,16 @@
 namespace quorate {
 
 struct NodeState {
+  NodeState() = default;
+  NodeState(const NodeConfig& own, const Rules& followed, Wal wal)
+      : config(own),
+        rules(&followed),
+        log(std::move(wal),
+            own.elects() ? StateMachine(followed, own.max_sessions) : StateMachine(),
+            own.step_bytes),
+        links(own),
+        high_water_mark(log.applied()) {}  // what a snapshot holds is committed
+
   NodeConfig config;
   const Rules* rules = nullptr;  // outlives the node; never changes
   ReplicatedLog log;
@@ -68,10 +80,20 @@ struct NodeState {
     out.sends.back().payload_at = at;
     out.sends.back().payload_size = out.payloads.size() - at;
   }
-  void send(NodeId to, const MessageBody& body, Time now, Effects& out, ByteCount from_byte = {},
+  // Filled in place: a processor stalls on copying what it has just written field by field.
+  template <class Body>
+  void send(NodeId to, const Body& body, Time now, Effects& out, ByteCount from_byte = {},
             ByteCount to_byte = {}) {
     links.sent(to, now);
-    push(out.sends, {to, {config.id, log.generation(), body}, from_byte, to_byte});
+    static constexpr Send kBlank{};
+    push(out.sends, kBlank);
+    Send& added = out.sends.back();
+    added.to = to;
+    added.message.from = config.id;
+    added.message.generation = log.generation();
+    added.message.body = body;
+    added.from_byte = from_byte;
+    added.to_byte = to_byte;
   }
 };
 

@@ -29,6 +29,7 @@ enum class Transfer : std::uint8_t { none, outgoing, incoming };
 void tend_log(NodeState& node, Time now, Transfer transfer, Effects& out);
 // False after most turns: tend_log() would find nothing to do.
 inline bool needs_tending(const NodeState& node) {
+  if (node.config.snapshot_bytes.is_none() || !node.config.elects()) return false;
   const Wal& wal = node.log.wal();
   return wal.end() - wal.snapshot_end() >= node.config.snapshot_bytes || node.log.can_drop_head();
 }

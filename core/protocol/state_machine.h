@@ -24,7 +24,7 @@ class StateMachine {
       : rules_(&rules), sessions_(max_sessions) {}
 
   // Applies a data record. `asks_sessions` is always true, but for a mistake.
-  Applied apply(const RecordView& record, bool asks_sessions = true);
+  [[gnu::noinline]] Applied apply(const RecordView& record, bool asks_sessions = true);
   // All of it as bytes, and back (state_codec.h). What is no state is refused, and changes nothing.
   void encode(Bytes& to) const;
   bool restore(ByteSpan state);
