@@ -34,7 +34,7 @@ class AlwaysRefusalHasCause : public Check {
   }
 
  private:
-  [[gnu::cold]] void refused(const event::Answered& answered) {
+  [[gnu::noinline]] void refused(const event::Answered& answered) {
     const std::string_view code = answered.reply.text.substr(0, answered.reply.text.find(' '));
     const Time since = answered.exchange.reached_at;
     const auto was_full = [&](NodeId node) { return world().disk(node).full_until >= since; };
@@ -48,7 +48,7 @@ class AlwaysRefusalHasCause : public Check {
       leaderless_since_[answered.node] = since;
   }
 
-  [[gnu::cold, gnu::noinline]] void look_for_leader(NodeId node, Time since) {
+  [[gnu::noinline]] void look_for_leader(NodeId node, Time since) {
     leaderless_since_[node] = Time();
     const NodeId leader =
         evidence().running(node) == nullptr ? NodeId() : evidence().running(node)->leader();

@@ -30,7 +30,10 @@ class Digest {
       for (const Byte byte : bytes) sum = sum * kOdd + byte;
     } else {
       const Byte* const last = bytes.data() + bytes.size() - kStep;
-      for (const Byte* at = bytes.data(); at < last; at += kStep) step(at);
+      const Byte* at = bytes.data();
+      for (std::size_t fours = (bytes.size() - 1) / (4 * kStep); fours > 0; --fours)
+        for (int n = 0; n < 4; ++n, at += kStep) step(at);
+      for (; at < last; at += kStep) step(at);
       step(last);
     }
     add(sum);

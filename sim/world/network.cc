@@ -33,6 +33,12 @@ inline void schedule(Timeline& time, std::uint32_t index, Pipe& pipe, std::uint3
   time.queue.push(at, EventKind::arrival, index, pipe.use, static_cast<std::uint8_t>(reader));
 }
 
+[[gnu::cold, gnu::noinline]] void wake_writer(Timeline& time, std::uint32_t index, const Pipe& pipe,
+                                              std::uint32_t writer) {
+  time.queue.push(time.now, EventKind::writable, index, pipe.use,
+                  static_cast<std::uint8_t>(writer));
+}
+
 }  // namespace
 
 void Network::reset(const NetworkSpec& spec, const Choice& choice, std::uint32_t clients) {
@@ -46,8 +52,7 @@ void Network::reset(const NetworkSpec& spec, const Choice& choice, std::uint32_t
     free_pipes_.push_back(index);
   }
   parties_ = kFirstClient + clients;
-  links_.clear();
-  links_.resize(std::size_t{parties_} * parties_);
+  links_.assign(std::size_t{parties_} * parties_, {});
 }
 
 // ---- connections
@@ -173,8 +178,8 @@ Network::Write Network::take(Timeline& time, std::uint32_t index, std::uint32_t 
   const bool shortens = may_be_short && write.fate.shorten(odds_);
   if (shortens || stream.bytes.size() + write.size > kSocketBuffer)
     write.size = take_a_part(time, index, write.reader, write.size, shortens);
-  stream.bytes.append(bytes.first(write.size));
   stream.written += write.size;
+  stream.bytes.append(bytes.first(write.size));
   return write;
 }
 
@@ -241,10 +246,8 @@ bool Network::inject(Timeline& time, NodeId from, NodeId to, ByteSpan frame) {
 void Network::read(Timeline& time, std::uint32_t index, std::uint32_t end, std::size_t count,
                    Byte* to) {
   Pipe& pipe = pipes_[index];
+  if (pipe.to[end].writer_waits) wake_writer(time, index, pipe, 1 - end);
   pipe.to[end].take(count, to);
-  if (pipe.to[end].writer_waits) [[unlikely]]
-    time.queue.push(time.now, EventKind::writable, index, pipe.use,
-                    static_cast<std::uint8_t>(1 - end));
 }
 
 }  // namespace quorate::sim

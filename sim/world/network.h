@@ -67,8 +67,8 @@ class Network {
   const std::vector<Pipe>& pipes() const { return pipes_; }
 
   // Begins a dial, and returns its pipe.
-  [[gnu::cold, gnu::noinline]] std::uint32_t open(Timeline& time, Party from, Party to);
-  [[gnu::cold, gnu::noinline]] void close(Timeline& time, std::uint32_t index, std::uint32_t end);
+  std::uint32_t open(Timeline& time, Party from, Party to);
+  void close(Timeline& time, std::uint32_t index, std::uint32_t end);
   // Breaks all connections between two nodes. Both learn of it at once.
   [[gnu::cold, gnu::noinline]] void cut(Timeline& time, NodeId a, NodeId b);
   // Closes a node's ends. If it goes `silent`, its peers learn of it only from node_is_back().
@@ -99,7 +99,7 @@ class Network {
                                                        bool shortens);
   [[gnu::noinline]] Time split(Timeline& time, std::uint32_t index, std::uint32_t reader, Time at,
                                std::size_t size);
-  [[gnu::cold, gnu::noinline]] void free_if_done(std::uint32_t index);
+  void free_if_done(std::uint32_t index);
 
   Delay delay_;
   Odds odds_;

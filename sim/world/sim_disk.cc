@@ -6,9 +6,16 @@
 
 namespace quorate::sim {
 
+namespace {
+
+constexpr std::size_t kUsualBytes = 64 * 1024;  // few files of a run grow longer
+
+}  // namespace
+
 void SimDisk::clear() {
   Bytes storage = std::move(file);
   storage.clear();
+  storage.reserve(kUsualBytes);
   *this = SimDisk();
   file = std::move(storage);  // only its capacity is kept
 }
@@ -23,9 +30,7 @@ void SimDisk::cut(ByteCount to) {
 
 Bytes SimDisk::read() const {
   Bytes bytes;
-  // The reader's copy is to grow with the file; but a run before may have had a very long one.
-  constexpr std::size_t kMostAhead = 64 * 1024;
-  bytes.reserve(std::max(file.size(), std::min(file.capacity(), kMostAhead)));
+  bytes.reserve(std::max(file.size(), kUsualBytes));  // the reader's copy grows with the file
   bytes.assign(file.begin() + static_cast<std::ptrdiff_t>(begin().value()), file.end());
   std::fill_n(bytes.begin(), (dropped - begin()).value(), Byte{0});
   return bytes;

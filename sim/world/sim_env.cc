@@ -19,11 +19,11 @@ Result<Taken> SimEnv::read(SocketId socket, std::span<Byte> to) {
   const std::size_t there = stream.readable();
   if (there == 0) return stream.ended ? ErrorKind::closed : ErrorKind::would_block;
   const std::size_t count = std::min(there, to.size());
+  const bool is_all = count == there && !stream.ended;
   world_.network_.read(world_.time_, held / 2, end, count, to.data());
-  return Taken{count, count == there && !stream.ended};
+  return Taken{count, is_all};
 }
 
-// Flattened, as is World::step(): every message passes both.
 [[gnu::flatten]] Result<std::size_t> SimEnv::write(SocketId socket, ByteSpan bytes) {
   if (node_.doomed) return bytes.size();
   const std::uint32_t held = node_.sockets[slot_of(socket)] - 1;
