@@ -115,6 +115,7 @@ Coverage GuestNodes::coverage(std::uint64_t faults) const {
 }
 
 void GuestNodes::tell(NodeId node, const std::string& what) {
+  if (!checker_->verdict().sound()) return;  // the rest of that turn would bury the cause
   if (trace_ != nullptr) trace_->tell(world_->now(), name_of(node), what);
   if (notes_ != nullptr) notes_->push_back({node, what});
 }

@@ -363,3 +363,18 @@ TEST_CASE("guests: with a clock speed of 10 a replica's second passes in 100 ms"
   CHECK(woken.sentence.ends_with(": 1000000"));
   CHECK(woken.at_us == 100'000);
 }
+
+TEST_CASE("guests: the story ends with the violation, not with the rest of its turn") {
+  struct Talker final : Replica {
+    void start(Host& host, std::span<const Text>) override {
+      host.note("the cause");
+      host.broken("it broke");
+      host.note("what follows");
+    }
+    void on_message(Host&, Node, Text) override {}
+    void on_request(Host&, const RequestId&, Text) override {}
+  };
+  const std::string story = sweep<Talker>({.seeds = 1});
+  CHECK(has(story, "node-1: the cause"));
+  CHECK_FALSE(has(story, "what follows"));
+}
