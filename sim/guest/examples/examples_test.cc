@@ -101,6 +101,6 @@ TEST_CASE("examples: C-Raft loses a write that it has confirmed") {
     return;
   }
   Example craft("craft");
-  CHECK(craft.run("./craft sweep stale_tails --seeds 20000") == 1);
-  CHECK(craft.says("always_"));
+  CHECK(craft.run("./craft sweep short_reigns") == 1);
+  CHECK(craft.says("always_applied_alike"));
 }
