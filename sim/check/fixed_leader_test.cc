@@ -478,7 +478,7 @@ TEST_CASE("checks: an answer in pieces, is one answer") {
   trial.ask(1).all_hold(1);
   for (const char piece : std::string("+OK\r\n"))
     trial.checker.answered(kLeader, 0, as_bytes(std::string(1, piece)), true);
-  CHECK((trial.verdict() == "" && trial.checker.probes().count(ProbeId::write_ok) == 1));
+  CHECK((trial.verdict().empty() && trial.checker.probes().count(ProbeId::write_ok) == 1));
 }
 
 TEST_CASE(
@@ -541,7 +541,7 @@ TEST_CASE("checks: begun again, have forgotten the run before") {
   Written trial;
   trial.ask(2).tell("+OK");
   trial.checker.begin(trial.world, {kFixedLeader}, 2, 1);
-  CHECK((trial.verdict() == "" && trial.evidence().answers.ok == 0));
+  CHECK((trial.verdict().empty() && trial.evidence().answers.ok == 0));
   CHECK(trial.checker.probes().count(ProbeId::write_ok) == 0);
 }
 

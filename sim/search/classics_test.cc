@@ -114,7 +114,7 @@ const Caught kCaught[] = {
     {"late_confirmation", "reads_unconfirmed", kLinear},
     {"read_behind_a_round", "reads_unconfirmed", kLinear},
     {"all_machines_lose_power", "acks_before_sync", kAckIsTrue},
-    {"each_leader_is_cut_off", "follower_keeps_its_own", kAckIsTrue},
+    {"each_leader_is_cut_off", "acks_unverified", kAckIsTrue},
     {"led_again", "believes_older_generation", "always_committed_stays"},
 };
 
