@@ -1,6 +1,7 @@
-#include "core/base/result.h"
+#include "core/base/check.h"
 
 #include <doctest/doctest.h>
+#include <quorate/result.h>
 
 #include <string>
 #include <string_view>

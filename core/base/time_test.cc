@@ -1,6 +1,5 @@
-#include "core/base/time.h"
-
 #include <doctest/doctest.h>
+#include <quorate/units.h>
 
 #include <cstdint>
 #include <limits>

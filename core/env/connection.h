@@ -4,12 +4,13 @@
 // has said hello, and only then has a name.
 #pragma once
 
+#include <quorate/env.h>
+
 #include <cstdint>
 #include <vector>
 
 #include "core/base/buffer.h"
 #include "core/base/ids.h"
-#include "core/env/env.h"
 #include "core/wire/resp.h"
 
 namespace quorate {

@@ -16,6 +16,7 @@
 // behind others, and it is read from only while its answers leave.
 #pragma once
 
+#include <quorate/env.h>
 #include <quorate/server.h>
 
 #include <optional>
@@ -25,7 +26,6 @@
 #include "core/base/push.h"
 #include "core/env/client_protocol.h"
 #include "core/env/connections.h"
-#include "core/env/env.h"
 #include "core/protocol/node.h"
 
 namespace quorate {

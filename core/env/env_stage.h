@@ -4,11 +4,13 @@
 #pragma once
 
 #include <doctest/doctest.h>
+#include <quorate/env.h>
 
 #include <functional>
 #include <string>
 
-#include "core/env/env.h"
+#include "core/base/bytes.h"
+#include "core/base/ids.h"
 #include "core/log/record_codec.h"
 
 namespace quorate {

@@ -16,6 +16,8 @@
 //   fdatasync. That is for benchmarks only: a node that says OK so can lose what it said OK to.
 #pragma once
 
+#include <quorate/env.h>
+
 #include <functional>
 #include <memory>
 #include <optional>
@@ -23,7 +25,6 @@
 #include <utility>
 
 #include "core/base/fd.h"
-#include "core/env/env.h"
 #include "core/posix/durable_mark.h"
 #include "core/posix/sync_worker.h"
 

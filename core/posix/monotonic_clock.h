@@ -4,9 +4,9 @@
 // still until the loop looks again, once a turn.
 #pragma once
 
-#include <ctime>
+#include <quorate/env.h>
 
-#include "core/env/env.h"
+#include <ctime>
 
 namespace quorate {
 

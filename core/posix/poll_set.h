@@ -5,12 +5,11 @@
 #pragma once
 
 #include <poll.h>
+#include <quorate/units.h>
 
 #include <algorithm>
 #include <cstddef>
 #include <vector>
-
-#include "core/base/time.h"
 
 namespace quorate {
 

@@ -1,7 +1,7 @@
 // What has the machine refused, in words that its user can act on?
 //
 // A PosixError says what was wanted, of which file, folder or address, and why it can't be. It is
-// thrown while a member is put together; once it runs, what fails is a Result (core/env/env.h).
+// thrown while a member is put together; once it runs, what fails is a Result (quorate/env.h).
 #pragma once
 
 #include <stdexcept>

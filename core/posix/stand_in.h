@@ -9,6 +9,8 @@
 // take turns at once.
 #pragma once
 
+#include <quorate/units.h>
+
 #include <atomic>
 #include <condition_variable>
 #include <cstdint>
@@ -17,7 +19,6 @@
 #include <mutex>
 #include <thread>
 
-#include "core/base/time.h"
 #include "core/posix/waker.h"
 
 namespace quorate {

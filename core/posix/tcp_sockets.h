@@ -11,11 +11,12 @@
 // A dial tries each address that the peer's name stands for, until one takes it.
 #pragma once
 
+#include <quorate/env.h>
+
 #include <queue>
 #include <vector>
 
 #include "core/base/fd.h"
-#include "core/env/env.h"
 #include "core/posix/address.h"
 #include "core/posix/happening.h"
 #include "core/posix/peer_address.h"

@@ -6,11 +6,11 @@
 // turn, until the list is empty again.
 #pragma once
 
+#include <quorate/units.h>
+
 #include <algorithm>
 #include <cstddef>
 #include <span>
-
-#include "core/base/time.h"
 
 namespace quorate {
 

@@ -5,12 +5,13 @@
 // node may be elected, all are connected with all, and a majority of all is the quorum.
 #pragma once
 
+#include <quorate/units.h>
+
 #include <cstddef>
 #include <cstdint>
 #include <string_view>
 
 #include "core/base/ids.h"
-#include "core/base/time.h"
 #include "core/protocol/quorum.h"
 
 namespace quorate {

@@ -4,11 +4,11 @@
 // late. Nothing else in core knows of time to come.
 #pragma once
 
+#include <quorate/units.h>
+
 #include <algorithm>
 #include <array>
 #include <cstddef>
-
-#include "core/base/time.h"
 
 namespace quorate {
 

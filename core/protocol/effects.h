@@ -5,6 +5,8 @@
 // add up over the steps of a turn and are performed at its end, appends first.
 #pragma once
 
+#include <quorate/units.h>
+
 #include <cstdint>
 #include <optional>
 #include <string_view>
@@ -14,7 +16,6 @@
 #include "core/base/bytes.h"
 #include "core/base/ids.h"
 #include "core/base/push.h"
-#include "core/base/time.h"
 #include "core/protocol/facts.h"
 #include "core/wire/message.h"
 

@@ -6,10 +6,11 @@
 // meanwhile).
 #pragma once
 
+#include <quorate/units.h>
+
 #include <cstdint>
 
 #include "core/base/ids.h"
-#include "core/base/time.h"
 
 namespace quorate {
 

@@ -7,11 +7,12 @@
 // At the deadline itself the quorum still counts: what has arrived is looked at before the clock.
 #pragma once
 
+#include <quorate/units.h>
+
 #include <cstdint>
 #include <optional>
 
 #include "core/base/ids.h"
-#include "core/base/time.h"
 #include "core/protocol/effects.h"
 
 namespace quorate {

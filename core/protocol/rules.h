@@ -5,11 +5,12 @@
 // source; "lesson" is Ack & Quorum Lite, "book" is Patterns of Distributed Systems.
 #pragma once
 
+#include <quorate/units.h>
+
 #include <algorithm>
 #include <optional>
 
 #include "core/base/ids.h"
-#include "core/base/time.h"
 #include "core/log/record_codec.h"
 #include "core/protocol/config.h"
 #include "core/protocol/effects.h"

@@ -3,6 +3,8 @@
 // It belongs to a node and outlives its processes: a late message may reach the next one.
 #pragma once
 
+#include <quorate/units.h>
+
 #include <algorithm>
 #include <cstdint>
 #include <string>
@@ -10,7 +12,6 @@
 #include <vector>
 
 #include "core/base/mix.h"
-#include "core/base/time.h"
 
 namespace quorate {
 

@@ -5,14 +5,14 @@
 // record there is cut off at the next start.
 #pragma once
 
+#include <quorate/env.h>
+
 #include <cstdint>
 #include <deque>
 #include <span>
 #include <string>
 #include <string_view>
 #include <vector>
-
-#include "core/env/env.h"
 
 namespace quorate {
 

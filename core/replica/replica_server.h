@@ -16,10 +16,10 @@
 
 #include <quorate/replica.h>
 #include <quorate/resp.h>
+#include <quorate/server.h>
 
 #include "core/base/buffer.h"
 #include "core/base/bytes.h"
-#include "core/env/server.h"
 #include "core/replica/late_post.h"
 #include "core/replica/replica_log.h"
 #include "core/replica/witness.h"

@@ -2,11 +2,13 @@
 // the node, and which are answered. Answers come in the order of the requests.
 #pragma once
 
+#include <quorate/env.h>
+
 #include <cstdint>
 #include <vector>
 
 #include "core/base/buffer.h"
-#include "core/env/env.h"
+#include "core/base/ids.h"
 #include "sim/client/request.h"
 
 namespace quorate::sim {

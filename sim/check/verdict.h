@@ -3,12 +3,12 @@
 // A run is over with its first violation: what comes after it may be its mere consequence.
 #pragma once
 
+#include <quorate/units.h>
+
 #include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
-
-#include "core/base/time.h"
 
 namespace quorate::sim {
 

@@ -1,10 +1,11 @@
 // How the clients of a kind of node behave: whom they ask, how long they wait, what they retry.
 #pragma once
 
+#include <quorate/units.h>
+
 #include <cstdint>
 
 #include "core/base/ids.h"
-#include "core/base/time.h"
 
 namespace quorate::sim {
 

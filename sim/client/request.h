@@ -1,6 +1,8 @@
 // A client's request and its answer: as data, as RESP2, and as events for a listener.
 #pragma once
 
+#include <quorate/units.h>
+
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -9,7 +11,6 @@
 
 #include "core/base/buffer.h"
 #include "core/base/ids.h"
-#include "core/base/time.h"
 #include "core/wire/resp.h"
 #include "sim/spec/scenario.h"
 

@@ -1,9 +1,10 @@
 // What did this seed draw, as a scenario? For whoever wants to read it, keep it or change it.
 #pragma once
 
+#include <quorate/units.h>
+
 #include <cstdint>
 
-#include "core/base/time.h"
 #include "sim/spec/scenario.h"
 
 namespace quorate::sim {

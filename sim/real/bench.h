@@ -6,12 +6,13 @@
 // medians over the rounds, and so is the share: of the shares of neighbouring rounds.
 #pragma once
 
+#include <quorate/units.h>
+
 #include <atomic>
 #include <functional>
 #include <string>
 #include <vector>
 
-#include "core/base/time.h"
 #include "reports/result.h"
 
 namespace quorate::cli {

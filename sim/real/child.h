@@ -6,14 +6,13 @@
 // no descriptor of the parent's but those that it is given.
 #pragma once
 
+#include <quorate/units.h>
 #include <sys/types.h>
 
 #include <functional>
 #include <optional>
 #include <string>
 #include <vector>
-
-#include "core/base/time.h"
 
 namespace quorate::cli {
 

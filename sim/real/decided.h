@@ -11,13 +11,14 @@
 // worlds part.
 #pragma once
 
+#include <quorate/units.h>
+
 #include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "core/base/time.h"
 #include "core/log/wal.h"
 #include "core/protocol/facts.h"
 #include "sim/client/request.h"

@@ -1,12 +1,13 @@
 // The exceptions of work with real processes, and the units in their messages.
 #pragma once
 
+#include <quorate/units.h>
+
 #include <atomic>
 #include <stdexcept>
 #include <string>
 
 #include "core/base/ids.h"
-#include "core/base/time.h"
 
 namespace quorate::cli {
 

@@ -6,10 +6,11 @@
 // on one node can precede its cause on another (story.h sorts that out).
 #pragma once
 
+#include <quorate/units.h>
+
 #include <vector>
 
 #include "core/base/fd.h"
-#include "core/base/time.h"
 #include "core/protocol/facts.h"
 
 namespace quorate::cli {

@@ -5,13 +5,14 @@
 // it was turned away, a connection that never lasts) is said when it begins.
 #pragma once
 
+#include <quorate/units.h>
+
 #include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
 #include <utility>
 
-#include "core/base/time.h"
 #include "core/protocol/facts.h"
 
 namespace quorate::cli {

@@ -5,13 +5,14 @@
 // target. Not thread-safe.
 #pragma once
 
+#include <quorate/units.h>
+
 #include <cstdint>
 #include <span>
 #include <vector>
 
 #include "core/base/bytes.h"
 #include "core/base/ids.h"
-#include "core/base/time.h"
 #include "core/wire/frame.h"
 #include "sim/spec/scenario.h"
 

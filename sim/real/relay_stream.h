@@ -5,10 +5,11 @@
 // Invariant: bytes leave exactly as they came, but for the bits that RelayFaults has changed.
 #pragma once
 
+#include <quorate/units.h>
+
 #include <deque>
 
 #include "core/base/buffer.h"
-#include "core/base/time.h"
 #include "sim/real/relay_faults.h"
 
 namespace quorate::cli {

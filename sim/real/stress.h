@@ -11,11 +11,12 @@
 // is away for longer than the logs of the others reach back is given a snapshot.
 #pragma once
 
+#include <quorate/units.h>
+
 #include <atomic>
 #include <functional>
 #include <string>
 
-#include "core/base/time.h"
 #include "core/protocol/config.h"
 #include "reports/result.h"
 

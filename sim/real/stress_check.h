@@ -21,13 +21,14 @@
 // write was asked.
 #pragma once
 
+#include <quorate/units.h>
+
 #include <cstdint>
 #include <map>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "core/base/time.h"
 #include "core/posix/log_file.h"
 #include "sim/real/write_load.h"
 

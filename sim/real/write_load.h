@@ -5,13 +5,14 @@
 // repeated. A connection that ends is dialed again, at the next address.
 #pragma once
 
+#include <quorate/units.h>
+
 #include <cstdint>
 #include <functional>
 #include <string>
 #include <vector>
 
 #include "core/base/bytes.h"
-#include "core/base/time.h"
 
 namespace quorate::cli {
 

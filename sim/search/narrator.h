@@ -4,8 +4,9 @@
 // call only.
 #pragma once
 
+#include <quorate/units.h>
+
 #include "core/base/ids.h"
-#include "core/base/time.h"
 #include "core/protocol/facts.h"
 #include "sim/check/verdict.h"
 #include "sim/fault/fault.h"

@@ -7,11 +7,12 @@
 // happens at one microsecond, and how long a fault lasts: two lengths stand for all.
 #pragma once
 
+#include <quorate/units.h>
+
 #include <optional>
 #include <span>
 #include <vector>
 
-#include "core/base/time.h"
 #include "sim/check/verdict.h"
 #include "sim/search/run.h"
 

@@ -7,10 +7,10 @@
 // worst a push costs as many moves as happenings come before it.
 #pragma once
 
+#include <quorate/units.h>
+
 #include <cstdint>
 #include <vector>
-
-#include "core/base/time.h"
 
 namespace quorate::sim {
 

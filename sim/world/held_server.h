@@ -1,11 +1,12 @@
 // The server of a node that is not quorate's own, where a world holds one.
 #pragma once
 
+#include <quorate/server.h>
+
 #include <memory>
 #include <utility>
 
 #include "core/base/check.h"
-#include "core/env/server.h"
 
 namespace quorate::sim {
 

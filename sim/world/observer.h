@@ -5,10 +5,11 @@
 // world.
 #pragma once
 
+#include <quorate/env.h>
+#include <quorate/units.h>
+
 #include "core/base/bytes.h"
 #include "core/base/ids.h"
-#include "core/base/time.h"
-#include "core/env/env.h"
 #include "core/protocol/facts.h"
 #include "sim/world/wire_tap.h"
 

@@ -7,6 +7,9 @@
 // arrives when it is over.
 #pragma once
 
+#include <quorate/env.h>
+#include <quorate/units.h>
+
 #include <algorithm>
 #include <array>
 #include <cstdint>
@@ -17,8 +20,6 @@
 #include "core/base/buffer.h"
 #include "core/base/bytes.h"
 #include "core/base/ids.h"
-#include "core/base/time.h"
-#include "core/env/env.h"
 #include "sim/world/wire_tap.h"
 
 namespace quorate::sim {

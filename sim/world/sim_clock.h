@@ -4,9 +4,9 @@
 // microsecond more than once, one that runs fast leaves some out.
 #pragma once
 
-#include <cstdint>
+#include <quorate/units.h>
 
-#include "core/base/time.h"
+#include <cstdint>
 
 namespace quorate::sim {
 

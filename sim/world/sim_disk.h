@@ -7,12 +7,13 @@
 // next block, and of that a crash may bring some back.
 #pragma once
 
+#include <quorate/units.h>
+
 #include <algorithm>
 #include <cstddef>
 
 #include "core/base/bytes.h"
 #include "core/base/ids.h"
-#include "core/base/time.h"
 
 namespace quorate::sim {
 

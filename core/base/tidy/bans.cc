@@ -26,7 +26,7 @@ struct Ban {
 
 const std::vector<Ban>& bans() {
   constexpr std::string_view kClock =
-      "take the time from the Clock of core/env/env.h, or the `now` that was handed in";
+      "take the time from the Clock of quorate/env.h, or the `now` that was handed in";
   constexpr std::string_view kRandom =
       "ask sim/world/choice: a pure function of seed, purpose, whom and how manyeth";
   constexpr std::string_view kUnits =

@@ -1,4 +1,0 @@
-// A public header has these.
-#pragma once
-
-#include <quorate/units.h>
