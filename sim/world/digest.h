@@ -7,6 +7,7 @@
 #include <cstdint>
 
 #include "core/base/bytes.h"
+#include "core/base/crc32.h"
 
 namespace quorate::sim {
 
@@ -20,6 +21,8 @@ class Digest {
   // before.
   void add(ByteSpan bytes) {
     constexpr std::size_t kStep = 16;
+    constexpr std::size_t kCrcIsFaster = 256;
+    if (bytes.size() >= kCrcIsFaster) return add(std::uint64_t{bytes.size()} << 32 | crc32(bytes));
     std::uint64_t sum = bytes.size() * kOdd;
     const auto step = [&sum](const Byte* at) {
       const __uint128_t product = __uint128_t{sum ^ load_le<std::uint64_t>(at)} *
@@ -30,10 +33,7 @@ class Digest {
       for (const Byte byte : bytes) sum = sum * kOdd + byte;
     } else {
       const Byte* const last = bytes.data() + bytes.size() - kStep;
-      const Byte* at = bytes.data();
-      for (std::size_t fours = (bytes.size() - 1) / (4 * kStep); fours > 0; --fours)
-        for (int n = 0; n < 4; ++n, at += kStep) step(at);
-      for (; at < last; at += kStep) step(at);
+      for (const Byte* at = bytes.data(); at < last; at += kStep) step(at);
       step(last);
     }
     add(sum);

@@ -44,7 +44,7 @@ TEST_CASE("digest: histories that differ in one bit, all differ") {
 
 TEST_CASE("digest: each bit of a message counts, and so does its length") {
   std::vector<std::uint64_t> digests;
-  for (std::size_t size = 0; size <= 50; ++size)
+  for (std::size_t size = 0; size <= 300; size += size < 50 ? 1 : 125)
     for (std::size_t bit = 0; bit <= 8 * size; ++bit) {
       quorate::Bytes bytes(size);
       if (bit < 8 * size) bytes[bit / 8] = static_cast<quorate::Byte>(1u << bit % 8);

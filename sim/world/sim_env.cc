@@ -27,7 +27,6 @@ Result<Taken> SimEnv::read(SocketId socket, std::span<Byte> to) {
 [[gnu::flatten]] Result<std::size_t> SimEnv::write(SocketId socket, ByteSpan bytes) {
   if (node_.doomed) return bytes.size();
   const std::uint32_t held = node_.sockets[slot_of(socket)] - 1;
-  world_.bytes_digest_.add(bytes);
   Pipe& pipe = world_.network_.pipe(held / 2);
   const std::uint32_t reader = 1 - held % 2;
   Stream& stream = pipe.to[reader];
@@ -95,6 +94,7 @@ void SimEnv::start_sync() {
 // ---- reading along
 
 void SimEnv::answered(Party client, SocketId socket, ByteSpan bytes, bool is_all) {
+  world_.bytes_digest_.add(bytes);
   observer_.answered(id_, client - kFirstClient, bytes, is_all);
   if (world_.moments_matter() && !bytes.empty()) moment_of_answer(socket);
 }
@@ -137,6 +137,9 @@ void SimEnv::tap_unheard(const Stream& stream, NodeId to, ByteSpan written) {
 }
 
 void SimEnv::tapped(Stream& stream, NodeId to, ByteSpan bytes, std::uint64_t offset) {
+  // The frame's length and the CRC of its head stand for it. The records and values that it
+  // carries enter the digest where they are asked, stored and answered.
+  world_.bytes_digest_.add(load_le<std::uint64_t>(bytes.data()));
   const TappedFrame frame = tap_frame(bytes);
   observer_.said(id_, to, frame);
   if (frame.kind == TappedKind::ack && frame.status == 0)
@@ -151,6 +154,7 @@ void SimEnv::tapped(Stream& stream, NodeId to, ByteSpan bytes, std::uint64_t off
 
 // In an unknown format each write counts as a ship, and any of its bytes may be damaged.
 void SimEnv::pass_unread(Stream& stream, NodeId to, std::size_t size) {
+  world_.bytes_digest_.add(stream.bytes.bytes().last(size));
   world_.moment(id_, Moment::ship, Lsn(), Lsn());
   if (world_.triggers_.corrupt(id_, to, nullptr, stream, stream.written - size, size))
     observer_.corrupted(id_, to, Lsn());
