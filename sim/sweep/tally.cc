@@ -69,12 +69,11 @@ void Tally::add_broken(const PlannedRun& run, const RunSummary& summary) {
   ++result_.violations;
   ++result_.scenarios[run.scenario].violations;
   const Violated& violated = *summary.violated;
-  const reports::Failure& failure =
-      add_failure(result_, {.check = violated.check,
-                            .place = failure_place(violated, scenarios_[run.scenario]),
-                            .broken = {{run.scenario, 1, {run.seed}}},
-                            .quickest = {summary.events, run.scenario, run.seed}});
-  for (const reports::BrokenSeeds& broken : failure.broken)
+  const reports::Failure part{.check = violated.check,
+                              .place = failure_place(violated, scenarios_[run.scenario]),
+                              .broken = {{run.scenario, 1, {run.seed}}},
+                              .quickest = {summary.events, run.scenario, run.seed}};
+  for (const reports::BrokenSeeds& broken : add_failure(result_, part).broken)
     if (broken.scenario == run.scenario && broken.seeds.front() == run.seed)
       firsts_[{run.scenario, run.seed}] = violated;
 }
