@@ -18,13 +18,13 @@ std::uint64_t DiskLog::chained(std::uint64_t before, std::uint64_t content) {
 }
 
 void DiskLog::clear() {
+  forget_chunks(0);
   entries_.clear();
   log_.clear();
   base_ = {};
   notes_.clear();
   in_force_ = 0;
   partial_ = {};
-  forget_chunks(0);
   size_ = durable_bytes_ = dropped_ = ByteCount();
   durable_lsn_ = replaced_lsn_ = restore_until_ = Lsn();
   generation_ = Generation();
@@ -178,6 +178,8 @@ void DiskLog::cut_file(ByteCount size) {
 
 // Of the file.
 void DiskLog::drop_last() {
+  if (!partial_chunks_.empty() && partial_chunks_.back() + std::size_t{1} == entries_.size())
+    forget_chunks(entries_.back().record.sequence);
   entries_.pop_back();
   if (!notes_.empty() && notes_.back().index == entries_.size()) notes_.pop_back();
 }
