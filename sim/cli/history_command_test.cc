@@ -98,7 +98,7 @@ TEST_CASE("history: of elected leaders, is judged as the run's own judge does it
     Verdicts wrong;
     for (const char* mistake :
          {"reads_unconfirmed", "serves_before_own_entry", "repeats_take_effect"})
-      wrong.play_the_wrong(busy(sim::elected_swarm(rule)), kInstrumented ? 24 : 199, mistake);
+      wrong.play_the_wrong(busy(sim::elected_swarm(rule)), kInstrumented ? 79 : 199, mistake);
     CHECK(wrong.differ == "");
     CHECK(wrong.broken >= (kInstrumented ? 1 : 5));
     CHECK(wrong.sound >= (kInstrumented ? 5 : 10));

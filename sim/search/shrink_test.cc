@@ -26,7 +26,7 @@ const std::vector<Scenario>& swarms() {
   return all;
 }
 
-const Rules& rules_with(const std::string& mistake) {
+const Rules& rules_with(std::string_view mistake) {
   const Mistake* found = find_mistake(mistake);
   REQUIRE(found != nullptr);
   return *found->rules;
