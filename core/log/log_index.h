@@ -9,6 +9,7 @@
 #include <span>
 #include <vector>
 
+#include "core/base/check.h"
 #include "core/base/ids.h"
 #include "core/base/push.h"
 
@@ -25,9 +26,13 @@ class LogIndex {
   Lsn base() const { return base_; }
   Lsn last() const { return last_; }
   // Requires base() < lsn <= last().
-  const Entry& at(Lsn lsn) const { return entries_[lsn.value() - base_.value() - 1]; }
+  const Entry& at(Lsn lsn) const {
+    QUORATE_CHECK(base_ < lsn && lsn <= last_, "only records that are in the log are looked up");
+    return entries_[lsn.value() - base_.value() - 1];
+  }
   // Those up to that LSN, or all that there are. Requires base() <= lsn.
   std::span<const Entry> up_to(Lsn lsn) const {
+    QUORATE_CHECK(base_ <= lsn, "only records that are in the log are looked up");
     return std::span<const Entry>(entries_).first((lsn < last_ ? lsn : last_).value() -
                                                   base_.value());
   }
@@ -39,6 +44,7 @@ class LogIndex {
   }
   // Takes back all after `keep`. Requires base() <= keep <= last().
   void cut(Lsn keep) {
+    QUORATE_CHECK(base_ <= keep && keep <= last_, "a log is cut within its records");
     entries_.resize(keep.value() - base_.value());
     last_ = keep;
   }

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "core/base/bytes.h"
+#include "core/base/check.h"
 #include "core/base/ids.h"
 
 namespace quorate {
@@ -43,6 +44,7 @@ class LogMirror {
 
     ByteCount end() const { return begin + ByteCount(bytes.size()); }
     ByteSpan from(ByteCount offset) const {
+      QUORATE_CHECK(offset <= end(), "only bytes that are in the log are read");
       return ByteSpan(bytes).subspan((offset - begin).value());
     }
   };
