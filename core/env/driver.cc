@@ -43,11 +43,13 @@ void Driver::start(Env& env) {
   if (!file) return halt(env);
   WalRecovery found;
   const ByteCount durable = rules_->expects_lost_pages() ? env.disk.known_durable() : Wal::kAll;
-  Wal wal = Wal::recover(std::move(file).value(), found, env.disk.begin(), durable);
+  Wal wal = Wal::recover(std::move(file).value(), found, env.disk.begin(), durable,
+                         rules_->covered_cuts());
   if (found.torn() && rules_->cuts_torn_tail() && !env.disk.cut(wal.end())) return halt(env);
   written_ = wal.end();
   found_.emplace(std::move(wal), found);
-  if (written_.is_none() && !found.torn()) return start_node(env);
+  if (!rules_->syncs_at_start()) durable_ = written_;
+  if (durable_ == written_ && !found.torn()) return start_node(env);
   syncing_ = true;
   sync_covers_ = written_;
   env.disk.start_sync();

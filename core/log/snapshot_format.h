@@ -57,6 +57,16 @@ struct StoredSnapshot {
   bool is_whole() const { return held == id.size; }
 };
 
+// What a log begins with when another node's snapshot replaces it.
+struct AfterInstall {
+  Generation last_generation;
+  Lsn restore_until = {};  // none, or beyond the snapshot
+  NodeId vote = {};
+};
+
+// What recovery does with a cut whose LSN is below the snapshot's (core/protocol/rules.h).
+enum class CoveredCuts : std::uint8_t { replay, skip };
+
 namespace snapshot_format {
 
 inline constexpr std::size_t kId = 8 + 8 + 4;

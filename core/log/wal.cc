@@ -84,7 +84,8 @@ std::string_view key_of(const SnapshotId& id, Byte (&key)[kId]) {
 
 }  // namespace
 
-Wal Wal::recover(Bytes file, WalRecovery& found, ByteCount begin, ByteCount known_durable) {
+Wal Wal::recover(Bytes file, WalRecovery& found, ByteCount begin, ByteCount known_durable,
+                 CoveredCuts cuts) {
   found = {};
   Wal wal;
   wal.mirror_ = LogMirror(begin, std::move(file));
@@ -111,7 +112,9 @@ Wal Wal::recover(Bytes file, WalRecovery& found, ByteCount begin, ByteCount know
         is_begin = !wal.damaged_;
         continue;
       }
-      if (!wal.replay(scan.record, offset, scan.size)) {
+      const bool is_skipped = cuts == CoveredCuts::skip && scan.record.op == Op::cut &&
+                              scan.record.lsn < wal.snapshot().lsn;
+      if (!is_skipped && !wal.replay(scan.record, offset, scan.size)) {
         if (!found.corrupt()) found.damaged_at = offset;
         found.damaged_bytes = found.damaged_bytes + ByteCount(scan.size);
       }
@@ -434,10 +437,11 @@ void Wal::finish_snapshot(Lsn base) {
                         last_lsn(), restore_until_, voted_for_});
 }
 
-void Wal::install_snapshot(Lsn restore_until) {
+void Wal::install_snapshot(const AfterInstall& after) {
   index_.begin_behind(partial_.id.lsn);
-  base_generation_ = partial_.id.generation;
-  restore_until_ = restore_until > base() ? restore_until : Lsn();
+  base_generation_ = after.last_generation;
+  restore_until_ = after.restore_until;
+  voted_for_ = after.vote;
   damaged_ = false;
   append_snapshot_note(
       {end(), end(), base(), base_generation_, base(), restore_until_, voted_for_});

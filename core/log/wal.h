@@ -53,7 +53,7 @@ class Wal {
   // Beyond `known_durable` (Disk) the tail is torn from the first record that lacks a sector,
   // whatever follows: a sync that covered anything later would have written that sector.
   static Wal recover(Bytes file, WalRecovery& found, ByteCount begin = {},
-                     ByteCount known_durable = kAll);
+                     ByteCount known_durable = kAll, CoveredCuts cuts = CoveredCuts::replay);
 
   // The low-water mark: of the records up to there only the snapshot is left. 0: all are here.
   Lsn base() const { return index_.base(); }
@@ -139,7 +139,7 @@ class Wal {
   // Requires base() <= base <= snapshot <= last_lsn().
   void finish_snapshot(Lsn base);
   // The same, of one that another node gave: no record is kept beside it.
-  void install_snapshot(Lsn restore_until);
+  void install_snapshot(const AfterInstall& after);
   // Drops what is before needed_from(). Requires that the file is durable up to snapshot_end().
   void drop_head();
 

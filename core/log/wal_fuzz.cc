@@ -82,7 +82,9 @@ void install_snapshot(Wal& wal, Input& input) {
   const Lsn lsn = goes_on ? partial : Lsn(wal.last_lsn().value() + 1 + input.below(4));
   const std::size_t chunks = 1 + input.below(4);
   if (give(wal, id_of(lsn, wal.generation()), chunks, 1 + input.below(30)))
-    wal.install_snapshot(wal.restore_until());
+    wal.install_snapshot({wal.partial().generation,
+                          wal.restore_until() > wal.partial().lsn ? wal.restore_until() : Lsn(),
+                          wal.voted_for()});
 }
 
 void write(Wal& wal, Input& input) {

@@ -51,7 +51,9 @@ void write_word(Wal& wal, const std::string& word) {
     case 'v': return wal.vote(NodeId(static_cast<std::uint32_t>(number)));
     case '<': return wal.cut(Lsn(number), Lsn());
     case 'p': return give(wal, given, given.size / 2);
-    case 'i': give(wal, given, given.size); return wal.install_snapshot(Lsn());
+    case 'i':
+      give(wal, given, given.size);
+      return wal.install_snapshot({given.generation, Lsn(), wal.voted_for()});
     default: break;
   }
   REQUIRE(word[0] == 's');
@@ -290,7 +292,7 @@ TEST_CASE("wal snapshot: installed before what was to be given back, the rest is
   Wal wal;
   const SnapshotId id = id_of(6, Generation(1));
   give(wal, id, id.size);
-  wal.install_snapshot(Lsn(8));
+  wal.install_snapshot({wal.partial().generation, Lsn(8), wal.voted_for()});
   CHECK(tell(wal) == "6 | | 6 | until 8");
   CHECK(tell(read_again(wal)) == "6 | | 6 | until 8");
   CHECK(tell(write(wal, "g")) == "6 | g | 6 | until 8");

@@ -1,6 +1,5 @@
 #include "core/protocol/candidate.h"
 
-#include <bit>
 #include <tuple>
 
 #include "core/protocol/election.h"
@@ -22,6 +21,7 @@ void Candidate::take_generation(NodeState& node, Time now, Effects& out) {
   is_pre_ = false;
   has_asked_ = false;
   voters_ = 0;
+  votes_ = 0;
   proposed_ = node.log.generation().next();
   node.log.enter(proposed_, node.config.id);
   out.note(FactKind::generation_entered, NodeId(), node.log.last(), proposed_.value());
@@ -56,16 +56,16 @@ void Candidate::connected(NodeState& node, Time now, NodeId peer, Effects& out) 
 
 bool Candidate::count(NodeState& node, NodeId voter, Effects& out) {
   voters_ |= Links::bit(voter);
-  const int votes = std::popcount(voters_);
+  ++votes_;
   out.note(FactKind::vote_counted, voter, Lsn(), proposed_.value(),
-           static_cast<std::uint64_t>(votes));
-  return votes >= node.rules->votes_needed(static_cast<int>(node.config.members));
+           static_cast<std::uint64_t>(votes_));
+  return votes_ >= node.rules->votes_needed(static_cast<int>(node.config.members));
 }
 
 void Candidate::voted(NodeState& node, Time now, NodeId voter, const Vote& vote, Effects& out) {
-  const bool is_ours = vote.proposed == proposed_ && vote.is_pre == is_pre_ && has_asked_;
+  const bool is_ours = vote.proposed == proposed_ && has_asked_;
   if (!vote.granted || !is_ours || has_won_) return;
-  if ((voters_ & Links::bit(voter)) != 0) return;
+  if (!node.rules->counts_vote((voters_ & Links::bit(voter)) != 0, vote.is_pre, is_pre_)) return;
   if (std::tie(best_.generation, best_.last) < std::tie(vote.last_generation, vote.last_lsn))
     best_ = {voter, vote.last_lsn, vote.last_generation};
   if (!count(node, voter, out)) return;

@@ -45,6 +45,7 @@ class Candidate {
   bool has_asked_ = false;  // the own vote is durable, and so the others may be asked
   bool has_won_ = false;
   std::uint32_t voters_ = 0;  // a bit each, as in Links
+  int votes_ = 0;
   BestLog best_;
 };
 

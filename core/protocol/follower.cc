@@ -138,6 +138,8 @@ void Follower::mismatch(NodeState& node, Time now, NodeId leader, const Ship& sh
   // own log.
   const Lsn hint =
       there ? wal.last_of_generation(ship.prev_generation, ship.prev_lsn) : wal.last_lsn();
+  const Lsn keep = node.rules->keeps_at_mismatch(wal.last_lsn(), node.high_water_mark);
+  if (there && keep < wal.last_lsn()) cut(node, keep, node.vouches_from, out);
   awaits_reship_ = true;
   send_ack(node, now, leader, hint, AckStatus::mismatch, out);
 }
@@ -179,8 +181,10 @@ bool Follower::take(NodeState& node, NodeId leader, const RecordView& record, By
 
 bool Follower::has(NodeState& node, NodeId leader, const RecordView& record, Effects& out) {
   const Wal& wal = node.log.wal();
-  if (record.lsn > wal.base() && wal.generation_at(record.lsn) != record.generation &&
-      node.rules->cuts_conflict()) {
+  const bool conflicts =
+      record.lsn > wal.base() && wal.generation_at(record.lsn) != record.generation;
+  if (conflicts ? node.rules->cuts_conflict()
+                : record.lsn > node.high_water_mark && node.rules->cuts_at_repeated()) {
     // What we may not vouch for yet is remembered over the cut: the damage may have hidden an
     // earlier one, so that even what looked sound before it is not the leader's.
     cut(node, record.lsn.prev(), node.vouches_from, out);

@@ -70,7 +70,8 @@ void Forwards::answered(const NodeState& node, NodeId leader, const Forwarded& a
   const auto at = std::lower_bound(
       under_way_.begin(), under_way_.end(), answer.ticket,
       [](const UnderWay& request, std::uint64_t ticket) { return request.ticket < ticket; });
-  if (at == under_way_.end() || at->ticket != answer.ticket || at->leader != leader) return;
+  if (at == under_way_.end() || at->leader != leader) return;
+  if (!node.rules->answers_ticket(answer.ticket, at->ticket)) return;
   const UnderWay request = *at;
   under_way_.erase(at);
   if (!request.is_read) {

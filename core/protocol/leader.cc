@@ -84,7 +84,9 @@ void Leader::take_office(NodeState& node, Time now, Effects& out) {
   announce(node, now, out);
 }
 
-void Leader::step_down(const NodeState& node, Effects& out) {
+void Leader::step_down(NodeState& node, Effects& out) {
+  if (serving_ && !node.rules->keeps_beyond_mark_at_step_down())
+    node.cut(node.high_water_mark, Lsn(), out);
   if (!node.rules->answers_at_step_down()) return;
   leadership_.refuse_all(ReplyKind::not_leader, out);
   pending_.give_up(out);
@@ -113,7 +115,8 @@ void Leader::greet(NodeState& node, Time now, Progress& follower, Effects& out) 
                          : wal.last_of_generation(follower.hello_generation,
                                                   std::min(follower.hello_last, wal.last_lsn()));
   follower.next = node.rules->ship_after(agreed, follower, wal.last_lsn()).next();
-  if (follower.has_said_hello) follower.match = std::min(follower.match, follower.hello_last);
+  if (follower.has_said_hello)
+    follower.match = node.rules->match_after_hello(follower.match, follower.hello_last);
   follower.state = Progress::State::probing;
   follower.asked = false;
 }
@@ -230,7 +233,7 @@ void Leader::append_refused(NodeState& node, Time now, ByteCount writes, Effects
 void Leader::request(NodeState& node, Time now, const ClientRequest& event, Effects& out) {
   if (!serving_) return refuse(event, {ReplyKind::loading, 0}, out);
   const bool is_read = event.kind == RequestKind::get;
-  if (is_read && (!node.config.elects() || leadership_.has_led_since(now, event.waited)))
+  if (is_read && (!node.config.elects() || leadership_.has_led_since(node, now, event.waited)))
     return node.read(event.client, event.sequence, event.key, out);
   if (!event.once.is_none() && answer_repeat(node, event, out)) return;
   if (pending_.size() + leadership_.waiting() >= node.config.max_waits)
@@ -406,7 +409,7 @@ void Leader::message(NodeState& node, Time now, const PeerSaid& event, Effects& 
     leadership_.heard(event.peer, now);
   } else if (const auto* confirmed = std::get_if<Confirmed>(&event.message.body)) {
     leadership_.heard(event.peer, now);
-    leadership_.confirmed(event.peer, confirmed->round);
+    leadership_.confirmed(node, event.peer, confirmed->round);
   } else if (const auto* room = std::get_if<HasRoom>(&event.message.body)) {
     if (handover_.answered(node, event.peer, *room)) is_over_ = StepDown::handed_over;
   }
@@ -445,7 +448,7 @@ void Leader::ack_failure(NodeState& node, Time now, Progress& follower, Lsn lsn,
     case AckVerdict::no_space:
       out.note(FactKind::no_space_heard, follower.node, lsn);
       follower.state = Progress::State::no_space;
-      follower.next = std::min(lsn, node.log.last().next());
+      follower.next = node.rules->resumes_after_full_disk(lsn, node.log.last());
       follower.retry_at = now + node.config.no_space_pause;
       node.deadlines.bring_forward(DeadlineName::no_space, follower.retry_at);
       break;

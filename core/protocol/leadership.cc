@@ -8,7 +8,7 @@ Time Leadership::majority_heard(const NodeState& node, Time now) const {
   std::array<Time, kMaxMembers> all = heard_;
   all[place(node.config.id)] = now;
   const auto end = all.begin() + node.config.members;
-  const auto rank = all.begin() + (node.config.majority() - 1);
+  const auto rank = all.begin() + (node.rules->must_hear(node.config.followers() + 1) - 1);
   std::nth_element(all.begin(), rank, end, [](Time a, Time b) { return a > b; });
   return *rank;
 }
@@ -23,9 +23,9 @@ bool Leadership::has_majority(NodeState& node, Time now) {
   return has_it;
 }
 
-void Leadership::confirmed(NodeId follower, std::uint64_t round) {
+void Leadership::confirmed(const NodeState& node, NodeId follower, std::uint64_t round) {
   std::uint64_t& before = confirmed_[place(follower)];
-  before = std::max(before, std::min(round, begun_));
+  before = std::max(before, node.rules->confirmed_round(round, begun_));
 }
 
 void Leadership::turn_ended(NodeState& node, Time now, Effects& out) {
@@ -56,11 +56,12 @@ void Leadership::ask(NodeState& node, Time now, NodeId peer, Effects& out) {
 
 std::size_t Leadership::confirmed_reads(const NodeState& node) const {
   if (!node.rules->confirms_reads()) return reads_.size();
+  const int needed = node.rules->confirmations_needed(node.config.followers() + 1);
   const auto first_open = std::ranges::partition_point(reads_, [&](const Read& read) {
     int confirming = 1;  // this node
     for (std::uint32_t n = 0; n < node.config.members; ++n)
       confirming += confirmed_[n] >= read.round ? 1 : 0;
-    return read.round <= begun_ && confirming >= node.config.majority();
+    return read.round <= begun_ && confirming >= needed;
   });
   return static_cast<std::size_t>(first_open - reads_.begin());
 }

@@ -44,7 +44,7 @@ class Leadership {
 
   // That follower has answered us in our generation.
   void heard(NodeId follower, Time now) { heard_[place(follower)] = now; }
-  void confirmed(NodeId follower, std::uint64_t round);
+  void confirmed(const NodeState& node, NodeId follower, std::uint64_t round);
 
   void read(const NodeState& node, const ClientRequest& event, Time now);
   std::size_t waiting() const { return reads_.size(); }
@@ -60,7 +60,9 @@ class Leadership {
   }
   // A read has its turn that came so long ago. Has a majority confirmed a round that began after
   // that? Then it needs none of its own.
-  bool has_led_since(Time now, Duration waited) const { return now < proven_ + waited; }
+  bool has_led_since(const NodeState& node, Time now, Duration waited) const {
+    return now < proven_ + waited + node.rules->read_lease(node.config.election_timeout);
+  }
   // Those whose time is over, or all: told that nothing was read.
   void expire(const NodeState& node, Time now, Effects& out);
   void refuse_all(ReplyKind why, Effects& out);

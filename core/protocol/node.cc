@@ -366,7 +366,8 @@ void Node::hand_back(Time now, std::size_t first, Effects& out) {
     const Reply& reply = out.replies[i];
     if (!is_peers(reply.client)) continue;
     const NodeId peer = peer_of(reply.client);
-    if (reply.client != peer_client(peer, state_.links.nth(peer))) continue;
+    const bool has_reconnected = reply.client != peer_client(peer, state_.links.nth(peer));
+    if (has_reconnected && !state_.rules->answers_after_reconnect()) continue;
     const std::size_t payload = out.payloads.size();
     if (reply.kind == ReplyKind::value) {
       const std::string_view value =

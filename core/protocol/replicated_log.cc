@@ -152,7 +152,7 @@ void ReplicatedLog::decode_partial() {
   }
 }
 
-bool ReplicatedLog::install_partial(Lsn restore_until, bool at_once_durable) {
+bool ReplicatedLog::install_partial(const AfterInstall& after, bool at_once_durable) {
   const SnapshotId id = wal_.partial();
   decode_partial();
   const bool is_sound =
@@ -164,7 +164,7 @@ bool ReplicatedLog::install_partial(Lsn restore_until, bool at_once_durable) {
   }
   // Of two that no sync has confirmed, the file may refuse one or both.
   replaced_ = durable_ < wal_.base() ? std::min(replaced_, applied_) : applied_;
-  wal_.install_snapshot(restore_until);
+  wal_.install_snapshot(after);
   applied_ = id.lsn;
   durable_ = at_once_durable ? id.lsn : Lsn();
   return true;

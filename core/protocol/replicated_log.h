@@ -71,7 +71,7 @@ class ReplicatedLog {
   // What is partial in the log is whole: it takes the place of log and state, if it is a state and
   // has the CRC that it should have. Or else it is given up. Returns whether it was installed. It
   // is durable, and this node's word worth something, only when durable() is there.
-  bool install_partial(Lsn restore_until, bool at_once_durable = false);
+  bool install_partial(const AfterInstall& after, bool at_once_durable = false);
   // Is the newest snapshot durable, and the log before it still here?
   bool can_drop_head() const {
     return is_durable(wal_.snapshot_end()) && wal_.needed_from() > wal_.begin();

@@ -52,12 +52,12 @@ class Log {
     const auto last = static_cast<int>(given.log_.last().value());
     const Wal& wal = given.apply(last).snapshot(given.log_.last().value(), 0).log_.wal();
     log_.append_chunk(wal.snapshot(), 0, wal.snapshot_bytes(0));
-    REQUIRE(log_.install_partial(Lsn()));
+    REQUIRE(log_.install_partial({log_.wal().partial().generation}));
     return *this;
   }
   bool installs(const Bytes& bytes, std::uint32_t crc) {
     log_.append_chunk({Lsn(9), Generation(9), bytes.size(), crc}, 0, bytes);
-    return log_.install_partial(Lsn());
+    return log_.install_partial({log_.wal().partial().generation});
   }
   Log& restart() {
     const ByteSpan file = log_.wal().bytes(log_.wal().begin(), log_.wal().end());

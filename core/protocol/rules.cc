@@ -39,6 +39,11 @@ OnceVerdict Rules::judge_once(const OnceCase& write) const {
   return write.write.sequence > write.last ? OnceVerdict::applies : OnceVerdict::older;
 }
 
+AfterInstall Rules::after_install(const InstallCase& log) const {
+  const bool is_restored = log.restore_until <= log.snapshot.lsn;
+  return {log.snapshot.generation, is_restored ? Lsn() : log.restore_until, log.vote};
+}
+
 const Rules& sound_rules() {
   static const Rules rules;
   return rules;

@@ -12,6 +12,7 @@
 
 #include "core/base/ids.h"
 #include "core/log/record_codec.h"
+#include "core/log/snapshot_format.h"
 #include "core/protocol/config.h"
 #include "core/protocol/effects.h"
 #include "core/protocol/progress.h"
@@ -51,6 +52,15 @@ struct VoteCase {
   Generation last_generation;
   bool hears_leader;  // the voter has heard from a leader a moment ago, or leads
   bool restoring;     // the voter's log has lost records to damage
+  Lsn base = {};      // up to there a snapshot has replaced the voter's log
+};
+
+// A follower's own log, as a snapshot is about to replace it.
+struct InstallCase {
+  SnapshotId snapshot;
+  Generation own_generation;  // of its record at the snapshot's LSN; none: it has no record there
+  Lsn restore_until;
+  NodeId vote;
 };
 
 // A write of a session, to be applied, or asked for.
@@ -144,6 +154,12 @@ class Rules {
   }
   // The log holds another record where the leader's belongs: is everything from there cut? Yes.
   virtual bool cuts_conflict() const { return true; }
+  // A ship does not match the log: how much of the log stays? All, until a conflicting record
+  // arrives. More may be committed than the follower knows (nebula #2483).
+  virtual Lsn keeps_at_mismatch(Lsn last, Lsn /*high_water_mark*/) const { return last; }
+  // A record arrives that the log holds already: is the log cut there? No, later records may have
+  // been acknowledged (nebula #5905).
+  virtual bool cuts_at_repeated() const { return false; }
   // What an older generation left behind the leader's start is not the leader's: is it cut? Yes
   // (KIP-101, Redis #2694: positions mean nothing without the history they belong to).
   virtual bool cuts_older_tail() const { return true; }
@@ -162,6 +178,14 @@ class Rules {
   // From where on is a follower shipped to that connects? After what it says it holds and we hold
   // too (lesson: it says its last LSN; KIP-101: up to the end of that generation in our log).
   virtual Lsn ship_after(Lsn agreed, const Progress&, Lsn /*our_last*/) const { return agreed; }
+  // Up to where do its earlier acks still count? Not beyond what it holds now: its disk may have
+  // lost records (oxia #924, etcd-io/raft #197).
+  virtual Lsn match_after_hello(Lsn match, Lsn its_last) const { return std::min(match, its_last); }
+  // Its disk has refused records: where does shipping resume? Where it asks, but within our log;
+  // its own may be longer (Copycat #176).
+  virtual Lsn resumes_after_full_disk(Lsn asked, Lsn our_last) const {
+    return std::min(asked, our_last.next());
+  }
 
   // ---- start and recovery
 
@@ -182,6 +206,12 @@ class Rules {
   // after it? Yes: disks write pages in any order, and after a power cut of all machines nobody
   // could give it back.
   virtual bool expects_lost_pages() const { return true; }
+  // Is the log synced before the node relies on it? Yes: after a crash of the process alone, its
+  // tail may exist only in the page cache (surrealkv #191, commonware #3940).
+  virtual bool syncs_at_start() const { return true; }
+  // Is a cut replayed whose LSN a snapshot covers? Yes: the records that it removed may reach
+  // beyond the snapshot (etcd #22442).
+  virtual CoveredCuts covered_cuts() const { return CoveredCuts::replay; }
   // Is a torn tail cut from the file before anything is appended behind it? Yes (amelie #17).
   virtual bool cuts_torn_tail() const { return true; }
 
@@ -193,6 +223,11 @@ class Rules {
   // older than ours (Raft 5.4.1); never by one who doesn't know what its own log has lost
   // (Protocol-Aware Recovery). Would it be given? Not while a leader is heard (Raft thesis 9.6).
   virtual std::optional<VoteRefusal> judge_vote(const VoteCase& asked) const;
+  // Does a candidate count this vote? Once per voter (xraft #27), and only if it answers the
+  // present question: a late pre-vote promises nothing (canonical/raft #196).
+  virtual bool counts_vote(bool is_repeated, bool is_pre, bool asked_pre) const {
+    return !is_repeated && is_pre == asked_pre;
+  }
   // Does a vote leave only when it is durable? Yes (Raft, figure 2; valkey #3887).
   virtual bool waits_for_durable_vote() const { return true; }
   // Is what an older generation says refused? Yes (book: Generation Clock).
@@ -202,6 +237,11 @@ class Rules {
   virtual bool asks_before_standing() const { return true; }
   // Does a leader that hears from no majority step down? Yes (Raft thesis 6.2; openraft #2080).
   virtual bool steps_down_without_majority() const { return true; }
+  // How many members must it hear, itself included? A majority (jgroups-raft #17).
+  virtual int must_hear(int members) const { return members / 2 + 1; }
+  // Does it keep its uncommitted records when it steps down? Yes: their acks may be on the way, and
+  // its copy is one of the majority (nebula #1303).
+  virtual bool keeps_beyond_mark_at_step_down() const { return true; }
   // Does a winner under `adopt` take over the best log of its majority first? Yes: nothing else
   // saves what was committed before.
   virtual bool adopts_best_log() const { return true; }
@@ -230,11 +270,32 @@ class Rules {
   }
   // Does a leader make sure that it still leads before it answers a read? Yes (Raft thesis 6.4).
   virtual bool confirms_reads() const { return true; }
+  // How many members must confirm it, itself included? A majority (async-raft #143).
+  virtual int confirmations_needed(int members) const { return members / 2 + 1; }
+  // Which round does an answer confirm? The one that it names, and no later one that has begun
+  // meanwhile (antfly #599).
+  virtual std::uint64_t confirmed_round(std::uint64_t named, std::uint64_t newest) const {
+    return std::min(named, newest);
+  }
+  // For how long does a confirmed round also cover reads that arrive after it? Not at all: clocks
+  // drift (Consul #54).
+  virtual Duration read_lease(Duration /*election_timeout*/) const { return {}; }
   // May a follower answer a read itself? If the leader has answered one that was sent to it after
   // this one had come, and all is applied here that clients may have been shown (Raft thesis 6.4).
   virtual bool follower_may_read(bool is_confirmed, bool has_all) const {
     return is_confirmed && has_all;
   }
+
+  // ---- forwarded requests (profile replicated_log)
+
+  // Is the leader's answer the one that this request waits for? Only if it has the request's
+  // ticket: an earlier request may have timed out (jedis #230).
+  virtual bool answers_ticket(std::uint64_t answered, std::uint64_t waiting) const {
+    return answered == waiting;
+  }
+  // Is an answer sent on a later connection than its request came by? No: a peer that has restarted
+  // uses the same tickets again (ferrosa #263, TiKV #4764).
+  virtual bool answers_after_reconnect() const { return false; }
 
   // ---- sessions (profile replicated_log)
 
@@ -264,8 +325,14 @@ class Rules {
   // catches up.
   virtual bool offers_snapshot() const { return true; }
   // Is a snapshot taken over whose last record our log holds? No: it would throw away what follows
-  // (Raft section 7).
-  virtual bool needs_snapshot(bool is_known) const { return !is_known; }
+  // (Raft section 7). Another record at that LSN is no substitute (RedisLabs/raft #49).
+  virtual bool needs_snapshot(bool there, bool same_generation) const {
+    return !there || !same_generation;
+  }
+  // What does the log begin with once one is installed? The snapshot's generation (hashicorp/raft
+  // #704), the node's vote (CockroachDB #24854), and the duty to restore only those lost records
+  // that the snapshot does not cover (oxia #924).
+  virtual AfterInstall after_install(const InstallCase& log) const;
   // Does one count only when it is durable? Yes, like any record.
   virtual bool waits_for_durable_snapshot() const { return true; }
 

@@ -154,9 +154,9 @@ SnapshotIntake::Came SnapshotIntake::take(NodeState& node, Time now, const PeerS
                                           const Chunk& chunk, Effects& out) {
   const Wal& wal = node.log.wal();
   const Lsn lsn = chunk.id.lsn;
-  const bool is_known =
-      lsn < wal.base() || (lsn <= wal.last_lsn() && wal.generation_at(lsn) == chunk.id.generation);
-  if (!node.rules->needs_snapshot(is_known)) {
+  const bool there = lsn <= wal.last_lsn();
+  const bool same = there && (lsn < wal.base() || wal.generation_at(lsn) == chunk.id.generation);
+  if (!node.rules->needs_snapshot(there, same)) {
     under_way_ = false;
     return Came::not_needed;
   }
@@ -214,9 +214,12 @@ void SnapshotIntake::ask_if_idle(NodeState& node, Time now, NodeId giver, Effect
 
 SnapshotIntake::Came SnapshotIntake::install(NodeState& node, Time now, NodeId giver,
                                              Effects& out) {
+  const Wal& wal = node.log.wal();
   const Lsn before = node.log.last();
+  const Generation own = id_.lsn <= before ? wal.generation_at(id_.lsn) : Generation();
+  const InstallCase replaced{id_, own, node.vouches_from, wal.voted_for()};
   const bool waits = node.rules->waits_for_durable_snapshot();
-  if (!node.log.install_partial(node.vouches_from, !waits)) {
+  if (!node.log.install_partial(node.rules->after_install(replaced), !waits)) {
     out.note(FactKind::record_damaged, giver, id_.lsn);
     ask(node, now, giver, out);  // all of it once more
     return Came::goes_on;

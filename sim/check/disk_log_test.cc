@@ -10,6 +10,7 @@
 #include "core/base/instrumented.h"
 #include "core/base/mix.h"
 #include "core/log/wal.h"
+#include "core/protocol/rules.h"
 #include "core/protocol/fixture_words.h"
 #include "sim/world/choice.h"
 #include "sim/world/sim_disk.h"
@@ -175,7 +176,8 @@ struct Life {
     if (given.generation > wal.generation()) wal.enter(given.generation);
     append_chunks(given, state_at(given.lsn.value()), 1 + draw(9));
     if (wal.partial_held() == given.size) {
-      wal.install_snapshot(wal.restore_until());
+      wal.install_snapshot(
+          sound_rules().after_install({wal.partial(), {}, wal.restore_until(), wal.voted_for()}));
       ++installed;
     }
     write();

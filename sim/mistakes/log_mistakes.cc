@@ -72,6 +72,15 @@ struct ElectedByRoundedHalf final : Rules {
 struct ElectedByOwnVote final : Rules {
   int votes_needed(int) const override { return 1; }
 };
+struct CountsLatePreVote final : Rules {
+  bool counts_vote(bool is_repeated, bool, bool) const override { return !is_repeated; }
+};
+struct CountsVoteTwice final : Rules {
+  bool counts_vote(bool, bool is_pre, bool asked_pre) const override { return is_pre == asked_pre; }
+};
+struct LeadsAMinority final : Rules {
+  int must_hear(int members) const override { return std::min(members, 2); }
+};
 struct BelievesOlderGeneration final : Rules {
   bool refuses_older_generation() const override { return false; }
 };
@@ -107,6 +116,17 @@ struct LeaderAppliesAtOnce final : Rules {
 };
 struct ReadsUnconfirmed final : Rules {
   bool confirms_reads() const override { return false; }
+};
+struct ReadsConfirmedByHalf final : Rules {
+  int confirmations_needed(int members) const override { return members / 2; }
+};
+struct CountsLateConfirmation final : Rules {
+  std::uint64_t confirmed_round(std::uint64_t, std::uint64_t newest) const override {
+    return newest;
+  }
+};
+struct ReadsOnALease final : Rules {
+  Duration read_lease(Duration election_timeout) const override { return election_timeout; }
 };
 struct FollowerReadsAtOnce final : Rules {
   bool follower_may_read(bool, bool) const override { return true; }
@@ -151,6 +171,18 @@ struct FollowerTakesDamageForTheEnd final : Rules {
 struct CutsToItsMarkAtStart final : Rules {
   bool keeps_beyond_mark_at_start() const override { return false; }
 };
+struct CutsToItsMarkAtMismatch final : Rules {
+  Lsn keeps_at_mismatch(Lsn, Lsn high_water_mark) const override { return high_water_mark; }
+};
+struct CutsToItsMarkAtStepDown final : Rules {
+  bool keeps_beyond_mark_at_step_down() const override { return false; }
+};
+struct CutsAtRepeatedRecord final : Rules {
+  bool cuts_at_repeated() const override { return true; }
+};
+struct ResumesBeyondItsLog final : Rules {
+  Lsn resumes_after_full_disk(Lsn asked, Lsn) const override { return asked; }
+};
 struct SyncCoversWhatCameLater final : Rules {
   ByteCount durable_after_sync(ByteCount, ByteCount now) const override { return now; }
 };
@@ -159,6 +191,15 @@ struct AnswersTimeoutWithOk final : Rules {
 };
 struct AnswersBeforeMajority final : Rules {
   bool may_answer(Lsn, Lsn) const override { return true; }
+};
+
+// ---- forwarded requests
+
+struct TakesLateAnswerForNext final : Rules {
+  bool answers_ticket(std::uint64_t, std::uint64_t) const override { return true; }
+};
+struct AnswersAnEarlierLife final : Rules {
+  bool answers_after_reconnect() const override { return true; }
 };
 
 // ---- sessions
@@ -211,6 +252,12 @@ const Mistake kLogMistakes[] = {
      wrong<ElectedByRoundedHalf>(), kElected},
     {"elected_by_own_vote", "votes_needed", "leads as soon as it has voted for itself",
      "Redis Sentinel without a quorum", wrong<ElectedByOwnVote>(), kElected},
+    {"counts_late_pre_vote", "counts_vote", "counts a pre-vote that arrives late as a vote",
+     "canonical/raft #196", wrong<CountsLatePreVote>(), kElected},
+    {"counts_vote_twice", "counts_vote", "counts a vote again when its voter repeats it",
+     "xraft #27", wrong<CountsVoteTwice>(), kElected},
+    {"leads_a_minority", "must_hear", "keeps leading as long as any follower answers",
+     "the family of jgroups-raft #17", wrong<LeadsAMinority>(), kElected},
     {"believes_older_generation", "refuses_older_generation",
      "accepts messages of older generations", "KIP-320, KAFKA-6880",
      wrong<BelievesOlderGeneration>(), kElected},
@@ -245,6 +292,15 @@ const Mistake kLogMistakes[] = {
      wrong<LeaderAppliesAtOnce>(), kElected},
     {"reads_unconfirmed", "confirms_reads", "answers reads without confirming that it still leads",
      "Raft thesis 6.4; redisraft #19", wrong<ReadsUnconfirmed>(), kElected},
+    {"reads_confirmed_by_half", "confirmations_needed",
+     "answers reads once N / 2 nodes have confirmed that it leads", "async-raft #143",
+     wrong<ReadsConfirmedByHalf>(), kElected},
+    {"counts_late_confirmation", "confirmed_round",
+     "takes a late confirmation for the answer to its newest round", "antfly #599",
+     wrong<CountsLateConfirmation>(), kElected},
+    {"reads_on_a_lease", "read_lease",
+     "answers reads unconfirmed for an election timeout after a confirmation", "Consul #54",
+     wrong<ReadsOnALease>(), kElected},
     {"follower_reads_at_once", "follower_may_read",
      "answers reads on a follower without asking the leader", "moonlibs/config #18",
      wrong<FollowerReadsAtOnce>(), kElected},
@@ -277,6 +333,18 @@ const Mistake kLogMistakes[] = {
     {"cuts_to_its_mark_at_start", "keeps_beyond_mark_at_start",
      "truncates its log to its own high-water mark at each start", "KIP-101, first case",
      wrong<CutsToItsMarkAtStart>(), kElected},
+    {"cuts_to_its_mark_at_mismatch", "keeps_at_mismatch",
+     "truncates its log to its own high-water mark when it differs from the leader's",
+     "nebula #2483", wrong<CutsToItsMarkAtMismatch>(), kElected},
+    {"cuts_to_its_mark_at_step_down", "keeps_beyond_mark_at_step_down",
+     "truncates its log to its own high-water mark when it stops leading", "nebula #1303",
+     wrong<CutsToItsMarkAtStepDown>(), kElected},
+    {"cuts_at_repeated_record", "cuts_at_repeated",
+     "truncates its log at a record that arrives a second time", "nebula #5905",
+     wrong<CutsAtRepeatedRecord>(), kElected},
+    {"resumes_beyond_its_log", "resumes_after_full_disk",
+     "resumes shipping at the end of a follower's log that is longer than its own",
+     "the family of Copycat #176", wrong<ResumesBeyondItsLog>(), kElected},
     {"sync_covers_what_came_later", "durable_after_sync",
      "takes records for durable that were appended while the sync was running", "Redpanda #3114",
      wrong<SyncCoversWhatCameLater>(), kElected},
@@ -284,6 +352,12 @@ const Mistake kLogMistakes[] = {
      "MongoDB 2.4's majority writes", wrong<AnswersTimeoutWithOk>(), kElected},
     {"answers_before_majority", "may_answer", "answers OK without waiting for a majority",
      "Redis' asynchronous replication", wrong<AnswersBeforeMajority>(), kElected},
+    {"takes_late_answer_for_next", "answers_ticket",
+     "gives the leader's answer to a request that has timed out to the next request", "jedis #230",
+     wrong<TakesLateAnswerForNext>(), kElected},
+    {"answers_an_earlier_life", "answers_after_reconnect",
+     "answers a forwarded request to a node that has restarted and reuses its ticket",
+     "ferrosa #263, TiKV #4764", wrong<AnswersAnEarlierLife>(), kElected},
     {"repeats_take_effect", "judge_once", "applies a retry as a new write", "sofa-jraft #1014",
      wrong<RepeatsTakeEffect>(), kElected},
     {"begins_dropped_sessions_anew", "judge_once",

@@ -169,6 +169,12 @@ struct TakesLostPageForDamage final : Rules {
 struct KeepsTornTail final : Rules {
   bool cuts_torn_tail() const override { return false; }
 };
+struct TrustsPageCache final : Rules {
+  bool syncs_at_start() const override { return false; }
+};
+struct KeepsAcksOfLostRecords final : Rules {
+  Lsn match_after_hello(Lsn match, Lsn) const override { return match; }
+};
 
 const Mistake kMistakes[] = {
     {"quorum_is_half", "acks_needed", "takes half of the followers for a quorum",
@@ -259,6 +265,11 @@ const Mistake kMistakes[] = {
     {"takes_lost_page_for_damage", "expects_lost_pages",
      "waits to be given back unsynced pages that a power cut kept from the disk",
      "quorate at commit 9fb4745", wrong<TakesLostPageForDamage>()},
+    {"trusts_page_cache", "syncs_at_start", "takes all that it reads at a start for durable",
+     "surrealkv #191, commonware #3940", wrong<TrustsPageCache>()},
+    {"keeps_acks_of_lost_records", "match_after_hello",
+     "still counts a follower's acks for records that its disk has lost",
+     "oxia #924, etcd-io/raft #197", wrong<KeepsAcksOfLostRecords>()},
     {"sync_covers_later", "durable_after_sync",
      "takes records for durable that were appended while the sync was running", "Redpanda #3114",
      wrong<SyncCoversLater>()},

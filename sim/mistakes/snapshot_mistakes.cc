@@ -20,10 +20,57 @@ struct ShipsWhatIsLeft final : Rules {
   bool offers_snapshot() const override { return false; }
 };
 struct InstallsAnOlderSnapshot final : Rules {
-  bool needs_snapshot(bool) const override { return true; }
+  bool needs_snapshot(bool, bool) const override { return true; }
 };
 struct AcksSnapshotBeforeSync final : Rules {
   bool waits_for_durable_snapshot() const override { return false; }
+};
+struct RefusesSnapshotWithinItsLog final : Rules {
+  bool needs_snapshot(bool there, bool) const override { return !there; }
+};
+struct SkipsCutsUnderSnapshot final : Rules {
+  CoveredCuts covered_cuts() const override { return CoveredCuts::skip; }
+};
+
+// ---- what outlasts an install
+
+struct InstallKeepsOwnGeneration final : Rules {
+  AfterInstall after_install(const InstallCase& log) const override {
+    AfterInstall after = Rules::after_install(log);
+    if (!log.own_generation.is_none()) after.last_generation = log.own_generation;
+    return after;
+  }
+};
+struct InstallForgetsVote final : Rules {
+  AfterInstall after_install(const InstallCase& log) const override {
+    AfterInstall after = Rules::after_install(log);
+    after.vote = NodeId();
+    return after;
+  }
+};
+struct InstallForgetsDamage final : Rules {
+  AfterInstall after_install(const InstallCase& log) const override {
+    AfterInstall after = Rules::after_install(log);
+    after.restore_until = Lsn();
+    return after;
+  }
+};
+struct InstallStaysDamaged final : Rules {
+  AfterInstall after_install(const InstallCase& log) const override {
+    AfterInstall after = Rules::after_install(log);
+    after.restore_until = log.restore_until;
+    return after;
+  }
+};
+
+// ---- votes beside a snapshot
+
+struct VotesAsIfLogWereEmpty final : Rules {
+  std::optional<VoteRefusal> judge_vote(const VoteCase& asked) const override {
+    VoteCase believed = asked;
+    if (asked.last == asked.base) believed.last_generation = Generation();
+    return Rules::judge_vote(believed);
+  }
 };
 
 const Mistake kSnapshotMistakes[] = {
@@ -44,6 +91,26 @@ const Mistake kSnapshotMistakes[] = {
     {"acks_snapshot_before_sync", "waits_for_durable_snapshot",
      "acknowledges an installed snapshot before it is durable", "the family of sofa-jraft #804",
      wrong<AcksSnapshotBeforeSync>(), kElected},
+    {"refuses_snapshot_within_its_log", "needs_snapshot",
+     "refuses a snapshot because its own, different log is as long", "RedisLabs/raft #49",
+     wrong<RefusesSnapshotWithinItsLog>(), kElected},
+    {"skips_cuts_under_snapshot", "covered_cuts",
+     "ignores truncations below its snapshot at a start, so that the truncated tail is back",
+     "etcd #22442", wrong<SkipsCutsUnderSnapshot>(), kElected},
+    {"install_keeps_own_generation", "after_install",
+     "keeps the generation of its own, conflicting record at the end of an installed snapshot",
+     "hashicorp/raft #704", wrong<InstallKeepsOwnGeneration>(), kElected},
+    {"install_forgets_vote", "after_install", "loses its vote when it installs a snapshot",
+     "CockroachDB #24854", wrong<InstallForgetsVote>(), kElected},
+    {"install_forgets_damage", "after_install",
+     "forgets at an install that it has lost records beyond the snapshot",
+     "the family of CockroachDB #24854", wrong<InstallForgetsDamage>(), kElected},
+    {"install_stays_damaged", "after_install",
+     "still abstains after a snapshot has replaced all that it had lost", "oxia #924",
+     wrong<InstallStaysDamaged>(), kElected},
+    {"votes_as_if_log_were_empty", "judge_vote",
+     "takes the generation of its log for 0 when a snapshot has replaced all records",
+     "NuRaft #668, RedisLabs/raft #14", wrong<VotesAsIfLogWereEmpty>(), kElected},
 };
 
 }  // namespace
