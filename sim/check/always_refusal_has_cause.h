@@ -17,6 +17,8 @@ class AlwaysRefusalHasCause : public Check {
     if (answered.outcome != Outcome::ok) refused(answered);
   }
 
+  // A leader that gathers may serve already in a turn that is not over, and not yet reported.
+  void on(const event::Decided<FactKind::elected>& fact) { changed_at_[fact.node] = Time::never(); }
   void on(const event::Decided<FactKind::serving>& fact) { changed_at_[fact.node] = now(); }
   void on(const event::Decided<FactKind::leader_found>& fact) { changed_at_[fact.node] = now(); }
   void on(const event::Decided<FactKind::peer_connected>& fact) {

@@ -30,6 +30,22 @@ void lose_power(World& world, NodeId node, Duration lasts, std::uint32_t index,
   world.set_alarm(world.now() + down, kNodeRestart + node.value());
 }
 
+// At least one node stays on the other side. Not keyed by the fault's place in the plan, so that
+// `shrink` can drop other faults.
+std::uint32_t draw_companions(const World& world, const PlannedFault& fault) {
+  std::uint32_t companions = 0;
+  std::uint64_t others = world.node_count() - 1;
+  std::uint64_t wanted = std::min(static_cast<std::uint64_t>(fault.group), others) - 1;
+  const auto whom = static_cast<std::uint64_t>(fault.lasts.us());
+  for (std::uint32_t n = 1; n <= world.node_count(); ++n) {
+    if (NodeId(n) == fault.node) continue;
+    if (world.choice().below(others--, Purpose::fault_split, whom, n) >= wanted) continue;
+    companions |= bit(NodeId(n));
+    --wanted;
+  }
+  return companions;
+}
+
 }  // namespace
 
 void Faults::begin(World& world, const std::vector<PlannedFault>& faults, Duration restart_pause) {
@@ -43,17 +59,25 @@ void Faults::begin(World& world, const std::vector<PlannedFault>& faults, Durati
   over_at_ = Time();
   struck_ = 0;
   down_for_good_ = 0;
-  for (std::size_t i = 0; i < faults_.size(); ++i) {
-    if (faults_[i].after) {
-      World::ArmedMoment moment = *faults_[i].after;
-      moment.what = static_cast<std::uint32_t>(i);
-      moment.dooms = faults_[i].kind == FaultKind::crash && moment.node == faults_[i].node;
-      world.arm(moment);
-    } else {
-      world.set_alarm(faults_[i].at, alarm_of(i, kStrike));
-      lasts_until(faults_[i].at + faults_[i].lasts);
-    }
+  awaits_event_.resize(faults_.size());
+  for (std::uint32_t i = 0; i < faults_.size(); ++i) {
+    const PlannedFault& fault = faults_[i];
+    awaits_event_[i] = fault.after.has_value();
+    if (fault.after && fault.at == Time())
+      await_event(world, i);
+    else
+      world.set_alarm(fault.at, alarm_of(i, kStrike));
+    if (!fault.after) lasts_until(fault.at + fault.lasts);
   }
+}
+
+void Faults::await_event(World& world, std::uint32_t index) {
+  const PlannedFault& fault = faults_[index];
+  World::ArmedMoment moment = *fault.after;
+  moment.what = index;
+  moment.dooms = fault.kind == FaultKind::crash && fault.wait == Duration() &&
+                 (fault.node == moment.node || fault.node == kWhoActed);
+  world.arm(moment);
 }
 
 const PlannedFault* Faults::fired(World& world, std::uint32_t what, Observer& observer) {
@@ -61,7 +85,17 @@ const PlannedFault* Faults::fired(World& world, std::uint32_t what, Observer& ob
     lasts_until(world.now());
     return nullptr;
   }
-  return strike(world, what, observer) ? &faults_[what] : nullptr;
+  PlannedFault& fault = faults_[what];
+  if (awaits_event_[what]) {
+    awaits_event_[what] = false;
+    if (fault.node == kWhoActed) fault.node = world.actor_of(what);
+    if (fault.wait > Duration()) {
+      world.set_alarm(world.now() + fault.wait, alarm_of(what, kStrike));
+      lasts_until(world.now() + fault.wait);
+      return nullptr;
+    }
+  }
+  return strike(world, what, observer) ? &fault : nullptr;
 }
 
 const PlannedFault* Faults::alarm(World& world, std::uint32_t what, Observer& observer) {
@@ -71,10 +105,13 @@ const PlannedFault* Faults::alarm(World& world, std::uint32_t what, Observer& ob
   }
   const std::uint32_t index = what / 4;
   switch (static_cast<Phase>(what % 4)) {
-    case kStrike: return fired(world, index, observer);
+    case kStrike:
+      if (!awaits_event_[index]) return fired(world, index, observer);
+      await_event(world, index);
+      return nullptr;
     case kRestart: restart(world, faults_[index].node, observer); return nullptr;
     case kEnd:
-      each_peer(world, faults_[index], [&](NodeId peer) { world.cut(faults_[index].node, peer); });
+      each_pair(world, faults_[index], [&](NodeId node, NodeId peer) { world.cut(node, peer); });
       return nullptr;
     case kRepeat: {
       PlannedFault& fault = faults_[index];
@@ -101,10 +138,19 @@ void Faults::each_peer(const World& world, const PlannedFault& fault, Act act) {
 }
 
 template <class Act>
-void Faults::each_link(World& world, const PlannedFault& fault, Direction direction, Act act) {
+void Faults::each_pair(const World& world, const PlannedFault& fault, Act act) {
+  const std::uint32_t side = fault.companions | bit(fault.node);
   each_peer(world, fault, [&](NodeId peer) {
-    if (direction != Direction::from_peer) act(world.link(fault.node.value(), peer.value()));
-    if (direction != Direction::to_peer) act(world.link(peer.value(), fault.node.value()));
+    for (std::uint32_t n = 1; n <= world.node_count(); ++n)
+      if ((side & bit(NodeId(n))) != 0 && (side & bit(peer)) == 0) act(NodeId(n), peer);
+  });
+}
+
+template <class Act>
+void Faults::each_link(World& world, const PlannedFault& fault, Direction direction, Act act) {
+  each_pair(world, fault, [&](NodeId node, NodeId peer) {
+    if (direction != Direction::from_peer) act(world.link(node.value(), peer.value()));
+    if (direction != Direction::to_peer) act(world.link(peer.value(), node.value()));
   });
 }
 
@@ -142,6 +188,7 @@ bool Faults::strike(World& world, std::uint32_t index, Observer& observer) {
   if (waits_for_next_leader(world, index)) return false;
   find_leader(world, fault);
   if (waits_for_moment(world, index)) return false;
+  if (fault.group > 1) fault.companions = draw_companions(world, fault);
   fault.at = world.now();
   has_struck_[index] = true;
   ++struck_;
@@ -171,6 +218,7 @@ bool Faults::strike(World& world, std::uint32_t index, Observer& observer) {
       break;
     case FaultKind::disk_full: world.disk(fault.node).fill(until, fault.room); break;
     case FaultKind::fail_sync: world.disk(fault.node).fails_next_sync = true; break;
+    case FaultKind::fail_read: world.disk(fault.node).fails_next_read = true; break;
     case FaultKind::damage_disk: damages_.push_back(index); break;
     case FaultKind::wake_up:
       world.set_alarm(world.now() + fault.by, alarm_of(index, kRepeat));
@@ -341,6 +389,8 @@ void Faults::damage_record(World& world, const PlannedFault& fault, std::uint32_
   }
   if (!places.empty() && places.back().first + places.back().second == at) places.pop_back();
   if (places.empty()) return;
+  if (fault.among_last > 0 && fault.among_last < std::ssize(places))
+    places.erase(places.begin(), places.end() - fault.among_last);
   const Choice& choice = world.choice();
   const auto [begin, size] =
       places[choice.below(places.size(), Purpose::damage_at, fault.node.value(), index)];

@@ -19,7 +19,8 @@ namespace quorate::sim {
 struct PlannedFault {
   FaultKind kind = FaultKind::crash;
   Time at;
-  std::optional<World::ArmedMoment> after;  // instead of a time
+  std::optional<World::ArmedMoment> after;  // from `at` on it waits for that ...
+  Duration wait;                            // ... and strikes this much later
   NodeId node;
   NodeId peer;  // none: all others
   Duration lasts;
@@ -37,6 +38,9 @@ struct PlannedFault {
   Lsn lsn;  // of the record meant; none: any
   std::int64_t count = 1;
   ByteCount room;  // disk_full: so much fits still
+  std::int64_t among_last = 0;            // damage_disk
+  std::int64_t group = 1;                 // of a partition: the size of the node's side ...
+  std::uint32_t companions = 0;           // ... and, once it has struck, the others there
   std::optional<std::uint32_t> minority;  // churn, once it has begun: the nodes that are cut off
 };
 
@@ -84,6 +88,7 @@ class Faults {
     Generation led_before;    // somebody else leads in a newer one
   };
 
+  void await_event(World& world, std::uint32_t index);
   // Returns whether it has struck: it may only have begun to wait.
   bool strike(World& world, std::uint32_t index, Observer& observer);
   // Some faults wait, once their time has come, for the moment in which they hurt most.
@@ -102,9 +107,12 @@ class Faults {
   template <class Act>
   void each_peer(const World& world, const PlannedFault& fault, Act act);
   template <class Act>
+  void each_pair(const World& world, const PlannedFault& fault, Act act);
+  template <class Act>
   void each_link(World& world, const PlannedFault& fault, Direction direction, Act act);
 
   std::vector<PlannedFault> faults_;
+  std::vector<bool> awaits_event_;  // by fault: its `after` has not happened yet
   std::vector<bool> armed_;       // by fault: it waits for its moment, or has done so
   std::vector<bool> has_struck_;  // by fault
   std::vector<AwaitsLeader> await_leader_;

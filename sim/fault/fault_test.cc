@@ -595,3 +595,42 @@ TEST_CASE("fault: churn deposes leader after leader, and ends on time") {
   drama.until(4700);
   CHECK(generation() == last);
 }
+
+TEST_CASE("fault: a group is cut off from the others, and not within itself") {
+  Fault split = Fault(FaultKind::partition, kFirst).at(5).for_ms(20);
+  split.group = 2;
+  Drama drama({split}, 4);
+  drama.until(6);
+  std::vector<int> blocked(5);
+  for (Party from = 1; from <= 5; ++from)
+    for (Party to = 1; to <= 5; ++to)
+      blocked[from - 1] += drama.world().link(from, to).blocked_until > Time();
+  CHECK(blocked[1] == 3);
+  std::sort(blocked.begin(), blocked.end());
+  CHECK(blocked == std::vector{2, 2, 2, 3, 3});
+}
+
+TEST_CASE("fault: one that waits for any node's vote, election or commit strikes that node") {
+  WorldSettings settings = calm_settings(1);
+  settings.node.profile = Profile::replicated_log;
+  settings.stands_after = {milliseconds(900), milliseconds(400)};
+  for (const Moment did : {Moment::vote, Moment::election, Moment::commit}) {
+    Drama drama({Fault(FaultKind::crash, kWhoActed).once(NodeId(), did, 0)}, settings);
+    CHECK(drama.until(399).faults.struck() == 0);
+    CHECK(drama.until(420).faults.down_for_good() == (did == Moment::vote ? 0b01 : 0b10));
+  }
+}
+
+TEST_CASE("fault: events before its time do not count, and it may wait after one") {
+  Fault crash = Fault(FaultKind::crash, kFirst).at(20).once(kFirst, Moment::ack, 0);
+  crash.wait = milliseconds(10);
+  Drama drama({crash});
+  CHECK(drama.until(29).is_up(kFirst));
+  CHECK_FALSE(drama.until(33).is_up(kFirst));
+}
+
+TEST_CASE("fault: a node whose log can't be read stops") {
+  Drama drama({Fault(FaultKind::fail_read, kFirst).at(5),
+               Fault(FaultKind::crash, kFirst).at(5).back_after(5)});
+  CHECK(drama.until(10).world().is_halted(kFirst));
+}

@@ -1,14 +1,35 @@
 // A fault in words, for the trace: the `trace` of its row, filled in.
 #include "core/base/check.h"
 #include "sim/fault/fault.h"
+#include "sim/spec/topology.h"
 
 namespace quorate::sim {
 
 namespace {
 
+std::string names_of(std::uint32_t nodes, Profile profile) {
+  std::string names;
+  for (std::uint32_t n = 1; n <= kMaxNodes; ++n)
+    if ((nodes >> (n - 1) & 1) != 0)
+      names += (names.empty() ? "" : " and ") + node_name(NodeId(n), profile);
+  return names;
+}
+
+std::string part_text(CorruptPart part) {
+  switch (part) {
+    case CorruptPart::record: break;
+    case CorruptPart::head: return "frame header";
+    case CorruptPart::ack: return "ack";
+    case CorruptPart::forward: return "forwarded request or answer";
+    case CorruptPart::repair: return "fetched record";
+  }
+  return "record";
+}
+
 std::string filled_in(std::string_view blank, const PlannedFault& fault, Profile profile) {
   const auto in_ms = [](Duration time) { return std::to_string(time.us() / 1000) + " ms"; };
-  const std::string node = node_name(fault.node, profile);
+  std::string node = fault.node == kWhoActed ? "that node" : node_name(fault.node, profile);
+  if (fault.companions != 0) node += " and " + names_of(fault.companions, profile);
   const std::string peer = fault.peer.is_none() ? "all others" : node_name(fault.peer, profile);
   if (blank == "node") return node;
   if (blank == "peer") return peer;
@@ -22,10 +43,7 @@ std::string filled_in(std::string_view blank, const PlannedFault& fault, Profile
     if (fault.direction == Direction::from_peer) return "from " + peer + " to " + node;
     return "from " + node + " to " + peer + (fault.direction == Direction::both ? " or back" : "");
   }
-  if (blank == "part") {
-    if (fault.part == CorruptPart::record) return "record";
-    return fault.part == CorruptPart::head ? "frame header" : "ack";
-  }
+  if (blank == "part") return part_text(fault.part);
   if (blank == "goes down") return fault.kills ? "is killed" : "loses power";
   if (blank == "restart")
     return fault.restart_after ? ", back in " + in_ms(*fault.restart_after) : " for good";
@@ -35,10 +53,7 @@ std::string filled_in(std::string_view blank, const PlannedFault& fault, Profile
 }
 
 std::string groups_text(std::uint32_t minority, Profile profile) {
-  std::string nodes;
-  for (std::uint32_t n = 1; n <= kMaxNodes; ++n)
-    if ((minority >> (n - 1) & 1) != 0)
-      nodes += (nodes.empty() ? "" : " and ") + node_name(NodeId(n), profile);
+  const std::string nodes = names_of(minority, profile);
   return nodes.empty() ? "no node is cut off now" : "cut off from the others now: " + nodes;
 }
 

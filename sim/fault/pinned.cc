@@ -16,6 +16,7 @@ Range only(ByteCount value) { return only(static_cast<std::int64_t>(value.value(
 std::string name_of(NodeId node, bool elects) {
   if (node.is_none()) return {};
   if (node == kWhoLeads) return "leader";
+  if (node == kWhoActed) return "actor";
   return node_name(node, elects ? Profile::replicated_log : Profile::ack_quorum);
 }
 
@@ -25,7 +26,8 @@ FaultEntry entry_of(const PlannedFault& fault, bool elects) {
   entry.fault = fault.kind;
   if (fault.after)
     entry.after = After{name_of(fault.after->node, elects), fault.after->did,
-                        static_cast<std::int64_t>(fault.after->lsn.value())};
+                        static_cast<std::int64_t>(fault.after->lsn.value()), fault.at.us() / 1000,
+                        fault.wait.us()};
   else
     strike_at(entry, fault.at);
   entry.node = name_of(fault.node, elects);
@@ -47,6 +49,8 @@ FaultEntry entry_of(const PlannedFault& fault, bool elects) {
   entry.ack = fault.ack;
   entry.lsn = static_cast<std::int64_t>(fault.lsn.value());
   entry.count = fault.count;
+  entry.group = fault.group;
+  entry.among_last = fault.among_last;
   entry.room_bytes = static_cast<std::int64_t>(fault.room.value());
   return entry;
 }
@@ -61,10 +65,9 @@ void strike_at(FaultEntry& fault, Time at) {
 
 Scenario pinned(const Scenario& scenario, std::uint64_t seed) {
   Plan plan;
-  draw_plan(scenario, seed, plan);
+  Scenario result = draw_plan(scenario, seed, plan);
   const NodeConfig& node = plan.world.node;
   const bool elects = node.elects();
-  Scenario result = scenario;
   result.seed = seed;
   ClusterSpec& cluster = result.cluster;
   (elects ? cluster.nodes : cluster.followers) = only(node.members - (elects ? 0 : 1));

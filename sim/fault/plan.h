@@ -22,9 +22,12 @@ struct Plan {
   Duration think;
   std::uint32_t pipeline = 1;
   std::vector<PlannedFault> faults;
+  std::uint64_t variations = 0;  // those that are on, a bit each
+  Scenario storage;              // for what draw_plan() returns
 };
 
 // Fills in `plan`, in its own storage. Requires a scenario that scenario_json would accept.
-void draw_plan(const Scenario& scenario, std::uint64_t seed, Plan& plan);
+// Returns the scenario as this seed varies it, which lasts as long as both arguments.
+const Scenario& draw_plan(const Scenario& given, std::uint64_t seed, Plan& plan);
 
 }  // namespace quorate::sim

@@ -299,28 +299,30 @@ TEST_CASE("plan: nodes that elect may be split into two groups of two or more") 
   Scenario scenario = wide();
   scenario.profile = Profile::replicated_log;
   scenario.random_faults.faults = {{FaultKind::partition, 100, {1, 1}, {1, 80}, {0, 0}}};
-  for (const std::uint32_t nodes : {3U, 4U, 5U, 7U}) {
+  for (const std::int64_t nodes : {3, 5, 7}) {
     scenario.cluster.nodes = {nodes, nodes};
-    std::set<std::set<NodeId>> groups;
-    int splits = 0;
+    int smaller = 0, larger = 0;
     for (std::uint64_t seed = 0; seed < kSeeds; ++seed) {
-      const std::vector<PlannedFault> faults = plan_of(scenario, seed).faults;
-      std::set<NodeId> inside, outside;
-      for (const PlannedFault& fault : faults) {
-        if (fault.kind != FaultKind::partition || faults.size() < 4) continue;
-        inside.insert(fault.node);
-        outside.insert(fault.peer);
-        REQUIRE((fault.direction == Direction::both && fault.at == faults[0].at));
-      }
-      if (inside.empty()) continue;
-      ++splits;
-      groups.insert(inside);
-      REQUIRE((inside.size() >= 2 && inside.size() <= outside.size()));
-      REQUIRE(inside.size() + outside.size() == nodes);
-      REQUIRE(faults.size() == inside.size() * outside.size());
+      const PlannedFault fault = plan_of(scenario, seed).faults.back();
+      if (fault.group == 1) continue;
+      REQUIRE((fault.node == kWhoLeads && fault.group <= nodes - 2));
+      ++(fault.group * 2 < nodes ? smaller : larger);
     }
-    CHECK((splits > 50) == (nodes > 3));
-    CHECK((groups.size() >= nodes) == (nodes > 3));
+    CHECK((std::min(smaller, larger) > 25) == (nodes > 3));
+  }
+}
+
+TEST_CASE("plan: the leader is gone for good only where a majority is left") {
+  Scenario scenario;
+  scenario.profile = Profile::replicated_log;
+  scenario.random_faults.faults = {
+      {.chance_percent = 100, .count = {2, 2}, .leader_gone_percent = 100}};
+  for (const std::int64_t nodes : {1, 2, 3}) {
+    scenario.cluster.nodes = {nodes, nodes};
+    const std::vector<PlannedFault> faults = plan_of(scenario, 1).faults;
+    REQUIRE(faults.size() == 2);
+    CHECK((faults[0].node == kWhoLeads && !faults[0].restart_after) == (nodes == 3));
+    CHECK(faults[1].restart_after.has_value());
   }
 }
 

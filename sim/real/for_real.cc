@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/scenario/scenario_names.h"
 #include "sim/world/node_names.h"
 
 namespace quorate::sim {
@@ -56,12 +57,25 @@ std::string of_crash(const PlannedFault& fault, const Course& course) {
   return {};
 }
 
+bool is_after_one_record(const PlannedFault& fault) {
+  return fault.after && !fault.after->node.is_none() && !fault.after->lsn.is_none();
+}
+
+std::string when_of(const PlannedFault& fault, Profile profile) {
+  if (!fault.after) return "at " + std::to_string(fault.at.us() / 1000) + " ms";
+  if (!is_after_one_record(fault))
+    return "after a node's " + std::string(to_text(fault.after->did));
+  return "after " + node_name(fault.after->node, profile) +
+         "'s LSN=" + std::to_string(fault.after->lsn.value());
+}
+
 }  // namespace
 
 bool is_made_on_the_wire(const PlannedFault& fault) {
   return fault.kind == FaultKind::corrupt && fault.after && fault.node == NodeConfig::leader() &&
          fault.after->node == NodeConfig::leader() && fault.after->did == Moment::append &&
-         fault.part != CorruptPart::ack && fault.count == 1 && fault.lsn.is_none() &&
+         !fault.after->lsn.is_none() && fault.at == Time() && fault.wait == Duration() &&
+         fault.part < CorruptPart::ack && fault.count == 1 && fault.lsn.is_none() &&
          !fault.peer.is_none();
 }
 
@@ -73,6 +87,10 @@ std::string why_not_for_real(const PlannedFault& fault, const Course& course) {
   if (fault.kind == FaultKind::corrupt && fault.peer.is_none() && course.node.members > 2 &&
       (elects || fault.node == NodeConfig::leader()))
     return "which connection it hits first is left to chance";
+  if (fault.group > 1 || fault.among_last > 0 || fault.part > CorruptPart::ack)
+    return "only the simulator picks its target: a group, a recent record or such a frame";
+  if (fault.after && !is_after_one_record(fault))
+    return "it must strike right after an event that can't be seen from outside in time";
   if (fault.after)
     return "it must strike at the exact moment at which " +
            node_name(fault.after->node, course.node.profile) +
@@ -91,10 +109,7 @@ std::string made_by(const PlannedFault& fault) {
 }
 
 std::string told_of(const PlannedFault& fault, Profile profile) {
-  const std::string when = fault.after ? "after " + node_name(fault.after->node, profile) +
-                                             "'s LSN=" + std::to_string(fault.after->lsn.value())
-                                       : "at " + std::to_string(fault.at.us() / 1000) + " ms";
-  std::string text = when + ": " + describe(fault, profile);
+  std::string text = when_of(fault, profile) + ": " + describe(fault, profile);
   const std::string nobody = node_name(kWhoLeads, profile);
   for (std::size_t at = 0; (at = text.find(nobody)) != std::string::npos;)
     text.replace(at, nobody.size(), "the leader");
@@ -110,6 +125,8 @@ std::vector<std::string> why_not_for_real(const Scenario& scenario, std::uint64_
     reasons.push_back(
         "its random faults are timed to the microsecond of a simulated run and can't be "
         "reproduced");
+  if (!scenario.variations.empty())
+    reasons.push_back("it has `variations`, which only the simulator draws");
   if (scenario.workload.pipeline.max > 1)
     reasons.push_back(
         "its clients pipeline several requests on one connection, real ones send one at a time");

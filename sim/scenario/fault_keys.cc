@@ -15,14 +15,20 @@ Scope scope_of(const FaultRow& kind) { return kind.own_nodes_only ? kOwnNodes : 
 
 Shape node_name() { return text(1, 20, TextForm::node); }
 
+template <class Enum>
+Shape some_of() {
+  return list(words(words_of<Enum>()), 1, 32);
+}
+
 Fields<After> after_keys() {
   return {{
-      field("node", &After::node, node_name(), {"the node that acts", Need::required}),
+      field("node", &After::node, node_name(), "the node that acts; without it, any"),
       field("did", &After::did, words(words_of<Moment>()),
-            {"what it has just done; after `sync` the record is durable, and the node does not "
-             "know it yet",
-             Need::required}),
-      field("lsn", &After::lsn, whole(1, kHighestLsn), {"to which LSN", Need::required}),
+            {"what it has just done; the fault model defines each word", Need::required}),
+      field("lsn", &After::lsn, whole(0, kHighestLsn), "to which LSN; 0 for any"),
+      field("from_ms", &After::from_ms, whole(0, kLongestMs), "earlier events do not count"),
+      field("wait_us", &After::wait_us, whole(0, kLongestUs),
+            "how long after the event it strikes"),
   }};
 }
 
@@ -39,7 +45,8 @@ Fields<NextLeader> next_leader_keys() {
 const std::vector<Field<FaultEntry>>& all_keys() {
   static const std::vector<Field<FaultEntry>> table{
       field("node", &FaultEntry::node, node_name(),
-            "the node that it strikes; of a link, the sending side"),
+            "the node that it strikes; of a link, the sending side; with `after`, `actor` is the "
+            "node that acted"),
       field("peer", &FaultEntry::peer, node_name(),
             "the other side of the link, not `node` again; without it, all are meant"),
       field("for_ms", &FaultEntry::for_ms, whole(1, kLongestMs), "how long it lasts"),
@@ -62,7 +69,9 @@ const std::vector<Field<FaultEntry>>& all_keys() {
       field("direction", &FaultEntry::direction, words(words_of<Direction>()),
             "the direction that is blocked"),
       field("part", &FaultEntry::part, words(words_of<CorruptPart>()),
-            {"where a bit changes: in a record, in a frame's head, in an ack", kOwnRecords}),
+            {"where a bit changes: in a record, in a frame's head, in an ack, in a forwarded "
+             "request or its answer, in records sent to repair or adopt a log",
+             kOwnRecords}),
       field("ack", &FaultEntry::ack, words(words_of<InjectedAck>()),
             "which ack appears: a second one, an old one, a stranger's, one ahead of the log"),
       field("lsn", &FaultEntry::lsn, whole(0, kHighestLsn),
@@ -71,6 +80,11 @@ const std::vector<Field<FaultEntry>>& all_keys() {
       field("room_bytes", &FaultEntry::room_bytes, whole(0, kMostRoomBytes),
             "how much the file may still grow; an append that doesn't fit is refused whole; 0: "
             "nothing fits"),
+      field("group", &FaultEntry::group, whole(1, kMostFollowers),
+            "how many nodes are on the side of `node`; the seed picks its companions"),
+      field("among_last", &FaultEntry::among_last, whole(0, kHighestLsn),
+            "the record is one of the last N that can be damaged, notes and snapshots included; 0: "
+            "any"),
   };
   return table;
 }
@@ -114,8 +128,7 @@ Fields<RandomFault> random_keys_of(const FaultRow& kind) {
   if (kind.needs("for_ms"))
     table.fields.push_back(field("for_ms", &RandomFault::for_ms, range(1, kLongestMs),
                                  {"how long each lasts", Need::required}));
-  // A random damage takes its node down, so that it shows.
-  if (kind.takes("restart_after_ms") || kind.kind == FaultKind::damage_disk)
+  if (kind.takes("restart_after_ms") || kind.shows_at_start)
     table.fields.push_back(field("for_ms", &RandomFault::for_ms, range(0, kLongestMs),
                                  "how long the node stays down"));
   if (kind.needs("by_us"))
@@ -124,11 +137,34 @@ Fields<RandomFault> random_keys_of(const FaultRow& kind) {
   if (kind.takes("room_bytes"))
     table.fields.push_back(field("room_bytes", &RandomFault::room_bytes, range(0, kMostRoomBytes),
                                  "as in `faults`; each fault draws its own"));
+  if (kind.takes("among_last"))
+    table.fields.push_back(field("among_last", &RandomFault::among_last, range(0, kHighestLsn),
+                                 "as in `faults`; each fault draws its own"));
+  if (kind.takes("part"))
+    table.fields.push_back(
+        field("parts", &RandomFault::parts, some_of<CorruptPart>(),
+              {"each fault draws its `part` from these; without it, from record, head and ack",
+               kOwnNodes}));
+  if (kind.kind == FaultKind::crash)
+    table.fields.push_back(
+        field("leader_gone_percent", &RandomFault::leader_gone_percent, whole(0, 100),
+              {"how often one of the crashes takes the leader down for good, if a majority is left",
+               kNoFixedLeader}));
+  if (kind.kind != FaultKind::inject_ack)
+    table.fields.push_back(field(
+        "after", &RandomFault::after, some_of<Moment>(),
+        {"each fault draws one of these events, and from its time on waits for it", kOwnNodes}));
   return table;
 }
 
-// The key of one kind: adds an entry, and keeps the entries in the order of the kinds, so that the
-// order of the keys means nothing.
+// Keeps the entries in the order of the kinds, so that the order of the keys means nothing.
+void set_entry(RandomFaultsSpec& spec, const RandomFault& entry) {
+  std::erase_if(spec.faults, [&](const RandomFault& old) { return old.fault == entry.fault; });
+  const auto place = std::find_if(spec.faults.begin(), spec.faults.end(),
+                                  [&](const RandomFault& old) { return old.fault > entry.fault; });
+  spec.faults.insert(place, entry);
+}
+
 Field<RandomFaultsSpec> random_fault(const FaultRow& kind) {
   const Fields<RandomFault> table = random_keys_of(kind);
   Shape shape = shape_of(table);
@@ -141,14 +177,16 @@ Field<RandomFaultsSpec> random_fault(const FaultRow& kind) {
         RandomFault fault;
         fault.fault = kind;
         read_object(value, at, table, shape, whose, fault);
-        const auto place = std::find_if(into.faults.begin(), into.faults.end(),
-                                        [&](const RandomFault& f) { return f.fault > kind; });
-        into.faults.insert(place, fault);
+        set_entry(into, fault);
       },
       [kind = kind.kind, table](const RandomFaultsSpec& from, bool) -> std::optional<JsonValue> {
         for (const RandomFault& fault : from.faults)
           if (fault.fault == kind) return JsonValue{write_object(fault, table)};
         return {};
+      },
+      [kind = kind.kind](const JsonValue&, const RandomFaultsSpec& from, RandomFaultsSpec& into) {
+        for (const RandomFault& fault : from.faults)
+          if (fault.fault == kind) set_entry(into, fault);
       }};
 }
 
@@ -163,7 +201,10 @@ Variants<FaultEntry> fault_keys() {
 Fields<RandomFaultsSpec> random_fault_keys() {
   Fields<RandomFaultsSpec> table{
       {field("window_ms", &RandomFaultsSpec::window_ms, range(0, kLongestMs),
-             "the faults begin within this time from the start")}};
+             "the faults begin within this time from the start"),
+       field("aimed_percent", &RandomFaultsSpec::aimed_percent, whole(0, 100),
+             {"percentage of the faults without `after` that wait for a drawn event all the same",
+              kOwnNodes})}};
   for (const FaultRow& kind : kFaultRows) table.fields.push_back(random_fault(kind));
   return table;
 }

@@ -27,6 +27,8 @@ struct Field {
   std::function<void(const JsonValue&, const Place&, Owner&)> read;
   // Nothing where the member has its default, unless `always`.
   std::function<std::optional<JsonValue>(const Owner&, bool always)> write;
+  // Copies what read() has set, from the owner that it read `given` into. Variations need it.
+  std::function<void(const JsonValue& given, const Owner& from, Owner& into)> copy = {};
 };
 
 template <class Owner>
@@ -111,6 +113,14 @@ JsonObject write_object(const Owner& owner, const Variants<Owner>& variants) {
   return {};
 }
 
+template <class Owner>
+void copy_given(const JsonValue& given, const Fields<Owner>& table, const Owner& from,
+                Owner& into) {
+  for (const JsonMember& member : *given.object())
+    for (const Field<Owner>& field : table.fields)
+      if (field.key.key == member.key && field.copy) field.copy(member.value, from, into);
+}
+
 // A member of any type that read_value and write_value know.
 template <class Owner, class Member>
 Field<Owner> field(std::string_view key, Member Owner::*member, const Shape& shape,
@@ -122,6 +132,9 @@ Field<Owner> field(std::string_view key, Member Owner::*member, const Shape& sha
           [member](const Owner& from, bool always) -> std::optional<JsonValue> {
             if (!always && from.*member == Owner().*member) return {};
             return write_value(from.*member);
+          },
+          [member](const JsonValue&, const Owner& from, Owner& into) {
+            into.*member = from.*member;
           }};
 }
 
@@ -155,6 +168,12 @@ Field<Owner> part(std::string_view key, Member Owner::*member, const Fields<Part
               return JsonValue{write_object(*(from.*member), table)};
             else
               return JsonValue{write_object(from.*member, table)};
+          },
+          [=](const JsonValue& given, const Owner& from, Owner& into) {
+            if constexpr (kIsOptional)
+              into.*member = from.*member;
+            else
+              copy_given(given, table, from.*member, into.*member);
           }};
 }
 

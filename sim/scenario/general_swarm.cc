@@ -24,12 +24,8 @@ Scenario elected_swarm(ElectionRule rule) {
 }
 
 Scenario swarm_for(Swarm swarm) {
-  switch (swarm) {
-    case Swarm::fixed_leader: break;
-    case Swarm::elected: return elected_swarm(ElectionRule::most_up_to_date);
-    case Swarm::elected_adopt: return elected_swarm(ElectionRule::adopt);
-  }
-  return general_swarm();
+  return swarm == Swarm::fixed_leader ? built_in(kUnionSwarmFixed, "union_swarm_fixed")
+                                      : built_in(kUnionSwarm, "union_swarm");
 }
 
 }  // namespace quorate::sim

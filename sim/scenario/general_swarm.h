@@ -20,7 +20,7 @@ namespace quorate::sim {
 Scenario general_swarm();
 // Of the profile replicated_log: elected_swarm.json, or elected_swarm_adopt.json.
 Scenario elected_swarm(ElectionRule rule);
-// The one of these in which such a mistake shows.
+// The union swarm in which such a mistake shows.
 Scenario swarm_for(Swarm swarm);
 
 }  // namespace quorate::sim

@@ -126,12 +126,4 @@ void read_value(const JsonValue& value, const Place& at, const Shape& shape,
   }
 }
 
-void read_value(const JsonValue& value, const Place& at, const Shape& shape,
-                std::vector<std::int64_t>& into) {
-  const JsonList& list = need_list(value, at, shape);
-  into.assign(list.size(), 0);
-  for (std::size_t i = 0; i < list.size(); ++i)
-    read_value(list[i], at.item(i), shape.items.front(), into[i]);
-}
-
 }  // namespace quorate::sim::reading

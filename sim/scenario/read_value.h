@@ -22,14 +22,21 @@ void read_value(const JsonValue& value, const Place& at, const Shape& shape, Del
 void read_value(const JsonValue& value, const Place& at, const Shape& shape, bool& into);
 void read_value(const JsonValue& value, const Place& at, const Shape& shape, std::string& into);
 void read_value(const JsonValue& value, const Place& at, const Shape& shape,
-                std::vector<std::int64_t>& into);
-void read_value(const JsonValue& value, const Place& at, const Shape& shape,
                 std::vector<std::string>& into);  // each once
 
 template <class Enum>
 requires std::is_enum_v<Enum>
 void read_value(const JsonValue& value, const Place& at, const Shape& shape, Enum& into) {
   into = *from_text<Enum>(read_word(value, at, shape));
+}
+
+template <class Item>
+void read_value(const JsonValue& value, const Place& at, const Shape& shape,
+                std::vector<Item>& into) {
+  const JsonList& list = need_list(value, at, shape);
+  into.assign(list.size(), Item());
+  for (std::size_t i = 0; i < list.size(); ++i)
+    read_value(list[i], at.item(i), shape.items.front(), into[i]);
 }
 
 template <class Value>

@@ -397,7 +397,7 @@ TEST_CASE("scenario_json: the room on disks that fill up at random, is a number 
   CHECK(refusal(R"("random_faults": {"pause": {"chance_percent": 5, "for_ms": 6,
                    "room_bytes": 1}})") ==
         R"(/random_faults/pause/room_bytes: random fault "pause" has no such key)"
-        " (keys: chance_percent, count, for_ms)");
+        " (keys: chance_percent, count, for_ms, after)");
 }
 
 TEST_CASE("scenario_json: a random fault without its chance or with a foreign key, is refused") {
@@ -405,7 +405,7 @@ TEST_CASE("scenario_json: a random fault without its chance or with a foreign ke
         R"(/random_faults/cut/chance_percent: random fault "cut" needs this key)");
   CHECK(refusal(R"("random_faults": {"cut": {"chance_percent": 1, "by_us": 1}})") ==
         R"(/random_faults/cut/by_us: random fault "cut" has no such key)"
-        " (keys: chance_percent, count)");
+        " (keys: chance_percent, count, after)");
   CHECK(refusal(R"("random_faults": {"crush": {}})").find(R"(mean "crash"?)") != std::string::npos);
 }
 

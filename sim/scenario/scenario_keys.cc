@@ -212,7 +212,7 @@ Fields<ExpectSpec> expect_keys() {
 }  // namespace
 
 const Fields<Scenario>& scenario_keys() {
-  static const Fields<Scenario> table{{
+  static const Fields<Scenario> table = with_variations({{
       unused_field<Scenario>("$schema", text(0, kLongestText), "where the schema is; for editors"),
       field("about", &Scenario::about, text(1, kLongestAbout, TextForm::sentence),
             {"one sentence on one line: what this scenario shows", Need::required}),
@@ -234,7 +234,7 @@ const Fields<Scenario>& scenario_keys() {
             "how soon the cluster must have recovered after the last fault has ended"),
       part("expect", &Scenario::expect, expect_keys(),
            "the expected result, with every seed; the protocol's own checks always run"),
-  }};
+  }});
   return table;
 }
 

@@ -20,6 +20,7 @@ inline constexpr std::int64_t kHighestLsn = 1'000'000;     // that a scenario ma
 const Fields<Scenario>& scenario_keys();
 Variants<FaultEntry> fault_keys();
 Fields<RandomFaultsSpec> random_fault_keys();
+Fields<Scenario> with_variations(Fields<Scenario> table);
 
 // The whole tree of tables, without the members.
 const Shape& scenario_shape();

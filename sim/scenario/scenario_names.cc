@@ -24,12 +24,15 @@ std::string_view to_text(OperationKind kind) { return word_of(kind, {"set", "get
 std::string_view to_text(Direction direction) {
   return word_of(direction, {"both", "to_peer", "from_peer"});
 }
-std::string_view to_text(CorruptPart part) { return word_of(part, {"record", "head", "ack"}); }
+std::string_view to_text(CorruptPart part) {
+  return word_of(part, {"record", "head", "ack", "forward", "repair"});
+}
 std::string_view to_text(InjectedAck ack) {
   return word_of(ack, {"duplicate", "stale", "foreign", "beyond"});
 }
 std::string_view to_text(Moment moment) {
-  return word_of(moment, {"append", "sync", "ship", "ack", "reply"});
+  return word_of(moment, {"append", "sync", "ship", "ack", "reply", "commit", "vote", "election",
+                          "truncation", "snapshot", "transfer", "install", "start", "repair"});
 }
 
 }  // namespace quorate::sim

@@ -107,11 +107,26 @@ void check_crash(const FaultEntry& crash, const Place& at, bool elects) {
          "needs nodes that elect (replicated_log), the node `leader`, and a time");
 }
 
+void check_after(const After& after, const Place& at, const NodeNames& nodes) {
+  if (!after.node.empty()) nodes.check_numbered(after.node, at.key("node"));
+  if (after.lsn != 0 && after.did > Moment::commit)
+    at.key("lsn").complain(in_quotes(to_text(after.did)) +
+                           " is not about one record: leave it out");
+}
+
 void check_fault(const FaultEntry& fault, const Place& at, const NodeNames& nodes, bool elects) {
-  if (fault.after) nodes.check_numbered(fault.after->node, at.key("after").key("node"));
-  nodes.check(fault.node, at.key("node"));
+  if (fault.after) check_after(*fault.after, at.key("after"), nodes);
+  if (fault.node != "actor")
+    nodes.check(fault.node, at.key("node"));
+  else if (!fault.after)
+    at.key("node").complain("\"actor\" is the node that did what `after` names; add `after`");
   if (fault.fault == FaultKind::crash) check_crash(fault, at, elects);
+  if (fault.among_last != 0 && fault.lsn != 0)
+    at.key("among_last").complain("has no effect together with `lsn`; leave out one of them");
+  if (fault.part > CorruptPart::ack && fault.lsn != 0)
+    at.key("lsn").complain("has no effect with this `part`; leave it out");
   if (fault.peer.empty()) return;
+  if (fault.group > 1) at.key("group").complain("is cut off from all others: leave out `peer`");
   nodes.check(fault.peer, at.key("peer"));
   if (fault.peer == fault.node)
     at.key("peer").complain("a link has two ends, but node is " + in_quotes(fault.node) + " too");
@@ -150,6 +165,28 @@ void check_heartbeats(const Scenario& scenario, const Place& cluster) {
                             std::to_string(time.min));
 }
 
+// Two timers may come from different variations, so each pair of them is tried.
+void check_variations(const Scenario& scenario, const Place& at) {
+  const std::vector<Variation>& all = scenario.variations;
+  Scenario both;
+  both.profile = scenario.profile;
+  for (std::size_t later = 0; later < all.size(); ++later) {
+    both.workload = {};
+    all[later].apply(both);
+    both.workload.pipeline = WorkloadSpec().pipeline;
+    if (!scenario.workload.operations.empty() && both.workload != WorkloadSpec())
+      at.item(later).key("workload").complain("has no effect together with \"operations\"");
+    for (std::size_t earlier = 0; earlier <= later; ++earlier) {
+      if (earlier < later && all[earlier].name == all[later].name)
+        at.item(later).key("name").complain(in_quotes(all[later].name) + " is in this list twice");
+      both.cluster = scenario.cluster;
+      all[earlier].apply(both);
+      all[later].apply(both);
+      check_heartbeats(both, at.item(later).key("cluster"));
+    }
+  }
+}
+
 }  // namespace
 
 std::string_view shorter_than_a_heartbeat(const Scenario& scenario) {
@@ -164,6 +201,7 @@ void check_sense(const Scenario& scenario, const Place& whole, Played played,
   check_scopes({write_object(scenario, scenario_keys())}, scenario_shape(), whole, played);
   check_lists_by_node(scenario.cluster, whole.key("cluster"));
   check_heartbeats(scenario, whole.key("cluster"));
+  check_variations(scenario, whole.key("variations"));
   const NodeNames nodes(scenario);
   const Place operations = whole.key("workload").key("operations");
   for (std::size_t i = 0; i < scenario.workload.operations.size(); ++i)

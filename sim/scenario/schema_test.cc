@@ -28,7 +28,7 @@ std::string_view pattern_of(TextForm form) {
     case TextForm::any:
     case TextForm::probe: break;
     case TextForm::sentence: return R"(^ *[^ \x00-\x1f\x7f][^\x00-\x1f\x7f]*$)";
-    case TextForm::node: return "^(leader|follower-[1-6]|node-[1-7]|[A-Z][A-Za-z0-9]*)$";
+    case TextForm::node: return "^(leader|actor|follower-[1-6]|node-[1-7]|[A-Z][A-Za-z0-9]*)$";
     case TextForm::name: return "^[A-Z][A-Za-z0-9]*$";
     case TextForm::digest: return "^[0-9a-f]{16}$";
   }
@@ -119,6 +119,8 @@ class SchemaWriter {
     JsonObject schema{{"description", json(meaning_of(key))}};
     if (has_default(key, object)) schema.push_back({"default", key.by_default});
     for (const JsonMember& member : of(key.shape)) schema.push_back(member);
+    if (object.family.empty() && key.shape.kind == ShapeKind::object)
+      return shared(std::string(key.key), schema);  // variations have it once more
     if (object.family.empty() || object.family == key.key) return schema;
     return shared(std::string(object.family) + '_' + std::string(key.key), schema);
   }

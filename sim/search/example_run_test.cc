@@ -36,15 +36,15 @@ TEST_CASE("example_run: the shortest scenario that breaks a check is named with 
 }
 
 TEST_CASE("example_run: where no scenario shows it the first run of its swarm does") {
-  const std::string seed = "quorate replay general_swarm --seed ";
+  const std::string seed = "quorate replay union_swarm_fixed --seed ";
   const std::string command = example_of("counts_crc_failure", {writes("calm.json", 1)});
   REQUIRE(command.starts_with(seed));
   CHECK(Runner()
-            .run(general_swarm(), std::stoull(command.substr(seed.size())),
+            .run(swarm_for(Swarm::fixed_leader), std::stoull(command.substr(seed.size())),
                  *find_mistake("counts_crc_failure")->rules)
             .violated);
   CHECK(example_of("votes_twice", {writes("fixed_leader.json", 1)})
-            .starts_with("quorate replay elected_swarm --seed "));
+            .starts_with("quorate replay union_swarm --seed "));
 }
 
 }  // namespace example_run_test

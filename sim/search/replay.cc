@@ -6,6 +6,7 @@
 #include "reports/words.h"
 #include "sim/check/clauses.h"
 #include "sim/client/client_recorder.h"
+#include "sim/fault/variations.h"
 #include "sim/scenario/scenario_names.h"
 #include "sim/search/run.h"
 #include "sim/search/trace.h"
@@ -101,7 +102,9 @@ reports::ReplayResult replay(const Scenario& scenario, std::uint64_t seed, const
   result.happenings = outcome.happenings;
   result.faults = outcome.faults;
   result.committed = outcome.committed.value();
-  result.cluster = cluster_text(scenario, outcome.followers);
+  result.cluster = cluster_text(runner.scenario(), outcome.followers);
+  if (const std::uint64_t on = runner.plan().variations; on != 0)
+    result.cluster += "; variations: " + variation_names(scenario, on);
   result.answers = {outcome.answers.ok, outcome.answers.timeout, outcome.answers.error,
                     outcome.answers.lost};
   for (std::size_t i = 0; i < kProbes; ++i) {

@@ -280,6 +280,13 @@ void plainer_faults(const Scenario& from, const Attempt& attempt) {
       with([us](FaultEntry& copy) { copy.by_us = us; });
     for (const std::int64_t ms : lower(fault.restart_after_ms.value_or(0), 0))
       with([ms](FaultEntry& copy) { copy.restart_after_ms = ms; });
+    if (fault.after) {
+      for (const std::int64_t ms : lower(fault.after->from_ms, 0))
+        with([ms](FaultEntry& copy) { copy.after->from_ms = ms; });
+      for (const std::int64_t us : lower(fault.after->wait_us, 0))
+        with([us](FaultEntry& copy) { copy.after->wait_us = us; });
+    }
+    with([](FaultEntry& copy) { copy.group = 1; });
     if (fault.next_leader)
       for (const std::int64_t us : lower(fault.next_leader->after_us, 0))
         with([us](FaultEntry& copy) { copy.next_leader->after_us = us; });

@@ -30,6 +30,7 @@ enum class FaultKind {
   power_cut,
   black_hole,
   churn,
+  fail_read,
 };
 
 struct FaultRow {
@@ -45,6 +46,7 @@ struct FaultRow {
   std::string_view real_by = {};
   std::string_view not_real = {};
   bool own_nodes_only = false;  // it knows quorate's formats, so replicas under test are spared
+  bool shows_at_start = false;  // so a drawn one also takes its node down
 
   constexpr bool needs(std::string_view key) const {
     return std::find(required.begin(), required.end(), key) != required.end();
@@ -81,7 +83,7 @@ inline constexpr auto kFaultRows = std::to_array<FaultRow>({
      .word = "partition",
      .about = "nothing gets through for a while",
      .required = {"for_ms"},
-     .optional = {"peer", "direction"},
+     .optional = {"peer", "direction", "group"},
      .trace = "nothing gets through {direction} for {for}",
      .real_by = kByRelay},
     {.kind = FaultKind::corrupt,
@@ -132,10 +134,11 @@ inline constexpr auto kFaultRows = std::to_array<FaultRow>({
     {.kind = FaultKind::damage_disk,
      .word = "damage_disk",
      .about = "one bit of a stored record changes; it shows at the next start",
-     .optional = {"lsn"},
+     .optional = {"lsn", "among_last"},
      .trace = "a record on the disk of {node} will be damaged at its next start",
      .real_by = "a flipped bit in its file before the restart",
-     .own_nodes_only = true},
+     .own_nodes_only = true,
+     .shows_at_start = true},
     {.kind = FaultKind::wake_up,
      .word = "wake_up",
      .about = "a node is woken for nothing, every `by_us`",
@@ -153,7 +156,7 @@ inline constexpr auto kFaultRows = std::to_array<FaultRow>({
      .word = "black_hole",
      .about = "a partition that ends with broken connections, so that what it held up is lost",
      .required = {"for_ms"},
-     .optional = {"peer", "direction"},
+     .optional = {"peer", "direction", "group"},
      .trace = "messages {direction} are lost for {for}",
      .not_real = "the relay holds messages or cuts connections, but not as one fault"},
     {.kind = FaultKind::churn,
@@ -162,6 +165,13 @@ inline constexpr auto kFaultRows = std::to_array<FaultRow>({
      .required = {"for_ms", "by_us"},
      .trace = "for {for} each new leader is cut off within {by}",
      .not_real = "real elections are not seen in time to strike within them"},
+    {.kind = FaultKind::fail_read,
+     .word = "fail_read",
+     .about = "the next read of a node's log fails with an I/O error",
+     .trace = "the next read of the log of {node} will fail",
+     .not_real = "a real disk can't be made to fail one read",
+     .own_nodes_only = true,
+     .shows_at_start = true},
 });
 
 inline constexpr int kFaultKinds = static_cast<int>(kFaultRows.size());

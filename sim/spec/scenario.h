@@ -10,6 +10,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -20,6 +21,7 @@
 namespace quorate::sim {
 
 inline constexpr std::int64_t kMostEvents = 20'000'000;  // of one run
+inline constexpr std::int64_t kMostVariations = 64;      // one bit each
 
 struct Range {
   std::int64_t min = 0;
@@ -110,10 +112,26 @@ struct WorkloadSpec {
   friend bool operator==(const WorkloadSpec&, const WorkloadSpec&) = default;
 };
 
-enum class Direction { both, to_peer, from_peer };  // of a partition
-enum class CorruptPart { record, head, ack };       // where the byte changes
+enum class Direction { both, to_peer, from_peer };              // of a partition
+enum class CorruptPart { record, head, ack, forward, repair };  // where the byte changes
 enum class InjectedAck { duplicate, stale, foreign, beyond };
-enum class Moment { append, sync, ship, ack, reply };  // what a node has just done
+// What a node has just done. Up to `commit` it concerns a record.
+enum class Moment {
+  append,
+  sync,
+  ship,
+  ack,
+  reply,
+  commit,
+  vote,
+  election,
+  truncation,
+  snapshot,
+  transfer,
+  install,
+  start,
+  repair,
+};
 
 // Strikes right after `node` did that to that LSN, within the same turn: what the node still wanted
 // to do in that turn is lost with it when the fault is a crash.
@@ -121,6 +139,8 @@ struct After {
   std::string node;
   Moment did = Moment::append;
   std::int64_t lsn = 0;
+  std::int64_t from_ms = 0;
+  std::int64_t wait_us = 0;
   friend bool operator==(const After&, const After&) = default;
 };
 
@@ -153,6 +173,8 @@ struct FaultEntry {
   std::int64_t lsn = 0;
   std::int64_t count = 1;
   std::int64_t room_bytes = 0;
+  std::int64_t group = 1;
+  std::int64_t among_last = 0;
   friend bool operator==(const FaultEntry&, const FaultEntry&) = default;
 };
 
@@ -164,12 +186,17 @@ struct RandomFault {
   Range for_ms{0, 0};
   Range by_us{0, 0};
   Range room_bytes{0, 0};
+  Range among_last{0, 0};
+  std::int64_t leader_gone_percent = 0;
+  std::vector<CorruptPart> parts = {};
+  std::vector<Moment> after = {};
   friend bool operator==(const RandomFault&, const RandomFault&) = default;
 };
 
 struct RandomFaultsSpec {
   Range window_ms{0, 0};
   std::vector<RandomFault> faults;  // at most one entry a kind
+  std::int64_t aimed_percent = 0;
   friend bool operator==(const RandomFaultsSpec&, const RandomFaultsSpec&) = default;
 };
 
@@ -186,6 +213,17 @@ struct ExpectSpec {
   friend bool operator==(const ExpectSpec&, const ExpectSpec&) = default;
 };
 
+struct Scenario;
+
+// A change to the scenario that some of its seeds play with (sim/fault/variations.h).
+struct Variation {
+  std::string name;
+  std::int64_t chance_percent = 0;
+  std::string json;                      // the whole entry, as it was read
+  std::function<void(Scenario&)> apply;  // overwrites the keys that the entry gives
+  friend bool operator==(const Variation& a, const Variation& b) { return a.json == b.json; }
+};
+
 struct Scenario {
   std::string file;  // where it was read; not a key
   std::string about;
@@ -200,6 +238,7 @@ struct Scenario {
   RandomFaultsSpec random_faults;
   std::int64_t recover_within_ms = 5000;
   ExpectSpec expect;
+  std::vector<Variation> variations;
   friend bool operator==(const Scenario&, const Scenario&) = default;
 };
 

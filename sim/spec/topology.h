@@ -11,6 +11,8 @@ namespace quorate::sim {
 
 // Stands for the node that leads when a fault strikes.
 inline constexpr NodeId kWhoLeads{1000};
+// Stands for the node that did what a fault was waiting for.
+inline constexpr NodeId kWhoActed{1001};
 
 struct Topology {
   Range ClusterSpec::*size;  // the key that says how large the cluster is
@@ -33,6 +35,7 @@ struct Topology {
   // None for an unknown name.
   constexpr NodeId node_named(std::string_view name) const {
     if (name == "leader") return leader;
+    if (name == "actor") return kWhoActed;
     if (name.size() != noun.size() + 2 || !name.starts_with(noun) || name[noun.size()] != '-' ||
         name.back() < '1' || name.back() > '9')
       return {};

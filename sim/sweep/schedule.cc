@@ -4,6 +4,8 @@
 #include <bit>
 #include <cmath>
 
+#include "sim/fault/variations.h"
+
 namespace quorate::sim {
 
 namespace {
@@ -24,11 +26,7 @@ std::string plan_text(const SweepPlan& plan) {
   return seeds + std::to_string(plan.last_seed) + (plan.favours_swarms ? " of swarms" : "");
 }
 
-bool is_swarm(const Scenario& scenario) {
-  const std::vector<RandomFault>& faults = scenario.random_faults.faults;
-  return std::any_of(faults.begin(), faults.end(),
-                     [](const RandomFault& fault) { return fault.chance_percent > 0; });
-}
+bool is_swarm(const Scenario& scenario) { return random_fault_kinds(scenario) != 0; }
 
 Schedule::Seeds::Seeds(std::size_t scenario, std::optional<std::uint64_t> own, std::uint64_t first,
                        std::uint64_t last, Shard shard)

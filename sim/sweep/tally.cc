@@ -1,5 +1,6 @@
 #include "sim/sweep/tally.h"
 
+#include "sim/fault/variations.h"
 #include "sim/scenario/scenario_json.h"
 #include "sim/scenario/scenario_names.h"
 #include "sim/search/run.h"
@@ -16,10 +17,8 @@ namespace {
 std::uint32_t bit_of(FaultKind kind) { return 1u << static_cast<unsigned>(kind); }
 
 std::uint32_t fault_kinds_of(const Scenario& scenario) {
-  std::uint32_t kinds = 0;
+  std::uint32_t kinds = random_fault_kinds(scenario);
   for (const FaultEntry& entry : scenario.faults) kinds |= bit_of(entry.fault);
-  for (const RandomFault& entry : scenario.random_faults.faults)
-    if (entry.chance_percent > 0) kinds |= bit_of(entry.fault);
   return kinds;
 }
 

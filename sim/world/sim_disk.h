@@ -32,6 +32,7 @@ struct SimDisk {
   Time slow_until;    // syncs take `slow_us` more before that
   std::int64_t slow_us = 0;
   bool fails_next_sync = false;
+  bool fails_next_read = false;
   // A failed sync has dropped these bytes: readers see them, no crash leaves them.
   bool lost = false;
   ByteCount dropped;  // all before is gone for its reader

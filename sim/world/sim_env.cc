@@ -1,6 +1,7 @@
 #include "sim/world/sim_env.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "core/base/check.h"
 
@@ -56,7 +57,10 @@ void SimEnv::close(SocketId socket) {
   world_.network_.close(world_.time_, held / 2, held % 2);
 }
 
-Result<Bytes> SimEnv::read() { return node_.disk.read(); }
+Result<Bytes> SimEnv::read() {
+  if (std::exchange(node_.disk.fails_next_read, false)) return ErrorKind::io_error;
+  return node_.disk.read();
+}
 
 Status SimEnv::append(ByteSpan bytes) {
   if (node_.doomed) return Done{};
@@ -163,6 +167,7 @@ void SimEnv::pass_unread(Stream& stream, NodeId to, std::size_t size) {
 void SimEnv::moment_of(NodeId to, const TappedFrame& frame) {
   world_.said_.push_back({frame.kind, to, frame.lsn, 0});
   if (frame.kind == TappedKind::ack) world_.moment(id_, Moment::ack, frame.lsn, frame.lsn);
+  if (frame.granted && !frame.is_pre) world_.moment(id_, Moment::vote, Lsn(), Lsn());
   if (frame.kind == TappedKind::ship && frame.records > 0)
     world_.moment(id_, Moment::ship, frame.lsn.next(), Lsn(frame.lsn.value() + frame.records));
 }

@@ -14,6 +14,13 @@ struct Target {
 };
 
 std::optional<Target> target_in(const TappedFrame& frame, const ArmedCorruption& armed) {
+  if (armed.part == CorruptPart::forward || armed.part == CorruptPart::repair) {
+    const bool fits = armed.part == CorruptPart::repair ? frame.kind == TappedKind::give
+                                                        : frame.kind == TappedKind::forward ||
+                                                              frame.kind == TappedKind::forwarded;
+    if (!fits || frame.bytes.size() == frame.head_bytes) return {};
+    return Target{frame.head_bytes, frame.bytes.size() - frame.head_bytes, Lsn()};
+  }
   if (armed.part == CorruptPart::ack &&
       (frame.kind != TappedKind::ack || (!armed.lsn.is_none() && armed.lsn != frame.lsn)))
     return {};
@@ -22,13 +29,32 @@ std::optional<Target> target_in(const TappedFrame& frame, const ArmedCorruption&
   if (frame.kind != TappedKind::ship && !is_chunk) return {};
   const Lsn lsn = armed.lsn.is_none() ? frame.lsn.next() : armed.lsn;
   if (lsn <= frame.lsn || lsn.value() > frame.lsn.value() + frame.records) return {};
-  const auto size_at = [&frame](std::size_t at) {
-    return load_le<std::uint32_t>(frame.bytes.data() + at + record_format::kLength) +
-           record_format::kPrefix;
-  };
-  std::size_t begin = frame.head_bytes;
-  for (Lsn at = frame.lsn.next(); at < lsn; at = at.next()) begin += size_at(begin);
-  return Target{begin, size_at(begin), lsn};
+  // A node with a mistake may send garbage, so no length is trusted.
+  Target record{frame.head_bytes, 0, frame.lsn};
+  while (record.record < lsn) {
+    record.begin += record.size;
+    const ByteSpan rest = frame.bytes.subspan(record.begin);
+    if (rest.size() < record_format::kFixed) return {};
+    record.size = std::size_t{load_le<std::uint32_t>(rest.data() + record_format::kLength)} +
+                  record_format::kPrefix;
+    if (record.size > rest.size()) return {};
+    record.record = record.record.next();
+  }
+  return record;
+}
+
+std::optional<Moment> moment_in(const Fact& fact) {
+  switch (fact.kind) {
+    case FactKind::quorum_reached: return Moment::commit;
+    case FactKind::elected: return Moment::election;
+    case FactKind::log_cut: return Moment::truncation;
+    case FactKind::snapshot_taken: return Moment::snapshot;
+    case FactKind::snapshot_wanted: return Moment::transfer;
+    case FactKind::snapshot_installed: return Moment::install;
+    case FactKind::started: return Moment::start;
+    case FactKind::damage_found: return Moment::repair;
+    default: return {};
+  }
 }
 
 }  // namespace
@@ -45,13 +71,20 @@ void Triggers::reset(const Choice& choice) {
 bool Triggers::moment(NodeId node, Moment did, Lsn first, Lsn last) {
   bool dooms = false;
   std::erase_if(moments_, [&](const ArmedMoment& armed) {
-    if (armed.node != node || armed.did != did) return false;
+    if (armed.did != did || (armed.node != node && !armed.node.is_none())) return false;
     if (!armed.lsn.is_none() && (armed.lsn < first || armed.lsn > last)) return false;
     fired_.push_back(armed.what);
+    if (actors_.size() <= armed.what) actors_.resize(armed.what + 1);
+    actors_[armed.what] = node;
     dooms = dooms || armed.dooms;
     return true;
   });
   return dooms;
+}
+
+void Triggers::decided(NodeId node, const Facts& facts) {
+  for (const Fact& fact : facts)
+    if (const std::optional<Moment> did = moment_in(fact)) moment(node, *did, Lsn(), fact.lsn);
 }
 
 void Triggers::hold(NodeId from, NodeId to, const TappedFrame& frame, Link& link) {

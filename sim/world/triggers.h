@@ -7,6 +7,7 @@
 #include <optional>
 #include <vector>
 
+#include "core/protocol/facts.h"
 #include "sim/spec/scenario.h"
 #include "sim/world/choice.h"
 #include "sim/world/pipe.h"
@@ -15,7 +16,7 @@ namespace quorate::sim {
 
 // Goes off right after the node has done that.
 struct ArmedMoment {
-  NodeId node;
+  NodeId node;  // none: any
   Moment did = Moment::append;
   Lsn lsn;  // none: the next one, whatever its LSN
   std::uint32_t what = 0;
@@ -53,9 +54,13 @@ class Triggers {
   bool has_holds() const { return !holds_.empty(); }
   // In order. The caller clears it.
   std::vector<std::uint32_t>& fired() { return fired_; }
+  // The node that set off that moment. Requires that it has fired.
+  NodeId actor_of(std::uint32_t what) const { return actors_[what]; }
 
   // The node has done that to the records `first` to `last`. Returns whether its turn is doomed.
   [[gnu::cold, gnu::noinline]] bool moment(NodeId node, Moment did, Lsn first, Lsn last);
+  // Its turn is over: sets off the moments that show neither on a disk nor on a wire.
+  [[gnu::noinline]] void decided(NodeId node, const Facts& facts);
   // A frame has been written, and its arrival is not scheduled yet: may hold up the link.
   [[gnu::cold, gnu::noinline]] void hold(NodeId from, NodeId to, const TappedFrame& frame,
                                          Link& link);
@@ -72,6 +77,7 @@ class Triggers {
   std::vector<ArmedCorruption> corruptions_;
   std::vector<ArmedHold> holds_;
   std::vector<std::uint32_t> fired_;
+  std::vector<NodeId> actors_;  // by `what`
 };
 
 }  // namespace quorate::sim

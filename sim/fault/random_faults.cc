@@ -1,0 +1,244 @@
+#include "sim/fault/random_faults.h"
+
+#include <array>
+#include <span>
+
+#include "sim/spec/topology.h"
+
+namespace quorate::sim {
+
+namespace {
+
+constexpr std::array kUsualParts{CorruptPart::record, CorruptPart::record, CorruptPart::head,
+                                 CorruptPart::ack};
+// What `aimed_percent` draws from. Only the first kFixedLeaderMoments happen with a fixed leader.
+constexpr std::array kMoments{
+    Moment::append,   Moment::sync,       Moment::ship,     Moment::ack,    Moment::reply,
+    Moment::commit,   Moment::truncation, Moment::start,    Moment::repair, Moment::vote,
+    Moment::election, Moment::snapshot,   Moment::transfer, Moment::install};
+constexpr std::size_t kFixedLeaderMoments = 9;
+
+// A node that is alone has no links, and nobody to repair its log from.
+bool needs_others(FaultKind kind) {
+  return (row_of(kind).takes("peer") && kind != FaultKind::power_cut) || kind == FaultKind::churn ||
+         kind == FaultKind::damage_disk;
+}
+
+// Draws faults of one kind. `whom` makes each kind's draws its own.
+class Drawer {
+ public:
+  Drawer(const Scenario& scenario, const Choice& choice, const RandomFault& spec,
+         std::uint32_t nodes)
+      : choice_(choice),
+        spec_(spec),
+        whom_(static_cast<std::uint64_t>(spec.fault) + 1),
+        nodes_(nodes),
+        elects_(!topology_of(scenario.profile).has_fixed_leader()),
+        window_us_{0, choice.in(scenario.random_faults.window_ms, Purpose::fault_at, 0, 0) * 1000},
+        aimed_percent_(scenario.random_faults.aimed_percent) {}
+
+  void draw(std::vector<PlannedFault>& to) const {
+    if (!choice_.percent(spec_.chance_percent, Purpose::fault_on, whom_, 0)) return;
+    const std::int64_t count = choice_.in(spec_.count, Purpose::fault_count, whom_, 0);
+    for (std::int64_t n = 0; n < count; ++n) one(static_cast<std::uint64_t>(n), to);
+  }
+
+ private:
+  void one(std::uint64_t nth, std::vector<PlannedFault>& to) const {
+    PlannedFault fault;
+    fault.kind = spec_.fault;
+    fault.at = Time(choice_.in(window_us_, Purpose::fault_at, whom_, nth));
+    fault.lasts = milliseconds(choice_.in(spec_.for_ms, Purpose::fault_for, whom_, nth));
+    fault.by = microseconds(choice_.in(spec_.by_us, Purpose::fault_by, whom_, nth));
+    fault.node = NodeId(1 + below(nodes_, Purpose::fault_node, nth));
+    const NodeId some_follower(2 + below(nodes_ - 1, Purpose::fault_peer, nth));
+    const NodeId leader = elects_ ? kWhoLeads : NodeId(1);
+    if (elects_) {
+      // Whoever leads is hit more often than a node that follows: nothing else makes elections.
+      if (below(2, Purpose::fault_on_leader, nth) == 0) fault.node = leader;
+      fault.peer = some_follower == fault.node ? NodeId(1) : some_follower;
+    } else {  // all connections have the leader at one end
+      fault.peer = fault.node == leader ? some_follower : leader;
+    }
+    if (spec_.fault != FaultKind::inject_ack) aim(fault, nth);
+    switch (spec_.fault) {
+      case FaultKind::black_hole:
+      case FaultKind::partition: return partition(fault, nth, to);
+      case FaultKind::pause: next_leader(fault, nth, to); break;
+      case FaultKind::corrupt: draw_corruption(fault, leader, some_follower, nth); break;
+      case FaultKind::inject_ack:
+        fault.ack = static_cast<InjectedAck>(below(4, Purpose::fault_detail, nth));
+        fault.node = some_follower;
+        fault.peer = leader;
+        if (fault.ack == InjectedAck::stale) return stale_ack(fault, nth, to);
+        break;
+      case FaultKind::crash: draw_crash(fault, nth); break;
+      case FaultKind::power_cut:  // mostly of all machines
+        if (nodes_ == 1 || below(4, Purpose::fault_detail, nth) != 0) fault.peer = NodeId();
+        break;
+      case FaultKind::disk_full:
+        fault.room = ByteCount(static_cast<std::uint64_t>(
+            choice_.in(spec_.room_bytes, Purpose::fault_room, whom_, nth)));
+        break;
+      case FaultKind::fail_sync:
+        fault.restart_after = fault.lasts;
+        fault.lasts = Duration();
+        break;
+      case FaultKind::damage_disk:
+      case FaultKind::fail_read: return with_restart(fault, nth, to);
+      default: break;
+    }
+    to.push_back(fault);
+  }
+
+  // Ties the fault to an event. It mostly strikes the node that acted; half of the time at once,
+  // and otherwise within a wait of 0.1 to 100 ms, each order of magnitude equally often.
+  void aim(PlannedFault& fault, std::uint64_t nth) const {
+    std::span<const Moment> moments = spec_.after;
+    if (moments.empty() && choice_.percent(aimed_percent_, Purpose::fault_aim, whom_, nth))
+      moments = std::span(kMoments).first(elects_ ? kMoments.size() : kFixedLeaderMoments);
+    if (moments.empty()) return;
+    const auto detail = [&](std::uint64_t which, std::uint64_t bound) {
+      return below(bound, Purpose::fault_aim, which * 1000 + nth);
+    };
+    fault.after.emplace().did = moments[detail(1, moments.size())];
+    fault.at = Time() + milliseconds(fault.at.us() / 1000);
+    if (detail(2, 2) == 0) fault.wait = microseconds(detail(3, 100'000u >> detail(4, 11)));
+    if (detail(5, 3) == 0) return;
+    fault.node = kWhoActed;
+    fault.peer = NodeId();
+  }
+
+  void draw_corruption(PlannedFault& fault, NodeId leader, NodeId follower,
+                       std::uint64_t nth) const {
+    std::span<const CorruptPart> parts = spec_.parts;
+    if (parts.empty()) parts = kUsualParts;
+    fault.part = parts[below(parts.size(), Purpose::fault_detail, nth)];
+    if (fault.part == CorruptPart::record) fault.node = leader;
+    if (fault.part == CorruptPart::ack || fault.part == CorruptPart::repair) fault.node = follower;
+    if (fault.part > CorruptPart::ack || fault.node == kWhoActed)
+      fault.peer = NodeId();
+    else if (!elects_ || fault.part == CorruptPart::ack)
+      fault.peer = fault.node == leader ? follower : leader;
+  }
+
+  // The node goes down, so that the fault shows. All of a kind strike one node (clause B3).
+  void with_restart(PlannedFault fault, std::uint64_t nth, std::vector<PlannedFault>& to) const {
+    const bool is_actor = fault.node == kWhoActed;
+    if (!is_actor || spec_.count.max > 1) {
+      fault.node = NodeId(1 + below(nodes_, Purpose::fault_node, 0));
+      if (is_actor && fault.after) fault.after->node = fault.node;
+    }
+    PlannedFault down = fault;
+    down.kind = FaultKind::crash;
+    down.kills = true;
+    down.restart_after = fault.lasts;
+    down.lasts = fault.lasts = Duration();
+    fault.among_last = choice_.in(spec_.among_last, Purpose::fault_detail, whom_, nth);
+    to.push_back(fault);
+    to.push_back(down);
+  }
+
+  void partition(PlannedFault fault, std::uint64_t nth, std::vector<PlannedFault>& to) const {
+    if (elects_ && nodes_ > 3 && below(4, Purpose::fault_split, nth) == 0)
+      return split(fault, nth, to);
+    const std::uint32_t detail = below(8, Purpose::fault_detail, nth);
+    fault.direction = detail % 4 == 0   ? Direction::to_peer
+                      : detail % 4 == 1 ? Direction::from_peer
+                                        : Direction::both;
+    if (detail >= 5) fault.peer = NodeId();  // the node from all others
+    if (detail >= 5) next_leader(fault, nth, to);
+    to.push_back(fault);
+  }
+
+  // Two groups of two nodes or more. The leader's is the smaller one half of the time.
+  void split(PlannedFault fault, std::uint64_t nth, std::vector<PlannedFault>& to) const {
+    fault.node = kWhoLeads;
+    fault.peer = NodeId();
+    fault.group = 2 + below(nodes_ - 3, Purpose::fault_split, 1000 + nth);
+    to.push_back(fault);
+  }
+
+  // An ack of an earlier generation needs one: the leader, whose disk is slow, loses power, so that
+  // its followers have acknowledged what it loses; the ack appears when it writes again.
+  void stale_ack(const PlannedFault& ack, std::uint64_t nth, std::vector<PlannedFault>& to) const {
+    PlannedFault slow;
+    slow.kind = FaultKind::slow_disk;
+    slow.node = elects_ ? kWhoLeads : NodeId(1);
+    slow.at = ack.at;
+    slow.lasts = slow.by = milliseconds(20);
+    PlannedFault down;
+    down.kind = FaultKind::crash;
+    down.node = slow.node;
+    down.at = slow.at + milliseconds(10);
+    down.restart_after = milliseconds(2);
+    to.push_back(slow);
+    to.push_back(down);
+    PlannedFault late = ack;
+    late.at = down.at + *down.restart_after + milliseconds(1 + below(30, Purpose::fault_by, nth));
+    to.push_back(late);
+  }
+
+  // Where whoever leads can't be heard, another is elected; now and then that one loses power in
+  // its first moments, and the old one is back before it: what only those two hold is decided then.
+  void next_leader(const PlannedFault& silent, std::uint64_t nth,
+                   std::vector<PlannedFault>& to) const {
+    if (silent.node != kWhoLeads || silent.after || below(2, Purpose::fault_next_leader, nth) == 0)
+      return;
+    PlannedFault down;
+    down.kind = FaultKind::crash;
+    down.node = kWhoLeads;
+    down.of_next_leader = true;
+    down.at = silent.at;
+    down.lasts = silent.lasts;
+    down.by = microseconds(below(40'000, Purpose::fault_next_leader, 1000 + nth));
+    down.restart_after = milliseconds(100 + below(900, Purpose::fault_next_leader, 2000 + nth));
+    down.survives_percent = 100;
+    to.push_back(down);
+  }
+
+  void draw_crash(PlannedFault& fault, std::uint64_t nth) const {
+    fault.restart_after = fault.lasts;
+    fault.lasts = Duration();
+    const std::uint32_t kind = below(4, Purpose::crash_kind, nth);
+    fault.kills = kind == 0;
+    fault.torn = kind == 1;
+    fault.at_next_append = fault.torn && !fault.after;
+    fault.survives_percent =
+        kind == 2 ? 0 : static_cast<std::int64_t>(below(101, Purpose::survives, nth));
+    // Now and then one node never comes back, if the others can still be a quorum without it.
+    const int followers = static_cast<int>(nodes_) - 1;
+    const bool can_do_without =
+        elects_ ? nodes_ > 2 : acks_needed(QuorumRule::followers_majority, followers) < followers;
+    if (nth != 0 || !can_do_without) return;
+    if (choice_.percent(spec_.leader_gone_percent, Purpose::fault_restart, whom_, 1000)) {
+      fault.node = kWhoLeads;
+      fault.restart_after.reset();
+    } else if (fault.node != NodeId(1) && fault.node < kWhoLeads &&
+               below(4, Purpose::fault_restart, nth) == 0) {
+      fault.restart_after.reset();
+    }
+  }
+
+  std::uint32_t below(std::uint64_t bound, Purpose purpose, std::uint64_t nth) const {
+    return static_cast<std::uint32_t>(choice_.below(bound, purpose, whom_, nth));
+  }
+
+  const Choice& choice_;
+  const RandomFault& spec_;
+  std::uint64_t whom_;
+  std::uint32_t nodes_;
+  bool elects_;
+  Range window_us_;
+  std::int64_t aimed_percent_;
+};
+
+}  // namespace
+
+void draw_random_faults(const Scenario& scenario, const Choice& choice, std::uint32_t nodes,
+                        std::vector<PlannedFault>& to) {
+  for (const RandomFault& spec : scenario.random_faults.faults)
+    if (nodes > 1 || !needs_others(spec.fault)) Drawer(scenario, choice, spec, nodes).draw(to);
+}
+
+}  // namespace quorate::sim

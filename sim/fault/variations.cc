@@ -1,0 +1,51 @@
+#include "sim/fault/variations.h"
+
+#include "sim/world/choice.h"
+
+namespace quorate::sim {
+
+std::uint64_t variations_on(const Scenario& scenario, std::uint64_t seed) {
+  const Choice choice(seed);
+  std::uint64_t on = 0;
+  for (std::size_t n = 0; n < scenario.variations.size(); ++n) {
+    const Variation& variation = scenario.variations[n];
+    std::uint64_t whom = 0;
+    for (const char c : variation.name) whom = whom * 257 + static_cast<unsigned char>(c);
+    if (choice.percent(variation.chance_percent, Purpose::variation, whom, 0))
+      on |= std::uint64_t{1} << n;
+  }
+  return on;
+}
+
+const Scenario& varied(const Scenario& scenario, std::uint64_t on, Scenario& storage) {
+  if (scenario.variations.empty()) return scenario;
+  // Copying the variations would cost as much as a short run. A new member fails to compile here.
+  const auto& [file, about, profile, seed, cluster, network, disk, clock, workload, faults,
+               random_faults, recover_within_ms, expect, variations] = scenario;
+  storage = {file,  about,    profile, seed,          cluster,           network, disk,
+             clock, workload, faults,  random_faults, recover_within_ms, expect,  {}};
+  for (std::size_t n = 0; n < variations.size(); ++n)
+    if ((on >> n & 1) != 0) variations[n].apply(storage);
+  return storage;
+}
+
+std::string variation_names(const Scenario& scenario, std::uint64_t on) {
+  std::string names;
+  for (std::size_t n = 0; n < scenario.variations.size(); ++n)
+    if ((on >> n & 1) != 0) names += (names.empty() ? "" : ", ") + scenario.variations[n].name;
+  return names;
+}
+
+std::uint32_t random_fault_kinds(const Scenario& scenario) {
+  std::uint32_t kinds = 0;
+  for (const RandomFault& entry : scenario.random_faults.faults)
+    if (entry.chance_percent > 0) kinds |= 1u << static_cast<unsigned>(entry.fault);
+  for (const Variation& variation : scenario.variations) {
+    Scenario alone;
+    variation.apply(alone);
+    if (variation.chance_percent > 0) kinds |= random_fault_kinds(alone);
+  }
+  return kinds;
+}
+
+}  // namespace quorate::sim

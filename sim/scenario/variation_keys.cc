@@ -1,0 +1,70 @@
+// The key `variations`. An entry has keys of its own, and some of the scenario's.
+#include "sim/scenario/json_text.h"
+#include "sim/scenario/scenario_keys.h"
+
+namespace quorate::sim::reading {
+
+namespace {
+
+const Fields<Variation>& own_keys() {
+  static const Fields<Variation> table{{
+      field("name", &Variation::name, text(1, 40, TextForm::sentence),
+            {"what reports call it; no two are the same", Need::required}),
+      field("chance_percent", &Variation::chance_percent, whole(0, 100),
+            {"percentage of seeds in which it is on", Need::required}),
+      unused_field<Variation>("about", text(1, 500, TextForm::sentence), "what it is good for"),
+  }};
+  return table;
+}
+
+Variation read_variation(const JsonValue& entry, const Place& at, const Shape& shape) {
+  Variation variation;
+  read_object(entry, at, own_keys(), shape, "a variation", variation);
+  variation.json = json_line(entry);
+  JsonValue given = entry;
+  std::erase_if(std::get<JsonObject>(given.held),
+                [](const JsonMember& member) { return member.key == "about"; });
+  Scenario values;
+  read_object(given, at, scenario_keys(), shape, "a variation", values);
+  // Other keys refer to these lists, and are checked against them once.
+  const auto refuse = [&at](bool is_given, const char* object, const char* key) {
+    if (is_given) at.key(object).key(key).complain("a variation can't change this list");
+  };
+  refuse(!values.cluster.names.empty(), "cluster", "names");
+  refuse(!values.cluster.stands_after_ms.empty(), "cluster", "stands_after_ms");
+  refuse(!values.workload.operations.empty(), "workload", "operations");
+  variation.apply = [given, values](Scenario& into) {
+    copy_given(given, scenario_keys(), values, into);
+  };
+  return variation;
+}
+
+}  // namespace
+
+Fields<Scenario> with_variations(Fields<Scenario> table) {
+  Shape entry = shape_of(own_keys());
+  for (const char* key :
+       {"cluster", "network", "disk", "clock", "workload", "random_faults", "recover_within_ms"})
+    for (const Field<Scenario>& varies : table.fields)
+      if (varies.key.key == key) entry.keys.emplace_back(varies.key).by_default = {};
+  const Shape shape = list(entry, 0, kMostVariations);
+  table.fields.push_back(
+      {{"variations", shape,
+        "changes of which each seed draws some; a key that one gives replaces the scenario's and "
+        "that of an earlier variation"},
+       [shape](const JsonValue& value, const Place& at, Scenario& into) {
+         const JsonList& entries = need_list(value, at, shape);
+         for (std::size_t i = 0; i < entries.size(); ++i)
+           into.variations.push_back(read_variation(entries[i], at.item(i), shape.items.front()));
+       },
+       [](const Scenario& from, bool) -> std::optional<JsonValue> {
+         if (from.variations.empty()) return {};
+         JsonList entries;
+         for (const Variation& variation : from.variations)
+           entries.push_back(parse_json(variation.json, from.file));
+         return JsonValue{std::move(entries)};
+       }});
+  return table;
+}
+
+}  // namespace quorate::sim::reading
