@@ -38,13 +38,16 @@ Driver::Driver(const NodeConfig& config, const Rules& rules, std::vector<std::st
 // ---- start
 
 void Driver::start(Env& env) {
-  begin_turn(env);
   Result<Bytes> file = env.disk.read();
   if (!file) return halt(env);
+  start_from(env, LogMirror(env.disk.begin(), std::move(file).value()));
+}
+
+void Driver::start_from(Env& env, LogMirror file) {
+  begin_turn(env);
   WalRecovery found;
   const ByteCount durable = rules_->expects_lost_pages() ? env.disk.known_durable() : Wal::kAll;
-  Wal wal = Wal::recover(std::move(file).value(), found, env.disk.begin(), durable,
-                         rules_->covered_cuts());
+  Wal wal = Wal::recover_from(std::move(file), found, durable, rules_->covered_cuts());
   if (found.torn() && rules_->cuts_torn_tail() && !env.disk.cut(wal.end())) return halt(env);
   written_ = wal.end();
   found_.emplace(std::move(wal), found);

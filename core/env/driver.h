@@ -57,6 +57,8 @@ class Driver final : public Server {
   // Reads the log, and starts the node as soon as what it found is durable: bytes that a crashed
   // process had not synced may be in the file and still be lost.
   void start(Env& env) override;
+  // The same with a mirror of the disk's file that the caller has made.
+  void start_from(Env& env, LogMirror file);
 
   void accepted_peer(Env& env, SocketId socket) override;
   void accepted_client(Env& env, SocketId socket) override;

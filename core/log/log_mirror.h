@@ -1,8 +1,11 @@
-// The bytes of a log file in memory, addressed by their offsets in the file.
+// The bytes of a log file, addressed by their offsets in the file.
 //
 // New bytes go to the tail. Its owner seals the tail when it has grown long, and a sealed segment
 // is never moved or copied: neither growing nor dropping the head takes longer as the log grows.
 // A view lies within one segment, so seal between records only.
+//
+// With a StoredLog, memory holds only the tail and the last sealed segment. All older bytes are one
+// segment that is read from the file. Such a mirror must not be copied.
 #pragma once
 
 #include <utility>
@@ -11,31 +14,41 @@
 #include "core/base/bytes.h"
 #include "core/base/check.h"
 #include "core/base/ids.h"
+#include "core/log/stored_log.h"
 
 namespace quorate {
 
 class LogMirror {
  public:
   LogMirror() = default;
-  LogMirror(ByteCount begin, Bytes bytes) : tail_{begin, std::move(bytes)} {}
+  LogMirror(ByteCount begin, Bytes bytes) : tail_{begin, std::move(bytes)}, begin_(begin) {}
+  // That part of `file`, which must outlive the mirror.
+  LogMirror(StoredLog& file, ByteCount begin, ByteCount end);
 
+  // Null if all bytes are in memory.
+  const StoredLog* file() const { return file_; }
+  ByteCount begin() const { return begin_; }
   ByteCount end() const { return tail_.end(); }
   ByteCount tail_begin() const { return tail_.begin; }
   // For appending.
   Bytes& tail() { return tail_.bytes; }
   // From `offset` to the end of its segment. Requires that it was not released, and <= end().
-  ByteSpan from(ByteCount offset) const {
-    return (offset >= tail_.begin ? tail_ : sealed_at(offset)).from(offset);
+  ByteSpan from(ByteCount offset) const { return records(offset, 0); }
+  // The same where sound records are known to be. If they come from the file, those that begin in
+  // the first `size` bytes are checked again (StoredLog::fail).
+  ByteSpan records(ByteCount offset, std::size_t size) const {
+    return offset >= tail_.begin ? tail_.from(offset) : sealed_records(offset, size);
   }
 
   // The tail up to `at` becomes a segment. The new tail has room for `room` more bytes.
+  // Invalidates all views. Requires that the file has the bytes up to `at`.
   void seal(ByteCount at, ByteCount room);
-  // Requires tail_begin() <= to <= end().
+  // Requires tail_begin() <= to <= end(), or that nothing was appended yet.
   void truncate(ByteCount to);
   // Frees the bytes before `offset`, except those in a sealed segment that reaches beyond it.
   void release(ByteCount offset);
-  // All bytes from `offset` on, in one piece.
-  Bytes join(ByteCount offset) &&;
+  // All bytes from `offset` on, in one segment. Requires that the file has them.
+  LogMirror join(ByteCount offset) &&;
 
  private:
   struct Segment {
@@ -49,10 +62,13 @@ class LogMirror {
     }
   };
 
-  const Segment& sealed_at(ByteCount offset) const;
+  [[gnu::noinline]] ByteSpan sealed_records(ByteCount offset, std::size_t size) const;
 
   Segment tail_;
   std::vector<Segment> sealed_;  // oldest first
+  ByteCount begin_;              // all before is released
+  StoredLog* file_ = nullptr;
+  ByteCount stored_end_;  // all before is read from the file
 };
 
 }  // namespace quorate

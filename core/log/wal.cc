@@ -84,11 +84,12 @@ std::string_view key_of(const SnapshotId& id, Byte (&key)[kId]) {
 
 }  // namespace
 
-Wal Wal::recover(Bytes file, WalRecovery& found, ByteCount begin, ByteCount known_durable,
-                 CoveredCuts cuts) {
+Wal Wal::recover_from(LogMirror file, WalRecovery& found, ByteCount known_durable,
+                      CoveredCuts cuts) {
   found = {};
+  const ByteCount begin = file.begin();
   Wal wal;
-  wal.mirror_ = LogMirror(begin, std::move(file));
+  wal.mirror_ = std::move(file);
   wal.begin_ = begin;
   // A head is dropped only for a snapshot that is durable: where none can be read, that is damage.
   wal.damaged_ = !begin.is_none();
@@ -97,8 +98,8 @@ Wal Wal::recover(Bytes file, WalRecovery& found, ByteCount begin, ByteCount know
   bool is_begin = begin.is_none();  // what was dropped ends anywhere
   bool is_unwritten = false;
   while (at < bytes.size()) {
-    const RecordScan scan = scan_record(bytes.subspan(at));
     const ByteCount offset = begin + ByteCount(at);
+    const RecordScan scan = scan_record(wal.mirror_.from(offset));
     if (scan.status == RecordStatus::whole) {
       if (wal.begin_with(scan.record, offset, offset + ByteCount(scan.size))) {
         found = {};
@@ -146,6 +147,7 @@ Wal Wal::recover(Bytes file, WalRecovery& found, ByteCount begin, ByteCount know
   }
   wal.mirror_.truncate(begin + ByteCount(at));
   wal.plain_from_ = wal.end();
+  if (found.corrupt()) wal.known_damage_ = found.damaged_at;
   return wal;
 }
 
@@ -306,7 +308,13 @@ void Wal::forget_unwritten(ByteCount end) {
     return index_.cut(keep);
   }
   WalRecovery found;
-  *this = recover(std::move(mirror_).join(begin_), found, begin_);
+  const ByteCount known_damage = known_damage_;
+  *this = recover_from(std::move(mirror_).join(begin_), found);
+  // New damage would take records from a running node that has vouched for them.
+  if (const StoredLog* const file = mirror_.file()) {
+    if (found.corrupt() && found.damaged_at != known_damage) file->fail(found.damaged_at);
+    if (found.torn()) file->fail(this->end());
+  }
   QUORATE_CHECK(!found.torn(), "a file ends with a whole record");
 }
 
@@ -381,7 +389,7 @@ void Wal::read_snapshot(Bytes& to) const {
 }
 
 ByteSpan Wal::bytes_of(const StoredSnapshot::Chunk& chunk) const {
-  return as_bytes(read_record(mirror_.from(chunk.offset)).value);
+  return as_bytes(read_record(mirror_.records(chunk.offset, 1)).value);
 }
 
 ByteSpan Wal::bytes_of(const StoredSnapshot& snapshot, std::uint64_t at) const {

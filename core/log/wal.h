@@ -17,6 +17,7 @@
 
 #include <cstdint>
 #include <span>
+#include <utility>
 #include <vector>
 
 #include "core/base/bytes.h"
@@ -53,7 +54,12 @@ class Wal {
   // Beyond `known_durable` (Disk) the tail is torn from the first record that lacks a sector,
   // whatever follows: a sync that covered anything later would have written that sector.
   static Wal recover(Bytes file, WalRecovery& found, ByteCount begin = {},
-                     ByteCount known_durable = kAll, CoveredCuts cuts = CoveredCuts::replay);
+                     ByteCount known_durable = kAll) {
+    return recover_from(LogMirror(begin, std::move(file)), found, known_durable);
+  }
+  // Requires a mirror of one segment.
+  static Wal recover_from(LogMirror file, WalRecovery& found, ByteCount known_durable = kAll,
+                          CoveredCuts cuts = CoveredCuts::replay);
 
   // The low-water mark: of the records up to there only the snapshot is left. 0: all are here.
   Lsn base() const { return index_.base(); }
@@ -86,14 +92,14 @@ class Wal {
   // Requires begin() <= from <= to <= end() within one segment (seal()), or from == to: no bytes.
   ByteSpan bytes(ByteCount from, ByteCount to) const {
     if (from == to) return {};
-    const ByteSpan rest = mirror_.from(from);
+    const ByteSpan rest = mirror_.records(from, (to - from).value());
     QUORATE_CHECK((to - from).value() <= rest.size(), "a view of the log lies in one segment");
     return rest.first((to - from).value());
   }
   // Views into the mirror: good until the log changes. Requires base() < lsn <= last_lsn().
   RecordView record(Lsn lsn) const { return read_record(record_bytes(lsn)); }
   ByteSpan record_bytes(Lsn lsn) const {
-    return mirror_.from(index_.at(lsn).offset).first(index_.at(lsn).size);
+    return mirror_.records(index_.at(lsn).offset, 1).first(index_.at(lsn).size);
   }
   // Records from `first` on that lie side by side, up to `at_most` bytes but at least one record:
   // the last one's LSN. Requires base() < first <= last_lsn().
@@ -189,6 +195,7 @@ class Wal {
   NodeId voted_for_;
   Lsn restore_until_;
   bool damaged_ = false;  // the index ends before the file does
+  ByteCount known_damage_ = kAll;  // where recovery found it
   // From here on there are only data records and chunks of partial_, which are easy to take back.
   ByteCount plain_from_;
   // What the last enter() has changed. A node with a full disk tries to enter its peers' generation

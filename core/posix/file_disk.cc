@@ -18,6 +18,11 @@ namespace quorate {
 namespace {
 
 constexpr mode_t kMode = 0644;
+constexpr ByteCount kPunchBytes{2 << 20};
+constexpr Duration kPunchInterval = milliseconds(20);
+
+// The kernel may still have a copy of what an earlier process wrote in vain.
+void drop_cached_pages(int fd) { ::posix_fadvise(fd, 0, 0, POSIX_FADV_DONTNEED); }
 
 int fdatasync_of(int fd) {
   while (::fdatasync(fd) != 0)
@@ -104,8 +109,7 @@ void FileDisk::open_mark() {
 // ---- the file
 
 Result<Bytes> FileDisk::read() {
-  // From the disk: the kernel may have a copy still of what an earlier process wrote in vain.
-  ::posix_fadvise(log_.get(), 0, 0, POSIX_FADV_DONTNEED);
+  drop_cached_pages(log_.get());
   Bytes bytes((size_ - begin_).value());
   std::size_t got = 0;
   while (got < bytes.size()) {
@@ -119,7 +123,19 @@ Result<Bytes> FileDisk::read() {
   return bytes;
 }
 
+std::optional<LogMirror> FileDisk::map() {
+  if (!MappedLog::is_possible(log_.get())) return {};
+  drop_cached_pages(log_.get());
+  return LogMirror(mapped_.emplace(log_.get(), settings_.folder + "/log"), begin_, size_);
+}
+
 Status FileDisk::append(ByteSpan bytes) {
+  const Status appended = try_append(bytes);
+  const bool is_full = !appended && appended.error() == ErrorKind::disk_full;
+  return is_full && punch(dropped_) ? try_append(bytes) : appended;
+}
+
+Status FileDisk::try_append(ByteSpan bytes) {
   if (broken_) return ErrorKind::io_error;
   const ByteCount before = size_;
   while (!bytes.empty()) {
@@ -136,8 +152,12 @@ Status FileDisk::append(ByteSpan bytes) {
   return Done{};
 }
 
-// Reserving the blocks is the only way to ask that also heeds quotas. Later appends use them.
 bool FileDisk::has_room(ByteCount bytes) {
+  return reserve(bytes) || (punch(dropped_) && reserve(bytes));
+}
+
+// Reserving the blocks is the only way to ask that also heeds quotas. Later appends use them.
+bool FileDisk::reserve(ByteCount bytes) {
   rlimit limit{};
   if (::getrlimit(RLIMIT_FSIZE, &limit) == 0 && (size_ + bytes).value() > limit.rlim_cur)
     return false;
@@ -156,13 +176,36 @@ Status FileDisk::cut(ByteCount size) {
 }
 
 void FileDisk::drop(ByteCount before) {
-  if (before <= begin_ || !can_drop_) return;
+  if (before <= dropped_ || !can_drop_) return;
+  if (dropped_ <= begin_) size_at_punch_ = size_;
+  dropped_ = before;
+  if (before <= begin_ + kPunchBytes) punch(before);
+}
+
+Time FileDisk::punch_next(Time now) {
+  if (begin_ < dropped_ && now >= next_punch_) {
+    // More than was appended since the last one, so that the hole always catches up.
+    const ByteCount appended = size_ - std::min(size_, size_at_punch_);
+    punch(std::min(dropped_, begin_ + kPunchBytes + appended));
+    next_punch_ = now + kPunchInterval;
+  }
+  return begin_ < dropped_ ? next_punch_ : Time::never();
+}
+
+bool FileDisk::punch(ByteCount before) {
+  if (before <= begin_) return false;
+  size_at_punch_ = size_;
   update_mark();
   mark_.sync_beyond(before);  // or recovery could take the hole for pages that never arrived
   const int error = settings_.punch(log_.get(), before);
-  if (error == 0) begin_ = before;
+  if (error == 0) {
+    begin_ = before;
+    return true;
+  }
+  dropped_ = begin_;  // until the next drop()
   // Another error may pass: a full disk can have no room for what a hole takes.
   if (error == EOPNOTSUPP || error == ENOSYS || error == EPERM) can_drop_ = false;
+  return false;
 }
 
 bool FileDisk::cut_back(ByteCount size) {

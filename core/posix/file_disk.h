@@ -25,7 +25,9 @@
 #include <utility>
 
 #include "core/base/fd.h"
+#include "core/log/log_mirror.h"
 #include "core/posix/durable_mark.h"
+#include "core/posix/mapped_log.h"
 #include "core/posix/sync_worker.h"
 
 namespace quorate {
@@ -47,10 +49,14 @@ class FileDisk final : public Disk {
   ByteCount begin() const override { return begin_; }
   ByteCount known_durable() const override { return known_durable_; }
   Result<Bytes> read() override;
+  // Like read(), but the bytes stay in the file. Nothing if its file system can't map it. Call it
+  // once; the mirror must not outlive the disk.
+  std::optional<LogMirror> map();
   Status append(ByteSpan bytes) override;
   bool has_room(ByteCount bytes) override;
   Status cut(ByteCount size) override;
-  // Punches a hole, where the file system can do that; where it can't, the file only grows.
+  // Punches a hole, where the file system can do that; where it can't, the file only grows. A large
+  // hole is left to punch_next(), unless its room is needed sooner.
   void drop(ByteCount before) override;
   void start_sync() override;
 
@@ -73,6 +79,10 @@ class FileDisk final : public Disk {
   // Writes down how far the last sync reached. Call it when the answers that waited have left.
   void update_mark();
 
+  // Punches a part of a large hole, if one is due: a punch blocks appends for about 1 ms per MiB,
+  // on whichever thread it is made. Returns when to call again.
+  Time punch_next(Time now);
+
   // Why the last call that failed did so; empty: none has.
   const std::string& last_error() const { return last_error_; }
 
@@ -82,17 +92,25 @@ class FileDisk final : public Disk {
   void open_mark();
   ErrorKind failed(const char* what, int error);
   bool cut_back(ByteCount size);
+  Status try_append(ByteSpan bytes);
+  bool reserve(ByteCount bytes);
+  // Returns whether the hole has grown.
+  bool punch(ByteCount before);
 
   FileDiskSettings settings_;
   Fd folder_;
   Fd lock_;
   Fd log_;
+  std::optional<MappedLog> mapped_;
   DurableMark mark_;
   ByteCount known_durable_;  // at the start
   ByteCount sync_covers_;
   std::optional<ByteCount> unmarked_;  // synced up to there, and not in the mark yet
   ByteCount begin_;
   ByteCount size_;
+  ByteCount dropped_;  // the hole is to grow up to there
+  ByteCount size_at_punch_;
+  Time next_punch_;
   bool syncing_ = false;
   bool left_ = false;         // see leave_syncs()
   bool due_ = false;          // a sync was left, and not taken yet

@@ -266,6 +266,30 @@ TEST_CASE("file_disk: a file system that can't punch holes, keeps the file as it
   CHECK(sync(disk));
 }
 
+TEST_CASE("file_disk: a large hole is punched in parts, unless its room is needed") {
+  TempFolder folder;
+  FileDisk disk({folder.path(), false, {}, {}});
+  REQUIRE(disk.append(Bytes(8 * kMany, 'x')).ok());
+  disk.drop(ByteCount(7 * kMany));
+  const Time next = disk.punch_next(Time());
+  CHECK(disk.punch_next(Time()) == next);
+  CHECK(disk.begin() == ByteCount(2 * kMany));
+  REQUIRE(disk.append(Bytes(kMany, 'x')).ok());
+  const Time last = disk.punch_next(next);
+  CHECK(disk.begin() == ByteCount(5 * kMany));
+  SUBCASE("in time") { CHECK(disk.punch_next(last) == Time::never()); }
+  SUBCASE("on a full disk") {
+    ignore_write_signals();
+    rlimit before{};
+    REQUIRE(::getrlimit(RLIMIT_FSIZE, &before) == 0);
+    const rlimit full{9 * kMany, before.rlim_max};
+    REQUIRE(::setrlimit(RLIMIT_FSIZE, &full) == 0);
+    CHECK_FALSE(disk.append(as_bytes("more")).ok());
+    REQUIRE(::setrlimit(RLIMIT_FSIZE, &before) == 0);
+  }
+  CHECK(disk.begin() == ByteCount(7 * kMany));
+}
+
 TEST_CASE("log file: what can't be read, is an error that names it") {
   TempFolder folder;
   const auto error_of = [](const std::string& path) -> std::string {

@@ -99,7 +99,10 @@ Member::Member(const MemberConfig& config, MemberEars ears)
       driver_(claimed(config_), sound_rules(), addresses_of(config_)),
       cluster_(driver_.cluster()) {
   Env env = loop_.env();
-  driver_.start(env);
+  if (std::optional<LogMirror> mapped = loop_.disk().map())
+    driver_.start_from(env, std::move(*mapped));
+  else
+    driver_.start(env);
   report();
   if (halted()) throw DiskError(why_halted());
   if (!config_.synced) return;

@@ -60,7 +60,8 @@ class Member {
   explicit Member(const MemberConfig& config, MemberEars ears = {});
 
   // Waits for something to happen, but not beyond `until`, and acts on it; that may take as long as
-  // the disk does. False: it is over, see halted().
+  // the disk does. False: it is over, see halted(). Throws DiskError if a record that it reads
+  // back from its file is damaged.
   bool turn(Time until = Time::never());
   // Takes turns until it is stopped, or halts.
   void run() {

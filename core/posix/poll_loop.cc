@@ -46,8 +46,9 @@ void PollLoop::say(const std::string& text) const {
 const Happenings& PollLoop::wait(Time until) {
   happenings_.clear();
   disk_.update_mark();
+  const Time next_punch = disk_.punch_next(clock_.now());
   if (disk_.is_done_at_once() || disk_.is_sync_left()) until = Time();
-  const int ready = set_.wait(std::min(until, accept_again_));
+  const int ready = set_.wait(std::min({until, accept_again_, next_punch}));
   clock_.look();
   if (accept_again_ <= clock_.now()) resume_accepting();
   if (disk_.is_done_at_once()) sync_is_over();

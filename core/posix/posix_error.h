@@ -20,7 +20,7 @@ class InUseError : public PosixError {
   using PosixError::PosixError;
 };
 
-// The disk has failed a member before it could begin.
+// The disk has failed a member before it could begin, or has damaged the log of a running one.
 class DiskError : public PosixError {
  public:
   using PosixError::PosixError;

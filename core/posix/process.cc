@@ -1,6 +1,7 @@
 #include "core/posix/process.h"
 
 #include <sys/resource.h>
+#include <unistd.h>
 
 #include <atomic>
 #include <csignal>
@@ -23,6 +24,16 @@ void on_signal(int) {
   if (fd >= 0) Waker::wake(fd);
 }
 
+std::string read_error_line;
+int read_error_code = 0;
+
+void on_read_error(int) {
+  ::alarm(1);  // in case nobody reads standard error
+  [[maybe_unused]] const ssize_t written =
+      ::write(STDERR_FILENO, read_error_line.data(), read_error_line.size());
+  ::_exit(read_error_code);
+}
+
 void handle(int signal, void (*handler)(int)) {
   struct sigaction action {};
   action.sa_handler = handler;
@@ -42,6 +53,12 @@ bool is_ignored(int signal) {
 void ignore_write_signals() {
   handle(SIGPIPE, SIG_IGN);
   handle(SIGXFSZ, SIG_IGN);
+}
+
+void exit_on_read_error(const std::string& line, int code) {
+  read_error_line = line + '\n';
+  read_error_code = code;
+  handle(SIGBUS, on_read_error);
 }
 
 std::size_t raise_descriptor_limit() {

@@ -5,12 +5,17 @@
 #pragma once
 
 #include <cstddef>
+#include <string>
 
 namespace quorate {
 
 // A write to who is gone, or past the limit of a file's size, is an error of that write (EPIPE,
 // EFBIG) and kills nobody: SIGPIPE and SIGXFSZ are ignored.
 void ignore_write_signals();
+
+// A mapped file that can't be read (SIGBUS) ends the process with that line on standard error and
+// that exit code.
+void exit_on_read_error(const std::string& line, int code);
 
 // Raises the number of descriptors that may be open to the most that is allowed. Returns it.
 std::size_t raise_descriptor_limit();

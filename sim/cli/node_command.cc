@@ -142,6 +142,9 @@ int run(const NodeArguments& options) {
   make_usual_folder(cluster, options.id);
   config.node.stands_after = microseconds(options.stands_after_us);
   Voice voice(options, config.node);
+  exit_on_read_error("quorate: the log " + config.folder +
+                         "/log can't be read: its disk has failed, or it was truncated",
+                     kOurBug);
   std::unique_ptr<Member> member;
   try {
     return serve(config, voice, member);

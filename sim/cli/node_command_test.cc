@@ -10,6 +10,7 @@
 #include <thread>
 
 #include "core/base/instrumented.h"
+#include "core/log/wal.h"
 #include "sim/real/cluster_file.h"
 #include "sim/real/own_port.h"
 #include "sim/real/processes_fixture.h"
@@ -356,6 +357,44 @@ TEST_CASE("node: it has no memory left, and says so, and that it is no bad confi
   const std::string before = "starts with a log up to LSN=";
   const std::string log = again.out();
   CHECK(std::stoi(log.substr(log.find(before) + before.size())) > written);
+}
+
+TEST_CASE("node: a log of 80 MiB is written and recovered in less than 56 MiB" *
+          doctest::skip(kInstrumented)) {
+  Site site;
+  site.cluster.synced = false;
+  site.write(text_of(site.cluster));
+  const std::string value(1 << 19, 'v');
+  for (const int writes : {160, 0}) {
+    Run node = site.run("leader");
+    REQUIRE(node.says("serves"));
+    for (int i = 0; i < writes; ++i) REQUIRE(site.ask({"SET", "large", value}).is_ok());
+    CHECK((site.ask({"GET", "large"}).text == value));
+    const std::string status = bytes_of_file("/proc/" + std::to_string(node.pid()) + "/status");
+    CHECK(std::stoi(status.substr(status.find("VmHWM:") + 6)) < 56 * 1024);
+  }
+}
+
+TEST_CASE("node: a log that fails while a follower catches up ends it with exit code 3") {
+  const Site site(2);
+  const std::string log = site.data("leader") + "/log";
+  Wal wal;
+  wal.append(Generation(1), {}, 0, Op::set, "k", std::string(1000, 'v'));
+  std::ofstream(log) << as_text(wal.record_bytes(Lsn(1)));
+  Run leader = site.run("leader");
+  REQUIRE(leader.says("starts with a log"));
+  std::string message;
+  SUBCASE("damaged") {
+    std::fstream(log).seekp(500) << '!';
+    message = " was damaged at byte 0 while in use";
+  }
+  SUBCASE("unreadable") {
+    fs::resize_file(log, 0);
+    message = " can't be read";
+  }
+  const Run follower = site.run("follower-1");
+  CHECK(leader.code() == 3);
+  CHECK_MESSAGE(contains(leader.err(), log + message), leader.err());
 }
 
 TEST_CASE("node: standard descriptors that are closed, are none of its log's") {

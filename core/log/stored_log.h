@@ -1,0 +1,26 @@
+// A read-only view of a log file, so that a LogMirror need not keep its older bytes in memory.
+//
+// Written bytes never change, so no decision depends on whether they come from here or from memory.
+// If the disk breaks that promise, an exception ends the node. A view serves one mirror.
+#pragma once
+
+#include "core/base/bytes.h"
+#include "core/base/ids.h"
+
+namespace quorate {
+
+class StoredLog {
+ public:
+  virtual ~StoredLog() = default;
+
+  // Makes that part of the file the view, which invalidates earlier spans. Requires that the file
+  // has these bytes. Throws if it can't be done.
+  virtual void cover(ByteCount begin, ByteCount end) = 0;
+  // From `offset` to the end of the view. A caller that reads on for more than a record or a frame
+  // asks again, so that the memory of what it has passed can be freed.
+  virtual ByteSpan from(ByteCount offset) = 0;
+  // Throws: the record at `offset` is no longer what was written.
+  [[noreturn]] virtual void fail(ByteCount offset) const = 0;
+};
+
+}  // namespace quorate
