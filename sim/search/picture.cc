@@ -18,6 +18,7 @@ namespace {
 using reports::Diagram;
 
 constexpr std::size_t kLongestText = 28;  // bytes of a message's words
+constexpr const char* kCutNote = "the run is too long to draw: --trace shows the earlier events";
 
 // What a message shows, needs no words where it leaves.
 bool is_shown_by_message(const Fact& fact) {
@@ -49,12 +50,14 @@ class Painter final : public Narrator, public ClientListener {
     while (goes_on && world_->next_at() < how_.until) {
       goes_on = runner.advance();
       look(runner, runner.last());
+      if (diagram_.moments.size() > 2 * how_.most_moments) shorten();
     }
     if (!how_.violated) runner.end();
     if (const auto& last = how_.violated ? how_.violated : runner.verdict().violated())
       broke(*last);
     draw_turns({});
-    leave_out_routine();
+    is_over_ = true;
+    shorten();
     leave_out_start();
     return std::move(diagram_);
   }
@@ -81,6 +84,11 @@ class Painter final : public Narrator, public ClientListener {
     Facts facts;
     std::string event;
     bool is_broken;
+  };
+
+  struct Sent {
+    std::size_t number;  // as Traffic counts
+    bool is_routine;
   };
 
   std::string named(std::string text) const {
@@ -164,12 +172,27 @@ class Painter final : public Narrator, public ClientListener {
                                    {},
                                    false,
                                    words.is_damaged});
-      is_routine_.push_back(words.is_routine);
-    } else if (message.fate == Carried::Fate::came) {
-      diagram_.messages[message.number].came = moment_of(lane_of(message.to), now);
-    } else {
-      diagram_.messages[message.number].is_lost = true;
+      sent_.push_back({message.number, words.is_routine});
+      return;
     }
+    const auto sent = std::ranges::lower_bound(sent_, message.number, {}, &Sent::number);
+    if (sent == sent_.end() || sent->number != message.number) return;  // sent before the picture
+    Diagram::Message& drawn = diagram_.messages[static_cast<std::size_t>(sent - sent_.begin())];
+    if (message.fate == Carried::Fate::came)
+      drawn.came = moment_of(lane_of(message.to), now);
+    else
+      drawn.is_lost = true;
+  }
+
+  // Between two steps. The first moment of a picture that was cut says so.
+  void shorten() {
+    leave_out_routine();
+    if (diagram_.moments.size() > how_.most_moments) {
+      const std::size_t first = diagram_.moments.size() - how_.most_moments;
+      diagram_.moments[first] = {diagram_.moments[first].at_us, {}, {kCutNote}, false};
+      keep_from(first, first + 1);
+    }
+    first_of_step_ = diagram_.moments.size();
   }
 
   // From the end on, so that it is known of each message whether anything came of it.
@@ -180,11 +203,12 @@ class Painter final : public Narrator, public ClientListener {
       matters[i] = !diagram_.moments[i].lines.empty();
     std::vector<bool> has_cause(matters.size());  // some other message than a routine one
     for (std::size_t n = 0; n < messages.size(); ++n)
-      if (messages[n].came && !is_routine_[n]) has_cause[*messages[n].came] = true;
+      if (messages[n].came && !sent_[n].is_routine) has_cause[*messages[n].came] = true;
     std::vector<bool> stays(messages.size());
     for (std::size_t n = stays.size(); n-- > 0;) {
       const std::optional<std::size_t> came = messages[n].came;
-      stays[n] = !is_routine_[n] || (came && matters[*came] && !has_cause[*came]);
+      const bool may_come = !is_over_ && !came && !messages[n].is_lost;
+      stays[n] = !sent_[n].is_routine || may_come || (came && matters[*came] && !has_cause[*came]);
       if (!stays[n]) continue;
       matters[messages[n].said] = true;
       if (came) matters[*came] = true;
@@ -203,11 +227,15 @@ class Painter final : public Narrator, public ClientListener {
       const Diagram::Message& message = diagram_.messages[n];
       if (message.said < first && (!message.came || *message.came >= first)) first = message.said;
     }
+    keep_from(first, first);
+  }
+  // The moments from `first` on, and the messages that were sent from the moment `first_sent` on.
+  void keep_from(std::size_t first, std::size_t first_sent) {
     std::vector<bool> moments(diagram_.moments.size(), true);
     std::fill_n(moments.begin(), first, false);
     std::vector<bool> messages;
     for (const Diagram::Message& message : diagram_.messages)
-      messages.push_back(message.said >= first);
+      messages.push_back(message.said >= first_sent);
     keep(moments, messages);
   }
   bool begins_story(const Diagram::Moment& moment) const {
@@ -227,8 +255,10 @@ class Painter final : public Narrator, public ClientListener {
       Diagram::Message& message = diagram_.messages[n];
       message.said = place[message.said];
       if (message.came) message.came = place[*message.came];
+      sent_[kept.messages.size()] = sent_[n];
       kept.messages.push_back(std::move(message));
     }
+    sent_.resize(kept.messages.size());
     diagram_.moments = std::move(kept.moments);
     diagram_.messages = std::move(kept.messages);
   }
@@ -240,7 +270,8 @@ class Painter final : public Narrator, public ClientListener {
   Traffic traffic_;
   std::vector<Turn> turns_;  // of the present step
   std::size_t first_of_step_ = 0;
-  std::vector<bool> is_routine_;  // by message
+  std::vector<Sent> sent_;  // by message
+  bool is_over_ = false;
   std::uint32_t clients_ = 0;
   std::uint32_t nodes_ = 0;
 };

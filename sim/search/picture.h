@@ -1,7 +1,8 @@
 // Who made whom do what in this run? The run as a diagram.
 //
 // It shows what each node decided and the messages that made it do so. What goes to and fro
-// whatever happens (hello, heartbeats) is left out where nothing came of it.
+// whatever happens (hello, heartbeats) is left out where nothing came of it. A long run is drawn
+// from its end, as far back as `most_moments` reaches.
 #pragma once
 
 #include <cstdint>
@@ -39,6 +40,7 @@ struct Depiction {
   // For a run whose end is known: nothing from `until` on is played, and that violation is drawn.
   Time until = Time::never();
   std::optional<Violated> violated = {};
+  std::size_t most_moments = 10'000;  // several hundred screens
 };
 
 reports::Diagram picture_of(Runner& runner, const Scenario& scenario, std::uint64_t seed,

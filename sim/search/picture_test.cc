@@ -6,6 +6,7 @@
 #include "sim/mistakes/mistakes.h"
 #include "sim/scenario/general_swarm.h"
 #include "sim/search/picture.h"
+#include "sim/search/run.h"
 
 using namespace quorate;
 using namespace quorate::sim;
@@ -141,4 +142,24 @@ TEST_CASE("picture: a violation, is what it ends with") {
   CHECK(diagram.title == "one_write.json, seed 1, with the mistake ok_before_quorum");
   REQUIRE(diagram.moments.back().is_broken);
   CHECK(diagram.moments.back().lines.front().ends_with("(always_ok_is_on_quorum)"));
+}
+
+TEST_CASE("picture: a long run loses its heartbeats first, and then its beginning") {
+  Scenario scenario = one_write();
+  scenario.workload.operations.push_back({5000, 1, OperationKind::set, "b", "2"});
+  const Diagram whole = drawn(scenario);
+  Runner runner;
+  Depiction how;
+  how.most_moments = 60;
+  const Diagram roomy = picture_of(runner, scenario, scenario.seed, sound_rules(), how);
+  CHECK(moments(roomy) == moments(whole));
+  CHECK(messages(roomy) == messages(whole));
+
+  how.most_moments = 8;
+  const Diagram cut = picture_of(runner, scenario, scenario.seed, sound_rules(), how);
+  const std::string text = moments(cut);
+  CHECK(cut.moments.size() <= 8);
+  CHECK(text.starts_with("ALL: the run is too long to draw"));
+  CHECK(moments(whole).ends_with(text.substr(text.find('\n'))));
+  CHECK((!cut.messages.empty() && messages(whole).ends_with(messages(cut))));
 }
