@@ -17,9 +17,14 @@ Json or_null(const std::optional<Value>& value) {
   return value ? Json(*value) : Json(nullptr);
 }
 
-// In one piece, with a line feed; bytes that are not UTF-8 become U+FFFD.
+// Bytes that are not UTF-8 become U+FFFD.
+inline std::string dumped(const Json& json) {
+  return json.dump(2, ' ', false, Json::error_handler_t::replace);
+}
+
+// In one piece, with a line feed.
 inline void put(std::ostream& out, const Json& json) {
-  const std::string text = json.dump(2, ' ', false, Json::error_handler_t::replace) + '\n';
+  const std::string text = dumped(json) + '\n';
   out.write(text.data(), static_cast<std::streamsize>(text.size()));
 }
 

@@ -305,6 +305,17 @@ Json json_of(const RealReplayResult& replay) {
 }  // namespace
 
 void write_json(std::ostream& out, const ReplayResult& run) { put(out, json_of(run)); }
+
+std::string json_trace_line(const std::string& line, bool is_first) {
+  return (is_first ? "{\n  \"trace\": [\n    " : ",\n    ") + dumped(line);
+}
+
+std::string json_after_trace(const ReplayResult& run) {
+  Json rest = json_of(run);
+  rest.erase("trace");
+  return "\n  ]," + dumped(rest).substr(1) + '\n';
+}
+
 void write_json(std::ostream& out, const SweepResult& sweep) { put(out, json_of(sweep)); }
 
 void write_json(std::ostream& out, const MistakesResult& mistakes) {

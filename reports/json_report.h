@@ -7,6 +7,7 @@
 #pragma once
 
 #include <ostream>
+#include <string>
 
 #include "reports/result.h"
 #include "reports/sweep_result.h"
@@ -15,6 +16,9 @@ namespace quorate::reports {
 
 // An object. `trace` is empty unless it was asked for.
 void write_json(std::ostream& out, const ReplayResult& run);
+// The same object in pieces, with `trace` first: one or more lines, and then the rest.
+std::string json_trace_line(const std::string& line, bool is_first);
+std::string json_after_trace(const ReplayResult& run);
 
 // An object. `first` of a scenario is an object as of a replay, or null when nothing broke.
 // sim/sweep/result_file.cc reads it back.

@@ -7,6 +7,7 @@
 #include "core/posix/posix_error.h"
 #include "sim/cli/commands.h"
 #include "sim/cli/scenario_arguments.h"
+#include "sim/cli/trace_printer.h"
 #include "sim/console/cli.h"
 #include "sim/console/out_file.h"
 #include "sim/console/print_result.h"
@@ -60,10 +61,10 @@ int run(const ReplayArguments& options) {
     picture.emplace("--picture", options.picture, std::vector{options.file, options.history});
   const bool is_taken = (history && history->is_standard_output()) ||
                         (picture && picture->is_standard_output());
-  const Report report = report_as(options.json, is_taken);
-  reports::ReplayResult result = sim::replay(
-      scenario, seed, rules, options.mistake,
-      {.trace = options.trace, .history = history.has_value(), .plays_on = options.goes_on});
+  TracePrinter printer(report_as(options.json, is_taken));
+  sim::ReplayExtras extras{.history = history.has_value(), .plays_on = options.goes_on};
+  if (options.trace) extras.on_line = [&printer](const std::string& line) { printer.add(line); };
+  reports::ReplayResult result = sim::replay(scenario, seed, rules, options.mistake, extras);
   if (!options.mistake.empty() && result.violations.empty())
     result.unshown = {sim::Runner().run(scenario, seed, sound_rules()).digest == result.digest,
                       command_that_shows(options.mistake)};
@@ -78,7 +79,7 @@ int run(const ReplayArguments& options) {
                        sim::picture_of(scenario, seed, rules, options.mistake, options.goes_on));
     is_written = picture->close() && is_written;
   }
-  is_written = print_result(result, report) && is_written;
+  is_written = printer.finish(result) && is_written;
   return exit_code(result.violations.empty() ? kFine : kViolated, is_written);
 }
 

@@ -90,6 +90,7 @@ reports::ReplayResult replay(const Scenario& scenario, std::uint64_t seed, const
   runner.set_listener(&trace);
   runner.play_on(extras.plays_on);
   if (!extras.trace) trace.keep_only_last(kLastLines);
+  trace.on_line(std::move(extras.on_line));
   const RunOutcome outcome = runner.run(scenario, seed, rules, &trace);
   std::vector<std::string>& lines = trace.lines();
   reports::ReplayResult result;
