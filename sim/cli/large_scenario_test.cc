@@ -45,4 +45,18 @@ TEST_CASE("large scenario: more wake-ups than a run has events are refused, not 
   CHECK(shell.err.find("/faults/1/by_us: this makes 22500000 wake-ups") != std::string::npos);
 }
 
+TEST_CASE("large scenario: a trace is printed in less memory than it would fill" *
+          doctest::skip(quorate::kInstrumented)) {
+  Shell shell;
+  shell.write("large.json", writes_and_crashes());
+  CHECK(shell.run("ulimit -d 12288; $Q replay large.json --trace --json >/dev/null") == 0);
+}
+
+TEST_CASE("large scenario: more heartbeats than a run has events are refused, not played") {
+  Shell shell;
+  shell.write("slow.json", R"({"about": "x", "workload": {"writes": 99, "think_us": 3600000000}})");
+  CHECK(shell.run("$Q replay slow.json") == 2);
+  CHECK(shell.err.find("/workload: this takes at least 352800 s") != std::string::npos);
+}
+
 }  // namespace large_scenario_test

@@ -145,6 +145,26 @@ void check_wake_ups(const std::vector<FaultEntry>& faults, const Place& at) {
   }
 }
 
+// The same for a workload that waits too long. Faults may silence nodes and variations may
+// shorten it, so with either only the run can tell.
+void check_duration(const Scenario& scenario, const Place& at) {
+  if (!scenario.faults.empty() || !scenario.random_faults.faults.empty()) return;
+  if (!scenario.variations.empty()) return;
+  const WorkloadSpec& workload = scenario.workload;
+  const std::int64_t rounds = workload.writes.min / (workload.clients.max * workload.pipeline.max);
+  std::int64_t least_ms = (rounds - 1) * workload.think_us.min / 1000;
+  for (const Operation& operation : workload.operations)
+    least_ms = std::max(least_ms, operation.at_ms);
+  const ClusterSpec& cluster = scenario.cluster;
+  const std::int64_t followers =
+      scenario.profile == Profile::replicated_log ? cluster.nodes.min - 1 : cluster.followers.min;
+  const std::int64_t heartbeats = least_ms / cluster.heartbeat_ms * followers * 2;
+  if (heartbeats > kMostEvents)
+    at.complain("this takes at least " + std::to_string(least_ms / 1000) + " s with " +
+                std::to_string(heartbeats) + " heartbeats, but a run has at most " +
+                std::to_string(kMostEvents) + " events; shorten it, or raise heartbeat_ms");
+}
+
 // Or else the scenario would fail each time, and for no fault of the cluster.
 void check_probe_can_come_up(const std::string& name, Profile profile, const Place& at) {
   const auto names = probe_names();
@@ -212,6 +232,7 @@ void check_sense(const Scenario& scenario, const Place& whole, Played played,
     check_fault(scenario.faults[i], faults.item(i), nodes,
                 scenario.profile == Profile::replicated_log);
   check_wake_ups(scenario.faults, faults);
+  if (played != Played::replicas) check_duration(scenario, whole.key("workload"));
 
   if (known_probes.empty()) return;
   const Place reached = whole.key("expect").key("reached");
