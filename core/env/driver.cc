@@ -47,7 +47,8 @@ void Driver::start_from(Env& env, LogMirror file) {
   begin_turn(env);
   WalRecovery found;
   const ByteCount durable = rules_->expects_lost_pages() ? env.disk.known_durable() : Wal::kAll;
-  Wal wal = Wal::recover_from(std::move(file), found, durable, rules_->covered_cuts());
+  Wal wal = Wal::recover_from(std::move(file), found, durable, rules_->covered_cuts(),
+                              rules_->skips_damaged_record());
   if (found.torn() && rules_->cuts_torn_tail() && !env.disk.cut(wal.end())) return halt(env);
   written_ = wal.end();
   found_.emplace(std::move(wal), found);
@@ -254,7 +255,8 @@ void Driver::take_frames(Env& env, Connection& connection) {
   while (!connection.in.empty()) {
     const FrameScan scan = scan_frame(connection.in.bytes());
     if (scan.status == FrameStatus::incomplete) return;
-    if (scan.status == FrameStatus::damaged) {
+    if (scan.status == FrameStatus::damaged ||
+        (scan.size > record_format::kMaxValue && !rules_->takes_longest_frame())) {
       damaged_frame(env, connection);
       continue;
     }
@@ -310,7 +312,8 @@ void Driver::hear_client(Env& env, Connection& connection) {
       const bool is_over = got.error() != ErrorKind::would_block;
       // One that has said all may wait for answers still, or for its turn to ask: then it is looked
       // at again.
-      connection.held = is_over && (connection.unanswered > 0 || connection.waits);
+      connection.held = is_over && (connection.unanswered > 0 || connection.waits) &&
+                        rules_->answers_after_half_close();
       connection.ends = is_over && !connection.held && !connection.out.empty();
       if (connection.ends)
         mark(connection);
@@ -320,6 +323,8 @@ void Driver::hear_client(Env& env, Connection& connection) {
     }
     connection.in.added(got.value().bytes);
     had_all = got.value().is_all;
+    const bool is_before_end = !had_all && got.value().bytes < room.size();
+    if (is_before_end && !rules_->reads_up_to_the_end()) return drop(env, connection);
     take_what_came(connection);
     most_buffered_ = std::max(most_buffered_, connection.in.size());
   }
@@ -432,8 +437,8 @@ Command Driver::understand(const Connection& connection, const RespArguments& ar
 // What understand() has answered is in scratch_.
 void Driver::take_request(Connection& connection, const Command& command, std::size_t size) {
   const Duration waited = connection.arrivals.empty() ? Duration() : this->waited(connection, size);
+  ++connection.requests;
   if (command.kind == CommandKind::request) {
-    ++connection.requests;
     ++connection.unanswered;
     connection.reads = command.request == RequestKind::get;
     return tell(ClientRequest{ClientId(connection.socket.value()), connection.requests,

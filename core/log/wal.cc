@@ -84,8 +84,8 @@ std::string_view key_of(const SnapshotId& id, Byte (&key)[kId]) {
 
 }  // namespace
 
-Wal Wal::recover_from(LogMirror file, WalRecovery& found, ByteCount known_durable,
-                      CoveredCuts cuts) {
+Wal Wal::recover_from(LogMirror file, WalRecovery& found, ByteCount known_durable, CoveredCuts cuts,
+                      bool skips_damaged) {
   found = {};
   const ByteCount begin = file.begin();
   Wal wal;
@@ -125,6 +125,7 @@ Wal Wal::recover_from(LogMirror file, WalRecovery& found, ByteCount known_durabl
       continue;
     }
     is_unwritten = offset >= known_durable && lacks_sector(bytes.subspan(at), offset);
+    is_begin = is_begin && skips_damaged;
     const std::size_t next = is_unwritten ? bytes.size() : next_sound(bytes, at, is_begin);
     if (next == bytes.size()) {
       found.torn_bytes = ByteCount(bytes.size() - at);

@@ -57,9 +57,9 @@ class Wal {
                      ByteCount known_durable = kAll) {
     return recover_from(LogMirror(begin, std::move(file)), found, known_durable);
   }
-  // Requires a mirror of one segment.
+  // Requires a mirror of one segment. `skips_damaged` is always true, but for a mistake.
   static Wal recover_from(LogMirror file, WalRecovery& found, ByteCount known_durable = kAll,
-                          CoveredCuts cuts = CoveredCuts::replay);
+                          CoveredCuts cuts = CoveredCuts::replay, bool skips_damaged = true);
 
   // The low-water mark: of the records up to there only the snapshot is left. 0: all are here.
   Lsn base() const { return index_.base(); }

@@ -80,12 +80,15 @@ void Forwards::answered(const NodeState& node, NodeId leader, const Forwarded& a
     proven_ = request.sent;
     shown_ = std::max(shown_, Lsn(answer.number));
   }
-  if (answer.reply != ReplyKind::value) return end(request, {answer.reply, answer.number}, out);
+  if (answer.reply != ReplyKind::value)
+    return end(request, {node.rules->relayed(answer.reply), answer.number}, out);
   const RecordScan scan = scan_record(records, node.rules->checks_record());
   if (scan.status != RecordStatus::whole || !request.is_read) {
     if (!request.is_read) return lose(request, out);  // no sound leader says this
     return end(request, {ReplyKind::damaged, 0}, out);
   }
+  if (scan.record.value.empty() && !node.rules->relays_empty_value())
+    return end(request, {ReplyKind::nil, 0}, out);
   end(request, {ReplyKind::value, 0}, out);
   out.replies.back().value_at = out.values.size();
   out.replies.back().value_size = scan.record.value.size();

@@ -27,6 +27,19 @@ bool is_under_way(const ReplicatedLog& log, const Once& once) {
   return false;
 }
 
+// Is it a set, and has another client's newest unapplied record for its key the same value?
+[[gnu::cold, gnu::noinline]] bool repeats_unapplied(const ReplicatedLog& log,
+                                                    const ClientRequest& write) {
+  for (Lsn lsn = log.last(); write.kind == RequestKind::set && lsn > log.applied();
+       lsn = lsn.prev()) {
+    const RecordView record = log.wal().record(lsn);
+    if (record.key == write.key)
+      return record.op == Op::set && record.value == write.value &&
+             record.client != write.once.client;
+  }
+  return false;
+}
+
 }  // namespace
 
 Leader::Leader(const NodeConfig& config) : self_(config.id) {
@@ -236,9 +249,12 @@ void Leader::request(NodeState& node, Time now, const ClientRequest& event, Effe
   if (is_read && (!node.config.elects() || leadership_.has_led_since(node, now, event.waited)))
     return node.read(event.client, event.sequence, event.key, out);
   if (!event.once.is_none() && answer_repeat(node, event, out)) return;
-  if (pending_.size() + leadership_.waiting() >= node.config.max_waits)
+  const std::size_t waiting = pending_.size() + leadership_.waiting();
+  if (node.rules->load(waiting, node.high_water_mark, node.log.last()) >= node.config.max_waits)
     return refuse(event, {ReplyKind::busy, 0}, out);
   if (is_read) return leadership_.read(node, event, now);
+  if (waiting > 0 && !node.rules->logs_repeated_value() && repeats_unapplied(node.log, event))
+    return answer_now(event, {ReplyKind::ok, 0}, out);
   write(node, now, event, out);
 }
 

@@ -143,6 +143,29 @@ class Rules {
   // libwebsockets #638).
   virtual bool keeps_requests_behind() const { return true; }
 
+  // ---- clients and values
+
+  // A client has shut its sending side: does it still get its answers? Yes.
+  virtual bool answers_after_half_close() const { return true; }
+  // Requests and the end of their connection arrive together: are they read? Yes.
+  virtual bool reads_up_to_the_end() const { return true; }
+  // How many requests count against max_waits? Those that wait. One that has timed out gives up
+  // its place, though its record stays.
+  virtual std::size_t load(std::size_t waiting, Lsn /*high_water_mark*/, Lsn /*last*/) const {
+    return waiting;
+  }
+  // What does a follower tell its client? What the leader has answered.
+  virtual ReplyKind relayed(ReplyKind answer) const { return answer; }
+  // Is an empty value passed on as a value? Yes: the key exists.
+  virtual bool relays_empty_value() const { return true; }
+  // A write has the value that the key's newest record has: is it logged, too? Yes: that record
+  // may not be committed.
+  virtual bool logs_repeated_value() const { return true; }
+  // May a frame be longer than the longest value? Yes: it has a head and a key, too.
+  virtual bool takes_longest_frame() const { return true; }
+  // Does recovery pass over all of a damaged record? Yes: its value may contain whole records.
+  virtual bool skips_damaged_record() const { return true; }
+
   // ---- the follower
 
   // May this record be taken? Only with a sound CRC (lesson; kuduraft #110).

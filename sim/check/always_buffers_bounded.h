@@ -7,13 +7,14 @@ namespace quorate::sim {
 
 struct AlwaysBuffersBounded : Check {
   static constexpr About kAbout{"always_buffers_bounded", "S9", kOwnNodes,
-                                "no connection holds more than 2 MiB, one way"};
+                                "no connection holds more than 2 MiB and two values, one way"};
 
   static constexpr std::size_t kMostBytes = std::size_t{2} << 20;
 
   void on(const event::TurnOver& turn) const {
     const Driver* driver = world().driver(turn.node);
-    if (driver != nullptr && driver->most_buffered() > kMostBytes)
+    if (driver != nullptr && driver->most_buffered() > kMostBytes &&
+        driver->most_buffered() > kMostBytes + 2 * evidence().backlog.largest_bytes())
       violate("{} buffers {} bytes for one connection", turn.node, driver->most_buffered());
   }
 };

@@ -12,6 +12,12 @@ struct AlwaysOneAnswer : Check {
 
   void on(const event::StrayAnswer& stray) const { violate(stray.fault); }
 
+  void on(const event::ClosedByNode& closed) const {
+    if (!closed.line.node.is_none() && closed.line.answered < closed.line.reached)
+      violate("{} closed a connection without answering its request {}", closed.line.node,
+              closed.line.answered + 1);
+  }
+
   void on(const event::Answered& answered) const {
     if (answered.outcome != Outcome::error || answered.exchange.lsn.is_none()) return;
     const char* sentence =

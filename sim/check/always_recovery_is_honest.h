@@ -22,6 +22,10 @@ struct AlwaysRecoveryIsHonest : Check {
   void on(const event::Decided<FactKind::damage_found>& fact) const {
     if (!contains(ever_damaged_, fact.node))
       violate("{} reports a damaged log, but its disk has lost nothing that was synced", fact.node);
+    // A dropped head may end inside a value, and nothing tells a record in there from the log's.
+    if (Lsn(fact.b) > ledger().highest() && log(fact.node).dropped().is_none())
+      violate("{} believes that its damaged log reached to {}, which no node has written",
+              fact.node, Lsn(fact.b));
   }
 
   void on(const event::Truncates& cut) const {

@@ -17,6 +17,15 @@ class AlwaysRefusalHasCause : public Check {
     if (answered.outcome != Outcome::ok) refused(answered);
   }
 
+  void on(const event::Corrupted& frame) {
+    corrupted_at_[frame.node] = corrupted_at_[frame.peer] = now();
+  }
+  void on(const event::Said& said) {
+    if (!said.is(TappedKind::forwarded)) return;
+    const Driver* driver = world().driver(said.node);
+    if (driver != nullptr && driver->most_buffered() + kSocketBuffer >= kMostBytes)
+      backed_up_at_[said.peer] = now();
+  }
   // A leader that gathers may serve already in a turn that is not over, and not yet reported.
   void on(const event::Decided<FactKind::elected>& fact) { changed_at_[fact.node] = Time::never(); }
   void on(const event::Decided<FactKind::serving>& fact) { changed_at_[fact.node] = now(); }
@@ -36,6 +45,9 @@ class AlwaysRefusalHasCause : public Check {
   }
 
  private:
+  // Of the requests that a follower passes on, and of what a leader buffers for a follower.
+  static constexpr std::size_t kMostBytes = std::size_t{1} << 20;
+
   [[gnu::noinline]] void refused(const event::Answered& answered) {
     const std::string_view code = answered.reply.text.substr(0, answered.reply.text.find(' '));
     const Time since = answered.exchange.reached_at;
@@ -48,6 +60,39 @@ class AlwaysRefusalHasCause : public Check {
               answered.node);
     if (code == "NOTLEADER" || code == "LOADING" || code == "DEPOSED")
       leaderless_since_[answered.node] = since;
+    const Request& request = answered.request;
+    if (code == "OLDSEQUENCE" && !ledger().has_write_after(request.session, request.sequence))
+      violate("{} answered OLDSEQUENCE, but the session has no later write", answered.node);
+    if (code == "ERR" && !is_too_long(request))
+      violate("{} refused a valid request: {}", answered.node, shown(answered.reply.text));
+    if (code == "TIMEOUT") timed_out(answered.node, since);
+    if (is_overload(answered.reply))
+      overloaded(answered);
+    else if (code == "TRYAGAIN" && corrupted_at_[answered.node] < since)
+      violate("{} answered TRYAGAIN, but none of its messages was damaged", answered.node);
+  }
+
+  // A follower may pass on a timeout by its leader's clock.
+  void timed_out(NodeId node, Time since) const {
+    for (const NodeId any : evidence().nodes)
+      if (evidence().after(any, since, world().config().write_timeout) <= now()) return;
+    violate("{} answered TIMEOUT after {} us, before the deadline by any node's clock", node,
+            (now() - since).us());
+  }
+
+  void overloaded(const event::Answered& answered) const {
+    const Backlog& backlog = evidence().backlog;
+    const std::uint64_t others = backlog.since(answered.exchange.settled_before) - 1;
+    if (others >= world().config().max_waits) return;
+    const std::size_t record_bytes =
+        backlog.largest_bytes() + record_format::kFixed + record_format::kCasFixed;
+    if (evidence().is(kElectedLeader) && others > 0 && (others + 1) * record_bytes > kMostBytes)
+      return;
+    if (!answered.request.is_write() &&
+        backed_up_at_[answered.node] >= answered.exchange.reached_at)
+      return;
+    violate("{} answered TRYAGAIN, but at most {} of its {} places for requests were taken",
+            answered.node, others, world().config().max_waits);
   }
 
   [[gnu::noinline]] void look_for_leader(NodeId node, Time since) {
@@ -66,6 +111,8 @@ class AlwaysRefusalHasCause : public Check {
   }
 
   PerNode<Time> changed_at_{};  // when it last began to serve, or to follow
+  PerNode<Time> corrupted_at_{};  // a frame from or to it
+  PerNode<Time> backed_up_at_{};  // its last answer from a leader whose buffers have been full
   PerNode<PerNode<Time>> connected_at_{};
   PerNode<Time> leaderless_since_{};  // the arrival of a request that it refused so in this turn
 };

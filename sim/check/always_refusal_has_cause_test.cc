@@ -29,3 +29,30 @@ TEST_CASE("refusals: a node that has had a leader since the request arrived must
     }
   }
 }
+
+TEST_CASE("refusals: TRYAGAIN needs other requests that wait, or a damaged frame") {
+  CHECK(Trial(elected()).ask(1).tell("-TRYAGAIN too many writes wait").clause() == "S19");
+  const std::string large(600'000, 'v');
+  CHECK(Trial(elected())
+            .ask(1, OperationKind::set, "k", large, 1)
+            .ask(1, OperationKind::set, "k", large)
+            .tell("-TRYAGAIN too many writes wait")
+            .clause() == "");
+  for (const NodeId receiver : {kLeader, kSecond}) {
+    Trial trial(elected());
+    trial.at(milliseconds(1)).ask(1).checker.corrupted(kFirst, receiver, Lsn());
+    CHECK(trial.tell("-TRYAGAIN this came damaged").clause() == (receiver == kLeader ? "" : "S19"));
+  }
+}
+
+TEST_CASE("refusals: ERR needs a request above a limit") {
+  for (const std::size_t bytes : {65'535U, 65'536U})
+    CHECK(Trial().get(std::string(bytes, 'k')).tell("-ERR too long", 1).clause() ==
+          (bytes > 65'535 ? "" : "S19"));
+}
+
+TEST_CASE("refusals: TIMEOUT needs a deadline, and OLDSEQUENCE a later write") {
+  CHECK(Trial(elected()).ask(1).at(milliseconds(299)).tell("-TIMEOUT").clause() == "S19");
+  CHECK(Trial(elected()).ask(1).at(milliseconds(300)).tell("-TIMEOUT").clause() == "");
+  CHECK(Trial(elected()).ask(1).tell("-OLDSEQUENCE").clause() == "S19");
+}

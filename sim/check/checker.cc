@@ -125,6 +125,11 @@ void Checker::became_durable(NodeId node, Lsn before) {
   if (!evidence_.is(kElectedLeader)) return;
   const DiskLog& log = evidence_.logs[node];
   evidence_.ever_durable[node] = std::max(evidence_.ever_durable[node], log.durable_lsn());
+  // Within a gathered turn it may have left the generation before its file says so. It will never
+  // acknowledge these records then, and may have voted without them.
+  const Node* running = evidence_.running(node);
+  if (running != nullptr && running->log().generation() > log.generation())
+    return tell(event::BecameDurable{node, false});
   tell(event::BecameDurable{node, !evidence_.ledger.durable(node, log, before)});
 }
 
@@ -236,6 +241,7 @@ void Checker::sent(const Request& request) {
   ClientLine& line = evidence_.lines[request.client];
   if (request.nth == 1) line.connect(request.node, request.pipe);
   line.sent = request.nth;
+  evidence_.backlog.sent(request);
   line.exchange(request.nth) = {&request, evidence_.ok_lsn};
 }
 
@@ -248,6 +254,7 @@ void Checker::reached(NodeId, const ClientBytes& come, Time at) {
     if (next.request == nullptr || next.request->ends_at > come.up_to) return;
     next.has_reached = true;
     next.reached_at = at;
+    next.settled_before = evidence_.backlog.settled();
     next.was_behind = line.answered < line.reached;
     next.may_be_unread =
         next.was_behind &&
@@ -306,6 +313,14 @@ void Checker::answer_is_whole(NodeId node, ClientLine& line, Exchange& exchange,
       outcome == Outcome::ok && 4 * took.us() < evidence_.world->config().write_timeout.us();
   tell(event::Answered{node, line, exchange, request, reply, outcome,
                        is_far ? Time::never() : evidence_.deadline(node, exchange)});
+  // A follower that loses its leader refuses the reads that it has passed on.
+  const bool may_be_under_way =
+      outcome != Outcome::ok && evidence_.is(kElectedLeader) &&
+      (outcome == Outcome::timeout || (!request.is_write() && !is_overload(reply)));
+  if (may_be_under_way)
+    evidence_.backlog.strayed(*evidence_.world, 1);
+  else
+    evidence_.backlog.answered(*evidence_.world);
   ++line.answered;
   line.answered_bytes = request.ends_at;
   line.timed_out_last = outcome == Outcome::timeout && exchange.was_behind;
@@ -326,6 +341,16 @@ void Checker::ended(const Request& request, const Answer& answer) {
     record = evidence_.ledger.committed_write(request.session, request.sequence);
   tell(event::RequestEnded{request, answer, is_open ? &last_try : nullptr, record});
   if (is_open) last_try.request = nullptr;
+}
+
+void Checker::closed_by_node(std::uint32_t client) {
+  tell(event::ClosedByNode{evidence_.lines[client]});
+}
+
+void Checker::disconnected(std::uint32_t client) {
+  ClientLine& line = evidence_.lines[client];
+  line.closed_at = evidence_.now();
+  evidence_.backlog.strayed(*evidence_.world, line.sent - line.answered);
 }
 
 void Checker::count(const Request& request, Outcome outcome) {

@@ -61,9 +61,8 @@ class Checker final : public Observer, public ClientListener {
   void began(const Request& request) override;
   void sent(const Request& request) override;
   void ended(const Request& request, const Answer& answer) override;
-  void disconnected(std::uint32_t client) override {
-    evidence_.lines[client].closed_at = evidence_.now();
-  }
+  void closed_by_node(std::uint32_t client) override;
+  void disconnected(std::uint32_t client) override;
 
  private:
   struct List;

@@ -24,6 +24,7 @@ struct Exchange {
   Time answered_at = Time::never();  // when the first byte of the answer left
   Lsn lsn = {};                      // where a fixed leader has appended it; none: not yet
   std::uint64_t chain = 0;
+  std::uint64_t settled_before = 0;  // Backlog::settled() when it arrived
 };
 
 // What begins anew with each connection.

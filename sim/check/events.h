@@ -109,6 +109,9 @@ struct StrayAnswer {
   NodeId node;
   const char* fault;
 };
+struct ClosedByNode {  // as the client learns
+  const ClientLine& line;
+};
 struct RequestEnded {  // at its client
   const Request& request;
   const Answer& answer;

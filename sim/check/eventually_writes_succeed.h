@@ -13,6 +13,7 @@ struct EventuallyWritesSucceed : Check {
     const Request& request = ended.request;
     if (ended.answer.outcome == Outcome::ok || request.began_at < evidence().must_succeed_from)
       return;
+    if (request.is_excused) return;
     if (request.pinned.is_none() || world().is_up(request.pinned))
       violate("a request of client {} failed that was sent after the cluster had recovered",
               request.client + 1);

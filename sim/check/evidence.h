@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/check/backlog.h"
 #include "sim/check/client_history.h"
 #include "sim/check/client_line.h"
 #include "sim/check/ledger.h"
@@ -42,6 +43,7 @@ struct AnswerCounts {
 // The part of the evidence that is plain numbers, which each run resets.
 struct RunTotals {
   AnswerCounts answers;
+  Backlog backlog;
   Time answered_at;     // when the last request ended
   Time written_at{-1};  // when the newest write began that was answered OK
   // What those writes took, as their clients saw it; least above most: there was none.

@@ -79,6 +79,12 @@ const Ledger::Entry* Ledger::committed_write(ClientId session, std::uint64_t seq
   return nullptr;
 }
 
+bool Ledger::has_write_after(ClientId session, std::uint64_t sequence) const {
+  return std::any_of(entries_.rbegin(), entries_.rend(), [&](const Entry& one) {
+    return one.sequence > sequence && content(one).client == session;
+  });
+}
+
 const StateMachine& Ledger::state_at(Lsn lsn, const DiskLog& log) const {
   if (lsn < applied_) {
     state_.clear();

@@ -54,7 +54,10 @@ class Ledger {
   std::span<const std::uint32_t> writes_to(std::string_view key) const;
   // The newest committed record of that write; null: there is none.
   const Entry* committed_write(ClientId session, std::uint64_t sequence) const;
+  bool has_write_after(ClientId session, std::uint64_t sequence) const;
 
+  // The greatest LSN that any node has written.
+  Lsn highest() const { return Lsn(newest_.empty() ? 0 : newest_.size() - 1); }
   Lsn committed() const { return Lsn(commits_.size()); }
   // Requires 1 <= lsn <= committed().
   std::uint64_t chain(Lsn lsn) const { return commits_[lsn.value() - 1].chain; }

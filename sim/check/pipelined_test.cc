@@ -147,7 +147,8 @@ TEST_CASE("pipelined: the time of each, counts from its last byte") {
 TEST_CASE("pipelined: an answer kept for the one in front, is not late before its deadline") {
   Trial trial;
   trial.ask(1).at(milliseconds(10)).ask(2).hold(kLeader, 1).at(Trial::kTimeout);
-  CHECK(trial.tell("-TIMEOUT\r\n-TRYAGAIN").verdict() == "");
+  trial.world.disk(kLeader).full_until = trial.world.now();
+  CHECK(trial.tell("-TIMEOUT\r\n-DISKFULL").verdict() == "");
 }
 
 TEST_CASE("pipelined: what its socket did not take, may leave when it takes more, not later") {

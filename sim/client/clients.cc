@@ -45,8 +45,9 @@ void Clients::begin(World& world, const ClientsSettings& settings,
     for (Place& place : client.places) place.is_open = false;
     if (manners.retry == Retry::with_session) client.session = ClientId(n + 1);
     client.pause = manners.pause;
-    client.follows_leader =
-        choice.percent(settings.asks_leader_percent, Purpose::client_asks_leader, n, 0);
+    client.stays = choice.percent(settings.stays_percent, Purpose::client_stays, n, 0);
+    client.follows_leader = !client.stays && choice.percent(settings.asks_leader_percent,
+                                                            Purpose::client_asks_leader, n, 0);
     writers_ += client.script.only_reads() ? 0 : 1;
     wake(client, microseconds(choice.in(Range{0, 999}, Purpose::client_start, n, 0)));
     choose_node(client);
@@ -87,8 +88,8 @@ void Clients::wake(const Client& client, Duration after) {
 
 // An alarm ends the pause, if there is one, and otherwise the rest of one place.
 void Clients::woken(Client& client) {
-  if (client.link == Link::pausing) {
-    client.link = Link::none;
+  if (client.link == Link::pausing || client.link == Link::pausing_connected) {
+    client.link = client.has_pipe() ? Link::connected : Link::none;
     ask(client);
     if (retries()) return;
   } else if (client.resting > 0) {
@@ -136,7 +137,8 @@ void Clients::open(Client& client) {
   request.sequence = request.is_write() ? ++client.writes : 0;
   request.tries = 0;
   request.is_open = true;
-  request.has_begun = request.is_sent = request.may_have_happened = false;
+  request.stays = client.stays;
+  request.has_begun = request.is_excused = request.is_sent = request.may_have_happened = false;
   request.began_at = client.tried_at = world_->now();
   request.gives_up_at = world_->now() + settings_.write_timeout + settings_.manners.patience;
   watch(client);
@@ -160,7 +162,7 @@ void Clients::ask(Client& client) {
 
 // All that has not been sent on this connection, in one write.
 void Clients::send(Client& client) {
-  if (client.is_leaving) return;
+  if (client.is_leaving || client.is_shutting) return;
   const bool waits_for_room = !client.out.empty();
   for (Place* request : client.line) {
     if (std::exchange(request->is_sent, true)) continue;
@@ -175,18 +177,23 @@ void Clients::send(Client& client) {
     for (ClientListener* listener : listeners_) listener->sent(*request);
   }
   client.tried_at = world_->now();
+  client.is_shutting =
+      settings_.half_close_percent > 0 && !client.line.empty() &&
+      world_->choice().percent(settings_.half_close_percent, Purpose::client_half_close,
+                               client.number, client.sends++);
   if (!waits_for_room) flush(client);
 }
 
 void Clients::flush(Client& client) {
   if (!client.out.empty())
     client.out.consume(world_->client_write(client.pipe, client.out.bytes()));
+  if (client.is_shutting && client.out.empty()) world_->client_shut(client.pipe);
 }
 
 // ---- answers
 
 void Clients::read(Client& client) {
-  const bool stands = world_->client_read(client.pipe, client.in);
+  bool has_ended = !world_->client_read(client.pipe, client.in);
   bool is_answered = false;
   while (!client.in.empty()) {
     RespReply reply;
@@ -197,12 +204,31 @@ void Clients::read(Client& client) {
     hear(client, *request, reply);
     client.in.consume(scan.consumed);
     is_answered = true;
-    if (client.is_leaving && first_sent(client) == nullptr) leave(client);
+    if (!(client.is_leaving || client.is_shutting) || first_sent(client) != nullptr) continue;
+    if (client.is_shutting) has_ended = false;  // that end is expected, and the next pipe is new
+    all_answered(client);
   }
   // A client that never retries sends its next requests before it sees that the connection is over.
   if (is_answered && !retries()) fill_pipeline(client);
-  if (!stands && client.has_pipe()) leave(client);
+  if (has_ended && client.has_pipe()) {
+    if (client.sent > 0)
+      for (ClientListener* listener : listeners_) listener->closed_by_node(client.number);
+    leave(client);
+  }
   if (is_answered && retries()) fill_pipeline(client);
+}
+
+// Of a client that has stopped sending on this connection.
+void Clients::all_answered(Client& client) {
+  if (!client.is_leaving) {
+    disconnect(client);
+    if (!client.line.empty()) ask(client);
+  } else if (client.stays && !client.is_shutting) {
+    client.is_leaving = false;
+    retry(client);
+  } else {
+    leave(client);
+  }
 }
 
 Clients::Place* Clients::first_sent(const Client& client) {
@@ -220,6 +246,8 @@ void Clients::hear(Client& client, Place& request, const RespReply& reply) {
   Answer answer{outcome_of(reply), reply};
   request.is_sent = false;
   if (answer.outcome == Outcome::timeout) request.may_have_happened = true;
+  if (answer.outcome == Outcome::error && (is_overload(reply) || is_too_long(request)))
+    request.is_excused = true;
   if (answer.outcome == Outcome::ok) {
     client.script.learn(request, answer);
     client.pause = settings_.manners.pause;
@@ -290,10 +318,15 @@ void Clients::check_patience(Client& client) {
   world_->now() < patience_ends(client) ? watch(client) : leave(client);
 }
 
-// The connection is over, or of no more use: ends what can't be tried again, and retries the rest.
+// The connection is over, or of no more use.
 void Clients::leave(Client& client) {
   disconnect(client);
-  choose_node(client);
+  if (!client.stays) choose_node(client);
+  retry(client);
+}
+
+// Ends what can't be tried again, and retries the rest.
+void Clients::retry(Client& client) {
   if (client.line.empty()) return;
   for (std::size_t i = 0; i < client.line.size();) {
     Place& request = *client.line[i];
@@ -315,7 +348,7 @@ void Clients::disconnect(Client& client) {
   if (client.sent > 0)
     for (ClientListener* listener : listeners_) listener->disconnected(client.number);
   client.link = Link::none;
-  client.is_leaving = false;
+  client.is_leaving = client.is_shutting = false;
   client.sent = client.sent_bytes = 0;
   client.in.clear();
   client.out.clear();
@@ -349,7 +382,7 @@ void Clients::choose_node(Client& client) {
 
 // A reader's pauses don't grow: it is there to see what a leader shows right after its election.
 void Clients::pause(Client& client) {
-  client.link = Link::pausing;
+  client.link = client.link == Link::connected ? Link::pausing_connected : Link::pausing;
   wake(client, client.pause);
   if (!client.script.only_reads())
     client.pause = std::min(client.pause + client.pause, settings_.manners.longest_pause);

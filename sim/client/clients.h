@@ -4,7 +4,7 @@
 // in one write, and the nth answer is taken for the nth request. When its node is gone, refuses, or
 // can't say what became of a request, the client ends what its manners don't let it retry and takes
 // the rest to another node, until its patience is over. A request that is pinned to a node is asked
-// there, once, with none beside it.
+// there, once, with none beside it. A client that stays retries on the same connection.
 #pragma once
 
 #include <cstdint>
@@ -34,7 +34,7 @@ class Clients {
   void write_once_more();
 
  private:
-  enum class Link : std::uint8_t { none, pausing, dialing, connected };
+  enum class Link : std::uint8_t { none, pausing, dialing, connected, pausing_connected };
 
   struct Place : Request {
     bool is_open = false;
@@ -53,6 +53,8 @@ class Clients {
     std::uint64_t sent_bytes = 0;
     bool follows_leader = false;  // it knows who leads, and goes there between two requests
     bool is_leaving = false;      // as soon as all that was sent here is answered
+    bool stays = false;
+    bool is_shutting = false;     // it sends no more here, and shuts its side once `out` is flushed
     bool is_watched = false;      // an alarm is set for the end of its patience
     bool has_asked_all = false;
     bool is_done = false;
@@ -60,11 +62,12 @@ class Clients {
     ClientId session;
     std::uint64_t writes = 0;
     std::uint64_t moves = 0;  // times it has drawn a node
+    std::uint64_t sends = 0;
     Duration pause;           // the next one
     Time tried_at;            // when it last began, dialed or sent something
     Time called_at;           // of the alarm for the next listed operation
 
-    bool has_pipe() const { return link == Link::dialing || link == Link::connected; }
+    bool has_pipe() const { return link >= Link::dialing; }
   };
   struct Client : Progress {
     Script script;
@@ -88,6 +91,7 @@ class Clients {
   void flush(Client& client);
 
   void read(Client& client);
+  void all_answered(Client& client);
   static Place* first_sent(const Client& client);
   void hear(Client& client, Place& request, const RespReply& reply);
   bool renumber(Client& client, Place& request, std::string_view refusal) const;
@@ -97,6 +101,7 @@ class Clients {
   void watch(Client& client);
   void check_patience(Client& client);
   void leave(Client& client);
+  void retry(Client& client);
   void disconnect(Client& client);
   void move_to(Client& client, NodeId node);
   void choose_node(Client& client);

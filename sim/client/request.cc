@@ -1,5 +1,7 @@
 #include "sim/client/request.h"
 
+#include "core/log/record_codec.h"
+
 namespace quorate::sim {
 
 namespace {
@@ -46,6 +48,16 @@ std::string text_of(const Request& request) {
   return text;
 }
 
+std::size_t logged_value_bytes(const Request& request) {
+  if (request.op == OperationKind::cas) return encoded_size(CasValue{request.from, request.value});
+  return request.value.size();
+}
+
+bool is_too_long(const Request& request) {
+  return request.key.size() > record_format::kMaxKey ||
+         logged_value_bytes(request) > record_format::kMaxValue;
+}
+
 bool fits(const RespReply& reply, const Request& request) {
   if (reply.kind == RespKind::error || !request.words.empty()) return true;
   if (request.op == OperationKind::set) return reply.kind == RespKind::simple && reply.text == "OK";
@@ -63,6 +75,10 @@ bool is_worth_retrying(const RespReply& reply) {
   for (const std::string_view code : {"NOTLEADER", "LOADING", "TRYAGAIN", "DISKFULL"})
     if (reply.kind == RespKind::error && reply.text.starts_with(code)) return true;
   return outcome_of(reply) == Outcome::timeout;
+}
+
+bool is_overload(const RespReply& reply) {
+  return reply.kind == RespKind::error && reply.text.starts_with("TRYAGAIN too many");
 }
 
 }  // namespace quorate::sim

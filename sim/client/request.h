@@ -32,6 +32,8 @@ struct Request {
   std::uint32_t place = 0;   // in the client's pipeline: no two open requests have the same
   NodeId pinned = {};        // the only node that may be asked; none: any
   bool has_begun = false;    // see ClientListener::began
+  bool stays = false;        // its client keeps to one node, even one that is cut off
+  bool is_excused = false;   // a try was refused for its size or for overload: it may fail
   Time began_at = {};
   std::uint32_t tries = 0;
 
@@ -72,12 +74,18 @@ void encode(const Request& request, Buffer& to);
 std::string_view verb_of(const Request& request);
 std::string text_of(const Request& request);
 
+// The size of the value of its record.
+std::size_t logged_value_bytes(const Request& request);
+// Whether quorate's own nodes must refuse it for its size.
+bool is_too_long(const Request& request);
+
 // Whether the reply is an error, or of the kind that such a request gets.
 bool fits(const RespReply& reply, const Request& request);
 // Never Outcome::lost.
 Outcome outcome_of(const RespReply& reply);
 // Whether it is an error after which another try, or another node, may succeed.
 bool is_worth_retrying(const RespReply& reply);
+bool is_overload(const RespReply& reply);
 
 // A request stays at its address until ended() returns; an answer is good during the call.
 class ClientListener {
@@ -87,6 +95,7 @@ class ClientListener {
   virtual void began(const Request&) {}
   virtual void sent(const Request&) {}  // each try
   virtual void ended(const Request&, const Answer&) {}
+  virtual void closed_by_node(std::uint32_t /*client*/) {}  // disconnected() follows
   virtual void disconnected(std::uint32_t /*client*/) {}
 };
 

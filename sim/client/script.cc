@@ -66,6 +66,7 @@ void Script::take(const Choice& choice, Request& request) {
   if (request.op == OperationKind::cas) request.from = seen_[key];
   if (request.op == OperationKind::cas && request.from.empty()) request.op = OperationKind::set;
   if (request.has_value()) name_value(nth, request.value);
+  settings_->edge_cases.apply(choice, key, nth, request);
 }
 
 // One draw, of which each question takes two decimal digits.
@@ -99,7 +100,7 @@ void Script::name_value(std::uint64_t nth, std::string& to) {
 }
 
 void Script::learn(const Request& request, const Answer& answer) {
-  if (seen_.empty()) return;
+  if (seen_.empty() || request.key.empty()) return;
   std::size_t key = 0;
   std::from_chars(request.key.data() + 1, request.key.data() + request.key.size(), key);
   if (request.op == OperationKind::get) seen_[key] = answer.value();

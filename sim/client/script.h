@@ -2,7 +2,7 @@
 // seed.
 //
 // A drawn value names its write ("c2.17"), so no two are alike. Values that are kept short differ
-// as far as their length allows.
+// as far as their length allows. edge_cases.h makes the exceptions.
 #pragma once
 
 #include <cstdint>
@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/client/edge_cases.h"
 #include "sim/client/manners.h"
 #include "sim/client/request.h"
 #include "sim/world/choice.h"
@@ -32,6 +33,9 @@ struct ClientsSettings {
   std::int64_t deletes_percent = 0;
   std::int64_t cas_percent = 0;
   std::int64_t asks_leader_percent = 0;
+  std::int64_t stays_percent = 0;
+  std::int64_t half_close_percent = 0;
+  EdgeCases edge_cases;
   std::uint32_t pipeline = 1;
   std::int64_t pipelined_percent = 100;
   std::span<const Operation> operations;  // if there are any, nothing is drawn

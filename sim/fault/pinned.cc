@@ -77,6 +77,7 @@ Scenario pinned(const Scenario& scenario, std::uint64_t seed) {
   cluster.snapshot_bytes = only(node.snapshot_bytes);
   cluster.log_kept_bytes = only(node.log_kept_bytes);
   cluster.max_sessions = only(static_cast<std::int64_t>(node.max_sessions));
+  cluster.max_waits = only(static_cast<std::int64_t>(node.max_waits));
   // Who is eager is drawn by itself, and shows in when the nodes stand.
   const auto is_as_given = [](Duration stands, std::int64_t ms) {
     return stands == milliseconds(ms);

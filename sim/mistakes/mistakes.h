@@ -34,6 +34,8 @@ std::span<const Mistake> mistakes();
 std::span<const Mistake> log_mistakes();
 // And those that need snapshots, too.
 std::span<const Mistake> snapshot_mistakes();
+// Those that need certain clients or values.
+std::span<const Mistake> workload_mistakes();
 
 // Null if there is none of that name.
 const Mistake* find_mistake(std::string_view name);

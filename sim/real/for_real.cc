@@ -134,6 +134,10 @@ std::vector<std::string> why_not_for_real(const Scenario& scenario, std::uint64_
     reasons.push_back("it sets `ship_bytes`, which a real node does not support");
   if (scenario.cluster.max_sessions != ClusterSpec().max_sessions)
     reasons.push_back("it sets `max_sessions`, which a real node does not support");
+  if (scenario.cluster.max_waits != ClusterSpec().max_waits)
+    reasons.push_back("it sets `max_waits`, which a real node does not support");
+  if (scenario.workload.half_close_percent > 0)
+    reasons.push_back("its clients shut their sending side, real ones keep it open");
   const bool elects = scenario.profile == Profile::replicated_log;
   std::int64_t least =
       std::min(scenario.cluster.write_timeout_ms, scenario.cluster.peer_silence_ms.min);

@@ -18,6 +18,7 @@ constexpr std::int64_t kMostProbes = 100;
 constexpr std::int64_t kMostShipBytes = 65'536;  // what a real node ships
 constexpr std::int64_t kMostLogBytes = 1'000'000'000;
 constexpr std::int64_t kMostSessions = 1024;
+constexpr std::int64_t kMostWaits = 4096;
 constexpr std::int64_t kFastestDriftPpm = 200'000;
 
 Shape percent() { return whole(0, 100); }
@@ -67,6 +68,8 @@ Fields<ClusterSpec> cluster_keys() {
       field("max_sessions", &ClusterSpec::max_sessions, range(1, kMostSessions),
             {"how many clients' sessions are remembered; a new one replaces the oldest",
              kElectedLeader}),
+      field("max_waits", &ClusterSpec::max_waits, range(1, kMostWaits),
+            {"how many requests may wait at a node; it refuses more with TRYAGAIN", kOwnNodes}),
       field("write_timeout_ms", &ClusterSpec::write_timeout_ms, whole(1, kLongestMs),
             "how long a write waits for its quorum before its client gets a timeout"),
       field("heartbeat_ms", &ClusterSpec::heartbeat_ms, whole(1, kLongestMs),
@@ -99,6 +102,11 @@ Fields<NetworkSpec> network_keys() {
             "how often a write waits for the next one and arrives with it"),
       field("short_write_percent", &NetworkSpec::short_write_percent, percent(),
             "how often a socket takes only a part of a write"),
+      field("batch_us", &NetworkSpec::batch_us, whole(0, kLongestUs),
+            {"messages arrive, and syncs end, at multiples of this time where their ranges allow "
+             "it, so that a node that gathers (`gathers_percent`) learns of many things in one "
+             "turn; 0: at any time",
+             kOwnNodes}),
       field("late_percent", &NetworkSpec::late_percent, percent(),
             {"how often a message comes late, after others", kReplicas}),
       field("twice_percent", &NetworkSpec::twice_percent, percent(),
@@ -163,6 +171,22 @@ Fields<WorkloadSpec> workload_keys() {
             "One more follows if none has succeeded since the last fault (ack_quorum)"),
       field("value_bytes", &WorkloadSpec::value_bytes, range(0, kLongestDrawnValue),
             "length of a value; all values differ if they are long enough"),
+      field("key_bytes", &WorkloadSpec::key_bytes, range(0, kLongestKey),
+            {"the length to which a key is padded; each key draws its own", kOwnNodes}),
+      field("repeats_percent", &WorkloadSpec::repeats_percent, percent(),
+            {"percentage of values that are one of two which all clients write, so that a key "
+             "often holds the value already",
+             kOwnNodes}),
+      field("varied_lengths_percent", &WorkloadSpec::varied_lengths_percent, percent(),
+            {"percentage of values that draw their own length up to `value_bytes`: often 0, or "
+             "next to a power of two",
+             kOwnNodes}),
+      field("records_percent", &WorkloadSpec::records_percent, percent(),
+            {"percentage of values that also contain a whole, valid log record", kOwnNodes}),
+      field("limits_percent", &WorkloadSpec::limits_percent, percent(),
+            {"percentage of requests with an empty key, the longest key (65,535 bytes), the "
+             "longest value (1 MiB), or one byte too many, which must be refused",
+             kOwnNodes}),
       field("think_us", &WorkloadSpec::think_us, range(0, kLongestUs),
             "a client's pause between an answer and its next request"),
       field("reads_percent", &WorkloadSpec::reads_percent, percent(),
@@ -182,6 +206,14 @@ Fields<WorkloadSpec> workload_keys() {
             {"percentage of clients that know the leader and ask it; the others stay with any node "
              "as long as it answers",
              kElectedLeader}),
+      field("stays_percent", &WorkloadSpec::stays_percent, percent(),
+            {"percentage of clients that retry on the same connection, whatever the answer, and "
+             "change nodes only when they can't connect",
+             kElectedLeader}),
+      field("half_close_percent", &WorkloadSpec::half_close_percent, percent(),
+            {"how often a client shuts its sending side after it has sent; it reads the answers "
+             "and then connects again",
+             kOwnNodes}),
       items("operations", &WorkloadSpec::operations, {1, kMostOperations}, operations(),
             {"the requests one by one", kOwnClients}),
   }};

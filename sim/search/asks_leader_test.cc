@@ -81,3 +81,24 @@ TEST_CASE("asks_leader: so many of a hundred, the others stay with any node") {
   CHECK((some > most / 4 && some < most * 3 / 4));
   CHECK(play(everybody, 3).passed_on <= 40);
 }
+
+TEST_CASE("clients: one that stays keeps its connection through all refusals") {
+  struct Tries final : ClientListener {
+    void sent(const Request& request) override {
+      connections += request.nth == 1 ? 1 : 0;
+      retries += request.tries > 1 ? 1 : 0;
+    }
+    int connections = 0;
+    int retries = 0;
+  };
+  for (const bool stays : {false, true}) {
+    Scenario scenario = one_client(0);
+    scenario.workload.stays_percent = stays ? 100 : 0;
+    Tries tries;
+    Runner runner;
+    runner.set_listener(&tries);
+    CHECK(runner.run(scenario, 1, sound_rules()).answers.ok == 40);
+    CHECK(tries.retries > 0);  // before the first election
+    CHECK(tries.connections == (stays ? 1 : 1 + tries.retries));
+  }
+}

@@ -142,6 +142,14 @@ void less_work(const Scenario& from, const Attempt& attempt) {
   none(&WorkloadSpec::deletes_percent);
   none(&WorkloadSpec::cas_percent);
   none(&WorkloadSpec::asks_leader_percent);
+  none(&WorkloadSpec::stays_percent);
+  none(&WorkloadSpec::half_close_percent);
+  none(&WorkloadSpec::repeats_percent);
+  none(&WorkloadSpec::varied_lengths_percent);
+  none(&WorkloadSpec::records_percent);
+  none(&WorkloadSpec::limits_percent);
+  for (const std::int64_t bytes : lower(work.key_bytes.max, 0))
+    changed.with([bytes](Scenario& copy) { copy.workload.key_bytes = {bytes, bytes}; });
 }
 
 // ---- easier to read
@@ -163,6 +171,7 @@ void plainer_world(const Scenario& from, const Attempt& attempt) {
   changed.with([](Scenario& copy) { copy.network.split_percent = 0; });
   changed.with([](Scenario& copy) { copy.network.join_percent = 0; });
   changed.with([](Scenario& copy) { copy.network.short_write_percent = 0; });
+  changed.with([](Scenario& copy) { copy.network.batch_us = 0; });
   changed.with([](Scenario& copy) { copy.clock = {}; });
   const auto usual = [&](auto ClusterSpec::*member) {
     changed.with([&](Scenario& copy) {
@@ -174,6 +183,7 @@ void plainer_world(const Scenario& from, const Attempt& attempt) {
   usual(&ClusterSpec::log_kept_bytes);
   usual(&ClusterSpec::step_bytes);
   usual(&ClusterSpec::max_sessions);
+  usual(&ClusterSpec::max_waits);
   usual(&ClusterSpec::eager_percent);
   usual(&ClusterSpec::gathers_percent);
   usual(&ClusterSpec::election_timeout_ms);

@@ -57,6 +57,7 @@ struct ClusterSpec {
   Range log_kept_bytes{0, 0};
   Range max_sessions{1024, 1024};
   Range step_bytes{1 << 20, 1 << 20};
+  Range max_waits{4096, 4096};
   friend bool operator==(const ClusterSpec&, const ClusterSpec&) = default;
 };
 
@@ -67,6 +68,7 @@ struct NetworkSpec {
   std::int64_t short_write_percent = 1;
   std::int64_t late_percent = 0;
   std::int64_t twice_percent = 0;
+  std::int64_t batch_us = 0;
   friend bool operator==(const NetworkSpec&, const NetworkSpec&) = default;
 };
 
@@ -109,6 +111,13 @@ struct WorkloadSpec {
   std::vector<Operation> operations;
   std::int64_t cas_percent = 0;
   std::int64_t asks_leader_percent = 0;
+  std::int64_t stays_percent = 0;
+  std::int64_t half_close_percent = 0;
+  Range key_bytes{0, 0};
+  std::int64_t repeats_percent = 0;
+  std::int64_t varied_lengths_percent = 0;
+  std::int64_t records_percent = 0;
+  std::int64_t limits_percent = 0;
   friend bool operator==(const WorkloadSpec&, const WorkloadSpec&) = default;
 };
 

@@ -43,6 +43,7 @@ inline void schedule(Timeline& time, std::uint32_t index, Pipe& pipe, std::uint3
 
 void Network::reset(const NetworkSpec& spec, const Choice& choice, std::uint32_t clients) {
   delay_ = spec.delay;
+  batch_us_ = spec.batch_us;
   odds_ = Odds(spec);
   choice_ = choice;
   free_pipes_.clear();
@@ -59,7 +60,8 @@ void Network::reset(const NetworkSpec& spec, const Choice& choice, std::uint32_t
 
 Time Network::draw_arrival(Time now, Party from, Party to) {
   Link& out = link(from, to);
-  return arrival_over(out, now, choice_.in(delay_, Purpose::delay, both(from, to), out.messages++));
+  const std::int64_t delay_us = choice_.in(delay_, Purpose::delay, both(from, to), out.messages++);
+  return arrival_over(out, now, batched(now, delay_us, delay_));
 }
 
 std::uint32_t Network::open(Timeline& time, Party from, Party to) {
@@ -90,13 +92,17 @@ void Network::close(Timeline& time, std::uint32_t index, std::uint32_t end) {
   if (!pipe.open[end]) return;
   pipe.open[end] = false;
   pipe.to[end].drop_arrivals();
-  const std::uint32_t other = 1 - end;
-  if (pipe.open[other] && !pipe.broken) {
-    pipe.to[other].ends = true;
-    schedule(time, index, pipe, other, draw_arrival(time.now, pipe.ends[end], pipe.ends[other]));
-  }
-  pipe.vanished[other] = false;  // nobody is left who could wonder
+  shut(time, index, end);
+  pipe.vanished[1 - end] = false;  // nobody is left who could wonder
   free_if_done(index);
+}
+
+void Network::shut(Timeline& time, std::uint32_t index, std::uint32_t end) {
+  Pipe& pipe = pipes_[index];
+  const std::uint32_t other = 1 - end;
+  if (!pipe.open[other] || pipe.broken || pipe.to[other].ends) return;
+  pipe.to[other].ends = true;
+  schedule(time, index, pipe, other, draw_arrival(time.now, pipe.ends[end], pipe.ends[other]));
 }
 
 void Network::free_if_done(std::uint32_t index) {
@@ -202,7 +208,7 @@ std::size_t Network::take_a_part(Timeline& time, std::uint32_t index, std::uint3
 }
 
 void Network::send(Timeline& time, const Write& write) {
-  Time at = arrival_over(write.link, time.now, write.delay_us);
+  Time at = arrival_over(write.link, time.now, batched(time.now, write.delay_us, delay_));
   // It waits for the next one: whatever is written until then arrives with it.
   if (write.fate.join(odds_)) at = at + microseconds(delay_.us.max);
   if (write.size > 1 && write.fate.split(odds_))

@@ -69,6 +69,8 @@ class Network {
   // Begins a dial, and returns its pipe.
   std::uint32_t open(Timeline& time, Party from, Party to);
   void close(Timeline& time, std::uint32_t index, std::uint32_t end);
+  // That end writes no more, and still reads.
+  void shut(Timeline& time, std::uint32_t index, std::uint32_t end);
   // Breaks all connections between two nodes. Both learn of it at once.
   [[gnu::cold, gnu::noinline]] void cut(Timeline& time, NodeId a, NodeId b);
   // Closes a node's ends. If it goes `silent`, its peers learn of it only from node_is_back().
@@ -91,6 +93,14 @@ class Network {
   Time through_partition(const Link& blocked) const {
     return blocked.blocked_until + microseconds(delay_.us.min);
   }
+  // A drawn duration, stretched to end with the next batch (NetworkSpec::batch_us) if its range
+  // allows that.
+  std::int64_t batched(Time now, std::int64_t us, const Delay& drawn_from) const {
+    if (batch_us_ == 0) [[likely]]
+      return us;
+    const std::int64_t stretched = us + (batch_us_ - (now.us() + us) % batch_us_) % batch_us_;
+    return stretched <= drawn_from.us.max ? stretched : us;
+  }
 
  private:
   Write draw_write(std::uint32_t index, std::uint32_t end, std::size_t size);
@@ -102,6 +112,7 @@ class Network {
   void free_if_done(std::uint32_t index);
 
   Delay delay_;
+  std::int64_t batch_us_ = 0;
   Odds odds_;
   Choice choice_;
   std::vector<Pipe> pipes_;

@@ -90,6 +90,7 @@ void SimEnv::start_sync() {
   node_.disk.begin_sync();
   std::int64_t takes = world_.choice_.in(world_.settings_.disk.sync, Purpose::sync_delay,
                                          id_.value(), node_.syncs++);
+  takes = world_.network_.batched(world_.now(), takes, world_.settings_.disk.sync);
   if (world_.now() < node_.disk.slow_until) takes += node_.disk.slow_us;
   world_.time_.queue.push(world_.now() + microseconds(takes), EventKind::sync_done, id_.value(),
                           node_.life);

@@ -1,0 +1,96 @@
+#include "sim/client/edge_cases.h"
+
+#include <algorithm>
+#include <bit>
+#include <string>
+
+#include "core/log/record_codec.h"
+
+namespace quorate::sim {
+
+namespace {
+
+constexpr char kPadding = '.';
+
+// Several small draws out of one.
+class Digits {
+ public:
+  explicit Digits(std::uint64_t bits) : rest_(bits) {}
+
+  std::uint64_t below(std::uint64_t bound) {
+    const std::uint64_t digit = rest_ % bound;
+    rest_ /= bound;
+    return digit;
+  }
+  bool percent(std::int64_t chance) { return static_cast<std::int64_t>(below(100)) < chance; }
+
+ private:
+  std::uint64_t rest_;
+};
+
+void repeat(Digits& digits, std::string& value) { value = digits.below(4) == 0 ? "other" : "same"; }
+
+void vary_length(Digits& digits, std::string& value) {
+  const std::size_t most = value.size();
+  switch (digits.below(4)) {
+    case 0: return value.clear();
+    case 1: return value.resize(digits.below(most + 1));
+    default: break;
+  }
+  const auto powers = static_cast<std::uint64_t>(std::bit_width(most | 1));
+  const std::size_t power = std::size_t{1} << digits.below(powers);
+  value.resize(std::min(most, power - 1 + digits.below(3)));
+}
+
+// Its generation and LSN are near those of a run's own records, or beyond them.
+void embed_record(Digits& digits, std::string& value) {
+  constexpr Op kOps[] = {Op::set, Op::set, Op::del, Op::noop, Op::generation, Op::cut};
+  RecordView record;
+  record.op = kOps[digits.below(std::size(kOps))];
+  const std::uint64_t scale = digits.below(2) == 0 ? 1 : 100;
+  record.generation = Generation(1 + digits.below(3 * scale));
+  record.lsn = Lsn(1 + digits.below(30 * scale));
+  if (record.op == Op::set || record.op == Op::del) record.key = "k0";
+  if (record.op == Op::set) record.value = "embedded";
+  Bytes bytes;
+  encode_record(record, bytes);
+  value.insert(digits.below(value.size() + 1), as_text(bytes));
+}
+
+void stretch_to_limit(Digits& digits, Request& request) {
+  enum Limit : std::uint8_t { no_key, key, over_key, both, value, over_value, count };
+  const std::uint64_t limit = digits.below(count);
+  if (limit == no_key) request.key.clear();
+  if (limit == key || limit == over_key || limit == both)
+    request.key.resize(record_format::kMaxKey + (limit == over_key ? 1 : 0), kPadding);
+  if (limit < both || !request.has_value()) return;
+  const std::size_t wanted = record_format::kMaxValue + (limit == over_value ? 1 : 0);
+  request.value.append(wanted - std::min(wanted, logged_value_bytes(request)), kPadding);
+}
+
+}  // namespace
+
+EdgeCases::EdgeCases(const WorkloadSpec& workload) {
+  if (workload.key_bytes.max > 0 || workload.repeats_percent > 0 || workload.limits_percent > 0 ||
+      workload.varied_lengths_percent > 0 || workload.records_percent > 0)
+    workload_ = &workload;
+}
+
+void EdgeCases::change(const Choice& choice, std::uint64_t key, std::uint64_t nth,
+                       Request& request) const {
+  const auto maybe = [&](std::int64_t chance, Purpose purpose, auto& how, auto& what) {
+    Digits digits(choice.draw(purpose, request.client, nth));
+    if (digits.percent(chance)) how(digits, what);
+  };
+  const auto key_bytes =
+      static_cast<std::size_t>(choice.in(workload_->key_bytes, Purpose::key_length, key, 0));
+  request.key.resize(std::max(request.key.size(), key_bytes), kPadding);
+  if (request.has_value()) {
+    maybe(workload_->varied_lengths_percent, Purpose::value_length, vary_length, request.value);
+    maybe(workload_->records_percent, Purpose::value_record, embed_record, request.value);
+    maybe(workload_->repeats_percent, Purpose::value_repeats, repeat, request.value);
+  }
+  maybe(workload_->limits_percent, Purpose::request_limit, stretch_to_limit, request);
+}
+
+}  // namespace quorate::sim
