@@ -92,7 +92,7 @@ Wal Wal::recover_from(LogMirror file, WalRecovery& found, ByteCount known_durabl
   wal.mirror_ = std::move(file);
   wal.begin_ = begin;
   // A head is dropped only for a snapshot that is durable: where none can be read, that is damage.
-  wal.damaged_ = !begin.is_none();
+  wal.damaged_ = wal.awaits_note_ = !begin.is_none();
   const ByteSpan bytes = wal.mirror_.from(begin);
   std::size_t at = 0;
   bool is_begin = begin.is_none();  // what was dropped ends anywhere
@@ -158,9 +158,12 @@ bool Wal::replay(const RecordView& record, ByteCount offset, std::size_t size) {
     return false;
   }
   const bool damaged_before = damaged_;
-  // Every record says where it was written.
-  live_in(record.generation,
-          NodeId(record.op == Op::generation ? static_cast<std::uint32_t>(record.sequence) : 0));
+  // Every record says where it was written. But a dropped head may end inside a value that contains
+  // records, so a later note overrules them.
+  if (!is_data(record.op) && std::exchange(awaits_note_, false)) generation_ = Generation();
+  if (!is_data(record.op) || offset >= snapshot_.note_end)
+    live_in(record.generation,
+            NodeId(record.op == Op::generation ? static_cast<std::uint32_t>(record.sequence) : 0));
   if (record.op == Op::chunk || record.op == Op::snapshot) return replay_snapshot(record, offset);
   if (record.op == Op::generation) {
     const bool follows = !damaged_ && record.lsn == last_lsn();

@@ -188,6 +188,7 @@ class Wal {
   ByteCount begin_;  // all before is dropped
   LogIndex index_;   // of the data records
   Generation base_generation_;
+  bool awaits_note_ = false;  // recovery has met none since the dropped head
   StoredSnapshot snapshot_;
   snapshot_format::Note note_;  // of it
   StoredSnapshot partial_;

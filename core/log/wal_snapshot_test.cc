@@ -236,6 +236,24 @@ TEST_CASE("wal snapshot: damaged as the last record of a log without its head, i
   }
 }
 
+TEST_CASE("wal snapshot: a head that ends inside a value, takes no generation from it") {
+  Bytes inner;
+  encode_record({Generation(UINT64_MAX), Lsn(1), ClientId(1), 1, Op::set, "k", "v"}, inner);
+  for (const bool is_snapshot_lost : {false, true}) {
+    Wal wal = log_of("a");
+    const ByteCount begin = wal.end() + ByteCount(10);
+    wal.append(Generation(1), ClientId(1), 1, Op::set, "k", as_text(inner));
+    const std::size_t chunk_at = (write(wal, "g2 v3 b").end() - begin).value();
+    Bytes file = bytes_of(write(wal, "s3/1 c"));
+    file.erase(file.begin(), file.begin() + static_cast<std::ptrdiff_t>(begin.value()));
+    if (is_snapshot_lost) file[chunk_at] ^= 1;
+    WalRecovery found;
+    const Wal read = Wal::recover(file, found, begin);
+    CHECK(read.is_damaged() == is_snapshot_lost);
+    CHECK((read.generation() == Generation(2) && read.voted_for() == NodeId(3)));
+  }
+}
+
 TEST_CASE("wal snapshot: a torn tail behind a lost one, is cut, and the next notes are found") {
   Wal wal = log_of("a b c s3/3 drop");
   const std::size_t before = bytes_of(wal).size();
