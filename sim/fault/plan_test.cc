@@ -326,6 +326,16 @@ TEST_CASE("plan: the leader is gone for good only where a majority is left") {
   }
 }
 
+TEST_CASE("plan: bunched faults begin close together, however long the window") {
+  Scenario scenario = wide();
+  scenario.random_faults.window_ms = {100'000, 100'000};
+  scenario.random_faults.bunched_percent = 100;
+  const auto [first, last] =
+      std::ranges::minmax(plan_of(scenario, 1).faults, {}, &PlannedFault::at);
+  CHECK(first.at < last.at);
+  CHECK(last.at < first.at + milliseconds(450));
+}
+
 TEST_CASE("plan: one follower alone, can be drawn for") {
   Scenario scenario = wide();
   scenario.cluster.followers = {1, 1};

@@ -35,7 +35,8 @@ class Drawer {
         nodes_(nodes),
         elects_(!topology_of(scenario.profile).has_fixed_leader()),
         window_us_{0, choice.in(scenario.random_faults.window_ms, Purpose::fault_at, 0, 0) * 1000},
-        aimed_percent_(scenario.random_faults.aimed_percent) {}
+        bunch_(choice.in(Range{window_us_.max / 2, window_us_.max}, Purpose::fault_at, 0, 1)),
+        all_(scenario.random_faults) {}
 
   void draw(std::vector<PlannedFault>& to) const {
     if (!choice_.percent(spec_.chance_percent, Purpose::fault_on, whom_, 0)) return;
@@ -47,7 +48,7 @@ class Drawer {
   void one(std::uint64_t nth, std::vector<PlannedFault>& to) const {
     PlannedFault fault;
     fault.kind = spec_.fault;
-    fault.at = Time(choice_.in(window_us_, Purpose::fault_at, whom_, nth));
+    fault.at = draw_time(nth);
     fault.lasts = milliseconds(choice_.in(spec_.for_ms, Purpose::fault_for, whom_, nth));
     fault.by = microseconds(choice_.in(spec_.by_us, Purpose::fault_by, whom_, nth));
     fault.node = NodeId(1 + below(nodes_, Purpose::fault_node, nth));
@@ -91,11 +92,18 @@ class Drawer {
     to.push_back(fault);
   }
 
+  Time draw_time(std::uint64_t nth) const {
+    if (!choice_.percent(all_.bunched_percent, Purpose::fault_at, whom_, 1000 + nth))
+      return Time(choice_.in(window_us_, Purpose::fault_at, whom_, nth));
+    const std::uint32_t within = 400'000u >> below(11, Purpose::fault_at, 2000 + nth);
+    return bunch_ + microseconds(below(within, Purpose::fault_at, nth));
+  }
+
   // Ties the fault to an event. It mostly strikes the node that acted; half of the time at once,
   // and otherwise within a wait of 0.1 to 100 ms, each order of magnitude equally often.
   void aim(PlannedFault& fault, std::uint64_t nth) const {
     std::span<const Moment> moments = spec_.after;
-    if (moments.empty() && choice_.percent(aimed_percent_, Purpose::fault_aim, whom_, nth))
+    if (moments.empty() && choice_.percent(all_.aimed_percent, Purpose::fault_aim, whom_, nth))
       moments = std::span(kMoments).first(elects_ ? kMoments.size() : kFixedLeaderMoments);
     if (moments.empty()) return;
     const auto detail = [&](std::uint64_t which, std::uint64_t bound) {
@@ -230,7 +238,8 @@ class Drawer {
   std::uint32_t nodes_;
   bool elects_;
   Range window_us_;
-  std::int64_t aimed_percent_;
+  Time bunch_;  // the same for all kinds
+  const RandomFaultsSpec& all_;
 };
 
 }  // namespace

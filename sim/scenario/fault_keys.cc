@@ -25,7 +25,7 @@ Fields<After> after_keys() {
       field("node", &After::node, node_name(), "the node that acts; without it, any"),
       field("did", &After::did, words(words_of<Moment>()),
             {"what it has just done; the fault model defines each word", Need::required}),
-      field("lsn", &After::lsn, whole(0, kHighestLsn), "to which LSN; 0 for any"),
+      field("lsn", &After::lsn, whole(0, kHighestLsn), {"to which LSN; 0 for any", kOwnRecords}),
       field("from_ms", &After::from_ms, whole(0, kLongestMs), "earlier events do not count"),
       field("wait_us", &After::wait_us, whole(0, kLongestUs),
             "how long after the event it strikes"),
@@ -106,8 +106,7 @@ Fields<FaultEntry> keys_of(const FaultRow& kind) {
       field("at_us", &FaultEntry::at_us, whole(0, kLongestUs),
             "when it strikes, to the microsecond"),
       part("after", &FaultEntry::after, after_keys(),
-           {"strike right after this event, in the same turn: a crash loses the rest of that turn",
-            kOwnRecords}),
+           "strike right after this event, in the same turn: a crash loses the rest of that turn"),
       key_named("node", Need::required),
   }};
   for (const std::string_view key : kind.required)
@@ -153,7 +152,7 @@ Fields<RandomFault> random_keys_of(const FaultRow& kind) {
   if (kind.kind != FaultKind::inject_ack)
     table.fields.push_back(field(
         "after", &RandomFault::after, some_of<Moment>(),
-        {"each fault draws one of these events, and from its time on waits for it", kOwnNodes}));
+        "each fault draws one of these events, and from its time on waits for it"));
   return table;
 }
 
@@ -204,7 +203,10 @@ Fields<RandomFaultsSpec> random_fault_keys() {
              "the faults begin within this time from the start"),
        field("aimed_percent", &RandomFaultsSpec::aimed_percent, whole(0, 100),
              {"percentage of the faults without `after` that wait for a drawn event all the same",
-              kOwnNodes})}};
+              kOwnNodes}),
+       field("bunched_percent", &RandomFaultsSpec::bunched_percent, whole(0, 100),
+             "percentage of the faults that begin within 0.4 to 400 ms of one instant that the "
+             "seed draws, so that they overlap")}};
   for (const FaultRow& kind : kFaultRows) table.fields.push_back(random_fault(kind));
   return table;
 }

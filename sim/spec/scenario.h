@@ -206,6 +206,7 @@ struct RandomFaultsSpec {
   Range window_ms{0, 0};
   std::vector<RandomFault> faults;  // at most one entry a kind
   std::int64_t aimed_percent = 0;
+  std::int64_t bunched_percent = 0;
   friend bool operator==(const RandomFaultsSpec&, const RandomFaultsSpec&) = default;
 };
 
