@@ -341,6 +341,9 @@ TEST_CASE("guests: keys that only quorate's own nodes have are refused with the 
       refusal(
           R"({"about": "x", "faults": [{"fault": "damage_disk", "at_ms": 1, "node": "node-1"}]})"),
       "/faults/0/fault"));
+  const std::string crash = R"({"about": "x", "random_faults": {"crash": {"chance_percent": 1, )";
+  CHECK(refusal(crash + R"("after": ["election"]}}})").empty());
+  CHECK(has(refusal(crash + R"("after": ["vote"]}}})"), "can't be seen in replicas"));
 }
 
 TEST_CASE("guests: with a clock speed of 10 a replica's second passes in 100 ms") {

@@ -13,20 +13,20 @@
 
 namespace quorate::sim {
 
-const std::vector<Swarm>& swarms() {
-  static const std::vector<Swarm> all(std::begin(kSwarmTexts), std::end(kSwarmTexts));
+const std::vector<BuiltInSwarm>& swarms() {
+  static const std::vector<BuiltInSwarm> all(std::begin(kSwarmTexts), std::end(kSwarmTexts));
   return all;
 }
 
 Scenario read_replicas_scenario_of(const std::string& name_or_file) {
-  const auto found =
-      std::find_if(swarms().begin(), swarms().end(),
-                   [&name_or_file](const Swarm& swarm) { return swarm.name == name_or_file; });
+  const auto found = std::find_if(
+      swarms().begin(), swarms().end(),
+      [&name_or_file](const BuiltInSwarm& swarm) { return swarm.name == name_or_file; });
   if (found != swarms().end()) return read_replicas_scenario(found->text, name_or_file);
   std::error_code unknown;
   if (!std::filesystem::exists(name_or_file, unknown)) {
     std::vector<std::string_view> names;
-    for (const Swarm& swarm : swarms()) names.push_back(swarm.name);
+    for (const BuiltInSwarm& swarm : swarms()) names.push_back(swarm.name);
     throw ScenarioError(
         "there is neither a file nor a built-in scenario " + reading::in_quotes(name_or_file) +
         reading::did_you_mean(name_or_file, names) + " (built in: " + reading::joined(names) + ")");
@@ -38,7 +38,7 @@ Scenario read_replicas_scenario_of(const std::string& name_or_file) {
 
 std::vector<Scenario> read_replicas_scenarios(std::vector<std::string> names) {
   if (names.empty())
-    for (const Swarm& swarm : swarms()) names.emplace_back(swarm.name);
+    for (const BuiltInSwarm& swarm : swarms()) names.emplace_back(swarm.name);
   std::vector<Scenario> scenarios;
   for (const std::string& name : names) scenarios.push_back(read_replicas_scenario_of(name));
   return scenarios;

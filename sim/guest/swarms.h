@@ -9,13 +9,13 @@
 
 namespace quorate::sim {
 
-struct Swarm {
+struct BuiltInSwarm {
   std::string_view name;
   std::string_view text;  // JSON
 };
 
 // Small ones first: what they find is quickly read.
-const std::vector<Swarm>& swarms();
+const std::vector<BuiltInSwarm>& swarms();
 
 // A built-in one by its name, or else a file, which may be a kept failure. Throws ScenarioError.
 Scenario read_replicas_scenario_of(const std::string& name_or_file);

@@ -44,7 +44,7 @@ Scenario SweptReplicas::parse(std::string_view text, const std::string& name) co
 }
 
 std::string SweptReplicas::path_of(const Scenario& scenario) const {
-  for (const Swarm& swarm : swarms())
+  for (const BuiltInSwarm& swarm : swarms())
     if (swarm.name == scenario.file) return called_as_;  // it is built in
   return scenario.file;
 }

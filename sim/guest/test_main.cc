@@ -135,7 +135,7 @@ int run_explore(const Program& program, const RunArguments& arguments, int fault
 
 int run_scenarios(const std::string& name) {
   std::string text;
-  for (const sim::Swarm& swarm : sim::swarms()) {
+  for (const sim::BuiltInSwarm& swarm : sim::swarms()) {
     if (swarm.name == name) return cli::exit_code(cli::kFine, cli::print(std::string(swarm.text)));
     const std::string padded = std::string(swarm.name) + std::string(18 - swarm.name.size(), ' ');
     text += padded + sim::read_replicas_scenario_of(std::string(swarm.name)).about + '\n';

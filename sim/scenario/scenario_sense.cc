@@ -185,6 +185,27 @@ void check_heartbeats(const Scenario& scenario, const Place& cluster) {
                             std::to_string(time.min));
 }
 
+// The other events show only to a reader of the protocol.
+void check_events_of_replicas(const Scenario& scenario, const Place& at) {
+  const auto check = [](Moment did, const Place& place) {
+    const Words seen{"append", "sync", "ship", "reply", "election", "start"};
+    if (std::find(seen.begin(), seen.end(), to_text(did)) == seen.end())
+      place.complain(in_quotes(to_text(did)) + " can't be seen in replicas under test (events: " +
+                     joined(seen) + ")");
+  };
+  for (std::size_t i = 0; i < scenario.faults.size(); ++i)
+    if (const auto& after = scenario.faults[i].after)
+      check(after->did, at.key("faults").item(i).key("after").key("did"));
+  for (const RandomFault& fault : scenario.random_faults.faults)
+    for (const Moment did : fault.after)
+      check(did, at.key("random_faults").key(to_text(fault.fault)).key("after"));
+  for (std::size_t i = 0; i < scenario.variations.size(); ++i) {
+    Scenario alone;
+    scenario.variations[i].apply(alone);
+    check_events_of_replicas(alone, at.key("variations").item(i));
+  }
+}
+
 // Two timers may come from different variations, so each pair of them is tried.
 void check_variations(const Scenario& scenario, const Place& at) {
   const std::vector<Variation>& all = scenario.variations;
@@ -222,6 +243,7 @@ void check_sense(const Scenario& scenario, const Place& whole, Played played,
   check_lists_by_node(scenario.cluster, whole.key("cluster"));
   check_heartbeats(scenario, whole.key("cluster"));
   check_variations(scenario, whole.key("variations"));
+  if (played == Played::replicas) check_events_of_replicas(scenario, whole);
   const NodeNames nodes(scenario);
   const Place operations = whole.key("workload").key("operations");
   for (std::size_t i = 0; i < scenario.workload.operations.size(); ++i)

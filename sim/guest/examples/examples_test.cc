@@ -91,6 +91,7 @@ TEST_CASE("examples: the replicated log is sound") {
 TEST_CASE("examples: the register is sound, and without its write back it is not") {
   Example one("register");
   CHECK(one.run("./register sweep --seeds 50") == 0);
+  CHECK(one.run("./register replay mixed --seed 704") == 0);  // an answer outlives a restart
   CHECK(one.run("NO_WRITE_BACK=1 ./register sweep --seeds 5000") == 1);
   CHECK(one.says("always_linearizable"));
 }

@@ -36,7 +36,8 @@ Version version_in(const std::vector<std::string>& words, std::size_t at) {
 template <bool kWritesBack>
 class Register final : public Replica {
  public:
-  void start(Host&, std::span<const Text> records) override {
+  void start(Host& host, std::span<const Text> records) override {
+    last_ = host.random();  // late answers to the rounds of an earlier life must match none
     for (const Text record : records) {  // key and version
       const std::vector<std::string> said = words(record);
       held_[said[0]] = std::max(held_[said[0]], version_in(said, 1));
