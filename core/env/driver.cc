@@ -39,8 +39,8 @@ Driver::Driver(const NodeConfig& config, const Rules& rules, std::vector<std::st
 
 void Driver::start(Env& env) {
   Result<Bytes> file = env.disk.read();
-  if (!file) return halt(env);
-  start_from(env, LogMirror(env.disk.begin(), std::move(file).value()));
+  if (!file && rules_->stops_after_failed_read()) return halt(env);
+  start_from(env, LogMirror(env.disk.begin(), file ? std::move(file).value() : Bytes()));
 }
 
 void Driver::start_from(Env& env, LogMirror file) {

@@ -235,6 +235,8 @@ class Rules {
   // Is a cut replayed whose LSN a snapshot covers? Yes: the records that it removed may reach
   // beyond the snapshot (etcd #22442).
   virtual CoveredCuts covered_cuts() const { return CoveredCuts::replay; }
+  // Does a node stop when its log can't be read? Yes: unreadable is not absent.
+  virtual bool stops_after_failed_read() const { return true; }
   // Is a torn tail cut from the file before anything is appended behind it? Yes (amelie #17).
   virtual bool cuts_torn_tail() const { return true; }
 

@@ -166,6 +166,9 @@ struct TakesDamageForTheEnd final : Rules {
 struct TakesLostPageForDamage final : Rules {
   bool expects_lost_pages() const override { return false; }
 };
+struct TakesUnreadableForEmpty final : Rules {
+  bool stops_after_failed_read() const override { return false; }
+};
 struct KeepsTornTail final : Rules {
   bool cuts_torn_tail() const override { return false; }
 };
@@ -260,6 +263,9 @@ const Mistake kMistakes[] = {
     {"takes_damage_for_the_end", "restores_after_damage",
      "truncates its log at a damaged record and continues as if nothing were lost",
      "FAST '18, NATS #7556, pebble #453", wrong<TakesDamageForTheEnd>()},
+    {"takes_unreadable_for_empty", "stops_after_failed_read",
+     "starts with an empty log when it can't read its own", "the family of BookKeeper #2908",
+     wrong<TakesUnreadableForEmpty>()},
     {"keeps_torn_tail", "cuts_torn_tail", "appends records after a torn tail", "amelie #17",
      wrong<KeepsTornTail>()},
     {"takes_lost_page_for_damage", "expects_lost_pages",

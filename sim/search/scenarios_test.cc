@@ -79,7 +79,7 @@ const Catches kCatches[] = {
     {"disk_full_on_the_leader", {"applies_before_quorum"}},
     {"duplicate_foreign_stale_acks",
      {"counts_stale_generation", "counts_foreign_ack", "counts_never_shipped"}},
-    {"failed_read_stops_a_node", {"keeps_generation"}},
+    {"failed_read_stops_a_node", {"takes_unreadable_for_empty"}},
     {"failed_sync_stops_a_node", {"retries_failed_sync"}},
     {"five_records",
      {"ok_before_quorum", "quorum_is_one", "applies_before_quorum", "acks_before_sync",
