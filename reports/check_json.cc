@@ -19,6 +19,7 @@ Json json_of(const CheckedOperation& op) {
   json["value"] = json_of_text(op.value);
   if (op.f == "cas") json["value"] = Json::array({json_of_text(op.from), json_of_text(op.value)});
   json["outcome"] = op.outcome;
+  if (!op.result.empty()) json["result"] = json_of_text(op.result);
   json["needed"] = op.is_needed;
   json["begin_line"] = op.begin_line;
   json["end_line"] = op.end_line == 0 ? Json(nullptr) : Json(op.end_line);

@@ -11,7 +11,7 @@ namespace quorate::reports {
 // An operation of a stored history, where it contradicts others.
 struct CheckedOperation {
   std::uint64_t process = 0;
-  std::string f;        // read, write, cas
+  std::string f;        // read, write, cas, incr, append
   std::string value;    // as JSON text; what was read, or is written
   std::string from;     // of a cas, likewise
   std::string outcome;  // ok, swapped, not_swapped, found, not_found, unknown
@@ -19,6 +19,7 @@ struct CheckedOperation {
   std::optional<std::int64_t> begin_time, end_time;
   bool is_needed = true;  // false: perhaps it happened; the contradiction stands either way
   std::uint32_t begin_event = 0, end_event = 0;  // they order the events of one line
+  std::string result = {};  // of an incr or append, as JSON text; empty: it is not known
 };
 
 // Why one key is not linearizable.

@@ -24,6 +24,7 @@ std::string what(const CheckedOperation& op) {
   std::string text = op.f + ' ';
   if (op.f == "cas") text += short_of(op.from) + " -> ";
   text += short_of(op.value);
+  if (!op.result.empty()) text += ", got " + short_of(op.result);
   if (op.outcome == "not_swapped") text += ", did not swap";
   if (op.outcome == "found") text += ", found something";
   if (op.outcome == "not_found") text += ", found nothing";

@@ -13,7 +13,7 @@
 namespace quorate::reports {
 
 enum class HistoryType : std::uint8_t { invoke, ok, fail, info };
-enum class HistoryF : std::uint8_t { read, write, cas };
+enum class HistoryF : std::uint8_t { read, write, cas, incr, append };
 
 struct HistoryEvent {
   std::uint64_t process = 0;
@@ -25,9 +25,13 @@ struct HistoryEvent {
   std::optional<bool> swapped;            // of an ok cas
   std::optional<bool> found;              // of an ok delete, a write of null
   std::int64_t time_us = 0;
+  std::string result = {};  // of an ok incr or append: a number in decimal, or a word
 };
 
 // Appends the line, with its line feed.
 void append_history_line(std::string& to, const HistoryEvent& event);
+
+// The bytes that a text of such a line stands for.
+std::string bytes_of_history_text(std::string_view text);
 
 }  // namespace quorate::reports

@@ -1,7 +1,6 @@
 #include "core/env/client_protocol.h"
 
 #include <algorithm>
-#include <limits>
 #include <span>
 #include <string>
 
@@ -13,6 +12,7 @@ namespace quorate {
 namespace {
 
 constexpr std::string_view kNoPasswords = "ERR this node has no passwords: connect without one";
+constexpr std::string_view kNotAnInteger = "ERR value is not an integer or out of range";
 
 // Requires `name` in capitals, and letters only: they differ from the small ones in one bit.
 bool is(std::string_view word, std::string_view name) {
@@ -50,16 +50,7 @@ Command compare_and_set(std::string_view key, std::optional<std::string_view> fr
 
 // 1 to 2^63 - 1, as one writes it; 0: it is not.
 std::uint64_t session_number(std::string_view text) {
-  constexpr auto kMost = static_cast<std::uint64_t>(std::numeric_limits<std::int64_t>::max());
-  if (text.empty() || text[0] == '0') return 0;
-  std::uint64_t number = 0;
-  for (const char c : text) {
-    if (c < '0' || c > '9') return 0;
-    const std::uint64_t digit = static_cast<std::uint64_t>(c - '0');
-    if (number > (kMost - digit) / 10) return 0;
-    number = number * 10 + digit;
-  }
-  return number;
+  return static_cast<std::uint64_t>(std::max<std::int64_t>(0, parse_integer(text).value_or(0)));
 }
 
 // Nothing: it is no such command.
@@ -84,6 +75,19 @@ std::optional<Command> write_command(std::span<const std::string_view> words, By
     if (count != 3) return wrong_count("setnx", answer);
     return compare_and_set(words[1], {}, words[2], answer);
   }
+  if (is(name, "INCR")) {
+    if (count != 2) return wrong_count("incr", answer);
+    return request(RequestKind::incr, words[1], "1", answer);
+  }
+  if (is(name, "INCRBY")) {
+    if (count != 3) return wrong_count("incrby", answer);
+    if (!parse_integer(words[2])) return refuse(kNotAnInteger, answer);
+    return request(RequestKind::incr, words[1], words[2], answer);
+  }
+  if (is(name, "APPEND")) {
+    if (count != 3) return wrong_count("append", answer);
+    return request(RequestKind::append, words[1], words[2], answer);
+  }
   return {};
 }
 
@@ -93,7 +97,8 @@ Command once_command(std::span<const std::string_view> words, Bytes& answer) {
   if (once.is_none() || once.sequence == 0)
     return refuse("ERR ONCE takes a client and a sequence, both 1 to 9223372036854775807", answer);
   auto command = write_command(words.subspan(3), answer);
-  if (!command) return refuse("ERR ONCE goes before SET, SETNX, CAS and DEL", answer);
+  if (!command)
+    return refuse("ERR ONCE goes before SET, SETNX, CAS, DEL, INCR, INCRBY and APPEND", answer);
   command->once = once;
   return *command;
 }
@@ -167,7 +172,11 @@ Command small_talk(const RespArguments& arguments, RespVersion version, Bytes& a
   if (is(name, "AUTH")) return refuse(kNoPasswords, answer);
   if (is_of_http(name)) return {CommandKind::quit, RequestKind::get, {}, {}};
   constexpr std::size_t kShown = 64;
-  return refuse("ERR unknown command '" + std::string(name.substr(0, kShown)) + "'", answer);
+  std::string why = "ERR unknown command '" + std::string(name.substr(0, kShown)) + "'";
+  // This is where redis-benchmark without options ends.
+  if (is(name, "LPUSH"))
+    why += ": there are only strings; give redis-benchmark -t ping,set,get,incr";
+  return refuse(why, answer);
 }
 
 std::string not_leader_text(std::uint64_t leader, std::span<const std::string> addresses) {
@@ -220,6 +229,10 @@ void write_reply(const Reply& reply, ByteSpan values, std::span<const std::strin
     case ReplyKind::damaged:
       return encode_error(to,
                           "TRYAGAIN this came damaged to the leader, or from it; nothing was done");
+    case ReplyKind::not_an_integer: return encode_error(to, kNotAnInteger);
+    case ReplyKind::overflow: return encode_error(to, "ERR increment or decrement would overflow");
+    case ReplyKind::too_long:
+      return encode_error(to, "ERR string exceeds maximum allowed size (1048576 bytes)");
     case ReplyKind::old_sequence:
       return encode_error(
           to, "OLDSEQUENCE this session has gone on to a later sequence; nothing was done now");

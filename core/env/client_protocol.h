@@ -3,7 +3,8 @@
 // For the node are SET key value, GET key and DEL key, and
 //   CAS key from to     writes `to` where the key has the value `from`: 1, or 0 where it has not;
 //   SETNX key value     the same where the key is not there at all, as in Redis;
-//   ONCE client sequence SET|SETNX|CAS|DEL ...   takes effect once, however often it is sent
+//   INCR key, INCRBY key amount, APPEND key value   as in Redis;
+//   ONCE client sequence <any write>   takes effect once, however often it is sent
 //                       (protocol/sessions.h); both numbers are 1 to 2^63 - 1. Only in the profile
 //                       replicated_log.
 // PING, ECHO and QUIT are answered on the spot, and so is what can't be understood. HELLO, COMMAND

@@ -23,8 +23,10 @@ std::string ask_for(const std::vector<std::string>& words,
   const Command command = read_command(arguments, version, answer);
   if (command.kind == CommandKind::request) {
     CHECK(answer.empty());
-    constexpr const char* kNames[] = {"set ", "get ", "del ", "cas "};
-    std::string value = command.request == RequestKind::set ? "=" + std::string(command.value) : "";
+    constexpr const char* kNames[] = {"set ", "get ", "del ", "cas ", "incr ", "append "};
+    std::string value = command.request != RequestKind::get && command.request != RequestKind::del
+                            ? "=" + std::string(command.value)
+                            : "";
     if (command.request == RequestKind::cas)
       value =
           " " + std::string(command.from.value_or("nothing")) + ">" + std::string(command.value);
@@ -58,6 +60,15 @@ std::string told(ReplyKind kind, std::uint64_t count = 0,
 }
 
 }  // namespace
+
+TEST_CASE("client protocol: INCR, INCRBY and APPEND are writes, and an amount is an integer") {
+  CHECK(ask("incr k") == "incr k=1");
+  CHECK(ask("ONCE 7 3 INCRBY k -5") == "incr k=-5 once 7.3");
+  CHECK(ask("APPEND k v") == "append k=v");
+  CHECK(ask("INCRBY k 1.5") == "-ERR value is not an integer or out of range\r\n");
+  for (const char* words : {"INCR", "INCR k 1", "INCRBY k", "APPEND k", "APPEND k a b"})
+    CHECK(ask(words).starts_with("-ERR wrong number of arguments"));
+}
 
 TEST_CASE("client_protocol: reads and writes, go to the node in any case of letters") {
   CHECK(ask("SET k v") == "set k=v");
@@ -95,7 +106,8 @@ TEST_CASE("client_protocol: an ONCE without sound numbers or a write, is refused
         "ONCE -1 1 SET k v", "ONCE 1 +1 SET k v", "ONCE 01 1 SET k v",
         "ONCE 9223372036854775808 1 SET k v", "ONCE 1 18446744073709551617 SET k v"})
     CHECK(ask(line) == numbers);
-  const std::string before = "-ERR ONCE goes before SET, SETNX, CAS and DEL\r\n";
+  const std::string before =
+      "-ERR ONCE goes before SET, SETNX, CAS, DEL, INCR, INCRBY and APPEND\r\n";
   for (const char* line : {"ONCE 1 1 GET k", "ONCE 1 1 PING", "ONCE 1 1 ONCE 1 2 SET k v"})
     CHECK(ask(line) == before);
   CHECK(ask("ONCE 1 1") == "-ERR wrong number of arguments for 'once' command\r\n");
@@ -118,7 +130,7 @@ TEST_CASE("client_protocol: what Redis can and this can't, is refused and never 
   CHECK(ask("SET k v EX 10") == "-ERR SET takes a key and a value, and no options\r\n");
   CHECK(ask("SET k v NX") == "-ERR SET takes a key and a value, and no options\r\n");
   CHECK(ask("DEL a b") == "-ERR DEL takes one key at a time\r\n");
-  CHECK(ask("INCR k") == "-ERR unknown command 'INCR'\r\n");
+  CHECK(ask("SPOP k") == "-ERR unknown command 'SPOP'\r\n");
   CHECK(ask("CLIENT KILL x") == "-ERR CLIENT takes SETNAME and SETINFO only\r\n");
   CHECK(ask("CLIENT") == "-ERR wrong number of arguments for 'client' command\r\n");
   CHECK(ask("CLIENT SETNAME") == "-ERR wrong number of arguments for 'client' command\r\n");
@@ -194,7 +206,7 @@ TEST_CASE("client_protocol: COMMAND DOCS describes one command, or all that a no
   CHECK(ask("command docs QUIT", RespVersion::three) ==
         "%1\r\n$4\r\nquit\r\n%2\r\n$7\r\nsummary\r\n$20\r\nEnds the connection.\r\n"
         "$5\r\ngroup\r\n$10\r\nconnection\r\n");
-  CHECK(ask("COMMAND DOCS INCR") == "*0\r\n");
+  CHECK(ask("COMMAND DOCS SPOP") == "*0\r\n");
 
   const std::string all = ask("COMMAND DOCS");
   RespReply reply;
@@ -205,8 +217,8 @@ TEST_CASE("client_protocol: COMMAND DOCS describes one command, or all that a no
 TEST_CASE("client_protocol: each command that COMMAND DOCS names, is known") {
   const std::string all = ask("COMMAND DOCS");
   int names = 0;
-  for (const char* name : {"get", "set", "setnx", "cas", "del", "once", "ping", "echo", "hello",
-                           "quit", "client", "info", "command"}) {
+  for (const char* name : {"get", "set", "setnx", "cas", "del", "incr", "incrby", "append", "once",
+                           "ping", "echo", "hello", "quit", "client", "info", "command"}) {
     CHECK_MESSAGE(all.find("\r\n" + std::string(name) + "\r\n") != std::string::npos, name);
     CHECK_MESSAGE(ask(name).find("unknown command") == std::string::npos, name);
     ++names;

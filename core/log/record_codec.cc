@@ -11,9 +11,7 @@ using namespace record_format;
 
 namespace {
 
-bool is_op(Byte op) {
-  return op >= static_cast<Byte>(Op::set) && op <= static_cast<Byte>(Op::snapshot);
-}
+bool is_op(Byte op) { return op >= static_cast<Byte>(Op::set) && op <= static_cast<Byte>(kLastOp); }
 
 // Would the CRC be right with that number at that place?
 template <class Number>

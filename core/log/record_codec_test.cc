@@ -160,7 +160,7 @@ TEST_CASE("record_codec: inner lengths that don't add up, are damage in spite of
 
 TEST_CASE("record_codec: an op that nobody writes, is damage in spite of a sound CRC") {
   for (int op = 0; op < 256; ++op) {
-    const bool known = op >= 1 && op <= 8 && op != 6;  // a cas has a value of its own form
+    const bool known = op >= 1 && op <= 10 && op != 6;  // a cas has a value of its own form
     CHECK(status(forged(encoded(sample()), kOp, static_cast<Byte>(op))) ==
           (known ? RecordStatus::whole : RecordStatus::damaged));
   }

@@ -8,8 +8,9 @@
 // #425). The same bytes lie on disk and travel in ship frames: a record is encoded once in its
 // life.
 //
-// Data records (set, del, cas, noop) take the next LSN; a noop is the first entry of a leader's
-// generation and changes no key. The value of a cas (compare and set) holds two values,
+// Data records (set, del, cas, incr, append, noop) take the next LSN; a noop is the first entry of
+// a leader's generation and changes no key. The value of an incr is its amount in decimal, and that
+// of a cas (compare and set) holds two values,
 //
 //   cas value := expects:1 from_len:4 from to
 //
@@ -53,12 +54,16 @@ enum class Op : std::uint8_t {
   noop = 5,
   cas = 6,
   chunk = 7,
-  snapshot = 8
+  snapshot = 8,
+  incr = 9,
+  append = 10,
 };
+inline constexpr Op kLastOp = Op::append;
 
 // Does it take an LSN?
 constexpr bool is_data(Op op) {
-  return op == Op::set || op == Op::del || op == Op::noop || op == Op::cas;
+  return op == Op::set || op == Op::del || op == Op::noop || op == Op::cas || op == Op::incr ||
+         op == Op::append;
 }
 
 constexpr std::string_view to_text(Op op) {
@@ -71,6 +76,8 @@ constexpr std::string_view to_text(Op op) {
     case Op::cas: return "cas";
     case Op::chunk: return "chunk";
     case Op::snapshot: return "snapshot";
+    case Op::incr: return "incr";
+    case Op::append: return "append";
   }
   return "?";
 }

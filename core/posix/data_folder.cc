@@ -41,7 +41,7 @@ bool may_be_record(const std::string& head) {
   const Byte op = head.size() > record_format::kOp ? as_bytes(head)[record_format::kOp] : Byte{};
   return head.find_first_not_of('\0') >= record_format::kPrefix ||
          (size >= record_format::kFixed && size <= record_format::kMaxRecord &&
-          op <= static_cast<Byte>(Op::snapshot));
+          op <= static_cast<Byte>(kLastOp));
 }
 
 void require_log(const std::string& path) {

@@ -17,6 +17,9 @@ std::string_view to_text(ReplyKind kind) {
     case ReplyKind::old_sequence: return "old_sequence";
     case ReplyKind::no_session: return "no_session";
     case ReplyKind::damaged: return "damaged";
+    case ReplyKind::not_an_integer: return "not_an_integer";
+    case ReplyKind::overflow: return "overflow";
+    case ReplyKind::too_long: return "too_long";
   }
   return "?";
 }

@@ -5,13 +5,12 @@
 namespace quorate {
 
 void encode_request(const ClientRequest& request, Bytes& to) {
-  RecordView record{{}, {}, request.once.client, request.once.sequence, Op::set, request.key, {}};
+  RecordView record{
+      {},          {},           request.once.client, request.once.sequence, op_of(request.kind),
+      request.key, request.value};
   Bytes cas;
-  if (request.kind == RequestKind::set) record.value = request.value;
-  if (request.kind == RequestKind::del) record.op = Op::del;
   if (request.kind == RequestKind::cas) {
     encode_cas({request.from, request.value}, cas);
-    record.op = Op::cas;
     record.value = as_text(cas);
   }
   encode_record(record, to);
@@ -25,6 +24,8 @@ std::optional<ClientRequest> request_of(const RecordView& record, bool is_read) 
   switch (record.op) {
     case Op::set: request.kind = is_read ? RequestKind::get : RequestKind::set; return request;
     case Op::del: request.kind = RequestKind::del; return request;
+    case Op::incr: request.kind = RequestKind::incr; return request;
+    case Op::append: request.kind = RequestKind::append; return request;
     case Op::cas: {
       const auto cas = read_cas(record.value);
       if (!cas) return {};

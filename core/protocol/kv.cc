@@ -61,14 +61,23 @@ const std::string* Kv::find(std::string_view key) const {
   return place == TextPlaces::kNowhere ? nullptr : &entries_[place].value;
 }
 
-void Kv::set(std::string_view key, std::string_view value) {
+inline std::string& Kv::writable(std::string_view key) {
   const std::uint32_t hash = TextPlaces::hash_of(key);
   std::uint32_t place = place_of(key, hash);
   if (place == TextPlaces::kNowhere)
     place = add(key, hash);
   else if (place < unwalked_)
     place = preserve(place);
-  std::string& held = entries_[place].value;
+  return entries_[place].value;
+}
+
+void Kv::append(std::string_view key, std::string_view suffix) {
+  if (find(key) == nullptr) return set(key, suffix);
+  writable(key).append(suffix);
+}
+
+void Kv::set(std::string_view key, std::string_view value) {
+  std::string& held = writable(key);
   if (held.size() == value.size())
     value.copy(held.data(), value.size());
   else

@@ -24,10 +24,11 @@ class Kv {
     std::uint32_t hash = 0;  // of the key
   };
 
-  // Applies a data record. Returns what it is answered with, where that is a number: how many keys
+  // Applies a set, del or cas. Returns its answer, where that is a number: how many keys
   // a del removed, how many a cas wrote (0 or 1; 0 for all others).
   int apply(const RecordView& record);
   void set(std::string_view key, std::string_view value);
+  void append(std::string_view key, std::string_view suffix);
   // The value, or nullptr where the key is unknown. Good until the next change.
   const std::string* find(std::string_view key) const;
   std::size_t size() const { return size_; }
@@ -55,6 +56,8 @@ class Kv {
 
   std::span<const Entry> entries() const { return {entries_.data(), size_}; }
   std::uint32_t place_of(std::string_view key, std::uint32_t hash) const;
+  // The key's value, to be changed. That of a new key is still to be set.
+  std::string& writable(std::string_view key);
   // Returns the place of the new entry, whose value is still to be set.
   [[gnu::noinline]] std::uint32_t add(std::string_view key, std::uint32_t hash);
   [[gnu::noinline]] void remove(std::uint32_t place);

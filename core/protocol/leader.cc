@@ -268,7 +268,7 @@ bool Leader::answer_repeat(const NodeState& node, const ClientRequest& event, Ef
     case OnceVerdict::applies: break;
     case OnceVerdict::repeats:
       out.note(FactKind::answered_again, NodeId(), session->lsn, 0, event.client.value());
-      answer_now(event, session->result, out);
+      answer_now(event, node.rules->repeated_answer(session->result), out);
       return true;
     case OnceVerdict::older: refuse(event, {ReplyKind::old_sequence, 0}, out); return true;
     case OnceVerdict::unknown:
@@ -283,12 +283,10 @@ bool Leader::answer_repeat(const NodeState& node, const ClientRequest& event, Ef
 }
 
 void Leader::write(NodeState& node, Time now, const ClientRequest& event, Effects& out) {
-  Op op = Op::set;
+  const Op op = op_of(event.kind);
   Bytes cas;
   std::string_view value = event.value;
-  if (event.kind == RequestKind::del) op = Op::del;
   if (event.kind == RequestKind::cas) {
-    op = Op::cas;
     encode_cas({event.from, event.value}, cas);
     value = as_text(cas);
   }

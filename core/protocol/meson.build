@@ -63,4 +63,5 @@ tests += {'core/protocol': [protocol_dep, [
   'snapshot_writer',
   'snapshots',
   'state_codec',
+  'state_machine',
 ]]}

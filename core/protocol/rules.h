@@ -161,6 +161,10 @@ class Rules {
   // A write has the value that the key's newest record has: is it logged, too? Yes: that record
   // may not be committed.
   virtual bool logs_repeated_value() const { return true; }
+  // What is the retry of a write told that has taken effect? All of the first answer.
+  virtual WriteResult repeated_answer(const WriteResult& first) const { return first; }
+  // Is an increment refused whose sum does not fit 64 bits? Yes.
+  virtual bool refuses_overflow() const { return true; }
   // May a frame be longer than the longest value? Yes: it has a head and a key, too.
   virtual bool takes_longest_frame() const { return true; }
   // Does recovery pass over all of a damaged record? Yes: its value may contain whole records.

@@ -86,7 +86,7 @@ void StateDecoder::take_sessions() {
     session.result.kind = static_cast<ReplyKind>(take_number<Byte>(pending_));
     session.result.count = take_number<std::uint64_t>(pending_);
     session.lsn = Lsn(take_number<std::uint64_t>(pending_));
-    sound_ = sound_ && session.result.kind <= ReplyKind::damaged &&
+    sound_ = sound_ && session.result.kind <= kLastReplyKind &&
              (state_.sessions.empty() || state_.sessions.rbegin()->first < client);
     state_.sessions.emplace_hint(state_.sessions.end(), client, session);
   }

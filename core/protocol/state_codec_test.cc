@@ -118,7 +118,7 @@ TEST_CASE("state_codec: a reply that is none, is no state") {
   for (unsigned kind = 0; kind < 256; ++kind) {
     Bytes bytes = sound;
     bytes[kReply] = static_cast<Byte>(kind);
-    const bool is_one = kind <= static_cast<unsigned>(ReplyKind::damaged);
+    const bool is_one = kind <= static_cast<unsigned>(kLastReplyKind);
     REQUIRE(decode_state(bytes).has_value() == is_one);
   }
 }

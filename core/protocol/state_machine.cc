@@ -1,6 +1,9 @@
 #include "core/protocol/state_machine.h"
 
+#include <string>
 #include <utility>
+
+#include "core/wire/resp.h"
 
 namespace quorate {
 
@@ -24,9 +27,32 @@ Applied StateMachine::apply(const RecordView& record, bool asks_sessions) {
 }
 
 WriteResult StateMachine::take_effect(const RecordView& record) {
+  if (record.op == Op::incr) return increment(record.key, record.value);
+  if (record.op == Op::append) return append(record.key, record.value);
   const int count = kv_.apply(record);
   const bool counts = record.op == Op::del || record.op == Op::cas;
   return {counts ? ReplyKind::count : ReplyKind::ok, static_cast<std::uint64_t>(count)};
+}
+
+WriteResult StateMachine::increment(std::string_view key, std::string_view amount) {
+  const std::string* const held = kv_.find(key);
+  const std::optional<std::int64_t> before = held == nullptr ? 0 : parse_integer(*held);
+  const std::optional<std::int64_t> by = parse_integer(amount);
+  if (!before || !by) return {ReplyKind::not_an_integer, 0};
+  std::int64_t sum = 0;
+  if (__builtin_add_overflow(*before, *by, &sum) &&
+      (rules_ == nullptr || rules_->refuses_overflow()))
+    return {ReplyKind::overflow, 0};
+  kv_.set(key, std::to_string(sum));
+  return {ReplyKind::count, static_cast<std::uint64_t>(sum)};
+}
+
+WriteResult StateMachine::append(std::string_view key, std::string_view suffix) {
+  const std::string* const held = kv_.find(key);
+  const std::size_t length = (held == nullptr ? 0 : held->size()) + suffix.size();
+  if (length > record_format::kMaxValue) return {ReplyKind::too_long, 0};
+  kv_.append(key, suffix);
+  return {ReplyKind::count, length};
 }
 
 const Sessions& StateMachine::saved_sessions() const {

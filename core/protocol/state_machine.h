@@ -43,6 +43,8 @@ class StateMachine {
 
  private:
   WriteResult take_effect(const RecordView& record);
+  [[gnu::noinline]] WriteResult increment(std::string_view key, std::string_view amount);
+  [[gnu::noinline]] WriteResult append(std::string_view key, std::string_view suffix);
 
   const Rules* rules_ = nullptr;  // null: there are no sessions
   Kv kv_;

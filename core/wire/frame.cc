@@ -59,7 +59,7 @@ class HeadReader {
     value = static_cast<AckStatus>(at_most(static_cast<Byte>(AckStatus::no_space)));
   }
   void field(ReplyKind& value) {
-    value = static_cast<ReplyKind>(at_most(static_cast<Byte>(ReplyKind::damaged)));
+    value = static_cast<ReplyKind>(at_most(static_cast<Byte>(kLastReplyKind)));
   }
   void field(SnapshotId& id) { snapshot_fields(*this, id); }
   // Every value was one that the field can have.

@@ -346,7 +346,7 @@ TEST_CASE("frame: a head that says the same in other bytes, is refused: one mess
   ack.back() = 4;  // no such status
   CHECK(status(resealed(ack, ack.size())) == FrameStatus::damaged);
   Bytes forwarded = frame_of(Forwarded{});
-  forwarded[kHead + kCommon + 8] = 13;  // no such reply
+  forwarded[kHead + kCommon + 8] = 16;  // no such reply
   CHECK(status(resealed(forwarded, forwarded.size())) == FrameStatus::damaged);
 }
 

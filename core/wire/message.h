@@ -98,7 +98,7 @@ struct Confirmed {
 // How is a client's request answered?
 enum class ReplyKind : std::uint8_t {
   ok,            // the write is durable here and on a quorum
-  count,         // the same, for a del: how many keys it removed; for a cas: how many it wrote
+  count,         // the same, with a number: keys removed or written, a signed sum, a length
   value,         // of a get
   nil,           // of a get: no such key
   timeout,       // no quorum in time: the write's fate is unknown
@@ -110,7 +110,12 @@ enum class ReplyKind : std::uint8_t {
   old_sequence,  // the session has gone on to a later request: nothing has happened now
   no_session,    // the session was dropped, or may have been: nothing has happened now
   damaged,  // the request came damaged to the leader, or the value from it: nothing has happened
+  // An incr or append was committed, and has left the value as it was:
+  not_an_integer,
+  overflow,
+  too_long,
 };
+inline constexpr ReplyKind kLastReplyKind = ReplyKind::too_long;
 
 // Any node to the leader it knows: a client has asked me that. One record travels with it, with the
 // key, the value and the session of a write; a read is a set without a value.

@@ -1,6 +1,7 @@
 #include "core/wire/resp.h"
 
 #include <algorithm>
+#include <charconv>
 #include <cstring>
 #include <limits>
 
@@ -265,6 +266,14 @@ std::string_view to_text(RespKind kind) {
     case RespKind::array: return "array";
   }
   return "?";
+}
+
+std::optional<std::int64_t> parse_integer(std::string_view text) {
+  if (text.starts_with("-0") || (text.starts_with('0') && text.size() > 1)) return {};
+  std::int64_t number = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  if (error != std::errc() || end != text.data() + text.size()) return {};
+  return number;
 }
 
 }  // namespace quorate

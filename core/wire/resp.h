@@ -35,6 +35,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <initializer_list>
+#include <optional>
 #include <span>
 #include <string_view>
 #include <vector>
@@ -133,6 +134,10 @@ struct RespReply {
 // and only counted, since no client of ours needs its elements. Otherwise `reply` stays as it was.
 // Here a scan costs O(elements of arrays), and a line's length for simple strings and errors.
 ReplyScan scan_reply(ByteSpan in, RespReply& reply);
+
+// A signed number of 64 bits in its shortest decimal form, as Redis wants it: no plus sign, no
+// blanks, no leading zeros.
+std::optional<std::int64_t> parse_integer(std::string_view text);
 
 enum class RespVersion : std::uint8_t { two = 2, three = 3 };
 

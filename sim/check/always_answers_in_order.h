@@ -30,7 +30,7 @@ class AlwaysAnswersInOrder : public Check {
     else if (!fits(answered.reply, request) ||
              (is_fixed_read && answered.outcome == Outcome::timeout))
       violate("a {} of \"{}\" was answered with {}: that answer belongs to another request",
-              kVerbs[static_cast<int>(request.op)], request.key,
+              kVerbs[static_cast<int>(request.op)], shown(request.key),
               kReplies[static_cast<int>(answered.reply.kind)]);
     else if (is_fixed_read && answered.outcome == Outcome::ok)
       judge_by_log(answered);
@@ -55,7 +55,7 @@ class AlwaysAnswersInOrder : public Check {
     Lsn lsn;
     Time ok_at;
   };
-  static constexpr const char* kVerbs[] = {"set", "get", "del", "cas"};
+  static constexpr const char* kVerbs[] = {"set", "get", "del", "cas", "incr", "append"};
   static constexpr const char* kReplies[] = {"OK",      "a timeout",       "a count",
                                              "a value", "\"no such key\"", "a list"};
 
@@ -70,33 +70,34 @@ class AlwaysAnswersInOrder : public Check {
     const Evidence::Reading found =
         evidence().reading(key, read.reply, std::max(ok_before, read.line.ok_lsn), next_write);
     if (!found.too_late.is_none())
-      violate("a read of \"{}\" showed {}, a later write on the same connection", key,
+      violate("a read of \"{}\" showed {}, a later write on the same connection", shown(key),
               found.too_late);
     else if (found.missed > ok_before)
       violate(
           "a read of \"{}\" did not show {}, an earlier write on the same connection that was "
           "answered OK",
-          key, found.missed);
+          shown(key), found.missed);
     else if (!found.is_right && evidence().reading(key, read.reply, ok_before, Lsn()).is_right)
-      violate("a read of \"{}\" showed a later del on the same connection", key);
+      violate("a read of \"{}\" showed a later del on the same connection", shown(key));
   }
 
   // What had ended before the read began is for always_linearizable to judge.
   void judge_by_history(const Request& read, const RespReply& reply, const OwnWrite& own) const {
     if (read.tries == 1 && evidence().history.found_own_later(read))
       violate("client {} read {} as its own later write on the same connection left it",
-              read.client + 1, read.key);
+              read.client + 1, shown(read.key));
     if (own.lsn.is_none() || own.ok_at < read.began_at) return;
     const auto explains = [&](std::uint32_t index) {
       const Ledger::Entry& write = ledger().entry(index);
-      return write.lsn >= own.lsn && shows(reply, ledger().content(write));
+      const RecordView record = ledger().content(write);
+      return write.lsn >= own.lsn && (is_update(record.op) || shows(reply, record));
     };
     const auto writes = ledger().writes_to(read.key);
     if (std::none_of(writes.rbegin(), writes.rend(), explains))
       violate(
           "client {} read {} as it was before {}, its own earlier write on the same connection, "
           "which was answered OK",
-          read.client + 1, read.key, own.lsn);
+          read.client + 1, shown(read.key), own.lsn);
   }
 
   std::vector<OwnWrite> own_writes_;  // by key and client

@@ -12,7 +12,9 @@ struct AlwaysLinearizable : Check {
       "some order of all requests, in keeping with their times, explains every answer"};
 
   void on(const event::RunEnded&) const {
-    const ClientHistory::Finding finding = evidence().history.judge();
+    const ClientHistory& history = evidence().history;
+    const ClientHistory::Finding finding =
+        history.has_updates() ? history.judge(ledger().effective_writes()) : history.judge();
     if (finding.is_undecided) verdict().not_judged = kAbout.name;
     // The report on a guest shows its trace up to the contradiction.
     const Time at = evidence().is(kGuests) ? finding.at : now();

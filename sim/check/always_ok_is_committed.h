@@ -15,10 +15,10 @@ struct AlwaysOkIsCommitted : Check {
     if (ended.answer.outcome != Outcome::ok || !write.is_write()) return;
     if (ended.record == nullptr)
       violate("client {} got OK for its write {} of {}, but no majority has it on disk",
-              write.client + 1, write.sequence, write.key);
+              write.client + 1, write.sequence, shown(write.key));
     else if (!is_record_of(ledger().content(*ended.record), write))
       violate("client {} got OK for its write {} of {}, but {} is not what it asked for",
-              write.client + 1, write.sequence, write.key, ended.record->lsn);
+              write.client + 1, write.sequence, shown(write.key), ended.record->lsn);
   }
 };
 

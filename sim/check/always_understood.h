@@ -30,6 +30,8 @@ class AlwaysUnderstood : public Check {
       case OperationKind::get: return "a GET is answered by answer_value()";
       case OperationKind::set: return "a SET is answered by answer_ok()";
       case OperationKind::cas: return "a CAS is answered by answer_count()";
+      case OperationKind::incr:
+      case OperationKind::append:      // their clients send neither
       case OperationKind::del: break;  // some can't tell whether there was something
     }
     return reply.kind == RespKind::simple ? "" : "a DEL is answered by answer_count()";

@@ -18,6 +18,8 @@ class Backlog {
  public:
   void sent(const Request& request) {
     ++sent_;
+    if (request.op == OperationKind::append && request.tries == 1)
+      appended_bytes_ += request.value.size();
     largest_bytes_ =
         std::max(largest_bytes_, request.key.size() + request.value.size() + request.from.size());
   }
@@ -36,8 +38,10 @@ class Backlog {
   std::uint64_t settled() const { return settled_; }
   // The tries that may have waited at some time since settled() returned that.
   std::uint64_t since(std::uint64_t settled_then) const { return sent_ - settled_then; }
-  // Of the key and values of any one request.
-  std::size_t largest_bytes() const { return largest_bytes_; }
+  // Of the key and values of any one request or answer.
+  std::size_t largest_bytes() const {
+    return std::min(largest_bytes_ + appended_bytes_, record_format::kMaxRecord);
+  }
 
  private:
   // With room for a slow clock.
@@ -66,6 +70,7 @@ class Backlog {
   std::uint64_t settled_ = 0;
   std::uint64_t strays_ = 0;
   std::size_t largest_bytes_ = 0;
+  std::size_t appended_bytes_ = 0;
   bool was_drained_ = false;
   Time look_at_ = Time::never();
 };

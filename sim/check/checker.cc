@@ -307,7 +307,7 @@ void Checker::answered(NodeId node, std::uint32_t client, ByteSpan bytes, bool a
 void Checker::answer_is_whole(NodeId node, ClientLine& line, Exchange& exchange,
                               const RespReply& reply) {
   const Request& request = *std::exchange(exchange.request, nullptr);
-  const Outcome outcome = outcome_of(reply);
+  const Outcome outcome = outcome_of(reply, request);
   const Duration took = exchange.answered_at - exchange.reached_at;
   const bool is_far =
       outcome == Outcome::ok && 4 * took.us() < evidence_.world->config().write_timeout.us();

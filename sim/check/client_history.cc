@@ -1,8 +1,20 @@
 #include "sim/check/client_history.h"
 
 #include <algorithm>
+#include <map>
+#include <utility>
+
+#include "reports/utf8.h"
 
 namespace quorate::sim {
+
+namespace {
+
+std::string excerpt(std::string_view text) {
+  return text.empty() ? "\"\"" : reports::printable(text.substr(0, 24));
+}
+
+}  // namespace
 
 void ClientHistory::begin(std::uint32_t clients, const linear::Model* model) {
   model_ = model;
@@ -12,6 +24,7 @@ void ClientHistory::begin(std::uint32_t clients, const linear::Model* model) {
   values_.clear();
   open_.resize(clients);
   spans_.clear();
+  has_updates_ = false;
 }
 
 void ClientHistory::began(const Request& request) {
@@ -31,12 +44,18 @@ void ClientHistory::began(const Request& request) {
     op.kind = linear::Kind::cas;
     op.from = value_of(request.from);
   }
+  if (request.is_update()) {
+    op.kind = request.op == OperationKind::incr ? linear::Kind::incr : linear::Kind::append;
+    op.value = value_of(request.value);
+    has_updates_ = true;
+  }
   open[request.place] = history_.begin(op);
 }
 
 void ClientHistory::ended(const Request& request, const Answer& answer, Time at) {
   const linear::OpId op = id(request);
   spans_[op].ended_at = at;
+  spans_[op].write = {request.session, request.sequence};
   if (model_ != nullptr) {
     if (answer.outcome == Outcome::error) commands_.end_failed(op);
     if (answer.outcome == Outcome::ok) commands_.end(op, answer.text());
@@ -49,6 +68,7 @@ void ClientHistory::ended(const Request& request, const Answer& answer, Time at)
   if (request.op == OperationKind::cas) return history_.end_ok_cas(op, answer.changed());
   if (request.op == OperationKind::del && answer.has_count())
     return history_.end_ok_delete(op, answer.changed());
+  if (request.is_update()) return history_.end_ok_update(op, value_of(result_of(*answer.reply)));
   history_.end_ok(op);
 }
 
@@ -70,17 +90,33 @@ bool ClientHistory::found_own_later(const Request& read) const {
   if (later == all.size()) return false;
   for (linear::OpId op = 0; op < all.size(); ++op)
     if (wrote_it(op) && (op < id(read) || spans_[op].client != read.client)) return false;
-  return true;
+  return std::ranges::none_of(
+      all, [&](const linear::Operation& op) { return op.key == found.key && is_update(op.kind); });
 }
 
-ClientHistory::Finding ClientHistory::judge() const {
+std::vector<linear::OpId> ClientHistory::operations_of(std::span<const Once> writes) const {
+  if (writes.empty()) return {};
+  std::map<std::pair<ClientId, std::uint64_t>, linear::OpId> by_write;
+  for (linear::OpId op = 0; op < spans_.size(); ++op)
+    by_write[{spans_[op].write.client, spans_[op].write.sequence}] = op;
+  std::vector<linear::OpId> operations;
+  for (const Once& write : writes)
+    if (const auto found = by_write.find({write.client, write.sequence}); found != by_write.end())
+      operations.push_back(found->second);
+  return operations;
+}
+
+ClientHistory::Finding ClientHistory::judge(std::span<const Once> likely) const {
   if (model_ != nullptr) {
     const linear::ModelVerdict verdict = linear::judge(*model_, commands_);
     if (verdict.outcome != linear::Outcome::not_linearizable)
       return {verdict.outcome == linear::Outcome::undecided};
     return {false, verdict.why, last_end(verdict.contradiction)};
   }
-  judge_.take(history_);
+  const linear::Strings strings{
+      [this](linear::Value value) { return values_.text(value - kFirstValue); },
+      operations_of(likely)};
+  judge_.take(history_, has_updates_ ? &strings : nullptr);
   const linear::Key bad = judge_.first_bad();
   if (judge_.outcome() != linear::Outcome::not_linearizable)
     return {judge_.outcome() == linear::Outcome::undecided};
@@ -97,14 +133,14 @@ Time ClientHistory::last_end(const std::vector<linear::OpId>& operations) const 
   return last;
 }
 
-std::string_view ClientHistory::shown(linear::Value wanted) const {
-  return wanted == linear::kNull ? "nothing" : values_.text(wanted - kFirstValue).substr(0, 24);
+std::string ClientHistory::shown(linear::Value wanted) const {
+  return wanted == linear::kNull ? "nothing" : excerpt(values_.text(wanted - kFirstValue));
 }
 
 std::string ClientHistory::words(linear::OpId op) const {
   const linear::Operation& operation = history_.operations[op];
   const Span& span = spans_[op];
-  const std::string key(keys_.text(operation.key));
+  const std::string key = excerpt(keys_.text(operation.key));
   std::string text = "client " + std::to_string(span.client + 1);
   const std::string of(shown(operation.value));
   switch (operation.kind) {
@@ -115,11 +151,14 @@ std::string ClientHistory::words(linear::OpId op) const {
                                                               : " wrote " + of + " to ";
       text += key;
       break;
+    case linear::Kind::incr: text += " added " + of + " to " + key; break;
+    case linear::Kind::append: text += " appended " + of + " to " + key; break;
     case linear::Kind::cas:
       text += std::string(operation.swapped ? " swapped " : " tried to swap ") +
-              std::string(shown(operation.from)) + " for " + of + " in " + key;
+              shown(operation.from) + " for " + of + " in " + key;
       break;
   }
+  if (operation.result != linear::kNull) text += " and got " + shown(operation.result);
   if (operation.fate == linear::Fate::unknown) text += ", maybe";
   return text + " (from " + std::to_string(span.began_at.us() / 1000) + " ms on)";
 }

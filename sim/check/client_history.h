@@ -2,11 +2,13 @@
 // registers, or by the model of a user's workload.
 #pragma once
 
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "core/base/text_numbers.h"
+#include "core/protocol/effects.h"
 #include "sim/client/request.h"
 #include "sim/linear/judge.h"
 #include "sim/linear/model.h"
@@ -38,7 +40,9 @@ class ClientHistory {
     std::string contradiction = {};  // in words; empty: none was found
     Time at = {};                    // when the last of its operations ended
   };
-  Finding judge() const;
+  // `likely`: the order of the writes that is tried first on keys with updates.
+  Finding judge(std::span<const Once> likely = {}) const;
+  bool has_updates() const { return has_updates_; }
   const linear::History& history() const { return history_; }
 
  private:
@@ -46,13 +50,15 @@ class ClientHistory {
     std::uint32_t client = 0;
     Time began_at;
     Time ended_at;
+    Once write = {};
   };
 
   linear::OpId id(const Request& request) const { return open_[request.client][request.place]; }
   linear::Value value_of(std::string_view text) { return values_.number(text) + kFirstValue; }
+  std::vector<linear::OpId> operations_of(std::span<const Once> writes) const;
   Time last_end(const std::vector<linear::OpId>& operations) const;
   std::string words(linear::OpId op) const;
-  std::string_view shown(linear::Value value) const;
+  std::string shown(linear::Value value) const;
 
   static constexpr linear::Value kFirstValue = linear::kNull + 1;
 
@@ -60,6 +66,7 @@ class ClientHistory {
   linear::ModelHistory commands_;  // where there is a model
   linear::History history_;        // where there is none
   mutable linear::Judge judge_;    // keeps its storage
+  bool has_updates_ = false;
   TextNumbers keys_, values_;
   std::vector<std::vector<linear::OpId>> open_;  // by client and place
   std::vector<Span> spans_;                      // by operation

@@ -91,6 +91,8 @@ void DiskLog::take(std::uint32_t index) {
     case Op::set:
     case Op::del:
     case Op::cas:
+    case Op::incr:
+    case Op::append:
     case Op::noop:
       if (!broken_) return join(index, entry);
       restore_until_ = std::max(restore_until_, entry.record.lsn);

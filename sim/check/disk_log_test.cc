@@ -450,7 +450,7 @@ TEST_CASE("disk_log: bytes that are no record or don't follow, are seen") {
   Bytes half = record(3, 1, "c");
   half.pop_back();
   CHECK(malformed(half));
-  CHECK(malformed(record(3, 1, "c", static_cast<Op>(9))));
+  CHECK(malformed(record(3, 1, "c", static_cast<Op>(11))));
 }
 
 TEST_CASE("disk_log: a record written although it is damaged, is told as such") {

@@ -67,6 +67,22 @@ bool Evidence::is_on_quorum(Lsn lsn) const {
   return 1 + followers_holding(lsn, log.record(lsn).chain) >= quorum;
 }
 
+linear::StringValue Evidence::value_at(std::string_view key, Lsn lsn) const {
+  linear::StringValue value;
+  for (const std::uint32_t index : ledger.writes_to(key)) {
+    const Ledger::Entry& write = ledger.entry(index);
+    if (write.lsn > lsn || !logs[kLeader].has(write.lsn, write.chain)) continue;
+    const RecordView record = ledger.content(write);
+    if (record.op == Op::incr)
+      value.increment(record.value);
+    else if (record.op == Op::append)
+      value.append(record.value);
+    else
+      value = {record.op == Op::set, record.value};
+  }
+  return value;
+}
+
 // From the newest write to the oldest: one that is not on a quorum may look like an older one that
 // is.
 Evidence::Reading Evidence::reading(std::string_view key, const RespReply& reply, Lsn from,
@@ -76,7 +92,10 @@ Evidence::Reading Evidence::reading(std::string_view key, const RespReply& reply
   for (auto index = writes.rbegin(); index != writes.rend() && found.missed.is_none(); ++index) {
     const Ledger::Entry& write = ledger.entry(*index);
     if (!logs[kLeader].has(write.lsn, write.chain)) continue;
-    const bool is_shown = shows(reply, ledger.content(write));
+    const RecordView record = ledger.content(write);
+    const bool is_shown = is_update(record.op) ? reply.kind == RespKind::bulk &&
+                                                     value_at(key, write.lsn).equals(reply.text)
+                                               : shows(reply, record);
     if (!before.is_none() && write.lsn >= before) {
       if (is_shown && reply.kind != RespKind::nil) found.too_late = write.lsn;
       continue;
@@ -95,6 +114,8 @@ bool is_record_of(const RecordView& record, const Request& request) {
     case OperationKind::get: return false;
     case OperationKind::set: return record.op == Op::set && record.value == request.value;
     case OperationKind::del: return record.op == Op::del && record.value.empty();
+    case OperationKind::incr: return record.op == Op::incr && record.value == request.value;
+    case OperationKind::append: return record.op == Op::append && record.value == request.value;
     case OperationKind::cas: break;
   }
   const std::optional<CasValue> cas = read_cas(record.value);

@@ -16,6 +16,7 @@
 #include "sim/check/client_line.h"
 #include "sim/check/ledger.h"
 #include "sim/linear/model.h"
+#include "sim/linear/string_value.h"
 #include "sim/world/world.h"
 
 namespace quorate::sim {
@@ -111,6 +112,9 @@ struct Evidence : RunTotals {
   }
   bool is_on_quorum(Lsn lsn) const;  // the leader's record there
 
+  // What the key holds after that record of the leader's log. Good until the next is written.
+  linear::StringValue value_at(std::string_view key, Lsn lsn) const;
+
   // A read's answer, compared with the writes to its key in the leader's log.
   struct Reading {
     bool is_right = false;
@@ -122,9 +126,11 @@ struct Evidence : RunTotals {
   Reading reading(std::string_view key, const RespReply& reply, Lsn from, Lsn before) const;
 };
 
+constexpr bool is_update(Op op) { return op == Op::incr || op == Op::append; }
 // Whether the record is what the request asks for.
 bool is_record_of(const RecordView& record, const Request& request);
-// Whether that is the answer to a read right after the record has taken effect.
+// Whether that is the answer to a read right after the record has taken effect. Requires one
+// that is no update.
 bool shows(const RespReply& reply, const RecordView& record);
 
 }  // namespace quorate::sim

@@ -101,6 +101,20 @@ const StateMachine& Ledger::state_at(Lsn lsn, const DiskLog& log) const {
   return state_;
 }
 
+std::vector<Once> Ledger::effective_writes() const {
+  std::vector<Once> writes;
+  state_.clear();
+  for (applied_ = Lsn(); applied_ < committed();) {
+    applied_ = applied_.next();
+    const std::uint32_t index = find(applied_, &Entry::chain, chain(applied_));
+    if (index == 0) continue;
+    const RecordView record = content(entries_[index]);
+    if (state_.apply(record).verdict == OnceVerdict::applies && !record.client.is_none())
+      writes.push_back({record.client, record.sequence});
+  }
+  return writes;
+}
+
 SnapshotId Ledger::snapshot_at(Lsn lsn, const DiskLog& log) const {
   for (const SnapshotId& known : snapshots_)
     if (known.lsn == lsn) return known;

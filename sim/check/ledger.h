@@ -74,6 +74,8 @@ class Ledger {
   // What the committed records, and after them those of `log`, add up to by the sound rules. Good
   // until the next call; quick if LSNs are asked for in their order.
   const StateMachine& state_at(Lsn lsn, const DiskLog& log) const;
+  // The committed writes of sessions that have taken effect, in their order.
+  std::vector<Once> effective_writes() const;
   // The snapshot of that state. Requires 1 <= lsn <= committed().
   SnapshotId snapshot_at(Lsn lsn, const DiskLog& log) const;
 

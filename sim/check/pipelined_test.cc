@@ -23,6 +23,20 @@ struct ThreeUnderWay : Trial {
 
 // ---- always_answers_in_order
 
+TEST_CASE("pipelined: an incr, and a read after it, show what the log adds up to") {
+  const auto verdict = [](const std::string& sum, const std::string& read) {
+    Trial trial;
+    trial.ask(1, OperationKind::append, "k", "4").ask(2, OperationKind::incr, "k", "1");
+    trial.all_hold(1, {"k", "4", 1, Op::append}).all_hold(2, {"k", "1", 1, Op::incr});
+    return trial.tell(":1").tell(sum).get().tell("$1\r\n" + read, 1).verdict();
+  };
+  CHECK(verdict(":5", "5") == "");
+  CHECK(verdict(":6", "5") == "always_reads_committed");
+  CHECK(verdict("-ERR value is not an integer", "5") == "always_reads_committed");
+  CHECK(verdict(":5", "4") == "always_reads_committed");
+  CHECK(verdict(":5", "1") == "always_reads_committed");
+}
+
 TEST_CASE("pipelined: answers in the order of the requests, are sound, each alone or all at once") {
   ThreeUnderWay alone, together;
   CHECK(alone.tell("+OK").tell("$2\r\nv1").tell(":1").verdict() == "");

@@ -53,6 +53,7 @@ Command add_check(CLI::App& app) {
       "  {\"process\": 0, \"type\": \"ok\", \"f\": \"write\", \"key\": \"k1\", \"value\": 3}\n"
       "type: invoke, ok, fail (it did not happen), info (nobody knows). f: read, write, cas; the\n"
       "value of a cas is [from, to]; if it found another value, its ok has \"swapped\": false.\n"
+      "f may also be incr or append; its ok has the sum or the length as \"result\".\n"
       "Jepsen's history.edn is read as it is. sim/linear/README.md has the details.\n"
       "Exit codes: 0 linearizable, 1 not, 2 bad input, 4 undecided: it needs more memory, or\n"
       "no operation was answered.");

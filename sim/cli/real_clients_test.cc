@@ -85,8 +85,10 @@ TEST_CASE("real clients: redis-benchmark measures what there is, and names what 
   require_redis_tools();
   const Served node;
   const std::string said = node.prints("redis-benchmark", "-n 500 -q");
-  for (const std::string name : {"PING_MBULK: ", "SET: ", "GET: "})
+  for (const std::string name : {"PING_MBULK: ", "SET: ", "GET: ", "INCR: "})
     CHECK_MESSAGE(said.find(name) != std::string::npos, said);
-  const std::string error = "Error from server: ERR unknown command 'INCR'";
+  CHECK(node.prints("redis-cli", "GET counter:__rand_int__") == "500\n");
+  const std::string error =
+      "Error from server: ERR unknown command 'LPUSH': there are only strings";
   CHECK_MESSAGE(said.find(error) != std::string::npos, said);
 }

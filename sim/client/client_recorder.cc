@@ -13,9 +13,11 @@ reports::HistoryEvent history_event(const Request& request, const Answer* answer
   event.process = request.client + kMostClients * request.place;
   event.f = request.is_write() ? HistoryF::write : HistoryF::read;
   if (request.op == OperationKind::cas) event.f = HistoryF::cas;
+  if (request.op == OperationKind::incr) event.f = HistoryF::incr;
+  if (request.op == OperationKind::append) event.f = HistoryF::append;
   event.key = request.key;
   event.from = request.from;
-  if (request.has_value()) event.value = request.value;  // a del writes null
+  if (request.has_value() || request.is_update()) event.value = request.value;  // a del writes null
   event.time_us = at.us();
   if (answer == nullptr) return event;
   event.type = answer->outcome == Outcome::error ? HistoryType::fail : HistoryType::info;
@@ -24,6 +26,7 @@ reports::HistoryEvent history_event(const Request& request, const Answer* answer
   if (request.op == OperationKind::get && answer->has_value()) event.value = answer->value();
   if (request.op == OperationKind::del && answer->has_count()) event.found = answer->changed();
   if (request.op == OperationKind::cas) event.swapped = answer->changed();
+  if (request.is_update()) event.result = result_of(*answer->reply);
   return event;
 }
 

@@ -243,7 +243,7 @@ bool Clients::may_retry(const Place& request) const {
 }
 
 void Clients::hear(Client& client, Place& request, const RespReply& reply) {
-  Answer answer{outcome_of(reply), reply};
+  Answer answer{outcome_of(reply, request), reply};
   request.is_sent = false;
   if (answer.outcome == Outcome::timeout) request.may_have_happened = true;
   if (answer.outcome == Outcome::error && (is_overload(reply) || is_too_long(request)))

@@ -11,6 +11,7 @@ namespace quorate::sim {
 namespace {
 
 constexpr char kPadding = '.';
+constexpr std::int64_t kIntegersPercent = 85;  // of the values, where clients increment
 
 // Several small draws out of one.
 class Digits {
@@ -27,6 +28,30 @@ class Digits {
  private:
   std::uint64_t rest_;
 };
+
+void make_incr(Digits& digits, Request& request) {
+  request.op = OperationKind::incr;
+  const bool is_plain = digits.below(4) != 0;
+  request.value = std::to_string(is_plain ? 1 : static_cast<int>(digits.below(15)) - 9);
+}
+
+void make_append(Digits& /*digits*/, Request& request) { request.op = OperationKind::append; }
+
+// Or nearly one.
+void make_integer(Digits& digits, std::string& value) {
+  constexpr const char* kEdges[] = {"9223372036854775807",
+                                    "9223372036854775806",
+                                    "9223372036854775808",
+                                    "-9223372036854775808",
+                                    "4294967295",
+                                    "-1",
+                                    "-0",
+                                    "01",
+                                    "+1",
+                                    "1 "};
+  const bool is_edge = digits.below(4) == 0;
+  value = is_edge ? kEdges[digits.below(std::size(kEdges))] : std::to_string(digits.below(100'000));
+}
 
 void repeat(Digits& digits, std::string& value) { value = digits.below(4) == 0 ? "other" : "same"; }
 
@@ -72,7 +97,8 @@ void stretch_to_limit(Digits& digits, Request& request) {
 
 EdgeCases::EdgeCases(const WorkloadSpec& workload) {
   if (workload.key_bytes.max > 0 || workload.repeats_percent > 0 || workload.limits_percent > 0 ||
-      workload.varied_lengths_percent > 0 || workload.records_percent > 0)
+      workload.varied_lengths_percent > 0 || workload.records_percent > 0 ||
+      workload.incr_percent > 0 || workload.append_percent > 0)
     workload_ = &workload;
 }
 
@@ -85,7 +111,13 @@ void EdgeCases::change(const Choice& choice, std::uint64_t key, std::uint64_t nt
   const auto key_bytes =
       static_cast<std::size_t>(choice.in(workload_->key_bytes, Purpose::key_length, key, 0));
   request.key.resize(std::max(request.key.size(), key_bytes), kPadding);
+  if (request.op == OperationKind::set)
+    maybe(workload_->incr_percent, Purpose::request_incr, make_incr, request);
+  if (request.op == OperationKind::set)
+    maybe(workload_->append_percent, Purpose::request_append, make_append, request);
   if (request.has_value()) {
+    if (workload_->incr_percent > 0)
+      maybe(kIntegersPercent, Purpose::value_integer, make_integer, request.value);
     maybe(workload_->varied_lengths_percent, Purpose::value_length, vary_length, request.value);
     maybe(workload_->records_percent, Purpose::value_record, embed_record, request.value);
     maybe(workload_->repeats_percent, Purpose::value_repeats, repeat, request.value);

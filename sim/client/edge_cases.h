@@ -1,5 +1,6 @@
-// Turns some of the drawn requests into edge cases: repeated values, unusual lengths, and values
-// that look like a piece of the log. scenarios/keys.md describes each setting.
+// Turns some of the drawn requests into edge cases: writes that are not idempotent, repeated
+// values, unusual lengths, and values that look like a piece of the log. scenarios/keys.md
+// describes each setting.
 #pragma once
 
 #include <cstdint>

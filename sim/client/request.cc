@@ -1,6 +1,7 @@
 #include "sim/client/request.h"
 
 #include "core/log/record_codec.h"
+#include "sim/linear/string_value.h"
 
 namespace quorate::sim {
 
@@ -14,6 +15,10 @@ void with_words(const Request& request, const Use& use) {
     case OperationKind::set: return use("SET", request.key, request.value);
     case OperationKind::del: return use("DEL", request.key);
     case OperationKind::cas: return use("CAS", request.key, request.from, request.value);
+    case OperationKind::append: return use("APPEND", request.key, request.value);
+    case OperationKind::incr:
+      return request.value == "1" ? use("INCR", request.key)
+                                  : use("INCRBY", request.key, request.value);
   }
 }
 
@@ -69,6 +74,20 @@ Outcome outcome_of(const RespReply& reply) {
   if (reply.kind != RespKind::error) return Outcome::ok;
   const bool is_unknown = reply.text.starts_with("TIMEOUT") || reply.text.starts_with("DEPOSED");
   return is_unknown ? Outcome::timeout : Outcome::error;
+}
+
+Outcome outcome_of(const RespReply& reply, const Request& request) {
+  if (reply.kind != RespKind::error) return Outcome::ok;
+  return request.is_update() && !result_of(reply).empty() ? Outcome::ok : outcome_of(reply);
+}
+
+std::string result_of(const RespReply& reply) {
+  if (reply.kind == RespKind::integer) return std::to_string(reply.integer);
+  if (reply.text.starts_with("ERR value is not an integer"))
+    return std::string(linear::kNotAnInteger);
+  if (reply.text.starts_with("ERR increment or decrement")) return std::string(linear::kOverflow);
+  if (reply.text.starts_with("ERR string exceeds")) return std::string(linear::kTooLong);
+  return {};
 }
 
 bool is_worth_retrying(const RespReply& reply) {

@@ -20,7 +20,7 @@ namespace quorate::sim {
 struct Request {
   OperationKind op = OperationKind::get;
   std::string key = {};
-  std::string value = {};  // of a set or cas: what is to be written
+  std::string value = {};  // what is to be written or appended; of an incr, the amount
   std::string from = {};   // of a cas: what must be there
   // A command of a user's own workload is sent as these words. It counts as a set whose value is
   // the command's text.
@@ -44,11 +44,14 @@ struct Request {
   std::uint64_t ends_at = 0;  // bytes of the connection up to and including its own
 
   bool is_write() const { return op != OperationKind::get; }
-  bool has_value() const { return op == OperationKind::set || op == OperationKind::cas; }
+  bool has_value() const {
+    return op == OperationKind::set || op == OperationKind::cas || op == OperationKind::append;
+  }
+  bool is_update() const { return op == OperationKind::incr || op == OperationKind::append; }
 };
 
 enum class Outcome : std::uint8_t {
-  ok,       // written, or read
+  ok,       // written, or read; also an update that the key's value did not allow
   timeout,  // the node says that it may or may not have happened
   error,    // it has not happened
   lost,     // no answer: it may or may not have happened
@@ -83,6 +86,9 @@ bool is_too_long(const Request& request);
 bool fits(const RespReply& reply, const Request& request);
 // Never Outcome::lost.
 Outcome outcome_of(const RespReply& reply);
+Outcome outcome_of(const RespReply& reply, const Request& request);
+// Of an update, in the words of sim/linear/string_value.h. Empty: the reply is no result.
+std::string result_of(const RespReply& reply);
 // Whether it is an error after which another try, or another node, may succeed.
 bool is_worth_retrying(const RespReply& reply);
 bool is_overload(const RespReply& reply);

@@ -48,7 +48,7 @@ void Script::take(const Choice& choice, Request& request) {
   if (const Operation* next = listed()) {
     request.op = next->op;
     request.key = next->key;
-    request.value = next->value;
+    request.value = next->op == OperationKind::incr ? std::to_string(next->by) : next->value;
     request.from = next->from;
     request.pinned = topology_of(Profile::replicated_log).node_named(next->node);
     return skip_to_own(listed_.subspan(1));
@@ -104,6 +104,8 @@ void Script::learn(const Request& request, const Answer& answer) {
   std::size_t key = 0;
   std::from_chars(request.key.data() + 1, request.key.data() + request.key.size(), key);
   if (request.op == OperationKind::get) seen_[key] = answer.value();
+  if (request.op == OperationKind::incr && answer.has_count()) seen_[key] = answer.text();
+  if (request.is_update()) return;
   if (request.op == OperationKind::set || answer.changed()) seen_[key] = request.value;
 }
 

@@ -2,9 +2,11 @@
 
 #include <algorithm>
 
+#include "reports/history_lines.h"
 #include "sim/history/history_line.h"
 #include "sim/history/why.h"
 #include "sim/linear/judge.h"
+#include "sim/scenario/json_text.h"
 
 namespace quorate::cli {
 
@@ -20,6 +22,7 @@ reports::CheckedOperation shown(const HistoryFile& file, OpId id, bool is_needed
   shown.f = word_for(op.kind);
   shown.value = file.values[op.value];
   if (op.kind == Kind::cas) shown.from = file.values[op.from];
+  if (op.result != kNull) shown.result = file.values[op.result];
   shown.outcome = op.fate == Fate::unknown           ? "unknown"
                   : op.removed == Removed::something ? "found"
                   : op.removed == Removed::nothing   ? "not_found"
@@ -60,6 +63,17 @@ reports::CheckedKey shown(const HistoryFile& file, Key key, Judge& judge) {
   return shown_key;
 }
 
+// By value. Empty if there are no updates: nothing else looks into a value.
+std::vector<std::string> bytes_of_values(const HistoryFile& file) {
+  std::vector<std::string> bytes;
+  if (std::ranges::none_of(file.history.operations, is_update, &Operation::kind)) return bytes;
+  for (const std::string& json : file.values) {
+    const sim::reading::JsonValue value = sim::reading::parse_json_line(json, file.name, 0);
+    bytes.push_back(value.text() == nullptr ? json : reports::bytes_of_history_text(*value.text()));
+  }
+  return bytes;
+}
+
 }  // namespace
 
 reports::CheckResult check_history(const HistoryFile& file, std::uint64_t memory_mib) {
@@ -76,7 +90,9 @@ reports::CheckResult check_history(const HistoryFile& file, std::uint64_t memory
   Limits limits;
   limits.search_bytes = memory_mib << 20;
   Judge judge(limits);
-  judge.take(file.history);
+  const std::vector<std::string> bytes = bytes_of_values(file);
+  const Strings strings{[&bytes](Value value) { return std::string_view(bytes[value]); }};
+  judge.take(file.history, bytes.empty() ? nullptr : &strings);
   for (Key key = 0; key < judge.keys(); ++key) {
     const Outcome outcome = judge.judge(key);
     if (outcome == Outcome::undecided) result.undecided.push_back(file.keys[key]);

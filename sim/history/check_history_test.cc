@@ -13,7 +13,8 @@ namespace {
 
 // Events as short words on one key: `0w3` process 0 begins to write 3, `0r`, `0c1>2`; `0.` ended,
 // `0=3` read 3, `0+` and `0-` swapped or not, `0f` and `0n` a delete (`0wnull`) found something or
-// nothing, `0!` failed, `0?` nobody knows.
+// nothing, `0!` failed, `0?` nobody knows. `0i1` increments, `0a"x"` appends, `0:5` got that
+// result.
 std::string lines(const std::string& text) {
   std::string all;
   std::istringstream words(text);
@@ -29,6 +30,9 @@ std::string lines(const std::string& text) {
                 rest.substr(mid + 1) + "]";
         break;
       }
+      case 'i': line += R"("invoke","f":"incr","key":"k","value":)" + rest; break;
+      case 'a': line += R"("invoke","f":"append","key":"k","value":)" + rest; break;
+      case ':': line += R"("ok","result":)" + rest; break;
       case '.': line += "\"ok\""; break;
       case '=': line += "\"ok\",\"value\":" + rest; break;
       case '+': line += R"("ok","swapped":true)"; break;
@@ -54,6 +58,39 @@ std::string sentence(const std::string& text) {
 }
 
 }  // namespace
+
+TEST_CASE("check: increments and appends take effect once, in some order") {
+  const auto contradictions = [](const std::string& words) {
+    std::istringstream in(lines(words));
+    const reports::CheckResult result = check_history(read_history(in, "h"), 64);
+    CHECK(result.undecided.empty());
+    return result.contradictions;
+  };
+  for (const std::string sound : {
+           R"(0i1 1i1 0:2 1:1 0r 0=2 0r 0="2")",
+           R"(0i1 0? 1i1 1:1 1i1 1:3)",
+           R"(0w4 0. 0a"1" 0:2 0i1 0:42 0c42>7 0+ 0wnull 0f 0i-1 0:-1)",
+           R"(0a"x" 1a"y" 0. 1. 0r 0="yx" 0i1 0:"not_an_integer")",
+           R"(0w9223372036854775807 0. 0i1 0:"overflow")",
+           R"(0a"bytes:ff" 0:1 0a"a" 0:2 0r 0="bytes:ff61")",
+       })
+    CHECK_MESSAGE(contradictions(sound).empty(), sound);
+  for (const std::string wrong : {
+           R"(0i1 1i1 0:1 1:1)",
+           R"(0i1 0? 1r 1=2)",
+           R"(0i1 0! 1i1 1:2)",
+           R"(0a"x" 0. 1a"y" 1. 0r 0="yx")",
+           R"(0a"" 0:0 0wnull 0n)",
+           R"(0i1 0:1 0c1>2 0-)",
+           R"(0w1 0. 0i1 0:"not_an_integer")",
+       })
+    CHECK_MESSAGE(contradictions(wrong).size() == 1, wrong);
+  const auto shown = contradictions("0i1 0:1 0i1 0:2 1i1 1:2 0i1 0:3").at(0).operations;
+  REQUIRE(shown.size() == 2);
+  CHECK((shown[0].result == "2" && shown[1].result == "2"));
+  for (const std::string bad : {R"(0i"1")", "0a1", R"(0i1 0:"fine")", "0i1 0:1.5"})
+    CHECK_THROWS_AS(contradictions(bad), sim::ScenarioError);
+}
 
 TEST_CASE("check: what nobody wrote, is said to come from nowhere") {
   CHECK(sentence("0w1 0. 1r 1=7") ==

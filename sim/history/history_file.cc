@@ -122,7 +122,7 @@ class Reader {
       place().key(keyed_ == Keyed::by_pair ? "value" : "key").complain("it is missing");
     if (line.swapped) place().key("swapped").complain("only an ok cas says whether it swapped");
     if (line.found) place().key("found").complain(kWhoFinds);
-    if (*line.f != Kind::read && !line.value)
+    if (*line.f != Kind::read && *line.f != Kind::incr && !line.value)
       place().key("value").complain(*line.f == Kind::cas ? "it is missing: a cas has [from, to]"
                                                          : "it is missing: what is written?");
     if (file_.told.size() == kMostOperations)
@@ -130,7 +130,8 @@ class Reader {
     Operation op;
     op.kind = *line.f;
     op.key = number_of(*line.key, keys_, file_.keys);
-    if (line.value) op.value = number_of(*line.value, values_, file_.values);
+    if (line.value || op.kind == Kind::incr)
+      op.value = number_of(line.value.value_or("1"), values_, file_.values);
     if (line.from) op.from = number_of(*line.from, values_, file_.values);
     file_.told.push_back({line.process, number_, 0, line.time, {}, next_event()});
     open_.emplace(line.process, file_.history.begin(op));
@@ -169,7 +170,7 @@ class Reader {
       return;
     }
     if (!line.value) return;
-    if (op.kind == Kind::write && line.from) at.complain("a write has one value, not a list");
+    if (op.kind != Kind::cas && line.from) at.complain("a write has one value, not a list");
     if (op.kind == Kind::cas && !line.from) {  // f is not said again, and so it was not known there
       if (*line.value == "null") return;
       at.complain("the value of a cas is a list of two, [from, to]");
@@ -192,6 +193,9 @@ class Reader {
       history.end_ok_read(id, number_of(*line.value, values_, file_.values));
     else if (history.operations[id].kind == Kind::cas)
       history.end_ok_cas(id, line.swapped.value_or(true));
+    else if (is_update(history.operations[id].kind) && line.result != nullptr)
+      history.end_ok_update(
+          id, number_of(update_result(*line.result, place().key("result")), values_, file_.values));
     else if (line.found)
       history.end_ok_delete(id, *line.found);
     else

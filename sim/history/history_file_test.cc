@@ -111,7 +111,7 @@ TEST_CASE("history file: what is no JSON, is refused with line and column") {
           "line 2, column 12: ", "control character");
   refused(R"({"process":0,"process":1})", "line 1: /process: ", "twice");
   refused(std::string(30, '[') + "1" + std::string(30, ']'), "line 1: ", "nested too deep");
-  refused(kWrite + "\n" + std::string(kLongestLine + 1, ' '), "line 2: ", "longer than 1048576");
+  refused(kWrite + "\n" + std::string(kLongestLine + 1, ' '), "line 2: ", "longer than 8388608");
 }
 
 TEST_CASE("history file: what is no event, is refused with what was meant") {
@@ -127,7 +127,7 @@ TEST_CASE("history file: what is no event, is refused with what was meant") {
   refused(R"({"process":1.0,"type":"ok"})", "line 1: /process: ", "the number 1.0");
   refused(R"({"process":0,"type":"invoke","f":"wirte"})",
           "line 1: /f: ", "did you mean \"write\"?");
-  refused(R"({"process":0,"type":"invoke","f":"append"})",
+  refused(R"({"process":0,"type":"invoke","f":"enqueue"})",
           "line 1: /f: ", "known: read, write, cas");
   refused(R"({"process":0,"type":"invoke","f":"read","key":null})", "line 1: /key: ", "not null");
   refused(R"({"process":0,"type":"invoke","f":"read","key":[1]})", "line 1: /key: ", "a list");

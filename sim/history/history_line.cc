@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "sim/linear/string_value.h"
 #include "sim/scenario/json_text.h"
 #include "sim/scenario/wording.h"
 
@@ -13,13 +14,13 @@ namespace {
 using namespace sim::reading;
 using sim::linear::Kind;
 
-constexpr std::array<std::string_view, 11> kKeys{"process", "type",    "f",        "key",
-                                                 "value",   "swapped", "found",    "time",
-                                                 "index",   "error",   "exception"};
+constexpr std::array<std::string_view, 12> kKeys{"process", "type",    "f",         "key",
+                                                 "value",   "swapped", "found",     "time",
+                                                 "index",   "error",   "exception", "result"};
 constexpr std::size_t kDecidingKeys =
     6;  // the first ones: a typo there could accuse a sound system
 constexpr std::array<std::string_view, 4> kTypes{"invoke", "ok", "fail", "info"};
-constexpr std::array<std::string_view, 3> kKinds{"read", "write", "cas"};
+constexpr std::array<std::string_view, 5> kKinds{"read", "write", "cas", "incr", "append"};
 
 // One line, its place and its members.
 class Line {
@@ -112,6 +113,10 @@ void read_values(const Line& line, HistoryLine& read) {
     place = place.item(1);
   }
   if (read.type == LineType::invoke && read.f == Kind::read) return;  // Knossos fills it in
+  if (read.f == Kind::incr && (value->number() == nullptr || !value->number()->as_int64()))
+    place.complain("the amount of an incr is a whole number of 64 bits, not " + what_it_is(*value));
+  if (read.f == Kind::append && value->text() == nullptr)
+    place.complain("what is appended is a text, not " + what_it_is(*value));
   if (read.f != Kind::cas && (read.f || value->list() == nullptr)) {
     read.value = simple(*value, place, "value: null, a whole number, a text, true or false");
     return;
@@ -147,6 +152,15 @@ Place place_of_line(const std::string& name, std::size_t number) {
 
 std::string_view word_for(Kind kind) { return kKinds[static_cast<std::size_t>(kind)]; }
 
+std::string update_result(const JsonValue& result, const Place& place) {
+  const Words errors{sim::linear::kNotAnInteger, sim::linear::kOverflow, sim::linear::kTooLong};
+  const bool is_error = result.text() != nullptr && std::ranges::count(errors, *result.text()) > 0;
+  if (!is_error && result.number() == nullptr)
+    place.complain("it is a whole number or one of " + joined(errors) + ", not " +
+                   what_it_is(result));
+  return simple(result, place, "result");
+}
+
 std::string typed_value(const std::string& typed, const std::string& option) {
   if (typed == "nil") return "null";
   const bool is_json = typed == "null" || typed == "true" || typed == "false" ||
@@ -178,6 +192,7 @@ std::optional<HistoryLine> read_history_line(const JsonValue& event, const Place
   read_values(line, read);
   read.swapped = line.flag("swapped");
   read.found = line.flag("found");
+  read.result = line.find("result");
   return read;
 }
 

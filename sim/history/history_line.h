@@ -32,6 +32,7 @@ struct HistoryLine {
   std::optional<std::string> from;   // of a cas
   std::optional<bool> swapped;
   std::optional<bool> found;
+  const sim::reading::JsonValue* result = nullptr;  // points into the event
   std::optional<std::int64_t> time;
 };
 
@@ -45,9 +46,12 @@ std::optional<HistoryLine> read_history_line(const sim::reading::JsonValue& even
 // Throws ScenarioError, which names `option`.
 std::string typed_value(const std::string& typed, const std::string& option);
 
+// The result of an incr or append, as JSON text. Throws ScenarioError.
+std::string update_result(const sim::reading::JsonValue& result, const sim::reading::Place& place);
+
 // "name: line 7"
 sim::reading::Place place_of_line(const std::string& name, std::size_t number);
 
-std::string_view word_for(sim::linear::Kind kind);  // read, write, cas
+std::string_view word_for(sim::linear::Kind kind);  // read, write, cas, ...
 
 }  // namespace quorate::cli

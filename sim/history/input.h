@@ -11,7 +11,7 @@
 
 namespace quorate::cli {
 
-inline constexpr std::size_t kLongestLine = std::size_t{1} << 20;  // bytes; in EDN, of an event
+inline constexpr std::size_t kLongestLine = std::size_t{8} << 20;  // bytes; in EDN, of an event
 
 class Input {
  public:

@@ -119,7 +119,7 @@ TEST_CASE("jepsen: broken EDN is refused with its place") {
   says("{:a \"\xE4\"}", "not UTF-8");
   says(R"({:a "\q"})", "unknown escape");
   says("{:a " + std::string(200, '['), "nested too deeply");
-  says("{:a \"" + std::string(kLongestLine, 'x'), "longer than 1048576 bytes");
+  says("{:a \"" + std::string(kLongestLine, 'x'), "longer than 8388608 bytes");
   for (std::size_t size = 0; size < kEdn.size(); ++size)
     CHECK(answer("(" + kEdn.substr(0, size)).starts_with("h: line "));
 }

@@ -11,6 +11,9 @@ namespace {
 
 using namespace sim::linear;
 
+constexpr const char* kNoOrder =
+    "No order of these operations fits both when they began and ended and what they were told.";
+
 class Why {
  public:
   Why(const HistoryFile& file, std::span<const OpId> of_key, const Contradiction& contradiction)
@@ -49,8 +52,7 @@ class Why {
         if (!found.empty()) return found;
       }
     }
-    return "No order of these operations fits both when they began and ended and what they were "
-           "told.";
+    return kNoOrder;
   }
 
  private:
@@ -262,6 +264,9 @@ class Why {
 
 Explanation why(const HistoryFile& file, std::span<const OpId> of_key,
                 const Contradiction& contradiction) {
+  // The reasons rest on knowing what each operation writes.
+  for (const OpId op : of_key)
+    if (is_update(file.history.operations[op].kind)) return {kNoOrder, {}};
   const Why reasons(file, of_key, contradiction);
   Explanation found{reasons.sentence(), reasons.hint()};
   if (!contradiction.is_minimal && contradiction.stuck_at != kNone)

@@ -19,7 +19,10 @@ using OpId = std::uint32_t;   // its place in History::operations
 inline constexpr Value kNull = 0;
 inline constexpr std::uint32_t kNone = UINT32_MAX;
 
-enum class Kind : std::uint8_t { read, write, cas };
+enum class Kind : std::uint8_t { read, write, cas, incr, append };
+
+// Whether what it writes depends on what it finds (strings.h).
+constexpr bool is_update(Kind kind) { return kind == Kind::incr || kind == Kind::append; }
 
 enum class Fate : std::uint8_t {
   unknown,  // it may take effect at any time after it began, or never
@@ -38,6 +41,7 @@ struct Operation {
   Key key = 0;
   Value value = kNull;  // what was read, or is written; of a cas what it writes if it finds `from`
   Value from = kNull;   // of a cas
+  Value result = kNull;  // of an ok update, whose argument is `value`; kNull: it is not known
 
   // The value that it certainly found.
   std::optional<Value> seen() const {
@@ -85,6 +89,10 @@ struct History {
   // Requires a write of kNull.
   void end_ok_delete(OpId op, bool found) {
     operations[op].removed = found ? Removed::something : Removed::nothing;
+    end(op, Fate::ok);
+  }
+  void end_ok_update(OpId op, Value result) {
+    operations[op].result = result;
     end(op, Fate::ok);
   }
   void end_failed(OpId op) { end(op, Fate::failed); }

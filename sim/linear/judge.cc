@@ -7,8 +7,9 @@
 
 namespace quorate::sim::linear {
 
-void Judge::take(const History& history) {
+void Judge::take(const History& history, const Strings* strings) {
   history_ = &history;
+  strings_ = strings;
   Key keys = 0;
   for (const Operation& op : history.operations) keys = std::max(keys, op.key + 1);
   starts_.assign(std::size_t{keys} + 1, 0);
@@ -22,7 +23,21 @@ void Judge::take(const History& history) {
   }
 }
 
+bool Judge::has_updates(Key key) const {
+  return strings_ != nullptr && std::ranges::any_of(events_of(key), [this](const Event& event) {
+           return is_update(history_->operations[event.op].kind);
+         });
+}
+
+Outcome Judge::judge_updates(Key key, std::uint64_t most_tries) {
+  search_ = Search();  // so that its counts are not another key's
+  of_updates_ = judge_string(*history_, events_of(key), *strings_,
+                             {.tries = most_tries, .bytes = limits_.search_bytes});
+  return of_updates_.outcome;
+}
+
 Outcome Judge::judge(Key key) {
+  if (has_updates(key)) return judge_updates(key, kAnyNumber);
   if (stale_reads_.find(*history_, events_of(key)).empty()) return judge(key, kAnyNumber);
   search_ = Search();  // so that its counts are not another key's
   return Outcome::not_linearizable;
@@ -40,7 +55,7 @@ bool Judge::explains_itself(Key key) const {
     if (at + 1 == events.size() || events[at].op != events[at + 1].op) return false;
     const Operation& op = history_->operations[events[at].op];
     if (op.fate == Fate::failed) continue;
-    if (op.fate == Fate::unknown) return false;
+    if (op.fate == Fate::unknown || is_update(op.kind)) return false;
     const bool finds = (op.kind == Kind::read ? op.value : op.from) == held;
     if (op.kind == Kind::read && !finds) return false;
     if (op.kind == Kind::cas && finds != op.swapped) return false;
@@ -63,7 +78,7 @@ Key Judge::first_bad() {
   std::uint64_t tries = limits_.first_bad_tries;
   for (Key key = 0; key < keys() && outcome_ != Outcome::not_linearizable; ++key) {
     if (explains_itself(key)) continue;
-    const Outcome outcome = judge(key, tries);
+    const Outcome outcome = has_updates(key) ? judge_updates(key, tries) : judge(key, tries);
     tries -= std::min(tries, search_.tries());
     if (outcome == Outcome::linearizable) continue;
     if (outcome == Outcome::undecided && outcome_ == Outcome::undecided) continue;
@@ -76,6 +91,7 @@ Key Judge::first_bad() {
 // ---- shrinking a contradiction
 
 Contradiction Judge::contradiction(Key key) {
+  if (has_updates(key)) return {of_updates_.contradiction, {}, of_updates_.is_minimal};
   const std::span<const Event> events = events_of(key);
   takes_.resize(history_->operations.size());
   is_minimal_ = true;

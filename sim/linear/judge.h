@@ -19,6 +19,7 @@
 #include "sim/linear/problem.h"
 #include "sim/linear/search.h"
 #include "sim/linear/stale_read.h"
+#include "sim/linear/strings.h"
 
 namespace quorate::sim::linear {
 
@@ -44,16 +45,18 @@ class Judge {
   explicit Judge(Limits limits = {}) : limits_(limits) {}
 
   // The history must live, and stay as it is, as long as the others are called.
-  void take(const History& history);
+  // So must `strings`, which a history with updates requires.
+  void take(const History& history, const Strings* strings = nullptr);
   Key keys() const { return static_cast<Key>(starts_.size() - 1); }
   // Requires key < keys(), here and below.
   std::span<const Event> events_of(Key key) const {
     return {events_.data() + starts_[key], starts_[key + 1] - starts_[key]};
   }
+  bool has_updates(Key key) const;
   // Nothing known of a key is linearizable.
   Outcome judge(Key key);
-  // Of the key that was judged last. Requires that it is linearizable: an order, as ids of the
-  // history's operations; those of unknown fate that are not in it did not happen.
+  // Of the key that was judged last. Requires a linearizable one without updates: an order, as ids
+  // of the history's operations; those of unknown fate that are not in it did not happen.
   std::vector<OpId> order();
   std::uint64_t configurations() const { return search_.configurations(); }
 
@@ -71,6 +74,7 @@ class Judge {
 
  private:
   Outcome judge(Key key, std::uint64_t most_tries);
+  Outcome judge_updates(Key key, std::uint64_t most_tries);
   Outcome try_with(std::span<const Event> events);
   void take_all(std::span<const OpId> ops, Take take);
   bool explain_by_writes(std::vector<OpId>& writes, std::span<const Event> events);
@@ -85,6 +89,8 @@ class Judge {
 
   Limits limits_;
   const History* history_ = nullptr;
+  const Strings* strings_ = nullptr;
+  ModelVerdict of_updates_;    // of the last key that has any
   std::vector<Event> events_;  // those of key 0, then those of key 1, ...
   std::vector<std::size_t> starts_{0};
   Problem problem_;

@@ -34,6 +34,14 @@ struct FrameLimitIsValueLimit final : Rules {
 struct FindsRecordsInValues final : Rules {
   bool skips_damaged_record() const override { return false; }
 };
+struct RemembersOnlySuccess final : Rules {
+  WriteResult repeated_answer(const WriteResult& first) const override {
+    return {first.kind, first.count == 0 ? 0U : 1U};
+  }
+};
+struct IncrementWraps final : Rules {
+  bool refuses_overflow() const override { return false; }
+};
 
 constexpr std::string_view kNoReport = "no public report";
 
@@ -62,6 +70,11 @@ const Mistake kWorkloadMistakes[] = {
     {"finds_records_in_values", "skips_damaged_record",
      "looks for the next record inside a damaged one, and finds it in a client's value",
      "TDengine PR #21891", wrong<FindsRecordsInValues>(), kElected},
+    {"remembers_only_success", "repeated_answer",
+     "tells a retry only whether its write succeeded, which is too little for INCR and APPEND",
+     kNoReport, wrong<RemembersOnlySuccess>(), kElected},
+    {"increment_wraps", "refuses_overflow", "lets an increment wrap around at 64 bits", kNoReport,
+     wrong<IncrementWraps>(), kElected},
 };
 
 }  // namespace

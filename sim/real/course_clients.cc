@@ -71,9 +71,10 @@ void CourseClients::send(Client& client) {
 void CourseClients::receive(Client& client, const RespAnswer& answer) {
   client.is_sent = false;
   client.may_have_happened |= answer.is_uncertain();
-  if (answer.kind == RespKind::error && client.has_session())
+  const sim::Outcome outcome = sim::outcome_of(answer.view(), client.request);
+  if (outcome != sim::Outcome::ok && client.has_session())
     return sim::is_worth_retrying(answer.view()) ? retry(client) : give_up(client);
-  end(client, {sim::outcome_of(answer.view()), answer.view()});
+  end(client, {outcome, answer.view()});
 }
 
 void CourseClients::retry(Client& client) {

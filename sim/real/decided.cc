@@ -26,6 +26,8 @@ std::string shown(std::string_view text) {
 std::string shown(const RecordView& record) {
   if (record.op == Op::noop) return "its leader's first entry";
   if (record.op == Op::del) return "del " + shown(record.key);
+  if (record.op == Op::incr) return "incr " + shown(record.key) + " by " + shown(record.value);
+  if (record.op == Op::append) return "append " + shown(record.value) + " to " + shown(record.key);
   if (const auto cas = record.op == Op::cas ? read_cas(record.value) : std::nullopt)
     return "cas " + shown(record.key) + " from " + (cas->from ? shown(*cas->from) : "nothing") +
            " to " + shown(cas->to);
@@ -173,6 +175,7 @@ std::string words_of(const Request& request, const Answer& answer) {
   if (!request.session.is_none() && answer.outcome != Outcome::ok)
     return answer.outcome == Outcome::error ? kRefused : kUnknown;
   if (!answer.reply) return request.has_begun ? kLost : kNeverSent;
+  if (request.is_update() && answer.outcome == Outcome::ok) return result_of(*answer.reply);
   return words_of(answer.reply->kind, answer.reply->text, answer.reply->integer);
 }
 

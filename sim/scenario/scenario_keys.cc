@@ -18,6 +18,7 @@ constexpr std::int64_t kMostProbes = 100;
 constexpr std::int64_t kMostShipBytes = 65'536;  // what a real node ships
 constexpr std::int64_t kMostLogBytes = 1'000'000'000;
 constexpr std::int64_t kMostSessions = 1024;
+constexpr std::int64_t kLargestAmount = 1'000'000'000;
 constexpr std::int64_t kMostWaits = 4096;
 constexpr std::int64_t kFastestDriftPpm = 200'000;
 
@@ -146,20 +147,25 @@ Fields<Operation> operation_keys(OperationKind kind, std::string_view about, Sco
   if (kind == OperationKind::cas)
     table.fields.push_back(field("from", &Operation::from, text(0, kLongestValue),
                                  {"the expected old value", Need::required}));
-  if (kind == OperationKind::set || kind == OperationKind::cas)
+  if (kind == OperationKind::incr)
+    table.fields.push_back(
+        field("by", &Operation::by, whole(-kLargestAmount, kLargestAmount), "the amount to add"));
+  if (kind == OperationKind::set || kind == OperationKind::cas || kind == OperationKind::append)
     table.fields.push_back(field("value", &Operation::value, text(0, kLongestValue),
                                  {"the value to write", Need::required}));
   return table;
 }
 
 Variants<Operation> operations() {
-  return {"op",
-          "set",
-          {operation_keys(OperationKind::set, "write `value`"),
-           operation_keys(OperationKind::get, "read the key"),
-           operation_keys(OperationKind::del, "delete the key"),
-           operation_keys(OperationKind::cas, "write `value` if the key holds `from`",
-                          kElectedLeader)}};
+  return {
+      "op",
+      "set",
+      {operation_keys(OperationKind::set, "write `value`"),
+       operation_keys(OperationKind::get, "read the key"),
+       operation_keys(OperationKind::del, "delete the key"),
+       operation_keys(OperationKind::cas, "write `value` if the key holds `from`", kElectedLeader),
+       operation_keys(OperationKind::incr, "add `by` to the key's integer"),
+       operation_keys(OperationKind::append, "append `value` to the key's value")}};
 }
 
 Fields<WorkloadSpec> workload_keys() {
@@ -195,6 +201,12 @@ Fields<WorkloadSpec> workload_keys() {
             "percentage of deletions among the writes"),
       field("cas_percent", &WorkloadSpec::cas_percent, percent(),
             {"percentage of the other writes that compare first", kNoFixedLeader}),
+      field("incr_percent", &WorkloadSpec::incr_percent, percent(),
+            {"percentage of the remaining writes that increment; most values are integers then, "
+             "some of them about to overflow",
+             kOwnNodes}),
+      field("append_percent", &WorkloadSpec::append_percent, percent(),
+            {"percentage of the writes remaining after that which append", kOwnNodes}),
       field("pipeline", &WorkloadSpec::pipeline, range(1, kMostUnderWay),
             {"how many requests a client may have in flight on its connection: it sends the next "
              "ones before the first is answered",

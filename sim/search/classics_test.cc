@@ -48,6 +48,8 @@ const Caught kCaught[] = {
     {"book_saturn_leads_with_b1", "compares_generation_only", kComplete},
     {"client_of_a_follower", "relays_missing_key_as_refusal", "always_refusal_has_cause"},
     {"client_of_a_follower", "relays_empty_value_as_missing", kLinear},
+    {"incr_retried_after_a_failover", "remembers_only_success", kLinear},
+    {"counters_and_appends", "increment_wraps", kConverges},
     {"same_value_twice", "skips_repeated_value", "always_ok_is_committed"},
     {"record_inside_a_value", "finds_records_in_values", "always_recovery_is_honest"},
     {"damage_on_a_full_disk", "votes_before_durable", kOneVote},

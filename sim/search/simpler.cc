@@ -141,6 +141,8 @@ void less_work(const Scenario& from, const Attempt& attempt) {
   none(&WorkloadSpec::reads_percent);
   none(&WorkloadSpec::deletes_percent);
   none(&WorkloadSpec::cas_percent);
+  none(&WorkloadSpec::incr_percent);
+  none(&WorkloadSpec::append_percent);
   none(&WorkloadSpec::asks_leader_percent);
   none(&WorkloadSpec::stays_percent);
   none(&WorkloadSpec::half_close_percent);

@@ -83,7 +83,7 @@ struct ClockSpec {
   friend bool operator==(const ClockSpec&, const ClockSpec&) = default;
 };
 
-enum class OperationKind { set, get, del, cas };
+enum class OperationKind { set, get, del, cas, incr, append };
 
 // One request of one client, at a stated time at the earliest: a client has no more requests at a
 // time than its pipeline holds.
@@ -95,6 +95,7 @@ struct Operation {
   std::string value;
   std::string from = {};
   std::string node = {};
+  std::int64_t by = 1;
   friend bool operator==(const Operation&, const Operation&) = default;
 };
 
@@ -118,6 +119,8 @@ struct WorkloadSpec {
   std::int64_t varied_lengths_percent = 0;
   std::int64_t records_percent = 0;
   std::int64_t limits_percent = 0;
+  std::int64_t incr_percent = 0;
+  std::int64_t append_percent = 0;
   friend bool operator==(const WorkloadSpec&, const WorkloadSpec&) = default;
 };
 

@@ -1,0 +1,28 @@
+// The specification of INCR and APPEND, against which the core's own code is judged.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+namespace quorate::sim::linear {
+
+// The results of updates that leave the value as it was.
+inline constexpr std::string_view kNotAnInteger = "not_an_integer";
+inline constexpr std::string_view kOverflow = "overflow";
+inline constexpr std::string_view kTooLong = "too_long";
+
+// What a key holds. It is in two parts, so that a long value is never copied.
+struct StringValue {
+  bool exists = false;
+  std::string_view written = {};
+  std::string appended = {};
+
+  bool equals(std::string_view text) const {
+    return exists && text.starts_with(written) && text.substr(written.size()) == appended;
+  }
+  // Both return the result: a number in decimal, or one of the words above.
+  std::string increment(std::string_view amount);
+  std::string append(std::string_view suffix);
+};
+
+}  // namespace quorate::sim::linear
