@@ -138,6 +138,7 @@ Json json_of(const SweepResult& sweep) {
             {"program", sweep.program},
             {"commit", or_null(sweep.commit)},
             {"plan", sweep.plan},
+            {"strategy", sweep.strategy},
             {"shards", json_of(sweep.shards)},
             {"needed_probes", sweep.needed_probes},
             {"fault_pairs", array_of(sweep.fault_pairs)},
@@ -169,6 +170,19 @@ Json json_of(const MistakeResult& mistake, bool searched) {
   json["median_seeds"] = or_null(mistake.median_seeds);
   json["seeds_by_start"] = Json::array();
   for (const auto& seeds : mistake.seeds_by_start) json["seeds_by_start"].push_back(or_null(seeds));
+  json["median_seconds"] = static_cast<double>(mistake.median_us) / 1e6;
+  json["seconds_by_start"] = Json::array();
+  for (const std::uint64_t us : mistake.us_by_start)
+    json["seconds_by_start"].push_back(static_cast<double>(us) / 1e6);
+  return json;
+}
+
+Json json_of(const MistakesResult& mistakes) {
+  Json json = Json::array();
+  for (const MistakeResult& mistake : mistakes.mistakes) {
+    if (mistakes.interrupted && !mistake.is_searched) continue;  // nothing can be said of it
+    json.push_back(json_of(mistake, mistakes.searched));
+  }
   return json;
 }
 
@@ -318,12 +332,11 @@ std::string json_after_trace(const ReplayResult& run) {
 
 void write_json(std::ostream& out, const SweepResult& sweep) { put(out, json_of(sweep)); }
 
-void write_json(std::ostream& out, const MistakesResult& mistakes) {
+void write_json(std::ostream& out, const MistakesResult& mistakes) { put(out, json_of(mistakes)); }
+void write_json(std::ostream& out, const StrategiesResult& result) {
   Json json = Json::array();
-  for (const MistakeResult& mistake : mistakes.mistakes) {
-    if (mistakes.interrupted && !mistake.is_searched) continue;  // nothing can be said of it
-    json.push_back(json_of(mistake, mistakes.searched));
-  }
+  for (const MistakesResult& search : result.searches)
+    json.push_back({{"strategy", search.strategy}, {"mistakes", json_of(search)}});
   put(out, json);
 }
 void write_json(std::ostream& out, const BenchResult& bench) { put(out, json_of(bench)); }

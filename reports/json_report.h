@@ -27,8 +27,12 @@ void write_json(std::ostream& out, const SweepResult& sweep);
 // An array, with an object for each mistake: name, rule, about, source; after a search also
 // found_after_seeds, check, sentence, seed and repro, all five null where nothing was found; then
 // median_seeds, null where it is beyond what was searched, and the array seeds_by_start, with null
-// for a starting seed from which nothing was found.
+// for a starting seed from which nothing was found; median_seconds and seconds_by_start, the
+// processor time that was spent, in vain or not.
 void write_json(std::ostream& out, const MistakesResult& mistakes);
+
+// An array, with an object for each strategy: its name, and `mistakes` as above.
+void write_json(std::ostream& out, const StrategiesResult& result);
 
 // An array, with an object for each scenario.
 void write_json(std::ostream& out, const ScenariosResult& listed);

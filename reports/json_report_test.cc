@@ -117,6 +117,7 @@ TEST_CASE("reports: an empty sweep in JSON, every member is there") {
   "program": "",
   "commit": null,
   "plan": "",
+  "strategy": "uniform",
   "shards": {
     "count": 1,
     "included": [
@@ -177,6 +178,7 @@ TEST_CASE("reports: mistakes in JSON after a search, null where nothing was foun
                         {12, {}, 700},
                         700},
                        {"b", "r", "", "s", {}, "", "", 0, ""}};
+  mistakes.mistakes[0].us_by_start = {mistakes.mistakes[0].median_us = 250'000};
   CHECK(json_of(mistakes) == R"([
   {
     "name": "a",
@@ -194,6 +196,10 @@ TEST_CASE("reports: mistakes in JSON after a search, null where nothing was foun
       12,
       null,
       700
+    ],
+    "median_seconds": 0.25,
+    "seconds_by_start": [
+      0.25
     ]
   },
   {
@@ -208,7 +214,9 @@ TEST_CASE("reports: mistakes in JSON after a search, null where nothing was foun
     "seed": null,
     "repro": null,
     "median_seeds": null,
-    "seeds_by_start": []
+    "seeds_by_start": [],
+    "median_seconds": 0.0,
+    "seconds_by_start": []
   }
 ]
 )");

@@ -13,6 +13,7 @@ reports_sources = files(
   'sarif_report.cc',
   'scenarios_report.cc',
   'source_line.cc',
+  'strategies_text.cc',
   'sweep_result.cc',
   'sweep_text.cc',
   'table.cc',

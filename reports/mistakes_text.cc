@@ -50,22 +50,23 @@ std::string rows_of(const MistakesResult& mistakes, bool colour) {
   if (mistakes.mistakes.empty()) return {};
   const bool one = mistakes.starts == 1;
   const Cell missing("NOT FOUND within " + counted(mistakes.max_seeds, "seed"), Paint::bad);
-  Table table(one ? std::vector{Align::left, Align::right, Align::left}
-                  : std::vector{Align::left, Align::right, Align::right, Align::left},
-              colour);
+  std::vector<Align> columns(one ? 4 : 5, Align::right);
+  columns.front() = columns.back() = Align::left;
+  Table table(columns, colour);
   const auto row = [&](const std::string& name, const std::string& seeds, const std::string& most,
-                       const Cell& caught) {
+                       const std::string& seconds, const Cell& caught) {
     if (one)
-      table.row({{name}, {seeds}, caught});
+      table.row({{name}, {seeds}, {seconds}, caught});
     else
-      table.row({{name}, {seeds}, {most}, caught});
+      table.row({{name}, {seeds}, {most}, {seconds}, caught});
   };
-  row("mistake", one ? "seeds" : "median", "slowest", {"caught by"});
+  row("mistake", one ? "seeds" : "median", "slowest", "seconds", {"caught by"});
   for (const MistakeResult& mistake : mistakes.mistakes) {
+    const std::string seconds = processor_seconds(mistake.median_us);
     if (mistake.median_seeds)
-      row(mistake.name, grouped(*mistake.median_seeds), slowest(mistake), {mistake.check});
+      row(mistake.name, grouped(*mistake.median_seeds), slowest(mistake), seconds, {mistake.check});
     else if (!is_left_out(mistakes, mistake))
-      row(mistake.name, "-", "-", missing);
+      row(mistake.name, "-", "-", seconds, missing);
   }
   return table.text(0) + '\n';
 }
@@ -103,15 +104,13 @@ std::string verdict_on(const MistakesResult& mistakes, bool colour) {
 }
 
 std::string search_of(const MistakesResult& mistakes) {
-  Table table({Align::left, Align::left}, false);
-  if (!mistakes.scenario.empty()) table.row({{"scenario"}, {mistakes.scenario}});
-  table.row({{"seeds"},
-             {"at most " + grouped(mistakes.max_seeds) + " for each, from seed " +
-              std::to_string(mistakes.first_seed)}});
-  if (mistakes.starts > 1)
-    table.row(
-        {{"median"}, {"of " + grouped(mistakes.starts) + " searches, begun at seeds far apart"}});
-  table.row({{"time"}, {wall_time(mistakes.seconds)}});
+  Table table = search_settings(mistakes);
+  std::uint64_t sum_us = 0;
+  for (const MistakeResult& mistake : mistakes.mistakes) sum_us += mistake.median_us;
+  if (!mistakes.strategy.empty())
+    table.row({{"strategy"},
+               {mistakes.strategy + ": " + processor_seconds(sum_us) + " processor seconds" +
+                (mistakes.starts > 1 ? ", the medians added up" : "")}});
   return table.text(2);
 }
 
@@ -124,6 +123,23 @@ std::string example_of(const MistakesResult& mistakes) {
 }
 
 }  // namespace
+
+std::string processor_seconds(std::uint64_t us) {
+  return grouped(static_cast<double>(us) / 1e6, 3);
+}
+
+Table search_settings(const MistakesResult& mistakes) {
+  Table table({Align::left, Align::left}, false);
+  if (!mistakes.scenario.empty()) table.row({{"scenario"}, {mistakes.scenario}});
+  table.row({{"seeds"},
+             {"at most " + grouped(mistakes.max_seeds) + " for each, from seed " +
+              std::to_string(mistakes.first_seed)}});
+  if (mistakes.starts > 1)
+    table.row(
+        {{"median"}, {"of " + grouped(mistakes.starts) + " searches, begun at seeds far apart"}});
+  table.row({{"time"}, {wall_time(mistakes.seconds)}});
+  return table;
+}
 
 std::string mistakes_text(const MistakesResult& mistakes, bool colour, std::size_t columns) {
   if (!mistakes.searched) return list_of(mistakes, columns);

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "reports/result.h"
+#include "reports/table.h"
 #include "reports/words.h"
 
 namespace quorate::reports {
@@ -11,11 +12,18 @@ namespace quorate::reports {
 // Without a search: name, rule and source of each, and what it does. With one: how many seeds each
 // took and which check caught it, then how many of how many were found, with the missing ones by
 // name, and a command that shows one of those found. What was searched for from several starting
-// seeds shows the median of them, and the most that it took from any.
+// seeds shows the median of them, and the most that it took from any. Seconds are those of the
+// processor.
 std::string mistakes_text(const MistakesResult& mistakes, bool colour,
                           std::size_t columns = kTextColumns);
 
 // The table of a search alone, for a page like the README: mistake, seeds, check.
 std::string mistakes_markdown(const MistakesResult& mistakes);
+
+// Where, how far and for how long it searched.
+Table search_settings(const MistakesResult& mistakes);
+
+// 12345 -> "0.012".
+std::string processor_seconds(std::uint64_t us);
 
 }  // namespace quorate::reports

@@ -1,6 +1,7 @@
 #include <doctest/doctest.h>
 
 #include "reports/mistakes_text.h"
+#include "reports/strategies_text.h"
 
 using namespace quorate::reports;
 
@@ -11,6 +12,7 @@ void found_after(MistakeResult& mistake, std::vector<std::optional<std::uint64_t
   mistake.found_after_seeds = seeds.front();
   mistake.median_seeds = seeds.back();
   mistake.seeds_by_start = seeds;
+  mistake.median_us = seeds.back().value_or(0) * 1000;
   mistake.is_searched = true;
 }
 
@@ -71,9 +73,9 @@ TEST_CASE("reports: mistakes without a search, a table with what each does") {
 
 TEST_CASE("reports: all mistakes found, the verdict says so") {
   CHECK(mistakes_text(both_found(), false) ==
-        "mistake           seeds  caught by\n"
-        "ok_before_quorum      1  always_ok_is_durable\n"
-        "deadline_anew     1,312  always_wait_ends_at_deadline\n"
+        "mistake           seeds  seconds  caught by\n"
+        "ok_before_quorum      1    0.001  always_ok_is_durable\n"
+        "deadline_anew     1,312    1.312  always_wait_ends_at_deadline\n"
         "\n"
         "found: 2 of 2 mistakes\n"
         "  scenario  scenarios/swarm.json\n"
@@ -86,9 +88,9 @@ TEST_CASE("reports: all mistakes found, the verdict says so") {
 
 TEST_CASE("reports: a mistake not found, it stands out") {
   CHECK(mistakes_text(one_found(), false) ==
-        "mistake           seeds  caught by\n"
-        "ok_before_quorum      -  NOT FOUND within 10,000 seeds\n"
-        "deadline_anew     1,312  always_wait_ends_at_deadline\n"
+        "mistake           seeds  seconds  caught by\n"
+        "ok_before_quorum      -    0.000  NOT FOUND within 10,000 seeds\n"
+        "deadline_anew     1,312    1.312  always_wait_ends_at_deadline\n"
         "\n"
         "found: 1 of 2 mistakes\n"
         "NOT FOUND: ok_before_quorum\n"
@@ -110,9 +112,9 @@ MistakesResult of_three_starts() {
 
 TEST_CASE("reports: several starting seeds, the median and the most, and who was missed by some") {
   CHECK(mistakes_text(of_three_starts(), false) ==
-        "mistake           median  slowest  caught by\n"
-        "ok_before_quorum      12    2,400  always_ok_is_durable\n"
-        "deadline_anew      9,000        -  always_wait_ends_at_deadline\n"
+        "mistake           median  slowest  seconds  caught by\n"
+        "ok_before_quorum      12    2,400    0.012  always_ok_is_durable\n"
+        "deadline_anew      9,000        -    9.000  always_wait_ends_at_deadline\n"
         "\n"
         "found: 2 of 2 mistakes\n"
         "not from each of the 3 starting seeds: deadline_anew (2)\n"
@@ -129,7 +131,7 @@ TEST_CASE("reports: several starting seeds and most of them in vain, that is not
   MistakesResult result = of_three_starts();
   found_after(result.mistakes[1], {1312, {}, {}});
   const std::string text = mistakes_text(result, false);
-  CHECK(text.find("deadline_anew          -        -  NOT FOUND within 10,000 seeds\n") !=
+  CHECK(text.find("deadline_anew          -        -    0.000  NOT FOUND within 10,000 seeds\n") !=
         std::string::npos);
   CHECK(text.find("NOT FOUND: deadline_anew\n") != std::string::npos);
   CHECK(text.find("not from each") == std::string::npos);
@@ -159,8 +161,8 @@ TEST_CASE("reports: a search that was interrupted, what is missing is not called
   MistakesResult result = one_found();
   result.interrupted = true;
   CHECK(mistakes_text(result, true) ==
-        "mistake        seeds  caught by\n"
-        "deadline_anew  1,312  always_wait_ends_at_deadline\n"
+        "mistake        seeds  seconds  caught by\n"
+        "deadline_anew  1,312    1.312  always_wait_ends_at_deadline\n"
         "\n"
         "found: 1 of 1 mistake, then interrupted with 1 to go\n"
         "  scenario  scenarios/swarm.json\n"
@@ -178,6 +180,27 @@ TEST_CASE("reports: colours wanted, the verdict on mistakes is painted") {
   CHECK(missing.find("\x1b[31mNOT FOUND within 10,000 seeds\x1b[0m\n") != std::string::npos);
   CHECK(missing.find("\x1b[31mNOT FOUND\x1b[0m: ok_before_quorum\n") != std::string::npos);
   CHECK(missing.find("\x1b[32m") == std::string::npos);
+}
+
+TEST_CASE("reports: strategies side by side, with their sums and their defeats") {
+  StrategiesResult result{{both_found(), one_found()}};
+  result.searches[0].strategy = "uniform";
+  result.searches[1].strategy = "varied";
+  result.searches[1].mistakes[0].median_us = 5'000'000;
+  result.searches[1].mistakes[1].median_us = 200'000;
+  CHECK(strategies_markdown(result) ==
+        "| mistake | uniform | varied |\n"
+        "|---|---:|---:|\n"
+        "| `ok_before_quorum` | 0.001 | > 5.000 |\n"
+        "| `deadline_anew` | 1.312 | 0.200 |\n"
+        "| sum | 1.313 | > 5.200 |\n"
+        "| slowest | 1.312 | > 5.000 |\n"
+        "| not found | 0 | 1 |\n"
+        "| slower than uniform | 0 | 1 |\n");
+  CHECK(strategies_text(result, false).find("0.200\n\nsum                    1.313  > 5.200\n") !=
+        std::string::npos);
+  CHECK(mistakes_text(result.searches[0], false).find("uniform: 1.313 processor seconds\n") !=
+        std::string::npos);
 }
 
 TEST_CASE("reports: no mistakes at all, it says that") {

@@ -88,6 +88,9 @@ struct MistakeResult {
   // found is greater than all others, so nothing here says: from half of the starts, or more.
   std::optional<std::uint64_t> median_seeds = {};
   std::string profile = {};  // of the scenarios in which it can show
+  // Processor time by starting seed, whether it was found or not, and the median as above.
+  std::vector<std::uint64_t> us_by_start = {};
+  std::uint64_t median_us = 0;
 };
 
 struct MistakesResult {
@@ -99,6 +102,13 @@ struct MistakesResult {
   double seconds = 0;
   bool interrupted = false;  // Ctrl-C: what was found so far
   std::vector<MistakeResult> mistakes;
+  std::string strategy = {};
+};
+
+// The same search with each strategy. There is at least one, the baseline, and it comes first. All
+// have the same mistakes.
+struct StrategiesResult {
+  std::vector<MistakesResult> searches;
 };
 
 struct ListedScenario {

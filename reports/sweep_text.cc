@@ -83,6 +83,8 @@ class SweepText {
     if (sweep_.stopped_early)
       row("stopped", "after the first violation; --keep-going plays the rest");
     row("seeds", std::to_string(sweep_.first_seed) + ".." + std::to_string(sweep_.last_seed));
+    if (sweep_.strategy != "uniform")
+      row("strategy", sweep_.strategy + ", which derives the seeds of swarms from these");
     const Shards& shards = sweep_.shards;
     const bool is_merged = shards.included.size() != 1 || !shards.missing.empty();
     if (is_merged)

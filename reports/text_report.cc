@@ -5,6 +5,7 @@
 #include <string>
 
 #include "reports/mistakes_text.h"
+#include "reports/strategies_text.h"
 #include "reports/table.h"
 #include "reports/untested_text.h"
 #include "reports/utf8.h"
@@ -65,6 +66,10 @@ void write_text(std::ostream& out, const ReplayResult& run, TextOptions options)
           reached_by(run) + untested_text(run, options.columns);
   if (!run.violations.empty()) text += '\n' + violation_text(run);
   put(out, text);
+}
+
+void write_text(std::ostream& out, const StrategiesResult& result, TextOptions options) {
+  put(out, strategies_text(result, options.colour));
 }
 
 void write_text(std::ostream& out, const MistakesResult& mistakes, TextOptions options) {

@@ -300,7 +300,7 @@ TEST_CASE("commands: checks lists each check with its clause and the nodes it ap
 
 TEST_CASE("commands: mistakes from several starts, a median that is too far ends with 1") {
   Scenarios shell;
-  const std::string find = "$Q mistakes --find --only quorum_is_all --starts 5";
+  const std::string find = "$Q mistakes --find --only quorum_is_all --starts 5 --strategy uniform";
   const nlohmann::json found = shell.json(find + " --json");
   CHECK((found[0]["seeds_by_start"].size() == 5 && found[0]["median_seeds"] > 1));
   const std::string median = std::to_string(found[0]["median_seeds"].get<std::uint64_t>());
@@ -310,6 +310,16 @@ TEST_CASE("commands: mistakes from several starts, a median that is too far ends
   CHECK(shell.run(find + " --max-seeds 1") == 1);
   CHECK(shell.run(find + " --markdown") == 0);
   CHECK(shell.out.find("| `quorum_is_all` | " + median + " | `") != std::string::npos);
+}
+
+TEST_CASE("commands: mistakes compares the strategies, in each format") {
+  Scenarios shell;
+  const std::string compare = "$Q mistakes --find --only ok_before_quorum --strategies";
+  const nlohmann::json table = shell.json(compare + " --json");
+  CHECK((table[0]["strategy"] == "uniform" && table[5]["mistakes"][0]["median_seconds"] > 0));
+  CHECK(shell.run(compare + " --markdown | grep '^| mistake | uniform | weighted |'") == 0);
+  CHECK(shell.run(compare + " | grep '^slower than uniform  '") == 0);
+  shell.refuses(compare + " --scenario five.json", "name a swarm");
 }
 
 TEST_CASE("commands: the command that a violation names, shows it again") {

@@ -4,6 +4,7 @@
 
 #include "sim/cli/arguments.h"
 #include "sim/mistakes/mistakes.h"
+#include "sim/search/strategy/strategies.h"
 
 namespace quorate::cli {
 
@@ -30,6 +31,7 @@ Values values_of(const Argument& argument) {
     for (const sim::Mistake& mistake : sim::mistakes()) mistakes.emplace_back(mistake.name);
     return {Completes::words, spaced(mistakes)};
   }
+  if (name == "--strategy") return {Completes::words, spaced(sim::strategy_names())};
   if (!argument.choices.empty()) return {Completes::words, spaced(argument.choices)};
   const bool is_scenario = argument.about.find("scenario") != std::string::npos;
   if (name == "--scenario" || (name == "FILE" && is_scenario)) return {Completes::scenarios, {}};

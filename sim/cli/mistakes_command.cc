@@ -1,10 +1,12 @@
-// quorate mistakes [WORD...] [--find]
+// quorate mistakes [WORD...] [--find [--strategies]]
 #include <algorithm>
+#include <ctime>
 #include <iostream>
 #include <memory>
 #include <optional>
 
 #include "reports/mistakes_text.h"
+#include "reports/strategies_text.h"
 #include "reports/words.h"
 #include "sim/cli/commands.h"
 #include "sim/cli/scenario_arguments.h"
@@ -12,6 +14,8 @@
 #include "sim/console/print_result.h"
 #include "sim/scenario/wording.h"
 #include "sim/search/find_mistakes.h"
+#include "sim/sweep/schedule.h"
+#include "sim/sweep/strategy_option.h"
 
 namespace quorate::cli {
 
@@ -20,6 +24,8 @@ namespace {
 struct MistakesArguments {
   std::vector<std::string> words;
   bool find = false;
+  bool compares = false;
+  std::string strategy;
   std::string only;
   std::string scenario;
   std::string first_seed = "0";
@@ -61,24 +67,45 @@ std::vector<std::string> names_asked_for(const MistakesArguments& options,
   return names;
 }
 
-reports::MistakesResult result_of(const MistakesArguments& options) {
-  if (!options.find) return listed(options.words);
+std::uint64_t thread_processor_us() {
+  timespec used{};
+  ::clock_gettime(CLOCK_THREAD_CPUTIME_ID, &used);
+  return static_cast<std::uint64_t>(std::int64_t{used.tv_sec} * 1'000'000 + used.tv_nsec / 1000);
+}
+
+std::optional<sim::Scenario> scenario_to_search(const MistakesArguments& options) {
+  if (options.scenario.empty()) return {};
+  return read_scenarios({options.scenario}).front();
+}
+
+sim::FindOptions find_options(const MistakesArguments& options,
+                              const std::optional<sim::Scenario>& scenario) {
   rules_of(options.only, "--only");  // says what was meant, if there is no such mistake
   sim::FindOptions find;
   find.first_seed = parse_seed("--first-seed", options.first_seed);
   find.max_seeds = options.max_seeds;
   find.starts = options.starts;
   find.jobs = options.jobs;
+  const bool has_swarm = !scenario || sim::is_swarm(*scenario);
+  if (options.compares && !has_swarm)
+    throw BadInput("--strategies: " + scenario->file + " has no random_faults; name a swarm");
+  find.strategy = parse_strategy(options.strategy, has_swarm, sim::kBestStrategy);
   find.wall_us = wall_us;
+  find.processor_us = thread_processor_us;
   find.interrupted = &interrupted();
   find.progress = [](std::uint64_t done, std::uint64_t of) {
     show_progress("did " + std::to_string(done) + " of " + std::to_string(of) +
                   " searches for mistakes");
   };
-  std::optional<sim::Scenario> scenario;
-  if (!options.scenario.empty()) scenario = read_scenarios({options.scenario}).front();
   if (scenario) check_it_can_show("--only", options.only, {*scenario});
   find.only = names_asked_for(options, scenario);
+  return find;
+}
+
+reports::MistakesResult result_of(const MistakesArguments& options) {
+  if (!options.find) return listed(options.words);
+  const std::optional<sim::Scenario> scenario = scenario_to_search(options);
+  const sim::FindOptions find = find_options(options, scenario);
   reports::MistakesResult result =
       scenario ? sim::find_mistakes(*scenario, find) : sim::find_mistakes(find);
   end_progress();
@@ -94,8 +121,28 @@ auto count(const reports::MistakesResult& result, bool (*which)(const reports::M
   return std::count_if(result.mistakes.begin(), result.mistakes.end(), which);
 }
 
+// A strategy's defeat is a result. Only a mistake that all of them miss is a failure.
+int run_strategies(const MistakesArguments& options) {
+  const std::optional<sim::Scenario> scenario = scenario_to_search(options);
+  const reports::StrategiesResult result =
+      sim::compare_strategies(scenario, find_options(options, scenario));
+  end_progress();
+  const reports::MistakesResult& baseline = result.searches.front();
+  if ((options.json || options.markdown) && baseline.interrupted)
+    std::cerr << "quorate: interrupted: " << reports::counted(baseline.mistakes.size(), "mistake")
+              << " searched for\n";
+  bool has_gap = false;
+  for (std::size_t i = 0; i < baseline.mistakes.size() && !has_gap; ++i)
+    has_gap = std::all_of(result.searches.begin(), result.searches.end(),
+                          [i](const auto& search) { return is_missed(search.mistakes[i]); });
+  const bool is_written = options.markdown ? print(reports::strategies_markdown(result))
+                                           : print_result(result, options.json);
+  return exit_code(verdict_of(has_gap, baseline.interrupted), is_written);
+}
+
 int run(const MistakesArguments& options) {
   catch_interrupts();
+  if (options.compares) return run_strategies(options);
   const reports::MistakesResult result = result_of(options);
   // Neither the array nor the table has a place for it.
   if ((options.json || options.markdown) && result.interrupted)
@@ -125,6 +172,13 @@ Command add_mistakes(CLI::App& app) {
       ->add_option("--scenario", options->scenario,
                    "the scenario to search in (default: general_swarm, elected_swarm)")
       ->needs(find);
+  CLI::Option* strategy =
+      command->add_option("--strategy", options->strategy, strategy_help())->needs(find);
+  command
+      ->add_flag("--strategies", options->compares,
+                 "search with every strategy, and compare their processor seconds")
+      ->needs(find)
+      ->excludes(strategy);
   command->add_option("--first-seed", options->first_seed, "the first seed (default: 0)")
       ->needs(find);
   command

@@ -68,7 +68,7 @@ Scenario pinned(const Scenario& scenario, std::uint64_t seed) {
   Scenario result = draw_plan(scenario, seed, plan);
   const NodeConfig& node = plan.world.node;
   const bool elects = node.elects();
-  result.seed = seed;
+  result.seed = plan.world.seed;
   ClusterSpec& cluster = result.cluster;
   (elects ? cluster.nodes : cluster.followers) = only(node.members - (elects ? 0 : 1));
   cluster.peer_silence_ms = only(node.peer_silence.us() / 1000);

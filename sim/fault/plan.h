@@ -21,6 +21,8 @@ struct Plan {
   std::size_t value_bytes = 16;
   Duration think;
   std::uint32_t pipeline = 1;
+  // The random faults begin within this time.
+  std::int64_t fault_window_ms = 0;
   std::vector<PlannedFault> faults;
   std::uint64_t variations = 0;  // those that are on, a bit each
   Scenario storage;              // for what draw_plan() returns

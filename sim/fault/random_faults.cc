@@ -28,13 +28,13 @@ bool needs_others(FaultKind kind) {
 class Drawer {
  public:
   Drawer(const Scenario& scenario, const Choice& choice, const RandomFault& spec,
-         std::uint32_t nodes)
+         std::uint32_t nodes, std::int64_t window_ms)
       : choice_(choice),
         spec_(spec),
         whom_(static_cast<std::uint64_t>(spec.fault) + 1),
         nodes_(nodes),
         elects_(!topology_of(scenario.profile).has_fixed_leader()),
-        window_us_{0, choice.in(scenario.random_faults.window_ms, Purpose::fault_at, 0, 0) * 1000},
+        window_us_{0, window_ms * 1000},
         bunch_(choice.in(Range{window_us_.max / 2, window_us_.max}, Purpose::fault_at, 0, 1)),
         all_(scenario.random_faults) {}
 
@@ -244,10 +244,11 @@ class Drawer {
 
 }  // namespace
 
-void draw_random_faults(const Scenario& scenario, const Choice& choice, std::uint32_t nodes,
+void draw_random_faults(const Scenario& scenario, const RandomFault& kind, const Choice& choice,
+                        std::uint32_t nodes, std::int64_t window_ms,
                         std::vector<PlannedFault>& to) {
-  for (const RandomFault& spec : scenario.random_faults.faults)
-    if (nodes > 1 || !needs_others(spec.fault)) Drawer(scenario, choice, spec, nodes).draw(to);
+  if (nodes > 1 || !needs_others(kind.fault))
+    Drawer(scenario, choice, kind, nodes, window_ms).draw(to);
 }
 
 }  // namespace quorate::sim

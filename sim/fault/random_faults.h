@@ -8,8 +8,9 @@
 
 namespace quorate::sim {
 
-// Appends them to `to`. Each kind has draws of its own: leaving one out moves no other.
-void draw_random_faults(const Scenario& scenario, const Choice& choice, std::uint32_t nodes,
-                        std::vector<PlannedFault>& to);
+// Appends those of one kind, which begin within `window_ms`. Each kind has draws of its own:
+// leaving one out moves no other.
+void draw_random_faults(const Scenario& scenario, const RandomFault& kind, const Choice& choice,
+                        std::uint32_t nodes, std::int64_t window_ms, std::vector<PlannedFault>& to);
 
 }  // namespace quorate::sim

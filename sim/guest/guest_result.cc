@@ -31,6 +31,22 @@ Coverage decode_coverage(const json& from) {
   return of;
 }
 
+json encode(const Trail& trail) {
+  json numbers = json::array({trail.cost});
+  for (const Sighting& one : trail.sightings) numbers.push_back(one.point << 16 | one.situation);
+  return numbers;
+}
+
+Trail decode_trail(const json& numbers) {
+  Trail trail{{}, numbers[0]};
+  for (std::size_t i = 1; i < numbers.size(); ++i) {
+    const std::uint32_t both = numbers[i];
+    trail.sightings.push_back(
+        {static_cast<Situation>(both), static_cast<std::uint16_t>(both >> 16)});
+  }
+  return trail;
+}
+
 // Texts of replicas may hold any bytes.
 std::string text_of(const json& value) {
   return value.dump(-1, ' ', false, json::error_handler_t::replace);
@@ -39,9 +55,10 @@ std::string text_of(const json& value) {
 }  // namespace
 
 std::string GuestResult::encoded() const {
-  json all = {digest,        events,           ended_at_us,      nodes, answers.ok, answers.timeout,
-              answers.error, answers.lost,     encode(coverage), trace, commands,   took_us,
-              struck.kinds,  struck.any_drawn, struck.idle};
+  json all = {
+      digest,        events,           ended_at_us,      nodes,        answers.ok, answers.timeout,
+      answers.error, answers.lost,     encode(coverage), trace,        commands,   took_us,
+      struck.kinds,  struck.any_drawn, struck.idle,      encode(trail)};
   if (violated)
     all.push_back({violated->check, violated->clause, violated->sentence, violated->at.us()});
   return text_of(all);
@@ -60,8 +77,9 @@ GuestResult GuestResult::decoded(std::string_view text) {
   result.commands = all[10];
   result.took_us = all[11];
   result.struck = {all[12], all[13], all[14].get<std::vector<std::size_t>>()};
-  if (all.size() > 15) {
-    const json& broken = all[15];
+  result.trail = decode_trail(all[15]);
+  if (all.size() > 16) {
+    const json& broken = all[16];
     result.violated =
         Violated{broken[0], broken[1], broken[2], Time(broken[3].get<std::int64_t>())};
   }

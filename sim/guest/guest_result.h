@@ -27,6 +27,7 @@ struct GuestResult {
   std::int64_t took_us = 0;  // on this machine; only a sweep measures it
   std::optional<Violated> violated;
   std::vector<std::string> trace;  // when asked for
+  Trail trail;                     // likewise
 
   std::string encoded() const;
   static GuestResult decoded(std::string_view text);

@@ -2,6 +2,7 @@
 
 #include "sim/guest/guest_nodes.h"
 #include "sim/search/run.h"
+#include "sim/search/strategy/scout.h"
 
 namespace quorate::sim {
 
@@ -10,9 +11,13 @@ GuestResult run_replicas(const Testing& testing, const Scenario& scenario, std::
   GuestNodes nodes(testing);
   Runner runner(nodes.kind());
   Trace trace(scenario, runner.world());
-  if (story != Story::none) nodes.set_trace(&trace, story == Story::printed);
-  const RunOutcome outcome =
-      runner.run(scenario, seed, sound_rules(), story == Story::none ? nullptr : &trace);
+  Scout scout(runner);
+  Narrator* narrator = story == Story::scouted ? &scout : nullptr;
+  if (story == Story::kept || story == Story::printed) {
+    nodes.set_trace(&trace, story == Story::printed);
+    narrator = &trace;
+  }
+  const RunOutcome outcome = runner.run(scenario, seed, sound_rules(), narrator);
   GuestResult result;
   result.digest = outcome.digest;
   result.events = outcome.happenings;
@@ -24,6 +29,10 @@ GuestResult run_replicas(const Testing& testing, const Scenario& scenario, std::
   result.coverage = nodes.coverage(outcome.faults);
   result.struck = struck_faults(runner, scenario);
   if (story == Story::kept) result.trace = std::move(trace.lines());
+  if (story == Story::scouted) {
+    for (const auto& [probe, count] : result.coverage.reached) scout.reached(probe, count);
+    result.trail = scout.finish();
+  }
   return result;
 }
 

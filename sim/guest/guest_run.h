@@ -14,6 +14,7 @@ enum class Story : std::uint8_t {
   none,
   kept,     // in the result
   printed,  // to standard output, line by line: for a run that may end its process
+  scouted,  // in the result, as the trail that a strategy learns from
 };
 
 GuestResult run_replicas(const Testing& testing, const Scenario& scenario, std::uint64_t seed,

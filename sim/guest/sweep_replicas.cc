@@ -62,7 +62,8 @@ Subject::Covered SweptReplicas::play(const std::vector<Scenario>& scenarios,
   settings.interrupted = &cli::interrupted();
   const auto play_nth = [&](std::uint64_t nth) {
     const std::int64_t began_us = cli::wall_us();
-    GuestResult result = run_replicas(testing_, scenarios[runs[nth].scenario], runs[nth].seed);
+    GuestResult result = run_replicas(testing_, scenarios[runs[nth].scenario], runs[nth].seed,
+                                      runs[nth].needs_trail ? Story::scouted : Story::none);
     result.took_us = cli::wall_us() - began_us;
     return result.encoded();
   };
@@ -79,7 +80,8 @@ Subject::Covered SweptReplicas::play(const std::vector<Scenario>& scenarios,
                                     .took_us = played.death ? waited_us : result.took_us,
                                     .is_judged = result.coverage.undecided == 0,
                                     .violated = std::move(result.violated),
-                                    .faults = std::move(result.struck)});
+                                    .faults = std::move(result.struck),
+                                    .trail = std::move(result.trail)});
   };
   play_all(0, runs.size() - 1, play_nth, take_played, settings);
 

@@ -1,12 +1,17 @@
 #include "sim/search/find_mistakes.h"
 
 #include <algorithm>
+#include <map>
 #include <span>
+#include <utility>
 
 #include "sim/mistakes/mistakes.h"
 #include "sim/scenario/general_swarm.h"
 #include "sim/search/in_threads.h"
+#include "sim/search/kept_memory.h"
 #include "sim/search/run.h"
+#include "sim/search/strategy/guide.h"
+#include "sim/search/strategy/scout.h"
 
 namespace quorate::sim {
 
@@ -29,24 +34,35 @@ struct Search {
   std::uint64_t seed = 0;  // that broke something
   std::string check;
   std::string sentence;
+  std::uint64_t us = 0;  // of the processor, the strategy's own work included
 };
 
-Search search(Runner& runner, const Scenario& scenario, const FindOptions& options,
-              const Mistake& mistake, std::uint64_t start) {
+Search search(Runner& runner, Guide guide, const Rules& rules, const FindOptions& options) {
   Search result;
-  for (std::uint64_t n = 0; n < options.max_seeds; ++n) {
+  for (std::uint64_t n = 0; n < options.max_seeds && !result.seeds; ++n) {
     if (options.interrupted != nullptr && *options.interrupted) return result;
-    const RunOutcome outcome = runner.run(scenario, start + n, *mistake.rules);
+    const std::uint64_t seed = guide.ahead().front();
+    std::optional<Scout> scout;
+    if (guide.needs_trails()) scout.emplace(runner);
+    const RunOutcome outcome =
+        runner.run(guide.ground().swarm, seed, rules, scout ? &*scout : nullptr);
+    guide.played(scout ? scout->finish() : Trail());
     if (!outcome.violated) continue;
-    result.is_done = true;
     result.seeds = n + 1;
-    result.seed = start + n;
+    result.seed = seed;
     result.check = outcome.violated->check;
     result.sentence = outcome.violated->sentence;
-    return result;
   }
   result.is_done = true;
   return result;
+}
+
+// As with seeds, a search that was in vain counts as longer than all others.
+std::uint64_t median_us_of(std::span<const Search> searches) {
+  std::vector<std::pair<bool, std::uint64_t>> times;
+  for (const Search& one : searches) times.emplace_back(!one.seeds, one.us);
+  std::sort(times.begin(), times.end());
+  return times[times.size() / 2].second;
 }
 
 // All searches for one mistake together.
@@ -55,7 +71,9 @@ void gather(std::span<const Search> searches, const Scenario& scenario,
   result.is_searched =
       std::all_of(searches.begin(), searches.end(), [](const Search& one) { return one.is_done; });
   for (const Search& one : searches) {
-    if (one.is_done) result.seeds_by_start.push_back(one.seeds);
+    if (!one.is_done) continue;
+    result.seeds_by_start.push_back(one.seeds);
+    result.us_by_start.push_back(one.us);
     if (!one.seeds || result.found_after_seeds) continue;
     result.found_after_seeds = one.seeds;
     result.check = one.check;
@@ -63,7 +81,9 @@ void gather(std::span<const Search> searches, const Scenario& scenario,
     result.seed = one.seed;
     result.repro = repro_command(scenario, one.seed, result.name);
   }
-  if (result.is_searched) result.median_seeds = median_of(result.seeds_by_start);
+  if (!result.is_searched) return;
+  result.median_seeds = median_of(result.seeds_by_start);
+  result.median_us = median_us_of(searches);
 }
 
 bool is_asked_for(const Mistake& mistake, const FindOptions& options) {
@@ -72,10 +92,78 @@ bool is_asked_for(const Mistake& mistake, const FindOptions& options) {
 
 struct Wanted {
   const Mistake* mistake = nullptr;
-  const Scenario* scenario = nullptr;
+  Scenario scenario;
 };
 
-reports::MistakesResult find_all(const std::vector<Wanted>& wanted, const FindOptions& options);
+std::vector<Wanted> wanted_in(const std::optional<Scenario>& scenario, const FindOptions& options) {
+  std::map<Swarm, Scenario> swarms;
+  std::vector<Wanted> wanted;
+  for (const Mistake& mistake : mistakes()) {
+    const bool can_show = !scenario || profile_of(mistake) == scenario->profile;
+    if (!(options.only.empty() ? can_show : is_asked_for(mistake, options))) continue;
+    if (!swarms.contains(mistake.swarm))
+      swarms[mistake.swarm] = scenario ? *scenario : swarm_for(mistake.swarm);
+    wanted.push_back({&mistake, swarms[mistake.swarm]});
+  }
+  return wanted;
+}
+
+// By mistake, strategy and start.
+std::vector<Search> search_all(const std::vector<Wanted>& wanted,
+                               const std::vector<std::string>& strategies,
+                               const FindOptions& options) {
+  keep_freed_memory();
+  const std::size_t starts = options.starts;
+  std::vector<Search> searches(wanted.size() * strategies.size() * starts);
+  std::atomic<std::size_t> next{0};
+  std::atomic<std::size_t> done{0};
+  in_threads(options.jobs, [&](int thread) {
+    Runner runner;
+    for (std::size_t i = next++; i < searches.size(); i = next++) {
+      if (options.interrupted != nullptr && *options.interrupted) return;
+      const Wanted& one = wanted[i / starts / strategies.size()];
+      const std::uint64_t began_us = options.processor_us();
+      Guide guide(strategy_named(strategies[i / starts % strategies.size()]),
+                  {one.scenario, start_seed(options.first_seed, i % starts)});
+      searches[i] = search(runner, std::move(guide), *one.mistake->rules, options);
+      searches[i].us = options.processor_us() - began_us;
+      ++done;
+      if (thread == 0 && options.progress) options.progress(done, searches.size());
+    }
+  });
+  return searches;
+}
+
+// By strategy.
+std::vector<reports::MistakesResult> find_all(const std::vector<Wanted>& wanted,
+                                              const std::vector<std::string>& strategies,
+                                              const FindOptions& options) {
+  const std::int64_t began = options.wall_us();
+  const std::vector<Search> searches = search_all(wanted, strategies, options);
+  reports::MistakesResult common;
+  common.starts = options.starts;
+  common.searched = true;
+  common.max_seeds = options.max_seeds;
+  common.first_seed = options.first_seed;
+  common.interrupted = options.interrupted != nullptr && *options.interrupted;
+  common.seconds = static_cast<decltype(common.seconds)>(options.wall_us() - began) / 1'000'000;
+  for (const Wanted& one : wanted) {
+    common.mistakes.push_back(described(*one.mistake));
+    if (common.scenario.find(one.scenario.file) != std::string::npos) continue;
+    common.scenario += (common.scenario.empty() ? "" : ", ") + one.scenario.file;
+  }
+
+  std::vector results(strategies.size(), common);
+  for (std::size_t s = 0; s < strategies.size(); ++s) {
+    results[s].strategy = strategies[s];
+    for (std::size_t m = 0; m < wanted.size(); ++m) {
+      const std::size_t first = (m * strategies.size() + s) * options.starts;
+      gather(std::span(searches).subspan(first, options.starts), wanted[m].scenario,
+             results[s].mistakes[m]);
+    }
+  }
+  return results;
+}
 
 }  // namespace
 
@@ -98,63 +186,22 @@ reports::MistakesResult list_mistakes() {
 }
 
 reports::MistakesResult find_mistakes(const FindOptions& options) {
-  std::vector<Scenario> swarms(mistakes().size());
-  std::vector<Wanted> wanted;
-  for (const Mistake& mistake : mistakes()) {
-    if (!options.only.empty() && !is_asked_for(mistake, options)) continue;
-    swarms[wanted.size()] = swarm_for(mistake.swarm);
-    wanted.push_back({&mistake, &swarms[wanted.size()]});
-  }
-  return find_all(wanted, options);
+  return find_all(wanted_in({}, options), {options.strategy}, options).front();
 }
 
 reports::MistakesResult find_mistakes(const Scenario& scenario, const FindOptions& options) {
-  std::vector<Wanted> wanted;
-  for (const Mistake& mistake : mistakes()) {
-    const bool is_of_it = profile_of(mistake) == scenario.profile;
-    if (options.only.empty() ? is_of_it : is_asked_for(mistake, options))
-      wanted.push_back({&mistake, &scenario});
-  }
-  return find_all(wanted, options);
+  return find_all(wanted_in(scenario, options), {options.strategy}, options).front();
 }
 
-namespace {
-
-reports::MistakesResult find_all(const std::vector<Wanted>& wanted, const FindOptions& options) {
-  const std::int64_t began = options.wall_us();
-  const std::size_t starts = options.starts;
-  reports::MistakesResult result;
-  result.starts = starts;
-  result.searched = true;
-  result.max_seeds = options.max_seeds;
-  result.first_seed = options.first_seed;
-  for (const Wanted& one : wanted) {
-    result.mistakes.push_back(described(*one.mistake));
-    if (result.scenario.find(one.scenario->file) != std::string::npos) continue;
-    result.scenario += (result.scenario.empty() ? "" : ", ") + one.scenario->file;
+reports::StrategiesResult compare_strategies(const std::optional<Scenario>& scenario,
+                                             const FindOptions& options) {
+  std::vector searches = find_all(wanted_in(scenario, options), strategy_names(), options);
+  for (std::ptrdiff_t m = std::ssize(searches.front().mistakes) - 1; m >= 0; --m) {
+    const auto has_searched = [m](const auto& one) { return one.mistakes.begin()[m].is_searched; };
+    if (std::all_of(searches.begin(), searches.end(), has_searched)) continue;
+    for (reports::MistakesResult& one : searches) one.mistakes.erase(one.mistakes.begin() + m);
   }
-
-  std::vector<Search> searches(wanted.size() * starts);
-  std::atomic<std::size_t> next{0};
-  std::atomic<std::size_t> done{0};
-  in_threads(options.jobs, [&](int thread) {
-    Runner runner;
-    for (std::size_t i = next++; i < searches.size(); i = next++) {
-      const Wanted& one = wanted[i / starts];
-      searches[i] = search(runner, *one.scenario, options, *one.mistake,
-                           start_seed(options.first_seed, i % starts));
-      ++done;
-      if (thread == 0 && options.progress) options.progress(done, searches.size());
-    }
-  });
-  for (std::size_t i = 0; i < wanted.size(); ++i)
-    gather(std::span(searches).subspan(i * starts, starts), *wanted[i].scenario,
-           result.mistakes[i]);
-  result.interrupted = options.interrupted != nullptr && *options.interrupted;
-  result.seconds = static_cast<decltype(result.seconds)>(options.wall_us() - began) / 1'000'000;
-  return result;
+  return {std::move(searches)};
 }
-
-}  // namespace
 
 }  // namespace quorate::sim

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "reports/result.h"
+#include "sim/search/strategy/strategies.h"
 #include "sim/spec/scenario.h"
 
 namespace quorate::sim {
@@ -19,7 +20,10 @@ struct FindOptions {
   std::uint64_t starts = 1;          // so many starting seeds, kStartsApart from each other
   int jobs = 1;
   std::vector<std::string> only;  // their names; empty: all
+  std::string strategy = kUniform;
   std::function<std::int64_t()> wall_us;
+  // The processor time of the calling thread. It is only reported.
+  std::function<std::uint64_t()> processor_us = [] { return std::uint64_t{0}; };
   // Called by one thread now and then: how many of the searches are done, of one mistake from one
   // start each.
   std::function<void(std::uint64_t done, std::uint64_t of)> progress;
@@ -44,5 +48,10 @@ reports::MistakesResult find_mistakes(const FindOptions& options);
 // The same with this scenario alone, for the mistakes of its profile, or for those that are asked
 // for.
 reports::MistakesResult find_mistakes(const Scenario& scenario, const FindOptions& options);
+
+// Either of these with every strategy. They take turns, so that a machine whose speed changes
+// favours none. After an interruption it has only the mistakes that all have searched for.
+reports::StrategiesResult compare_strategies(const std::optional<Scenario>& scenario,
+                                             const FindOptions& options);
 
 }  // namespace quorate::sim

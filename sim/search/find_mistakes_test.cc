@@ -158,6 +158,32 @@ TEST_CASE("find_mistakes: the jobs, change nothing of what is found") {
   }
 }
 
+TEST_CASE("find_mistakes: in a comparison each strategy finds what it finds alone") {
+  FindOptions options = within(200, "ignores_crc_failure");
+  options.starts = 2;
+  options.processor_us = [now = std::uint64_t{0}]() mutable { return now += 7; };
+  const reports::StrategiesResult table = compare_strategies(general_swarm(), options);
+  REQUIRE(table.searches.size() == strategy_names().size());
+  for (const reports::MistakesResult& column : table.searches) {
+    options.strategy = column.strategy;
+    CHECK(words(column) == words(find_mistakes(general_swarm(), options)));
+    const reports::MistakeResult& mistake = column.mistakes.at(0);
+    CHECK(mistake.median_us == 7);
+    CHECK(Runner().run(general_swarm(), mistake.seed, *find_mistake(mistake.name)->rules).violated);
+  }
+}
+
+TEST_CASE("find_mistakes: an interrupted comparison has only whole rows") {
+  std::atomic<bool> interrupted{false};
+  FindOptions options = within(1);
+  options.interrupted = &interrupted;
+  options.progress = [&](std::uint64_t done, auto) {
+    interrupted = done > strategy_names().size();
+  };
+  for (const reports::MistakesResult& column : compare_strategies({}, options).searches)
+    CHECK(column.mistakes.size() == 1);
+}
+
 TEST_CASE("find_mistakes: its progress, tells how many are done, up to all") {
   std::uint64_t last = 0;
   FindOptions options = within(2);

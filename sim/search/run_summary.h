@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "sim/check/verdict.h"
+#include "sim/search/strategy/trail.h"
 #include "sim/spec/scenario.h"
 
 namespace quorate::sim {
@@ -15,6 +16,7 @@ namespace quorate::sim {
 struct PlannedRun {
   std::size_t scenario = 0;  // an index into the scenarios of the sweep
   std::uint64_t seed = 0;
+  bool needs_trail = false;
 };
 
 // The faults that struck while clients were still at work.
@@ -36,6 +38,7 @@ struct RunSummary {
   bool is_judged = true;     // no check gave up
   std::optional<Violated> violated;
   StruckFaults faults;
+  Trail trail = {};  // if it was asked for
 };
 
 // Returns whether more runs are wanted.

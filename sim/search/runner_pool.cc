@@ -1,11 +1,13 @@
 #include "sim/search/runner_pool.h"
 
 #include <atomic>
+#include <optional>
 #include <utility>
 
 #include "sim/search/in_threads.h"
 #include "sim/search/kept_memory.h"
 #include "sim/search/run.h"
+#include "sim/search/strategy/scout.h"
 
 namespace quorate::sim {
 
@@ -50,13 +52,16 @@ int RunnerPool::play(const std::vector<Scenario>& scenarios, const std::vector<P
       if (!runner) runner = std::make_unique<Runner>();
       const Scenario& scenario = scenarios[runs[i].scenario];
       const std::int64_t began_us = wall_us_();
-      RunOutcome outcome = runner->run(scenario, runs[i].seed, rules_);
+      std::optional<Scout> scout;
+      if (runs[i].needs_trail) scout.emplace(*runner);
+      RunOutcome outcome = runner->run(scenario, runs[i].seed, rules_, scout ? &*scout : nullptr);
       slots[i].run.reset(new FinishedRun{{.digest = outcome.digest,
                                           .events = outcome.happenings,
                                           .took_us = wall_us_() - began_us,
                                           .is_judged = outcome.not_judged.empty(),
                                           .violated = std::move(outcome.violated),
-                                          .faults = struck_faults(*runner, scenario)},
+                                          .faults = struck_faults(*runner, scenario),
+                                          .trail = scout ? scout->finish() : Trail()},
                                          runner->probes()});
       slots[i].is_filled = true;
       if (job == 0) hand_over();

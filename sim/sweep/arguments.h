@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "sim/console/cli.h"
+#include "sim/sweep/strategy_option.h"
 
 namespace quorate::cli {
 
@@ -25,6 +26,7 @@ struct SweepArguments {
   std::string seeds;
   std::string lasts;
   std::string first_seed;
+  std::string strategy;
   std::string commit;
   int jobs = default_jobs();
   bool keep_going = false;
@@ -61,6 +63,7 @@ void add_sweep_options(App& command, SweepArguments& to) {
                      "run for this time, nine tenths of it in swarms: 30s, 10m, 2h");
   command.add_option("--first-seed", to.first_seed,
                      "where seeds begin (default: 0; with --for, derived from the commit)");
+  command.add_option("--strategy", to.strategy, strategy_help(" with --for, else uniform"));
   command.add_option("--commit", to.commit, "the commit under test (default: git's HEAD)");
   command.add_flag("--keep-going", to.keep_going,
                    "do not stop after the first violation (implied by the next three)");

@@ -57,6 +57,8 @@ sim::SweepPlan plan_of(const SweepArguments& arguments, const std::string& commi
   const bool has_swarms = std::any_of(scenarios.begin(), scenarios.end(), sim::is_swarm);
   plan.favours_swarms = plan.lasts_us || (arguments.seeds.empty() && has_swarms);
   if (!arguments.shard.empty()) plan.shard = sim::parse_shard(arguments.shard, std::getenv);
+  plan.strategy = parse_strategy(arguments.strategy, has_swarms,
+                                 plan.lasts_us ? sim::kBestStrategy : sim::kUniform);
   return plan;
 }
 

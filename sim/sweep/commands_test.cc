@@ -164,6 +164,38 @@ TEST_CASE("a sweep for a time begins where it is told, or at a seed of its commi
   CHECK(job.result("PATH=$PWD/none GITHUB_SHA=c2 $Q sweep five.json --for 1ms")["commit"] == "c2");
 }
 
+const std::string kSmallSwarm = R"({"about": "Some records are damaged.",
+  "random_faults": {"window_ms": 3, "corrupt": {"chance_percent": 50}}})";
+
+TEST_CASE("a strategy plays the same with any jobs, and is the default only for a time") {
+  Job job;
+  job.write("swarm.json", kSmallSwarm);
+  const std::string sweep = "$Q sweep swarm.json five.json --seeds 200 ";
+  const json alone = job.result(sweep + "--strategy portfolio --jobs 1");
+  CHECK(alone["runs"] == 400);
+  CHECK(job.result(sweep + "--strategy portfolio --jobs 3")["digest"] == alone["digest"]);
+  const json plain = job.result(sweep);
+  CHECK(plain["scenarios"][0]["digest"] != alone["scenarios"][0]["digest"]);
+  CHECK(plain["scenarios"][1]["digest"] == alone["scenarios"][1]["digest"]);
+  CHECK(job.result("$Q sweep swarm.json --for 1ms")["strategy"] == "portfolio");
+  job.refuses(sweep + "--strategy best", "choose one of uniform, weighted");
+  job.refuses(kSound + "--strategy varied", "name a swarm");
+}
+
+TEST_CASE("what a strategy finds in shards is merged, shrunk, kept and played again") {
+  Job job;
+  job.write("swarm.json", kSmallSwarm);
+  const std::string shard =
+      "$Q sweep swarm.json --seeds 60 --mistake skips_crc --failures kept --results r --shard ";
+  job.run(shard + "1/2 --strategy branching; " + shard + "2/2");
+  job.refuses("$Q merge r", "the strategy is branching in one and uniform in the other");
+  job.run(shard + "2/2 --strategy branching");
+  const json merged = job.result("$Q merge r --failures kept", 1);
+  const std::string child = merged["failures"][0]["broken"][0]["seeds"].back().dump();
+  CHECK(job.run("$Q replay swarm.json --mistake skips_crc --seed " + child) == 1);
+  CHECK(job.run("$Q replay $(ls kept/* | head -1) --mistake skips_crc") == 1);
+}
+
 TEST_CASE("a needed probe that was never reached is exit code 5") {
   Job job;
   CHECK(job.run(kSound + "--need-probe sometimes_write_ok --results r") == 0);

@@ -29,6 +29,7 @@ void require_same_sweep(const ShardResult& one, const ShardResult& other) {
   same("the commit", a.commit, b.commit);
   same("the mistake", a.mistake, b.mistake);
   same("the plan", a.plan, b.plan);
+  same("the strategy", a.strategy, b.strategy);
   same("the count of shards", std::to_string(a.shards.count), std::to_string(b.shards.count));
   same("the count of scenarios", std::to_string(a.scenarios.size()),
        std::to_string(b.scenarios.size()));

@@ -12,6 +12,7 @@ sweep_sources = files(
   'schedule.cc',
   'shard.cc',
   'story.cc',
+  'strategy_option.cc',
   'sums.cc',
   'sweep.cc',
   'tally.cc',

@@ -162,6 +162,7 @@ reports::SweepResult parse_result(std::string_view text, const std::string& name
   sweep.program = json["program"].text();
   sweep.commit = json["commit"].text();
   sweep.plan = json["plan"].text();
+  if (json.has("strategy")) sweep.strategy = json["strategy"].text();
   sweep.shards = read_shards(json["shards"]);
   sweep.needed_probes = json["needed_probes"].texts();
   sweep.fault_pairs = json["fault_pairs"].list([](const JsonCursor& item) {

@@ -62,14 +62,29 @@ Schedule::Schedule(const std::vector<Scenario>& scenarios, const SweepPlan& plan
     const std::uint64_t span = (plan.last_seed - plan.first_seed) / (is_test ? kTestsPart : 1);
     const Seeds seeds(lanes_.size(), own, plan.first_seed, plan.first_seed + span, plan.shard);
     lanes_.push_back({.seeds = seeds, .is_test = is_test, .left = seeds.size()});
+    if (plan.strategy != kUniform && is_swarm(scenario))
+      lanes_.back().guide.emplace(strategy_named(plan.strategy),
+                                  Ground{scenario, seeds[0], seeds.step(), jobs});
   }
 }
 
-std::vector<PlannedRun> Schedule::next_round(std::int64_t elapsed_us) const {
+void Schedule::add_runs(std::size_t scenario, std::uint64_t most, std::vector<PlannedRun>& round) {
+  Lane& lane = lanes_[scenario];
+  for (std::uint64_t n = 0; n < std::min(most, lane.left); ++n) {
+    if (!lane.guide)
+      round.push_back({scenario, lane.seeds[lane.runs + n]});
+    else if (const auto ahead = lane.guide->ahead(); n < ahead.size())
+      round.push_back({scenario, ahead[n], lane.guide->needs_trails()});
+    else
+      return;
+  }
+}
+
+std::vector<PlannedRun> Schedule::next_round(std::int64_t elapsed_us) {
   std::vector<PlannedRun> round;
   if (is_in_first_round()) {
     for (std::size_t i = 0; i < lanes_.size(); ++i)
-      if (lanes_[i].runs == 0 && lanes_[i].left > 0) round.push_back({i, lanes_[i].seeds[0]});
+      if (lanes_[i].runs == 0) add_runs(i, 1, round);
     return round;
   }
   if (is_out_of_time(elapsed_us)) return round;
@@ -79,9 +94,7 @@ std::vector<PlannedRun> Schedule::next_round(std::int64_t elapsed_us) const {
     const Lane& lane = lanes_[i];
     // Under a time limit a lane at most doubles: its first runs are a poor estimate of its speed.
     const std::uint64_t most = lasts_us_ ? std::max(lane.runs, jobs_) : end - lane.runs;
-    const std::uint64_t count =
-        std::min({static_cast<std::uint64_t>(std::ceil(owed[i])), most, lane.left});
-    for (std::uint64_t n = 0; n < count; ++n) round.push_back({i, lane.seeds[lane.runs + n]});
+    add_runs(i, std::min(static_cast<std::uint64_t>(std::ceil(owed[i])), most), round);
   }
   return round;
 }
@@ -112,12 +125,17 @@ std::vector<double> Schedule::runs_owed(std::int64_t elapsed_us) const {
   return owed;
 }
 
-void Schedule::played(const PlannedRun& run, std::int64_t took_us) {
+void Schedule::played(const PlannedRun& run, std::int64_t took_us, const Trail& trail) {
   Lane& lane = lanes_[run.scenario];
   ++lane.runs;
   --lane.left;
   lane.spent_us += static_cast<double>(std::max<std::int64_t>(took_us, 1));
-  if (!lane.seeds.is_own(run.seed)) reached_ = std::max(reached_, run.seed);
+  if (lane.guide) {
+    lane.guide->played(trail);
+    reached_ = std::max(reached_, lane.seeds[lane.guide->ground().seeds_taken - 1]);
+  } else if (!lane.seeds.is_own(run.seed)) {
+    reached_ = std::max(reached_, run.seed);
+  }
 }
 
 void Schedule::wind_down(std::size_t scenario) {

@@ -7,6 +7,8 @@
 // number of jobs decide only how the sequences are cut into rounds and, under a time limit, how
 // long the prefixes get. The first round has one run of every scenario. Without a time limit they
 // then advance together, in stages that end after 16, 32, 64, ... runs of each.
+//
+// The sequence of a swarm may be that of a strategy (sim/search/strategy) instead of a range.
 #pragma once
 
 #include <cstdint>
@@ -15,6 +17,7 @@
 #include <vector>
 
 #include "sim/search/run_summary.h"
+#include "sim/search/strategy/guide.h"
 #include "sim/spec/scenario.h"
 #include "sim/sweep/shard.h"
 
@@ -30,6 +33,8 @@ struct SweepPlan {
   // time limit, all together of the time. Otherwise they are played like swarms.
   bool favours_swarms = false;
   Shard shard = {};
+  // Of the swarms. Any other than uniform plays as many runs as the range has seeds.
+  std::string strategy = kUniform;
 };
 
 // All that the shards of one sweep must agree on.
@@ -39,11 +44,12 @@ bool is_swarm(const Scenario& scenario);
 
 class Schedule {
  public:
+  // With a strategy, the scenarios must outlive it.
   Schedule(const std::vector<Scenario>& scenarios, const SweepPlan& plan, int jobs);
 
   // The next runs; none when the sweep is over. Those that are not reported as played come again.
-  std::vector<PlannedRun> next_round(std::int64_t elapsed_us) const;
-  void played(const PlannedRun& run, std::int64_t took_us);
+  std::vector<PlannedRun> next_round(std::int64_t elapsed_us);
+  void played(const PlannedRun& run, std::int64_t took_us, const Trail& trail = {});
   // The run that is about to be reported as played has failed, and the sweep should end soon. Its
   // scenario plays no further seed. The others finish their stage or, under a time limit, their
   // first one: so none is left unplayed, and where they end does not depend on the jobs.
@@ -51,7 +57,7 @@ class Schedule {
 
   // Never before each scenario has had a run.
   bool is_out_of_time(std::int64_t elapsed_us) const;
-  // The highest seed that was played, apart from scenarios' own.
+  // The highest seed that was played, apart from scenarios' own; or that a strategy has used.
   std::uint64_t reached() const { return reached_; }
   // How many runs are left; 0 under a time limit, or if that is beyond counting.
   std::uint64_t runs_left() const;
@@ -64,6 +70,7 @@ class Schedule {
           std::uint64_t last, Shard shard);
     std::uint64_t size() const { return size_; }
     std::uint64_t operator[](std::uint64_t nth) const;
+    std::uint64_t step() const { return step_; }
     bool is_own(std::uint64_t seed) const { return seed == own_; }
 
    private:
@@ -80,8 +87,10 @@ class Schedule {
     std::uint64_t left = 0;
     std::uint64_t runs = 0;
     double spent_us = 0;
+    std::optional<Guide> guide = {};  // replaces the seeds
   };
 
+  void add_runs(std::size_t scenario, std::uint64_t most, std::vector<PlannedRun>& round);
   std::vector<double> runs_owed(std::int64_t elapsed_us) const;
   bool is_in_first_round() const;
   std::uint64_t stage_end() const;

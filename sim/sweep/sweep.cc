@@ -16,7 +16,7 @@ reports::SweepResult sweep(Subject& subject, const std::vector<Scenario>& scenar
   const TakeRun take = [&](const PlannedRun& run, const RunSummary& summary) {
     const bool stops = summary.violated && !options.keep_going;
     if (stops) schedule.wind_down(run.scenario);
-    schedule.played(run, summary.took_us);
+    schedule.played(run, summary.took_us, summary.trail);
     tally.add(run, summary);
     if (options.progress) options.progress(tally.runs(), total, tally.violations());
     if (stops) return false;  // the rest of the round is planned anew
@@ -36,6 +36,7 @@ reports::SweepResult sweep(Subject& subject, const std::vector<Scenario>& scenar
   result.first_seed = plan.first_seed;
   result.last_seed = plan.lasts_us || result.interrupted ? schedule.reached() : plan.last_seed;
   result.plan = plan_text(plan);
+  result.strategy = plan.strategy;
   result.shards = {.count = plan.shard.count, .included = {plan.shard.number}};
   result.seconds = static_cast<double>(took_us) / 1e6;
   return result;
