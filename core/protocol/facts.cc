@@ -64,7 +64,8 @@ std::string_view to_text(FactKind kind) {
                                          "snapshot_installed",
                                          "snapshot_put_off",
                                          "foreign_cluster",
-                                         "misplaced"};
+                                         "misplaced",
+                                         "leader_stalled"};
   static_assert(std::size(kNames) == static_cast<std::size_t>(FactKind::kind_count));
   return kNames[static_cast<std::size_t>(kind)];
 }

@@ -76,6 +76,7 @@ enum class FactKind : std::uint8_t {
   snapshot_put_off,    // lsn: the refused one's, a: its bytes, b: us until the next
   foreign_cluster,     // peer, a: its cluster number (cluster_number.h), b: ours
   misplaced,           // peer: who it says it is, a: whom we dialed (0: nobody), b: who we are
+  leader_stalled,      // peer, lsn: the high-water mark
   kind_count,          // not a fact: how many there are
 };
 

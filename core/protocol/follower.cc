@@ -349,6 +349,7 @@ void Follower::follow(NodeState& node, Time now, NodeId leader, Effects& out) {
   if (leader == leader_) return;
   leader_ = leader;
   passes_ = 0;
+  stall_ = {};
   verified_ = Lsn();
   acked_ = Lsn();
   ack_owed_ = false;

@@ -11,6 +11,7 @@
 
 #include "core/protocol/node_state.h"
 #include "core/protocol/snapshots.h"
+#include "core/protocol/stall_watch.h"
 
 namespace quorate {
 
@@ -28,6 +29,11 @@ class Follower {
     return has_heard_ && now < heard_ + node.config.election_timeout;
   }
   NodeId leader() const { return leader_; }
+  // As in StallWatch.
+  void leader_is_full(const NodeState& node) { stall_.leader_is_full(node); }
+  bool has_stalled_leader(const NodeState& node, Time now) {
+    return !leader_.is_none() && hears_leader(node, now) && stall_.is_stalled(node, now, acked_);
+  }
   // Whose leader has not spoken yet.
   void generation_entered();
   bool is_damaged() const { return damaged_; }
@@ -105,6 +111,7 @@ class Follower {
   Time heard_;              // ... at that time last; or else we wait for one since then
   Duration patience_;       // how long we wait to hear a leader
   SnapshotIntake intake_;
+  StallWatch stall_;
   ByteCount mended_at_;   // nothing is acknowledged before the cut that ends there is durable
   bool damaged_ = false;  // the log lost records: it is cut when the leader's ships give them back
 };

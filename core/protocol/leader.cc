@@ -151,6 +151,8 @@ void Leader::connected(NodeState& node, Time now, const PeerConnected& event, Ef
     if (restore_->proceed(node, now, progress_, witnesses, out)) begin_generation(node, now, out);
   } else if (announced_) {
     greet(node, now, follower, out);
+    follower.asked = !node.rules->probes_on_connect();
+    leadership_.connected(node, now, event.peer, out);
   }
 }
 
@@ -238,7 +240,8 @@ void Leader::append_refused(NodeState& node, Time now, ByteCount writes, Effects
         std::min(follower.shipped, std::max(follower.shipped_before, follower.next.prev()));
   }
   pending_.refuse_after(node.log.last(), out);
-  if (node.config.elects() && serving_ && !writes.is_none()) handover_.ask(node, now, writes, out);
+  if (node.config.elects() && serving_ && !writes.is_none() && node.rules->hands_over_when_full())
+    handover_.ask(node, now, writes, out);
 }
 
 // ---- client requests
@@ -510,7 +513,9 @@ Lsn Leader::on_quorum(const NodeState& node, int acks) const {
   if (!node.config.elects())
     return node.rules->limited_by_leader(std::min(held.by(acks, last), last), node.log.durable());
   held.add(node.rules->counts_itself(node.log.durable(), last));
-  const Lsn mark = std::min(held.by(acks + 1, last), last);
+  Lsn mark = std::min(held.by(acks + 1, last), last);
+  if (mark > node.log.durable() && !node.rules->commits_without_own_copy())
+    mark = node.log.durable();
   if (mark <= node.high_water_mark) return node.high_water_mark;
   const bool counts =
       node.rules->commits_by_count(node.log.wal().generation_at(mark), node.log.generation());

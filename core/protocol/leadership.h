@@ -50,6 +50,10 @@ class Leadership {
   std::size_t waiting() const { return reads_.size(); }
   // Begins a round if a read waits for one.
   void turn_ended(NodeState& node, Time now, Effects& out);
+  // A follower that connects has missed the rounds that reads are waiting for.
+  void connected(NodeState& node, Time now, NodeId follower, Effects& out) {
+    if (!reads_.empty() && node.rules->confirms_on_connect()) ask(node, now, follower, out);
+  }
   // Those that wait, in the order of their coming, and how many of them may be answered now.
   const std::vector<Read>& reads() const { return reads_; }
   std::size_t confirmed_reads(const NodeState& node) const;

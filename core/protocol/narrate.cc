@@ -138,6 +138,9 @@ std::string narrate_wire(const Fact& fact, Profile profile) {
       return peer + " is connected, its log " + end_text(fact.lsn, fact.a);
     case FactKind::peer_gone: return "the connection to " + peer + " is over";
     case FactKind::foreign_cluster: return "turned " + peer + " away: " + foreign_text(fact);
+    case FactKind::leader_stalled:
+      return "gives up on " + peer + ", which commits nothing after " +
+             lsn_text(fact.lsn) + ", since another node is looking for a leader";
     case FactKind::misplaced: return misplaced_text(fact, profile);
     case FactKind::peer_silent:
       return "has heard nothing from " + peer + " for " + std::to_string(fact.a / 1000) +

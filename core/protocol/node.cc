@@ -14,6 +14,7 @@ Node::Node(const NodeConfig& config, const Rules& rules, Wal wal, const WalRecov
   QUORATE_CHECK(config.members >= 1 && config.members <= kMaxMembers, "a cluster of 1 to 32 nodes");
   QUORATE_CHECK(!config.id.is_none() && config.id.value() <= config.members,
                 "a node is a member of its cluster");
+  state_.started_damaged = found.corrupt();
   if (config.is_leader()) role_.emplace<Leader>(config);
 }
 
@@ -142,11 +143,12 @@ void Node::on(Time now, const AppendRefused& event, Effects& out) {
 }
 
 void Node::on(Time now, const RoomChecked& event, Effects& out) {
-  if (event.query.asker != state_.config.id) {
-    if (event.has_room) state_.send(event.query.asker, HasRoom{event.query.bytes}, now, out);
-    return;
-  }
   auto* follower = std::get_if<Follower>(&role_);
+  if (event.query.asker != state_.config.id) {
+    if (!event.has_room) return;
+    if (follower != nullptr) follower->leader_is_full(state_);
+    return state_.send(event.query.asker, HasRoom{event.query.bytes}, now, out);
+  }
   if (follower == nullptr || !follower->wants_to_stand()) return;
   if (event.has_room || !follower->lets_others_stand(state_, now)) refused_ = ByteCount();
 }
@@ -297,13 +299,8 @@ void Node::hear(Time now, const PeerSaid& event, Effects& out) {
   const bool is_ours = event.message.generation == state_.log.generation();
   if (!is_ours && !is_current(now, event.peer, event.message.generation, out)) return;
   const MessageBody& body = event.message.body;
-  if (const auto* request = std::get_if<VoteRequest>(&body)) {
-    // Who has given its vote gives the winner time to lead (Raft 5.2).
-    const bool has_voted = voter_.asked(state_, now, event.peer, *request, hears_leader(now), out);
-    if (auto* follower = std::get_if<Follower>(&role_); has_voted && follower != nullptr)
-      follower->await_leader(state_, now);
-    return;
-  }
+  if (const auto* request = std::get_if<VoteRequest>(&body))
+    return take_vote_request(now, event.peer, *request, out);
   if (const auto* forward = std::get_if<Forward>(&body))
     return take_forward(now, event, *forward, out);
   if (const auto* answer = std::get_if<Forwarded>(&body))
@@ -320,6 +317,18 @@ void Node::hear(Time now, const PeerSaid& event, Effects& out) {
       candidate->voted(state_, now, event.peer, *vote, out);
   } else {
     std::get<Follower>(role_).message(state_, now, event, out);
+  }
+}
+
+void Node::take_vote_request(Time now, NodeId candidate, const VoteRequest& request, Effects& out) {
+  const bool has_voted = voter_.asked(state_, now, candidate, request, hears_leader(now), out);
+  auto* follower = std::get_if<Follower>(&role_);
+  if (follower == nullptr) return;
+  if (state_.rules->waits_anew_after_request(has_voted)) follower->await_leader(state_, now);
+  if (!request.is_pre || candidate == follower->leader()) return;
+  if (follower->has_stalled_leader(state_, now) && state_.rules->leaves_stalled_leader()) {
+    out.note(FactKind::leader_stalled, follower->leader(), state_.high_water_mark);
+    enter(now, state_.log.generation().next(), out);  // the leader steps down when it learns of it
   }
 }
 

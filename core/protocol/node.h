@@ -71,6 +71,8 @@ class Node {
   // Up to where a quorum holds the log, as far as this node knows: in the profile ack_quorum the
   // leader alone does.
   Lsn high_water_mark() const { return state_.high_water_mark; }
+  // Whether it is applying a backlog or writing a snapshot, one step at a time.
+  bool has_long_work() const { return state_.has_long_work; }
 
  private:
   void on(Time now, const PeerConnected& event, Effects& out);
@@ -112,6 +114,7 @@ class Node {
   bool is_current(Time now, NodeId peer, Generation generation, Effects& out);
   void greet(Time now, const PeerConnected& event, Effects& out);
   [[gnu::noinline]] void hear(Time now, const PeerSaid& event, Effects& out);
+  void take_vote_request(Time now, NodeId candidate, const VoteRequest& request, Effects& out);
   bool hears_leader(Time now) const;
   Transfer transfer() const;
   void beat(Time now, Effects& out);

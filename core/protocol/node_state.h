@@ -40,6 +40,7 @@ struct NodeState {
   // Work is left that takes more than one turn. Node::take_step clears this, and whoever still has
   // some after the step sets it again.
   bool has_long_work = false;
+  bool started_damaged = false;
 
   // Has its log begun, so that it stays with its origin? A fixed leader's has when that starts.
   bool has_origin() const { return config.is_leader() || log.has_begun(); }

@@ -53,6 +53,7 @@ struct VoteCase {
   bool hears_leader;  // the voter has heard from a leader a moment ago, or leads
   bool restoring;     // the voter's log has lost records to damage
   Lsn base = {};      // up to there a snapshot has replaced the voter's log
+  bool started_damaged = false;  // whether or not it has those records back by now
 };
 
 // A follower's own log, as a snapshot is about to replace it.
@@ -382,6 +383,26 @@ class Rules {
   virtual bool closes_on_damaged_head() const { return true; }
   // A socket took a part: is the rest sent later? Yes (OpenVPN #1094).
   virtual bool keeps_unsent_bytes() const { return true; }
+
+  // ---- progress (profile replicated_log)
+
+  // Is a record committed that a majority of all nodes holds, but the leader's disk not yet? Yes,
+  // or one hung disk stops the cluster (hashicorp/raft #503).
+  virtual bool commits_without_own_copy() const { return true; }
+  // Does a leader whose disk is full make way for a majority with room? Yes (Tarantool #9399).
+  virtual bool hands_over_when_full() const { return true; }
+  // Does a follower give up on a leader that it hears, but that can't commit? Yes, if another node
+  // is looking for a leader (stall_watch.h).
+  virtual bool leaves_stalled_leader() const { return true; }
+  // Does a request for a vote put off the voter's own candidacy? Only if it has got the vote, or a
+  // node that can't win keeps all others from standing (Raft 5.2; hashicorp/raft #609).
+  virtual bool waits_anew_after_request(bool has_voted) const { return has_voted; }
+  // Is a follower that connects shipped to at once? Yes, not a heartbeat later (camunda #61394).
+  virtual bool probes_on_connect() const { return true; }
+  // Is it asked at once to confirm the reads that wait? Yes, likewise.
+  virtual bool confirms_on_connect() const { return true; }
+  // Is a confirmed read answered while writes are under way? Yes: under load there always are some.
+  virtual bool reads_while_writing() const { return true; }
 };
 
 // The sound rules: what production runs.

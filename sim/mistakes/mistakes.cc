@@ -309,7 +309,8 @@ const Mistake kMistakes[] = {
 std::span<const Mistake> mistakes() {
   static const std::vector<Mistake> all = [] {
     std::vector<Mistake> found(std::begin(kMistakes), std::end(kMistakes));
-    for (const auto more : {log_mistakes(), snapshot_mistakes(), workload_mistakes()})
+    for (const auto more :
+         {log_mistakes(), snapshot_mistakes(), workload_mistakes(), liveness_mistakes()})
       found.insert(found.end(), more.begin(), more.end());
     return found;
   }();

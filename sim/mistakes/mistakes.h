@@ -36,6 +36,8 @@ std::span<const Mistake> log_mistakes();
 std::span<const Mistake> snapshot_mistakes();
 // Those that need certain clients or values.
 std::span<const Mistake> workload_mistakes();
+// Those that only cost time.
+std::span<const Mistake> liveness_mistakes();
 
 // Null if there is none of that name.
 const Mistake* find_mistake(std::string_view name);

@@ -1,0 +1,38 @@
+// When a follower gives up on a leader that it still hears.
+//
+// A leader whose disk hangs or is full, and that reaches only a bare majority, commits nothing. Its
+// heartbeats keep those followers from voting, although they and the nodes that it can't reach
+// could go on without it. Only a follower sees both sides: the leader's stall, and the pre-votes of
+// a node that has no leader. Without such a node the leader stays, and serves reads.
+#pragma once
+
+#include <optional>
+
+#include "core/protocol/node_state.h"
+
+namespace quorate {
+
+class StallWatch {
+ public:
+  // The leader's disk has refused a write for which ours has room.
+  void leader_is_full(const NodeState& node) { full_at_ = node.log.last(); }
+
+  // Called for each pre-vote. Returns whether the leader has shipped nothing since its disk was
+  // full, or has committed nothing of what we have acknowledged for an election timeout.
+  bool is_stalled(const NodeState& node, Time now, Lsn acked) {
+    if (full_at_ == node.log.last()) return true;
+    if (acked <= node.high_water_mark) return false;
+    if (mark_ != node.high_water_mark) {
+      mark_ = node.high_water_mark;
+      since_ = now;
+    }
+    return now >= since_ + node.config.election_timeout;
+  }
+
+ private:
+  std::optional<Lsn> full_at_;
+  std::optional<Lsn> mark_;  // the high-water mark that has stood still ...
+  Time since_;               // ... since then, at least
+};
+
+}  // namespace quorate
