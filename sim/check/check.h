@@ -10,6 +10,7 @@
 
 #include "reports/utf8.h"
 #include "sim/check/events.h"
+#include "sim/check/health.h"
 #include "sim/check/verdict.h"
 
 namespace quorate::sim {
@@ -23,14 +24,17 @@ struct About {
 
 class Check {
  public:
-  void attach(const About& about, const Evidence& evidence, Verdict& verdict) {
+  void attach(const About& about, const Evidence& evidence, const Health& health,
+              Verdict& verdict) {
     about_ = &about;
     evidence_ = &evidence;
+    health_ = &health;
     verdict_ = &verdict;
   }
 
  protected:
   const Evidence& evidence() const { return *evidence_; }
+  const Health& health() const { return *health_; }
   const World& world() const { return *evidence_->world; }
   const DiskLog& log(NodeId node) const { return evidence_->logs[node]; }
   const Ledger& ledger() const { return evidence_->ledger; }
@@ -47,6 +51,11 @@ class Check {
   // NOLINTNEXTLINE(performance-unnecessary-value-param)
   [[gnu::cold, gnu::noinline]] void violate(const char* sentence, auto... parts) const {
     verdict_->violate(about_->name, about_->clause, format(sentence, parts...), now());
+  }
+  // A violation that lets the run go on (verdict.h).
+  // NOLINTNEXTLINE(performance-unnecessary-value-param)
+  [[gnu::cold, gnu::noinline]] void near_miss(const char* sentence, auto... parts) const {
+    verdict_->near_miss({about_->name, about_->clause, format(sentence, parts...), now()});
   }
   // A user's text, as a part of a sentence.
   static std::string shown(std::string_view words) {
@@ -78,6 +87,7 @@ class Check {
 
   const About* about_ = nullptr;
   const Evidence* evidence_ = nullptr;
+  const Health* health_ = nullptr;
   Verdict* verdict_ = nullptr;
 };
 

@@ -23,8 +23,8 @@ struct Each<std::tuple<All...>> : All... {
   template <class Event>
   static constexpr Kinds kHeardOf = ((Hears<All, Event> ? All::kAbout.kinds : 0) | ...);
 
-  Each(const Evidence& evidence, Verdict& verdict) {
-    (All::attach(All::kAbout, evidence, verdict), ...);
+  Each(const Evidence& evidence, const Health& health, Verdict& verdict) {
+    (All::attach(All::kAbout, evidence, health, verdict), ...);
   }
   template <Kinds Kind, class Event>
   [[gnu::always_inline]] void tell(const Event& event) {
@@ -47,6 +47,7 @@ Checker::~Checker() = default;
 
 template <class Event>
 [[gnu::always_inline]] inline void Checker::tell(const Event& event) {
+  if constexpr (Hears<Health, Event>) health_.on(event);
   if constexpr (List::kHeardOf<Event> != 0) {
     if (evidence_.is(kFixedLeader))
       list_->tell<kFixedLeader>(event);
@@ -63,7 +64,8 @@ void Checker::begin(const World& world, const UnderTest& under_test, std::uint32
   evidence_.begin(world, under_test, clients, pipeline);
   verdict_ = {};
   probes_ = ProbeCounter(evidence_);
-  list_ = std::make_unique<List>(evidence_, verdict_);
+  health_ = Health(evidence_);
+  list_ = std::make_unique<List>(evidence_, health_, verdict_);
 }
 
 event::Settling::Next Checker::settle(const event::Settling& settling) {
@@ -72,7 +74,10 @@ event::Settling::Next Checker::settle(const event::Settling& settling) {
   return settling.next;
 }
 
-void Checker::end(NodeSet down_for_good) { tell(event::RunEnded{down_for_good}); }
+void Checker::end(NodeSet down_for_good) {
+  tell(event::RunEnded{down_for_good});
+  verdict_.conclude();
+}
 
 void Checker::violate(const About& check, std::string sentence) {
   verdict_.violate(check.name, check.clause, std::move(sentence), evidence_.now());
@@ -184,7 +189,8 @@ void Checker::hung_up(NodeId node, NodeId peer) { tell(event::HungUp{node, peer}
 template <FactKind Kind>
 constexpr Checker::FactTeller Checker::teller() {
   using Decided = event::Decided<Kind>;
-  if constexpr (List::kHeardOf<Decided> == 0 && !Hears<ProbeCounter, Decided>)
+  if constexpr (List::kHeardOf<Decided> == 0 && !Hears<ProbeCounter, Decided> &&
+                !Hears<Health, Decided>)
     return is_routine(Kind) ? nullptr : &count_fact;
   else
     return &tell_fact<Kind>;
@@ -211,6 +217,8 @@ void Checker::decided(NodeId node, const Facts& facts) {
       tell_it(*this, node, fact);
   tell(event::TurnOver{node});
 }
+
+void Checker::lull() { tell(event::Lull{}); }
 
 // It could read no request before.
 void Checker::has_read_its_log(NodeId node) {
@@ -259,6 +267,7 @@ void Checker::reached(NodeId, const ClientBytes& come, Time at) {
     next.may_be_unread =
         next.was_behind &&
         (line.is_blocked || next.request->ends_at - line.answered_bytes > kReadAhead);
+    tell(event::Reached{line, next});
   }
 }
 

@@ -29,9 +29,11 @@ class Checker final : public Observer, public ClientListener {
   // Time::never(): not yet, or no longer.
   void writes_must_succeed_from(Time at) { evidence_.must_succeed_from = at; }
   event::Settling::Next settle(const event::Settling& settling);
+  void lull();
   void end(NodeSet down_for_good);
 
   const Evidence& evidence() const { return evidence_; }
+  const Health& health() const { return health_; }
   const Probes& probes() const { return probes_; }
   const Verdict& verdict() const { return verdict_; }
   Verdict& verdict() { return verdict_; }
@@ -82,6 +84,7 @@ class Checker final : public Observer, public ClientListener {
   void count(const Request& request, Outcome outcome);
 
   Evidence evidence_;
+  Health health_{evidence_};
   Verdict verdict_;
   ProbeCounter probes_;
   std::unique_ptr<List> list_;  // so that only checker.cc compiles the checks

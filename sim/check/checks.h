@@ -9,6 +9,7 @@
 #include "sim/check/always_ack_is_durable.h"
 #include "sim/check/always_alive.h"
 #include "sim/check/always_answers_in_order.h"
+#include "sim/check/always_answers_promptly.h"
 #include "sim/check/always_applied_alike.h"
 #include "sim/check/always_applied_in_order.h"
 #include "sim/check/always_asks_first.h"
@@ -18,6 +19,7 @@
 #include "sim/check/always_has_majority.h"
 #include "sim/check/always_hears_sound_peers.h"
 #include "sim/check/always_invariant.h"
+#include "sim/check/always_keeps_sound_leader.h"
 #include "sim/check/always_leader_is_complete.h"
 #include "sim/check/always_linearizable.h"
 #include "sim/check/always_logs_agree.h"
@@ -33,11 +35,14 @@
 #include "sim/check/always_refusal_has_cause.h"
 #include "sim/check/always_repeats.h"
 #include "sim/check/always_snapshot_is_true.h"
+#include "sim/check/always_takes_part.h"
 #include "sim/check/always_timeout_keeps_record.h"
 #include "sim/check/always_understood.h"
 #include "sim/check/always_wait_ends_in_time.h"
+#include "sim/check/always_work_is_under_way.h"
 #include "sim/check/eventually_agrees.h"
 #include "sim/check/eventually_converges.h"
+#include "sim/check/eventually_majority_commits.h"
 #include "sim/check/eventually_serves.h"
 #include "sim/check/eventually_writes_succeed.h"
 
@@ -69,6 +74,11 @@ using Checks = std::tuple<
     AlwaysCrcFailureIsReshipped,
     AlwaysBuffersBounded,
     AlwaysHearsSoundPeers,
+    AlwaysTakesPart,
+    AlwaysKeepsSoundLeader,
+    AlwaysWorkIsUnderWay,
+    AlwaysAnswersPromptly,
+    EventuallyMajorityCommits,
     EventuallyConverges,
     EventuallyWritesSucceed,
     AlwaysLinearizable,

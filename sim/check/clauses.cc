@@ -27,6 +27,11 @@ constexpr Clause kOwed[] = {
     {"S20", "a sound peer is heard"},
     {"L1", "the cluster recovers"},
     {"L2", "requests succeed again"},
+    {"L3", "a healthy majority commits"},
+    {"L4", "no work waits for a timer"},
+    {"L5", "a healthy quorum answers promptly"},
+    {"L6", "a healed node takes part"},
+    {"L7", "a sound leader stays"},
 };
 
 }  // namespace

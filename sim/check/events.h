@@ -79,6 +79,7 @@ struct Decided : Fact {
 struct TurnOver {
   NodeId node;
 };
+struct Lull {};  // nothing more happens until a timer or an alarm goes off
 struct CarriedOut {  // by a guest, durably
   NodeId node;
   std::uint64_t index;
@@ -87,6 +88,10 @@ struct CarriedOut {  // by a guest, durably
 
 // ---- clients
 
+struct Reached {  // its last byte is at the node's machine
+  const ClientLine& line;
+  const Exchange& exchange;
+};
 struct RequestLogged {  // by a fixed leader, before the line has it
   const ClientLine& line;
   const Exchange& exchange;

@@ -24,7 +24,7 @@ class Judged {
     settings.node.quorum = quorum;
     world.reset(settings, rules, 1);
     checker.begin(world, {kFixedLeader}, 1, 1);
-    check_.attach(EventuallyConverges::kAbout, checker.evidence(), verdict_);
+    check_.attach(EventuallyConverges::kAbout, checker.evidence(), checker.health(), verdict_);
     for (std::uint32_t n = 1; n <= followers + 1; ++n) world.start(NodeId(n), checker);
     pipe_ = world.client_dial(kFirstClient, kLeader);
   }

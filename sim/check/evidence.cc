@@ -1,5 +1,6 @@
 #include "sim/check/evidence.h"
 
+#include <algorithm>
 #include <bit>
 
 namespace quorate::sim {
@@ -25,6 +26,10 @@ void Evidence::begin(const World& of, const UnderTest& judged, std::uint32_t cli
   }
   history.begin(clients, under_test.model);
   commands.clear();
+}
+
+bool Evidence::has_decided(NodeId node, FactKind kind) const {
+  return std::ranges::count(world->decided(node), kind, &Fact::kind) > 0;
 }
 
 Lsn Evidence::committed() const {

@@ -95,6 +95,7 @@ struct Evidence : RunTotals {
   Time deadline(NodeId node, const Exchange& exchange) const {
     return after(node, exchange.reached_at, world->config().write_timeout);
   }
+  bool has_decided(NodeId node, FactKind kind) const;  // in the turn that is being told
   Lsn committed() const;
   Lsn last_lsn() const;  // the leader's
 

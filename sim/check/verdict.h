@@ -1,6 +1,8 @@
 // Is this run still sound? The first property that was broken, if any.
 //
 // A run is over with its first violation: what comes after it may be its mere consequence.
+// A near miss is a wrong step that has done no harm yet. The run goes on, since the harm makes the
+// better report; if none comes, the first near miss is the violation.
 #pragma once
 
 #include <quorate/units.h>
@@ -24,6 +26,14 @@ class Verdict {
   void violate(const char* check, const char* clause, std::string sentence, Time at) {
     if (!violated_) violated_ = Violated{check, clause, std::move(sentence), at};
   }
+  void near_miss(Violated step) {
+    if (!near_miss_) near_miss_ = std::move(step);
+  }
+  // The run is over, and all else is judged.
+  void conclude() {
+    if (!violated_) violated_ = near_miss_;
+  }
+  const std::optional<Violated>& near_miss() const { return near_miss_; }
   bool sound() const { return !violated_; }
   const std::optional<Violated>& violated() const { return violated_; }
   void clear() { violated_.reset(); }
@@ -32,6 +42,7 @@ class Verdict {
 
  private:
   std::optional<Violated> violated_;
+  std::optional<Violated> near_miss_;
 };
 
 }  // namespace quorate::sim

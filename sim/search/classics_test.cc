@@ -38,6 +38,8 @@ constexpr std::string_view kLogsAgree = "always_logs_agree";
 constexpr std::string_view kLinear = "always_linearizable";
 constexpr std::string_view kSnapshot = "always_snapshot_is_true";
 constexpr std::string_view kConverges = "eventually_converges";
+constexpr std::string_view kCommits = "eventually_majority_commits";
+constexpr std::string_view kUnderWay = "always_work_is_under_way";
 
 const Caught kCaught[] = {
     {"adopts_a_log_that_begins_with_a_snapshot", "adopts_nothing", kComplete},
@@ -112,6 +114,15 @@ const Caught kCaught[] = {
     {"first_entry_shown_again", "acks_before_sync", kAckIsTrue},
     {"heartbeats_amid_ships", "acks_before_sync", kAckIsTrue},
     {"long_tail_of_a_deposed_leader", "follower_keeps_its_own", kLogsAgree},
+    {"leader_with_a_hung_disk", "commit_waits_for_own_disk", "always_quorum_answers"},
+    {"hung_leader_behind_a_bridge", "follows_stalled_leader", kCommits},
+    {"full_leader_behind_a_bridge", "follows_stalled_leader", kCommits},
+    {"full_leader_behind_a_bridge", "full_leader_stays", kCommits},
+    {"write_after_a_reconnect", "ships_late_after_reconnect", kUnderWay},
+    {"write_under_way_at_a_cut", "ships_late_after_reconnect", kUnderWay},
+    {"read_under_way_at_a_cut", "confirms_late_after_reconnect", kUnderWay},
+    {"healed_node_is_needed", "healed_node_never_votes", kConverges},
+    {"partition_with_a_bridge", "backs_rival_of_live_leader", "always_keeps_sound_leader"},
     {"leader_with_a_full_disk", "votes_before_durable", kOneVote},
     {"power_cut_loses_pages_elected", "takes_lost_page_for_damage", "always_recovery_is_honest"},
     {"adopts_a_long_log", "adopts_nothing", kComplete},

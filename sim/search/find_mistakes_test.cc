@@ -117,7 +117,7 @@ TEST_CASE("find_mistakes: several starts, each finds what a search begun there f
 }
 
 TEST_CASE("find_mistakes: found from a later start only, tells of that one and has no median") {
-  FindOptions options = within(1, "quorum_is_all");
+  FindOptions options = within(1, "counts_what_hello_says");
   options.starts = 1000;
   const reports::MistakeResult result = find_mistakes(general_swarm(), options).mistakes[0];
   const auto found = std::find(result.seeds_by_start.begin(), result.seeds_by_start.end(), 1);

@@ -36,6 +36,19 @@ std::string history_of(const Scenario& scenario, std::uint64_t seed, const Rules
   return recorder.lines();
 }
 
+// The same run once more, up to its first near miss.
+std::vector<std::string> lines_before_near_miss(const Scenario& scenario, std::uint64_t seed,
+                                                const Rules& rules) {
+  Runner runner;
+  Trace trace(scenario, runner.world());
+  runner.set_listener(&trace);
+  trace.keep_only_last(kLastLines);
+  bool goes_on = runner.begin(scenario, seed, rules, &trace);
+  while (goes_on && !runner.verdict().near_miss()) goes_on = runner.advance();
+  const std::vector<std::string>& lines = trace.lines();
+  return {lines.end() - std::min(kLastLines, std::ssize(lines)), lines.end()};
+}
+
 reports::Violation violation_of(const Violated& violated) {
   reports::Violation violation;
   violation.check = violated.check;
@@ -123,7 +136,10 @@ reports::ReplayResult replay(const Scenario& scenario, std::uint64_t seed, const
   }
   result.not_judged = outcome.not_judged;
   add_violations(result, runner.broken(), "quorate");
-  if (outcome.violated) {
+  const std::optional<Violated>& near_miss = runner.verdict().near_miss();
+  if (outcome.violated && near_miss && outcome.violated->at == near_miss->at) {
+    result.violations.front().last_lines = lines_before_near_miss(scenario, seed, rules);
+  } else if (outcome.violated) {
     const auto last = static_cast<std::ptrdiff_t>(trace.before_first_broken());
     const std::ptrdiff_t first = std::max(last - kLastLines, std::ptrdiff_t{0});
     result.violations.front().last_lines.assign(lines.begin() + first, lines.begin() + last);

@@ -9,14 +9,17 @@ namespace {
 // The `whom` of a link's draws.
 std::uint64_t both(Party from, Party to) { return (std::uint64_t{from} << 32) | to; }
 
+void is_late(Link& link, Time until) { link.late_until = std::max(link.late_until, until); }
+
 // When a message arrives that would take `delay_us` on a link without faults.
 inline Time arrival_over(Link& link, Time now, std::int64_t delay_us) {
-  if (now < link.slow_until) delay_us += link.slow_us;
-  if (link.hold_us > 0) [[unlikely]] {
-    delay_us += link.hold_us;
+  Time at = std::max(now, link.blocked_until) + microseconds(delay_us);
+  if (now < link.slow_until || link.hold_us > 0) [[unlikely]] {
+    at = at + microseconds(link.hold_us + (now < link.slow_until ? link.slow_us : 0));
     link.hold_us = 0;
+    is_late(link, at);
   }
-  return std::max(now, link.blocked_until) + microseconds(delay_us);
+  return at;
 }
 
 // All that has been written to `reader` arrives at that time, or with the bytes before it.
@@ -120,6 +123,7 @@ void Network::cut(Timeline& time, NodeId a, NodeId b) {
                          (pipe.ends[0] == b.value() && pipe.ends[1] == a.value());
     if (!pipe.in_use || !between || !pipe.open[1] || pipe.broken) continue;
     pipe.broken = true;
+    is_late(link(a.value(), b.value()), time.now);
     for (const std::uint32_t end : {0u, 1u}) {
       pipe.to[end].drop_arrivals();
       if (pipe.open[end])
@@ -195,12 +199,15 @@ std::size_t Network::take_a_part(Timeline& time, std::uint32_t index, std::uint3
   Pipe& pipe = pipes_[index];
   Stream& stream = pipe.to[reader];
   std::size_t taken = std::min(kSocketBuffer - std::min(kSocketBuffer, stream.bytes.size()), size);
+  const Party from = pipe.ends[1 - reader], to = pipe.ends[reader];
+  Link& out = link(from, to);
+  if (taken < size) out.full_at = time.now;
+  if (taken < size || time.now <= out.shortened_until) is_late(out, time.now + longest_hop(delay_));
   if (shortens && taken > 1) {
-    const Party from = pipe.ends[1 - reader], to = pipe.ends[reader];
-    taken =
-        1 + choice_.below(taken - 1, Purpose::split_at, both(from, to), link(from, to).messages);
+    taken = 1 + choice_.below(taken - 1, Purpose::split_at, both(from, to), out.messages);
     // And no room for the rest, for a moment.
-    time.queue.push(time.now + microseconds(50), EventKind::writable, index, pipe.use,
+    out.shortened_until = time.now + kShortWritePause;
+    time.queue.push(out.shortened_until, EventKind::writable, index, pipe.use,
                     static_cast<std::uint8_t>(1 - reader));
   }
   if (taken < size) stream.writer_waits = true;
@@ -226,6 +233,9 @@ Time Network::split(Timeline& time, std::uint32_t index, std::uint32_t reader, T
   const std::uint64_t first =
       1 + choice_.below(size - 1, Purpose::split_at, both(from, to), link(from, to).messages);
   at = std::max(at, stream.last_at);
+  Link& out = link(from, to);
+  if (at > std::max(time.now, out.blocked_until) + microseconds(2 * delay_.us.max))
+    is_late(out, at);  // splits in a row add up
   stream.arrivals.push({at, stream.written - size + first});
   stream.last_at = at;
   time.queue.push(at, EventKind::arrival, index, pipe.use, static_cast<std::uint8_t>(reader));
@@ -243,6 +253,7 @@ bool Network::inject(Timeline& time, NodeId from, NodeId to, ByteSpan frame) {
       stream.bytes.append(frame);
       stream.written += frame.size();
       send(time, draw_write(index, end, frame.size()));
+      is_late(link(from.value(), to.value()), stream.last_at);
       return true;
     }
   }

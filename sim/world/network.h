@@ -45,6 +45,14 @@ class Fate {
   std::uint64_t bits_;
 };
 
+// After a short write a socket takes nothing for this long.
+inline constexpr Duration kShortWritePause = microseconds(50);
+
+// The longest that a message takes without a fault: written in two parts, joined and split.
+inline Duration longest_hop(const Delay& delay) {
+  return kShortWritePause + microseconds(2 * delay.us.max + 1 + delay.us.min / 4);
+}
+
 class Network {
  public:
   // A write that a stream has taken, and whose arrival is not scheduled yet.

@@ -131,6 +131,11 @@ struct Link {
   Time blocked_until;          // a partition
   Time slow_until;
   std::int64_t slow_us = 0;
+  // Since then all has arrived within longest_hop(), partitions aside: nothing was delayed, held,
+  // forged, cut off or stuck in a backlog.
+  Time late_until;
+  Time full_at;              // when a socket was last full
+  Time shortened_until;      // the socket took a part of a write, and no more until then
   std::int64_t hold_us = 0;  // the next message is held so long
   AckFrame newest_ack;       // the last one that went this way, as written ...
   Generation newest_ack_generation;

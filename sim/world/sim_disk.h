@@ -31,6 +31,7 @@ struct SimDisk {
   ByteCount full_at;  // ... if the file would take up more than that with it
   Time slow_until;    // syncs take `slow_us` more before that
   std::int64_t slow_us = 0;
+  Time late_until;  // the end of the last sync that was slowed
   bool fails_next_sync = false;
   bool fails_next_read = false;
   // A failed sync has dropped these bytes: readers see them, no crash leaves them.

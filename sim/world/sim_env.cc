@@ -91,7 +91,10 @@ void SimEnv::start_sync() {
   std::int64_t takes = world_.choice_.in(world_.settings_.disk.sync, Purpose::sync_delay,
                                          id_.value(), node_.syncs++);
   takes = world_.network_.batched(world_.now(), takes, world_.settings_.disk.sync);
-  if (world_.now() < node_.disk.slow_until) takes += node_.disk.slow_us;
+  if (world_.now() < node_.disk.slow_until) {
+    takes += node_.disk.slow_us;
+    node_.disk.late_until = world_.now() + microseconds(takes);
+  }
   world_.time_.queue.push(world_.now() + microseconds(takes), EventKind::sync_done, id_.value(),
                           node_.life);
 }

@@ -45,6 +45,8 @@ struct TappedFrame {
   bool granted = false;  // of a vote
   std::uint8_t status = 0;    // of an ack
   std::uint32_t records = 0;  // of a ship; of a chunk: 1, or 0 for an offer
+  Generation log_generation;  // of a vote, and a request for one: of the record at log_end
+  std::uint64_t ticket = 0;   // of a forwarded request, and its answer
   std::size_t head_bytes = 0;
   ByteSpan bytes;  // all of it
 };
@@ -106,12 +108,15 @@ inline TappedFrame tap_frame(ByteSpan frame) {
       tapped.lsn = Lsn(number(0));
       tapped.records = body[37];
       break;
+    case TappedKind::forward:
+    case TappedKind::forwarded: tapped.ticket = number(0); break;
     case TappedKind::heartbeat: tapped.mark = Lsn(number(0)); break;
     case TappedKind::confirm: tapped.mark = Lsn(number(8)); break;
     case TappedKind::vote: tapped.granted = body[25] != 0; [[fallthrough]];
     case TappedKind::vote_request:
       tapped.proposed = Generation(number(0));
       tapped.log_end = Lsn(number(8));
+      tapped.log_generation = Generation(number(16));
       tapped.is_pre = body[24] != 0;
       break;
     default: break;

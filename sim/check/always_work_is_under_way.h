@@ -1,0 +1,165 @@
+// Looks at the cluster whenever only a timer can move it on. Two nodes are at rest if no byte is on
+// its way between them and no sync runs: then neither may be waiting for the other. This needs no
+// time bound, and so holds with any timeouts and under any fault.
+#pragma once
+
+#include <bit>
+
+#include "sim/check/check.h"
+
+namespace quorate::sim {
+
+class AlwaysWorkIsUnderWay : public Check {
+ public:
+  static constexpr About kAbout{
+      "always_work_is_under_way", "L4", kOwnNodes,
+      "no record, vote or request waits between nodes that have nothing on its way"};
+
+  void on(const event::Lull& /*lull*/) {
+    for (NodeSet left = active_; left != 0; left &= left - 1) look_at(first_of(left));
+  }
+
+  void on(const event::Decided<FactKind::started>& /*fact*/) {
+    if (evidence().is(kFixedLeader)) active_ = bit(kLeader);
+  }
+  void on(const event::Decided<FactKind::stood>& fact) {
+    active_ |= bit(fact.node);
+    strayed_ |= bit(fact.node);
+    refused_by_[fact.node] = 0;
+  }
+  void on(const event::Decided<FactKind::adoption_begun>& fact) { source_[fact.node] = fact.peer; }
+  void on(const event::Decided<FactKind::generation_entered>& fact) {
+    entered_at_[fact.node] = now();
+    strayed_ &= ~bit(fact.node);
+  }
+  void on(const event::Decided<FactKind::vote_refused>& fact) {
+    refused_by_[fact.peer] |= bit(fact.node);
+  }
+  void on(const event::Decided<FactKind::disk_refused>& fact) {
+    for (NodeSet& refusers : refused_by_) refusers |= bit(fact.node);
+  }
+  void on(const event::Decided<FactKind::no_space_heard>& fact) {
+    retry_at_[fact.peer] = evidence().after(fact.node, now(), world().config().no_space_pause);
+  }
+  void on(const event::Said& said) {
+    if (said.is(TappedKind::ack)) strayed_ &= ~bit(said.node);
+    if (said.is(TappedKind::fetch)) source_[said.node] = said.peer;
+  }
+  void on(const event::Reached& /*request*/) { may_have_requests_ = true; }
+
+ private:
+  void look_at(NodeId id) {
+    const Node* node = evidence().running(id);
+    if (node == nullptr || !(node->leads() || node->stands())) {
+      active_ &= ~bit(id);
+      return;
+    }
+    if (world().paused_until(id) > now()) return;
+    if (node->stands()) {
+      look_at_candidate(id);
+    } else if (node->is_serving() || is_in_office(id)) {
+      look_at_followers(id);
+      look_at_leader(id, *node);
+    } else {
+      look_at_fetch(id);
+    }
+  }
+
+  bool is_in_office(NodeId leader) const {
+    const DiskLog& own = log(leader);
+    if (evidence().is(kFixedLeader)) return !own.is_broken() && health().is_idle(leader);
+    return own.record(own.last()).generation == own.generation();
+  }
+  // Whatever the disk of `node` is doing.
+  bool is_at_rest(NodeId peer, NodeId node) const {
+    return peer != node && health().is_idle(peer) && health().is_drained(peer, node) &&
+           log(peer).generation() <= log(node).generation();
+  }
+  [[gnu::noinline]] NodeSet at_rest_with(NodeId node) const {
+    NodeSet peers = 0;
+    for (const NodeId peer : evidence().nodes) peers |= is_at_rest(peer, node) ? bit(peer) : 0;
+    return peers;
+  }
+
+  [[gnu::noinline]] void look_at_candidate(NodeId node) const {
+    if (health().is_idle(node) &&
+        1 + std::popcount(at_rest_with(node) & ~refused_by_[node]) >= evidence().quorum)
+      near_miss("{} still stands for election, but a majority has not refused it and is idle",
+                node);
+  }
+
+  // A leader that has to get its log from others first.
+  [[gnu::noinline]] void look_at_fetch(NodeId leader) const {
+    if (!health().is_idle(leader) || world().disk(leader).full_until > entered_at_[leader]) return;
+    const NodeSet resting = at_rest_with(leader);
+    const NodeId source = source_[leader];
+    if (!source.is_none() && !contains(resting, source)) return;
+    const int witnesses = static_cast<int>(world().node_count()) - evidence().quorum + 1;
+    // A voter that has restarted may have lost the log that it voted with.
+    if (evidence().is(kFixedLeader)
+            ? !evidence().damages_overlap &&
+                  std::popcount(resting & ~evidence().damaged) >= witnesses
+            : !source.is_none() && health().running_since(source) < entered_at_[leader])
+      near_miss("{} waits for records from its followers, but none are on their way", leader);
+  }
+
+  void look_at_followers(NodeId leader) const {
+    const Lsn last = log(leader).last();
+    for (const NodeId peer : evidence().nodes) {
+      if (peer == leader || health().vouches(peer, leader, last)) continue;
+      if (!contains(strayed_, peer) && now() >= retry_at_[peer] && is_at_rest(peer, leader))
+        near_miss("{} has not acknowledged {} to {}, but nothing is on its way between them", peer,
+                  last, leader);
+    }
+  }
+
+  void look_at_leader(NodeId leader, const Node& node) {
+    const Lsn last = log(leader).last();
+    if (node.is_serving() && node.high_water_mark() >= last) {
+      if (may_have_requests_) look_at_requests(leader);
+      return;
+    }
+    const bool holds = !world().disk(leader).syncing;
+    if (node.has_long_work() || (!holds && evidence().is(kFixedLeader))) return;
+    int copies = holds ? 1 : 0;
+    for (const NodeId peer : evidence().nodes)
+      copies += health().vouches(peer, leader, last) && is_at_rest(peer, leader) ? 1 : 0;
+    if (copies >= evidence().quorum)
+      near_miss("{} has the acks of a quorum for {}, but {}", leader, last,
+                node.high_water_mark() < last ? "has not committed it" : "does not serve");
+  }
+
+  // All is committed, so only a read that is not confirmed yet may wait.
+  [[gnu::noinline]] void look_at_requests(NodeId leader) {
+    may_have_requests_ = false;
+    for (const ClientLine& line : evidence().lines) {
+      if (line.answered >= line.reached || line.node.is_none() || line.closed_at <= now()) continue;
+      may_have_requests_ = true;
+      const Exchange& first = line.exchange(line.answered + 1);
+      if (!line.is_blocked && first.request != nullptr && is_stuck(first, line.node, leader))
+        near_miss("client {} waits for an answer from {}, but nothing is on its way for it",
+                  first.request->client + 1, line.node);
+    }
+  }
+
+  bool is_stuck(const Exchange& exchange, NodeId asked, NodeId leader) const {
+    // A node drops forwarded requests and confirmations for a peer whose socket is backed up.
+    const auto has_all = [&](NodeId peer) {
+      return is_at_rest(peer, leader) && health().backed_up_at(peer, leader) < exchange.reached_at;
+    };
+    if (asked != leader && !(has_all(asked) && evidence().running(asked)->leader() == leader))
+      return false;
+    return exchange.request->is_write() || evidence().is(kFixedLeader) ||
+           1 + std::ranges::count_if(evidence().nodes, has_all) >= evidence().quorum;
+  }
+
+  NodeSet active_ = 0;   // may be leaders or candidates
+  NodeSet strayed_ = 0;  // have stood in vain, and find their leader again by its heartbeats
+  bool may_have_requests_ = false;
+  PerNode<NodeSet> refused_by_{};  // in its present campaign
+  PerNode<NodeId> source_{};       // from which it has fetched records last
+  PerNode<Time> entered_at_{};     // its generation
+  PerNode<Time> retry_at_{};       // after its disk was full
+};
+
+}  // namespace quorate::sim
