@@ -133,7 +133,7 @@ Wal Wal::recover_from(LogMirror file, WalRecovery& found, ByteCount known_durabl
     }
     if (!found.corrupt()) found.damaged_at = offset;
     found.damaged_bytes = found.damaged_bytes + ByteCount(next - at);
-    wal.damaged_ = true;
+    wal.pass_damage(offset, next - at, read_record(bytes.subspan(next)));
     at = next;
   }
   if (!begin.is_none() && wal.damaged_ && wal.snapshot_.id.is_none()) {
@@ -191,6 +191,18 @@ bool Wal::replay(const RecordView& record, ByteCount offset, std::size_t size) {
   index_.add({offset, record.generation, static_cast<std::uint32_t>(size)});
   if (last_lsn() >= restore_until_) restore_until_ = Lsn();
   return true;
+}
+
+// Every other record tells where the log ended when it was written, but a chunk does not. So before
+// a chunk the damage counts as all the records that would fit there, unless it is a chunk itself.
+void Wal::pass_damage(ByteCount offset, std::size_t size, const RecordView& next) {
+  using record_format::kFixed;
+  const bool was_damaged = std::exchange(damaged_, true);
+  if (next.op != Op::chunk || offset < snapshot_.note_end) return;
+  const std::uint64_t held = read_id(next.lsn, next.key) == partial_.id ? partial_.held : 0;
+  if (!was_damaged && next.sequence > held && size == kFixed + kId + next.sequence - held) return;
+  const Lsn installed = partial_.is_whole() ? partial_.id.lsn : Lsn();  // if its note is lost
+  restore_until_ = Lsn(std::max({restore_until_, last_lsn(), installed}).value() + size / kFixed);
 }
 
 void Wal::replay_behind_damage(const RecordView& record) {

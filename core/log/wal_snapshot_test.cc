@@ -192,6 +192,22 @@ TEST_CASE("wal snapshot: torn anywhere in it, the log is what it was before") {
   }
 }
 
+TEST_CASE("wal snapshot: damage that only chunks follow is a loss, unless it hit a chunk") {
+  const auto damaged_after = [](const std::string& before, const std::string& after) {
+    Bytes file = bytes_of(log_of(before + " " + after));
+    file[log_of(before).end().value() - 1] ^= 1;
+    WalRecovery found;
+    return Wal::recover(file, found).restore_until();
+  };
+  CHECK(damaged_after("a b c", "p2") == Lsn(3));
+  CHECK(damaged_after("a b g2 i9", "p20") >= Lsn(9));
+
+  Bytes file = bytes_of(log_of("a b c p2"));
+  file[log_of("a b c").end().value()] ^= 1;
+  WalRecovery found;
+  CHECK(tell(Wal::recover(file, found)) == "0 | a b c");
+}
+
 TEST_CASE("wal snapshot: damaged anywhere in what is needed, is said and not vouched for") {
   Wal wal = log_of("a b c d s4/3 drop e");
   const Bytes file = bytes_of(wal);

@@ -17,13 +17,20 @@ struct AlwaysRecoveryIsHonest : Check {
               fact.lsn, log(fact.node).last());
   }
 
+  void on(const event::Appended& appended) {
+    if (appended.added.op == Op::chunk) has_chunks_ |= bit(appended.node);
+  }
   void on(const event::Damaged& damage) { ever_damaged_ |= bit(damage.node); }
 
   void on(const event::Decided<FactKind::damage_found>& fact) const {
     if (!contains(ever_damaged_, fact.node))
       violate("{} reports a damaged log, but its disk has lost nothing that was synced", fact.node);
+    // Before a chunk, it has to assume as many records as fit into the damage.
+    const std::uint64_t assumed =
+        contains(has_chunks_, fact.node) ? fact.a / record_format::kFixed : 0;
+    const Lsn most(ledger().highest().value() + assumed);
     // A dropped head may end inside a value, and nothing tells a record in there from the log's.
-    if (Lsn(fact.b) > ledger().highest() && log(fact.node).dropped().is_none())
+    if (Lsn(fact.b) > most && log(fact.node).dropped().is_none())
       violate("{} believes that its damaged log reached to {}, which no node has written",
               fact.node, Lsn(fact.b));
   }
@@ -42,6 +49,7 @@ struct AlwaysRecoveryIsHonest : Check {
 
  private:
   NodeSet ever_damaged_ = 0;
+  NodeSet has_chunks_ = 0;
 };
 
 }  // namespace quorate::sim
