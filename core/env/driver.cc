@@ -229,6 +229,7 @@ bool Driver::take_hello(Env& env, Connection& connection, const Message& message
     return false;
   }
   if (Connection* before = connections_.of_peer(message.from)) drop(env, *before);
+  forget_sends(message.from);  // decided in this turn, while it had no connection
   connections_.name(connection, message.from);
   tell(PeerConnected{message.from, message.generation, *hello});
   return true;

@@ -111,6 +111,24 @@ TEST_CASE("driver: a follower, passes its clients' requests on and answers in th
   CHECK(follower.at(client).out == "$1\r\nb\r\n+PONG\r\n");
 }
 
+TEST_CASE("driver: an answer for a peer that is gone does not leave by its next connection") {
+  ElectedStage leader;
+  Bytes write;
+  encode_record({{}, {}, {}, 0, Op::set, "k", "a"}, write);
+  leader.says(1, Forward{1, false}, write);
+  leader.at(SocketId(1)).is_broken = true;
+  leader.driver.readable(leader.env, SocketId(1));
+
+  leader.driver.begin(leader.env);
+  leader.agree();
+  leader.driver.accepted_peer(leader.env, SocketId(3));
+  leader.hears(SocketId(3), {NodeId(2), Generation(1), Hello{1, Lsn(), Generation(), false}});
+  leader.driver.end(leader.env);
+  CHECK(leader.driver.node()->log().applied() == Lsn(2));
+  CHECK(leader.said<Hello>(3).size() == 1);
+  CHECK(leader.said<Forwarded>(3).empty());
+}
+
 TEST_CASE("driver: reads that came to a follower together, need not be passed on one by one") {
   FollowerStage follower;
   const SocketId client = follower.client(11);
