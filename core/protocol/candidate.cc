@@ -63,9 +63,9 @@ bool Candidate::count(NodeState& node, NodeId voter, Effects& out) {
 }
 
 void Candidate::voted(NodeState& node, Time now, NodeId voter, const Vote& vote, Effects& out) {
-  const bool is_ours = vote.proposed == proposed_ && has_asked_;
+  const bool is_ours = vote.proposed == proposed_ && vote.is_pre == is_pre_ && has_asked_;
   if (!vote.granted || !is_ours || has_won_) return;
-  if (!node.rules->counts_vote((voters_ & Links::bit(voter)) != 0, vote.is_pre, is_pre_)) return;
+  if ((voters_ & Links::bit(voter)) != 0 && !node.rules->counts_repeated_vote()) return;
   if (std::tie(best_.generation, best_.last) < std::tie(vote.last_generation, vote.last_lsn))
     best_ = {voter, vote.last_lsn, vote.last_generation};
   if (!count(node, voter, out)) return;

@@ -38,7 +38,8 @@ class Node {
     state_.woken_last = now;
   }
   void step(Time now, const TurnEnded&, Effects& out) {
-    if (needs_tending(state_)) tend_log(state_, now, transfer(), out);
+    if (needs_tending(state_) && state_.rules->compacts_log(leads()))
+      tend_log(state_, now, transfer(), out);
     if (state_.has_long_work) take_step(now, out);
     if (auto* leader = std::get_if<Leader>(&role_)) {
       const std::size_t replies = out.replies.size();
@@ -73,6 +74,7 @@ class Node {
   Lsn high_water_mark() const { return state_.high_water_mark; }
   // Whether it is applying a backlog or writing a snapshot, one step at a time.
   bool has_long_work() const { return state_.has_long_work; }
+  Transfer transfer() const;
 
  private:
   void on(Time now, const PeerConnected& event, Effects& out);
@@ -116,7 +118,6 @@ class Node {
   [[gnu::noinline]] void hear(Time now, const PeerSaid& event, Effects& out);
   void take_vote_request(Time now, NodeId candidate, const VoteRequest& request, Effects& out);
   bool hears_leader(Time now) const;
-  Transfer transfer() const;
   void beat(Time now, Effects& out);
   // A client's request that is another's to answer.
   void pass_on(Time now, const ClientRequest& event, Effects& out);

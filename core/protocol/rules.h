@@ -253,11 +253,8 @@ class Rules {
   // older than ours (Raft 5.4.1); never by one who doesn't know what its own log has lost
   // (Protocol-Aware Recovery). Would it be given? Not while a leader is heard (Raft thesis 9.6).
   virtual std::optional<VoteRefusal> judge_vote(const VoteCase& asked) const;
-  // Does a candidate count this vote? Once per voter (xraft #27), and only if it answers the
-  // present question: a late pre-vote promises nothing (canonical/raft #196).
-  virtual bool counts_vote(bool is_repeated, bool is_pre, bool asked_pre) const {
-    return !is_repeated && is_pre == asked_pre;
-  }
+  // A voter is asked again after a reconnect: does its vote count again? No (xraft #27).
+  virtual bool counts_repeated_vote() const { return false; }
   // Does a vote leave only when it is durable? Yes (Raft, figure 2; valkey #3887).
   virtual bool waits_for_durable_vote() const { return true; }
   // Is what an older generation says refused? Yes (book: Generation Clock).
@@ -351,6 +348,8 @@ class Rules {
   virtual bool snapshots_sessions() const { return true; }
   // Does the log before a snapshot stay until that is durable? Yes: until then it is all there is.
   virtual bool keeps_log_until_durable() const { return true; }
+  // Which nodes compact their logs? All, each by itself (braft #337).
+  virtual bool compacts_log(bool /*leads*/) const { return true; }
   // What a follower lacks is in the log no more: is it offered the snapshot? Yes, or it never
   // catches up.
   virtual bool offers_snapshot() const { return true; }

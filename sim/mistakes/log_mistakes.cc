@@ -72,11 +72,8 @@ struct ElectedByRoundedHalf final : Rules {
 struct ElectedByOwnVote final : Rules {
   int votes_needed(int) const override { return 1; }
 };
-struct CountsLatePreVote final : Rules {
-  bool counts_vote(bool is_repeated, bool, bool) const override { return !is_repeated; }
-};
 struct CountsVoteTwice final : Rules {
-  bool counts_vote(bool, bool is_pre, bool asked_pre) const override { return is_pre == asked_pre; }
+  bool counts_repeated_vote() const override { return true; }
 };
 struct LeadsAMinority final : Rules {
   int must_hear(int members) const override { return std::min(members, 2); }
@@ -252,9 +249,7 @@ const Mistake kLogMistakes[] = {
      wrong<ElectedByRoundedHalf>(), kElected},
     {"elected_by_own_vote", "votes_needed", "leads as soon as it has voted for itself",
      "Redis Sentinel without a quorum", wrong<ElectedByOwnVote>(), kElected},
-    {"counts_late_pre_vote", "counts_vote", "counts a pre-vote that arrives late as a vote",
-     "canonical/raft #196", wrong<CountsLatePreVote>(), kElected},
-    {"counts_vote_twice", "counts_vote", "counts a vote again when its voter repeats it",
+    {"counts_vote_twice", "counts_repeated_vote", "counts a vote again when its voter repeats it",
      "xraft #27", wrong<CountsVoteTwice>(), kElected},
     {"leads_a_minority", "must_hear", "keeps leading as long as any follower answers",
      "the family of jgroups-raft #17", wrong<LeadsAMinority>(), kElected},

@@ -28,6 +28,9 @@ struct AcksSnapshotBeforeSync final : Rules {
 struct RefusesSnapshotWithinItsLog final : Rules {
   bool needs_snapshot(bool there, bool) const override { return !there; }
 };
+struct LeaderAloneCompacts final : Rules {
+  bool compacts_log(bool leads) const override { return leads; }
+};
 struct SkipsCutsUnderSnapshot final : Rules {
   CoveredCuts covered_cuts() const override { return CoveredCuts::skip; }
 };
@@ -94,6 +97,8 @@ const Mistake kSnapshotMistakes[] = {
     {"refuses_snapshot_within_its_log", "needs_snapshot",
      "refuses a snapshot because its own, different log is as long", "RedisLabs/raft #49",
      wrong<RefusesSnapshotWithinItsLog>(), kElected},
+    {"leader_alone_compacts", "compacts_log", "lets the logs of followers grow for ever",
+     "the family of braft #337", wrong<LeaderAloneCompacts>(), kElected},
     {"skips_cuts_under_snapshot", "covered_cuts",
      "ignores truncations below its snapshot at a start, so that the truncated tail is back",
      "etcd #22442", wrong<SkipsCutsUnderSnapshot>(), kElected},
