@@ -15,7 +15,9 @@
 #include "sim/check/always_asks_first.h"
 #include "sim/check/always_buffers_bounded.h"
 #include "sim/check/always_committed_stays.h"
+#include "sim/check/always_counts_what_was_sent.h"
 #include "sim/check/always_crc_failure_is_reshipped.h"
+#include "sim/check/always_gives_back.h"
 #include "sim/check/always_has_majority.h"
 #include "sim/check/always_hears_sound_peers.h"
 #include "sim/check/always_invariant.h"
@@ -24,6 +26,7 @@
 #include "sim/check/always_linearizable.h"
 #include "sim/check/always_logs_agree.h"
 #include "sim/check/always_mark_is_backed.h"
+#include "sim/check/always_memory_matches_disk.h"
 #include "sim/check/always_ok_is_committed.h"
 #include "sim/check/always_ok_is_on_quorum.h"
 #include "sim/check/always_one_answer.h"
@@ -31,6 +34,7 @@
 #include "sim/check/always_one_vote.h"
 #include "sim/check/always_quorum_answers.h"
 #include "sim/check/always_reads_committed.h"
+#include "sim/check/always_reads_confirmed.h"
 #include "sim/check/always_recovery_is_honest.h"
 #include "sim/check/always_refusal_has_cause.h"
 #include "sim/check/always_repeats.h"
@@ -38,6 +42,7 @@
 #include "sim/check/always_takes_part.h"
 #include "sim/check/always_timeout_keeps_record.h"
 #include "sim/check/always_understood.h"
+#include "sim/check/always_vote_is_earned.h"
 #include "sim/check/always_wait_ends_in_time.h"
 #include "sim/check/always_work_is_under_way.h"
 #include "sim/check/eventually_agrees.h"
@@ -62,6 +67,11 @@ using Checks = std::tuple<
     AlwaysCommittedStays,
     AlwaysLeaderIsComplete,
     AlwaysRecoveryIsHonest,
+    AlwaysMemoryMatchesDisk,
+    AlwaysVoteIsEarned,
+    AlwaysCountsWhatWasSent,
+    AlwaysReadsConfirmed,
+    AlwaysGivesBack,
     AlwaysAnswersInOrder,
     AlwaysOneAnswer,
     AlwaysOkIsOnQuorum,

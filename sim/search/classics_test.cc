@@ -135,6 +135,8 @@ const Caught kCaught[] = {
     {"killed_before_its_first_sync", "trusts_page_cache", "always_ack_is_durable"},
     {"late_confirmation", "counts_late_confirmation", "always_linearizable"},
     {"full_disk_under_a_longer_tail", "resumes_beyond_its_log", "invariant"},
+    {"snapshot_catches_up", "leader_alone_compacts", "always_gives_back"},
+    {"snapshot_catches_up", "install_forgets_vote", "always_memory_matches_disk"},
     {"late_confirmation", "reads_unconfirmed", kLinear},
     {"read_behind_a_round", "reads_unconfirmed", kLinear},
     {"all_machines_lose_power", "acks_before_sync", kAckIsTrue},

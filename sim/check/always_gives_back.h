@@ -1,0 +1,78 @@
+// Looks at nodes whose logs have been at rest for a while. A log that is never compacted, or a node
+// that never goes to sleep, does no harm in a run of seconds and much in a week.
+#pragma once
+
+#include <algorithm>
+
+#include "sim/check/check.h"
+
+namespace quorate::sim {
+
+class AlwaysGivesBack : public Check {
+ public:
+  static constexpr About kAbout{"always_gives_back", "S29", kOwnNodes,
+                                "an idle node compacts its log and ends its background work"};
+
+  void on(const event::Started& started) { seen_[started.node] = {}; }
+  void on(const event::TurnOver& turn) {
+    if (now() >= seen_[turn.node].next_look) [[unlikely]]
+      look_at(turn.node);
+  }
+
+ private:
+  static constexpr Duration kInterval = milliseconds(50);
+  static constexpr Duration kPauseAfterFullDisk = milliseconds(1000);
+  static constexpr std::uint64_t kGrowthDuringTransfer = 4;
+
+  struct Seen {
+    Time next_look;
+    Time rests_since = Time::never();
+    ByteCount size;
+    Lsn applied;
+  };
+
+  [[gnu::noinline]] void look_at(NodeId node) {
+    Seen& seen = seen_[node];
+    seen.next_look = now() + kInterval;
+    const Node* running = evidence().running(node);
+    if (running == nullptr || world().driver(node)->halted()) return;
+    const ReplicatedLog& own = running->log();
+    const ByteCount size = own.wal().end();
+    if (size != seen.size || own.applied() != seen.applied || !own.is_durable(size) ||
+        running->hello().restoring) {
+      seen = {seen.next_look, Time::never(), size, own.applied()};
+      return;
+    }
+    seen.rests_since = std::min(seen.rests_since, now());
+    Time since = std::max(seen.rests_since, world().paused_until(node));
+    if (const Time full = world().disk(node).full_until; full > Time())
+      since = std::max(since, evidence().after(node, std::min(full, now()), kPauseAfterFullDisk));
+    // A step takes a millisecond and handles a record or step_bytes, in up to three passes.
+    const std::uint64_t steps =
+        own.last().value() + size.value() / world().config().step_bytes.value();
+    const Duration work = milliseconds(3 * static_cast<std::int64_t>(steps));
+    if (now() > evidence().after(node, since, work) + kInterval) must_be_done(node, *running);
+  }
+
+  void must_be_done(NodeId node, const Node& running) const {
+    const ReplicatedLog& own = running.log();
+    if (running.has_long_work() || own.writer() != nullptr || own.has_garbage())
+      near_miss("the log of {} is at rest, but its background work has not ended", node);
+    const std::uint64_t due = world().config().snapshot_bytes.value();
+    if (due == 0 || !evidence().is(kElectedLeader)) return;
+    const Wal& wal = own.wal();
+    if (log(node).dropped() < log(node).needed_from())
+      near_miss("{} keeps the first {} bytes of its log, although a snapshot has replaced them",
+                node, log(node).needed_from().value());
+    const ByteCount most(kGrowthDuringTransfer * std::max(due, wal.snapshot().size));
+    if (own.applied() > wal.snapshot().lsn &&
+        wal.end_of(own.applied()) > wal.snapshot_end() + most &&
+        running.transfer() != Transfer::incoming)
+      near_miss("{} has applied more than {} bytes of its log without taking a snapshot", node,
+                most.value());
+  }
+
+  PerNode<Seen> seen_{};
+};
+
+}  // namespace quorate::sim

@@ -1,0 +1,88 @@
+// Wrong steps that have done no harm yet. Those that need a running node are tripped by mistakes,
+// in sim/search/classics_test.cc.
+#include <doctest/doctest.h>
+
+#include "sim/check/trial.h"
+
+using namespace quorate;
+using namespace quorate::sim;
+
+TEST_CASE("near misses: the first is reported at the end, with its own time") {
+  Trial trial(elected());
+  trial.at(milliseconds(5)).decide(1, FactKind::serving);
+  trial.at(milliseconds(9)).decide(1, FactKind::ack_counted, 1, kFirst);
+  CHECK(trial.verdict() == "");
+  REQUIRE(trial.at_the_end() == "always_reads_confirmed");
+  CHECK(trial.checker.verdict().violated()->at == Time() + milliseconds(5));
+}
+
+TEST_CASE("near misses: harm that follows is reported instead") {
+  CHECK(Trial(elected()).decide(1, FactKind::serving).apply(1, 1).at_the_end() ==
+        "always_mark_is_backed");
+}
+
+TEST_CASE("near misses: a read needs a confirmation that was sent after it arrived") {
+  for (const bool is_confirmed_again : {false, true}) {
+    Trial trial(elected());
+    trial.at(milliseconds(1)).say(2, 1, 1, Confirmed{1}).at(milliseconds(2)).get();
+    if (is_confirmed_again) trial.say(3, 1, 1, Confirmed{2});
+    CHECK(trial.tell("$-1", 1).at_the_end() ==
+          (is_confirmed_again ? "" : "always_reads_confirmed"));
+  }
+}
+
+TEST_CASE("near misses: an ack counts only in the generation in which it was sent") {
+  for (const std::uint64_t generation : {1U, 2U}) {
+    Trial trial;
+    trial.all_hold(1).ack(kFirst, 1);
+    trial.checker.decided(kLeader, {{FactKind::generation_entered, NodeId(), Lsn(), generation},
+                                    {FactKind::ack_counted, kFirst, Lsn(1), 0, 1}});
+    CHECK(trial.at_the_end() == (generation == 1 ? "" : "always_counts_what_was_sent"));
+  }
+}
+
+TEST_CASE("near misses: a hello with a shorter log withdraws an ack") {
+  for (const std::uint64_t held : {0U, 1U}) {
+    Trial trial;
+    trial.all_hold(1).ack(kFirst, 1).ack(kSecond, 1);
+    trial.checker.decided(kLeader, {{FactKind::peer_connected, kFirst, Lsn(held)},
+                                    {FactKind::ack_counted, kSecond, Lsn(1), 0, 2}});
+    CHECK(trial.at_the_end() == (held == 1 ? "" : "always_counts_what_was_sent"));
+  }
+}
+
+TEST_CASE("near misses: a forwarded request is not answered on the next connection") {
+  for (const bool reconnects : {false, true}) {
+    Trial trial(elected());
+    trial.say(2, 1, 1, Forward{1, true}, Trial::record(1, {}));
+    if (reconnects) trial.say(1, 2, 1, Hello{});
+    CHECK(trial.say(1, 2, 1, Forwarded{1, ReplyKind::nil, 0}).at_the_end() ==
+          (reconnects ? "always_counts_what_was_sent" : ""));
+  }
+}
+
+TEST_CASE("near misses: a pre-vote goes to no older log") {
+  for (const std::uint64_t offered : {1U, 2U}) {
+    Trial trial(elected());
+    trial.all_hold("a@1 b@1");
+    trial.say(2, 3, 1, VoteRequest{Generation(2), Lsn(offered), Generation(1), true});
+    trial.say(3, 2, 1, Vote{Generation(2), Lsn(2), Generation(1), true, true});
+    CHECK(trial.at_the_end() == (offered == 2 ? "" : "always_vote_is_earned"));
+  }
+}
+
+TEST_CASE("near misses: a node with a damaged log gives no pre-vote") {
+  CHECK(Trial(elected()).all_hold("a@1 b@1").damage(3, 10).would_vote(3, 2, 2).at_the_end() ==
+        "always_vote_is_earned");
+}
+
+TEST_CASE("near misses: only a single record may make a frame larger than ship_bytes") {
+  for (const bool has_second : {false, true}) {
+    Trial trial;
+    Bytes records =
+        Trial::record(1, {"k", std::string(trial.world.config().ship_bytes.value(), 'v')});
+    if (has_second) append_bytes(records, Trial::record(2, {}));
+    CHECK(trial.say(kFirst, kLeader, 1, Give{}, records).at_the_end() ==
+          (has_second ? "always_buffers_bounded" : ""));
+  }
+}
