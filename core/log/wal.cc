@@ -107,7 +107,7 @@ Wal Wal::recover_from(LogMirror file, WalRecovery& found, ByteCount known_durabl
         is_begin = !wal.damaged_;
         continue;
       }
-      if (wal.begin_behind(scan.record, offset + ByteCount(scan.size))) {
+      if (wal.begin_behind(scan.record, offset + ByteCount(scan.size), cuts)) {
         found = {};
         at = (wal.note_.follows_at - begin).value();
         is_begin = !wal.damaged_;
@@ -375,9 +375,13 @@ bool Wal::replay_snapshot(const RecordView& record, ByteCount offset) {
   return false;
 }
 
-bool Wal::begin_behind(const RecordView& record, ByteCount end) {
+bool Wal::begin_behind(const RecordView& record, ByteCount end, CoveredCuts cuts) {
   if (record.op != Op::snapshot || end != snapshot_.note_end) return false;
-  if (!damaged_ || last_lsn() >= snapshot_.id.lsn) return false;
+  // If the damage hides a cut, the log may reach the snapshot's LSN by records that were cut.
+  const SnapshotId& id = snapshot_.id;
+  const bool reaches_snapshot =
+      last_lsn() >= id.lsn && (generation_at(id.lsn) == id.generation || cuts == CoveredCuts::skip);
+  if (!damaged_ || reaches_snapshot) return false;
   index_.begin_behind(snapshot_.id.lsn);
   base_generation_ = snapshot_.id.generation;
   restore_until_ = note_.restore_until;

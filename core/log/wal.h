@@ -169,7 +169,7 @@ class Wal {
   bool replay_snapshot(const RecordView& record, ByteCount offset);
   // Is this the note of the present one, and is something damaged before it that it stands for?
   // Then begins with what follows it.
-  bool begin_behind(const RecordView& record, ByteCount end);
+  bool begin_behind(const RecordView& record, ByteCount end, CoveredCuts cuts);
   void replay_chunk(const RecordView& record, ByteCount offset);
   ByteSpan bytes_of(const StoredSnapshot::Chunk& chunk) const;
   ByteSpan bytes_of(const StoredSnapshot& snapshot, std::uint64_t at) const;

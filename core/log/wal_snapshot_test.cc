@@ -208,6 +208,13 @@ TEST_CASE("wal snapshot: damage that only chunks follow is a loss, unless it hit
   CHECK(tell(Wal::recover(file, found)) == "0 | a b c");
 }
 
+TEST_CASE("wal snapshot: a damaged cut that the snapshot covers brings no records back") {
+  Bytes file = bytes_of(log_of("a b x y z g2 <2 c d s3/1 e"));
+  file[log_of("a b x y z g2").end().value()] ^= 1;
+  WalRecovery found;
+  CHECK(tell(Wal::recover(file, found)) == "3 | d e | 3");
+}
+
 TEST_CASE("wal snapshot: damaged anywhere in what is needed, is said and not vouched for") {
   Wal wal = log_of("a b c d s4/3 drop e");
   const Bytes file = bytes_of(wal);

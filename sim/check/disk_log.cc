@@ -142,7 +142,8 @@ void DiskLog::rebuild() {
     if (index < note && ((is_snapshots && !is_lost(entry)) || entry.begin < from)) continue;
     if (index != note || in_force_ == 0) {
       take(index);
-    } else if (broken_ && last() < snapshot()) {
+    } else if (broken_ &&
+               (last() < snapshot() || record(snapshot()).generation != in_force().id.generation)) {
       from = in_force().follows_at;
       index = begin_behind_snapshot() - 1;  // once more, from there
     } else if (broken_) {
