@@ -170,7 +170,7 @@ Command add_mistakes(CLI::App& app) {
       ->excludes(words);
   command
       ->add_option("--scenario", options->scenario,
-                   "the scenario to search in (default: general_swarm, elected_swarm)")
+                   "the scenario to search in (default: union_swarm, union_swarm_fixed)")
       ->needs(find);
   CLI::Option* strategy =
       command->add_option("--strategy", options->strategy, strategy_help())->needs(find);
@@ -200,7 +200,8 @@ Command add_mistakes(CLI::App& app) {
       ->excludes(json);
   command->footer(
       "With --starts: the median of an even number is the greater of the two in the\n"
-      "middle, and a mistake that half of the searches miss counts as not found.");
+      "middle, and a mistake that half of the searches miss counts as not found.\n"
+      "With --strategies: exit code 1 only for a mistake that no strategy finds.");
   return [options] { return run(*options); };
 }
 

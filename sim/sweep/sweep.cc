@@ -1,5 +1,7 @@
 #include "sim/sweep/sweep.h"
 
+#include <algorithm>
+
 #include "sim/sweep/tally.h"
 
 namespace quorate::sim {
@@ -34,7 +36,9 @@ reports::SweepResult sweep(Subject& subject, const std::vector<Scenario>& scenar
   result.interrupted = options.is_interrupted();
   result.stopped_early = result.violations > 0 && !options.keep_going;
   result.first_seed = plan.first_seed;
-  result.last_seed = plan.lasts_us || result.interrupted ? schedule.reached() : plan.last_seed;
+  // A strategy may look at more seeds than it plays, and so go beyond the range.
+  const bool is_open = plan.lasts_us || result.interrupted;
+  result.last_seed = std::max(schedule.reached(), is_open ? 0 : plan.last_seed);
   result.plan = plan_text(plan);
   result.strategy = plan.strategy;
   result.shards = {.count = plan.shard.count, .included = {plan.shard.number}};
