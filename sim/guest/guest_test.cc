@@ -12,6 +12,7 @@
 #include "reports/text_report.h"
 #include "sim/guest/draw_replicas.h"
 #include "sim/guest/explore_replicas.h"
+#include "sim/guest/guest_run.h"
 #include "sim/guest/replay_replicas.h"
 #include "sim/guest/shrink_replicas.h"
 #include "sim/guest/swarms.h"
@@ -107,8 +108,9 @@ Testing testing() {
 }
 
 reports::SweepResult swept(const Testing& of, const char* scenario, int jobs = 2,
-                           std::uint64_t seeds = 30) {
+                           std::uint64_t seeds = 30, const char* strategy = sim::kUniform) {
   sim::SweepOptions options;
+  options.plan.strategy = strategy;
   options.plan.last_seed = seeds - 1;
   options.jobs = jobs;
   options.wall_us = [] { return std::int64_t{0}; };
@@ -141,6 +143,22 @@ TEST_CASE("guests: a sound replica passes, and the sweep says what it has not lo
   std::ostringstream text;
   reports::write_text(text, result);
   CHECK(has(text.str(), "Not checked in any run:\n  whether all nodes come to the same state"));
+}
+
+TEST_CASE("guests: a strategy learns from runs in other processes, in any number of them") {
+  const auto branched = [](int jobs) {
+    return swept(testing<Mistake::none>(), "power_cuts", jobs, 16, "branching");
+  };
+  const reports::SweepResult result = branched(1);
+  CHECK(result.digest == branched(2).digest);
+  const sim::Scenario swarm = sim::read_replicas_scenario_of("power_cuts");
+  sim::Guide guide(sim::strategy_named("branching"), {swarm});
+  for (int n = 0; n < 16; ++n) {
+    const auto run = sim::run_replicas(testing<Mistake::none>(), swarm, guide.ahead().front(),
+                                       sim::Story::scouted);
+    guide.played(sim::GuestResult::decoded(run.encoded()).trail);
+  }
+  CHECK(guide.ground().seeds_taken < 16);  // the others were children
 }
 
 TEST_CASE("guests: hints that go round in a circle end, even if messages take no time") {

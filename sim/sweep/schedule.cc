@@ -11,6 +11,8 @@ namespace quorate::sim {
 namespace {
 
 constexpr std::uint64_t kTestsPart = 10;  // regression tests get one part in ten
+// A swarm with variations stands for many swarms: it gets a further share for this many of them.
+constexpr double kVariationsPerShare = 5;
 
 constexpr std::uint64_t kFirstStage = 16;  // runs
 
@@ -61,7 +63,8 @@ Schedule::Schedule(const std::vector<Scenario>& scenarios, const SweepPlan& plan
     const bool is_test = own && has_swarms;
     const std::uint64_t span = (plan.last_seed - plan.first_seed) / (is_test ? kTestsPart : 1);
     const Seeds seeds(lanes_.size(), own, plan.first_seed, plan.first_seed + span, plan.shard);
-    lanes_.push_back({.seeds = seeds, .is_test = is_test, .left = seeds.size()});
+    const double shares = 1 + static_cast<double>(scenario.variations.size()) / kVariationsPerShare;
+    lanes_.push_back({.seeds = seeds, .is_test = is_test, .shares = shares, .left = seeds.size()});
     if (plan.strategy != kUniform && is_swarm(scenario))
       lanes_.back().guide.emplace(strategy_named(plan.strategy),
                                   Ground{scenario, seeds[0], seeds.step(), jobs});
@@ -105,7 +108,7 @@ std::vector<double> Schedule::runs_owed(std::int64_t elapsed_us) const {
   double swarms = 0, tests = 0, total_us = 0;
   for (const Lane& lane : lanes_) {
     if (lane.left == 0) continue;
-    ++(lane.is_test ? tests : swarms);
+    (lane.is_test ? tests : swarms) += lane.shares;
     total_us += lane.spent_us;
   }
   const auto most = static_cast<double>(kRoundRunsPerJob * jobs_);
@@ -120,7 +123,7 @@ std::vector<double> Schedule::runs_owed(std::int64_t elapsed_us) const {
     if (lane.left == 0) continue;
     const double share_us = lane.is_test ? tests_us / tests : (total_us - tests_us) / swarms;
     const double run_us = lane.spent_us / static_cast<double>(lane.runs);
-    owed[i] = std::clamp((share_us - lane.spent_us) / run_us, 0.0, most);
+    owed[i] = std::clamp((lane.shares * share_us - lane.spent_us) / run_us, 0.0, most);
   }
   return owed;
 }

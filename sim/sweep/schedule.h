@@ -84,6 +84,7 @@ class Schedule {
   struct Lane {
     Seeds seeds;
     bool is_test = false;  // and has to leave time to swarms
+    double shares = 1;     // of the time, among swarms or among tests
     std::uint64_t left = 0;
     std::uint64_t runs = 0;
     double spent_us = 0;

@@ -60,6 +60,15 @@ TEST_CASE("a slow swarm gets as much time as a fast one, and all tests together 
           doctest::Approx(expected_us[i]).epsilon(0.03));
 }
 
+TEST_CASE("variations earn a swarm more time, and a strategy's batches do not hold it back") {
+  Scenario varied = swarm();
+  varied.variations.assign(10, {"any", 0, "", [](Scenario&) {}});
+  const auto seeds =
+      played({swarm(), varied}, {0, kLastSeed, 8'000'000, true, {}, "priorities"}, {20'000, 1000});
+  CHECK(static_cast<double>(seeds[0].size()) == doctest::Approx(100).epsilon(0.05));
+  CHECK(static_cast<double>(seeds[1].size()) == doctest::Approx(6000).epsilon(0.05));
+}
+
 TEST_CASE("every scenario is played once, however short the time") {
   CHECK(played({swarm(), test_with_seed(7), swarm()}, {500, kLastSeed, 1, true}) ==
         std::vector<Seeds>{{500}, {7}, {500}});
