@@ -78,12 +78,9 @@ linear::StringValue Evidence::value_at(std::string_view key, Lsn lsn) const {
     const Ledger::Entry& write = ledger.entry(index);
     if (write.lsn > lsn || !logs[kLeader].has(write.lsn, write.chain)) continue;
     const RecordView record = ledger.content(write);
-    if (record.op == Op::incr)
-      value.increment(record.value);
-    else if (record.op == Op::append)
-      value.append(record.value);
-    else
-      value = {record.op == Op::set, record.value};
+    if (!is_update(record.op)) value = {};
+    if (record.op == Op::incr) value.increment(record.value);
+    if (record.op == Op::set || record.op == Op::append) value.append(record.value);
   }
   return value;
 }

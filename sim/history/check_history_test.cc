@@ -71,6 +71,7 @@ TEST_CASE("check: increments and appends take effect once, in some order") {
            R"(0i1 0? 1i1 1:1 1i1 1:3)",
            R"(0w4 0. 0a"1" 0:2 0i1 0:42 0c42>7 0+ 0wnull 0f 0i-1 0:-1)",
            R"(0a"x" 1a"y" 0. 1. 0r 0="yx" 0i1 0:"not_an_integer")",
+           R"(0a"" 0? 0a"1" 0:1 0i1 0:2 0a"" 0:1 0a"0" 0:2 0r 0=20)",
            R"(0w9223372036854775807 0. 0i1 0:"overflow")",
            R"(0a"bytes:ff" 0:1 0a"a" 0:2 0r 0="bytes:ff61")",
        })

@@ -20,21 +20,39 @@ std::optional<std::int64_t> integer_in(std::string_view text) {
 
 }  // namespace
 
+std::size_t StringValue::size() const {
+  std::size_t bytes = sum.size();
+  for (const std::string_view piece : pieces) bytes += piece.size();
+  return bytes;
+}
+
+bool StringValue::equals(std::string_view text) const {
+  if (!exists || text.size() != size() || !text.starts_with(sum)) return false;
+  text.remove_prefix(sum.size());
+  for (const std::string_view piece : pieces) {
+    if (!text.starts_with(piece)) return false;
+    text.remove_prefix(piece.size());
+  }
+  return true;
+}
+
 std::string StringValue::increment(std::string_view amount) {
-  if (written.size() + appended.size() > kLongestInteger) return std::string(kNotAnInteger);
-  const std::optional<std::int64_t> held = exists ? integer_in(std::string(written) + appended) : 0;
+  if (size() > kLongestInteger) return std::string(kNotAnInteger);
+  std::string text = sum;
+  for (const std::string_view piece : pieces) text += piece;
+  const std::optional<std::int64_t> held = exists ? integer_in(text) : 0;
   const std::optional<std::int64_t> by = integer_in(amount);
   if (!held || !by) return std::string(kNotAnInteger);
   if (*by > 0 ? *held > INT64_MAX - *by : *held < INT64_MIN - *by) return std::string(kOverflow);
-  *this = {true, {}, std::to_string(*held + *by)};
-  return appended;
+  *this = {true, std::to_string(*held + *by)};
+  return sum;
 }
 
 std::string StringValue::append(std::string_view suffix) {
-  const std::size_t length = written.size() + appended.size() + suffix.size();
+  const std::size_t length = size() + suffix.size();
   if (length > kLongestString) return std::string(kTooLong);
   exists = true;
-  appended += suffix;
+  pieces.push_back(suffix);
   return std::to_string(length);
 }
 

@@ -3,6 +3,7 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace quorate::sim::linear {
 
@@ -11,15 +12,14 @@ inline constexpr std::string_view kNotAnInteger = "not_an_integer";
 inline constexpr std::string_view kOverflow = "overflow";
 inline constexpr std::string_view kTooLong = "too_long";
 
-// What a key holds. It is in two parts, so that a long value is never copied.
+// What a key holds: `sum` and then the pieces. These are views, so a long value is never copied.
 struct StringValue {
   bool exists = false;
-  std::string_view written = {};
-  std::string appended = {};
+  std::string sum = {};  // of the last increment, if nothing was set since
+  std::vector<std::string_view> pieces = {};
 
-  bool equals(std::string_view text) const {
-    return exists && text.starts_with(written) && text.substr(written.size()) == appended;
-  }
+  std::size_t size() const;
+  bool equals(std::string_view text) const;
   // Both return the result: a number in decimal, or one of the words above.
   std::string increment(std::string_view amount);
   std::string append(std::string_view suffix);

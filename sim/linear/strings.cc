@@ -5,6 +5,7 @@
 #include <map>
 #include <string>
 #include <tuple>
+#include <utility>
 
 #include "sim/linear/string_value.h"
 
@@ -19,7 +20,9 @@ std::uint32_t leading_number(std::string_view text) {
 }
 
 // A request is the number of an operation that has asked it, and an answer that of one that got it.
-// A state is empty for a missing key, and otherwise "<value that was written>+<bytes after it>".
+// A state is empty for a missing key, and otherwise the values that were written and appended,
+// by their numbers, after the last sum if there is one: "+3+7", "42+7". So it is short, however
+// long they are.
 class StringModel final : public Model {
  public:
   StringModel(const History& history, const Strings& strings)
@@ -29,10 +32,13 @@ class StringModel final : public Model {
 
   bool allows(std::string& state, const std::string& request,
               const std::string* answer) const override {
-    const bool is_told = answer != nullptr;
-    const Operation& op = history_.operations[leading_number(is_told ? *answer : request)];
-    const Value written = leading_number(state);
-    StringValue value{!state.empty(), bytes_of(written), state.substr(state.find('+') + 1)};
+    return step(state, leading_number(answer != nullptr ? *answer : request), answer != nullptr);
+  }
+
+  // `is_told`: the operation's answer must fit, too.
+  bool step(std::string& state, OpId id, bool is_told) const {
+    const Operation& op = history_.operations[id];
+    StringValue value = value_in(state);
     if (op.kind == Kind::read) return !is_told || holds(value, op.value);
     if (op.kind == Kind::write) {
       state = state_of(op.value);
@@ -47,14 +53,21 @@ class StringModel final : public Model {
     const std::string_view argument = bytes_of(op.value);
     const std::string result =
         op.kind == Kind::incr ? value.increment(argument) : value.append(argument);
-    if (value.exists)
-      state = std::to_string(value.written.empty() ? kNull : written) + '+' + value.appended;
+    if (op.kind == Kind::incr && result != kNotAnInteger && result != kOverflow) state = result;
+    if (op.kind == Kind::append && result != kTooLong) state += state_of(op.value);
     return !is_told || op.result == kNull || result == bytes_of(op.result);
   }
 
  private:
   static std::string state_of(Value value) {
-    return value == kNull ? "" : std::to_string(value) + '+';
+    return value == kNull ? "" : '+' + std::to_string(value);
+  }
+  StringValue value_in(std::string_view state) const {
+    std::size_t plus = state.find('+');
+    StringValue value{!state.empty(), std::string(state.substr(0, plus))};
+    for (; plus != std::string_view::npos; plus = state.find('+', plus + 1))
+      value.pieces.push_back(bytes_of(leading_number(state.substr(plus + 1))));
+    return value;
   }
   std::string_view bytes_of(Value value) const {
     return value == kNull ? std::string_view() : strings_.bytes_of(value);
@@ -66,6 +79,39 @@ class StringModel final : public Model {
   const History& history_;
   const Strings& strings_;
 };
+
+// Whether these writes, in this order, explain all answers. Each read takes the earliest place that
+// fits it, so nothing is searched.
+bool is_explained(const History& history, std::span<const Event> events,
+                  std::span<const OpId> writes, const StringModel& model) {
+  std::vector<std::string> states{model.begin()};  // after 0, 1, ... writes
+  std::vector<OpId> newest{0};                     // of those writes
+  // The number of writes up to and including an operation; of an open read, the least.
+  std::vector<std::size_t> places(history.operations.size(), kNone);
+  for (const OpId id : writes) {
+    const Fate fate = history.operations[id].fate;
+    if (fate == Fate::failed || std::exchange(places[id], states.size()) != kNone) return false;
+    states.push_back(states.back());
+    newest.push_back(std::max(newest.back(), id));
+    if (!model.step(states.back(), id, fate == Fate::ok)) return false;
+  }
+  std::size_t passed = 0;  // the greatest place of what has ended
+  OpId begun = 0;
+  for (const auto& [id, is_end] : events) {
+    const Operation& op = history.operations[id];
+    std::size_t& place = places[id];
+    if (!is_end) {
+      begun = id;
+      if (op.kind == Kind::read) place = passed;
+    } else if (op.fate == Fate::ok) {
+      while (op.kind == Kind::read && place < states.size() && !model.step(states[place], id, true))
+        ++place;
+      if (place >= states.size() || newest[place] > begun) return false;
+      passed = std::max(passed, place);
+    }
+  }
+  return true;
+}
 
 // Gives operations that are alike one name, so that the search tries only one of them.
 class OperationNames {
@@ -91,6 +137,12 @@ class OperationNames {
 
 ModelVerdict judge_string(const History& history, std::span<const Event> events,
                           const Strings& strings, const ModelLimits& limits) {
+  const StringModel model(history, strings);
+  std::vector<OpId> likely = strings.likely_order;
+  const Key key = history.operations[events.front().op].key;
+  std::erase_if(likely, [&](OpId id) { return history.operations[id].key != key; });
+  if (!likely.empty() && is_explained(history, events, likely, model)) return {};
+
   ModelHistory of_key;
   std::vector<OpId> ids;  // in `history`, by those in `of_key`; ascending
   OperationNames names;
@@ -105,17 +157,8 @@ ModelVerdict judge_string(const History& history, std::span<const Event> events,
       of_key.end(static_cast<OpId>(place), names.answer(event.op, op));
     }
   }
-  const StringModel model(history, strings);
-  std::string state = model.begin();
-  for (const OpId id : strings.likely_order) {
-    if (!std::ranges::binary_search(ids, id)) continue;
-    const std::string request = names.request(id, history.operations[id]);
-    const std::string before = state;
-    model.allows(state, request, nullptr);
-    // The search never places an unanswered write that changes nothing, and would wait for it.
-    if (state != before || history.operations[id].fate == Fate::ok)
-      of_key.carried_out.push_back(request);
-  }
+  for (const OpId id : likely)
+    of_key.carried_out.push_back(names.request(id, history.operations[id]));
 
   ModelVerdict verdict = judge(model, of_key, limits);
   for (OpId& op : verdict.contradiction) op = ids[op];

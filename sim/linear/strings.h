@@ -22,7 +22,8 @@ struct Strings {
   std::vector<OpId> likely_order = {};
 };
 
-// `events` are those of one key. The verdict names operations of `history`, and has no `why`.
+// `events` are those of one key, at least one. The verdict names operations of `history`, and has
+// no `why`.
 [[gnu::cold]] ModelVerdict judge_string(const History& history, std::span<const Event> events,
                                         const Strings& strings, const ModelLimits& limits);
 
