@@ -48,14 +48,15 @@ class AlwaysCrcFailureIsReshipped : public Check {
     for (const auto& [to, lsn, last, heard_at] : owed_) {
       const bool has_come =
           lsn <= log(kLeader).last() && log(to).holds(lsn, log(kLeader).record(lsn).chain);
-      if (!has_come && now() > heard_at + kAtOnce && world().paused_until(kLeader) <= heard_at)
+      if (!has_come && now() > heard_at + kAtOnce && world().paused_until(kLeader) <= heard_at &&
+          !is_backed_up(to))
         violate("{} reported that {} had arrived damaged, but the leader has not shipped it again",
                 to, lsn);
     }
   }
 
  private:
-  static constexpr Duration kAtOnce = milliseconds(10);  // a full socket may hold the ship back
+  static constexpr Duration kAtOnce = milliseconds(10);  // a short write may hold the ship back
   // The connection of a follower that went down may be over although the leader doesn't know.
   static constexpr Duration kHalfOpen = milliseconds(1000);
 
@@ -67,6 +68,14 @@ class AlwaysCrcFailureIsReshipped : public Check {
       return to == other.to && first <= other.first && other.last <= last;
     }
   };
+
+  // A record may be longer than what the socket takes.
+  [[gnu::noinline]] bool is_backed_up(NodeId follower) const {
+    return std::ranges::any_of(world().pipes(), [follower](const Pipe& pipe) {
+      return pipe.in_use && pipe.ends[0] == follower.value() && pipe.open[1] &&
+             pipe.to[0].writer_waits;
+    });
+  }
 
   void forget(NodeId peer) {
     std::erase_if(owed_, [peer](const Records& owed) { return owed.to == peer; });

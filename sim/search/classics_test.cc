@@ -49,7 +49,7 @@ const Caught kCaught[] = {
     {"book_saturn_leads_with_b1", "votes_for_older_log", kComplete},
     {"book_saturn_leads_with_b1", "compares_generation_only", kComplete},
     {"client_of_a_follower", "relays_missing_key_as_refusal", "always_refusal_has_cause"},
-    {"client_of_a_follower", "relays_empty_value_as_missing", kLinear},
+    {"client_of_a_follower", "relays_empty_value_as_missing", "always_answers_in_order"},
     {"incr_retried_after_a_failover", "remembers_only_success", kLinear},
     {"counters_and_appends", "increment_wraps", kConverges},
     {"same_value_twice", "skips_repeated_value", "always_ok_is_committed"},

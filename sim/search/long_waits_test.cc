@@ -38,6 +38,21 @@ constexpr const char* kSetThenCas = R"("workload": {"operations": [
 
 }  // namespace
 
+TEST_CASE("long waits: a record that is shipped again may wait for room in its socket") {
+  Scenario scenario = read_scenario_text(R"({"about": "The second ship of 300 kB is slow.",
+    "cluster": {"followers": 1},
+    "workload": {"operations": [{"at_ms": 10, "key": "k", "value": ""}]},
+    "faults": [
+      {"fault": "delay", "at_ms": 5, "node": "leader", "for_ms": 200, "by_us": 30000},
+      {"fault": "wake_up", "at_ms": 5, "node": "leader", "for_ms": 200, "by_us": 5000},
+      {"fault": "corrupt", "at_ms": 5, "node": "leader"}]})",
+                                         "slow_reship.json", {});
+  scenario.workload.operations[0].value.resize(300'000, 'v');
+  Runner runner;
+  for (std::uint64_t seed = 0; seed < 20; ++seed)
+    CHECK_FALSE(runner.run(scenario, seed, sound_rules()).violated);
+}
+
 TEST_CASE("long waits: a node that stands still with a request, has not forgotten it") {
   const Seen seen = play(three_nodes(kOneLeads, R"("workload": {"operations": [
       {"at_ms": 150, "client": 1, "key": "a", "value": "1", "node": "node-1"},
