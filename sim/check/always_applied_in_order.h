@@ -3,6 +3,7 @@
 #pragma once
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 #include "sim/check/check.h"
@@ -27,18 +28,23 @@ class AlwaysAppliedInOrder : public Check {
     applied_[fact.node] = std::min(applied_[fact.node], fact.lsn);
   }
 
+  // Facts come after their turn, which may have cut what it had applied.
+  void on(const event::LogShrank& shrank) { shrank_at_[shrank.node] = now(); }
+
   void on(const event::Decided<FactKind::applied>& fact) {
     const Lsn before = std::exchange(applied_[fact.node], fact.lsn);
     if (fact.lsn != before.next()) violate("{} applied {} after {}", fact.node, fact.lsn, before);
     if (!evidence().is(kFixedLeader)) return;
     if (fact.node == kLeader && !evidence().is_on_quorum(fact.lsn))
       violate("{} applied {} before it was on a quorum", fact.node, fact.lsn);
-    if (fact.node != kLeader && fact.lsn > log(fact.node).durable_lsn())
+    if (fact.node != kLeader && fact.lsn > log(fact.node).durable_lsn() &&
+        shrank_at_[fact.node] != now())
       violate("{} applied {} before it was durable", fact.node, fact.lsn);
   }
 
  private:
   PerNode<Lsn> applied_{};
+  PerNode<std::optional<Time>> shrank_at_{};
 };
 
 }  // namespace quorate::sim

@@ -30,6 +30,13 @@ std::string ok_on(std::uint32_t held, std::uint32_t followers, QuorumRule rule) 
   return trial.tell("+OK").verdict();
 }
 
+TEST_CASE("applied: a follower may cut in the same turn what it has applied") {
+  Trial trial;
+  trial.hold(kLeader, 1).hold(kFirst, 1).cut_log(kFirst, 0);
+  CHECK(trial.apply(kFirst, 1).verdict() == "");
+  CHECK(trial.at(milliseconds(1)).apply(kFirst, 2).verdict() == "always_applied_in_order");
+}
+
 TEST_CASE("checks: an OK with one follower too few, violates always_ok_is_on_quorum") {
   struct Needed {
     std::uint32_t followers;

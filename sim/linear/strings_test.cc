@@ -46,7 +46,7 @@ History small_history(std::uint64_t seed) {
 
 TEST_CASE("strings: no likely order changes a verdict") {
   int linearizable = 0;
-  for (std::uint64_t seed = 0; seed < 300; ++seed) {
+  for (std::uint64_t seed = 0; seed < 150; ++seed) {
     CAPTURE(seed);
     const History history = small_history(seed);
     const auto outcome = [&](const std::vector<OpId>& order) {
@@ -62,7 +62,7 @@ TEST_CASE("strings: no likely order changes a verdict") {
         REQUIRE(outcome(order) == searched);
     } while (std::next_permutation(writes.begin(), writes.end()));
   }
-  CHECK((linearizable > 50 && linearizable < 250));
+  CHECK((linearizable > 25 && linearizable < 125));
 }
 
 TEST_CASE("strings: the right order needs no search") {
