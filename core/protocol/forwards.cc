@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "core/base/check.h"
+
 namespace quorate {
 
 void encode_request(const ClientRequest& request, Bytes& to) {
@@ -48,6 +50,7 @@ void Forwards::forward(NodeState& node, Time now, NodeId leader, const ClientReq
   const std::size_t begin = out.payloads.size();
   encode_request(event, out.payloads);
   const std::size_t size = out.payloads.size() - begin;
+  QUORATE_CHECK(bytes_ == 0 || !under_way_.empty(), "a request that ends gives its bytes back");
   const bool fits = under_way_.empty() || bytes_ + size <= kMaxBytes;
   if (under_way_.size() >= node.config.max_waits || !fits) {
     out.payloads.resize(begin);
