@@ -300,16 +300,17 @@ TEST_CASE("commands: checks lists each check with its clause and the nodes it ap
 
 TEST_CASE("commands: mistakes from several starts, a median that is too far ends with 1") {
   Scenarios shell;
-  const std::string find = "$Q mistakes --find --only quorum_is_all --starts 5 --strategy uniform";
+  const std::string find =
+      "$Q mistakes --find --only restarts_timeout --starts 5 --scenario general_swarm";
   const nlohmann::json found = shell.json(find + " --json");
   CHECK((found[0]["seeds_by_start"].size() == 5 && found[0]["median_seeds"] > 1));
   const std::string median = std::to_string(found[0]["median_seeds"].get<std::uint64_t>());
   CHECK(shell.run(find + " --max-seeds " + median) == 0);
-  CHECK(shell.out.find("not from each of the 5 starting seeds: quorum_is_all (") !=
+  CHECK(shell.out.find("not from each of the 5 starting seeds: restarts_timeout (") !=
         std::string::npos);
   CHECK(shell.run(find + " --max-seeds 1") == 1);
   CHECK(shell.run(find + " --markdown") == 0);
-  CHECK(shell.out.find("| `quorum_is_all` | " + median + " | `") != std::string::npos);
+  CHECK(shell.out.find("| `restarts_timeout` | " + median + " | `") != std::string::npos);
 }
 
 TEST_CASE("commands: mistakes compares the strategies, in each format") {
