@@ -14,7 +14,22 @@ class AlwaysAsksFirst : public Check {
       "always_asks_first", "S16", kElectedLeader,
       "a node stands for election only after a majority has said that it would vote for it"};
 
-  void on(const event::Started& started) { would_elect_[started.node].clear(); }
+  void on(const event::Started& started) {
+    would_elect_[started.node].clear();
+    may_stand_at_[started.node] = Time();
+  }
+
+  // Each campaign discards the votes of the one before.
+  void on(const event::Decided<FactKind::stood>& fact) {
+    const Node* node = evidence().running(fact.node);
+    if (fact.b == 0 || node == nullptr) return;
+    if (now() < may_stand_at_[fact.node])
+      near_miss("{} began a new campaign before its election timeout had passed", fact.node);
+    const NodeConfig& own = node->config();
+    const Duration timeout =
+        own.stands_after > Duration() ? own.stands_after : own.election_timeout;
+    may_stand_at_[fact.node] = evidence().after(fact.node, now(), timeout);
+  }
 
   void on(const event::Said& said) {
     const Generation proposed = said.frame.proposed;
@@ -34,6 +49,7 @@ class AlwaysAsksFirst : public Check {
 
   // Of all its campaigns: a request may leave late, to a peer that has not read for long.
   PerNode<std::map<Generation, NodeSet>> would_elect_;
+  PerNode<Time> may_stand_at_{};
 };
 
 }  // namespace quorate::sim

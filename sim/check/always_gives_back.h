@@ -14,6 +14,18 @@ class AlwaysGivesBack : public Check {
                                 "an idle node compacts its log and ends its background work"};
 
   void on(const event::Started& started) { seen_[started.node] = {}; }
+
+  // A snapshot that is written again and again keeps the log from ever coming to rest.
+  void on(const event::Appended& appended) {
+    const auto& [node, added, writing] = appended;
+    if (added.op == Op::snapshot) attempts_[node] = 0;
+    if (added.op == Op::chunk && added.record->sequence == 0 && ++attempts_[node] > kMostAttempts)
+      near_miss("{} has begun {} snapshots in a row and finished none", node, attempts_[node]);
+  }
+  void on(const event::WentDown& down) { attempts_[down.node] = 0; }
+  void on(const event::Decided<FactKind::disk_refused>& fact) { attempts_[fact.node] = 0; }
+  void on(const event::Decided<FactKind::snapshot_offered>& fact) { attempts_[fact.peer] = 0; }
+
   void on(const event::TurnOver& turn) {
     if (now() >= seen_[turn.node].next_look) [[unlikely]]
       look_at(turn.node);
@@ -23,6 +35,7 @@ class AlwaysGivesBack : public Check {
   static constexpr Duration kInterval = milliseconds(50);
   static constexpr Duration kPauseAfterFullDisk = milliseconds(1000);
   static constexpr std::uint64_t kGrowthDuringTransfer = 4;
+  static constexpr int kMostAttempts = 8;  // several offers may be on their way
 
   struct Seen {
     Time next_look;
@@ -73,6 +86,7 @@ class AlwaysGivesBack : public Check {
   }
 
   PerNode<Seen> seen_{};
+  PerNode<int> attempts_{};
 };
 
 }  // namespace quorate::sim

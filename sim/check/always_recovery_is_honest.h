@@ -2,6 +2,8 @@
 // record can't be told from a torn tail (X1).
 #pragma once
 
+#include <bit>
+
 #include "sim/check/check.h"
 
 namespace quorate::sim {
@@ -35,6 +37,22 @@ struct AlwaysRecoveryIsHonest : Check {
               fact.node, Lsn(fact.b));
   }
 
+  void on(const event::Started& started) { connected_[started.node] = 0; }
+  void on(const event::Decided<FactKind::peer_connected>& fact) {
+    connected_[fact.node] |= bit(fact.peer);
+  }
+  void on(const event::Decided<FactKind::peer_gone>& fact) {
+    connected_[fact.node] &= ~bit(fact.peer);
+  }
+  void on(const event::Decided<FactKind::restored>& fact) const {
+    if (!evidence().is(kFixedLeader) || fact.node != kLeader) return;
+    const int witnesses = std::popcount(connected_[kLeader]);
+    if (std::ssize(evidence().nodes) - witnesses >= evidence().quorum)
+      near_miss(
+          "the leader took its log for restored, but a quorum may have done without the "
+          "followers that it hears");
+  }
+
   void on(const event::Truncates& cut) const {
     if (cut.size < log(cut.node).whole_end())
       violate("{} truncated its file to {} bytes, but intact records reach to byte {}", cut.node,
@@ -50,6 +68,7 @@ struct AlwaysRecoveryIsHonest : Check {
  private:
   NodeSet ever_damaged_ = 0;
   NodeSet has_chunks_ = 0;
+  PerNode<NodeSet> connected_{};
 };
 
 }  // namespace quorate::sim

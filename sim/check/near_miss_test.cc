@@ -76,6 +76,50 @@ TEST_CASE("near misses: a node with a damaged log gives no pre-vote") {
         "always_vote_is_earned");
 }
 
+TEST_CASE("near misses: a fixed leader restores its log from a witness of every quorum") {
+  for (const bool is_second_gone : {false, true}) {
+    Trial trial({kFixedLeader, 4});
+    trial.decide(kLeader, FactKind::peer_connected, 0, kFirst);
+    trial.decide(kLeader, FactKind::peer_connected, 0, kSecond);
+    if (is_second_gone) trial.decide(kLeader, FactKind::peer_gone, 0, kSecond);
+    CHECK(trial.decide(kLeader, FactKind::restored).at_the_end() ==
+          (is_second_gone ? "always_recovery_is_honest" : ""));
+  }
+}
+
+TEST_CASE("near misses: a snapshot is begun anew only for a reason") {
+  for (const bool is_offered : {false, true}) {
+    Trial trial(elected());
+    Wal wal;
+    for (int attempt = 0; attempt < 10; ++attempt) {
+      const ByteCount before = wal.end();
+      wal.append_chunk({Lsn(1), Generation(1), 2, 0}, 0, as_bytes("x"));
+      if (is_offered) trial.decide(kLeader, FactKind::snapshot_offered, 1, kFirst);
+      trial.checker.appended(kFirst, wal.bytes(before, wal.end()));
+    }
+    CHECK(trial.at_the_end() == (is_offered ? "" : "always_gives_back"));
+  }
+}
+
+TEST_CASE("near misses: a full window waits for acks") {
+  for (const std::uint64_t acked : {1U, 3U}) {
+    Trial trial;
+    const std::string window(trial.world.config().window_bytes.value(), 'v');
+    trial.all_hold(1).all_hold(2).all_hold(3, {"k", window}).all_hold(4).ack(kFirst, acked);
+    trial.decide(kLeader, FactKind::ack_counted, acked, kFirst);
+    CHECK(trial.decide(kLeader, FactKind::shipped, 4, kFirst).at_the_end() ==
+          (acked == 3 ? "" : "always_buffers_bounded"));
+  }
+}
+
+TEST_CASE("near misses: a campaign gets its election timeout") {
+  Trial trial(elected());
+  trial.world.start(kLeader, trial.checker);
+  const Fact asks{FactKind::stood, NodeId(), Lsn(), 1, 1};
+  trial.checker.decided(kLeader, {asks, asks});
+  CHECK(trial.at_the_end() == "always_asks_first");
+}
+
 TEST_CASE("near misses: only a single record may make a frame larger than ship_bytes") {
   for (const bool has_second : {false, true}) {
     Trial trial;
