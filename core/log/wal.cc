@@ -175,6 +175,7 @@ bool Wal::replay(const RecordView& record, ByteCount offset, std::size_t size) {
     if (record.lsn > last_lsn() || record.lsn < base() ||
         generation_at(record.lsn).value() != record.sequence) {
       replay_behind_damage(record);
+      restore_until_ = std::max(restore_until_, lsn_in(record.value));
       return false;
     }
     index_.cut(record.lsn);
@@ -201,8 +202,9 @@ void Wal::pass_damage(ByteCount offset, std::size_t size, const RecordView& next
   if (next.op != Op::chunk || offset < snapshot_.note_end) return;
   const std::uint64_t held = read_id(next.lsn, next.key) == partial_.id ? partial_.held : 0;
   if (!was_damaged && next.sequence > held && size == kFixed + kId + next.sequence - held) return;
-  const Lsn installed = partial_.is_whole() ? partial_.id.lsn : Lsn();  // if its note is lost
-  restore_until_ = Lsn(std::max({restore_until_, last_lsn(), installed}).value() + size / kFixed);
+  // The damage may also hide the note of an installed snapshot.
+  const Lsn known = std::max({restore_until_, last_lsn(), partial_.id.lsn, next.lsn});
+  restore_until_ = Lsn(known.value() + size / kFixed);
 }
 
 void Wal::replay_behind_damage(const RecordView& record) {
@@ -372,6 +374,8 @@ bool Wal::replay_snapshot(const RecordView& record, ByteCount offset) {
   }
   // Parts of it are damaged, and what it stood for is gone with them.
   replay_behind_damage(record);
+  if (const std::optional<Note> note = read_note(record.value))
+    restore_until_ = std::max({restore_until_, note->last, note->restore_until});
   return false;
 }
 

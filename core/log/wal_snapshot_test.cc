@@ -10,6 +10,7 @@
 
 #include <sstream>
 #include <string>
+#include <vector>
 
 #include "core/base/check.h"
 #include "core/base/crc32.h"
@@ -213,6 +214,44 @@ TEST_CASE("wal snapshot: a damaged cut that the snapshot covers brings no record
   file[log_of("a b x y z g2").end().value()] ^= 1;
   WalRecovery found;
   CHECK(tell(Wal::recover(file, found)) == "3 | d e | 3");
+}
+
+TEST_CASE("wal snapshot: whichever two records are damaged, the log knows how far it reached") {
+  for (const std::string words :
+       {"a b c s2/2", "a b c d s2/1 drop", "a b s2/2 c d p3", "a b s1/1 drop c d s3/3 p4",
+        "a g2 i9 p20", "a g2 i9 drop b p20", "a x y z g2 <1 b c s2/0 v2", "a b p1 c p2"}) {
+    const Wal whole = log_of(words);
+    const Bytes file = bytes_of(whole);
+    std::vector<std::size_t> records;
+    for (std::size_t at = 0; at < file.size(); at += scan_record(ByteSpan(file).subspan(at)).size)
+      records.push_back(at);
+    records.pop_back();  // damage there is a torn tail
+    for (const std::size_t first : records) {
+      for (const std::size_t second : records) {
+        Bytes damaged = file;
+        damaged[first] ^= 1;
+        damaged[second] ^= 2;
+        WalRecovery found;
+        const Wal read = Wal::recover(damaged, found, whole.begin());
+        CHECK_MESSAGE(std::max(read.last_lsn(), read.restore_until()) >= whole.last_lsn(), words,
+                      ": bytes ", first, " and ", second);
+      }
+    }
+  }
+}
+
+TEST_CASE("wal snapshot: a note that can't be used still tells how far the log reached") {
+  const auto with_only_last = [](const Wal& wal, std::size_t note_bytes) {
+    Bytes file = bytes_of(wal);
+    std::fill_n(file.begin(), file.size() - record_format::kFixed - note_bytes, Byte{1});
+    WalRecovery found;
+    return Wal::recover(file, found).restore_until();
+  };
+  CHECK(with_only_last(log_of("a b c s2/2"), snapshot_format::kId + snapshot_format::kNote) ==
+        Lsn(3));
+  Wal restoring = log_of("a b");
+  restoring.cut(Lsn(2), Lsn(7));
+  CHECK(with_only_last(restoring, sizeof(Lsn)) == Lsn(7));
 }
 
 TEST_CASE("wal snapshot: damaged anywhere in what is needed, is said and not vouched for") {
