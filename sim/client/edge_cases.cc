@@ -110,7 +110,8 @@ void EdgeCases::change(const Choice& choice, std::uint64_t key, std::uint64_t nt
   };
   const auto key_bytes =
       static_cast<std::size_t>(choice.in(workload_->key_bytes, Purpose::key_length, key, 0));
-  request.key.resize(std::max(request.key.size(), key_bytes), kPadding);
+  // At the front, so that keys have a long prefix in common.
+  request.key.insert(0, key_bytes - std::min(key_bytes, request.key.size()), kPadding);
   if (request.op == OperationKind::set)
     maybe(workload_->incr_percent, Purpose::request_incr, make_incr, request);
   if (request.op == OperationKind::set)
