@@ -144,6 +144,8 @@ void Checker::crashed(NodeId node, ByteSpan file, ByteCount durable) {
   if (file.size() > log.durable_bytes().value()) probes_.saw(ProbeId::unsynced_bytes_survived);
   log.crashed(file, durable);
   became_durable(node, before);  // what was not synced and is left, stays
+  // Damage that an unsynced snapshot made harmless counts once that snapshot is lost.
+  if (contains(evidence_.bit_flipped & ~evidence_.damaged, node)) count_if_broken(node);
   halted(node);
   tell(event::LogShrank{node, true});
 }
@@ -158,11 +160,15 @@ void Checker::halted(NodeId node) {
 
 void Checker::damaged(NodeId node, ByteSpan file) {
   evidence_.logs[node].damaged(file);
-  if (evidence_.logs[node].is_broken()) {
-    evidence_.damaged |= bit(node);
-    evidence_.damages_overlap = evidence_.still_damaged() != bit(node);
-  }
+  evidence_.bit_flipped |= bit(node);
+  count_if_broken(node);
   tell(event::Damaged{node});
+}
+
+void Checker::count_if_broken(NodeId node) {
+  if (!evidence_.logs[node].is_broken()) return;
+  evidence_.damaged |= bit(node);
+  evidence_.damages_overlap = evidence_.still_damaged() != bit(node);
 }
 
 void Checker::started(NodeId node) {

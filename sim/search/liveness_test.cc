@@ -49,6 +49,19 @@ TEST_CASE("liveness: a stalled leader is replaced even if its partition is one-w
   }
 }
 
+TEST_CASE("liveness: damage is beyond the budget once the snapshot that covered it is lost") {
+  const char* text = R"({"about": "x", "profile": "replicated_log", "seed": 2,
+    "cluster": {"nodes": 1, "snapshot_bytes": 119}, "workload": {"writes": 8},
+    "network": {"delay": 200, "split_percent": 0, "join_percent": 0, "short_write_percent": 0},
+    "disk": {"sync": {"min": 100, "max": 40000}, "page_sectors": 1},
+    "faults": [
+      {"fault": "crash", "at_ms": 280, "node": "node-1", "restart_after_ms": 0},
+      {"fault": "damage_disk", "at_ms": 200, "node": "node-1"},
+      {"fault": "crash", "at_ms": 260, "node": "node-1", "restart_after_ms": 12, "kills": true}],
+    "expect": {"ok": 5}})";
+  CHECK(broken_clause(read_scenario_text(text, "x.json")) == "");
+}
+
 TEST_CASE("liveness: a wait for the heartbeat is seen however short it is") {
   Scenario scenario = story("write_under_way_at_a_cut");
   scenario.cluster.heartbeat_ms = 2;
