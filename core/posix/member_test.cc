@@ -65,6 +65,21 @@ TEST_CASE("member: a port that is taken, is named with whom it was for") {
                                ": Address already in use (EADDRINUSE)");
 }
 
+TEST_CASE("member: it listens on one address and is found under another") {
+  Cluster cluster(2);
+  const MemberConfig::Place listens = cluster.config().places[0];
+  const MemberConfig::Place found{local(free_port()), local(free_port())};
+  const Listener peers_proxy(parse_address(found.peers), "a test");
+  const Listener clients_proxy(parse_address(found.clients), "a test");
+  cluster.config().places[0].clients = found.clients;
+  cluster.start(2);
+  cluster.config().places[0] = {found.peers, found.clients, listens.peers, listens.clients};
+  cluster.start(1);
+  REQUIRE(cluster.decides(1, FactKind::serving));
+  CHECK(RawClient(parse_address(listens.clients).port()).ask({"SET", "k", "v"}) == "+OK");
+  CHECK(contains(RawClient(cluster.port(2)).ask({"SET", "k", "v"}), found.clients));
+}
+
 TEST_CASE("member: a folder in use, is refused by its name") {
   Alone cluster;
   cluster.start(1);
