@@ -32,7 +32,8 @@ class Follower {
   // As in StallWatch.
   void leader_is_full(const NodeState& node) { stall_.leader_is_full(node); }
   bool has_stalled_leader(const NodeState& node, Time now) {
-    return !leader_.is_none() && hears_leader(node, now) && stall_.is_stalled(node, now, acked_);
+    return !leader_.is_none() && hears_leader(node, now) &&
+           stall_.is_stalled(node, now, std::min(acked_, verified_));  // no mark is learnt beyond
   }
   // Whose leader has not spoken yet.
   void generation_entered();

@@ -26,7 +26,8 @@ class StallWatch {
       mark_ = node.high_water_mark;
       since_ = now;
     }
-    return now >= since_ + node.config.election_timeout;
+    // We learn of a commit a heartbeat late.
+    return now >= since_ + node.config.election_timeout + node.config.heartbeat;
   }
 
  private:
