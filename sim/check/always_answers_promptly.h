@@ -16,9 +16,13 @@ class AlwaysAnswersPromptly : public Check {
 
   void on(const event::Decided<FactKind::serving>& fact) { leader_ = fact.node; }
   // Records that are dropped close the window until they are acknowledged.
-  void on(const event::Decided<FactKind::snapshot_taken>& fact) { upset_at_[fact.node] = now(); }
-  void on(const event::Decided<FactKind::leader_found>& fact) { upset_at_[fact.node] = now(); }
-  void on(const event::Decided<FactKind::stood>& fact) { upset_at_[fact.node] = now(); }
+  void on(const event::Decided<FactKind::snapshot_taken>& fact) { upset(fact.node, now()); }
+  void on(const event::Decided<FactKind::stood>& fact) { upset(fact.node, now()); }
+  void on(const event::Decided<FactKind::mismatch_heard>& fact) { upset(fact.peer, now()); }
+  void on(const event::Decided<FactKind::no_space_heard>& fact) {
+    upset(fact.peer,
+          evidence().after(fact.node, now(), world().config().no_space_pause) + health().round());
+  }
 
   void on(const event::Reached& request) {
     if (!request.exchange.was_behind) begin(request.exchange.request->client);
@@ -37,6 +41,8 @@ class AlwaysAnswersPromptly : public Check {
     Lsn committed = {};
     NodeSet caught_up = 0;  // the followers that had acknowledged that
   };
+
+  void upset(NodeId node, Time until) { upset_until_[node] = std::max(upset_until_[node], until); }
 
   void begin(std::uint32_t client) {
     if (tries_.empty()) tries_.resize(evidence().lines.size());
@@ -60,14 +66,14 @@ class AlwaysAnswersPromptly : public Check {
 
   bool is_owed(const event::Answered& answered, const Try& tried) const {
     const NodeId leader = tried.leader;
-    if (leader.is_none() || world().leads(leader).is_none() ||
+    if (!answered.exchange.has_reached || leader.is_none() || world().leads(leader).is_none() ||
         health().leading_since(leader) > tried.began_at ||
         answered.line.blocked_until >= tried.began_at || tried.committed < log(leader).base())
       return false;
     // What a fault has held up or damaged takes another round.
     const auto was_before = [&](Time since) { return since + health().round() < tried.began_at; };
     const auto is_steady = [&](NodeId node) {
-      return was_before(health().healthy_since(node)) && upset_at_[node] < tried.began_at &&
+      return was_before(health().healthy_since(node)) && upset_until_[node] < tried.began_at &&
              log(node).generation() == log(leader).generation() &&
              (node == leader || was_before(health().in_touch_since(node, leader)));
     };
@@ -78,19 +84,20 @@ class AlwaysAnswersPromptly : public Check {
            1 + std::ranges::count_if(evidence().nodes, helps) >= evidence().quorum;
   }
 
-  // A round, one more for each window of records, and the way to the leader and back.
+  // A round, one more for each window of records, an earlier ack that is still on its way, and the
+  // way to the leader and back.
   Duration allowance(NodeId asked, const Try& tried) const {
     const DiskLog& own = log(tried.leader);
     const ByteCount from =
         tried.committed > own.base() ? own.record(tried.committed).end : ByteCount();
     const auto windows = static_cast<std::int64_t>((own.whole_end() - from).value() /
                                                    world().config().window_bytes.value());
-    return (1 + windows) * health().round() + (asked == tried.leader ? 0 : 2) * health().hop();
+    return (1 + windows) * health().round() + (asked == tried.leader ? 1 : 3) * health().hop();
   }
 
-  NodeId leader_ = kLeader;  // the last node that began to serve
-  PerNode<Time> upset_at_{};
-  std::vector<Try> tries_;  // by client
+  NodeId leader_ = kLeader;      // the last node that began to serve
+  PerNode<Time> upset_until_{};  // its stream of records was interrupted
+  std::vector<Try> tries_;       // by client
 };
 
 }  // namespace quorate::sim

@@ -40,7 +40,9 @@ class AlwaysHasMajority : public Check {
     const auto completes_majority = times.begin() + (evidence().quorum - 2);
     std::nth_element(times.begin(), completes_majority, times.end(), std::greater());
     // What arrived while it stood still, it has heard when it ran again.
-    const Time since = std::max(*completes_majority, world().paused_until(node));
+    // Its votes may have come one by one, over a long time.
+    const Time since =
+        std::max({*completes_majority, world().paused_until(node), health().leading_since(node)});
     const Duration silence = leader->config().peer_silence + leader->config().election_timeout;
     may_lead_until_[node] = evidence().after(node, since, silence) + kAnswersTravel;
     if (now() > may_lead_until_[node])

@@ -61,7 +61,7 @@ class AlwaysKeepsSoundLeader : public Check {
     const NodeConfig& config = world().config(node);
     Duration timeout = config.election_timeout;
     if (config.stands_after > Duration()) timeout = std::min(timeout, config.stands_after);
-    if (leader == node ? !evidence().has_decided(node, FactKind::elected)
+    if (leader == node ? health().leading_since(node) < now()
                        : have_talked(leader, node, health().on_clock(node, timeout)))
       near_miss("{} {}, although {} led and was in touch with it", node, deed, leader);
   }

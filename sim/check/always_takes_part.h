@@ -34,7 +34,7 @@ class AlwaysTakesPart : public Check {
     if (!evidence().quorum_is_possible(ended.gone) || evidence().may_refuse_for_ever(ended.gone))
       return;
     for (const NodeId id : evidence().nodes) {
-      if (!health().is_idle(id) || log(id).is_broken()) continue;
+      if (!health().is_idle(id) || !health().is_whole(id)) continue;
       const Node& node = *evidence().running(id);
       if (node.hello().restoring) near_miss("{} does not vouch for its log, which is whole", id);
       if (evidence().is(kElectedLeader)) look_at_connections(id);
@@ -52,7 +52,7 @@ class AlwaysTakesPart : public Check {
   [[gnu::noinline]] void judge_refusal(const event::Decided<FactKind::vote_refused>& fact) const {
     // Only if the disk is what the voter knew of it then: the rest of the turn may have changed it.
     const Node* voter = evidence().running(fact.node);
-    if (voter == nullptr || log(fact.node).is_broken() ||
+    if (voter == nullptr || !health().is_whole(fact.node) ||
         !voter->log().is_durable(voter->log().wal().end()) ||
         evidence().has_decided(fact.node, FactKind::synced) ||
         evidence().has_decided(fact.node, FactKind::disk_refused))

@@ -37,8 +37,12 @@ class AlwaysWorkIsUnderWay : public Check {
   }
   void on(const event::Decided<FactKind::disk_refused>& fact) {
     for (NodeSet& refusers : refused_by_) refusers |= bit(fact.node);
+    strayed_ |= bit(fact.node);  // unless its leader hears of it
+    // Ships that were withheld with the refused records leave with a leader's next turn.
+    withheld_until_[fact.node] = evidence().after(fact.node, now(), world().config().heartbeat);
   }
   void on(const event::Decided<FactKind::no_space_heard>& fact) {
+    strayed_ &= ~bit(fact.peer);
     retry_at_[fact.peer] = evidence().after(fact.node, now(), world().config().no_space_pause);
   }
   void on(const event::Said& said) {
@@ -67,7 +71,7 @@ class AlwaysWorkIsUnderWay : public Check {
 
   bool is_in_office(NodeId leader) const {
     const DiskLog& own = log(leader);
-    if (evidence().is(kFixedLeader)) return !own.is_broken() && health().is_idle(leader);
+    if (evidence().is(kFixedLeader)) return health().is_whole(leader) && health().is_idle(leader);
     return own.record(own.last()).generation == own.generation();
   }
   // Whatever the disk of `node` is doing.
@@ -104,9 +108,10 @@ class AlwaysWorkIsUnderWay : public Check {
   }
 
   void look_at_followers(NodeId leader) const {
+    if (now() <= withheld_until_[leader]) return;
     const Lsn last = log(leader).last();
     for (const NodeId peer : evidence().nodes) {
-      if (peer == leader || health().vouches(peer, leader, last)) continue;
+      if (peer == leader || health().has_vouched(peer, leader, last)) continue;
       if (!contains(strayed_, peer) && now() >= retry_at_[peer] && is_at_rest(peer, leader))
         near_miss("{} has not acknowledged {} to {}, but nothing is on its way between them", peer,
                   last, leader);
@@ -153,13 +158,16 @@ class AlwaysWorkIsUnderWay : public Check {
            1 + std::ranges::count_if(evidence().nodes, has_all) >= evidence().quorum;
   }
 
-  NodeSet active_ = 0;   // may be leaders or candidates
-  NodeSet strayed_ = 0;  // have stood in vain, and find their leader again by its heartbeats
+  NodeSet active_ = 0;  // may be leaders or candidates
+  // They have stood in vain, or had no room for a newer generation, and find their leader again by
+  // its heartbeats.
+  NodeSet strayed_ = 0;
   bool may_have_requests_ = false;
   PerNode<NodeSet> refused_by_{};  // in its present campaign
   PerNode<NodeId> source_{};       // from which it has fetched records last
   PerNode<Time> entered_at_{};     // its generation
-  PerNode<Time> retry_at_{};       // after its disk was full
+  PerNode<Time> withheld_until_{};
+  PerNode<Time> retry_at_{};  // after its disk was full
 };
 
 }  // namespace quorate::sim

@@ -24,14 +24,22 @@ bool Health::connections_last() const {
 }
 
 Time Health::running_since(NodeId node) const {
-  if (evidence_->running(node) == nullptr) return Time::never();
+  if (evidence_->running(node) == nullptr || contains(evidence_->starting, node))
+    return Time::never();
   return std::max(nodes_[node].started_at, world().paused_until(node));
 }
 
 Time Health::healthy_since(NodeId node) const {
-  if (evidence_->logs[node].is_broken()) return Time::never();
+  if (!is_whole(node)) return Time::never();
   const SimDisk& disk = world().disk(node);
   return std::max({running_since(node), nodes_[node].healed_at, disk.full_until, disk.late_until});
+}
+
+// An election is reported only when the winner's turn is over.
+Time Health::leading_since(NodeId node) const {
+  const bool is_news =
+      evidence_->is(kElectedLeader) && world().leads(node) > nodes_[node].elected_in;
+  return is_news ? now() : nodes_[node].elected_at;
 }
 
 bool Health::is_idle(NodeId node) const {

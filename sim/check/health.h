@@ -32,7 +32,11 @@ class Health {
   // ---- nodes
   Time running_since(NodeId node) const;  // up, done reading its log, and not paused
   Time healthy_since(NodeId node) const;  // also: its log is whole, its disk neither slow nor full
-  Time leading_since(NodeId node) const { return nodes_[node].elected_at; }  // if it leads
+  Time leading_since(NodeId node) const;  // if it leads, or has just stepped down
+  // It has lost no records, and has found no damage that could hide some.
+  bool is_whole(NodeId node) const {
+    return !evidence_->logs[node].is_broken() && !nodes_[node].doubts;
+  }
   // Whether it runs, and has no sync or long work under way.
   bool is_idle(NodeId node) const;
 
@@ -51,11 +55,16 @@ class Health {
   // Whether they are connected, and each has read all that the other has sent.
   bool is_drained(NodeId a, NodeId b) const;
 
-  // Whether the follower's last ack to that leader, on their present connection, covers `lsn`.
-  bool vouches(NodeId follower, NodeId leader, Lsn lsn) const {
+  // Whether the follower's last ack to that leader, on their present connection, was a success, and
+  // some ack of this generation covers `lsn`. A leader does not ask twice for that.
+  bool has_vouched(NodeId follower, NodeId leader, Lsn lsn) const {
     const OfNode& of = nodes_[follower];
-    return of.acked_to == leader && of.acked >= lsn &&
+    return of.acked_to == leader && of.most_acked >= lsn &&
            of.acked_in == evidence_->logs[leader].generation();
+  }
+  // Whether that last ack itself does.
+  bool vouches(NodeId follower, NodeId leader, Lsn lsn) const {
+    return nodes_[follower].acked >= lsn && has_vouched(follower, leader, lsn);
   }
 
   void on(const event::Said& said) {
@@ -66,10 +75,15 @@ class Health {
       peers_[said.peer][said.node].has_bad_head = false;
     }
     if (!said.is(TappedKind::ack)) return;
-    of.acked_to = said.frame.status == 0 ? said.peer : NodeId();
+    of.acked_to = NodeId();
+    if (said.frame.status != 0) return;
+    if (of.acked_in != said.frame.generation || of.most_acked < said.frame.lsn)
+      of.most_acked = said.frame.lsn;
+    of.acked_to = said.peer;
     of.acked_in = said.frame.generation;
     of.acked = said.frame.lsn;
   }
+  void on(const event::Decided<FactKind::stood>& fact) { nodes_[fact.node].acked_to = NodeId(); }
   void on(const event::Corrupted& frame) {
     peers_[frame.peer][frame.node].corrupted_at = now();
     peers_[frame.peer][frame.node].has_bad_head |=
@@ -82,16 +96,30 @@ class Health {
   void on(const event::Decided<FactKind::peer_gone>& fact) {
     peers_[fact.node][fact.peer].connected_at = Time::never();
   }
-  void on(const event::Decided<FactKind::started>& fact) { nodes_[fact.node].started_at = now(); }
-  void on(const event::Decided<FactKind::restored>& fact) { nodes_[fact.node].healed_at = now(); }
-  void on(const event::Decided<FactKind::elected>& fact) { nodes_[fact.node].elected_at = now(); }
+  void on(const event::Decided<FactKind::started>& fact) {
+    nodes_[fact.node].started_at = now();
+    nodes_[fact.node].doubts = false;
+  }
+  void on(const event::Decided<FactKind::damage_found>& fact) {
+    nodes_[fact.node].doubts = fact.b != 0;
+  }
+  void on(const event::Decided<FactKind::restored>& fact) {
+    nodes_[fact.node].healed_at = now();
+    nodes_[fact.node].doubts = false;
+  }
+  void on(const event::Decided<FactKind::elected>& fact) {
+    nodes_[fact.node].elected_at = now();
+    nodes_[fact.node].elected_in = Generation(fact.a);
+  }
 
  private:
   struct OfNode {
     Time started_at, healed_at, elected_at;
-    NodeId acked_to;  // none: its last ack was no success
+    Generation elected_in;
+    bool doubts = false;
+    NodeId acked_to;  // none: its last ack was no success, or it has stood since
     Generation acked_in;
-    Lsn acked;
+    Lsn acked, most_acked;
   };
   struct OfPeer {
     Time connected_at = Time::never();

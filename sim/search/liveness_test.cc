@@ -94,4 +94,17 @@ TEST_CASE("liveness: a follower that is less patient than a heartbeat may stand"
   CHECK(broken_clause(scenario) == "");
 }
 
+TEST_CASE("liveness: a leader's time to be answered counts from its election, not its first vote") {
+  Scenario scenario = story("leader_with_a_hung_disk");
+  scenario.cluster.nodes = {4, 4};
+  scenario.cluster.stands_after_ms = {1000, 3000, 3000, 3000};
+  FaultEntry slow = scenario.faults.front();
+  slow.for_ms = 900;
+  slow.by_us = 800'000;
+  scenario.faults = {slow, slow};
+  scenario.faults[0].node = "node-3";
+  scenario.faults[1].node = "node-4";
+  CHECK(broken_clause(scenario) == "");
+}
+
 }  // namespace liveness_test
