@@ -64,6 +64,8 @@ const Catches kCatches[] = {
     {"ack_at_the_deadline", {"acks_before_sync", "counts_shipped_as_held"}},
     {"ack_just_after_the_deadline",
      {"times_out_late", "restarts_timeout", "ok_at_deadline", "failed_at_deadline"}},
+    {"acknowledged_and_then_damaged", {"keeps_acks_of_lost_records"}},
+    {"killed_with_an_unsynced_record", {"trusts_page_cache"}},
     {"acks_damaged_for_seconds", {"counts_shipped_as_held", "forgets_missed_records"}},
     {"crc_failure_of_an_ack", {"reads_on_after_damaged_head"}},
     {"crc_failure_reship", {"ignores_crc_failure", "counts_crc_failure", "skips_crc"}},
