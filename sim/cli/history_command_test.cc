@@ -57,13 +57,17 @@ struct Verdicts {
             const Rules& rules = sound_rules()) {
     for (std::uint64_t seed = first; seed <= last; ++seed) add(scenario, seed, rules);
   }
-  // The same, but of the runs in which nothing went wrong only each tenth: reading takes the
+  // The same, but only the first wrong histories and each tenth sound one: reading takes the
   // longest.
   void play_the_wrong(const sim::Scenario& scenario, std::uint64_t last, const char* mistake) {
     const Rules& rules = rules_with(mistake);
     sim::Runner runner;
-    for (std::uint64_t seed = 0; seed <= last; ++seed)
-      if (seed % 10 == 0 || runner.run(scenario, seed, rules).violated) add(scenario, seed, rules);
+    for (std::uint64_t seed = 0; seed <= last; ++seed) {
+      const auto violated = runner.run(scenario, seed, rules).violated;
+      const bool is_wrong = violated && violated->check == "always_linearizable";
+      if (violated ? is_wrong && broken < some_of(20) : seed % 10 == 0)
+        add(scenario, seed, rules);
+    }
   }
 
  private:

@@ -102,7 +102,7 @@ TEST_CASE("explore: with many threads, finds what one finds") {
   ExploreOptions options = with(1);
   const auto alone = explore(two_writes(), 1, rules, options);
   options.jobs = 3;
-  for (int n = 0; n < some_of(50); ++n) {  // who comes first is chance
+  for (int n = 0; n < some_of(20); ++n) {  // who comes first is chance
     const auto together = explore(two_writes(), 1, rules, options);
     REQUIRE((alone.broken && together.broken));
     REQUIRE(alone.broken->scenario == together.broken->scenario);

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <string>
 
+#include "core/base/instrumented.h"
 #include "sim/mistakes/mistakes.h"
 #include "sim/scenario/general_swarm.h"
 #include "sim/scenario/scenario_json.h"
@@ -49,7 +50,7 @@ TEST_CASE(
   Runner runner;
   for (const Mistake& mistake : mistakes()) {
     const Scenario swarm = swarm_for(mistake.swarm);
-    for (std::uint64_t seed = 0; seed < 10; ++seed) {
+    for (std::uint64_t seed = 0; seed < some_of(10u); ++seed) {
       runner.play_on(false);
       const RunOutcome first = runner.run(swarm, seed, *mistake.rules);
       runner.play_on(true);

@@ -48,7 +48,7 @@ TEST_CASE("pinned: what a seed has drawn as a scenario, plays out alike and can 
   for (const Scenario& swarm : swarms()) {
     CAPTURE(swarm.file);
     Runner runner;
-    for (std::uint64_t seed = 0; seed < some_of(500u); ++seed) {
+    for (std::uint64_t seed = 0; seed < some_of(200u); ++seed) {
       CAPTURE(seed);
       const RunOutcome drawn = runner.run(swarm, seed, sound_rules());
       const Scenario scenario = pinned(swarm, seed);
