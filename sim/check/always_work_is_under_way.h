@@ -3,7 +3,9 @@
 // time bound, and so holds with any timeouts and under any fault.
 #pragma once
 
+#include <algorithm>
 #include <bit>
+#include <utility>
 
 #include "sim/check/check.h"
 
@@ -15,7 +17,9 @@ class AlwaysWorkIsUnderWay : public Check {
       "always_work_is_under_way", "L4", kOwnNodes,
       "no record, vote or request waits between nodes that have nothing on its way"};
 
+  void on(const event::TurnOver& /*turn*/) { has_news_ = true; }
   void on(const event::Lull& /*lull*/) {
+    if (!std::exchange(has_news_, false)) return;
     for (NodeSet left = active_; left != 0; left &= left - 1) look_at(first_of(left));
   }
 
@@ -79,15 +83,16 @@ class AlwaysWorkIsUnderWay : public Check {
     return peer != node && health().is_idle(peer) && health().is_drained(peer, node) &&
            log(peer).generation() <= log(node).generation();
   }
-  [[gnu::noinline]] NodeSet at_rest_with(NodeId node) const {
+  [[gnu::noinline]] NodeSet at_rest_with(NodeId node, NodeSet except = 0) const {
     NodeSet peers = 0;
-    for (const NodeId peer : evidence().nodes) peers |= is_at_rest(peer, node) ? bit(peer) : 0;
+    for (const NodeId peer : evidence().nodes)
+      peers |= !contains(except, peer) && is_at_rest(peer, node) ? bit(peer) : 0;
     return peers;
   }
 
   [[gnu::noinline]] void look_at_candidate(NodeId node) const {
     if (health().is_idle(node) &&
-        1 + std::popcount(at_rest_with(node) & ~refused_by_[node]) >= evidence().quorum)
+        1 + std::popcount(at_rest_with(node, refused_by_[node])) >= evidence().quorum)
       near_miss("{} still stands for election, but a majority has not refused it and is idle",
                 node);
   }
@@ -162,6 +167,7 @@ class AlwaysWorkIsUnderWay : public Check {
   // They have stood in vain, or had no room for a newer generation, and find their leader again by
   // its heartbeats.
   NodeSet strayed_ = 0;
+  bool has_news_ = false;  // some node has had a turn since the last lull
   bool may_have_requests_ = false;
   PerNode<NodeSet> refused_by_{};  // in its present campaign
   PerNode<NodeId> source_{};       // from which it has fetched records last
