@@ -493,6 +493,8 @@ Lsn Leader::agreed(const Wal& wal, const Progress& follower, Lsn answered) {
 }
 
 void Leader::ack_success(NodeState& node, Progress& follower, Lsn lsn, Effects& out) {
+  // Nothing is under way during that pause, so no ack would come to open the window beyond a gap.
+  if (follower.state == Progress::State::no_space) follower.next = Lsn();
   if (follower.state != Progress::State::absent) follower.state = Progress::State::streaming;
   follower.asked_at = Lsn();
   if (lsn > follower.match) follower.repeats = 0;

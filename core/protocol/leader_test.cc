@@ -224,6 +224,15 @@ TEST_CASE("leader: a follower without space that misses something, is left alone
   CHECK(leader.sent() == "2<ship 1 after 0");
 }
 
+TEST_CASE("leader: a follower without space that then acknowledges less, is shipped the gap") {
+  NodeConfig config = config_of(1, 1);
+  config.window_bytes = config.ship_bytes = ByteCount(1);
+  Stage leader(config);
+  leader.start(file_with("a b c")).sync().hello(2, "2@1").sent();
+  leader.ack(2, 3, AckStatus::no_space).ack(2, 1);
+  CHECK(leader.sent() == "2<ship 2 after 1@1");
+}
+
 TEST_CASE("leader: a record that comes damaged though it was acknowledged, is shipped again") {
   Stage leader = serving(1);
   leader.request("set x 1").request("set y 2").sync().ack(2, 2).sent();
