@@ -104,10 +104,13 @@ void Checker::appended(NodeId node, ByteSpan bytes) {
   }
   if (log.bytes_are_malformed()) tell(event::Malformed{node});
   if (is_cut) tell(event::LogShrank{node, false});
-  if (contains(evidence_.damaged, node) && !log.is_broken()) {
-    evidence_.damaged &= ~bit(node);
-    if (!is_fixed_leader) probes_.saw(ProbeId::follower_restored);
-  }
+  count_if_repaired(node);
+}
+
+void Checker::count_if_repaired(NodeId node) {
+  if (!contains(evidence_.damaged, node) || evidence_.logs[node].is_broken()) return;
+  evidence_.damaged &= ~bit(node);
+  if (!evidence_.is(kFixedLeader) || node != kLeader) probes_.saw(ProbeId::follower_restored);
 }
 
 void Checker::cut(NodeId node, ByteCount size) {
@@ -124,6 +127,7 @@ void Checker::durable(NodeId node, ByteCount up_to) {
   const Lsn before = evidence_.logs[node].durable_lsn();
   evidence_.logs[node].durable(up_to);
   became_durable(node, before);
+  count_if_repaired(node);
 }
 
 void Checker::became_durable(NodeId node, Lsn before) {

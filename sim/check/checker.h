@@ -79,6 +79,7 @@ class Checker final : public Observer, public ClientListener {
   static void count_fact(Checker& checker, NodeId node, const Fact& fact);
   void became_durable(NodeId node, Lsn before);
   void count_if_broken(NodeId node);
+  void count_if_repaired(NodeId node);
   void has_read_its_log(NodeId node);
   void request_logged(const DiskLog::Added& added);
   void answer_is_whole(NodeId node, ClientLine& line, Exchange& exchange, const RespReply& reply);
