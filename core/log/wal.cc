@@ -133,7 +133,7 @@ Wal Wal::recover_from(LogMirror file, WalRecovery& found, ByteCount known_durabl
     }
     if (!found.corrupt()) found.damaged_at = offset;
     found.damaged_bytes = found.damaged_bytes + ByteCount(next - at);
-    wal.pass_damage(offset, next - at, read_record(bytes.subspan(next)));
+    wal.pass_damage(offset, bytes.subspan(at, next - at), read_record(bytes.subspan(next)));
     at = next;
   }
   if (!begin.is_none() && wal.damaged_ && wal.snapshot_.id.is_none()) {
@@ -196,12 +196,18 @@ bool Wal::replay(const RecordView& record, ByteCount offset, std::size_t size) {
 
 // Every other record tells where the log ended when it was written, but a chunk does not. So before
 // a chunk the damage counts as all the records that would fit there, unless it is a chunk itself.
-void Wal::pass_damage(ByteCount offset, std::size_t size, const RecordView& next) {
-  using record_format::kFixed;
-  const bool was_damaged = std::exchange(damaged_, true);
+void Wal::pass_damage(ByteCount offset, ByteSpan bytes, const RecordView& next) {
+  using namespace record_format;
+  damaged_ = true;
   if (next.op != Op::chunk || offset < snapshot_.note_end) return;
   const std::uint64_t held = read_id(next.lsn, next.key) == partial_.id ? partial_.held : 0;
-  if (!was_damaged && next.sequence > held && size == kFixed + kId + next.sequence - held) return;
+  std::size_t size = bytes.size();
+  if (next.sequence > held && size > kFixed + kId && next.sequence - held <= size - kFixed - kId) {
+    // The missing chunk would begin here, and name its own offset.
+    const std::size_t at = size - kFixed - kId - (next.sequence - held);
+    if (load_le<std::uint64_t>(bytes.data() + at + kClient) == offset.value() + at) size = at;
+  }
+  if (size < kFixed) return;
   // The damage may also hide the note of an installed snapshot.
   const Lsn known = std::max({restore_until_, last_lsn(), partial_.id.lsn, next.lsn});
   restore_until_ = Lsn(known.value() + size / kFixed);

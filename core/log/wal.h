@@ -180,8 +180,8 @@ class Wal {
                    std::string_view key = {});
   // Takes the next sound record of a file into the index. False: it doesn't follow the one before.
   bool replay(const RecordView& record, ByteCount offset, std::size_t size);
-  // The `size` bytes at `offset` are damaged, and `next` follows them.
-  void pass_damage(ByteCount offset, std::size_t size, const RecordView& next);
+  // The `bytes` at `offset` are damaged, and `next` follows them.
+  void pass_damage(ByteCount offset, ByteSpan bytes, const RecordView& next);
   void replay_behind_damage(const RecordView& record);
   void live_in(Generation generation, NodeId vote);
   void got_back(Lsn lsn);
