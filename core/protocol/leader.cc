@@ -493,8 +493,9 @@ Lsn Leader::agreed(const Wal& wal, const Progress& follower, Lsn answered) {
 }
 
 void Leader::ack_success(NodeState& node, Progress& follower, Lsn lsn, Effects& out) {
-  // Nothing is under way during that pause, so no ack would come to open the window beyond a gap.
-  if (follower.state == Progress::State::no_space) follower.next = Lsn();
+  // During that pause, or before a probe has left, nothing is under way: no ack would close a gap.
+  const bool owes_probe = follower.state == Progress::State::probing && !follower.asked;
+  if (owes_probe || follower.state == Progress::State::no_space) follower.next = Lsn();
   if (follower.state != Progress::State::absent) follower.state = Progress::State::streaming;
   follower.asked_at = Lsn();
   if (lsn > follower.match) follower.repeats = 0;

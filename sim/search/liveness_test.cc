@@ -62,6 +62,19 @@ TEST_CASE("liveness: damage is beyond the budget once the snapshot that covered 
   CHECK(broken_clause(read_scenario_text(text, "x.json")) == "");
 }
 
+TEST_CASE("liveness: a mismatch and an older ack in one turn leave no gap") {
+  const char* text = R"(
+    {"about": "x", "profile": "replicated_log", "seed": 17, "cluster": {"election": "adopt",
+    "election_timeout_ms": {"min": 100, "max": 250}, "ship_bytes": 18},
+    "network": {"delay": {"min": 50, "max": 8000}, "split_percent": 0, "join_percent": 0,
+    "short_write_percent": 0}, "disk": {"sync": 100, "page_sectors": 1},
+    "workload": {"writes": 2, "value_bytes": 97}, "faults": [{"fault": "inject_ack",
+    "at_ms": 400, "node": "node-1", "peer": "node-3", "ack": "foreign"}, {"fault": "crash",
+    "at_ms": 200, "node": "node-1", "restart_after_ms": 0}, {"fault": "slow_disk",
+    "at_ms": 100, "node": "node-1", "for_ms": 200, "by_us": 261370}]})";
+  CHECK(broken_clause(read_scenario_text(text, "x.json")) == "");
+}
+
 TEST_CASE("liveness: a wait for the heartbeat is seen however short it is") {
   Scenario scenario = story("write_under_way_at_a_cut");
   scenario.cluster.heartbeat_ms = 2;
