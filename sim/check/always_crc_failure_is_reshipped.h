@@ -21,6 +21,10 @@ class AlwaysCrcFailureIsReshipped : public Check {
         std::none_of(shipped_.begin(), shipped_.end(), has_it))
       owed_.push_back(damaged);
   }
+  // The leader first has to find where their logs agree.
+  void on(const event::Decided<FactKind::mismatch_heard>& fact) {
+    std::erase_if(owed_, [&](const Records& owed) { return owed.to == fact.peer && owed.at == now(); });
+  }
   void on(const event::Decided<FactKind::no_space_heard>& fact) {
     forget(fact.peer);
     full_ |= bit(fact.peer);

@@ -43,7 +43,7 @@ Time Health::leading_since(NodeId node) const {
 }
 
 bool Health::is_idle(NodeId node) const {
-  return !world().disk(node).syncing && running_since(node) <= now() &&
+  return !world().disk(node).syncing && running_since(node) < now() &&
          !evidence_->running(node)->has_long_work();
 }
 
