@@ -270,6 +270,18 @@ TEST_CASE("snapshot_intake: one of one's own, waits until what is on its way is 
   CHECK(taker.log() == "[12]");
 }
 
+TEST_CASE("snapshot_intake: an overdue snapshot does not replace the part that has arrived") {
+  NodeConfig config = in_pieces();
+  config.snapshot_bytes = ByteCount(1);
+  Taker taker("a@1 b@1 c@1", config);
+  taker.offer();
+  taker.piece(0);
+  taker.shipped(2, 1, "3@1", "", 3);
+  taker.sync();
+  taker.pieces(30, 124);
+  CHECK(taker.log() == "[12]");
+}
+
 TEST_CASE(
     "snapshot_intake: who installed one and leads before it could say so, takes its own again") {
   NodeConfig config = in_pieces();

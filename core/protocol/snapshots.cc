@@ -91,6 +91,7 @@ void tend_log(NodeState& node, Time now, Transfer transfer, Effects& out) {
     return;
   }
   if (now < node.snapshot_put_off || !is_due(node, transfer != Transfer::none)) return;
+  if (transfer == Transfer::incoming && wal.partial_held() > 0) return;  // ours would replace it
   const Lsn up_to = node.rules->snapshot_up_to(node.log.applied(), node.log.last());
   if (wal.end() - wal.begin() <= node.config.step_bytes) {  // the state is no larger than its log
     const Lsn base = low_water_mark(node, up_to);
@@ -165,6 +166,7 @@ SnapshotIntake::Came SnapshotIntake::take(NodeState& node, Time now, const PeerS
     under_way_ = true;
     id_ = chunk.id;
     node.log.abandon_snapshot();
+    if (node.log.has_garbage()) node.has_long_work = true;
     if (wal.partial() == id_ && wal.partial_held() == id_.size)
       return install(node, now, event.peer, out);  // all of it is here since before a crash
     ask(node, now, event.peer, out, wal.partial() == id_);

@@ -24,7 +24,7 @@ enum class Transfer : std::uint8_t { none, outgoing, incoming };
 
 // To be looked at when a turn ends: drops what is needed no longer, takes a snapshot when it is
 // time for one, or begins to if the state may be larger than a step. During a transfer the next one
-// is put off, so that the transfer ends; but not for ever. Requires that it takes any
+// is put off, so that the transfer ends; by the giver, not for ever. Requires that it takes any
 // (snapshot_bytes).
 void tend_log(NodeState& node, Time now, Transfer transfer, Effects& out);
 // False after most turns: tend_log() would find nothing to do.
