@@ -42,6 +42,7 @@ class AlwaysGivesBack : public Check {
     Time rests_since = Time::never();
     ByteCount size;
     Lsn applied;
+    bool is_busy = false;  // work may begin without a write, when a transfer ends
   };
 
   [[gnu::noinline]] void look_at(NodeId node) {
@@ -51,9 +52,10 @@ class AlwaysGivesBack : public Check {
     if (running == nullptr || world().driver(node)->halted()) return;
     const ReplicatedLog& own = running->log();
     const ByteCount size = own.wal().end();
-    if (size != seen.size || own.applied() != seen.applied || !own.is_durable(size) ||
-        running->hello().restoring) {
-      seen = {seen.next_look, Time::never(), size, own.applied()};
+    const bool is_busy = running->has_long_work() || own.writer() != nullptr || own.has_garbage();
+    if (is_busy != seen.is_busy || size != seen.size || own.applied() != seen.applied ||
+        !own.is_durable(size) || running->hello().restoring) {
+      seen = {seen.next_look, Time::never(), size, own.applied(), is_busy};
       return;
     }
     seen.rests_since = std::min(seen.rests_since, now());
@@ -69,7 +71,7 @@ class AlwaysGivesBack : public Check {
 
   void must_be_done(NodeId node, const Node& running) const {
     const ReplicatedLog& own = running.log();
-    if (running.has_long_work() || own.writer() != nullptr || own.has_garbage())
+    if (seen_[node].is_busy)
       near_miss("the log of {} is at rest, but its background work has not ended", node);
     const std::uint64_t due = world().config().snapshot_bytes.value();
     if (due == 0 || !evidence().is(kElectedLeader)) return;

@@ -120,6 +120,25 @@ TEST_CASE("near misses: a campaign gets its election timeout") {
   CHECK(trial.at_the_end() == "always_asks_first");
 }
 
+TEST_CASE("near misses: a vote reports what was acknowledged, unless a snapshot has replaced it") {
+  for (const bool installs : {false, true}) {
+    Trial trial(elected());
+    trial.hold(3, "a@1").ack(3, 1, 1, 1).hold(1, "+@2").hold(2, "+@2").enter(3, 3, 2).sync(3);
+    if (installs) {
+      WalRecovery found;
+      Wal wal = Wal::recover(Trial::record_of(1, "a@1"), found);
+      wal.enter(Generation(3), kFirst);
+      const Ledger& ledger = trial.evidence().ledger;
+      Bytes state;
+      ledger.state_at(Lsn(1), trial.log(2)).encode(state);
+      wal.append_chunk(ledger.snapshot_at(Lsn(1), trial.log(2)), 0, state);
+      wal.install_snapshot({Generation(2), Lsn(), kFirst});
+      trial.checker.appended(kSecond, wal.bytes(ByteCount(trial.file_size(3)), wal.end()));
+    }
+    CHECK(trial.vote(3, 2, 3).at_the_end() == (installs ? "" : "always_vote_is_earned"));
+  }
+}
+
 TEST_CASE("near misses: only a single record may make a frame larger than ship_bytes") {
   for (const bool has_second : {false, true}) {
     Trial trial;
