@@ -21,6 +21,10 @@ class AlwaysCrcFailureIsReshipped : public Check {
         std::none_of(shipped_.begin(), shipped_.end(), has_it))
       owed_.push_back(damaged);
   }
+  // A ship is withheld if the leader's disk refuses one of its records. L4 bounds that wait.
+  void on(const event::Decided<FactKind::disk_refused>& fact) {
+    if (fact.node == kLeader) owed_.clear();
+  }
   // The leader first has to find where their logs agree.
   void on(const event::Decided<FactKind::mismatch_heard>& fact) {
     std::erase_if(owed_, [&](const Records& owed) { return owed.to == fact.peer && owed.at == now(); });

@@ -107,8 +107,11 @@ void DiskLog::take(std::uint32_t index) {
       }
       log_.resize(entry.record.lsn.value() - base().value());
       broken_ = false;
-      restore_until_ = entry.restore_until;
       durable_lsn_ = std::min(durable_lsn_, last());
+      // What a repair has brought back, and the cut keeps, still has to become durable.
+      restore_until_ = std::min(restore_until_, last());
+      if (restore_until_ <= durable_lsn_) restore_until_ = Lsn();
+      restore_until_ = std::max(restore_until_, entry.restore_until);
       break;
     case Op::chunk: break;
     case Op::snapshot:  // one that is usable is a beginning (rebuild)
@@ -209,6 +212,12 @@ bool DiskLog::sound(ByteSpan file, const Entry& entry) {
 
 void DiskLog::damaged(ByteSpan file) {
   for (Entry& entry : entries_) entry.is_damaged = !sound(file, entry);
+  // An earlier attempt at the same snapshot may have left a copy of a damaged chunk.
+  for (Note& note : notes_) {
+    if (is_usable(note)) continue;
+    read_chunks(file, 0, note.index);
+    if (partial_ == note.id && partial_bytes_.size() == note.id.size) note.chunks = partial_chunks_;
+  }
   rebuild();
   read_partial(file);
 }
@@ -234,11 +243,14 @@ void DiskLog::forget_chunks(std::uint64_t from) {
 // The chunks that are left behind the newest note that is: whoever reads the file goes on with
 // them.
 void DiskLog::read_partial(ByteSpan file) {
+  read_chunks(file, in_force_ == 0 ? 0 : in_force().index, entries_.size());
+}
+
+void DiskLog::read_chunks(ByteSpan file, std::uint32_t first, std::size_t end) {
   partial_ = {};
   partial_chunks_.clear();
   partial_bytes_.clear();
-  for (std::uint32_t index = in_force_ == 0 ? 0 : in_force().index; index < entries_.size();
-       ++index) {
+  for (std::uint32_t index = first; index < end; ++index) {
     const Entry& entry = entries_[index];
     if (entry.op != Op::chunk || is_lost(entry)) continue;
     const ByteSpan bytes = file.subspan(entry.begin.value(), (entry.end() - entry.begin).value());

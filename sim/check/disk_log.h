@@ -168,6 +168,7 @@ class DiskLog {
   void drop_last();
   void forget_chunks(std::uint64_t from);
   void read_partial(ByteSpan file);
+  void read_chunks(ByteSpan file, std::uint32_t first, std::size_t end);  // of these entries
   void read_chunk(std::uint32_t index);
   void read_note(std::uint32_t index);
   bool is_usable(const Note& note) const;

@@ -49,68 +49,6 @@ TEST_CASE("liveness: a stalled leader is replaced even if its partition is one-w
   }
 }
 
-TEST_CASE("liveness: damage is beyond the budget once the snapshot that covered it is lost") {
-  const char* text = R"({"about": "x", "profile": "replicated_log", "seed": 2,
-    "cluster": {"nodes": 1, "snapshot_bytes": 119}, "workload": {"writes": 8},
-    "network": {"delay": 200, "split_percent": 0, "join_percent": 0, "short_write_percent": 0},
-    "disk": {"sync": {"min": 100, "max": 40000}, "page_sectors": 1},
-    "faults": [
-      {"fault": "crash", "at_ms": 280, "node": "node-1", "restart_after_ms": 0},
-      {"fault": "damage_disk", "at_ms": 200, "node": "node-1"},
-      {"fault": "crash", "at_ms": 260, "node": "node-1", "restart_after_ms": 12, "kills": true}],
-    "expect": {"ok": 5}})";
-  CHECK(broken_clause(read_scenario_text(text, "x.json")) == "");
-}
-
-TEST_CASE("liveness: a mismatch and an older ack in one turn leave no gap") {
-  const char* text = R"(
-    {"about": "x", "profile": "replicated_log", "seed": 17, "cluster": {"election": "adopt",
-    "election_timeout_ms": {"min": 100, "max": 250}, "ship_bytes": 18},
-    "network": {"delay": {"min": 50, "max": 8000}, "split_percent": 0, "join_percent": 0,
-    "short_write_percent": 0}, "disk": {"sync": 100, "page_sectors": 1},
-    "workload": {"writes": 2, "value_bytes": 97}, "faults": [{"fault": "inject_ack",
-    "at_ms": 400, "node": "node-1", "peer": "node-3", "ack": "foreign"}, {"fault": "crash",
-    "at_ms": 200, "node": "node-1", "restart_after_ms": 0}, {"fault": "slow_disk",
-    "at_ms": 100, "node": "node-1", "for_ms": 200, "by_us": 261370}]})";
-  CHECK(broken_clause(read_scenario_text(text, "x.json")) == "");
-}
-
-TEST_CASE("liveness: a node whose pause ends with the run has not heard of its sync yet") {
-  const char* text = R"(
-    {"about": "x", "profile": "replicated_log", "seed": 2, "cluster": {"snapshot_bytes": 104},
-    "network": {"delay": 200, "split_percent": 0, "join_percent": 0,
-    "short_write_percent": 0}, "disk": {"sync": 100, "page_sectors": 1},
-    "workload": {"writes": 1}, "faults": [{"fault": "pause", "at_ms": 400, "node": "node-2",
-    "for_ms": 200}, {"fault": "pause", "after": {"did": "install"}, "node": "actor",
-    "for_ms": 20}]})";
-  CHECK(broken_clause(read_scenario_text(text, "x.json")) == "");
-}
-
-TEST_CASE("liveness: a fetch that waits for room in a socket is under way") {
-  const char* text = R"(
-    {"about": "x", "seed": 3, "network": {"delay": 200, "split_percent": 0, "join_percent": 0,
-    "short_write_percent": 25}, "disk": {"sync": {"min": 100, "max": 12000},
-    "page_sectors": 1}, "workload": {"writes": 2}, "faults": [{"fault": "crash",
-    "after": {"did": "repair"}, "node": "follower-1", "restart_after_ms": 1},
-    {"fault": "damage_disk", "after": {"node": "leader", "did": "reply"}, "node": "leader",
-    "among_last": 7}, {"fault": "crash", "after": {"node": "leader", "did": "reply"},
-    "node": "leader", "restart_after_ms": 20, "kills": true}]})";
-  CHECK(broken_clause(read_scenario_text(text, "x.json")) == "");
-}
-
-TEST_CASE("liveness: a mismatch right after a CRC failure comes first") {
-  const char* text = R"(
-    {"about": "x", "seed": 19, "network": {"delay": {"min": 200, "max": 6000},
-    "split_percent": 0}, "disk": {"sync": 100, "page_sectors": 1}, "workload": {"writes": 1},
-    "faults": [{"fault": "partition", "after": {"did": "append", "from_ms": 50},
-    "node": "actor", "for_ms": 100}, {"fault": "corrupt", "at_ms": 200, "node": "leader",
-    "peer": "follower-1"}, {"fault": "corrupt", "after": {"did": "sync", "from_ms": 5},
-    "node": "leader", "peer": "follower-1"}, {"fault": "crash", "after": {"did": "append",
-    "from_ms": 1}, "node": "actor", "restart_after_ms": 1, "kills": true},
-    {"fault": "wake_up", "at_ms": 0, "node": "follower-2", "for_ms": 356, "by_us": 1000}]})";
-  CHECK(broken_clause(read_scenario_text(text, "x.json")) == "");
-}
-
 TEST_CASE("liveness: a wait for the heartbeat is seen however short it is") {
   Scenario scenario = story("write_under_way_at_a_cut");
   scenario.cluster.heartbeat_ms = 2;

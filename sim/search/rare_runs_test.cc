@@ -1,0 +1,120 @@
+// Orders of events that swarms draw once in tens of thousands of seeds, as `shrink` wrote them. The
+// core must pass each, and no check may raise a false alarm.
+#include <doctest/doctest.h>
+
+#include "sim/scenario/scenario_json.h"
+#include "sim/search/run.h"
+
+namespace rare_runs_test {
+
+using namespace quorate;
+using namespace quorate::sim;
+
+void passes(const char* text) {
+  const Scenario scenario = read_scenario_text(text, "x.json");
+  const RunOutcome outcome = Runner().run(scenario, scenario.seed, sound_rules());
+  CHECK(outcome.violated.value_or(Violated()).sentence == "");
+}
+
+TEST_CASE("rare runs: damage is beyond the budget once the snapshot that covered it is lost") {
+  passes(R"({"about": "x", "profile": "replicated_log", "seed": 2,
+    "cluster": {"nodes": 1, "snapshot_bytes": 119}, "workload": {"writes": 8},
+    "network": {"delay": 200, "split_percent": 0, "join_percent": 0, "short_write_percent": 0},
+    "disk": {"sync": {"min": 100, "max": 40000}, "page_sectors": 1},
+    "faults": [
+      {"fault": "crash", "at_ms": 280, "node": "node-1", "restart_after_ms": 0},
+      {"fault": "damage_disk", "at_ms": 200, "node": "node-1"},
+      {"fault": "crash", "at_ms": 260, "node": "node-1", "restart_after_ms": 12, "kills": true}],
+    "expect": {"ok": 5}})");
+}
+
+TEST_CASE("rare runs: a mismatch and an older ack in one turn leave no gap") {
+  passes(R"(
+    {"about": "x", "profile": "replicated_log", "seed": 17, "cluster": {"election": "adopt",
+    "election_timeout_ms": {"min": 100, "max": 250}, "ship_bytes": 18},
+    "network": {"delay": {"min": 50, "max": 8000}, "split_percent": 0, "join_percent": 0,
+    "short_write_percent": 0}, "disk": {"sync": 100, "page_sectors": 1},
+    "workload": {"writes": 2, "value_bytes": 97}, "faults": [{"fault": "inject_ack",
+    "at_ms": 400, "node": "node-1", "peer": "node-3", "ack": "foreign"}, {"fault": "crash",
+    "at_ms": 200, "node": "node-1", "restart_after_ms": 0}, {"fault": "slow_disk",
+    "at_ms": 100, "node": "node-1", "for_ms": 200, "by_us": 261370}]})");
+}
+
+TEST_CASE("rare runs: a node whose pause ends with the run has not heard of its sync yet") {
+  passes(R"(
+    {"about": "x", "profile": "replicated_log", "seed": 2, "cluster": {"snapshot_bytes": 104},
+    "network": {"delay": 200, "split_percent": 0, "join_percent": 0,
+    "short_write_percent": 0}, "disk": {"sync": 100, "page_sectors": 1},
+    "workload": {"writes": 1}, "faults": [{"fault": "pause", "at_ms": 400, "node": "node-2",
+    "for_ms": 200}, {"fault": "pause", "after": {"did": "install"}, "node": "actor",
+    "for_ms": 20}]})");
+}
+
+TEST_CASE("rare runs: a fetch that waits for room in a socket is under way") {
+  passes(R"(
+    {"about": "x", "seed": 3, "network": {"delay": 200, "split_percent": 0, "join_percent": 0,
+    "short_write_percent": 25}, "disk": {"sync": {"min": 100, "max": 12000},
+    "page_sectors": 1}, "workload": {"writes": 2}, "faults": [{"fault": "crash",
+    "after": {"did": "repair"}, "node": "follower-1", "restart_after_ms": 1},
+    {"fault": "damage_disk", "after": {"node": "leader", "did": "reply"}, "node": "leader",
+    "among_last": 7}, {"fault": "crash", "after": {"node": "leader", "did": "reply"},
+    "node": "leader", "restart_after_ms": 20, "kills": true}]})");
+}
+
+TEST_CASE("rare runs: a mismatch right after a CRC failure comes first") {
+  passes(R"(
+    {"about": "x", "seed": 19, "network": {"delay": {"min": 200, "max": 6000},
+    "split_percent": 0}, "disk": {"sync": 100, "page_sectors": 1}, "workload": {"writes": 1},
+    "faults": [{"fault": "partition", "after": {"did": "append", "from_ms": 50},
+    "node": "actor", "for_ms": 100}, {"fault": "corrupt", "at_ms": 200, "node": "leader",
+    "peer": "follower-1"}, {"fault": "corrupt", "after": {"did": "sync", "from_ms": 5},
+    "node": "leader", "peer": "follower-1"}, {"fault": "crash", "after": {"did": "append",
+    "from_ms": 1}, "node": "actor", "restart_after_ms": 1, "kills": true},
+    {"fault": "wake_up", "at_ms": 0, "node": "follower-2", "for_ms": 356, "by_us": 1000}]})");
+}
+
+TEST_CASE("rare runs: a snapshot is read from the chunks of an earlier attempt") {
+  passes(R"(
+    {"about": "x", "profile": "replicated_log", "seed": 12,
+    "cluster": {"election_timeout_ms": {"min": 100, "max": 250}, "eager_percent": 100,
+    "snapshot_bytes": 283, "step_bytes": 139}, "network": {"delay": {"min": 80, "max": 3000,
+    "distribution": "long_tail"}, "split_percent": 0, "join_percent": 0,
+    "short_write_percent": 0}, "disk": {"sync": 100, "page_sectors": 1},
+    "clock": {"drift_ppm": {"min": -200000, "max": 200000}}, "workload": {"clients": 2,
+    "keys": 3, "writes": 4, "value_bytes": 49}, "faults": [{"fault": "hold", "at_ms": 100,
+    "node": "node-1", "by_us": 10000, "peer": "node-2"}, {"fault": "hold", "at_ms": 0,
+    "node": "node-2", "by_us": 1, "peer": "node-3"}, {"fault": "corrupt", "at_ms": 0,
+    "node": "node-1", "peer": "node-2", "part": "ack"}, {"fault": "crash", "at_ms": 200,
+    "node": "node-3", "kills": true}, {"fault": "crash", "at_ms": 500, "node": "node-1",
+    "restart_after_ms": 0, "kills": true}, {"fault": "disk_full", "after": {"did": "sync"},
+    "node": "actor", "for_ms": 1, "room_bytes": 335}, {"fault": "fail_sync", "at_ms": 147,
+    "node": "node-1", "restart_after_ms": 0}, {"fault": "damage_disk",
+    "after": {"did": "snapshot"}, "node": "actor", "among_last": 2}, {"fault": "crash",
+    "after": {"did": "snapshot"}, "node": "actor", "restart_after_ms": 0, "kills": true}]})");
+}
+
+TEST_CASE("rare runs: a reship is withheld with a record that the leader's disk refuses") {
+  passes(R"(
+    {"about": "x", "seed": 8, "cluster": {"followers": 1, "gathers_percent": 100},
+    "network": {"delay": 200, "split_percent": 0, "join_percent": 0,
+    "short_write_percent": 0}, "disk": {"sync": 200, "page_sectors": 1},
+    "workload": {"clients": 2, "writes": 12, "value_bytes": 151, "think_us": 1000,
+    "reads_percent": 20}, "faults": [{"fault": "corrupt", "after": {"did": "commit",
+    "from_ms": 10}, "node": "leader", "peer": "follower-1"}, {"fault": "disk_full",
+    "after": {"did": "ack", "from_ms": 10}, "node": "leader", "for_ms": 20,
+    "room_bytes": 383}]})");
+}
+
+TEST_CASE("rare runs: a cut follows a repair that is not durable yet") {
+  passes(R"(
+    {"about": "x", "cluster": {"followers": 1}, "network": {"delay": 200,
+    "split_percent": 0, "join_percent": 0, "short_write_percent": 0}, "disk": {"sync": 100,
+    "page_sectors": 1}, "workload": {"writes": 2}, "faults": [{"fault": "slow_disk",
+    "after": {"did": "repair"}, "node": "actor", "for_ms": 1, "by_us": 20000},
+    {"fault": "slow_disk", "at_ms": 2, "node": "leader", "for_ms": 1, "by_us": 10000},
+    {"fault": "damage_disk", "at_ms": 0, "node": "follower-1"}, {"fault": "crash",
+    "at_ms": 10, "node": "follower-1", "restart_after_ms": 0, "kills": true},
+    {"fault": "crash", "at_ms": 11, "node": "leader", "restart_after_ms": 0}]})");
+}
+
+}  // namespace rare_runs_test
