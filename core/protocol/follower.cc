@@ -78,6 +78,7 @@ void Follower::message(NodeState& node, Time now, const PeerSaid& event, Effects
     give_snapshot(node, now, event.peer, *want, true, out);
   } else if (const auto* ask = std::get_if<AskRoom>(&event.message.body)) {
     const bool may_vote = !damaged_ && node.log.durable() >= node.vouches_from;
+    stall_.asked_for_room(node);
     if (may_vote) out.room_queries.push_back({event.peer, ask->bytes});
   }
 }

@@ -30,7 +30,7 @@ class Follower {
   }
   NodeId leader() const { return leader_; }
   // As in StallWatch.
-  void leader_is_full(const NodeState& node) { stall_.leader_is_full(node); }
+  void leader_is_full() { stall_.leader_is_full(); }
   bool has_stalled_leader(const NodeState& node, Time now) {
     return !leader_.is_none() && hears_leader(node, now) &&
            stall_.is_stalled(node, now, std::min(acked_, verified_));  // no mark is learnt beyond

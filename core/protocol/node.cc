@@ -146,7 +146,7 @@ void Node::on(Time now, const RoomChecked& event, Effects& out) {
   auto* follower = std::get_if<Follower>(&role_);
   if (event.query.asker != state_.config.id) {
     if (!event.has_room) return;
-    if (follower != nullptr) follower->leader_is_full(state_);
+    if (follower != nullptr) follower->leader_is_full();
     return state_.send(event.query.asker, HasRoom{event.query.bytes}, now, out);
   }
   if (follower == nullptr || !follower->wants_to_stand()) return;

@@ -14,8 +14,10 @@ namespace quorate {
 
 class StallWatch {
  public:
-  // The leader's disk has refused a write for which ours has room.
-  void leader_is_full(const NodeState& node) { full_at_ = node.log.last(); }
+  // The leader's disk has refused a write ...
+  void asked_for_room(const NodeState& node) { asked_at_ = node.log.last(); }
+  // ... for which ours has room. That is known only when the turn ends, maybe many messages later.
+  void leader_is_full() { full_at_ = asked_at_; }
 
   // Called for each pre-vote. Returns whether the leader has shipped nothing since its disk was
   // full, or has committed nothing of what we have acknowledged for an election timeout.
@@ -31,7 +33,7 @@ class StallWatch {
   }
 
  private:
-  std::optional<Lsn> full_at_;
+  std::optional<Lsn> asked_at_, full_at_;
   std::optional<Lsn> mark_;  // the high-water mark that has stood still ...
   Time since_;               // ... since then, at least
 };

@@ -117,4 +117,16 @@ TEST_CASE("rare runs: a cut follows a repair that is not durable yet") {
     {"fault": "crash", "at_ms": 11, "node": "leader", "restart_after_ms": 0}]})");
 }
 
+TEST_CASE("rare runs: a question about room from an earlier generation deposes nobody") {
+  passes(R"(
+    {"about": "x", "profile": "replicated_log", "seed": 5, "cluster": {"nodes": 5,
+    "election_timeout_ms": {"min": 100, "max": 600}, "eager_percent": 100,
+    "peer_silence_ms": 818}, "network": {"delay": 200, "split_percent": 0,
+    "join_percent": 0, "short_write_percent": 0}, "disk": {"sync": 100, "page_sectors": 1},
+    "workload": {"writes": 1}, "faults": [{"fault": "pause", "at_ms": 600, "node": "node-4",
+    "for_ms": 500}, {"fault": "pause", "at_ms": 100, "node": "node-2", "for_ms": 716},
+    {"fault": "disk_full", "at_ms": 100, "node": "node-4", "for_ms": 50,
+    "room_bytes": 104}]})");
+}
+
 }  // namespace rare_runs_test
