@@ -27,7 +27,8 @@ class AlwaysCrcFailureIsReshipped : public Check {
   }
   // The leader first has to find where their logs agree.
   void on(const event::Decided<FactKind::mismatch_heard>& fact) {
-    std::erase_if(owed_, [&](const Records& owed) { return owed.to == fact.peer && owed.at == now(); });
+    std::erase_if(owed_,
+                  [&](const Records& owed) { return owed.to == fact.peer && owed.at == now(); });
   }
   void on(const event::Decided<FactKind::no_space_heard>& fact) {
     forget(fact.peer);
