@@ -131,8 +131,11 @@ void Node::on(Time now, const AppendRefused& event, Effects& out) {
     // A cut or a snapshot that the disk refused is undone: what was learned to be committed with it
     // is not what is there.
     state_.high_water_mark = state_.log.applied();
+    // Records that a repair has brought back count only when they are durable.
+    const bool awaits_sync = found_.corrupt() && state_.log.durable() < state_.log.last();
     if (state_.vouches_from > state_.log.last())
-      state_.vouches_from = state_.log.wal().restore_until();
+      state_.vouches_from =
+          std::max(state_.log.wal().restore_until(), awaits_sync ? state_.log.last() : Lsn());
   }
   if (auto* leader = std::get_if<Leader>(&role_))
     leader->append_refused(state_, now, lost.is_none() ? refused_ : ByteCount(), out);

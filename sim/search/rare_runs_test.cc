@@ -129,4 +129,22 @@ TEST_CASE("rare runs: a question about room from an earlier generation deposes n
     "room_bytes": 104}]})");
 }
 
+TEST_CASE("rare runs: a snapshot is refused while a repair is not durable yet") {
+  passes(R"(
+    {"about": "x", "profile": "replicated_log", "seed": 8, "cluster": {"nodes": 5,
+    "eager_percent": 100, "snapshot_bytes": 364}, "network": {"delay": 200,
+    "split_percent": 0, "join_percent": 0, "short_write_percent": 0},
+    "disk": {"sync": {"min": 100, "max": 12000}, "page_sectors": 1},
+    "clock": {"drift_ppm": {"min": -200000, "max": 200000}}, "workload": {"clients": 2,
+    "writes": 2, "stays_percent": 60}, "faults": [{"fault": "damage_disk",
+    "after": {"did": "commit"}, "node": "actor", "among_last": 7}, {"fault": "crash",
+    "after": {"did": "commit"}, "node": "actor", "restart_after_ms": 100, "kills": true},
+    {"fault": "disk_full", "after": {"did": "transfer"}, "node": "node-1", "for_ms": 200},
+    {"fault": "slow_disk", "after": {"did": "truncation"}, "node": "actor", "for_ms": 2,
+    "by_us": 353996}, {"fault": "disk_full", "after": {"did": "election"}, "node": "actor",
+    "for_ms": 200, "room_bytes": 89}, {"fault": "disk_full", "after": {"did": "transfer"},
+    "node": "node-3", "for_ms": 200}, {"fault": "churn", "at_ms": 254, "node": "node-5",
+    "for_ms": 1297, "by_us": 454820}]})");
+}
+
 }  // namespace rare_runs_test
