@@ -110,7 +110,7 @@ class AlwaysRefusalHasCause : public Check {
               node, leader);
   }
 
-  PerNode<Time> changed_at_{};  // when it last began to serve, or to follow
+  PerNode<Time> changed_at_{};    // when it last began to serve, or to follow
   PerNode<Time> corrupted_at_{};  // a frame from or to it
   PerNode<Time> backed_up_at_{};  // its last answer from a leader whose buffers have been full
   PerNode<PerNode<Time>> connected_at_{};

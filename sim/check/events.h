@@ -79,7 +79,7 @@ struct Decided : Fact {
 struct TurnOver {
   NodeId node;
 };
-struct Lull {};  // nothing more happens until a timer or an alarm goes off
+struct Lull {};      // nothing more happens until a timer or an alarm goes off
 struct CarriedOut {  // by a guest, durably
   NodeId node;
   std::uint64_t index;

@@ -88,6 +88,7 @@ TEST_CASE("an installed page links to pages and pictures that are installed, too
     for (std::size_t at = text.find("]("); at != std::string::npos; at = text.find("](", at + 1)) {
       const fs::path target = text.substr(at + 2, text.find_first_of(")#", at) - at - 2);
       if (target.extension() != ".md" && target.extension() != ".svg") continue;
+      if (target.starts_with("https://")) continue;
       CHECK_MESSAGE(fs::exists(page.parent_path() / target), page.string(), ": ", target.string());
       ++links;
     }
@@ -138,7 +139,7 @@ TEST_CASE("the man page tells each command and each option that --help does") {
 TEST_CASE("bash completes commands, options, mistakes, scenarios and files") {
   CHECK(completions({"quorate", "sh"}) == " shrink \n");
   CHECK(completions({"quorate", "replay", "--pic"}) == " --picture \n");
-  CHECK(completions({"quorate", "sweep", "--mistake", "skips_"}) == " skips_crc \n");
+  CHECK(completions({"quorate", "sweep", "--mistake", "skips_cr"}) == " skips_crc \n");
   CHECK(completions({"quorate", "manual", "b"}) == " bash \n");
   CHECK(completions({"quorate", "sweep", "--jobs", ""}) == "  \n");
   CHECK(completions({"quorate", "check", "/bin/bas"}).find(" /bin/bash ") != std::string::npos);

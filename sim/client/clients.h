@@ -54,8 +54,8 @@ class Clients {
     bool follows_leader = false;  // it knows who leads, and goes there between two requests
     bool is_leaving = false;      // as soon as all that was sent here is answered
     bool stays = false;
-    bool is_shutting = false;     // it sends no more here, and shuts its side once `out` is flushed
-    bool is_watched = false;      // an alarm is set for the end of its patience
+    bool is_shutting = false;  // it sends no more here, and shuts its side once `out` is flushed
+    bool is_watched = false;   // an alarm is set for the end of its patience
     bool has_asked_all = false;
     bool is_done = false;
     std::uint32_t resting = 0;  // places that stay free until an alarm
@@ -63,9 +63,9 @@ class Clients {
     std::uint64_t writes = 0;
     std::uint64_t moves = 0;  // times it has drawn a node
     std::uint64_t sends = 0;
-    Duration pause;           // the next one
-    Time tried_at;            // when it last began, dialed or sent something
-    Time called_at;           // of the alarm for the next listed operation
+    Duration pause;  // the next one
+    Time tried_at;   // when it last began, dialed or sent something
+    Time called_at;  // of the alarm for the next listed operation
 
     bool has_pipe() const { return link >= Link::dialing; }
   };
