@@ -88,7 +88,7 @@ TEST_CASE("an installed page links to pages and pictures that are installed, too
     for (std::size_t at = text.find("]("); at != std::string::npos; at = text.find("](", at + 1)) {
       const fs::path target = text.substr(at + 2, text.find_first_of(")#", at) - at - 2);
       if (target.extension() != ".md" && target.extension() != ".svg") continue;
-      if (target.starts_with("https://")) continue;
+      if (target.string().starts_with("https://")) continue;
       CHECK_MESSAGE(fs::exists(page.parent_path() / target), page.string(), ": ", target.string());
       ++links;
     }
