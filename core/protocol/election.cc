@@ -17,7 +17,10 @@ bool Voter::asked(NodeState& node, Time now, NodeId candidate, const VoteRequest
                   bool hears_leader, Effects& out) {
   const Wal& wal = node.log.wal();
   const Lsn durable = node.log.durable();
-  const bool restoring = durable < node.vouches_from || !wal.restore_until().is_none();
+  // After a refused append the log may begin at a snapshot that is not durable yet. Until it is,
+  // the generation of the last durable record is not known.
+  const bool restoring =
+      durable < node.vouches_from || durable < wal.base() || !wal.restore_until().is_none();
   const auto refusal =
       node.rules->judge_vote({request, candidate, node.config.election, wal.voted_for(), durable,
                               wal.generation_at(durable), hears_leader, restoring, wal.base(),

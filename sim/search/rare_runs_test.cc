@@ -147,4 +147,19 @@ TEST_CASE("rare runs: a snapshot is refused while a repair is not durable yet") 
     "for_ms": 1297, "by_us": 454820}]})");
 }
 
+TEST_CASE(
+    "rare runs: a vote is asked for after a refused append, while a snapshot is not durable") {
+  passes(R"(
+    {"about": "x", "profile": "replicated_log", "seed": 10, "cluster": {"election": "adopt",
+    "snapshot_bytes": 120}, "network": {"delay": 200, "split_percent": 0, "join_percent": 0,
+    "short_write_percent": 0}, "disk": {"sync": 100, "page_sectors": 1},
+    "workload": {"writes": 4, "think_us": 100000, "reads_percent": 35},
+    "faults": [{"fault": "partition", "at_ms": 500, "node": "node-3", "for_ms": 1000,
+    "peer": "node-2"}, {"fault": "crash", "at_ms": 600, "node": "node-2",
+    "restart_after_ms": 0}, {"fault": "slow_disk", "after": {"did": "commit",
+    "from_ms": 724, "wait_us": 500}, "node": "actor", "for_ms": 303, "by_us": 500000},
+    {"fault": "disk_full", "after": {"did": "commit", "from_ms": 874}, "node": "node-1",
+    "for_ms": 500}]})");
+}
+
 }  // namespace rare_runs_test
