@@ -75,6 +75,8 @@ class Health {
       peers_[said.peer][said.node].has_bad_head = false;
     }
     if (!said.is(TappedKind::ack)) return;
+    // A short write may delay an ack to the last leader until after one to its successor.
+    if (said.frame.generation < of.acked_in && !of.acked_to.is_none()) return;
     of.acked_to = NodeId();
     if (said.frame.status != 0) return;
     if (of.acked_in != said.frame.generation || of.most_acked < said.frame.lsn)

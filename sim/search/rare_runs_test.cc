@@ -162,4 +162,20 @@ TEST_CASE(
     "for_ms": 500}]})");
 }
 
+TEST_CASE("rare runs: an ack to the last leader leaves after one to its successor") {
+  passes(R"(
+    {"about": "x", "profile": "replicated_log", "seed": 193537,
+    "cluster": {"election_timeout_ms": {"min": 100, "max": 250}, "eager_percent": 100,
+    "max_sessions": 2, "peer_silence_ms": 2959, "gathers_percent": 100},
+    "network": {"delay": {"min": 80, "max": 3000, "distribution": "long_tail"},
+    "split_percent": 0}, "disk": {"sync": {"min": 30, "max": 1000,
+    "distribution": "long_tail"}}, "clock": {"drift_ppm": {"min": -200000, "max": 200000}},
+    "workload": {"clients": 10, "writes": 20, "think_us": 56822, "reads_percent": 60,
+    "pipeline": 7, "pipelined_percent": 25}, "faults": [{"fault": "hold", "at_ms": 400,
+    "node": "node-3", "by_us": 200000, "peer": "node-2"}, {"fault": "partition",
+    "at_ms": 222, "node": "node-1", "for_ms": 423}, {"fault": "partition", "at_ms": 30,
+    "node": "node-1", "for_ms": 100, "peer": "node-3", "direction": "to_peer"},
+    {"fault": "pause", "at_ms": 600, "node": "node-3", "for_ms": 500}]})");
+}
+
 }  // namespace rare_runs_test
