@@ -14,6 +14,10 @@ class AlwaysMarkIsBacked : public Check {
       "no node announces or applies more than is committed, and a leader's mark never goes back"};
 
   void on(const event::Started& started) { marks_[started.node] = {}; }
+  // A follower whose disk refuses a write falls back to what it has applied, as a restart would.
+  void on(const event::Decided<FactKind::disk_refused>& fact) {
+    if (world().leads(fact.node).is_none()) marks_[fact.node] = {};
+  }
   void on(const event::Decided<FactKind::quorum_reached>& fact) const {
     claims(fact.node, fact.lsn);
   }

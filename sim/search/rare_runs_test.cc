@@ -178,4 +178,14 @@ TEST_CASE("rare runs: an ack to the last leader leaves after one to its successo
     {"fault": "pause", "at_ms": 600, "node": "node-3", "for_ms": 500}]})");
 }
 
+TEST_CASE("rare runs: a node leads again after a full disk has lowered its mark") {
+  passes(R"(
+    {"about": "x", "profile": "replicated_log", "seed": 13, "cluster": {"election": "adopt",
+    "snapshot_bytes": 572, "step_bytes": 95}, "network": {"delay": 200, "split_percent": 0,
+    "join_percent": 0, "short_write_percent": 0}, "disk": {"sync": 100, "page_sectors": 1},
+    "workload": {"writes": 1}, "faults": [{"fault": "disk_full",
+    "after": {"did": "transfer"}, "node": "actor", "for_ms": 1}, {"fault": "churn",
+    "at_ms": 0, "node": "node-1", "for_ms": 1942, "by_us": 168091}]})");
+}
+
 }  // namespace rare_runs_test
