@@ -18,6 +18,9 @@ class AlwaysCommittedStays : public Check {
     if (added.op != Op::cut && !(added.op == Op::snapshot && added.installs)) return;
     const Lsn first = added.record->lsn.next();
     if (first > added.cut_last || !ledger().is_committed(first, added.first_taken)) return;
+    // It obeys a deposed leader, and is no part of the majority that has committed the record
+    // since.
+    if (first > ledger().committed_before(log(node).generation().next())) return;
     if (added.op == Op::cut)
       violate("{} truncated its log and lost {}, which was committed", node, first);
     else
