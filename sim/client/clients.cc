@@ -39,14 +39,14 @@ void Clients::begin(World& world, const ClientsSettings& settings,
     client.script.begin(settings_, n);
     client.line.clear();
     disconnect(client);
-    const bool pipelines = manners.pipelines && choice.percent(settings.pipelined_percent,
+    const bool pipelines = manners.pipelines && choice.percent(settings.workload->pipelined_percent,
                                                                Purpose::client_pipelines, n, 0);
     client.places.resize(pipelines ? settings.pipeline : 1);
     for (Place& place : client.places) place.is_open = false;
     if (manners.retry == Retry::with_session) client.session = ClientId(n + 1);
     client.pause = manners.pause;
-    client.stays = choice.percent(settings.stays_percent, Purpose::client_stays, n, 0);
-    client.follows_leader = !client.stays && choice.percent(settings.asks_leader_percent,
+    client.stays = choice.percent(settings.workload->stays_percent, Purpose::client_stays, n, 0);
+    client.follows_leader = !client.stays && choice.percent(settings.workload->asks_leader_percent,
                                                             Purpose::client_asks_leader, n, 0);
     writers_ += client.script.only_reads() ? 0 : 1;
     wake(client, microseconds(choice.in(Range{0, 999}, Purpose::client_start, n, 0)));
@@ -69,8 +69,8 @@ void Clients::happened(const Happening& happening) {
 }
 
 bool Clients::draw_writes() const {
-  return settings_.writes > 0 && settings_.operations.empty() &&
-         (settings_.make_request || settings_.reads_percent < 100);
+  return settings_.writes > 0 && settings_.workload->operations.empty() &&
+         (settings_.make_request || settings_.workload->reads_percent < 100);
 }
 
 void Clients::write_once_more() {
@@ -178,8 +178,8 @@ void Clients::send(Client& client) {
   }
   client.tried_at = world_->now();
   client.is_shutting =
-      settings_.half_close_percent > 0 && !client.line.empty() &&
-      world_->choice().percent(settings_.half_close_percent, Purpose::client_half_close,
+      settings_.workload->half_close_percent > 0 && !client.line.empty() &&
+      world_->choice().percent(settings_.workload->half_close_percent, Purpose::client_half_close,
                                client.number, client.sends++);
   if (!waits_for_room) flush(client);
 }

@@ -87,8 +87,12 @@ struct Log final : ClientListener {
   std::string unsent;
 };
 
-ClientsSettings settings(std::uint32_t clients, std::uint32_t writes) {
-  ClientsSettings wanted;
+struct Wanted : ClientsSettings {
+  WorkloadSpec spec;
+};
+
+Wanted settings(std::uint32_t clients, std::uint32_t writes) {
+  Wanted wanted;
   wanted.clients = clients;
   wanted.keys = 3;
   wanted.writes = writes;
@@ -99,7 +103,7 @@ ClientsSettings settings(std::uint32_t clients, std::uint32_t writes) {
 // A calm cluster with these clients.
 class Play {
  public:
-  explicit Play(const ClientsSettings& wanted, std::uint32_t followers = 2,
+  explicit Play(const Wanted& wanted, std::uint32_t followers = 2,
                 std::uint64_t seed = 1) {
     WorldSettings calm = calm_settings(followers);
     calm.seed = seed;
@@ -107,6 +111,11 @@ class Play {
     for (std::uint32_t n = 1; n <= followers + 1; ++n) world.start(NodeId(n), witness);
     log.world = &world;
     log.most = static_cast<int>(wanted.pipeline);
+    begin(wanted);
+  }
+  void begin(Wanted wanted) {
+    spec = wanted.spec;
+    wanted.workload = &spec;
     clients.begin(world, wanted, {&log});
   }
   // Until all clients are done, or so many milliseconds have passed since the beginning.
@@ -118,6 +127,7 @@ class Play {
 
   World world;
   Witness witness;
+  WorkloadSpec spec;
   Clients clients;
   Log log;
 
@@ -162,7 +172,7 @@ TEST_CASE("client: requests on a connection, are numbered from 1 and come one at
 }
 
 TEST_CASE("client: values, are as long as wanted and never alike") {
-  ClientsSettings wanted = settings(4, 200);
+  Wanted wanted = settings(4, 200);
   wanted.value_bytes = 16;
   Play play(wanted);
   REQUIRE(play.until(5000).all_done());
@@ -176,9 +186,9 @@ TEST_CASE("client: values, are as long as wanted and never alike") {
 
 TEST_CASE("client: short values of several clients, are never alike where there is room") {
   const auto unalike = [](std::uint32_t writes, std::size_t bytes) {
-    ClientsSettings wanted = settings(4, writes);
+    Wanted wanted = settings(4, writes);
     wanted.value_bytes = bytes;
-    wanted.reads_percent = 30;  // which have no value
+    wanted.spec.reads_percent = 30;  // which have no value
     Play play(wanted);
     REQUIRE(play.until(60'000).all_done());
     std::set<std::string> values;
@@ -197,7 +207,7 @@ TEST_CASE("client: short values of several clients, are never alike where there 
 }
 
 TEST_CASE("client: a value of no bytes, is empty") {
-  ClientsSettings wanted = settings(1, 2);
+  Wanted wanted = settings(1, 2);
   wanted.value_bytes = 0;
   Play play(wanted);
   REQUIRE(play.until(1000).all_done());
@@ -206,9 +216,9 @@ TEST_CASE("client: a value of no bytes, is empty") {
 }
 
 TEST_CASE("client: one that only reads, reads as often as it should have written") {
-  ClientsSettings wanted = settings(2, 31);
-  wanted.reads_percent = 100;
-  wanted.deletes_percent = 100;  // of no writes at all
+  Wanted wanted = settings(2, 31);
+  wanted.spec.reads_percent = 100;
+  wanted.spec.deletes_percent = 100;  // of no writes at all
   Play play(wanted);
   REQUIRE(play.until(5000).all_done());
   CHECK(std::count_if(play.log.lines.begin(), play.log.lines.end(),
@@ -216,7 +226,7 @@ TEST_CASE("client: one that only reads, reads as often as it should have written
 }
 
 TEST_CASE("client: keys, are those there are, and all of them") {
-  ClientsSettings wanted = settings(2, 100);
+  Wanted wanted = settings(2, 100);
   wanted.keys = 4;
   Play play(wanted);
   play.until(5000);
@@ -226,9 +236,9 @@ TEST_CASE("client: keys, are those there are, and all of them") {
 }
 
 TEST_CASE("client: reads and deletes, come as often as they should, and writes are all made") {
-  ClientsSettings wanted = settings(1, 300);
-  wanted.reads_percent = 40;
-  wanted.deletes_percent = 20;
+  Wanted wanted = settings(1, 300);
+  wanted.spec.reads_percent = 40;
+  wanted.spec.deletes_percent = 20;
   Play play(wanted);
   REQUIRE(play.until(10'000).all_done());
   const int dels = play.log.count(OperationKind::del);
@@ -251,7 +261,7 @@ TEST_CASE("client: another seed, asks something else") {
 }
 
 TEST_CASE("client: one that thinks, waits so long between an answer and its next request") {
-  ClientsSettings wanted = settings(1, 5);
+  Wanted wanted = settings(1, 5);
   wanted.think = milliseconds(7);
   Play play(wanted);
   play.until(1000);
@@ -264,8 +274,8 @@ TEST_CASE("client: explicit operations, are played in their order, at their time
                                           {10, 2, OperationKind::set, "b", "2"},
                                           {5, 1, OperationKind::get, "a", ""},
                                           {40, 1, OperationKind::del, "b", ""}};
-  ClientsSettings wanted = settings(2, 99);
-  wanted.operations = operations;
+  Wanted wanted = settings(2, 99);
+  wanted.spec.operations = operations;
   Play play(wanted);
   REQUIRE(play.until(1000).all_done());
   REQUIRE(play.log.lines.size() == 4);
@@ -277,8 +287,8 @@ TEST_CASE("client: explicit operations, are played in their order, at their time
 
 TEST_CASE("client: explicit operations of some clients, leave the others done") {
   const std::vector<Operation> operations{{0, 3, OperationKind::set, "a", "1"}};
-  ClientsSettings wanted = settings(3, 0);
-  wanted.operations = operations;
+  Wanted wanted = settings(3, 0);
+  wanted.spec.operations = operations;
   Play play(wanted);
   CHECK(play.until(1000).all_done());
   CHECK(play.log.outcomes() == "ok ");
@@ -352,7 +362,7 @@ TEST_CASE("client: begun again, has forgotten the run before") {
   Play play(settings(1, 5));
   play.until(1000);
   play.log.lines.clear();
-  play.clients.begin(play.world, settings(1, 3), {&play.log});
+  play.begin(settings(1, 3));
   CHECK_FALSE(play.all_done());
   CHECK(play.until(2000).all_done());
   CHECK(play.log.lines.size() == 3);
@@ -362,9 +372,9 @@ TEST_CASE("client: begun again, has forgotten the run before") {
 
 TEST_CASE(
     "client: a pipeline, is full at once and never holds more, and all is answered in order") {
-  ClientsSettings wanted = settings(1, 50);
+  Wanted wanted = settings(1, 50);
   wanted.pipeline = 8;
-  wanted.reads_percent = 30;
+  wanted.spec.reads_percent = 30;
   Play play(wanted);
   REQUIRE(play.until(1000).all_done());
   CHECK(play.log.deepest == 8);
@@ -377,7 +387,7 @@ TEST_CASE(
 }
 
 TEST_CASE("client: a pipeline deeper than what there is to ask, holds just that") {
-  ClientsSettings wanted = settings(2, 5);
+  Wanted wanted = settings(2, 5);
   wanted.pipeline = 64;
   Play play(wanted);
   REQUIRE(play.until(1000).all_done());
@@ -386,9 +396,9 @@ TEST_CASE("client: a pipeline deeper than what there is to ask, holds just that"
 
 TEST_CASE("client: of a hundred, so many have a pipeline and the others one request at a time") {
   const auto deepest = [](std::int64_t percent) {
-    ClientsSettings wanted = settings(4, 80);
+    Wanted wanted = settings(4, 80);
     wanted.pipeline = 4;
-    wanted.pipelined_percent = percent;
+    wanted.spec.pipelined_percent = percent;
     Play play(wanted);
     play.until(1000);
     return play.log.deepest;
@@ -398,7 +408,7 @@ TEST_CASE("client: of a hundred, so many have a pipeline and the others one requ
 }
 
 TEST_CASE("client: one with a pipeline that thinks, leaves each place free for so long") {
-  ClientsSettings wanted = settings(1, 12);
+  Wanted wanted = settings(1, 12);
   wanted.pipeline = 3;
   wanted.think = milliseconds(7);
   Play play(wanted);
@@ -413,8 +423,8 @@ TEST_CASE("client: explicit operations of one with a pipeline, are sent at their
                                           {20, 1, OperationKind::get, "a", ""},
                                           {30, 1, OperationKind::set, "a", "2"},
                                           {40, 1, OperationKind::del, "a", ""}};
-  ClientsSettings wanted = settings(1, 0);
-  wanted.operations = operations;
+  Wanted wanted = settings(1, 0);
+  wanted.spec.operations = operations;
   wanted.pipeline = 3;
   Play play(wanted);
   play.world.pause(NodeId(2), Time() + milliseconds(400));
@@ -427,7 +437,7 @@ TEST_CASE("client: explicit operations of one with a pipeline, are sent at their
 }
 
 TEST_CASE("client: a connection that breaks, loses all that is under way, once") {
-  ClientsSettings wanted = settings(1, 100);
+  Wanted wanted = settings(1, 100);
   wanted.pipeline = 10;
   Play play(wanted);
   play.until(3);
@@ -447,8 +457,8 @@ TEST_CASE("client: a connection that breaks, loses all that is under way, once")
 TEST_CASE("client: with a pipeline, the patience of each counts from when it was drawn") {
   const std::vector<Operation> operations{{0, 1, OperationKind::set, "a", "1"},
                                           {50, 1, OperationKind::set, "a", "2"}};
-  ClientsSettings wanted = settings(1, 0);
-  wanted.operations = operations;
+  Wanted wanted = settings(1, 0);
+  wanted.spec.operations = operations;
   wanted.pipeline = 2;
   Play play(wanted);
   play.world.kill(kLeader, play.witness);
@@ -459,7 +469,7 @@ TEST_CASE("client: with a pipeline, the patience of each counts from when it was
 }
 
 TEST_CASE("client: more than a socket takes at once, is sent when there is room") {
-  ClientsSettings wanted = settings(1, 40);
+  Wanted wanted = settings(1, 40);
   wanted.pipeline = 40;
   wanted.value_bytes = 20'000;
   Play play(wanted);

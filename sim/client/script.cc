@@ -21,16 +21,18 @@ char* write_name(char* at, char letter, std::uint64_t number) {
 }  // namespace
 
 void Script::begin(const ClientsSettings& settings, std::uint32_t client) {
+  const WorkloadSpec& workload = *settings.workload;
   settings_ = &settings;
+  edge_cases_ = EdgeCases(workload);
   client_ = client;
-  only_reads_ = settings.reads_percent >= 100 ||
-                (settings.manners.has_readers && settings.reads_percent > 0 && client % 3 == 2);
+  only_reads_ = workload.reads_percent >= 100 ||
+                (settings.manners.has_readers && workload.reads_percent > 0 && client % 3 == 2);
   if (settings.make_request) only_reads_ = false;  // nobody knows which of those are reads
-  skip_to_own(settings.operations);
+  skip_to_own(workload.operations);
   left_ = (settings.writes + settings.clients - 1 - client) / settings.clients;
   drawn_ = short_values_ = 0;
   const bool swaps =
-      settings.cas_percent > 0 && settings.operations.empty() && !settings.make_request;
+      workload.cas_percent > 0 && workload.operations.empty() && !settings.make_request;
   seen_.assign(swaps ? settings.keys : 0, {});
 }
 
@@ -40,7 +42,7 @@ void Script::skip_to_own(std::span<const Operation> rest) {
 }
 
 bool Script::is_over(bool others_write) const {
-  if (!settings_->operations.empty()) return listed_.empty();
+  if (!settings_->workload->operations.empty()) return listed_.empty();
   return watches() ? !others_write : left_ == 0;
 }
 
@@ -56,7 +58,7 @@ void Script::take(const Choice& choice, Request& request) {
   const std::uint64_t nth = drawn_++;
   request.pinned = NodeId();
   request.op = settings_->make_request ? OperationKind::set : draw_kind(choice, nth);
-  if (request.is_write() || settings_->reads_percent >= 100) --left_;
+  if (request.is_write() || settings_->workload->reads_percent >= 100) --left_;
   if (settings_->make_request) return settings_->make_request(request, nth);
   const std::uint64_t key = choice.below(settings_->keys, Purpose::client_key, client_, nth);
   char name[1 + kMostDigits];
@@ -66,21 +68,21 @@ void Script::take(const Choice& choice, Request& request) {
   if (request.op == OperationKind::cas) request.from = seen_[key];
   if (request.op == OperationKind::cas && request.from.empty()) request.op = OperationKind::set;
   if (request.has_value()) name_value(nth, request.value);
-  settings_->edge_cases.apply(choice, key, nth, request);
+  edge_cases_.apply(choice, key, nth, request);
 }
 
 // One draw, of which each question takes two decimal digits.
 OperationKind Script::draw_kind(const Choice& choice, std::uint64_t nth) const {
-  const ClientsSettings& wanted = *settings_;
+  const WorkloadSpec& wanted = *settings_->workload;
+  const Manners& manners = settings_->manners;
   if (only_reads_) return OperationKind::get;
   if (wanted.reads_percent + wanted.deletes_percent + wanted.cas_percent == 0)
     return OperationKind::set;
-  const auto drawn = static_cast<std::int64_t>(choice.below(
-      wanted.manners.has_cas ? 1'000'000 : 10'000, Purpose::client_kind, client_, nth));
+  const auto drawn = static_cast<std::int64_t>(
+      choice.below(manners.has_cas ? 1'000'000 : 10'000, Purpose::client_kind, client_, nth));
   if (drawn % 100 < wanted.reads_percent) return OperationKind::get;
-  if (wanted.manners.has_del && drawn / 100 % 100 < wanted.deletes_percent)
-    return OperationKind::del;
-  if (wanted.manners.has_cas && drawn / 10'000 < wanted.cas_percent) return OperationKind::cas;
+  if (manners.has_del && drawn / 100 % 100 < wanted.deletes_percent) return OperationKind::del;
+  if (manners.has_cas && drawn / 10'000 < wanted.cas_percent) return OperationKind::cas;
   return OperationKind::set;
 }
 

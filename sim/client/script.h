@@ -21,25 +21,17 @@ namespace quorate::sim {
 // Fills in the nth request of `request.client`, for a workload of the user's own.
 using RequestMaker = std::function<void(Request& request, std::uint64_t nth)>;
 
-// A scenario's workload (WorkloadSpec) as one seed has drawn it.
+// A scenario's workload, and what one seed has drawn from its ranges.
 struct ClientsSettings {
+  const WorkloadSpec* workload = nullptr;  // must stay until the run is over
   Manners manners = kPlainManners;
   std::uint32_t clients = 1;
   std::uint32_t keys = 1;
   std::uint32_t writes = 0;  // of all clients together; with nothing but reads, the reads
   std::size_t value_bytes = 16;
   Duration think;  // between an answer and the request that takes its place
-  std::int64_t reads_percent = 0;
-  std::int64_t deletes_percent = 0;
-  std::int64_t cas_percent = 0;
-  std::int64_t asks_leader_percent = 0;
-  std::int64_t stays_percent = 0;
-  std::int64_t half_close_percent = 0;
-  EdgeCases edge_cases;
   std::uint32_t pipeline = 1;
-  std::int64_t pipelined_percent = 100;
-  std::span<const Operation> operations;  // if there are any, nothing is drawn
-  RequestMaker make_request;              // empty: clients ask for registers
+  RequestMaker make_request;  // empty: clients ask for registers
   Duration write_timeout;
 };
 
@@ -50,7 +42,7 @@ class Script {
 
   bool only_reads() const { return only_reads_; }
   // A reader beside writers goes on for as long as they do: wrong reads come late in a run.
-  bool watches() const { return only_reads_ && settings_->reads_percent < 100; }
+  bool watches() const { return only_reads_ && settings_->workload->reads_percent < 100; }
   bool is_over(bool others_write) const;
   // The next of the scenario's operations; null: there is none.
   const Operation* listed() const { return listed_.empty() ? nullptr : &listed_.front(); }
@@ -67,6 +59,7 @@ class Script {
   void name_value(std::uint64_t nth, std::string& to);
 
   const ClientsSettings* settings_ = nullptr;
+  EdgeCases edge_cases_;
   std::uint32_t client_ = 0;
   bool only_reads_ = false;
   std::span<const Operation> listed_;  // from its own next one on

@@ -23,7 +23,8 @@ struct Play final : Witness, ClientListener {
     ClientsSettings wanted;
     wanted.writes = 2;
     wanted.think = milliseconds(50);
-    wanted.reads_percent = reads_percent;
+    spec.reads_percent = reads_percent;
+    wanted.workload = &spec;
     wanted.write_timeout = settings.node.write_timeout;
     wanted.manners = kSessionManners;
     clients.begin(world, wanted, {this});
@@ -52,6 +53,7 @@ struct Play final : Witness, ClientListener {
   }
 
   World world;
+  WorkloadSpec spec;
   Clients clients;
   Time asked_at;
   std::string told;
