@@ -267,7 +267,7 @@ const Mistake kLogMistakes[] = {
      wrong<LeavesThemWaiting>(), kElected},
     {"adopts_nothing", "adopts_best_log",
      "leads with its own log, without copying a more up-to-date one of its majority",
-     "BookKeeper #2614", wrong<AdoptsNothing>(), Swarm::elected_adopt},
+     "BookKeeper #2614", wrong<AdoptsNothing>(), kElected},
     {"commits_older_by_count", "commits_by_count",
      "commits an earlier leader's record by counting copies", "LogCabin #44, Raft's figure 8",
      wrong<CommitsOlderByCount>(), kElected},

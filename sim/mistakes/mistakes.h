@@ -13,8 +13,8 @@
 
 namespace quorate::sim {
 
-// Where a mistake shows: the general swarm (general_swarm.h) of which profile and election rule?
-enum class Swarm : std::uint8_t { fixed_leader, elected, elected_adopt };
+// Where a mistake shows: the union swarm of which profile?
+enum class Swarm : std::uint8_t { fixed_leader, elected };
 
 struct Mistake {
   std::string_view name;    // as in --mistake

@@ -1,7 +1,7 @@
-// What does a sweep play when nobody says? The general swarm: every fault, every size of cluster.
+// The swarms of scenarios/ that are compiled in, so that `quorate bench` and `quorate mistakes
+// --find` need no files.
 //
-// The files of scenarios/ themselves, which the executable has with it: `quorate mistakes --find`
-// and `quorate bench` need none. Why those of nodes that elect differ from the other one:
+// Why the swarms of elected leaders differ from those of a fixed one:
 // - A leader that is cut off must be able to lead on for a while beside the next one: so timeouts
 //   differ and clocks are far apart, partitions outlast both, and clients ask often.
 // - Who stands first would mostly also step down first: so in most seeds one node stands early.

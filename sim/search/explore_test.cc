@@ -22,7 +22,6 @@ Scenario two_writes(Swarm cluster = Swarm::fixed_leader) {
   scenario.file = "two.json";
   scenario.workload.writes = {2, 2};
   if (cluster != Swarm::fixed_leader) scenario.profile = Profile::replicated_log;
-  if (cluster == Swarm::elected_adopt) scenario.cluster.election = ElectionRule::adopt;
   return scenario;
 }
 
@@ -44,9 +43,11 @@ const Mistake& mistake(const std::string& name) {
 }  // namespace
 
 TEST_CASE("explore: two writes of a sound core, are broken by no fault at any moment") {
-  for (const Swarm cluster : {Swarm::fixed_leader, Swarm::elected, Swarm::elected_adopt}) {
-    if (kInstrumented && cluster != Swarm::fixed_leader) break;
-    const auto explored = explore(two_writes(cluster), 1, sound_rules(), with(1));
+  Scenario adopts = two_writes(Swarm::elected);
+  adopts.cluster.election = ElectionRule::adopt;
+  for (const Scenario& scenario : {two_writes(), two_writes(Swarm::elected), adopts}) {
+    if (kInstrumented && scenario.profile != Profile::ack_quorum) break;
+    const auto explored = explore(scenario, 1, sound_rules(), with(1));
     CHECK_FALSE(explored.broken);
     CHECK(explored.is_whole);
     CHECK(explored.openings > 50);
