@@ -208,4 +208,30 @@ TEST_CASE("rare runs: a node that is behind may cut what a later generation has 
     "by_us": 500000}]})");
 }
 
+TEST_CASE("rare runs: to drop less than is gone already brings nothing back") {
+  passes(R"(
+    {"about": "x", "profile": "replicated_log", "seed": 19, "cluster": {"nodes": 5,
+    "election_timeout_ms": {"min": 100, "max": 250}, "eager_percent": 100,
+    "snapshot_bytes": 367}, "network": {"delay": 200, "split_percent": 40,
+    "join_percent": 30, "short_write_percent": 25}, "disk": {"sync": 100,
+    "page_sectors": 1}, "workload": {"clients": 2, "writes": 20, "think_us": 10000,
+    "reads_percent": 35, "pipeline": 10, "stays_percent": 60}, "faults": [{"fault": "hold",
+    "after": {"did": "install"}, "node": "actor", "by_us": 1}, {"fault": "corrupt",
+    "at_ms": 500, "node": "node-1", "peer": "node-2"}, {"fault": "corrupt",
+    "after": {"did": "ship"}, "node": "node-1", "peer": "node-2", "part": "ack"},
+    {"fault": "corrupt", "after": {"did": "truncation"}, "node": "node-1",
+    "peer": "node-2"}, {"fault": "crash", "after": {"did": "commit", "from_ms": 200},
+    "node": "actor", "restart_after_ms": 0}, {"fault": "crash", "after": {"did": "snapshot",
+    "from_ms": 200}, "node": "node-1", "restart_after_ms": 0}, {"fault": "crash",
+    "after": {"did": "repair"}, "node": "actor", "restart_after_ms": 0}, {"fault": "crash",
+    "after": {"did": "transfer"}, "node": "actor", "restart_after_ms": 0, "kills": true},
+    {"fault": "crash", "at_ms": 500, "node": "node-1", "restart_after_ms": 0},
+    {"fault": "crash", "after": {"did": "sync", "from_ms": 200}, "node": "node-3",
+    "restart_after_ms": 0}, {"fault": "crash", "at_ms": 600, "node": "node-2",
+    "restart_after_ms": 0}, {"fault": "crash", "at_ms": 500, "node": "node-1",
+    "restart_after_ms": 0}, {"fault": "slow_disk", "after": {"did": "install"},
+    "node": "actor", "for_ms": 1, "by_us": 1}, {"fault": "damage_disk",
+    "after": {"node": "node-1", "did": "append"}, "node": "node-1", "among_last": 12}]})");
+}
+
 }  // namespace rare_runs_test

@@ -80,7 +80,7 @@ Status SimEnv::cut(ByteCount size) {
 }
 
 void SimEnv::drop(ByteCount before) {
-  observer_.dropped(id_, before);
+  observer_.dropped(id_, std::max(before, node_.disk.dropped));
   node_.disk.drop(before);
 }
 
