@@ -21,7 +21,7 @@ struct HistoryEvent {
   HistoryF f = HistoryF::read;
   std::string_view key;
   std::optional<std::string_view> value;  // read, or to be written; none: null
-  std::string_view from;                  // of a cas
+  std::optional<std::string_view> from;   // of a cas; none: the key must be absent
   std::optional<bool> swapped;            // of an ok cas
   std::optional<bool> found;              // of an ok delete, a write of null
   std::int64_t time_us = 0;

@@ -237,7 +237,7 @@ bool Driver::take_hello(Env& env, Connection& connection, const Message& message
 
 bool Driver::is_welcome(const Connection& connection, NodeId from, const Hello& hello) {
   const std::uint64_t ours = std::get<Hello>(this->hello().body).cluster;
-  if (!is_one_cluster(hello.cluster, ours)) {
+  if (!is_one_cluster(hello.cluster, ours) && rules_->checks_cluster()) {
     effects_.note(FactKind::foreign_cluster, from, Lsn(), hello.cluster, ours);
     return false;
   }
@@ -461,7 +461,8 @@ void Driver::take_request(Connection& connection, const Command& command, std::s
 void Driver::append(Env& env) {
   const Wal& wal = node_->log().wal();
   const Status appended = env.disk.append(wal.bytes(written_, wal.end()));
-  if (!appended) return append_refused(appended.error());
+  if (!appended && (appended.error() == ErrorKind::disk_full || rules_->stops_after_failed_write()))
+    return append_refused(appended.error());
   written_ = wal.end();
   facts_on_disk_ = effects_.facts.size();
 }
@@ -504,7 +505,10 @@ void Driver::answer(Connection& connection, ByteSpan bytes) {
 }
 
 void Driver::reply(const Reply& reply) {
-  Connection* connection = connections_.find(SocketId(reply.client.value()));
+  const SocketId socket(reply.client.value());
+  Connection* connection = connections_.find(socket);
+  if (connection == nullptr && !rules_->drops_orphaned_answer())
+    connection = &connections_.at_slot(slot_of(socket));
   if (connection == nullptr || connection->kind != ConnectionKind::client) return;
   ByteSpan text = as_bytes(kRespOk);
   if (reply.kind != ReplyKind::ok) {

@@ -148,6 +148,10 @@ class Rules {
 
   // A client has shut its sending side: does it still get its answers? Yes.
   virtual bool answers_after_half_close() const { return true; }
+  // A client has gone, and the next one has the same socket number: is the answer dropped? Yes.
+  virtual bool drops_orphaned_answer() const { return true; }
+  // Is a peer of another cluster turned away? Yes.
+  virtual bool checks_cluster() const { return true; }
   // Requests and the end of their connection arrive together: are they read? Yes.
   virtual bool reads_up_to_the_end() const { return true; }
   // How many requests count against max_waits? Those that wait. One that has timed out gives up
@@ -242,6 +246,8 @@ class Rules {
   virtual CoveredCuts covered_cuts() const { return CoveredCuts::replay; }
   // Does a node stop when its log can't be read? Yes: unreadable is not absent.
   virtual bool stops_after_failed_read() const { return true; }
+  // Does it stop when an append fails with an I/O error? Yes: the log would have a hole.
+  virtual bool stops_after_failed_write() const { return true; }
   // Is a torn tail cut from the file before anything is appended behind it? Yes (amelie #17).
   virtual bool cuts_torn_tail() const { return true; }
 

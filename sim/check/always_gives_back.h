@@ -10,8 +10,9 @@ namespace quorate::sim {
 
 class AlwaysGivesBack : public Check {
  public:
-  static constexpr About kAbout{"always_gives_back", "S29", kOwnNodes,
-                                "an idle node compacts its log and ends its background work"};
+  static constexpr About kAbout{
+      "always_gives_back", "S29", kOwnNodes,
+      "an idle node compacts its log, closes dead sockets and ends its background work"};
 
   void on(const event::Started& started) { seen_[started.node] = {}; }
 
@@ -29,6 +30,22 @@ class AlwaysGivesBack : public Check {
   void on(const event::TurnOver& turn) {
     if (now() >= seen_[turn.node].next_look) [[unlikely]]
       look_at(turn.node);
+  }
+
+  // A node may first answer the requests that it has read, and those that it had no room for.
+  void on(const event::RunEnded& /*end*/) const {
+    for (const Pipe& pipe : world().pipes())
+      for (const int end : {0, 1}) {
+        if (!pipe.in_use || !pipe.open[end] || is_client(pipe.ends[end])) continue;
+        const Stream& in = pipe.to[end];
+        if (!in.ends || !in.ended || pipe.open[1 - end] || pipe.to[1 - end].writer_waits) continue;
+        const NodeId node(pipe.ends[end]);
+        const Time since = std::max(in.last_at, health().running_since(node));
+        if (since < now() &&
+            now() > evidence().after(node, since, 3 * world().config().write_timeout))
+          near_miss("{} keeps a socket whose other end was closed {} ms ago", node,
+                    (now() - since).us() / 1000);
+      }
   }
 
  private:

@@ -1,5 +1,5 @@
 // Compares a node's own picture of its log with the evidence, after each turn that did more than
-// append records. Where the file has become hard to read, it also rehearses a restart.
+// append records. Where the file has become hard to read, it also rehearses a power cut.
 #pragma once
 
 #include <utility>
@@ -19,6 +19,9 @@ class AlwaysMemoryMatchesDisk : public Check {
   }
   void on(const event::Decided<FactKind::started>& fact) { changed_ |= bit(fact.node); }
   void on(const event::Decided<FactKind::disk_refused>& fact) { changed_ |= bit(fact.node); }
+  void on(const event::Decided<FactKind::damage_found>& fact) {
+    known_[fact.node].is_rehearsal_due = true;
+  }
 
   void on(const event::Said& said) {
     if (!said.stands() && !said.votes()) return;
@@ -83,12 +86,24 @@ class AlwaysMemoryMatchesDisk : public Check {
     const SimDisk& disk = world().disk(node);
     if (rehearsed_bytes_ + disk.taken().value() > kRehearsedBytesPerRun) return;
     rehearsed_bytes_ += disk.taken().value();
+    Bytes file = disk.read();
+    append_torn_record(file, running.log().wal());
     WalRecovery found;
-    const Wal wal = Wal::recover_from(LogMirror(disk.begin(), disk.read()), found, Wal::kAll,
+    const Wal wal = Wal::recover_from(LogMirror(disk.begin(), std::move(file)), found, Wal::kAll,
                                       running.rules().covered_cuts());
     compare(node, wal, "after a restart");
-    if (found.torn() || (found.corrupt() && !running.log().wal().is_damaged()))
+    if (wal.end() > disk.size())
+      near_miss("after a power cut, {} would keep a record that was written only in part", node);
+    if (wal.end() < disk.size() || (found.corrupt() && !running.log().wal().is_damaged()))
       near_miss("after a restart, {} would take its intact log for damaged", node);
+  }
+
+  // It ends anywhere in the head, the key or the value, by the time of day.
+  void append_torn_record(Bytes& file, const Wal& wal) const {
+    const std::size_t before = file.size();
+    const std::string text(record_format::kFixed, 'x');
+    encode_record({wal.generation(), wal.last_lsn().next(), {}, 0, Op::set, text, text}, file);
+    file.resize(before + static_cast<std::size_t>(now().us()) % (file.size() - before));
   }
 
   void compare(NodeId node, const Wal& wal, const char* where) const {

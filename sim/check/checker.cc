@@ -229,6 +229,7 @@ void Checker::decided(NodeId node, const Facts& facts) {
 }
 
 void Checker::lull() { tell(event::Lull{}); }
+void Checker::visited(const VisitReport& report) { tell(event::Visited{report}); }
 
 // It could read no request before.
 void Checker::has_read_its_log(NodeId node) {

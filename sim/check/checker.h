@@ -30,6 +30,7 @@ class Checker final : public Observer, public ClientListener {
   void writes_must_succeed_from(Time at) { evidence_.must_succeed_from = at; }
   event::Settling::Next settle(const event::Settling& settling);
   void lull();
+  void visited(const VisitReport& report);
   void end(NodeSet down_for_good);
 
   const Evidence& evidence() const { return evidence_; }

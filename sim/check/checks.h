@@ -18,6 +18,7 @@
 #include "sim/check/always_counts_what_was_sent.h"
 #include "sim/check/always_crc_failure_is_reshipped.h"
 #include "sim/check/always_gives_back.h"
+#include "sim/check/always_handles_strangers.h"
 #include "sim/check/always_has_majority.h"
 #include "sim/check/always_hears_sound_peers.h"
 #include "sim/check/always_invariant.h"
@@ -84,6 +85,7 @@ using Checks = std::tuple<
     AlwaysCrcFailureIsReshipped,
     AlwaysBuffersBounded,
     AlwaysHearsSoundPeers,
+    AlwaysHandlesStrangers,
     AlwaysTakesPart,
     AlwaysKeepsSoundLeader,
     AlwaysWorkIsUnderWay,

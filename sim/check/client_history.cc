@@ -42,7 +42,7 @@ void ClientHistory::began(const Request& request) {
   if (request.has_value()) op.value = value_of(request.value);
   if (request.op == OperationKind::cas) {
     op.kind = linear::Kind::cas;
-    op.from = value_of(request.from);
+    op.from = request.expects_absent ? linear::kNull : value_of(request.from);
   }
   if (request.is_update()) {
     op.kind = request.op == OperationKind::incr ? linear::Kind::incr : linear::Kind::append;

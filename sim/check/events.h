@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "sim/check/evidence.h"
+#include "sim/client/stranger.h"
 
 namespace quorate::sim::event {
 
@@ -122,6 +123,9 @@ struct RequestEnded {  // at its client
   const Answer& answer;
   const Exchange* unanswered;   // its last try, if that is still open
   const Ledger::Entry* record;  // of an OK'd write with a session, if it is committed
+};
+struct Visited {
+  const VisitReport& report;
 };
 
 // ---- the end

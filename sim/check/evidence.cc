@@ -121,7 +121,7 @@ bool is_record_of(const RecordView& record, const Request& request) {
     case OperationKind::cas: break;
   }
   const std::optional<CasValue> cas = read_cas(record.value);
-  return record.op == Op::cas && cas && cas->from == request.from && cas->to == request.value;
+  return record.op == Op::cas && cas && cas->from == request.expected() && cas->to == request.value;
 }
 
 bool shows(const RespReply& reply, const RecordView& record) {

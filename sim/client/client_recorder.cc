@@ -16,7 +16,7 @@ reports::HistoryEvent history_event(const Request& request, const Answer* answer
   if (request.op == OperationKind::incr) event.f = HistoryF::incr;
   if (request.op == OperationKind::append) event.f = HistoryF::append;
   event.key = request.key;
-  event.from = request.from;
+  event.from = request.expected();
   if (request.has_value() || request.is_update()) event.value = request.value;  // a del writes null
   event.time_us = at.us();
   if (answer == nullptr) return event;

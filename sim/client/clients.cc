@@ -55,12 +55,17 @@ void Clients::begin(World& world, const ClientsSettings& settings,
 }
 
 void Clients::happened(const Happening& happening) {
-  if (happening.kind == Happening::Kind::alarm) {
-    Client& client = clients_[(happening.what - kAlarms) / 2];
-    return happening.what % 2 == 0 ? woken(client) : check_patience(client);
-  }
-  Client& client = clients_[happening.party - kFirstClient];
+  const bool is_alarm = happening.kind == Happening::Kind::alarm;
+  Client& client =
+      clients_[is_alarm ? (happening.what - kAlarms) / 2 : happening.party - kFirstClient];
+  react(client, happening);
+  if (settings_.workload->hang_up_percent > 0) maybe_hang_up(client);
+}
+
+void Clients::react(Client& client, const Happening& happening) {
   switch (happening.kind) {
+    case Happening::Kind::alarm:
+      return happening.what % 2 == 0 ? woken(client) : check_patience(client);
     case Happening::Kind::connected: client.link = Link::connected; return send(client);
     case Happening::Kind::refused: choose_node(client); return pause(client);
     case Happening::Kind::writable: return flush(client);
@@ -76,6 +81,7 @@ bool Clients::draw_writes() const {
 void Clients::write_once_more() {
   Client& client = clients_.front();
   client.script.add_write();
+  client.writes_once_more = true;
   client.is_done = client.has_asked_all = false;
   --done_;
   ++writers_;
@@ -316,6 +322,16 @@ void Clients::check_patience(Client& client) {
   client.is_watched = false;
   if (client.line.empty()) return;
   world_->now() < patience_ends(client) ? watch(client) : leave(client);
+}
+
+// Not on the last write, which shows that the cluster has recovered.
+void Clients::maybe_hang_up(Client& client) {
+  if (first_sent(client) == nullptr || client.writes_once_more ||
+      !world_->choice().percent(settings_.workload->hang_up_percent, Purpose::client_hangs_up,
+                                client.number, client.waits++))
+    return;
+  for (Place* request : client.line) request->is_excused = true;
+  leave(client);
 }
 
 // The connection is over, or of no more use.

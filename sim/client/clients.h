@@ -58,14 +58,16 @@ class Clients {
     bool is_watched = false;   // an alarm is set for the end of its patience
     bool has_asked_all = false;
     bool is_done = false;
+    bool writes_once_more = false;
     std::uint32_t resting = 0;  // places that stay free until an alarm
     ClientId session;
     std::uint64_t writes = 0;
     std::uint64_t moves = 0;  // times it has drawn a node
     std::uint64_t sends = 0;
-    Duration pause;  // the next one
-    Time tried_at;   // when it last began, dialed or sent something
-    Time called_at;  // of the alarm for the next listed operation
+    std::uint64_t waits = 0;  // times it could have hung up
+    Duration pause;           // the next one
+    Time tried_at;            // when it last began, dialed or sent something
+    Time called_at;           // of the alarm for the next listed operation
 
     bool has_pipe() const { return link >= Link::dialing; }
   };
@@ -80,6 +82,7 @@ class Clients {
   bool retries() const { return settings_.manners.retry != Retry::never; }
   bool may_retry(const Place& request) const;
   void wake(const Client& client, Duration after);
+  void react(Client& client, const Happening& happening);
   void woken(Client& client);
 
   void fill_pipeline(Client& client);
@@ -100,6 +103,7 @@ class Clients {
   Time patience_ends(const Client& client) const;
   void watch(Client& client);
   void check_patience(Client& client);
+  void maybe_hang_up(Client& client);
   void leave(Client& client);
   void retry(Client& client);
   void disconnect(Client& client);

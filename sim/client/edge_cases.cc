@@ -37,6 +37,11 @@ void make_incr(Digits& digits, Request& request) {
 
 void make_append(Digits& /*digits*/, Request& request) { request.op = OperationKind::append; }
 
+void make_setnx(Digits& /*digits*/, Request& request) {
+  request.op = OperationKind::cas;
+  request.expects_absent = true;
+}
+
 // Or nearly one.
 void make_integer(Digits& digits, std::string& value) {
   constexpr const char* kEdges[] = {"9223372036854775807",
@@ -98,7 +103,7 @@ void stretch_to_limit(Digits& digits, Request& request) {
 EdgeCases::EdgeCases(const WorkloadSpec& workload) {
   if (workload.key_bytes.max > 0 || workload.repeats_percent > 0 || workload.limits_percent > 0 ||
       workload.varied_lengths_percent > 0 || workload.records_percent > 0 ||
-      workload.incr_percent > 0 || workload.append_percent > 0)
+      workload.incr_percent > 0 || workload.append_percent > 0 || workload.setnx_percent > 0)
     workload_ = &workload;
 }
 
@@ -116,6 +121,8 @@ void EdgeCases::change(const Choice& choice, std::uint64_t key, std::uint64_t nt
     maybe(workload_->incr_percent, Purpose::request_incr, make_incr, request);
   if (request.op == OperationKind::set)
     maybe(workload_->append_percent, Purpose::request_append, make_append, request);
+  if (request.op == OperationKind::set)
+    maybe(workload_->setnx_percent, Purpose::request_setnx, make_setnx, request);
   if (request.has_value()) {
     if (workload_->incr_percent > 0)
       maybe(kIntegersPercent, Purpose::value_integer, make_integer, request.value);

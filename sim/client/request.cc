@@ -14,7 +14,9 @@ void with_words(const Request& request, const Use& use) {
     case OperationKind::get: return use("GET", request.key);
     case OperationKind::set: return use("SET", request.key, request.value);
     case OperationKind::del: return use("DEL", request.key);
-    case OperationKind::cas: return use("CAS", request.key, request.from, request.value);
+    case OperationKind::cas:
+      return request.expects_absent ? use("SETNX", request.key, request.value)
+                                    : use("CAS", request.key, request.from, request.value);
     case OperationKind::append: return use("APPEND", request.key, request.value);
     case OperationKind::incr:
       return request.value == "1" ? use("INCR", request.key)
@@ -54,7 +56,8 @@ std::string text_of(const Request& request) {
 }
 
 std::size_t logged_value_bytes(const Request& request) {
-  if (request.op == OperationKind::cas) return encoded_size(CasValue{request.from, request.value});
+  if (request.op == OperationKind::cas)
+    return encoded_size(CasValue{request.expected(), request.value});
   return request.value.size();
 }
 

@@ -20,8 +20,9 @@ namespace quorate::sim {
 struct Request {
   OperationKind op = OperationKind::get;
   std::string key = {};
-  std::string value = {};  // what is to be written or appended; of an incr, the amount
-  std::string from = {};   // of a cas: what must be there
+  std::string value = {};       // what is to be written or appended; of an incr, the amount
+  std::string from = {};        // of a cas: what must be there ...
+  bool expects_absent = false;  // ... or nothing may (SETNX)
   // A command of a user's own workload is sent as these words. It counts as a set whose value is
   // the command's text.
   std::vector<std::string> words = {};
@@ -33,7 +34,7 @@ struct Request {
   NodeId pinned = {};        // the only node that may be asked; none: any
   bool has_begun = false;    // see ClientListener::began
   bool stays = false;        // its client keeps to one node, even one that is cut off
-  bool is_excused = false;   // a try was refused for its size or for overload: it may fail
+  bool is_excused = false;   // it may fail: it was too long, met overload, or its client hung up
   Time began_at = {};
   std::uint32_t tries = 0;
 
@@ -43,6 +44,9 @@ struct Request {
   std::uint64_t nth = 0;      // on its connection, from 1
   std::uint64_t ends_at = 0;  // bytes of the connection up to and including its own
 
+  std::optional<std::string_view> expected() const {
+    return expects_absent ? std::nullopt : std::optional<std::string_view>(from);
+  }
   bool is_write() const { return op != OperationKind::get; }
   bool has_value() const {
     return op == OperationKind::set || op == OperationKind::cas || op == OperationKind::append;

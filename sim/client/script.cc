@@ -47,6 +47,7 @@ bool Script::is_over(bool others_write) const {
 }
 
 void Script::take(const Choice& choice, Request& request) {
+  request.expects_absent = false;
   if (const Operation* next = listed()) {
     request.op = next->op;
     request.key = next->key;

@@ -51,6 +51,7 @@ std::uint32_t draw_companions(const World& world, const PlannedFault& fault) {
 void Faults::begin(World& world, const std::vector<PlannedFault>& faults, Duration restart_pause) {
   faults_ = faults;
   damages_.clear();
+  flips_.clear();
   armed_.assign(faults_.size(), false);
   has_struck_.assign(faults_.size(), false);
   await_leader_.clear();
@@ -219,6 +220,7 @@ bool Faults::strike(World& world, std::uint32_t index, Observer& observer) {
     case FaultKind::disk_full: world.disk(fault.node).fill(until, fault.room); break;
     case FaultKind::fail_sync: world.disk(fault.node).fails_next_sync = true; break;
     case FaultKind::fail_read: world.disk(fault.node).fails_next_read = true; break;
+    case FaultKind::fail_write: world.disk(fault.node).fails_next_write = true; break;
     case FaultKind::damage_disk: damages_.push_back(index); break;
     case FaultKind::wake_up:
       world.set_alarm(world.now() + fault.by, alarm_of(index, kRepeat));
@@ -376,7 +378,11 @@ void Faults::damage_record(World& world, const PlannedFault& fault, std::uint32_
                            Observer& observer) {
   // The durable records of the file by their places. The last one is left alone: damage there can't
   // be told from a torn tail by anybody (README.md, damage_disk).
-  const Bytes& file = world.disk(fault.node).file;
+  Bytes file = world.disk(fault.node).file;
+  // The last ones lie after any earlier damage, at which the walk would end.
+  for (const Flip& flip : flips_)
+    if (fault.among_last > 0 && flip.node == fault.node && flip.byte < file.size())
+      file[flip.byte] ^= flip.bits;
   const std::size_t durable = world.disk(fault.node).durable.value();
   std::vector<std::pair<std::size_t, std::size_t>> places;
   std::size_t at = 0;
@@ -396,10 +402,13 @@ void Faults::damage_record(World& world, const PlannedFault& fault, std::uint32_
       places[choice.below(places.size(), Purpose::damage_at, fault.node.value(), index)];
   const std::size_t byte =
       begin + choice.below(size, Purpose::damage_at, fault.node.value(), index + 1000);
-  world.damage(fault.node, byte,
-               static_cast<std::uint8_t>(
-                   1u << choice.below(8, Purpose::corrupt_bit, fault.node.value(), index + 1000)),
-               observer);
+  if (scan_record(ByteSpan(world.disk(fault.node).file).subspan(begin)).status !=
+      RecordStatus::whole)
+    return;  // one bit per record (X3)
+  const auto bits = static_cast<std::uint8_t>(
+      1u << choice.below(8, Purpose::corrupt_bit, fault.node.value(), index + 1000));
+  flips_.push_back({fault.node, byte, bits});
+  world.damage(fault.node, byte, bits, observer);
 }
 
 void Faults::inject_ack(World& world, const PlannedFault& fault) {

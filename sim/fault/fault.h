@@ -87,6 +87,11 @@ class Faults {
     std::uint32_t index = 0;  // of the fault
     Generation led_before;    // somebody else leads in a newer one
   };
+  struct Flip {
+    NodeId node;
+    std::size_t byte = 0;
+    std::uint8_t bits = 0;
+  };
 
   void await_event(World& world, std::uint32_t index);
   // Returns whether it has struck: it may only have begun to wait.
@@ -118,6 +123,7 @@ class Faults {
   std::vector<AwaitsLeader> await_leader_;
   std::vector<Churn> churns_;
   std::vector<std::uint32_t> damages_;  // faults that damage a record at their node's next start
+  std::vector<Flip> flips_;             // the damage so far
   Duration restart_pause_;
   Time over_at_;
   std::uint64_t struck_ = 0;

@@ -130,11 +130,13 @@ class Drawer {
       fault.peer = fault.node == leader ? follower : leader;
   }
 
-  // The node goes down, so that the fault shows. All of a kind strike one node (clause B3).
+  // The node goes down, so that the fault shows. By default all of a kind strike one node (B3).
   void with_restart(PlannedFault fault, std::uint64_t nth, std::vector<PlannedFault>& to) const {
     const bool is_actor = fault.node == kWhoActed;
     if (!is_actor || spec_.count.max > 1) {
-      fault.node = NodeId(1 + below(nodes_, Purpose::fault_node, 0));
+      const bool is_elsewhere =
+          choice_.percent(spec_.elsewhere_percent, Purpose::fault_node, whom_, 1000 + nth);
+      fault.node = NodeId(1 + below(nodes_, Purpose::fault_node, is_elsewhere ? nth : 0));
       if (is_actor && fault.after) fault.after->node = fault.node;
     }
     PlannedFault down = fault;

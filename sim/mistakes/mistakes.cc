@@ -169,6 +169,9 @@ struct TakesLostPageForDamage final : Rules {
 struct TakesUnreadableForEmpty final : Rules {
   bool stops_after_failed_read() const override { return false; }
 };
+struct IgnoresFailedWrite final : Rules {
+  bool stops_after_failed_write() const override { return false; }
+};
 struct KeepsTornTail final : Rules {
   bool cuts_torn_tail() const override { return false; }
 };
@@ -266,6 +269,9 @@ const Mistake kMistakes[] = {
     {"takes_unreadable_for_empty", "stops_after_failed_read",
      "starts with an empty log when it can't read its own", "the family of BookKeeper #2908",
      wrong<TakesUnreadableForEmpty>()},
+    {"ignores_failed_write", "stops_after_failed_write",
+     "continues after an append has failed, and leaves a hole in its log", "canonical/raft PR #466",
+     wrong<IgnoresFailedWrite>()},
     {"keeps_torn_tail", "cuts_torn_tail", "appends records after a torn tail", "amelie #17",
      wrong<KeepsTornTail>()},
     {"takes_lost_page_for_damage", "expects_lost_pages",

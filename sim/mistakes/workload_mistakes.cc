@@ -12,6 +12,12 @@ struct ClosesAtHalfClose final : Rules {
 struct DropsWhatComesWithTheEnd final : Rules {
   bool reads_up_to_the_end() const override { return false; }
 };
+struct AnswersTheNextClient final : Rules {
+  bool drops_orphaned_answer() const override { return false; }
+};
+struct TrustsAnyCluster final : Rules {
+  bool checks_cluster() const override { return false; }
+};
 struct TimedOutWritesKeepTheirPlaces final : Rules {
   std::size_t load(std::size_t waiting, Lsn high_water_mark, Lsn last) const override {
     return std::max<std::size_t>(waiting, last.value() - high_water_mark.value());
@@ -52,6 +58,11 @@ const Mistake kWorkloadMistakes[] = {
     {"drops_what_comes_with_the_end", "reads_up_to_the_end",
      "discards requests that arrive together with the end of their connection",
      "netty #4317, netty PR #3729", wrong<DropsWhatComesWithTheEnd>()},
+    {"answers_the_next_client", "drops_orphaned_answer",
+     "gives the answer for a client that has gone to the next one with its socket number",
+     "httpbeast PR #35, swoole-src #88", wrong<AnswersTheNextClient>()},
+    {"trusts_any_cluster", "checks_cluster", "takes a node of another cluster for its peer",
+     "openziti/fabric #576, cockroach #37907", wrong<TrustsAnyCluster>()},
     {"timed_out_writes_keep_their_places", "load",
      "counts writes that have timed out against the limit of waiting requests",
      "the family of OmniRoute PR #11547", wrong<TimedOutWritesKeepTheirPlaces>()},

@@ -138,6 +138,10 @@ std::vector<std::string> why_not_for_real(const Scenario& scenario, std::uint64_
     reasons.push_back("it sets `max_waits`, which a real node does not support");
   if (scenario.workload.half_close_percent > 0)
     reasons.push_back("its clients shut their sending side, real ones keep it open");
+  if (scenario.workload.hang_up_percent > 0)
+    reasons.push_back("its clients hang up before their answers, real ones wait");
+  if (scenario.workload.visit_every_ms > 0)
+    reasons.push_back("it sets `visit_every_ms`, and only the simulator has strangers");
   const bool elects = scenario.profile == Profile::replicated_log;
   std::int64_t least =
       std::min(scenario.cluster.write_timeout_ms, scenario.cluster.peer_silence_ms.min);

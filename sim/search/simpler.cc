@@ -146,6 +146,9 @@ void less_work(const Scenario& from, const Attempt& attempt) {
   none(&WorkloadSpec::asks_leader_percent);
   none(&WorkloadSpec::stays_percent);
   none(&WorkloadSpec::half_close_percent);
+  none(&WorkloadSpec::setnx_percent);
+  none(&WorkloadSpec::hang_up_percent);
+  none(&WorkloadSpec::visit_every_ms);
   none(&WorkloadSpec::repeats_percent);
   none(&WorkloadSpec::varied_lengths_percent);
   none(&WorkloadSpec::records_percent);
@@ -174,6 +177,7 @@ void plainer_world(const Scenario& from, const Attempt& attempt) {
   changed.with([](Scenario& copy) { copy.network.join_percent = 0; });
   changed.with([](Scenario& copy) { copy.network.short_write_percent = 0; });
   changed.with([](Scenario& copy) { copy.network.batch_us = 0; });
+  changed.with([](Scenario& copy) { copy.network.early_error_percent = 0; });
   changed.with([](Scenario& copy) { copy.clock = {}; });
   const auto usual = [&](auto ClusterSpec::*member) {
     changed.with([&](Scenario& copy) {

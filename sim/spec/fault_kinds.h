@@ -31,6 +31,7 @@ enum class FaultKind {
   black_hole,
   churn,
   fail_read,
+  fail_write,
 };
 
 struct FaultRow {
@@ -172,6 +173,12 @@ inline constexpr auto kFaultRows = std::to_array<FaultRow>({
      .not_real = "a real disk can't be made to fail one read",
      .own_nodes_only = true,
      .shows_at_start = true},
+    {.kind = FaultKind::fail_write,
+     .word = "fail_write",
+     .about = "the next append to a node's log, or cut of its torn tail, fails with an I/O error",
+     .trace = "the next write to the log of {node} will fail",
+     .not_real = "a real disk can't be made to fail one write",
+     .own_nodes_only = true},
 });
 
 inline constexpr int kFaultKinds = static_cast<int>(kFaultRows.size());

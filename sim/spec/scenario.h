@@ -69,6 +69,7 @@ struct NetworkSpec {
   std::int64_t late_percent = 0;
   std::int64_t twice_percent = 0;
   std::int64_t batch_us = 0;
+  std::int64_t early_error_percent = 0;
   friend bool operator==(const NetworkSpec&, const NetworkSpec&) = default;
 };
 
@@ -121,6 +122,9 @@ struct WorkloadSpec {
   std::int64_t limits_percent = 0;
   std::int64_t incr_percent = 0;
   std::int64_t append_percent = 0;
+  std::int64_t setnx_percent = 0;
+  std::int64_t hang_up_percent = 0;
+  std::int64_t visit_every_ms = 0;
   friend bool operator==(const WorkloadSpec&, const WorkloadSpec&) = default;
 };
 
@@ -200,6 +204,7 @@ struct RandomFault {
   Range room_bytes{0, 0};
   Range among_last{0, 0};
   std::int64_t leader_gone_percent = 0;
+  std::int64_t elsewhere_percent = 0;
   std::vector<CorruptPart> parts = {};
   std::vector<Moment> after = {};
   friend bool operator==(const RandomFault&, const RandomFault&) = default;

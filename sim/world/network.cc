@@ -55,7 +55,7 @@ void Network::reset(const NetworkSpec& spec, const Choice& choice, std::uint32_t
     ++pipes_[index].use;
     free_pipes_.push_back(index);
   }
-  parties_ = kFirstClient + clients;
+  parties_ = kFirstClient + clients + 1;
   links_.assign(std::size_t{parties_} * parties_, {});
 }
 
@@ -67,7 +67,7 @@ Time Network::draw_arrival(Time now, Party from, Party to) {
   return arrival_over(out, now, batched(now, delay_us, delay_));
 }
 
-std::uint32_t Network::open(Timeline& time, Party from, Party to) {
+std::uint32_t Network::open(Timeline& time, Party from, Party to, Port port) {
   if (free_pipes_.empty()) {
     free_pipes_.push_back(static_cast<std::uint32_t>(pipes_.size()));
     pipes_.emplace_back();
@@ -78,6 +78,7 @@ std::uint32_t Network::open(Timeline& time, Party from, Party to) {
   pipe.in_use = true;
   pipe.ends[0] = from;
   pipe.ends[1] = to;
+  pipe.port = port;
   pipe.sockets[0] = pipe.sockets[1] = SocketId();
   pipe.open[0] = true;
   pipe.open[1] = false;

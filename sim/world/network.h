@@ -69,13 +69,15 @@ class Network {
   // An empty network in the storage of the old one.
   void reset(const NetworkSpec& spec, const Choice& choice, std::uint32_t clients);
 
+  // One more party, after the last client.
+  Party stranger() const { return parties_ - 1; }
   Link& link(Party from, Party to) { return links_[from * parties_ + to]; }
   const Link& link(Party from, Party to) const { return links_[from * parties_ + to]; }
   Pipe& pipe(std::uint32_t index) { return pipes_[index]; }
   const std::vector<Pipe>& pipes() const { return pipes_; }
 
   // Begins a dial, and returns its pipe.
-  std::uint32_t open(Timeline& time, Party from, Party to);
+  std::uint32_t open(Timeline& time, Party from, Party to, Port port);
   void close(Timeline& time, std::uint32_t index, std::uint32_t end);
   // That end writes no more, and still reads.
   void shut(Timeline& time, std::uint32_t index, std::uint32_t end);

@@ -100,10 +100,14 @@ struct Stream {
   }
 };
 
+// Where a node listens.
+enum class Port : std::uint8_t { peers, clients };
+
 struct Pipe {
   bool in_use = false;
   std::uint32_t use = 0;  // counts its uses: what speaks of an earlier one is stale
   Party ends[2] = {0, 0};
+  Port port = Port::peers;
   SocketId sockets[2];  // of ends that are nodes
   bool open[2] = {false, false};
   bool vanished[2] = {false, false};  // that end lost power and told nobody

@@ -34,6 +34,7 @@ struct SimDisk {
   Time late_until;  // the end of the last sync that was slowed
   bool fails_next_sync = false;
   bool fails_next_read = false;
+  bool fails_next_write = false;
   // A failed sync has dropped these bytes: readers see them, no crash leaves them.
   bool lost = false;
   ByteCount dropped;  // all before is gone for its reader

@@ -7,9 +7,14 @@
 
 namespace quorate::sim {
 
+bool SimEnv::fails_early() const {
+  return world_.choice_.percent(world_.settings_.network.early_error_percent, Purpose::early_error,
+                                id_.value(), static_cast<std::uint64_t>(world_.now().us()));
+}
+
 Result<SocketId> SimEnv::dial(NodeId peer) {
-  if (node_.doomed) return ErrorKind::refused;
-  return world_.new_socket(node_, world_.network_.open(world_.time_, id_.value(), peer.value()), 0);
+  if (node_.doomed || (fails_early() && !world_.is_up(peer))) return ErrorKind::refused;
+  return world_.new_socket(node_, world_.network_.open(world_.time_, id_.value(), peer.value(), Port::peers), 0);
 }
 
 Result<Taken> SimEnv::read(SocketId socket, std::span<Byte> to) {
@@ -34,6 +39,7 @@ Result<Taken> SimEnv::read(SocketId socket, std::span<Byte> to) {
   const Party to = pipe.ends[reader];
   if (pipe.broken || !pipe.open[reader]) [[unlikely]] {  // it goes nowhere
     if (!is_client(to) && !node_.server) tap_unheard(stream, NodeId(to), bytes);
+    if (!pipe.vanished[reader] && fails_early()) return ErrorKind::closed;
     return bytes.size();
   }
   if (stream.writer_waits) return ErrorKind::would_block;
@@ -64,6 +70,7 @@ Result<Bytes> SimEnv::read() {
 
 Status SimEnv::append(ByteSpan bytes) {
   if (node_.doomed) return Done{};
+  if (std::exchange(node_.disk.fails_next_write, false)) return ErrorKind::io_error;
   if (!node_.disk.has_room(world_.now(), bytes.size())) return ErrorKind::disk_full;
   node_.disk.append(bytes);
   world_.bytes_digest_.add(bytes);
@@ -74,6 +81,7 @@ Status SimEnv::append(ByteSpan bytes) {
 
 Status SimEnv::cut(ByteCount size) {
   if (node_.doomed) return Done{};
+  if (std::exchange(node_.disk.fails_next_write, false)) return ErrorKind::io_error;
   node_.disk.cut(size);
   observer_.cut(id_, size);
   return Done{};
@@ -103,6 +111,7 @@ void SimEnv::start_sync() {
 
 void SimEnv::answered(Party client, SocketId socket, ByteSpan bytes, bool is_all) {
   world_.bytes_digest_.add(bytes);
+  if (client == world_.stranger()) return;
   observer_.answered(id_, client - kFirstClient, bytes, is_all);
   if (world_.moments_matter() && !bytes.empty()) moment_of_answer(socket);
 }

@@ -43,6 +43,11 @@ std::vector<Carried> Traffic::look(const World& world, const Happening& last) {
   for (std::uint32_t index = 0; index < pipes.size(); ++index)
     for (const std::uint32_t end : {0u, 1u}) {
       Line& line = lines_[index * 2 + end];
+      if (pipes[index].ends[0] == world.stranger()) {  // not shown
+        settle(line, Carried::Fate::lost);
+        line = {};
+        continue;
+      }
       follow(line, pipes[index], end, last.pipe == index && last.party == line.to);
     }
   return std::move(seen_);

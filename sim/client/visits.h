@@ -1,0 +1,28 @@
+// What a stranger sends to a node, and what it must get back (clause S21).
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "core/protocol/config.h"
+#include "sim/world/pipe.h"
+
+namespace quorate::sim {
+
+// One connection. No visit changes a key, or waits for a quorum.
+struct Visit {
+  const char* about = "";  // completes "a stranger that sent ..."
+  Port port = Port::clients;
+  std::string says = {};
+  std::string answer = {};      // all that the node sends; '~' stands for one or more bytes
+  bool is_turned_away = false;  // the node hangs up; otherwise the stranger shuts its side first
+  bool reads_late = false;      // only when the node has stopped sending
+
+  bool is_answered_by(std::string_view heard) const;
+};
+
+// One of the visits that make sense at that node, chosen by the random number.
+Visit visit_to(const NodeConfig& node, std::uint64_t drawn);
+
+}  // namespace quorate::sim
