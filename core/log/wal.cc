@@ -275,7 +275,9 @@ void Wal::enter(Generation generation, NodeId vote) {
   QUORATE_CHECK(generation > generation_, "the generation clock only goes forward");
   before_enter_ = {end() + ByteCount(record_format::kFixed), generation_, voted_for_, plain_from_};
   live_in(generation, vote);
-  append_note(Op::generation, last_lsn(), vote.value(), {});
+  // Further damage may hit the only other record that tells how far the log reached.
+  const Lsn reached = damaged_ ? std::max(last_lsn(), restore_until_) : last_lsn();
+  append_note(Op::generation, reached, vote.value(), {});
 }
 
 void Wal::vote(NodeId candidate) {

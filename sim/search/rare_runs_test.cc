@@ -234,4 +234,16 @@ TEST_CASE("rare runs: to drop less than is gone already brings nothing back") {
     "after": {"node": "node-1", "did": "append"}, "node": "node-1", "among_last": 12}]})");
 }
 
+TEST_CASE("rare runs: a damaged node that is damaged again still knows what it has lost") {
+  passes(R"(
+    {"about": "x", "profile": "replicated_log", "seed": 4, "network": {"delay": 200,
+    "split_percent": 0, "join_percent": 0, "short_write_percent": 0}, "disk": {"sync": 100,
+    "page_sectors": 1}, "workload": {"writes": 1}, "faults": [{"fault": "disk_full",
+    "at_ms": 0, "node": "node-2", "for_ms": 200}, {"fault": "damage_disk", "at_ms": 100,
+    "node": "node-1", "among_last": 8}, {"fault": "crash", "at_ms": 200, "node": "node-1",
+    "restart_after_ms": 0, "kills": true}, {"fault": "damage_disk", "at_ms": 300,
+    "node": "node-1", "among_last": 2}, {"fault": "crash", "at_ms": 300, "node": "node-1",
+    "restart_after_ms": 0, "kills": true}]})");
+}
+
 }  // namespace rare_runs_test
