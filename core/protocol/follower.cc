@@ -1,6 +1,7 @@
 #include "core/protocol/follower.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "core/protocol/cluster_number.h"
 #include "core/protocol/election.h"
@@ -99,19 +100,19 @@ void Follower::message(NodeState& node, Time now, const PeerSaid& event, Effects
   // What the leader doesn't have can't be given back, and nobody was told OK for it.
   node.vouches_from = std::min(node.vouches_from, ship.last_lsn);
   // What is to be given back, or that it is less than our file says, stands in the file first.
-  if (damaged_ || node.log.wal().restore_until() > ship.last_lsn) begin_restore(node, out);
-  verified_ = std::max(verified_, std::min(ship.prev_lsn, node.log.last()));
+  if (node.log.wal().restore_until() > ship.last_lsn) damaged_ = true;
+  verify(node, std::min(ship.prev_lsn, node.log.last()), out);
   const bool all_taken = take_records(node, now, event, ship, out);
   // What an older generation left behind the leader's start is not in the leader's log.
   const Lsn start = ship.generation_start;
-  if (all_taken && node.log.last() > start && !node.config.elects() &&
+  if (all_taken && !damaged_ && node.log.last() > start && !node.config.elects() &&
       node.rules->cuts_older_tail() &&
       node.log.wal().generation_at(start.next()) < node.log.generation())
-    cut(node, start, Lsn(), out);
+    cut(node, start, out);
   if (node.config.elects()) learn_mark(node, ship.high_water_mark, out);
   if (!all_taken) return;
-  if (node.log.last() < node.vouches_from) {  // not an ack: go on from here
-    send_ack(node, now, event.peer, node.log.last(), AckStatus::mismatch, out);
+  if (damaged_ || node.log.last() < node.vouches_from) {  // not an ack: go on from here
+    send_ack(node, now, event.peer, damaged_ ? verified_ : node.log.last(), AckStatus::mismatch, out);
     return;
   }
   ack_owed_ = true;
@@ -140,7 +141,7 @@ void Follower::mismatch(NodeState& node, Time now, NodeId leader, const Ship& sh
   const Lsn hint =
       there ? wal.last_of_generation(ship.prev_generation, ship.prev_lsn) : wal.last_lsn();
   const Lsn keep = node.rules->keeps_at_mismatch(wal.last_lsn(), node.high_water_mark);
-  if (there && keep < wal.last_lsn()) cut(node, keep, node.vouches_from, out);
+  if (there && keep < wal.last_lsn()) cut(node, keep, out);
   awaits_reship_ = true;
   send_ack(node, now, leader, hint, AckStatus::mismatch, out);
 }
@@ -188,7 +189,7 @@ bool Follower::has(NodeState& node, NodeId leader, const RecordView& record, Eff
                 : record.lsn > node.high_water_mark && node.rules->cuts_at_repeated()) {
     // What we may not vouch for yet is remembered over the cut: the damage may have hidden an
     // earlier one, so that even what looked sound before it is not the leader's.
-    cut(node, record.lsn.prev(), node.vouches_from, out);
+    cut(node, record.lsn.prev(), out);
     return false;
   }
   out.note(FactKind::ship_repeated, leader, record.lsn);
@@ -196,21 +197,23 @@ bool Follower::has(NodeState& node, NodeId leader, const RecordView& record, Eff
     node.log.apply_again(record);
     out.note(FactKind::applied, NodeId(), record.lsn);
   }
-  verified_ = std::max(verified_, record.lsn);
+  verify(node, record.lsn, out);
   return true;
 }
 
-void Follower::cut(NodeState& node, Lsn keep, Lsn restore_until, Effects& out) {
-  node.cut(keep, restore_until, out);
+void Follower::cut(NodeState& node, Lsn keep, Effects& out) {
+  node.cut(keep, node.vouches_from, out);
   verified_ = std::min(verified_, keep);
   acked_ = std::min(acked_, keep);
-  node.vouches_from = std::min(node.vouches_from, std::max(keep, restore_until));
+  if (std::exchange(damaged_, false)) mended_at_ = node.log.wal().end();
 }
 
-void Follower::begin_restore(NodeState& node, Effects& out) {
-  damaged_ = false;
-  cut(node, node.log.last(), node.vouches_from, out);
-  mended_at_ = node.log.wal().end();
+// A cut ends the damage, and notes what is still missing. A log that seems to miss nothing must be
+// the leader's first: damage may have hidden a cut, and so brought back a tail that was replaced.
+void Follower::verify(NodeState& node, Lsn up_to, Effects& out) {
+  verified_ = std::max(verified_, up_to);
+  if (damaged_ && (node.log.last() < node.vouches_from || verified_ >= node.vouches_from))
+    cut(node, node.log.last(), out);
 }
 
 void Follower::give(NodeState& node, Time now, NodeId leader, const Fetch& fetch, Effects& out) {

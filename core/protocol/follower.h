@@ -76,8 +76,9 @@ class Follower {
                              Effects& out);
   void take_chunk(NodeState& node, Time now, const PeerSaid& event, const Chunk& chunk,
                   Effects& out);
-  [[gnu::noinline]] void cut(NodeState& node, Lsn keep, Lsn restore_until, Effects& out);
-  [[gnu::noinline]] void begin_restore(NodeState& node, Effects& out);
+  [[gnu::noinline]] void cut(NodeState& node, Lsn keep, Effects& out);
+  // The log equals the leader's up to there.
+  void verify(NodeState& node, Lsn up_to, Effects& out);
   void give(NodeState& node, Time now, NodeId leader, const Fetch& fetch, Effects& out);
 
   Lsn may_ack(const NodeState& node) const;

@@ -246,4 +246,20 @@ TEST_CASE("rare runs: a damaged node that is damaged again still knows what it h
     "restart_after_ms": 0, "kills": true}]})");
 }
 
+TEST_CASE("rare runs: a stale tail that damage has uncovered does not count as repaired") {
+  passes(R"(
+    {"about": "x", "seed": 18, "network": {"delay": {"min": 80, "max": 3000,
+    "distribution": "long_tail"}, "split_percent": 0, "join_percent": 30,
+    "short_write_percent": 0, "batch_us": 250}, "disk": {"sync": 100, "page_sectors": 1},
+    "workload": {"clients": 2, "writes": 14, "pipeline": 2}, "faults": [{"fault": "corrupt",
+    "at_ms": 200, "node": "leader", "peer": "follower-2"}, {"fault": "crash", "at_ms": 200,
+    "node": "leader", "restart_after_ms": 0}, {"fault": "slow_disk", "at_ms": 10,
+    "node": "leader", "for_ms": 5, "by_us": 10000}, {"fault": "crash", "at_ms": 20,
+    "node": "leader", "restart_after_ms": 0}, {"fault": "inject_ack", "at_ms": 0,
+    "node": "follower-2", "peer": "leader", "ack": "stale"}, {"fault": "inject_ack",
+    "at_ms": 100, "node": "follower-1", "peer": "leader"}, {"fault": "damage_disk",
+    "after": {"did": "ack"}, "node": "actor"}, {"fault": "crash", "after": {"did": "ack",
+    "from_ms": 50}, "node": "actor", "restart_after_ms": 0, "kills": true}]})");
+}
+
 }  // namespace rare_runs_test
