@@ -103,9 +103,11 @@ class AlwaysWorkIsUnderWay : public Check {
     const NodeSet resting = at_rest_with(leader);
     const NodeId source = source_[leader];
     if (!source.is_none() && !contains(resting, source)) return;
-    // A fetch goes unseen if its peer loses power while it waits for room in the socket.
+    // A fetch goes unseen while it waits for room in the socket, and if its peer loses power then.
     for (const NodeId peer : evidence().nodes)
-      if (!contains(resting, peer) && health().running_since(peer) > health().running_since(leader))
+      if (world().link(leader.value(), peer.value()).shortened_until >= now() ||
+          (!contains(resting, peer) &&
+           health().running_since(peer) > health().running_since(leader)))
         return;
     const int witnesses = static_cast<int>(world().node_count()) - evidence().quorum + 1;
     // A voter that has restarted may have lost the log that it voted with.

@@ -277,7 +277,7 @@ void Checker::reached(NodeId, const ClientBytes& come, Time at) {
     next.was_behind = line.answered < line.reached;
     next.may_be_unread =
         next.was_behind &&
-        (line.is_blocked || next.request->ends_at - line.answered_bytes > kReadAhead);
+        (line.is_blocked || line.reached - line.answered >= kMostOpen || next.request->ends_at - line.answered_bytes > kReadAhead);
     tell(event::Reached{line, next});
   }
 }

@@ -18,6 +18,8 @@ class Checker final : public Observer, public ClientListener {
  public:
   // A node reads this many bytes of requests that wait for their turn (S6).
   static constexpr std::uint64_t kReadAhead = std::uint64_t{1} << 20;
+  // It reads nothing while this many are open.
+  static constexpr std::uint64_t kMostOpen = 128;
 
   Checker();
   ~Checker() override;

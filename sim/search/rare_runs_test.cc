@@ -262,4 +262,22 @@ TEST_CASE("rare runs: a stale tail that damage has uncovered does not count as r
     "from_ms": 50}, "node": "actor", "restart_after_ms": 0, "kills": true}]})");
 }
 
+TEST_CASE("rare runs: a fetch may wait for room in the socket") {
+  passes(R"(
+    {"about": "x", "seed": 1166489, "cluster": {"followers": 4},
+    "network": {"delay": {"min": 80, "max": 3000, "distribution": "long_tail"},
+    "split_percent": 0, "join_percent": 30, "short_write_percent": 25},
+    "disk": {"sync": 100, "page_sectors": 1}, "workload": {"writes": 1},
+    "faults": [{"fault": "damage_disk", "at_ms": 0, "node": "leader"}, {"fault": "crash",
+    "at_ms": 5, "node": "leader", "restart_after_ms": 50, "kills": true}]})");
+}
+
+TEST_CASE("rare runs: a request after 128 open ones may be read late") {
+  passes(R"(
+    {"about": "x", "profile": "replicated_log", "seed": 8, "cluster": {"nodes": 2,
+    "write_timeout_ms": 200, "ship_bytes": 60}, "network": {"delay": 200, "join_percent": 0,
+    "short_write_percent": 0}, "disk": {"sync": {"min": 100, "max": 12000},
+    "page_sectors": 1}, "workload": {"writes": 129, "deletes_percent": 10, "pipeline": 129}})");
+}
+
 }  // namespace rare_runs_test
