@@ -22,6 +22,8 @@ struct AlwaysRecoveryIsHonest : Check {
   void on(const event::Appended& appended) {
     if (appended.added.op == Op::chunk) has_chunks_ |= bit(appended.node);
   }
+  void on(const event::DropsHead& drop) {
+ if (!drop.before.is_none()) has_dropped_ |= bit(drop.node); }
   void on(const event::Damaged& damage) { ever_damaged_ |= bit(damage.node); }
 
   void on(const event::Decided<FactKind::damage_found>& fact) const {
@@ -32,7 +34,7 @@ struct AlwaysRecoveryIsHonest : Check {
         contains(has_chunks_, fact.node) ? fact.a / record_format::kFixed : 0;
     const Lsn most(ledger().highest().value() + assumed);
     // A dropped head may end inside a value, and nothing tells a record in there from the log's.
-    if (Lsn(fact.b) > most && log(fact.node).dropped().is_none())
+    if (Lsn(fact.b) > most && !contains(has_dropped_, fact.node))
       violate("{} believes that its damaged log reached to {}, which no node has written",
               fact.node, Lsn(fact.b));
   }
@@ -68,6 +70,7 @@ struct AlwaysRecoveryIsHonest : Check {
  private:
   NodeSet ever_damaged_ = 0;
   NodeSet has_chunks_ = 0;
+  NodeSet has_dropped_ = 0;
   PerNode<NodeSet> connected_{};
 };
 

@@ -26,6 +26,9 @@ class AlwaysWorkIsUnderWay : public Check {
   void on(const event::Decided<FactKind::started>& /*fact*/) {
     if (evidence().is(kFixedLeader)) active_ = bit(kLeader);
   }
+  void on(const event::Decided<FactKind::peer_gone>& fact) {
+    if (fact.node == kLeader) fetched_from_ &= ~bit(fact.peer);
+  }
   void on(const event::Decided<FactKind::stood>& fact) {
     active_ |= bit(fact.node);
     strayed_ |= bit(fact.node);
@@ -51,7 +54,7 @@ class AlwaysWorkIsUnderWay : public Check {
   }
   void on(const event::Said& said) {
     if (said.is(TappedKind::ack)) strayed_ &= ~bit(said.node);
-    if (said.is(TappedKind::fetch)) source_[said.node] = said.peer;
+    if (said.is(TappedKind::fetch) && evidence().is(kFixedLeader)) fetched_from_ |= bit(said.peer);
   }
   void on(const event::Reached& /*request*/) { may_have_requests_ = true; }
 
@@ -102,7 +105,7 @@ class AlwaysWorkIsUnderWay : public Check {
     if (!health().is_idle(leader) || world().disk(leader).full_until > entered_at_[leader]) return;
     const NodeSet resting = at_rest_with(leader);
     const NodeId source = source_[leader];
-    if (!source.is_none() && !contains(resting, source)) return;
+    if (((source.is_none() ? fetched_from_ : bit(source)) & ~resting) != 0) return;
     // A fetch goes unseen while it waits for room in the socket, and if its peer loses power then.
     for (const NodeId peer : evidence().nodes)
       if (world().link(leader.value(), peer.value()).shortened_until >= now() ||
@@ -173,10 +176,11 @@ class AlwaysWorkIsUnderWay : public Check {
   // They have stood in vain, or had no room for a newer generation, and find their leader again by
   // its heartbeats.
   NodeSet strayed_ = 0;
-  bool has_news_ = false;  // some node has had a turn since the last lull
+  NodeSet fetched_from_ = 0;  // by a fixed leader; its fetches may reach the wire in any order
+  bool has_news_ = false;     // some node has had a turn since the last lull
   bool may_have_requests_ = false;
   PerNode<NodeSet> refused_by_{};  // in its present campaign
-  PerNode<NodeId> source_{};       // from which it has fetched records last
+  PerNode<NodeId> source_{};       // of the log that it adopts
   PerNode<Time> entered_at_{};     // its generation
   PerNode<Time> withheld_until_{};
   PerNode<Time> retry_at_{};  // after its disk was full

@@ -280,4 +280,20 @@ TEST_CASE("rare runs: a request after 128 open ones may be read late") {
     "page_sectors": 1}, "workload": {"writes": 129, "deletes_percent": 10, "pipeline": 129}})");
 }
 
+TEST_CASE("rare runs: a belief that came from a dropped head outlasts the return of that head") {
+  passes(R"(
+    {"about": "x", "profile": "replicated_log", "seed": 7, "cluster": {"nodes": 2,
+    "election_timeout_ms": {"min": 100, "max": 250}, "eager_percent": 100,
+    "snapshot_bytes": 394}, "network": {"delay": 200, "split_percent": 0, "join_percent": 0,
+    "short_write_percent": 0}, "disk": {"sync": 100, "page_sectors": 1},
+    "workload": {"writes": 1, "value_bytes": 50, "key_bytes": 100, "records_percent": 80},
+    "faults": [{"fault": "partition", "after": {"did": "reply"}, "node": "actor",
+    "for_ms": 1}, {"fault": "crash", "at_ms": 200, "node": "node-1", "restart_after_ms": 0,
+    "kills": true}, {"fault": "crash", "at_ms": 400, "node": "node-2",
+    "restart_after_ms": 0}, {"fault": "damage_disk", "at_ms": 200, "node": "node-2",
+    "among_last": 9}, {"fault": "crash", "at_ms": 200, "node": "node-2",
+    "restart_after_ms": 0, "kills": true}, {"fault": "damage_disk", "at_ms": 200,
+    "node": "node-2", "among_last": 9}]})");
+}
+
 }  // namespace rare_runs_test
