@@ -518,6 +518,8 @@ void Driver::reply(const Reply& reply) {
   }
   if (reply.sequence != connection->requests - connection->unanswered + 1 &&
       rules_->answers_in_order()) {
+    QUORATE_CHECK(reply.sequence > connection->requests - connection->unanswered,
+                  "a request is answered once");
     effects_.note(FactKind::answer_kept, NodeId(), Lsn(), reply.sequence, reply.client.value());
     connection->early.push_back({reply.sequence, Bytes(text.begin(), text.end())});
     return;

@@ -32,26 +32,11 @@ class AlwaysGivesBack : public Check {
       look_at(turn.node);
   }
 
-  // A node may first answer the requests that it has read, and those that it had no room for.
-  void on(const event::RunEnded& /*end*/) const {
-    for (const Pipe& pipe : world().pipes())
-      for (const int end : {0, 1}) {
-        if (!pipe.in_use || !pipe.open[end] || is_client(pipe.ends[end])) continue;
-        const Stream& in = pipe.to[end];
-        if (!in.ends || !in.ended || pipe.open[1 - end] || pipe.to[1 - end].writer_waits) continue;
-        const NodeId node(pipe.ends[end]);
-        const Time since = std::max(in.last_at, health().running_since(node));
-        if (since < now() &&
-            now() > evidence().after(node, since, 3 * world().config().write_timeout))
-          near_miss("{} keeps a socket whose other end was closed {} ms ago", node,
-                    (now() - since).us() / 1000);
-      }
-  }
-
  private:
   static constexpr Duration kInterval = milliseconds(50);
   static constexpr Duration kPauseAfterFullDisk = milliseconds(1000);
   static constexpr std::uint64_t kGrowthDuringTransfer = 4;
+  static constexpr std::int64_t kWaitsInARow = 5;
   static constexpr int kMostAttempts = 8;  // several offers may be on their way
 
   struct Seen {
@@ -67,6 +52,7 @@ class AlwaysGivesBack : public Check {
     seen.next_look = now() + kInterval;
     const Node* running = evidence().running(node);
     if (running == nullptr || world().driver(node)->halted()) return;
+    look_at_sockets(node);
     const ReplicatedLog& own = running->log();
     const ByteCount size = own.wal().end();
     const bool is_busy = running->has_long_work() || own.writer() != nullptr || own.has_garbage();
@@ -84,6 +70,31 @@ class AlwaysGivesBack : public Check {
         own.last().value() + size.value() / world().config().step_bytes.value();
     const Duration work = milliseconds(3 * static_cast<std::int64_t>(steps));
     if (now() > evidence().after(node, since, work) + kInterval) must_be_done(node, *running);
+  }
+
+  void look_at_sockets(NodeId node) const {
+    for (const Pipe& pipe : world().pipes()) {
+      const int end = pipe.ends[0] == node.value() ? 0 : 1;
+      if (!pipe.in_use || pipe.ends[end] != node.value() || !pipe.open[end]) continue;
+      const Stream& in = pipe.to[end];
+      const Stream& out = pipe.to[1 - end];
+      const auto is_silent_for = [&](Duration limit) {
+        return now() > in.heard_at + limit &&
+               now() > evidence().after(
+                           node, std::clamp(health().running_since(node), in.heard_at, now()),
+                           limit + kInterval);
+      };
+      // A connection that it has accepted is timed only from the hellos on.
+      if (!is_client(pipe.ends[0]) && (end == 0 || out.written > 0) &&
+          is_silent_for(world().config().peer_silence))
+        near_miss("{} keeps its connection to {}, which has been silent for {} ms", node,
+                  NodeId(pipe.ends[1 - end]), (now() - in.heard_at).us() / 1000);
+      // It may first answer the requests that it has read, and then those that it had no room for.
+      if (in.ends && in.ended && !out.writer_waits &&
+          is_silent_for(kWaitsInARow * world().config().write_timeout))
+        near_miss("{} keeps a socket whose other end was closed {} ms ago", node,
+                  (now() - in.heard_at).us() / 1000);
+    }
   }
 
   void must_be_done(NodeId node, const Node& running) const {

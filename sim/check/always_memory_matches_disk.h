@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "sim/check/check.h"
+#include "sim/check/rehearsal.h"
 
 namespace quorate::sim {
 
@@ -86,24 +87,16 @@ class AlwaysMemoryMatchesDisk : public Check {
     const SimDisk& disk = world().disk(node);
     if (rehearsed_bytes_ + disk.taken().value() > kRehearsedBytesPerRun) return;
     rehearsed_bytes_ += disk.taken().value();
-    Bytes file = disk.read();
-    append_torn_record(file, running.log().wal());
+    Rehearsal rehearsal(disk);
+    rehearsal.tear(running.log().wal(),
+                   world().choice().draw(Purpose::rehearsal, 0, rehearsed_bytes_));
     WalRecovery found;
-    const Wal wal = Wal::recover_from(LogMirror(disk.begin(), std::move(file)), found, Wal::kAll,
-                                      running.rules().covered_cuts());
+    const Wal wal = rehearsal.recover(running.rules(), found);
     compare(node, wal, "after a restart");
     if (wal.end() > disk.size())
       near_miss("after a power cut, {} would keep a record that was written only in part", node);
     if (wal.end() < disk.size() || (found.corrupt() && !running.log().wal().is_damaged()))
       near_miss("after a restart, {} would take its intact log for damaged", node);
-  }
-
-  // It ends anywhere in the head, the key or the value, by the time of day.
-  void append_torn_record(Bytes& file, const Wal& wal) const {
-    const std::size_t before = file.size();
-    const std::string text(record_format::kFixed, 'x');
-    encode_record({wal.generation(), wal.last_lsn().next(), {}, 0, Op::set, text, text}, file);
-    file.resize(before + static_cast<std::size_t>(now().us()) % (file.size() - before));
   }
 
   void compare(NodeId node, const Wal& wal, const char* where) const {

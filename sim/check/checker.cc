@@ -124,6 +124,7 @@ void Checker::dropped(NodeId node, ByteCount before) {
 }
 
 void Checker::durable(NodeId node, ByteCount up_to) {
+  tell(event::Synced{node, up_to});
   const Lsn before = evidence_.logs[node].durable_lsn();
   evidence_.logs[node].durable(up_to);
   became_durable(node, before);

@@ -7,6 +7,7 @@
 #include <tuple>
 
 #include "sim/check/always_ack_is_durable.h"
+#include "sim/check/always_acts_for_cause.h"
 #include "sim/check/always_alive.h"
 #include "sim/check/always_answers_in_order.h"
 #include "sim/check/always_answers_promptly.h"
@@ -28,6 +29,7 @@
 #include "sim/check/always_logs_agree.h"
 #include "sim/check/always_mark_is_backed.h"
 #include "sim/check/always_memory_matches_disk.h"
+#include "sim/check/always_notices_damage.h"
 #include "sim/check/always_ok_is_committed.h"
 #include "sim/check/always_ok_is_on_quorum.h"
 #include "sim/check/always_one_answer.h"
@@ -69,6 +71,7 @@ using Checks = std::tuple<
     AlwaysLeaderIsComplete,
     AlwaysRecoveryIsHonest,
     AlwaysMemoryMatchesDisk,
+    AlwaysNoticesDamage,
     AlwaysVoteIsEarned,
     AlwaysCountsWhatWasSent,
     AlwaysReadsConfirmed,
@@ -86,6 +89,7 @@ using Checks = std::tuple<
     AlwaysBuffersBounded,
     AlwaysHearsSoundPeers,
     AlwaysHandlesStrangers,
+    AlwaysActsForCause,
     AlwaysTakesPart,
     AlwaysKeepsSoundLeader,
     AlwaysWorkIsUnderWay,

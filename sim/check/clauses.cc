@@ -26,6 +26,7 @@ constexpr Clause kOwed[] = {
     {"S19", "a refusal has a cause"},
     {"S20", "a sound peer is heard"},
     {"S21", "a stranger does no harm"},
+    {"S22", "a costly step has a cause"},
     {"S25", "a node knows its disk"},
     {"S26", "a vote is earned"},
     {"S27", "an answer counts for its own question"},

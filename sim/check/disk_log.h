@@ -11,6 +11,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "core/base/bytes.h"
@@ -108,6 +109,13 @@ class DiskLog {
   Lsn left_by_crash() const { return std::max(durable_lsn_, replaced_lsn_); }
   ByteCount durable_bytes() const { return durable_bytes_; }
   ByteCount whole_end() const { return entries_.empty() ? ByteCount() : entries_.back().end(); }
+  // Where the nth record from the end of the file lies; nowhere, if it is damaged or gone.
+  std::pair<ByteCount, ByteCount> place_from_end(std::size_t nth) const {
+    if (nth >= entries_.size()) return {};
+    const Entry& entry = entries_[entries_.size() - 1 - nth];
+    if (is_lost(entry)) return {};
+    return {entry.begin, entry.end()};
+  }
   Generation generation() const { return generation_; }
   // Would it live in that after a crash, too? Its vote there may be younger.
   bool generation_is_durable() const { return generation_end_ <= durable_bytes_; }

@@ -35,6 +35,10 @@ struct DropsHead {  // likewise
   NodeId node;
   ByteCount before;
 };
+struct Synced {  // likewise
+  NodeId node;
+  ByteCount up_to;
+};
 struct Damaged {  // at rest
   NodeId node;
 };

@@ -73,6 +73,7 @@ struct Stream {
   std::uint64_t arrived = 0;  // offset up to which the reader may read
   Arrivals arrivals;
   Time last_at;               // of the last arrival scheduled: nothing overtakes it
+  Time heard_at;              // of the last one that has happened, or else of the dial
   bool ends = false;          // the writer has closed: the last arrival is the end
   bool ended = false;         // the reader gets no more than what has arrived
   bool writer_waits = false;  // it was told that there is no room
@@ -92,6 +93,7 @@ struct Stream {
   }
   // Lets arrive what is due.
   void arrive(Time now) {
+    heard_at = now;
     while (!arrivals.empty() && arrivals.front().at <= now) {
       arrived = arrivals.front().up_to;
       arrivals.pop();

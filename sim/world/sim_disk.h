@@ -35,6 +35,7 @@ struct SimDisk {
   bool fails_next_sync = false;
   bool fails_next_read = false;
   bool fails_next_write = false;
+  Time failed_at{-1};  // its last I/O error
   // A failed sync has dropped these bytes: readers see them, no crash leaves them.
   bool lost = false;
   ByteCount dropped;  // all before is gone for its reader

@@ -1,7 +1,6 @@
 #include "sim/world/sim_env.h"
 
 #include <algorithm>
-#include <utility>
 
 #include "core/base/check.h"
 
@@ -63,14 +62,21 @@ void SimEnv::close(SocketId socket) {
   world_.network_.close(world_.time_, held / 2, held % 2);
 }
 
+bool SimEnv::fails(bool& is_armed) {
+  if (!is_armed) return false;
+  is_armed = false;
+  node_.disk.failed_at = world_.now();
+  return true;
+}
+
 Result<Bytes> SimEnv::read() {
-  if (std::exchange(node_.disk.fails_next_read, false)) return ErrorKind::io_error;
+  if (fails(node_.disk.fails_next_read)) return ErrorKind::io_error;
   return node_.disk.read();
 }
 
 Status SimEnv::append(ByteSpan bytes) {
   if (node_.doomed) return Done{};
-  if (std::exchange(node_.disk.fails_next_write, false)) return ErrorKind::io_error;
+  if (fails(node_.disk.fails_next_write)) return ErrorKind::io_error;
   if (!node_.disk.has_room(world_.now(), bytes.size())) return ErrorKind::disk_full;
   node_.disk.append(bytes);
   world_.bytes_digest_.add(bytes);
@@ -81,7 +87,7 @@ Status SimEnv::append(ByteSpan bytes) {
 
 Status SimEnv::cut(ByteCount size) {
   if (node_.doomed) return Done{};
-  if (std::exchange(node_.disk.fails_next_write, false)) return ErrorKind::io_error;
+  if (fails(node_.disk.fails_next_write)) return ErrorKind::io_error;
   node_.disk.cut(size);
   observer_.cut(id_, size);
   return Done{};

@@ -1,0 +1,37 @@
+// A restart that does not happen: the core recovers a copy of a node's file, which may be torn or
+// damaged first. It reads the copy through a view, as a real node reads its mapped log.
+#pragma once
+
+#include <cstdint>
+
+#include "core/log/stored_log.h"
+#include "core/log/wal.h"
+#include "core/protocol/rules.h"
+#include "sim/world/sim_disk.h"
+
+namespace quorate::sim {
+
+class Rehearsal final : private StoredLog {
+ public:
+  explicit Rehearsal(const SimDisk& disk) : begin_(disk.begin()), bytes_(disk.read()) {}
+  Rehearsal(const Rehearsal&) = delete;
+  Rehearsal& operator=(const Rehearsal&) = delete;
+
+  // Appends a part of the record that would follow in that log.
+  void tear(const Wal& log, std::uint64_t drawn);
+  // Changes one bit of the record that lies there; half of the time in one of its lengths.
+  void damage(ByteCount begin, ByteCount end, std::uint64_t drawn);
+  // The log must not outlive this.
+  Wal recover(const Rules& rules, WalRecovery& found);
+
+ private:
+  void cover(ByteCount begin, ByteCount end) override;
+  ByteSpan from(ByteCount offset) override;
+  [[noreturn]] void fail(ByteCount offset) const override;
+
+  ByteCount begin_;
+  Bytes bytes_;
+  ByteCount covered_to_;
+};
+
+}  // namespace quorate::sim
