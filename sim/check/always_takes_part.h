@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "sim/check/check.h"
+#include "sim/check/mock_election.h"
 
 namespace quorate::sim {
 
@@ -39,7 +40,7 @@ class AlwaysTakesPart : public Check {
       if (node.hello().restoring) near_miss("{} does not vouch for its log, which is whole", id);
       if (evidence().is(kElectedLeader)) look_at_connections(id);
       if (evidence().is(kElectedLeader) && contains(had_trouble_, id) && !node.leads())
-        hold_election(node);
+        hold_election(id);
     }
   }
 
@@ -92,37 +93,14 @@ class AlwaysTakesPart : public Check {
         near_miss("{} and {} are not connected, although nothing has kept them apart", peer, node);
   }
 
-  // Its leader has been silent for long, and a peer with the same log asks for its vote.
-  [[gnu::noinline]] void hold_election(Node copy) const {
-    const NodeConfig& config = world().config(copy.config().id);
-    const NodeId id = config.id, peer(id.value() % config.members + 1);
-    if (peer == id) return;
-    const Duration silence = 2 * config.election_timeout + config.stands_after;
-    Time later = world().clock(id).shows(now()) + silence;
-    const DiskLog& own = log(id);
-    const Generation next = own.generation().next();
-    Effects out;
-    const auto has = [&out](FactKind kind) {
-      return std::ranges::find(out.facts, kind, &Fact::kind) != out.facts.end();
-    };
-    const auto votes = [&](bool is_pre) {
-      out.clear();
-      const VoteRequest request{next, own.last(), own.record(own.last()).generation, is_pre};
-      copy.step(later, Event(PeerSaid{peer, {peer, is_pre ? own.generation() : next, request}, {}}),
-                out);
-      copy.step(later, Event(Synced{copy.log().wal().end()}), out);
-      return has(FactKind::vote_given);
-    };
-    if (!votes(true)) return near_miss("{} has recovered, but would back no candidate", id);
-    later = later + silence;
-    copy.step(later, Event(DeadlinePassed{}), out);
-    for (const RoomQuery& query : std::exchange(out.room_queries, {}))
-      copy.step(later, Event(RoomChecked{query, true}), out);
-    if (!has(FactKind::stood)) near_miss("{} has recovered, but would not stand for election", id);
-    if (!votes(false)) near_miss("{} has recovered, but would not vote", id);
+  [[gnu::noinline]] void hold_election(NodeId id) const {
+    if (world().node_count() == 1) return;
+    MockElection mock(evidence(), id);
+    if (!mock.backs_candidate())
+      return near_miss("{} has recovered, but would back no candidate", id);
+    if (!mock.stands()) near_miss("{} has recovered, but would not stand for election", id);
+    if (!mock.votes()) near_miss("{} has recovered, but would not vote", id);
   }
-
-  using Event = quorate::Event;
 
   NodeSet had_trouble_ = 0;  // with damage or a full disk, or needed a snapshot
   PerNode<Campaign> campaigns_{};

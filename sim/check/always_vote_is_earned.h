@@ -1,10 +1,12 @@
-// Compares each vote, and each pre-vote, with the request for it and with the voter's disk.
+// Compares each vote, and each pre-vote, with the request for it and with the voter's disk. Few
+// elections fall within a repair, so a copy of the node is put through one at each of its stages.
 #pragma once
 
 #include <algorithm>
 #include <utility>
 
 #include "sim/check/check.h"
+#include "sim/check/mock_election.h"
 
 namespace quorate::sim {
 
@@ -26,8 +28,29 @@ class AlwaysVoteIsEarned : public Check {
     if (appended.added.op == Op::snapshot && appended.added.installs) acked_[appended.node] = {};
   }
 
+  void on(const event::Started& started) { stage_[started.node] = Stage::none; }
+  void on(const event::TurnOver& turn) {
+    if (contains(evidence().damaged, turn.node)) [[unlikely]]
+      hold_election(turn.node);
+  }
+
  private:
   using Position = std::pair<Generation, Lsn>;
+  enum class Stage : std::uint8_t { none, damaged, catching_up, syncing };
+
+  [[gnu::noinline]] void hold_election(NodeId id) {
+    const Node* node = evidence().running(id);
+    if (node == nullptr || !log(id).is_broken() || world().node_count() == 1 ||
+        world().driver(id)->halted())
+      return;
+    const Wal& wal = node->log().wal();
+    Stage stage = wal.restore_until().is_none() ? Stage::syncing : Stage::catching_up;
+    if (wal.is_damaged()) stage = Stage::damaged;
+    if (wal.end() != world().disk(id).size() || std::exchange(stage_[id], stage) == stage) return;
+    MockElection mock(evidence(), id);
+    if (mock.backs_candidate() || mock.stands())
+      near_miss("{} would take part in an election before it has recovered its damaged log", id);
+  }
 
   [[gnu::noinline]] void takes_part(NodeId node, NodeId peer, const TappedFrame& frame) {
     const DiskLog& own = log(node);
@@ -53,6 +76,7 @@ class AlwaysVoteIsEarned : public Check {
                 peer, offer.second, offer.first, least.second, least.first);
   }
 
+  PerNode<Stage> stage_{};
   PerNode<Position> acked_{};       // the newest ack, with the generation in which it was sent
   PerNode<Position> best_offer_{};  // of all its requests: a vote may answer an old one
 };
