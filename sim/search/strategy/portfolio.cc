@@ -29,9 +29,9 @@ class Portfolio final : public Strategy {
 
  private:
   enum Member { uniform, weighted, varied, branching, kMembers };
-  // `uniform` keeps a share whatever the table says: it has no blind spot.
-  static constexpr std::array kTurns{uniform,   weighted, varied, weighted,
-                                     branching, weighted, varied, weighted};
+  // The others shun costly runs, and with them all bugs of large values: `uniform` does not.
+  static constexpr std::array kTurns{uniform, weighted, uniform, varied,
+                                     uniform, weighted, uniform, branching};
 
   std::array<std::unique_ptr<Strategy>, kMembers> members_{make_uniform(), make_weighted(),
                                                            make_varied(), make_branching()};
