@@ -7,11 +7,14 @@
 #include "sim/search/in_threads.h"
 #include "sim/search/kept_memory.h"
 #include "sim/search/run.h"
+#include "sim/search/run_guard.h"
 #include "sim/search/strategy/scout.h"
 
 namespace quorate::sim {
 
 namespace {
+
+constexpr std::uint64_t kEventsPerStep = 64;
 
 struct FinishedRun {
   RunSummary summary;
@@ -48,13 +51,19 @@ int RunnerPool::play(const std::vector<Scenario>& scenarios, const std::vector<P
   };
   const int threads = in_threads(jobs, [&](int job) {
     std::unique_ptr<Runner>& runner = runners_[static_cast<std::size_t>(job)];
+    RunGuard guard;
     for (std::size_t i = next++; i < runs.size(); i = next++) {
       if (!runner) runner = std::make_unique<Runner>();
       const Scenario& scenario = scenarios[runs[i].scenario];
       const std::int64_t began_us = wall_us_();
       std::optional<Scout> scout;
       if (runs[i].needs_trail) scout.emplace(*runner);
-      RunOutcome outcome = runner->run(scenario, runs[i].seed, rules_, scout ? &*scout : nullptr);
+      guard.begin(scenario.file, runs[i].seed);
+      if (runner->begin(scenario, runs[i].seed, rules_, scout ? &*scout : nullptr))
+        while (runner->advance(kEventsPerStep)) guard.step();
+      guard.relax();
+      runner->end();
+      RunOutcome outcome = runner->outcome();
       slots[i].run.reset(new FinishedRun{{.digest = outcome.digest,
                                           .events = outcome.happenings,
                                           .took_us = wall_us_() - began_us,
