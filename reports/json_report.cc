@@ -57,6 +57,7 @@ Json json_of(const ReplayResult& run) {
           {"faults", run.faults},
           {"committed", run.committed},
           {"cluster", run.cluster},
+          {"variations", run.variations},
           {"answers", json_of(run.answers)},
           {"never_struck", run.never_struck},
           {"struck_late", run.struck_late},

@@ -59,6 +59,7 @@ TEST_CASE("reports: a replay in JSON, every member under its own name") {
   "faults": 3,
   "committed": 4,
   "cluster": "1 leader",
+  "variations": [],
   "answers": {
     "ok": 1,
     "timeout": 2,

@@ -55,6 +55,7 @@ struct ReplayResult {
   std::uint64_t faults = 0;
   std::uint64_t committed = 0;  // records on a quorum at the end
   std::string cluster;  // "1 leader, 2 followers; quorum 3 of 3 nodes: the leader and 2 acks"
+  std::vector<std::string> variations;  // that this seed has on
   Answers answers;
   std::vector<Probe> probes;  // those reached
   std::vector<Violation> violations;

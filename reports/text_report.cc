@@ -21,6 +21,8 @@ constexpr const char* kTooMuch = ": too many possible orders";
 std::string figures_of(const ReplayResult& run) {
   Table table({Align::left, Align::left}, false);
   if (!run.cluster.empty()) table.row({{"cluster"}, {run.cluster}});
+  for (std::size_t n = 0; n < run.variations.size(); ++n)
+    table.row({{n == 0 ? "variations" : ""}, {run.variations[n]}});
   if (!run.mistake.empty()) table.row({{"mistake"}, {run.mistake + ", switched on"}});
   table.row({{"virtual time"}, {virtual_time(run.virtual_us)}});
   table.row({{"events"}, {grouped(run.happenings)}});

@@ -29,10 +29,10 @@ const Scenario& varied(const Scenario& scenario, std::uint64_t on, Scenario& sto
   return storage;
 }
 
-std::string variation_names(const Scenario& scenario, std::uint64_t on) {
-  std::string names;
+std::vector<std::string> variation_names(const Scenario& scenario, std::uint64_t on) {
+  std::vector<std::string> names;
   for (std::size_t n = 0; n < scenario.variations.size(); ++n)
-    if ((on >> n & 1) != 0) names += (names.empty() ? "" : ", ") + scenario.variations[n].name;
+    if ((on >> n & 1) != 0) names.push_back(scenario.variations[n].name);
   return names;
 }
 

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "sim/spec/scenario.h"
 
@@ -16,8 +17,7 @@ std::uint64_t variations_on(const Scenario& scenario, std::uint64_t seed);
 // `scenario` itself if that has no variations, and otherwise lives in `storage`.
 const Scenario& varied(const Scenario& scenario, std::uint64_t on, Scenario& storage);
 
-// "short_reigns, snapshots"
-std::string variation_names(const Scenario& scenario, std::uint64_t on);
+std::vector<std::string> variation_names(const Scenario& scenario, std::uint64_t on);
 
 // Bit n: some seed may draw a fault of kind n, with variations or without.
 std::uint32_t random_fault_kinds(const Scenario& scenario);

@@ -117,8 +117,7 @@ reports::ReplayResult replay(const Scenario& scenario, std::uint64_t seed, const
   result.faults = outcome.faults;
   result.committed = outcome.committed.value();
   result.cluster = cluster_text(runner.scenario(), outcome.followers);
-  if (const std::uint64_t on = runner.plan().variations; on != 0)
-    result.cluster += "; variations: " + variation_names(scenario, on);
+  result.variations = variation_names(scenario, runner.plan().variations);
   result.answers = {outcome.answers.ok, outcome.answers.timeout, outcome.answers.error,
                     outcome.answers.lost};
   for (std::size_t i = 0; i < kProbes; ++i) {

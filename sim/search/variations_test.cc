@@ -38,7 +38,7 @@ TEST_CASE("variations: each replaces the keys that it gives, even by their defau
   expected.cluster.heartbeat_ms = 9;
   expected.random_faults.faults = {{.fault = FaultKind::cut, .chance_percent = 7}};
   CHECK(varied(with(kTwo), 0b11, storage) == expected);
-  CHECK(variation_names(with(kTwo), 0b11) == "a, b");
+  CHECK(variation_names(with(kTwo), 0b11) == std::vector<std::string>{"a", "b"});
 }
 
 TEST_CASE("variations: they are drawn independently, whatever their place in the list") {

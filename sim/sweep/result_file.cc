@@ -56,6 +56,7 @@ std::optional<reports::ReplayResult> read_story(const JsonCursor& parent, std::s
   run.answers = {answers["ok"].count(), answers["timeout"].count(), answers["error"].count(),
                  answers["lost"].count()};
   run.never_struck = json["never_struck"].texts();
+  run.variations = json["variations"].texts();
   run.struck_late = json["struck_late"].texts();
   run.not_judged = json["not_judged"].text();
   run.probes = json["probes"].list(read_probe);
