@@ -63,3 +63,11 @@ TEST_CASE("edge cases: each limit is met and exceeded by one byte") {
   CHECK(valid == Sizes{{0, 100}, {2, 1 << 20}, {65'535, 100}, {65'535, 1 << 20}});
   CHECK(too_long == Sizes{{2, (1 << 20) + 1}, {65'536, 100}});
 }
+
+TEST_CASE("edge cases: a write that expects no key is sent as SETNX") {
+  WorkloadSpec workload;
+  workload.setnx_percent = 100;
+  const Request request = changed_write(workload, 0);
+  CHECK(text_of(request) == "SETNX k0 " + request.value);
+  CHECK_FALSE(request.expected().has_value());
+}
