@@ -29,12 +29,15 @@ class AlwaysKeepsSoundLeader : public Check {
       near_miss("{} gave up on {}, which had committed its whole log", fact.node, fact.peer);
   }
 
+  void on(const event::Decided<FactKind::adoption_begun>& fact) { source_[fact.node] = fact.peer; }
+  void on(const event::Decided<FactKind::elected>& /*fact*/) { ++reigns_; }
   void on(const event::Decided<FactKind::stepped_down>& fact) const {
     const NodeId leader = fact.node;
     const auto reason = static_cast<StepDown>(fact.b);
     if ((reason == StepDown::disk_full || reason == StepDown::handed_over) &&
         world().disk(leader).full_until < health().leading_since(leader))
       near_miss("{} stepped down for want of room, but its disk was not full", leader);
+    if (reason == StepDown::no_log) gives_up_adoption(leader, Generation(fact.a));
     if (reason != StepDown::no_majority) return;
     const Duration timeout = health().on_clock(leader, world().config(leader).election_timeout);
     const auto answers = [&](NodeId peer) { return have_talked(leader, peer, timeout); };
@@ -66,6 +69,18 @@ class AlwaysKeepsSoundLeader : public Check {
       near_miss("{} {}, although {} led and was in touch with it", node, deed, leader);
   }
 
+  // Finding where two logs agree may take a round for each election that there was.
+  [[gnu::noinline]] void gives_up_adoption(NodeId leader, Generation generation) const {
+    const NodeId source = source_[leader];
+    const Duration timeout = health().on_clock(leader, world().config(leader).election_timeout);
+    const Time since = std::max({health().in_touch_since(leader, source),
+                                 health().healthy_since(leader), health().healthy_since(source)});
+    if (since < health().leading_since(leader) + -1 * timeout &&
+        (2 + reigns_) * health().round() < timeout && log(source).generation() == generation)
+      near_miss("{} stepped down for want of the log of {}, which was in touch with it", leader,
+                source);
+  }
+
   // Whether a heartbeat and its answer must have got through, less than `timeout` ago.
   [[gnu::noinline]] bool have_talked(NodeId leader, NodeId peer, Duration timeout) const {
     const Duration span =
@@ -75,6 +90,9 @@ class AlwaysKeepsSoundLeader : public Check {
     return span < timeout && since + span < now() &&
            log(peer).generation() == log(leader).generation();
   }
+
+  PerNode<NodeId> source_{};  // of the log that it adopts
+  std::int64_t reigns_ = 0;
 };
 
 }  // namespace quorate::sim

@@ -42,6 +42,7 @@
 #include "sim/check/always_refusal_has_cause.h"
 #include "sim/check/always_repeats.h"
 #include "sim/check/always_snapshot_is_true.h"
+#include "sim/check/always_takes_its_share.h"
 #include "sim/check/always_takes_part.h"
 #include "sim/check/always_timeout_keeps_record.h"
 #include "sim/check/always_understood.h"
@@ -90,6 +91,7 @@ using Checks = std::tuple<
     AlwaysHearsSoundPeers,
     AlwaysHandlesStrangers,
     AlwaysActsForCause,
+    AlwaysTakesItsShare,
     AlwaysTakesPart,
     AlwaysKeepsSoundLeader,
     AlwaysWorkIsUnderWay,

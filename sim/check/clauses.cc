@@ -27,6 +27,7 @@ constexpr Clause kOwed[] = {
     {"S20", "a sound peer is heard"},
     {"S21", "a stranger does no harm"},
     {"S22", "a costly step has a cause"},
+    {"S23", "a node takes its share of requests"},
     {"S25", "a node knows its disk"},
     {"S26", "a vote is earned"},
     {"S27", "an answer counts for its own question"},

@@ -61,6 +61,24 @@ TEST_CASE("near misses: a forwarded request is not answered on the next connecti
   }
 }
 
+TEST_CASE("near misses: a write that follows only writes is appended when it arrives") {
+  for (const int late_ms : {0, 1}) {
+    Trial trial;
+    trial.set().at(milliseconds(late_ms)).write(kLeader, 1);
+    trial.checker.verdict().conclude();
+    CHECK(trial.verdict() == (late_ms == 0 ? "" : "always_takes_its_share"));
+  }
+}
+
+TEST_CASE("near misses: a follower passes on at most max_waits requests") {
+  for (const std::size_t more : {0U, 1U}) {
+    Trial trial(elected());
+    for (std::size_t n = 0; n < NodeConfig().max_waits + more; ++n)
+      trial.decide(2, FactKind::forwarded);
+    CHECK(trial.at_the_end() == (more == 0 ? "" : "always_takes_its_share"));
+  }
+}
+
 TEST_CASE("near misses: a pre-vote goes to no older log") {
   for (const std::uint64_t offered : {1U, 2U}) {
     Trial trial(elected());
