@@ -112,7 +112,8 @@ void Follower::message(NodeState& node, Time now, const PeerSaid& event, Effects
   if (node.config.elects()) learn_mark(node, ship.high_water_mark, out);
   if (!all_taken) return;
   if (damaged_ || node.log.last() < node.vouches_from) {  // not an ack: go on from here
-    send_ack(node, now, event.peer, damaged_ ? verified_ : node.log.last(), AckStatus::mismatch, out);
+    send_ack(node, now, event.peer, damaged_ ? verified_ : node.log.last(), AckStatus::mismatch,
+             out);
     return;
   }
   ack_owed_ = true;

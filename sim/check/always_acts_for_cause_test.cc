@@ -21,7 +21,7 @@ TEST_CASE("cause: a sync needs bytes that are not durable") {
 
 TEST_CASE("cause: a cut of an intact log removes something") {
   Trial trial;
-  CHECK(near_miss_of(trial.write(kFirst, 1).write(kFirst, 2).cut_log(kFirst, 1)).empty());
+  CHECK(near_miss_of(trial.all_hold(1).all_hold(2).cut_log(kFirst, 1)).empty());
   CHECK(near_miss_of(trial.cut_log(kFirst, 1)) ==
         "follower-1 has written a cut that removes nothing from its intact log");
 }

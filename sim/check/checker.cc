@@ -277,8 +277,8 @@ void Checker::reached(NodeId, const ClientBytes& come, Time at) {
     next.settled_before = evidence_.backlog.settled();
     next.was_behind = line.answered < line.reached;
     next.may_be_unread =
-        next.was_behind &&
-        (line.is_blocked || line.reached - line.answered >= kMostOpen || next.request->ends_at - line.answered_bytes > kReadAhead);
+        next.was_behind && (line.is_blocked || line.reached - line.answered >= kMostOpen ||
+                            next.request->ends_at - line.answered_bytes > kReadAhead);
     tell(event::Reached{line, next});
   }
 }

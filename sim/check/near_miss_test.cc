@@ -64,7 +64,7 @@ TEST_CASE("near misses: a forwarded request is not answered on the next connecti
 TEST_CASE("near misses: a write that follows only writes is appended when it arrives") {
   for (const int late_ms : {0, 1}) {
     Trial trial;
-    trial.set().at(milliseconds(late_ms)).write(kLeader, 1);
+    trial.ask(1).at(milliseconds(late_ms)).write(kLeader, 1);
     trial.checker.verdict().conclude();
     CHECK(trial.verdict() == (late_ms == 0 ? "" : "always_takes_its_share"));
   }

@@ -140,8 +140,10 @@ Fields<RandomFault> random_keys_of(const FaultRow& kind) {
     table.fields.push_back(field("among_last", &RandomFault::among_last, range(0, kHighestLsn),
                                  "as in `faults`; each fault draws its own"));
   if (kind.kind == FaultKind::damage_disk)
-    table.fields.push_back(field("elsewhere_percent", &RandomFault::elsewhere_percent, whole(0, 100),
-    "how often one draws its own node, which may exceed the budget (B3); otherwise all strike one"));
+    table.fields.push_back(field("elsewhere_percent", &RandomFault::elsewhere_percent,
+                                 whole(0, 100),
+                                 "how often one draws its own node, which may exceed the budget "
+                                 "(B3); otherwise all strike one"));
   if (kind.takes("part"))
     table.fields.push_back(
         field("parts", &RandomFault::parts, some_of<CorruptPart>(),

@@ -109,7 +109,9 @@ Fields<NetworkSpec> network_keys() {
              "turn; 0: at any time",
              kOwnNodes}),
       field("early_error_percent", &NetworkSpec::early_error_percent, percent(),
- {"how often a write to a closed connection, or a dial to a node that is down, fails at once; otherwise the node learns of it later", kOwnNodes}),
+            {"how often a write to a closed connection, or a dial to a node that is down, fails at "
+             "once; otherwise the node learns of it later",
+             kOwnNodes}),
       field("late_percent", &NetworkSpec::late_percent, percent(),
             {"how often a message comes late, after others", kReplicas}),
       field("twice_percent", &NetworkSpec::twice_percent, percent(),
@@ -210,7 +212,9 @@ Fields<WorkloadSpec> workload_keys() {
       field("append_percent", &WorkloadSpec::append_percent, percent(),
             {"percentage of the writes remaining after that which append", kOwnNodes}),
       field("setnx_percent", &WorkloadSpec::setnx_percent, percent(),
-            {"percentage of the writes remaining after that which take effect only if the key is absent", kElectedLeader}),
+            {"percentage of the writes remaining after that which take effect only if the key is "
+             "absent",
+             kElectedLeader}),
       field("pipeline", &WorkloadSpec::pipeline, range(1, kMostUnderWay),
             {"how many requests a client may have in flight on its connection: it sends the next "
              "ones before the first is answered",
@@ -230,10 +234,14 @@ Fields<WorkloadSpec> workload_keys() {
             {"how often a client shuts its sending side after it has sent; it reads the answers "
              "and then connects again",
              kOwnNodes}),
-      field("hang_up_percent", &WorkloadSpec::hang_up_percent, percent(),
-            {"how often a client closes its connection while it still waits for answers", kOwnNodes}),
-      field("visit_every_ms", &WorkloadSpec::visit_every_ms, whole(0, kLongestMs),
-            {"the mean pause between connections of a stranger, who sends what no client or member would: small talk, malformed requests, the hello of another cluster; 0: there is none", kOwnNodes}),
+      field(
+          "hang_up_percent", &WorkloadSpec::hang_up_percent, percent(),
+          {"how often a client closes its connection while it still waits for answers", kOwnNodes}),
+      field(
+          "visit_every_ms", &WorkloadSpec::visit_every_ms, whole(0, kLongestMs),
+          {"the mean pause between connections of a stranger, who sends what no client or member "
+           "would: small talk, malformed requests, the hello of another cluster; 0: there is none",
+           kOwnNodes}),
       items("operations", &WorkloadSpec::operations, {1, kMostOperations}, operations(),
             {"the requests one by one", kOwnClients}),
   }};

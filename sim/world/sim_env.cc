@@ -13,7 +13,8 @@ bool SimEnv::fails_early() const {
 
 Result<SocketId> SimEnv::dial(NodeId peer) {
   if (node_.doomed || (fails_early() && !world_.is_up(peer))) return ErrorKind::refused;
-  return world_.new_socket(node_, world_.network_.open(world_.time_, id_.value(), peer.value(), Port::peers), 0);
+  return world_.new_socket(
+      node_, world_.network_.open(world_.time_, id_.value(), peer.value(), Port::peers), 0);
 }
 
 Result<Taken> SimEnv::read(SocketId socket, std::span<Byte> to) {
