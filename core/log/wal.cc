@@ -72,6 +72,14 @@ bool lacks_sector(ByteSpan tail, ByteCount offset) {
   return false;
 }
 
+// As far as their sizes can be told.
+std::uint64_t count_damaged(ByteSpan bytes) {
+  std::uint64_t count = 0;
+  for (; const std::optional<std::size_t> size = size_of_damaged(bytes); ++count)
+    bytes = bytes.subspan(std::min(*size, bytes.size()));
+  return count;
+}
+
 Lsn lsn_in(std::string_view value) {
   if (value.size() != sizeof(std::uint64_t)) return Lsn();
   return Lsn(load_le<std::uint64_t>(as_bytes(value).data()));
@@ -199,7 +207,14 @@ bool Wal::replay(const RecordView& record, ByteCount offset, std::size_t size) {
 void Wal::pass_damage(ByteCount offset, ByteSpan bytes, const RecordView& next) {
   using namespace record_format;
   damaged_ = true;
-  if (next.op != Op::chunk || offset < snapshot_.note_end) return;
+  if (offset < snapshot_.note_end) return;
+  if (next.op != Op::chunk) {
+    // The last damaged record may be the cut of a repair, and the others what it was to bring back.
+    if (const std::uint64_t count = count_damaged(bytes); count > 1)
+      restore_until_ =
+          Lsn(std::max({restore_until_, last_lsn(), partial_.id.lsn}).value() + count - 1);
+    return;
+  }
   const std::uint64_t held = read_id(next.lsn, next.key) == partial_.id ? partial_.held : 0;
   std::size_t size = bytes.size();
   if (next.sequence > held && size > kFixed + kId && next.sequence - held <= size - kFixed - kId) {

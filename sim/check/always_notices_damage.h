@@ -62,8 +62,9 @@ class AlwaysNoticesDamage : public Check {
     if (!wal.is_damaged() && (wal.last_lsn() != own.last() ||
                               wal.last_generation() != own.record(own.last()).generation))
       would("take another log for its own");
-    // Before a chunk it has to guess, and a dropped head may end inside a value.
-    if (reached > ledger().highest() && !contains(has_chunks_, node))
+    // Before a chunk or beside other damage it has to guess, and a dropped head may end inside a
+    // value.
+    if (reached > ledger().highest() && !contains(has_chunks_ | evidence().bit_flipped, node))
       would(format("believe that its log reached to {}, which no node has written", reached));
   }
 

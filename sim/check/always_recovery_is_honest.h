@@ -24,14 +24,15 @@ struct AlwaysRecoveryIsHonest : Check {
   }
   void on(const event::DropsHead& drop) {
  if (!drop.before.is_none()) has_dropped_ |= bit(drop.node); }
-  void on(const event::Damaged& damage) { ever_damaged_ |= bit(damage.node); }
+  void on(const event::Damaged& damage) { ++damages_[damage.node]; }
 
   void on(const event::Decided<FactKind::damage_found>& fact) const {
-    if (!contains(ever_damaged_, fact.node))
+    if (damages_[fact.node] == 0)
       violate("{} reports a damaged log, but its disk has lost nothing that was synced", fact.node);
-    // Before a chunk, it has to assume as many records as fit into the damage.
+    // Before a chunk, it has to assume as many records as fit into the damage; elsewhere, one for
+    // each further damaged record.
     const std::uint64_t assumed =
-        contains(has_chunks_, fact.node) ? fact.a / record_format::kFixed : 0;
+        contains(has_chunks_, fact.node) ? fact.a / record_format::kFixed : damages_[fact.node] - 1;
     const Lsn most(ledger().highest().value() + assumed);
     // A dropped head may end inside a value, and nothing tells a record in there from the log's.
     if (Lsn(fact.b) > most && !contains(has_dropped_, fact.node))
@@ -68,7 +69,7 @@ struct AlwaysRecoveryIsHonest : Check {
   }
 
  private:
-  NodeSet ever_damaged_ = 0;
+  PerNode<std::uint64_t> damages_{};
   NodeSet has_chunks_ = 0;
   NodeSet has_dropped_ = 0;
   PerNode<NodeSet> connected_{};

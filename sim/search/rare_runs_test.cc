@@ -296,4 +296,20 @@ TEST_CASE("rare runs: a belief that came from a dropped head outlasts the return
     "node": "node-2", "among_last": 9}]})");
 }
 
+TEST_CASE("rare runs: damage may hide the end of the log together with the cut that names it") {
+  passes(R"(
+    {"about": "x", "seed": 5, "cluster": {"followers": 1, "quorum": "majority_of_all",
+    "ship_bytes": 44}, "network": {"delay": {"min": 80, "max": 3000,
+    "distribution": "long_tail"}, "split_percent": 0, "join_percent": 0,
+    "short_write_percent": 0}, "disk": {"sync": 100, "page_sectors": 1},
+    "workload": {"writes": 2}, "faults": [{"fault": "damage_disk",
+    "after": {"did": "truncation"}, "node": "follower-1", "among_last": 2},
+    {"fault": "crash", "after": {"did": "truncation", "wait_us": 100}, "node": "follower-1",
+    "restart_after_ms": 0, "kills": true}, {"fault": "damage_disk",
+    "after": {"did": "append", "from_ms": 2}, "node": "follower-1", "among_last": 13},
+    {"fault": "damage_disk", "at_ms": 0, "node": "follower-1", "among_last": 19},
+    {"fault": "crash", "at_ms": 100, "node": "follower-1", "restart_after_ms": 0,
+    "kills": true}]})");
+}
+
 }  // namespace rare_runs_test
