@@ -26,8 +26,8 @@ class AlwaysWorkIsUnderWay : public Check {
   void on(const event::Decided<FactKind::started>& /*fact*/) {
     if (evidence().is(kFixedLeader)) active_ = bit(kLeader);
   }
-  void on(const event::Decided<FactKind::peer_gone>& fact) {
-    if (fact.node == kLeader) fetched_from_ &= ~bit(fact.peer);
+  void on(const event::Started& started) {
+    if (started.node == kLeader) fetched_from_ = 0;
   }
   void on(const event::Decided<FactKind::stood>& fact) {
     active_ |= bit(fact.node);

@@ -312,4 +312,14 @@ TEST_CASE("rare runs: damage may hide the end of the log together with the cut t
     "kills": true}]})");
 }
 
+TEST_CASE("rare runs: a fetch counts that leaves in the turn of a reconnect") {
+  passes(R"(
+    {"about": "x", "seed": 10, "network": {"delay": {"min": 200, "max": 6000},
+    "split_percent": 0, "short_write_percent": 0}, "disk": {"sync": 100, "page_sectors": 1},
+    "workload": {"writes": 3}, "faults": [{"fault": "slow_disk", "at_ms": 20,
+    "node": "leader", "for_ms": 50, "by_us": 316825}, {"fault": "damage_disk", "at_ms": 0,
+    "node": "leader"}, {"fault": "crash", "at_ms": 40, "node": "leader",
+    "restart_after_ms": 0, "kills": true}]})");
+}
+
 }  // namespace rare_runs_test
