@@ -172,6 +172,39 @@ Variants<Operation> operations() {
        operation_keys(OperationKind::append, "append `value` to the key's value")}};
 }
 
+// How clients use their connections.
+Fields<WorkloadSpec> connection_keys() {
+  return {{
+      field("pipeline", &WorkloadSpec::pipeline, range(1, kMostUnderWay),
+            {"how many requests a client may have in flight on its connection: it sends the next "
+             "ones before the first is answered",
+             kOwnClients}),
+      field("pipelined_percent", &WorkloadSpec::pipelined_percent, percent(),
+            {"percentage of clients that pipeline; the others have one request at a time",
+             kOwnClients}),
+      field("asks_leader_percent", &WorkloadSpec::asks_leader_percent, percent(),
+            {"percentage of clients that know the leader and ask it; the others stay with any node "
+             "as long as it answers",
+             kElectedLeader}),
+      field("stays_percent", &WorkloadSpec::stays_percent, percent(),
+            {"percentage of clients that retry on the same connection, whatever the answer, and "
+             "change nodes only when they can't connect",
+             kElectedLeader}),
+      field("half_close_percent", &WorkloadSpec::half_close_percent, percent(),
+            {"how often a client shuts its sending side after it has sent; it reads the answers "
+             "and then connects again",
+             kOwnNodes}),
+      field(
+          "hang_up_percent", &WorkloadSpec::hang_up_percent, percent(),
+          {"how often a client closes its connection while it still waits for answers", kOwnNodes}),
+      field(
+          "visit_every_ms", &WorkloadSpec::visit_every_ms, whole(0, kLongestMs),
+          {"the mean pause between connections of a stranger, who sends what no client or member "
+           "would: small talk, malformed requests, the hello of another cluster; 0: there is none",
+           kOwnNodes}),
+  }};
+}
+
 Fields<WorkloadSpec> workload_keys() {
   Fields<WorkloadSpec> table{{
       field("clients", &WorkloadSpec::clients, range(1, kMostClients), "how many clients"),
@@ -215,36 +248,10 @@ Fields<WorkloadSpec> workload_keys() {
             {"percentage of the writes remaining after that which take effect only if the key is "
              "absent",
              kElectedLeader}),
-      field("pipeline", &WorkloadSpec::pipeline, range(1, kMostUnderWay),
-            {"how many requests a client may have in flight on its connection: it sends the next "
-             "ones before the first is answered",
-             kOwnClients}),
-      field("pipelined_percent", &WorkloadSpec::pipelined_percent, percent(),
-            {"percentage of clients that pipeline; the others have one request at a time",
-             kOwnClients}),
-      field("asks_leader_percent", &WorkloadSpec::asks_leader_percent, percent(),
-            {"percentage of clients that know the leader and ask it; the others stay with any node "
-             "as long as it answers",
-             kElectedLeader}),
-      field("stays_percent", &WorkloadSpec::stays_percent, percent(),
-            {"percentage of clients that retry on the same connection, whatever the answer, and "
-             "change nodes only when they can't connect",
-             kElectedLeader}),
-      field("half_close_percent", &WorkloadSpec::half_close_percent, percent(),
-            {"how often a client shuts its sending side after it has sent; it reads the answers "
-             "and then connects again",
-             kOwnNodes}),
-      field(
-          "hang_up_percent", &WorkloadSpec::hang_up_percent, percent(),
-          {"how often a client closes its connection while it still waits for answers", kOwnNodes}),
-      field(
-          "visit_every_ms", &WorkloadSpec::visit_every_ms, whole(0, kLongestMs),
-          {"the mean pause between connections of a stranger, who sends what no client or member "
-           "would: small talk, malformed requests, the hello of another cluster; 0: there is none",
-           kOwnNodes}),
-      items("operations", &WorkloadSpec::operations, {1, kMostOperations}, operations(),
-            {"the requests one by one", kOwnClients}),
   }};
+  for (auto& key : connection_keys().fields) table.fields.push_back(std::move(key));
+  table.fields.push_back(items("operations", &WorkloadSpec::operations, {1, kMostOperations},
+                               operations(), {"the requests one by one", kOwnClients}));
   table.alone = "operations";
   table.beside = {"pipeline"};
   return table;

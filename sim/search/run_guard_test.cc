@@ -1,6 +1,7 @@
 #include "sim/search/run_guard.h"
 
 #include <doctest/doctest.h>
+#include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -10,6 +11,13 @@
 namespace run_guard_test {
 
 using quorate::sim::RunGuard;
+
+std::int64_t processor_us() {
+  rusage used{};
+  ::getrusage(RUSAGE_SELF, &used);
+  return (used.ru_utime.tv_sec + used.ru_stime.tv_sec) * 1'000'000 + used.ru_utime.tv_usec +
+         used.ru_stime.tv_usec;
+}
 
 // Calls `act` again and again in a child, for ten times the guard's patience. Returns the exit code
 // and what the child has reported.
@@ -21,7 +29,7 @@ std::string fate_of(void (*act)(RunGuard&)) {
     ::dup2(ends[1], STDERR_FILENO);
     RunGuard guard(std::chrono::milliseconds(30));
     guard.begin("a\x1b.json", 17);
-    while (std::clock() < CLOCKS_PER_SEC * 3 / 10) act(guard);
+    while (processor_us() < 300'000) act(guard);
     ::_exit(0);
   }
   ::close(ends[1]);
