@@ -22,7 +22,8 @@
 // The others say what became of the log as a whole. Two of them carry the LSN that is the last one
 // while they are written:
 // - generation: from here on this node lives in that generation, and its vote there went to the
-//   node that its sequence names (0: to nobody yet). In a damaged log the lost records count;
+//   node that its sequence names (0: to nobody yet). In a damaged log the lost records count.
+//   During the repair its value is that of a cut;
 // - cut: only records up to `lsn` count any longer. Its sequence is the generation of the record at
 //   `lsn`, so that it can't be taken for a cut of another log, should an earlier cut be lost to
 //   damage. Its value, if not empty, is an LSN of 8 bytes: the node held records up to there, lost

@@ -183,7 +183,6 @@ bool Wal::replay(const RecordView& record, ByteCount offset, std::size_t size) {
     if (record.lsn > last_lsn() || record.lsn < base() ||
         generation_at(record.lsn).value() != record.sequence) {
       replay_behind_damage(record);
-      restore_until_ = std::max(restore_until_, lsn_in(record.value));
       return false;
     }
     index_.cut(record.lsn);
@@ -231,6 +230,8 @@ void Wal::pass_damage(ByteCount offset, ByteSpan bytes, const RecordView& next) 
 void Wal::replay_behind_damage(const RecordView& record) {
   damaged_ = true;
   restore_until_ = std::max({restore_until_, last_lsn(), record.lsn});
+  if (record.op == Op::generation || record.op == Op::cut)
+    restore_until_ = std::max(restore_until_, lsn_in(record.value));
 }
 
 Lsn Wal::last_of_generation(Generation generation, Lsn at_most) const {
@@ -288,11 +289,16 @@ void Wal::got_back(Lsn lsn) {
 
 void Wal::enter(Generation generation, NodeId vote) {
   QUORATE_CHECK(generation > generation_, "the generation clock only goes forward");
-  before_enter_ = {end() + ByteCount(record_format::kFixed), generation_, voted_for_, plain_from_};
+  // Further damage may hit the only other record that tells how much is missing.
+  const Lsn reached = std::max(last_lsn(), restore_until_);
+  const Lsn lsn = damaged_ ? reached : last_lsn();
+  Byte value[sizeof(std::uint64_t)];
+  store_le(value, reached.value());
+  const std::size_t size = reached > lsn ? sizeof(value) : 0;
+  before_enter_ = {end() + ByteCount(record_format::kFixed + size), generation_, voted_for_,
+                   plain_from_};
   live_in(generation, vote);
-  // Further damage may hit the only other record that tells how far the log reached.
-  const Lsn reached = damaged_ ? std::max(last_lsn(), restore_until_) : last_lsn();
-  append_note(Op::generation, reached, vote.value(), {});
+  append_note(Op::generation, lsn, vote.value(), as_text({value, size}));
 }
 
 void Wal::vote(NodeId candidate) {

@@ -322,4 +322,21 @@ TEST_CASE("rare runs: a fetch counts that leaves in the turn of a reconnect") {
     "restart_after_ms": 0, "kills": true}]})");
 }
 
+TEST_CASE("rare runs: damage to the note of a snapshot that was installed during a repair") {
+  passes(R"(
+    {"about": "x", "profile": "replicated_log", "seed": 20, "cluster": {"election": "adopt",
+    "election_timeout_ms": {"min": 100, "max": 250}, "eager_percent": 100,
+    "snapshot_bytes": 119}, "network": {"delay": 200, "split_percent": 0,
+    "short_write_percent": 0}, "disk": {"sync": {"min": 30, "max": 6000,
+    "distribution": "long_tail"}, "page_sectors": 1}, "workload": {"writes": 3,
+    "value_bytes": 78, "think_us": 10000, "cas_percent": 30}, "faults": [{"fault": "crash",
+    "after": {"did": "install"}, "node": "node-3", "restart_after_ms": 0, "kills": true},
+    {"fault": "damage_disk", "after": {"did": "snapshot", "from_ms": 200}, "node": "node-2",
+    "among_last": 2}, {"fault": "crash", "after": {"did": "snapshot", "from_ms": 200},
+    "node": "node-2", "restart_after_ms": 0, "kills": true}, {"fault": "damage_disk",
+    "after": {"node": "node-2", "did": "snapshot"}, "node": "node-2", "among_last": 1},
+    {"fault": "crash", "after": {"node": "node-2", "did": "snapshot", "from_ms": 167,
+    "wait_us": 50}, "node": "node-2", "restart_after_ms": 0, "kills": true}]})");
+}
+
 }  // namespace rare_runs_test
