@@ -34,7 +34,7 @@ class AlwaysActsForCause : public Check {
     const auto& [node, added, writing] = appended;
     if (added.op == Op::generation) lives_[node].has_generation = true;
     if (added.op == Op::cut && added.record->lsn == added.cut_last &&
-        !contains(ever_damaged_, node))
+        !contains(ever_damaged_, node) && world().disk(node).full_until == Time())
       near_miss("{} has written a cut that removes nothing from its intact log", node);
   }
 

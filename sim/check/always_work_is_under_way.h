@@ -52,6 +52,7 @@ class AlwaysWorkIsUnderWay : public Check {
     strayed_ &= ~bit(fact.peer);
     retry_at_[fact.peer] = evidence().after(fact.node, now(), world().config().no_space_pause);
   }
+  void on(const event::Decided<FactKind::snapshot_given>& fact) { wanted_at_[fact.peer] = now(); }
   void on(const event::Said& said) {
     if (said.is(TappedKind::ack)) strayed_ &= ~bit(said.node);
     if (said.is(TappedKind::fetch) && evidence().is(kFixedLeader)) fetched_from_ |= bit(said.peer);
@@ -126,10 +127,17 @@ class AlwaysWorkIsUnderWay : public Check {
     const Lsn last = log(leader).last();
     for (const NodeId peer : evidence().nodes) {
       if (peer == leader || health().has_vouched(peer, leader, last)) continue;
-      if (!contains(strayed_, peer) && now() >= retry_at_[peer] && is_at_rest(peer, leader))
+      if (!contains(strayed_, peer) && now() >= retry_at_[peer] && is_at_rest(peer, leader) &&
+          !may_miss_chunks(peer, leader))
         near_miss("{} has not acknowledged {} to {}, but nothing is on its way between them", peer,
                   last, leader);
     }
+  }
+
+  // A leader drops them while the socket is backed up; the follower asks again at a heartbeat.
+  bool may_miss_chunks(NodeId peer, NodeId leader) const {
+    return evidence().running(peer)->transfer() == Transfer::incoming &&
+           health().backed_up_at(peer, leader) >= wanted_at_[peer];
   }
 
   void look_at_leader(NodeId leader, const Node& node) {
@@ -182,6 +190,7 @@ class AlwaysWorkIsUnderWay : public Check {
   PerNode<NodeSet> refused_by_{};  // in its present campaign
   PerNode<NodeId> source_{};       // of the log that it adopts
   PerNode<Time> entered_at_{};     // its generation
+  PerNode<Time> wanted_at_{};      // a part of a snapshot, as its leader saw it
   PerNode<Time> withheld_until_{};
   PerNode<Time> retry_at_{};  // after its disk was full
 };

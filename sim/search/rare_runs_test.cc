@@ -339,4 +339,42 @@ TEST_CASE("rare runs: damage to the note of a snapshot that was installed during
     "wait_us": 50}, "node": "node-2", "restart_after_ms": 0, "kills": true}]})");
 }
 
+TEST_CASE("rare runs: chunks that a backed-up leader drops are asked for at a heartbeat") {
+  passes(R"(
+    {"about": "x", "profile": "replicated_log", "seed": 2108128,
+    "cluster": {"election_timeout_ms": {"min": 100, "max": 900}, "eager_percent": 100,
+    "snapshot_bytes": 564, "peer_silence_ms": 964}, "network": {"delay": {"min": 80,
+    "max": 3000, "distribution": "long_tail"}, "early_error_percent": 25},
+    "disk": {"sync": {"min": 30, "max": 6000, "distribution": "long_tail"},
+    "page_sectors": 1}, "clock": {"drift_ppm": {"min": -200000, "max": 200000}},
+    "workload": {"clients": 6, "writes": 4, "limits_percent": 12, "think_us": 71843,
+    "reads_percent": 70, "pipeline": 6, "asks_leader_percent": 25},
+    "faults": [{"fault": "hold", "at_ms": 10, "node": "leader", "by_us": 100000,
+    "peer": "node-3"}, {"fault": "partition", "after": {"did": "commit", "from_ms": 200},
+    "node": "actor", "for_ms": 369}, {"fault": "crash", "at_ms": 120, "node": "node-2",
+    "restart_after_ms": 0, "kills": true}, {"fault": "crash", "at_ms": 200,
+    "node": "node-2", "restart_after_ms": 31, "survives_percent": 62}, {"fault": "crash",
+    "at_us": 193152, "node": "node-2", "restart_after_ms": 52}, {"fault": "crash",
+    "at_us": 272406, "node": "leader", "restart_after_ms": 3}, {"fault": "disk_full",
+    "after": {"did": "start", "from_ms": 193, "wait_us": 341}, "node": "actor",
+    "for_ms": 45, "room_bytes": 28}, {"fault": "disk_full", "after": {"did": "transfer",
+    "from_ms": 193}, "node": "actor", "for_ms": 288, "room_bytes": 46}, {"fault": "wake_up",
+    "at_us": 366568, "node": "node-3", "for_ms": 327, "by_us": 21704},
+    {"fault": "power_cut", "at_us": 195076, "node": "node-2", "for_ms": 13},
+    {"fault": "fail_write", "at_us": 193693, "node": "leader"}]})");
+}
+
+TEST_CASE("rare runs: a refused snapshot may leave a repair to note") {
+  passes(R"(
+    {"about": "x", "profile": "replicated_log", "seed": 18,
+    "cluster": {"election_timeout_ms": {"min": 100, "max": 250}, "snapshot_bytes": 147,
+    "peer_silence_ms": 2567, "ship_bytes": 81}, "network": {"delay": 200,
+    "split_percent": 0, "join_percent": 0, "short_write_percent": 0}, "disk": {"sync": 100,
+    "page_sectors": 1}, "workload": {"clients": 3, "writes": 23, "pipeline": 8},
+    "faults": [{"fault": "crash", "at_ms": 100, "node": "node-1", "restart_after_ms": 0,
+    "at_next_append": true}, {"fault": "disk_full", "after": {"did": "transfer"},
+    "node": "actor", "for_ms": 1}, {"fault": "churn", "at_ms": 100, "node": "node-3",
+    "for_ms": 1000, "by_us": 269062}]})");
+}
+
 }  // namespace rare_runs_test
