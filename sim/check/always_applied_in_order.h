@@ -2,6 +2,8 @@
 // always_mark_is_backed says.
 #pragma once
 
+#include <map>
+#include <utility>
 #include <algorithm>
 #include <optional>
 #include <utility>
@@ -40,6 +42,15 @@ class AlwaysAppliedInOrder : public Check {
     if (fact.node != kLeader && fact.lsn > log(fact.node).durable_lsn() &&
         shrank_at_[fact.node] != now())
       violate("{} applied {} before it was durable", fact.node, fact.lsn);
+  }
+
+  // The ledger replays with the core's own sessions, so comparing states would not show this.
+  void on(const event::RunEnded& /*end*/) const {
+    if (!evidence().is(kElectedLeader) || !evidence().history.has_updates()) return;
+    std::map<ClientId, std::uint64_t> last;
+    for (const Once& write : ledger().effective_writes())
+      if (std::exchange(last[write.client], write.sequence) >= write.sequence)
+        near_miss("write {} of session {} was carried out twice, or after a later one", write.sequence, write.client.value());
   }
 
  private:

@@ -17,6 +17,8 @@ struct AlwaysRecoveryIsHonest : Check {
     if (fact.lsn != log(fact.node).last())
       violate("{} started with a log up to {}, but its file has records up to {}", fact.node,
               fact.lsn, log(fact.node).last());
+    // A real disk could bring the tail back, between the records that are written next.
+    if (contains(has_unsynced_cut_, fact.node)) near_miss("{} started before the cut of its torn tail was durable", fact.node);
   }
 
   void on(const event::Appended& appended) {
@@ -56,7 +58,10 @@ struct AlwaysRecoveryIsHonest : Check {
           "followers that it hears");
   }
 
-  void on(const event::Truncates& cut) const {
+  void on(const event::Synced& sync) { has_unsynced_cut_ &= ~bit(sync.node); }
+  void on(const event::WentDown& down) { has_unsynced_cut_ &= ~bit(down.node); }
+  void on(const event::Truncates& cut) {
+    has_unsynced_cut_ |= bit(cut.node);
     if (cut.size < log(cut.node).whole_end())
       violate("{} truncated its file to {} bytes, but intact records reach to byte {}", cut.node,
               cut.size.value(), log(cut.node).whole_end().value());
@@ -70,6 +75,7 @@ struct AlwaysRecoveryIsHonest : Check {
 
  private:
   PerNode<std::uint64_t> damages_{};
+  NodeSet has_unsynced_cut_ = 0;
   NodeSet has_chunks_ = 0;
   NodeSet has_dropped_ = 0;
   PerNode<NodeSet> connected_{};

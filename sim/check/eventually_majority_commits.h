@@ -38,7 +38,9 @@ class EventuallyMajorityCommits : public Check {
   }
   void on(const event::Decided<FactKind::log_cut>& fact) { step_by(fact.node); }
   void on(const event::Decided<FactKind::snapshot_wanted>& fact) { step_by(fact.node); }
-  void on(const event::Decided<FactKind::snapshot_put_off>& /*fact*/) { put_off_at_ = now(); }
+  void on(const event::Decided<FactKind::snapshot_put_off>& fact) {
+    if (fact.lsn > log(fact.node).snapshot()) put_off_at_ = now();
+  }
 
   // Nobody knows whether a disk is still full until the next write, so that one is judged.
   void on(const event::Decided<FactKind::disk_refused>& fact) {

@@ -79,6 +79,17 @@ TEST_CASE("near misses: a follower passes on at most max_waits requests") {
   }
 }
 
+TEST_CASE("near misses: the cut of a torn tail is synced before the node starts") {
+  for (const bool is_synced : {true, false}) {
+    Trial trial;
+    trial.checker.started(kFirst);
+    trial.cut_file(kFirst, 0);
+    if (is_synced) trial.sync(kFirst);
+    CHECK(trial.decide(kFirst, FactKind::started).at_the_end() ==
+          (is_synced ? "" : "always_recovery_is_honest"));
+  }
+}
+
 TEST_CASE("near misses: a pre-vote goes to no older log") {
   for (const std::uint64_t offered : {1U, 2U}) {
     Trial trial(elected());

@@ -72,6 +72,10 @@ void vary_length(Digits& digits, std::string& value) {
   value.resize(std::min(most, power - 1 + digits.below(3)));
 }
 
+void vary_key(Digits& digits, std::string& key) {
+  if (digits.below(8) == 0) key.clear();
+}
+
 // Its generation and LSN are near those of a run's own records, or beyond them.
 void embed_record(Digits& digits, std::string& value) {
   constexpr Op kOps[] = {Op::set, Op::set, Op::del, Op::noop, Op::generation, Op::cut};
@@ -130,6 +134,7 @@ void EdgeCases::change(const Choice& choice, std::uint64_t key, std::uint64_t nt
     maybe(workload_->records_percent, Purpose::value_record, embed_record, request.value);
     maybe(workload_->repeats_percent, Purpose::value_repeats, repeat, request.value);
   }
+  maybe(workload_->varied_lengths_percent, Purpose::key_empty, vary_key, request.key);
   maybe(workload_->limits_percent, Purpose::request_limit, stretch_to_limit, request);
 }
 

@@ -222,7 +222,7 @@ Fields<WorkloadSpec> workload_keys() {
              kOwnNodes}),
       field("varied_lengths_percent", &WorkloadSpec::varied_lengths_percent, percent(),
             {"percentage of values that draw their own length up to `value_bytes`: often 0, or "
-             "next to a power of two",
+             "next to a power of two; an eighth as many requests have the empty key",
              kOwnNodes}),
       field("records_percent", &WorkloadSpec::records_percent, percent(),
             {"percentage of values that also contain a whole, valid log record", kOwnNodes}),
