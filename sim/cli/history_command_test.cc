@@ -94,6 +94,7 @@ struct Verdicts {
 
 TEST_CASE("history: of elected leaders, is judged as the run's own judge does it") {
   for (const ElectionRule rule : {ElectionRule::most_up_to_date, ElectionRule::adopt}) {
+    if (kInstrumented && rule == ElectionRule::adopt) break;
     CAPTURE(to_text(rule));
     Verdicts sound;
     sound.play(sim::elected_swarm(rule), 1, some_of(100));

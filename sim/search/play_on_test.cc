@@ -48,8 +48,9 @@ TEST_CASE("play_on: a run goes on after a broken check and shows the write that 
 TEST_CASE(
     "play_on: with every mistake a run comes to an end, and its first violation is the same") {
   Runner runner;
+  const Scenario fixed = swarm_for(Swarm::fixed_leader), elected = swarm_for(Swarm::elected);
   for (const Mistake& mistake : mistakes()) {
-    const Scenario swarm = swarm_for(mistake.swarm);
+    const Scenario& swarm = mistake.swarm == Swarm::elected ? elected : fixed;
     for (std::uint64_t seed = 0; seed < some_of(10u); ++seed) {
       runner.play_on(false);
       const RunOutcome first = runner.run(swarm, seed, *mistake.rules);
