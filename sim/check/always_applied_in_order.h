@@ -2,9 +2,8 @@
 // always_mark_is_backed says.
 #pragma once
 
-#include <map>
-#include <utility>
 #include <algorithm>
+#include <map>
 #include <optional>
 #include <utility>
 
@@ -50,7 +49,8 @@ class AlwaysAppliedInOrder : public Check {
     std::map<ClientId, std::uint64_t> last;
     for (const Once& write : ledger().effective_writes())
       if (std::exchange(last[write.client], write.sequence) >= write.sequence)
-        near_miss("write {} of session {} was carried out twice, or after a later one", write.sequence, write.client.value());
+        near_miss("write {} of session {} was carried out twice, or after a later one",
+                  write.sequence, write.client.value());
   }
 
  private:

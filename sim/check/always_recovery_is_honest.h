@@ -18,14 +18,16 @@ struct AlwaysRecoveryIsHonest : Check {
       violate("{} started with a log up to {}, but its file has records up to {}", fact.node,
               fact.lsn, log(fact.node).last());
     // A real disk could bring the tail back, between the records that are written next.
-    if (contains(has_unsynced_cut_, fact.node)) near_miss("{} started before the cut of its torn tail was durable", fact.node);
+    if (contains(has_unsynced_cut_, fact.node))
+      near_miss("{} started before the cut of its torn tail was durable", fact.node);
   }
 
   void on(const event::Appended& appended) {
     if (appended.added.op == Op::chunk) has_chunks_ |= bit(appended.node);
   }
   void on(const event::DropsHead& drop) {
- if (!drop.before.is_none()) has_dropped_ |= bit(drop.node); }
+    if (!drop.before.is_none()) has_dropped_ |= bit(drop.node);
+  }
   void on(const event::Damaged& damage) { ++damages_[damage.node]; }
 
   void on(const event::Decided<FactKind::damage_found>& fact) const {
