@@ -89,6 +89,7 @@ bool Story::is_cause_told(NodeId node, const Fact& fact) const {
              (self.stood_in < fact.a ? peer.would_vote_in : peer.voted_in) >= fact.a;
     case FactKind::leader_found: return peer.elected_in >= fact.a;
     case FactKind::ack_sent:
+      if (!elects() && self.is_catching_up && !peer.shipped_to.contains(node)) return false;
       return !self.awaits_reship &&
              (peer.shipped >= fact.lsn || (elects() && peer.elected_in == 0));
     // A follower that has moved on to a newer leader will tell of no more acks to this one.

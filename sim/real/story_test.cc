@@ -152,6 +152,16 @@ TEST_CASE("story: who was away, is shipped what it has missed") {
                              "follower-2: ack LSN=2 status=OK"});
 }
 
+TEST_CASE("story: the ack of one that is back waits for the ship that it answers") {
+  Heard heard;
+  heard.story.ended(kThree);
+  heard.ships(2, 1).acks(2, 1).lines.clear();
+  heard.story.restarted(kThree);
+  heard.acks(3, 1).leader(FactKind::peer_connected, 3, 0, 1).ships(3, 1);
+  CHECK(heard.lines == Lines{"leader: follower-2 is connected, its log is empty",
+                             "leader: shipped record LSN=1 to follower-2", kSecond});
+}
+
 TEST_CASE("story: a follower was killed before it could tell of its ack, and nobody waits for it") {
   Heard heard;
   heard.ships(2, 1).counts(2, 1).quorum(1);
