@@ -39,7 +39,8 @@ class AlwaysActsForCause : public Check {
   }
 
   void on(const event::Decided<FactKind::started>& fact) const {
-    if (evidence().is(kFixedLeader) || world().node_count() == 1) return;
+    if (evidence().is(kFixedLeader) || world().node_count() == 1 || !world().is_up(fact.node))
+      return;
     const auto also = [&](FactKind kind) { return evidence().has_decided(fact.node, kind); };
     if (also(FactKind::stood))
       near_miss("{} stands for election at its start, before it could hear a leader", fact.node);
