@@ -13,14 +13,14 @@ class AlwaysActsForCause : public Check {
       "a node does not stop, sync, cut its log or upset its leader without a cause"};
 
   void on(const event::Started& started) { lives_[started.node] = {now()}; }
-  void on(const event::Damaged& damage) { ever_damaged_ |= bit(damage.node); }
 
   void on(const event::WentDown& down) const {
     const Life& life = lives_[down.node];
     const SimDisk& disk = world().disk(down.node);
     if (!world().is_halted(down.node) || disk.failed_at >= life.began_at) return;
-    const bool needs_generation =
-        evidence().is(kFixedLeader) ? down.node == kLeader : contains(ever_damaged_, down.node);
+    const bool needs_generation = evidence().is(kFixedLeader)
+                                      ? down.node == kLeader
+                                      : contains(evidence().bit_flipped, down.node);
     if (!needs_generation || life.has_generation || disk.full_until < life.began_at)
       near_miss("{} has stopped, although its disk has not failed", down.node);
   }
@@ -34,7 +34,7 @@ class AlwaysActsForCause : public Check {
     const auto& [node, added, writing] = appended;
     if (added.op == Op::generation) lives_[node].has_generation = true;
     if (added.op == Op::cut && added.record->lsn == added.cut_last &&
-        !contains(ever_damaged_, node) && world().disk(node).full_until == Time())
+        !contains(evidence().bit_flipped, node) && world().disk(node).full_until == Time())
       near_miss("{} has written a cut that removes nothing from its intact log", node);
   }
 
@@ -45,7 +45,7 @@ class AlwaysActsForCause : public Check {
     if (also(FactKind::stood))
       near_miss("{} stands for election at its start, before it could hear a leader", fact.node);
     if (also(FactKind::generation_entered) && !also(FactKind::peer_connected) &&
-        !contains(ever_damaged_, fact.node))
+        !contains(evidence().bit_flipped, fact.node))
       near_miss("{} enters a new generation at its start, although its log is intact", fact.node);
   }
 
@@ -56,7 +56,6 @@ class AlwaysActsForCause : public Check {
   };
 
   PerNode<Life> lives_{};
-  NodeSet ever_damaged_ = 0;
 };
 
 }  // namespace quorate::sim

@@ -54,18 +54,17 @@ void Clients::begin(World& world, const ClientsSettings& settings,
   }
 }
 
-void Clients::happened(const Happening& happening) {
-  const bool is_alarm = happening.kind == Happening::Kind::alarm;
-  Client& client =
-      clients_[is_alarm ? (happening.what - kAlarms) / 2 : happening.party - kFirstClient];
-  react(client, happening);
+void Clients::happened(const Happening& event) {
+  const bool is_alarm = event.kind == Happening::Kind::alarm;
+  Client& client = clients_[is_alarm ? (event.what - kAlarms) / 2 : event.party - kFirstClient];
+  react(client, event);
   if (settings_.workload->hang_up_percent > 0) maybe_hang_up(client);
 }
 
-void Clients::react(Client& client, const Happening& happening) {
-  switch (happening.kind) {
+void Clients::react(Client& client, const Happening& event) {
+  switch (event.kind) {
     case Happening::Kind::alarm:
-      return happening.what % 2 == 0 ? woken(client) : check_patience(client);
+      return event.what % 2 == 0 ? woken(client) : check_patience(client);
     case Happening::Kind::connected: client.link = Link::connected; return send(client);
     case Happening::Kind::refused: choose_node(client); return pause(client);
     case Happening::Kind::writable: return flush(client);

@@ -26,7 +26,7 @@ class Clients {
   void begin(World& world, const ClientsSettings& settings,
              std::initializer_list<ClientListener*> listeners);
   // Requires an event of a client's pipe, or one of their alarms.
-  void happened(const Happening& happening);
+  void happened(const Happening& event);
 
   bool all_done() const { return done_ == clients_.size(); }
   bool draw_writes() const;
@@ -82,7 +82,7 @@ class Clients {
   bool retries() const { return settings_.manners.retry != Retry::never; }
   bool may_retry(const Place& request) const;
   void wake(const Client& client, Duration after);
-  void react(Client& client, const Happening& happening);
+  void react(Client& client, const Happening& event);
   void woken(Client& client);
 
   void fill_pipeline(Client& client);

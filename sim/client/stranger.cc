@@ -19,11 +19,11 @@ void Stranger::begin(World& world, Duration mean_pause) {
   world.set_alarm(due_at_, kAlarm);
 }
 
-const VisitReport* Stranger::happened(const Happening& happening) {
-  if (happening.kind == Happening::Kind::alarm) return woken();
+const VisitReport* Stranger::happened(const Happening& event) {
+  if (event.kind == Happening::Kind::alarm) return woken();
   wait_for_node();
-  if (happening.kind == Happening::Kind::readable) return reads_ ? read() : nullptr;
-  happening.kind == Happening::Kind::refused ? rest() : send();
+  if (event.kind == Happening::Kind::readable) return reads_ ? read() : nullptr;
+  event.kind == Happening::Kind::refused ? rest() : send();
   return nullptr;
 }
 

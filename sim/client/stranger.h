@@ -24,12 +24,12 @@ class Stranger {
 
   // With a pause of zero there are no visits. The world must stay until the run is over.
   void begin(World& world, Duration mean_pause);
-  bool is_concerned(const Happening& happening) const {
-    return happening.kind == Happening::Kind::alarm ? happening.what == kAlarm
-                                                    : happening.party == world_->stranger();
+  bool is_concerned(const Happening& event) const {
+    return event.kind == Happening::Kind::alarm ? event.what == kAlarm
+                                                : event.party == world_->stranger();
   }
   // Requires is_concerned(). Returns the visit if it has just ended, good until the next call.
-  const VisitReport* happened(const Happening& happening);
+  const VisitReport* happened(const Happening& event);
 
  private:
   const VisitReport* woken();
