@@ -5,11 +5,11 @@
 
 #include "core/posix/posix_error.h"
 #include "sim/cli/commands.h"
-#include "sim/console/cli.h"
-#include "sim/console/print_result.h"
-#include "sim/real/bench.h"
-#include "sim/real/own_folder.h"
+#include "sim/commands/cli.h"
+#include "sim/commands/print_result.h"
 #include "sim/search/bench.h"
+#include "sim/store/real/bench.h"
+#include "sim/store/real/own_folder.h"
 
 namespace quorate::cli {
 

@@ -2,8 +2,8 @@
 #include <memory>
 
 #include "sim/cli/commands.h"
-#include "sim/console/cli.h"
-#include "sim/console/print_result.h"
+#include "sim/commands/cli.h"
+#include "sim/commands/print_result.h"
 #include "sim/history/check_history.h"
 #include "sim/history/history_file.h"
 #include "sim/history/history_line.h"

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "core/base/instrumented.h"
-#include "sim/console/shell_fixture.h"
+#include "sim/commands/shell_fixture.h"
 #include "sim/linear/history_fixture.h"
 
 namespace {

@@ -1,4 +1,4 @@
-#include "sim/console/cli.h"
+#include "sim/commands/cli.h"
 
 #include <doctest/doctest.h>
 
@@ -12,8 +12,8 @@
 #include <thread>
 
 #include "sim/cli/scenario_arguments.h"
-#include "sim/mistakes/mistakes.h"
 #include "sim/scenario/scenario_error.h"
+#include "sim/store/mistakes/mistakes.h"
 
 using namespace quorate;
 using namespace quorate::cli;

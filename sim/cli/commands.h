@@ -5,7 +5,7 @@
 
 #include <CLI/CLI.hpp>
 
-#include "sim/console/cli.h"
+#include "sim/commands/cli.h"
 
 namespace quorate::cli {
 

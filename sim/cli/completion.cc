@@ -3,8 +3,8 @@
 #include <vector>
 
 #include "sim/cli/arguments.h"
-#include "sim/mistakes/mistakes.h"
 #include "sim/search/strategy/strategies.h"
+#include "sim/store/mistakes/mistakes.h"
 
 namespace quorate::cli {
 

@@ -9,13 +9,13 @@
 #include "core/protocol/facts.h"
 #include "reports/json_report.h"
 #include "sim/cli/commands.h"
-#include "sim/console/as_typed.h"
-#include "sim/console/cli.h"
-#include "sim/real/errors.h"
-#include "sim/real/failover_demo.h"
-#include "sim/real/lesson_demo.h"
+#include "sim/commands/as_typed.h"
+#include "sim/commands/cli.h"
 #include "sim/scenario/scenario_names.h"
 #include "sim/scenario/wording.h"
+#include "sim/store/real/errors.h"
+#include "sim/store/real/failover_demo.h"
+#include "sim/store/real/lesson_demo.h"
 
 namespace quorate::cli {
 

@@ -6,8 +6,8 @@
 #include <nlohmann/json.hpp>
 #include <sstream>
 
-#include "sim/real/lesson_demo.h"
-#include "sim/real/processes_fixture.h"
+#include "sim/store/real/lesson_demo.h"
+#include "sim/store/real/processes_fixture.h"
 
 using namespace quorate;
 using namespace quorate::cli;

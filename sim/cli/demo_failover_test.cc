@@ -7,7 +7,7 @@
 #include <nlohmann/json.hpp>
 #include <sstream>
 
-#include "sim/real/processes_fixture.h"
+#include "sim/store/real/processes_fixture.h"
 
 using namespace quorate;
 using namespace quorate::cli;

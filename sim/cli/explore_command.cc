@@ -5,7 +5,7 @@
 #include "reports/words.h"
 #include "sim/cli/commands.h"
 #include "sim/cli/scenario_arguments.h"
-#include "sim/console/cli.h"
+#include "sim/commands/cli.h"
 #include "sim/scenario/scenario_json.h"
 #include "sim/scenario/scenario_names.h"
 #include "sim/scenario/wording.h"

@@ -3,8 +3,8 @@
 #include <sstream>
 
 #include "sim/cli/arguments.h"
-#include "sim/console/as_typed.h"
-#include "sim/console/cli.h"
+#include "sim/commands/as_typed.h"
+#include "sim/commands/cli.h"
 
 namespace quorate::cli {
 

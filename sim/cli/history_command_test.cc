@@ -11,11 +11,11 @@
 #include "sim/check/probes.h"
 #include "sim/client/client_recorder.h"
 #include "sim/history/check_history.h"
-#include "sim/mistakes/mistakes.h"
-#include "sim/real/processes_fixture.h"
 #include "sim/scenario/general_swarm.h"
 #include "sim/scenario/scenario_json.h"
 #include "sim/search/run.h"
+#include "sim/store/mistakes/mistakes.h"
+#include "sim/store/real/processes_fixture.h"
 
 using namespace quorate;
 using namespace quorate::cli;

@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <optional>
 
-#include "sim/console/out_file.h"
+#include "sim/commands/out_file.h"
 
 namespace quorate::cli {
 

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/console/shell_fixture.h"
+#include "sim/commands/shell_fixture.h"
 
 namespace installed_test {
 namespace {

@@ -2,7 +2,7 @@
 #include <doctest/doctest.h>
 
 #include "core/base/instrumented.h"
-#include "sim/console/shell_fixture.h"
+#include "sim/commands/shell_fixture.h"
 #include "sim/scenario/scenario_json.h"
 
 namespace large_scenario_test {

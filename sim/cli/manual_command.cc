@@ -4,7 +4,7 @@
 #include "sim/cli/commands.h"
 #include "sim/cli/completion.h"
 #include "sim/cli/man_page.h"
-#include "sim/console/cli.h"
+#include "sim/commands/cli.h"
 
 namespace quorate::cli {
 

@@ -11,11 +11,11 @@
 #include "core/posix/posix_error.h"
 #include "core/posix/process.h"
 #include "sim/cli/commands.h"
-#include "sim/console/cli.h"
-#include "sim/real/cluster_file.h"
-#include "sim/real/fact_file.h"
-#include "sim/real/line_output.h"
-#include "sim/real/node_log.h"
+#include "sim/commands/cli.h"
+#include "sim/store/real/cluster_file.h"
+#include "sim/store/real/fact_file.h"
+#include "sim/store/real/line_output.h"
+#include "sim/store/real/node_log.h"
 
 namespace quorate::cli {
 

@@ -11,10 +11,10 @@
 
 #include "core/base/instrumented.h"
 #include "core/log/wal.h"
-#include "sim/real/cluster_file.h"
-#include "sim/real/own_port.h"
-#include "sim/real/processes_fixture.h"
-#include "sim/real/resp_client.h"
+#include "sim/store/real/cluster_file.h"
+#include "sim/store/real/own_port.h"
+#include "sim/store/real/processes_fixture.h"
+#include "sim/store/real/resp_client.h"
 
 using namespace quorate;
 using namespace quorate::cli;

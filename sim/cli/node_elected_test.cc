@@ -1,10 +1,10 @@
 // Do real members elect a leader, and does any of them serve? Three `quorate node` as processes.
 #include <doctest/doctest.h>
 
-#include "sim/real/errors.h"
-#include "sim/real/local_cluster.h"
-#include "sim/real/processes_fixture.h"
-#include "sim/real/resp_client.h"
+#include "sim/store/real/errors.h"
+#include "sim/store/real/local_cluster.h"
+#include "sim/store/real/processes_fixture.h"
+#include "sim/store/real/resp_client.h"
 
 using namespace quorate;
 using namespace quorate::cli;

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "sim/cli/scenario_library.h"
-#include "sim/console/cli.h"
+#include "sim/commands/cli.h"
 #include "sim/scenario/scenario_json.h"
 #include "sim/search/run.h"
 #include "sim/search/shrink.h"

@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "sim/mistakes/mistakes.h"
 #include "sim/scenario/general_swarm.h"
 #include "sim/search/run.h"
+#include "sim/store/mistakes/mistakes.h"
 #include "sim/sweep/story.h"
 #include "sim/sweep/sweep.h"
 

@@ -13,7 +13,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/console/shell_fixture.h"
+#include "sim/commands/shell_fixture.h"
 
 namespace readme_test {
 namespace {

@@ -5,9 +5,9 @@
 #include <csignal>
 #include <iostream>
 
-#include "sim/real/cluster_file.h"
-#include "sim/real/own_port.h"
-#include "sim/real/processes_fixture.h"
+#include "sim/store/real/cluster_file.h"
+#include "sim/store/real/own_port.h"
+#include "sim/store/real/processes_fixture.h"
 
 using namespace quorate;
 using namespace quorate::cli;

@@ -4,7 +4,7 @@
 
 #include <filesystem>
 
-#include "sim/console/shell_fixture.h"
+#include "sim/commands/shell_fixture.h"
 
 namespace released_test {
 namespace {

@@ -8,13 +8,13 @@
 #include "sim/cli/commands.h"
 #include "sim/cli/scenario_arguments.h"
 #include "sim/cli/trace_printer.h"
-#include "sim/console/cli.h"
-#include "sim/console/out_file.h"
-#include "sim/console/print_result.h"
-#include "sim/real/errors.h"
-#include "sim/real/replay.h"
+#include "sim/commands/cli.h"
+#include "sim/commands/out_file.h"
+#include "sim/commands/print_result.h"
 #include "sim/search/picture.h"
 #include "sim/search/run.h"
+#include "sim/store/real/errors.h"
+#include "sim/store/real/replay.h"
 
 namespace quorate::cli {
 

@@ -16,8 +16,8 @@
 
 #include "sim/cli/commands.h"
 #include "sim/cli/help_text.h"
-#include "sim/console/as_typed.h"
-#include "sim/console/cli.h"
+#include "sim/commands/as_typed.h"
+#include "sim/commands/cli.h"
 #include "sim/scenario/scenario_error.h"
 #include "sim/scenario/wording.h"
 

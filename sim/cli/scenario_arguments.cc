@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "sim/cli/scenario_library.h"
-#include "sim/console/cli.h"
-#include "sim/mistakes/mistakes.h"
+#include "sim/commands/cli.h"
 #include "sim/search/example_run.h"
+#include "sim/store/mistakes/mistakes.h"
 
 namespace quorate::cli {
 

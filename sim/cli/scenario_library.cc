@@ -4,7 +4,7 @@
 #include <system_error>
 
 #include "sim/check/probes.h"
-#include "sim/console/bad_input.h"
+#include "sim/commands/bad_input.h"
 #include "sim/scenario/scenario_json.h"
 #include "sim/scenario/wording.h"
 #include "sim/sweep/failure_file.h"

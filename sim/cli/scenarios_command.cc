@@ -4,8 +4,8 @@
 
 #include "sim/cli/commands.h"
 #include "sim/cli/scenario_library.h"
-#include "sim/console/cli.h"
-#include "sim/console/print_result.h"
+#include "sim/commands/cli.h"
+#include "sim/commands/print_result.h"
 #include "sim/scenario/wording.h"
 
 namespace quorate::cli {

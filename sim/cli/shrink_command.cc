@@ -4,7 +4,7 @@
 
 #include "sim/cli/commands.h"
 #include "sim/cli/scenario_arguments.h"
-#include "sim/console/cli.h"
+#include "sim/commands/cli.h"
 #include "sim/scenario/scenario_json.h"
 #include "sim/search/shrink.h"
 

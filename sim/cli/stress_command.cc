@@ -9,10 +9,10 @@
 
 #include "core/posix/posix_error.h"
 #include "sim/cli/commands.h"
-#include "sim/console/cli.h"
-#include "sim/console/print_result.h"
-#include "sim/real/errors.h"
-#include "sim/real/stress.h"
+#include "sim/commands/cli.h"
+#include "sim/commands/print_result.h"
+#include "sim/store/real/errors.h"
+#include "sim/store/real/stress.h"
 
 namespace quorate::cli {
 

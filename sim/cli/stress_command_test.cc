@@ -4,7 +4,7 @@
 #include <csignal>
 #include <nlohmann/json.hpp>
 
-#include "sim/real/processes_fixture.h"
+#include "sim/store/real/processes_fixture.h"
 
 using namespace quorate;
 using namespace quorate::cli;

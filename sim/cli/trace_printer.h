@@ -5,7 +5,7 @@
 #include <string>
 
 #include "reports/result.h"
-#include "sim/console/print_result.h"
+#include "sim/commands/print_result.h"
 
 namespace quorate::cli {
 

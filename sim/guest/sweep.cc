@@ -7,7 +7,7 @@
 
 #include "reports/violation_text.h"
 #include "reports/words.h"
-#include "sim/console/cli.h"
+#include "sim/commands/cli.h"
 #include "sim/guest/replay_replicas.h"
 #include "sim/guest/swarms.h"
 #include "sim/guest/sweep_replicas.h"

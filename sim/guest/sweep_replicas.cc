@@ -3,7 +3,7 @@
 #include <filesystem>
 #include <set>
 
-#include "sim/console/cli.h"
+#include "sim/commands/cli.h"
 #include "sim/guest/guest_run.h"
 #include "sim/guest/replay_replicas.h"
 #include "sim/guest/shrink_replicas.h"

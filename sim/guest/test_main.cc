@@ -11,9 +11,9 @@
 #include <optional>
 #include <sstream>
 
-#include "sim/console/cli.h"
-#include "sim/console/out_file.h"
-#include "sim/console/print_result.h"
+#include "sim/commands/cli.h"
+#include "sim/commands/out_file.h"
+#include "sim/commands/print_result.h"
 #include "sim/guest/draw_replicas.h"
 #include "sim/guest/explore_replicas.h"
 #include "sim/guest/replay_replicas.h"

@@ -11,8 +11,8 @@
 // - A damaged log matters while a leader is elected, and few seeds have one just then.
 #pragma once
 
-#include "sim/mistakes/mistakes.h"
 #include "sim/spec/scenario.h"
+#include "sim/store/mistakes/mistakes.h"
 
 namespace quorate::sim {
 

@@ -8,9 +8,9 @@
 #include <string_view>
 
 #include "sim/check/probes.h"
-#include "sim/mistakes/mistakes.h"
 #include "sim/scenario/scenario_json.h"
 #include "sim/search/run.h"
+#include "sim/store/mistakes/mistakes.h"
 
 using namespace quorate;
 using namespace quorate::sim;

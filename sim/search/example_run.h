@@ -5,8 +5,8 @@
 #include <span>
 #include <string>
 
-#include "sim/mistakes/mistakes.h"
 #include "sim/spec/scenario.h"
+#include "sim/store/mistakes/mistakes.h"
 
 namespace quorate::sim {
 

@@ -6,10 +6,10 @@
 #include <string>
 
 #include "core/base/instrumented.h"
-#include "sim/mistakes/mistakes.h"
 #include "sim/scenario/scenario_json.h"
 #include "sim/scenario/scenario_names.h"
 #include "sim/search/openings.h"
+#include "sim/store/mistakes/mistakes.h"
 
 using namespace quorate;
 using namespace quorate::sim;

@@ -5,13 +5,13 @@
 #include <span>
 #include <utility>
 
-#include "sim/mistakes/mistakes.h"
 #include "sim/scenario/general_swarm.h"
 #include "sim/search/in_threads.h"
 #include "sim/search/kept_memory.h"
 #include "sim/search/run.h"
 #include "sim/search/strategy/guide.h"
 #include "sim/search/strategy/scout.h"
+#include "sim/store/mistakes/mistakes.h"
 
 namespace quorate::sim {
 

@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
-#include "sim/mistakes/mistakes.h"
 #include "sim/scenario/general_swarm.h"
 #include "sim/search/run.h"
+#include "sim/store/mistakes/mistakes.h"
 
 using namespace quorate;
 using namespace quorate::sim;

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <string>
 
-#include "sim/mistakes/mistakes.h"
 #include "sim/scenario/general_swarm.h"
 #include "sim/search/picture.h"
 #include "sim/search/run.h"
+#include "sim/store/mistakes/mistakes.h"
 
 using namespace quorate;
 using namespace quorate::sim;

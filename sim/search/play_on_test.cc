@@ -5,10 +5,10 @@
 #include <string>
 
 #include "core/base/instrumented.h"
-#include "sim/mistakes/mistakes.h"
 #include "sim/scenario/general_swarm.h"
 #include "sim/scenario/scenario_json.h"
 #include "sim/search/run.h"
+#include "sim/store/mistakes/mistakes.h"
 
 using namespace quorate;
 using namespace quorate::sim;

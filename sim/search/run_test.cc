@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "core/base/instrumented.h"
-#include "sim/mistakes/mistakes.h"
 #include "sim/scenario/general_swarm.h"
+#include "sim/store/mistakes/mistakes.h"
 
 using namespace quorate;
 using namespace quorate::sim;

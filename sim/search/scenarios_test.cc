@@ -15,9 +15,9 @@
 
 #include "core/base/instrumented.h"
 #include "sim/check/probes.h"
-#include "sim/mistakes/mistakes.h"
 #include "sim/scenario/scenario_json.h"
 #include "sim/search/run.h"
+#include "sim/store/mistakes/mistakes.h"
 
 using namespace quorate;
 using namespace quorate::sim;

@@ -1,9 +1,9 @@
 // What do clients see whose sessions have no room? Whole runs: the table, and how clients go on.
 #include <doctest/doctest.h>
 
-#include "sim/mistakes/mistakes.h"
 #include "sim/scenario/general_swarm.h"
 #include "sim/search/run.h"
+#include "sim/store/mistakes/mistakes.h"
 
 using namespace quorate;
 using namespace quorate::sim;

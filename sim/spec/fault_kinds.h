@@ -43,7 +43,7 @@ struct FaultRow {
   Keys required = {};      // besides `node` and the time
   Keys optional = {};      // with `peer` it strikes links, otherwise a node
   std::string_view trace;  // sim/fault/fault_words.cc fills in the braces
-  // Either how sim/real/fault_injector.cc does it to processes, or why it can't be done.
+  // Either how sim/store/real/fault_injector.cc does it to processes, or why it can't be done.
   std::string_view real_by = {};
   std::string_view not_real = {};
   bool own_nodes_only = false;  // it knows quorate's formats, so replicas under test are spared

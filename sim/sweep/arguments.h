@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/console/cli.h"
+#include "sim/commands/cli.h"
 #include "sim/sweep/strategy_option.h"
 
 namespace quorate::cli {

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "sim/console/shell_fixture.h"
+#include "sim/commands/shell_fixture.h"
 
 namespace sweep_commands_test {
 

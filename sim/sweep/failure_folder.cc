@@ -3,7 +3,7 @@
 #include <filesystem>
 #include <utility>
 
-#include "sim/console/out_file.h"
+#include "sim/commands/out_file.h"
 #include "sim/scenario/scenario_error.h"
 #include "sim/sweep/failure_place.h"
 #include "sim/sweep/story.h"

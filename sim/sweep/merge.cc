@@ -4,7 +4,7 @@
 #include <map>
 
 #include "reports/words.h"
-#include "sim/console/bad_input.h"
+#include "sim/commands/bad_input.h"
 #include "sim/scenario/wording.h"
 #include "sim/sweep/sums.h"
 

@@ -18,7 +18,7 @@ sweep_sources = files(
   'tally.cc',
 )
 
-needs = [console_dep]
+needs = [commands_dep]
 sweep_dep = declare_dependency(
   link_with: static_library('sweep', sweep_sources, implicit_include_directories: false,
     override_options: small_effort,

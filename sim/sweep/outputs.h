@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "reports/sweep_result.h"
-#include "sim/console/out_file.h"
-#include "sim/console/print_result.h"
+#include "sim/commands/out_file.h"
+#include "sim/commands/print_result.h"
 #include "sim/sweep/arguments.h"
 #include "sim/sweep/failure_folder.h"
 

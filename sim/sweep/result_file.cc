@@ -5,7 +5,7 @@
 #include <functional>
 
 #include "sim/check/clauses.h"
-#include "sim/console/bad_input.h"
+#include "sim/commands/bad_input.h"
 #include "sim/scenario/json_text.h"
 #include "sim/sweep/json_cursor.h"
 

@@ -4,7 +4,7 @@
 #include <optional>
 #include <string_view>
 
-#include "sim/console/bad_input.h"
+#include "sim/commands/bad_input.h"
 #include "sim/scenario/wording.h"
 
 namespace quorate::sim {

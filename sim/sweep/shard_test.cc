@@ -4,7 +4,7 @@
 
 #include <map>
 
-#include "sim/console/bad_input.h"
+#include "sim/commands/bad_input.h"
 
 namespace quorate::sim::shard_test {
 

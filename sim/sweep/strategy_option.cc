@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "sim/console/bad_input.h"
+#include "sim/commands/bad_input.h"
 #include "sim/scenario/wording.h"
 #include "sim/search/strategy/strategies.h"
 

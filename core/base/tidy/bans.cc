@@ -39,18 +39,27 @@ const std::vector<Ban>& bans() {
   constexpr std::string_view kThread =
       "a run is one thread; only sim/search sets several to work, and core/posix one to wait";
   constexpr std::string_view kCheck = "write QUORATE_CHECK(condition, \"why\"): it is never off";
-  const std::vector<std::string_view> real_time{
-      "core/posix/", "core/base/crc32_compare.cc", "sim/cli/", "sim/console/", "sim/history/",
-      "sim/real/", "sim/search/bench", "sim/process/", "sim/guest/guest_test"};
+  const std::vector<std::string_view> real_time{"core/posix/",
+                                                "core/base/crc32_compare.cc",
+                                                "sim/cli/",
+                                                "sim/commands/",
+                                                "sim/history/",
+                                                "sim/store/real/",
+                                                "sim/search/bench",
+                                                "sim/process/",
+                                                "sim/guest/guest_test"};
   // It stands in for the system's own functions. Replicas under test may ask for what they like.
   const std::vector<std::string_view> replaced{"sim/process/simulated_system",
                                                "sim/guest/guest_test", "sim/guest/examples/",
                                                "core/replica/serve"};
-  const std::vector<std::string_view> real_figures{
-      "reports/", "core/base/crc32_compare.cc", "sim/cli/", "sim/console/", "sim/history/",
-      "sim/real/", "sim/search/bench", replaced.front(), "sim/sweep/"};
-  const std::vector<std::string_view> real_threads{
-      "core/posix/", "sim/cli/", "sim/console/", "sim/real/", "sim/search/", replaced.front()};
+  const std::vector<std::string_view> real_figures{"reports/",         "core/base/crc32_compare.cc",
+                                                   "sim/cli/",         "sim/commands/",
+                                                   "sim/history/",     "sim/store/real/",
+                                                   "sim/search/bench", replaced.front(),
+                                                   "sim/sweep/"};
+  const std::vector<std::string_view> real_threads{"core/posix/",   "sim/cli/",
+                                                   "sim/commands/", "sim/store/real/",
+                                                   "sim/search/",   replaced.front()};
   // clang-format off
   static const std::vector<Ban> kBans{
       {When::always, {"system_clock", "steady_clock", "high_resolution_clock", "utc_clock",

@@ -14,30 +14,30 @@ struct Floor {
 
 // Two of one rank are siblings, and do not include each other.
 constexpr std::array kFloors{
-    Floor{"core/base/", 0},      // ids, time, checks, bytes
-    Floor{"core/log/", 1},       // what lasts
-    Floor{"core/wire/", 2},      // what travels
-    Floor{"core/protocol/", 3},  // what decides
-    Floor{"core/env/", 4},       // Clock, Socket, Disk; the driver
-    Floor{"core/posix/", 5},     // the real world; no simulated code includes it
-    Floor{"core/replica/", 6},   // replication code of others
-    Floor{"reports/", 7},        // the shape of a result; its writers
-    Floor{"sim/spec/", 7},       // a scenario as plain data
-    Floor{"sim/linear/", 8},     // is a history linearizable
-    Floor{"sim/process/", 8},    // foreign code in processes of its own
-    Floor{"sim/world/", 8},      // a cluster as one value
-    Floor{"sim/fault/", 9},      // what goes wrong
-    Floor{"sim/client/", 9},     // who writes
-    Floor{"sim/check/", 10},     // who judges
-    Floor{"sim/mistakes/", 10},  // the core with one decision wrong
-    Floor{"sim/scenario/", 11},  // what is played
-    Floor{"sim/search/", 12},    // run, shrink, explore, bench
-    Floor{"sim/history/", 12},   // stored histories
-    Floor{"sim/console/", 13},   // what command lines share
-    Floor{"sim/sweep/", 14},     // many seeds, on many machines
-    Floor{"sim/real/", 14},      // clusters of real processes
-    Floor{"sim/guest/", 15},     // replicas of others under test
-    Floor{"sim/cli/", 15},       // the executable
+    Floor{"core/base/", 0},            // ids, time, checks, bytes
+    Floor{"core/log/", 1},             // what lasts
+    Floor{"core/wire/", 2},            // what travels
+    Floor{"core/protocol/", 3},        // what decides
+    Floor{"core/env/", 4},             // Clock, Socket, Disk; the driver
+    Floor{"core/posix/", 5},           // the real world; no simulated code includes it
+    Floor{"core/replica/", 6},         // replication code of others
+    Floor{"reports/", 7},              // the shape of a result; its writers
+    Floor{"sim/spec/", 7},             // a scenario as plain data
+    Floor{"sim/linear/", 8},           // is a history linearizable
+    Floor{"sim/process/", 8},          // foreign code in processes of its own
+    Floor{"sim/world/", 8},            // a cluster as one value
+    Floor{"sim/fault/", 9},            // what goes wrong
+    Floor{"sim/client/", 9},           // who writes
+    Floor{"sim/check/", 10},           // who judges
+    Floor{"sim/store/mistakes/", 10},  // the core with one decision wrong
+    Floor{"sim/scenario/", 11},        // what is played
+    Floor{"sim/search/", 12},          // run, shrink, explore, bench
+    Floor{"sim/history/", 12},         // stored histories
+    Floor{"sim/commands/", 13},        // what command lines share
+    Floor{"sim/sweep/", 14},           // many seeds, on many machines
+    Floor{"sim/store/real/", 14},      // clusters of real processes
+    Floor{"sim/guest/", 15},           // replicas of others under test
+    Floor{"sim/cli/", 15},             // the executable
 };
 
 const Floor* floor_of(std::string_view path) {
@@ -52,7 +52,7 @@ bool may_include(std::string_view from, std::string_view to) {
   if (mine == nullptr || theirs == nullptr) return false;
   if (mine == theirs) return true;
   if (theirs->folder == "core/posix/")
-    return mine->folder == "sim/cli/" || mine->folder == "sim/real/" ||
+    return mine->folder == "sim/cli/" || mine->folder == "sim/store/real/" ||
            from == "core/replica/serve.cc";
   return theirs->rank < mine->rank;
 }

@@ -1,0 +1,45 @@
+// A file that a command was asked to write: whole, or not at all.
+//
+// Whether it can be written is found out before the work: nobody wants to hear that after an hour.
+// The text goes to a new file beside it, which takes its place at the end; so a full disk or an
+// interruption leaves what was there before.
+#pragma once
+
+#include <sstream>
+#include <string>
+#include <vector>
+
+#include "sim/commands/bad_input.h"
+
+namespace quorate::cli {
+
+class OutFile {
+ public:
+  // `path` may be "-", standard output. `others` are the files that the command reads, or writes,
+  // too. `option` is who asked for this one ("--junit"). Throws BadInput.
+  OutFile(const std::string& option, const std::string& path,
+          const std::vector<std::string>& others = {});
+
+  // Then the command's own report has to go elsewhere.
+  bool is_standard_output() const { return path_ == "-"; }
+
+  std::ostream& text() { return text_; }
+  // Writes the text. False: it could not be written whole, and that has been said.
+  bool close();
+
+ private:
+  std::string option_;
+  std::string path_;
+  std::ostringstream text_;
+};
+
+// For --picture. Throws BadInput if the name promises another format: no program would open it.
+void check_is_svg(const std::string& path);
+
+// Writes a file in the same way, at once. False: it could not be written, and that has been said.
+bool write_file(const std::string& option, const std::string& path, const std::string& text);
+
+// Makes the folder where there is none. Throws BadInput unless files can be written into it.
+void make_folder(const std::string& option, const std::string& path);
+
+}  // namespace quorate::cli

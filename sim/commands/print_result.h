@@ -1,0 +1,48 @@
+// How does a command show what came out? As JSON for a machine, or as text for people.
+#pragma once
+
+#include <unistd.h>
+
+#include <iostream>
+#include <sstream>
+
+#include "reports/json_report.h"
+#include "reports/text_report.h"
+#include "sim/commands/as_typed.h"
+#include "sim/commands/cli.h"
+
+namespace quorate::cli {
+
+enum class Report {
+  text,
+  json,
+  text_on_standard_error,  // since a file that was asked for goes to standard output
+};
+
+// Throws BadInput where the JSON and such a file would be mixed.
+inline Report report_as(bool as_json, bool is_output_taken) {
+  if (as_json && is_output_taken)
+    throw BadInput("--json: standard output has another file already: name that one instead of -");
+  return as_json ? Report::json : is_output_taken ? Report::text_on_standard_error : Report::text;
+}
+
+// False: standard output can't be written any more, see print().
+template <class Result>
+bool print_result(const Result& result, Report report) {
+  std::ostringstream out;
+  const int descriptor = report == Report::text_on_standard_error ? STDERR_FILENO : STDOUT_FILENO;
+  if (report == Report::json)
+    reports::write_json(out, result);
+  else
+    reports::write_text(out, result, {has_colours(descriptor), text_columns(descriptor)});
+  const std::string text = report == Report::json ? out.str() : as_typed(out.str());
+  if (report != Report::text_on_standard_error) return print(text);
+  std::cerr << text;
+  return true;
+}
+template <class Result>
+bool print_result(const Result& result, bool as_json) {
+  return print_result(result, as_json ? Report::json : Report::text);
+}
+
+}  // namespace quorate::cli

@@ -1,0 +1,167 @@
+#include "sim/store/real/course_player.h"
+
+#include <algorithm>
+
+#include "sim/store/real/course_clients.h"
+#include "sim/store/real/fault_injector.h"
+#include "sim/store/real/guarantees.h"
+#include "sim/store/real/local_cluster.h"
+#include "sim/world/node_names.h"
+
+namespace quorate::cli {
+
+namespace {
+
+constexpr Duration kLook = milliseconds(10);  // between two looks at the logs
+
+ClusterSettings settings_of(const sim::Course& course, const PlayOptions& options) {
+  ClusterSettings settings;
+  settings.node = course.node;
+  settings.election_timeouts = course.election_timeouts;
+  settings.stands_after = course.stands_after;
+  settings.program = options.program;
+  settings.interrupted = options.interrupted;
+  return settings;
+}
+
+class CoursePlayer {
+ public:
+  CoursePlayer(const sim::Course& course, const PlayOptions& options)
+      : course_(course),
+        patience_(course.node.write_timeout + options.patience),
+        decisions_(course.node.profile),
+        cluster_(settings_of(course, options)),
+        resolved_(course.faults),
+        faults_(cluster_, resolved_),
+        clients_({cluster_.serving_addresses(), course.client_patience, options.interrupted},
+                 [this](const sim::CourseRequest& request, const std::string& words) {
+                   decisions_.answered(since_zero(moment()), request.client + 1, request.number,
+                                       request.op, request.key, words);
+                 }) {
+    cluster_.on_fact([this](const NodeFact& fact) {
+      decisions_.heard(since_zero(fact.at), fact.node, fact.fact);
+    });
+  }
+
+  PlayedCourse play() {
+    begin();
+    zero_ = moment();
+    for (const sim::Step& step : course_.steps) {
+      Time due = zero_ + Duration(step.at.us()) + behind_;
+      while (moment() < due) hear(due);
+      wait_for(step);
+      behind_ = behind_ + std::max(Duration(), moment() - due);
+      take(step);
+    }
+    wait_for({{}, sim::Step::Does::end, 0, course_.end});
+    for (const Time until = moment() + patience_; !clients_.all_idle() && moment() < until;)
+      hear(until);
+    faults_.end_all();
+    if (cluster_.elects())
+      check_guarantees();
+    else
+      cluster_.stop_all();
+    cluster_.poll();
+    for (const NodeId node : cluster_.nodes()) decisions_.log(node, cluster_.log(node));
+    cluster_.stop_all();
+    played_.decided = decisions_.all();
+    return std::move(played_);
+  }
+
+ private:
+  // A scenario of nodes that elect begins before there is a leader, and each counts from its start.
+  void begin() {
+    if (!cluster_.elects()) {
+      cluster_.start_all();
+      return faults_.begin();
+    }
+    for (const NodeId node : cluster_.nodes()) cluster_.start(node);
+    for (const NodeId node : cluster_.nodes())
+      cluster_.await(cluster_.name_of(node) + " had started",
+                     [&] { return cluster_.has_started(node); });
+  }
+
+  Time since_zero(Time at) const { return at < zero_ ? Time() : Time((at - zero_).us()); }
+
+  void hear(Time until) {
+    const Time slice = std::min(until, moment() + LocalCluster::kTick);
+    cluster_.poll(slice);
+    played_.late = std::max(played_.late, moment() - slice);
+    clients_.poll();
+    faults_.poll(moment());
+  }
+
+  // Until the real world has come as far as the simulated one had.
+  void wait_for(const sim::Step& step) {
+    const bool asks = step.does == sim::Step::Does::request;
+    const auto missing = [&]() -> std::string {
+      if (asks && !clients_.is_idle(course_.requests[step.which].client))
+        return "client " + std::to_string(course_.requests[step.which].client + 1) +
+               " was answered";
+      return played_.waited_for.empty()
+                 ? decisions_.marks().behind(step.before, course_.node.profile)
+                 : "";
+    };
+    const Time until = moment() + patience_;
+    std::string what;
+    while (!(what = missing()).empty() && moment() < until) hear(until);
+    if (played_.waited_for.empty()) played_.waited_for = what;
+  }
+
+  void take(const sim::Step& step) {
+    switch (step.does) {
+      case sim::Step::Does::request:
+        if (clients_.is_idle(course_.requests[step.which].client))
+          clients_.ask(course_.requests[step.which]);
+        break;
+      case sim::Step::Does::strike:
+        find_leader(resolved_[step.which]);
+        faults_.strike(step.which, moment());
+        break;
+      case sim::Step::Does::restart: faults_.restart(step.which); break;
+      case sim::Step::Does::end: faults_.end(step.which); break;
+    }
+  }
+
+  // Whoever leads now is meant: the one that was elected last, or if it is down, another that runs.
+  void find_leader(sim::PlannedFault& fault) {
+    if (fault.node != sim::kWhoLeads && fault.peer != sim::kWhoLeads) return;
+    NodeId found = cluster_.leader();
+    for (std::uint32_t n = course_.node.members; n > 0; --n)
+      if (found.is_none() || !cluster_.runs(found)) found = NodeId(n);
+    if (fault.node == sim::kWhoLeads) fault.node = found;
+    if (fault.peer == sim::kWhoLeads) fault.peer = found;
+    if (fault.peer == fault.node)
+      fault.peer = NodeId(fault.node.value() % course_.node.members + 1);
+  }
+
+  // Requires that all faults are over.
+  void check_guarantees() {
+    std::string& broken = played_.broken;
+    const Time until = moment() + patience_ + course_.recover_within;
+    while (!(broken = differing_logs(cluster_, cluster_.running())).empty() && moment() < until)
+      cluster_.poll_for(kLook);
+    for (const NodeId node : cluster_.running())
+      if (broken.empty()) broken = lost_write(cluster_.log(node), clients_.done());
+    if (broken.empty()) broken = contradiction_in(clients_.history());
+  }
+
+  const sim::Course& course_;
+  Duration patience_;
+  sim::Decisions decisions_;
+  PlayedCourse played_;
+  LocalCluster cluster_;
+  std::vector<sim::PlannedFault> resolved_;  // its faults, with the node that leads for the leader
+  FaultInjector faults_;
+  CourseClients clients_;
+  Time zero_ = Time::never();  // of the scenario, on this machine
+  Duration behind_;
+};
+
+}  // namespace
+
+PlayedCourse play_course(const sim::Course& course, const PlayOptions& options) {
+  return CoursePlayer(course, options).play();
+}
+
+}  // namespace quorate::cli

@@ -1,0 +1,36 @@
+// `quorate demo`: the lesson on acks and quorums, played by a fixed leader and its followers.
+//
+// The outcome of each write follows from the quorum rule and from the followers that run. Any
+// other outcome is a failure.
+#pragma once
+
+#include <atomic>
+#include <string>
+
+#include "core/protocol/config.h"
+#include "reports/result.h"
+#include "sim/store/real/story.h"
+
+namespace quorate::cli {
+
+struct DemoPlan {
+  std::uint32_t followers = 2;
+  std::uint32_t writes = 5;
+  QuorumRule quorum = QuorumRule::followers_majority;
+  std::uint32_t kill = 0;  // so many of the last followers, before the first write
+  NodeId delayed;          // whose acks come late; none
+  Duration delay;
+  bool corrupt = false;  // one record on its way to follower-1
+  bool rejoin = false;   // the last follower is away for all writes but the first
+  const std::atomic<bool>* interrupted = nullptr;
+
+  int acks_needed() const { return quorate::acks_needed(quorum, static_cast<int>(followers)); }
+};
+
+// The scenario that shows the same in the simulator: "five_records".
+std::string simulated_by(const DemoPlan& plan);
+
+// Returns and throws like Demo::play(), and leaves nothing behind.
+reports::DemoResult play_lesson(const DemoPlan& plan, const LineSink& sink);
+
+}  // namespace quorate::cli

@@ -1,0 +1,137 @@
+#include "sim/store/real/node_log.h"
+
+#include <utility>
+
+namespace quorate::cli {
+
+namespace {
+
+constexpr Duration kLasts = milliseconds(2000);
+constexpr int kTooOften = 3;
+
+bool is_silent(const Fact& fact) { return fact.kind == FactKind::peer_silent; }
+
+}  // namespace
+
+bool is_change_of_state(FactKind kind) {
+  switch (kind) {
+    case FactKind::started:
+    case FactKind::torn_tail_cut:
+    case FactKind::damage_found:
+    case FactKind::generation_entered:
+    case FactKind::serving:
+    case FactKind::peer_connected:
+    case FactKind::peer_gone:
+    case FactKind::peer_silent:
+    case FactKind::foreign_cluster:
+    case FactKind::misplaced:
+    case FactKind::log_cut:
+    case FactKind::state_rebuilt:
+    case FactKind::sync_failed:
+    case FactKind::restore_begun:
+    case FactKind::restored:
+    case FactKind::elected:
+    case FactKind::adopted:
+    case FactKind::leader_found:
+    case FactKind::snapshot_taken:
+    case FactKind::snapshot_installed:
+    case FactKind::stepped_down: return true;
+    default: return false;
+  }
+}
+
+bool NodeLog::is_said(const Fact& fact) {
+  if (fact.kind == FactKind::peer_connected) turned_away_.erase(fact.peer);
+  if (fact.kind != FactKind::foreign_cluster && fact.kind != FactKind::misplaced) return false;
+  const std::pair why(fact.kind, fact.a);
+  const auto [known, is_new] = turned_away_.emplace(fact.peer, why);
+  return !is_new && std::exchange(known->second, why) == why;
+}
+
+std::string NodeLog::sentence_on(Link& link, const Fact& fact, Time now) {
+  if (now < holds_until_) {
+    if (is_silent(fact)) return "";
+    link = {now, fact.kind == FactKind::peer_connected, false, 0, fact};
+    return "";
+  }
+  const bool was_missed = std::exchange(link.is_missed, !link.is_up && is_silent(fact));
+  if (link.is_missed)
+    return was_missed ? ""
+                      : node_name(fact.peer, profile_) +
+                            " does not answer at its address: dials on until it does";
+  const bool was_over = link.is_up && fact.kind == FactKind::peer_gone;
+  if (fact.kind == FactKind::peer_connected) link.since = now;
+  if (!is_silent(fact)) link.is_up = fact.kind == FactKind::peer_connected;
+  if (was_over) link.brief = now - link.since < kLasts ? link.brief + 1 : 0;
+  if (link.brief < kTooOften) return narrate(fact, profile_);
+  is_unsteady_ = true;
+  if (link.brief > kTooOften || !was_over) return "";
+  const std::string connection = "the connection to " + node_name(fact.peer, profile_);
+  if (!refused_.is_none())
+    return connection + " can't last: the disk has no room for its generation";
+  return connection +
+         " never lasts: do two processes run with one --id, or do the members' heartbeat_ms and "
+         "peer_silence_ms differ? No more of it until it does";
+}
+
+std::string NodeLog::lasting(Time now) {
+  if (alone_since_ < now && now - alone_since_ >= kLasts) {
+    alone_since_ = Time::never();
+    return "no other member is connected yet: are they up, and are their addresses right?";
+  }
+  if (now >= holds_until_)
+    for (auto& [peer, link] : links_)
+      if (const auto held = std::exchange(link.held, std::nullopt)) return narrate(*held, profile_);
+  if (!is_unsteady_) return "";
+  is_unsteady_ = false;
+  for (auto& [peer, link] : links_) {
+    if (link.brief < kTooOften) continue;
+    is_unsteady_ = true;
+    if (!link.is_up || now - link.since < kLasts) continue;
+    link.brief = 0;
+    return "the connection to " + node_name(peer, profile_) + " lasts now";
+  }
+  return "";
+}
+
+std::string NodeLog::stood_still(Duration span, bool was_busy, Time now) {
+  holds_until_ = now + kLasts;
+  const std::string ms = std::to_string(span.us() / 1000) + " ms";
+  if (was_busy) return "answered nobody for " + ms + ", as it had so much to do at once";
+  return "stood still for " + ms +
+         ": was its process stopped, or the machine asleep or overloaded?";
+}
+
+std::string NodeLog::sentence(const Fact& fact, Time now) {
+  if (shows_ == Shows::every_fact) return narrate(fact, profile_);
+  if (!fact.peer.is_none()) alone_since_ = Time::never();
+  if (fact.kind == FactKind::started && members_ > 1) alone_since_ = now;
+  if (is_said(fact)) return "";
+  if (fact.kind == FactKind::peer_connected || fact.kind == FactKind::peer_gone || is_silent(fact))
+    return sentence_on(links_[fact.peer], fact, now);
+  if (fact.kind == FactKind::leader_found && links_[fact.peer].brief >= kTooOften &&
+      !refused_.is_none())
+    return "";
+  if (is_change_of_state(fact.kind)) return narrate(fact, profile_);
+  const std::uint32_t peer =
+      fact.peer.is_none() ? 0U : std::uint32_t{1} << ((fact.peer.value() - 1) % 32);
+  switch (fact.kind) {
+    case FactKind::disk_refused:
+      return std::exchange(refused_, fact.lsn).is_none() ? narrate(fact, profile_) : "";
+    case FactKind::synced:
+      if (refused_.is_none() || fact.lsn < refused_) return "";  // what came before it
+      refused_ = Lsn();
+      return "the disk has room again";
+    case FactKind::no_space_heard:
+      return (std::exchange(full_peers_, full_peers_ | peer) & peer) != 0 ? ""
+                                                                          : narrate(fact, profile_);
+    case FactKind::ack_counted:
+      return (std::exchange(full_peers_, full_peers_ & ~peer) & peer) != 0
+                 ? "the disk of " + node_name(fact.peer, profile_) + " has room again"
+                 : "";
+    case FactKind::frame_damaged: return fact.peer.is_none() ? "" : narrate(fact, profile_);
+    default: return "";
+  }
+}
+
+}  // namespace quorate::cli
