@@ -25,7 +25,7 @@ reports_sources = files(
   'xml.cc',
 )
 
-needs = [base_dep, nlohmann_json_dep]
+needs = [json_dep, nlohmann_json_dep]
 reports_dep = declare_dependency(
   link_with: static_library('reports', reports_sources, implicit_include_directories: false,
     override_options: small_effort,

@@ -9,16 +9,9 @@
 #include <string>
 #include <string_view>
 
+#include "sim/json/rune.h"
+
 namespace quorate::reports {
-
-struct Rune {
-  char32_t code = 0;      // what it is; meaningless when not sound
-  std::size_t bytes = 1;  // how many bytes it takes; 1 when not sound
-  bool sound = false;     // well-formed UTF-8: no overlong form, no surrogate
-};
-
-// The first rune of `text`. Requires a text that is not empty.
-Rune first_rune(std::string_view text);
 
 // C0, DEL and C1. Tab and line feed are among them.
 bool is_control(char32_t code);

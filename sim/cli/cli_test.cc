@@ -12,7 +12,7 @@
 #include <thread>
 
 #include "sim/cli/scenario_arguments.h"
-#include "sim/scenario/scenario_error.h"
+#include "sim/json/scenario_error.h"
 #include "sim/store/mistakes/mistakes.h"
 
 using namespace quorate;

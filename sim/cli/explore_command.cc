@@ -6,9 +6,9 @@
 #include "sim/cli/commands.h"
 #include "sim/cli/scenario_arguments.h"
 #include "sim/commands/cli.h"
+#include "sim/json/wording.h"
 #include "sim/scenario/scenario_json.h"
 #include "sim/scenario/scenario_names.h"
-#include "sim/scenario/wording.h"
 #include "sim/search/explore.h"
 
 namespace quorate::cli {

@@ -12,7 +12,7 @@
 #include "sim/cli/scenario_arguments.h"
 #include "sim/commands/cli.h"
 #include "sim/commands/print_result.h"
-#include "sim/scenario/wording.h"
+#include "sim/json/wording.h"
 #include "sim/search/find_mistakes.h"
 #include "sim/sweep/schedule.h"
 #include "sim/sweep/strategy_option.h"

@@ -18,8 +18,8 @@
 #include "sim/cli/help_text.h"
 #include "sim/commands/as_typed.h"
 #include "sim/commands/cli.h"
-#include "sim/scenario/scenario_error.h"
-#include "sim/scenario/wording.h"
+#include "sim/json/scenario_error.h"
+#include "sim/json/wording.h"
 
 namespace quorate::cli {
 

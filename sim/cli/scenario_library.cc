@@ -5,8 +5,8 @@
 
 #include "sim/check/probes.h"
 #include "sim/commands/bad_input.h"
+#include "sim/json/wording.h"
 #include "sim/scenario/scenario_json.h"
-#include "sim/scenario/wording.h"
 #include "sim/sweep/failure_file.h"
 
 namespace quorate::cli {

@@ -6,7 +6,7 @@
 #include "sim/cli/scenario_library.h"
 #include "sim/commands/cli.h"
 #include "sim/commands/print_result.h"
-#include "sim/scenario/wording.h"
+#include "sim/json/wording.h"
 
 namespace quorate::cli {
 

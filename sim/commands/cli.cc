@@ -15,7 +15,7 @@
 #include <thread>
 
 #include "reports/words.h"
-#include "sim/scenario/wording.h"
+#include "sim/json/wording.h"
 #include "sim/store/mistakes/mistakes.h"
 
 namespace quorate::cli {

@@ -11,7 +11,7 @@
 #include <system_error>
 
 #include "sim/commands/cli.h"
-#include "sim/scenario/wording.h"
+#include "sim/json/wording.h"
 
 namespace quorate::cli {
 

@@ -11,9 +11,9 @@
 #include "core/replica/watched_server.h"
 #include "sim/check/always_alive.h"
 #include "sim/check/always_invariant.h"
+#include "sim/json/wording.h"
 #include "sim/process/place.h"
 #include "sim/process/simulated_system.h"
-#include "sim/scenario/wording.h"
 
 namespace quorate::sim {
 

@@ -17,7 +17,7 @@
 #include "sim/guest/shrink_replicas.h"
 #include "sim/guest/swarms.h"
 #include "sim/guest/sweep_replicas.h"
-#include "sim/scenario/scenario_error.h"
+#include "sim/json/scenario_error.h"
 #include "sim/scenario/scenario_json.h"
 #include "sim/sweep/sweep.h"
 

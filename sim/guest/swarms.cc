@@ -5,10 +5,10 @@
 #include <system_error>
 
 #include "sim/guest/guest_swarms.h"
-#include "sim/scenario/json_text.h"
-#include "sim/scenario/scenario_error.h"
+#include "sim/json/json_text.h"
+#include "sim/json/scenario_error.h"
+#include "sim/json/wording.h"
 #include "sim/scenario/scenario_json.h"
-#include "sim/scenario/wording.h"
 #include "sim/sweep/failure_file.h"
 
 namespace quorate::sim {

@@ -20,9 +20,9 @@
 #include "sim/guest/shrink_replicas.h"
 #include "sim/guest/swarms.h"
 #include "sim/guest/sweep_replicas.h"
-#include "sim/scenario/scenario_error.h"
+#include "sim/json/scenario_error.h"
+#include "sim/json/wording.h"
 #include "sim/scenario/scenario_json.h"
-#include "sim/scenario/wording.h"
 #include "sim/sweep/commands.h"
 
 namespace quorate {

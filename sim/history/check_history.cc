@@ -5,8 +5,8 @@
 #include "reports/history_lines.h"
 #include "sim/history/history_line.h"
 #include "sim/history/why.h"
+#include "sim/json/json_text.h"
 #include "sim/linear/judge.h"
-#include "sim/scenario/json_text.h"
 
 namespace quorate::cli {
 

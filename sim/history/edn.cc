@@ -4,9 +4,9 @@
 #include <optional>
 #include <set>
 
-#include "sim/scenario/json_syntax.h"
-#include "sim/scenario/json_text.h"
-#include "sim/scenario/wording.h"
+#include "sim/json/json_syntax.h"
+#include "sim/json/json_text.h"
+#include "sim/json/wording.h"
 
 namespace quorate::cli {
 

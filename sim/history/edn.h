@@ -10,7 +10,7 @@
 #include <string_view>
 
 #include "sim/history/input.h"
-#include "sim/scenario/json_value.h"
+#include "sim/json/json_value.h"
 
 namespace quorate::cli {
 

@@ -12,8 +12,8 @@
 #include "reports/words.h"
 #include "sim/history/edn.h"
 #include "sim/history/history_line.h"
-#include "sim/scenario/json_text.h"
-#include "sim/scenario/wording.h"
+#include "sim/json/json_text.h"
+#include "sim/json/wording.h"
 
 namespace quorate::cli {
 

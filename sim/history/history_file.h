@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "sim/history/input.h"
+#include "sim/json/scenario_error.h"
 #include "sim/linear/history.h"
-#include "sim/scenario/scenario_error.h"
 
 namespace quorate::cli {
 

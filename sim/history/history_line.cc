@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <array>
 
+#include "sim/json/json_text.h"
+#include "sim/json/wording.h"
 #include "sim/linear/string_value.h"
-#include "sim/scenario/json_text.h"
-#include "sim/scenario/wording.h"
 
 namespace quorate::cli {
 

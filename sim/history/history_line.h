@@ -9,9 +9,9 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/json/json_value.h"
+#include "sim/json/place.h"
 #include "sim/linear/history.h"
-#include "sim/scenario/json_value.h"
-#include "sim/scenario/place.h"
 
 namespace quorate::cli {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <optional>
 
-#include "sim/scenario/wording.h"
+#include "sim/json/wording.h"
 
 namespace quorate::cli {
 

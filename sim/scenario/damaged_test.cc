@@ -5,9 +5,9 @@
 #include <functional>
 
 #include "core/base/instrumented.h"
-#include "sim/scenario/json_text.h"
+#include "sim/json/json_text.h"
+#include "sim/json/wording.h"
 #include "sim/scenario/scenario_json.h"
-#include "sim/scenario/wording.h"
 
 using namespace quorate::sim;
 using reading::JsonList;

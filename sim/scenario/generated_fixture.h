@@ -9,8 +9,8 @@
 #include <fstream>
 #include <string>
 
-#include "sim/scenario/json_text.h"
-#include "sim/scenario/shape.h"
+#include "sim/json/json_text.h"
+#include "sim/json/shape.h"
 
 namespace quorate::sim {
 

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "sim/scenario/scenario_error.h"
+#include "sim/json/scenario_error.h"
 #include "sim/scenario/scenario_json.h"
 #include "sim/world/node_names.h"
 

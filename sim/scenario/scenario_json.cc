@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "sim/scenario/json_text.h"
+#include "sim/json/json_text.h"
 #include "sim/scenario/scenario_keys.h"
 #include "sim/scenario/scenario_sense.h"
 

@@ -10,7 +10,7 @@
 #include <string>
 #include <string_view>
 
-#include "sim/scenario/scenario_error.h"
+#include "sim/json/scenario_error.h"
 #include "sim/spec/scenario.h"
 
 namespace quorate::sim {

@@ -7,7 +7,7 @@
 #include <fstream>
 #include <limits>
 
-#include "sim/scenario/json_text.h"
+#include "sim/json/json_text.h"
 #include "sim/scenario/scenario_names.h"
 
 using namespace quorate;

@@ -5,7 +5,9 @@
 // them (generated_fixture.h).
 #pragma once
 
-#include "sim/scenario/fields.h"
+#include "sim/json/fields.h"
+#include "sim/scenario/range_json.h"
+#include "sim/scenario/scenario_names.h"
 
 namespace quorate::sim::reading {
 

@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "sim/check/probes.h"
+#include "sim/json/wording.h"
 #include "sim/scenario/scenario_keys.h"
-#include "sim/scenario/wording.h"
 
 namespace quorate::sim::reading {
 

@@ -5,7 +5,7 @@
 #include <span>
 #include <string_view>
 
-#include "sim/scenario/place.h"
+#include "sim/json/place.h"
 #include "sim/spec/scenario.h"
 
 namespace quorate::sim::reading {

@@ -1,5 +1,5 @@
 // The key `variations`. An entry has keys of its own, and some of the scenario's.
-#include "sim/scenario/json_text.h"
+#include "sim/json/json_text.h"
 #include "sim/scenario/scenario_keys.h"
 
 namespace quorate::sim::reading {

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "sim/check/verdict.h"
-#include "sim/scenario/wording.h"
+#include "sim/json/wording.h"
 #include "sim/spec/scenario.h"
 
 namespace quorate::sim {

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "reports/words.h"
-#include "sim/scenario/wording.h"
+#include "sim/json/wording.h"
 #include "sim/search/message_words.h"
 #include "sim/search/run.h"
 #include "sim/world/node_names.h"

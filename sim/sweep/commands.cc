@@ -5,7 +5,7 @@
 #include <filesystem>
 
 #include "reports/progress.h"
-#include "sim/scenario/wording.h"
+#include "sim/json/wording.h"
 #include "sim/sweep/commit.h"
 #include "sim/sweep/outputs.h"
 #include "sim/sweep/result_file.h"

@@ -3,8 +3,8 @@
 #include <filesystem>
 
 #include "reports/utf8.h"
-#include "sim/scenario/json_text.h"
-#include "sim/sweep/json_cursor.h"
+#include "sim/json/json_cursor.h"
+#include "sim/json/json_text.h"
 
 namespace quorate::sim {
 

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "sim/commands/out_file.h"
-#include "sim/scenario/scenario_error.h"
+#include "sim/json/scenario_error.h"
 #include "sim/sweep/failure_place.h"
 #include "sim/sweep/story.h"
 #include "sim/sweep/sums.h"

@@ -5,7 +5,7 @@
 
 #include "reports/words.h"
 #include "sim/commands/bad_input.h"
-#include "sim/scenario/wording.h"
+#include "sim/json/wording.h"
 #include "sim/sweep/sums.h"
 
 namespace quorate::sim {

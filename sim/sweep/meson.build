@@ -5,7 +5,6 @@ sweep_sources = files(
   'failure_file.cc',
   'failure_folder.cc',
   'failure_place.cc',
-  'json_cursor.cc',
   'merge.cc',
   'outputs.cc',
   'result_file.cc',

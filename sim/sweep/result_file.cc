@@ -6,8 +6,8 @@
 
 #include "sim/check/clauses.h"
 #include "sim/commands/bad_input.h"
-#include "sim/scenario/json_text.h"
-#include "sim/sweep/json_cursor.h"
+#include "sim/json/json_cursor.h"
+#include "sim/json/json_text.h"
 
 namespace quorate::sim {
 

@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "sim/commands/bad_input.h"
-#include "sim/scenario/wording.h"
+#include "sim/json/wording.h"
 
 namespace quorate::sim {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "sim/commands/bad_input.h"
-#include "sim/scenario/wording.h"
+#include "sim/json/wording.h"
 #include "sim/search/strategy/strategies.h"
 
 namespace quorate::cli {

@@ -16,6 +16,7 @@ struct Floor {
 constexpr std::array kFloors{
     Floor{"core/base/", 0},            // ids, time, checks, bytes
     Floor{"core/log/", 1},             // what lasts
+    Floor{"sim/json/", 1},             // JSON, read strictly and written
     Floor{"core/wire/", 2},            // what travels
     Floor{"core/protocol/", 3},        // what decides
     Floor{"core/env/", 4},             // Clock, Socket, Disk; the driver

@@ -13,8 +13,9 @@
 #include "core/posix/posix_error.h"
 #include "core/protocol/facts.h"
 #include "sim/commands/bad_input.h"
-#include "sim/scenario/fields.h"
-#include "sim/scenario/json_text.h"
+#include "sim/json/fields.h"
+#include "sim/json/json_text.h"
+#include "sim/scenario/scenario_names.h"
 
 namespace quorate::cli {
 

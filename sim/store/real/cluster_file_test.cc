@@ -3,7 +3,7 @@
 #include <doctest/doctest.h>
 
 #include "sim/commands/bad_input.h"
-#include "sim/scenario/scenario_error.h"
+#include "sim/json/scenario_error.h"
 
 using namespace quorate;
 using namespace quorate::cli;

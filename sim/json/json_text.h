@@ -13,7 +13,7 @@
 #include <string>
 #include <string_view>
 
-#include "sim/scenario/json_value.h"
+#include "sim/json/json_value.h"
 
 namespace quorate::sim::reading {
 

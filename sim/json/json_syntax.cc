@@ -1,10 +1,10 @@
-#include "sim/scenario/json_syntax.h"
+#include "sim/json/json_syntax.h"
 
 #include <algorithm>
 #include <charconv>
 
-#include "reports/utf8.h"
-#include "sim/scenario/wording.h"
+#include "sim/json/rune.h"
+#include "sim/json/wording.h"
 
 namespace quorate::sim::reading {
 
@@ -221,7 +221,7 @@ std::optional<SyntaxFault> unreadable_bytes(std::string_view text) {
                        "this is UTF-16, which some programs call Unicode, and not UTF-8; save the "
                        "file as UTF-8"};
   for (std::size_t at = 0; at < text.size();) {
-    const reports::Rune rune = reports::first_rune(text.substr(at));
+    const Rune rune = first_rune(text.substr(at));
     if (!rune.sound)
       return SyntaxFault{
           at, "the byte " + byte_in_hex(text[at]) + " is not UTF-8 here; save the file as UTF-8"};

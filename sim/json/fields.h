@@ -16,8 +16,8 @@
 #include <utility>
 #include <vector>
 
-#include "sim/scenario/read_value.h"
-#include "sim/scenario/write_value.h"
+#include "sim/json/read_value.h"
+#include "sim/json/write_value.h"
 
 namespace quorate::sim::reading {
 

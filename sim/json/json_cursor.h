@@ -11,8 +11,8 @@
 #include <utility>
 #include <vector>
 
-#include "sim/scenario/json_value.h"
-#include "sim/scenario/place.h"
+#include "sim/json/json_value.h"
+#include "sim/json/place.h"
 
 namespace quorate::sim {
 

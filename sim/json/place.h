@@ -9,7 +9,7 @@
 #include <string_view>
 #include <utility>
 
-#include "sim/scenario/scenario_error.h"
+#include "sim/json/scenario_error.h"
 
 namespace quorate::sim::reading {
 

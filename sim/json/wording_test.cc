@@ -1,4 +1,4 @@
-#include "sim/scenario/wording.h"
+#include "sim/json/wording.h"
 
 #include <doctest/doctest.h>
 

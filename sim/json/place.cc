@@ -1,6 +1,6 @@
-#include "sim/scenario/place.h"
+#include "sim/json/place.h"
 
-#include "sim/scenario/wording.h"
+#include "sim/json/wording.h"
 
 namespace quorate::sim::reading {
 

@@ -1,4 +1,4 @@
-#include "sim/scenario/json_text.h"
+#include "sim/json/json_text.h"
 
 #include <cerrno>
 #include <filesystem>
@@ -7,8 +7,8 @@
 #include <system_error>
 #include <utility>
 
-#include "sim/scenario/json_syntax.h"
-#include "sim/scenario/place.h"
+#include "sim/json/json_syntax.h"
+#include "sim/json/place.h"
 
 namespace quorate::sim::reading {
 

@@ -9,9 +9,9 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/scenario/json_value.h"
-#include "sim/scenario/place.h"
-#include "sim/scenario/wording.h"
+#include "sim/json/json_value.h"
+#include "sim/json/place.h"
+#include "sim/json/wording.h"
 
 namespace quorate::sim::reading {
 

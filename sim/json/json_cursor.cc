@@ -1,4 +1,4 @@
-#include "sim/sweep/json_cursor.h"
+#include "sim/json/json_cursor.h"
 
 #include <charconv>
 

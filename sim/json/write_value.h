@@ -1,5 +1,4 @@
-// How does one member of a Scenario become a value of JSON? One overload a member's type: what
-// read_value makes of it is the member again.
+// Turns one member of a struct into a JSON value: the inverse of read_value.
 #pragma once
 
 #include <optional>
@@ -7,16 +6,12 @@
 #include <type_traits>
 #include <vector>
 
-#include "sim/scenario/json_value.h"
-#include "sim/scenario/scenario_names.h"
-#include "sim/spec/scenario.h"
+#include "sim/json/json_value.h"
 
 namespace quorate::sim::reading {
 
 JsonValue write_value(std::int64_t value);
 JsonValue write_value(std::uint64_t value);
-JsonValue write_value(const Range& value);
-JsonValue write_value(const Delay& value);
 JsonValue write_value(bool value);
 JsonValue write_value(const std::string& value);
 

@@ -1,29 +1,10 @@
-#include "sim/scenario/read_value.h"
+#include "sim/json/read_value.h"
 
 #include <algorithm>
 
 namespace quorate::sim::reading {
 
 namespace {
-
-// Of a range and a delay alike: {"min": .., "max": ..}; other keys are the caller's.
-void read_min_and_max(const JsonObject& object, const Place& at, Limits limits, Range& into) {
-  const Shape number = whole(limits.min, limits.max);
-  for (const JsonMember& member : object) {
-    if (member.key == "min") read_value(member.value, at.key("min"), number, into.min);
-    if (member.key == "max") read_value(member.value, at.key("max"), number, into.max);
-  }
-  if (into.min > into.max)
-    at.complain("min " + std::to_string(into.min) + " is greater than max " +
-                std::to_string(into.max));
-}
-
-Shape object_with_min_and_max(bool with_distribution) {
-  Shape shape = of_kind(ShapeKind::object);
-  shape.keys = {{"min", {}, Need::required}, {"max", {}, Need::required}};
-  if (with_distribution) shape.keys.push_back({"distribution", {}, Need::optional});
-  return shape;
-}
 
 bool is_name(std::string_view text) {
   const auto is_capital = [](char c) { return c >= 'A' && c <= 'Z'; };
@@ -66,33 +47,6 @@ void read_value(const JsonValue& value, const Place& at, const Shape& shape, std
   const JsonNumber* number = value.number();
   if (number == nullptr || !number->as_uint64()) complain_of_kind(value, at, shape);
   into = *number->as_uint64();
-}
-
-void read_value(const JsonValue& value, const Place& at, const Shape& shape, Range& into) {
-  if (const JsonObject* object = value.object()) {
-    check_keys(*object, at, object_with_min_and_max(false), "a range");
-    read_min_and_max(*object, at, shape.limits, into);
-    return;
-  }
-  const JsonNumber* number = value.number();
-  if (number == nullptr || !number->is_whole()) complain_of_kind(value, at, shape);
-  read_value(value, at, shape, into.min);
-  into.max = into.min;
-}
-
-void read_value(const JsonValue& value, const Place& at, const Shape& shape, Delay& into) {
-  const JsonObject* object = value.object();
-  if (object == nullptr) {
-    read_value(value, at, shape, into.us);
-    into.distribution = Distribution::uniform;
-    return;
-  }
-  check_keys(*object, at, object_with_min_and_max(true), "a delay");
-  read_min_and_max(*object, at, shape.limits, into.us);
-  into.distribution = Distribution::uniform;
-  if (const JsonValue* distribution = find(*object, "distribution"))
-    read_value(*distribution, at.key("distribution"), words(words_of<Distribution>()),
-               into.distribution);
 }
 
 void read_value(const JsonValue& value, const Place& at, const Shape& shape, bool& into) {

@@ -1,4 +1,4 @@
-#include "sim/scenario/shape.h"
+#include "sim/json/shape.h"
 
 #include <algorithm>
 

@@ -1,7 +1,7 @@
-// How does one value of the JSON become one member of a Scenario? One overload a member's type.
+// Reads one JSON value into one member of a struct, with one overload for each type of member.
 //
 // Each takes the value if it is what the shape says and complains otherwise, naming the place.
-// Nothing is rounded, clipped or guessed.
+// Nothing is rounded, clipped or guessed. Higher folders add overloads for their own types.
 #pragma once
 
 #include <cstdint>
@@ -9,25 +9,25 @@
 #include <string>
 #include <type_traits>
 
-#include "sim/scenario/scenario_names.h"
-#include "sim/scenario/shape.h"
-#include "sim/spec/scenario.h"
+#include "sim/json/shape.h"
 
 namespace quorate::sim::reading {
 
 void read_value(const JsonValue& value, const Place& at, const Shape& shape, std::int64_t& into);
 void read_value(const JsonValue& value, const Place& at, const Shape& shape, std::uint64_t& into);
-void read_value(const JsonValue& value, const Place& at, const Shape& shape, Range& into);
-void read_value(const JsonValue& value, const Place& at, const Shape& shape, Delay& into);
 void read_value(const JsonValue& value, const Place& at, const Shape& shape, bool& into);
 void read_value(const JsonValue& value, const Place& at, const Shape& shape, std::string& into);
 void read_value(const JsonValue& value, const Place& at, const Shape& shape,
                 std::vector<std::string>& into);  // each once
 
+// An enumeration counts from 0, and to_text() gives the word of each enumerator.
 template <class Enum>
 requires std::is_enum_v<Enum>
 void read_value(const JsonValue& value, const Place& at, const Shape& shape, Enum& into) {
-  into = *from_text<Enum>(read_word(value, at, shape));
+  const std::string& word = read_word(value, at, shape);
+  int number = 0;
+  while (to_text(static_cast<Enum>(number)) != word) ++number;
+  into = static_cast<Enum>(number);
 }
 
 template <class Item>

@@ -1,8 +1,8 @@
-#include "sim/scenario/json_value.h"
+#include "sim/json/json_value.h"
 
 #include <charconv>
 
-#include "sim/scenario/wording.h"
+#include "sim/json/wording.h"
 
 namespace quorate::sim::reading {
 

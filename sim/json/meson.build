@@ -1,0 +1,23 @@
+# sim/json: JSON, read strictly and written; the only folder that compiles nlohmann/json.
+json_sources = files(
+  'json_cursor.cc',
+  'json_syntax.cc',
+  'json_text.cc',
+  'json_value.cc',
+  'place.cc',
+  'read_value.cc',
+  'rune.cc',
+  'shape.cc',
+  'wording.cc',
+  'write_value.cc',
+)
+
+json_dep = declare_dependency(
+  link_with: static_library('json', json_sources, implicit_include_directories: false,
+    override_options: small_effort,
+    dependencies: [base_dep, nlohmann_json_dep]),
+  dependencies: base_dep)
+
+tests += {'sim/json': [json_dep, [
+  'wording',
+]]}
