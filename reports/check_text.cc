@@ -138,7 +138,7 @@ void write_text(std::ostream& out, const CheckResult& check, TextOptions options
   for (const std::string& key : check.undecided)
     text += '\n' + register_name(key) + ": undecided, " + grouped(check.memory_mib) +
             " MiB were not enough (--memory-mib allows more)\n";
-  out.write(text.data(), static_cast<std::streamsize>(text.size()));
+  put(out, text);
 }
 
 }  // namespace quorate::reports

@@ -230,6 +230,6 @@ class Canvas {
 
 }  // namespace
 
-void write_svg(std::ostream& out, const Diagram& diagram) { out << Canvas(diagram).svg(); }
+void write_svg(std::ostream& out, const Diagram& diagram) { put(out, Canvas(diagram).svg()); }
 
 }  // namespace quorate::reports

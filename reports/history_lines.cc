@@ -3,12 +3,14 @@
 #include <array>
 #include <charconv>
 
-#include "reports/json_put.h"
 #include "reports/utf8.h"
+#include "sim/json/json_text.h"
 
 namespace quorate::reports {
 
 namespace {
+
+using sim::reading::JsonValue;
 
 constexpr std::string_view kBytes = "bytes:";
 constexpr std::array<const char*, 4> kTypes{"invoke", "ok", "fail", "info"};
@@ -24,11 +26,11 @@ bool is_plain(std::string_view text) {
   return true;
 }
 
-Json json_of(std::string_view text) {
-  if (is_plain(text)) return std::string(text);
+JsonValue bytes_json(std::optional<std::string_view> text) {
+  if (!text || is_plain(*text)) return text;
   constexpr char kDigits[] = "0123456789abcdef";
   std::string hex(kBytes);
-  for (const char c : text) {
+  for (const char c : *text) {
     const auto byte = static_cast<unsigned char>(c);
     hex += kDigits[byte >> 4];
     hex += kDigits[byte & 15];
@@ -36,15 +38,11 @@ Json json_of(std::string_view text) {
   return hex;
 }
 
-Json json_of(const std::optional<std::string_view>& text) {
-  return text ? json_of(*text) : Json(nullptr);
-}
-
-Json number_or_word(std::string_view text) {
+JsonValue number_or_word(std::string_view text) {
   std::int64_t number = 0;
   const bool is_number =
       std::from_chars(text.data(), text.data() + text.size(), number).ec == std::errc();
-  return is_number ? Json(number) : json_of(text);
+  return is_number ? number : bytes_json(text);
 }
 
 }  // namespace
@@ -61,21 +59,19 @@ std::string bytes_of_history_text(std::string_view text) {
 }
 
 void append_history_line(std::string& to, const HistoryEvent& event) {
-  Json json = Json::object();
-  json["process"] = event.process;
-  json["type"] = kTypes[static_cast<std::size_t>(event.type)];
-  json["f"] = kKinds[static_cast<std::size_t>(event.f)];
-  json["key"] = json_of(event.key);
-  json["value"] = json_of(event.value);
-  if (event.f == HistoryF::cas)
-    json["value"] = Json::array({json_of(event.from), json_of(event.value)});
-  if (event.f == HistoryF::incr && event.value) json["value"] = number_or_word(*event.value);
-  if (!event.result.empty()) json["result"] = number_or_word(event.result);
-  if (event.swapped) json["swapped"] = *event.swapped;
-  if (event.found) json["found"] = *event.found;
-  json["time"] = event.time_us;
-  to += json.dump();
-  to += '\n';
+  JsonValue value = bytes_json(event.value);
+  if (event.f == HistoryF::cas) value = sim::reading::JsonList{bytes_json(event.from), value};
+  if (event.f == HistoryF::incr && event.value) value = number_or_word(*event.value);
+  sim::reading::JsonObject json{{"process", event.process},
+                                {"type", kTypes[static_cast<std::size_t>(event.type)]},
+                                {"f", kKinds[static_cast<std::size_t>(event.f)]},
+                                {"key", bytes_json(event.key)},
+                                {"value", value}};
+  if (!event.result.empty()) json.push_back({"result", number_or_word(event.result)});
+  if (event.swapped) json.push_back({"swapped", event.swapped});
+  if (event.found) json.push_back({"found", event.found});
+  json.push_back({"time", event.time_us});
+  to += json_in(sim::reading::JsonLayout::compact, std::move(json)) + '\n';
 }
 
 }  // namespace quorate::reports

@@ -3,11 +3,22 @@
 #include <string>
 #include <vector>
 
-#include "reports/json_put.h"
 #include "reports/words.h"
+#include "sim/json/json_text.h"
+#include "sim/json/scenario_error.h"
 
 namespace quorate::reports {
 namespace {
+
+using sim::reading::JsonLayout;
+using sim::reading::JsonList;
+using sim::reading::JsonValue;
+using Json = sim::reading::JsonObject;
+
+JsonValue or_null(const std::string& text) { return text.empty() ? JsonValue() : text; }
+
+std::string dumped(const JsonValue& json) { return json_in(JsonLayout::expanded, json); }
+void put_json(std::ostream& out, const JsonValue& json) { put(out, dumped(json) + '\n'); }
 
 Json json_of(const Violation& violation) {
   return {{"check", violation.check},
@@ -30,6 +41,13 @@ Json json_of(const FaultPair& pair) {
   return {{"one", pair.one}, {"other", pair.other}, {"runs", pair.runs}};
 }
 
+Json json_of(const ListedScenario& scenario) {
+  return {{"name", scenario.name},
+          {"profile", scenario.profile},
+          {"about", scenario.about},
+          {"file", scenario.file}};
+}
+
 Json json_of(const RequestCount& count) {
   return {{"verb", count.verb}, {"asked", count.asked}, {"answered", count.answered}};
 }
@@ -38,12 +56,17 @@ Json json_of(const SweptScenario& scenario);
 Json json_of(const RealBenchCase& one);
 Json json_of(const DemoWrite& write);
 Json json_of(const RealFaultResult& fault);
+Json json_of(const BrokenSeeds& broken, const SweepResult& sweep);
+Json json_of(const Failure& failure, const SweepResult& sweep);
+Json json_of(const KeptFailure& kept, const SweepResult& sweep);
+Json json_of(const CheckedOperation& op);
+Json json_of(const CheckedKey& key);
 
-template <class Item>
-Json array_of(const std::vector<Item>& items) {
-  Json json = Json::array();
-  for (const Item& item : items) json.push_back(json_of(item));
-  return json;
+template <class Item, class... Context>
+JsonList array_of(const std::vector<Item>& items, const Context&... context) {
+  JsonList list;
+  for (const Item& item : items) list.emplace_back(json_of(item, context...));
+  return list;
 }
 
 Json json_of(const ReplayResult& run) {
@@ -71,7 +94,9 @@ Json json_of(const ReplayResult& run) {
           {"shown_by", or_null(run.unshown.shown_by)}};
 }
 
-Json json_of(const std::optional<ReplayResult>& run) { return run ? json_of(*run) : Json(nullptr); }
+JsonValue json_of(const std::optional<ReplayResult>& run) {
+  return run ? json_of(*run) : JsonValue();
+}
 
 Json json_of(const SweptScenario& scenario) {
   return {{"file", scenario.file},
@@ -87,21 +112,22 @@ Json json_of(const SweptScenario& scenario) {
           {"swarm", scenario.is_swarm}};
 }
 
+Json json_of(const BrokenSeeds& broken, const SweepResult& sweep) {
+  return {{"scenario", broken.scenario},
+          {"file", sweep.scenarios[broken.scenario].file},
+          {"runs", broken.runs},
+          {"seeds", broken.seeds}};
+}
+
 Json json_of(const Failure& failure, const SweepResult& sweep) {
-  Json broken = Json::array();
-  for (const BrokenSeeds& one : failure.broken)
-    broken.push_back({{"scenario", one.scenario},
-                      {"file", sweep.scenarios[one.scenario].file},
-                      {"runs", one.runs},
-                      {"seeds", one.seeds}});
   const QuickestRun& run = failure.quickest;
   return {{"id", failure_id(failure.check, failure.place)},
           {"check", failure.check},
           {"place", failure.place},
           {"runs", runs_of(failure)},
-          {"broken", std::move(broken)},
+          {"broken", array_of(failure.broken, sweep)},
           {"first", json_of(failure.first)},
-          {"quickest", {{"scenario", run.scenario}, {"seed", run.seed}, {"events", run.events}}},
+          {"quickest", Json{{"scenario", run.scenario}, {"seed", run.seed}, {"events", run.events}}},
           {"shrunk", or_null(failure.shrunk)}};
 }
 
@@ -143,14 +169,13 @@ Json json_of(const SweepResult& sweep) {
             {"shards", json_of(sweep.shards)},
             {"needed_probes", sweep.needed_probes},
             {"fault_pairs", array_of(sweep.fault_pairs)},
-            {"failure_rate_below", or_null(failure_rate_bound(sweep))},
-            {"failures", Json::array()},
-            {"kept", Json::array()}};
-  for (const Failure& failure : sweep.failures) json["failures"].push_back(json_of(failure, sweep));
-  for (const KeptFailure& kept : sweep.kept) json["kept"].push_back(json_of(kept, sweep));
-  if (!sweep.requests.empty()) json["requests"] = array_of(sweep.requests);
-  if (!sweep.not_looked_at.empty()) json["not_looked_at"] = sweep.not_looked_at;
-  if (const std::string why = never_answered(sweep); !why.empty()) json["never_answered"] = why;
+            {"failure_rate_below", failure_rate_bound(sweep)},
+            {"failures", array_of(sweep.failures, sweep)},
+            {"kept", array_of(sweep.kept, sweep)}};
+  if (!sweep.requests.empty()) json.push_back({"requests", array_of(sweep.requests)});
+  if (!sweep.not_looked_at.empty()) json.push_back({"not_looked_at", sweep.not_looked_at});
+  if (const std::string why = never_answered(sweep); !why.empty())
+    json.push_back({"never_answered", why});
   return json;
 }
 
@@ -161,28 +186,28 @@ Json json_of(const MistakeResult& mistake, bool searched) {
             {"about", mistake.about},
             {"source", mistake.source}};
   if (!searched) return json;
-  const bool found = mistake.found_after_seeds.has_value();
-  const Json nothing = nullptr;
-  json["found_after_seeds"] = or_null(mistake.found_after_seeds);
-  json["check"] = found ? Json(mistake.check) : nothing;
-  json["sentence"] = found ? Json(mistake.sentence) : nothing;
-  json["seed"] = found ? Json(mistake.seed) : nothing;
-  json["repro"] = found ? Json(mistake.repro) : nothing;
-  json["median_seeds"] = or_null(mistake.median_seeds);
-  json["seeds_by_start"] = Json::array();
-  for (const auto& seeds : mistake.seeds_by_start) json["seeds_by_start"].push_back(or_null(seeds));
-  json["median_seconds"] = static_cast<double>(mistake.median_us) / 1e6;
-  json["seconds_by_start"] = Json::array();
-  for (const std::uint64_t us : mistake.us_by_start)
-    json["seconds_by_start"].push_back(static_cast<double>(us) / 1e6);
+  const auto if_found = [&mistake](const JsonValue& value) {
+    return mistake.found_after_seeds ? value : JsonValue();
+  };
+  JsonList seconds;
+  for (const std::uint64_t us : mistake.us_by_start) seconds.emplace_back(static_cast<double>(us) / 1e6);
+  json.insert(json.end(), {{"found_after_seeds", mistake.found_after_seeds},
+                           {"check", if_found(mistake.check)},
+                           {"sentence", if_found(mistake.sentence)},
+                           {"seed", if_found(mistake.seed)},
+                           {"repro", if_found(mistake.repro)},
+                           {"median_seeds", mistake.median_seeds},
+                           {"seeds_by_start", mistake.seeds_by_start},
+                           {"median_seconds", static_cast<double>(mistake.median_us) / 1e6},
+                           {"seconds_by_start", seconds}});
   return json;
 }
 
-Json json_of(const MistakesResult& mistakes) {
-  Json json = Json::array();
+JsonList json_of(const MistakesResult& mistakes) {
+  JsonList json;
   for (const MistakeResult& mistake : mistakes.mistakes) {
     if (mistakes.interrupted && !mistake.is_searched) continue;  // nothing can be said of it
-    json.push_back(json_of(mistake, mistakes.searched));
+    json.emplace_back(json_of(mistake, mistakes.searched));
   }
   return json;
 }
@@ -249,7 +274,7 @@ Json json_of(const DemoResult& demo) {
           {"writes", array_of(demo.writes)},
           {"committed", demo.committed},
           {"simulated", demo.simulated},
-          {"failover", demo.failover ? json_of(*demo.failover) : Json(nullptr)},
+          {"failover", demo.failover ? json_of(*demo.failover) : JsonValue()},
           {"failure", or_null(demo.failure)}};
 }
 
@@ -307,7 +332,7 @@ Json json_of(const RealReplayResult& replay) {
           {"records", replay.records},
           {"answers", replay.answers},
           {"acks", replay.acks},
-          {"parting", replay.parting ? json_of(*replay.parting) : Json(nullptr)},
+          {"parting", replay.parting ? json_of(*replay.parting) : JsonValue()},
           {"owed", replay.owed},
           {"broken", or_null(replay.broken)},
           {"waited_for", or_null(replay.waited_for)},
@@ -317,9 +342,59 @@ Json json_of(const RealReplayResult& replay) {
           {"simulated", replay.simulated}};
 }
 
+// A key or a value of a history, which is JSON already.
+JsonValue parsed(const std::string& text) {
+  try {
+    return sim::reading::parse_json(text, "", text.size());
+  } catch (const sim::ScenarioError&) {
+    return text;
+  }
+}
+
+Json json_of(const CheckedOperation& op) {
+  const JsonValue value = parsed(op.value);
+  Json json{{"process", op.process},
+            {"f", op.f},
+            {"value", op.f == "cas" ? JsonList{parsed(op.from), value} : value},
+            {"outcome", op.outcome}};
+  if (!op.result.empty()) json.push_back({"result", parsed(op.result)});
+  json.insert(json.end(), {{"needed", op.is_needed},
+                           {"begin_line", op.begin_line},
+                           {"end_line", op.end_line == 0 ? JsonValue() : op.end_line},
+                           {"begin_time", op.begin_time},
+                           {"end_time", op.end_time}});
+  return json;
+}
+
+Json json_of(const CheckedKey& key) {
+  Json json{{"key", parsed(key.key)},
+            {"sentence", key.sentence},
+            {"minimal", key.is_minimal},
+            {"operations", array_of(key.operations)},
+            {"others", key.others}};
+  if (!key.hint.empty()) json.push_back({"hint", key.hint});
+  return json;
+}
+
+Json json_of(const CheckResult& check) {
+  JsonList undecided;
+  for (const std::string& key : check.undecided) undecided.push_back(parsed(key));
+  return {{"file", check.file},
+          {"linearizable", check.is_decided() ? check.contradictions.empty() : JsonValue()},
+          {"operations", check.operations},
+          {"unknown", check.unknown},
+          {"failed", check.failed},
+          {"keys", check.keys},
+          {"contradictions", array_of(check.contradictions)},
+          {"undecided", undecided},
+          {"memory_mib", check.memory_mib},
+          {"answered", check.answered()},
+          {"notes", check.notes}};
+}
+
 }  // namespace
 
-void write_json(std::ostream& out, const ReplayResult& run) { put(out, json_of(run)); }
+void write_json(std::ostream& out, const ReplayResult& run) { put_json(out, json_of(run)); }
 
 std::string json_trace_line(const std::string& line, bool is_first) {
   return (is_first ? "{\n  \"trace\": [\n    " : ",\n    ") + dumped(line);
@@ -327,23 +402,27 @@ std::string json_trace_line(const std::string& line, bool is_first) {
 
 std::string json_after_trace(const ReplayResult& run) {
   Json rest = json_of(run);
-  rest.erase("trace");
+  std::erase_if(rest, [](const auto& member) { return member.key == "trace"; });
   return "\n  ]," + dumped(rest).substr(1) + '\n';
 }
 
-void write_json(std::ostream& out, const SweepResult& sweep) { put(out, json_of(sweep)); }
+void write_json(std::ostream& out, const SweepResult& sweep) { put_json(out, json_of(sweep)); }
 
-void write_json(std::ostream& out, const MistakesResult& mistakes) { put(out, json_of(mistakes)); }
+void write_json(std::ostream& out, const MistakesResult& mistakes) { put_json(out, json_of(mistakes)); }
 void write_json(std::ostream& out, const StrategiesResult& result) {
-  Json json = Json::array();
+  JsonList json;
   for (const MistakesResult& search : result.searches)
-    json.push_back({{"strategy", search.strategy}, {"mistakes", json_of(search)}});
-  put(out, json);
+    json.emplace_back(Json{{"strategy", search.strategy}, {"mistakes", json_of(search)}});
+  put_json(out, json);
 }
-void write_json(std::ostream& out, const BenchResult& bench) { put(out, json_of(bench)); }
-void write_json(std::ostream& out, const RealBenchResult& bench) { put(out, json_of(bench)); }
-void write_json(std::ostream& out, const DemoResult& demo) { put(out, json_of(demo)); }
-void write_json(std::ostream& out, const StressResult& stress) { put(out, json_of(stress)); }
-void write_json(std::ostream& out, const RealReplayResult& replay) { put(out, json_of(replay)); }
+void write_json(std::ostream& out, const BenchResult& bench) { put_json(out, json_of(bench)); }
+void write_json(std::ostream& out, const RealBenchResult& bench) { put_json(out, json_of(bench)); }
+void write_json(std::ostream& out, const DemoResult& demo) { put_json(out, json_of(demo)); }
+void write_json(std::ostream& out, const StressResult& stress) { put_json(out, json_of(stress)); }
+void write_json(std::ostream& out, const RealReplayResult& replay) { put_json(out, json_of(replay)); }
+void write_json(std::ostream& out, const CheckResult& check) { put_json(out, json_of(check)); }
+void write_json(std::ostream& out, const ScenariosResult& listed) {
+  put_json(out, array_of(listed.scenarios));
+}
 
 }  // namespace quorate::reports

@@ -6,7 +6,7 @@
 // number that is not finite becomes null: a writer never throws for its input.
 #pragma once
 
-#include <ostream>
+#include <iosfwd>
 #include <string>
 
 #include "reports/result.h"

@@ -182,7 +182,7 @@ void write_junit(std::ostream& out, const SweepResult& sweep, JunitDialect diale
                            ">\n  <testsuite" + counts +
                            attribute("skipped", count("skipped")) + ">\n" +
                            properties_of(sweep) + cases + "  </testsuite>\n</testsuites>\n";
-  out.write(text.data(), static_cast<std::streamsize>(text.size()));
+  put(out, text);
 }
 
 }  // namespace quorate::reports

@@ -9,7 +9,7 @@
 // violation_text.h.
 #pragma once
 
-#include <ostream>
+#include <iosfwd>
 
 #include "reports/sweep_result.h"
 

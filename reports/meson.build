@@ -1,6 +1,5 @@
 # reports: the shape of a result, and its writers.
 reports_sources = files(
-  'check_json.cc',
   'check_text.cc',
   'diagram.cc',
   'failure_text.cc',
@@ -11,7 +10,6 @@ reports_sources = files(
   'progress.cc',
   'real_text.cc',
   'sarif_report.cc',
-  'scenarios_report.cc',
   'source_line.cc',
   'strategies_text.cc',
   'sweep_result.cc',
@@ -25,7 +23,7 @@ reports_sources = files(
   'xml.cc',
 )
 
-needs = [json_dep, nlohmann_json_dep]
+needs = [json_dep]
 reports_dep = declare_dependency(
   link_with: static_library('reports', reports_sources, implicit_include_directories: false,
     override_options: small_effort,

@@ -50,9 +50,7 @@ std::string faults_of(const RealReplayResult& replay) {
 
 std::string guarantees_of(const RealReplayResult& replay) {
   if (!replay.broken.empty()) return "\n" + replay.broken + "\n";
-  std::string text;
-  for (const std::string& sentence : replay.owed) text += "  " + sentence + "\n";
-  return text.empty() ? text : "\nHolds in the real run:\n" + text;
+  return listed("Holds in the real run", replay.owed);
 }
 
 std::string compared(const RealReplayResult& replay) {
@@ -84,7 +82,7 @@ void write_text(std::ostream& out, const RealReplayResult& replay, TextOptions o
   if (replay.plays > 0) text += compared(replay);
   for (const std::string& note : replay.notes) text += "\n" + note + "\n";
   text += "\nthe same run in the simulator: " + replay.simulated + "\n";
-  out.write(text.data(), static_cast<std::streamsize>(text.size()));
+  put(out, text);
 }
 
 }  // namespace quorate::reports

@@ -5,13 +5,16 @@
 #include <string>
 
 #include "reports/failure_text.h"
-#include "reports/json_put.h"
 #include "reports/source_line.h"
 #include "reports/utf8.h"
 #include "reports/words.h"
+#include "sim/json/json_text.h"
 
 namespace quorate::reports {
 namespace {
+
+using sim::reading::JsonList;
+using Json = sim::reading::JsonObject;
 
 std::string uri_of(const std::string& path) {
   constexpr std::string_view kDigits = "0123456789ABCDEF";
@@ -53,15 +56,12 @@ class SarifRun {
   }
 
   Json json() const {
-    Json run;
-    Json& driver = run["tool"]["driver"];
-    driver["name"] = "quorate";
-    driver["rules"] = Json::array();
+    JsonList rules;
     for (const auto& [check, about] : rules_)
-      driver["rules"].push_back({{"id", check}, {"shortDescription", sarif_message(about)}});
-    run["invocations"].push_back(invocation());
-    run["results"] = results_;
-    return run;
+      rules.emplace_back(Json{{"id", check}, {"shortDescription", sarif_message(about)}});
+    return {{"tool", Json{{"driver", Json{{"name", "quorate"}, {"rules", rules}}}}},
+            {"invocations", JsonList{invocation()}},
+            {"results", results_}};
   }
 
  private:
@@ -77,35 +77,38 @@ class SarifRun {
     if (story && !story->repro.empty()) text += "\nTo see it again: " + printable(story->repro);
 
     const SourceLine source = source_line_in(place).value_or(SourceLine{file, 1});
-    Json result{{"ruleId", check}, {"level", "error"}, {"message", sarif_message(text)}};
-    Json& location = result["locations"][0]["physicalLocation"];
-    location["artifactLocation"]["uri"] = uri_of(source.file);
-    location["region"]["startLine"] = source.line;
-    // Under the one name that GitHub reads.
-    result["partialFingerprints"]["primaryLocationLineHash"] = failure_id(check, place);
-    results_.push_back(std::move(result));
+    const Json location{{"artifactLocation", Json{{"uri", uri_of(source.file)}}},
+                        {"region", Json{{"startLine", source.line}}}};
+    results_.emplace_back(Json{
+        {"ruleId", check},
+        {"level", "error"},
+        {"message", sarif_message(text)},
+        {"locations", JsonList{Json{{"physicalLocation", location}}}},
+        // Under the one name that GitHub reads.
+        {"partialFingerprints", Json{{"primaryLocationLineHash", failure_id(check, place)}}}});
   }
 
   Json invocation() const {
-    Json notes = Json::array();
+    JsonList notes;
     const std::string interrupted = sweep_.interrupted ? "the sweep was interrupted" : "";
     for (const std::string& note : {missing_shards_text(sweep_.shards), interrupted,
                                     never_answered(sweep_), missed_probes_text(sweep_)})
-      if (!note.empty()) notes.push_back({{"level", "error"}, {"message", sarif_message(note)}});
+      if (!note.empty()) notes.emplace_back(Json{{"level", "error"}, {"message", sarif_message(note)}});
     return {{"executionSuccessful", notes.empty()}, {"toolExecutionNotifications", notes}};
   }
 
   const SweepResult& sweep_;
   std::map<std::string, std::string> rules_;
-  Json results_ = Json::array();
+  JsonList results_;
 };
 
 }  // namespace
 
 void write_sarif(std::ostream& out, const SweepResult& sweep) {
-  put(out, Json{{"$schema", "https://json.schemastore.org/sarif-2.1.0.json"},
-                {"version", "2.1.0"},
-                {"runs", Json::array({SarifRun(sweep).json()})}});
+  const Json log{{"$schema", "https://json.schemastore.org/sarif-2.1.0.json"},
+                 {"version", "2.1.0"},
+                 {"runs", JsonList{SarifRun(sweep).json()}}};
+  put(out, json_in(sim::reading::JsonLayout::expanded, log) + '\n');
 }
 
 }  // namespace quorate::reports

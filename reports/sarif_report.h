@@ -6,7 +6,7 @@
 // not successful.
 #pragma once
 
-#include <ostream>
+#include <iosfwd>
 
 #include "reports/sweep_result.h"
 

@@ -28,7 +28,7 @@ TEST_CASE("reports: a list of scenarios has a sentence for each and says how to 
         "a\n  One write.\n\n"
         "b\n  Two? writes.\n\n"
         "2 scenarios in /share/scenarios\n"
-        "Play one by its name:\n  quorate replay a\n");
+        "Run one by its name:\n  quorate replay a\n");
 }
 
 TEST_CASE("reports: a list of scenarios in JSON is an array with their files") {

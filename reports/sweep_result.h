@@ -130,7 +130,6 @@ std::string_view to_text(SweepVerdict verdict);
 enum class KeptState { is_new, still_failing, failing_again, mended, still_mended, not_played };
 KeptState state_of(const KeptFailure& kept, const SweepResult& sweep);
 std::string_view to_text(KeptState state);
-inline bool is_failing(KeptState state) { return state <= KeptState::failing_again; }
 
 // The counterpart with the same check and place, or null.
 const Failure* failure_of(const KeptFailure& kept, const SweepResult& sweep);

@@ -206,8 +206,7 @@ class SweepText {
 }  // namespace
 
 void write_text(std::ostream& out, const SweepResult& sweep, TextOptions options) {
-  const std::string text = SweepText(sweep, options).whole();
-  out.write(text.data(), static_cast<std::streamsize>(text.size()));
+  put(out, SweepText(sweep, options).whole());
 }
 
 }  // namespace quorate::reports

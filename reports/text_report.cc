@@ -49,11 +49,6 @@ std::string measured(double number) {
   return number > 0 && number < 0.005 ? "< 0.01" : grouped(number, 2);
 }
 
-// In one piece, so that a width or a flag left on the stream can't garble it.
-void put(std::ostream& out, const std::string& text) {
-  out.write(text.data(), static_cast<std::streamsize>(text.size()));
-}
-
 }  // namespace
 
 void write_text(std::ostream& out, const ReplayResult& run, TextOptions options) {
@@ -76,6 +71,18 @@ void write_text(std::ostream& out, const StrategiesResult& result, TextOptions o
 
 void write_text(std::ostream& out, const MistakesResult& mistakes, TextOptions options) {
   put(out, mistakes_text(mistakes, options.colour, options.columns));
+}
+
+void write_text(std::ostream& out, const ScenariosResult& listed, TextOptions options) {
+  std::string text;
+  for (const ListedScenario& scenario : listed.scenarios)
+    text += printable(scenario.name) + '\n' +
+            wrapped(printable(scenario.about), 2, options.columns) + '\n';
+  text += counted(listed.scenarios.size(), "scenario") + " in " + printable(listed.folder) + '\n';
+  if (!listed.scenarios.empty())
+    text += "Run one by its name:\n  quorate replay " +
+            shell_word(printable(listed.scenarios.front().name)) + '\n';
+  put(out, text);
 }
 
 void write_text(std::ostream& out, const BenchResult& bench, TextOptions /*no verdict*/) {

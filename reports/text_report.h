@@ -6,7 +6,7 @@
 // have none. A run plays one seed of one scenario, so runs a second are seeds a second.
 #pragma once
 
-#include <ostream>
+#include <iosfwd>
 
 #include "reports/result.h"
 #include "reports/sweep_result.h"

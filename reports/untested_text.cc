@@ -9,12 +9,6 @@ namespace quorate::reports {
 
 namespace {
 
-std::string listed(const std::string& title, const std::vector<std::string>& faults) {
-  std::string text;
-  for (const std::string& fault : faults) text += "  " + printable(fault) + '\n';
-  return text.empty() ? text : '\n' + title + ":\n" + text;
-}
-
 std::string unshown_text(const std::string& sentence, const UnshownMistake& unshown,
                          std::size_t columns) {
   std::string text = '\n' + wrapped(sentence, 0, columns);

@@ -18,18 +18,14 @@ std::string violation_text(const ReplayResult& run) {
   facts.row({{"virtual time"}, {virtual_time(first.at_us)}});
   out += facts.text(2);
 
-  if (!first.last_lines.empty()) {
-    out += "\nThe last events before it:\n";
-    for (const std::string& line : first.last_lines) out += "  " + printable(line) + '\n';
+  out += listed("The last events before it", first.last_lines);
+  std::vector<std::string> others;
+  for (std::size_t i = 1; i < run.violations.size(); ++i) {
+    const Violation& also = run.violations[i];
+    others.push_back(also.check + (also.clause.empty() ? "" : " (" + also.clause + ")") + " at " +
+                     virtual_time(also.at_us) + ": " + also.sentence);
   }
-  if (run.violations.size() > 1) {
-    out += "\nAlso broken in this run:\n";
-    for (std::size_t i = 1; i < run.violations.size(); ++i) {
-      const Violation& also = run.violations[i];
-      out += "  " + printable(also.check) + (also.clause.empty() ? "" : " (" + also.clause + ")") +
-             " at " + virtual_time(also.at_us) + ": " + printable(also.sentence) + '\n';
-    }
-  }
+  out += listed("Also broken in this run", others);
   if (!run.repro.empty()) out += "\nTo see it again:\n  " + printable(run.repro) + '\n';
   if (!run.shrink.empty()) out += "\nTo make it smaller:\n  " + printable(run.shrink) + '\n';
   if (!run.history.empty())

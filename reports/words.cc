@@ -3,6 +3,7 @@
 #include <array>
 #include <charconv>
 #include <cmath>
+#include <ostream>
 
 #include "reports/utf8.h"
 
@@ -108,6 +109,16 @@ std::string wrapped(std::string_view text, std::size_t indent, std::size_t colum
   }
   finish_line();
   return out;
+}
+
+std::string listed(std::string_view title, const std::vector<std::string>& items) {
+  std::string text;
+  for (const std::string& item : items) text += "  " + printable(item) + '\n';
+  return text.empty() ? text : '\n' + std::string(title) + ":\n" + text;
+}
+
+void put(std::ostream& out, std::string_view text) {
+  out.write(text.data(), static_cast<std::streamsize>(text.size()));
 }
 
 }  // namespace quorate::reports

@@ -6,8 +6,10 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <iosfwd>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace quorate::reports {
 
@@ -47,5 +49,11 @@ inline constexpr std::size_t kTextColumns = 80;  // to which the writers fill a 
 // Words filled into lines of at most `columns`, each begun with `indent` blanks and ended with a
 // line feed. A longer word gets a line of its own. An empty text gives nothing.
 std::string wrapped(std::string_view text, std::size_t indent, std::size_t columns);
+
+// An empty line, "title:", and each item on an indented line. Nothing if there are no items.
+std::string listed(std::string_view title, const std::vector<std::string>& items);
+
+// Writes the text in one piece, so that a width or a flag left on the stream can't garble it.
+void put(std::ostream& out, std::string_view text);
 
 }  // namespace quorate::reports

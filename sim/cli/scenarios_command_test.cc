@@ -35,7 +35,7 @@ TEST_CASE("scenarios: the list has a sentence for each file, and a command that 
   }
   CHECK(shell.run("$Q scenarios five_records") == 0);
   CHECK(shell.out.starts_with("five_records\n  The lesson: five records"));
-  CHECK(shell.out.ends_with("Play one by its name:\n  " QUORATE_BINARY " replay five_records\n"));
+  CHECK(shell.out.ends_with("Run one by its name:\n  " QUORATE_BINARY " replay five_records\n"));
 }
 
 TEST_CASE("scenarios: words choose those that have them all, whatever their case") {

@@ -68,7 +68,7 @@ std::vector<std::string> bytes_of_values(const HistoryFile& file) {
   std::vector<std::string> bytes;
   if (std::ranges::none_of(file.history.operations, is_update, &Operation::kind)) return bytes;
   for (const std::string& json : file.values) {
-    const sim::reading::JsonValue value = sim::reading::parse_json_line(json, file.name, 0);
+    const sim::reading::JsonValue value = sim::reading::parse_json(json, file.name);
     bytes.push_back(value.text() == nullptr ? json : reports::bytes_of_history_text(*value.text()));
   }
   return bytes;

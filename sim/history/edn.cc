@@ -6,6 +6,7 @@
 
 #include "sim/json/json_syntax.h"
 #include "sim/json/json_text.h"
+#include "sim/json/scenario_error.h"
 #include "sim/json/wording.h"
 
 namespace quorate::cli {

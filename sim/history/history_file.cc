@@ -1,17 +1,14 @@
 #include "sim/history/history_file.h"
 
-#include <unistd.h>
-
 #include <algorithm>
-#include <cerrno>
+#include <istream>
 #include <map>
 #include <set>
-#include <streambuf>
-#include <system_error>
 
 #include "reports/words.h"
 #include "sim/history/edn.h"
 #include "sim/history/history_line.h"
+#include "sim/json/input_file.h"
 #include "sim/json/json_text.h"
 #include "sim/json/wording.h"
 
@@ -251,48 +248,28 @@ void read_json_lines(Input& input, const EventSink& sink) {
   }
 }
 
-constexpr const char* kStandardInput = "standard input";
-
-// Not std::cin: that takes a signal or an error for the end, and half a history for all of it.
-class StandardInput : public std::streambuf {
- protected:
-  int_type underflow() override {
-    ssize_t count = 0;
-    do {
-      count = ::read(STDIN_FILENO, room_, sizeof(room_));
-    } while (count < 0 && errno == EINTR);
-    if (count < 0)
-      throw ScenarioError(std::string(kStandardInput) +
-                          ": can't be read: " + std::generic_category().message(errno));
-    setg(room_, room_, room_ + count);
-    return count == 0 ? traits_type::eof() : traits_type::to_int_type(room_[0]);
-  }
-
- private:
-  char room_[1 << 16];
-};
-
-HistoryFile read_standard_input(const std::string& initial) {
-  StandardInput buffer;
-  std::istream in(&buffer);
-  in.exceptions(std::ios::badbit);  // what the buffer throws gets through
-  return read_history(in, kStandardInput, initial);
-}
-
-}  // namespace
-
-HistoryFile read_history(std::istream& in, const std::string& name, const std::string& initial) {
-  Reader reader(name, initial);
-  Input input(in, name);
+HistoryFile read_input(Input input, const std::string& initial) {
+  Reader reader(input.name(), initial);
   const auto read_events = looks_like_edn(input.ahead()) ? read_edn : read_json_lines;
   read_events(input, [&reader](const auto& event, std::size_t line) { reader.add(event, line); });
   return reader.take();
 }
 
+}  // namespace
+
+HistoryFile read_history(std::istream& in, const std::string& name, const std::string& initial) {
+  const auto read = [&](std::size_t most) {
+    std::string bytes(most, '\0');
+    in.read(bytes.data(), static_cast<std::streamsize>(most));
+    if (in.bad()) throw ScenarioError(name + ": can't be read to its end");
+    return bytes.erase(static_cast<std::size_t>(in.gcount()));
+  };
+  return read_input({read, name}, initial);
+}
+
 HistoryFile read_history_file(const std::string& path, const std::string& initial) {
-  if (path == "-") return read_standard_input(initial);
-  std::ifstream file = sim::reading::open_file(path);
-  return read_history(file, path, initial);
+  auto file = path == "-" ? sim::reading::InputFile() : sim::reading::InputFile(path);
+  return read_input({[&file](std::size_t most) { return file.read(most); }, file.name()}, initial);
 }
 
 }  // namespace quorate::cli

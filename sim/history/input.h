@@ -2,12 +2,10 @@
 #pragma once
 
 #include <cstddef>
-#include <istream>
+#include <functional>
 #include <string>
 #include <string_view>
 #include <utility>
-
-#include "sim/json/scenario_error.h"
 
 namespace quorate::cli {
 
@@ -17,8 +15,10 @@ class Input {
  public:
   static constexpr int kEnd = -1;
 
-  // Skips a byte order mark. Every call throws ScenarioError if the stream can't be read.
-  Input(std::istream& in, std::string name) : in_(in), name_(std::move(name)) {
+  using Read = std::function<std::string(std::size_t most)>;  // as InputFile::read
+
+  // Skips a byte order mark.
+  Input(Read read, std::string name) : read_(std::move(read)), name_(std::move(name)) {
     if (ahead().starts_with("\xEF\xBB\xBF")) at_ = 3;
   }
 
@@ -51,14 +51,11 @@ class Input {
 
  private:
   void refill() {
-    block_.resize(std::size_t{1} << 16);
-    in_.read(block_.data(), static_cast<std::streamsize>(block_.size()));
-    if (in_.bad()) throw sim::ScenarioError(name_ + ": can't be read to its end");
-    block_.resize(static_cast<std::size_t>(in_.gcount()));
+    block_ = read_(std::size_t{1} << 16);
     at_ = 0;
   }
 
-  std::istream& in_;
+  Read read_;
   std::string name_;
   std::string block_;
   std::size_t at_ = 0;  // in block_

@@ -18,16 +18,12 @@ bool holds_number(const reading::JsonValue& value, Number& number) {
   return value.number() != nullptr && converts(value.number()->digits, number);
 }
 
-bool is_null(const reading::JsonValue& value) {
-  return std::holds_alternative<std::monostate>(value.held);
-}
-
 }  // namespace
 
 bool JsonCursor::has(std::string_view key) const {
   if (value_.object() == nullptr) return false;
   const reading::JsonValue* member = reading::find(*value_.object(), key);
-  return member != nullptr && !is_null(*member);
+  return member != nullptr && !member->is_null();
 }
 
 JsonCursor JsonCursor::operator[](std::string_view key) const {
@@ -68,7 +64,7 @@ std::uint64_t JsonCursor::digest() const {
 }
 
 std::string JsonCursor::text() const {
-  if (is_null(value_)) return {};
+  if (value_.is_null()) return {};
   if (value_.text() == nullptr) expected("a text");
   return *value_.text();
 }

@@ -1,7 +1,7 @@
-// Why is this text no JSON? The first fault, where it begins, and its cause in plain words.
+// Explains why a text is not JSON: where the first fault begins, and its cause in plain words.
 //
-// Knows the grammar of JSON only as far as one fault is to be explained: that there is one, and
-// near which byte, the parser has found out.
+// The parser finds the fault. This adds the causes that it does not know: another encoding,
+// comments, trailing commas, typographic quotes.
 #pragma once
 
 #include <cstddef>
@@ -16,26 +16,19 @@ struct SyntaxFault {
   std::string cause;
 };
 
-// Both from 1; a column is a character, not a byte.
-struct LineColumn {
-  std::size_t line = 1;
-  std::size_t column = 1;
-};
-
-// Requires offset <= text.size().
-LineColumn line_and_column(std::string_view text, std::size_t offset);
-
-// What must not stand in the text wherever it stands: nothing at all, another encoding than UTF-8,
-// control characters other than blanks.
+// Finds an empty text, an encoding other than UTF-8, or a control character that is not a blank.
 std::optional<SyntaxFault> unreadable_bytes(std::string_view text);
 
-// In what the fault stands, all of it before the fault being sound.
-enum class Inside { nothing, list, object };
+// The state of the parser when it gave up.
+struct ParserStop {
+  std::size_t consumed = 0;  // bytes; the text's size + 1 if it met the end
+  std::string_view token;    // the bytes read since the last string or number began
+  std::string_view message;  // the parser's own
+  std::string closing;       // "]" within a list, "}" within an object, else empty
+  bool awaits_value = false;  // it has just read a key, or nothing at all
+};
 
-// Requires a text without unreadable bytes that a JSON parser gave up on after it had taken
-// `consumed` bytes (one more than there are: it met the end). `awaits_value`: the last that was
-// read is a key, or nothing at all has been read.
-SyntaxFault explain_syntax(std::string_view text, std::size_t consumed, Inside inside,
-                           bool awaits_value);
+// Requires a text without unreadable bytes.
+SyntaxFault explain_syntax(std::string_view text, const ParserStop& stop);
 
 }  // namespace quorate::sim::reading

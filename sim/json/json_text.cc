@@ -1,12 +1,12 @@
 #include "sim/json/json_text.h"
 
-#include <cerrno>
-#include <filesystem>
+#include <algorithm>
+#include <cmath>
 #include <nlohmann/json.hpp>
 #include <set>
-#include <system_error>
 #include <utility>
 
+#include "sim/json/input_file.h"
 #include "sim/json/json_syntax.h"
 #include "sim/json/place.h"
 
@@ -14,221 +14,170 @@ namespace quorate::sim::reading {
 
 namespace {
 
-// Where a text comes from: a file of its own, or a line of one that has many.
-struct Source {
-  const std::string& name;
-  std::size_t first_line = 1;
-  bool is_line = false;
-
-  Place place() const {
-    return Place(is_line ? name + ": line " + std::to_string(first_line) : name);
-  }
-};
-
-[[noreturn]] void complain_about_syntax(const Source& source, std::string_view text,
-                                        const SyntaxFault& fault) {
-  const LineColumn at = line_and_column(text, fault.offset);
-  throw ScenarioError(source.name + ": line " + std::to_string(source.first_line + at.line - 1) +
-                      ", column " + std::to_string(at.column) + ": " + fault.cause);
-}
-
-// Takes the events of one text and builds the tree of it.
-class Builder : public nlohmann::json_sax<nlohmann::json> {
+// Builds the tree of one text from the events of nlohmann's SAX parser.
+class Builder {
  public:
-  Builder(std::string_view text, const Source& source) : text_(text), source_(source) {}
-
-  JsonValue take() { return std::move(whole_); }
-
-  bool null() override { return add(std::monostate()); }
-  bool boolean(bool flag) override { return add(flag); }
-  bool number_integer(number_integer_t number) override {
-    return add(JsonNumber{std::to_string(number)});
+  // `line` is 0 if the text is a whole file.
+  Builder(std::string_view text, const std::string& name, std::size_t line)
+      : text_(text), name_(name), line_(line) {
+    // On each line too: several files may have been concatenated.
+    if (text_.starts_with("\xEF\xBB\xBF")) text_.remove_prefix(3);
   }
-  bool number_unsigned(number_unsigned_t number) override {
-    return add(JsonNumber{std::to_string(number)});
-  }
-  bool number_float(number_float_t, const string_t& digits) override {
-    return add(JsonNumber{digits});
-  }
-  bool string(string_t& text) override { return add(std::move(text)); }
-  bool binary(binary_t&) override { return false; }  // JSON texts have none
 
-  bool start_object(std::size_t) override { return open({JsonObject{}}); }
-  bool end_object() override { return close(); }
-  bool start_array(std::size_t) override { return open({JsonList{}}); }
-  bool end_array() override { return close(); }
+  JsonValue parse(std::size_t largest) {
+    if (text_.size() > largest)
+      complain({0, "the text is larger than " + std::to_string(largest) + " bytes, the limit"});
+    if (const auto fault = unreadable_bytes(text_)) complain(*fault);
+    nlohmann::json::sax_parse(text_.begin(), text_.end(), this);  // throws, or has read all of it
+    return std::move(whole_);
+  }
 
-  bool key(string_t& key) override {
+  bool null() { return add({}); }
+  bool boolean(bool flag) { return add(flag); }
+  bool number_integer(std::int64_t number) { return add(number); }
+  bool number_unsigned(std::uint64_t number) { return add(number); }
+  bool number_float(double, const std::string& digits) { return add(JsonNumber{digits}); }
+  bool string(std::string& text) { return add(std::move(text)); }
+  bool binary(nlohmann::json::binary_t&) { return false; }  // JSON texts have none
+  bool start_object(std::size_t) { return open(JsonObject()); }
+  bool end_object() { return close(); }
+  bool start_array(std::size_t) { return open(JsonList()); }
+  bool end_array() { return close(); }
+
+  bool key(std::string& key) {
     Open& inner = open_.back();
-    if (!inner.keys.insert(key).second)
-      place_of_open().key(key).complain("this key is given twice");
-    inner.key = key;
-    inner.awaits_value = true;
+    std::get<JsonObject>(inner.value->held).push_back({key, {}});
+    awaits_value_ = true;
+    if (!inner.keys.insert(key).second) place_of_last().complain("this key is given twice");
     return true;
   }
 
-  bool parse_error(std::size_t position, const std::string&,
-                   const nlohmann::detail::exception&) override {
-    Inside inside = Inside::nothing;
-    if (!open_.empty())
-      inside = open_.back().value.list() != nullptr ? Inside::list : Inside::object;
-    const bool awaits_value = open_.empty() ? !complete_ : open_.back().awaits_value;
-    complain_about_syntax(source_, text_, explain_syntax(text_, position, inside, awaits_value));
+  bool parse_error(std::size_t consumed, const std::string& token, const std::exception& error) {
+    const char* closing = open_.empty() ? "" : open_.back().value->list() != nullptr ? "]" : "}";
+    complain(explain_syntax(text_, {consumed, token, error.what(), closing, awaits_value_}));
   }
 
  private:
-  // A list or object whose end has not been seen yet.
+  // A list or object whose end has not been seen yet. It is the last value in the one around it.
   struct Open {
-    JsonValue value;
-    std::set<std::string> keys;  // of an object: those seen
-    std::string key;             // the last of them
-    bool awaits_value = false;   // that key's value has not begun
+    JsonValue* value;
+    std::set<std::string> keys;
   };
 
-  Place place_of_open() const {
-    Place place = source_.place();
-    for (std::size_t i = 0; i + 1 < open_.size(); ++i) place = place_of_next_in(open_[i], place);
+  // A column is a character, not a byte.
+  [[noreturn]] void complain(const SyntaxFault& fault) const {
+    std::size_t line = std::max<std::size_t>(line_, 1), column = 1;
+    for (const char c : text_.substr(0, fault.offset)) {
+      if (c == '\n') ++line;
+      column = c == '\n' ? 1 : column + ((c & 0xC0) != 0x80 ? 1 : 0);
+    }
+    throw ScenarioError(name_ + ": line " + std::to_string(line) + ", column " +
+                        std::to_string(column) + ": " + fault.cause);
+  }
+
+  Place place_of_last() const {
+    Place place(line_ == 0 ? name_ : name_ + ": line " + std::to_string(line_));
+    for (const Open& outer : open_) {
+      const JsonList* list = outer.value->list();
+      place = list != nullptr ? place.item(list->size() - 1)
+                              : place.key(outer.value->object()->back().key);
+    }
     return place;
   }
 
-  static Place place_of_next_in(const Open& outer, const Place& place) {
-    if (const JsonList* list = outer.value.list()) return place.item(list->size());
-    return place.key(outer.key);
-  }
-
-  // Where the value goes that comes next.
+  // Where the next value goes.
   JsonValue& next() {
-    if (open_.empty()) {
-      complete_ = true;
-      return whole_;
-    }
-    Open& inner = open_.back();
-    inner.awaits_value = false;
-    if (auto* list = std::get_if<JsonList>(&inner.value.held)) return list->emplace_back();
-    return std::get<JsonObject>(inner.value.held).emplace_back(JsonMember{inner.key, {}}).value;
+    awaits_value_ = false;
+    if (open_.empty()) return whole_;
+    auto& held = open_.back().value->held;
+    if (auto* list = std::get_if<JsonList>(&held)) return list->emplace_back();
+    return std::get<JsonObject>(held).back().value;
   }
 
-  template <class Held>
-  bool add(Held held) {
-    next().held = std::move(held);
+  bool add(JsonValue value) {
+    next() = std::move(value);
     return true;
   }
 
-  bool open(JsonValue value) {
+  bool open(JsonValue empty) {
+    JsonValue& value = next() = std::move(empty);
     if (open_.size() == kDeepestNesting)
-      place_of_next_in(open_.back(), place_of_open())
-          .complain("nested too deeply: at most " + std::to_string(kDeepestNesting) +
-                    " lists and objects inside one another");
-    if (!open_.empty()) open_.back().awaits_value = false;
-    open_.push_back({std::move(value), {}, {}, false});
+      place_of_last().complain("nested too deeply: at most " + std::to_string(kDeepestNesting) +
+                               " lists and objects inside one another");
+    open_.push_back({&value, {}});
     return true;
   }
 
   bool close() {
-    JsonValue value = std::move(open_.back().value);
     open_.pop_back();
-    return add(std::move(value.held));
+    return true;
   }
 
   std::string_view text_;
-  const Source& source_;
+  const std::string& name_;
+  std::size_t line_;
   std::vector<Open> open_;  // outermost first
   JsonValue whole_;
-  bool complete_ = false;
+  bool awaits_value_ = true;
 };
 
-JsonValue parsed(std::string_view text, const Source& source, std::size_t largest = kLargestText) {
-  // Some editors begin a file so, and lines of several files may have been put together.
-  if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
-  if (text.size() > largest)
-    complain_about_syntax(
-        source, text,
-        {0, "the text is larger than " + std::to_string(largest) + " bytes, the limit"});
-  if (const auto fault = unreadable_bytes(text)) complain_about_syntax(source, text, *fault);
-  Builder builder(text, source);
-  nlohmann::json::sax_parse(text.begin(), text.end(), &builder);  // throws, or has read all of it
-  return builder.take();
+std::string string_literal(const std::string& text) {
+  const auto is_plain = [](char c) { return c >= ' ' && c <= '~' && c != '"' && c != '\\'; };
+  if (std::all_of(text.begin(), text.end(), is_plain)) return '"' + text + '"';
+  return nlohmann::json(text).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
 }
 
-std::string in_one_line(const JsonValue& value) {
-  if (const std::string* text = value.text()) return nlohmann::json(*text).dump();
-  if (const JsonNumber* number = value.number()) return number->digits;
-  if (const bool* flag = value.flag()) return *flag ? "true" : "false";
-  std::string line;
-  const auto add = [&line](const std::string& part) { line += (line.empty() ? "" : ", ") + part; };
-  if (const JsonList* list = value.list()) {
-    for (const JsonValue& item : *list) add(in_one_line(item));
-    return '[' + line + ']';
-  }
-  if (const JsonObject* object = value.object()) {
-    for (const JsonMember& member : *object)
-      add(in_one_line({member.key}) + ": " + in_one_line(member.value));
-    return '{' + line + '}';
-  }
-  return "null";
-}
-
-// Behind `before`, which stands `indent` columns from the left.
-std::string in_lines(const JsonValue& value, std::size_t indent, const std::string& before) {
+// `key` is what precedes the value on its line, after `indent` blanks.
+std::string laid_out(const JsonValue& value, JsonLayout layout, std::size_t indent,
+                     const std::string& key) {
   constexpr std::size_t kColumns = 100;
-  const std::string line = before + in_one_line(value);
-  const JsonList* list = value.list();
-  const JsonObject* object = value.object();
-  if ((list == nullptr && object == nullptr) || indent + line.size() < kColumns) return line;
-  const std::string margin = '\n' + std::string(indent + 2, ' ');
-  std::string lines;
-  const auto add = [&](const std::string& part) {
-    lines += (lines.empty() ? "" : ",") + margin + part;
+  if (const std::string* text = value.text()) return key + string_literal(*text);
+  if (const JsonNumber* number = value.number()) return key + number->digits;
+  if (const bool* flag = value.flag()) return key + (*flag ? "true" : "false");
+  if (value.is_null()) return key + "null";
+  if (layout == JsonLayout::filled) {
+    std::string line = key + json_line(value);
+    if (indent + line.size() < kColumns) return line;
+  }
+  const bool has_lines = layout == JsonLayout::filled || layout == JsonLayout::expanded;
+  const std::string blank = layout == JsonLayout::compact ? "" : " ";
+  const std::string margin = has_lines ? '\n' + std::string(indent + 2, ' ') : "";
+  std::string parts;
+  const auto add = [&](const JsonValue& part, const std::string& its_key) {
+    parts += parts.empty() ? margin : ',' + (has_lines ? margin : blank);
+    parts += laid_out(part, layout, indent + 2, its_key);
   };
+  const JsonList* list = value.list();
   if (list != nullptr)
-    for (const JsonValue& item : *list) add(in_lines(item, indent + 2, ""));
+    for (const JsonValue& item : *list) add(item, "");
   else
-    for (const JsonMember& member : *object)
-      add(in_lines(member.value, indent + 2, in_one_line({member.key}) + ": "));
-  return before + (list != nullptr ? '[' : '{') + lines + '\n' + std::string(indent, ' ') +
-         (list != nullptr ? ']' : '}');
+    for (const JsonMember& member : *value.object())
+      add(member.value, string_literal(member.key) + ':' + blank);
+  if (has_lines && !parts.empty()) parts += '\n' + std::string(indent, ' ');
+  return key + (list != nullptr ? '[' + parts + ']' : '{' + parts + '}');
 }
 
 }  // namespace
 
-std::string json_line(const JsonValue& value) { return in_one_line(value); }
+// Here, because nlohmann finds the digits.
+JsonValue::JsonValue(double number) {
+  if (std::isfinite(number)) held = JsonNumber{nlohmann::json(number).dump()};
+}
 
-std::string json_text(const JsonValue& value) { return in_lines(value, 0, "") + '\n'; }
+std::string json_in(JsonLayout layout, const JsonValue& value) {
+  return laid_out(value, layout, 0, "");
+}
 
 JsonValue parse_json(std::string_view text, const std::string& name, std::size_t largest) {
-  return parsed(text, {name}, largest);
+  return Builder(text, name, 0).parse(largest);
 }
 
 JsonValue parse_json_line(std::string_view text, const std::string& name, std::size_t line) {
-  return parsed(text, {name, line, true});
-}
-
-std::ifstream open_file(const std::string& path) {
-  std::error_code error;
-  const auto status = std::filesystem::status(path, error);
-  if (status.type() == std::filesystem::file_type::not_found)
-    throw ScenarioError(path + ": there is no such file");
-  if (status.type() == std::filesystem::file_type::directory)
-    throw ScenarioError(path + ": this is a directory, not a file");
-
-  errno = 0;
-  std::ifstream file(path, std::ios::binary);
-  if (!file)
-    throw ScenarioError(path + ": can't be opened: " + std::generic_category().message(errno));
-  return file;
+  return Builder(text, name, line).parse(kLargestText);
 }
 
 std::string bytes_of_json_file(const std::string& path, std::size_t largest) {
-  std::ifstream file = open_file(path);
-  // Read to the end instead of asking for the size, so that a pipe can be read too.
-  std::string bytes;
-  for (char part[1 << 16]; file && bytes.size() <= largest;) {
-    file.read(part, sizeof part);
-    bytes.append(part, static_cast<std::size_t>(file.gcount()));
-  }
-  if (file.bad()) throw ScenarioError(path + ": can't be read to its end");
-  if (bytes.size() > largest) bytes.resize(largest + 1);
-  return bytes;
+  return InputFile(path).read(largest + 1);
 }
 
 }  // namespace quorate::sim::reading

@@ -1,15 +1,10 @@
-// How does a JSON text become a tree of values, and that a text again? Strictly, and with words for
-// a person when it doesn't.
+// Parses JSON text strictly, and writes it. Only json_text.cc includes nlohmann/json.
 //
-// nlohmann::json reads the text, through its SAX interface; this folder includes it here alone.
-// What it does not refuse is refused here: a key given twice, nesting beyond kDeepestNesting, texts
-// above kLargestText, control characters. A byte order mark of UTF-8 at the beginning means
-// nothing. What it does refuse is explained anew in json_syntax, because a
-// library's own words are no help to somebody who writes a scenario.
+// Beyond what JSON forbids, the parser refuses a key given twice, nesting beyond kDeepestNesting
+// and texts above kLargestText. It ignores a UTF-8 byte order mark.
 #pragma once
 
 #include <cstddef>
-#include <fstream>
 #include <string>
 #include <string_view>
 
@@ -20,23 +15,31 @@ namespace quorate::sim::reading {
 inline constexpr std::size_t kLargestText = std::size_t{4} << 20;  // bytes
 inline constexpr std::size_t kDeepestNesting = 16;  // lists and objects, the outermost counted
 
-// Throws ScenarioError "name: place: cause"; the place is a line and a column for what is no JSON,
+// Throws ScenarioError "name: place: cause". The place is a line and a column for a syntax error,
 // and a JSON pointer for a key given twice and for nesting that is too deep.
 JsonValue parse_json(std::string_view text, const std::string& name,
                      std::size_t largest = kLargestText);
 
-// The same for one line of a file of such: the place is "line 7, column 3", or "line 7: " and a
+// The same for one line of a JSON Lines file: the place is "line 7, column 3", or "line 7: " and a
 // pointer. Requires line > 0.
 JsonValue parse_json_line(std::string_view text, const std::string& name, std::size_t line);
 
-// The text, as a person would write it: what fits into a line of 100 columns stands in one.
-std::string json_text(const JsonValue& value);
-// All in one line, without a line feed.
-std::string json_line(const JsonValue& value);
-
-// Both throw ScenarioError "path: cause".
-std::ifstream open_file(const std::string& path);
-// The file's bytes, or one more than may be read.
+// The file's bytes, at most largest + 1 of them. Throws ScenarioError "path: cause".
 std::string bytes_of_json_file(const std::string& path, std::size_t largest = kLargestText);
+
+enum class JsonLayout {
+  compact,   // {"a":[1,2]}
+  one_line,  // {"a": [1, 2]}
+  filled,    // a list or object stands on one line if that is shorter than 100 columns
+  expanded,  // every item and member has its own line
+};
+
+// Without a final line feed. Bytes that are not UTF-8 become U+FFFD.
+std::string json_in(JsonLayout layout, const JsonValue& value);
+inline std::string json_line(const JsonValue& value) { return json_in(JsonLayout::one_line, value); }
+// For files that people edit.
+inline std::string json_text(const JsonValue& value) {
+  return json_in(JsonLayout::filled, value) + '\n';
+}
 
 }  // namespace quorate::sim::reading

@@ -27,6 +27,20 @@ std::optional<std::uint64_t> JsonNumber::as_uint64() const {
   return converted<std::uint64_t>(digits);
 }
 
+JsonValue::JsonValue() = default;
+JsonValue::JsonValue(bool flag) : held(flag) {}
+JsonValue::JsonValue(JsonNumber number) : held(std::move(number)) {}
+JsonValue::JsonValue(std::string text) : held(std::move(text)) {}
+JsonValue::JsonValue(std::string_view text) : held(std::string(text)) {}
+JsonValue::JsonValue(const char* text) : held(std::string(text)) {}
+JsonValue::JsonValue(JsonList list) : held(std::move(list)) {}
+JsonValue::JsonValue(JsonObject object) : held(std::move(object)) {}
+JsonValue::JsonValue(const JsonValue&) = default;
+JsonValue::JsonValue(JsonValue&&) noexcept = default;
+JsonValue& JsonValue::operator=(const JsonValue&) = default;
+JsonValue& JsonValue::operator=(JsonValue&&) noexcept = default;
+JsonValue::~JsonValue() = default;
+
 const JsonValue* find(const JsonObject& object, std::string_view key) {
   for (const JsonMember& member : object)
     if (member.key == key) return &member.value;

@@ -1,14 +1,14 @@
-// What does a JSON text hold? A tree of values, in the order in which they were written.
+// A JSON value: a tree whose objects keep their keys in the order in which they were written.
 //
-// Numbers keep their digits and are not converted before a field says what fits into it: so nothing
-// is rounded, wrapped or clipped on the way. No object holds a key twice; json_text has seen to
-// that.
+// Numbers keep their digits until a field says which type it wants, so nothing is rounded, wrapped
+// or clipped on the way. A parsed object never has a key twice.
 #pragma once
 
-#include <cstddef>
+#include <concepts>
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <variant>
 #include <vector>
 
@@ -28,14 +28,40 @@ struct JsonMember;
 using JsonList = std::vector<JsonValue>;
 using JsonObject = std::vector<JsonMember>;
 
+// The constructors are implicit, so that a writer can say JsonObject{{"seed", 7}, {"file", name}}.
 struct JsonValue {
-  std::variant<std::monostate, bool, JsonNumber, std::string, JsonList, JsonObject> held;
+  JsonValue();  // null
+  JsonValue(bool flag);
+  JsonValue(JsonNumber number);
+  JsonValue(double number);  // null if it is not finite
+  template <std::integral Whole>
+  JsonValue(Whole number) : JsonValue(JsonNumber{std::to_string(number)}) {}
+  JsonValue(std::string text);
+  JsonValue(std::string_view text);
+  JsonValue(const char* text);
+  JsonValue(JsonList list);
+  JsonValue(JsonObject object);
+  template <class Item>
+  JsonValue(const std::vector<Item>& items) : JsonValue(JsonList(items.begin(), items.end())) {}
+  template <class Value>
+  JsonValue(const std::optional<Value>& value) : JsonValue(value ? JsonValue(*value) : JsonValue()) {}
 
+  // Not inline: copying a variant is a lot of code, and every table of keys would compile it.
+  JsonValue(const JsonValue& other);
+  JsonValue(JsonValue&& other) noexcept;
+  JsonValue& operator=(const JsonValue& other);
+  JsonValue& operator=(JsonValue&& other) noexcept;
+  ~JsonValue();
+
+  bool is_null() const { return held.index() == 0; }
+  // Each is null if the value is of another type.
   const bool* flag() const { return std::get_if<bool>(&held); }
   const JsonNumber* number() const { return std::get_if<JsonNumber>(&held); }
   const std::string* text() const { return std::get_if<std::string>(&held); }
   const JsonList* list() const { return std::get_if<JsonList>(&held); }
   const JsonObject* object() const { return std::get_if<JsonObject>(&held); }
+
+  std::variant<std::monostate, bool, JsonNumber, std::string, JsonList, JsonObject> held;
 };
 
 struct JsonMember {
@@ -46,8 +72,7 @@ struct JsonMember {
 // The value of that key, or nullptr.
 const JsonValue* find(const JsonObject& object, std::string_view key);
 
-// What it is, to a person: `the number 1.5`, `the text "abc"`, `true`, `null`, `a list`, `an
-// object`.
+// For messages: `the number 1.5`, `the text "abc"`, `true`, `null`, `a list`, `an object`.
 std::string what_it_is(const JsonValue& value);
 
 }  // namespace quorate::sim::reading

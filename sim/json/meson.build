@@ -1,5 +1,6 @@
 # sim/json: JSON, read strictly and written; the only folder that compiles nlohmann/json.
 json_sources = files(
+  'input_file.cc',
   'json_cursor.cc',
   'json_syntax.cc',
   'json_text.cc',
@@ -9,7 +10,6 @@ json_sources = files(
   'rune.cc',
   'shape.cc',
   'wording.cc',
-  'write_value.cc',
 )
 
 json_dep = declare_dependency(

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <optional>
-#include <string>
 #include <type_traits>
 #include <vector>
 
@@ -10,14 +9,12 @@
 
 namespace quorate::sim::reading {
 
-JsonValue write_value(std::int64_t value);
-JsonValue write_value(std::uint64_t value);
-JsonValue write_value(bool value);
-JsonValue write_value(const std::string& value);
-
-template <class Enum>
-requires std::is_enum_v<Enum> JsonValue write_value(Enum value) {
-  return {std::string(to_text(value))};
+template <class Value>
+JsonValue write_value(const Value& value) {
+  if constexpr (std::is_enum_v<Value>)
+    return to_text(value);
+  else
+    return value;
 }
 
 template <class Value>
@@ -29,7 +26,7 @@ template <class Item>
 JsonValue write_value(const std::vector<Item>& items) {
   JsonList list;
   for (const Item& item : items) list.push_back(write_value(item));
-  return {std::move(list)};
+  return list;
 }
 
 }  // namespace quorate::sim::reading
