@@ -23,10 +23,11 @@ reports_sources = files(
   'xml.cc',
 )
 
+# Nothing here is hot, and -O1 would take three times as long to compile.
 needs = [json_dep]
 reports_dep = declare_dependency(
   link_with: static_library('reports', reports_sources, implicit_include_directories: false,
-    override_options: small_effort,
+    override_options: compact + ['optimization=0'],
     dependencies: needs),
   dependencies: needs)
 

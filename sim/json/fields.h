@@ -1,15 +1,13 @@
-// Which key fills which member? A table an object, which is its reader, its writer and its
-// description at once.
+// Tables that map the keys of a JSON object to the members of a struct. A table is the object's
+// reader, its writer and its description.
 //
-//   const Fields<DiskSpec> disk{{field("sync", &DiskSpec::sync, delay(0, kLongestUs), "a
-//   sentence")}};
+//   const Fields<DiskSpec> disk{{field("sync", &DiskSpec::sync, delay(0, kLongestUs), "about")}};
 //
-// Members whose keys are not given keep what they have, the defaults of scenario.h; and members
-// that have those are not written.
+// A member whose key is not given keeps its default, and a member with its default is not written.
 #pragma once
 
 #include <algorithm>
-#include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <type_traits>
@@ -21,14 +19,44 @@
 
 namespace quorate::sim::reading {
 
+// The three functions of a Field, without the type of its owner. As three std::function objects
+// they took about 30 % of the time to compile sim/scenario.
+struct FieldAccess {
+  virtual ~FieldAccess() = default;
+  virtual void read(const JsonValue& value, const Place& at, void* into) const = 0;
+  virtual std::optional<JsonValue> write(const void* from, bool always) const = 0;
+  virtual void copy(const JsonValue& given, const void* from, void* into) const = 0;
+};
+
 template <class Owner>
 struct Field {
+  // read(value, place, Owner& into) reads the key's value.
+  // write(const Owner& from, bool always) gives nothing for a default value, unless `always`.
+  // copy(given, const Owner& from, Owner& into) copies what read() has set in `from` when it read
+  // `given`. Only variations need it.
+  template <class Read, class Write, class Copy = std::nullptr_t>
+  Field(KeyShape described, Read read, Write write, Copy copy = {}) : key(std::move(described)) {
+    struct Typed : FieldAccess {
+      Typed(Read& r, Write& w, Copy& c) : reads(r), writes(w), copies(c) {}
+      void read(const JsonValue& value, const Place& at, void* into) const override {
+        reads(value, at, *static_cast<Owner*>(into));
+      }
+      std::optional<JsonValue> write(const void* from, bool always) const override {
+        return writes(*static_cast<const Owner*>(from), always);
+      }
+      void copy(const JsonValue& given, const void* from, void* into) const override {
+        if constexpr (!std::is_null_pointer_v<Copy>)
+          copies(given, *static_cast<const Owner*>(from), *static_cast<Owner*>(into));
+      }
+      Read reads;
+      Write writes;
+      Copy copies;
+    };
+    access.reset(static_cast<FieldAccess*>(new Typed(read, write, copy)));
+  }
+
   KeyShape key;
-  std::function<void(const JsonValue&, const Place&, Owner&)> read;
-  // Nothing where the member has its default, unless `always`.
-  std::function<std::optional<JsonValue>(const Owner&, bool always)> write;
-  // Copies what read() has set, from the owner that it read `given` into. Variations need it.
-  std::function<void(const JsonValue& given, const Owner& from, Owner& into)> copy = {};
+  std::shared_ptr<const FieldAccess> access;
 };
 
 template <class Owner>
@@ -76,7 +104,7 @@ void read_object(const JsonValue& value, const Place& at, const Fields<Owner>& t
   check_keys(object, at, shape, whose);
   for (const JsonMember& member : object)
     for (const Field<Owner>& field : table.fields)
-      if (field.key.key == member.key) field.read(member.value, at.key(member.key), into);
+      if (field.key.key == member.key) field.access->read(member.value, at.key(member.key), &into);
 }
 
 template <class Owner>
@@ -93,12 +121,12 @@ JsonObject write_object(const Owner& owner, const Fields<Owner>& table) {
   std::string_view needed = table.exactly_one_of.empty() ? "" : table.exactly_one_of.front();
   for (const Field<Owner>& field : table.fields)
     if (std::count(table.exactly_one_of.begin(), table.exactly_one_of.end(), field.key.key) > 0 &&
-        field.write(owner, false))
+        field.access->write(&owner, false))
       needed = field.key.key;
   JsonObject object;
   for (const Field<Owner>& field : table.fields)
     if (auto value =
-            field.write(owner, field.key.use.need == Need::required || field.key.key == needed))
+            field.access->write(&owner, field.key.use.need == Need::required || field.key.key == needed))
       object.push_back({std::string(field.key.key), std::move(*value)});
   return object;
 }
@@ -107,7 +135,7 @@ template <class Owner>
 JsonObject write_object(const Owner& owner, const Variants<Owner>& variants) {
   for (const Fields<Owner>& table : variants.tables) {
     const Field<Owner>& by = table.fields.front();
-    if (*by.write(owner, true)->text() == by.key.shape.words.front())
+    if (*by.access->write(&owner, true)->text() == by.key.shape.words.front())
       return write_object(owner, table);
   }
   return {};
@@ -118,7 +146,7 @@ void copy_given(const JsonValue& given, const Fields<Owner>& table, const Owner&
                 Owner& into) {
   for (const JsonMember& member : *given.object())
     for (const Field<Owner>& field : table.fields)
-      if (field.key.key == member.key && field.copy) field.copy(member.value, from, into);
+      if (field.key.key == member.key) field.access->copy(member.value, &from, &into);
 }
 
 // A member of any type that read_value and write_value know.
