@@ -25,7 +25,8 @@ Json json_of(const Violation& violation) {
           {"clause", violation.clause},
           {"sentence", violation.sentence},
           {"at_us", violation.at_us},
-          {"last_lines", violation.last_lines}};
+          {"last_lines", violation.last_lines},
+          {"tier", or_null(violation.tier)}};
 }
 
 Json json_of(const Probe& probe) { return {{"name", probe.name}, {"count", probe.count}}; }

@@ -83,7 +83,8 @@ TEST_CASE("reports: a replay in JSON, every member under its own name") {
       "at_us": -6,
       "last_lines": [
         "one line"
-      ]
+      ],
+      "tier": null
     }
   ],
   "trace": [

@@ -7,6 +7,7 @@
 #include "reports/failure_text.h"
 #include "reports/source_line.h"
 #include "reports/utf8.h"
+#include "reports/violation_text.h"
 #include "reports/words.h"
 #include "sim/json/json_text.h"
 
@@ -74,6 +75,8 @@ class SarifRun {
     rules_.emplace(check, has_clause ? violation->clause + ": " + violation->clause_says : check);
     std::string text =
         printable(violation != nullptr ? violation->sentence : place) + ".\n" + printable(runs);
+    if (violation != nullptr && !violation->tier.empty())
+      text += "\nCheck: " + printable(check_text(*violation));
     if (story && !story->repro.empty()) text += "\nTo see it again: " + printable(story->repro);
 
     const SourceLine source = source_line_in(place).value_or(SourceLine{file, 1});

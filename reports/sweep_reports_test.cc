@@ -68,6 +68,14 @@ TEST_CASE("reports: SARIF locates a failure at its line of code, or else at its 
   CHECK(results[0]["message"]["text"].get<std::string>().starts_with(R"(\[click\](here) {{0}})"));
 }
 
+TEST_CASE("reports: JUnit and SARIF name the tier of a violated check") {
+  SweepResult sweep = broken();
+  sweep.failures[0].first.emplace().violations = {{"always_a", "A", 0, {}, "", "", "diagnostic"}};
+  CHECK(junit_has(sweep, "always_a (diagnostic)"));
+  const std::string message = sarif_run(sweep)["results"][0]["message"]["text"];
+  CHECK(message.ends_with("\nCheck: always_a (diagnostic)"));
+}
+
 TEST_CASE("reports: none of them passes a sweep with missing shards") {
   SweepResult sweep = clean();
   CHECK(sarif_run(sweep)["invocations"][0]["executionSuccessful"] == true);

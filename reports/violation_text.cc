@@ -6,13 +6,18 @@
 
 namespace quorate::reports {
 
+std::string check_text(const Violation& violation) {
+  if (violation.tier.empty()) return violation.check;
+  return violation.check + " (" + violation.tier + ')';
+}
+
 std::string violation_text(const ReplayResult& run) {
   if (run.violations.empty()) return {};
   const Violation& first = run.violations.front();
 
   std::string out = printable(first.sentence) + '\n';
   Table facts({Align::left, Align::left}, false);
-  facts.row({{"check"}, {first.check}});
+  facts.row({{"check"}, {check_text(first)}});
   if (!first.clause.empty())
     facts.row({{"breaks"}, {first.clause + " of the fault model: " + first.clause_says}});
   facts.row({{"virtual time"}, {virtual_time(first.at_us)}});
@@ -22,7 +27,9 @@ std::string violation_text(const ReplayResult& run) {
   std::vector<std::string> others;
   for (std::size_t i = 1; i < run.violations.size(); ++i) {
     const Violation& also = run.violations[i];
-    others.push_back(also.check + (also.clause.empty() ? "" : " (" + also.clause + ")") + " at " +
+    const char* comma = also.tier.empty() || also.clause.empty() ? "" : ", ";
+    const std::string about = also.tier + comma + also.clause;
+    others.push_back(also.check + (about.empty() ? "" : " (" + about + ')') + " at " +
                      virtual_time(also.at_us) + ": " + also.sentence);
   }
   out += listed("Also broken in this run", others);

@@ -8,6 +8,9 @@
 
 namespace quorate::reports {
 
+// "always_one_leader (guarantee)": the check, with its tier if it has one.
+std::string check_text(const Violation& violation);
+
 // The first violation of the run: its sentence, check and virtual time, the last narrated lines;
 // then the further ones in a line each; last the command that plays the run again, on a line of its
 // own. Each line is printable and ends in a line feed. Nothing for a run without a violation.

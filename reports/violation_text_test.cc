@@ -47,6 +47,19 @@ TEST_CASE("reports: several violations in a run, the further ones take a line ea
         "  quorate replay a.json --seed 7\n");
 }
 
+TEST_CASE("reports: the tier of a check stands beside its name") {
+  ReplayResult run;
+  run.violations = {{"always_a", "A broke.", 1000, {}, "", "", "guarantee"},
+                    {"always_b", "B broke.", 2000, {}, "S2", "", "diagnostic"}};
+  CHECK(violation_text(run) ==
+        "A broke.\n"
+        "  check         always_a (guarantee)\n"
+        "  virtual time  1.000 ms\n"
+        "\n"
+        "Also broken in this run:\n"
+        "  always_b (diagnostic, S2) at 2.000 ms: B broke.\n");
+}
+
 TEST_CASE("reports: a run that can be made smaller, says how") {
   ReplayResult run;
   run.violations = {{"always_a", "A broke.", 1000, {}}};

@@ -35,6 +35,7 @@ reports::Violation read_violation(const JsonCursor& json) {
   violation.sentence = json["sentence"].text();
   violation.at_us = json["at_us"].integer();
   violation.last_lines = json["last_lines"].texts();
+  if (json.has("tier")) violation.tier = json["tier"].text();
   return violation;
 }
 
