@@ -21,12 +21,9 @@ std::string dumped(const JsonValue& json) { return json_in(JsonLayout::expanded,
 void put_json(std::ostream& out, const JsonValue& json) { put(out, dumped(json) + '\n'); }
 
 Json json_of(const Violation& violation) {
-  return {{"check", violation.check},
-          {"clause", violation.clause},
-          {"sentence", violation.sentence},
-          {"at_us", violation.at_us},
-          {"last_lines", violation.last_lines},
-          {"tier", or_null(violation.tier)}};
+  return {{"check", violation.check},           {"clause", violation.clause},
+          {"sentence", violation.sentence},     {"at_us", violation.at_us},
+          {"last_lines", violation.last_lines}, {"tier", or_null(violation.tier)}};
 }
 
 Json json_of(const Probe& probe) { return {{"name", probe.name}, {"count", probe.count}}; }
@@ -122,14 +119,15 @@ Json json_of(const BrokenSeeds& broken, const SweepResult& sweep) {
 
 Json json_of(const Failure& failure, const SweepResult& sweep) {
   const QuickestRun& run = failure.quickest;
-  return {{"id", failure_id(failure.check, failure.place)},
-          {"check", failure.check},
-          {"place", failure.place},
-          {"runs", runs_of(failure)},
-          {"broken", array_of(failure.broken, sweep)},
-          {"first", json_of(failure.first)},
-          {"quickest", Json{{"scenario", run.scenario}, {"seed", run.seed}, {"events", run.events}}},
-          {"shrunk", or_null(failure.shrunk)}};
+  return {
+      {"id", failure_id(failure.check, failure.place)},
+      {"check", failure.check},
+      {"place", failure.place},
+      {"runs", runs_of(failure)},
+      {"broken", array_of(failure.broken, sweep)},
+      {"first", json_of(failure.first)},
+      {"quickest", Json{{"scenario", run.scenario}, {"seed", run.seed}, {"events", run.events}}},
+      {"shrunk", or_null(failure.shrunk)}};
 }
 
 Json json_of(const KeptFailure& kept, const SweepResult& sweep) {
@@ -191,7 +189,8 @@ Json json_of(const MistakeResult& mistake, bool searched) {
     return mistake.found_after_seeds ? value : JsonValue();
   };
   JsonList seconds;
-  for (const std::uint64_t us : mistake.us_by_start) seconds.emplace_back(static_cast<double>(us) / 1e6);
+  for (const std::uint64_t us : mistake.us_by_start)
+    seconds.emplace_back(static_cast<double>(us) / 1e6);
   json.insert(json.end(), {{"found_after_seeds", mistake.found_after_seeds},
                            {"check", if_found(mistake.check)},
                            {"sentence", if_found(mistake.sentence)},
@@ -409,7 +408,9 @@ std::string json_after_trace(const ReplayResult& run) {
 
 void write_json(std::ostream& out, const SweepResult& sweep) { put_json(out, json_of(sweep)); }
 
-void write_json(std::ostream& out, const MistakesResult& mistakes) { put_json(out, json_of(mistakes)); }
+void write_json(std::ostream& out, const MistakesResult& mistakes) {
+  put_json(out, json_of(mistakes));
+}
 void write_json(std::ostream& out, const StrategiesResult& result) {
   JsonList json;
   for (const MistakesResult& search : result.searches)
@@ -420,7 +421,9 @@ void write_json(std::ostream& out, const BenchResult& bench) { put_json(out, jso
 void write_json(std::ostream& out, const RealBenchResult& bench) { put_json(out, json_of(bench)); }
 void write_json(std::ostream& out, const DemoResult& demo) { put_json(out, json_of(demo)); }
 void write_json(std::ostream& out, const StressResult& stress) { put_json(out, json_of(stress)); }
-void write_json(std::ostream& out, const RealReplayResult& replay) { put_json(out, json_of(replay)); }
+void write_json(std::ostream& out, const RealReplayResult& replay) {
+  put_json(out, json_of(replay));
+}
 void write_json(std::ostream& out, const CheckResult& check) { put_json(out, json_of(check)); }
 void write_json(std::ostream& out, const ScenariosResult& listed) {
   put_json(out, array_of(listed.scenarios));

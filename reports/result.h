@@ -22,8 +22,8 @@ struct Violation {
   std::vector<std::string> last_lines;  // the narrated trace up to there, its end
   std::string clause = {};              // of the fault model, on which the check rests: "S1"
   std::string clause_says = {};         // its title; both empty where the check rests on none
-  // "guarantee": the check uses only disks, wires and clients. "diagnostic": it looks into the node.
-  // Empty: neither.
+  // "guarantee": the check uses only disks, wires and clients. "diagnostic": it looks into the
+  // node. Empty: neither.
   std::string tier = {};
 };
 

@@ -82,13 +82,13 @@ class SarifRun {
     const SourceLine source = source_line_in(place).value_or(SourceLine{file, 1});
     const Json location{{"artifactLocation", Json{{"uri", uri_of(source.file)}}},
                         {"region", Json{{"startLine", source.line}}}};
-    results_.emplace_back(Json{
-        {"ruleId", check},
-        {"level", "error"},
-        {"message", sarif_message(text)},
-        {"locations", JsonList{Json{{"physicalLocation", location}}}},
-        // Under the one name that GitHub reads.
-        {"partialFingerprints", Json{{"primaryLocationLineHash", failure_id(check, place)}}}});
+    results_.emplace_back(
+        Json{{"ruleId", check},
+             {"level", "error"},
+             {"message", sarif_message(text)},
+             {"locations", JsonList{Json{{"physicalLocation", location}}}},
+             // Under the one name that GitHub reads.
+             {"partialFingerprints", Json{{"primaryLocationLineHash", failure_id(check, place)}}}});
   }
 
   Json invocation() const {
@@ -96,7 +96,8 @@ class SarifRun {
     const std::string interrupted = sweep_.interrupted ? "the sweep was interrupted" : "";
     for (const std::string& note : {missing_shards_text(sweep_.shards), interrupted,
                                     never_answered(sweep_), missed_probes_text(sweep_)})
-      if (!note.empty()) notes.emplace_back(Json{{"level", "error"}, {"message", sarif_message(note)}});
+      if (!note.empty())
+        notes.emplace_back(Json{{"level", "error"}, {"message", sarif_message(note)}});
     return {{"executionSuccessful", notes.empty()}, {"toolExecutionNotifications", notes}};
   }
 

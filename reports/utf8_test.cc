@@ -3,6 +3,7 @@
 #include "reports/utf8.h"
 
 using namespace quorate::reports;
+using quorate::first_rune;
 
 TEST_CASE("reports: sound UTF-8 of one to four bytes, each rune is known") {
   CHECK(first_rune("a").code == U'a');

@@ -95,14 +95,14 @@ TEST_CASE("history file: ends of lines as elsewhere, blank lines and none at the
 TEST_CASE("history file: what is no JSON, is refused with line and column") {
   refused("", "there is no event", "");
   refused("\n\n", "there is no event", "");
-  refused(kWrite + "\n{\"process\":0,\"ty", "line 2, column 14: ", "no closing quote");
+  refused(kWrite + "\n{\"process\":0,\"ty", "line 2, column 17: ", "missing closing quote");
   refused(kWrite + "\n{\"process\":0,", "line 2, column 14: ", "the text ends here");
   refused(kWrite + "\n" + kWritten + " x", "line 2, column 68: ", "after the end");
   refused(kWrite + kWritten, "line 1, column 71: ", "after the end");
   refused("}", "line 1, column 1: ", "an object is expected");
   refused("[\n" + kWrite + ",\n" + kWritten + "]", "line 1: ", "this is a JSON list");
   refused(" [" + kWrite + "," + kWritten + "]", "line 1: ", "this is a JSON list");
-  refused("```json\n" + kWrite, "line 1, column 1: ", "fence of Markdown");
+  refused("```json\n" + kWrite, "line 1, column 1: ", "Markdown fence");
   refused("{'process':0}", "line 1, column 2: ", "double quotes");
   refused("{\"process\":01}", "line 1, column 12: ", "not a JSON number");
   refused("\xFF\xFE" + kWrite, "line 1, column 1: ", "this is UTF-16");

@@ -125,8 +125,8 @@ JsonObject write_object(const Owner& owner, const Fields<Owner>& table) {
       needed = field.key.key;
   JsonObject object;
   for (const Field<Owner>& field : table.fields)
-    if (auto value =
-            field.access->write(&owner, field.key.use.need == Need::required || field.key.key == needed))
+    if (auto value = field.access->write(
+            &owner, field.key.use.need == Need::required || field.key.key == needed))
       object.push_back({std::string(field.key.key), std::move(*value)});
   return object;
 }

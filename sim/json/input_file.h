@@ -21,7 +21,7 @@ class InputFile {
 
  private:
   std::string name_;
-  Fd fd_;  // closed for standard input
+  Fd fd_;                   // closed for standard input
   bool is_at_end_ = false;  // a terminal says so only once
 };
 

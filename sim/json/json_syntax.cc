@@ -39,7 +39,8 @@ std::string misplaced(char before, char found, const ParserStop& stop) {
                              : "there is more text after the end";
   if (found == '\0') return "the text ends here, but " + closing + " is missing";
   if (stop.awaits_value)
-    return before == ':' ? "a value is missing after the colon" : "a colon is missing after the key";
+    return before == ':' ? "a value is missing after the colon"
+                         : "a colon is missing after the key";
   if (!is_one_of(before, ",{[")) return "a comma or " + closing + " is missing before this";
   if (before == ',' && found == closing[0]) return "there is a comma before the closing " + closing;
   if (before == ',' && found == ',') return "there are two commas here";
@@ -99,14 +100,17 @@ SyntaxFault explain_syntax(std::string_view text, const ParserStop& stop) {
     const std::size_t last = std::min(stop.consumed - 1, text.size());
     if (text.find_first_of("\r\n", last) == last)
       return {last, "this string is not closed on its line"};
-    return {last, std::string(stop.message.substr(from, stop.message.find("; last read") - from))};
+    std::string cause(stop.message.substr(from, stop.message.find("; last read") - from));
+    if (cause.ends_with("backslash")) cause += R"(; a backslash itself is written as \\)";
+    return {last, cause};
   }
   const std::size_t at = start_of_fault(text, stop);
   const std::string_view rest = text.substr(at);
   if (rest.starts_with('/') || rest.starts_with('#')) return {at, "JSON has no comments"};
   if (rest.starts_with("```")) return {at, "this is a Markdown fence, not JSON; remove such lines"};
   for (const char* quote : {"'", "`", "\u2018", "\u2019", "\u201C", "\u201D"})
-    if (rest.starts_with(quote)) return {at, "strings must be in plain double quotes, \"like this\""};
+    if (rest.starts_with(quote))
+      return {at, "strings must be in plain double quotes, \"like this\""};
   const std::size_t previous = text.substr(0, at).find_last_not_of(kBlanks);
   const char before = previous == text.npos ? '\0' : text[previous];
   const std::string_view word = rest.substr(0, rest.find_first_not_of(kWordlike));

@@ -21,10 +21,10 @@ std::optional<SyntaxFault> unreadable_bytes(std::string_view text);
 
 // The state of the parser when it gave up.
 struct ParserStop {
-  std::size_t consumed = 0;  // bytes; the text's size + 1 if it met the end
-  std::string_view token;    // the bytes read since the last string or number began
-  std::string_view message;  // the parser's own
-  std::string closing;       // "]" within a list, "}" within an object, else empty
+  std::size_t consumed = 0;   // bytes; the text's size + 1 if it met the end
+  std::string_view token;     // the bytes read since the last string or number began
+  std::string_view message;   // the parser's own
+  std::string closing;        // "]" within a list, "}" within an object, else empty
   bool awaits_value = false;  // it has just read a key, or nothing at all
 };
 

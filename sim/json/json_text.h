@@ -36,7 +36,9 @@ enum class JsonLayout {
 
 // Without a final line feed. Bytes that are not UTF-8 become U+FFFD.
 std::string json_in(JsonLayout layout, const JsonValue& value);
-inline std::string json_line(const JsonValue& value) { return json_in(JsonLayout::one_line, value); }
+inline std::string json_line(const JsonValue& value) {
+  return json_in(JsonLayout::one_line, value);
+}
 // For files that people edit.
 inline std::string json_text(const JsonValue& value) {
   return json_in(JsonLayout::filled, value) + '\n';

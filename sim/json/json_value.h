@@ -44,7 +44,8 @@ struct JsonValue {
   template <class Item>
   JsonValue(const std::vector<Item>& items) : JsonValue(JsonList(items.begin(), items.end())) {}
   template <class Value>
-  JsonValue(const std::optional<Value>& value) : JsonValue(value ? JsonValue(*value) : JsonValue()) {}
+  JsonValue(const std::optional<Value>& value)
+      : JsonValue(value ? JsonValue(*value) : JsonValue()) {}
 
   // Not inline: copying a variant is a lot of code, and every table of keys would compile it.
   JsonValue(const JsonValue& other);

@@ -19,5 +19,6 @@ json_dep = declare_dependency(
   dependencies: base_dep)
 
 tests += {'sim/json': [json_dep, [
+  'json_text',
   'wording',
 ]]}

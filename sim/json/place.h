@@ -1,4 +1,4 @@
-// Where in a scenario? Its file and a JSON pointer (RFC 6901) into it.
+// A place in a JSON file, for messages: the file and a JSON pointer (RFC 6901) into it.
 //
 // The pointer stays on one line and short whatever the keys are: control characters are written as
 // \n or \u0001, and a key that is too long is cut.

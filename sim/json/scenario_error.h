@@ -1,7 +1,7 @@
-// What is wrong with a scenario? The one exception of its reader.
+// The exception for a bad input file: a scenario, a history, a cluster file or a result.
 //
 // what() is one line: file, place (a JSON pointer, or line and column), cause, and what was perhaps
-// meant. It reaches the user as it is, so it never holds a library's own words.
+// meant. It reaches the user as it is.
 #pragma once
 
 #include <stdexcept>

@@ -1,4 +1,4 @@
-// What may stand at a place of a scenario? A description of one value, as data.
+// A description, as data, of the values that are allowed at one place of a JSON file.
 //
 // The reader is driven by it (read_value, fields); schema and reference page are generated from it.
 #pragma once

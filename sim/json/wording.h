@@ -1,5 +1,5 @@
-// How is it said to a person? Quoting, lists of words, and what a misspelt word was perhaps meant
-// to be. Everything that these return is free of control characters, so a message stays one line.
+// Helpers for messages: quoting, lists of words, and suggestions for a misspelt word. Their results
+// have no control characters, so a message stays on one line.
 #pragma once
 
 #include <cstddef>

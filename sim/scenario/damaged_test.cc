@@ -197,8 +197,8 @@ TEST_CASE("scenario_json: a bracket, comma, colon or quote is missing, it is nam
   damaged("{\"about\"}", "line 1, column 9: ", "a colon is missing after the key");
   damaged("{\"about\": }", "line 1, column 11: ", "a value is missing after the colon");
   damaged("{\"about: \"x\"}", "line 1, column 11: ", "a colon is missing after the key");
-  damaged("{\"about\": \"x}", "line 1, column 11: ", "no closing quote");
-  damaged("{\"about\": \"x\n\"}", "line 1, column 11: ", "not closed on its line");
+  damaged("{\"about\": \"x}", "line 1, column 14: ", "missing closing quote");
+  damaged("{\"about\": \"x\n\"}", "line 1, column 13: ", "not closed on its line");
 }
 
 TEST_CASE("scenario_json: a mark too many, it is named") {
@@ -245,14 +245,14 @@ TEST_CASE("scenario_json: numbers that are none, are named") {
 }
 
 TEST_CASE("scenario_json: escapes that are none, are named") {
-  damaged(R"({"about": "a\qb"})", "line 1, column 13: ", "no escape");
-  damaged(R"({"about": "a\u12"})", "line 1, column 13: ", "four hexadecimal digits");
-  damaged(R"({"about": "a\u12G4"})", "line 1, column 13: ", "four hexadecimal digits");
-  damaged(R"({"about": "\ud800"})", "line 1, column 12: ", "half of a character");
-  damaged(R"({"about": "\udc00"})", "line 1, column 12: ", "half of a character");
-  damaged(R"({"about": "\ud800\u0041"})", "line 1, column 12: ", "half of a character");
-  damaged("{\"about\": \"a\tb\"}", "line 1, column 13: ", "a tab");
-  damaged("{\"about\": \"a\\", "line 1, column 11: ", "no closing quote");
+  damaged(R"({"about": "a\qb"})", "line 1, column 14: ", R"(a backslash itself is written as \\)");
+  damaged(R"({"about": "a\u12"})", "line 1, column 17: ", "4 hex digits");
+  damaged(R"({"about": "a\u12G4"})", "line 1, column 17: ", "4 hex digits");
+  damaged(R"({"about": "\ud800"})", "line 1, column 18: ", "must be followed by U+DC00");
+  damaged(R"({"about": "\udc00"})", "line 1, column 17: ", "must follow U+D800");
+  damaged(R"({"about": "\ud800\u0041"})", "line 1, column 23: ", "must be followed by U+DC00");
+  damaged("{\"about\": \"a\tb\"}", "line 1, column 13: ", R"(must be escaped to \u0009 or \t)");
+  damaged("{\"about\": \"a\\", "line 1, column 14: ", "after backslash");
 }
 
 TEST_CASE("scenario_json: bytes that are not UTF-8 or not text, are named") {
