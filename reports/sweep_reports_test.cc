@@ -26,9 +26,9 @@ SweepResult broken() {
   return sweep;
 }
 
-bool text_has(const SweepResult& sweep, const char* part) {
+bool text_has(const SweepResult& sweep, const char* part, TextOptions options = {}) {
   std::ostringstream out;
-  write_text(out, sweep);
+  write_text(out, sweep, options);
   return out.str().find(part) != std::string::npos;
 }
 
@@ -94,11 +94,30 @@ TEST_CASE("reports: the bound on the failure rate rests on the judged runs of sw
   CHECK_FALSE(failure_rate_bound(broken()));
 }
 
-TEST_CASE("reports: pairs of faults that never met are named") {
+TEST_CASE("reports: faults that never met or never struck are counted, and listed on request") {
   SweepResult sweep = clean();
+  CHECK_FALSE(text_has(sweep, "--details"));
   sweep.fault_pairs = {{"crash", "cut", 3}, {"crash", "pause", 0}};
+  sweep.scenarios[0].idle_faults = {"/faults/2: cut"};
   CHECK(text_has(sweep, "1 of 2 pairs of kinds met"));
-  CHECK(text_has(sweep, "Faults that met in no run:\n  crash+pause\n"));
+  CHECK(text_has(sweep, "1 fault never struck"));
+  CHECK(text_has(sweep, "--details"));
+  CHECK_FALSE(text_has(sweep, "crash+pause"));
+  CHECK_FALSE(text_has(sweep, "/faults/2"));
+  CHECK(text_has(sweep, "Faults that met in no run:\n  crash+pause\n", {.details = true}));
+  CHECK(text_has(sweep, "last answer:\n  a: /faults/2: cut\n", {.details = true}));
+  CHECK_FALSE(text_has(sweep, "--details", {.details = true}));
+}
+
+TEST_CASE("reports: of many scenarios, only those with violations get a row") {
+  SweepResult sweep = broken();
+  sweep.scenarios.resize(12, {"clean.json", "", 7, 0, 0, 0, {}});
+  CHECK(text_has(sweep, "clean.json"));
+  sweep.scenarios.push_back({"late.json", "", 0, 0, 0, 0, {}});
+  CHECK(text_has(sweep, "VIOLATED in 5 runs"));
+  CHECK(text_has(sweep, "not run  1 scenario\n"));
+  CHECK_FALSE(text_has(sweep, "clean.json"));
+  CHECK(text_has(sweep, "clean.json", {.details = true}));
 }
 
 TEST_CASE("reports: the id of a failure is a plain file name, and the same in every release") {

@@ -1,4 +1,4 @@
-// A sweep as text: a row for each scenario, the totals, what was not tested, and the failures.
+// A sweep as text: scenarios, totals, what was not tested, failures, and last the verdict.
 #include <algorithm>
 #include <cmath>
 #include <string>
@@ -13,19 +13,28 @@
 namespace quorate::reports {
 namespace {
 
-template <class Items, class Predicate>
-std::string share_of(const Items& items, Predicate counts) {
-  return grouped(static_cast<std::uint64_t>(std::count_if(items.begin(), items.end(), counts))) +
-         " of " + grouped(items.size());
+constexpr std::size_t kMostScenarioRows = 12;
+
+std::string reached_of(std::size_t all, std::size_t missed) {
+  return grouped(all - missed) + " of " + grouped(all);
 }
 
 class SweepText {
  public:
-  SweepText(const SweepResult& sweep, TextOptions options) : sweep_(sweep), options_(options) {}
+  SweepText(const SweepResult& sweep, TextOptions options) : sweep_(sweep), options_(options) {
+    for (const Probe& probe : sweep.probes)
+      if (probe.count == 0) unreached_probes_.push_back(probe.name);
+    for (const FaultPair& pair : sweep.fault_pairs)
+      if (pair.runs == 0) unmet_pairs_.push_back(pair.one + '+' + pair.other);
+    for (const SweptScenario& scenario : sweep.scenarios)
+      for (const std::string& fault : scenario.idle_faults)
+        idle_faults_.push_back(scenario.file + ": " + fault);
+  }
 
   std::string whole() const {
-    return rows() + headline() + totals() + never_met() + untested_text(sweep_, options_.columns) +
-           not_looked_at() + failures() + kept_stories() + kept() + objections();
+    return rows() + totals() + (options_.details ? details() : "") +
+           untested_text(sweep_, options_.columns) + not_looked_at() + failures() + kept_stories() +
+           kept() + objections() + '\n' + verdict();
   }
 
  private:
@@ -43,19 +52,24 @@ class SweepText {
     return {is_unfinished ? "passed so far" : "passed", Paint::good};
   }
 
+  bool folds_rows() const {
+    return !options_.details && sweep_.scenarios.size() > kMostScenarioRows;
+  }
+
   std::string rows() const {
-    if (sweep_.scenarios.empty()) return {};
+    if (sweep_.scenarios.empty() || (folds_rows() && sweep_.violations == 0)) return {};
     Table table({Align::left, Align::right, Align::left, Align::left}, options_.colour);
     table.row({{"scenario"}, {"runs"}, {"verdict"}, {"digest"}});
     for (const SweptScenario& scenario : sweep_.scenarios)
-      table.row({{scenario.file},
-                 {grouped(scenario.runs)},
-                 verdict_on(scenario),
-                 {scenario.runs == 0 ? "" : hex16(scenario.digest)}});
+      if (!folds_rows() || scenario.violations > 0)
+        table.row({{scenario.file},
+                   {grouped(scenario.runs)},
+                   verdict_on(scenario),
+                   {scenario.runs == 0 ? "" : hex16(scenario.digest)}});
     return table.text(0) + '\n';
   }
 
-  std::string headline() const {
+  std::string verdict() const {
     const std::string scenarios = counted(sweep_.scenarios.size(), "scenario");
     if (sweep_.violations > 0) {
       std::uint64_t violated = 0;
@@ -81,7 +95,7 @@ class SweepText {
     };
     if (sweep_.interrupted) row("interrupted", "the result so far");
     if (sweep_.stopped_early)
-      row("stopped", "after the first violation; --keep-going plays the rest");
+      row("stopped", "after the first violation; --keep-going runs the rest");
     row("seeds", std::to_string(sweep_.first_seed) + ".." + std::to_string(sweep_.last_seed));
     if (sweep_.strategy != "uniform")
       row("strategy", sweep_.strategy + ", which derives the seeds of swarms from these");
@@ -104,31 +118,41 @@ class SweepText {
       row("not judged", "what clients saw in " + counted(sweep_.not_judged, "run") +
                             ": too many possible orders");
     if (sweep_.runs > 0) row("digest", hex16(sweep_.digest));
+    add_coverage(table);
+    return table.text(0);
+  }
+
+  void add_coverage(Table& table) const {
+    const auto row = [&table](const char* name, const std::string& value) {
+      table.row({{name}, {value}});
+    };
+    std::uint64_t not_run = 0;
+    for (const SweptScenario& scenario : sweep_.scenarios) not_run += scenario.runs == 0;
+    if (folds_rows() && not_run > 0) row("not run", counted(not_run, "scenario"));
     if (!sweep_.probes.empty())
-      row("probes",
-          share_of(sweep_.probes, [](const Probe& probe) { return probe.count > 0; }) + " reached");
+      row("probes", reached_of(sweep_.probes.size(), unreached_probes_.size()) + " reached");
     if (!sweep_.fault_pairs.empty())
-      row("faults", share_of(sweep_.fault_pairs, [](const FaultPair& pair) {
-                      return pair.runs > 0;
-                    }) + " pairs of kinds met in one run");
+      row("faults", reached_of(sweep_.fault_pairs.size(), unmet_pairs_.size()) +
+                        " pairs of kinds met in one run");
+    if (!idle_faults_.empty())
+      row("idle", counted(idle_faults_.size(), "fault") + " never struck before the last answer");
     if (const std::optional<double> bound = failure_rate_bound(sweep_); bound && *bound < 0.5)
       row("bound", "fewer than 1 in " + grouped(std::floor(1 / *bound), 0) +
                        " such runs fail (95 % confidence)");
-    return table.text(2);
+    if (folds_rows() || (!options_.details && !details().empty()))
+      row("more", "--details lists each scenario, and what no run reached");
   }
 
-  // A sweep that stopped at a violation had no time to meet them: that says nothing.
-  std::string never_met() const {
-    if (sweep_.stopped_early) return {};
-    std::string probes, pairs;
-    for (const Probe& probe : sweep_.probes)
-      if (probe.count == 0) probes += "  " + printable(probe.name) + '\n';
-    for (const FaultPair& pair : sweep_.fault_pairs)
-      if (pair.runs == 0 && sweep_.violations == 0)
-        pairs += printable(pair.one + '+' + pair.other) + ' ';
-    return (probes.empty() ? "" : "\nProbes that no run reached:\n" + probes) +
-           (pairs.empty() ? ""
-                          : "\nFaults that met in no run:\n" + wrapped(pairs, 2, options_.columns));
+  std::string details() const {
+    const std::string idle =
+        listed("Faults that never struck before the last answer", idle_faults_);
+    // A sweep that stopped at a violation had no time to reach everything.
+    if (sweep_.stopped_early) return idle;
+    std::string text = listed("Probes that no run reached", unreached_probes_), pairs;
+    for (const std::string& pair : unmet_pairs_) pairs += printable(pair) + ' ';
+    if (!pairs.empty() && sweep_.violations == 0)
+      text += "\nFaults that met in no run:\n" + wrapped(pairs, 2, options_.columns);
+    return text + idle;
   }
 
   std::string not_looked_at() const {
@@ -201,6 +225,7 @@ class SweepText {
 
   const SweepResult& sweep_;
   TextOptions options_;
+  std::vector<std::string> unreached_probes_, unmet_pairs_, idle_faults_;
 };
 
 }  // namespace

@@ -17,12 +17,14 @@ namespace quorate::reports {
 struct TextOptions {
   bool colour = false;
   std::size_t columns = kTextColumns;  // to which sentences are filled
+  bool details = false;                // a sweep lists what it otherwise only counts
 };
 
 // The trace if there is one, then the verdict and the figures, then what broke.
 void write_text(std::ostream& out, const ReplayResult& run, TextOptions options = {});
 
-// A row a scenario, the verdict and the totals, what was never met, then the failures.
+// A row for each scenario (if there are many, only for those with violations), the totals, what was
+// not tested, the failures, and the verdict as the last line.
 void write_text(std::ostream& out, const SweepResult& sweep, TextOptions options = {});
 
 // Without a search what there is; with one what was found, by which check, and what is missing.

@@ -122,13 +122,14 @@ TEST_CASE("reports: a sweep that passed, a row a scenario and the totals") {
         "scenarios/a.json  10,000  passed   0000000000000001\n"
         "b.json            10,000  passed   0000000000000002\n"
         "\n"
-        "passed: 20,000 runs of 2 scenarios, no violation\n"
-        "  seeds   0..9999\n"
-        "  time    1.60 s with 2 jobs\n"
-        "  speed   12,500 seeds per second\n"
-        "  digest  0000000000c0ffee\n"
-        "  probes  2 of 2 reached\n"
-        "  bound   fewer than 1 in 6,676 such runs fail (95 % confidence)\n");
+        "seeds   0..9999\n"
+        "time    1.60 s with 2 jobs\n"
+        "speed   12,500 seeds per second\n"
+        "digest  0000000000c0ffee\n"
+        "probes  2 of 2 reached\n"
+        "bound   fewer than 1 in 6,676 such runs fail (95 % confidence)\n"
+        "\n"
+        "passed: 20,000 runs of 2 scenarios, no violation\n");
 }
 
 TEST_CASE("reports: a history that nobody could judge, is told") {
@@ -143,16 +144,16 @@ TEST_CASE("reports: a history that nobody could judge, is told") {
       contains(text_of(sweep), "not judged  what clients saw in 2 runs: too many possible orders"));
 }
 
-TEST_CASE("reports: a sweep that ran to its end, names the probes that it never reached") {
+TEST_CASE("reports: a sweep that ran to its end lists its unreached probes on request") {
   SweepResult sweep = two_scenarios();
   sweep.probes[1].count = 0;
-  CHECK(text_of(sweep).ends_with(
-      "  probes  1 of 2 reached\n"
-      "  bound   fewer than 1 in 6,676 such runs fail (95 % confidence)\n"
-      "\nProbes that no run reached:\n  sometimes_b\n"));
+  CHECK(contains(text_of(sweep), "\nprobes  1 of 2 reached\n"));
+  CHECK_FALSE(contains(text_of(sweep), "sometimes_b"));
+  CHECK(contains(text_of(sweep, {.details = true}),
+                 "\nProbes that no run reached:\n  sometimes_b\n\npassed: "));
 }
 
-TEST_CASE("reports: a sweep stopped at a violation, what broke stands last") {
+TEST_CASE("reports: a sweep stopped at a violation, the verdict follows what broke") {
   SweepResult sweep = two_scenarios();
   sweep.mistake = "ok_before_quorum";
   sweep.jobs = 1;
@@ -172,14 +173,13 @@ TEST_CASE("reports: a sweep stopped at a violation, what broke stands last") {
         "b.json               8  VIOLATED in 1 run  0000000000000002\n"
         "c.json               0  not run\n"
         "\n"
-        "VIOLATED: 1 of 1,007 runs, in 1 of 3 scenarios\n"
-        "  stopped  after the first violation; --keep-going plays the rest\n"
-        "  seeds    0..9999\n"
-        "  mistake  ok_before_quorum, switched on\n"
-        "  time     1.60 s with 1 job\n"
-        "  speed    629 seeds per second\n"
-        "  digest   0000000000c0ffee\n"
-        "  probes   1 of 2 reached\n"
+        "stopped  after the first violation; --keep-going runs the rest\n"
+        "seeds    0..9999\n"
+        "mistake  ok_before_quorum, switched on\n"
+        "time     1.60 s with 1 job\n"
+        "speed    629 seeds per second\n"
+        "digest   0000000000c0ffee\n"
+        "probes   1 of 2 reached\n"
         "\n"
         "VIOLATED: b.json, seed 7\n"
         "\n"
@@ -191,7 +191,9 @@ TEST_CASE("reports: a sweep stopped at a violation, what broke stands last") {
         "  one line\n"
         "\n"
         "To see it again:\n"
-        "  quorate replay b.json --seed 7 --mistake ok_before_quorum\n");
+        "  quorate replay b.json --seed 7 --mistake ok_before_quorum\n"
+        "\n"
+        "VIOLATED: 1 of 1,007 runs, in 1 of 3 scenarios\n");
 }
 
 TEST_CASE("reports: a sweep that was interrupted, passed only so far") {
@@ -201,16 +203,16 @@ TEST_CASE("reports: a sweep that was interrupted, passed only so far") {
   const std::string text = text_of(sweep);
   CHECK(contains(text, "\nscenarios/a.json  10,000  passed so far  0000000000000001\n"));
   CHECK(contains(text, "\nb.json                 1  passed so far  0000000000000002\n"));
-  CHECK(contains(text,
-                 "\npassed so far: 20,000 runs of 2 scenarios, no violation\n"
-                 "  interrupted  the result so far\n"));
+  CHECK(contains(text, "\ninterrupted  the result so far\n"));
+  CHECK(text.ends_with("\npassed so far: 20,000 runs of 2 scenarios, no violation\n"));
 }
 
 TEST_CASE("reports: an empty sweep, nothing is called passed") {
   CHECK(text_of(SweepResult{}) ==
-        "nothing run: 0 scenarios\n"
-        "  seeds  0..0\n"
-        "  time   0.00 s with 1 job\n");
+        "seeds  0..0\n"
+        "time   0.00 s with 1 job\n"
+        "\n"
+        "nothing run: 0 scenarios\n");
 }
 
 TEST_CASE("reports: the greatest numbers, they still line up") {
@@ -222,7 +224,7 @@ TEST_CASE("reports: the greatest numbers, they still line up") {
   const std::string text = text_of(sweep);
   CHECK(contains(text, "scenarios/a.json  18,446,744,073,709,551,615  passed   000000000000"));
   CHECK(contains(text, "b.json                                10,000  passed   000000000000"));
-  CHECK(contains(text, "  seeds   0..18446744073709551615\n"));
+  CHECK(contains(text, "seeds   0..18446744073709551615\n"));
 }
 
 TEST_CASE("reports: colours wanted, only the verdict words are painted") {

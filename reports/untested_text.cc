@@ -1,7 +1,5 @@
 #include "reports/untested_text.h"
 
-#include <vector>
-
 #include "reports/utf8.h"
 #include "reports/words.h"
 
@@ -34,15 +32,9 @@ std::string untested_text(const ReplayResult& run, std::size_t columns) {
 }
 
 std::string untested_text(const SweepResult& sweep, std::size_t columns) {
-  std::vector<std::string> faults;
-  for (const SweptScenario& scenario : sweep.scenarios)
-    for (const std::string& fault : scenario.idle_faults)
-      faults.push_back(scenario.file + ": " + fault);
-  std::string text = listed("Faults that in no run struck before the last answer", faults);
-  if (!sweep.mistake.empty() && sweep.violations == 0 && sweep.runs > 0)
-    text += unshown_text("The mistake " + sweep.mistake + " breaks no check in any of these runs.",
-                         sweep.unshown, columns);
-  return text;
+  if (sweep.mistake.empty() || sweep.violations > 0 || sweep.runs == 0) return {};
+  return unshown_text("The mistake " + sweep.mistake + " breaks no check in any of these runs.",
+                      sweep.unshown, columns);
 }
 
 }  // namespace quorate::reports

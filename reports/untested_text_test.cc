@@ -30,16 +30,9 @@ TEST_CASE("reports: a mistake that broke nothing is told with a run that shows i
   CHECK(untested_text(run).empty());
 }
 
-TEST_CASE("reports: a sweep tells the faults that tested nothing, and its mistake") {
+TEST_CASE("reports: a sweep says that its mistake broke nothing") {
   SweepResult sweep;
   sweep.runs = 7;
-  sweep.scenarios.resize(2);
-  sweep.scenarios[1].file = "b.json";
-  sweep.scenarios[1].idle_faults = {"/faults/2: cut"};
-  CHECK(untested_text(sweep) ==
-        "\nFaults that in no run struck before the last answer:\n"
-        "  b.json: /faults/2: cut\n");
-  sweep.scenarios.clear();
   sweep.mistake = "votes_twice";
   sweep.unshown.shown_by = "quorate replay x";
   CHECK(untested_text(sweep) ==

@@ -81,7 +81,7 @@ TEST_CASE("a shard that is killed is named, even if it had finished the night be
             "2/2 --for 60s & while [ -e r/shard-2-of-2.json ]; do sleep 0.01; done; kill -" +
             signal + " $!; wait");
     CHECK(job.run("$Q merge r") == 4);
-    CHECK(job.out.ends_with("INCOMPLETE: shard 2 of 2 did not finish\n"));
+    CHECK(has(job.out, "\nINCOMPLETE: shard 2 of 2 did not finish\n"));
   }
   job.write("empty.json", "");
   CHECK(job.run("$Q merge r/shard-1-of-2.json empty.json") == 4);
