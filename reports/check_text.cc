@@ -28,7 +28,7 @@ std::string what(const CheckedOperation& op) {
   if (op.outcome == "not_swapped") text += ", did not swap";
   if (op.outcome == "found") text += ", found something";
   if (op.outcome == "not_found") text += ", found nothing";
-  if (op.outcome == "unknown") text += ", fate unknown";
+  if (op.outcome == "unknown") text += ", outcome unknown";
   return op.is_needed ? text : '(' + text + ')';
 }
 
@@ -133,7 +133,7 @@ void write_text(std::ostream& out, const CheckResult& check, TextOptions options
   for (const std::string& note : check.notes) table.row({{"note"}, {printable(note)}});
   text += table.text(2);
   if (check.answered() == 0)
-    text += "\nNo operation ended with ok, so there is no answer to judge.\n";
+    text += "\nNo operation ended with ok, so there is no answer to check.\n";
   for (const CheckedKey& key : check.contradictions) text += contradiction_of(key);
   for (const std::string& key : check.undecided)
     text += '\n' + register_name(key) + ": undecided, " + grouped(check.memory_mib) +

@@ -129,7 +129,7 @@ TestCase scenario_case(const SweepResult& sweep, std::size_t index) {
   test.details = test.message + '\n';
   if (scenario.first) {
     test.details = "Seed " + std::to_string(scenario.first->seed) +
-                   ", the least of them: " + test.details + '\n';
+                   ", the lowest of them: " + test.details + '\n';
     test.fail_with(*scenario.first);
   }
   test.details += failures_in(sweep, index);

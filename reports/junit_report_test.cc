@@ -68,7 +68,7 @@ TEST_CASE("reports: JUnit of a stopped sweep, one case passed, one failed, one s
     </testcase>
     <testcase name="b &amp; c.json" classname="quorate.sweep" time="0.000">
       <failure message="1 &lt; 2 &amp; &quot;so&quot; on." type="always_a">)"
-                                     R"(Seed 7, the least of them: 1 of 8 runs violated
+                                     R"(Seed 7, the lowest of them: 1 of 8 runs violated
 
 1 &lt; 2 &amp; &quot;so&quot; on.
   check         always_a

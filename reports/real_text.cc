@@ -19,7 +19,7 @@ Verdict verdict_on(const RealReplayResult& replay) {
   if (replay.outcome == "broken" && replay.plays == 0)
     return {"THE SIMULATED RUN VIOLATES A CHECK", Paint::bad};
   if (replay.outcome == "broken") return {"A GUARANTEE IS BROKEN", Paint::bad};
-  return {"can't be played with real processes: nothing was compared", Paint::plain};
+  return {"can't be run with real processes: nothing was compared", Paint::plain};
 }
 
 std::string where_they_part(const Parting& parting) {

@@ -90,8 +90,7 @@ TEST_CASE("reports: it can't be made for real, why is told and nothing was compa
                     {"at 6 ms: a cut", "a relay", ""}};
   neither.why_not = {"chance"};
   const std::string text = text_of(neither);
-  CHECK(text.find("can't be played with real processes: nothing was compared") !=
-        std::string::npos);
+  CHECK(text.find("can't be run with real processes: nothing was compared") != std::string::npos);
   CHECK(text.find("Not with real processes: chance\n") != std::string::npos);
   CHECK(text.find("  at 5 ms: a slow disk\n    there is none\n") != std::string::npos);
   CHECK(text.find("Faults that could be produced:\n  at 6 ms: a cut\n") != std::string::npos);

@@ -87,7 +87,7 @@ TEST_CASE("check command: one that is not, is refused with the contradiction, an
 TEST_CASE("check command: a history without any answer is undecided") {
   Histories shell;
   CHECK(shell.run("head -1 fine.jsonl | $Q check -") == 4);
-  CHECK(shell.out.find("there is no answer to judge") != std::string::npos);
+  CHECK(shell.out.find("there is no answer to check") != std::string::npos);
   CHECK(shell.run("head -1 fine.jsonl | $Q check - --json") == 4);
   CHECK(nlohmann::json::parse(shell.out)["linearizable"].is_null());
 }

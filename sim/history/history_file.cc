@@ -137,7 +137,7 @@ class Reader {
   void end(const HistoryLine& line) {
     const auto found = open_.find(line.process);
     if (found == open_.end())
-      complain(process(line) + " has nothing open that could end: an invoke is missing before it");
+      complain(process(line) + " has no open operation: an invoke is missing before this line");
     const OpId id = found->second;
     const Operation op = file_.history.operations[id];
     const std::string begun = "line " + std::to_string(file_.told[id].begin_line);

@@ -136,19 +136,19 @@ TEST_CASE("history file: what is no event, is refused with what was meant") {
   refused(R"({"process":0,"type":"invoke","f":"read","key":1,"time":1.5})",
           "line 1: /time: ", "1.5");
   refused(R"({"process":0,"type":"invoke","f":"write","key":1,"value":1.5})",
-          "line 1: /value: ", "no whole number of 64 bits");
+          "line 1: /value: ", "not a whole number of 64 bits");
   refused(R"({"process":0,"type":"invoke","f":"write","key":1,"value":99999999999999999999})",
-          "line 1: /value: ", "no whole number of 64 bits");
+          "line 1: /value: ", "not a whole number of 64 bits");
   refused(R"({"process":0,"type":"invoke","f":"write","key":1,"value":{}})",
-          "line 1: /value: ", "an object is no value");
+          "line 1: /value: ", "an object is not a valid value");
   refused(R"({"process":0,"type":"invoke","f":"write","key":1,"value":[1,2]})",
-          "line 1: /value: ", "a list is no value");
+          "line 1: /value: ", "a list is not a valid value");
   refused(R"({"process":0,"type":"invoke","f":"cas","key":1,"value":3})",
           "line 1: /value: ", "[from, to]");
   refused(R"({"process":0,"type":"invoke","f":"cas","key":1,"value":[1]})",
           "line 1: /value: ", "[from, to]");
   refused(R"({"process":0,"type":"invoke","f":"cas","key":1,"value":[1,[2]]})",
-          "line 1: /value/1: ", "a list is no value");
+          "line 1: /value/1: ", "a list is not a valid value");
 }
 
 TEST_CASE("history file: an invoke that lacks something or knows too much, is refused") {
@@ -165,7 +165,8 @@ TEST_CASE("history file: an invoke that lacks something or knows too much, is re
 
 TEST_CASE("history file: an end that does not fit its beginning, is refused with both lines") {
   refused(kWritten, "line 1: ", "an invoke is missing");
-  refused(kWrite + "\n" + kWritten + "\n" + kWritten, "line 3: ", "process 0 has nothing open");
+  refused(kWrite + "\n" + kWritten + "\n" + kWritten,
+          "line 3: ", "process 0 has no open operation");
   refused(kWrite + "\n" + kWrite, "line 2: ", "that of line 1 has not ended");
   refused(ended(R"("type":"ok","value":4)"),
           "line 2: /value: ", "in line 1 the value to be written was 3, here it is 4");

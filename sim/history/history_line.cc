@@ -75,12 +75,12 @@ class Line {
 std::string simple(const JsonValue& value, const Place& place, std::string_view what) {
   if (const JsonNumber* number = value.number()) {
     if (!number->is_whole() || (!number->as_int64() && !number->as_uint64()))
-      place.complain(what_it_is(value) + " is no whole number of 64 bits, and so no " +
+      place.complain(what_it_is(value) + " is not a whole number of 64 bits, and so no valid " +
                      std::string(what));
     return number->digits;
   }
   if (value.list() != nullptr || value.object() != nullptr)
-    place.complain(what_it_is(value) + " is no " + std::string(what));
+    place.complain(what_it_is(value) + " is not a valid " + std::string(what));
   return json_line(value);
 }
 

@@ -100,7 +100,7 @@ TEST_CASE("jepsen: the ways to name a register can't be mixed") {
   says(done("write", "1") + done("read", "1 :key 7"), "/key: the first operation has none");
   says(done("write", "1 :key 7") + done("read", "1"), "/key: it is missing");
   says(event("invoke", "read", "[7 nil]") + event("ok", "read", "[8 1]"), "the key was 7");
-  says(done("write", "#{7 1}"), "is no value");
+  says(done("write", "#{7 1}"), "is not a valid value");
 }
 
 TEST_CASE("jepsen: logs of clients that were joined end to end are refused") {
