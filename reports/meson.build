@@ -23,11 +23,12 @@ reports_sources = files(
   'xml.cc',
 )
 
-# Nothing here is hot, and -O1 would take three times as long to compile.
+# Nothing here is hot. -Og compiles as fast as -O0, and in less than half the time of -O1. With -O0
+# the linker gave this folder's copies of std::string to others: `check` ran 28 % more instructions.
 needs = [json_dep]
 reports_dep = declare_dependency(
   link_with: static_library('reports', reports_sources, implicit_include_directories: false,
-    override_options: compact + ['optimization=0'],
+    override_options: compact + ['optimization=g'],
     dependencies: needs),
   dependencies: needs)
 
