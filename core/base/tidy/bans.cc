@@ -56,7 +56,7 @@ const std::vector<Ban>& bans() {
                                                    "sim/cli/",         "sim/commands/",
                                                    "sim/history/",     "sim/store/real/",
                                                    "sim/search/bench", replaced.front(),
-                                                   "sim/sweep/"};
+                                                   "sim/sweep/",       "sim/json/"};
   const std::vector<std::string_view> real_threads{"core/posix/",   "sim/cli/",
                                                    "sim/commands/", "sim/store/real/",
                                                    "sim/search/",   replaced.front()};
