@@ -14,7 +14,6 @@ using sim::reading::JsonValue;
 
 constexpr std::string_view kBytes = "bytes:";
 constexpr std::array<const char*, 4> kTypes{"invoke", "ok", "fail", "info"};
-constexpr std::array<const char*, 5> kKinds{"read", "write", "cas", "incr", "append"};
 
 bool is_plain(std::string_view text) {
   if (text.starts_with(kBytes)) return false;
@@ -60,11 +59,11 @@ std::string bytes_of_history_text(std::string_view text) {
 
 void append_history_line(std::string& to, const HistoryEvent& event) {
   JsonValue value = bytes_json(event.value);
-  if (event.f == HistoryF::cas) value = sim::reading::JsonList{bytes_json(event.from), value};
-  if (event.f == HistoryF::incr && event.value) value = number_or_word(*event.value);
+  if (event.f == OperationKind::cas) value = sim::reading::JsonList{bytes_json(event.from), value};
+  if (event.f == OperationKind::incr && event.value) value = number_or_word(*event.value);
   sim::reading::JsonObject json{{"process", event.process},
                                 {"type", kTypes[static_cast<std::size_t>(event.type)]},
-                                {"f", kKinds[static_cast<std::size_t>(event.f)]},
+                                {"f", row_of(event.f).history_word},
                                 {"key", bytes_json(event.key)},
                                 {"value", value}};
   if (!event.result.empty()) json.push_back({"result", number_or_word(event.result)});

@@ -1,5 +1,5 @@
 // What does one event of a client's history look like in a file? The one writer of the lines that
-// `quorate check` reads; sim/linear/README.md tells the format.
+// `quorate check` reads; sim/docs/histories.md tells the format.
 //
 // Keys and values are bytes, and a line is UTF-8: what is not, and what begins with "bytes:", is
 // written as "bytes:" and hexadecimal digits. So different bytes stay different.
@@ -10,15 +10,16 @@
 #include <string>
 #include <string_view>
 
+#include "core/base/operations.h"
+
 namespace quorate::reports {
 
 enum class HistoryType : std::uint8_t { invoke, ok, fail, info };
-enum class HistoryF : std::uint8_t { read, write, cas, incr, append };
 
 struct HistoryEvent {
   std::uint64_t process = 0;
   HistoryType type = HistoryType::invoke;
-  HistoryF f = HistoryF::read;
+  OperationKind f = OperationKind::get;
   std::string_view key;
   std::optional<std::string_view> value;  // read, or to be written; none: null
   std::optional<std::string_view> from;   // of a cas; none: the key must be absent

@@ -3,6 +3,7 @@
 #include <doctest/doctest.h>
 
 using namespace quorate::reports;
+using quorate::OperationKind;
 
 namespace {
 
@@ -13,26 +14,26 @@ std::string line(const HistoryEvent& event) {
 }
 
 HistoryEvent write_of(std::string_view value) {
-  return {0, HistoryType::invoke, HistoryF::write, "k", value, {}, {}, {}, 1};
+  return {0, HistoryType::invoke, OperationKind::set, "k", value, {}, {}, {}, 1};
 }
 
 }  // namespace
 
-TEST_CASE("history lines: each kind of event, is the line that the README shows") {
-  CHECK(line({0, HistoryType::invoke, HistoryF::write, "k1", "3", {}, {}, {}, 12}) ==
+TEST_CASE("history lines: each kind of event, is the line that the manual shows") {
+  CHECK(line({0, HistoryType::invoke, OperationKind::set, "k1", "3", {}, {}, {}, 12}) ==
         R"({"process":0,"type":"invoke","f":"write","key":"k1","value":"3","time":12})"
         "\n");
-  CHECK(line({1, HistoryType::ok, HistoryF::read, "k1", {}, {}, {}, {}, 13}) ==
+  CHECK(line({1, HistoryType::ok, OperationKind::get, "k1", {}, {}, {}, {}, 13}) ==
         R"({"process":1,"type":"ok","f":"read","key":"k1","value":null,"time":13})"
         "\n");
   CHECK(
-      line({1, HistoryType::ok, HistoryF::cas, "k", "b", "a", true, {}, 14}) ==
+      line({1, HistoryType::ok, OperationKind::cas, "k", "b", "a", true, {}, 14}) ==
       R"({"process":1,"type":"ok","f":"cas","key":"k","value":["a","b"],"swapped":true,"time":14})"
       "\n");
-  CHECK(line({2, HistoryType::ok, HistoryF::write, "k", {}, {}, {}, false, 15}) ==
+  CHECK(line({2, HistoryType::ok, OperationKind::set, "k", {}, {}, {}, false, 15}) ==
         R"({"process":2,"type":"ok","f":"write","key":"k","value":null,"found":false,"time":15})"
         "\n");
-  CHECK(line({2, HistoryType::info, HistoryF::write, "k", "v", {}, {}, {}, 16}).find("info") !=
+  CHECK(line({2, HistoryType::info, OperationKind::set, "k", "v", {}, {}, {}, 16}).find("info") !=
         std::string::npos);
 }
 

@@ -411,11 +411,8 @@ void write_json(std::ostream& out, const SweepResult& sweep) { put_json(out, jso
 void write_json(std::ostream& out, const MistakesResult& mistakes) {
   put_json(out, json_of(mistakes));
 }
-void write_json(std::ostream& out, const StrategiesResult& result) {
-  JsonList json;
-  for (const MistakesResult& search : result.searches)
-    json.emplace_back(Json{{"strategy", search.strategy}, {"mistakes", json_of(search)}});
-  put_json(out, json);
+void write_json_of_one_strategy(std::ostream& out, const MistakesResult& mistakes) {
+  put_json(out, JsonList{Json{{"strategy", "uniform"}, {"mistakes", json_of(mistakes)}}});
 }
 void write_json(std::ostream& out, const BenchResult& bench) { put_json(out, json_of(bench)); }
 void write_json(std::ostream& out, const RealBenchResult& bench) { put_json(out, json_of(bench)); }

@@ -21,7 +21,7 @@ std::string json_trace_line(const std::string& line, bool is_first);
 std::string json_after_trace(const ReplayResult& run);
 
 // An object. `first` of a scenario is an object as of a replay, or null when nothing broke.
-// sim/sweep/result_file.cc reads it back.
+// sim/search/result_file.cc reads it back.
 void write_json(std::ostream& out, const SweepResult& sweep);
 
 // An array, with an object for each mistake: name, rule, about, source; after a search also
@@ -31,8 +31,8 @@ void write_json(std::ostream& out, const SweepResult& sweep);
 // processor time that was spent, in vain or not.
 void write_json(std::ostream& out, const MistakesResult& mistakes);
 
-// An array, with an object for each strategy: its name, and `mistakes` as above.
-void write_json(std::ostream& out, const StrategiesResult& result);
+// What `mistakes --strategies` prints: an array of one object, with `strategy` and `mistakes`.
+void write_json_of_one_strategy(std::ostream& out, const MistakesResult& mistakes);
 
 // An array, with an object for each scenario.
 void write_json(std::ostream& out, const ScenariosResult& listed);

@@ -11,7 +11,6 @@ reports_sources = files(
   'real_text.cc',
   'sarif_report.cc',
   'source_line.cc',
-  'strategies_text.cc',
   'sweep_result.cc',
   'sweep_text.cc',
   'table.cc',
@@ -23,13 +22,9 @@ reports_sources = files(
   'xml.cc',
 )
 
-# Nothing here is hot. -Og compiles as fast as -O0, and in less than half the time of -O1. With -O0
-# the linker gave this folder's copies of std::string to others: `check` ran 28 % more instructions.
 needs = [json_dep]
 reports_dep = declare_dependency(
-  link_with: static_library('reports', reports_sources, implicit_include_directories: false,
-    override_options: compact + ['optimization=g'],
-    dependencies: needs),
+  link_with: static_library('reports', reports_sources, kwargs: cold, dependencies: needs),
   dependencies: needs)
 
 tests += {'reports': [reports_dep, [

@@ -62,7 +62,7 @@ std::string rows_of(const MistakesResult& mistakes, bool colour) {
   };
   row("mistake", one ? "seeds" : "median", "slowest", "seconds", {"caught by"});
   for (const MistakeResult& mistake : mistakes.mistakes) {
-    const std::string seconds = processor_seconds(mistake.median_us);
+    const std::string seconds = grouped(static_cast<double>(mistake.median_us) / 1e6, 3);
     if (mistake.median_seeds)
       row(mistake.name, grouped(*mistake.median_seeds), slowest(mistake), seconds, {mistake.check});
     else if (!is_left_out(mistakes, mistake))
@@ -104,13 +104,15 @@ std::string verdict_on(const MistakesResult& mistakes, bool colour) {
 }
 
 std::string search_of(const MistakesResult& mistakes) {
-  Table table = search_settings(mistakes);
-  std::uint64_t sum_us = 0;
-  for (const MistakeResult& mistake : mistakes.mistakes) sum_us += mistake.median_us;
-  if (!mistakes.strategy.empty())
-    table.row({{"strategy"},
-               {mistakes.strategy + ": " + processor_seconds(sum_us) + " processor seconds" +
-                (mistakes.starts > 1 ? ", the medians added up" : "")}});
+  Table table({Align::left, Align::left}, false);
+  if (!mistakes.scenario.empty()) table.row({{"scenario"}, {mistakes.scenario}});
+  table.row({{"seeds"},
+             {"at most " + grouped(mistakes.max_seeds) + " for each, from seed " +
+              std::to_string(mistakes.first_seed)}});
+  if (mistakes.starts > 1)
+    table.row(
+        {{"median"}, {"of " + grouped(mistakes.starts) + " searches, begun at seeds far apart"}});
+  table.row({{"time"}, {wall_time(mistakes.seconds)}});
   return table.text(2);
 }
 
@@ -123,23 +125,6 @@ std::string example_of(const MistakesResult& mistakes) {
 }
 
 }  // namespace
-
-std::string processor_seconds(std::uint64_t us) {
-  return grouped(static_cast<double>(us) / 1e6, 3);
-}
-
-Table search_settings(const MistakesResult& mistakes) {
-  Table table({Align::left, Align::left}, false);
-  if (!mistakes.scenario.empty()) table.row({{"scenario"}, {mistakes.scenario}});
-  table.row({{"seeds"},
-             {"at most " + grouped(mistakes.max_seeds) + " for each, from seed " +
-              std::to_string(mistakes.first_seed)}});
-  if (mistakes.starts > 1)
-    table.row(
-        {{"median"}, {"of " + grouped(mistakes.starts) + " searches, begun at seeds far apart"}});
-  table.row({{"time"}, {wall_time(mistakes.seconds)}});
-  return table;
-}
 
 std::string mistakes_text(const MistakesResult& mistakes, bool colour, std::size_t columns) {
   if (!mistakes.searched) return list_of(mistakes, columns);

@@ -4,7 +4,6 @@
 #include <string>
 
 #include "reports/result.h"
-#include "reports/table.h"
 #include "reports/words.h"
 
 namespace quorate::reports {
@@ -17,13 +16,7 @@ namespace quorate::reports {
 std::string mistakes_text(const MistakesResult& mistakes, bool colour,
                           std::size_t columns = kTextColumns);
 
-// The table of a search alone, for a page like the README: mistake, seeds, check.
+// The table of a search alone, for sim/docs/store/mistakes.md: mistake, seeds, check.
 std::string mistakes_markdown(const MistakesResult& mistakes);
-
-// Where, how far and for how long it searched.
-Table search_settings(const MistakesResult& mistakes);
-
-// 12345 -> "0.012".
-std::string processor_seconds(std::uint64_t us);
 
 }  // namespace quorate::reports

@@ -1,7 +1,6 @@
 #include <doctest/doctest.h>
 
 #include "reports/mistakes_text.h"
-#include "reports/strategies_text.h"
 
 using namespace quorate::reports;
 
@@ -180,27 +179,6 @@ TEST_CASE("reports: colours wanted, the verdict on mistakes is painted") {
   CHECK(missing.find("\x1b[31mNOT FOUND within 10,000 seeds\x1b[0m\n") != std::string::npos);
   CHECK(missing.find("\x1b[31mNOT FOUND\x1b[0m: ok_before_quorum\n") != std::string::npos);
   CHECK(missing.find("\x1b[32m") == std::string::npos);
-}
-
-TEST_CASE("reports: strategies side by side, with their sums and their defeats") {
-  StrategiesResult result{{both_found(), one_found()}};
-  result.searches[0].strategy = "uniform";
-  result.searches[1].strategy = "varied";
-  result.searches[1].mistakes[0].median_us = 5'000'000;
-  result.searches[1].mistakes[1].median_us = 200'000;
-  CHECK(strategies_markdown(result) ==
-        "| mistake | uniform | varied |\n"
-        "|---|---:|---:|\n"
-        "| `ok_before_quorum` | 0.001 | > 5.000 |\n"
-        "| `deadline_anew` | 1.312 | 0.200 |\n"
-        "| sum | 1.313 | > 5.200 |\n"
-        "| slowest | 1.312 | > 5.000 |\n"
-        "| not found | 0 | 1 |\n"
-        "| slower than uniform | 0 | 1 |\n");
-  CHECK(strategies_text(result, false).find("0.200\n\nsum                    1.313  > 5.200\n") !=
-        std::string::npos);
-  CHECK(mistakes_text(result.searches[0], false).find("uniform: 1.313 processor seconds\n") !=
-        std::string::npos);
 }
 
 TEST_CASE("reports: no mistakes at all, it says that") {

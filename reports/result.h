@@ -106,13 +106,6 @@ struct MistakesResult {
   double seconds = 0;
   bool interrupted = false;  // Ctrl-C: what was found so far
   std::vector<MistakeResult> mistakes;
-  std::string strategy = {};
-};
-
-// The same search with each strategy. There is at least one, the baseline, and it comes first. All
-// have the same mistakes.
-struct StrategiesResult {
-  std::vector<MistakesResult> searches;
 };
 
 struct ListedScenario {
@@ -124,8 +117,9 @@ struct ListedScenario {
 
 // The scenarios that come with quorate, or those of them that were asked for.
 struct ScenariosResult {
-  std::string folder;  // of their files
+  std::string folder;  // of their files; empty: they are built in
   std::vector<ListedScenario> scenarios;
+  std::string program = "quorate";  // that runs them
 };
 
 struct DemoWrite {

@@ -113,7 +113,7 @@ struct SweepResult {
   std::string program;                     // whose nodes were swept
   std::string commit;                      // empty: unknown
   std::string plan;                        // the seeds that were asked for, in words
-  std::string strategy = "uniform";        // which chose the seeds of the swarms
+  std::string strategy = "uniform";        // another one only in results of release 0.1
   Shards shards;
   UnshownMistake unshown;  // as in a replay
   // Of replicas under test only.

@@ -5,7 +5,6 @@
 #include <string>
 
 #include "reports/mistakes_text.h"
-#include "reports/strategies_text.h"
 #include "reports/table.h"
 #include "reports/untested_text.h"
 #include "reports/utf8.h"
@@ -65,10 +64,6 @@ void write_text(std::ostream& out, const ReplayResult& run, TextOptions options)
   put(out, text);
 }
 
-void write_text(std::ostream& out, const StrategiesResult& result, TextOptions options) {
-  put(out, strategies_text(result, options.colour));
-}
-
 void write_text(std::ostream& out, const MistakesResult& mistakes, TextOptions options) {
   put(out, mistakes_text(mistakes, options.colour, options.columns));
 }
@@ -78,9 +73,10 @@ void write_text(std::ostream& out, const ScenariosResult& listed, TextOptions op
   for (const ListedScenario& scenario : listed.scenarios)
     text += printable(scenario.name) + '\n' +
             wrapped(printable(scenario.about), 2, options.columns) + '\n';
-  text += counted(listed.scenarios.size(), "scenario") + " in " + printable(listed.folder) + '\n';
+  text += counted(listed.scenarios.size(), "scenario") +
+          (listed.folder.empty() ? ", built in" : " in " + printable(listed.folder)) + '\n';
   if (!listed.scenarios.empty())
-    text += "Run one by its name:\n  quorate replay " +
+    text += "Run one by its name:\n  " + shell_word(printable(listed.program)) + " replay " +
             shell_word(printable(listed.scenarios.front().name)) + '\n';
   put(out, text);
 }

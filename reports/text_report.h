@@ -30,7 +30,6 @@ void write_text(std::ostream& out, const SweepResult& sweep, TextOptions options
 // Without a search what there is; with one what was found, by which check, and what is missing.
 void write_text(std::ostream& out, const MistakesResult& mistakes, TextOptions options = {});
 
-void write_text(std::ostream& out, const StrategiesResult& result, TextOptions options = {});
 
 // Each name with its sentence below it, then how to play one and where the files are.
 void write_text(std::ostream& out, const ScenariosResult& listed, TextOptions options = {});

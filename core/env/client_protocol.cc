@@ -28,10 +28,12 @@ Command refuse(std::string_view why, Bytes& answer) {
 }
 
 Command wrong_count(std::string_view name, Bytes& answer) {
-  return refuse("ERR wrong number of arguments for '" + std::string(name) + "' command", answer);
+  std::string small;
+  for (const char letter : name) small += static_cast<char>(letter | 0x20);
+  return refuse("ERR wrong number of arguments for '" + small + "' command", answer);
 }
 
-Command request(RequestKind kind, std::string_view key, std::string_view value, Bytes& answer) {
+Command request(OperationKind kind, std::string_view key, std::string_view value, Bytes& answer) {
   if (key.size() > record_format::kMaxKey)
     return refuse("ERR a key has at most 65535 bytes", answer);
   if (value.size() > record_format::kMaxValue)
@@ -43,7 +45,7 @@ Command compare_and_set(std::string_view key, std::optional<std::string_view> fr
                         std::string_view to, Bytes& answer) {
   if (encoded_size(CasValue{from, to}) > record_format::kMaxValue)
     return refuse("ERR the two values of a CAS have at most 1048571 bytes together", answer);
-  Command command = request(RequestKind::cas, key, to, answer);
+  Command command = request(OperationKind::cas, key, to, answer);
   command.from = from;
   return command;
 }
@@ -53,40 +55,34 @@ std::uint64_t session_number(std::string_view text) {
   return static_cast<std::uint64_t>(std::max<std::int64_t>(0, parse_integer(text).value_or(0)));
 }
 
+// The verb, the key, what a CAS expects, and the argument.
+Command operation(const OperationRow& row, std::span<const std::string_view> words, Bytes& answer) {
+  const bool is_cas = row.kind == OperationKind::cas;
+  const bool has_argument = row.argument != OperationRow::Argument::none;
+  const std::size_t count = is_cas ? 4 : has_argument ? 3 : 2;
+  if (words.size() > count && row.kind == OperationKind::set)
+    return refuse("ERR SET takes a key and a value, and no options", answer);
+  if (words.size() > count && row.kind == OperationKind::del)
+    return refuse("ERR DEL takes one key at a time", answer);
+  if (words.size() != count) return wrong_count(row.verb, answer);
+  if (is_cas) return compare_and_set(words[1], words[2], words[3], answer);
+  if (row.argument == OperationRow::Argument::amount && !parse_integer(words[2]))
+    return refuse(kNotAnInteger, answer);
+  return request(row.kind, words[1], has_argument ? words[2] : std::string_view(), answer);
+}
+
 // Nothing: it is no such command.
 std::optional<Command> write_command(std::span<const std::string_view> words, Bytes& answer) {
   const std::string_view name = words[0];
-  const std::size_t count = words.size();
-  if (is(name, "SET")) {
-    if (count > 3) return refuse("ERR SET takes a key and a value, and no options", answer);
-    if (count != 3) return wrong_count("set", answer);
-    return request(RequestKind::set, words[1], words[2], answer);
-  }
-  if (is(name, "DEL")) {
-    if (count > 2) return refuse("ERR DEL takes one key at a time", answer);
-    if (count != 2) return wrong_count("del", answer);
-    return request(RequestKind::del, words[1], {}, answer);
-  }
-  if (is(name, "CAS")) {
-    if (count != 4) return wrong_count("cas", answer);
-    return compare_and_set(words[1], words[2], words[3], answer);
-  }
+  for (const OperationRow& row : kOperations)
+    if (is_write(row.kind) && is(name, row.verb)) return operation(row, words, answer);
   if (is(name, "SETNX")) {
-    if (count != 3) return wrong_count("setnx", answer);
+    if (words.size() != 3) return wrong_count("setnx", answer);
     return compare_and_set(words[1], {}, words[2], answer);
   }
   if (is(name, "INCR")) {
-    if (count != 2) return wrong_count("incr", answer);
-    return request(RequestKind::incr, words[1], "1", answer);
-  }
-  if (is(name, "INCRBY")) {
-    if (count != 3) return wrong_count("incrby", answer);
-    if (!parse_integer(words[2])) return refuse(kNotAnInteger, answer);
-    return request(RequestKind::incr, words[1], words[2], answer);
-  }
-  if (is(name, "APPEND")) {
-    if (count != 3) return wrong_count("append", answer);
-    return request(RequestKind::append, words[1], words[2], answer);
+    if (words.size() != 2) return wrong_count("incr", answer);
+    return request(OperationKind::incr, words[1], "1", answer);
   }
   return {};
 }
@@ -115,7 +111,7 @@ Command client_command(const RespArguments& arguments, Bytes& answer) {
 
 // HELLO [version [AUTH name password] [SETNAME name]]
 Command hello_command(std::span<const std::string_view> words, RespVersion version, Bytes& answer) {
-  Command hello{CommandKind::hello, RequestKind::get, {}, {}};
+  Command hello{CommandKind::hello, OperationKind::get, {}, {}};
   hello.version = version;
   if (words.size() == 1) return hello;
   if (words[1] != "2" && words[1] != "3")
@@ -163,14 +159,14 @@ Command small_talk(const RespArguments& arguments, RespVersion version, Bytes& a
   }
   if (is(name, "QUIT")) {
     encode_simple(answer, "OK");
-    return {CommandKind::quit, RequestKind::get, {}, {}};
+    return {CommandKind::quit, OperationKind::get, {}, {}};
   }
-  if (is(name, "INFO")) return {CommandKind::info, RequestKind::get, {}, {}};
+  if (is(name, "INFO")) return {CommandKind::info, OperationKind::get, {}, {}};
   if (is(name, "HELLO")) return hello_command(arguments, version, answer);
   if (is(name, "COMMAND")) return command_command(arguments, version, answer);
   if (is(name, "CLIENT")) return client_command(arguments, answer);
   if (is(name, "AUTH")) return refuse(kNoPasswords, answer);
-  if (is_of_http(name)) return {CommandKind::quit, RequestKind::get, {}, {}};
+  if (is_of_http(name)) return {CommandKind::quit, OperationKind::get, {}, {}};
   constexpr std::size_t kShown = 64;
   std::string why = "ERR unknown command '" + std::string(name.substr(0, kShown)) + "'";
   // This is where redis-benchmark without options ends.
@@ -189,11 +185,8 @@ std::string not_leader_text(std::uint64_t leader, std::span<const std::string> a
 
 Command read_command(const RespArguments& arguments, RespVersion version, Bytes& answer) {
   const std::string_view name = arguments[0];
-  const std::size_t count = arguments.size();
-  if (is(name, "GET")) {
-    if (count != 2) return wrong_count("get", answer);
-    return request(RequestKind::get, arguments[1], {}, answer);
-  }
+  const OperationRow& get = row_of(OperationKind::get);
+  if (is(name, get.verb)) return operation(get, arguments, answer);
   if (is(name, "ONCE")) return once_command(arguments, answer);
   if (const auto command = write_command(arguments, answer)) return *command;
   return small_talk(arguments, version, answer);

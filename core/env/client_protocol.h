@@ -28,6 +28,7 @@
 
 namespace quorate {
 
+// What the driver has to do with a command.
 enum class CommandKind : std::uint8_t {
   request,   // for the node: all below is set as its kind needs it
   answered,  // its answer was appended
@@ -38,7 +39,7 @@ enum class CommandKind : std::uint8_t {
 
 struct Command {
   CommandKind kind = CommandKind::answered;
-  RequestKind request = RequestKind::get;
+  OperationKind request = OperationKind::get;
   std::string_view key;
   std::string_view value;
   std::optional<std::string_view> from = {};

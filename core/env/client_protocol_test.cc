@@ -23,17 +23,17 @@ std::string ask_for(const std::vector<std::string>& words,
   const Command command = read_command(arguments, version, answer);
   if (command.kind == CommandKind::request) {
     CHECK(answer.empty());
-    constexpr const char* kNames[] = {"set ", "get ", "del ", "cas ", "incr ", "append "};
-    std::string value = command.request != RequestKind::get && command.request != RequestKind::del
-                            ? "=" + std::string(command.value)
-                            : "";
-    if (command.request == RequestKind::cas)
+    std::string value =
+        command.request != OperationKind::get && command.request != OperationKind::del
+            ? "=" + std::string(command.value)
+            : "";
+    if (command.request == OperationKind::cas)
       value =
           " " + std::string(command.from.value_or("nothing")) + ">" + std::string(command.value);
     if (!command.once.is_none())
       value += " once " + std::to_string(command.once.client.value()) + "." +
                std::to_string(command.once.sequence);
-    return kNames[static_cast<std::size_t>(command.request)] + std::string(command.key) + value;
+    return std::string(to_text(command.request)) + " " + std::string(command.key) + value;
   }
   if (command.kind == CommandKind::info) return "info " + std::string(as_text(answer));
   if (command.kind == CommandKind::hello) {

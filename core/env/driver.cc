@@ -395,12 +395,13 @@ bool Driver::take_requests(Connection& connection) {
 // as there is room for the values of both.
 bool Driver::must_wait(const Connection& connection, const Command& command) const {
   if (command.kind != CommandKind::request) return true;
-  if (command.request == RequestKind::get && connection.reads && has_answered_last(connection) &&
+  if (command.request == OperationKind::get && connection.reads && has_answered_last(connection) &&
       connection.out.size() + effects_.values.size() < kMaxAnswers)
     return false;
   if (node_->is_crowded(command.key.size() + command.value.size())) return true;
   const bool is_behind_read = connection.reads && config_.elects();
-  return (command.request == RequestKind::get || is_behind_read) && rules_->reads_wait_for_writes();
+  return (command.request == OperationKind::get || is_behind_read) &&
+         rules_->reads_wait_for_writes();
 }
 
 // In this turn, and the answer is about to leave.
@@ -441,7 +442,7 @@ void Driver::take_request(Connection& connection, const Command& command, std::s
   ++connection.requests;
   if (command.kind == CommandKind::request) {
     ++connection.unanswered;
-    connection.reads = command.request == RequestKind::get;
+    connection.reads = command.request == OperationKind::get;
     return tell(ClientRequest{ClientId(connection.socket.value()), connection.requests,
                               command.request, command.key, command.value, command.from,
                               command.once, waited});

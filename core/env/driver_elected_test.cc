@@ -48,14 +48,12 @@ struct FollowerStage : MemberStage {
 
   // What the leader was asked since the last time.
   std::string passed_on() {
-    constexpr const char* kNames[] = {"set ", "get ", "del ", "cas "};
     std::string text;
     for (const auto& [forward, record] : said<Forward>(2)) {
       const auto request = request_of(read_record(record), forward.is_read);
       REQUIRE(request);
-      const bool is_set = request->kind == RequestKind::set;
-      text += (text.empty() ? "" : ", ") +
-              std::string(kNames[static_cast<std::size_t>(request->kind)]) +
+      const bool is_set = request->kind == OperationKind::set;
+      text += (text.empty() ? "" : ", ") + std::string(to_text(request->kind)) + " " +
               std::string(request->key) + (is_set ? "=" + std::string(request->value) : "");
     }
     at(SocketId(2)).out.clear();

@@ -62,7 +62,7 @@ void write_hello(const Node& node, std::uint64_t connection, RespVersion version
   };
   encode_map_header(to, 7, version);
   line("server", "quorate");
-  line("version", QUORATE_VERSION);
+  line("version", node.config().release);
   encode_bulk(to, "proto");
   encode_integer(to, version == RespVersion::three ? 3 : 2);
   encode_bulk(to, "id");

@@ -206,11 +206,16 @@ TEST_CASE("record_codec: zeros, are no record") {
   CHECK(status(Bytes(4096)) == RecordStatus::damaged);
 }
 
-TEST_CASE("record_codec: the ops, are named as in trace and JSON") {
-  CHECK(to_text(Op::set) == "set");
-  CHECK(to_text(Op::del) == "del");
-  CHECK(to_text(Op::generation) == "generation");
-  CHECK(to_text(Op::cut) == "cut");
-  CHECK(to_text(Op::noop) == "noop");
-  CHECK(to_text(Op::cas) == "cas");
+TEST_CASE("record_codec: each write keeps its byte, and only writes and noop take an LSN") {
+  std::string writes, data;
+  for (int byte = 0; byte < 256; ++byte) {
+    const auto op = static_cast<Op>(byte);
+    if (is_data(op)) data += std::to_string(byte) + " ";
+    const std::optional<OperationKind> write = operation_of(op);
+    if (!write) continue;
+    CHECK(op_of(*write) == op);
+    writes += std::to_string(byte) + " " + std::string(to_text(*write)) + ", ";
+  }
+  CHECK(writes == "1 set, 2 del, 6 cas, 9 incr, 10 append, ");
+  CHECK(data == "1 2 5 6 9 10 ");
 }

@@ -39,14 +39,17 @@
 // for it.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
-#include <string_view>
+#include <optional>
 
 #include "core/base/ids.h"
+#include "core/base/operations.h"
 
 namespace quorate {
 
+// The `op` byte of a record: a client's write (see kRecordOps), or one of the log's own records.
 enum class Op : std::uint8_t {
   set = 1,
   del = 2,
@@ -61,26 +64,28 @@ enum class Op : std::uint8_t {
 };
 inline constexpr Op kLastOp = Op::append;
 
-// Does it take an LSN?
-constexpr bool is_data(Op op) {
-  return op == Op::set || op == Op::del || op == Op::noop || op == Op::cas || op == Op::incr ||
-         op == Op::append;
+// The op of each operation's record, in the order of kOperations. A read has no record; when it is
+// forwarded, it travels as a set.
+inline constexpr std::array kRecordOps{Op::set, Op::set, Op::del, Op::cas, Op::incr, Op::append};
+static_assert(kRecordOps.size() == kOperations.size());
+
+constexpr Op op_of(OperationKind kind) { return kRecordOps[static_cast<std::size_t>(kind)]; }
+
+// The write that a record with this op stands for, if any.
+constexpr std::optional<OperationKind> operation_of(Op op) {
+  for (const OperationRow& row : kOperations)
+    if (is_write(row.kind) && op_of(row.kind) == op) return row.kind;
+  return std::nullopt;
 }
 
-constexpr std::string_view to_text(Op op) {
-  switch (op) {
-    case Op::set: return "set";
-    case Op::del: return "del";
-    case Op::generation: return "generation";
-    case Op::cut: return "cut";
-    case Op::noop: return "noop";
-    case Op::cas: return "cas";
-    case Op::chunk: return "chunk";
-    case Op::snapshot: return "snapshot";
-    case Op::incr: return "incr";
-    case Op::append: return "append";
-  }
-  return "?";
+// Whether a record with this op takes an LSN.
+constexpr bool is_data(Op op) {
+  constexpr std::uint32_t kBits = [] {
+    std::uint32_t bits = 1U << static_cast<int>(Op::noop);
+    for (const Op data : kRecordOps) bits |= 1U << static_cast<int>(data);
+    return bits;
+  }();
+  return op <= kLastOp && ((kBits >> static_cast<int>(op)) & 1U) != 0;
 }
 
 namespace record_format {

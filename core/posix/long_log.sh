@@ -1,7 +1,7 @@
 #!/bin/bash
 # long_log.sh QUORATE [WRITES] [PORT]: measures memory, pauses and restart of a fixed leader and two
-# followers on loopback whose log has WRITES values of 100 kB (README.md). Uses the six ports after
-# PORT, a folder in $TMPDIR, redis-cli and redis-benchmark.
+# followers on loopback whose log has WRITES values of 100 kB (sim/docs/figures.md).
+# Uses the six ports after PORT, a folder in $TMPDIR, redis-cli and redis-benchmark.
 set -euo pipefail
 quorate=${1:?usage: long_log.sh QUORATE [WRITES] [PORT]} writes=${2:-12000} port=${3:-7400}
 names=(leader follower-1 follower-2)

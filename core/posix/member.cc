@@ -80,6 +80,7 @@ MemberConfig completed(MemberConfig config) {
 // Once its folder is locked.
 NodeConfig claimed(const MemberConfig& config) {
   NodeConfig node = config.node;
+  node.release = QUORATE_VERSION;
   node.cluster = claim_folder(config.folder, node);
   return node;
 }

@@ -25,10 +25,13 @@ std::string served(RawClient& client, std::initializer_list<std::string_view> wo
 
 }  // namespace
 
-TEST_CASE("released: the data folders of commit 9fb4745 open, and take further writes") {
+TEST_CASE("released: the data folders of earlier releases open, and take further writes") {
+  std::string commit;
+  SUBCASE("format 1") { commit = "9fb4745"; }
+  SUBCASE("format 2") { commit = "e8e1cd2"; }
   for (const Profile profile : {Profile::ack_quorum, Profile::replicated_log}) {
-    const auto released = std::filesystem::path(QUORATE_SOURCE_ROOT) /
-                          "core/posix/released/9fb4745" / to_text(profile);
+    const auto released = std::filesystem::path(QUORATE_SOURCE_ROOT) / "core/posix/released" /
+                          commit / to_text(profile);
     CAPTURE(released);
     Cluster cluster;
     cluster.config().node.profile = profile;
@@ -40,7 +43,10 @@ TEST_CASE("released: the data folders of commit 9fb4745 open, and take further w
     }
     RawClient client(cluster.port(1));
     CHECK(served(client, {"SET", "later", "v"}) == "+OK");
-    if (profile == Profile::replicated_log)  // its session knows this request
+    // Its session knows this request.
+    if (profile == Profile::replicated_log && commit == "e8e1cd2")
+      CHECK(served(client, {"ONCE", "1766600000", "1", "INCR", "once-count"}) == ":1");
+    if (profile == Profile::replicated_log && commit == "9fb4745")
       CHECK(served(client, {"ONCE", "7", "101", "CAS", "once-key", "once-value", "again"}) == ":1");
     std::ifstream expected(released / "expected.txt");
     int keys = 0;

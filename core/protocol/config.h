@@ -67,6 +67,10 @@ struct NodeConfig {
   std::size_t max_sessions = 1024;
   std::uint64_t election_seed = 0;  // from which "up to as long again" is drawn
 
+  // What HELLO tells clients. A real member gives its own. A simulated one keeps this, as the
+  // digest covers that answer and must not change with a release.
+  std::string_view release = "0.1.0";
+
   bool elects() const { return profile == Profile::replicated_log; }
   int majority() const { return static_cast<int>(members) / 2 + 1; }
   int followers() const { return static_cast<int>(members) - 1; }

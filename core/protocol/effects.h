@@ -15,27 +15,13 @@
 
 #include "core/base/bytes.h"
 #include "core/base/ids.h"
+#include "core/base/operations.h"
 #include "core/base/push.h"
 #include "core/log/record_format.h"
 #include "core/protocol/facts.h"
 #include "core/wire/message.h"
 
 namespace quorate {
-
-enum class RequestKind : std::uint8_t { set, get, del, cas, incr, append };
-
-// Of the request's record. A forwarded read travels as a set.
-constexpr Op op_of(RequestKind kind) {
-  switch (kind) {
-    case RequestKind::set:
-    case RequestKind::get: break;
-    case RequestKind::del: return Op::del;
-    case RequestKind::cas: return Op::cas;
-    case RequestKind::incr: return Op::incr;
-    case RequestKind::append: return Op::append;
-  }
-  return Op::set;
-}
 
 std::string_view to_text(ReplyKind kind);
 
@@ -94,7 +80,7 @@ struct DeadlinePassed {};
 struct ClientRequest {
   ClientId client;
   std::uint64_t sequence = 0;  // of the request on its connection: 1, 2, ...
-  RequestKind kind = RequestKind::get;
+  OperationKind kind = OperationKind::get;
   std::string_view key;
   std::string_view value;
   std::optional<std::string_view> from = {};  // of a cas: what must be there; none: nothing

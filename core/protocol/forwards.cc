@@ -11,7 +11,7 @@ void encode_request(const ClientRequest& request, Bytes& to) {
       {},          {},           request.once.client, request.once.sequence, op_of(request.kind),
       request.key, request.value};
   Bytes cas;
-  if (request.kind == RequestKind::cas) {
+  if (request.kind == OperationKind::cas) {
     encode_cas({request.from, request.value}, cas);
     record.value = as_text(cas);
   }
@@ -19,30 +19,19 @@ void encode_request(const ClientRequest& request, Bytes& to) {
 }
 
 std::optional<ClientRequest> request_of(const RecordView& record, bool is_read) {
+  const std::optional<OperationKind> write = operation_of(record.op);
+  if (!write) return {};
   ClientRequest request;
+  request.kind = is_read && *write == OperationKind::set ? OperationKind::get : *write;
   request.key = record.key;
   request.value = record.value;
   request.once = {record.client, record.sequence};
-  switch (record.op) {
-    case Op::set: request.kind = is_read ? RequestKind::get : RequestKind::set; return request;
-    case Op::del: request.kind = RequestKind::del; return request;
-    case Op::incr: request.kind = RequestKind::incr; return request;
-    case Op::append: request.kind = RequestKind::append; return request;
-    case Op::cas: {
-      const auto cas = read_cas(record.value);
-      if (!cas) return {};
-      request.kind = RequestKind::cas;
-      request.from = cas->from;
-      request.value = cas->to;
-      return request;
-    }
-    case Op::generation:
-    case Op::cut:
-    case Op::noop:
-    case Op::chunk:
-    case Op::snapshot: break;
-  }
-  return {};
+  if (request.kind != OperationKind::cas) return request;
+  const auto cas = read_cas(record.value);
+  if (!cas) return {};
+  request.from = cas->from;
+  request.value = cas->to;
+  return request;
 }
 
 void Forwards::forward(NodeState& node, Time now, NodeId leader, const ClientRequest& event,
@@ -59,7 +48,7 @@ void Forwards::forward(NodeState& node, Time now, NodeId leader, const ClientReq
     out.reply({event.client, event.sequence, ReplyKind::busy, 0, 0, 0});
     return;
   }
-  const bool is_read = event.kind == RequestKind::get;
+  const bool is_read = event.kind == OperationKind::get;
   const Time began = node.began(now, event);
   order_.listed(began, under_way_.size());
   under_way_.push_back(

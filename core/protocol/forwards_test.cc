@@ -44,7 +44,7 @@ Bytes record_of(const ClientRequest& request) {
 
 ClientRequest set_of(std::string_view key, std::string_view value) {
   ClientRequest request;
-  request.kind = RequestKind::set;
+  request.kind = OperationKind::set;
   request.key = key;
   request.value = value;
   return request;

@@ -30,7 +30,7 @@ bool is_under_way(const ReplicatedLog& log, const Once& once) {
 // Is it a set, and has another client's newest unapplied record for its key the same value?
 [[gnu::cold, gnu::noinline]] bool repeats_unapplied(const ReplicatedLog& log,
                                                     const ClientRequest& write) {
-  for (Lsn lsn = log.last(); write.kind == RequestKind::set && lsn > log.applied();
+  for (Lsn lsn = log.last(); write.kind == OperationKind::set && lsn > log.applied();
        lsn = lsn.prev()) {
     const RecordView record = log.wal().record(lsn);
     if (record.key == write.key)
@@ -248,7 +248,7 @@ void Leader::append_refused(NodeState& node, Time now, ByteCount writes, Effects
 
 void Leader::request(NodeState& node, Time now, const ClientRequest& event, Effects& out) {
   if (!serving_) return refuse(event, {ReplyKind::loading, 0}, out);
-  const bool is_read = event.kind == RequestKind::get;
+  const bool is_read = event.kind == OperationKind::get;
   if (is_read && (!node.config.elects() || leadership_.has_led_since(node, now, event.waited)))
     return node.read(event.client, event.sequence, event.key, out);
   if (!event.once.is_none() && answer_repeat(node, event, out)) return;
@@ -280,7 +280,7 @@ bool Leader::answer_repeat(const NodeState& node, const ClientRequest& event, Ef
   }
   if (!node.rules->answers_uncommitted_repeat() || !is_under_way(node.log, event.once))
     return false;
-  const bool counts = event.kind != RequestKind::set;
+  const bool counts = event.kind != OperationKind::set;
   answer_now(event, {counts ? ReplyKind::count : ReplyKind::ok, 1}, out);
   return true;
 }
@@ -289,7 +289,7 @@ void Leader::write(NodeState& node, Time now, const ClientRequest& event, Effect
   const Op op = op_of(event.kind);
   Bytes cas;
   std::string_view value = event.value;
-  if (event.kind == RequestKind::cas) {
+  if (event.kind == OperationKind::cas) {
     encode_cas({event.from, event.value}, cas);
     value = as_text(cas);
   }

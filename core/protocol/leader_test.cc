@@ -415,7 +415,7 @@ TEST_CASE(
   leader.disk_is_full = true;
   Effects effects;
   Node node = leader.node();  // both in one turn, which Stage can't
-  node.step(Time(), ClientRequest{ClientId(1), 1, RequestKind::set, "x", "1"}, effects);
+  node.step(Time(), ClientRequest{ClientId(1), 1, OperationKind::set, "x", "1"}, effects);
   node.step(Time(), PeerConnected{NodeId(2), Generation(), {1, Lsn(), Generation(), false}},
             effects);
   node.step(Time(), TurnEnded{}, effects);
@@ -432,7 +432,7 @@ TEST_CASE("leader: a ship that was withheld for its last record, leaves later wi
   Node node = leader.node();  // the answer and another write in one turn, which Stage can't
   const Message ack{NodeId(2), Generation(1), Ack{Lsn(), AckStatus::success}};
   node.step(Time(), PeerSaid{NodeId(2), ack, {}}, effects);
-  node.step(Time(), ClientRequest{ClientId(1), 1, RequestKind::set, "x", "2"}, effects);
+  node.step(Time(), ClientRequest{ClientId(1), 1, OperationKind::set, "x", "2"}, effects);
   node.step(Time(), TurnEnded{}, effects);
   REQUIRE(effects.sends.size() == 1);
   CHECK(narrate(effects.facts.back()) ==

@@ -29,9 +29,7 @@ protocol_sources = files(
 
 needs = [wire_dep]
 protocol_dep = declare_dependency(
-  link_with: static_library('protocol', protocol_sources, implicit_include_directories: false,
-    override_options: speed,
-    dependencies: needs),
+  link_with: static_library('protocol', protocol_sources, kwargs: hot, dependencies: needs),
   dependencies: needs)
 
 tests += {'core/protocol': [protocol_dep, [

@@ -338,7 +338,7 @@ void Node::take_vote_request(Time now, NodeId candidate, const VoteRequest& requ
 // ---- requests that the leader must answer
 
 void Node::pass_on(Time now, const ClientRequest& event, Effects& out) {
-  if (event.kind == RequestKind::get && forwards_.may_read_here(state_, now, event.waited))
+  if (event.kind == OperationKind::get && forwards_.may_read_here(state_, now, event.waited))
     return state_.read(event.client, event.sequence, event.key, out);
   const NodeId to = leader();
   if (state_.config.elects() && !to.is_none() && state_.links.is_connected(to))

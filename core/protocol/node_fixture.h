@@ -206,10 +206,10 @@ class Stage {
   }
 
  private:
-  static RequestKind request_kind(const std::string& name) {
-    if (name == "cas" || name == "setnx") return RequestKind::cas;
-    if (name == "set") return RequestKind::set;
-    return name == "del" ? RequestKind::del : RequestKind::get;
+  static OperationKind request_kind(const std::string& name) {
+    if (name == "cas" || name == "setnx") return OperationKind::cas;
+    if (name == "set") return OperationKind::set;
+    return name == "del" ? OperationKind::del : OperationKind::get;
   }
   Stage& end_turn() {
     Performed done;

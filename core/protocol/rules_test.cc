@@ -1,4 +1,4 @@
-// The sound answers. What each mistake does instead is tested where it lives, in sim/store/mistakes.
+// The sound answers. What each mistake does instead is tested in sim/store/mistakes.
 #include "core/protocol/rules.h"
 
 #include <doctest/doctest.h>

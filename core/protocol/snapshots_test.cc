@@ -252,7 +252,7 @@ TEST_CASE("snapshots: a write refused in the turn of an offer, takes nothing bac
   Giver leader;
   leader.disk_is_full = true;
   ClientRequest write;
-  write.kind = RequestKind::set;
+  write.kind = OperationKind::set;
   write.key = "x";
   const Hello lacks_all{leader.config().cluster, Lsn(), Generation(), false};
   leader.tell_both(PeerConnected{NodeId(3), Generation(), lacks_all}, write);

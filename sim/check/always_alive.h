@@ -1,4 +1,4 @@
-// A run can't report its own death: the process that watches it does (sim/guest/guest_result.cc).
+// A run can't report its own death: the process that watches it does (sim/run/runs.cc).
 #pragma once
 
 #include "sim/check/check.h"
@@ -6,7 +6,7 @@
 namespace quorate::sim {
 
 struct AlwaysAlive : Check {
-  static constexpr About kAbout{"always_alive", "", kGuests,
+  static constexpr About kAbout{"always_alive", "", kAnyLeader,
                                 "no call throws, aborts, crashes or runs for ever"};
 };
 

@@ -1,4 +1,4 @@
-// The assertions of a replica's author. sim/guest/guest_nodes.cc, which calls them, reports it.
+// The assertions of a node's author. The Cluster that calls them reports it.
 #pragma once
 
 #include "sim/check/check.h"
@@ -7,7 +7,7 @@ namespace quorate::sim {
 
 struct AlwaysInvariant : Check {
   static constexpr About kAbout{
-      "always_invariant", "", kGuests,
+      "always_invariant", "", kAnyLeader,
       "`Testing::invariant` holds after each call, and no replica calls `broken()`"};
 };
 

@@ -8,18 +8,14 @@ namespace quorate::sim {
 
 struct AlwaysLinearizable : Check {
   static constexpr About kAbout{
-      "always_linearizable", "S15", kElectedLeader | kGuests,
+      "always_linearizable", "S15", kAnyLeader,
       "some order of all requests, in keeping with their times, explains every answer"};
 
-  void on(const event::RunEnded&) const {
-    const ClientHistory& history = evidence().history;
-    const ClientHistory::Finding finding =
-        history.has_updates() ? history.judge(ledger().effective_writes()) : history.judge();
+  void on(const event::RunEnded& ended) const {
+    const ClientHistory::Finding finding = evidence().history.judge(ended.likely_order);
     if (finding.is_undecided) verdict().not_judged = kAbout.name;
-    // The report on a guest shows its trace up to the contradiction.
-    const Time at = evidence().is(kGuests) ? finding.at : now();
     if (!finding.contradiction.empty())
-      verdict().violate(kAbout.name, kAbout.clause, finding.contradiction, at);
+      verdict().violate(kAbout.name, kAbout.clause, finding.contradiction, finding.at);
   }
 };
 

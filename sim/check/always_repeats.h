@@ -1,4 +1,4 @@
-// Takes two runs: a replay plays twice, and reports it (sim/guest/replay_replicas.cc).
+// Takes two runs: a replay runs twice, and reports it (sim/run/replay.cc).
 #pragma once
 
 #include "sim/check/check.h"
@@ -6,7 +6,8 @@
 namespace quorate::sim {
 
 struct AlwaysRepeats : Check {
-  static constexpr About kAbout{"always_repeats", "", kGuests, "the same seed plays the same run"};
+  static constexpr About kAbout{"always_repeats", "", kAnyLeader,
+                                "the same seed plays the same run"};
 };
 
 }  // namespace quorate::sim

@@ -9,7 +9,7 @@ namespace quorate::sim {
 class AlwaysUnderstood : public Check {
  public:
   static constexpr About kAbout{
-      "always_understood", "", kGuests,
+      "always_understood", "", kAnyLeader,
       "a replica knows every request of the workload, and answers each once"};
 
   void on(const event::StrayAnswer& stray) const { violate("{}: {}", stray.node, stray.fault); }

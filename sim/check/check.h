@@ -1,6 +1,6 @@
 // The shape of a check: a class in the file of its name, with a constant kAbout and a public
-// function on() for each event that it looks at (events.h). Each run makes it anew. checks.h lists
-// them all.
+// function on() for each event that it looks at (events.h). Each run makes it anew. A checker
+// has a list of them (check_list.h).
 #pragma once
 
 #include <concepts>
@@ -10,34 +10,42 @@
 
 #include "reports/utf8.h"
 #include "sim/check/events.h"
-#include "sim/check/health.h"
 #include "sim/check/verdict.h"
 
 namespace quorate::sim {
 
+// How far a verdict depends on the inside of a node.
+enum class Tier : std::uint8_t {
+  none,
+  guarantee,   // judged from disks, wires and clients
+  diagnostic,  // looks into the node
+};
+
+constexpr std::string_view to_text(Tier tier) {
+  return tier == Tier::guarantee ? "guarantee" : tier == Tier::diagnostic ? "diagnostic" : "";
+}
+
 struct About {
   const char* name;
-  const char* clause;  // of the fault model (sim/fault/README.md); empty: it rests on none
-  Kinds kinds;         // to which it applies
+  const char* clause;  // of the fault model; empty: it rests on none
+  Features leader;     // kFixedLeader or kElectedLeader if it applies only there
   const char* sentence;
+  Tier tier = Tier::none;  // the list of checks copies it from kTier
 };
 
 class Check {
  public:
-  void attach(const About& about, const Evidence& evidence, const Health& health,
-              Verdict& verdict) {
+  static constexpr Tier kTier = Tier::none;
+
+  void attach(const About& about, const Evidence& evidence, Verdict& verdict) {
     about_ = &about;
     evidence_ = &evidence;
-    health_ = &health;
     verdict_ = &verdict;
   }
 
  protected:
   const Evidence& evidence() const { return *evidence_; }
-  const Health& health() const { return *health_; }
   const World& world() const { return *evidence_->world; }
-  const DiskLog& log(NodeId node) const { return evidence_->logs[node]; }
-  const Ledger& ledger() const { return evidence_->ledger; }
   Time now() const { return evidence_->now(); }
   Verdict& verdict() const { return *verdict_; }
 
@@ -65,7 +73,7 @@ class Check {
 
  private:
   [[gnu::noinline]] std::string text(NodeId node) const {
-    return node_name(node, world().config().profile);
+    return evidence_->topology->name_of(node);
   }
   static std::string text(Lsn lsn) { return "LSN=" + text(lsn.value()); }
   static std::string text(Generation generation) {
@@ -87,7 +95,6 @@ class Check {
 
   const About* about_ = nullptr;
   const Evidence* evidence_ = nullptr;
-  const Health* health_ = nullptr;
   Verdict* verdict_ = nullptr;
 };
 

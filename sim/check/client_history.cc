@@ -37,15 +37,12 @@ void ClientHistory::began(const Request& request) {
     return;
   }
   linear::Operation op;
-  op.kind = request.is_write() ? linear::Kind::write : linear::Kind::read;
+  op.kind = row_of(request.op).recorded_as;
   op.key = keys_.number(request.key);
   if (request.has_value()) op.value = value_of(request.value);
-  if (request.op == OperationKind::cas) {
-    op.kind = linear::Kind::cas;
+  if (request.op == OperationKind::cas)
     op.from = request.expects_absent ? linear::kNull : value_of(request.from);
-  }
   if (request.is_update()) {
-    op.kind = request.op == OperationKind::incr ? linear::Kind::incr : linear::Kind::append;
     op.value = value_of(request.value);
     has_updates_ = true;
   }
@@ -81,7 +78,7 @@ bool ClientHistory::found_own_later(const Request& read) const {
   const std::vector<linear::Operation>& all = history_.operations;
   const linear::Operation& found = all[id(read)];
   const auto wrote_it = [&](linear::OpId op) {
-    return all[op].kind != linear::Kind::read && all[op].key == found.key &&
+    return all[op].kind != OperationKind::get && all[op].key == found.key &&
            all[op].value == found.value;
   };
   if (found.value == linear::kNull) return false;
@@ -94,19 +91,18 @@ bool ClientHistory::found_own_later(const Request& read) const {
       all, [&](const linear::Operation& op) { return op.key == found.key && is_update(op.kind); });
 }
 
-std::vector<linear::OpId> ClientHistory::operations_of(std::span<const Once> writes) const {
+std::vector<linear::OpId> ClientHistory::operations_of(std::span<const WriteId> writes) const {
   if (writes.empty()) return {};
-  std::map<std::pair<ClientId, std::uint64_t>, linear::OpId> by_write;
-  for (linear::OpId op = 0; op < spans_.size(); ++op)
-    by_write[{spans_[op].write.client, spans_[op].write.sequence}] = op;
+  std::map<WriteId, linear::OpId> by_write;
+  for (linear::OpId op = 0; op < spans_.size(); ++op) by_write[spans_[op].write] = op;
   std::vector<linear::OpId> operations;
-  for (const Once& write : writes)
-    if (const auto found = by_write.find({write.client, write.sequence}); found != by_write.end())
+  for (const WriteId& write : writes)
+    if (const auto found = by_write.find(write); found != by_write.end())
       operations.push_back(found->second);
   return operations;
 }
 
-ClientHistory::Finding ClientHistory::judge(std::span<const Once> likely) const {
+ClientHistory::Finding ClientHistory::judge(std::span<const WriteId> likely) const {
   if (model_ != nullptr) {
     const linear::ModelVerdict verdict = linear::judge(*model_, commands_);
     if (verdict.outcome != linear::Outcome::not_linearizable)
@@ -144,16 +140,17 @@ std::string ClientHistory::words(linear::OpId op) const {
   std::string text = "client " + std::to_string(span.client + 1);
   const std::string of(shown(operation.value));
   switch (operation.kind) {
-    case linear::Kind::read: text += " read " + of + " of " + key; break;
-    case linear::Kind::write:
+    case OperationKind::get: text += " read " + of + " of " + key; break;
+    case OperationKind::set:
+    case OperationKind::del:
       text += operation.removed == linear::Removed::something ? " deleted something in "
               : operation.removed == linear::Removed::nothing ? " found nothing to delete in "
                                                               : " wrote " + of + " to ";
       text += key;
       break;
-    case linear::Kind::incr: text += " added " + of + " to " + key; break;
-    case linear::Kind::append: text += " appended " + of + " to " + key; break;
-    case linear::Kind::cas:
+    case OperationKind::incr: text += " added " + of + " to " + key; break;
+    case OperationKind::append: text += " appended " + of + " to " + key; break;
+    case OperationKind::cas:
       text += std::string(operation.swapped ? " swapped " : " tried to swap ") +
               shown(operation.from) + " for " + of + " in " + key;
       break;

@@ -5,15 +5,17 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "core/base/text_numbers.h"
-#include "core/protocol/effects.h"
 #include "sim/client/request.h"
 #include "sim/linear/judge.h"
 #include "sim/linear/model.h"
 
 namespace quorate::sim {
+
+using WriteId = std::pair<ClientId, std::uint64_t>;  // session and sequence
 
 class ClientHistory {
  public:
@@ -41,7 +43,7 @@ class ClientHistory {
     Time at = {};                    // when the last of its operations ended
   };
   // `likely`: the order of the writes that is tried first on keys with updates.
-  Finding judge(std::span<const Once> likely = {}) const;
+  Finding judge(std::span<const WriteId> likely = {}) const;
   bool has_updates() const { return has_updates_; }
   const linear::History& history() const { return history_; }
 
@@ -50,12 +52,12 @@ class ClientHistory {
     std::uint32_t client = 0;
     Time began_at;
     Time ended_at;
-    Once write = {};
+    WriteId write = {};
   };
 
   linear::OpId id(const Request& request) const { return open_[request.client][request.place]; }
   linear::Value value_of(std::string_view text) { return values_.number(text) + kFirstValue; }
-  std::vector<linear::OpId> operations_of(std::span<const Once> writes) const;
+  std::vector<linear::OpId> operations_of(std::span<const WriteId> writes) const;
   Time last_end(const std::vector<linear::OpId>& operations) const;
   std::string words(linear::OpId op) const;
   std::string shown(linear::Value value) const;

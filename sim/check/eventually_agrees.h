@@ -1,4 +1,4 @@
-// Keeps a run going until the states of users' replicas are equal. Some protocols commit what is
+// Keeps a run going until the states of the nodes are equal. Some protocols commit what is
 // old only with what is new, so a client writes on while they differ.
 #pragma once
 
@@ -8,7 +8,7 @@ namespace quorate::sim {
 
 class EventuallyAgrees : public Check {
  public:
-  static constexpr About kAbout{"eventually_agrees", "L1", kGuests,
+  static constexpr About kAbout{"eventually_agrees", "L1", kAnyLeader,
                                 "all nodes come to the same `state()` when the faults are over"};
 
   void on(const event::Settling& settling) {
@@ -37,7 +37,7 @@ class EventuallyAgrees : public Check {
     for (const NodeId node : evidence().nodes) {
       if (contains(gone, node)) continue;
       if (!world().is_up(node)) return format("{} is down", node);
-      const std::string state = evidence().under_test.state(node);
+      const std::string state = evidence().state(node);
       if (first.empty()) {
         first = state;
         whose = node;

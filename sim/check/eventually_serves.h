@@ -8,7 +8,7 @@
 namespace quorate::sim {
 
 struct EventuallyServes : Check {
-  static constexpr About kAbout{"eventually_serves", "L2", kGuests,
+  static constexpr About kAbout{"eventually_serves", "L2", kAnyLeader,
                                 "a change succeeds again when the faults are over"};
 
   void on(const event::Settling& settling) const {

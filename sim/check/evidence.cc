@@ -1,133 +1,34 @@
 #include "sim/check/evidence.h"
 
 #include <algorithm>
-#include <bit>
 
 namespace quorate::sim {
 
-void Evidence::begin(const World& of, const UnderTest& judged, std::uint32_t clients,
-                     std::uint32_t pipeline) {
-  static_cast<RunTotals&>(*this) = {};
+void Evidence::begin(const World& of, const Topology& shape, std::uint32_t clients,
+                     const linear::Model* model) {
+  static_cast<ClientTotals&>(*this) = {};
   world = &of;
-  under_test = judged;
-  const std::uint32_t members = of.node_count();
+  topology = &shape;
+  leader_ = shape.has_fixed_leader() ? kFixedLeader : kElectedLeader;
   nodes.clear();
-  for (std::uint32_t n = 1; n <= members; ++n) logs[nodes.emplace_back(n)].clear();
-  // By the lesson's and the book's words, not by the code under test.
-  const bool of_followers =
-      is(kFixedLeader) && members > 1 && of.config().quorum == QuorumRule::followers_majority;
-  quorum = static_cast<int>(of_followers ? 1 + (members - 1) / 2 + 1 : members / 2 + 1);
-  ledger.begin(members, is(kElectedLeader) ? StateMachine(sound_rules(), of.config().max_sessions)
-                                           : StateMachine());
-  lines.resize(clients);
-  for (ClientLine& line : lines) {
-    line.connect(NodeId(), 0);
-    line.ring.assign(std::bit_ceil(pipeline), {});
+  for (std::uint32_t n = 1; n <= of.node_count(); ++n) nodes.emplace_back(n);
+  quorum = static_cast<int>(of.node_count() / 2 + 1);
+  history.begin(clients, model);
+}
+
+void Evidence::count(const Request& request, Outcome outcome) {
+  answered_at = now();
+  switch (outcome) {
+    case Outcome::ok: ++answers.ok; break;
+    case Outcome::timeout: ++answers.timeout; break;
+    case Outcome::error: ++answers.error; break;
+    case Outcome::lost: ++answers.lost; break;
   }
-  history.begin(clients, under_test.model);
-  commands.clear();
-}
-
-bool Evidence::has_decided(NodeId node, FactKind kind) const {
-  return std::ranges::count(world->decided(node), kind, &Fact::kind) > 0;
-}
-
-Lsn Evidence::committed() const {
-  if (is(kGuests)) return Lsn(commands.size());
-  if (is(kElectedLeader)) return ledger.committed();
-  Lsn lsn = logs[kLeader].durable_lsn();
-  while (!is_on_quorum(lsn)) lsn = lsn.prev();
-  return lsn;
-}
-
-Lsn Evidence::last_lsn() const {
-  return is(kGuests) || leader().is_none() ? committed() : logs[leader()].last();
-}
-
-bool Evidence::quorum_is_possible(NodeSet gone) const {
-  if (is(kFixedLeader) && contains(gone, kLeader)) return false;
-  return std::ssize(nodes) - std::popcount(gone) >= quorum;
-}
-
-NodeSet Evidence::still_damaged() const {
-  NodeSet broken = 0;
-  for (const NodeId node : nodes) broken |= logs[node].is_broken() ? bit(node) : 0;
-  return broken & damaged;
-}
-
-// A damaged node neither votes nor acknowledges. A fixed leader that is damaged needs a witness of
-// every quorum that there was.
-bool Evidence::may_refuse_for_ever(NodeSet gone) const {
-  const NodeSet broken = damaged == 0 ? 0 : still_damaged();
-  if (broken == 0) return false;
-  if (damages_overlap) return true;
-  if (is(kElectedLeader)) return !quorum_is_possible(gone | broken);
-  return contains(broken, kLeader) && std::popcount(gone | broken) >= quorum;
-}
-
-bool Evidence::is_on_quorum(Lsn lsn) const {
-  const DiskLog& log = logs[kLeader];
-  if (lsn.is_none()) return true;
-  if (lsn > log.durable_lsn()) return log.is_broken();
-  return 1 + followers_holding(lsn, log.record(lsn).chain) >= quorum;
-}
-
-linear::StringValue Evidence::value_at(std::string_view key, Lsn lsn) const {
-  linear::StringValue value;
-  for (const std::uint32_t index : ledger.writes_to(key)) {
-    const Ledger::Entry& write = ledger.entry(index);
-    if (write.lsn > lsn || !logs[kLeader].has(write.lsn, write.chain)) continue;
-    const RecordView record = ledger.content(write);
-    if (!is_update(record.op)) value = {};
-    if (record.op == Op::incr) value.increment(record.value);
-    if (record.op == Op::set || record.op == Op::append) value.append(record.value);
-  }
-  return value;
-}
-
-// From the newest write to the oldest: one that is not on a quorum may look like an older one that
-// is.
-Evidence::Reading Evidence::reading(std::string_view key, const RespReply& reply, Lsn from,
-                                    Lsn before) const {
-  Reading found;
-  const std::span<const std::uint32_t> writes = ledger.writes_to(key);
-  for (auto index = writes.rbegin(); index != writes.rend() && found.missed.is_none(); ++index) {
-    const Ledger::Entry& write = ledger.entry(*index);
-    if (!logs[kLeader].has(write.lsn, write.chain)) continue;
-    const RecordView record = ledger.content(write);
-    const bool is_shown = is_update(record.op) ? reply.kind == RespKind::bulk &&
-                                                     value_at(key, write.lsn).equals(reply.text)
-                                               : shows(reply, record);
-    if (!before.is_none() && write.lsn >= before) {
-      if (is_shown && reply.kind != RespKind::nil) found.too_late = write.lsn;
-      continue;
-    }
-    if (is_shown && is_on_quorum(write.lsn)) return {true};
-    if (is_shown) found.too_early = write.lsn;
-    if (write.lsn <= from) found.missed = write.lsn;
-  }
-  found.is_right = found.missed.is_none() && reply.kind == RespKind::nil;
-  return found;
-}
-
-bool is_record_of(const RecordView& record, const Request& request) {
-  if (record.key != request.key) return false;
-  switch (request.op) {
-    case OperationKind::get: return false;
-    case OperationKind::set: return record.op == Op::set && record.value == request.value;
-    case OperationKind::del: return record.op == Op::del && record.value.empty();
-    case OperationKind::incr: return record.op == Op::incr && record.value == request.value;
-    case OperationKind::append: return record.op == Op::append && record.value == request.value;
-    case OperationKind::cas: break;
-  }
-  const std::optional<CasValue> cas = read_cas(record.value);
-  return record.op == Op::cas && cas && cas->from == request.expected() && cas->to == request.value;
-}
-
-bool shows(const RespReply& reply, const RecordView& record) {
-  if (record.op == Op::del) return reply.kind == RespKind::nil;
-  const std::optional<CasValue> cas = record.op == Op::cas ? read_cas(record.value) : std::nullopt;
-  return reply.kind == RespKind::bulk && reply.text == (cas ? cas->to : record.value);
+  if (outcome != Outcome::ok || !request.is_write()) return;
+  const std::int64_t took_us = (now() - request.began_at).us();
+  least_write_us = std::min(least_write_us, took_us);
+  most_write_us = std::max(most_write_us, took_us);
+  written_at = std::max(written_at, request.began_at);
 }
 
 }  // namespace quorate::sim

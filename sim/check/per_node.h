@@ -6,7 +6,7 @@
 #include <cstdint>
 
 #include "core/base/ids.h"
-#include "sim/world/network.h"
+#include "sim/world/pipe.h"
 
 namespace quorate::sim {
 

@@ -1,13 +1,12 @@
 // quorate bench
 #include <cmath>
 #include <filesystem>
-#include <memory>
 
 #include "core/posix/posix_error.h"
 #include "sim/cli/commands.h"
 #include "sim/commands/cli.h"
 #include "sim/commands/print_result.h"
-#include "sim/search/bench.h"
+#include "sim/store/bench.h"
 #include "sim/store/real/bench.h"
 #include "sim/store/real/own_folder.h"
 
@@ -54,31 +53,30 @@ int bench_real(const BenchArguments& options) {
 
 }  // namespace
 
-Command add_bench(CLI::App& app) {
-  CLI::App* command = app.add_subcommand(
+void add_bench(Program& program) {
+  Command& command = program.add(
       "bench", "Measure a simulated write on this machine, or a real one, and the lower bound");
-  const auto options = std::make_shared<BenchArguments>();
-  command->add_flag("--json", options->json, "print one JSON object");
-  CLI::Option* real = command->add_flag(
-      "--real", options->real,
-      "measure a real cluster on loopback, next to plain processes without a protocol");
-  command->add_option("--seconds", options->seconds, "the length of a round (default: 1)")
-      ->check(CLI::Range(0.01, 3600.0))
-      ->needs(real);
-  command->add_option("--rounds", options->rounds, "the number of rounds (default: 5)")
-      ->check(CLI::Range(1, 1000))
-      ->needs(real);
+  auto& options = command.arguments<BenchArguments>();
+  command.add("--json", &options.json, "print one JSON object");
+  command.add("--real", &options.real,
+              "measure a real cluster on loopback, next to plain processes without a protocol");
+  command.add("--seconds", &options.seconds, "the length of a round (default: 1)")
+      .within(0.01, 3600.0)
+      .needs("--real");
+  command.add("--rounds", &options.rounds, "the number of rounds (default: 5)")
+      .within(1, 1000)
+      .needs("--real");
+  command.add("--clients", &options.clients, "numbers of clients to measure with (default: 1,64)")
+      .comma_separated()
+      .within(1, 1000)
+      .needs("--real");
   command
-      ->add_option("--clients", options->clients,
-                   "numbers of clients to measure with (default: 1,64)")
-      ->delimiter(',')
-      ->check(CLI::Range(1, 1000))
-      ->needs(real);
-  command
-      ->add_option("--folder", options->folder,
-                   "where the logs are written, to choose the disk (default: $TMPDIR or /tmp)")
-      ->needs(real);
-  return [options] { return options->real ? bench_real(*options) : show(*options, sim::bench()); };
+      .add("--folder", &options.folder,
+           "where the logs are written, to choose the disk (default: $TMPDIR or /tmp)")
+      .needs("--real");
+  command.action = [&options] {
+    return options.real ? bench_real(options) : show(options, sim::bench());
+  };
 }
 
 }  // namespace quorate::cli

@@ -1,6 +1,4 @@
 // quorate check FILE [--initial VALUE] [--memory-mib N]
-#include <memory>
-
 #include "sim/cli/commands.h"
 #include "sim/commands/cli.h"
 #include "sim/commands/print_result.h"
@@ -30,34 +28,31 @@ int run(const CheckArguments& options) {
 
 }  // namespace
 
-Command add_check(CLI::App& app) {
-  CLI::App* command =
-      app.add_subcommand("check", "Check a recorded history: is every key linearizable?");
-  const auto options = std::make_shared<CheckArguments>();
+void add_check(Program& program) {
+  Command& command = program.add("check", "Check a recorded history: is every key linearizable?");
+  auto& options = command.arguments<CheckArguments>();
+  command.add("FILE", &options.file, "the history in JSON Lines or EDN, or - for standard input")
+      .required();
   command
-      ->add_option("FILE", options->file,
-                   "the history in JSON Lines or EDN, or - for standard input")
-      ->required();
+      .add("--initial", &options.initial,
+           "the value that every register begins with (default: null)")
+      .value_name = "VALUE";
   command
-      ->add_option("--initial", options->initial,
-                   "the value that every register begins with (default: null)")
-      ->type_name("VALUE");
-  command
-      ->add_option("--memory-mib", options->memory_mib,
-                   "the most memory for the search, besides the history (default: 512)")
-      ->check(CLI::Range(1, 1 << 20));
-  command->add_flag("--json", options->json, "print one JSON object");
-  command->footer(
+      .add("--memory-mib", &options.memory_mib,
+           "the most memory for the search, besides the history (default: 512)")
+      .within(1, 1 << 20);
+  command.add("--json", &options.json, "print one JSON object");
+  command.footer =
       "One event per line, in the order in which they happened:\n"
       "  {\"process\": 0, \"type\": \"invoke\", \"f\": \"write\", \"key\": \"k1\", \"value\": 3}\n"
       "  {\"process\": 0, \"type\": \"ok\", \"f\": \"write\", \"key\": \"k1\", \"value\": 3}\n"
       "type: invoke, ok, fail (it did not happen), info (nobody knows). f: read, write, cas; the\n"
       "value of a cas is [from, to]; if it found another value, its ok has \"swapped\": false.\n"
       "f may also be incr or append; its ok has the sum or the length as \"result\".\n"
-      "Jepsen's history.edn is read as it is. sim/linear/README.md has the details.\n"
+      "Jepsen's history.edn is read as it is. sim/docs/histories.md has the details.\n"
       "Exit codes: 0 linearizable, 1 not, 2 bad input, 4 undecided: it needs more memory, or\n"
-      "no operation was answered.");
-  return [options] { return run(*options); };
+      "no operation was answered.";
+  command.action = [&options] { return run(options); };
 }
 
 }  // namespace quorate::cli

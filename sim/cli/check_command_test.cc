@@ -11,6 +11,7 @@
 namespace {
 
 using namespace quorate::sim::linear;
+using quorate::OperationKind;
 
 const std::string kFine =
     R"({"process":0,"type":"invoke","f":"write","key":"k1","value":3,"time":12}
@@ -49,13 +50,18 @@ std::string lines_of(const History& history) {
                    : op.fate == Fate::ok     ? "ok"
                    : op.fate == Fate::failed ? "fail"
                                              : "info";
-    line["f"] = op.kind == Kind::read ? "read" : op.kind == Kind::write ? "write" : "cas";
+    line["f"] = op.kind == OperationKind::get   ? "read"
+                : op.kind == OperationKind::set ? "write"
+                                                : "cas";
     line["key"] = op.key;
     const bool is_told = event.is_end && op.fate == Fate::ok;
     const auto value = nlohmann::json::parse(value_text(op.value));
-    line["value"] = op.kind == Kind::write || (op.kind == Kind::read && is_told) ? value : nullptr;
-    if (op.kind == Kind::cas) line["value"] = {nlohmann::json::parse(value_text(op.from)), value};
-    if (op.kind == Kind::cas && is_told) line["swapped"] = op.swapped;
+    line["value"] = op.kind == OperationKind::set || (op.kind == OperationKind::get && is_told)
+                        ? value
+                        : nullptr;
+    if (op.kind == OperationKind::cas)
+      line["value"] = {nlohmann::json::parse(value_text(op.from)), value};
+    if (op.kind == OperationKind::cas && is_told) line["swapped"] = op.swapped;
     all += line.dump() + "\n";
   }
   return all;
@@ -163,8 +169,8 @@ TEST_CASE("check command: what its memory does not suffice for, is undecided, wi
   shape.unknown_percent = shape.failed_percent = 2;
   History history = DrawnHistory(0, shape).draw();
   // A value is written once and swapped away twice: only a search through all before it shows that.
-  history.end_ok(history.begin({.kind = Kind::write, .value = 51}));
-  const Operation swap{.kind = Kind::cas, .value = 1, .from = 51};
+  history.end_ok(history.begin({.kind = OperationKind::set, .value = 51}));
+  const Operation swap{.kind = OperationKind::cas, .value = 1, .from = 51};
   for (const OpId op : {history.begin(swap), history.begin(swap)}) history.end_ok_cas(op, true);
   shell.write("hard.jsonl", lines_of(history));
   CHECK(shell.run("$Q check hard.jsonl --memory-mib 1") == 4);
@@ -195,6 +201,6 @@ TEST_CASE("check command: help, tells the format and the exit codes") {
   Histories shell;
   CHECK(shell.run("$Q check --help") == 0);
   for (const std::string word : {"FILE", "--json", "--memory-mib", "invoke", "swapped",
-                                 "sim/linear/README.md", "4 undecided"})
+                                 "sim/docs/histories.md", "4 undecided"})
     CHECK_MESSAGE(shell.out.find(word) != std::string::npos, word);
 }

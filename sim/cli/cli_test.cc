@@ -11,9 +11,10 @@
 #include <string>
 #include <thread>
 
-#include "sim/cli/scenario_arguments.h"
+#include "sim/commands/commands.h"
 #include "sim/json/scenario_error.h"
 #include "sim/store/mistakes/mistakes.h"
+#include "sim/store/store_kind.h"
 
 using namespace quorate;
 using namespace quorate::cli;
@@ -40,7 +41,7 @@ std::string duration(const std::string& text) {
 
 std::string rules(const std::string& name) {
   try {
-    rules_of(name);
+    sim::mistake_for("--mistake", name, {});
     return "found";
   } catch (const BadInput& error) {
     return error.what();
@@ -96,10 +97,9 @@ TEST_CASE("cli: a time that is none, is refused with what is wrong") {
 
 // ---- --mistake
 
-TEST_CASE("cli: no mistake, is the sound rules, and each mistake its own") {
-  CHECK(&rules_of("") == &sound_rules());
+TEST_CASE("cli: each mistake, is found by its name") {
   for (const sim::Mistake& mistake : sim::mistakes())
-    CHECK(&rules_of(std::string(mistake.name)) == mistake.rules);
+    CHECK(&sim::mistake_for("--mistake", std::string(mistake.name), {}) == &mistake);
 }
 
 TEST_CASE("cli: a mistake that is misspelt, is told what was meant") {
@@ -116,7 +116,9 @@ TEST_CASE("cli: a mistake that is misspelt, is told what was meant") {
 
 TEST_CASE("cli: scenarios, are all read before anything is run, in their order") {
   const std::string folder = std::string(QUORATE_SOURCE_ROOT) + "/scenarios/";
-  CHECK(read_scenarios({}).empty());
+  const auto read_scenarios = [](const std::vector<std::string>& words) {
+    return UnderTest(sim::StoreKind(), words, "").scenarios;
+  };
   CHECK(read_scenarios({folder + "general_swarm.json", folder + "general_swarm.json"}).size() == 2);
   CHECK_THROWS_AS(read_scenarios({folder + "general_swarm.json", "/nowhere.json"}),
                   sim::ScenarioError);

@@ -1,32 +1,20 @@
-// The commands of quorate, each in a file of its own.
+// The commands that only `quorate` has, each in a file of its own.
 //
-// Each function adds its subcommand to the command line, and returns what runs it.
+// Each function adds its command to the program.
 #pragma once
 
-#include <CLI/CLI.hpp>
-
-#include "sim/commands/cli.h"
+#include "sim/commands/commands.h"
 
 namespace quorate::cli {
 
-Command add_replay(CLI::App& app);
-Command add_shrink(CLI::App& app);
-Command add_explore(CLI::App& app);
-Command add_sweep(CLI::App& app);
-Command add_merge(CLI::App& app);
-Command add_mistakes(CLI::App& app);
-Command add_bench(CLI::App& app);
-Command add_node(CLI::App& app);
-Command add_demo(CLI::App& app);
-Command add_stress(CLI::App& app);
-Command add_check(CLI::App& app);
-Command add_checks(CLI::App& app);
-Command add_manual(CLI::App& app);
-Command add_scenarios(CLI::App& app);
-
-inline constexpr const char* kScenarioHelp =
-    "a scenario: a file, or a name that `quorate scenarios` lists";
-inline constexpr const char* kMistakeHelp =
-    "switch on a known mistake in the core (`quorate mistakes` lists them)";
+void add_mistakes(Program& program);
+void add_bench(Program& program);
+void add_node(Program& program);
+void add_demo(Program& program);
+void add_stress(Program& program);
+void add_check(Program& program);
+void add_manual(Program& program);
+// Adds --real to the command `replay`.
+void add_replay_for_real(Program& program);
 
 }  // namespace quorate::cli

@@ -191,12 +191,11 @@ TEST_CASE("commands: a command that there is not, is refused with its name") {
   CHECK(shell.err.find("swep") != std::string::npos);
 }
 
-// Stacks of 4 GB, and room for two.
-TEST_CASE(
-    "commands: more jobs than the machine has threads for, are done by those that there are") {
+// Each worker takes some of the 16 file descriptors.
+TEST_CASE("commands: more jobs than the machine allows are done by fewer workers") {
   if (quorate::kInstrumented) return;
   Scenarios shell;
-  const std::string limits = "ulimit -s 4000000 && ulimit -v 10000000 && ";
+  const std::string limits = "ulimit -n 16 && ";
   const nlohmann::json sweep = shell.json(limits + "$Q sweep five.json --jobs 9 --json");
   CHECK((sweep["runs"] == 1000 && sweep["jobs"] > 1 && sweep["jobs"] < 9));
   CHECK(shell.run(limits + "$Q explore five.json --jobs 9") == 0);
@@ -294,8 +293,9 @@ TEST_CASE(
 TEST_CASE("commands: checks lists each check with its clause and the nodes it applies to") {
   Shell shell;
   CHECK(shell.run("$Q checks") == 0);
-  CHECK(shell.out.find("always_has_majority (S17, replicated_log)\n  a ") != std::string::npos);
-  CHECK(shell.out.find("always_alive (your replicas)\n") != std::string::npos);
+  CHECK(shell.out.find("always_has_majority (diagnostic, S17, only replicated_log)\n  a ") !=
+        std::string::npos);
+  CHECK(shell.out.find("your own are checked for these:\n\nalways_alive\n") != std::string::npos);
 }
 
 TEST_CASE("commands: mistakes from several starts, a median that is too far ends with 1") {
@@ -313,14 +313,13 @@ TEST_CASE("commands: mistakes from several starts, a median that is too far ends
   CHECK(shell.out.find("| `restarts_timeout` | " + median + " | `") != std::string::npos);
 }
 
-TEST_CASE("commands: mistakes compares the strategies, in each format") {
+TEST_CASE("commands: mistakes still takes --strategies, and has one of them") {
   Scenarios shell;
-  const std::string compare = "$Q mistakes --find --only ok_before_quorum --strategies";
-  const nlohmann::json table = shell.json(compare + " --json");
-  CHECK((table[0]["strategy"] == "uniform" && table[5]["mistakes"][0]["median_seconds"] > 0));
-  CHECK(shell.run(compare + " --markdown | grep '^| mistake | uniform | weighted |'") == 0);
-  CHECK(shell.run(compare + " | grep '^slower than uniform  '") == 0);
-  shell.refuses(compare + " --scenario five.json", "name a swarm");
+  const nlohmann::json table =
+      shell.json("$Q mistakes --find --only ok_before_quorum --strategies --json 2>said");
+  REQUIRE(table.size() == 1);
+  CHECK((table[0]["strategy"] == "uniform" && table[0]["mistakes"][0]["median_seconds"] > 0));
+  CHECK(shell.run("grep -c 'has no effect any more' said") == 0);
 }
 
 TEST_CASE("commands: the command that a violation names, shows it again") {

@@ -2,8 +2,7 @@
 
 #include <vector>
 
-#include "sim/cli/arguments.h"
-#include "sim/search/strategy/strategies.h"
+#include "sim/commands/help_text.h"
 #include "sim/store/mistakes/mistakes.h"
 
 namespace quorate::cli {
@@ -24,18 +23,17 @@ std::string spaced(const std::vector<std::string>& words) {
 }
 
 // What may stand after the name of an option, or in the place of a positional argument.
-Values values_of(const Argument& argument) {
-  const std::string& name = argument.names.back();
+Values values_of(const Option& option) {
+  const std::string& name = option.name;
   if (name == "--mistake" || name == "--only") {
     std::vector<std::string> mistakes;
     for (const sim::Mistake& mistake : sim::mistakes()) mistakes.emplace_back(mistake.name);
     return {Completes::words, spaced(mistakes)};
   }
-  if (name == "--strategy") return {Completes::words, spaced(sim::strategy_names())};
-  if (!argument.choices.empty()) return {Completes::words, spaced(argument.choices)};
-  const bool is_scenario = argument.about.find("scenario") != std::string::npos;
+  if (!option.choices.empty()) return {Completes::words, spaced(option.choices)};
+  const bool is_scenario = option.help.find("scenario") != std::string::npos;
   if (name == "--scenario" || (name == "FILE" && is_scenario)) return {Completes::scenarios, {}};
-  const bool is_free = argument.value == "N" || name == "WORD" || name == "--seed" ||
+  const bool is_free = option.value_name == "N" || name == "WORD" || name == "--seed" ||
                        name == "--seeds" || name == "--for" || name == "--id" ||
                        name == "--first-seed" || name == "--commit" || name == "--shard" ||
                        name == "--need-probe";
@@ -62,20 +60,20 @@ std::string bash_reply(const Values& values) {
   return ":";
 }
 
-std::string bash_branch(const CLI::App& command) {
-  std::string options, after_options;
+std::string bash_branch(const Command& command) {
+  std::string options = "-h --help", after_options;
   Values positional;
-  for (const Argument& argument : arguments_of(command)) {
-    if (argument.is_positional) {
-      positional = values_of(argument);
+  for (const Option& option : shown_options(command)) {
+    if (option.is_positional()) {
+      positional = values_of(option);
       continue;
     }
-    options += (options.empty() ? "" : " ") + spaced(argument.names);
-    if (!argument.value.empty())
-      after_options += "    *," + command.get_name() + "," + argument.names.back() + ") " +
-                       bash_reply(values_of(argument)) + " ;;\n";
+    options += " " + option.name;
+    if (!option.value_name.empty())
+      after_options += "    *," + command.name + "," + option.name + ") " +
+                       bash_reply(values_of(option)) + " ;;\n";
   }
-  return after_options + "    *," + command.get_name() + ",*) if [[ $word == -* ]]; then " +
+  return after_options + "    *," + command.name + ",*) if [[ $word == -* ]]; then " +
          bash_reply({Completes::words, options}) + "; else " + bash_reply(positional) + "; fi ;;\n";
 }
 
@@ -117,20 +115,20 @@ std::string zsh_action(const Values& values) {
   return " ";
 }
 
-std::string zsh_branch(const CLI::App& command) {
-  std::string text = "    " + command.get_name() + ")\n      _arguments -S";
-  for (const Argument& argument : arguments_of(command)) {
-    const std::string action = zsh_action(values_of(argument));
-    if (argument.is_positional) {
-      const std::string place = argument.repeats ? "*:" : ":";
-      text += " \\\n        " + shell_word(place + argument.names.front() + ":" + action);
+std::string zsh_branch(const Command& command) {
+  std::string text = "    " + command.name + ")\n      _arguments -S";
+  for (const std::string help : {"-h", "--help"})
+    text += " \\\n        " + shell_word(help + "[" + kHelpOptionHelp + "]");
+  for (const Option& option : shown_options(command)) {
+    const std::string action = zsh_action(values_of(option));
+    if (option.is_positional()) {
+      const std::string place = option.repeats() ? "*:" : ":";
+      text += " \\\n        " + shell_word(place + option.name + ":" + action);
       continue;
     }
-    for (const std::string& name : argument.names) {
-      std::string option = name + "[" + zsh_text(argument.about) + "]";
-      if (!argument.value.empty()) option += ":" + argument.value + ":" + action;
-      text += " \\\n        " + shell_word(option);
-    }
+    std::string entry = option.name + "[" + zsh_text(option.help) + "]";
+    if (!option.value_name.empty()) entry += ":" + option.value_name + ":" + action;
+    text += " \\\n        " + shell_word(entry);
   }
   return text + " ;;\n";
 }
@@ -146,13 +144,13 @@ _quorate() {
 
 }  // namespace
 
-std::string bash_completion(const CLI::App& app) {
+std::string bash_completion(const Program& program) {
   std::string first, branches;
-  for (const CLI::App* command : commands_of(app)) {
-    first += command->get_name() + " ";
-    branches += bash_branch(*command);
+  for (const Command& command : program.commands) {
+    first += command.name + " ";
+    branches += bash_branch(command);
   }
-  for (const Argument& argument : arguments_of(app)) first += spaced(argument.names) + " ";
+  first += "-h --help --version ";
   return "# Completes the command lines of quorate in bash; printed by `quorate manual bash`.\n"
          "_quorate_folder=" +
          shell_word(QUORATE_DATA_FOLDER "/scenarios") + kBashFunctions + "    1,*) " +
@@ -162,12 +160,12 @@ std::string bash_completion(const CLI::App& app) {
          "complete -o filenames -F _quorate quorate\n";
 }
 
-std::string zsh_completion(const CLI::App& app) {
+std::string zsh_completion(const Program& program) {
   std::string commands, branches;
-  for (const CLI::App* command : commands_of(app)) {
-    const std::string entry = command->get_name() + ":" + zsh_text(command->get_description());
+  for (const Command& command : program.commands) {
+    const std::string entry = command.name + ":" + zsh_text(command.help);
     commands += "    " + shell_word(entry) + "\n";
-    branches += zsh_branch(*command);
+    branches += zsh_branch(command);
   }
   return "#compdef quorate\n"
          "# Completes the command lines of quorate in zsh; printed by `quorate manual zsh`.\n"

@@ -1,15 +1,16 @@
 // What a shell completes after "quorate": commands, options, the words that they take, scenarios.
 #pragma once
 
-#include <CLI/CLI.hpp>
 #include <string>
+
+#include "sim/commands/command_line.h"
 
 namespace quorate::cli {
 
 // A script for bash: to be sourced, or installed as bash-completion/completions/quorate.
-std::string bash_completion(const CLI::App& app);
+std::string bash_completion(const Program& program);
 
 // A function for zsh: the file _quorate in a folder of its fpath.
-std::string zsh_completion(const CLI::App& app);
+std::string zsh_completion(const Program& program);
 
 }  // namespace quorate::cli

@@ -2,7 +2,6 @@
 //              [--corrupt] [--rejoin]
 // quorate demo --failover
 #include <iostream>
-#include <memory>
 #include <sstream>
 
 #include "core/posix/posix_error.h"
@@ -25,7 +24,7 @@ constexpr std::uint32_t kRejoinFollowers = 4;  // so that there is a quorum with
 
 struct DemoArguments {
   DemoPlan plan;
-  CLI::Option* followers_given = nullptr;
+  std::uint32_t followers = 0;  // 0: not given
   std::string delay_ack;
   std::string quorum = "followers_majority";
   bool failover = false;
@@ -63,7 +62,8 @@ void read_delay(const std::string& text, DemoPlan& plan) {
 
 DemoPlan plan_of(const DemoArguments& options) {
   DemoPlan plan = options.plan;
-  if (plan.rejoin && options.followers_given->empty()) plan.followers = kRejoinFollowers;
+  if (plan.rejoin) plan.followers = kRejoinFollowers;
+  if (options.followers > 0) plan.followers = options.followers;
   plan.quorum = quorum_of(options.quorum);
   plan.interrupted = &interrupted();
   if (plan.kill > plan.followers)
@@ -121,41 +121,35 @@ int run(const DemoArguments& options) {
 
 }  // namespace
 
-Command add_demo(CLI::App& app) {
-  CLI::App* command =
-      app.add_subcommand("demo", "Run the lesson on quorums with real processes on loopback");
-  const auto options = std::make_shared<DemoArguments>();
-  command->add_option("--writes", options->plan.writes, "number of records to write (default: 5)")
-      ->check(CLI::Range(1, 10'000));
-  options->followers_given = command
-                                 ->add_option("--followers", options->plan.followers,
-                                              "number of followers (default: 2; 4 with --rejoin)")
-                                 ->check(CLI::Range(1, 31));
-  command->add_option("--delay-ack", options->delay_ack,
-                      "follower-2=500ms: delay the acks of that follower");
-  CLI::Option* kill = command->add_option("--kill", options->plan.kill,
-                                          "kill this many followers before the first write");
-  kill->check(CLI::Range(0, 31));
-  command->add_option("--quorum", options->quorum,
-                      "followers_majority (the default): F / 2 + 1 of the F followers; "
-                      "majority_of_all: a majority of all nodes, including the leader");
-  command->add_flag("--corrupt", options->plan.corrupt,
-                    "flip a bit of one record on its way to follower-1");
+void add_demo(Program& program) {
+  Command& command =
+      program.add("demo", "Run the lesson on quorums with real processes on loopback");
+  auto& options = command.arguments<DemoArguments>();
+  command.add("--writes", &options.plan.writes, "number of records to write (default: 5)")
+      .within(1, 10'000);
   command
-      ->add_flag("--rejoin", options->plan.rejoin,
-                 "stop the last follower, write on, and start it again")
-      ->excludes(kill);
-  const std::vector<CLI::Option*> of_the_lesson =
-      command->get_options([](const CLI::Option* option) { return !option->check_name("--help"); });
-  CLI::Option* failover =
-      command->add_flag("--failover", options->failover,
-                        "let nodes elect their leader, and kill it in the middle of a write");
-  for (CLI::Option* option : of_the_lesson) failover->excludes(option);
-  command->add_flag("--json", options->json, "print one JSON object");
-  command->footer(
+      .add("--followers", &options.followers, "number of followers (default: 2; 4 with --rejoin)")
+      .within(1, 31);
+  command.add("--delay-ack", &options.delay_ack,
+              "follower-2=500ms: delay the acks of that follower");
+  command.add("--kill", &options.plan.kill, "kill this many followers before the first write")
+      .within(0, 31);
+  command.add("--quorum", &options.quorum,
+              "followers_majority (the default): F / 2 + 1 of the F followers; "
+              "majority_of_all: a majority of all nodes, including the leader");
+  command.add("--corrupt", &options.plan.corrupt,
+              "flip a bit of one record on its way to follower-1");
+  command
+      .add("--rejoin", &options.plan.rejoin, "stop the last follower, write on, and start it again")
+      .excludes("--kill");
+  for (Option& of_the_lesson : command.options) of_the_lesson.excludes("--failover");
+  command.add("--failover", &options.failover,
+              "let nodes elect their leader, and kill it in the middle of a write");
+  command.add("--json", &options.json, "print one JSON object");
+  command.footer =
       "A write waits up to 1000 ms for its quorum. No process, file or port is left behind.\n"
-      "Exit codes: 0 success; 1 unexpected result; 2 bad input; 130 interrupted.");
-  return [options] { return run(*options); };
+      "Exit codes: 0 success; 1 unexpected result; 2 bad input; 130 interrupted.";
+  command.action = [&options] { return run(options); };
 }
 
 }  // namespace quorate::cli

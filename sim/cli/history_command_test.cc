@@ -8,14 +8,14 @@
 #include <sstream>
 
 #include "core/base/instrumented.h"
-#include "sim/check/probes.h"
 #include "sim/client/client_recorder.h"
 #include "sim/history/check_history.h"
-#include "sim/scenario/general_swarm.h"
-#include "sim/scenario/scenario_json.h"
-#include "sim/search/run.h"
+#include "sim/store/check/probes.h"
+#include "sim/store/general_swarm.h"
 #include "sim/store/mistakes/mistakes.h"
 #include "sim/store/real/processes_fixture.h"
+#include "sim/store/store_format.h"
+#include "sim/store/store_runner.h"
 
 using namespace quorate;
 using namespace quorate::cli;
@@ -61,7 +61,7 @@ struct Verdicts {
   // longest.
   void play_the_wrong(const sim::Scenario& scenario, std::uint64_t last, const char* mistake) {
     const Rules& rules = rules_with(mistake);
-    sim::Runner runner;
+    sim::StoreRunner runner;
     for (std::uint64_t seed = 0; seed <= last; ++seed) {
       const auto violated = runner.run(scenario, seed, rules).violated;
       const bool is_wrong = violated && violated->check == "always_linearizable";
@@ -72,10 +72,10 @@ struct Verdicts {
 
  private:
   void add(const sim::Scenario& scenario, std::uint64_t seed, const Rules& rules) {
-    sim::Runner runner;
+    sim::StoreRunner runner;
     sim::ClientRecorder recorder(runner.world());
     runner.set_listener(&recorder);
-    const sim::RunOutcome outcome = runner.run(scenario, seed, rules);
+    const sim::RunResult outcome = runner.run(scenario, seed, rules);
     std::istringstream lines(recorder.lines());
     const reports::CheckResult result = check_history(read_history(lines, "it"), 64);
     const bool holds = result.contradictions.empty() && result.undecided.empty();
@@ -115,7 +115,7 @@ TEST_CASE("history: of the classics that show what was not so, is not linearizab
   for (const auto& [name, mistake] :
        {std::pair{"deposed_leader_that_reads", "reads_unconfirmed"},
         std::pair{"read_before_the_leaders_own_entry", "serves_before_own_entry"}}) {
-    const sim::Scenario scenario = sim::read_scenario_file(path_of(name), sim::probe_names());
+    const sim::Scenario scenario = sim::read_scenario_file(path_of(name));
     verdicts.play(scenario, scenario.seed, scenario.seed, rules_with(mistake));
     verdicts.play(scenario, scenario.seed, scenario.seed);
   }
@@ -130,9 +130,9 @@ TEST_CASE("history: of one leader for good, is linearizable, with pipelines, del
   verdicts.play(sim::general_swarm(), 1, some_of(200));
   CHECK(verdicts.differ == "");
   CHECK(verdicts.sound == some_of(200));
-  sim::Scenario scenario = sim::read_scenario_file(path_of("pipelined_writes"), sim::probe_names());
+  sim::Scenario scenario = sim::read_scenario_file(path_of("pipelined_writes"));
   scenario.expect = {};
-  sim::Runner runner;
+  sim::StoreRunner runner;
   sim::ClientRecorder recorder(runner.world());
   runner.set_listener(&recorder);
   runner.run(scenario, scenario.seed, sound_rules());

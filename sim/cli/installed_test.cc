@@ -73,7 +73,7 @@ TEST_CASE("an installation has the program, scenarios, schema, pages, manual and
   for (const char* end :
        {"/bin/quorate", "/share/quorate/scenarios/five_records.json",
         "/share/quorate/scenarios/schema/scenario.schema.json", "/share/doc/quorate/README.md",
-        "/share/doc/quorate/scenarios/README.md", "/share/doc/quorate/LICENSE",
+        "/share/doc/quorate/sim/docs/scenarios.md", "/share/doc/quorate/LICENSE",
         "/share/man/man1/quorate.1", "/site-functions/_quorate"})
     CHECK(fs::file_size(installation().file(end)) > 0);
   for (const fs::path& file : installation().files())

@@ -3,12 +3,13 @@
 
 #include "core/base/instrumented.h"
 #include "sim/commands/shell_fixture.h"
-#include "sim/scenario/scenario_json.h"
+#include "sim/store/store_format.h"
 
 namespace large_scenario_test {
 namespace {
 
 using namespace quorate::sim;
+using quorate::OperationKind;
 
 // After each restart the follower applies its whole log again, which is a trace line per record.
 std::string writes_and_crashes() {

@@ -1,6 +1,6 @@
 #include "sim/cli/man_page.h"
 
-#include "sim/cli/arguments.h"
+#include "sim/commands/help_text.h"
 
 namespace quorate::cli {
 
@@ -25,40 +25,32 @@ std::string troff(const std::string& text) {
 }
 
 // "\fB--seeds\fR \fITEXT\fR"
-std::string troff_names(const Argument& argument) {
-  std::string text;
-  for (const std::string& name : argument.names) {
-    if (!text.empty()) text += ", ";
-    text += (argument.is_positional ? "\\fI" : "\\fB") + troff(name) + "\\fR";
-  }
-  if (!argument.value.empty()) text += " \\fI" + troff(argument.value) + "\\fR";
-  if (argument.repeats) text += "...";
+std::string troff_name(const Option& option) {
+  std::string text = (option.is_positional() ? "\\fI" : "\\fB") + troff(option.name) + "\\fR";
+  if (!option.value_name.empty()) text += " \\fI" + troff(option.value_name) + "\\fR";
+  if (option.repeats()) text += "...";
   return text;
 }
 
-std::string section_of(const CLI::App& command) {
-  std::string text = ".SS " + troff(usage_of(command)) + "\n" + troff(command.get_description());
+std::string section_of(const Program& program, const Command& command) {
+  std::string text = ".SS " + troff(usage_of(program, command)) + "\n" + troff(command.help);
   if (!text.ends_with('.') && !text.ends_with('?')) text += ".";
   text += "\n";
-  for (const Argument& argument : arguments_of(command)) {
-    if (argument.names.back() == "--help") continue;
-    text += ".TP\n" + troff_names(argument) + "\n" + troff(argument.about) + "\n";
-  }
-  const std::string footer = command.get_footer();
-  if (!footer.empty())
-    text += ".PP\n.nf\n" + troff(footer.substr(footer.find_first_not_of('\n'))) + "\n.fi\n";
+  for (const Option& option : shown_options(command))
+    text += ".TP\n" + troff_name(option) + "\n" + troff(option.help) + "\n";
+  if (!command.footer.empty()) text += ".PP\n.nf\n" + troff(command.footer) + "\n.fi\n";
   return text;
 }
 
 }  // namespace
 
-std::string man_page(const CLI::App& app) {
+std::string man_page(const Program& program) {
   std::string page = ".TH QUORATE 1 \"\" \"quorate " QUORATE_VERSION "\" \"User Commands\"\n";
   page += ".SH NAME\nquorate \\- a deterministic simulation test of replication protocols\n";
   page += ".SH SYNOPSIS\n\\fBquorate\\fR \\fICOMMAND\\fR [\\fIOPTIONS\\fR] [\\fIFILE\\fR...]\n";
-  page += ".SH DESCRIPTION\n" + troff(app.get_description()) + "\n";
+  page += ".SH DESCRIPTION\n" + troff(program.help) + "\n";
   page += "Each command takes \\fB\\-\\-help\\fR.\n.SH COMMANDS\n";
-  for (const CLI::App* command : commands_of(app)) page += section_of(*command);
+  for (const Command& command : program.commands) page += section_of(program, command);
   page +=
       ".SH EXIT STATUS\n"
       "0: all is well. 1: a check was violated. 2: bad input, or no room for the output.\n"

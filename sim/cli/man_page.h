@@ -1,12 +1,13 @@
 // The man page of quorate, made of what --help says.
 #pragma once
 
-#include <CLI/CLI.hpp>
 #include <string>
+
+#include "sim/commands/command_line.h"
 
 namespace quorate::cli {
 
 // In the language of man(7).
-std::string man_page(const CLI::App& app);
+std::string man_page(const Program& program);
 
 }  // namespace quorate::cli

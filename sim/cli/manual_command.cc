@@ -1,6 +1,4 @@
 // quorate manual man|bash|zsh
-#include <memory>
-
 #include "sim/cli/commands.h"
 #include "sim/cli/completion.h"
 #include "sim/cli/man_page.h"
@@ -8,18 +6,15 @@
 
 namespace quorate::cli {
 
-Command add_manual(CLI::App& app) {
-  CLI::App* command =
-      app.add_subcommand("manual", "Print the man page, or the completion for a shell");
-  const auto form = std::make_shared<std::string>();
-  command->add_option("FORM", *form, "man, bash or zsh")
-      ->required()
-      ->check(CLI::IsMember({"man", "bash", "zsh"}));
-  command->footer("To have completion without an installation: eval \"$(quorate manual bash)\"");
-  return [form, &app] {
-    const std::string text = *form == "man"    ? man_page(app)
-                             : *form == "bash" ? bash_completion(app)
-                                               : zsh_completion(app);
+void add_manual(Program& program) {
+  Command& command = program.add("manual", "Print the man page, or the completion for a shell");
+  auto& form = command.arguments<std::string>();
+  command.add("FORM", &form, "man, bash or zsh").required().one_of({"man", "bash", "zsh"});
+  command.footer = "To have completion without an installation: eval \"$(quorate manual bash)\"";
+  command.action = [&form, &program] {
+    const std::string text = form == "man"    ? man_page(program)
+                             : form == "bash" ? bash_completion(program)
+                                              : zsh_completion(program);
     return exit_code(kFine, print(text));
   };
 }

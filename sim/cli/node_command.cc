@@ -161,22 +161,21 @@ int run(const NodeArguments& options) {
 
 }  // namespace
 
-Command add_node(CLI::App& app) {
-  CLI::App* command = app.add_subcommand("node", "Run one member of a cluster on real sockets");
-  const auto options = std::make_shared<NodeArguments>();
+void add_node(Program& program) {
+  Command& command = program.add("node", "Run one member of a cluster on real sockets");
+  auto& options = command.arguments<NodeArguments>();
   command
-      ->add_option("--config", options->config,
-                   "the cluster file: the members, their addresses and folders")
-      ->required();
+      .add("--config", &options.config,
+           "the cluster file: the members, their addresses and folders")
+      .required();
   command
-      ->add_option("--id", options->id,
-                   "the name of this member: leader, follower-1, ..., or node-1, ...")
-      ->required();
-  command->add_flag("--facts", options->facts, "print every event, not only changes of state");
-  command->add_option("--facts-fd", options->facts_fd, "for a parent")->group("");
-  command->add_flag("--few-facts", options->few_facts, "for a parent")->group("");
-  command->add_option("--stands-after-us", options->stands_after_us, "for a parent")->group("");
-  command->footer(
+      .add("--id", &options.id, "the name of this member: leader, follower-1, ..., or node-1, ...")
+      .required();
+  command.add("--facts", &options.facts, "print every event, not only changes of state");
+  command.add("--facts-fd", &options.facts_fd, "for a parent").hidden();
+  command.add("--few-facts", &options.few_facts, "for a parent").hidden();
+  command.add("--stands-after-us", &options.stands_after_us, "for a parent").hidden();
+  command.footer =
       "Clients of Redis talk to it: redis-cli -p PORT SET key value. It knows\n"
       "  SET key value, GET key, DEL key, PING, ECHO, QUIT, INFO;\n"
       "  SETNX key value      1: written, 0: the key is there;\n"
@@ -199,8 +198,8 @@ Command add_node(CLI::App& app) {
       "Exit codes: 0 stopped as it was told to; 2 it can't begin (a bad configuration, a port "
       "that\n"
       "is taken, a folder that is missing or in use); 3 its disk has failed, so that its word is\n"
-      "worth nothing any more: mend the disk and start it again; or it has no memory left.");
-  return [options] { return run(*options); };
+      "worth nothing any more: mend the disk and start it again; or it has no memory left.";
+  command.action = [&options] { return run(options); };
 }
 
 }  // namespace quorate::cli

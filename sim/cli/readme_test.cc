@@ -1,6 +1,6 @@
-// README.md and its pages: their command lines that call quorate are run as they stand, in a folder
-// where scenarios/ is. The exit codes that they name and the output that they quote must come out,
-// and what they link to must be there.
+// Keeps README.md and the pages of sim/docs true. Their `quorate` commands in sh and console blocks
+// are run, and must give the exit codes and the output that the page states. Every other command,
+// and every option, link, anchor and path of the tree that a page names, must exist.
 #include <doctest/doctest.h>
 
 #include <algorithm>
@@ -8,6 +8,7 @@
 #include <filesystem>
 #include <fstream>
 #include <iterator>
+#include <map>
 #include <sstream>
 #include <string>
 #include <string_view>
@@ -46,15 +47,55 @@ Lines links_of(const std::string& text) {
   return links;
 }
 
-// README.md and the pages that it links to.
+// README.md and every page in sim/docs, relative to the root.
 const std::vector<fs::path>& pages() {
   static const std::vector<fs::path> all = [] {
     std::vector<fs::path> found{"README.md"};
-    for (const std::string& link : links_of(text_of(kRoot / "README.md")))
-      if (link.ends_with(".md")) found.emplace_back(link);
+    for (const auto& entry : fs::recursive_directory_iterator(kRoot / "sim/docs"))
+      if (entry.path().extension() == ".md")
+        found.push_back(entry.path().lexically_relative(kRoot));
+    std::sort(found.begin(), found.end());
     return found;
   }();
   return all;
+}
+
+// The lines of a page, divided into those outside and inside its code blocks.
+struct Parts {
+  Lines prose;
+  Lines code;
+};
+
+Parts parts_of(const fs::path& page) {
+  Parts parts;
+  bool in_block = false;
+  for (const std::string& line : lines_of(text_of(kRoot / page))) {
+    if (line.starts_with("```"))
+      in_block = !in_block;
+    else
+      (in_block ? parts.code : parts.prose).push_back(line);
+  }
+  return parts;
+}
+
+// The contents of a page's `code spans`, which may continue over a line break.
+Lines spans_of(const fs::path& page) {
+  std::string prose;
+  for (const std::string& line : parts_of(page).prose) prose += line + ' ';
+  Lines spans;
+  std::istringstream in(prose);
+  for (std::string before, span; std::getline(in, before, '`') && std::getline(in, span, '`');)
+    spans.push_back(span);
+  return spans;
+}
+
+Lines words_of(const std::string& text) {
+  std::istringstream in(text);
+  return {std::istream_iterator<std::string>(in), {}};
+}
+
+bool contains(const Lines& lines, const std::string& line) {
+  return std::find(lines.begin(), lines.end(), line) != lines.end();
 }
 
 // One command line of a page.
@@ -176,6 +217,36 @@ std::string anchor_of(const std::string& heading) {
   return anchor;
 }
 
+Lines anchors_of(const fs::path& page) {
+  Lines anchors;
+  for (const std::string& line : parts_of(page).prose)
+    if (line.starts_with("#")) anchors.push_back(anchor_of(line));
+  return anchors;
+}
+
+// Whether the word is a path from the root of the tree. One with `*` or NAME is only a pattern.
+bool is_tree_path(const std::string& word) {
+  if (word.find('*') != std::string::npos || word.find("NAME") != std::string::npos) return false;
+  const std::size_t slash = word.find('/');
+  return slash != std::string::npos &&
+         contains({".ci", "core", "reports", "scenarios", "sim"}, word.substr(0, slash));
+}
+
+// The call of quorate in a code span or a line of code: its command, then its long options.
+// Empty if there is none.
+Lines call_in(const std::string& code) {
+  const Lines words = words_of(code);
+  auto word = std::find_if(words.begin(), words.end(), [](const std::string& each) {
+    return each == "quorate" || each.ends_with("'quorate") || each.ends_with("/cli/quorate");
+  });
+  if (word == words.end() || ++word == words.end()) return {};
+  if (std::islower(static_cast<unsigned char>(word->front())) == 0) return {};
+  Lines call{*word};
+  for (; word != words.end() && !contains({"#", "|", "||", "&&"}, *word); ++word)
+    if (word->starts_with("--")) call.push_back(*word);
+  return call;
+}
+
 }  // namespace
 
 TEST_CASE("the command lines of README.md end as it says and print what it quotes") {
@@ -203,7 +274,7 @@ TEST_CASE("the picture in README.md is the one that its command draws") {
     std::string name;
     rest >> name >> name;
     folder.play(example.arguments);
-    CHECK(folder.text_of(name) == text_of(kRoot / "scenarios/pictures" / name));
+    CHECK(folder.text_of(name) == text_of(kRoot / "sim/docs/pictures" / name));
     ++pictures;
   }
   CHECK(pictures == 1);
@@ -224,27 +295,76 @@ TEST_CASE("the packages that README.md installs are among those that CI installs
   CHECK(count >= 8);
 }
 
-TEST_CASE("the files, folders and headings that a page links to are there") {
-  CHECK(pages().size() >= 8);
-  for (const fs::path& page : pages()) {
-    const std::string text = text_of(kRoot / page);
-    Lines anchors;
-    for (const std::string& line : lines_of(text))
-      if (line.starts_with("#")) anchors.push_back(anchor_of(line));
-    for (const std::string& link : links_of(text)) {
-      CAPTURE(page);
-      CAPTURE(link);
-      if (link.starts_with("https://")) continue;
-      if (link.starts_with("#"))
-        CHECK(std::find(anchors.begin(), anchors.end(), link) != anchors.end());
-      else
-        CHECK(fs::exists(kRoot / page.parent_path() / link.substr(0, link.find('#'))));
+TEST_CASE("README.md links to every page, and no page is outside sim/docs") {
+  CHECK(pages().size() >= 18);
+  const Lines links = links_of(text_of(kRoot / "README.md"));
+  for (const fs::path& page : pages())
+    if (page != "README.md") CHECK_MESSAGE(contains(links, page.string()), page.string());
+  for (const char* top : {"core", "reports", "scenarios", "sim"}) {
+    for (const auto& entry : fs::recursive_directory_iterator(kRoot / top)) {
+      if (entry.path().extension() != ".md") continue;
+      const std::string page = entry.path().lexically_relative(kRoot).string();
+      CHECK_MESSAGE(page.starts_with("sim/docs/"), page);
     }
   }
 }
 
-TEST_CASE("the page for who changes the code names each folder of it") {
-  const std::string text = text_of(kRoot / "core/README.md");
+TEST_CASE("the files, folders and headings that a page links to exist") {
+  for (const fs::path& page : pages()) {
+    for (const std::string& link : links_of(text_of(kRoot / page))) {
+      CAPTURE(page);
+      CAPTURE(link);
+      if (link.starts_with("https://")) continue;
+      const std::size_t hash = link.find('#');
+      const fs::path target = hash == 0 ? page : page.parent_path() / link.substr(0, hash);
+      const bool exists = fs::exists(kRoot / target);
+      CHECK(exists);
+      if (exists && hash != std::string::npos)
+        CHECK(contains(anchors_of(target), link.substr(hash)));
+    }
+  }
+}
+
+TEST_CASE("the paths of the tree that a page names in code spans exist") {
+  int paths = 0;
+  for (const fs::path& page : pages()) {
+    for (const std::string& span : spans_of(page)) {
+      for (const std::string& word : words_of(span)) {
+        if (!is_tree_path(word)) continue;
+        CHECK_MESSAGE(fs::exists(kRoot / word), page.string(), ": ", word);
+        ++paths;
+      }
+    }
+  }
+  CHECK(paths >= 30);
+}
+
+TEST_CASE("each command and option of quorate that a page names is in its help") {
+  Folder folder;
+  std::map<std::string, Lines> help;  // its words, by command
+  for (const fs::path& page : pages()) {
+    Lines pieces = spans_of(page);
+    for (const std::string& line : parts_of(page).code) pieces.push_back(line);
+    for (const std::string& piece : pieces) {
+      const Lines call = call_in(piece);
+      if (call.empty()) continue;
+      CAPTURE(page);
+      CAPTURE(piece);
+      const std::string& command = call.front();
+      if (!help.contains(command)) {
+        CHECK(folder.play(command + " --help") == 0);
+        CHECK(folder.out.find("quorate " + command + " ") != std::string::npos);  // the usage
+        help[command] = words_of(folder.out);
+      }
+      for (auto option = call.begin() + 1; option != call.end(); ++option)
+        CHECK_MESSAGE(contains(help[command], *option), *option);
+    }
+  }
+  CHECK(help.size() >= 12);
+}
+
+TEST_CASE("the page on changing the code names each folder") {
+  const std::string text = text_of(kRoot / "sim/docs/hacking.md");
   int folders = 0;
   for (const char* top : {"core", "reports", "sim"}) {
     for (const auto& entry : fs::recursive_directory_iterator(kRoot / top)) {
@@ -259,7 +379,7 @@ TEST_CASE("the page for who changes the code names each folder of it") {
 
 TEST_CASE("the table of mistakes has a row with seeds and a check for each") {
   std::vector<std::string> told;
-  for (const std::string& line : lines_of(text_of(kRoot / "sim/mistakes/README.md"))) {
+  for (const std::string& line : lines_of(text_of(kRoot / "sim/docs/store/mistakes.md"))) {
     if (!line.starts_with("| `")) continue;
     told.push_back(line.substr(3, line.find('`', 3) - 3));
     CAPTURE(line);

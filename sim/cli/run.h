@@ -1,4 +1,4 @@
-// What does the process do? All that quorate is, but for its main function.
+// The program `quorate`, without its main function.
 #pragma once
 
 namespace quorate::cli {

@@ -5,7 +5,6 @@
 
 #include <cstdlib>
 #include <iostream>
-#include <memory>
 
 #include "core/posix/posix_error.h"
 #include "sim/cli/commands.h"
@@ -84,51 +83,46 @@ int run(const StressArguments& options) {
 
 }  // namespace
 
-Command add_stress(CLI::App& app) {
-  CLI::App* command = app.add_subcommand(
+void add_stress(Program& program) {
+  Command& command = program.add(
       "stress",
       "Kill members of a real cluster under load, and check that no confirmed write is lost");
-  const auto options = std::make_shared<StressArguments>();
-  command->add_option("--kills", options->plan.kills, "number of kills (default: 100)")
-      ->check(CLI::Range(0, 100'000));
-  command->add_option("--followers", options->plan.followers, "number of followers (default: 2)")
-      ->check(CLI::Range(1, 31));
+  auto& options = command.arguments<StressArguments>();
+  command.add("--kills", &options.plan.kills, "number of kills (default: 100)").within(0, 100'000);
+  command.add("--followers", &options.plan.followers, "number of followers (default: 2)")
+      .within(1, 31);
   command
-      ->add_option("--clients", options->plan.clients,
-                   "connections, one write in flight on each (default: 16)")
-      ->check(CLI::Range(1, 1000));
+      .add("--clients", &options.plan.clients,
+           "connections, one write in flight on each (default: 16)")
+      .within(1, 1000);
   command
-      ->add_option("--value-bytes", options->plan.value_bytes,
-                   "minimum size of a value; a snapshot holds 300 of them")
-      ->check(CLI::Range(0, 10'000));
-  command->add_flag("--leader-too", options->plan.leader_too,
-                    "kill the leader, too, every fourth time");
-  CLI::Option* elected =
-      command->add_flag("--elected", options->plan.elects,
-                        "let --followers + 1 nodes elect their leader; any of them may be killed");
+      .add("--value-bytes", &options.plan.value_bytes,
+           "minimum size of a value; a snapshot holds 300 of them")
+      .within(0, 10'000);
+  command.add("--leader-too", &options.plan.leader_too, "kill the leader, too, every fourth time");
+  command.add("--elected", &options.plan.elects,
+              "let --followers + 1 nodes elect their leader; any of them may be killed");
   command
-      ->add_option("--election", options->election,
-                   "the election rule: most_up_to_date (default) or adopt")
-      ->check(CLI::IsMember({"most_up_to_date", "adopt"}))
-      ->needs(elected);
+      .add("--election", &options.election, "the election rule: most_up_to_date (default) or adopt")
+      .one_of({"most_up_to_date", "adopt"})
+      .needs("--elected");
   command
-      ->add_option("--snapshot-bytes", options->snapshot_bytes,
-                   "take a snapshot each time the log has grown by this much (default: 4194304; "
-                   "0: never)")
-      ->check(CLI::Range(std::int64_t{0}, std::int64_t{1'000'000'000}))
-      ->needs(elected);
-  command->add_option("--seed", options->seed, "the seed of the kills (default: 1)");
-  command->add_option(
-      "--allowance", options->allowance,
-      "how late an answer may be after its deadline of 1000 ms, since a busy machine "
-      "delays processes (default: 500ms)");
-  command->add_flag("--redis-benchmark", options->redis_benchmark, "also run redis-benchmark");
-  command->add_flag("--json", options->json, "print one JSON object");
-  command->footer(
+      .add("--snapshot-bytes", &options.snapshot_bytes,
+           "take a snapshot each time the log has grown by this much (default: 4194304; "
+           "0: never)")
+      .within(0, 1'000'000'000)
+      .needs("--elected");
+  command.add("--seed", &options.seed, "the seed of the kills (default: 1)");
+  command.add("--allowance", &options.allowance,
+              "how late an answer may be after its deadline of 1000 ms, since a busy machine "
+              "delays processes (default: 500ms)");
+  command.add("--redis-benchmark", &options.redis_benchmark, "also run redis-benchmark");
+  command.add("--json", &options.json, "print one JSON object");
+  command.footer =
       "Ctrl-C ends the kills; the writes up to then are checked.\n"
       "Nothing is left behind except, after a failure, the folder with the logs.\n"
-      "Exit codes: 0 passed; 1 a check failed; 2 bad input; 130 interrupted, no failure so far.");
-  return [options] { return run(*options); };
+      "Exit codes: 0 passed; 1 a check failed; 2 bad input; 130 interrupted, no failure so far.";
+  command.action = [&options] { return run(options); };
 }
 
 }  // namespace quorate::cli

@@ -5,16 +5,12 @@
 namespace quorate::sim {
 
 reports::HistoryEvent history_event(const Request& request, const Answer* answer, Time at) {
-  using reports::HistoryF;
   using reports::HistoryType;
   constexpr std::uint64_t kMostClients = 64;
   QUORATE_CHECK(request.client < kMostClients, "a scenario has at most 64 clients");
   reports::HistoryEvent event;
   event.process = request.client + kMostClients * request.place;
-  event.f = request.is_write() ? HistoryF::write : HistoryF::read;
-  if (request.op == OperationKind::cas) event.f = HistoryF::cas;
-  if (request.op == OperationKind::incr) event.f = HistoryF::incr;
-  if (request.op == OperationKind::append) event.f = HistoryF::append;
+  event.f = request.op;
   event.key = request.key;
   event.from = request.expected();
   if (request.has_value() || request.is_update()) event.value = request.value;  // a del writes null

@@ -251,7 +251,9 @@ void Clients::hear(Client& client, Place& request, const RespReply& reply) {
   Answer answer{outcome_of(reply, request), reply};
   request.is_sent = false;
   if (answer.outcome == Outcome::timeout) request.may_have_happened = true;
-  if (answer.outcome == Outcome::error && (is_overload(reply) || is_too_long(request)))
+  const ValueFormat* const values = settings_.manners.values;
+  if (answer.outcome == Outcome::error &&
+      (is_overload(reply) || (values != nullptr && values->is_too_long(request))))
     request.is_excused = true;
   if (answer.outcome == Outcome::ok) {
     client.script.learn(request, answer);

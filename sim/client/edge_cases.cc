@@ -4,30 +4,12 @@
 #include <bit>
 #include <string>
 
-#include "core/log/record_codec.h"
-
 namespace quorate::sim {
 
 namespace {
 
 constexpr char kPadding = '.';
 constexpr std::int64_t kIntegersPercent = 85;  // of the values, where clients increment
-
-// Several small draws out of one.
-class Digits {
- public:
-  explicit Digits(std::uint64_t bits) : rest_(bits) {}
-
-  std::uint64_t below(std::uint64_t bound) {
-    const std::uint64_t digit = rest_ % bound;
-    rest_ /= bound;
-    return digit;
-  }
-  bool percent(std::int64_t chance) { return static_cast<std::int64_t>(below(100)) < chance; }
-
- private:
-  std::uint64_t rest_;
-};
 
 void make_incr(Digits& digits, Request& request) {
   request.op = OperationKind::incr;
@@ -76,35 +58,20 @@ void vary_key(Digits& digits, std::string& key) {
   if (digits.below(8) == 0) key.clear();
 }
 
-// Its generation and LSN are near those of a run's own records, or beyond them.
-void embed_record(Digits& digits, std::string& value) {
-  constexpr Op kOps[] = {Op::set, Op::set, Op::del, Op::noop, Op::generation, Op::cut};
-  RecordView record;
-  record.op = kOps[digits.below(std::size(kOps))];
-  const std::uint64_t scale = digits.below(2) == 0 ? 1 : 100;
-  record.generation = Generation(1 + digits.below(3 * scale));
-  record.lsn = Lsn(1 + digits.below(30 * scale));
-  if (record.op == Op::set || record.op == Op::del) record.key = "k0";
-  if (record.op == Op::set) record.value = "embedded";
-  Bytes bytes;
-  encode_record(record, bytes);
-  value.insert(digits.below(value.size() + 1), as_text(bytes));
-}
-
-void stretch_to_limit(Digits& digits, Request& request) {
+void stretch_to_limit(const ValueFormat& format, Digits& digits, Request& request) {
   enum Limit : std::uint8_t { no_key, key, over_key, both, value, over_value, count };
   const std::uint64_t limit = digits.below(count);
   if (limit == no_key) request.key.clear();
   if (limit == key || limit == over_key || limit == both)
-    request.key.resize(record_format::kMaxKey + (limit == over_key ? 1 : 0), kPadding);
+    request.key.resize(format.longest_key + (limit == over_key ? 1 : 0), kPadding);
   if (limit < both || !request.has_value()) return;
-  const std::size_t wanted = record_format::kMaxValue + (limit == over_value ? 1 : 0);
-  request.value.append(wanted - std::min(wanted, logged_value_bytes(request)), kPadding);
+  const std::size_t wanted = format.longest_value + (limit == over_value ? 1 : 0);
+  request.value.append(wanted - std::min(wanted, format.value_bytes(request)), kPadding);
 }
 
 }  // namespace
 
-EdgeCases::EdgeCases(const WorkloadSpec& workload) {
+EdgeCases::EdgeCases(const WorkloadSpec& workload, const ValueFormat* format) : format_(format) {
   if (workload.key_bytes.max > 0 || workload.repeats_percent > 0 || workload.limits_percent > 0 ||
       workload.varied_lengths_percent > 0 || workload.records_percent > 0 ||
       workload.incr_percent > 0 || workload.append_percent > 0 || workload.setnx_percent > 0)
@@ -116,6 +83,13 @@ void EdgeCases::change(const Choice& choice, std::uint64_t key, std::uint64_t nt
   const auto maybe = [&](std::int64_t chance, Purpose purpose, auto& how, auto& what) {
     Digits digits(choice.draw(purpose, request.client, nth));
     if (digits.percent(chance)) how(digits, what);
+  };
+  const auto embed_record = [this](Digits& digits, std::string& value) {
+    const std::string record = format_->sample_record(digits);
+    value.insert(digits.below(value.size() + 1), record);
+  };
+  const auto stretch = [this](Digits& digits, Request& of) {
+    stretch_to_limit(*format_, digits, of);
   };
   const auto key_bytes =
       static_cast<std::size_t>(choice.in(workload_->key_bytes, Purpose::key_length, key, 0));
@@ -135,7 +109,7 @@ void EdgeCases::change(const Choice& choice, std::uint64_t key, std::uint64_t nt
     maybe(workload_->repeats_percent, Purpose::value_repeats, repeat, request.value);
   }
   maybe(workload_->varied_lengths_percent, Purpose::key_empty, vary_key, request.key);
-  maybe(workload_->limits_percent, Purpose::request_limit, stretch_to_limit, request);
+  maybe(workload_->limits_percent, Purpose::request_limit, stretch, request);
 }
 
 }  // namespace quorate::sim

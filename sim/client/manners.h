@@ -15,6 +15,8 @@ enum class Retry : std::uint8_t {
   with_session,  // all: a write carries (session, sequence) in each try, and takes effect once
 };
 
+struct ValueFormat;  // edge_cases.h
+
 struct Manners {
   Retry retry = Retry::never;
   NodeId only_node = {};                   // none: any node may be asked
@@ -30,23 +32,8 @@ struct Manners {
   bool pipelines = true;
   bool has_del = true;
   bool has_cas = true;
-  bool keeps_values_short = false;  // a value has `value_bytes`, even if its name needs more
+  bool keeps_values_short = false;      // a value has `value_bytes`, even if its name needs more
+  const ValueFormat* values = nullptr;  // null: nothing is known of how values are stored
 };
-
-// Of the profile ack_quorum.
-inline constexpr Manners kPlainManners{.only_node = NodeId(1),
-                                       .patience = milliseconds(2000),
-                                       .pause = milliseconds(10),
-                                       .has_cas = false,
-                                       .keeps_values_short = true};
-// Of the profile replicated_log.
-inline constexpr Manners kSessionManners{
-    .retry = Retry::with_session, .longest_pause = milliseconds(160), .has_readers = true};
-// Of users' replicas.
-inline constexpr Manners kGuestManners{.retry = Retry::if_harmless,
-                                       .times_tries = true,
-                                       .follows_hints = true,
-                                       .has_readers = true,
-                                       .pipelines = false};
 
 }  // namespace quorate::sim

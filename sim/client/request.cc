@@ -1,6 +1,5 @@
 #include "sim/client/request.h"
 
-#include "core/log/record_codec.h"
 #include "sim/linear/string_value.h"
 
 namespace quorate::sim {
@@ -10,18 +9,13 @@ namespace {
 // Calls `use` with the words of the command.
 template <class Use>
 void with_words(const Request& request, const Use& use) {
-  switch (request.op) {
-    case OperationKind::get: return use("GET", request.key);
-    case OperationKind::set: return use("SET", request.key, request.value);
-    case OperationKind::del: return use("DEL", request.key);
-    case OperationKind::cas:
-      return request.expects_absent ? use("SETNX", request.key, request.value)
-                                    : use("CAS", request.key, request.from, request.value);
-    case OperationKind::append: return use("APPEND", request.key, request.value);
-    case OperationKind::incr:
-      return request.value == "1" ? use("INCR", request.key)
-                                  : use("INCRBY", request.key, request.value);
-  }
+  const OperationRow& row = row_of(request.op);
+  if (request.op == OperationKind::cas)
+    return request.expects_absent ? use("SETNX", request.key, request.value)
+                                  : use(row.verb, request.key, request.from, request.value);
+  if (request.op == OperationKind::incr && request.value == "1") return use("INCR", request.key);
+  if (row.argument == OperationRow::Argument::none) return use(row.verb, request.key);
+  use(row.verb, request.key, request.value);
 }
 
 }  // namespace
@@ -43,7 +37,7 @@ void encode(const Request& request, Buffer& to) {
 std::string_view verb_of(const Request& request) {
   if (!request.words.empty()) return request.words.front();
   std::string_view verb;
-  with_words(request, [&](const char* first, const auto&...) { verb = first; });
+  with_words(request, [&](std::string_view first, const auto&...) { verb = first; });
   return verb;
 }
 
@@ -55,21 +49,12 @@ std::string text_of(const Request& request) {
   return text;
 }
 
-std::size_t logged_value_bytes(const Request& request) {
-  if (request.op == OperationKind::cas)
-    return encoded_size(CasValue{request.expected(), request.value});
-  return request.value.size();
-}
-
-bool is_too_long(const Request& request) {
-  return request.key.size() > record_format::kMaxKey ||
-         logged_value_bytes(request) > record_format::kMaxValue;
-}
-
 bool fits(const RespReply& reply, const Request& request) {
   if (reply.kind == RespKind::error || !request.words.empty()) return true;
-  if (request.op == OperationKind::set) return reply.kind == RespKind::simple && reply.text == "OK";
-  if (request.is_write()) return reply.kind == RespKind::integer;
+  const OperationRow::Reply expected = row_of(request.op).reply;
+  if (expected == OperationRow::Reply::ok)
+    return reply.kind == RespKind::simple && reply.text == "OK";
+  if (expected == OperationRow::Reply::count) return reply.kind == RespKind::integer;
   return reply.kind == RespKind::bulk || reply.kind == RespKind::nil;
 }
 

@@ -47,11 +47,9 @@ struct Request {
   std::optional<std::string_view> expected() const {
     return expects_absent ? std::nullopt : std::optional<std::string_view>(from);
   }
-  bool is_write() const { return op != OperationKind::get; }
-  bool has_value() const {
-    return op == OperationKind::set || op == OperationKind::cas || op == OperationKind::append;
-  }
-  bool is_update() const { return op == OperationKind::incr || op == OperationKind::append; }
+  bool is_write() const { return quorate::is_write(op); }
+  bool has_value() const { return quorate::has_value(op); }
+  bool is_update() const { return quorate::is_update(op); }
 };
 
 enum class Outcome : std::uint8_t {
@@ -80,11 +78,6 @@ void encode(const Request& request, Buffer& to);
 // "SET", and "SET k0 c1.3".
 std::string_view verb_of(const Request& request);
 std::string text_of(const Request& request);
-
-// The size of the value of its record.
-std::size_t logged_value_bytes(const Request& request);
-// Whether quorate's own nodes must refuse it for its size.
-bool is_too_long(const Request& request);
 
 // Whether the reply is an error, or of the kind that such a request gets.
 bool fits(const RespReply& reply, const Request& request);

@@ -23,7 +23,7 @@ char* write_name(char* at, char letter, std::uint64_t number) {
 void Script::begin(const ClientsSettings& settings, std::uint32_t client) {
   const WorkloadSpec& workload = *settings.workload;
   settings_ = &settings;
-  edge_cases_ = EdgeCases(workload);
+  edge_cases_ = EdgeCases(workload, settings.manners.values);
   client_ = client;
   only_reads_ = workload.reads_percent >= 100 ||
                 (settings.manners.has_readers && workload.reads_percent > 0 && client % 3 == 2);
@@ -53,7 +53,7 @@ void Script::take(const Choice& choice, Request& request) {
     request.key = next->key;
     request.value = next->op == OperationKind::incr ? std::to_string(next->by) : next->value;
     request.from = next->from;
-    request.pinned = topology_of(Profile::replicated_log).node_named(next->node);
+    request.pinned = kWithElections.node_named(next->node);
     return skip_to_own(listed_.subspan(1));
   }
   const std::uint64_t nth = drawn_++;

@@ -24,7 +24,7 @@ using RequestMaker = std::function<void(Request& request, std::uint64_t nth)>;
 // A scenario's workload, and what one seed has drawn from its ranges.
 struct ClientsSettings {
   const WorkloadSpec* workload = nullptr;  // must stay until the run is over
-  Manners manners = kPlainManners;
+  Manners manners;
   std::uint32_t clients = 1;
   std::uint32_t keys = 1;
   std::uint32_t writes = 0;  // of all clients together; with nothing but reads, the reads

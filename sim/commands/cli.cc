@@ -7,7 +7,6 @@
 #include <algorithm>
 #include <cerrno>
 #include <charconv>
-#include <chrono>
 #include <csignal>
 #include <cstdlib>
 #include <cstring>
@@ -16,7 +15,6 @@
 
 #include "reports/words.h"
 #include "sim/json/wording.h"
-#include "sim/store/mistakes/mistakes.h"
 
 namespace quorate::cli {
 
@@ -24,6 +22,7 @@ namespace {
 
 std::atomic<bool> interrupted_flag{false};
 bool closed_flag = false;  // standard output
+std::string name_in_messages = "quorate";
 
 void on_interrupt(int) {
   if (interrupted_flag.exchange(true)) _exit(128 + SIGINT);
@@ -57,15 +56,6 @@ void catch_interrupts(SecondInterrupt second) {
   handle_unless_ignored(SIGTERM, handler);
   // Who has something to clean up does so, too, when the terminal is closed.
   if (second == SecondInterrupt::is_nothing) handle_unless_ignored(SIGHUP, handler);
-}
-
-const Rules& rules_of(const std::string& name, const char* option) {
-  if (name.empty()) return sound_rules();
-  if (const sim::Mistake* mistake = sim::find_mistake(name)) return *mistake->rules;
-  std::vector<std::string_view> names;
-  for (const sim::Mistake& mistake : sim::mistakes()) names.push_back(mistake.name);
-  throw BadInput(option + std::string(": there is no mistake ") + sim::reading::in_quotes(name) +
-                 sim::reading::did_you_mean(name, names) + " (`quorate mistakes` lists them)");
 }
 
 std::uint64_t parse_seed(const std::string& option, const std::string& text) {
@@ -114,14 +104,13 @@ std::int64_t parse_duration_us(const std::string& text, const std::string& optio
   return static_cast<std::int64_t>(number) * scale;
 }
 
-int default_jobs() { return static_cast<int>(std::max(1u, std::thread::hardware_concurrency())); }
-
-std::int64_t wall_us() {
-  using std::chrono::steady_clock;
-  return std::chrono::duration_cast<std::chrono::microseconds>(
-             steady_clock::now().time_since_epoch())
-      .count();
+void complain(const std::string& message) {
+  std::cerr << name_in_messages << ": " << message << '\n';
 }
+
+void set_name_in_messages(const std::string& name) { name_in_messages = name; }
+
+int default_jobs() { return static_cast<int>(std::max(1u, std::thread::hardware_concurrency())); }
 
 bool is_terminal(int descriptor) { return isatty(descriptor) == 1; }
 
@@ -175,7 +164,7 @@ bool print(const std::string& text) {
     }
     if (count < 0) {
       closed_flag = closed_flag || errno == EPIPE;
-      if (errno != EPIPE) std::cerr << "quorate: standard output: " << std::strerror(errno) << '\n';
+      if (errno != EPIPE) complain(std::string("standard output: ") + std::strerror(errno));
       return false;
     }
     written += static_cast<std::size_t>(count);

@@ -12,9 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "core/protocol/rules.h"
-#include "sim/commands/bad_input.h"
-#include "sim/spec/scenario.h"
+#include "core/base/bad_input.h"
 
 namespace quorate::cli {
 
@@ -27,9 +25,6 @@ inline constexpr int kUndecided = 4;      // check, replay --real, merge: nothin
 inline constexpr int kProbesMissed = 5;   // --need-probes
 inline constexpr int kInterrupted = 130;  // as a shell says it of SIGINT
 
-// Runs the command when it was chosen.
-using Command = std::function<int()>;
-
 // Set by Ctrl-C and SIGTERM, for commands that look; they end all the others, as any process. A
 // second one ends the process at once, or is nothing more (and then a terminal that is closed is an
 // interrupt, too). A signal that was ignored when the process began stays so.
@@ -37,9 +32,6 @@ const std::atomic<bool>& interrupted();
 enum class SecondInterrupt { ends_at_once, is_nothing };
 void catch_interrupts(SecondInterrupt second = SecondInterrupt::ends_at_once);
 
-// The rules of that mistake, or the sound ones for an empty name. Throws BadInput, with what was
-// meant. `option` is who asked for it.
-const Rules& rules_of(const std::string& mistake, const char* option = "--mistake");
 // "7", "0..99" (inclusive). Throws BadInput.
 struct SeedRange {
   std::uint64_t first = 0;
@@ -51,17 +43,11 @@ SeedRange parse_seeds(const std::string& text);
 // "30s", "500ms", "10m", "2h", in microseconds, for `option`. Throws BadInput.
 std::int64_t parse_duration_us(const std::string& text, const std::string& option = "--for");
 
-// An empty word is most often a variable of a script that was never set. It would pass for an
-// option that was left out: another run than the one that was meant, and that one may be fine.
-template <class App>  // CLI::App
-void refuse_empty_words(const App& command) {
-  for (const auto* option : command.get_options())
-    for (const std::string& word : option->results())
-      if (word.empty()) throw BadInput(option->get_name() + ": the value is empty");
-}
+// Writes "PROGRAM: message" and a newline to standard error. run_program() sets the name.
+void complain(const std::string& message);
+void set_name_in_messages(const std::string& name);
 
 int default_jobs();
-std::int64_t wall_us();
 bool is_terminal(int descriptor);
 // Is it a terminal that shows colours, and does nobody object (NO_COLOR, TERM=dumb)?
 bool has_colours(int descriptor);

@@ -7,7 +7,6 @@
 #include <cerrno>
 #include <cstdio>
 #include <filesystem>
-#include <iostream>
 #include <system_error>
 
 #include "sim/commands/cli.h"
@@ -91,9 +90,7 @@ bool OutFile::close() {
 
 bool write_file(const std::string& option, const std::string& path, const std::string& text) {
   const int error = replace(path, text);
-  if (error != 0)
-    std::cerr << "quorate: " << option << ": " << path
-              << " could not be written whole: " << reason(error) << '\n';
+  if (error != 0) complain(option + ": " + path + " could not be written whole: " + reason(error));
   return error == 0;
 }
 

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/commands/bad_input.h"
+#include "core/base/bad_input.h"
 
 namespace quorate::cli {
 

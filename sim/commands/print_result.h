@@ -28,13 +28,13 @@ inline Report report_as(bool as_json, bool is_output_taken) {
 
 // False: standard output can't be written any more, see print().
 template <class Result>
-bool print_result(const Result& result, Report report) {
+bool print_result(const Result& result, Report report, bool details = false) {
   std::ostringstream out;
   const int descriptor = report == Report::text_on_standard_error ? STDERR_FILENO : STDOUT_FILENO;
   if (report == Report::json)
     reports::write_json(out, result);
   else
-    reports::write_text(out, result, {has_colours(descriptor), text_columns(descriptor)});
+    reports::write_text(out, result, {has_colours(descriptor), text_columns(descriptor), details});
   const std::string text = report == Report::json ? out.str() : as_typed(out.str());
   if (report != Report::text_on_standard_error) return print(text);
   std::cerr << text;

@@ -2,10 +2,6 @@
 
 #include <algorithm>
 
-#include "core/log/record_codec.h"
-#include "core/wire/frame.h"
-#include "sim/spec/topology.h"
-
 namespace quorate::sim {
 
 namespace {
@@ -48,10 +44,12 @@ std::uint32_t draw_companions(const World& world, const PlannedFault& fault) {
 
 }  // namespace
 
-void Faults::begin(World& world, const std::vector<PlannedFault>& faults, Duration restart_pause) {
+void Faults::begin(World& world, const std::vector<PlannedFault>& faults, Duration restart_pause,
+                   const Topology& topology, FormatFaults* of_format) {
   faults_ = faults;
   damages_.clear();
-  flips_.clear();
+  leader_ = topology.leader;
+  of_format_ = of_format;
   armed_.assign(faults_.size(), false);
   has_struck_.assign(faults_.size(), false);
   await_leader_.clear();
@@ -164,13 +162,11 @@ bool Faults::waits_for_moment(World& world, std::uint32_t index) {
     moment.node = fault.node;
     moment.did = Moment::append;
     moment.dooms = true;
-  } else if (fault.kind == FaultKind::inject_ack && fault.ack == InjectedAck::stale) {
-    // When the leader has shipped anew what that ack once spoke of, and nobody can hold it yet.
-    const ByteSpan ack = world.link(fault.node.value(), fault.peer.value()).older_ack.bytes();
-    if (ack.empty()) return false;
-    moment.node = fault.peer;
-    moment.did = Moment::ship;
-    moment.lsn = tap_frame(ack).lsn;
+  } else if (fault.kind == FaultKind::inject_ack) {
+    const std::optional<ArmedMoment> wanted = of_format_->moment_for(fault);
+    if (!wanted) return false;
+    moment = *wanted;
+    moment.what = index;
   } else if (fault.kind == FaultKind::hold && !fault.lsn.is_none()) {
     each_peer(world, fault, [&](NodeId peer) {
       world.arm(ArmedHold{fault.node, peer, fault.lsn, fault.by.us(), index});
@@ -204,10 +200,7 @@ bool Faults::strike(World& world, std::uint32_t index, Observer& observer) {
       world.arm(
           ArmedCorruption{fault.node, fault.peer, fault.part, fault.lsn, fault.count, index});
       break;
-    case FaultKind::inject_ack:
-      if (fault.ack == InjectedAck::foreign) observer.forged(fault.node);
-      inject_ack(world, fault);
-      break;
+    case FaultKind::inject_ack: of_format_->strike(world, fault, index, observer); break;
     case FaultKind::crash: crash(world, index, observer); break;
     case FaultKind::pause:
       if (world.is_up(fault.node)) world.pause(fault.node, until);
@@ -269,9 +262,9 @@ void Faults::strike_link(World& world, const PlannedFault& fault) {
 
 // Who is meant by "whoever leads" is decided when the fault's time has come: the one that leads in
 // the newest generation, or if nobody does, the last node that is up.
-void Faults::find_leader(const World& world, PlannedFault& fault) {
+void Faults::find_leader(const World& world, PlannedFault& fault) const {
   if (fault.peer.is_none() && fault.kind == FaultKind::inject_ack)
-    fault.peer = topology_of(world.config().profile).leader;  // nobody else gets acks
+    fault.peer = leader_;  // nobody else gets acks
   if (fault.node != kWhoLeads && fault.peer != kWhoLeads) return;
   NodeId found = world.who_leads();
   for (std::uint32_t n = world.node_count(); found.is_none() && n > 0; --n)
@@ -363,77 +356,13 @@ const PlannedFault* Faults::failed_sync(World& world, NodeId node) const {
 void Faults::restart(World& world, NodeId node, Observer& observer) {
   if (world.is_up(node) || (down_for_good_ & bit(node)) != 0) return;
   // A failed sync has left bytes in memory that no disk has: only a restart of the machine clears
-  // them (README.md, fail_sync).
+  // them (sim/docs/faults.md, fail_sync).
   if (world.disk(node).lost) world.lose_power(node, ByteCount(), 0, 0, observer);
   for (std::size_t i = 0; i < damages_.size(); ++i)
     if (faults_[damages_[i]].node == node)
-      damage_record(world, faults_[damages_[i]], damages_[i], observer);
+      of_format_->strike(world, faults_[damages_[i]], damages_[i], observer);
   std::erase_if(damages_, [&](std::uint32_t index) { return faults_[index].node == node; });
   world.start(node, observer);
-}
-
-// ---- bytes
-
-void Faults::damage_record(World& world, const PlannedFault& fault, std::uint32_t index,
-                           Observer& observer) {
-  // The durable records of the file by their places. The last one is left alone: damage there can't
-  // be told from a torn tail by anybody (README.md, damage_disk).
-  Bytes file = world.disk(fault.node).file;
-  // The last ones lie after any earlier damage, at which the walk would end.
-  for (const Flip& flip : flips_)
-    if (fault.among_last > 0 && flip.node == fault.node && flip.byte < file.size())
-      file[flip.byte] ^= flip.bits;
-  const std::size_t durable = world.disk(fault.node).durable.value();
-  std::vector<std::pair<std::size_t, std::size_t>> places;
-  std::size_t at = 0;
-  for (;;) {
-    const RecordScan scan = scan_record(ByteSpan(file).subspan(at));
-    if (scan.status != RecordStatus::whole || at + scan.size > durable) break;
-    if (fault.lsn.is_none() || (is_data(scan.record.op) && scan.record.lsn == fault.lsn))
-      places.emplace_back(at, scan.size);
-    at += scan.size;
-  }
-  if (!places.empty() && places.back().first + places.back().second == at) places.pop_back();
-  if (places.empty()) return;
-  if (fault.among_last > 0 && fault.among_last < std::ssize(places))
-    places.erase(places.begin(), places.end() - fault.among_last);
-  const Choice& choice = world.choice();
-  const auto [begin, size] =
-      places[choice.below(places.size(), Purpose::damage_at, fault.node.value(), index)];
-  const std::size_t byte =
-      begin + choice.below(size, Purpose::damage_at, fault.node.value(), index + 1000);
-  if (scan_record(ByteSpan(world.disk(fault.node).file).subspan(begin)).status !=
-      RecordStatus::whole)
-    return;  // one bit per record (X3)
-  const auto bits = static_cast<std::uint8_t>(
-      1u << choice.below(8, Purpose::corrupt_bit, fault.node.value(), index + 1000));
-  flips_.push_back({fault.node, byte, bits});
-  world.damage(fault.node, byte, bits, observer);
-}
-
-void Faults::inject_ack(World& world, const PlannedFault& fault) {
-  const Link& link = world.link(fault.node.value(), fault.peer.value());
-  Bytes frame;
-  const Driver* leader = world.driver(fault.peer);
-  switch (fault.ack) {
-    case InjectedAck::duplicate:
-      frame.assign(link.last_ack().begin(), link.last_ack().end());
-      break;
-    case InjectedAck::stale:
-      frame.assign(link.older_ack.bytes().begin(), link.older_ack.bytes().end());
-      break;
-    case InjectedAck::foreign:
-    case InjectedAck::beyond: {
-      if (leader == nullptr || leader->node() == nullptr) return;
-      const ReplicatedLog& log = leader->node()->log();
-      const bool foreign = fault.ack == InjectedAck::foreign;
-      const NodeId from = foreign ? NodeId(world.node_count() + 1) : fault.node;
-      const Lsn lsn = foreign ? log.last() : Lsn(log.last().value() + 1000);
-      encode_frame({from, log.generation(), Ack{lsn, AckStatus::success}}, {}, frame);
-      break;
-    }
-  }
-  if (!frame.empty()) world.inject(fault.node, fault.peer, frame);
 }
 
 }  // namespace quorate::sim

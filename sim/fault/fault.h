@@ -1,8 +1,7 @@
 // What goes wrong in this run, and when? The faults of a plan, and who makes them happen.
 //
-// What each kind does, and what a cluster owes its users under it, is written down in README.md
-// beside this file; this is the machine that does it. Node names and chance are resolved before
-// (plan.h).
+// sim/docs/faults.md specifies what each kind does; this is the machine that does it. Node names
+// and chance are resolved before (plan.h).
 #pragma once
 
 #include <cstdint>
@@ -12,6 +11,7 @@
 
 #include "sim/fault/churn.h"
 #include "sim/spec/scenario.h"
+#include "sim/spec/topology.h"
 #include "sim/world/world.h"
 
 namespace quorate::sim {
@@ -45,7 +45,18 @@ struct PlannedFault {
 };
 
 // One line about it, for the trace.
-std::string describe(const PlannedFault& fault, Profile profile = Profile::ack_quorum);
+std::string describe(const PlannedFault& fault, const Topology& topology);
+
+// The faults that need a kind of node's own formats (kRecords): inject_ack and damage_disk.
+class FormatFaults {
+ public:
+  virtual ~FormatFaults() = default;
+  // The moment that the fault waits for once its time has come, if any.
+  virtual std::optional<ArmedMoment> moment_for(const PlannedFault& fault) const = 0;
+  // `index` is its place in the plan. A fault that shows at a start strikes just before that.
+  virtual void strike(World& world, const PlannedFault& fault, std::uint32_t index,
+                      Observer& observer) = 0;
+};
 
 class Faults {
  public:
@@ -59,8 +70,9 @@ class Faults {
   static constexpr std::uint32_t kAlarms = 1u << 24;
 
   // Sets the alarms for all of them. A node that halts by itself is restarted after
-  // `restart_pause`.
-  void begin(World& world, const std::vector<PlannedFault>& faults, Duration restart_pause);
+  // `restart_pause`. `of_format` may be null if no fault needs it.
+  void begin(World& world, const std::vector<PlannedFault>& faults, Duration restart_pause,
+             const Topology& topology, FormatFaults* of_format);
 
   // An alarm has gone off, or a moment has come. Returns a fault that has just struck, or null.
   const PlannedFault* alarm(World& world, std::uint32_t what, Observer& observer);
@@ -77,7 +89,7 @@ class Faults {
   std::uint64_t struck() const { return struck_; }
   // Has that one of the plan?
   bool has_struck(std::size_t index) const { return has_struck_[index]; }
-  // Requires that it has.
+  // Means nothing unless it has.
   Time struck_at(std::size_t index) const { return faults_[index].at; }
   // Nodes that a fault took down for good (bit n: node n + 1).
   std::uint32_t down_for_good() const { return down_for_good_; }
@@ -87,11 +99,6 @@ class Faults {
     std::uint32_t index = 0;  // of the fault
     Generation led_before;    // somebody else leads in a newer one
   };
-  struct Flip {
-    NodeId node;
-    std::size_t byte = 0;
-    std::uint8_t bits = 0;
-  };
 
   void await_event(World& world, std::uint32_t index);
   // Returns whether it has struck: it may only have begun to wait.
@@ -100,14 +107,11 @@ class Faults {
   bool waits_for_moment(World& world, std::uint32_t index);
   // Likewise for somebody else to lead, in a newer generation than at first.
   bool waits_for_next_leader(const World& world, std::uint32_t index);
-  static void find_leader(const World& world, PlannedFault& fault);
+  void find_leader(const World& world, PlannedFault& fault) const;
   void strike_link(World& world, const PlannedFault& fault);
   void crash(World& world, std::uint32_t index, Observer& observer);
   const PlannedFault* failed_sync(World& world, NodeId node) const;
   void restart(World& world, NodeId node, Observer& observer);
-  void inject_ack(World& world, const PlannedFault& fault);
-  void damage_record(World& world, const PlannedFault& fault, std::uint32_t index,
-                     Observer& observer);
   void lasts_until(Time at) { over_at_ = std::max(over_at_, at); }
   template <class Act>
   void each_peer(const World& world, const PlannedFault& fault, Act act);
@@ -123,7 +127,8 @@ class Faults {
   std::vector<AwaitsLeader> await_leader_;
   std::vector<Churn> churns_;
   std::vector<std::uint32_t> damages_;  // faults that damage a record at their node's next start
-  std::vector<Flip> flips_;             // the damage so far
+  NodeId leader_;                       // what the topology means by that word
+  FormatFaults* of_format_ = nullptr;
   Duration restart_pause_;
   Time over_at_;
   std::uint64_t struck_ = 0;

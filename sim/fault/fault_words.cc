@@ -7,11 +7,11 @@ namespace quorate::sim {
 
 namespace {
 
-std::string names_of(std::uint32_t nodes, Profile profile) {
+std::string names_of(std::uint32_t nodes, const Topology& topology) {
   std::string names;
   for (std::uint32_t n = 1; n <= kMaxNodes; ++n)
     if ((nodes >> (n - 1) & 1) != 0)
-      names += (names.empty() ? "" : " and ") + node_name(NodeId(n), profile);
+      names += (names.empty() ? "" : " and ") + topology.name_of(NodeId(n));
   return names;
 }
 
@@ -26,11 +26,11 @@ std::string part_text(CorruptPart part) {
   return "record";
 }
 
-std::string filled_in(std::string_view blank, const PlannedFault& fault, Profile profile) {
+std::string filled_in(std::string_view blank, const PlannedFault& fault, const Topology& topology) {
   const auto in_ms = [](Duration time) { return std::to_string(time.us() / 1000) + " ms"; };
-  std::string node = fault.node == kWhoActed ? "that node" : node_name(fault.node, profile);
-  if (fault.companions != 0) node += " and " + names_of(fault.companions, profile);
-  const std::string peer = fault.peer.is_none() ? "all others" : node_name(fault.peer, profile);
+  std::string node = fault.node == kWhoActed ? "that node" : topology.name_of(fault.node);
+  if (fault.companions != 0) node += " and " + names_of(fault.companions, topology);
+  const std::string peer = fault.peer.is_none() ? "all others" : topology.name_of(fault.peer);
   if (blank == "node") return node;
   if (blank == "peer") return peer;
   if (blank == "for") return in_ms(fault.lasts);
@@ -52,19 +52,19 @@ std::string filled_in(std::string_view blank, const PlannedFault& fault, Profile
   return "has room for only " + std::to_string(fault.room.value()) + " bytes";
 }
 
-std::string groups_text(std::uint32_t minority, Profile profile) {
-  const std::string nodes = names_of(minority, profile);
+std::string groups_text(std::uint32_t minority, const Topology& topology) {
+  const std::string nodes = names_of(minority, topology);
   return nodes.empty() ? "no node is cut off now" : "cut off from the others now: " + nodes;
 }
 
 }  // namespace
 
-std::string describe(const PlannedFault& fault, Profile profile) {
-  if (fault.minority) return groups_text(*fault.minority, profile);
+std::string describe(const PlannedFault& fault, const Topology& topology) {
+  if (fault.minority) return groups_text(*fault.minority, topology);
   std::string text(row_of(fault.kind).trace);
   for (std::size_t open = 0; (open = text.find('{')) != std::string::npos;) {
     const std::size_t size = text.find('}') - open + 1;
-    text.replace(open, size, filled_in(text.substr(open + 1, size - 2), fault, profile));
+    text.replace(open, size, filled_in(text.substr(open + 1, size - 2), fault, topology));
   }
   return text;
 }

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "core/protocol/facts.h"
 #include "sim/fault/plan.h"
 #include "sim/spec/topology.h"
 
@@ -11,26 +10,24 @@ namespace quorate::sim {
 namespace {
 
 Range only(std::int64_t value) { return {value, value}; }
-Range only(ByteCount value) { return only(static_cast<std::int64_t>(value.value())); }
-
-std::string name_of(NodeId node, bool elects) {
+std::string name_of(NodeId node, const Topology& topology) {
   if (node.is_none()) return {};
   if (node == kWhoLeads) return "leader";
   if (node == kWhoActed) return "actor";
-  return node_name(node, elects ? Profile::replicated_log : Profile::ack_quorum);
+  return topology.name_of(node);
 }
 
 // The other way round than plan.cc resolves it.
-FaultEntry entry_of(const PlannedFault& fault, bool elects) {
+FaultEntry entry_of(const PlannedFault& fault, const Topology& topology) {
   FaultEntry entry;
   entry.fault = fault.kind;
   if (fault.after)
-    entry.after = After{name_of(fault.after->node, elects), fault.after->did,
+    entry.after = After{name_of(fault.after->node, topology), fault.after->did,
                         static_cast<std::int64_t>(fault.after->lsn.value()), fault.at.us() / 1000,
                         fault.wait.us()};
   else
     strike_at(entry, fault.at);
-  entry.node = name_of(fault.node, elects);
+  entry.node = name_of(fault.node, topology);
   const std::int64_t for_ms = fault.lasts.us() / 1000;
   if (fault.restart_after) entry.restart_after_ms = fault.restart_after->us() / 1000;
   if (fault.kind == FaultKind::crash) {
@@ -41,7 +38,7 @@ FaultEntry entry_of(const PlannedFault& fault, bool elects) {
     entry.torn = fault.torn;
     return entry;
   }
-  if (row_of(fault.kind).takes("peer")) entry.peer = name_of(fault.peer, elects);
+  if (row_of(fault.kind).takes("peer")) entry.peer = name_of(fault.peer, topology);
   entry.for_ms = for_ms;
   entry.by_us = fault.by.us();
   entry.direction = fault.direction;
@@ -66,27 +63,10 @@ void strike_at(FaultEntry& fault, Time at) {
 Scenario pinned(const Scenario& scenario, std::uint64_t seed) {
   Plan plan;
   Scenario result = draw_plan(scenario, seed, plan);
-  const NodeConfig& node = plan.world.node;
-  const bool elects = node.elects();
+  const Topology& topology = topology_of(result);
   result.seed = plan.world.seed;
-  ClusterSpec& cluster = result.cluster;
-  (elects ? cluster.nodes : cluster.followers) = only(node.members - (elects ? 0 : 1));
-  cluster.peer_silence_ms = only(node.peer_silence.us() / 1000);
-  cluster.ship_bytes = only(node.ship_bytes);
-  cluster.step_bytes = only(node.step_bytes);
-  cluster.snapshot_bytes = only(node.snapshot_bytes);
-  cluster.log_kept_bytes = only(node.log_kept_bytes);
-  cluster.max_sessions = only(static_cast<std::int64_t>(node.max_sessions));
-  cluster.max_waits = only(static_cast<std::int64_t>(node.max_waits));
-  // Who is eager is drawn by itself, and shows in when the nodes stand.
-  const auto is_as_given = [](Duration stands, std::int64_t ms) {
-    return stands == milliseconds(ms);
-  };
-  const bool nobody_is_eager =
-      std::equal(plan.world.stands_after.begin(), plan.world.stands_after.end(),
-                 cluster.stands_after_ms.begin(), cluster.stands_after_ms.end(), is_as_given);
-  cluster.eager_percent = nobody_is_eager ? 0 : 100;
-  cluster.gathers_percent = plan.world.gathers ? 100 : 0;
+  result.cluster.*topology.size = only(plan.world.nodes - topology.uncounted());
+
   WorkloadSpec& workload = result.workload;
   workload.pipeline = only(plan.pipeline);
   if (workload.operations.empty()) {
@@ -97,7 +77,7 @@ Scenario pinned(const Scenario& scenario, std::uint64_t seed) {
     workload.think_us = only(plan.think.us());
   }
   result.faults.clear();
-  for (const PlannedFault& fault : plan.faults) result.faults.push_back(entry_of(fault, elects));
+  for (const PlannedFault& fault : plan.faults) result.faults.push_back(entry_of(fault, topology));
   result.random_faults = {};
   return result;
 }

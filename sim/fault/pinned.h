@@ -9,6 +9,8 @@
 
 namespace quorate::sim {
 
+// A kind of node pins its own keys itself (NodeKind::pin).
+//
 // The same scenario with that seed's own cluster, workload and faults written down: nothing is
 // drawn any more but the times of messages and syncs, the clocks, and what each request asks. With
 // this seed it plays out alike, to the last byte (another digest would be a bug).

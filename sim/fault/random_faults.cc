@@ -33,7 +33,7 @@ class Drawer {
         spec_(spec),
         whom_(static_cast<std::uint64_t>(spec.fault) + 1),
         nodes_(nodes),
-        elects_(!topology_of(scenario.profile).has_fixed_leader()),
+        elects_(scenario.elects),
         window_us_{0, window_ms * 1000},
         bunch_(choice.in(Range{window_us_.max / 2, window_us_.max}, Purpose::fault_at, 0, 1)),
         all_(scenario.random_faults) {}
@@ -217,9 +217,7 @@ class Drawer {
     fault.survives_percent =
         kind == 2 ? 0 : static_cast<std::int64_t>(below(101, Purpose::survives, nth));
     // Now and then one node never comes back, if the others can still be a quorum without it.
-    const int followers = static_cast<int>(nodes_) - 1;
-    const bool can_do_without =
-        elects_ ? nodes_ > 2 : acks_needed(QuorumRule::followers_majority, followers) < followers;
+    const bool can_do_without = nodes_ > (elects_ ? 2 : 3);
     if (nth != 0 || !can_do_without) return;
     if (choice_.percent(spec_.leader_gone_percent, Purpose::fault_restart, whom_, 1000)) {
       fault.node = kWhoLeads;

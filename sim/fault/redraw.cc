@@ -48,7 +48,7 @@ class Redrawn {
 
   void draw_anew(const Choice& dice, std::int64_t window_ms) {
     plan_.faults.resize(first_);
-    draw_random_faults(scenario_, kind_, dice, plan_.world.node.members, window_ms, plan_.faults);
+    draw_random_faults(scenario_, kind_, dice, plan_.world.nodes, window_ms, plan_.faults);
   }
 
   Time next_from(Time from) const {
@@ -79,7 +79,7 @@ void prioritize(const Choice& dice, const RandomFault& delay, Plan& plan) {
   std::uint64_t rolls = 0;
   const auto roll = [&](Range range) { return dice.in(range, Purpose::priority, 0, rolls++); };
   std::vector<NodeId> ranking;
-  for (std::uint32_t n = 0; n < plan.world.node.members; ++n)
+  for (std::uint32_t n = 0; n < plan.world.nodes; ++n)
     ranking.insert(ranking.begin() + roll({0, n}), NodeId(n + 1));
   std::vector<std::int64_t> points_ms{0, plan.fault_window_ms};
   for (std::int64_t left = roll({1, 3}); left > 0; --left)

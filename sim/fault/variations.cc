@@ -20,10 +20,10 @@ std::uint64_t variations_on(const Scenario& scenario, std::uint64_t seed) {
 const Scenario& varied(const Scenario& scenario, std::uint64_t on, Scenario& storage) {
   if (scenario.variations.empty()) return scenario;
   // Copying the variations would cost as much as a short run. A new member fails to compile here.
-  const auto& [file, about, profile, seed, cluster, network, disk, clock, workload, faults,
+  const auto& [file, about, elects, seed, cluster, network, disk, clock, workload, faults,
                random_faults, recover_within_ms, expect, variations] = scenario;
-  storage = {file,  about,    profile, seed,          cluster,           network, disk,
-             clock, workload, faults,  random_faults, recover_within_ms, expect,  {}};
+  storage = {file,  about,    elects, seed,          cluster,           network, disk,
+             clock, workload, faults, random_faults, recover_within_ms, expect,  {}};
   for (std::size_t n = 0; n < variations.size(); ++n)
     if ((on >> n & 1) != 0) variations[n].apply(storage);
   return storage;

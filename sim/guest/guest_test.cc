@@ -10,16 +10,15 @@
 #include <sstream>
 
 #include "reports/text_report.h"
-#include "sim/guest/draw_replicas.h"
-#include "sim/guest/explore_replicas.h"
-#include "sim/guest/guest_run.h"
-#include "sim/guest/replay_replicas.h"
-#include "sim/guest/shrink_replicas.h"
-#include "sim/guest/swarms.h"
-#include "sim/guest/sweep_replicas.h"
+#include "sim/guest/guest_format.h"
+#include "sim/guest/guest_kind.h"
 #include "sim/json/scenario_error.h"
+#include "sim/run/replay.h"
 #include "sim/scenario/scenario_json.h"
-#include "sim/sweep/sweep.h"
+#include "sim/search/explore.h"
+#include "sim/search/scenario_source.h"
+#include "sim/search/shrink.h"
+#include "sim/search/sweep.h"
 
 using namespace quorate;
 
@@ -107,15 +106,25 @@ Testing testing() {
   return {[] { return std::make_unique<Primary<kMistake>>(); }};
 }
 
+sim::GuestKind kind_of(const Testing& of) { return {of, "./test"}; }
+
+sim::Scenario built_in(const char* name) { return sim::find_scenario(kind_of({}), name); }
+sim::Scenario scenario_of(std::string_view text, const char* name) {
+  return sim::read_scenario(sim::guest_format(), text, name);
+}
+
 reports::SweepResult swept(const Testing& of, const char* scenario, int jobs = 2,
-                           std::uint64_t seeds = 30, const char* strategy = sim::kUniform) {
+                           std::uint64_t seeds = 30) {
   sim::SweepOptions options;
-  options.plan.strategy = strategy;
   options.plan.last_seed = seeds - 1;
-  options.jobs = jobs;
-  options.wall_us = [] { return std::int64_t{0}; };
-  sim::SweptReplicas replicas(of, "./test");
-  return sim::sweep(replicas, {sim::read_replicas_scenario_of(scenario)}, options);
+  options.jobs.count = jobs;
+  return sim::sweep(kind_of(of), {built_in(scenario)}, options);
+}
+
+sim::Explored explored_with(const Testing& of, const sim::Scenario& scenario) {
+  sim::ExploreOptions options;
+  options.kinds = sim::fault_kinds_of(kind_of(of));
+  return sim::explore(kind_of(of), scenario, 1, options);
 }
 
 // The first violation that a sweep finds, in words.
@@ -145,26 +154,10 @@ TEST_CASE("guests: a sound replica passes, and the sweep says what it has not lo
   CHECK(has(text.str(), "Not checked in any run:\n  whether all nodes come to the same state"));
 }
 
-TEST_CASE("guests: a strategy learns from runs in other processes, in any number of them") {
-  const auto branched = [](int jobs) {
-    return swept(testing<Mistake::none>(), "power_cuts", jobs, 16, "branching");
-  };
-  const reports::SweepResult result = branched(1);
-  CHECK(result.digest == branched(2).digest);
-  const sim::Scenario swarm = sim::read_replicas_scenario_of("power_cuts");
-  sim::Guide guide(sim::strategy_named("branching"), {swarm});
-  for (int n = 0; n < 16; ++n) {
-    const auto run = sim::run_replicas(testing<Mistake::none>(), swarm, guide.ahead().front(),
-                                       sim::Story::scouted);
-    guide.played(sim::GuestResult::decoded(run.encoded()).trail);
-  }
-  CHECK(guide.ground().seeds_taken < 16);  // the others were children
-}
-
 TEST_CASE("guests: hints that go round in a circle end, even if messages take no time") {
-  sim::Scenario scenario = sim::read_replicas_scenario_of("small");
+  sim::Scenario scenario = built_in("small");
   scenario.network.delay.us = {0, 0};
-  const auto run = sim::replay_replicas(testing<Mistake::passes_on>(), scenario, 1, {});
+  const auto run = sim::replay(kind_of(testing<Mistake::passes_on>()), scenario, 1);
   CHECK(run.violations.at(0).check == "eventually_serves");
 }
 
@@ -234,24 +227,24 @@ TEST_CASE("guests: requests that are never answered make a sweep worthless, and 
 
 TEST_CASE("guests: a failing run shrinks to the faults that matter, and still fails") {
   const Testing subject = testing<Mistake::reads_memory>();
-  const sim::Scenario small = sim::read_replicas_scenario_of("small");
+  const sim::Scenario small = built_in("small");
   const std::uint64_t seed = swept(subject, "small").scenarios[0].first->seed;
-  const std::optional<sim::Shrunk> shrunk = sim::shrink_replicas(subject, small, seed, nullptr, {});
+  const std::optional<sim::Shrunk> shrunk = sim::shrink(kind_of(subject), small, seed);
   REQUIRE(shrunk.has_value());
   CHECK(shrunk->scenario.faults.size() == 1);
   CHECK(shrunk->scenario.workload.writes.max <= 2);
   // As a person would save and play it.
   const sim::Scenario read =
-      sim::read_replicas_scenario(sim::write_replicas_scenario(shrunk->scenario), "smaller.json");
-  CHECK(sim::replay_replicas(subject, read, read.seed, {}).violations.size() == 1);
-  CHECK_FALSE(sim::shrink_replicas(testing<Mistake::none>(), small, 1, nullptr, {}).has_value());
+      scenario_of(sim::write_scenario(sim::guest_format(), shrunk->scenario), "smaller.json");
+  CHECK(sim::replay(kind_of(subject), read, read.seed).violations.size() == 1);
+  CHECK_FALSE(sim::shrink(kind_of(testing<Mistake::none>()), small, 1).has_value());
 }
 
 TEST_CASE("guests: explore finds the one crash that matters, and outlives a replica that aborts") {
-  const sim::Scenario quiet = sim::read_replicas_scenario(
+  const sim::Scenario quiet = scenario_of(
       R"({"about": "x", "workload": {"writes": 3, "reads_percent": 60, "think_us": 3000}})",
       "quiet.json");
-  const sim::Explored explored = sim::explore_replicas(testing<Mistake::aborts>(), quiet, 1, {});
+  const sim::Explored explored = explored_with(testing<Mistake::aborts>(), quiet);
   REQUIRE(explored.broken.has_value());
   CHECK(explored.broken->violated.check == "always_alive");
   Testing subject = testing<Mistake::none>();
@@ -259,15 +252,19 @@ TEST_CASE("guests: explore finds the one crash that matters, and outlives a repl
     if (all[2] != nullptr && all[0] == nullptr) std::abort();
     return std::string();
   };
-  const sim::Explored crashed = sim::explore_replicas(subject, quiet, 1, {});
+  const sim::Explored crashed = explored_with(subject, quiet);
   REQUIRE(crashed.broken.has_value());
   REQUIRE(crashed.broken->scenario.faults.size() == 1);
   CHECK(crashed.broken->scenario.faults[0].node == "node-1");
 }
 
 TEST_CASE("guests: the picture of a run whose process dies ends with that death") {
-  const sim::Scenario quiet = sim::read_replicas_scenario(R"({"about": "x"})", "quiet.json");
-  const std::string svg = sim::draw_replicas(testing<Mistake::aborts>(), quiet, 1).value_or("");
+  const sim::Scenario quiet = scenario_of(R"({"about": "x"})", "quiet.json");
+  reports::Diagram diagram;
+  sim::replay(kind_of(testing<Mistake::aborts>()), quiet, 1, {.picture = &diagram});
+  std::ostringstream out;
+  reports::write_svg(out, diagram);
+  const std::string svg = out.str();
   CHECK(has(svg, "0 SET k0"));
   CHECK(has(svg, "(always_alive)"));
 }
@@ -345,7 +342,7 @@ TEST_CASE("guests: an invariant of the user's sees all replicas, and null for on
 TEST_CASE("guests: keys that only quorate's own nodes have are refused with the reason") {
   const auto refusal = [](const std::string& json) {
     try {
-      sim::read_replicas_scenario(json, "mine.json");
+      scenario_of(json, "mine.json");
     } catch (const sim::ScenarioError& error) {
       return std::string(error.what());
     }
@@ -354,6 +351,9 @@ TEST_CASE("guests: keys that only quorate's own nodes have are refused with the 
   CHECK(refusal(R"({"about": "x", "cluster": {"nodes": 3}})").empty());
   CHECK(has(refusal(R"({"about": "x", "cluster": {"snapshot_bytes": 100}})"),
             "mine.json: /cluster/snapshot_bytes"));
+  CHECK(refusal(R"({"about": "x", "profile": "replicated_log",
+      "cluster": {"heartbeat_ms": 50, "max_waits": {"min": 4096, "max": 4096}}})")
+            .empty());
   CHECK(has(refusal(R"({"about": "x", "profile": "ack_quorum"})"), "leave it out"));
   CHECK(has(
       refusal(
@@ -361,7 +361,7 @@ TEST_CASE("guests: keys that only quorate's own nodes have are refused with the 
       "/faults/0/fault"));
   const std::string crash = R"({"about": "x", "random_faults": {"crash": {"chance_percent": 1, )";
   CHECK(refusal(crash + R"("after": ["election"]}}})").empty());
-  CHECK(has(refusal(crash + R"("after": ["vote"]}}})"), "can't be seen in replicas"));
+  CHECK(has(refusal(crash + R"("after": ["vote"]}}})"), "can't be seen in these nodes"));
 }
 
 TEST_CASE("guests: with a clock speed of 10 a replica's second passes in 100 ms") {
@@ -379,8 +379,8 @@ TEST_CASE("guests: with a clock speed of 10 a replica's second passes in 100 ms"
   };
   Testing subject = Testing::of<Sleeper>();
   subject.clock_speed = 10;
-  const sim::Scenario quiet = sim::read_replicas_scenario(R"({"about": "x"})", "quiet.json");
-  const reports::Violation woken = sim::replay_replicas(subject, quiet, 1, {}).violations.at(0);
+  const sim::Scenario quiet = scenario_of(R"({"about": "x"})", "quiet.json");
+  const reports::Violation woken = sim::replay(kind_of(subject), quiet, 1).violations.at(0);
   CHECK(woken.sentence.ends_with(": 1000000"));
   CHECK(woken.at_us == 100'000);
 }

@@ -19,14 +19,14 @@ reports::CheckedOperation shown(const HistoryFile& file, OpId id, bool is_needed
   const ToldOperation& told = file.told[id];
   reports::CheckedOperation shown;
   shown.process = told.process;
-  shown.f = word_for(op.kind);
+  shown.f = row_of(op.kind).history_word;
   shown.value = file.values[op.value];
-  if (op.kind == Kind::cas) shown.from = file.values[op.from];
+  if (op.kind == OperationKind::cas) shown.from = file.values[op.from];
   if (op.result != kNull) shown.result = file.values[op.result];
   shown.outcome = op.fate == Fate::unknown           ? "unknown"
                   : op.removed == Removed::something ? "found"
                   : op.removed == Removed::nothing   ? "not_found"
-                  : op.kind != Kind::cas             ? "ok"
+                  : op.kind != OperationKind::cas    ? "ok"
                   : op.swapped                       ? "swapped"
                                                      : "not_swapped";
   shown.begin_line = told.begin_line;

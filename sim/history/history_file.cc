@@ -17,7 +17,6 @@ namespace quorate::cli {
 namespace {
 
 using sim::ScenarioError;
-using sim::linear::Kind;
 using sim::linear::Operation;
 using sim::linear::OpId;
 using sim::reading::Place;
@@ -119,15 +118,16 @@ class Reader {
       place().key(keyed_ == Keyed::by_pair ? "value" : "key").complain("it is missing");
     if (line.swapped) place().key("swapped").complain("only an ok cas says whether it swapped");
     if (line.found) place().key("found").complain(kWhoFinds);
-    if (*line.f != Kind::read && *line.f != Kind::incr && !line.value)
-      place().key("value").complain(*line.f == Kind::cas ? "it is missing: a cas has [from, to]"
-                                                         : "it is missing: what is written?");
+    if (*line.f != OperationKind::get && *line.f != OperationKind::incr && !line.value)
+      place().key("value").complain(*line.f == OperationKind::cas
+                                        ? "it is missing: a cas has [from, to]"
+                                        : "it is missing: what is written?");
     if (file_.told.size() == kMostOperations)
       complain("more than " + std::to_string(kMostOperations) + " operations are not read");
     Operation op;
     op.kind = *line.f;
     op.key = number_of(*line.key, keys_, file_.keys);
-    if (line.value || op.kind == Kind::incr)
+    if (line.value || op.kind == OperationKind::incr)
       op.value = number_of(line.value.value_or("1"), values_, file_.values);
     if (line.from) op.from = number_of(*line.from, values_, file_.values);
     file_.told.push_back({line.process, number_, 0, line.time, {}, next_event()});
@@ -142,14 +142,15 @@ class Reader {
     const Operation op = file_.history.operations[id];
     const std::string begun = "line " + std::to_string(file_.told[id].begin_line);
     if (line.f && *line.f != op.kind)
-      place().key("f").complain("in " + begun + " it began as a " + std::string(word_for(op.kind)));
+      place().key("f").complain("in " + begun + " it began as a " +
+                                std::string(row_of(op.kind).history_word));
     if (line.key && *line.key != file_.keys[op.key])
       place().key("key").complain("in " + begun + " the key was " + shown(file_.keys[op.key]));
     check_value(line, op, begun);
-    const bool tells_swapped = op.kind == Kind::cas && line.type == LineType::ok;
+    const bool tells_swapped = op.kind == OperationKind::cas && line.type == LineType::ok;
     if (line.swapped && !tells_swapped)
       place().key("swapped").complain("only an ok cas says whether it swapped");
-    const bool deletes = op.kind == Kind::write && op.value == sim::linear::kNull;
+    const bool deletes = op.kind == OperationKind::set && op.value == sim::linear::kNull;
     if (line.found && !(deletes && line.type == LineType::ok))
       place().key("found").complain(kWhoFinds);
     open_.erase(found);
@@ -161,14 +162,16 @@ class Reader {
 
   void check_value(const HistoryLine& line, const Operation& op, const std::string& begun) const {
     const Place at = place().key("value");
-    if (op.kind == Kind::read) {
+    if (op.kind == OperationKind::get) {
       if (line.from) at.complain("a read has one value, not a list");
       if (line.type == LineType::ok && !line.value) at.complain("it is missing: what was read?");
       return;
     }
     if (!line.value) return;
-    if (op.kind != Kind::cas && line.from) at.complain("a write has one value, not a list");
-    if (op.kind == Kind::cas && !line.from) {  // f is not said again, and so it was not known there
+    if (op.kind != OperationKind::cas && line.from)
+      at.complain("a write has one value, not a list");
+    if (op.kind == OperationKind::cas &&
+        !line.from) {  // f is not said again, and so it was not known there
       if (*line.value == "null") return;
       at.complain("the value of a cas is a list of two, [from, to]");
     }
@@ -186,9 +189,9 @@ class Reader {
       history.end_failed(id);
     else if (line.type == LineType::info)
       history.end_unknown(id);
-    else if (history.operations[id].kind == Kind::read)
+    else if (history.operations[id].kind == OperationKind::get)
       history.end_ok_read(id, number_of(*line.value, values_, file_.values));
-    else if (history.operations[id].kind == Kind::cas)
+    else if (history.operations[id].kind == OperationKind::cas)
       history.end_ok_cas(id, line.swapped.value_or(true));
     else if (is_update(history.operations[id].kind) && line.result != nullptr)
       history.end_ok_update(

@@ -1,6 +1,6 @@
 // The reader of stored histories, in JSON Lines or EDN.
 //
-// sim/linear/README.md describes the formats. A history is read whole or not at all: whatever is
+// sim/docs/histories.md describes the formats. A history is read whole or not at all: whatever is
 // misspelt, missing or without a meaning is an error that names file, line and cause.
 #pragma once
 

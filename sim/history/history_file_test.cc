@@ -7,6 +7,7 @@
 
 using namespace quorate::cli;
 using namespace quorate::sim::linear;
+using quorate::OperationKind;
 
 namespace {
 
@@ -73,9 +74,10 @@ TEST_CASE("history file: every kind of event, is read as it was written") {
   CHECK(file.values == std::vector<std::string>{"null", "3", "2", "1", "\"a\xc3\xa4\"", "-5",
                                                 "\"a\"", "true", "18446744073709551615"});
   const auto& ops = file.history.operations;
-  CHECK((ops[0].kind == Kind::write && ops[0].fate == Fate::ok && ops[0].value == 1));
-  CHECK((ops[1].kind == Kind::read && ops[1].fate == Fate::ok && ops[1].value == 4));
-  CHECK((ops[2].kind == Kind::cas && ops[2].swapped && ops[2].from == 3 && ops[2].value == 2));
+  CHECK((ops[0].kind == OperationKind::set && ops[0].fate == Fate::ok && ops[0].value == 1));
+  CHECK((ops[1].kind == OperationKind::get && ops[1].fate == Fate::ok && ops[1].value == 4));
+  CHECK((ops[2].kind == OperationKind::cas && ops[2].swapped && ops[2].from == 3 &&
+         ops[2].value == 2));
   CHECK((ops[3].fate == Fate::ok && !ops[3].swapped && ops[3].key == 1));
   CHECK((ops[4].fate == Fate::unknown && ops[5].fate == Fate::failed && ops[5].key == 2));
   CHECK(ops[6].fate == Fate::unknown);

@@ -12,7 +12,6 @@ namespace quorate::cli {
 namespace {
 
 using namespace sim::reading;
-using sim::linear::Kind;
 
 constexpr std::array<std::string_view, 12> kKeys{"process", "type",    "f",         "key",
                                                  "value",   "swapped", "found",     "time",
@@ -20,7 +19,6 @@ constexpr std::array<std::string_view, 12> kKeys{"process", "type",    "f",     
 constexpr std::size_t kDecidingKeys =
     6;  // the first ones: a typo there could accuse a sound system
 constexpr std::array<std::string_view, 4> kTypes{"invoke", "ok", "fail", "info"};
-constexpr std::array<std::string_view, 5> kKinds{"read", "write", "cas", "incr", "append"};
 
 // One line, its place and its members.
 class Line {
@@ -90,14 +88,26 @@ std::string key_of(const JsonValue& key, const Place& place) {
   return simple(key, place, "key");
 }
 
+OperationKind operation_named(const Line& line, const JsonValue& f) {
+  static const Words kWords = [] {
+    Words words;
+    for (const OperationRow& row : kOperations)
+      if (row.recorded_as == row.kind) words.push_back(row.history_word);
+    return words;
+  }();
+  const std::string_view word = kWords[line.word(f, "f", kWords)];
+  return std::ranges::find(kOperations, word, &OperationRow::history_word)->recorded_as;
+}
+
 bool is_pair(const JsonValue* value) {
   return value != nullptr && value->list() != nullptr && value->list()->size() == 2;
 }
 
-Keyed keyed_like(const Line& line, std::optional<Kind> f) {
+Keyed keyed_like(const Line& line, std::optional<OperationKind> f) {
   if (line.find("key") != nullptr) return Keyed::by_field;
   const JsonValue* value = line.find("value");
-  const bool has_key = is_pair(value) && (f != Kind::cas || is_pair(&value->list()->back()));
+  const bool has_key =
+      is_pair(value) && (f != OperationKind::cas || is_pair(&value->list()->back()));
   return has_key ? Keyed::by_pair : Keyed::not_at_all;
 }
 
@@ -112,12 +122,12 @@ void read_values(const Line& line, HistoryLine& read) {
     value = &value->list()->back();
     place = place.item(1);
   }
-  if (read.type == LineType::invoke && read.f == Kind::read) return;  // Knossos fills it in
-  if (read.f == Kind::incr && (value->number() == nullptr || !value->number()->as_int64()))
+  if (read.type == LineType::invoke && read.f == OperationKind::get) return;  // Knossos fills it in
+  if (read.f == OperationKind::incr && (value->number() == nullptr || !value->number()->as_int64()))
     place.complain("the amount of an incr is a whole number of 64 bits, not " + what_it_is(*value));
-  if (read.f == Kind::append && value->text() == nullptr)
+  if (read.f == OperationKind::append && value->text() == nullptr)
     place.complain("what is appended is a text, not " + what_it_is(*value));
-  if (read.f != Kind::cas && (read.f || value->list() == nullptr)) {
+  if (read.f != OperationKind::cas && (read.f || value->list() == nullptr)) {
     read.value = simple(*value, place, "value: null, a whole number, a text, true or false");
     return;
   }
@@ -150,8 +160,6 @@ Place place_of_line(const std::string& name, std::size_t number) {
   return Place(name + ": line " + std::to_string(number));
 }
 
-std::string_view word_for(Kind kind) { return kKinds[static_cast<std::size_t>(kind)]; }
-
 std::string update_result(const JsonValue& result, const Place& place) {
   const Words errors{sim::linear::kNotAnInteger, sim::linear::kOverflow, sim::linear::kTooLong};
   const bool is_error = result.text() != nullptr && std::ranges::count(errors, *result.text()) > 0;
@@ -181,7 +189,7 @@ std::optional<HistoryLine> read_history_line(const JsonValue& event, const Place
   read.ignored = line.unknown_keys();
   read_numbers(line, read);
   read.type = static_cast<LineType>(line.word(line.need("type"), "type", kTypes));
-  if (const JsonValue* f = line.find("f")) read.f = static_cast<Kind>(line.word(*f, "f", kKinds));
+  if (const JsonValue* f = line.find("f")) read.f = operation_named(line, *f);
   read.keyed = keyed ? *keyed : keyed_like(line, read.f);
   if (read.keyed == Keyed::not_at_all) read.key = "null";
   if (const JsonValue* key = line.find("key")) {

@@ -26,7 +26,7 @@ struct HistoryLine {
   std::vector<std::string_view> ignored;  // fields of the test's own; they point into the event
   std::uint64_t process = 0;
   LineType type = LineType::invoke;
-  std::optional<sim::linear::Kind> f;
+  std::optional<OperationKind> f;
   std::optional<std::string> key;    // as JSON text, as are values
   std::optional<std::string> value;  // of a cas what it writes
   std::optional<std::string> from;   // of a cas
@@ -51,7 +51,5 @@ std::string update_result(const sim::reading::JsonValue& result, const sim::read
 
 // "name: line 7"
 sim::reading::Place place_of_line(const std::string& name, std::size_t number);
-
-std::string_view word_for(sim::linear::Kind kind);  // read, write, cas, ...
 
 }  // namespace quorate::cli

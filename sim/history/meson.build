@@ -7,11 +7,9 @@ history_sources = files(
   'why.cc',
 )
 
-needs = [linear_dep, json_dep, reports_dep]
+needs = [linear_dep, reports_dep]
 history_dep = declare_dependency(
-  link_with: static_library('history', history_sources, implicit_include_directories: false,
-    override_options: small_effort,
-    dependencies: needs),
+  link_with: static_library('history', history_sources, kwargs: warm, dependencies: needs),
   dependencies: needs)
 
 tests += {'sim/history': [history_dep, [

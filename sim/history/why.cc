@@ -95,9 +95,9 @@ class Why {
                   : "all that write " + text_of(*value) + " had ended before " + name(other) +
                         " began, and ";
       return text + (writers.count == 0 ? name(other) : "that one") + " had ended before " +
-             (ops_[op].kind == Kind::read  ? "the read"
-              : ops_[op].kind == Kind::cas ? "the cas"
-                                           : "the delete") +
+             (ops_[op].kind == OperationKind::get   ? "the read"
+              : ops_[op].kind == OperationKind::cas ? "the cas"
+                                                    : "the delete") +
              " began.";
     }
     return {};
@@ -136,7 +136,7 @@ class Why {
     std::size_t brought = value == initial_ ? 1 : 0;
     for (const OpId other : of_key_)
       if (ops_[other].fate != Fate::failed && would_write(other, value) &&
-          !(ops_[other].kind == Kind::cas && ops_[other].from == value))
+          !(ops_[other].kind == OperationKind::cas && ops_[other].from == value))
         ++brought;
     if (takers <= brought) return {};
     return std::to_string(takers) + " operations found " + text_of(value) +
@@ -146,7 +146,7 @@ class Why {
 
   // It did not find what was there all the time.
   std::string not_found(OpId op) const {
-    if (ops_[op].kind != Kind::cas || ops_[op].swapped) return {};
+    if (ops_[op].kind != OperationKind::cas || ops_[op].swapped) return {};
     const Value value = ops_[op].from;
     for (const OpId other : must_) {
       const auto held = ops_[other].held();
@@ -190,7 +190,7 @@ class Why {
     if (end_of(other) > begin_of(op)) return {};
     const Operation& it = ops_[other];
     const std::string not_found =
-        it.kind == Kind::cas && !it.swapped ? " and did not find " + text_of(it.from) : "";
+        it.kind == OperationKind::cas && !it.swapped ? " and did not find " + text_of(it.from) : "";
     return who(op) + " saw " + text_of(*value) + ", but " + name(other) + " had ended before" +
            not_found + ", and nothing that may have happened since brings " + text_of(*value) +
            " back in time.";
@@ -223,25 +223,27 @@ class Why {
   bool would_write(OpId op, Value value) const {
     const Operation& it = ops_[op];
     return it.value == value &&
-           (it.may_write() || (it.kind != Kind::read && it.fate == Fate::failed));
+           (it.may_write() || (it.kind != OperationKind::get && it.fate == Fate::failed));
   }
   bool takes_away(OpId op) const {
-    return ops_[op].kind == Kind::cas && ops_[op].swapped && ops_[op].from != ops_[op].value;
+    return ops_[op].kind == OperationKind::cas && ops_[op].swapped &&
+           ops_[op].from != ops_[op].value;
   }
 
   std::string text_of(Value value) const { return sim::reading::shown(file_.values[value], 40); }
   // Who was told what the sentence is about.
   std::string who(OpId op) const {
     if (ops_[op].removed != Removed::untold) return "The delete" + lines(op);
-    return ops_[op].kind == Kind::read ? "The read" + lines(op) : "The" + name(op).substr(3);
+    return ops_[op].kind == OperationKind::get ? "The read" + lines(op)
+                                               : "The" + name(op).substr(3);
   }
   std::string name(OpId op) const {
     const Operation& it = ops_[op];
     const std::string value = text_of(it.value);
     const std::string what = it.removed == Removed::nothing  ? "the delete that found nothing"
                              : it.removed != Removed::untold ? "the delete that found something"
-                             : it.kind == Kind::read         ? "the read of " + value
-                             : it.kind == Kind::write
+                             : it.kind == OperationKind::get ? "the read of " + value
+                             : it.kind == OperationKind::set
                                  ? "the write of " + value
                                  : "the cas " + text_of(it.from) + " -> " + value;
     return what + lines(op);

@@ -13,9 +13,7 @@ json_sources = files(
 )
 
 json_dep = declare_dependency(
-  link_with: static_library('json', json_sources, implicit_include_directories: false,
-    override_options: small_effort,
-    dependencies: [base_dep, nlohmann_json_dep]),
+  link_with: static_library('json', json_sources, kwargs: warm, dependencies: [base_dep, nlohmann_json_dep]),
   dependencies: base_dep)
 
 tests += {'sim/json': [json_dep, [

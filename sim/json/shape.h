@@ -44,40 +44,21 @@ enum class TextForm {
 
 enum class Need { optional, required };
 
-// The kinds of node for which a key has a meaning. For the others it must keep its default.
-struct Scope {
-  bool fixed_leader = true;
-  bool elected_leader = true;
-  bool replicas = true;
-  // The complaint when it is set for replicas but belongs to quorate's own nodes, or the reverse.
-  const char* why = "only quorate's own nodes have this, and here replicas of your own are played";
-};
-inline constexpr Scope kFixedLeader{.elected_leader = false, .replicas = false};
-inline constexpr Scope kElectedLeader{.fixed_leader = false, .replicas = false};
-inline constexpr Scope kNoFixedLeader{.fixed_leader = false};
-inline constexpr Scope kOwnNodes{.replicas = false};
-inline constexpr Scope kOwnClients{
-    .replicas = false,
-    .why = "clients of replicas under test have one request at a time, and draw it"};
-inline constexpr Scope kOwnRecords{.replicas = false,
-                                   .why = "nobody knows the numbers of your records: leave it out"};
-inline constexpr Scope kReplicas{.fixed_leader = false,
-                                 .elected_leader = false,
-                                 .why =
-                                     "only replicas under test have this (quorate/test.h): "
-                                     "quorate's own nodes speak TCP, which keeps the order"};
+// The conditions under which a key has a meaning, one bit each; the format defines them. Where one
+// does not hold, the key must keep its default.
+using Scope = unsigned;
 
 // What a key is for. A row writes "sentence", {"sentence", scope} or {"sentence", need}.
 struct KeyUse {
   KeyUse(Need needed = Need::optional) : need(needed) {}
   KeyUse(const char* sentence) : about(sentence) {}
   KeyUse(std::string_view sentence, Scope where) : about(sentence), scope(where) {}
-  KeyUse(std::string_view sentence, Need needed, Scope where = {})
+  KeyUse(std::string_view sentence, Need needed, Scope where = 0)
       : about(sentence), need(needed), scope(where) {}
 
   std::string_view about;
   Need need = Need::optional;
-  Scope scope;
+  Scope scope = 0;
 };
 
 struct KeyShape;

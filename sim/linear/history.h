@@ -10,6 +10,8 @@
 #include <optional>
 #include <vector>
 
+#include "core/base/operations.h"
+
 namespace quorate::sim::linear {
 
 using Key = std::uint32_t;    // 0, 1, 2, ...: what is judged takes storage for the greatest
@@ -18,11 +20,6 @@ using OpId = std::uint32_t;   // its place in History::operations
 
 inline constexpr Value kNull = 0;
 inline constexpr std::uint32_t kNone = UINT32_MAX;
-
-enum class Kind : std::uint8_t { read, write, cas, incr, append };
-
-// Whether what it writes depends on what it finds (strings.h).
-constexpr bool is_update(Kind kind) { return kind == Kind::incr || kind == Kind::append; }
 
 enum class Fate : std::uint8_t {
   unknown,  // it may take effect at any time after it began, or never
@@ -34,7 +31,7 @@ enum class Fate : std::uint8_t {
 enum class Removed : std::uint8_t { untold, nothing, something };
 
 struct Operation {
-  Kind kind = Kind::read;
+  OperationKind kind = OperationKind::get;  // never del: see OperationRow::recorded_as
   Fate fate = Fate::unknown;
   bool swapped = false;  // an ok cas: it found `from`; otherwise it found something else
   Removed removed = Removed::untold;
@@ -46,17 +43,17 @@ struct Operation {
   // The value that it certainly found.
   std::optional<Value> seen() const {
     if (fate != Fate::ok) return std::nullopt;
-    if (kind == Kind::cas && swapped) return from;
-    if (kind == Kind::read || removed == Removed::nothing) return value;
+    if (kind == OperationKind::cas && swapped) return from;
+    if (kind == OperationKind::get || removed == Removed::nothing) return value;
     return std::nullopt;
   }
   // The value that the register certainly held right after it.
   std::optional<Value> held() const {
-    if (fate != Fate::ok || (kind == Kind::cas && !swapped)) return std::nullopt;
+    if (fate != Fate::ok || (kind == OperationKind::cas && !swapped)) return std::nullopt;
     return value;
   }
   // Whether it has written `value`, or may have.
-  bool may_write() const { return kind != Kind::read && (fate == Fate::unknown || held()); }
+  bool may_write() const { return kind != OperationKind::get && (fate == Fate::unknown || held()); }
 };
 
 struct Event {

@@ -42,7 +42,9 @@ inline ToldHistory told(const std::string& text) {
     };
     if (word.at(1) == ':') {
       const char kind = word.at(2);
-      op.kind = kind == 'r' ? Kind::read : kind == 'w' ? Kind::write : Kind::cas;
+      op.kind = kind == 'r'   ? OperationKind::get
+                : kind == 'w' ? OperationKind::set
+                              : OperationKind::cas;
       if (kind == 'w') op.value = number(3);
       if (kind == 'c') {
         op.from = number(3);
@@ -59,7 +61,7 @@ inline ToldHistory told(const std::string& text) {
       case '=': told.history.end_ok_read(id, number(2)); break;
       case '+':
       case '-':
-        if (told.history.operations[id].kind == Kind::cas)
+        if (told.history.operations[id].kind == OperationKind::cas)
           told.history.end_ok_cas(id, word[1] == '+');
         else
           told.history.end_ok_delete(id, word[1] == '+');
@@ -144,15 +146,15 @@ class DrawnHistory {
   void begin(std::uint32_t lane) {
     Operation op;
     const std::uint32_t kind = dice_.below(100);
-    op.kind = kind < shape_.reads_percent                        ? Kind::read
-              : kind < shape_.reads_percent + shape_.cas_percent ? Kind::cas
-                                                                 : Kind::write;
+    op.kind = kind < shape_.reads_percent                        ? OperationKind::get
+              : kind < shape_.reads_percent + shape_.cas_percent ? OperationKind::cas
+                                                                 : OperationKind::set;
     op.key = dice_.below(shape_.keys);
-    if (op.kind != Kind::read) op.value = any_value();
-    if (op.kind == Kind::cas)
+    if (op.kind != OperationKind::get) op.value = any_value();
+    if (op.kind == OperationKind::cas)
       op.from = dice_.percent(50) ? registers_[op.key] : shape_.values == 0 ? kNull : any_value();
     Open open;
-    if (op.kind == Kind::write && shape_.deletes_percent > 0 &&
+    if (op.kind == OperationKind::set && shape_.deletes_percent > 0 &&
         dice_.percent(shape_.deletes_percent)) {
       op.value = kNull;
       open.tells = dice_.percent(80);
@@ -170,7 +172,8 @@ class DrawnHistory {
     Value& held = registers_[op.key];
     open.found = held;
     open.swapped = held == op.from;
-    if (op.kind == Kind::write || (op.kind == Kind::cas && open.swapped)) held = op.value;
+    if (op.kind == OperationKind::set || (op.kind == OperationKind::cas && open.swapped))
+      held = op.value;
   }
 
   void end(std::uint32_t lane) {
@@ -182,14 +185,14 @@ class DrawnHistory {
       return;
     }
     const bool lies = dice_.percent(shape_.lies_percent);
-    const Kind kind = history_.operations[open.op].kind;
+    const OperationKind kind = history_.operations[open.op].kind;
     if (open.fails)
       history_.end_failed(open.op);
     else if (open.tells)
       history_.end_ok_delete(open.op, (open.found != kNull) != lies);
-    else if (kind == Kind::write)
+    else if (kind == OperationKind::set)
       history_.end_ok(open.op);
-    else if (kind == Kind::read)
+    else if (kind == OperationKind::get)
       history_.end_ok_read(open.op,
                            lies ? dice_.below(std::max<Value>(shape_.values, 2) + 1) : open.found);
     else
@@ -271,11 +274,11 @@ class SlowJudge {
   std::optional<Value> after(OpId id, Value held) const {
     const Operation& op = history_.operations[id];
     const bool is_known = is_known_[id];
-    if (op.kind == Kind::write && is_known && op.removed != Removed::untold)
+    if (op.kind == OperationKind::set && is_known && op.removed != Removed::untold)
       return (op.removed == Removed::something) == (held != kNull) ? std::optional(op.value)
                                                                    : std::nullopt;
-    if (op.kind == Kind::write) return op.value;
-    if (op.kind == Kind::read)
+    if (op.kind == OperationKind::set) return op.value;
+    if (op.kind == OperationKind::get)
       return !is_known || op.value == held ? std::optional(held) : std::nullopt;
     const bool swaps = op.from == held;
     if (is_known && swaps != op.swapped) return std::nullopt;

@@ -56,12 +56,12 @@ bool Judge::explains_itself(Key key) const {
     const Operation& op = history_->operations[events[at].op];
     if (op.fate == Fate::failed) continue;
     if (op.fate == Fate::unknown || is_update(op.kind)) return false;
-    const bool finds = (op.kind == Kind::read ? op.value : op.from) == held;
-    if (op.kind == Kind::read && !finds) return false;
-    if (op.kind == Kind::cas && finds != op.swapped) return false;
+    const bool finds = (op.kind == OperationKind::get ? op.value : op.from) == held;
+    if (op.kind == OperationKind::get && !finds) return false;
+    if (op.kind == OperationKind::cas && finds != op.swapped) return false;
     if (op.removed != Removed::untold && (op.removed == Removed::something) != (held != kNull))
       return false;
-    if (op.kind == Kind::write || (op.kind == Kind::cas && finds)) held = op.value;
+    if (op.kind == OperationKind::set || (op.kind == OperationKind::cas && finds)) held = op.value;
   }
   return true;
 }
@@ -137,7 +137,8 @@ bool Judge::explain_by_writes(std::vector<OpId>& writes, std::span<const Event> 
     for (const Event& event : events) {
       if (event.is_end && event.op == op) break;
       const Operation& other = history_->operations[event.op];
-      if (other.kind == Kind::write && other.may_write() && other.value == seen) latest = event.op;
+      if (other.kind == OperationKind::set && other.may_write() && other.value == seen)
+        latest = event.op;
     }
     if (latest != kNone && (writes.empty() || writes.back() != latest)) writes.push_back(latest);
   }

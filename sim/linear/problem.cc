@@ -18,19 +18,20 @@ Part part_of(const Operation& op, Take take) {
   if (op.fate == Fate::failed || take == Take::not_at_all) return {};
   const bool lasts = op.fate == Fate::unknown;
   const bool optional = lasts || take == Take::perhaps;
-  if (op.kind == Kind::write) {
+  if (op.kind == OperationKind::set) {
     if (op.removed == Removed::nothing && !optional) return {Role::equals};
     const bool takes = op.removed == Removed::something && !optional;
     return {takes ? Role::takes : Role::write, optional, lasts};
   }
-  const bool changes = op.kind == Kind::cas && op.from != op.value && (optional || op.swapped);
+  const bool changes =
+      op.kind == OperationKind::cas && op.from != op.value && (optional || op.swapped);
   if (changes) return {Role::cas, optional, lasts};
   if (optional) return {};
-  return {op.kind == Kind::cas && !op.swapped ? Role::differs : Role::equals};
+  return {op.kind == OperationKind::cas && !op.swapped ? Role::differs : Role::equals};
 }
 
 // What it saw, or would have to see.
-Value seen_by(const Operation& op) { return op.kind == Kind::read ? op.value : op.from; }
+Value seen_by(const Operation& op) { return op.kind == OperationKind::get ? op.value : op.from; }
 
 // Does it see anything but one value?
 bool sees_others(Role role) { return role == Role::differs || role == Role::takes; }

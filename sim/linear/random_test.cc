@@ -7,6 +7,7 @@
 #include "sim/linear/judge.h"
 
 using namespace quorate::sim::linear;
+using quorate::OperationKind;
 
 namespace {
 
@@ -34,12 +35,13 @@ bool explains(const History& history, const std::vector<OpId>& order) {
     const Operation& op = history.operations[order[i]];
     if (place[order[i]] != kNone || op.fate == Fate::failed) return false;
     place[order[i]] = i;
-    if (op.kind == Kind::read && op.value != held) return false;
-    if (op.kind == Kind::cas && op.fate == Fate::ok && op.swapped != (op.from == held))
+    if (op.kind == OperationKind::get && op.value != held) return false;
+    if (op.kind == OperationKind::cas && op.fate == Fate::ok && op.swapped != (op.from == held))
       return false;
     if (op.removed != Removed::untold && (op.removed == Removed::something) != (held != kNull))
       return false;
-    if (op.kind == Kind::write || (op.kind == Kind::cas && op.from == held)) held = op.value;
+    if (op.kind == OperationKind::set || (op.kind == OperationKind::cas && op.from == held))
+      held = op.value;
   }
   // What ended before another began stands before it.
   std::uint32_t latest_ended = 0;
@@ -195,7 +197,7 @@ TEST_CASE("linear: two reads that contradict each other need no search, though v
   judge.take(history);
   REQUIRE(judge.judge(0) == Outcome::linearizable);
   for (const Value value : {7U, 8U}) {
-    history.begin({.kind = Kind::write, .value = 7});  // never answered
+    history.begin({.kind = OperationKind::set, .value = 7});  // never answered
     history.end_ok_read(history.begin({}), value);
   }
   const auto last = static_cast<OpId>(history.operations.size() - 1);

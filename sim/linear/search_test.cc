@@ -5,6 +5,7 @@
 #include "sim/linear/judge.h"
 
 using namespace quorate::sim::linear;
+using quorate::OperationKind;
 
 namespace {
 
@@ -215,7 +216,7 @@ TEST_CASE("linear: reads that go back in time behind many writes at once, are fo
   };
   for (Value value = 1; value <= 20; ++value) {
     Operation write;
-    write.kind = Kind::write;
+    write.kind = OperationKind::set;
     write.value = value;
     history.begin(write);
     history.begin({});

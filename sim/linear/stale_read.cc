@@ -30,7 +30,7 @@ std::vector<OpId> StaleReadFinder::proof(const History& history, std::span<const
     const Operation& op = history.operations[id];
     if (!is_end || op.fate != Fate::ok) continue;
     const bool could_have_written =
-        op.kind == Kind::cas && op.value == history.operations[read].seen() &&
+        op.kind == OperationKind::cas && op.value == history.operations[read].seen() &&
         spans_[id].end > against.not_before && spans_[id].begin < spans_[read].end;
     if (id == read || id == against.op || could_have_written) ops.push_back(id);
   }
@@ -48,7 +48,7 @@ std::vector<OpId> StaleReadFinder::find(const History& history, std::span<const 
     Span& written = written_[op.value];
     if (!event.is_end) {
       witnesses_[event.op] = seen == latest.value ? other : latest;
-      if (op.kind != Kind::read && op.fate != Fate::failed)
+      if (op.kind != OperationKind::get && op.fate != Fate::failed)
         written.begin = std::min(written.begin, span.begin);
       if (op.may_write()) written.end = std::max(written.end, span.end);
       continue;

@@ -39,22 +39,23 @@ class StringModel final : public Model {
   bool step(std::string& state, OpId id, bool is_told) const {
     const Operation& op = history_.operations[id];
     StringValue value = value_in(state);
-    if (op.kind == Kind::read) return !is_told || holds(value, op.value);
-    if (op.kind == Kind::write) {
+    if (op.kind == OperationKind::get) return !is_told || holds(value, op.value);
+    if (op.kind == OperationKind::set) {
       state = state_of(op.value);
       return !is_told || op.removed == Removed::untold ||
              value.exists == (op.removed == Removed::something);
     }
-    if (op.kind == Kind::cas) {
+    if (op.kind == OperationKind::cas) {
       const bool swaps = holds(value, op.from);
       if (swaps) state = state_of(op.value);
       return !is_told || swaps == op.swapped;
     }
     const std::string_view argument = bytes_of(op.value);
     const std::string result =
-        op.kind == Kind::incr ? value.increment(argument) : value.append(argument);
-    if (op.kind == Kind::incr && result != kNotAnInteger && result != kOverflow) state = result;
-    if (op.kind == Kind::append && result != kTooLong) state += state_of(op.value);
+        op.kind == OperationKind::incr ? value.increment(argument) : value.append(argument);
+    if (op.kind == OperationKind::incr && result != kNotAnInteger && result != kOverflow)
+      state = result;
+    if (op.kind == OperationKind::append && result != kTooLong) state += state_of(op.value);
     return !is_told || op.result == kNull || result == bytes_of(op.result);
   }
 
@@ -102,9 +103,10 @@ bool is_explained(const History& history, std::span<const Event> events,
     std::size_t& place = places[id];
     if (!is_end) {
       begun = id;
-      if (op.kind == Kind::read) place = passed;
+      if (op.kind == OperationKind::get) place = passed;
     } else if (op.fate == Fate::ok) {
-      while (op.kind == Kind::read && place < states.size() && !model.step(states[place], id, true))
+      while (op.kind == OperationKind::get && place < states.size() &&
+             !model.step(states[place], id, true))
         ++place;
       if (place >= states.size() || newest[place] > begun) return false;
       passed = std::max(passed, place);
@@ -124,7 +126,7 @@ class OperationNames {
   }
 
  private:
-  using Traits = std::tuple<Kind, Value, Value, bool, Removed, Value>;
+  using Traits = std::tuple<OperationKind, Value, Value, bool, Removed, Value>;
 
   std::string name(OpId id, const Traits& traits) {
     return std::to_string(first_.try_emplace(traits, id).first->second);
@@ -148,7 +150,8 @@ ModelVerdict judge_string(const History& history, std::span<const Event> events,
   OperationNames names;
   for (const Event& event : events) {
     const Operation& op = history.operations[event.op];
-    if (op.fate == Fate::failed || (op.fate == Fate::unknown && op.kind == Kind::read)) continue;
+    if (op.fate == Fate::failed || (op.fate == Fate::unknown && op.kind == OperationKind::get))
+      continue;
     if (!event.is_end) {
       of_key.begin(0, names.request(event.op, op));
       ids.push_back(event.op);

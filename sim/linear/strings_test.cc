@@ -22,7 +22,8 @@ History small_history(std::uint64_t seed) {
     seed = mix(seed + 1);
     return static_cast<std::uint32_t>(seed % bound);
   };
-  constexpr Kind kKinds[] = {Kind::read, Kind::read, Kind::write, Kind::incr, Kind::append};
+  constexpr OperationKind kKinds[] = {OperationKind::get, OperationKind::get, OperationKind::set,
+                                      OperationKind::incr, OperationKind::append};
   History history;
   std::array<OpId, 3> open{kNone, kNone, kNone};
   for (int event = 0; event < 8; ++event) {
@@ -31,7 +32,7 @@ History small_history(std::uint64_t seed) {
       op = history.begin({.kind = kKinds[below(5)], .value = 1});
       continue;
     }
-    if (history.operations[op].kind == Kind::read)
+    if (history.operations[op].kind == OperationKind::get)
       history.end_ok_read(op, below(3));
     else if (below(6) == 0)
       history.end_failed(op);
@@ -56,7 +57,7 @@ TEST_CASE("strings: no likely order changes a verdict") {
     linearizable += searched == Outcome::linearizable ? 1 : 0;
     std::vector<OpId> writes;
     for (OpId op = 0; op < history.operations.size(); ++op)
-      if (history.operations[op].kind != Kind::read) writes.push_back(op);
+      if (history.operations[op].kind != OperationKind::get) writes.push_back(op);
     do {
       for (std::vector<OpId> order = writes; !order.empty(); order.pop_back())
         REQUIRE(outcome(order) == searched);
@@ -67,8 +68,8 @@ TEST_CASE("strings: no likely order changes a verdict") {
 
 TEST_CASE("strings: the right order needs no search") {
   History history;
-  const OpId second = history.begin({.kind = Kind::incr, .value = 1});
-  const OpId first = history.begin({.kind = Kind::incr, .value = 2});
+  const OpId second = history.begin({.kind = OperationKind::incr, .value = 1});
+  const OpId first = history.begin({.kind = OperationKind::incr, .value = 2});
   history.end_ok_read(history.begin({}), 2);
   history.end_ok_update(second, 3);
   const auto outcome = [&](const std::vector<OpId>& order) {

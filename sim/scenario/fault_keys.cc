@@ -11,8 +11,6 @@ namespace {
 constexpr std::int64_t kMostRandomFaults = 1000;  // of one kind
 constexpr std::int64_t kMostRoomBytes = 1'000'000'000;
 
-Scope scope_of(const FaultRow& kind) { return kind.own_nodes_only ? kOwnNodes : Scope(); }
-
 Shape node_name() { return text(1, 20, TextForm::node); }
 
 template <class Enum>
@@ -25,7 +23,7 @@ Fields<After> after_keys() {
       field("node", &After::node, node_name(), "the node that acts; without it, any"),
       field("did", &After::did, words(words_of<Moment>()),
             {"what it has just done; the fault model defines each word", Need::required}),
-      field("lsn", &After::lsn, whole(0, kHighestLsn), {"to which LSN; 0 for any", kOwnRecords}),
+      field("lsn", &After::lsn, whole(0, kHighestLsn), {"to which LSN; 0 for any", kRecords}),
       field("from_ms", &After::from_ms, whole(0, kLongestMs), "earlier events do not count"),
       field("wait_us", &After::wait_us, whole(0, kLongestUs),
             "how long after the event it strikes"),
@@ -71,11 +69,11 @@ const std::vector<Field<FaultEntry>>& all_keys() {
       field("part", &FaultEntry::part, words(words_of<CorruptPart>()),
             {"where a bit changes: in a record, in a frame's head, in an ack, in a forwarded "
              "request or its answer, in records sent to repair or adopt a log",
-             kOwnRecords}),
+             kRecords}),
       field("ack", &FaultEntry::ack, words(words_of<InjectedAck>()),
             "which ack appears: a second one, an old one, a stranger's, one ahead of the log"),
       field("lsn", &FaultEntry::lsn, whole(0, kHighestLsn),
-            {"the LSN of the record meant; 0 for any", kOwnRecords}),
+            {"the LSN of the record meant; 0 for any", kRecords}),
       field("count", &FaultEntry::count, whole(1, kMostRandomFaults), "how many times"),
       field("room_bytes", &FaultEntry::room_bytes, whole(0, kMostRoomBytes),
             "how much the file may still grow; an append that doesn't fit is refused whole; 0: "
@@ -101,7 +99,7 @@ Field<FaultEntry> key_named(std::string_view key, Need need) {
 Fields<FaultEntry> keys_of(const FaultRow& kind) {
   Fields<FaultEntry> table{{
       field("fault", &FaultEntry::fault, words({kind.word}),
-            {kind.about, Need::required, scope_of(kind)}),
+            {kind.about, Need::required, kind.features}),
       field("at_ms", &FaultEntry::at_ms, whole(0, kLongestMs), "when it strikes"),
       field("at_us", &FaultEntry::at_us, whole(0, kLongestUs),
             "when it strikes, to the microsecond"),
@@ -148,12 +146,12 @@ Fields<RandomFault> random_keys_of(const FaultRow& kind) {
     table.fields.push_back(
         field("parts", &RandomFault::parts, some_of<CorruptPart>(),
               {"each fault draws its `part` from these; without it, from record, head and ack",
-               kOwnNodes}));
+               kRecords}));
   if (kind.kind == FaultKind::crash)
     table.fields.push_back(
         field("leader_gone_percent", &RandomFault::leader_gone_percent, whole(0, 100),
               {"how often one of the crashes takes the leader down for good, if a majority is left",
-               kNoFixedLeader}));
+               kElectedLeader}));
   if (kind.kind != FaultKind::inject_ack)
     table.fields.push_back(field(
         "after", &RandomFault::after, some_of<Moment>(),
@@ -175,7 +173,7 @@ Field<RandomFaultsSpec> random_fault(const FaultRow& kind) {
   shape.family = "random_fault";
   const std::string whose = "random fault " + in_quotes(kind.word);
   return {
-      {kind.word, shape, {kind.about, scope_of(kind)}},
+      {kind.word, shape, {kind.about, kind.features}},
       [kind = kind.kind, table, shape, whose](const JsonValue& value, const Place& at,
                                               RandomFaultsSpec& into) {
         RandomFault fault;
@@ -208,7 +206,7 @@ Fields<RandomFaultsSpec> random_fault_keys() {
              "the faults begin within this time from the start"),
        field("aimed_percent", &RandomFaultsSpec::aimed_percent, whole(0, 100),
              {"percentage of the faults without `after` that wait for a drawn event all the same",
-              kOwnNodes}),
+              kRecords}),
        field("bunched_percent", &RandomFaultsSpec::bunched_percent, whole(0, 100),
              "percentage of the faults that begin within 0.4 to 400 ms of one instant that the "
              "seed draws, so that they overlap")}};

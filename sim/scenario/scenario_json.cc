@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "sim/json/json_text.h"
-#include "sim/scenario/scenario_keys.h"
+#include "sim/scenario/scenario_format.h"
 #include "sim/scenario/scenario_sense.h"
 
 namespace quorate::sim {
@@ -31,53 +31,28 @@ void number_nodes(Scenario& scenario) {
   });
 }
 
-Scenario read_keys(std::string_view text, const std::string& name, Profile by_default) {
-  Scenario scenario;
-  scenario.file = name;
-  scenario.profile = by_default;
-  read_object(parse_json(text, name), Place(name), scenario_keys(), scenario_shape(), "", scenario);
-  return scenario;
-}
-
 }  // namespace
 
-Scenario read_scenario_text(std::string_view text, const std::string& name,
-                            std::span<const std::string_view> known_probes) {
-  Scenario scenario = read_keys(text, name, Scenario().profile);
-  const bool elects = scenario.profile == Profile::replicated_log;
-  check_sense(scenario, Place(name), elects ? Played::elected_leader : Played::fixed_leader,
-              known_probes);
+Features features_of(const ScenarioFormat& format) { return format.features(); }
+
+Scenario read_scenario(const ScenarioFormat& format, std::string_view text,
+                       const std::string& name) {
+  Scenario scenario;
+  scenario.file = name;
+  scenario.elects = format.elects();
+  read_object(parse_json(text, name), Place(name), format.keys(), format.shape(), "", scenario);
+  check_sense(format, scenario, Place(name));
   number_nodes(scenario);
   return scenario;
 }
 
-Scenario read_replicas_scenario(std::string_view text, const std::string& name) {
-  // That profile for its names of nodes, and for faults that look for the leader.
-  Scenario scenario = read_keys(text, name, Profile::replicated_log);
-  if (scenario.profile != Profile::replicated_log)
-    Place(name).key("profile").complain("replicas under test have no profile: leave it out");
-  check_sense(scenario, Place(name), Played::replicas, {});
-  number_nodes(scenario);
-  return scenario;
-}
-
-Scenario read_scenario_file(const std::string& path,
-                            std::span<const std::string_view> known_probes) {
-  return read_scenario_text(bytes_of_json_file(path), path, known_probes);
-}
-
-std::string write_replicas_scenario(Scenario scenario) {
-  scenario.profile = Scenario().profile;  // which is left out
-  return write_scenario(scenario);
-}
-
-std::string write_scenario(const Scenario& scenario) {
+std::string write_scenario(const ScenarioFormat& format, const Scenario& scenario) {
   Scenario named = scenario;
   rename_nodes(named, [&names = scenario.cluster.names](std::string& node) {
     for (std::size_t i = 0; i < names.size(); ++i)
       if (node == "node-" + std::to_string(i + 1)) node = names[i];
   });
-  return json_text({write_object(named, scenario_keys())});
+  return json_text({write_object(named, format.keys())});
 }
 
 }  // namespace quorate::sim

@@ -15,83 +15,13 @@ constexpr std::int64_t kMostFaults = 10'000;
 constexpr std::int64_t kMostKeys = 1000;
 constexpr std::int64_t kMostUnderWay = 512;  // of one client
 constexpr std::int64_t kMostProbes = 100;
-constexpr std::int64_t kMostShipBytes = 65'536;  // what a real node ships
-constexpr std::int64_t kMostLogBytes = 1'000'000'000;
-constexpr std::int64_t kMostSessions = 1024;
 constexpr std::int64_t kLargestAmount = 1'000'000'000;
-constexpr std::int64_t kMostWaits = 4096;
 constexpr std::int64_t kFastestDriftPpm = 200'000;
+
+constexpr Scope kElectedClients = kElectedLeader | kFullClients;
 
 Shape percent() { return whole(0, 100); }
 Shape count() { return range(0, kMostRequests); }
-
-Fields<ClusterSpec> cluster_keys() {
-  return {{
-      field("followers", &ClusterSpec::followers, range(1, kMostFollowers),
-            {"F, the number of followers", kFixedLeader}),
-      field("quorum", &ClusterSpec::quorum, words(words_of<QuorumRule>()),
-            {"how many acks are a quorum: F / 2 + 1 of the followers alone, or a majority of all F "
-             "+ 1 nodes, the leader counted",
-             kFixedLeader}),
-      field("nodes", &ClusterSpec::nodes, range(1, kMostFollowers + 1),
-            {"how many nodes", kNoFixedLeader}),
-      field("election", &ClusterSpec::election, words(words_of<ElectionRule>()),
-            {"who may win: one whose log is the most up-to-date of its majority, or anyone, who "
-             "then takes over the best log of its majority",
-             kElectedLeader}),
-      field("election_timeout_ms", &ClusterSpec::election_timeout_ms, range(1, kLongestMs),
-            {"each node draws its own: a node that hears from no leader for this time, and up to "
-             "twice as long, stands for election; a leader that hears from no majority for this "
-             "time steps down; more than heartbeat_ms",
-             kElectedLeader}),
-      field("eager_percent", &ClusterSpec::eager_percent, percent(),
-            {"percentage of seeds with one node that stands after the shortest election timeout, "
-             "though as a leader it steps down after its own",
-             kElectedLeader}),
-      field("stands_after_ms", &ClusterSpec::stands_after_ms,
-            list(whole(1, kLongestMs), 1, kMostFollowers + 1),
-            {"after how many milliseconds without a leader node-1, node-2, ... stands for "
-             "election, instead of a drawn time; two nodes with the same time may compete for ever",
-             kElectedLeader}),
-      field("names", &ClusterSpec::names,
-            list(text(1, kLongestName, TextForm::name), 1, kMostFollowers + 1),
-            {"what node-1, node-2, ... is called in this file and in its trace: a capital letter, "
-             "letters and digits",
-             kNoFixedLeader}),
-      field("snapshot_bytes", &ClusterSpec::snapshot_bytes, range(0, kMostLogBytes),
-            {"a node takes a snapshot when its log has grown by this many bytes, or by the size of "
-             "the last snapshot if that is more, and drops the records that it covers; 0: never",
-             kElectedLeader}),
-      field(
-          "log_kept_bytes", &ClusterSpec::log_kept_bytes, range(0, kMostLogBytes),
-          {"how much of the log before a snapshot is kept, for followers that are slightly behind",
-           kElectedLeader}),
-      field("max_sessions", &ClusterSpec::max_sessions, range(1, kMostSessions),
-            {"how many clients' sessions are remembered; a new one replaces the oldest",
-             kElectedLeader}),
-      field("max_waits", &ClusterSpec::max_waits, range(1, kMostWaits),
-            {"how many requests may wait at a node; it refuses more with TRYAGAIN", kOwnNodes}),
-      field("write_timeout_ms", &ClusterSpec::write_timeout_ms, whole(1, kLongestMs),
-            "how long a write waits for its quorum before its client gets a timeout"),
-      field("heartbeat_ms", &ClusterSpec::heartbeat_ms, whole(1, kLongestMs),
-            {"interval between heartbeats of an idle node", kOwnNodes}),
-      field("peer_silence_ms", &ClusterSpec::peer_silence_ms, range(1, kLongestMs),
-            {"a connection that is silent for this time is closed; more than heartbeat_ms",
-             kOwnNodes}),
-      field("ship_bytes", &ClusterSpec::ship_bytes, range(1, kMostShipBytes),
-            {"the most bytes of records in a frame, unless one record is larger; eight times as "
-             "much may be in flight to a node",
-             kOwnNodes}),
-      field("step_bytes", &ClusterSpec::step_bytes, range(1, kMostLogBytes),
-            {"how much of a snapshot, or of a backlog of records, a node handles per millisecond; "
-             "a low value makes a small state behave like a large one",
-             kOwnNodes}),
-      field("gathers_percent", &ClusterSpec::gathers_percent, percent(),
-            {"percentage of seeds whose nodes handle everything that arrives at one time in one "
-             "turn, as real ones do; in the others each event has its own turn",
-             kOwnNodes}),
-  }};
-}
 
 Fields<NetworkSpec> network_keys() {
   return {{
@@ -107,15 +37,15 @@ Fields<NetworkSpec> network_keys() {
             {"messages arrive, and syncs end, at multiples of this time where their ranges allow "
              "it, so that a node that gathers (`gathers_percent`) learns of many things in one "
              "turn; 0: at any time",
-             kOwnNodes}),
+             kRawSockets}),
       field("early_error_percent", &NetworkSpec::early_error_percent, percent(),
             {"how often a write to a closed connection, or a dial to a node that is down, fails at "
              "once; otherwise the node learns of it later",
-             kOwnNodes}),
+             kRawSockets}),
       field("late_percent", &NetworkSpec::late_percent, percent(),
-            {"how often a message comes late, after others", kReplicas}),
+            {"how often a message comes late, after others", kLooseMessages}),
       field("twice_percent", &NetworkSpec::twice_percent, percent(),
-            {"how often a message comes once more, later", kReplicas}),
+            {"how often a message comes once more, later", kLooseMessages}),
   }};
 }
 
@@ -134,7 +64,7 @@ Fields<ClockSpec> clock_keys() {
                  "how many millionths each node's clock runs too fast, or too slow if negative")}};
 }
 
-Fields<Operation> operation_keys(OperationKind kind, std::string_view about, Scope scope = {}) {
+Fields<Operation> operation_keys(OperationKind kind, std::string_view about, Scope scope = 0) {
   Fields<Operation> table{{
       field("op", &Operation::op, words({to_text(kind)}),
             {about, kind == OperationKind::set ? Need::optional : Need::required, scope}),
@@ -146,15 +76,15 @@ Fields<Operation> operation_keys(OperationKind kind, std::string_view about, Sco
       field("node", &Operation::node, text(1, kLongestText),
             {"the only node to ask, once; without it any node, again and again until there is an "
              "answer",
-             kElectedLeader}),
+             kElectedClients}),
   }};
   if (kind == OperationKind::cas)
     table.fields.push_back(field("from", &Operation::from, text(0, kLongestValue),
                                  {"the expected old value", Need::required}));
-  if (kind == OperationKind::incr)
+  if (row_of(kind).argument == OperationRow::Argument::amount)
     table.fields.push_back(
         field("by", &Operation::by, whole(-kLargestAmount, kLargestAmount), "the amount to add"));
-  if (kind == OperationKind::set || kind == OperationKind::cas || kind == OperationKind::append)
+  if (has_value(kind))
     table.fields.push_back(field("value", &Operation::value, text(0, kLongestValue),
                                  {"the value to write", Need::required}));
   return table;
@@ -167,7 +97,7 @@ Variants<Operation> operations() {
       {operation_keys(OperationKind::set, "write `value`"),
        operation_keys(OperationKind::get, "read the key"),
        operation_keys(OperationKind::del, "delete the key"),
-       operation_keys(OperationKind::cas, "write `value` if the key holds `from`", kElectedLeader),
+       operation_keys(OperationKind::cas, "write `value` if the key holds `from`", kElectedClients),
        operation_keys(OperationKind::incr, "add `by` to the key's integer"),
        operation_keys(OperationKind::append, "append `value` to the key's value")}};
 }
@@ -178,30 +108,30 @@ Fields<WorkloadSpec> connection_keys() {
       field("pipeline", &WorkloadSpec::pipeline, range(1, kMostUnderWay),
             {"how many requests a client may have in flight on its connection: it sends the next "
              "ones before the first is answered",
-             kOwnClients}),
+             kFullClients}),
       field("pipelined_percent", &WorkloadSpec::pipelined_percent, percent(),
             {"percentage of clients that pipeline; the others have one request at a time",
-             kOwnClients}),
+             kFullClients}),
       field("asks_leader_percent", &WorkloadSpec::asks_leader_percent, percent(),
             {"percentage of clients that know the leader and ask it; the others stay with any node "
              "as long as it answers",
-             kElectedLeader}),
+             kElectedClients}),
       field("stays_percent", &WorkloadSpec::stays_percent, percent(),
             {"percentage of clients that retry on the same connection, whatever the answer, and "
              "change nodes only when they can't connect",
-             kElectedLeader}),
+             kElectedClients}),
       field("half_close_percent", &WorkloadSpec::half_close_percent, percent(),
             {"how often a client shuts its sending side after it has sent; it reads the answers "
              "and then connects again",
-             kOwnNodes}),
-      field(
-          "hang_up_percent", &WorkloadSpec::hang_up_percent, percent(),
-          {"how often a client closes its connection while it still waits for answers", kOwnNodes}),
+             kFullClients}),
+      field("hang_up_percent", &WorkloadSpec::hang_up_percent, percent(),
+            {"how often a client closes its connection while it still waits for answers",
+             kFullClients}),
       field(
           "visit_every_ms", &WorkloadSpec::visit_every_ms, whole(0, kLongestMs),
           {"the mean pause between connections of a stranger, who sends what no client or member "
            "would: small talk, malformed requests, the hello of another cluster; 0: there is none",
-           kOwnNodes}),
+           kFullClients}),
   }};
 }
 
@@ -215,21 +145,21 @@ Fields<WorkloadSpec> workload_keys() {
       field("value_bytes", &WorkloadSpec::value_bytes, range(0, kLongestDrawnValue),
             "length of a value; all values differ if they are long enough"),
       field("key_bytes", &WorkloadSpec::key_bytes, range(0, kLongestKey),
-            {"the length to which a key is padded; each key draws its own", kOwnNodes}),
+            {"the length to which a key is padded; each key draws its own", kFullClients}),
       field("repeats_percent", &WorkloadSpec::repeats_percent, percent(),
             {"percentage of values that are one of two which all clients write, so that a key "
              "often holds the value already",
-             kOwnNodes}),
+             kFullClients}),
       field("varied_lengths_percent", &WorkloadSpec::varied_lengths_percent, percent(),
             {"percentage of values that draw their own length up to `value_bytes`: often 0, or "
              "next to a power of two; an eighth as many requests have the empty key",
-             kOwnNodes}),
+             kFullClients}),
       field("records_percent", &WorkloadSpec::records_percent, percent(),
-            {"percentage of values that also contain a whole, valid log record", kOwnNodes}),
+            {"percentage of values that also contain a whole, valid log record", kFullClients}),
       field("limits_percent", &WorkloadSpec::limits_percent, percent(),
             {"percentage of requests with an empty key, the longest key (65,535 bytes), the "
              "longest value (1 MiB), or one byte too many, which must be refused",
-             kOwnNodes}),
+             kFullClients}),
       field("think_us", &WorkloadSpec::think_us, range(0, kLongestUs),
             "a client's pause between an answer and its next request"),
       field("reads_percent", &WorkloadSpec::reads_percent, percent(),
@@ -237,21 +167,21 @@ Fields<WorkloadSpec> workload_keys() {
       field("deletes_percent", &WorkloadSpec::deletes_percent, percent(),
             "percentage of deletions among the writes"),
       field("cas_percent", &WorkloadSpec::cas_percent, percent(),
-            {"percentage of the other writes that compare first", kNoFixedLeader}),
+            {"percentage of the other writes that compare first", kElectedLeader}),
       field("incr_percent", &WorkloadSpec::incr_percent, percent(),
             {"percentage of the remaining writes that increment; most values are integers then, "
              "some of them about to overflow",
-             kOwnNodes}),
+             kFullClients}),
       field("append_percent", &WorkloadSpec::append_percent, percent(),
-            {"percentage of the writes remaining after that which append", kOwnNodes}),
+            {"percentage of the writes remaining after that which append", kFullClients}),
       field("setnx_percent", &WorkloadSpec::setnx_percent, percent(),
             {"percentage of the writes remaining after that which take effect only if the key is "
              "absent",
-             kElectedLeader}),
+             kElectedClients}),
   }};
   for (auto& key : connection_keys().fields) table.fields.push_back(std::move(key));
   table.fields.push_back(items("operations", &WorkloadSpec::operations, {1, kMostOperations},
-                               operations(), {"the requests one by one", kOwnClients}));
+                               operations(), {"the requests one by one", kFullClients}));
   table.alone = "operations";
   table.beside = {"pipeline"};
   return table;
@@ -267,10 +197,10 @@ Fields<ExpectSpec> expect_keys() {
       field("write_ms", &ExpectSpec::write_ms, range(0, kLongestMs),
             "how long each successful write took, as its client saw it, rounded down"),
       field("last_lsn", &ExpectSpec::last_lsn, range(0, kHighestLsn),
-            {"the leader's last LSN at the end", kOwnNodes}),
+            {"the leader's last LSN at the end", kRecords}),
       field("reached", &ExpectSpec::reached,
             list(text(1, kLongestText, TextForm::probe), 0, kMostProbes),
-            {"probes that must have been seen at least once", kOwnNodes}),
+            {"probes that must have been seen at least once", kListedProbes}),
       field("digest", &ExpectSpec::digest, text(16, 16, TextForm::digest),
             "the digest of the run with the scenario's own seed"),
   }};
@@ -278,16 +208,31 @@ Fields<ExpectSpec> expect_keys() {
 
 }  // namespace
 
-const Fields<Scenario>& scenario_keys() {
-  static const Fields<Scenario> table = with_variations({{
+Fields<ClusterSpec> common_cluster_keys() {
+  return {{
+      field("followers", &ClusterSpec::followers, range(1, kMostFollowers),
+            {"F, the number of followers", kFixedLeader}),
+      field("nodes", &ClusterSpec::nodes, range(1, kMostFollowers + 1),
+            {"how many nodes", kElectedLeader}),
+      field("names", &ClusterSpec::names,
+            list(text(1, kLongestName, TextForm::name), 1, kMostFollowers + 1),
+            {"what node-1, node-2, ... is called in this file and in its trace: a capital letter, "
+             "letters and digits",
+             kElectedLeader}),
+      field("write_timeout_ms", &ClusterSpec::write_timeout_ms, whole(1, kLongestMs),
+            "how long a write waits for its quorum before its client gets a timeout"),
+  }};
+}
+
+Fields<Scenario> scenario_keys(std::vector<Field<Scenario>> own,
+                               const Fields<ClusterSpec>& cluster) {
+  Fields<Scenario> table{{
       unused_field<Scenario>("$schema", text(0, kLongestText), "where the schema is; for editors"),
       field("about", &Scenario::about, text(1, kLongestAbout, TextForm::sentence),
             {"one sentence on one line: what this scenario shows", Need::required}),
-      field("profile", &Scenario::profile, words(words_of<Profile>()),
-            "the protocol's profile: a fixed leader, or an elected one"),
       field("seed", &Scenario::seed, of_kind(ShapeKind::seed),
             "the seed of `quorate replay`, unless one is given"),
-      part("cluster", &Scenario::cluster, cluster_keys(),
+      part("cluster", &Scenario::cluster, cluster,
            "one leader and its followers; or nodes that elect one of them"),
       part("network", &Scenario::network, network_keys(), "the links between the nodes"),
       part("disk", &Scenario::disk, disk_keys(), "each node's disk"),
@@ -301,13 +246,9 @@ const Fields<Scenario>& scenario_keys() {
             "how soon the cluster must have recovered after the last fault has ended"),
       part("expect", &Scenario::expect, expect_keys(),
            "the expected result, with every seed; the protocol's own checks always run"),
-  }});
-  return table;
-}
-
-const Shape& scenario_shape() {
-  static const Shape shape = shape_of(scenario_keys());
-  return shape;
+  }};
+  table.fields.insert(table.fields.begin() + 2, own.begin(), own.end());
+  return with_variations(table);
 }
 
 }  // namespace quorate::sim::reading

@@ -20,9 +20,6 @@ std::string_view to_text(FaultKind kind) {
 std::string_view to_text(Distribution distribution) {
   return word_of(distribution, {"uniform", "long_tail"});
 }
-std::string_view to_text(OperationKind kind) {
-  return word_of(kind, {"set", "get", "del", "cas", "incr", "append"});
-}
 std::string_view to_text(Direction direction) {
   return word_of(direction, {"both", "to_peer", "from_peer"});
 }

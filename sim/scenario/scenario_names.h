@@ -13,7 +13,6 @@
 namespace quorate::sim {
 
 std::string_view to_text(Distribution distribution);
-std::string_view to_text(OperationKind kind);
 std::string_view to_text(FaultKind kind);
 std::string_view to_text(Direction direction);
 std::string_view to_text(CorruptPart part);

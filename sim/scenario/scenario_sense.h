@@ -1,24 +1,16 @@
-// Does a scenario make sense as a whole? What no single key can say: that the nodes exist, that a
-// link has two ends, that the probes are known.
+// The checks of a scenario as a whole, which no single key can make: that the nodes exist, that a
+// link has two ends, that each key has a meaning for these nodes.
 #pragma once
 
-#include <span>
-#include <string_view>
-
-#include "sim/json/place.h"
-#include "sim/spec/scenario.h"
+#include "sim/scenario/scenario_format.h"
 
 namespace quorate::sim::reading {
 
-enum class Played { fixed_leader, elected_leader, replicas };
+// Complains (ScenarioError) of the first thing that makes no sense. `whole` is the scenario's
+// place.
+void check_sense(const ScenarioFormat& format, const Scenario& scenario, const Place& whole);
 
-// Complains (ScenarioError) about the first thing that makes none; `whole` is the scenario's place.
-// Names in expect.reached must be among known_probes, unless that is empty.
-void check_sense(const Scenario& scenario, const Place& whole, Played played,
-                 std::span<const std::string_view> known_probes);
-
-// The key of the cluster whose time is over before the next heartbeat comes, so that a sound
-// cluster breaks its own connections, or has an election again and again. Empty: there is none.
-std::string_view shorter_than_a_heartbeat(const Scenario& scenario);
+// For a list with one item per node.
+void check_one_per_node(std::size_t items, const ClusterSpec& cluster, const Place& at);
 
 }  // namespace quorate::sim::reading

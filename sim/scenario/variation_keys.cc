@@ -1,4 +1,6 @@
 // The key `variations`. An entry has keys of its own, and some of the scenario's.
+#include <memory>
+
 #include "sim/json/json_text.h"
 #include "sim/scenario/scenario_keys.h"
 
@@ -17,7 +19,10 @@ const Fields<Variation>& own_keys() {
   return table;
 }
 
-Variation read_variation(const JsonValue& entry, const Place& at, const Shape& shape) {
+using SharedKeys = std::shared_ptr<const Fields<Scenario>>;
+
+Variation read_variation(const JsonValue& entry, const Place& at, const Shape& shape,
+                         const SharedKeys& keys) {
   Variation variation;
   read_object(entry, at, own_keys(), shape, "a variation", variation);
   variation.json = json_line(entry);
@@ -25,16 +30,15 @@ Variation read_variation(const JsonValue& entry, const Place& at, const Shape& s
   std::erase_if(std::get<JsonObject>(given.held),
                 [](const JsonMember& member) { return member.key == "about"; });
   Scenario values;
-  read_object(given, at, scenario_keys(), shape, "a variation", values);
+  read_object(given, at, *keys, shape, "a variation", values);
   // Other keys refer to these lists, and are checked against them once.
-  const auto refuse = [&at](bool is_given, const char* object, const char* key) {
-    if (is_given) at.key(object).key(key).complain("a variation can't change this list");
-  };
-  refuse(!values.cluster.names.empty(), "cluster", "names");
-  refuse(!values.cluster.stands_after_ms.empty(), "cluster", "stands_after_ms");
-  refuse(!values.workload.operations.empty(), "workload", "operations");
-  variation.apply = [given, values](Scenario& into) {
-    copy_given(given, scenario_keys(), values, into);
+  for (const char* object : {"cluster", "workload"})
+    if (const JsonValue* part = find(*given.object(), object))
+      for (const JsonMember& member : *part->object())
+        if (member.value.list() != nullptr)
+          at.key(object).key(member.key).complain("a variation can't change this list");
+  variation.apply = [given, values, keys](Scenario& into) {
+    copy_given(given, *keys, values, into);
   };
   return variation;
 }
@@ -48,14 +52,16 @@ Fields<Scenario> with_variations(Fields<Scenario> table) {
     for (const Field<Scenario>& varies : table.fields)
       if (varies.key.key == key) entry.keys.emplace_back(varies.key).by_default = {};
   const Shape shape = list(entry, 0, kMostVariations);
+  const auto keys = std::make_shared<const Fields<Scenario>>(table);
   table.fields.push_back(
       {{"variations", shape,
         "changes of which each seed draws some; a key that one gives replaces the scenario's and "
         "that of an earlier variation"},
-       [shape](const JsonValue& value, const Place& at, Scenario& into) {
+       [shape, keys](const JsonValue& value, const Place& at, Scenario& into) {
          const JsonList& entries = need_list(value, at, shape);
          for (std::size_t i = 0; i < entries.size(); ++i)
-           into.variations.push_back(read_variation(entries[i], at.item(i), shape.items.front()));
+           into.variations.push_back(
+               read_variation(entries[i], at.item(i), shape.items.front(), keys));
        },
        [](const Scenario& from, bool) -> std::optional<JsonValue> {
          if (from.variations.empty()) return {};

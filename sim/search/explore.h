@@ -8,33 +8,22 @@
 // (bounded black-box crash testing: Mohan et al., OSDI 2018).
 #pragma once
 
-#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "core/protocol/rules.h"
 #include "sim/check/verdict.h"
-#include "sim/spec/scenario.h"
+#include "sim/run/runs.h"
 
 namespace quorate::sim {
-
-struct Looked;
 
 struct ExploreOptions {
   int faults = 1;  // so many at most, beside those of the scenario itself
   std::vector<FaultKind> kinds;
-  int jobs = 1;
-  std::string mistake;  // what `rules` has wrong, for the words alone
-  // For nodes that are played in another process: a run's violation, and look_for_openings().
-  std::function<std::optional<Violated>(const Scenario&)> play = {};
-  std::function<Looked(const Scenario&, Time from)> look = {};
-  // Once it is true, what was played so far is the result.
-  const std::atomic<bool>* interrupted = nullptr;
-  // Called by one thread now and then: so many runs so far, and at so many of the openings for a
-  // first of `faults` faults.
+  Jobs jobs;  // once they are interrupted, the runs so far are the result
+  // Called now and then: the runs so far, and the openings tried for the first of `faults` faults.
   std::function<void(std::uint64_t runs, int faults, std::size_t tried, std::size_t openings)>
       progress;
 };
@@ -52,9 +41,11 @@ struct Explored {
   std::optional<Broken> broken;
 };
 
-// The same arguments give the same result, whatever `jobs` is; but for how many runs were under way
-// when something broke.
-Explored explore(const Scenario& scenario, std::uint64_t seed, const Rules& rules,
+// The kinds of fault that these nodes can suffer.
+std::vector<FaultKind> fault_kinds_of(const NodeKind& kind);
+
+// The same arguments give the same result, in any number of jobs.
+Explored explore(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed,
                  const ExploreOptions& options);
 
 }  // namespace quorate::sim

@@ -1,12 +1,9 @@
 #include "sim/search/openings.h"
 
 #include <algorithm>
-#include <set>
 #include <string>
-#include <tuple>
 #include <utility>
 
-#include "core/protocol/facts.h"
 #include "sim/fault/pinned.h"
 #include "sim/spec/topology.h"
 
@@ -16,32 +13,12 @@ namespace {
 
 constexpr std::int64_t kLasts_ms[] = {5, 500};
 
-// What the node did, if a fault can wait for that.
-std::optional<After> done(const std::string& node, const Fact& fact) {
-  const auto did = [&](Moment moment) {
-    return After{node, moment, static_cast<std::int64_t>(fact.lsn.value())};
-  };
-  switch (fact.kind) {
-    case FactKind::appended: return did(Moment::append);
-    case FactKind::synced: return did(Moment::sync);
-    case FactKind::shipped:
-    case FactKind::reshipped:
-      if (fact.a < fact.lsn.value()) return {};  // without records
-      return did(Moment::ship);
-    case FactKind::ack_sent:
-      if (fact.a != static_cast<std::uint64_t>(AckStatus::success)) return {};
-      return did(Moment::ack);
-    case FactKind::write_answered: return did(Moment::reply);
-    default: return {};
-  }
-}
-
 // The faults of one opening, written down one after the other.
 class Menu {
  public:
-  Menu(const Opening& opening, const Scenario& scenario)
-      : profile_(scenario.profile),
-        topology_(topology_of(profile_)),
+  Menu(const Opening& opening, const Scenario& scenario, Features features)
+      : features_(features),
+        topology_(topology_of(scenario)),
         nodes_(topology_.most_nodes(scenario.cluster)) {
     at_.after = opening.after;
     if (!opening.after) strike_at(at_, opening.at);
@@ -52,7 +29,7 @@ class Menu {
     // A partition is tried between a node and all others.
     const bool of_a_link = row_of(kind).takes("peer") && kind != FaultKind::partition;
     for (std::uint32_t from = 1; from <= nodes_; ++from) {
-      if (!of_a_link) strike_node(node_name(NodeId(from), profile_));
+      if (!of_a_link) strike_node(topology_.name_of(NodeId(from)));
       for (std::uint32_t to = 1; of_a_link && to <= nodes_; ++to)
         if (topology_.are_connected(NodeId(from), NodeId(to))) strike_link(from, to);
     }
@@ -87,8 +64,8 @@ class Menu {
 
   void strike_link(std::uint32_t from, std::uint32_t to) {
     FaultEntry fault = at_;
-    fault.node = node_name(NodeId(from), profile_);
-    fault.peer = node_name(NodeId(to), profile_);
+    fault.node = topology_.name_of(NodeId(from));
+    fault.peer = topology_.name_of(NodeId(to));
     const bool may_lead = topology_.may_lead(NodeId(from));
     const bool may_follow = topology_.may_follow(NodeId(from));
     switch (fault.fault) {
@@ -96,6 +73,7 @@ class Menu {
         if (from < to) all_.push_back(fault);
         return;
       case FaultKind::corrupt:
+        if (!has_all(features_, kRecords)) return all_.push_back(fault);  // any byte
         for (const CorruptPart part : {CorruptPart::record, CorruptPart::head, CorruptPart::ack}) {
           fault.part = part;
           const bool is_sent =
@@ -114,7 +92,7 @@ class Menu {
     }
   }
 
-  Profile profile_;
+  Features features_;
   Topology topology_;
   std::uint32_t nodes_;
   FaultEntry at_;
@@ -124,8 +102,8 @@ class Menu {
 }  // namespace
 
 std::vector<FaultEntry> faults_at(const Opening& opening, std::span<const FaultKind> kinds,
-                                  const Scenario& scenario) {
-  Menu menu(opening, scenario);
+                                  const Scenario& scenario, Features features) {
+  Menu menu(opening, scenario, features);
   if (opening.after) {
     if (std::find(kinds.begin(), kinds.end(), FaultKind::crash) != kinds.end())
       menu.strike_node(opening.after->node);
@@ -133,29 +111,6 @@ std::vector<FaultEntry> faults_at(const Opening& opening, std::span<const FaultK
     for (const FaultKind kind : kinds) menu.add(kind);
   }
   return menu.all();
-}
-
-Looked look_for_openings(Runner& runner, const Scenario& scenario, const Rules& rules, Time from) {
-  Looked looked;
-  std::set<std::tuple<std::string, Moment, std::int64_t>> seen;  // the first time alone counts
-  std::optional<Time> before;
-  const World& world = runner.world();
-  for (bool goes_on = runner.begin(scenario, scenario.seed, rules); goes_on;) {
-    goes_on = runner.advance();
-    const Time now = world.now();
-    if (now >= from && now != before) looked.openings.push_back({now, {}});
-    before = now;
-    const NodeId node(runner.last().party);
-    if (runner.last().kind != Happening::Kind::node_turn || !world.is_up(node)) continue;
-    for (const Fact& fact : world.decided(node)) {
-      const std::optional<After> after = done(node_name(node, scenario.profile), fact);
-      if (after && seen.emplace(after->node, after->did, after->lsn).second && now >= from)
-        looked.openings.push_back({now, after});
-    }
-  }
-  runner.end();
-  looked.violated = runner.outcome().violated;
-  return looked;
 }
 
 }  // namespace quorate::sim

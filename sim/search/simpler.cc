@@ -7,7 +7,6 @@
 #include <string>
 #include <utility>
 
-#include "sim/scenario/scenario_sense.h"
 #include "sim/spec/topology.h"
 
 namespace quorate::sim {
@@ -69,11 +68,6 @@ void rename(std::string& name, std::int64_t gone) {
   if (number > gone) name = name.substr(0, name.find('-') + 1) + std::to_string(number - 1);
 }
 
-template <class Item>
-void erase_nth(std::vector<Item>& items, std::int64_t nth) {
-  if (nth <= std::ssize(items)) items.erase(items.begin() + nth - 1);
-}
-
 void remove_node(Scenario& scenario, std::int64_t gone) {
   std::erase_if(scenario.faults, [gone](const FaultEntry& fault) {
     return number_of(fault.node) == gone || number_of(fault.peer) == gone ||
@@ -88,30 +82,31 @@ void remove_node(Scenario& scenario, std::int64_t gone) {
     if (number_of(operation.node) == gone) operation.node.clear();  // then anyone is asked
     rename(operation.node, gone);
   }
-  erase_nth(scenario.cluster.stands_after_ms, gone);
-  erase_nth(scenario.cluster.names, gone);
+  std::vector<std::string>& names = scenario.cluster.names;
+  if (gone <= std::ssize(names)) names.erase(names.begin() + gone - 1);
 }
 
-void fewer_nodes(const Scenario& from, const Attempt& attempt) {
-  const auto count = topology_of(from.profile).size;
+void fewer_nodes(const NodeKind& kind, const Scenario& from, const Attempt& attempt) {
+  const auto count = topology_of(from).size;
   const std::int64_t now = (from.cluster.*count).max;
   Changed changed(from, attempt);
   for (std::int64_t gone = now; gone > 0 && now > 1; --gone)
     changed.with([&](Scenario& copy) {
       remove_node(copy, gone);
+      kind.remove_node(copy, gone);
       copy.cluster.*count = {now - 1, now - 1};
     });
 }
 
 // ---- less to do
 
-void fewer_faults(const Scenario& from, const Attempt& attempt) {
+void fewer_faults(const NodeKind&, const Scenario& from, const Attempt& attempt) {
   Changed changed(from, attempt);
   changed.without_parts(
       from.faults.size(), from.faults.size(), [](Scenario & copy) -> auto& { return copy.faults; });
 }
 
-void fewer_requests(const Scenario& from, const Attempt& attempt) {
+void fewer_requests(const NodeKind&, const Scenario& from, const Attempt& attempt) {
   Changed changed(from, attempt);
   const std::size_t requests = from.workload.operations.size();
   if (requests > 1)  // without any, others would be drawn
@@ -119,7 +114,7 @@ void fewer_requests(const Scenario& from, const Attempt& attempt) {
         requests, requests / 2, [](Scenario & copy) -> auto& { return copy.workload.operations; });
 }
 
-void less_work(const Scenario& from, const Attempt& attempt) {
+void less_work(const NodeKind&, const Scenario& from, const Attempt& attempt) {
   Changed changed(from, attempt);
   const WorkloadSpec& work = from.workload;
   const auto fewer = [&](Range WorkloadSpec::*member) {
@@ -161,7 +156,7 @@ void less_work(const Scenario& from, const Attempt& attempt) {
 
 // Where every message and every sync takes as long as any other, the times of a trace tell what
 // follows from what; and where nothing is drawn, any seed shows it.
-void plainer_world(const Scenario& from, const Attempt& attempt) {
+void plainer_world(const NodeKind& kind, const Scenario& from, const Attempt& attempt) {
   Changed changed(from, attempt);
   const auto even = [&](Delay& (*of)(Scenario&), const Delay& now, std::int64_t us, Delay usual) {
     const Delay all_alike{{us, us}, Distribution::uniform};
@@ -179,26 +174,7 @@ void plainer_world(const Scenario& from, const Attempt& attempt) {
   changed.with([](Scenario& copy) { copy.network.batch_us = 0; });
   changed.with([](Scenario& copy) { copy.network.early_error_percent = 0; });
   changed.with([](Scenario& copy) { copy.clock = {}; });
-  const auto usual = [&](auto ClusterSpec::*member) {
-    changed.with([&](Scenario& copy) {
-      copy.cluster.*member = ClusterSpec().*member;
-      if (!reading::shorter_than_a_heartbeat(copy).empty()) copy = from;  // nobody could read it
-    });
-  };
-  usual(&ClusterSpec::snapshot_bytes);
-  usual(&ClusterSpec::log_kept_bytes);
-  usual(&ClusterSpec::step_bytes);
-  usual(&ClusterSpec::max_sessions);
-  usual(&ClusterSpec::max_waits);
-  usual(&ClusterSpec::eager_percent);
-  usual(&ClusterSpec::gathers_percent);
-  usual(&ClusterSpec::election_timeout_ms);
-  usual(&ClusterSpec::peer_silence_ms);
-  usual(&ClusterSpec::ship_bytes);
-  usual(&ClusterSpec::write_timeout_ms);
-  usual(&ClusterSpec::heartbeat_ms);
-  if (from.workload.operations.empty())
-    changed.with([](Scenario& copy) { copy.workload.value_bytes = WorkloadSpec().value_bytes; });
+  for (const ScenarioChange& change : kind.simplifications()) changed.with(change);
   if (from.workload.pipeline.max == 1)
     changed.with(
         [](Scenario& copy) { copy.workload.pipelined_percent = WorkloadSpec().pipelined_percent; });
@@ -231,7 +207,7 @@ void shorten(WorkloadSpec& work, std::int64_t bytes, const std::string* only) {
   }
 }
 
-void shorter_texts(const Scenario& from, const Attempt& attempt) {
+void shorter_texts(const NodeKind&, const Scenario& from, const Attempt& attempt) {
   Changed changed(from, attempt);
   for (const std::int64_t bytes : lower(from.workload.value_bytes.max, kShortText))
     changed.with([bytes](Scenario& copy) { copy.workload.value_bytes = {bytes, bytes}; });
@@ -242,8 +218,8 @@ void shorter_texts(const Scenario& from, const Attempt& attempt) {
 }
 
 // Where nodes elect, `leader` beside `node-2` leaves open whether they are the same node.
-void numbered_leaders(const Scenario& from, const Attempt& attempt) {
-  if (topology_of(from.profile).has_fixed_leader()) return;
+void numbered_leaders(const NodeKind&, const Scenario& from, const Attempt& attempt) {
+  if (!from.elects) return;
   Changed changed(from, attempt);
   std::vector<std::string> nodes;
   for (std::int64_t n = 1; n <= from.cluster.nodes.max; ++n)
@@ -263,7 +239,7 @@ void numbered_leaders(const Scenario& from, const Attempt& attempt) {
 }
 
 // Any seed may do by now: then the first.
-void smaller_seed(const Scenario& from, const Attempt& attempt) {
+void smaller_seed(const NodeKind&, const Scenario& from, const Attempt& attempt) {
   Changed changed(from, attempt);
   for (std::uint64_t seed = 1; seed < std::min<std::uint64_t>(from.seed, 20); ++seed)
     changed.with([seed](Scenario& copy) { copy.seed = seed; });
@@ -280,7 +256,7 @@ std::vector<std::int64_t> rounder(std::int64_t us) {
   return found;
 }
 
-void plainer_faults(const Scenario& from, const Attempt& attempt) {
+void plainer_faults(const NodeKind&, const Scenario& from, const Attempt& attempt) {
   Changed changed(from, attempt);
   for (std::size_t i = 0; i < from.faults.size(); ++i) {
     const FaultEntry& fault = from.faults[i];

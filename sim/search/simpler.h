@@ -9,7 +9,7 @@
 #include <functional>
 #include <vector>
 
-#include "sim/spec/scenario.h"
+#include "sim/run/node_kind.h"
 
 namespace quorate::sim {
 
@@ -19,7 +19,7 @@ using Attempt = std::function<bool(Scenario& simpler)>;
 struct Simplification {
   // Offers the copies one at a time, the boldest first. Requires a scenario as pinned() gives it;
   // so are the copies.
-  void (*offer)(const Scenario&, const Attempt&);
+  void (*offer)(const NodeKind&, const Scenario&, const Attempt&);
   // After such a change so much else comes at another time that the same bug may well show with
   // another seed: so many more are worth a try.
   std::uint64_t other_seeds = 0;

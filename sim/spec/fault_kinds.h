@@ -1,14 +1,16 @@
 // The kinds of fault, one row each.
 //
-// The scenario reader, the schema, scenarios/keys.md, the trace, `explore`, `shrink` and
+// The scenario reader, the schema, sim/docs/keys.md, the trace, `explore`, `shrink` and
 // `replay --real` read the row. What a fault does is in sim/fault/fault.cc, and what a cluster owes
-// under it in sim/fault/README.md.
+// under it in sim/docs/faults.md.
 #pragma once
 
 #include <algorithm>
 #include <array>
 #include <cstddef>
 #include <string_view>
+
+#include "sim/spec/features.h"
 
 namespace quorate::sim {
 
@@ -46,7 +48,7 @@ struct FaultRow {
   // Either how sim/store/real/fault_injector.cc does it to processes, or why it can't be done.
   std::string_view real_by = {};
   std::string_view not_real = {};
-  bool own_nodes_only = false;  // it knows quorate's formats, so replicas under test are spared
+  Features features = 0;        // that it needs
   bool shows_at_start = false;  // so a drawn one also takes its node down
 
   constexpr bool needs(std::string_view key) const {
@@ -99,7 +101,7 @@ inline constexpr auto kFaultRows = std::to_array<FaultRow>({
      .optional = {"peer", "ack"},
      .trace = "an ack that must not be counted appears on the connection from {node} to {peer}",
      .not_real = "the relay can't create messages",
-     .own_nodes_only = true},
+     .features = kRecords},
     {.kind = FaultKind::crash,
      .word = "crash",
      .about = "a node loses its memory, and everything that its disk had not synced",
@@ -138,7 +140,7 @@ inline constexpr auto kFaultRows = std::to_array<FaultRow>({
      .optional = {"lsn", "among_last"},
      .trace = "a record on the disk of {node} will be damaged at its next start",
      .real_by = "a flipped bit in its file before the restart",
-     .own_nodes_only = true,
+     .features = kRecords,
      .shows_at_start = true},
     {.kind = FaultKind::wake_up,
      .word = "wake_up",
@@ -171,14 +173,14 @@ inline constexpr auto kFaultRows = std::to_array<FaultRow>({
      .about = "the next read of a node's log fails with an I/O error",
      .trace = "the next read of the log of {node} will fail",
      .not_real = "a real disk can't be made to fail one read",
-     .own_nodes_only = true,
+     .features = kRecords,
      .shows_at_start = true},
     {.kind = FaultKind::fail_write,
      .word = "fail_write",
      .about = "the next append to a node's log, or cut of its torn tail, fails with an I/O error",
      .trace = "the next write to the log of {node} will fail",
      .not_real = "a real disk can't be made to fail one write",
-     .own_nodes_only = true},
+     .features = kRecords},
 });
 
 inline constexpr int kFaultKinds = static_cast<int>(kFaultRows.size());

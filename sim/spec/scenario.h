@@ -6,7 +6,7 @@
 // of one hundred. A Range is inclusive, and each seed draws from it; min == max pins it. The
 // members' names are the keys of the JSON, and the enumerators its words. A member's initial value
 // is its key's default; its meaning and limits are in its row (sim/scenario/scenario_keys.h), and
-// from there in scenarios/keys.md.
+// from there in sim/docs/keys.md.
 #pragma once
 
 #include <cstdint>
@@ -15,8 +15,9 @@
 #include <string>
 #include <vector>
 
-#include "core/protocol/config.h"
+#include "core/base/operations.h"
 #include "sim/spec/fault_kinds.h"
+#include "sim/spec/own_keys.h"
 
 namespace quorate::sim {
 
@@ -41,23 +42,10 @@ struct Delay {
 
 struct ClusterSpec {
   Range followers{2, 2};
-  QuorumRule quorum = QuorumRule::followers_majority;
-  std::int64_t write_timeout_ms = 300;
-  std::int64_t heartbeat_ms = 50;
-  Range peer_silence_ms{200, 200};
-  Range ship_bytes{65'536, 65'536};
-  std::int64_t gathers_percent = 0;
   Range nodes{3, 3};
-  ElectionRule election = ElectionRule::most_up_to_date;
-  Range election_timeout_ms{150, 150};
-  std::int64_t eager_percent = 0;
-  std::vector<std::int64_t> stands_after_ms = {};
   std::vector<std::string> names = {};
-  Range snapshot_bytes{0, 0};
-  Range log_kept_bytes{0, 0};
-  Range max_sessions{1024, 1024};
-  Range step_bytes{1 << 20, 1 << 20};
-  Range max_waits{4096, 4096};
+  std::int64_t write_timeout_ms = 300;
+  OwnKeys own = {};
   friend bool operator==(const ClusterSpec&, const ClusterSpec&) = default;
 };
 
@@ -83,8 +71,6 @@ struct ClockSpec {
   Range drift_ppm{0, 0};
   friend bool operator==(const ClockSpec&, const ClockSpec&) = default;
 };
-
-enum class OperationKind { set, get, del, cas, incr, append };
 
 // One request of one client, at a stated time at the earliest: a client has no more requests at a
 // time than its pipeline holds.
@@ -245,7 +231,7 @@ struct Variation {
 struct Scenario {
   std::string file;  // where it was read; not a key
   std::string about;
-  Profile profile = Profile::ack_quorum;
+  bool elects = false;  // any node may lead; otherwise node 1 does
   std::uint64_t seed = 1;
   ClusterSpec cluster;
   NetworkSpec network;

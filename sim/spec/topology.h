@@ -1,7 +1,8 @@
-// The shape of a profile's cluster: how its nodes are counted and named, and which may lead.
+// The shape of a cluster: how its nodes are counted and named, and which may lead.
 #pragma once
 
 #include <cstdint>
+#include <string>
 #include <string_view>
 
 #include "core/base/ids.h"
@@ -32,6 +33,11 @@ struct Topology {
     return a != b && (may_lead(a) || may_lead(b));
   }
 
+  std::string name_of(NodeId node) const {
+    if (node.is_none()) return "somebody";
+    if (node == leader) return has_fixed_leader() ? "leader" : "the leader";
+    return std::string(noun) + '-' + std::to_string(node.value() - uncounted());
+  }
   // None for an unknown name.
   constexpr NodeId node_named(std::string_view name) const {
     if (name == "leader") return leader;
@@ -43,9 +49,11 @@ struct Topology {
   }
 };
 
-constexpr Topology topology_of(Profile profile) {
-  if (profile == Profile::ack_quorum) return {&ClusterSpec::followers, "follower", NodeId(1)};
-  return {&ClusterSpec::nodes, "node", kWhoLeads};
+inline constexpr Topology kWithFixedLeader{&ClusterSpec::followers, "follower", NodeId(1)};
+inline constexpr Topology kWithElections{&ClusterSpec::nodes, "node", kWhoLeads};
+
+inline const Topology& topology_of(const Scenario& scenario) {
+  return scenario.elects ? kWithElections : kWithFixedLeader;
 }
 
 }  // namespace quorate::sim

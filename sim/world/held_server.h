@@ -1,30 +1,34 @@
-// The server of a node that is not quorate's own, where a world holds one.
+// The server of a node, as a world holds it. It can be copied if the server's own class can.
 #pragma once
 
 #include <quorate/server.h>
 
 #include <memory>
+#include <type_traits>
 #include <utility>
 
 #include "core/base/check.h"
 
 namespace quorate::sim {
 
-// A world is a value, but nobody knows how to copy such a server: a world that holds one can't be
-// copied.
 class HeldServer {
  public:
   HeldServer() = default;
-  HeldServer(const HeldServer& other) {
-    QUORATE_CHECK(!other, "a world can be copied only while its nodes are quorate's own");
+  template <class Concrete>
+  HeldServer(std::unique_ptr<Concrete> server) : server_(std::move(server)) {
+    if constexpr (std::is_final_v<Concrete> && std::is_copy_constructible_v<Concrete>)
+      copy_ = [](const Server& from) -> std::unique_ptr<Server> {
+        return std::make_unique<Concrete>(static_cast<const Concrete&>(from));
+      };
+  }
+  HeldServer(const HeldServer& other) : copy_(other.copy_) {
+    if (!other) return;
+    QUORATE_CHECK(copy_ != nullptr, "a world can be copied only if its servers can");
+    server_ = copy_(*other);
   }
   HeldServer(HeldServer&&) = default;
   HeldServer& operator=(HeldServer&&) = default;
   HeldServer& operator=(const HeldServer& other) { return *this = HeldServer(other); }
-  HeldServer& operator=(std::unique_ptr<Server> server) {
-    server_ = std::move(server);
-    return *this;
-  }
 
   explicit operator bool() const { return server_ != nullptr; }
   Server* get() const { return server_.get(); }
@@ -34,6 +38,7 @@ class HeldServer {
 
  private:
   std::unique_ptr<Server> server_;
+  std::unique_ptr<Server> (*copy_)(const Server&) = nullptr;
 };
 
 }  // namespace quorate::sim

@@ -86,8 +86,8 @@ std::uint32_t Network::open(Timeline& time, Party from, Party to, Port port) {
   pipe.to[0].clear();
   pipe.to[1].clear();
   pipe.to[0].heard_at = pipe.to[1].heard_at = time.now;
-  // What was said on an earlier connection is never heard again on this one.
-  link(from, to).acked_on_connection = link(to, from).acked_on_connection = false;
+  ++link(from, to).dials;
+  ++link(to, from).dials;
   time.queue.push(draw_arrival(time.now, from, to), EventKind::dial_in, index, pipe.use);
   return index;
 }

@@ -20,7 +20,6 @@
 #include "core/base/buffer.h"
 #include "core/base/bytes.h"
 #include "core/base/ids.h"
-#include "sim/world/wire_tap.h"
 
 namespace quorate::sim {
 
@@ -77,7 +76,7 @@ struct Stream {
   bool ends = false;          // the writer has closed: the last arrival is the end
   bool ended = false;         // the reader gets no more than what has arrived
   bool writer_waits = false;  // it was told that there is no room
-  Bytes tap;                  // the beginning of a frame that is not written whole yet
+  Bytes tap;                  // for Servers::sent(): a frame that is not written whole yet
 
   void clear();
   std::uint64_t read() const { return written - bytes.size(); }  // offset up to which it was read
@@ -118,20 +117,6 @@ struct Pipe {
   Stream to[2];         // to[e] is read by end e
 };
 
-// The bytes of an ack, or none.
-class AckFrame {
- public:
-  void keep(ByteSpan frame) {
-    std::memcpy(bytes_.data(), frame.data(), bytes_.size());
-    is_kept_ = true;
-  }
-  ByteSpan bytes() const { return is_kept_ ? ByteSpan(bytes_) : ByteSpan(); }
-
- private:
-  std::array<Byte, kTappedHeads[static_cast<std::size_t>(TappedKind::ack)]> bytes_{};
-  bool is_kept_ = false;
-};
-
 struct Link {
   std::uint64_t messages = 0;  // writes so far: each draws its own fate
   Time blocked_until;          // a partition
@@ -143,19 +128,7 @@ struct Link {
   Time full_at;              // when a socket was last full
   Time shortened_until;      // the socket took a part of a write, and no more until then
   std::int64_t hold_us = 0;  // the next message is held so long
-  AckFrame newest_ack;       // the last one that went this way, as written ...
-  Generation newest_ack_generation;
-  bool acked_on_connection = false;  // ... on the present connection
-  AckFrame older_ack;                // the last one of the generation before
-
-  void acknowledged(const TappedFrame& ack) {
-    if (newest_ack_generation < ack.generation) older_ack = newest_ack;
-    newest_ack.keep(ack.bytes);
-    newest_ack_generation = ack.generation;
-    acked_on_connection = true;
-  }
-  // The last ack frame on the present connection; empty if there was none.
-  ByteSpan last_ack() const { return acked_on_connection ? newest_ack.bytes() : ByteSpan(); }
+  std::uint32_t dials = 0;   // between its two parties, either way
 };
 
 }  // namespace quorate::sim

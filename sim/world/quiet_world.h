@@ -1,52 +1,62 @@
 // A world whose nodes keep silent, so that a test can speak for them.
 //
-// For tests only. Each node is up, but its driver waits for a first sync that takes for ever: it
-// accepts connections and does nothing with them. The test writes and reads in its stead, by the
-// node's own SimEnv. The last node is not up at all.
+// For tests only. Each node is up, accepts connections and does nothing with them. The test writes
+// and reads in its stead, by the node's own SimEnv. The last node is not up at all.
 #pragma once
 
 #include <algorithm>
 #include <functional>
+#include <memory>
 #include <string>
 #include <utility>
 #include <vector>
 
-#include "core/log/record_codec.h"
-#include "core/wire/frame.h"
 #include "sim/world/sim_env.h"
 #include "sim/world/world.h"
 
 namespace quorate::sim {
 
 // Notes what a test asks for, and judges nothing.
-class Witness : public Observer {
+class WorldWitness : public Observer {
  public:
-  void appended(NodeId, ByteSpan) override {}
-  void cut(NodeId, ByteCount) override {}
-  void durable(NodeId, ByteCount) override {}
   void crashed(NodeId node, ByteSpan, ByteCount) override { note("crashed", node); }
   void damaged(NodeId node, ByteSpan) override { note("damaged", node); }
   void started(NodeId node) override { note("started", node); }
   void halted(NodeId node) override { note("halted", node); }
-  void said(NodeId node, NodeId peer, const TappedFrame& frame) override {
-    note("said " + std::to_string(static_cast<int>(frame.kind)), node, peer);
-  }
   void reached(NodeId node, const ClientBytes&, Time) override { note("reached", node); }
-  void answered(NodeId, std::uint32_t, ByteSpan, bool) override {}
-  void corrupted(NodeId node, NodeId peer, Lsn record) override {
-    note("corrupted " + std::to_string(record.value()), node, peer);
-  }
-  void decided(NodeId, const Facts&) override {}
 
-  // All so far: "said 3 2>1, corrupted 0 2>1".
+  // All so far: "crashed 2, started 2".
   std::string take() { return std::exchange(notes_, {}); }
 
- private:
+ protected:
   void note(const std::string& what, NodeId node, NodeId peer = NodeId()) {
     notes_ += (notes_.empty() ? "" : ", ") + what + " " + std::to_string(node.value());
     if (!peer.is_none()) notes_ += ">" + std::to_string(peer.value());
   }
+
+ private:
   std::string notes_;
+};
+
+struct SilentServer final : Server {
+  void start(Env&) override {}
+  void accepted_peer(Env&, SocketId) override {}
+  void accepted_client(Env&, SocketId) override {}
+  void dialed(Env&, SocketId, bool) override {}
+  void readable(Env&, SocketId) override {}
+  void writable(Env&, SocketId) override {}
+  void synced(Env&, bool) override {}
+};
+
+// The nodes of a QuietWorld, with its observer.
+struct SilentNodes {
+  struct : Servers {
+    HeldServer make(const ServerSettings&) override { return std::make_unique<SilentServer>(); }
+  } servers;
+  WorldWitness witness;
+
+  void prepare(WorldSettings&) {}
+  static Bytes first_file() { return Bytes(46, 7); }
 };
 
 // Every message takes 100 us and stays whole.
@@ -55,20 +65,22 @@ inline NetworkSpec plain_network() { return {{{100, 100}, Distribution::uniform}
 // Streams are cut, joined and stopped as often as can be.
 inline NetworkSpec wild_network() { return {{{20, 900}, Distribution::uniform}, 70, 60, 50}; }
 
-class QuietWorld {
+template <class Nodes>
+class QuietWorldOf : public Nodes {
  public:
-  explicit QuietWorld(const NetworkSpec& network = plain_network(), std::uint64_t seed = 1,
-                      std::uint32_t nodes = 3) {
+  using Nodes::witness;
+
+  explicit QuietWorldOf(const NetworkSpec& network = plain_network(), std::uint64_t seed = 1,
+                        std::uint32_t nodes = 3) {
     WorldSettings settings;
-    settings.node.members = nodes;
+    settings.nodes = nodes;
     settings.network = network;
     settings.disk.sync.us = {50, 50};
     settings.seed = seed;
-    world.reset(settings, sound_rules(), 2);
+    this->prepare(settings);
+    world.reset(settings, this->servers, 2);
     for (std::uint32_t n = 1; n < nodes; ++n) {
-      Bytes record;
-      encode_record({Generation(1), Lsn(1), ClientId(1), 1, Op::set, "k", "v"}, record);
-      world.disk(NodeId(n)).append(record);
+      world.disk(NodeId(n)).append(Nodes::first_file());
       start(NodeId(n));
     }
     witness.take();
@@ -91,27 +103,13 @@ class QuietWorld {
   SimEnv env(NodeId node) { return SimEnv(world, node, witness); }
   int told(NodeId node) const { return told_[node.value()]; }
 
-  // The connection that reached the node last: of those its driver knows the one with the greatest
-  // number. A copy of the driver is made to close them all, and says which they were.
-  SocketId accepted(NodeId node) {
-    struct Closing final : Clock, Sockets, Disk {
-      Time now() const override { return {}; }
-      Result<SocketId> dial(NodeId) override { return ErrorKind::refused; }
-      Result<Taken> read(SocketId, std::span<Byte>) override { return ErrorKind::closed; }
-      Result<std::size_t> write(SocketId, ByteSpan) override { return ErrorKind::closed; }
-      void close(SocketId socket) override { last = std::max(last, socket); }
-      ByteCount begin() const override { return {}; }
-      Result<Bytes> read() override { return ErrorKind::io_error; }
-      Status append(ByteSpan) override { return ErrorKind::io_error; }
-      Status cut(ByteCount) override { return ErrorKind::io_error; }
-      void drop(ByteCount) override {}
-      void start_sync() override {}
-      SocketId last;
-    } closing;
-    Env env{closing, closing, closing};
-    Driver copy = *world.driver(node);
-    copy.start(env);
-    return closing.last;
+  // The open connection that reached the node last.
+  SocketId accepted(NodeId node) const {
+    SocketId last;
+    for (const Pipe& pipe : world.pipes())
+      if (pipe.in_use && pipe.ends[1] == node.value() && pipe.open[1])
+        last = std::max(last, pipe.sockets[1]);
+    return last;
   }
 
   // ---- one connection, from node 1 to node 2 unless others are named
@@ -175,28 +173,12 @@ class QuietWorld {
   }
 
   World world;
-  Witness witness;
 
  private:
   static constexpr std::int64_t kForEver = std::int64_t{1} << 50;  // us
   std::vector<int> told_;
 };
 
-// The frame of an ack of node 2, and of a ship of node 1 with records after `prev`.
-inline Bytes ack_frame(std::uint64_t lsn, AckStatus status = AckStatus::success) {
-  Bytes frame;
-  encode_frame({NodeId(2), Generation(1), Ack{Lsn(lsn), status}}, {}, frame);
-  return frame;
-}
-inline Bytes ship_frame(std::uint64_t prev, std::uint32_t records) {
-  Bytes carried, frame;
-  for (std::uint32_t n = 1; n <= records; ++n)
-    encode_record({Generation(1), Lsn(prev + n), ClientId(1), n, Op::set, "key", "value"}, carried);
-  Ship ship;
-  ship.prev_lsn = Lsn(prev);
-  ship.records = records;
-  encode_frame({NodeId(1), Generation(1), ship}, carried, frame);
-  return frame;
-}
+using QuietWorld = QuietWorldOf<SilentNodes>;
 
 }  // namespace quorate::sim

@@ -9,7 +9,7 @@ using namespace quorate::sim;
 
 namespace {
 
-constexpr std::int64_t kDrifts[] = {-200'000, -300, -1, 0, 1, 300, 200'000};  // the README's limits
+constexpr std::int64_t kDrifts[] = {-200'000, -300, -1, 0, 1, 300, 200'000};  // limits of drift_ppm
 constexpr std::int64_t kHour = 3'600'000'000;
 
 // The first moment at which the clock shows so much, found by looking at each.

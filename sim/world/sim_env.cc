@@ -38,7 +38,7 @@ Result<Taken> SimEnv::read(SocketId socket, std::span<Byte> to) {
   Stream& stream = pipe.to[reader];
   const Party to = pipe.ends[reader];
   if (pipe.broken || !pipe.open[reader]) [[unlikely]] {  // it goes nowhere
-    if (!is_client(to) && !node_.server) tap_unheard(stream, NodeId(to), bytes);
+    if (!is_client(to)) world_.servers_->sent_in_vain(world_, id_, NodeId(to), stream, bytes);
     if (!pipe.vanished[reader] && fails_early()) return ErrorKind::closed;
     return bytes.size();
   }
@@ -47,7 +47,7 @@ Result<Taken> SimEnv::read(SocketId socket, std::span<Byte> to) {
   const ByteSpan sent = bytes.first(taken.size);
   if (is_client(to)) answered(to, socket, sent, sent.size() == bytes.size());
   if (sent.empty()) return ErrorKind::would_block;
-  if (!is_client(to)) tap(stream, NodeId(to), sent);
+  if (!is_client(to)) world_.servers_->sent(world_, id_, NodeId(to), stream, sent);
   world_.network_.send(world_.time_, taken);
   return sent.size();
 }
@@ -82,7 +82,7 @@ Status SimEnv::append(ByteSpan bytes) {
   node_.disk.append(bytes);
   world_.bytes_digest_.add(bytes);
   observer_.appended(id_, bytes);
-  if (world_.triggers_.has_moments()) world_.moment(id_, Moment::append, bytes);
+  if (world_.triggers_.has_moments()) world_.servers_->stored(world_, id_, Moment::append, bytes);
   return Done{};
 }
 
@@ -114,90 +114,11 @@ void SimEnv::start_sync() {
                           node_.life);
 }
 
-// ---- reading along
-
 void SimEnv::answered(Party client, SocketId socket, ByteSpan bytes, bool is_all) {
   world_.bytes_digest_.add(bytes);
   if (client == world_.stranger()) return;
   observer_.answered(id_, client - kFirstClient, bytes, is_all);
-  if (world_.moments_matter() && !bytes.empty()) moment_of_answer(socket);
-}
-
-void SimEnv::tap(Stream& stream, NodeId to, ByteSpan written) {
-  if (node_.server) return pass_unread(stream, to, written.size());
-  if (!stream.tap.empty() || tapped_size(written) != written.size())
-    return tap_pieces(stream, to, written);
-  tapped(stream, to, written, stream.written - written.size());
-}
-
-// What is not one whole frame.
-void SimEnv::tap_pieces(Stream& stream, NodeId to, ByteSpan written) {
-  std::uint64_t offset = stream.written - written.size();
-  if (!stream.tap.empty()) {
-    offset -= stream.tap.size();
-    append_bytes(stream.tap, written);
-    written = stream.tap;
-  }
-  while (const std::size_t size = tapped_size(written)) {
-    tapped(stream, to, written.first(size), offset);
-    written = written.subspan(size);
-    offset += size;
-  }
-  if (stream.tap.empty())
-    stream.tap.assign(written.begin(), written.end());
-  else  // what is left is its own end
-    stream.tap.erase(stream.tap.begin(), stream.tap.end() - std::ssize(written));
-}
-
-// What is said on a connection whose other end is gone was said all the same.
-void SimEnv::tap_unheard(const Stream& stream, NodeId to, ByteSpan written) {
-  if (!stream.tap.empty()) return;  // it begins in the middle of a frame
-  while (const std::size_t size = tapped_size(written)) {
-    const TappedFrame frame = tap_frame(written.first(size));
-    observer_.said(id_, to, frame);
-    if (world_.moments_matter()) moment_of(to, frame);
-    written = written.subspan(size);
-  }
-}
-
-void SimEnv::tapped(Stream& stream, NodeId to, ByteSpan bytes, std::uint64_t offset) {
-  // The frame's length and the CRC of its head stand for it. The records and values that it
-  // carries enter the digest where they are asked, stored and answered.
-  world_.bytes_digest_.add(load_le<std::uint64_t>(bytes.data()));
-  const TappedFrame frame = tap_frame(bytes);
-  observer_.said(id_, to, frame);
-  if (frame.kind == TappedKind::ack && frame.status == 0)
-    world_.link(id_.value(), to.value()).acknowledged(frame);
-  Triggers& triggers = world_.triggers_;
-  if (triggers.has_corruptions())
-    if (const auto record = triggers.corrupt(id_, to, &frame, stream, offset, bytes.size()))
-      observer_.corrupted(id_, to, *record);
-  if (triggers.has_holds()) triggers.hold(id_, to, frame, world_.link(id_.value(), to.value()));
-  if (world_.moments_matter()) moment_of(to, frame);
-}
-
-// In an unknown format each write counts as a ship, and any of its bytes may be damaged.
-void SimEnv::pass_unread(Stream& stream, NodeId to, std::size_t size) {
-  world_.bytes_digest_.add(stream.bytes.bytes().last(size));
-  world_.moment(id_, Moment::ship, Lsn(), Lsn());
-  if (world_.triggers_.corrupt(id_, to, nullptr, stream, stream.written - size, size))
-    observer_.corrupted(id_, to, Lsn());
-}
-
-void SimEnv::moment_of(NodeId to, const TappedFrame& frame) {
-  world_.said_.push_back({frame.kind, to, frame.lsn, 0});
-  if (frame.kind == TappedKind::ack) world_.moment(id_, Moment::ack, frame.lsn, frame.lsn);
-  if (frame.granted && !frame.is_pre) world_.moment(id_, Moment::vote, Lsn(), Lsn());
-  if (frame.kind == TappedKind::ship && frame.records > 0)
-    world_.moment(id_, Moment::ship, frame.lsn.next(), Lsn(frame.lsn.value() + frame.records));
-}
-
-void SimEnv::moment_of_answer(SocketId client) {
-  if (!node_.driver) return world_.moment(id_, Moment::reply, Lsn(), Lsn());
-  world_.said_.push_back({TappedKind::hello, NodeId(), Lsn(), client.value()});
-  for (const Fact& fact : node_.driver->facts())
-    if (fact.kind == FactKind::write_answered && fact.b == client.value())
-      world_.moment(id_, Moment::reply, fact.lsn, fact.lsn);
+  if (!bytes.empty()) world_.servers_->answered(world_, id_, socket);
 }
 
 }  // namespace quorate::sim

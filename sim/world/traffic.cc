@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "core/wire/frame.h"
 #include "core/wire/resp.h"
 
 namespace quorate::sim {
@@ -11,7 +10,7 @@ namespace {
 
 // Of the message that begins there; 0: it is not whole. What is none goes as a whole: who reads it
 // has lost his place, too.
-std::size_t size_of_first(Party from, Party to, ByteSpan bytes, MessageSize size_of) {
+std::size_t size_of_first(Party from, Party to, ByteSpan bytes, const MessageSize& size_of) {
   if (bytes.empty()) return 0;
   if (is_client(from)) {
     RespArguments arguments;
@@ -30,12 +29,6 @@ std::size_t size_of_first(Party from, Party to, ByteSpan bytes, MessageSize size
 
 }  // namespace
 
-std::size_t size_of_frame(ByteSpan bytes) {
-  const FrameScan scan = scan_frame(bytes);
-  if (scan.status == FrameStatus::incomplete) return 0;
-  return scan.status == FrameStatus::whole ? scan.size : bytes.size();
-}
-
 std::vector<Carried> Traffic::look(const World& world, const Happening& last) {
   seen_.clear();
   const std::vector<Pipe>& pipes = world.pipes();
@@ -53,6 +46,15 @@ std::vector<Carried> Traffic::look(const World& world, const Happening& last) {
   return std::move(seen_);
 }
 
+std::vector<Carried> Traffic::arrivals(const World& world) {
+  seen_.clear();
+  for (std::size_t i = 0; i < lines_.size(); ++i) {
+    const Pipe& pipe = world.pipes()[i / 2];
+    if (!pipe.in_use || pipe.use == lines_[i].use) take_arrived(lines_[i], pipe.to[i % 2]);
+  }
+  return std::move(seen_);
+}
+
 // `had_turn`: its reader was told of it in the last step.
 void Traffic::follow(Line& line, const Pipe& pipe, std::uint32_t end, bool had_turn) {
   const Stream& stream = pipe.to[end];
@@ -65,11 +67,15 @@ void Traffic::follow(Line& line, const Pipe& pipe, std::uint32_t end, bool had_t
   append_bytes(line.part, stream.bytes.bytes().last(fresh));
   line.written = stream.written;
   split(line);
+  take_arrived(line, stream);
+  if (stream.arrivals.empty()) settle(line, Carried::Fate::lost);
+}
+
+void Traffic::take_arrived(Line& line, const Stream& stream) {
   while (!line.under_way.empty() && line.under_way.front().ends_at <= stream.arrived) {
     seen_.push_back({Carried::Fate::came, line.under_way.front().number, line.from, line.to, {}});
     line.under_way.pop_front();
   }
-  if (stream.arrivals.empty()) settle(line, Carried::Fate::lost);
 }
 
 void Traffic::split(Line& line) {

@@ -7,7 +7,9 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <limits>
+#include <utility>
 #include <vector>
 
 #include "core/base/bytes.h"
@@ -25,16 +27,17 @@ struct Carried {
 };
 
 // The size of the message between nodes with which these bytes begin; 0: it is not whole yet.
-using MessageSize = std::size_t (*)(ByteSpan bytes);
-std::size_t size_of_frame(ByteSpan bytes);  // of quorate's own nodes
+using MessageSize = std::function<std::size_t(ByteSpan bytes)>;
 
 class Traffic {
  public:
-  explicit Traffic(MessageSize size_of = size_of_frame) : size_of_(size_of) {}
+  explicit Traffic(MessageSize size_of) : size_of_(std::move(size_of)) {}
 
   // What has become of messages since the last look. To be asked after each step of one run; `last`
   // is what that step returned.
   std::vector<Carried> look(const World& world, const Happening& last);
+  // In the middle of a step: the messages that have come in it. look() does not repeat them.
+  std::vector<Carried> arrivals(const World& world);
 
  private:
   struct UnderWay {
@@ -52,6 +55,7 @@ class Traffic {
 
   void follow(Line& line, const Pipe& pipe, std::uint32_t end, bool had_turn);
   void split(Line& line);
+  void take_arrived(Line& line, const Stream& stream);
   void settle(Line& line, Carried::Fate fate);
 
   MessageSize size_of_;

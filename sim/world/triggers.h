@@ -4,10 +4,11 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <vector>
 
-#include "core/protocol/facts.h"
+#include "core/base/ids.h"
 #include "sim/spec/scenario.h"
 #include "sim/world/choice.h"
 #include "sim/world/pipe.h"
@@ -42,6 +43,11 @@ struct ArmedHold {
   std::uint32_t what = 0;
 };
 
+struct ByteRange {
+  std::size_t begin = 0;
+  std::size_t size = 0;
+};
+
 class Triggers {
  public:
   void reset(const Choice& choice);
@@ -59,16 +65,15 @@ class Triggers {
 
   // The node has done that to the records `first` to `last`. Returns whether its turn is doomed.
   [[gnu::cold, gnu::noinline]] bool moment(NodeId node, Moment did, Lsn first, Lsn last);
-  // Its turn is over: sets off the moments that show neither on a disk nor on a wire.
-  [[gnu::noinline]] void decided(NodeId node, const Facts& facts);
-  // A frame has been written, and its arrival is not scheduled yet: may hold up the link.
-  [[gnu::cold, gnu::noinline]] void hold(NodeId from, NodeId to, const TappedFrame& frame,
-                                         Link& link);
-  // May flip a bit of the `size` bytes at `offset` of the stream. They are `frame`, or of an
-  // unknown format if that is null. Returns the damaged record, which is none if no record was hit.
-  [[gnu::cold, gnu::noinline]] std::optional<Lsn> corrupt(NodeId from, NodeId to,
-                                                          const TappedFrame* frame, Stream& stream,
-                                                          std::uint64_t offset, std::size_t size);
+  // A message has been written, and its arrival is not scheduled yet. Holds up the link if a hold
+  // waits for an LSN that the message `carries`.
+  [[gnu::cold, gnu::noinline]] void hold(NodeId from, NodeId to, Link& link,
+                                         const std::function<bool(Lsn)>& carries);
+  // May flip a bit of the message at `offset` of the stream, and returns whether it has. `target`
+  // says which of its bytes a corruption aims at; none if the range is empty.
+  [[gnu::cold, gnu::noinline]] bool corrupt(
+      NodeId from, NodeId to, Stream& stream, std::uint64_t offset,
+      const std::function<ByteRange(const ArmedCorruption&)>& target);
 
  private:
   Choice choice_;

@@ -37,29 +37,38 @@ const std::vector<Ban>& bans() {
   constexpr std::string_view kWait =
       "name a deadline (Node::next_deadline), or push a happening at a virtual time";
   constexpr std::string_view kThread =
-      "a run is one thread; only sim/search sets several to work, and core/posix one to wait";
+      "a run is one thread; many runs take worker processes (sim/run/runs.h)";
   constexpr std::string_view kCheck = "write QUORATE_CHECK(condition, \"why\"): it is never off";
-  const std::vector<std::string_view> real_time{"core/posix/",
-                                                "core/base/crc32_compare.cc",
-                                                "sim/cli/",
-                                                "sim/commands/",
-                                                "sim/history/",
-                                                "sim/store/real/",
-                                                "sim/search/bench",
-                                                "sim/process/",
-                                                "sim/guest/guest_test"};
+  using Paths = std::vector<std::string_view>;
+  const Paths real_time{"core/posix/",
+                        "core/base/crc32_compare.cc",
+                        "sim/cli/",
+                        "sim/history/",
+                        "sim/store/real/",
+                        "sim/store/bench",
+                        "sim/run/wall_clock.h",
+                        "sim/run/watch",
+                        "sim/run/workers_test",
+                        "sim/store/find_mistakes.cc",
+                        "sim/guest/simulated_system",
+                        "sim/guest/guest_test"};
   // It stands in for the system's own functions. Replicas under test may ask for what they like.
-  const std::vector<std::string_view> replaced{"sim/process/simulated_system",
-                                               "sim/guest/guest_test", "sim/guest/examples/",
-                                               "core/replica/serve"};
-  const std::vector<std::string_view> real_figures{"reports/",         "core/base/crc32_compare.cc",
-                                                   "sim/cli/",         "sim/commands/",
-                                                   "sim/history/",     "sim/store/real/",
-                                                   "sim/search/bench", replaced.front(),
-                                                   "sim/sweep/",       "sim/json/"};
-  const std::vector<std::string_view> real_threads{"core/posix/",   "sim/cli/",
-                                                   "sim/commands/", "sim/store/real/",
-                                                   "sim/search/",   replaced.front()};
+  const Paths replaced{"sim/guest/simulated_system", "sim/guest/guest_test", "sim/guest/examples/",
+                       "core/replica/serve"};
+  const Paths real_figures{"reports/",
+                           "core/base/crc32_compare.cc",
+                           "sim/cli/",
+                           "sim/commands/",
+                           "sim/history/",
+                           "sim/store/real/",
+                           "sim/store/bench",
+                           replaced.front(),
+                           "sim/search/schedule",
+                           "sim/search/sweep.cc",
+                           "sim/search/tally.cc",
+                           "sim/json/"};
+  const Paths real_threads{"core/posix/", "sim/cli/", "sim/commands/cli.cc", "sim/store/real/",
+                           replaced.front()};
   // clang-format off
   static const std::vector<Ban> kBans{
       {When::always, {"system_clock", "steady_clock", "high_resolution_clock", "utc_clock",

@@ -1,4 +1,5 @@
-// Is the tree as the design wants it? The style guide as functions from a text to its findings.
+// The rules of style that clang-tidy and clang-format do not check, as functions from a text to its
+// findings.
 //
 // `path` is always from the root of the tree: "core/base/ids.h". Where a rule has exceptions, they
 // stand in its own table. Only the tidy test calls these.
@@ -11,8 +12,11 @@
 
 namespace quorate::tidy {
 
-// Each floor includes only floors below it.
+// Each floor includes only floors below it, and the harness none of a kind of node.
 Findings include_findings(std::string_view path, const std::string& text);
+
+// The code of the harness names no kind of node.
+Findings kind_findings(std::string_view path, const std::string& text);
 
 // Clocks, random numbers, floats, unordered containers, threads: outside the places made for them.
 Findings ban_findings(std::string_view path, const std::string& text);
@@ -20,11 +24,9 @@ Findings ban_findings(std::string_view path, const std::string& text);
 // A map or set ordered by addresses is ordered differently in each run.
 Findings pointer_order_findings(std::string_view path, const std::string& text);
 
-// Lines of at most 100 columns; files of at most 800 lines.
+// Lines of at most 100 columns, also in the older files that .ci/lint does not format; files of at
+// most 800 lines.
 Findings line_findings(std::string_view path, const std::string& text);
-
-// Functions of at most 70 lines.
-Findings function_findings(std::string_view path, const std::string& text);
 
 // A header opens with a comment and has its `#pragma once`.
 Findings header_findings(std::string_view path, const std::string& text);

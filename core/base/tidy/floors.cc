@@ -10,35 +10,22 @@ namespace {
 struct Floor {
   std::string_view folder;
   int rank;
+  bool is_harness = false;  // or is used by it: it stands on no kind of node
 };
 
-// Two of one rank are siblings, and do not include each other.
+// Two of one rank are siblings, and do not include each other. The first that fits a path counts.
 constexpr std::array kFloors{
-    Floor{"core/base/", 0},            // ids, time, checks, bytes
-    Floor{"core/log/", 1},             // what lasts
-    Floor{"sim/json/", 1},             // JSON, read strictly and written
-    Floor{"core/wire/", 2},            // what travels
-    Floor{"core/protocol/", 3},        // what decides
-    Floor{"core/env/", 4},             // Clock, Socket, Disk; the driver
-    Floor{"core/posix/", 5},           // the real world; no simulated code includes it
-    Floor{"core/replica/", 6},         // replication code of others
-    Floor{"reports/", 7},              // the shape of a result; its writers
-    Floor{"sim/spec/", 7},             // a scenario as plain data
-    Floor{"sim/linear/", 8},           // is a history linearizable
-    Floor{"sim/process/", 8},          // foreign code in processes of its own
-    Floor{"sim/world/", 8},            // a cluster as one value
-    Floor{"sim/fault/", 9},            // what goes wrong
-    Floor{"sim/client/", 9},           // who writes
-    Floor{"sim/check/", 10},           // who judges
-    Floor{"sim/store/mistakes/", 10},  // the core with one decision wrong
-    Floor{"sim/scenario/", 11},        // what is played
-    Floor{"sim/search/", 12},          // run, shrink, explore, bench
-    Floor{"sim/history/", 12},         // stored histories
-    Floor{"sim/commands/", 13},        // what command lines share
-    Floor{"sim/sweep/", 14},           // many seeds, on many machines
-    Floor{"sim/store/real/", 14},      // clusters of real processes
-    Floor{"sim/guest/", 15},           // replicas of others under test
-    Floor{"sim/cli/", 15},             // the executable
+    Floor{"core/base/", 0, true},   Floor{"core/wire/resp", 1, true}, Floor{"core/log/", 1},
+    Floor{"core/wire/", 2},         Floor{"core/protocol/", 3},       Floor{"core/env/", 4},
+    Floor{"core/posix/", 5},  // no simulated code includes it
+    Floor{"core/replica/", 6},      Floor{"sim/json/", 1, true},      Floor{"reports/", 7, true},
+    Floor{"sim/spec/", 7, true},    Floor{"sim/scenario/", 8, true},  Floor{"sim/linear/", 8, true},
+    Floor{"sim/world/", 8, true},   Floor{"sim/history/", 9, true},   Floor{"sim/fault/", 9, true},
+    Floor{"sim/client/", 9, true},  Floor{"sim/check/", 10, true},    Floor{"sim/run/", 11, true},
+    Floor{"sim/search/", 12, true}, Floor{"sim/commands/", 13, true}, Floor{"sim/guest/", 14},
+    Floor{"sim/store/nodes/", 14},  Floor{"sim/store/mistakes/", 15}, Floor{"sim/store/check/", 16},
+    Floor{"sim/store/tests/", 18},  Floor{"sim/store/real/", 18},     Floor{"sim/store/", 17},
+    Floor{"sim/cli/", 19},
 };
 
 const Floor* floor_of(std::string_view path) {
@@ -52,6 +39,9 @@ bool may_include(std::string_view from, std::string_view to) {
   const Floor* theirs = floor_of(to);
   if (mine == nullptr || theirs == nullptr) return false;
   if (mine == theirs) return true;
+  if (mine->is_harness && !theirs->is_harness) return false;
+  if (mine->folder == "sim/guest/" && !theirs->is_harness) return theirs->folder == "core/replica/";
+  if (theirs->folder == "sim/guest/") return false;
   if (theirs->folder == "core/posix/")
     return mine->folder == "sim/cli/" || mine->folder == "sim/store/real/" ||
            from == "core/replica/serve.cc";
@@ -76,6 +66,19 @@ Findings include_findings(std::string_view path, const std::string& text) {
                          "\", which is no floor below it; move what is shared to a lower floor");
     }
   }
+  return findings;
+}
+
+Findings kind_findings(std::string_view path, const std::string& text) {
+  const Floor* const floor = floor_of(path);
+  if (floor == nullptr || !floor->is_harness || !path.starts_with("sim/")) return {};
+  Findings findings;
+  const std::string code = code_of(text, Literals::blank_out);
+  for (const std::string_view name : {"Store", "Guest", "Replica", "Testing", "Driver", "Rules",
+                                      "Profile", "ack_quorum", "replicated_log"})
+    if (const std::size_t at = code.find(name); at != std::string::npos)
+      findings.push_back(place(path, line_of(code, at)) + "`" + std::string(name) +
+                         "` belongs to one kind of node; let the harness ask its NodeKind");
   return findings;
 }
 

@@ -9,7 +9,7 @@ Findings header_findings(std::string_view path, const std::string& text) {
   Findings findings;
   if (!path.ends_with(".h")) return findings;
   if (!text.starts_with("//"))
-    findings.push_back(place(path, 1) + "open with a comment: which question is answered here?");
+    findings.push_back(place(path, 1) + "open with a comment that states what this file is");
   if (code_of(text, Literals::keep).find("#pragma once\n") == std::string::npos)
     findings.push_back(place(path, 1) + "write `#pragma once` below the opening comment");
   return findings;

@@ -21,6 +21,12 @@ std::size_t literal_end(std::string_view text, std::size_t at) {
   return i + 1;
 }
 
+// Turns [from, to) into spaces, except for the ends of lines.
+void blank(std::string& text, std::size_t from, std::size_t to) {
+  for (std::size_t i = from; i < std::min(to, text.size()); ++i)
+    if (text[i] != '\n') text[i] = ' ';
+}
+
 }  // namespace
 
 bool is_word(char c) { return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_'; }
@@ -34,11 +40,6 @@ std::string trimmed(std::string_view text) {
   while (!text.empty() && is_space(text.front())) text.remove_prefix(1);
   while (!text.empty() && is_space(text.back())) text.remove_suffix(1);
   return std::string(text);
-}
-
-void blank(std::string& text, std::size_t from, std::size_t to) {
-  for (std::size_t i = from; i < std::min(to, text.size()); ++i)
-    if (text[i] != '\n') text[i] = ' ';
 }
 
 std::string code_of(std::string text, Literals literals) {

@@ -1,4 +1,4 @@
-// What in a source is code? Texts for the tidy checks to read.
+// Source text, prepared for the tidy checks.
 //
 // Comments and literals turn into spaces, so that no word in them is taken for code, and everything
 // keeps its line. A heuristic, not a compiler: it knows raw strings and 1'000, but no trigraphs.
@@ -16,9 +16,6 @@ using Findings = std::vector<std::string>;
 // The text with its comments, and if so wished what stands within quotes, turned into spaces.
 enum class Literals { keep, blank_out };
 std::string code_of(std::string text, Literals literals);
-
-// Turns [from, to) into spaces, except for the ends of lines.
-void blank(std::string& text, std::size_t from, std::size_t to);
 
 bool is_word(char c);  // of an identifier
 bool is_space(char c);

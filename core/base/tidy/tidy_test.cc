@@ -23,8 +23,8 @@ std::string text_of(const fs::path& file) {
 
 Findings source_findings(std::string_view path, const std::string& text) {
   Findings all;
-  for (const auto check : {include_findings, ban_findings, pointer_order_findings, line_findings,
-                           function_findings, header_findings}) {
+  for (const auto check : {include_findings, kind_findings, ban_findings, pointer_order_findings,
+                           line_findings, header_findings}) {
     const Findings found = check(path, text);
     all.insert(all.end(), found.begin(), found.end());
   }
@@ -85,10 +85,22 @@ TEST_CASE("tidy: an include of a higher floor or of a sibling, is found") {
   CHECK(says(found("core/env/driver.cc", "reports/result.h"), "no floor below"));
   CHECK(says(found("reports/text.cc", "sim/world/world.h"), "no floor below"));
   CHECK(says(found("reports/text.cc", "core/posix/member.h"), "no floor below"));
-  CHECK(says(found("sim/search/run.cc", "core/posix/member.h"), "no floor below"));
+  CHECK(says(found("sim/run/runner.cc", "core/posix/member.h"), "no floor below"));
   CHECK(says(found("sim/fault/fault.h", "sim/client/client.h"), "no floor below"));
-  CHECK(says(found("sim/world/world.h", "sim/scenario/scenario_json.h"), "no floor below"));
+  CHECK(says(found("sim/world/world.h", "sim/run/runner.h"), "no floor below"));
   CHECK(says(found("core/base/time.cc", "time.h"), "from the root"));
+}
+
+TEST_CASE("tidy: the harness includes nothing of a kind of node, and names none") {
+  for (const char* from : {"sim/json/a.h", "sim/spec/a.h", "sim/world/a.h", "sim/check/a.h",
+                           "sim/run/a_test.cc", "sim/commands/a.cc", "sim/guest/a.cc"})
+    for (const std::string to : {"core/log/wal.h", "core/protocol/facts.h", "core/env/driver.h",
+                                 "core/wire/frame.h", "sim/store/store_kind.h"})
+      CHECK_MESSAGE(include_findings(from, "#include \"" + to + "\"\n").size() == 1, from, to);
+  CHECK(include_findings("sim/client/a.h", "#include \"core/wire/resp.h\"\n").empty());
+  CHECK(says(kind_findings("sim/run/a.cc", "\nclass StoreKind;"), "a.cc:2: `Store` belongs"));
+  CHECK(kind_findings("sim/run/a.cc", "// as StoreKind does\n").empty());
+  CHECK(kind_findings("sim/store/a.cc", "class StoreKind;").empty());
 }
 
 TEST_CASE("tidy: an include of a lower floor or the same folder, is fine") {
@@ -99,7 +111,7 @@ TEST_CASE("tidy: an include of a lower floor or the same folder, is fine") {
   CHECK(found("core/env/driver.h", "core/base/ids.h").empty());
   CHECK(found("sim/cli/demo.cc", "core/posix/member.h").empty());
   CHECK(found("sim/world/world.h", "sim/spec/scenario.h").empty());
-  CHECK(found("sim/check/checker.h", "sim/fault/fault.h").empty());
+  CHECK(found("sim/store/check/store_checker.h", "sim/fault/fault.h").empty());
   CHECK(include_findings("core/log/wal.h", "// #include \"sim/cli/main.h\"\n").empty());
 }
 
@@ -153,42 +165,10 @@ TEST_CASE("tidy: a file of more lines than may be, is found") {
   CHECK(says(line_findings("a.cc", repeated("\n", 801)), "801 lines; at most 800"));
 }
 
-TEST_CASE("tidy: a function of 71 lines, is found wherever it stands") {
-  for (const std::string open :
-       {"int f() {\n", "A::A(B b = {}) : b_{b}, c_{2} {\n", "TEST_CASE(\"a {\") {\n",
-        "bool operator==(A, A) {\n", "template <class T>\nT f(T t) {\n", "auto f = [](int i) {\n",
-        "extern \"C\" int f() {\n"}) {
-    CAPTURE(open);
-    const int heads = line_of(open, open.size()) - 1;
-    const auto of_lines = [&](int lines) {
-      return open + repeated("  if (a) { b(); }\n", lines - heads - 1) + "}\n";
-    };
-    const auto in_class = [](const std::string& function) {
-      return "namespace n {\nclass A : B {\n public:\n" + function + "};\n}\n";
-    };
-    CHECK(function_findings("a.cc", of_lines(70)).empty());
-    CHECK(says(function_findings("a.cc", of_lines(71)), "a.cc:1: a function of 71 lines; at most"));
-    CHECK(function_findings("a.cc", in_class(of_lines(70))).empty());
-    CHECK(says(function_findings("a.cc", in_class(of_lines(71))), "a.cc:4: a function of 71"));
-  }
-}
-
-TEST_CASE("tidy: a long type, table or namespace, is no function") {
-  const auto found = [](std::string_view open) {
-    const std::string rows = repeated("  A{1, \"}\"},\n", 90);
-    return function_findings("a.cc", std::string(open) + rows + "};\n");
-  };
-  CHECK(found("constexpr std::array kTable{\n").empty());
-  CHECK(found("const std::map<int (*)(), int> kTable = {\n").empty());
-  CHECK(found("template <class T> struct A {\n").empty());
-  CHECK(found("namespace {\n#define X {\\\n {\n").empty());
-  CHECK(says(found("int f() { if (a) {\n"), "the braces don't balance"));
-}
-
 TEST_CASE("tidy: a header without comment or guard, is found") {
-  CHECK(header_findings("a.h", "// Why?\n#pragma once\n").empty());
+  CHECK(header_findings("a.h", "// A thing.\n#pragma once\n").empty());
   CHECK(says(header_findings("a.h", "#pragma once\n"), "open with a comment"));
-  CHECK(says(header_findings("a.h", "// Why? #pragma once\n"), "write `#pragma once`"));
+  CHECK(says(header_findings("a.h", "// A thing. #pragma once\n"), "write `#pragma once`"));
 }
 
 TEST_CASE("tidy: names that are not snake_case, not built or not foreseen, are found") {

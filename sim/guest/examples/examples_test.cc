@@ -56,7 +56,7 @@ TEST_CASE("examples: a Server's own framing and recovery meet damage and torn ta
 TEST_CASE("examples: shards of a test program merge to one sweep, whose failures are kept") {
   Example first("first");
   const std::string sweep = "./first sweep small --first-seed 3 --seeds 40 --failures kept ";
-  const std::string timeless = " | grep -vE '^  (time|speed|shards) '";
+  const std::string timeless = " | grep -vE '^(time|speed|shards) '";
   first.run(sweep + "--sarif whole.sarif" + timeless + "; mv kept whole");
   const std::string whole = first.out;
   CHECK(first.says("\n  new  kept/always_linearizable-"));

@@ -14,7 +14,8 @@ import time
 import unittest
 
 BUILD = pathlib.Path(sys.argv.pop(1)).resolve()
-PAGES = pathlib.Path(__file__).resolve().parent.parent
+EXAMPLES = pathlib.Path(__file__).resolve().parent
+PAGES = EXAMPLES.parents[1] / "docs"
 
 
 def blocks(page):
@@ -23,7 +24,7 @@ def blocks(page):
 
 
 def block_with(part):
-    return next(text for _, text in blocks("README.md") if part in text)
+    return next(text for _, text in blocks("library.md") if part in text)
 
 
 def free_port():
@@ -61,7 +62,7 @@ class Outside(unittest.TestCase):
 
     def setUp(self):
         self.folder = pathlib.Path(tempfile.mkdtemp(dir=self.root))
-        shutil.copy(PAGES / "examples/first.cc", self.folder)
+        shutil.copy(EXAMPLES / "first.cc", self.folder)
 
     def shell(self, command, code=0):
         run = subprocess.run(command, shell=True, cwd=self.folder, text=True,
@@ -106,7 +107,7 @@ class Outside(unittest.TestCase):
 
     def with_main(self, example, main):
         """Writes an example to mine.cc, with something else in place of its main()."""
-        text = (PAGES / "examples" / example).read_text()
+        text = (EXAMPLES / example).read_text()
         (self.folder / "mine.cc").write_text(text[:text.index("int main(")] + main)
 
     def test_a_served_replica_keeps_a_write_when_all_are_killed(self):

@@ -1,4 +1,4 @@
-# sim/store/mistakes: the core with one decision wrong.
+# sim/store/mistakes: the protocol with one decision wrong.
 mistakes_sources = files(
   'liveness_mistakes.cc',
   'log_mistakes.cc',
@@ -7,11 +7,9 @@ mistakes_sources = files(
   'workload_mistakes.cc',
 )
 
-needs = [fault_dep, client_dep]
+needs = [env_dep]
 mistakes_dep = declare_dependency(
-  link_with: static_library('mistakes', mistakes_sources, implicit_include_directories: false,
-    override_options: speed,
-    dependencies: needs),
+  link_with: static_library('mistakes', mistakes_sources, kwargs: warm, dependencies: needs),
   dependencies: needs)
 
 tests += {'sim/store/mistakes': [mistakes_dep, [

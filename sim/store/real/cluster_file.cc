@@ -8,11 +8,11 @@
 #include <filesystem>
 #include <map>
 
+#include "core/base/bad_input.h"
 #include "core/base/fd.h"
 #include "core/posix/address.h"
 #include "core/posix/posix_error.h"
 #include "core/protocol/facts.h"
-#include "sim/commands/bad_input.h"
 #include "sim/json/fields.h"
 #include "sim/json/json_text.h"
 #include "sim/scenario/scenario_names.h"

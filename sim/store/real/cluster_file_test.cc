@@ -2,7 +2,7 @@
 
 #include <doctest/doctest.h>
 
-#include "sim/commands/bad_input.h"
+#include "core/base/bad_input.h"
 #include "sim/json/scenario_error.h"
 
 using namespace quorate;

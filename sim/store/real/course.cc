@@ -4,8 +4,9 @@
 #include <map>
 #include <utility>
 
-#include "sim/search/node_kind.h"
-#include "sim/search/run.h"
+#include "sim/run/node_kind.h"
+#include "sim/store/nodes/store_manners.h"
+#include "sim/store/store_runner.h"
 #include "sim/world/node_names.h"
 
 namespace quorate::sim {
@@ -13,24 +14,23 @@ namespace quorate::sim {
 namespace {
 
 // Follows one run and writes down its course.
-class Recorder final : public ClientListener {
+class CourseRecorder final : public ClientListener {
  public:
-  Recorder(Course& course, const Scenario& scenario)
-      : course_(course), scenario_(scenario), decisions_(scenario.profile) {}
+  CourseRecorder(Course& course, const Scenario& scenario)
+      : course_(course), scenario_(scenario), decisions_(profile_of(scenario)) {}
 
   void play(std::uint64_t seed) {
     runner_.set_listener(this);
     bool goes_on = runner_.begin(scenario_, seed, sound_rules());
-    course_.node = runner_.plan().world.node;
-    course_.client_patience =
-        course_.node.write_timeout + own_nodes(scenario_.profile).manners.patience;
+    course_.node = runner_.cluster().settings().node;
+    course_.client_patience = course_.node.write_timeout + manners_of(scenario_).patience;
     course_.faults = runner_.plan().faults;
     for (std::uint32_t n = 0; n < course_.node.members; ++n)
       course_.election_timeouts.push_back(milliseconds(runner_.world().choice().in(
-          scenario_.cluster.election_timeout_ms, Purpose::election_timeout, n, 0)));
+          store_keys(scenario_).election_timeout_ms, Purpose::election_timeout, n, 0)));
     course_.recover_within = milliseconds(scenario_.recover_within_ms);
-    course_.stands_after = runner_.plan().world.stands_after;
-    course_.cluster = cluster_text(scenario_, course_.node.members - 1);
+    course_.stands_after = runner_.cluster().settings().stands_after;
+    course_.cluster = StoreKind().describe(scenario_, course_.node.members);
     nodes_.resize(runner_.world().node_count());
     look();
     while (goes_on) {
@@ -85,7 +85,7 @@ class Recorder final : public ClientListener {
   void marked() { history_.push_back({now(), decisions_.marks()}); }
 
   void hear(NodeId node) {
-    const Driver* driver = runner_.world().driver(node);
+    const Driver* driver = driver_of(runner_.world(), node);
     if (driver == nullptr || driver->facts().empty()) return;
     for (const Fact& fact : driver->facts()) decisions_.heard(now(), node, fact);
     marked();
@@ -169,7 +169,7 @@ class Recorder final : public ClientListener {
 
   Course& course_;
   const Scenario& scenario_;
-  Runner runner_;
+  StoreRunner runner_;
   Decisions decisions_;
   std::map<std::uint32_t, std::uint64_t> ended_;  // requests, by client
   std::vector<NodeState> nodes_;
@@ -181,8 +181,8 @@ class Recorder final : public ClientListener {
 
 Course course_of(const Scenario& scenario, std::uint64_t seed) {
   Course course;
-  Runner judge;
-  if (const RunOutcome outcome = judge.run(scenario, seed, sound_rules()); outcome.violated) {
+  StoreRunner judge;
+  if (const RunResult outcome = judge.run(scenario, seed, sound_rules()); outcome.violated) {
     reports::Violation violation;
     violation.check = outcome.violated->check;
     violation.sentence = outcome.violated->sentence;
@@ -190,7 +190,7 @@ Course course_of(const Scenario& scenario, std::uint64_t seed) {
     course.violated = violation;
     return course;
   }
-  Recorder(course, scenario).play(seed);
+  CourseRecorder(course, scenario).play(seed);
   return course;
 }
 

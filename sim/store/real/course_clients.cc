@@ -100,7 +100,7 @@ void CourseClients::end(Client& client, const sim::Answer& answer) {
   if (request.is_write() && answer.outcome == sim::Outcome::ok)
     done_.push_back({request.session.value(), request.sequence,
                      "client " + std::to_string(request.client + 1) + "'s " +
-                         std::string(sim::to_text(request.op)) + " of " + request.key});
+                         std::string(to_text(request.op)) + " of " + request.key});
   listener_(request, sim::words_of(request, answer));
 }
 

@@ -19,7 +19,7 @@ struct Bed {
       : node(std::move(replies)),
         clients({{down.address(), node.address()}, patience, nullptr},
                 [this](const sim::CourseRequest&, const std::string& words) { told = words; }) {
-    request.op = sim::OperationKind::set;
+    request.op = OperationKind::set;
     request.key = "k";
     request.value = "v";
     if (has_session) request.session = ClientId(1);

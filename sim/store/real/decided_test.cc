@@ -3,9 +3,10 @@
 #include <doctest/doctest.h>
 
 #include "core/wire/message.h"
-#include "sim/check/probes.h"
 #include "sim/scenario/scenario_json.h"
+#include "sim/store/check/probes.h"
 #include "sim/store/real/course.h"
+#include "sim/store/store_format.h"
 
 using namespace quorate;
 using namespace quorate::sim;
@@ -41,8 +42,7 @@ std::string parting(const Told& simulated, const Told& real) {
 }
 
 Scenario scenario_of(const std::string& name) {
-  return read_scenario_file(std::string(QUORATE_SOURCE_ROOT "/scenarios/") + name + ".json",
-                            probe_names());
+  return read_scenario_file(std::string(QUORATE_SOURCE_ROOT "/scenarios/") + name + ".json");
 }
 
 std::string parting(const Scenario& a, const Scenario& b, std::uint64_t seed = 1) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/scenario/scenario_names.h"
+#include "sim/store/nodes/store_settings.h"
 #include "sim/world/node_names.h"
 
 namespace quorate::sim {
@@ -109,11 +110,8 @@ std::string made_by(const PlannedFault& fault) {
 }
 
 std::string told_of(const PlannedFault& fault, Profile profile) {
-  std::string text = when_of(fault, profile) + ": " + describe(fault, profile);
-  const std::string nobody = node_name(kWhoLeads, profile);
-  for (std::size_t at = 0; (at = text.find(nobody)) != std::string::npos;)
-    text.replace(at, nobody.size(), "the leader");
-  return text;
+  return when_of(fault, profile) + ": " +
+         describe(fault, profile == Profile::ack_quorum ? kWithFixedLeader : kWithElections);
 }
 
 std::vector<std::string> why_not_for_real(const Scenario& scenario, std::uint64_t seed,
@@ -130,11 +128,11 @@ std::vector<std::string> why_not_for_real(const Scenario& scenario, std::uint64_
   if (scenario.workload.pipeline.max > 1)
     reasons.push_back(
         "its clients pipeline several requests on one connection, real ones send one at a time");
-  if (scenario.cluster.ship_bytes != ClusterSpec().ship_bytes)
+  if (store_keys(scenario).ship_bytes != StoreKeys().ship_bytes)
     reasons.push_back("it sets `ship_bytes`, which a real node does not support");
-  if (scenario.cluster.max_sessions != ClusterSpec().max_sessions)
+  if (store_keys(scenario).max_sessions != StoreKeys().max_sessions)
     reasons.push_back("it sets `max_sessions`, which a real node does not support");
-  if (scenario.cluster.max_waits != ClusterSpec().max_waits)
+  if (store_keys(scenario).max_waits != StoreKeys().max_waits)
     reasons.push_back("it sets `max_waits`, which a real node does not support");
   if (scenario.workload.half_close_percent > 0)
     reasons.push_back("its clients shut their sending side, real ones keep it open");
@@ -142,10 +140,10 @@ std::vector<std::string> why_not_for_real(const Scenario& scenario, std::uint64_
     reasons.push_back("its clients hang up before their answers, real ones wait");
   if (scenario.workload.visit_every_ms > 0)
     reasons.push_back("it sets `visit_every_ms`, and only the simulator has strangers");
-  const bool elects = scenario.profile == Profile::replicated_log;
+  const bool elects = scenario.elects;
   std::int64_t least =
-      std::min(scenario.cluster.write_timeout_ms, scenario.cluster.peer_silence_ms.min);
-  if (elects) least = std::min(least, scenario.cluster.election_timeout_ms.min);
+      std::min(scenario.cluster.write_timeout_ms, store_keys(scenario).peer_silence_ms.min);
+  if (elects) least = std::min(least, store_keys(scenario).election_timeout_ms.min);
   if (least < kLeastDeadlineMs)
     reasons.push_back("a deadline of " + std::to_string(least) +
                       " ms is shorter than a real machine's own pauses (it takes at least " +

@@ -6,8 +6,9 @@
 #include <filesystem>
 #include <set>
 
-#include "sim/check/probes.h"
 #include "sim/scenario/scenario_json.h"
+#include "sim/store/check/probes.h"
+#include "sim/store/store_format.h"
 
 using namespace quorate;
 using namespace quorate::sim;
@@ -107,7 +108,7 @@ TEST_CASE("for real: the scenarios of the folder, these can be made") {
   for (const auto& entry : std::filesystem::directory_iterator(QUORATE_SOURCE_ROOT "/scenarios")) {
     if (entry.path().extension() != ".json") continue;
     const std::string name = entry.path().stem().string();
-    const std::string reason = why_not(read_scenario_file(entry.path().string(), probe_names()));
+    const std::string reason = why_not(read_scenario_file(entry.path().string()));
     CAPTURE(name);
     CAPTURE(reason);
     CHECK(reason.empty() == (can.count(name) > 0));
@@ -123,8 +124,7 @@ TEST_CASE("for real: disks that are slow, full or failing, can't be made") {
 }
 
 TEST_CASE("for real: snapshots, can be played, and a log that was cut can still be told") {
-  Scenario scenario =
-      read_scenario_file(QUORATE_SOURCE_ROOT "/scenarios/snapshot_catches_up.json", probe_names());
+  Scenario scenario = read_scenario_file(QUORATE_SOURCE_ROOT "/scenarios/snapshot_catches_up.json");
   CHECK(why_not(scenario) == "");
   const Course course = course_of(scenario, scenario.seed);
   const auto tells = [&course](const std::string& record) {
@@ -168,7 +168,7 @@ TEST_CASE("for real: chance, and deadlines that are too short, can't be compared
 
 TEST_CASE("for real: clients that compete, only while none of them reads") {
   Scenario scenario =
-      read_scenario_file(QUORATE_SOURCE_ROOT "/scenarios/two_competing_writes.json", probe_names());
+      read_scenario_file(QUORATE_SOURCE_ROOT "/scenarios/two_competing_writes.json");
   CHECK(why_not(scenario) == "");  // with this seed nobody writes while the one reads
   scenario.seed = 1;
   scenario.expect = ExpectSpec();  // its digest is that of the other seed
@@ -187,14 +187,14 @@ TEST_CASE("for real: what another speed would decide otherwise, is not compared 
 
 TEST_CASE("for real: nodes that elect, all but disks, moments within a turn and short deadlines") {
   Scenario scenario;
-  scenario.profile = Profile::replicated_log;
+  scenario.elects = true;
   scenario.workload.operations.push_back({200, 1, OperationKind::set, "k", "v"});
   FaultEntry crash = fault(FaultKind::crash, "leader");
   crash.at_ms = 400;
   crash.restart_after_ms = 50;
   scenario.faults.push_back(crash);
   CHECK(why_not(scenario) == "");
-  scenario.cluster.snapshot_bytes = {200, 200};
+  store_keys(scenario).snapshot_bytes = {200, 200};
   CHECK(why_not(scenario) == "");
   const Course course = course_of(scenario, 1);
   CHECK(told_of(course.faults[0], Profile::replicated_log) ==
@@ -206,8 +206,8 @@ TEST_CASE("for real: nodes that elect, all but disks, moments within a turn and 
   scenario.faults[0] = fault(FaultKind::corrupt, "node-3");
   CHECK(says(why_not(scenario), "left to chance"));
   scenario.faults.clear();
-  scenario.cluster.heartbeat_ms = 10;
-  scenario.cluster.election_timeout_ms = {kLeastDeadlineMs - 1, 100};
+  store_keys(scenario).heartbeat_ms = 10;
+  store_keys(scenario).election_timeout_ms = {kLeastDeadlineMs - 1, 100};
   CHECK(says(why_not(scenario), "is shorter than"));
 }
 

@@ -1,7 +1,7 @@
 // The guarantees that are checked on a real cluster with elections, whoever has led.
 //
 // Each function returns a sentence on the violation, without a period, or nothing. The clauses are
-// those of sim/fault/README.md.
+// those of sim/docs/store/guarantees.md.
 #pragma once
 
 #include <span>

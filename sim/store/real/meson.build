@@ -33,11 +33,9 @@ real_sources = files(
   'write_load.cc',
 )
 
-needs = [search_dep, posix_dep, reports_dep, history_dep]
+needs = [store_dep, posix_dep, reports_dep, history_dep]
 real_dep = declare_dependency(
-  link_with: static_library('real', real_sources, implicit_include_directories: false,
-    override_options: small_effort,
-    dependencies: needs),
+  link_with: static_library('real', real_sources, kwargs: cold, dependencies: needs),
   dependencies: needs)
 
 tests += {'sim/store/real': [real_dep, [

@@ -2,9 +2,10 @@
 
 #include <algorithm>
 
-#include "sim/search/run.h"
+#include "sim/store/nodes/store_settings.h"
 #include "sim/store/real/errors.h"
 #include "sim/store/real/for_real.h"
+#include "sim/store/store_kind.h"
 #include "sim/world/node_names.h"
 
 namespace quorate::cli {
@@ -26,7 +27,7 @@ bool is_not_for_real(const sim::Scenario& scenario, const sim::Course& course,
   for (const sim::PlannedFault& fault : course.faults) {
     const auto& names = scenario.cluster.names;
     const std::string why_not = sim::with_names(sim::why_not_for_real(fault, course), names);
-    result.faults.push_back({sim::with_names(sim::told_of(fault, scenario.profile), names),
+    result.faults.push_back({sim::with_names(sim::told_of(fault, profile_of(scenario)), names),
                              why_not.empty() ? sim::made_by(fault) : std::string(), why_not});
   }
   result.why_not = sim::why_not_for_real(scenario, result.seed, course);
@@ -93,7 +94,7 @@ reports::RealReplayResult replay_for_real(const sim::Scenario& scenario, std::ui
   result.scenario = scenario.file;
   result.about = scenario.about;
   result.seed = seed;
-  result.simulated = sim::repro_command(scenario, seed, "");
+  result.simulated = sim::command_for(sim::StoreKind(), "replay", scenario.file, seed) + " --trace";
   const sim::Course course = sim::course_of(scenario, seed);
   result.cluster = course.cluster;
   if (course.violated) {

@@ -1,7 +1,7 @@
 // Do a simulated and a real world decide the same? One scenario played in both, and compared.
 //
 // Compared are the records of all logs, the answers to all clients and the acks of all followers,
-// without their times (sim/store/real/decided.h). Where a machine came so late that its own pauses may
+// without their times (decided.h). Where a machine came so late that its own pauses may
 // have decided something, a difference proves nothing: it is noted, and played again.
 // Where nodes elect their leader acks are not compared, and a difference is no failure: a machine
 // that is a little slower may elect another one. What is owed then is judged (guarantees.h).

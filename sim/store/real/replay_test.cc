@@ -8,11 +8,12 @@
 
 #include "core/log/record_codec.h"
 #include "reports/history_lines.h"
-#include "sim/check/probes.h"
 #include "sim/scenario/scenario_json.h"
+#include "sim/store/check/probes.h"
 #include "sim/store/real/course.h"
 #include "sim/store/real/guarantees.h"
 #include "sim/store/real/processes_fixture.h"
+#include "sim/store/store_format.h"
 
 using namespace quorate;
 using namespace quorate::cli;
@@ -31,7 +32,7 @@ std::string path_of(const std::string& name) {
 }
 
 sim::Scenario scenario_of(const std::string& name) {
-  return sim::read_scenario_file(path_of(name), sim::probe_names());
+  return sim::read_scenario_file(path_of(name));
 }
 
 // "agrees"; or the outcome and where the two part.
@@ -68,7 +69,7 @@ TEST_CASE("real replay: clients that compete, the order is that of the simulated
   sim::Scenario scenario = scenario_of("two_competing_writes");
   scenario.expect = sim::ExpectSpec();
   std::erase_if(scenario.workload.operations, [](const sim::Operation& one) {
-    return one.op == sim::OperationKind::get;  // what it sees is chance
+    return one.op == OperationKind::get;  // what it sees is chance
   });
   for (std::uint64_t seed = 1; seed <= 3; ++seed) CHECK(outcome_of(scenario, seed) == "agrees");
 }
@@ -87,13 +88,13 @@ TEST_CASE("real replay: with an elected leader, both worlds decide the same, whe
 TEST_CASE("real replay: snapshots are taken all the time, and one that was away is given one") {
   sim::Scenario scenario;
   scenario.about = "A node is away while the others drop what it lacks.";
-  scenario.profile = Profile::replicated_log;
+  scenario.elects = true;
   scenario.cluster.write_timeout_ms = 500;
-  scenario.cluster.snapshot_bytes = {500, 500};
-  scenario.cluster.log_kept_bytes = {100, 100};
+  store_keys(scenario).snapshot_bytes = {500, 500};
+  store_keys(scenario).log_kept_bytes = {100, 100};
   for (std::int64_t i = 1; i <= 40; ++i)
     scenario.workload.operations.push_back(
-        {700 + 20 * i, 1, sim::OperationKind::set, "k" + std::to_string(i % 5), "some value"});
+        {700 + 20 * i, 1, OperationKind::set, "k" + std::to_string(i % 5), "some value"});
   sim::FaultEntry crash;
   crash.at_ms = 800;
   crash.fault = sim::FaultKind::crash;
@@ -111,7 +112,7 @@ TEST_CASE("real replay: snapshots are taken all the time, and one that was away 
 TEST_CASE("real replay: whoever leads is killed again and again, and what is owed holds") {
   sim::Scenario scenario;
   scenario.about = "Whoever leads is killed.";
-  scenario.profile = Profile::replicated_log;
+  scenario.elects = true;
   scenario.cluster.write_timeout_ms = 500;
   scenario.workload.clients = {3, 3};
   scenario.workload.keys = {2, 2};
@@ -178,9 +179,9 @@ TEST_CASE("guarantees: a write that was told OK and is in no log, and one that i
 TEST_CASE("guarantees: what nobody can explain of what the clients saw, is said") {
   std::string history;
   reports::append_history_line(
-      history, {0, reports::HistoryType::invoke, reports::HistoryF::read, "k", {}, {}, {}, {}, 1});
+      history, {0, reports::HistoryType::invoke, OperationKind::get, "k", {}, {}, {}, {}, 1});
   reports::append_history_line(
-      history, {0, reports::HistoryType::ok, reports::HistoryF::read, "k", "v", {}, {}, {}, 2});
+      history, {0, reports::HistoryType::ok, OperationKind::get, "k", "v", {}, {}, {}, 2});
   CHECK(contradiction_in(history).find("what the clients saw of \"k\" is not linearizable: ") == 0);
   CHECK(contradiction_in("") == "");
 }
@@ -189,7 +190,7 @@ TEST_CASE("real replay: a workload as the seed draws it, a paused follower") {
   sim::Scenario scenario;
   scenario.about = "Drawn.";
   scenario.cluster.write_timeout_ms = 3000;
-  scenario.cluster.peer_silence_ms = {3000, 3000};
+  store_keys(scenario).peer_silence_ms = {3000, 3000};
   scenario.workload.keys = {3, 3};
   scenario.workload.writes = {12, 12};
   scenario.workload.value_bytes = {20, 90};

@@ -1,0 +1,122 @@
+#include "sim/check/black_box_checker.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "sim/check/always_alive.h"
+#include "sim/check/always_applied_alike.h"
+#include "sim/check/always_invariant.h"
+#include "sim/check/always_linearizable.h"
+#include "sim/check/always_one_leader.h"
+#include "sim/check/always_repeats.h"
+#include "sim/check/always_understood.h"
+#include "sim/check/check_list.h"
+#include "sim/check/eventually_agrees.h"
+#include "sim/check/eventually_serves.h"
+
+namespace quorate::sim {
+
+using BlackBoxChecks = CheckList<
+    std::tuple<AlwaysOneLeader, AlwaysLinearizable, AlwaysAppliedAlike, AlwaysUnderstood,
+               AlwaysInvariant, AlwaysAlive, AlwaysRepeats, EventuallyServes, EventuallyAgrees>>;
+
+struct BlackBoxChecker::List : BlackBoxChecks {
+  using CheckList::CheckList;
+};
+
+std::span<const About> black_box_checks() { return BlackBoxChecks::kAbouts; }
+
+std::span<const Clause> black_box_clauses() {
+  static constexpr Clause kClauses[] = {{"S12", "one vote, one leader"},
+                                        {"S15", "the history is linearizable"},
+                                        {"L1", "the cluster recovers"},
+                                        {"L2", "requests succeed again"}};
+  return kClauses;
+}
+
+BlackBoxChecker::BlackBoxChecker() : Checker(evidence_) {}
+BlackBoxChecker::~BlackBoxChecker() = default;
+
+// Each of these checks applies with either kind of leader.
+template <class Event>
+void BlackBoxChecker::tell(const Event& event) {
+  list_->tell<kAnyLeader>(event);
+}
+
+void BlackBoxChecker::begin(const World& world, const Topology& topology, std::uint32_t clients,
+                            const linear::Model* model, std::function<std::string(NodeId)> state) {
+  evidence_.begin(world, topology, clients, model);
+  evidence_.state = std::move(state);
+  verdict_ = {};
+  list_ = std::make_unique<List>(evidence_, verdict_);
+  lines_.assign(clients, {});
+  requests_.clear();
+  last_index_ = 0;
+  newest_term_ = Generation();
+  has_leader_changed_ = false;
+}
+
+void BlackBoxChecker::on_settling(const event::Settling& settling) { tell(settling); }
+void BlackBoxChecker::on_end(NodeSet gone) { tell(event::RunEnded{gone}); }
+
+void BlackBoxChecker::turn_ended(NodeId node) {
+  if (const Generation term = evidence_.world->leads(node); term > newest_term_) {
+    has_leader_changed_ = has_leader_changed_ || (!newest_term_.is_none() && node != leader_);
+    newest_term_ = term;
+    leader_ = node;
+  }
+  tell(event::TurnOver{node});
+}
+
+void BlackBoxChecker::carried_out(NodeId node, std::uint64_t index, std::string_view command) {
+  if (index <= AlwaysAppliedAlike::kMostCommands) last_index_ = std::max(last_index_, index);
+  evidence_.history.carried_out(index, command);
+  tell(event::CarriedOut{node, index, command});
+}
+
+void BlackBoxChecker::sent(const Request& request) {
+  Line& line = lines_[request.client];
+  if (request.nth == 1) line = {};
+  ++line.unanswered;
+}
+
+void BlackBoxChecker::answered(NodeId node, std::uint32_t client, ByteSpan bytes, bool /*all*/) {
+  Line& line = lines_[client];
+  line.partial.append(bytes);
+  while (!line.partial.empty()) {
+    if (line.unanswered == 0) return tell(event::StrayAnswer{node, "a request was answered twice"});
+    RespReply reply;
+    const ReplyScan scan = scan_reply(line.partial.bytes(), reply);
+    if (scan.status == RespStatus::incomplete) return;
+    if (scan.status == RespStatus::malformed)
+      return tell(event::StrayAnswer{node, "an answer is not valid RESP2"});
+    --line.unanswered;
+    line.partial.consume(scan.consumed);
+  }
+}
+
+void BlackBoxChecker::ended(const Request& request, const Answer& answer) {
+  evidence_.history.ended(request, answer, evidence_.now());
+  evidence_.count(request, answer.outcome);
+  Coverage::Requests& requests = requests_[std::string(verb_of(request))];
+  ++requests.asked;
+  requests.answered += answer.outcome == Outcome::ok ? 1 : 0;
+  tell(event::RequestEnded{request, answer});
+}
+
+void BlackBoxChecker::add_coverage(Coverage& to) const {
+  to.requests = requests_;
+  const auto has_state = [this](NodeId node) {
+    return evidence_.world->is_up(node) && !evidence_.state(node).empty();
+  };
+  std::vector<std::string>& missing = to.not_looked_at;
+  if (last_index_ == 0)
+    missing.emplace_back(
+        "whether all nodes carry out the same commands: no replica calls Host::applied()");
+  if (std::ranges::none_of(evidence_.nodes, has_state))
+    missing.emplace_back("whether all nodes come to the same state: no replica has a state()");
+  if (!has_leader_changed_)
+    missing.emplace_back("a change of leader: no replica has leads(), or the first leader stayed");
+}
+
+}  // namespace quorate::sim

@@ -1,0 +1,60 @@
+// The checker of nodes whose formats are unknown. It has what the clients saw, and what the nodes
+// report through quorate/hooks.h.
+#pragma once
+
+#include <memory>
+#include <span>
+#include <vector>
+
+#include "core/base/buffer.h"
+#include "sim/check/checker.h"
+#include "sim/check/coverage.h"
+
+namespace quorate::sim {
+
+std::span<const About> black_box_checks();
+std::span<const Clause> black_box_clauses();
+
+class BlackBoxChecker final : public Checker {
+ public:
+  BlackBoxChecker();
+  ~BlackBoxChecker() override;
+
+  // A run begins. The world and the model, which is null for registers, must stay until it is over.
+  void begin(const World& world, const Topology& topology, std::uint32_t clients,
+             const linear::Model* model, std::function<std::string(NodeId)> state);
+  void carried_out(NodeId node, std::uint64_t index, std::string_view command);
+  // At the end of a run.
+  void add_coverage(Coverage& to) const;
+
+  Lsn committed() const override { return Lsn(last_index_); }
+  void turn_ended(NodeId node) override;
+  void answered(NodeId node, std::uint32_t client, ByteSpan bytes, bool all) override;
+  void began(const Request& request) override { evidence_.history.began(request); }
+  void sent(const Request& request) override;
+  void ended(const Request& request, const Answer& answer) override;
+
+ private:
+  struct List;
+  // A client's present connection.
+  struct Line {
+    std::uint64_t unanswered = 0;
+    Buffer partial;  // what has left of an answer that is not whole yet
+  };
+
+  template <class Event>
+  void tell(const Event& event);
+  void on_settling(const event::Settling& settling) override;
+  void on_end(NodeSet gone) override;
+
+  Evidence evidence_;
+  std::unique_ptr<List> list_;
+  std::vector<Line> lines_;  // by client
+  std::map<std::string, Coverage::Requests> requests_;
+  std::uint64_t last_index_ = 0;  // of the commands that were carried out
+  Generation newest_term_;
+  NodeId leader_;  // of that term
+  bool has_leader_changed_ = false;
+};
+
+}  // namespace quorate::sim

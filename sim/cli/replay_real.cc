@@ -1,0 +1,55 @@
+// quorate replay --real FILE [--seed N]
+#include "core/posix/posix_error.h"
+#include "sim/cli/commands.h"
+#include "sim/commands/print_result.h"
+#include "sim/search/scenario_source.h"
+#include "sim/store/real/errors.h"
+#include "sim/store/real/replay.h"
+#include "sim/store/store_kind.h"
+
+namespace quorate::cli {
+
+namespace {
+
+int run_for_real(const RunArguments& run, bool json) {
+  const sim::Scenario scenario = sim::find_scenario(sim::StoreKind(), run.file);
+  const std::uint64_t seed = run.seed_of(scenario);
+  // Once is enough: it cleans up and ends at once. A second one must not keep it from that.
+  catch_interrupts(SecondInterrupt::is_nothing);
+  try {
+    PlayOptions how;
+    how.interrupted = &interrupted();
+    const reports::RealReplayResult result = replay_for_real(scenario, seed, how);
+    const bool is_wrong = result.outcome == "differs" || result.outcome == "broken";
+    const int verdict = result.outcome == "not_for_real" ? kUndecided
+                        : is_wrong                       ? kViolated
+                                                         : kFine;
+    return exit_code(verdict, print_result(result, json));
+  } catch (const Interrupted&) {
+    return kInterrupted;
+  } catch (const PosixError& error) {
+    throw BadInput("replay --real: " + std::string(error.what()));
+  }
+}
+
+}  // namespace
+
+void add_replay_for_real(Program& program) {
+  Command& command = program.command("replay");
+  bool& real = command.arguments<bool>();
+  Option& option =
+      command.add("--real", &real, "also run it with real processes, and compare the results");
+  for (const char* other : {"--mistake", "--trace", "--go-on", "--history", "--picture"})
+    option.excludes(other);
+  command.footer =
+      "Exit codes: 0 passed; 1 a check was violated, or --real gave another result;\n"
+      "2 bad input; 4 --real can't run this scenario, so nothing was compared;\n"
+      "130 interrupted.";
+  command.action = [&command, &real, simulated = command.action] {
+    if (!real) return simulated();
+    return run_for_real(command.arguments<RunArguments>(),
+                        *std::get<bool*>(command.option("--json").target));
+  };
+}
+
+}  // namespace quorate::cli

@@ -1,0 +1,81 @@
+#include "sim/commands/commands.h"
+
+#include "sim/search/scenario_source.h"
+
+namespace quorate::cli {
+
+namespace {
+
+std::vector<sim::Scenario> find_all(const sim::NodeKind& kind,
+                                    const std::vector<std::string>& words) {
+  std::vector<sim::Scenario> scenarios;
+  for (const std::string& word : words) scenarios.push_back(sim::find_scenario(kind, word));
+  if (words.empty())
+    for (const sim::NamedScenario& named : kind.scenarios())
+      scenarios.push_back(sim::find_scenario(kind, named.name));
+  return scenarios;
+}
+
+}  // namespace
+
+int run_test_program(const sim::NodeKind& kind, int argc, char** argv) {
+  Program program{
+      .name = kind.program(),
+      .help =
+          "Tests your nodes in many simulated runs, each with different delays, crashes\n"
+          "and partitions, and checks what clients get.",
+      .default_command = "sweep"};
+  for (const auto add :
+       {add_sweep, add_merge, add_replay, add_shrink, add_explore, add_scenarios, add_checks})
+    add(program, kind);
+  return run_program(program, argc, argv);
+}
+
+UnderTest::UnderTest(const sim::NodeKind& sound, const std::vector<std::string>& words,
+                     const std::string& mistake)
+    : mistaken(mistake.empty() ? nullptr : sound.with_mistake(mistake)),
+      kind(mistaken ? *mistaken : sound),
+      scenarios(find_all(sound, words)) {
+  kind.check_mistake_can_show(scenarios);
+}
+
+RunArguments& add_run_arguments(Command& command, const sim::NodeKind& kind) {
+  auto& to = command.arguments<RunArguments>();
+  command.add("FILE", &to.file, scenario_help(kind)).required();
+  command.add("--seed", &to.seed, "the seed of the run (default: the scenario's own)");
+  add_mistake_option(command, kind, to.mistake);
+  return to;
+}
+
+std::string scenario_help(const sim::NodeKind& kind) {
+  return "a scenario: a file, or a name that `" + kind.program() + " scenarios` lists";
+}
+
+void add_mistake_option(Command& command, const sim::NodeKind& kind, std::string& to) {
+  if (kind.has_mistakes())
+    command.add("--mistake", &to,
+                "switch on a known mistake (`" + kind.program() + " mistakes` lists them)");
+}
+
+void add_jobs_option(Command& command, int& to) {
+  command.add("--jobs", &to, "number of worker processes (default: one per core)").within(1, 1024);
+}
+
+void check_has_history(const sim::NodeKind& kind) {
+  if (!kind.has_register_history())
+    throw BadInput(
+        "--history: these clients have a workload of their own, which `quorate check` "
+        "can't judge; --trace shows their requests and answers");
+}
+
+void add_strategy_option(Command& command, std::string& to) {
+  command.add("--strategy", &to, "has no effect")
+      .one_of({"uniform", "weighted", "varied", "priorities", "branching", "portfolio"})
+      .hidden();
+}
+
+void tell_strategies_are_gone(const std::string& option) {
+  complain(option + " has no effect any more: seeds are always run in order");
+}
+
+}  // namespace quorate::cli

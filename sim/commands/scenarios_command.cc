@@ -1,0 +1,62 @@
+// scenarios [WORD...]
+#include <algorithm>
+#include <filesystem>
+
+#include "sim/commands/commands.h"
+#include "sim/commands/print_result.h"
+#include "sim/json/json_text.h"
+#include "sim/json/wording.h"
+#include "sim/scenario/scenario_json.h"
+
+namespace quorate::cli {
+
+namespace {
+
+struct ScenariosArguments {
+  std::vector<std::string> words;
+  bool json = false;
+};
+
+int list_scenarios(const sim::NodeKind& kind, const ScenariosArguments& options) {
+  const std::vector<sim::NamedScenario> all = kind.scenarios();
+  if (all.empty()) throw BadInput("the scenarios that come with quorate are not installed");
+  reports::ScenariosResult result;
+  result.program = kind.program();
+  result.folder = std::filesystem::path(all.front().file).parent_path().string();
+  sim::reading::Words known;
+  for (const auto& [name, text, file] : all) {
+    // It has no file that one could open.
+    if (file.empty() && options.words == std::vector{name})
+      return exit_code(kFine, print(std::string(text)));
+    known.emplace_back(name);
+    const sim::Scenario scenario = sim::read_scenario(
+        kind.format(), file.empty() ? std::string(text) : sim::reading::bytes_of_json_file(file),
+        name);
+    const std::string profile = kind.profile_name(scenario);
+    const std::string told = name + '\n' + profile + '\n' + scenario.about;
+    if (std::all_of(options.words.begin(), options.words.end(),
+                    [&](const std::string& word) { return sim::reading::has_part(told, word); }))
+      result.scenarios.push_back({name, profile, scenario.about, file});
+  }
+  if (result.scenarios.empty()) {
+    const std::string word = options.words.empty() ? "" : options.words.front();
+    throw BadInput("no scenario has " + sim::reading::in_quotes(word) +
+                   (options.words.size() > 1 ? " and the other words" : "") +
+                   " in its name, profile or sentence" + sim::reading::did_you_mean(word, known));
+  }
+  return exit_code(kFine, print_result(result, options.json));
+}
+
+}  // namespace
+
+void add_scenarios(Program& program, const sim::NodeKind& kind) {
+  Command& command = program.add("scenarios", "List the scenarios that any command finds by name");
+  auto& options = command.arguments<ScenariosArguments>();
+  command.add("WORD", &options.words,
+              "only those with this word (all of them, if several) in name, profile or "
+              "sentence; a built-in one that is named alone is printed as JSON");
+  command.add("--json", &options.json, "print one JSON array");
+  command.action = [&] { return list_scenarios(kind, options); };
+}
+
+}  // namespace quorate::cli

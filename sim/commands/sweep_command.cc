@@ -1,0 +1,225 @@
+// sweep [FILE...], and merge RESULTS...
+#include <algorithm>
+#include <cstdlib>
+#include <filesystem>
+
+#include "reports/progress.h"
+#include "sim/commands/commands.h"
+#include "sim/commands/history_folder.h"
+#include "sim/commands/sweep_outputs.h"
+#include "sim/json/wording.h"
+#include "sim/run/wall_clock.h"
+#include "sim/search/commit.h"
+#include "sim/search/result_file.h"
+#include "sim/search/sweep.h"
+
+namespace quorate::cli {
+
+namespace {
+
+struct SweepArguments {
+  std::vector<std::string> scenarios;
+  std::string mistake;
+  std::string seeds;
+  std::string lasts;
+  std::string first_seed;
+  std::string strategy;
+  std::string commit;
+  int jobs = default_jobs();
+  bool keep_going = false;
+  std::string shard;
+  std::string results;
+  std::string history;
+  ReportArguments report;
+};
+
+struct MergeArguments {
+  std::vector<std::string> results;
+  ReportArguments report;
+};
+
+// Its result will be merged or kept, and nobody waits for the first violation.
+bool is_unattended(const SweepArguments& arguments) {
+  return !arguments.shard.empty() || !arguments.results.empty() ||
+         !arguments.report.failures.empty();
+}
+
+// Git is asked only where the commit matters: a plain sweep prints the same in any folder.
+std::string commit_of(const SweepArguments& arguments) {
+  if (!arguments.commit.empty()) return arguments.commit;
+  return is_unattended(arguments) || !arguments.lasts.empty() ? sim::current_commit() : "";
+}
+
+SeedRange seeds_of(const SweepArguments& arguments, const std::string& commit) {
+  const std::string& seeds = arguments.seeds;
+  const bool is_timed = !arguments.lasts.empty();
+  const bool is_open = seeds.ends_with("..");
+  if (is_open && !is_timed)
+    throw BadInput("--seeds: " + sim::reading::in_quotes(seeds) +
+                   " has no end; add the last seed, or a time with --for");
+  if (is_timed && !is_open && !seeds.empty())
+    throw BadInput("--for and --seeds both say when to stop; leave the range open, like 500..");
+  if (!arguments.first_seed.empty() && seeds.find("..") != std::string::npos)
+    throw BadInput("--first-seed and --seeds both say where to begin; leave one of them out");
+
+  std::uint64_t offset = is_timed ? sim::first_seed_of(commit) : 0;
+  if (is_open) offset = parse_seed("--seeds", seeds.substr(0, seeds.size() - 2));
+  if (!arguments.first_seed.empty()) offset = parse_seed("--first-seed", arguments.first_seed);
+  const SeedRange range = is_timed ? SeedRange{} : parse_seeds(seeds.empty() ? "1000" : seeds);
+  if (offset > sim::kLastSeed - range.last)
+    throw BadInput("the seeds from " + std::to_string(offset) + " on go beyond the last one, " +
+                   std::to_string(sim::kLastSeed));
+  return {offset + range.first, is_timed ? sim::kLastSeed : offset + range.last};
+}
+
+sim::SweepPlan plan_of(const SweepArguments& arguments, const std::string& commit,
+                       const std::vector<sim::Scenario>& scenarios) {
+  const SeedRange seeds = seeds_of(arguments, commit);
+  sim::SweepPlan plan{seeds.first, seeds.last};
+  if (!arguments.lasts.empty()) plan.lasts_us = parse_duration_us(arguments.lasts);
+  const bool has_swarms = std::any_of(scenarios.begin(), scenarios.end(), sim::is_swarm);
+  plan.favours_swarms = plan.lasts_us || (arguments.seeds.empty() && has_swarms);
+  if (!arguments.shard.empty()) plan.shard = sim::parse_shard(arguments.shard, std::getenv);
+  return plan;
+}
+
+void check_needed_probes(const ReportArguments& arguments, const std::vector<std::string>& probes,
+                         bool is_shard) {
+  if (is_shard && (arguments.needs_all_probes || !arguments.needed_probes.empty()))
+    throw BadInput("--need-probes: a shard sees only a part of the runs; give it to `merge`");
+  // Runs name only the probes that they reach, so without a list none could ever be missed.
+  if (arguments.needs_all_probes && probes.empty())
+    throw BadInput(
+        "--need-probes: these nodes list no probes (Testing::probes); use --need-probe NAME");
+  const sim::reading::Words known(probes.begin(), probes.end());
+  for (const std::string& name : arguments.needed_probes)
+    if (!known.empty() && std::find(known.begin(), known.end(), name) == known.end())
+      throw BadInput("--need-probe: these scenarios have no probe " +
+                     sim::reading::in_quotes(name) +
+                     sim::reading::did_you_mean_one_of(name, known));
+}
+
+// An earlier result of this shard is removed: if the shard dies, that must not pass for its own.
+std::string clear_result_file(const SweepArguments& arguments, sim::Shard shard) {
+  if (arguments.results.empty()) return {};
+  std::error_code error;
+  if (std::filesystem::equivalent(arguments.results, arguments.report.failures, error))
+    throw BadInput("--results and --failures name the same folder; each needs its own");
+  const auto file = std::filesystem::path(arguments.results) / sim::result_file_name(shard);
+  std::filesystem::remove(file, error);
+  if (error) throw BadInput("--results: can't replace " + file.string() + ": " + error.message());
+  return file.string();
+}
+
+auto progress_on_terminal() {
+  return [began_us = sim::wall_us(), shown_us = std::int64_t{0}](
+             std::uint64_t runs, std::uint64_t total, std::uint64_t violations) mutable {
+    const std::int64_t now_us = sim::wall_us();
+    if (now_us - shown_us < 100'000) return;
+    shown_us = now_us;
+    show_progress(reports::progress_line(runs, total, static_cast<double>(now_us - began_us) / 1e6,
+                                         violations, terminal_columns() - 1));
+  };
+}
+
+int run_sweep(const sim::NodeKind& sound, const SweepArguments& arguments) {
+  catch_interrupts();
+  if (!arguments.history.empty()) check_has_history(sound);
+  const UnderTest tested(sound, arguments.scenarios, arguments.mistake);
+  const std::string commit = commit_of(arguments);
+  const sim::SweepOptions options{.plan = plan_of(arguments, commit, tested.scenarios),
+                                  .jobs = {arguments.jobs, &interrupted()},
+                                  .keep_going = arguments.keep_going || is_unattended(arguments),
+                                  .history = !arguments.history.empty(),
+                                  .progress = progress_on_terminal()};
+  const bool is_shard = !arguments.shard.empty();
+  check_needed_probes(arguments.report, sound.probes_of(tested.scenarios), is_shard);
+  const HistoryFolder histories(arguments.history);
+  if (!arguments.results.empty()) make_folder("--results", arguments.results);
+  SweepOutputs outputs(arguments.report, arguments.scenarios, is_shard);
+  const std::string result_file = clear_result_file(arguments, options.plan.shard);
+  if (!arguments.strategy.empty() && arguments.strategy != "uniform")
+    tell_strategies_are_gone("--strategy");
+
+  std::vector<reports::KeptFailure> kept;
+  if (outputs.failures()) kept = outputs.failures()->play(tested.kind, options);
+  reports::SweepResult result = sim::sweep(tested.kind, tested.scenarios, options);
+  result.commit = commit;
+  result.kept = std::move(kept);
+  if (outputs.failures()) {
+    show_progress("shrinking the failures");
+    sim::shrink_failures(tested.kind, tested.scenarios, result);
+  }
+  end_progress();
+  if (tested.mistaken && result.violations == 0 && !result.interrupted)
+    result.unshown.shown_by = tested.kind.command_that_shows_mistake();
+  const bool is_written = histories.write(result);
+  return exit_code(outputs.write(result, result_file), is_written);
+}
+
+int run_merge(const sim::NodeKind& kind, const MergeArguments& arguments) {
+  const std::vector<sim::ShardResult> parts = sim::read_results(kind, arguments.results);
+  reports::SweepResult result = sim::merge(parts);
+  if (arguments.report.needs_all_probes && !kind.is_trusted())
+    check_needed_probes(arguments.report, kind.probes_of({}), /*is_shard=*/false);
+  std::vector<std::string> inputs;
+  for (const sim::ShardResult& part : parts) inputs.push_back(part.file);
+  return SweepOutputs(arguments.report, inputs, /*is_shard=*/false).write(result);
+}
+
+void add_report_options(Command& command, ReportArguments& to) {
+  command.add("--need-probes", &to.needs_all_probes, "exit code 5 if a probe was never reached");
+  command.add("--need-probe", &to.needed_probes, "the same for this probe only");
+  command.add("--details", &to.details,
+              "list every scenario, and the probes and faults that the report otherwise counts");
+  command.add("--json", &to.json, "print one JSON object");
+  command.add("--junit", &to.junit, "also write JUnit XML to this file");
+  command.add("--sarif", &to.sarif, "also write SARIF to this file");
+}
+
+}  // namespace
+
+void add_sweep(Program& program, const sim::NodeKind& kind) {
+  Command& command = program.add("sweep", "Run scenarios with many seeds and report what fails");
+  auto& to = command.arguments<SweepArguments>();
+  if (program.default_command == command.name)
+    command.add("FILE", &to.scenarios, scenario_help(kind) + " (default: all of those)");
+  else
+    command.add("FILE", &to.scenarios, scenario_help(kind)).required();
+  add_jobs_option(command, to.jobs);
+  add_mistake_option(command, kind, to.mistake);
+  command.add("--seeds", &to.seeds,
+              "the seeds of each scenario: a range like 0..9999, a count, or 500.. with "
+              "--for (default: 1000; beside swarms, other scenarios get their own and 100)");
+  command.add("--for", &to.lasts, "run for this time, nine tenths of it in swarms: 30s, 10m, 2h");
+  command.add("--first-seed", &to.first_seed,
+              "where seeds begin (default: 0; with --for, derived from the commit)");
+  add_strategy_option(command, to.strategy);
+  command.add("--commit", &to.commit, "the commit under test (default: git's HEAD)");
+  command.add("--keep-going", &to.keep_going,
+              "do not stop after the first violation (implied by the next three)");
+  command.add("--failures", &to.report.failures,
+              "run the failures in this folder first, and keep new ones there");
+  command.add("--shard", &to.shard,
+              "run one part of the sweep: 3/16; auto/16 and auto ask Slurm, GNU parallel, "
+              "Kubernetes or GitLab");
+  command.add("--results", &to.results, "write the result to this folder, for `merge`");
+  add_report_options(command, to.report);
+  command.add("--history", &to.history,
+              "write the clients' requests and answers to this folder, one file for each "
+              "failure in the report: SCENARIO-SEED.jsonl, for `quorate check`");
+  command.action = [&] { return run_sweep(kind, to); };
+}
+
+void add_merge(Program& program, const sim::NodeKind& kind) {
+  Command& command = program.add("merge", "Join the results of a sweep's shards into one verdict");
+  auto& to = command.arguments<MergeArguments>();
+  command.add("RESULTS", &to.results, "folders of `sweep --results`, or files").required();
+  command.add("--failures", &to.report.failures,
+              "keep new failures in this folder, and mark those that no longer fail");
+  add_report_options(command, to.report);
+  command.footer = "Exit code 4: no violation, but a shard did not finish.";
+  command.action = [&] { return run_merge(kind, to); };
+}
+
+}  // namespace quorate::cli

@@ -1,0 +1,73 @@
+#include "sim/commands/sweep_outputs.h"
+
+#include <cstdlib>
+#include <set>
+#include <sstream>
+#include <utility>
+
+#include "reports/junit_report.h"
+#include "reports/sarif_report.h"
+
+namespace quorate::cli {
+
+namespace {
+
+int exit_code_of(reports::SweepVerdict verdict) {
+  switch (verdict) {
+    case reports::SweepVerdict::violated:
+    case reports::SweepVerdict::worthless: return kViolated;
+    case reports::SweepVerdict::incomplete: return kUndecided;
+    case reports::SweepVerdict::interrupted: return kInterrupted;
+    case reports::SweepVerdict::probes_missed: return kProbesMissed;
+    case reports::SweepVerdict::passed: return kFine;
+  }
+  return kOurBug;
+}
+
+void add_needed_probes(const ReportArguments& arguments, reports::SweepResult& result) {
+  std::set<std::string> needed(result.needed_probes.begin(), result.needed_probes.end());
+  needed.insert(arguments.needed_probes.begin(), arguments.needed_probes.end());
+  if (arguments.needs_all_probes)
+    for (const reports::Probe& probe : result.probes) needed.insert(probe.name);
+  result.needed_probes.assign(needed.begin(), needed.end());
+}
+
+}  // namespace
+
+SweepOutputs::SweepOutputs(ReportArguments arguments, std::vector<std::string> inputs,
+                           bool is_shard)
+    : arguments_(std::move(arguments)),
+      is_shard_(is_shard),
+      report_(report_as(arguments_.json, arguments_.junit == "-" || arguments_.sarif == "-")) {
+  if (!arguments_.junit.empty()) junit_.emplace("--junit", arguments_.junit, inputs);
+  inputs.push_back(arguments_.junit);
+  if (!arguments_.sarif.empty()) sarif_.emplace("--sarif", arguments_.sarif, inputs);
+  if (arguments_.failures.empty()) return;
+  failures_.emplace(arguments_.failures);
+  if (!is_shard) make_folder("--failures", arguments_.failures);
+}
+
+int SweepOutputs::write(reports::SweepResult& result, const std::string& result_file) {
+  add_needed_probes(arguments_, result);
+  bool is_written = !failures_ || is_shard_ || failures_->record(result);
+  if (!result_file.empty()) {
+    std::ostringstream json;
+    reports::write_json(json, result);
+    is_written = write_file("--results", result_file, json.str()) && is_written;
+  }
+  is_written = print_result(result, report_, arguments_.details) && is_written;
+  if (junit_) {
+    const bool is_jenkins = std::getenv("JENKINS_URL") != nullptr;
+    reports::write_junit(
+        junit_->text(), result,
+        is_jenkins ? reports::JunitDialect::strict : reports::JunitDialect::common);
+    is_written = junit_->close() && is_written;
+  }
+  if (sarif_) {
+    reports::write_sarif(sarif_->text(), result);
+    is_written = sarif_->close() && is_written;
+  }
+  return exit_code(exit_code_of(reports::verdict_of(result)), is_written);
+}
+
+}  // namespace quorate::cli

@@ -1,0 +1,47 @@
+// Everything that `sweep` and `merge` write: the report, JUnit, SARIF and the failure folder.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "reports/sweep_result.h"
+#include "sim/commands/failure_folder.h"
+#include "sim/commands/out_file.h"
+#include "sim/commands/print_result.h"
+
+namespace quorate::cli {
+
+// What both commands do with a result.
+struct ReportArguments {
+  std::string failures;
+  bool needs_all_probes = false;
+  std::vector<std::string> needed_probes;
+  bool details = false;
+  bool json = false;
+  std::string junit;
+  std::string sarif;
+};
+
+class SweepOutputs {
+ public:
+  // Finds out before the work whether all can be written; `inputs` must not be among it. A shard
+  // leaves the failure folder to the merge. Throws BadInput and ScenarioError.
+  SweepOutputs(ReportArguments arguments, std::vector<std::string> inputs, bool is_shard);
+
+  const std::optional<sim::FailureFolder>& failures() const { return failures_; }
+
+  // Adds the needed probes and the kept failures to `result`, and writes it; as JSON also to
+  // `result_file`, if one is given. Returns the exit code.
+  int write(reports::SweepResult& result, const std::string& result_file = {});
+
+ private:
+  ReportArguments arguments_;
+  bool is_shard_;
+  Report report_;
+  std::optional<OutFile> junit_;
+  std::optional<OutFile> sarif_;
+  std::optional<sim::FailureFolder> failures_;
+};
+
+}  // namespace quorate::cli

@@ -1,0 +1,37 @@
+#include "sim/commands/trace_printer.h"
+
+#include <iostream>
+
+#include "reports/json_report.h"
+#include "reports/utf8.h"
+
+namespace quorate::cli {
+
+void TracePrinter::add(const std::string& line) {
+  constexpr std::size_t kBatchBytes = std::size_t{64} << 10;
+  pending_ += report_ == Report::json ? reports::json_trace_line(line, !has_lines_)
+                                      : reports::printable(line) + '\n';
+  has_lines_ = true;
+  if (pending_.size() >= kBatchBytes) flush();
+}
+
+bool TracePrinter::finish(const reports::ReplayResult& result) {
+  if (!has_lines_) return print_result(result, report_);
+  if (report_ == Report::json) {
+    pending_ += reports::json_after_trace(result);
+    return flush();
+  }
+  pending_ += '\n';
+  return flush() && print_result(result, report_);
+}
+
+bool TracePrinter::flush() {
+  if (report_ == Report::text_on_standard_error)
+    std::cerr << pending_;
+  else
+    is_written_ = is_written_ && print(pending_);
+  pending_.clear();
+  return is_written_;
+}
+
+}  // namespace quorate::cli

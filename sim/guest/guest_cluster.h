@@ -1,0 +1,66 @@
+// A user's Replicas or Servers during a run.
+//
+// It watches each call of their code: for the trace, for the user's invariant, for the system's
+// clock and random numbers (simulated_system.h), and for the report should the process die there.
+#pragma once
+
+#include <quorate/test.h>
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "core/replica/late_post.h"
+#include "core/replica/witness.h"
+#include "sim/run/black_box_cluster.h"
+
+namespace quorate::sim {
+
+class GuestCluster final : public BlackBoxCluster, private Witness {
+ public:
+  // Both must outlive it. `model` is that of the workload, if there is one.
+  GuestCluster(const Testing& testing, const linear::Model* model)
+      : BlackBoxCluster(model), testing_(testing) {}
+
+  HeldServer make(const ServerSettings& settings) override;
+  Checker& begin(const RunContext& run) override;
+  void equip(ClientsSettings& clients) override;
+  void add_coverage(Coverage& to) const override;
+
+  void record_turn(NodeId /*node*/) override {}  // each call is recorded when it ends
+  std::size_t message_size(ByteSpan bytes) const override;
+  MessageWords message_words(NodeId from, NodeId to, ByteSpan message) override;
+
+ private:
+  struct Member {
+    LatePost post;
+    std::uint64_t dice = 0;  // of what its code draws from the system
+    Time clock;              // what it showed last
+  };
+
+  const Inspectable* inspect(NodeId node) const override { return code_[node.value() - 1]; }
+  bool is_recorded() const { return run().recorder != nullptr; }
+  void enter(NodeId node, const char* call, std::uint32_t from, std::string_view text);
+  void check_invariant();
+
+  // Witness
+  void call_begins(NodeId node, const char* call, std::uint32_t from,
+                   std::string_view text) override;
+  std::int64_t clock_speed() const override { return std::max<int>(testing_.clock_speed, 1); }
+  void call_ends(NodeId node) override;
+  void applied(NodeId node, std::uint64_t index, std::string_view command) override;
+  void noted(NodeId node, std::string_view line) override;
+  void reached(std::string_view situation) override { ++reached_[std::string(situation)]; }
+  void broken(NodeId node, std::string_view why) override;
+  void threw(NodeId node, std::string_view what) override;
+
+  const Testing& testing_;
+  PerNode<Member> members_;
+  std::vector<const Inspectable*> code_;  // by node - 1; null: down
+  std::vector<std::uint64_t> thrown_;     // by client: dice for the workload so far
+  std::map<std::string, std::uint64_t> reached_;
+  Time now_;                // of the last call
+  bool is_ending_ = false;  // the replica under way is being destroyed
+};
+
+}  // namespace quorate::sim

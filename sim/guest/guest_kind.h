@@ -1,0 +1,30 @@
+// A user's Replica or Server (quorate/test.h) as a kind of node.
+#pragma once
+
+#include <quorate/test.h>
+
+#include <optional>
+#include <string>
+
+#include "sim/guest/workload_model.h"
+#include "sim/run/node_kind.h"
+
+namespace quorate::sim {
+
+class GuestKind final : public NodeKind {
+ public:
+  // `testing` must outlive it. `program`: as it was called.
+  GuestKind(const Testing& testing, std::string program);
+
+  std::unique_ptr<Cluster> make_cluster() const override;
+  const ScenarioFormat& format() const override;
+  std::vector<NamedScenario> scenarios() const override;
+  std::vector<std::string> probes_of(const std::vector<Scenario>& scenarios) const override;
+  bool has_register_history() const override { return !model_; }
+
+ private:
+  const Testing& testing_;
+  std::optional<WorkloadModel> model_;
+};
+
+}  // namespace quorate::sim

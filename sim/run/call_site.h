@@ -1,0 +1,51 @@
+// Where is a replica, should its process die there?
+//
+// Whoever plays a run says so before each call of a replica. In a worker (workers.h) that is memory
+// which its parent reads after a death; anywhere else it is written and never read.
+#pragma once
+
+#include <algorithm>
+#include <atomic>
+#include <cstddef>
+#include <cstdint>
+#include <cstring>
+#include <string>
+#include <string_view>
+
+namespace quorate::sim {
+
+struct CallSite {
+  static constexpr std::size_t kMostMessage = 160;
+
+  std::uint32_t node = 0;         // whose turn it is; 0: nobody's
+  std::uint32_t from = 0;         // the sender of the message; 0: there is none
+  std::int64_t at_us = 0;         // virtual time
+  const char* call = "";          // "on_message"
+  const char* refused = nullptr;  // what it did and must not (simulated_system.h)
+  std::uint64_t message_bytes = 0;
+  char message[kMostMessage] = {};  // the beginning of the message or request
+
+  // `what` is a literal: the parent reads it by its address.
+  void enter(std::uint32_t whose, std::int64_t when_us, const char* what,
+             std::string_view about = {}, std::uint32_t sender = 0) {
+    node = whose;
+    from = sender;
+    at_us = when_us;
+    call = what;
+    message_bytes = about.size();
+    if (!about.empty()) std::memcpy(message, about.data(), std::min(about.size(), kMostMessage));
+    std::atomic_signal_fence(std::memory_order_seq_cst);  // before anything can crash
+  }
+  void leave() {
+    std::atomic_signal_fence(std::memory_order_seq_cst);
+    node = 0;
+  }
+};
+
+// This process' own. Never null.
+extern CallSite* call_site;
+
+// "node-2 in on_message("vote 3" from node-1) at 12.345 ms"; empty where it is nobody's turn.
+std::string words(const CallSite& place);
+
+}  // namespace quorate::sim

@@ -1,0 +1,64 @@
+// The nodes of one kind during a run: what the runner asks of them.
+//
+// A runner keeps its cluster from run to run. It calls prepare() and begin(), starts the nodes and
+// then the clients, and calls clients_began().
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "sim/check/checker.h"
+#include "sim/check/coverage.h"
+#include "sim/client/script.h"
+#include "sim/fault/plan.h"
+#include "sim/run/run_event.h"
+
+namespace quorate::sim {
+
+class Recorder;  // recorder.h
+
+// All of it stays until the run is over.
+struct RunContext {
+  const Scenario* scenario = nullptr;  // with its variations applied
+  const Plan* plan = nullptr;
+  World* world = nullptr;
+  Recorder* recorder = nullptr;  // null: nobody wants the run's events
+};
+
+class Cluster {
+ public:
+  virtual ~Cluster() = default;
+
+  // ---- the run
+
+  // Before the world is reset with these settings, which it may complete.
+  virtual Servers& prepare(const Scenario& scenario, WorldSettings& settings) = 0;
+  // The world is new, and no node is started yet. Returns the checker, which has begun, too.
+  virtual Checker& begin(const RunContext& run) = 0;
+  // Sets their manners, and what they ask unless that is registers.
+  virtual void equip(ClientsSettings& clients) = 0;
+  virtual FormatFaults* format_faults() { return nullptr; }
+  virtual void clients_began() {}
+  // Of a party of its own: World::is_of_stranger().
+  virtual void happened(const Happening& /*happening*/) {}
+  // For `explore`: adds what that node has done in its last turn, if a crash can follow right
+  // after.
+  virtual void add_moments(NodeId /*node*/, std::vector<After>& /*to*/) const {}
+  // At the end.
+  virtual void add_coverage(Coverage& to) const = 0;
+
+  // ---- its words, asked for only while a run is recorded
+
+  // Tells the recorder what the node, which is up, has decided in its last turn.
+  virtual void record_turn(NodeId /*node*/) {}
+  // The size of the message between nodes with which these bytes begin; 0: it is not whole yet.
+  virtual std::size_t message_size(ByteSpan bytes) const = 0;
+  virtual MessageWords message_words(NodeId from, NodeId to, ByteSpan message) = 0;
+  // What a client does when a request begins, at each try, and at its end. Empty: not worth a line.
+  virtual std::string began_words(const Request& /*request*/) const { return {}; }
+  virtual std::string sent_words(const Request& /*request*/) const { return {}; }
+  virtual std::string ended_words(const Request& request, const Answer& answer,
+                                  Duration took) const = 0;
+};
+
+}  // namespace quorate::sim

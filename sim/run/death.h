@@ -1,0 +1,39 @@
+// How did a process end that had not finished what it was to play?
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "sim/run/call_site.h"
+
+namespace quorate::sim {
+
+struct Death {
+  enum class Cause : std::uint8_t {
+    signal,   // abort(), assert(), a crash
+    exit,     // exit(), or a sanitizer that has reported
+    endless,  // it took all of the CPU time that it may have
+    asleep,   // it waited for something in the real world
+    refused,  // it asked the system for what no replica may have: place.refused
+  };
+
+  Cause cause = Cause::signal;
+  int code = 0;               // the signal or the exit code
+  std::int64_t after_ms = 0;  // of endless and asleep: the limit
+  CallSite place;
+  std::string last_words;  // the assertion, the sanitizer's summary, or the last line
+};
+
+// In one line: "node-1 in on_timer() at 5.000 ms: log.cc:12: ... Assertion `n > 0' failed."
+std::string words(const Death& death);
+
+// The lines of a program's output that tell why it died. Without any such line the last that is not
+// blank.
+std::string last_words(std::string_view output);
+
+// What a program has reported and survived: a sanitizer's finding, a failed EXPECT or CHECK of a
+// test framework. Empty: nothing.
+std::string complaint(std::string_view output);
+
+}  // namespace quorate::sim

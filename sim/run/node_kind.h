@@ -1,0 +1,100 @@
+// A kind of node: all that the harness needs to know to test it.
+//
+// The least that a kind brings is a cluster (black_box_cluster.h) and a scenario. With that it has
+// every command, check and report; sim/commands/toy_kind_test.cc is a whole example.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "sim/check/checker.h"
+#include "sim/spec/scenario.h"
+
+namespace quorate::sim {
+
+class Cluster;         // cluster.h
+class ScenarioFormat;  // sim/scenario/scenario_format.h
+
+// A scenario that commands find by its name.
+struct NamedScenario {
+  std::string name;
+  std::string_view text = {};  // if it is compiled in
+  std::string file = {};       // otherwise
+};
+
+using ScenarioChange = std::function<void(Scenario&)>;
+
+class NodeKind {
+ public:
+  // `program`: what runs these nodes, as it begins the commands that reports print.
+  explicit NodeKind(std::string program) : program_(std::move(program)) {}
+  virtual ~NodeKind() = default;
+
+  const std::string& program() const { return program_; }
+
+  // ---- runs
+
+  // Servers, clients' manners, checker and words, for one run after the other. The kind must
+  // outlive it.
+  virtual std::unique_ptr<Cluster> make_cluster() const = 0;
+  // Code that is not trusted may crash, hang or fail to repeat, and each of these is a violation.
+  // So it never runs in the process that reports. In trusted code they are bugs of quorate.
+  virtual bool is_trusted() const { return false; }
+  // "3 nodes"
+  virtual std::string describe(const Scenario& scenario, std::uint32_t nodes) const;
+
+  // ---- scenarios
+
+  // Its keys, and the features that decide which faults it can suffer.
+  virtual const ScenarioFormat& format() const;
+  // In the order in which a sweep of all of them runs them.
+  virtual std::vector<NamedScenario> scenarios() const = 0;
+  // Where a kind has several protocols: the name of this scenario's.
+  virtual std::string profile_name(const Scenario& /*scenario*/) const { return {}; }
+  // Writes down what the scenario's seed draws from the kind's own keys. The rest is pinned.
+  virtual void pin(Scenario& /*scenario*/) const {}
+  // For `shrink`: each change puts a key back to its plainest value.
+  virtual std::vector<ScenarioChange> simplifications() const;
+  // For `shrink`: takes the node with that number out of the kind's own keys.
+  virtual void remove_node(Scenario& /*scenario*/, std::int64_t /*number*/) const {}
+
+  // ---- checks and probes
+
+  virtual std::span<const About> checks() const;
+  virtual std::span<const Clause> clauses() const;
+  // The names for Coverage::probe_counts.
+  virtual std::span<const std::string_view> counted_probes() const { return {}; }
+  // The probes that these scenarios should reach. Sorted, if runs may name further ones.
+  virtual std::vector<std::string> probes_of(const std::vector<Scenario>& /*scenarios*/) const {
+    return {};
+  }
+  // Whether the clients ask for registers, so that `quorate check` can read their history.
+  virtual bool has_register_history() const { return true; }
+
+  // ---- known mistakes, which --mistake switches on
+
+  virtual bool has_mistakes() const { return false; }
+  // The same nodes with that mistake. Throws BadInput if there is none of that name.
+  virtual std::unique_ptr<NodeKind> with_mistake(const std::string& /*name*/) const {
+    return nullptr;
+  }
+  // Throws BadInput if these nodes have a mistake that none of the scenarios can show.
+  virtual void check_mistake_can_show(const std::vector<Scenario>& /*scenarios*/) const {}
+  // Of a kind with a mistake: its name, the same nodes without it, and the command of a run in
+  // which a check catches it.
+  virtual std::string mistake() const { return {}; }
+  virtual const NodeKind* without_mistake() const { return nullptr; }
+  virtual std::string command_that_shows_mistake() const { return {}; }
+
+ private:
+  std::string program_;
+};
+
+// "quorate replay a.json --seed 7 --mistake skips_crc"
+std::string command_for(const NodeKind& kind, const char* verb, const std::string& file,
+                        std::uint64_t seed);
+
+}  // namespace quorate::sim

@@ -1,0 +1,30 @@
+// One run as a result for the reports: its verdict, its story, and the commands that repeat it.
+#pragma once
+
+#include <functional>
+#include <string>
+
+#include "reports/diagram.h"
+#include "reports/result.h"
+#include "sim/run/node_kind.h"
+
+namespace quorate::sim {
+
+struct ReplayOptions {
+  bool goes_on = false;  // after a violation
+  bool history = false;  // what the clients asked and were told, for `quorate check`
+  std::function<void(const std::string&)> on_line = {};  // gets the trace during the run
+  reports::Diagram* picture = nullptr;                   // is drawn there
+};
+
+// Code that is not trusted runs twice: if the runs differ, that is a violation.
+reports::ReplayResult replay(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed,
+                             const ReplayOptions& options = {});
+
+// With the tier of its check and the title of its clause.
+reports::Violation violation_of(const NodeKind& kind, const Violated& violated);
+
+// "/faults/0: crash"; of those after the scenario's own, "/random_faults: crash".
+std::string place_of_fault(const Scenario& scenario, std::size_t index, FaultKind kind);
+
+}  // namespace quorate::sim

@@ -1,0 +1,49 @@
+// One event of a run: when, at whom, what, and because of which other event.
+//
+// A run yields them in the order of their times. Trace, story and picture are views of them.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <string>
+
+#include "sim/world/pipe.h"
+
+namespace quorate::sim {
+
+struct MessageWords {
+  std::string text;
+  bool is_damaged = false;  // a byte of it has changed on its way
+  bool is_routine = false;  // it is sent whatever happens, like a heartbeat
+};
+
+struct RunEvent {
+  enum class Type : std::uint8_t {
+    fault,
+    violation,  // after which the run goes on
+    note,       // what a node has done or decided
+    request,    // a client begins one, or tries it again
+    answer,     // a client's request ends
+    send,
+    receive,  // its cause is the send, as is that of a loss
+    loss,
+  };
+
+  Type type = Type::note;
+  Time at;
+  Party party = 0;  // the node or client; 0 for a fault or a violation
+  // The other end of a message. Of a note: it only says that a message goes to this peer.
+  Party peer = 0;
+  std::string text = {};     // its line in the trace; empty: it has none
+  std::string caption = {};  // its words in the picture; empty: it has none
+  bool is_damaged = false;   // these two as in MessageWords
+  bool is_routine = false;
+
+  std::uint64_t number = 0;  // from 1
+  std::uint64_t cause = 0;   // the number of an earlier event; 0: a timer, a disk, or the plan
+  std::uint64_t step = 0;    // of the world; the events of one turn have the same
+};
+
+using EventSink = std::function<void(const RunEvent&)>;
+
+}  // namespace quorate::sim

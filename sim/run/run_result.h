@@ -1,0 +1,64 @@
+// The result of one run, of any kind of node, and what can be asked for beside its verdict.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/check/coverage.h"
+#include "sim/check/evidence.h"
+#include "sim/check/verdict.h"
+#include "sim/run/run_event.h"
+
+namespace quorate::sim {
+
+// A moment at which a fault can strike (sim/search/openings.h).
+struct Opening {
+  Time at;
+  // In the middle of a turn: a crash right after that. Nothing: a fault of any kind at that time.
+  std::optional<After> after;
+};
+
+// What became of one fault of the plan.
+struct FaultFate {
+  enum class Struck : std::uint8_t { never, late, in_time };  // late: the clients were done
+
+  FaultKind kind = FaultKind::crash;
+  Struck struck = Struck::never;
+};
+
+struct RunOptions {
+  // The run goes on after a violation, until the nodes give up or nothing happens any more.
+  bool goes_on = false;
+  bool records_events = false;
+  bool explains_messages = false;  // each send has a caption
+  EventSink on_event = {};         // gets the events as they happen; then the result keeps none
+  bool records_history = false;
+  bool lists_openings = false;
+};
+
+struct RunResult {
+  std::optional<Violated> violated;  // the first
+  // With RunOptions::goes_on: those after it, but none twice that differs in its numbers alone.
+  std::vector<Violated> further_violations;
+  std::string not_judged;  // the check that had too much to search; empty: none
+
+  std::uint64_t digest = 0;
+  std::uint64_t happenings = 0;  // steps of the world
+  Time ended_at;
+  std::int64_t took_us = 0;  // on this machine; only run_all() measures it
+  std::uint32_t nodes = 0;
+  std::uint64_t faults = 0;            // that struck
+  std::vector<FaultFate> fault_fates;  // those of the scenario's `faults` first
+  Lsn committed;
+  AnswerCounts answers;
+  Coverage coverage;
+
+  // These three only when asked for.
+  std::vector<RunEvent> events;
+  std::string history;  // for `quorate check`
+  std::vector<Opening> openings;
+};
+
+}  // namespace quorate::sim

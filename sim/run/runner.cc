@@ -1,0 +1,283 @@
+#include "sim/run/runner.h"
+
+#include <algorithm>
+#include <stdexcept>
+
+#include "reports/words.h"
+#include "sim/run/call_site.h"
+#include "sim/run/expectations.h"
+#include "sim/world/node_names.h"
+
+namespace quorate::sim {
+
+namespace {
+
+constexpr const char* kInvariant = "invariant";
+
+}  // namespace
+
+template <class Act>
+void Runner::guarded(Act act) {
+  try {
+    act();
+  } catch (const InvariantBroken& broken) {
+    checker_->verdict().violate(kInvariant, "", broken.what(), world_.now());
+  } catch (const std::out_of_range& broken) {
+    checker_->verdict().violate(kInvariant, "", broken.what(), world_.now());
+  } catch (const std::length_error& broken) {
+    checker_->verdict().violate(kInvariant, "", broken.what(), world_.now());
+  }
+}
+
+bool Runner::begin(const Scenario& scenario, std::uint64_t seed, RunOptions options) {
+  seed_ = seed;
+  options_ = std::move(options);
+  scenario_ = &draw_plan(scenario, seed, plan_);
+  world_.reset(plan_.world, cluster_->prepare(*scenario_, plan_.world), plan_.clients);
+  recorder_.reset();
+  history_.reset();
+  events_.clear();
+  openings_.clear();
+  moments_seen_.clear();
+  if (options_.records_events) {
+    const EventSink keep = [this](const RunEvent& event) { events_.push_back(event); };
+    recorder_.emplace(*scenario_, world_, *cluster_, options_.explains_messages,
+                      options_.on_event ? options_.on_event : keep);
+  }
+  if (options_.records_history) history_.emplace(world_);
+  is_watched_ = options_.records_events || options_.lists_openings;
+  checker_ = &cluster_->begin({scenario_, &plan_, &world_, recorder_ ? &*recorder_ : nullptr});
+  clients_done_ = false;
+  broken_.clear();
+  guarded([this] { start_all(); });
+  return checker_->verdict().sound() || goes_on_after_violation();
+}
+
+bool Runner::goes_on_after_violation() {
+  const Violated violated = *checker_->verdict().violated();
+  if (!options_.goes_on || violated.check == kInvariant) return false;
+  checker_->verdict().clear();
+  if (broken_.add(violated) && recorder_) recorder_->violated(violated);
+  return true;
+}
+
+void Runner::start_all() {
+  faults_.begin(world_, plan_.faults, milliseconds(50), topology_of(*scenario_),
+                cluster_->format_faults());
+  for (std::uint32_t n = 1; n <= world_.node_count(); ++n) {
+    world_.start(NodeId(n), *checker_);
+    turns_over();
+  }
+  begin_clients();
+  strike_fired();
+  clients_done_at_ = world_.next_at();  // if they have nothing to ask
+  if (recorder_) recorder_->step_ended({});
+}
+
+void Runner::begin_clients() {
+  ClientsSettings settings;
+  settings.workload = &scenario_->workload;
+  settings.clients = plan_.clients;
+  settings.keys = plan_.keys;
+  settings.writes = plan_.writes;
+  settings.value_bytes = plan_.value_bytes;
+  settings.think = plan_.think;
+  settings.pipeline = plan_.pipeline;
+  settings.write_timeout = milliseconds(scenario_->cluster.write_timeout_ms);
+  cluster_->equip(settings);
+  clients_.begin(
+      world_, settings,
+      {checker_, recorder_ ? &*recorder_ : nullptr, history_ ? &*history_ : nullptr, listener_});
+  clients_done_ = clients_.all_done();
+  cluster_->clients_began();
+}
+
+RunResult Runner::run(const Scenario& scenario, std::uint64_t seed, RunOptions options) {
+  constexpr std::uint64_t kStepsPerSignOfLife = 256;
+  if (begin(scenario, seed, std::move(options)))
+    while (advance(kStepsPerSignOfLife)) call_site->at_us = world_.now().us();
+  end();
+  return result();
+}
+
+bool Runner::advance(std::uint64_t happenings) {
+  bool goes_on = false;
+  guarded([&] { goes_on = take_steps(happenings); });
+  return goes_on;
+}
+
+bool Runner::take_steps(std::uint64_t happenings) {
+  for (; happenings > 0; --happenings) {
+    const Happening next = world_.step(*checker_);
+    last_ = next;
+    switch (next.kind) {
+      case Happening::Kind::nothing: return false;
+      case Happening::Kind::passed: break;
+      case Happening::Kind::node_turn:
+        if (is_watched_ || faults_.awaits_leader() || world_.is_halted(NodeId(next.party)))
+          turn_over(NodeId(next.party));
+        break;
+      case Happening::Kind::alarm:
+        if (next.what < Faults::kAlarms) {
+          strike(next.what);
+          break;
+        }
+        [[fallthrough]];
+      default: tell_client(last_); break;
+    }
+    if (!world_.fired().empty()) strike_fired();
+    if (is_watched_) [[unlikely]]
+      step_ended();
+    if (world_.is_lull()) checker_->lull();
+    if (world_.happenings() > kMostHappenings)
+      checker_->verdict().violate(kInvariant, "",
+                                  "the run has not ended after " +
+                                      reports::grouped(kMostHappenings) +
+                                      " events: the nodes loop, or the scenario is too large",
+                                  world_.now());
+    if (!checker_->verdict().sound() && !goes_on_after_violation()) [[unlikely]]
+      return false;
+    if (clients_done_ && is_over()) return false;
+  }
+  return true;
+}
+
+void Runner::tell_client(const Happening& happening) {
+  if (world_.is_of_stranger(happening)) [[unlikely]]
+    return cluster_->happened(happening);
+  clients_.happened(happening);
+  if (!clients_.all_done() || clients_done_) return;
+  clients_done_ = true;
+  clients_done_at_ = world_.now();
+}
+
+void Runner::strike_fired() {
+  for (std::size_t i = 0; i < world_.fired().size(); ++i)
+    record(faults_.fired(world_, world_.fired()[i], *checker_));
+  world_.fired().clear();
+  turns_over();
+  require_writes();
+}
+
+void Runner::turn_over(NodeId node) {
+  if (recorder_ && world_.is_up(node)) cluster_->record_turn(node);
+  if (faults_.awaits_leader() && world_.is_up(node)) faults_.turn_over(world_, node);
+  if (!world_.is_halted(node) || !world_.is_up(node)) return;
+  faults_.halted(world_, node, *checker_);
+  require_writes();
+}
+
+// Of those that the world had no step for.
+void Runner::turns_over() {
+  for (const NodeId node : world_.turned()) turn_over(node);
+  world_.turned().clear();
+}
+
+void Runner::require_writes() {
+  const bool must = checker_->can_recover(faults_.down_for_good());
+  checker_->writes_must_succeed_from(
+      must ? faults_.over_at() + milliseconds(scenario_->recover_within_ms) : Time::never());
+}
+
+void Runner::strike(std::uint32_t alarm) {
+  record(faults_.alarm(world_, alarm, *checker_));
+  turns_over();
+  require_writes();
+}
+
+void Runner::record(const PlannedFault* fault) {
+  if (recorder_ && fault != nullptr) recorder_->struck(*fault);
+}
+
+void Runner::step_ended() {
+  if (recorder_) recorder_->step_ended(last_);
+  if (options_.lists_openings) list_openings();
+}
+
+// One for each instant, and one for each thing that a node does for the first time.
+void Runner::list_openings() {
+  if (openings_.empty() || openings_.back().at != world_.now())
+    openings_.push_back({world_.now(), {}});
+  const NodeId node(last_.party);
+  if (last_.kind != Happening::Kind::node_turn || !world_.is_up(node)) return;
+  std::vector<After> moments;
+  cluster_->add_moments(node, moments);
+  for (const After& after : moments)
+    if (moments_seen_.emplace(after.node, after.did, after.lsn).second)
+      openings_.push_back({world_.now(), after});
+}
+
+// ---- the end
+
+// Requires that the clients are done.
+bool Runner::is_over() {
+  using Next = event::Settling::Next;
+  if (world_.now() < faults_.over_at()) return false;
+  const Next next = checker_->settle(
+      {.gone = faults_.down_for_good(),
+       .had_faults = faults_.struck() > 0,
+       .may_write = clients_.draw_writes() && checker_->can_recover(faults_.down_for_good()),
+       .faults_over_at = faults_.over_at(),
+       .since = std::max(faults_.over_at(), clients_done_at_),
+       .within = milliseconds(scenario_->recover_within_ms)});
+  clients_done_ = next != Next::write;
+  if (next == Next::write) clients_.write_once_more();
+  return next == Next::end;
+}
+
+void Runner::end() {
+  if (recorder_) recorder_->step_ended({});  // a last request, or the rest of a broken step
+  if (!checker_->verdict().sound()) return;
+  guarded([this] {
+    checker_->end(faults_.down_for_good());
+    if (scenario_->expect == ExpectSpec()) return;
+    // A mistake changes what happens: that alone is not what should give it away.
+    const bool has_digest = seed_ == scenario_->seed && kind_.without_mistake() == nullptr;
+    check_expectations(scenario_->expect, has_digest, world_, *checker_, [this](const auto& probe) {
+      const std::span<const std::string_view> names = kind_.counted_probes();
+      const auto nth = std::ranges::find(names, probe) - names.begin();
+      return coverage().probe_counts.at(static_cast<std::size_t>(nth)) > 0;
+    });
+  });
+}
+
+Coverage Runner::coverage() const {
+  Coverage coverage;
+  cluster_->add_coverage(coverage);
+  return coverage;
+}
+
+RunResult Runner::result() {
+  RunResult result;
+  BrokenChecks broken = broken_;
+  if (const auto& last = checker_->verdict().violated()) broken.add(*last);
+  for (Violated one : broken.all()) {
+    one.sentence = with_names(one.sentence, scenario_->cluster.names);
+    (result.violated ? result.further_violations.emplace_back() : result.violated.emplace()) = one;
+  }
+  result.not_judged = checker_->verdict().not_judged;
+  result.digest = world_.digest();
+  result.happenings = world_.happenings();
+  result.ended_at = world_.now();
+  result.nodes = world_.node_count();
+  result.faults = faults_.struck();
+  result.fault_fates.reserve(plan_.faults.size());
+  for (std::size_t i = 0; i < plan_.faults.size(); ++i) {
+    using enum FaultFate::Struck;
+    const bool is_late = faults_.struck_at(i) > clients_done_at_;
+    result.fault_fates.push_back({plan_.faults[i].kind, !faults_.has_struck(i) ? never
+                                                        : is_late              ? late
+                                                                               : in_time});
+  }
+  result.committed = checker_->committed();
+  result.answers = checker_->evidence().answers;
+  result.coverage = coverage();
+  if (result.faults == 0 && !kind_.is_trusted())
+    result.coverage.not_looked_at.emplace_back("faults: none has struck");
+  result.events = std::move(events_);
+  if (history_) result.history = history_->lines();
+  result.openings = std::move(openings_);
+  return result;
+}
+
+}  // namespace quorate::sim

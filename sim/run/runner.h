@@ -1,0 +1,94 @@
+// One run of one scenario with one seed, from an empty world to its verdict, in this process.
+//
+// A Runner keeps its storage from run to run. The same kind, scenario and seed give the same
+// result, whatever ran before. runs.h runs code that may crash.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <set>
+#include <tuple>
+
+#include "sim/client/client_recorder.h"
+#include "sim/client/clients.h"
+#include "sim/run/broken_checks.h"
+#include "sim/run/node_kind.h"
+#include "sim/run/recorder.h"
+#include "sim/run/run_result.h"
+
+namespace quorate::sim {
+
+class Runner {
+ public:
+  // A run that takes more steps is a bug of the nodes or of the scenario.
+  static constexpr std::uint64_t kMostHappenings = kMostEvents;
+
+  // `kind` must outlive it.
+  explicit Runner(const NodeKind& kind) : kind_(kind), cluster_(kind.make_cluster()) {}
+  Runner(const Runner&) = delete;  // its cluster knows where its world is
+  Runner& operator=(const Runner&) = delete;
+
+  // The scenario must stay until the run is over.
+  RunResult run(const Scenario& scenario, std::uint64_t seed, RunOptions options = {});
+
+  // To stop in the middle: run() is begin(), advance() for as long as each says that the run goes
+  // on, end() and result().
+  bool begin(const Scenario& scenario, std::uint64_t seed, RunOptions options = {});
+  bool advance(std::uint64_t happenings = 1);
+  void end();  // makes the checks of a whole run, unless one is violated already
+  RunResult result();
+
+  // These are good after begin().
+  const World& world() const { return world_; }
+  const Cluster& cluster() const { return *cluster_; }
+  const Plan& plan() const { return plan_; }
+  const Happening& last() const { return last_; }  // what advance() has seen last
+  // Hears the clients of the runs that begin from then on; null: nobody. It must outlive them.
+  void set_listener(ClientListener* listener) { listener_ = listener; }
+
+ private:
+  // An invariant that breaks in what `act` does is a violation like others.
+  template <class Act>
+  void guarded(Act act);
+  void start_all();
+  void begin_clients();
+  bool take_steps(std::uint64_t happenings);  // false: the run is over
+  void tell_client(const Happening& happening);
+  void turn_over(NodeId node);
+  void turns_over();
+  void strike(std::uint32_t alarm);
+  void strike_fired();
+  void record(const PlannedFault* fault);
+  void require_writes();
+  [[gnu::noinline]] void step_ended();
+  void list_openings();
+  bool goes_on_after_violation();
+  bool is_over();
+  Coverage coverage() const;
+
+  const NodeKind& kind_;
+  std::unique_ptr<Cluster>
+      cluster_;  // these outlive the world, whose nodes may report when they end
+  std::optional<Recorder> recorder_;
+  std::vector<RunEvent> events_;
+  const Scenario* scenario_ = nullptr;
+  std::uint64_t seed_ = 0;
+  RunOptions options_;
+  Plan plan_;
+  Checker* checker_ = nullptr;
+  World world_;
+  Faults faults_;
+  Clients clients_;
+  ClientListener* listener_ = nullptr;
+  std::optional<ClientRecorder> history_;
+  std::vector<Opening> openings_;
+  std::set<std::tuple<std::string, Moment, std::int64_t>> moments_seen_;
+  bool is_watched_ = false;  // something has to be done after each step
+  BrokenChecks broken_;      // those after which the run went on
+  Happening last_;
+  Time clients_done_at_;
+  bool clients_done_ = false;
+};
+
+}  // namespace quorate::sim

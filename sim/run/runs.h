@@ -1,0 +1,50 @@
+// Runs in worker processes: the one way to make many runs, and to run code that may crash.
+//
+// If a worker dies of a run, or a test framework or sanitizer complains in it, that is the run's
+// violation. For a trusted kind it is a bug of quorate, and these functions throw.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <functional>
+#include <optional>
+
+#include "sim/run/node_kind.h"
+#include "sim/run/run_result.h"
+#include "sim/run/workers.h"
+
+namespace quorate::sim {
+
+// Ends the sentence of a violation that shows only after other runs in the same process.
+inline constexpr const char* kNotAlone =
+    "; this run alone does not show it: an earlier one has left something behind, in globals or in "
+    "damaged memory";
+
+struct RunOrder {
+  const Scenario& scenario;
+  std::uint64_t seed;
+};
+
+struct Jobs {
+  // Worker processes. 0 is for a few short runs: none if the kind is trusted, and otherwise one.
+  int count = 0;
+  const std::atomic<bool>* interrupted = nullptr;
+
+  bool is_interrupted() const { return interrupted != nullptr && *interrupted; }
+};
+
+// Makes the runs order(0) to order(count - 1), and calls `take` with their results in this order
+// and in this process, until it returns false or the jobs are interrupted. `order` may be called in
+// a worker, and its scenario must stay until the next call. Returns the number of jobs that ran.
+int run_all(const NodeKind& kind, std::size_t count,
+            const std::function<RunOrder(std::size_t)>& order, const Jobs& jobs,
+            const std::function<bool(std::size_t, RunResult&)>& take);
+
+// A run that dies has the events up to its death.
+RunResult run_one(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed,
+                  const RunOptions& options = {});
+
+// For other work that is made of runs of that kind.
+WorkerSettings worker_settings(const NodeKind& kind, const Jobs& jobs);
+
+}  // namespace quorate::sim

@@ -1,0 +1,42 @@
+// The scenario files of one kind of node: the common keys with the kind's own, and what it refuses.
+#pragma once
+
+#include <string>
+
+#include "sim/json/fields.h"
+#include "sim/spec/scenario.h"
+
+namespace quorate::sim {
+
+class ScenarioFormat {
+ public:
+  struct Keys {
+    std::vector<reading::Field<Scenario>> top = {};  // they follow `about`
+    reading::Fields<ClusterSpec> cluster = {};       // all of them; empty: common_cluster_keys()
+  };
+
+  // `elects`: what a scenario says unless one of the keys does.
+  ScenarioFormat(Features features, bool elects, Keys keys);
+  virtual ~ScenarioFormat() = default;
+
+  const reading::Fields<Scenario>& keys() const { return keys_; }
+  const reading::Shape& shape() const { return shape_; }
+  bool elects() const { return elects_; }
+  Features features() const { return features_; }
+  Features features(const Scenario& scenario) const {
+    return features_ | kOwnKeys | (scenario.elects ? kElectedLeader : kFixedLeader);
+  }
+
+  // Why a key is refused that needs the features `missing`.
+  virtual std::string refusal(Features missing) const;
+  // Complains of what the common checks (scenario_sense.h) can't know.
+  virtual void check(const Scenario& /*scenario*/, const reading::Place& /*whole*/) const {}
+
+ private:
+  Features features_;
+  bool elects_;
+  reading::Fields<Scenario> keys_;
+  reading::Shape shape_;
+};
+
+}  // namespace quorate::sim

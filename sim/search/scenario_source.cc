@@ -1,0 +1,68 @@
+#include "sim/search/scenario_source.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <optional>
+
+#include "sim/json/json_text.h"
+#include "sim/json/wording.h"
+#include "sim/scenario/scenario_json.h"
+#include "sim/search/failure_file.h"
+
+namespace quorate::sim {
+
+namespace {
+
+namespace fs = std::filesystem;
+
+bool is_name(const std::string& word) { return word.find_first_of("/.") == std::string::npos; }
+
+// A file of that name hides one that is installed, but not one that is compiled in.
+std::optional<NamedScenario> named(const NodeKind& kind, const std::string& word) {
+  if (!is_name(word)) return {};
+  std::error_code none;
+  const bool is_file = fs::exists(word, none) && !fs::is_directory(word, none);
+  for (NamedScenario& scenario : kind.scenarios())
+    if (scenario.name == word && (scenario.file.empty() || !is_file)) return std::move(scenario);
+  return {};
+}
+
+[[noreturn]] void complain_of_unknown(const NodeKind& kind, const std::string& word) {
+  const std::vector<NamedScenario> all = kind.scenarios();
+  reading::Words names;
+  for (const NamedScenario& scenario : all) names.emplace_back(scenario.name);
+  const std::string stem = fs::path(word).stem().string();
+  const std::string meant =
+      std::ranges::count(names, stem) > 0
+          ? "; the scenario that comes with quorate is called by its name alone: " + stem
+          : reading::did_you_mean_one_of(stem, names);
+  if (!is_name(word)) throw ScenarioError(word + ": there is no such file" + meant);
+  throw ScenarioError(word + ": there is no such file, and no scenario of that name" + meant +
+                      " (`" + kind.program() + " scenarios` lists them)");
+}
+
+}  // namespace
+
+Scenario find_scenario(const NodeKind& kind, const std::string& word) {
+  if (word == "-")
+    throw ScenarioError(
+        "-: a scenario is read from a file, so that a run can be repeated; save it first");
+  if (const std::optional<NamedScenario> known = named(kind, word)) {
+    if (known->file.empty()) return read_scenario(kind.format(), known->text, word);
+    Scenario scenario =
+        read_scenario(kind.format(), reading::bytes_of_json_file(known->file), known->file);
+    scenario.file = word;
+    return scenario;
+  }
+  std::error_code none;
+  if (fs::status(word, none).type() == fs::file_type::not_found) complain_of_unknown(kind, word);
+  const std::optional<std::string> shrunk = shrunk_scenario_in(word);
+  return read_scenario(kind.format(), shrunk ? *shrunk : reading::bytes_of_json_file(word), word);
+}
+
+std::string scenario_path(const NodeKind& kind, const std::string& word) {
+  const std::optional<NamedScenario> known = named(kind, word);
+  return !known ? word : known->file.empty() ? kind.program() : known->file;
+}
+
+}  // namespace quorate::sim

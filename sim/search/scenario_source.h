@@ -1,0 +1,18 @@
+// The scenario that a word of a command line means: a file, a kept failure, or a name that the kind
+// of node knows.
+#pragma once
+
+#include <string>
+
+#include "sim/run/node_kind.h"
+
+namespace quorate::sim {
+
+// The `file` of the result is the word. A kept failure stands for its shrunk scenario. Throws
+// ScenarioError, with names that are like the word.
+Scenario find_scenario(const NodeKind& kind, const std::string& word);
+
+// The file to which reports link for that word.
+std::string scenario_path(const NodeKind& kind, const std::string& word);
+
+}  // namespace quorate::sim

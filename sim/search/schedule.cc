@@ -1,0 +1,161 @@
+#include "sim/search/schedule.h"
+
+#include <algorithm>
+#include <bit>
+#include <cmath>
+
+#include "sim/fault/variations.h"
+
+namespace quorate::sim {
+
+namespace {
+
+constexpr std::uint64_t kTestsPart = 10;  // regression tests get one part in ten
+// A swarm with variations stands for many swarms: it gets a further share for this many of them.
+constexpr double kVariationsPerShare = 5;
+
+constexpr std::uint64_t kFirstStage = 16;  // runs
+
+// At the end of a round the jobs wait for its slowest run, so rounds should be long.
+constexpr std::int64_t kRoundUs = 2'000'000;
+constexpr std::uint64_t kRoundRunsPerJob = 16'384;
+
+}  // namespace
+
+std::string plan_text(const SweepPlan& plan) {
+  const std::string seeds = "seeds " + std::to_string(plan.first_seed) + "..";
+  if (plan.lasts_us) return seeds + " for a time";
+  return seeds + std::to_string(plan.last_seed) + (plan.favours_swarms ? " of swarms" : "");
+}
+
+bool is_swarm(const Scenario& scenario) { return random_fault_kinds(scenario) != 0; }
+
+Schedule::Seeds::Seeds(std::size_t scenario, std::optional<std::uint64_t> own, std::uint64_t first,
+                       std::uint64_t last, Shard shard)
+    : step_(shard.count) {
+  // Seeds are dealt out in turn, for each scenario beginning with another shard.
+  const auto distance_to_ours = [&](std::uint64_t seed) {
+    return (shard.number - 1 + step_ - (seed % step_ + scenario) % step_) % step_;
+  };
+  if (distance_to_ours(first) <= last - first) {
+    first_ = first + distance_to_ours(first);
+    size_ = (last - first_) / step_ + 1;
+  }
+  if (!own || distance_to_ours(*own) != 0) return;
+  own_ = own;
+  is_own_in_range_ = *own >= first && *own <= last;
+  if (!is_own_in_range_ && size_ < UINT64_MAX) ++size_;
+}
+
+std::uint64_t Schedule::Seeds::operator[](std::uint64_t nth) const {
+  if (!own_) return first_ + nth * step_;
+  if (nth == 0) return *own_;
+  const std::uint64_t seed = first_ + (nth - 1) * step_;
+  return is_own_in_range_ && seed >= *own_ ? seed + step_ : seed;
+}
+
+Schedule::Schedule(const std::vector<Scenario>& scenarios, const SweepPlan& plan, int jobs)
+    : lasts_us_(plan.lasts_us), jobs_(static_cast<std::uint64_t>(jobs)), reached_(plan.first_seed) {
+  const bool has_swarms = std::any_of(scenarios.begin(), scenarios.end(), is_swarm);
+  for (const Scenario& scenario : scenarios) {
+    std::optional<std::uint64_t> own;
+    if (plan.favours_swarms && !is_swarm(scenario)) own = scenario.seed;
+    const bool is_test = own && has_swarms;
+    const std::uint64_t span = (plan.last_seed - plan.first_seed) / (is_test ? kTestsPart : 1);
+    const Seeds seeds(lanes_.size(), own, plan.first_seed, plan.first_seed + span, plan.shard);
+    const double shares = 1 + static_cast<double>(scenario.variations.size()) / kVariationsPerShare;
+    lanes_.push_back({.seeds = seeds, .is_test = is_test, .shares = shares, .left = seeds.size()});
+  }
+}
+
+void Schedule::add_runs(std::size_t scenario, std::uint64_t most, std::vector<PlannedRun>& round) {
+  const Lane& lane = lanes_[scenario];
+  for (std::uint64_t n = 0; n < std::min(most, lane.left); ++n)
+    round.push_back({scenario, lane.seeds[lane.runs + n]});
+}
+
+std::vector<PlannedRun> Schedule::next_round(std::int64_t elapsed_us) {
+  std::vector<PlannedRun> round;
+  if (is_in_first_round()) {
+    for (std::size_t i = 0; i < lanes_.size(); ++i)
+      if (lanes_[i].runs == 0) add_runs(i, 1, round);
+    return round;
+  }
+  if (is_out_of_time(elapsed_us)) return round;
+  const std::vector<double> owed = runs_owed(elapsed_us);
+  const std::uint64_t end = stage_end();
+  for (std::size_t i = 0; i < lanes_.size(); ++i) {
+    const Lane& lane = lanes_[i];
+    // Under a time limit a lane at most doubles: its first runs are a poor estimate of its speed.
+    const std::uint64_t most = lasts_us_ ? std::max(lane.runs, jobs_) : end - lane.runs;
+    add_runs(i, std::min(static_cast<std::uint64_t>(std::ceil(owed[i])), most), round);
+  }
+  return round;
+}
+
+// By lane. Under a time limit: as many runs as bring it up to its share of the time at the end of
+// the round. The shares are of time, not of runs, or the slowest swarm would take nearly all of it.
+std::vector<double> Schedule::runs_owed(std::int64_t elapsed_us) const {
+  double swarms = 0, tests = 0, total_us = 0;
+  for (const Lane& lane : lanes_) {
+    if (lane.left == 0) continue;
+    (lane.is_test ? tests : swarms) += lane.shares;
+    total_us += lane.spent_us;
+  }
+  const auto most = static_cast<double>(kRoundRunsPerJob * jobs_);
+  std::vector<double> owed(lanes_.size(), lasts_us_ ? 0 : most / std::max(swarms + tests, 1.0));
+  if (!lasts_us_ || swarms == 0) return owed;
+
+  const std::int64_t round_us = std::min(kRoundUs, (*lasts_us_ - elapsed_us) / 2 + 1000);
+  total_us += static_cast<double>(round_us) * static_cast<double>(jobs_);
+  const double tests_us = tests == 0 ? 0 : total_us / kTestsPart;
+  for (std::size_t i = 0; i < lanes_.size(); ++i) {
+    const Lane& lane = lanes_[i];
+    if (lane.left == 0) continue;
+    const double share_us = lane.is_test ? tests_us / tests : (total_us - tests_us) / swarms;
+    const double run_us = lane.spent_us / static_cast<double>(lane.runs);
+    owed[i] = std::clamp((lane.shares * share_us - lane.spent_us) / run_us, 0.0, most);
+  }
+  return owed;
+}
+
+void Schedule::played(const PlannedRun& run, std::int64_t took_us) {
+  Lane& lane = lanes_[run.scenario];
+  ++lane.runs;
+  --lane.left;
+  lane.spent_us += static_cast<double>(std::max<std::int64_t>(took_us, 1));
+  if (!lane.seeds.is_own(run.seed)) reached_ = std::max(reached_, run.seed);
+}
+
+void Schedule::wind_down(std::size_t scenario) {
+  const std::uint64_t end = lasts_us_ ? kFirstStage : stage_end();
+  for (Lane& lane : lanes_) lane.left = std::min(lane.left, end - std::min(lane.runs, end));
+  lanes_[scenario].left = 1;
+}
+
+std::uint64_t Schedule::stage_end() const {
+  std::uint64_t end = UINT64_MAX;
+  for (const Lane& lane : lanes_)
+    if (lane.left > 0) end = std::min(end, std::bit_ceil(lane.runs + 1));
+  return std::max(end, kFirstStage);
+}
+
+bool Schedule::is_in_first_round() const {
+  return std::any_of(lanes_.begin(), lanes_.end(),
+                     [](const Lane& lane) { return lane.runs == 0 && lane.left > 0; });
+}
+
+bool Schedule::is_out_of_time(std::int64_t elapsed_us) const {
+  return lasts_us_ && elapsed_us >= *lasts_us_ && !is_in_first_round();
+}
+
+std::uint64_t Schedule::runs_left() const {
+  std::uint64_t left = 0;
+  for (const Lane& lane : lanes_) {
+    if (lasts_us_ || lane.left > UINT64_MAX - left) return 0;
+    left += lane.left;
+  }
+  return left;
+}
+
+}  // namespace quorate::sim

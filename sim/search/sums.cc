@@ -1,0 +1,89 @@
+#include "sim/search/sums.h"
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+namespace quorate::sim {
+
+namespace {
+
+// Inserts `item` into the sorted list; if one with its key is there already, calls add() on that.
+template <class Item, class Key, class Add>
+Item& insert_or_add(std::vector<Item>& items, const Item& item, Key key, Add add) {
+  const auto at = std::partition_point(items.begin(), items.end(),
+                                       [&](const Item& one) { return key(one) < key(item); });
+  if (at == items.end() || key(*at) != key(item)) return *items.insert(at, item);
+  add(*at, item);
+  return *at;
+}
+
+void add_seeds(reports::BrokenSeeds& sum, const reports::BrokenSeeds& part) {
+  sum.runs += part.runs;
+  std::vector<std::uint64_t>& seeds = sum.seeds;
+  const bool is_in_order = seeds.back() < part.seeds.front();
+  const auto added = seeds.insert(seeds.end(), part.seeds.begin(), part.seeds.end());
+  if (!is_in_order) std::inplace_merge(seeds.begin(), added, seeds.end());
+  seeds.resize(std::min(seeds.size(), reports::BrokenSeeds::kMostListed));
+}
+
+auto first_run_of(const reports::Failure& failure) {
+  return std::pair(failure.broken.front().scenario, failure.broken.front().seeds.front());
+}
+
+void add_broken_runs(reports::Failure& sum, const reports::Failure& part) {
+  if (first_run_of(part) < first_run_of(sum)) sum.first = part.first;
+  if (part.quickest < sum.quickest) {
+    sum.quickest = part.quickest;
+    sum.shrunk = part.shrunk;
+  }
+  const auto key = [](const auto& one) { return one.scenario; };
+  for (const reports::BrokenSeeds& broken : part.broken)
+    insert_or_add(sum.broken, broken, key, add_seeds);
+}
+
+}  // namespace
+
+// Probes that are known beforehand keep their order; those that only runs name are sorted.
+void add_probe(reports::SweepResult& sum, const reports::Probe& part) {
+  std::vector<reports::Probe>& probes = sum.probes;
+  const auto is_it = [&part](const reports::Probe& one) { return one.name == part.name; };
+  const auto is_after = [&part](const reports::Probe& one) { return one.name > part.name; };
+  if (const auto known = std::find_if(probes.begin(), probes.end(), is_it); known != probes.end())
+    known->count += part.count;
+  else
+    probes.insert(std::find_if(probes.begin(), probes.end(), is_after), part);
+}
+
+void add_requests(reports::SweepResult& sum, const reports::RequestCount& part) {
+  const auto key = [](const auto& one) { return std::tie(one.verb); };
+  insert_or_add(sum.requests, part, key, [](auto& to, const auto& from) {
+    to.asked += from.asked;
+    to.answered += from.answered;
+  });
+}
+
+void add_fault_pair(reports::SweepResult& sum, const reports::FaultPair& part) {
+  const auto key = [](const auto& pair) { return std::tie(pair.one, pair.other); };
+  insert_or_add(sum.fault_pairs, part, key,
+                [](auto& to, const auto& from) { to.runs += from.runs; });
+}
+
+const reports::Failure& add_failure(reports::SweepResult& sum, const reports::Failure& part) {
+  const auto key = [](const auto& one) { return std::tie(one.check, one.place); };
+  return insert_or_add(sum.failures, part, key, add_broken_runs);
+}
+
+void add_kept(reports::SweepResult& sum, const reports::KeptFailure& part) {
+  const auto key = [](const auto& one) { return std::tie(one.file); };
+  insert_or_add(sum.kept, part, key, [](auto& to, const auto& from) {
+    if (!to.story && from.is_played) to = from;
+  });
+}
+
+bool gets_story(const std::vector<reports::Failure>& failures, std::size_t index) {
+  constexpr std::size_t kMostStories = 20;
+  return index < kMostStories || failures[index - kMostStories].check != failures[index].check;
+}
+
+}  // namespace quorate::sim

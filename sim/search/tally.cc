@@ -1,0 +1,174 @@
+#include "sim/search/tally.h"
+
+#include <filesystem>
+
+#include "sim/fault/variations.h"
+#include "sim/run/replay.h"
+#include "sim/run/runs.h"
+#include "sim/scenario/scenario_json.h"
+#include "sim/scenario/scenario_names.h"
+#include "sim/search/failure_place.h"
+#include "sim/search/scenario_source.h"
+#include "sim/search/sums.h"
+#include "sim/world/digest.h"
+
+namespace quorate::sim {
+
+namespace {
+
+static_assert(kFaultKinds <= 32);
+std::uint32_t bit_of(FaultKind kind) { return 1u << static_cast<unsigned>(kind); }
+
+std::uint32_t possible_faults(const Scenario& scenario) {
+  std::uint32_t kinds = random_fault_kinds(scenario);
+  for (const FaultEntry& entry : scenario.faults) kinds |= bit_of(entry.fault);
+  return kinds;
+}
+
+}  // namespace
+
+reports::ReplayResult story_of(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed,
+                               const Violated& seen, bool history) {
+  reports::ReplayResult story = replay(kind, scenario, seed, {.history = history});
+  if (!story.violations.empty()) return story;
+  reports::Violation& violation = story.violations.emplace_back(violation_of(kind, seen));
+  if (!seen.sentence.ends_with(kNotAlone)) violation.sentence += kNotAlone;
+  story.repro.clear();
+  return story;
+}
+
+Tally::Tally(const NodeKind& kind, const std::vector<Scenario>& scenarios, bool history)
+    : kind_(kind),
+      scenarios_(scenarios),
+      history_(history),
+      probe_counts_(kind.counted_probes().size()),
+      spent_us_(scenarios.size()),
+      struck_(scenarios.size()) {
+  result_.program = std::filesystem::path(kind.program()).filename().string();
+  result_.mistake = kind.mistake();
+  for (const std::string& name : kind.probes_of(scenarios)) result_.probes.push_back({name, 0});
+  for (const Scenario& scenario : scenarios) {
+    reports::SweptScenario& swept = result_.scenarios.emplace_back();
+    swept.file = scenario.file;
+    swept.about = scenario.about;
+    swept.path = project_path(scenario_path(kind, scenario.file));
+    swept.fingerprint = reports::fingerprint_of(write_scenario(kind.format(), scenario));
+    swept.is_swarm = is_swarm(scenario);
+    runs_by_kinds_[possible_faults(scenario)] = 0;  // these could meet
+  }
+}
+
+void Tally::add(const PlannedRun& run, const RunResult& result) {
+  reports::SweptScenario& swept = result_.scenarios[run.scenario];
+  Digest digest;
+  digest.add(run.seed);
+  digest.add(result.digest);
+  swept.digest += digest.value();
+  result_.digest += digest.value();
+  ++swept.runs;
+  ++result_.runs;
+  if (!result.not_judged.empty()) ++result_.not_judged;
+  spent_us_[run.scenario] += result.took_us;
+
+  add_faults(run, result);
+  add_coverage(result.coverage);
+  if (result.violated) add_broken(run, result);
+}
+
+void Tally::add_broken(const PlannedRun& run, const RunResult& result) {
+  ++result_.violations;
+  ++result_.scenarios[run.scenario].violations;
+  const Violated& violated = *result.violated;
+  const reports::Failure part{.check = violated.check,
+                              .place = failure_place(violated, scenarios_[run.scenario]),
+                              .broken = {{run.scenario, 1, {run.seed}}},
+                              .quickest = {result.happenings, run.scenario, run.seed}};
+  for (const reports::BrokenSeeds& broken : add_failure(result_, part).broken)
+    if (broken.scenario == run.scenario && broken.seeds.front() == run.seed)
+      firsts_[{run.scenario, run.seed}] = violated;
+}
+
+void Tally::add_faults(const PlannedRun& run, const RunResult& result) {
+  Struck& struck = struck_[run.scenario];
+  const std::size_t listed = scenarios_[run.scenario].faults.size();
+  struck.listed.resize(listed);
+  std::uint32_t kinds = 0;
+  for (std::size_t i = 0; i < result.fault_fates.size(); ++i) {
+    if (result.fault_fates[i].struck != FaultFate::Struck::in_time) continue;
+    kinds |= bit_of(result.fault_fates[i].kind);
+    if (i < listed)
+      struck.listed[i] = true;
+    else
+      struck.any_drawn = true;
+  }
+  // A seed that draws fewer nodes has left these out.
+  for (std::size_t i = result.fault_fates.size(); i < listed; ++i) struck.listed[i] = true;
+  ++runs_by_kinds_[kinds];
+}
+
+void Tally::add_coverage(const Coverage& coverage) {
+  for (std::size_t i = 0; i < coverage.probe_counts.size(); ++i)
+    probe_counts_[i] += coverage.probe_counts[i];
+  for (const auto& [probe, count] : coverage.reached) add_probe(result_, {probe, count});
+  for (const auto& [verb, requests] : coverage.requests)
+    add_requests(result_, {verb, requests.asked, requests.answered});
+  if (result_.runs == 1) result_.not_looked_at = coverage.not_looked_at;
+  keep_common(result_.not_looked_at, coverage.not_looked_at);
+}
+
+void Tally::count_fault_pairs() {
+  const std::vector<Name<FaultKind>> kinds = names<FaultKind>();
+  for (const Name<FaultKind>& one : kinds) {
+    for (const Name<FaultKind>& other : kinds) {
+      if (one.word >= other.word) continue;
+      const std::uint32_t both = bit_of(one.value) | bit_of(other.value);
+      std::optional<std::uint64_t> met;  // nothing: they could not
+      for (const auto& [struck, count] : runs_by_kinds_)
+        if ((struck & both) == both) met = met.value_or(0) + count;
+      if (met) add_fault_pair(result_, {std::string(one.word), std::string(other.word), *met});
+    }
+  }
+}
+
+void Tally::name_idle_faults(std::size_t index) {
+  const Scenario& scenario = scenarios_[index];
+  reports::SweptScenario& swept = result_.scenarios[index];
+  // A broken run ends before its later faults.
+  if (swept.runs == 0 || swept.violations > 0) return;
+  for (std::size_t fault = 0; fault < scenario.faults.size(); ++fault)
+    if (!struck_[index].listed[fault])
+      swept.idle_faults.push_back(place_of_fault(scenario, fault, scenario.faults[fault].fault));
+  if (swept.is_swarm && !struck_[index].any_drawn)
+    swept.idle_faults.emplace_back("/random_faults: all of them");
+}
+
+void Tally::tell_stories() {
+  const auto story = [this](const RunId& run) {
+    const std::optional<reports::ReplayResult>& told = result_.scenarios[run.first].first;
+    if (told && told->seed == run.second) return *told;
+    return story_of(kind_, scenarios_[run.first], run.second, firsts_.at(run), history_);
+  };
+  for (const auto& [run, violated] : firsts_)
+    if (auto& first = result_.scenarios[run.first].first; !first) first = story(run);
+  for (std::size_t i = 0; i < result_.failures.size(); ++i) {
+    const reports::BrokenSeeds& broken = result_.failures[i].broken.front();
+    if (gets_story(result_.failures, i))
+      result_.failures[i].first = story({broken.scenario, broken.seeds.front()});
+  }
+}
+
+reports::SweepResult Tally::finish() {
+  for (std::size_t i = 0; i < scenarios_.size(); ++i) {
+    result_.scenarios[i].seconds = static_cast<double>(spent_us_[i]) / 1e6;
+    name_idle_faults(i);
+  }
+  for (std::size_t i = 0; i < probe_counts_.size(); ++i)
+    if (probe_counts_[i] > 0)
+      add_probe(result_, {std::string(kind_.counted_probes()[i]), probe_counts_[i]});
+  if (result_.violations > 0) result_.not_looked_at.clear();
+  count_fault_pairs();
+  tell_stories();
+  return std::move(result_);
+}
+
+}  // namespace quorate::sim

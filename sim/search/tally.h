@@ -1,0 +1,61 @@
+// Adds the runs of a sweep up to its result, in memory that does not grow with their number.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <utility>
+#include <vector>
+
+#include "reports/sweep_result.h"
+#include "sim/run/node_kind.h"
+#include "sim/run/run_result.h"
+#include "sim/search/schedule.h"
+
+namespace quorate::sim {
+
+// Makes the run again, for its story. If it passes this time, the story has the violation that was
+// `seen`, with kNotAlone.
+reports::ReplayResult story_of(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed,
+                               const Violated& seen, bool history);
+
+class Tally {
+ public:
+  // Both must outlive it. `history`: stories have their clients' history.
+  Tally(const NodeKind& kind, const std::vector<Scenario>& scenarios, bool history);
+
+  void add(const PlannedRun& run, const RunResult& result);
+
+  std::uint64_t runs() const { return result_.runs; }
+  std::uint64_t violations() const { return result_.violations; }
+
+  // Replays the first broken run of each scenario and of each failure for its story. Call it once.
+  reports::SweepResult finish();
+
+ private:
+  using RunId = std::pair<std::size_t, std::uint64_t>;  // scenario and seed
+
+  // The faults that have struck, while clients were still at work, in any run of a scenario.
+  struct Struck {
+    bool any_drawn = false;    // one of its random_faults
+    std::vector<bool> listed;  // by index into its `faults`
+  };
+
+  void add_faults(const PlannedRun& run, const RunResult& result);
+  void add_coverage(const Coverage& coverage);
+  void add_broken(const PlannedRun& run, const RunResult& result);
+  void count_fault_pairs();
+  void name_idle_faults(std::size_t index);
+  void tell_stories();
+
+  const NodeKind& kind_;
+  const std::vector<Scenario>& scenarios_;
+  reports::SweepResult result_;
+  bool history_;
+  std::vector<std::uint64_t> probe_counts_;               // as in Coverage
+  std::vector<std::int64_t> spent_us_;                    // by scenario
+  std::vector<Struck> struck_;                            // by scenario
+  std::map<std::uint32_t, std::uint64_t> runs_by_kinds_;  // of the faults that struck
+  std::map<RunId, Violated> firsts_;  // runs that were the first of a failure in their scenario
+};
+
+}  // namespace quorate::sim

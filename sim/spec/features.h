@@ -1,0 +1,29 @@
+// What a cluster offers to a scenario. A key, a fault or a check names the features that it needs,
+// and each kind of node says which it has.
+#pragma once
+
+namespace quorate::sim {
+
+using Features = unsigned;
+
+// A scenario has exactly one of these two.
+inline constexpr Features kFixedLeader = 1;
+inline constexpr Features kElectedLeader = 2;
+inline constexpr Features kAnyLeader = 0;
+
+// The harness can read the nodes' records and frames, so faults can aim at an LSN.
+inline constexpr Features kRecords = 4;
+// The nodes take all that clients can send: pipelines, updates, odd lengths, listed operations.
+inline constexpr Features kFullClients = 8;
+// They handle their sockets themselves, with errors and batches of events.
+inline constexpr Features kRawSockets = 16;
+// Messages are delivered one by one, so they can be reordered and repeated.
+inline constexpr Features kLooseMessages = 32;
+// The probes are known before a run.
+inline constexpr Features kListedProbes = 64;
+// Marks the keys that one kind of node adds to the common ones.
+inline constexpr Features kOwnKeys = 128;
+
+constexpr bool has_all(Features offered, Features needed) { return (needed & ~offered) == 0; }
+
+}  // namespace quorate::sim

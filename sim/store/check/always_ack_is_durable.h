@@ -1,0 +1,38 @@
+// Compares each ack on the wire with the disks of its sender and of the leader.
+#pragma once
+
+#include "sim/store/check/store_check.h"
+
+namespace quorate::sim {
+
+struct AlwaysAckIsDurable : Guarantee {
+  static constexpr About kAbout{
+      "always_ack_is_durable", "S2", kAnyLeader,
+      "what a node acknowledges is durable there and equal to the leader's log"};
+
+  void on(const event::Said& said) const {
+    const auto& [node, leader, kind, frame] = said;
+    const bool elects = evidence().is(kElectedLeader);
+    const Lsn ever_durable = evidence().ever_durable[node];
+    if (elects && frame.log_end > ever_durable)
+      violate("{} reported that its log ends at {}, but only {} was ever durable there", node,
+              frame.log_end, ever_durable);
+    if (!said.acknowledges()) return;
+    // An ack may have waited for room in its socket while the node went on, and cut its log.
+    if (elects && frame.generation < log(node).generation() && frame.lsn <= ever_durable) return;
+    if (log(node).is_broken())
+      violate("{} acknowledged {} before it had recovered its damaged log", node, frame.lsn);
+    if (frame.lsn > log(node).left_by_crash())
+      violate("{} acknowledged {}, but only {} is durable there", node, frame.lsn,
+              log(node).durable_lsn());
+    // The leader's log may have changed since, by a crash or in a later generation.
+    if (contains(evidence().restarted, leader) || log(leader).is_broken() ||
+        frame.generation != log(leader).generation())
+      return;
+    if (!log(node).agrees_with(log(leader), frame.lsn))
+      violate("{} acknowledged {}, but up to there its log differs from the leader's", node,
+              frame.lsn);
+  }
+};
+
+}  // namespace quorate::sim

@@ -1,0 +1,61 @@
+// Asks for the reason of each costly step. The cluster gets over a needless stop, election or
+// write, so no other check would notice.
+#pragma once
+
+#include "sim/store/check/store_check.h"
+
+namespace quorate::sim {
+
+class AlwaysActsForCause : public Diagnostic {
+ public:
+  static constexpr About kAbout{
+      "always_acts_for_cause", "S22", kAnyLeader,
+      "a node does not stop, sync, cut its log or upset its leader without a cause"};
+
+  void on(const event::Started& started) { lives_[started.node] = {now()}; }
+
+  void on(const event::WentDown& down) const {
+    const Life& life = lives_[down.node];
+    const SimDisk& disk = world().disk(down.node);
+    if (!world().is_halted(down.node) || disk.failed_at >= life.began_at) return;
+    const bool needs_generation = evidence().is(kFixedLeader)
+                                      ? down.node == kLeader
+                                      : contains(evidence().bit_flipped, down.node);
+    if (!needs_generation || life.has_generation || disk.full_until < life.began_at)
+      near_miss("{} has stopped, although its disk has not failed", down.node);
+  }
+
+  void on(const event::Synced& sync) const {
+    if (sync.up_to <= log(sync.node).durable_bytes() && !contains(evidence().starting, sync.node))
+      near_miss("{} has synced its log, although all of it was durable", sync.node);
+  }
+
+  void on(const event::Appended& appended) {
+    const auto& [node, added, writing] = appended;
+    if (added.op == Op::generation) lives_[node].has_generation = true;
+    if (added.op == Op::cut && added.record->lsn == added.cut_last &&
+        !contains(evidence().bit_flipped, node) && world().disk(node).full_until == Time())
+      near_miss("{} has written a cut that removes nothing from its intact log", node);
+  }
+
+  void on(const event::Decided<FactKind::started>& fact) const {
+    if (evidence().is(kFixedLeader) || world().node_count() == 1 || !world().is_up(fact.node))
+      return;
+    const auto also = [&](FactKind kind) { return has_decided(fact.node, kind); };
+    if (also(FactKind::stood))
+      near_miss("{} stands for election at its start, before it could hear a leader", fact.node);
+    if (also(FactKind::generation_entered) && !also(FactKind::peer_connected) &&
+        !contains(evidence().bit_flipped, fact.node))
+      near_miss("{} enters a new generation at its start, although its log is intact", fact.node);
+  }
+
+ private:
+  struct Life {
+    Time began_at;
+    bool has_generation = false;  // it has written one since
+  };
+
+  PerNode<Life> lives_{};
+};
+
+}  // namespace quorate::sim

@@ -1,0 +1,61 @@
+// Follows what each node reports as applied. What is too early for elected nodes,
+// always_mark_is_backed says.
+#pragma once
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <utility>
+
+#include "sim/store/check/store_check.h"
+
+namespace quorate::sim {
+
+class AlwaysAppliedInOrder : public Diagnostic {
+ public:
+  static constexpr About kAbout{"always_applied_in_order", "S3", kAnyLeader,
+                                "records are applied once, in LSN order, and not too early"};
+
+  void on(const event::Started& started) { applied_[started.node] = Lsn(); }
+  void on(const event::Decided<FactKind::started>& fact) {
+    applied_[fact.node] = log(fact.node).snapshot();
+  }
+  void on(const event::Decided<FactKind::state_rebuilt>& fact) { applied_[fact.node] = fact.lsn; }
+  void on(const event::Decided<FactKind::snapshot_installed>& fact) {
+    applied_[fact.node] = fact.lsn;
+  }
+  // A node that never rebuilds its state after this is caught by eventually_converges.
+  void on(const event::Decided<FactKind::log_cut>& fact) {
+    applied_[fact.node] = std::min(applied_[fact.node], fact.lsn);
+  }
+
+  // Facts come after their turn, which may have cut what it had applied.
+  void on(const event::LogShrank& shrank) { shrank_at_[shrank.node] = now(); }
+
+  void on(const event::Decided<FactKind::applied>& fact) {
+    const Lsn before = std::exchange(applied_[fact.node], fact.lsn);
+    if (fact.lsn != before.next()) violate("{} applied {} after {}", fact.node, fact.lsn, before);
+    if (!evidence().is(kFixedLeader)) return;
+    if (fact.node == kLeader && !evidence().is_on_quorum(fact.lsn))
+      violate("{} applied {} before it was on a quorum", fact.node, fact.lsn);
+    if (fact.node != kLeader && fact.lsn > log(fact.node).durable_lsn() &&
+        shrank_at_[fact.node] != now())
+      violate("{} applied {} before it was durable", fact.node, fact.lsn);
+  }
+
+  // The ledger replays with the core's own sessions, so comparing states would not show this.
+  void on(const event::RunEnded& /*end*/) const {
+    if (!evidence().is(kElectedLeader) || !evidence().history.has_updates()) return;
+    std::map<ClientId, std::uint64_t> last;
+    for (const Once& write : ledger().effective_writes())
+      if (std::exchange(last[write.client], write.sequence) >= write.sequence)
+        near_miss("write {} of session {} was carried out twice, or after a later one",
+                  write.sequence, write.client.value());
+  }
+
+ private:
+  PerNode<Lsn> applied_{};
+  PerNode<std::optional<Time>> shrank_at_{};
+};
+
+}  // namespace quorate::sim

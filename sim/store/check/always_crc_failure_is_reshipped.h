@@ -1,0 +1,100 @@
+// Waits for the ship that must follow a reported CRC failure, for as long as that connection
+// stands. A follower whose disk is full is owed nothing until the leader tries again.
+#pragma once
+
+#include <algorithm>
+#include <vector>
+
+#include "sim/store/check/store_check.h"
+
+namespace quorate::sim {
+
+class AlwaysCrcFailureIsReshipped : public Diagnostic {
+ public:
+  static constexpr About kAbout{"always_crc_failure_is_reshipped", "S8", kFixedLeader,
+                                "a record that arrived damaged is shipped again at once"};
+
+  void on(const event::Decided<FactKind::crc_failure_heard>& fact) {
+    const Records damaged{fact.peer, fact.lsn, fact.lsn, now()};
+    const auto has_it = [&](const Records& ship) { return ship.has(damaged); };
+    if (!contains(full_, fact.peer) && now() >= half_open_until_[fact.peer] &&
+        std::none_of(shipped_.begin(), shipped_.end(), has_it))
+      owed_.push_back(damaged);
+  }
+  // A ship is withheld if the leader's disk refuses one of its records. L4 bounds that wait.
+  void on(const event::Decided<FactKind::disk_refused>& fact) {
+    if (fact.node == kLeader) owed_.clear();
+  }
+  // The leader first has to find where their logs agree.
+  void on(const event::Decided<FactKind::mismatch_heard>& fact) {
+    std::erase_if(owed_,
+                  [&](const Records& owed) { return owed.to == fact.peer && owed.at == now(); });
+  }
+  void on(const event::Decided<FactKind::no_space_heard>& fact) {
+    forget(fact.peer);
+    full_ |= bit(fact.peer);
+  }
+  void on(const event::Decided<FactKind::peer_connected>& fact) { forget(fact.peer); }
+  void on(const event::Decided<FactKind::peer_gone>& fact) { forget(fact.peer); }
+  void on(const event::WentDown& down) {
+    half_open_until_[down.node] = now() + kHalfOpen;
+    forget(down.node);
+    if (down.node == kLeader) owed_.clear();
+  }
+
+  void on(const event::Said& said) {
+    if (!said.is(TappedKind::ship) || said.frame.records == 0) return;
+    const Lsn before = said.frame.lsn;
+    shipped_.push_back({said.peer, before.next(), Lsn(before.value() + said.frame.records), now()});
+    full_ &= ~bit(said.peer);
+    if (!owed_.empty())
+      std::erase_if(owed_, [this](const Records& owed) { return shipped_.back().has(owed); });
+  }
+
+  void on(const event::TurnOver& turn) {
+    if (turn.node != kLeader) return;
+    shipped_.clear();
+    for (const auto& [to, lsn, last, heard_at] : owed_) {
+      const bool has_come =
+          lsn <= log(kLeader).last() && log(to).holds(lsn, log(kLeader).record(lsn).chain);
+      if (!has_come && now() > heard_at + kAtOnce && world().paused_until(kLeader) <= heard_at &&
+          !is_backed_up(to))
+        violate("{} reported that {} had arrived damaged, but the leader has not shipped it again",
+                to, lsn);
+    }
+  }
+
+ private:
+  static constexpr Duration kAtOnce = milliseconds(10);  // a short write may hold the ship back
+  // The connection of a follower that went down may be over although the leader doesn't know.
+  static constexpr Duration kHalfOpen = milliseconds(1000);
+
+  struct Records {
+    NodeId to;
+    Lsn first, last;
+    Time at;
+    bool has(const Records& other) const {
+      return to == other.to && first <= other.first && other.last <= last;
+    }
+  };
+
+  // A record may be longer than what the socket takes.
+  [[gnu::noinline]] bool is_backed_up(NodeId follower) const {
+    return std::ranges::any_of(world().pipes(), [follower](const Pipe& pipe) {
+      return pipe.in_use && pipe.ends[0] == follower.value() && pipe.open[1] &&
+             pipe.to[0].writer_waits;
+    });
+  }
+
+  void forget(NodeId peer) {
+    std::erase_if(owed_, [peer](const Records& owed) { return owed.to == peer; });
+    full_ &= ~bit(peer);
+  }
+
+  std::vector<Records> owed_;
+  std::vector<Records> shipped_;  // in this turn
+  PerNode<Time> half_open_until_{};
+  NodeSet full_ = 0;  // their disks are, and nothing was shipped to them since
+};
+
+}  // namespace quorate::sim

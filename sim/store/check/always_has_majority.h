@@ -1,0 +1,57 @@
+// Times the answers that a leader gets. One that leads on without a majority serves a past that the
+// others have left.
+#pragma once
+
+#include <algorithm>
+#include <functional>
+
+#include "sim/store/check/store_check.h"
+
+namespace quorate::sim {
+
+class AlwaysHasMajority : public Diagnostic {
+ public:
+  static constexpr About kAbout{"always_has_majority", "S17", kElectedLeader,
+                                "a leader that no majority answers steps down"};
+
+  void on(const event::Said& said) {
+    if (said.leads() && now() > may_lead_until_[said.node]) count_answers(said.node);
+    if (said.is(TappedKind::ack) || said.is(TappedKind::confirmed) || said.is(TappedKind::give) ||
+        said.is(TappedKind::chunk) || said.votes()) {
+      Time& last = answered_at_[said.peer][said.node];
+      last = std::max(last, now() + world().slowed(said.node, said.peer));
+    }
+  }
+
+  void on(const event::TurnOver& turn) {
+    const Node* node = running_on(turn.node);
+    if (node != nullptr && node->leads() && now() > may_lead_until_[turn.node])
+      count_answers(turn.node);
+  }
+
+ private:
+  // Answers may be held on their way, and the leader's clock may be slow.
+  static constexpr Duration kAnswersTravel = milliseconds(400);
+
+  [[gnu::noinline]] void count_answers(NodeId node) {
+    const Node* leader = running_on(node);
+    if (leader == nullptr || evidence().quorum == 1) return;
+    PerNode<Time> times = answered_at_[node];
+    const auto completes_majority = times.begin() + (evidence().quorum - 2);
+    std::nth_element(times.begin(), completes_majority, times.end(), std::greater());
+    // What arrived while it stood still, it has heard when it ran again.
+    // Its votes may have come one by one, over a long time.
+    const Time since =
+        std::max({*completes_majority, world().paused_until(node), health().leading_since(node)});
+    const Duration silence = leader->config().peer_silence + leader->config().election_timeout;
+    may_lead_until_[node] = evidence().after(node, since, silence) + kAnswersTravel;
+    if (now() > may_lead_until_[node])
+      violate("{} still leads, but no majority has answered it for {} ms", node,
+              silence.us() / 1000);
+  }
+
+  PerNode<PerNode<Time>> answered_at_{};  // by leader and peer
+  PerNode<Time> may_lead_until_{};        // at least, as last counted
+};
+
+}  // namespace quorate::sim

@@ -1,0 +1,69 @@
+// Asks for the reason of each hang-up. Nodes dial again and go on, so a frame that one of them
+// writes or reads wrongly would otherwise only cost time.
+#pragma once
+
+#include "sim/store/check/store_check.h"
+
+namespace quorate::sim {
+
+class AlwaysHearsSoundPeers : public Diagnostic {
+ public:
+  static constexpr About kAbout{
+      "always_hears_sound_peers", "S20", kAnyLeader,
+      "a node neither rejects a sound peer's frames nor hangs up on them"};
+
+  void on(const event::Corrupted& frame) { corrupted_from_[frame.peer] |= bit(frame.node); }
+  void on(const event::Decided<FactKind::record_damaged>& fact) const {
+    finds_damage(fact.node, fact.peer);
+  }
+  void on(const event::Decided<FactKind::frame_damaged>& fact) {
+    finds_damage(fact.node, fact.peer);
+    explain(fact.node, fact.peer);
+  }
+
+  void on(const event::Forged& frame) { forged_ |= bit(frame.node); }
+  void on(const event::HungUp& hung_up) {
+    unexplained_[hung_up.node] |= bit(hung_up.peer) & ~forged_;
+  }
+  void on(const event::Decided<FactKind::peer_silent>& fact) { explain(fact.node, fact.peer); }
+  void on(const event::Decided<FactKind::peer_connected>& fact) { explain(fact.node, fact.peer); }
+  void on(const event::Decided<FactKind::stale_refused>& fact) { explain(fact.node, fact.peer); }
+  void on(const event::Decided<FactKind::disk_refused>& fact) { explain(fact.node, NodeId()); }
+  void on(const event::Decided<FactKind::peer_gone>& fact) {
+    gone_[fact.node] |= unexplained_[fact.node] & bit(fact.peer);
+  }
+  void on(const event::Started& started) { explain(started.node, NodeId()); }
+
+  void on(const event::TurnOver& turn) {
+    if (unexplained_[turn.node] != 0) judge(turn.node);
+  }
+
+ private:
+  // A connection on which no hello has arrived yet is nobody's, and may be closed to make room.
+  [[gnu::cold]] void judge(NodeId node) {
+    const bool stops = driver_on(node) != nullptr && driver_on(node)->halted();
+    for (const NodeId peer : evidence().nodes)
+      if (!stops && contains(unexplained_[node] & gone_[node], peer))
+        violate("{} hung up on {}, which was not silent and whose frames had arrived intact", node,
+                peer);
+    explain(node, NodeId());
+  }
+
+  // No peer: it is not known which, or all are meant.
+  static NodeSet set_of(NodeId peer) { return peer.is_none() ? ~NodeSet() : bit(peer); }
+  void explain(NodeId node, NodeId peer) {
+    unexplained_[node] &= ~set_of(peer);
+    gone_[node] &= ~set_of(peer);
+  }
+  void finds_damage(NodeId node, NodeId peer) const {
+    if ((corrupted_from_[node] & set_of(peer)) == 0)
+      violate("{} took a frame for damaged that had arrived as it was sent", node);
+  }
+
+  NodeSet forged_ = 0;
+  PerNode<NodeSet> corrupted_from_{};
+  PerNode<NodeSet> unexplained_{};  // the peers that it has hung up on in this turn ...
+  PerNode<NodeSet> gone_{};         // ... and had known by name
+};
+
+}  // namespace quorate::sim

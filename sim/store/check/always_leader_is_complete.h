@@ -1,0 +1,22 @@
+// Looks at the log before the first entry of each generation.
+#pragma once
+
+#include "sim/store/check/store_check.h"
+
+namespace quorate::sim {
+
+struct AlwaysLeaderIsComplete : Guarantee {
+  static constexpr About kAbout{"always_leader_is_complete", "S13", kElectedLeader,
+                                "a leader's log has all that was committed in earlier generations"};
+
+  void on(const event::Appended& appended) const {
+    const auto& [node, added, writing] = appended;
+    if (added.op != Op::noop || added.record->generation != log(node).generation()) return;
+    const Lsn owed = ledger().committed_before(added.record->generation);
+    if (!ledger().all_in(log(node), owed))
+      violate("{} leads {}, but its log lacks records that were committed up to {}", node,
+              added.record->generation, owed);
+  }
+};
+
+}  // namespace quorate::sim

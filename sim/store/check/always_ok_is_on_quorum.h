@@ -1,0 +1,51 @@
+// Counts the disks that hold an OK'd write. A follower that was damaged at rest counts until it has
+// its log back: no protocol can keep a byte from rotting.
+#pragma once
+
+#include "reports/words.h"
+#include "sim/store/check/store_check.h"
+
+namespace quorate::sim {
+
+class AlwaysOkIsOnQuorum : public Guarantee {
+ public:
+  static constexpr About kAbout{
+      "always_ok_is_on_quorum", "S1", kFixedLeader,
+      "a write that is OK'd is durable on a quorum, is what its client asked for, and stays"};
+
+  void on(const event::RequestLogged& logged) const {
+    if (!is_record_of(logged.record, *logged.exchange.request))
+      violate("{} is not what its client asked for", logged.record.lsn);
+  }
+
+  void on(const event::Answered& answered) const {
+    if (answered.outcome != Outcome::ok || !answered.request.is_write()) return;
+    const Lsn lsn = answered.exchange.lsn;
+    if (lsn.is_none()) return violate("a write was answered OK, but the leader never wrote it");
+    const int holders = evidence().followers_holding(lsn, answered.exchange.chain);
+    if (1 + holders < evidence().quorum)
+      violate("the write of {} was answered OK when {}", lsn, too_few(holders));
+    if (lsn > log(kLeader).durable_lsn())
+      violate("the write of {} was answered OK before the leader's own copy was durable", lsn);
+  }
+
+  void on(const event::LogShrank& shrank) const {
+    const Lsn lsn = evidence().ok_lsn;
+    if (lsn.is_none()) return;
+    if (!log(kLeader).has(lsn, evidence().ok_chain) && !log(kLeader).is_broken())
+      violate("the leader no longer has {}, which was answered OK", lsn);
+    const int holders = evidence().followers_holding(lsn, evidence().ok_chain);
+    if (1 + holders < evidence().quorum)
+      violate("{} was answered OK, then {} lost it and {}", lsn, shrank.node, too_few(holders));
+  }
+
+ private:
+  [[gnu::cold]] std::string too_few(int holders) const {
+    const std::string some = reports::counted(static_cast<unsigned>(holders), "follower");
+    return format("{} had it on disk: a quorum is the leader and {}",
+                  holders == 0 ? "no follower" : "only " + some,
+                  reports::counted(static_cast<unsigned>(evidence().quorum - 1), "ack"));
+  }
+};
+
+}  // namespace quorate::sim

@@ -1,0 +1,50 @@
+// Compares the votes and generations that a node sends with its disk and its earlier messages.
+#pragma once
+
+#include <utility>
+
+#include "sim/store/check/store_check.h"
+
+namespace quorate::sim {
+
+class AlwaysOneVote : public Guarantee {
+ public:
+  static constexpr About kAbout{
+      "always_one_vote", "S12", kElectedLeader,
+      "a node votes once in a generation; vote and generation are durable before it acts on them"};
+
+  void on(const event::Said& said) {
+    if (said.leads() || said.acknowledges()) return speaks_in(said, said.frame.generation);
+    if (!said.stands() && !said.votes()) return;
+    const Ballot vote{said.frame.proposed, said.stands() ? said.node : said.peer};
+    speaks_in(said, vote.generation);
+    const Ballot before = std::exchange(last_vote_[said.node], vote);
+    if (!log(said.node).has_vote(vote.generation, vote.candidate))
+      violate("{} sent its vote for {} in {} before it was on its disk", said.node, vote.candidate,
+              vote.generation);
+    if (before.generation == vote.generation && before.candidate != vote.candidate)
+      violate("{} votes for {} in {}, but has already voted for {}", said.node, vote.candidate,
+              vote.generation, before.candidate);
+  }
+
+ private:
+  struct Ballot {
+    Generation generation;
+    NodeId candidate;
+  };
+
+  void speaks_in(const event::Said& said, Generation generation) {
+    const Generation before = std::exchange(spoke_in_[said.node][said.peer], generation);
+    if (generation < before)
+      violate("{} sent a message of {} after one of {}", said.node, generation, before);
+    const Generation written = log(said.node).generation();
+    if (written < generation || (written == generation && !log(said.node).generation_is_durable()))
+      violate("{} sent a message of {} before that generation was on its disk", said.node,
+              generation);
+  }
+
+  PerNode<Ballot> last_vote_{};
+  PerNode<PerNode<Generation>> spoke_in_{};  // by peer: messages to two may leave in any order
+};
+
+}  // namespace quorate::sim

@@ -1,0 +1,65 @@
+// Follows the acks that the leader has counted. That it counts right is for always_ok_is_on_quorum
+// to say.
+#pragma once
+
+#include <algorithm>
+#include <vector>
+
+#include "sim/store/check/store_check.h"
+
+namespace quorate::sim {
+
+class AlwaysQuorumAnswers : public Diagnostic {
+ public:
+  static constexpr About kAbout{"always_quorum_answers", "S10", kAnyLeader,
+                                "a write whose quorum the leader has heard of succeeds"};
+
+  void on(const event::WentDown& down) {
+    if (down.node == kLeader) counted_ = {};
+  }
+  void on(const event::Decided<FactKind::ack_counted>& fact) {
+    if (evidence().is(kElectedLeader)) return must_commit(fact);
+    counted_[fact.peer] = std::max(counted_[fact.peer], fact.lsn);
+  }
+  // A follower says where its log ends: what it had acknowledged beyond that has rotted away.
+  void on(const event::Decided<FactKind::peer_connected>& fact) {
+    if (fact.node == kLeader) counted_[fact.peer] = std::min(counted_[fact.peer], fact.lsn);
+  }
+
+  // What counts is what was heard when the first byte left. If the socket was full until now, the
+  // answer may have been decided earlier still.
+  void on(const event::AnswerBegins& answer) {
+    const Lsn lsn = answer.exchange.lsn;
+    if (answer.line.partial.bytes()[0] != '-' || lsn.is_none() || lsn > log(kLeader).durable_lsn())
+      return;
+    if (answer.line.blocked_until == now() && answer.line.blocked_since != now()) return;
+    const auto acks =
+        std::count_if(counted_.begin(), counted_.end(), [lsn](Lsn acked) { return acked >= lsn; });
+    if (1 + acks >= evidence().quorum) had_quorum_.push_back(lsn);
+  }
+
+  void on(const event::Answered& answered) {
+    if (answered.outcome == Outcome::timeout && std::erase(had_quorum_, answered.exchange.lsn) > 0)
+      violate("{} timed out although a quorum had acknowledged it", answered.exchange.lsn);
+  }
+
+ private:
+  // A majority of followers is enough, whatever the leader's own disk does.
+  void must_commit(const event::Decided<FactKind::ack_counted>& ack) const {
+    if (static_cast<int>(ack.b) < evidence().quorum) return;
+    const Node* leader = running_on(ack.node);
+    if (ack.lsn > ledger().committed() || leader == nullptr || ack.lsn <= leader->high_water_mark())
+      return;
+    const DiskLog& own = log(ack.node);
+    if (ack.lsn > own.last() || own.record(ack.lsn).generation != world().leads(ack.node)) return;
+    violate(
+        "{} has not committed {}, although {} followers, a majority of all nodes, have "
+        "acknowledged it",
+        ack.node, ack.lsn, ack.b);
+  }
+
+  PerNode<Lsn> counted_{};
+  std::vector<Lsn> had_quorum_;  // and were answered with an error
+};
+
+}  // namespace quorate::sim

@@ -1,0 +1,52 @@
+// Compares what reads, dels and updates answer with the leader's log.
+#pragma once
+
+#include "sim/store/check/store_check.h"
+
+namespace quorate::sim {
+
+class AlwaysReadsCommitted : public Guarantee {
+ public:
+  static constexpr About kAbout{"always_reads_committed", "S4", kFixedLeader,
+                                "a read shows what is on a quorum, and nothing older than was OK'd "
+                                "before it; del, incr and append count right"};
+
+  void on(const event::Answered& answered) const {
+    if (answered.outcome != Outcome::ok) return;
+    const std::string& key = answered.request.key;
+    if (answered.request.op == OperationKind::del)
+      removed(key, answered.exchange.lsn, answered.reply.integer);
+    if (answered.request.is_update() && !answered.exchange.lsn.is_none()) updated(answered);
+    if (answered.request.is_write()) return;
+    const StoreEvidence::Reading found =
+        evidence().reading(key, answered.reply, answered.exchange.ok_before, Lsn());
+    if (found.is_right) return;
+    if (!found.missed.is_none())
+      violate("a read of \"{}\" did not show {}, which was answered OK before the read began",
+              shown(key), found.missed);
+    else if (!found.too_early.is_none())
+      violate("a read of \"{}\" showed {} before it was on a quorum", shown(key), found.too_early);
+    else
+      violate("a read of \"{}\" showed a value that no client has written", shown(key));
+  }
+
+ private:
+  [[gnu::noinline]] void updated(const event::Answered& answered) const {
+    const Request& update = answered.request;
+    linear::StringValue value = evidence().value_at(update.key, answered.exchange.lsn.prev());
+    const std::string right = update.op == OperationKind::incr ? value.increment(update.value)
+                                                               : value.append(update.value);
+    if (result_of(answered.reply) != right)
+      violate("the {} of {} was answered {}, but its result is {}", verb_of(update),
+              answered.exchange.lsn, result_of(answered.reply), right);
+  }
+
+  void removed(std::string_view key, Lsn lsn, std::int64_t count) const {
+    const bool was_absent = evidence().reading(key, RespReply(), lsn, lsn).is_right;
+    if (count != (was_absent ? 0 : 1))
+      violate("the del of {} was answered {}, but removed {}", lsn, count,
+              was_absent ? "0 keys" : "1 key");
+  }
+};
+
+}  // namespace quorate::sim

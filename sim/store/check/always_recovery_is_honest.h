@@ -1,0 +1,86 @@
+// Compares what a node makes of its file with an independent reading of it. Damage to the very last
+// record can't be told from a torn tail (X1).
+#pragma once
+
+#include <bit>
+
+#include "sim/store/check/store_check.h"
+
+namespace quorate::sim {
+
+struct AlwaysRecoveryIsHonest : Diagnostic {
+  static constexpr About kAbout{
+      "always_recovery_is_honest", "S7", kAnyLeader,
+      "after a start a node's log is what its file holds, and nothing intact is cut"};
+
+  void on(const event::Decided<FactKind::started>& fact) const {
+    if (fact.lsn != log(fact.node).last())
+      violate("{} started with a log up to {}, but its file has records up to {}", fact.node,
+              fact.lsn, log(fact.node).last());
+    // A real disk could bring the tail back, between the records that are written next.
+    if (contains(has_unsynced_cut_, fact.node))
+      near_miss("{} started before the cut of its torn tail was durable", fact.node);
+  }
+
+  void on(const event::Appended& appended) {
+    if (appended.added.op == Op::chunk) has_chunks_ |= bit(appended.node);
+  }
+  void on(const event::DropsHead& drop) {
+    if (!drop.before.is_none()) has_dropped_ |= bit(drop.node);
+  }
+  void on(const event::Damaged& damage) { ++damages_[damage.node]; }
+
+  void on(const event::Decided<FactKind::damage_found>& fact) const {
+    if (damages_[fact.node] == 0)
+      violate("{} reports a damaged log, but its disk has lost nothing that was synced", fact.node);
+    // Before a chunk, it has to assume as many records as fit into the damage; elsewhere, one for
+    // each further damaged record.
+    const std::uint64_t assumed =
+        contains(has_chunks_, fact.node) ? fact.a / record_format::kFixed : damages_[fact.node] - 1;
+    const Lsn most(ledger().highest().value() + assumed);
+    // A dropped head may end inside a value, and nothing tells a record in there from the log's.
+    if (Lsn(fact.b) > most && !contains(has_dropped_, fact.node))
+      violate("{} believes that its damaged log reached to {}, which no node has written",
+              fact.node, Lsn(fact.b));
+  }
+
+  void on(const event::Started& started) { connected_[started.node] = 0; }
+  void on(const event::Decided<FactKind::peer_connected>& fact) {
+    connected_[fact.node] |= bit(fact.peer);
+  }
+  void on(const event::Decided<FactKind::peer_gone>& fact) {
+    connected_[fact.node] &= ~bit(fact.peer);
+  }
+  void on(const event::Decided<FactKind::restored>& fact) const {
+    if (!evidence().is(kFixedLeader) || fact.node != kLeader) return;
+    const int witnesses = std::popcount(connected_[kLeader]);
+    if (std::ssize(evidence().nodes) - witnesses >= evidence().quorum)
+      near_miss(
+          "the leader took its log for restored, but a quorum may have done without the "
+          "followers that it hears");
+  }
+
+  void on(const event::Synced& sync) { has_unsynced_cut_ &= ~bit(sync.node); }
+  void on(const event::WentDown& down) { has_unsynced_cut_ &= ~bit(down.node); }
+  void on(const event::Truncates& cut) {
+    has_unsynced_cut_ |= bit(cut.node);
+    if (cut.size < log(cut.node).whole_end())
+      violate("{} truncated its file to {} bytes, but intact records reach to byte {}", cut.node,
+              cut.size.value(), log(cut.node).whole_end().value());
+  }
+
+  void on(const event::Answered& answered) const {
+    if (evidence().is(kFixedLeader) && log(kLeader).is_broken() &&
+        answered.outcome != Outcome::error)
+      violate("the leader answered a request before it had recovered its damaged log");
+  }
+
+ private:
+  PerNode<std::uint64_t> damages_{};
+  NodeSet has_unsynced_cut_ = 0;
+  NodeSet has_chunks_ = 0;
+  NodeSet has_dropped_ = 0;
+  PerNode<NodeSet> connected_{};
+};
+
+}  // namespace quorate::sim

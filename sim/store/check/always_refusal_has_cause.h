@@ -1,0 +1,119 @@
+// Judges each refused try. A client that retries elsewhere would hide a node that refuses all.
+#pragma once
+
+#include <algorithm>
+#include <string_view>
+
+#include "sim/store/check/store_check.h"
+#include "sim/store/nodes/store_manners.h"
+
+namespace quorate::sim {
+
+class AlwaysRefusalHasCause : public Diagnostic {
+ public:
+  static constexpr About kAbout{"always_refusal_has_cause", "S19", kAnyLeader,
+                                "a node refuses a request only for a reason that exists"};
+
+  void on(const event::Answered& answered) {
+    if (answered.outcome != Outcome::ok) refused(answered);
+  }
+
+  void on(const event::Corrupted& frame) {
+    corrupted_at_[frame.node] = corrupted_at_[frame.peer] = now();
+  }
+  void on(const event::Said& said) {
+    if (!said.is(TappedKind::forwarded)) return;
+    const Driver* driver = driver_on(said.node);
+    if (driver != nullptr && driver->most_buffered() + kSocketBuffer >= kMostBytes)
+      backed_up_at_[said.peer] = now();
+  }
+  // A leader that gathers may serve already in a turn that is not over, and not yet reported.
+  void on(const event::Decided<FactKind::elected>& fact) { changed_at_[fact.node] = Time::never(); }
+  void on(const event::Decided<FactKind::serving>& fact) { changed_at_[fact.node] = now(); }
+  void on(const event::Decided<FactKind::leader_found>& fact) { changed_at_[fact.node] = now(); }
+  void on(const event::Decided<FactKind::peer_connected>& fact) {
+    connected_at_[fact.node][fact.peer] = now();
+  }
+  void on(const event::Decided<FactKind::peer_gone>& fact) {
+    connected_at_[fact.node][fact.peer] = Time::never();
+  }
+  void on(const event::Started& started) { connected_at_[started.node].fill(Time::never()); }
+
+  // Only now is all known that the node has learnt in the turn of its answer.
+  void on(const event::TurnOver& turn) {
+    if (const Time since = leaderless_since_[turn.node]; since != Time())
+      look_for_leader(turn.node, since);
+  }
+
+ private:
+  // Of the requests that a follower passes on, and of what a leader buffers for a follower.
+  static constexpr std::size_t kMostBytes = std::size_t{1} << 20;
+
+  [[gnu::noinline]] void refused(const event::Answered& answered) {
+    const std::string_view code = answered.reply.text.substr(0, answered.reply.text.find(' '));
+    const Time since = answered.exchange.reached_at;
+    const auto was_full = [&](NodeId node) { return world().disk(node).full_until >= since; };
+    if (code == "DISKFULL" &&
+        std::none_of(evidence().nodes.begin(), evidence().nodes.end(), was_full))
+      violate("{} answered DISKFULL, but no disk was full", answered.node);
+    if (code == "NOSESSION" && evidence().lines.size() <= cluster_config().max_sessions)
+      violate("{} answered NOSESSION, but there is room for the sessions of all clients",
+              answered.node);
+    if (code == "NOTLEADER" || code == "LOADING" || code == "DEPOSED")
+      leaderless_since_[answered.node] = since;
+    const Request& request = answered.request;
+    if (code == "OLDSEQUENCE" && !ledger().has_write_after(request.session, request.sequence))
+      violate("{} answered OLDSEQUENCE, but the session has no later write", answered.node);
+    if (code == "ERR" && !kStoreValues.is_too_long(request))
+      violate("{} refused a valid request: {}", answered.node, shown(answered.reply.text));
+    if (code == "TIMEOUT") timed_out(answered.node, since);
+    if (is_overload(answered.reply))
+      overloaded(answered);
+    else if (code == "TRYAGAIN" && corrupted_at_[answered.node] < since)
+      violate("{} answered TRYAGAIN, but none of its messages was damaged", answered.node);
+  }
+
+  // A follower may pass on a timeout by its leader's clock.
+  void timed_out(NodeId node, Time since) const {
+    for (const NodeId any : evidence().nodes)
+      if (evidence().after(any, since, cluster_config().write_timeout) <= now()) return;
+    violate("{} answered TIMEOUT after {} us, before the deadline by any node's clock", node,
+            (now() - since).us());
+  }
+
+  void overloaded(const event::Answered& answered) const {
+    const Backlog& backlog = evidence().backlog;
+    const std::uint64_t others = backlog.since(answered.exchange.settled_before) - 1;
+    if (others >= cluster_config().max_waits) return;
+    const std::size_t record_bytes =
+        backlog.largest_bytes() + record_format::kFixed + record_format::kCasFixed;
+    if (evidence().is(kElectedLeader) && others > 0 && (others + 1) * record_bytes > kMostBytes)
+      return;
+    if (!answered.request.is_write() &&
+        backed_up_at_[answered.node] >= answered.exchange.reached_at)
+      return;
+    violate("{} answered TRYAGAIN, but at most {} of its {} places for requests were taken",
+            answered.node, others, cluster_config().max_waits);
+  }
+
+  [[gnu::noinline]] void look_for_leader(NodeId node, Time since) {
+    leaderless_since_[node] = Time();
+    const NodeId leader = running_on(node) == nullptr ? NodeId() : running_on(node)->leader();
+    if (leader.is_none() || world().leads(leader).is_none() || !running_on(leader)->is_serving())
+      return;
+    if (changed_at_[node] >= since || changed_at_[leader] >= since) return;
+    if (node == leader)
+      violate("{} refused a request as if it did not serve, but it did", node);
+    else if (connected_at_[node][leader] < since)
+      violate("{} refused a request for want of a leader, but it was connected to {}, which served",
+              node, leader);
+  }
+
+  PerNode<Time> changed_at_{};    // when it last began to serve, or to follow
+  PerNode<Time> corrupted_at_{};  // a frame from or to it
+  PerNode<Time> backed_up_at_{};  // its last answer from a leader whose buffers have been full
+  PerNode<PerNode<Time>> connected_at_{};
+  PerNode<Time> leaderless_since_{};  // the arrival of a request that it refused so in this turn
+};
+
+}  // namespace quorate::sim

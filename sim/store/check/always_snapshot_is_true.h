@@ -1,0 +1,37 @@
+// Compares each snapshot that reaches a disk with a replay of the committed records.
+#pragma once
+
+#include "sim/store/check/store_check.h"
+
+namespace quorate::sim {
+
+struct AlwaysSnapshotIsTrue : Guarantee {
+  static constexpr About kAbout{
+      "always_snapshot_is_true", "S18", kElectedLeader,
+      "a snapshot is whole, equals the committed log, and is durable before that log is dropped"};
+
+  void on(const event::Appended& appended) const {
+    const auto& [node, added, writing] = appended;
+    if (added.op != Op::snapshot) return;
+    const Lsn lsn = added.snapshot.lsn;
+    const char* took = added.installs ? "installed" : "took";
+    if (!added.is_whole)
+      violate("{} {} a snapshot up to {} that is incomplete", node, took, lsn);
+    else if (lsn.is_none() || lsn > ledger().committed())
+      violate("{} {} a snapshot up to {}, which is not committed", node, took, lsn);
+    else if (added.snapshot != ledger().snapshot_at(lsn, log(node)))
+      violate("{} {} a snapshot up to {} that differs from what the committed records yield", node,
+              took, lsn);
+  }
+
+  void on(const event::DropsHead& drop) const {
+    const ByteCount needed = log(drop.node).needed_from();
+    if (drop.before > log(drop.node).dropped() && drop.before > needed)
+      violate(
+          "{} dropped the first {} bytes of its log, but everything from byte {} on is still "
+          "needed",
+          drop.node, drop.before.value(), needed.value());
+  }
+};
+
+}  // namespace quorate::sim

@@ -1,0 +1,197 @@
+// Looks at the cluster whenever only a timer can move it on. Two nodes are at rest if no byte is on
+// its way between them and no sync runs: then neither may be waiting for the other. This needs no
+// time bound, and so holds with any timeouts and under any fault.
+#pragma once
+
+#include <algorithm>
+#include <bit>
+#include <utility>
+
+#include "sim/store/check/store_check.h"
+
+namespace quorate::sim {
+
+class AlwaysWorkIsUnderWay : public Diagnostic {
+ public:
+  static constexpr About kAbout{
+      "always_work_is_under_way", "L4", kAnyLeader,
+      "no record, vote or request waits between nodes that have nothing on its way"};
+
+  void on(const event::TurnOver& /*turn*/) { has_news_ = true; }
+  void on(const event::Lull& /*lull*/) {
+    if (!std::exchange(has_news_, false)) return;
+    for (NodeSet left = active_; left != 0; left &= left - 1) look_at(first_of(left));
+  }
+
+  void on(const event::Decided<FactKind::started>& /*fact*/) {
+    if (evidence().is(kFixedLeader)) active_ = bit(kLeader);
+  }
+  void on(const event::Started& started) {
+    if (started.node == kLeader) fetched_from_ = 0;
+  }
+  void on(const event::Decided<FactKind::stood>& fact) {
+    active_ |= bit(fact.node);
+    strayed_ |= bit(fact.node);
+    refused_by_[fact.node] = 0;
+  }
+  void on(const event::Decided<FactKind::adoption_begun>& fact) { source_[fact.node] = fact.peer; }
+  void on(const event::Decided<FactKind::generation_entered>& fact) {
+    entered_at_[fact.node] = now();
+    strayed_ &= ~bit(fact.node);
+  }
+  void on(const event::Decided<FactKind::vote_refused>& fact) {
+    refused_by_[fact.peer] |= bit(fact.node);
+  }
+  void on(const event::Decided<FactKind::disk_refused>& fact) {
+    for (NodeSet& refusers : refused_by_) refusers |= bit(fact.node);
+    strayed_ |= bit(fact.node);  // unless its leader hears of it
+    // Ships that were withheld with the refused records leave with a leader's next turn.
+    withheld_until_[fact.node] = evidence().after(fact.node, now(), cluster_config().heartbeat);
+  }
+  void on(const event::Decided<FactKind::no_space_heard>& fact) {
+    strayed_ &= ~bit(fact.peer);
+    retry_at_[fact.peer] = evidence().after(fact.node, now(), cluster_config().no_space_pause);
+  }
+  void on(const event::Decided<FactKind::snapshot_given>& fact) { wanted_at_[fact.peer] = now(); }
+  void on(const event::Said& said) {
+    if (said.is(TappedKind::ack)) strayed_ &= ~bit(said.node);
+    if (said.is(TappedKind::fetch) && evidence().is(kFixedLeader)) fetched_from_ |= bit(said.peer);
+  }
+  void on(const event::Reached& /*request*/) { may_have_requests_ = true; }
+
+ private:
+  void look_at(NodeId id) {
+    const Node* node = running_on(id);
+    if (node == nullptr || !(node->leads() || node->stands())) {
+      active_ &= ~bit(id);
+      return;
+    }
+    if (world().paused_until(id) > now()) return;
+    if (node->stands()) {
+      look_at_candidate(id);
+    } else if (node->is_serving() || is_in_office(id)) {
+      look_at_followers(id);
+      look_at_leader(id, *node);
+    } else {
+      look_at_fetch(id);
+    }
+  }
+
+  bool is_in_office(NodeId leader) const {
+    const DiskLog& own = log(leader);
+    if (evidence().is(kFixedLeader)) return health().is_whole(leader) && health().is_idle(leader);
+    return own.record(own.last()).generation == own.generation();
+  }
+  // Whatever the disk of `node` is doing.
+  bool is_at_rest(NodeId peer, NodeId node) const {
+    return peer != node && health().is_idle(peer) && health().is_drained(peer, node) &&
+           log(peer).generation() <= log(node).generation();
+  }
+  [[gnu::noinline]] NodeSet at_rest_with(NodeId node, NodeSet except = 0) const {
+    NodeSet peers = 0;
+    for (const NodeId peer : evidence().nodes)
+      peers |= !contains(except, peer) && is_at_rest(peer, node) ? bit(peer) : 0;
+    return peers;
+  }
+
+  [[gnu::noinline]] void look_at_candidate(NodeId node) const {
+    if (health().is_idle(node) &&
+        1 + std::popcount(at_rest_with(node, refused_by_[node])) >= evidence().quorum)
+      near_miss("{} still stands for election, but a majority has not refused it and is idle",
+                node);
+  }
+
+  // A leader that has to get its log from others first.
+  [[gnu::noinline]] void look_at_fetch(NodeId leader) const {
+    if (!health().is_idle(leader) || world().disk(leader).full_until > entered_at_[leader]) return;
+    const NodeSet resting = at_rest_with(leader);
+    const NodeId source = source_[leader];
+    if (((source.is_none() ? fetched_from_ : bit(source)) & ~resting) != 0) return;
+    // A fetch goes unseen while it waits for room in the socket, and if its peer loses power then.
+    for (const NodeId peer : evidence().nodes)
+      if (world().link(leader.value(), peer.value()).shortened_until >= now() ||
+          (!contains(resting, peer) &&
+           health().running_since(peer) > health().running_since(leader)))
+        return;
+    const int witnesses = static_cast<int>(world().node_count()) - evidence().quorum + 1;
+    // A voter that has restarted may have lost the log that it voted with.
+    if (evidence().is(kFixedLeader)
+            ? !evidence().damages_overlap &&
+                  std::popcount(resting & ~evidence().damaged) >= witnesses
+            : !source.is_none() && health().running_since(source) < entered_at_[leader])
+      near_miss("{} waits for records from its followers, but none are on their way", leader);
+  }
+
+  void look_at_followers(NodeId leader) const {
+    if (now() <= withheld_until_[leader]) return;
+    const Lsn last = log(leader).last();
+    for (const NodeId peer : evidence().nodes) {
+      if (peer == leader || health().has_vouched(peer, leader, last)) continue;
+      if (!contains(strayed_, peer) && now() >= retry_at_[peer] && is_at_rest(peer, leader) &&
+          !may_miss_chunks(peer, leader))
+        near_miss("{} has not acknowledged {} to {}, but nothing is on its way between them", peer,
+                  last, leader);
+    }
+  }
+
+  // A leader drops them while the socket is backed up; the follower asks again at a heartbeat.
+  bool may_miss_chunks(NodeId peer, NodeId leader) const {
+    return running_on(peer)->transfer() == Transfer::incoming &&
+           health().backed_up_at(peer, leader) >= wanted_at_[peer];
+  }
+
+  void look_at_leader(NodeId leader, const Node& node) {
+    const Lsn last = log(leader).last();
+    if (node.is_serving() && node.high_water_mark() >= last) {
+      if (may_have_requests_) look_at_requests(leader);
+      return;
+    }
+    const bool holds = !world().disk(leader).syncing;
+    if (node.has_long_work() || (!holds && evidence().is(kFixedLeader))) return;
+    int copies = holds ? 1 : 0;
+    for (const NodeId peer : evidence().nodes)
+      copies += health().vouches(peer, leader, last) && is_at_rest(peer, leader) ? 1 : 0;
+    if (copies >= evidence().quorum)
+      near_miss("{} has the acks of a quorum for {}, but {}", leader, last,
+                node.high_water_mark() < last ? "has not committed it" : "does not serve");
+  }
+
+  // All is committed, so only a read that is not confirmed yet may wait.
+  [[gnu::noinline]] void look_at_requests(NodeId leader) {
+    may_have_requests_ = false;
+    for (const ClientLine& line : evidence().lines) {
+      if (line.answered >= line.reached || line.node.is_none() || line.closed_at <= now()) continue;
+      may_have_requests_ = true;
+      const Exchange& first = line.exchange(line.answered + 1);
+      if (!line.is_blocked && first.request != nullptr && is_stuck(first, line.node, leader))
+        near_miss("client {} waits for an answer from {}, but nothing is on its way for it",
+                  first.request->client + 1, line.node);
+    }
+  }
+
+  bool is_stuck(const Exchange& exchange, NodeId asked, NodeId leader) const {
+    // A node drops forwarded requests and confirmations for a peer whose socket is backed up.
+    const auto has_all = [&](NodeId peer) {
+      return is_at_rest(peer, leader) && health().backed_up_at(peer, leader) < exchange.reached_at;
+    };
+    if (asked != leader && !(has_all(asked) && running_on(asked)->leader() == leader)) return false;
+    return exchange.request->is_write() || evidence().is(kFixedLeader) ||
+           1 + std::ranges::count_if(evidence().nodes, has_all) >= evidence().quorum;
+  }
+
+  NodeSet active_ = 0;  // may be leaders or candidates
+  // They have stood in vain, or had no room for a newer generation, and find their leader again by
+  // its heartbeats.
+  NodeSet strayed_ = 0;
+  NodeSet fetched_from_ = 0;  // by a fixed leader; its fetches may reach the wire in any order
+  bool has_news_ = false;     // some node has had a turn since the last lull
+  bool may_have_requests_ = false;
+  PerNode<NodeSet> refused_by_{};  // in its present campaign
+  PerNode<NodeId> source_{};       // of the log that it adopts
+  PerNode<Time> entered_at_{};     // its generation
+  PerNode<Time> wanted_at_{};      // a part of a snapshot, as its leader saw it
+  PerNode<Time> withheld_until_{};
+  PerNode<Time> retry_at_{};  // after its disk was full
+};
+
+}  // namespace quorate::sim

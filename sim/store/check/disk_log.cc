@@ -1,0 +1,386 @@
+#include "sim/store/check/disk_log.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/base/crc32.h"
+
+namespace quorate::sim {
+
+using namespace record_format;
+using snapshot_format::kId;
+using snapshot_format::read_id;
+
+std::uint64_t DiskLog::chained(std::uint64_t before, std::uint64_t content) {
+  std::uint64_t x = (before ^ content) * 0x9E3779B97F4A7C15u;
+  x ^= x >> 32;
+  return x * 0xBF58476D1CE4E5B9u;
+}
+
+void DiskLog::clear() {
+  forget_chunks(0);
+  entries_.clear();
+  log_.clear();
+  base_ = {};
+  notes_.clear();
+  in_force_ = 0;
+  partial_ = {};
+  size_ = durable_bytes_ = dropped_ = ByteCount();
+  durable_lsn_ = replaced_lsn_ = restore_until_ = Lsn();
+  generation_ = Generation();
+  generation_end_ = ByteCount();
+  broken_ = malformed_ = false;
+}
+
+const DiskLog::Added* DiskLog::append_first(ByteSpan& bytes) {
+  const Byte* at = bytes.data();
+  const std::size_t size =
+      bytes.size() < kFixed ? 0 : std::size_t{load_le<std::uint32_t>(at + kLength)} + kPrefix;
+  if (size < kFixed || size > bytes.size()) {
+    malformed_ = true;
+    bytes = {};
+    return nullptr;
+  }
+  added_.bytes = bytes.first(size);
+  bytes = bytes.subspan(size);
+  const std::uint32_t content = crc32(added_.bytes.subspan(kLength));
+  const auto index = static_cast<std::uint32_t>(entries_.size());
+  Entry& entry = entries_.emplace_back();
+  entry.record.lsn = Lsn(load_le<std::uint64_t>(at + kLsn));
+  entry.record.generation = Generation(load_le<std::uint64_t>(at + kGeneration));
+  entry.record.sequence = load_le<std::uint64_t>(at + kSequence);
+  entry.content = content;
+  entry.op = static_cast<Op>(at[kOp]);
+  entry.begin = size_;
+  size_ = entry.record.end = size_ + ByteCount(size);
+  added_.op = entry.op;
+  added_.sound = content == load_le<std::uint32_t>(at + kCrc);
+  added_.record = &entry.record;
+  if (is_data(entry.op) && !broken_ && !is_lost(entry))
+    join(index, entry);
+  else
+    append_other(index);
+  return &added_;
+}
+
+// What no log is made of, or does not join it.
+void DiskLog::append_other(std::uint32_t index) {
+  Entry& entry = entries_[index];
+  const std::string_view value = added_.value();
+  if (entry.op == Op::cut && value.size() == sizeof(std::uint64_t))
+    entry.restore_until = Lsn(load_le<std::uint64_t>(as_bytes(value).data()));
+  const Lsn first_taken = entry.record.lsn.next();
+  added_.restore_until = entry.restore_until;
+  added_.cut_last = last();
+  added_.first_taken = entry.op == Op::cut && first_taken <= last() ? record(first_taken).chain : 0;
+  if (entry.op == Op::snapshot) return read_note(index);
+  take(index);
+  if (entry.op == Op::chunk) read_chunk(index);
+}
+
+// Lets one entry of the file take its effect on the log.
+void DiskLog::take(std::uint32_t index) {
+  Entry& entry = entries_[index];
+  if (is_lost(entry)) {
+    broken_ = true;
+    restore_until_ = std::max(restore_until_, std::max(entry.record.lsn, last()));
+    return;
+  }
+  live_in(entry.record);
+  switch (entry.op) {
+    case Op::set:
+    case Op::del:
+    case Op::cas:
+    case Op::incr:
+    case Op::append:
+    case Op::noop:
+      if (!broken_) return join(index, entry);
+      restore_until_ = std::max(restore_until_, entry.record.lsn);
+      entry.record.chain = last().is_none() ? entry.content : record(last()).chain;  // joins none
+      break;
+    case Op::generation: break;
+    case Op::cut:
+      if (!keeps_ours(entry.record)) {
+        broken_ = true;
+        restore_until_ = std::max({restore_until_, last(), entry.record.lsn});
+        break;
+      }
+      log_.resize(entry.record.lsn.value() - base().value());
+      broken_ = false;
+      durable_lsn_ = std::min(durable_lsn_, last());
+      // What a repair has brought back, and the cut keeps, still has to become durable.
+      restore_until_ = std::min(restore_until_, last());
+      if (restore_until_ <= durable_lsn_) restore_until_ = Lsn();
+      restore_until_ = std::max(restore_until_, entry.restore_until);
+      break;
+    case Op::chunk: break;
+    case Op::snapshot:  // one that is usable is a beginning (rebuild)
+      broken_ = true;
+      restore_until_ = std::max({restore_until_, last(), entry.record.lsn});
+      break;
+    default: malformed_ = true;
+  }
+}
+
+// Is what this cut kept the log that we have? Only then it says what is left of it.
+bool DiskLog::keeps_ours(const DiskRecord& cut) const {
+  if (cut.lsn > last() || cut.lsn < base()) return false;
+  const Generation kept = record(cut.lsn).generation;
+  return kept.value() == cut.sequence;
+}
+
+void DiskLog::rebuild() {
+  log_.clear();
+  broken_ = malformed_ = false;
+  restore_until_ = durable_lsn_ = replaced_lsn_ = Lsn();
+  generation_ = Generation();
+  generation_end_ = ByteCount();
+  const std::uint32_t note = begin_with_snapshot();
+  ByteCount from = in_force_ == 0 ? ByteCount() : in_force().starts_at;
+  for (std::uint32_t index = 0; index < entries_.size(); ++index) {
+    const Entry& entry = entries_[index];
+    const bool is_snapshots = entry.op == Op::chunk || entry.op == Op::snapshot;
+    // One that is damaged is a hole like any other: it may have been installed, and what follows it
+    // joins nothing then.
+    if (index < note && ((is_snapshots && !is_lost(entry)) || entry.begin < from)) continue;
+    if (index != note || in_force_ == 0) {
+      take(index);
+    } else if (broken_ &&
+               (last() < snapshot() || record(snapshot()).generation != in_force().id.generation)) {
+      from = in_force().follows_at;
+      index = begin_behind_snapshot() - 1;  // once more, from there
+    } else if (broken_) {
+      restore_until_ = std::max(restore_until_, in_force().log_last);
+    }
+  }
+  advance_durable();
+}
+
+void DiskLog::advance_durable() {
+  if (durable_lsn_ < base()) {
+    if (base_.end > durable_bytes_) return;
+    durable_lsn_ = base();
+    replaced_lsn_ = Lsn();
+  }
+  std::size_t held = durable_lsn_.value() - base().value();  // of the log behind the base
+  while (held < log_.size() && entries_[log_[held]].end() <= durable_bytes_) ++held;
+  durable_lsn_ = Lsn(base().value() + held);
+  if (!broken_ && restore_until_ <= durable_lsn_) restore_until_ = Lsn();
+}
+
+void DiskLog::durable(ByteCount up_to) {
+  durable_bytes_ = std::max(durable_bytes_, std::min(up_to, size_));
+  advance_durable();
+}
+
+void DiskLog::cut_file(ByteCount size) {
+  size_ = std::min(size_, size);
+  durable_bytes_ = std::min(durable_bytes_, size_);
+  if (!entries_.empty() && entries_.back().end() > size_) {
+    while (!entries_.empty() && entries_.back().end() > size_) drop_last();
+    rebuild();
+  }
+}
+
+// Of the file.
+void DiskLog::drop_last() {
+  if (!partial_chunks_.empty() && partial_chunks_.back() + std::size_t{1} == entries_.size())
+    forget_chunks(entries_.back().record.sequence);
+  entries_.pop_back();
+  if (!notes_.empty() && notes_.back().index == entries_.size()) notes_.pop_back();
+}
+
+void DiskLog::crashed(ByteSpan file, ByteCount durable) {
+  // What was not durable may be gone or torn, in any order: the log ends at the first such entry.
+  const auto is_left = [this, file](const Entry& entry) {
+    if (entry.end() <= durable_bytes_) return true;
+    if (entry.end().value() > file.size()) return false;
+    return sound(file, entry);
+  };
+  for (auto gone = entries_.end() - std::ranges::find_if_not(entries_, is_left); gone > 0; --gone)
+    drop_last();
+  size_ = ByteCount(file.size());
+  durable_bytes_ = durable;
+  rebuild();
+  read_partial(file);
+}
+
+bool DiskLog::sound(ByteSpan file, const Entry& entry) {
+  const ByteSpan bytes = file.subspan(entry.begin.value(), (entry.end() - entry.begin).value());
+  return load_le<std::uint32_t>(bytes.data() + kCrc) == crc32(bytes.subspan(kLength));
+}
+
+void DiskLog::damaged(ByteSpan file) {
+  for (Entry& entry : entries_) entry.is_damaged = !sound(file, entry);
+  // An earlier attempt at the same snapshot may have left a copy of a damaged chunk.
+  for (Note& note : notes_) {
+    if (is_usable(note)) continue;
+    read_chunks(file, 0, note.index);
+    if (partial_ == note.id && partial_bytes_.size() == note.id.size) note.chunks = partial_chunks_;
+  }
+  rebuild();
+  read_partial(file);
+}
+
+bool DiskLog::has_vote(Generation generation, NodeId candidate) const {
+  return std::any_of(entries_.rbegin(), entries_.rend(), [&](const Entry& entry) {
+    return entry.op == Op::generation && entry.record.generation == generation &&
+           entry.record.sequence == candidate.value() && entry.end() <= durable_bytes_;
+  });
+}
+
+// ---- snapshots
+
+// Those whose bytes begin there, or behind there, in the snapshot.
+void DiskLog::forget_chunks(std::uint64_t from) {
+  while (!partial_chunks_.empty() && entries_[partial_chunks_.back()].record.sequence >= from) {
+    partial_bytes_.resize(entries_[partial_chunks_.back()].record.sequence);
+    partial_chunks_.pop_back();
+  }
+  if (partial_chunks_.empty()) partial_bytes_.clear();
+}
+
+// The chunks that are left behind the newest note that is: whoever reads the file goes on with
+// them.
+void DiskLog::read_partial(ByteSpan file) {
+  read_chunks(file, in_force_ == 0 ? 0 : in_force().index, entries_.size());
+}
+
+void DiskLog::read_chunks(ByteSpan file, std::uint32_t first, std::size_t end) {
+  partial_ = {};
+  partial_chunks_.clear();
+  partial_bytes_.clear();
+  for (std::uint32_t index = first; index < end; ++index) {
+    const Entry& entry = entries_[index];
+    if (entry.op != Op::chunk || is_lost(entry)) continue;
+    const ByteSpan bytes = file.subspan(entry.begin.value(), (entry.end() - entry.begin).value());
+    const auto id = read_id(entry.record.lsn, as_text(bytes.subspan(record_format::kKey, kId)));
+    if (entry.record.sequence == 0) {
+      partial_ = id.value_or(SnapshotId());
+      partial_chunks_.clear();
+      partial_bytes_.clear();
+    }
+    if (!id || partial_ != *id || partial_bytes_.size() != entry.record.sequence) continue;
+    partial_chunks_.push_back(index);
+    append_bytes(partial_bytes_, bytes.subspan(record_format::kFixed + kId));
+  }
+}
+
+void DiskLog::installed(std::uint64_t chain) {
+  Note& note = notes_[in_force_ - 1];
+  base_.chain = note.base.chain = note.last.chain = chain;
+  for (const std::uint32_t index : log_) {
+    DiskRecord& record = entries_[index].record;
+    chain = record.chain = chained(chain, entries_[index].content);
+  }
+}
+
+void DiskLog::read_chunk(std::uint32_t index) {
+  const DiskRecord& record = entries_[index].record;
+  const std::optional<SnapshotId> id = read_id(record.lsn, added_.key());
+  if (!id || !added_.sound) {
+    malformed_ = true;
+    return;
+  }
+  if (record.sequence == 0) partial_ = *id;
+  forget_chunks(record.sequence);  // some were damaged, and came again
+  if (partial_ != *id || partial_bytes_.size() != record.sequence) malformed_ = true;
+  partial_chunks_.push_back(index);
+  append_bytes(partial_bytes_, as_bytes(added_.value()));
+}
+
+void DiskLog::read_note(std::uint32_t index) {
+  Added& added = added_;
+  added.snapshot = {};
+  added.installs = false;
+  added.is_whole = true;
+  Entry& entry = entries_[index];
+  const std::optional<SnapshotId> id = read_id(entry.record.lsn, added.key());
+  const auto note = snapshot_format::read_note(added.value());
+  if (!id || !note) {
+    malformed_ = true;
+    return;
+  }
+  added.snapshot = *id;
+  added.is_whole =
+      partial_ == *id && partial_bytes_.size() == id->size && crc32(partial_bytes_) == id->crc;
+  const bool is_here = id->lsn >= base() && id->lsn <= last() && !broken_ &&
+                       record(id->lsn).generation == id->generation;
+  added.installs = note->starts_at == entry.begin && !(is_here && id->lsn == last());
+  Note& noted = notes_.emplace_back();
+  in_force_ = notes_.size();
+  noted.index = index;
+  noted.chunks = std::move(partial_chunks_);
+  noted.id = *id;
+  noted.starts_at = note->starts_at;
+  noted.follows_at = note->follows_at;
+  noted.log_last = note->last;
+  noted.restore_until = note->restore_until;
+  partial_chunks_.clear();
+  partial_bytes_.clear();
+  partial_ = {};
+  if (!added.installs) {
+    if (note->base < base() || note->base > id->lsn || !is_here) malformed_ = true;
+    noted.base = malformed_ ? base_ : record(note->base);
+    noted.last = malformed_ ? base_ : record(id->lsn);
+    return;
+  }
+  const Lsn next = id->lsn.next();
+  if (is_here && next <= last()) added.first_taken = record(next).chain;
+  if (is_here) noted.base.chain = record(id->lsn).chain;
+  noted.base.lsn = id->lsn;
+  noted.base.generation = id->generation;
+  noted.base.end = entry.record.end;
+  base_ = noted.last = noted.base;
+  log_.clear();
+  broken_ = false;
+  restore_until_ = note->restore_until;
+  replaced_lsn_ = std::max(replaced_lsn_, durable_lsn_);
+  durable_lsn_ = Lsn();
+}
+
+bool DiskLog::is_usable(const Note& note) const {
+  if (note.index >= entries_.size() || is_lost(entries_[note.index])) return false;
+  return std::none_of(note.chunks.begin(), note.chunks.end(),
+                      [this](std::uint32_t index) { return is_lost(entries_[index]); });
+}
+
+std::uint32_t DiskLog::begin_with_snapshot() {
+  while (!notes_.empty() && notes_.back().index >= entries_.size()) notes_.pop_back();
+  in_force_ = notes_.size();
+  while (in_force_ != 0 && !is_usable(in_force())) --in_force_;
+  if (in_force_ == 0) {
+    base_ = {};
+    return 0;
+  }
+  const Note& note = in_force();
+  base_ = note.base;
+  base_.end = entries_[note.index].record.end;
+  generation_ = entries_[note.index].record.generation;
+  generation_end_ = base_.end;
+  restore_until_ = note.restore_until;
+  return note.index;
+}
+
+std::uint32_t DiskLog::begin_behind_snapshot() {
+  const Note& note = in_force();
+  base_ = note.last;
+  base_.end = entries_[note.index].record.end;
+  log_.clear();
+  restore_until_ = note.restore_until;
+  broken_ = note.follows_at < dropped_;
+  std::uint32_t index = 0;
+  while (entries_[index].begin < note.follows_at) ++index;
+  return index;
+}
+
+ByteCount DiskLog::needed_from() const {
+  for (std::size_t n = in_force_; n > 0; --n) {
+    const Note& note = notes_[n - 1];
+    if (entries_[note.index].end() <= durable_bytes_ && !note.chunks.empty() && is_usable(note))
+      return std::min(note.starts_at, entries_[note.chunks.front()].begin);
+  }
+  return ByteCount();
+}
+
+}  // namespace quorate::sim

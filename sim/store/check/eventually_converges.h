@@ -1,0 +1,97 @@
+// Keeps a run going until the cluster has recovered, and then compares the nodes' states with a
+// replay of the log. Owed within the budget only (B1 to B3).
+#pragma once
+
+#include "sim/store/check/store_check.h"
+
+namespace quorate::sim {
+
+class EventuallyConverges : public Diagnostic {
+ public:
+  static constexpr About kAbout{
+      "eventually_converges", "L1", kAnyLeader,
+      "after the last fault the leader serves, and all nodes have its log and its state"};
+
+  void on(const event::Settling& settling) const {
+    if (first_lag(settling.gone).what == nullptr) return;
+    if (now() <= settling.since + settling.within)
+      settling.next = event::Settling::Next::wait;
+    else if (!evidence().may_refuse_for_ever(settling.gone))
+      violate(
+          "the cluster has not recovered within {} ms after the last fault: it is waiting for {}",
+          settling.within.us() / 1000, waits_for(settling.gone));
+  }
+
+  void on(const event::RunEnded& ended) const {
+    if (evidence().may_refuse_for_ever(ended.gone)) return;
+    if (first_lag(ended.gone).what != nullptr)
+      return violate("there are no more events, but the cluster is waiting for {}",
+                     waits_for(ended.gone));
+    if (!evidence().quorum_is_possible(ended.gone)) return;
+    const DiskLog& leader = log(evidence().leader());
+    const StateMachine& expected = ledger().state_at(leader.last(), leader);
+    for (const NodeId node : evidence().nodes) {
+      if (contains(ended.gone, node)) continue;
+      const ReplicatedLog& has = running_on(node)->log();
+      if (has.sessions().size() != expected.sessions().size())
+        violate("the sessions of {} differ from what the leader's log yields up to {}", node,
+                leader.last());
+      if (has.state() != expected.kv())
+        violate("the state of {} differs from what the leader's log yields up to {}", node,
+                leader.last());
+    }
+  }
+
+  // What is missing, in words; empty: nothing.
+  std::string waits_for(NodeSet gone) const {
+    const Lag lag = first_lag(gone);
+    if (lag.what == nullptr) return {};
+    const bool is_the_leader = evidence().is(kFixedLeader) && lag.node == kLeader;
+    return (is_the_leader ? "the " : "") + format(lag.what, lag.node, lag.first, lag.second);
+  }
+
+ private:
+  // A sentence and its parts, which are put together only for a verdict.
+  struct Lag {
+    const char* what = nullptr;
+    NodeId node = {};
+    Lsn first = {}, second = {};
+  };
+
+  // Without a quorum followers still catch up with a fixed leader, but it neither serves nor
+  // applies.
+  Lag first_lag(NodeSet gone) const {
+    const bool has_quorum = evidence().quorum_is_possible(gone);
+    if (evidence().is(kFixedLeader) ? contains(gone, kLeader) : !has_quorum) return {};
+    const NodeId leader = evidence().leader();
+    if (leader.is_none()) return {"a leader to be elected"};
+    if (running_on(leader) == nullptr || log(leader).is_broken())
+      return lag_of(leader, leader, false);
+    for (const NodeId node : evidence().nodes) {
+      if (node == leader || contains(gone, node)) continue;
+      if (const Lag lag = lag_of(node, leader, true); lag.what != nullptr) return lag;
+    }
+    if (has_quorum && !running_on(leader)->is_serving()) return {"{} to serve clients", leader};
+    return lag_of(leader, leader, has_quorum);
+  }
+
+  Lag lag_of(NodeId node, NodeId leader, bool applies) const {
+    const DiskLog& own = log(node);
+    const Lsn last = log(leader).last();
+    if (running_on(node) == nullptr) return {"{} to start", node};
+    if (own.is_broken()) return {"{} to recover its damaged log", node};
+    if (own.last() > last)
+      return {"{} to truncate its log, which ends at {}, to the leader's end, {}", node, own.last(),
+              last};
+    if (own.durable_lsn() != last)
+      return {"{} to have {} on disk: it has {}", node, last, own.durable_lsn()};
+    if (!own.has(last, log(leader).record(last).chain))
+      return {"{} to copy the leader's log: its own differs, at {} or before", node, last};
+    const Lsn applied = running_on(node)->log().applied();
+    if (applies && applied != last)
+      return {"{} to apply {}: it has applied {}", node, last, applied};
+    return {};
+  }
+};
+
+}  // namespace quorate::sim

@@ -1,0 +1,141 @@
+// Since when each node and each link has been free of faults, and how long things take without
+// them: the premises of the clauses L3 to L7.
+//
+// A time "since" lies in the future while a fault lasts, and is Time::never() if its end is not
+// known. All times are the world's.
+#pragma once
+
+#include <algorithm>
+
+#include "sim/store/check/store_events.h"
+
+namespace quorate::sim {
+
+constexpr Duration operator*(std::int64_t times, Duration each) {
+  return Duration(times * each.us());
+}
+
+class Health {
+ public:
+  explicit Health(const StoreEvidence& evidence) : evidence_(&evidence) {}
+
+  // ---- the longest that it takes without a fault
+  Duration hop() const { return longest_hop(world().settings().network.delay); }
+  // A ship and its ack, with a sync that has to wait for the one before it.
+  Duration round() const { return 2 * (hop() + microseconds(world().settings().disk.sync.us.max)); }
+  // A node's timer, and the same on the slowest clock of all.
+  Duration on_clock(NodeId node, Duration timer) const;
+  Duration on_any_clock(Duration timer) const;
+  // Whether heartbeats come often enough to keep an idle connection open.
+  bool connections_last() const;
+
+  // ---- nodes
+  Time running_since(NodeId node) const;  // up, done reading its log, and not paused
+  Time healthy_since(NodeId node) const;  // also: its log is whole, its disk neither slow nor full
+  Time leading_since(NodeId node) const;  // if it leads, or has just stepped down
+  // It has lost no records, and has found no damage that could hide some.
+  bool is_whole(NodeId node) const {
+    return !evidence_->logs[node].is_broken() && !nodes_[node].doubts;
+  }
+  // Whether it runs, and has no sync or long work under way.
+  bool is_idle(NodeId node) const;
+
+  // ---- links, both ways
+  Time on_time_since(NodeId a, NodeId b) const;    // nothing late, lost or damaged
+  Time clear_since(NodeId a, NodeId b) const;      // also: no partition
+  Time connected_since(NodeId a, NodeId b) const;  // each has the other's hello
+  Time in_touch_since(NodeId a, NodeId b) const;   // all that, and both run
+  // When a socket between them was last full.
+  Time backed_up_at(NodeId a, NodeId b) const {
+    return std::max(world().link(a.value(), b.value()).full_at,
+                    world().link(b.value(), a.value()).full_at);
+  }
+  // When two healthy nodes have had the time to give up a connection or a dial, and to dial again.
+  Time connects_by(NodeId a, NodeId b) const;
+  // Whether they are connected, and each has read all that the other has sent.
+  bool is_drained(NodeId a, NodeId b) const;
+
+  // Whether the follower's last ack to that leader, on their present connection, was a success, and
+  // some ack of this generation covers `lsn`. A leader does not ask twice for that.
+  bool has_vouched(NodeId follower, NodeId leader, Lsn lsn) const {
+    const OfNode& of = nodes_[follower];
+    return of.acked_to == leader && of.most_acked >= lsn &&
+           of.acked_in == evidence_->logs[leader].generation();
+  }
+  // Whether that last ack itself does.
+  bool vouches(NodeId follower, NodeId leader, Lsn lsn) const {
+    return nodes_[follower].acked >= lsn && has_vouched(follower, leader, lsn);
+  }
+
+  void on(const event::Said& said) {
+    OfNode& of = nodes_[said.node];
+    last_frame_bytes_ = said.frame.bytes.size();
+    if (said.is(TappedKind::hello)) {
+      if (said.peer == of.acked_to) of.acked_to = NodeId();
+      peers_[said.peer][said.node].has_bad_head = false;
+    }
+    if (!said.is(TappedKind::ack)) return;
+    // A short write may delay an ack to the last leader until after one to its successor.
+    if (said.frame.generation < of.acked_in && !of.acked_to.is_none()) return;
+    of.acked_to = NodeId();
+    if (said.frame.status != 0) return;
+    if (of.acked_in != said.frame.generation || of.most_acked < said.frame.lsn)
+      of.most_acked = said.frame.lsn;
+    of.acked_to = said.peer;
+    of.acked_in = said.frame.generation;
+    of.acked = said.frame.lsn;
+  }
+  void on(const event::Decided<FactKind::stood>& fact) { nodes_[fact.node].acked_to = NodeId(); }
+  void on(const event::Corrupted& frame) {
+    peers_[frame.peer][frame.node].corrupted_at = now();
+    peers_[frame.peer][frame.node].has_bad_head |=
+        last_frame_bytes_ < std::ranges::max(kTappedHeads);
+  }
+  void on(const event::WentDown& down) { peers_[down.node] = {}; }
+  void on(const event::Decided<FactKind::peer_connected>& fact) {
+    peers_[fact.node][fact.peer].connected_at = now();
+  }
+  void on(const event::Decided<FactKind::peer_gone>& fact) {
+    peers_[fact.node][fact.peer].connected_at = Time::never();
+  }
+  void on(const event::Decided<FactKind::started>& fact) {
+    nodes_[fact.node].started_at = now();
+    nodes_[fact.node].doubts = false;
+  }
+  void on(const event::Decided<FactKind::damage_found>& fact) {
+    nodes_[fact.node].doubts = fact.b != 0;
+  }
+  void on(const event::Decided<FactKind::restored>& fact) {
+    nodes_[fact.node].healed_at = now();
+    nodes_[fact.node].doubts = false;
+  }
+  void on(const event::Decided<FactKind::elected>& fact) {
+    nodes_[fact.node].elected_at = now();
+    nodes_[fact.node].elected_in = Generation(fact.a);
+  }
+
+ private:
+  struct OfNode {
+    Time started_at, healed_at, elected_at;
+    Generation elected_in;
+    bool doubts = false;
+    NodeId acked_to;  // none: its last ack was no success, or it has stood since
+    Generation acked_in;
+    Lsn acked, most_acked;
+  };
+  struct OfPeer {
+    Time connected_at = Time::never();
+    Time corrupted_at;
+    bool has_bad_head = false;  // a short frame was damaged, and may look like part of a longer one
+  };
+
+  const World& world() const { return *evidence_->world; }
+  Time now() const { return evidence_->now(); }
+
+  const StoreEvidence* evidence_;
+  std::size_t last_frame_bytes_ = 0;
+  PerNode<OfNode> nodes_{};
+  PerNode<PerNode<OfPeer>> peers_{};  // by receiver and sender
+};
+
+}  // namespace quorate::sim

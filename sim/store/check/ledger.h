@@ -1,0 +1,114 @@
+// Every record that any node has written, kept once; which of them are committed; and the state
+// that they add up to. All of it comes from the disks alone.
+//
+// A record is committed when a majority holds it, and all before it, durably, each since it lived
+// in the record's own generation: then whoever is elected later has it (Raft 5.4). A copy that came
+// under a later leader doesn't count (figure 8). Records are identified by their chains
+// (disk_log.h).
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string_view>
+#include <vector>
+
+#include "core/base/text_numbers.h"
+#include "core/protocol/state_machine.h"
+#include "sim/check/per_node.h"
+#include "sim/store/check/disk_log.h"
+
+namespace quorate::sim {
+
+class Ledger {
+ public:
+  struct Entry {
+    Lsn lsn;
+    Generation generation;
+    std::uint64_t chain = 0;
+    std::uint64_t sequence = 0;
+    std::size_t at = 0;       // of its bytes
+    std::uint32_t older = 0;  // the entry before it with the same LSN; 0: none
+    NodeSet holders = 0;
+  };
+  // `contradicts`: another record has the same LSN and generation.
+  enum class Writing : std::uint8_t { first, again, contradicts };
+
+  // `empty`: the state before the first record.
+  void begin(std::uint32_t members, StateMachine empty);
+  // Requires a sound data record.
+  Writing written(const DiskLog::Added& added) {
+    const std::uint32_t known =
+        find(added.record->lsn, &Entry::generation, added.record->generation);
+    if (known != 0 && entries_[known].chain == added.record->chain) return Writing::again;
+    add(added);
+    return known == 0 ? Writing::first : Writing::contradicts;
+  }
+  // A node's log has become durable after `before`. False: that commits something that contradicts
+  // an earlier commit.
+  bool durable(NodeId node, const DiskLog& log, Lsn before);
+
+  // What these return is good until the next record is written.
+  const Entry& entry(std::uint32_t index) const { return entries_[index]; }
+  RecordView content(const Entry& of) const { return read_record(ByteSpan(bytes_).subspan(of.at)); }
+  // The entries for that key in the order of writing, which within one log is that of their LSNs.
+  std::span<const std::uint32_t> writes_to(std::string_view key) const;
+  // The newest committed record of that write; null: there is none.
+  const Entry* committed_write(ClientId session, std::uint64_t sequence) const;
+  bool has_write_after(ClientId session, std::uint64_t sequence) const;
+
+  // The greatest LSN that any node has written.
+  Lsn highest() const { return Lsn(newest_.empty() ? 0 : newest_.size() - 1); }
+  Lsn committed() const { return Lsn(commits_.size()); }
+  // Requires 1 <= lsn <= committed().
+  std::uint64_t chain(Lsn lsn) const { return commits_[lsn.value() - 1].chain; }
+  bool is_committed(Lsn lsn, std::uint64_t its_chain) const {
+    return lsn <= committed() && !lsn.is_none() && chain(lsn) == its_chain;
+  }
+  // The last LSN that was committed in an earlier generation.
+  Lsn committed_before(Generation generation) const;
+  // Whether the log holds all committed records up to there.
+  bool all_in(const DiskLog& log, Lsn up_to) const {
+    return up_to <= log.base() || log.has(up_to, chain(up_to));
+  }
+
+  // What the committed records, and after them those of `log`, add up to by the sound rules. Good
+  // until the next call; quick if LSNs are asked for in their order.
+  const StateMachine& state_at(Lsn lsn, const DiskLog& log) const;
+  // The committed writes of sessions that have taken effect, in their order.
+  std::vector<Once> effective_writes() const;
+  // The snapshot of that state. Requires 1 <= lsn <= committed().
+  SnapshotId snapshot_at(Lsn lsn, const DiskLog& log) const;
+
+ private:
+  struct Commit {
+    std::uint64_t chain = 0;
+    Generation generation;
+    Generation committed_in;  // its own, or that of the later record with which it was committed
+  };
+
+  // The newest entry at that LSN whose member has that value; 0: none.
+  template <class T>
+  std::uint32_t find(Lsn lsn, T Entry::*member, T value) const {
+    std::uint32_t index = lsn.value() < newest_.size() ? newest_[lsn.value()] : 0;
+    while (index != 0 && entries_[index].*member != value) index = entries_[index].older;
+    return index;
+  }
+  void add(const DiskLog::Added& added);
+  bool commit(const DiskLog& log, Lsn up_to);
+
+  int majority_ = 0;
+  std::vector<Entry> entries_;         // the first one stands for none
+  std::vector<std::uint32_t> newest_;  // by LSN
+  Bytes bytes_;
+  std::vector<Commit> commits_;  // by LSN - 1
+
+  // Brought up to date when somebody asks.
+  mutable TextNumbers keys_;
+  mutable std::vector<std::vector<std::uint32_t>> by_key_;
+  mutable std::uint32_t indexed_ = 0;  // entries
+  mutable StateMachine state_;
+  mutable Lsn applied_;
+  mutable std::vector<SnapshotId> snapshots_;
+};
+
+}  // namespace quorate::sim

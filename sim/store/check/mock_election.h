@@ -1,0 +1,58 @@
+// An election that does not happen: a copy of a node whose leader has been silent for long is asked
+// for its vote, by a peer with the same log, or is left to stand itself.
+#pragma once
+
+#include <algorithm>
+#include <utility>
+
+#include "sim/store/check/store_evidence.h"
+
+namespace quorate::sim {
+
+class MockElection {
+ public:
+  // Requires that the node runs, and has a peer.
+  MockElection(const StoreEvidence& evidence, NodeId id)
+      : copy_(*running_node(*evidence.world, id)),
+        log_(evidence.logs[id]),
+        now_(evidence.world->clock(id).shows(evidence.now())) {}
+
+  bool backs_candidate() { return is_granted(true); }
+  bool votes() { return is_granted(false); }
+  bool stands() {
+    let_time_pass();
+    copy_.step(now_, Input(DeadlinePassed{}), out_);
+    for (const RoomQuery& query : std::exchange(out_.room_queries, {}))
+      copy_.step(now_, Input(RoomChecked{query, true}), out_);
+    return has_decided(FactKind::stood);
+  }
+
+ private:
+  using Input = quorate::Event;
+
+  bool is_granted(bool is_pre) {
+    let_time_pass();
+    const NodeId peer(copy_.config().id.value() % copy_.config().members + 1);
+    const Generation next = log_.generation().next();
+    const VoteRequest request{next, log_.last(), log_.record(log_.last()).generation, is_pre};
+    copy_.step(now_, Input(PeerSaid{peer, {peer, is_pre ? log_.generation() : next, request}, {}}),
+               out_);
+    if (!is_pre) copy_.step(now_, Input(Synced{copy_.log().wal().end()}), out_);
+    return has_decided(FactKind::vote_given);
+  }
+  void let_time_pass() {
+    now_ =
+        now_ + microseconds(2 * copy_.config().election_timeout.us()) + copy_.config().stands_after;
+    out_.clear();
+  }
+  bool has_decided(FactKind kind) const {
+    return std::ranges::find(out_.facts, kind, &Fact::kind) != out_.facts.end();
+  }
+
+  Node copy_;
+  const DiskLog& log_;
+  Time now_;  // by its own clock
+  Effects out_;
+};
+
+}  // namespace quorate::sim

@@ -1,0 +1,45 @@
+#include "sim/store/check/rehearsal.h"
+
+#include <array>
+#include <string>
+
+#include "core/base/check.h"
+
+namespace quorate::sim {
+
+void Rehearsal::tear(const Wal& log, std::uint64_t drawn) {
+  const std::size_t before = bytes_.size();
+  const std::string text(record_format::kFixed, 'x');
+  encode_record({log.generation(), log.last_lsn().next(), {}, 0, Op::set, text, text}, bytes_);
+  bytes_.resize(before + drawn % (bytes_.size() - before));
+}
+
+void Rehearsal::damage(ByteCount begin, ByteCount end, std::uint64_t drawn) {
+  using namespace record_format;
+  Byte* const record = bytes_.data() + (begin - begin_).value();
+  const std::array lengths{kLength, kKeyLength, kKey + load_le<std::uint16_t>(record + kKeyLength)};
+  const auto bit = static_cast<Byte>(1U << drawn % 8);
+  const bool hits_length = drawn / 8 % 2 == 0;
+  drawn /= 16;
+  record[hits_length ? lengths[drawn / 2 % lengths.size()] + drawn % 2
+                     : drawn % (end - begin).value()] ^= bit;
+}
+
+Wal Rehearsal::recover(const Rules& rules, WalRecovery& found) {
+  return Wal::recover_from(LogMirror(*this, begin_, begin_ + ByteCount(bytes_.size())), found,
+                           Wal::kAll, rules.covered_cuts(), rules.skips_damaged_record());
+}
+
+void Rehearsal::cover(ByteCount /*begin*/, ByteCount end) { covered_to_ = end; }
+
+ByteSpan Rehearsal::from(ByteCount offset) {
+  QUORATE_CHECK(begin_ <= offset && offset <= covered_to_, "a log is read within its view");
+  return ByteSpan(bytes_).subspan((offset - begin_).value(), (covered_to_ - offset).value());
+}
+
+void Rehearsal::fail(ByteCount offset) const {
+  throw InvariantBroken("the intact record at byte " + std::to_string(offset.value()) +
+                        " was taken for damaged");
+}
+
+}  // namespace quorate::sim

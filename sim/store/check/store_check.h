@@ -1,0 +1,43 @@
+// The two tiers of the store's checks.
+//
+// A Guarantee is judged from disks, wires and clients, so it would hold for any implementation of
+// the protocol. A Diagnostic also looks into the node: at its memory and the facts that it reports.
+// It finds a bug earlier and names it better, but trusts the node's own account.
+#pragma once
+
+#include <algorithm>
+
+#include "sim/check/check.h"
+#include "sim/store/check/health.h"
+
+namespace quorate::sim {
+
+class Guarantee : public Check {
+ public:
+  static constexpr Tier kTier = Tier::guarantee;
+
+ protected:
+  const StoreEvidence& evidence() const {
+    return static_cast<const StoreEvidence&>(Check::evidence());
+  }
+  const NodeConfig& cluster_config() const { return evidence().config(); }
+  const NodeConfig& config_of(NodeId node) const { return evidence().servers->config(node); }
+  const DiskLog& log(NodeId node) const { return evidence().logs[node]; }
+  const Ledger& ledger() const { return evidence().ledger; }
+};
+
+class Diagnostic : public Guarantee {
+ public:
+  static constexpr Tier kTier = Tier::diagnostic;
+
+ protected:
+  const Health& health() const { return *evidence().health; }
+  const Driver* driver_on(NodeId node) const { return driver_of(world(), node); }
+  const Node* running_on(NodeId node) const { return running_node(world(), node); }
+  // In the turn that is being told.
+  bool has_decided(NodeId node, FactKind kind) const {
+    return std::ranges::count(evidence().servers->decided(world(), node), kind, &Fact::kind) > 0;
+  }
+};
+
+}  // namespace quorate::sim

@@ -1,0 +1,93 @@
+// The checker of the store: it reads the nodes' disks and wires into the evidence, and tells each
+// event to the checks that apply (store_checks.h).
+#pragma once
+
+#include <memory>
+#include <span>
+
+#include "sim/check/checker.h"
+#include "sim/store/check/health.h"
+#include "sim/store/check/probe_counter.h"
+
+namespace quorate::sim {
+
+// In the order of the list.
+std::span<const About> store_checks();
+
+class StoreChecker final : public Checker, public StoreObserver {
+ public:
+  // A node reads this many bytes of requests that wait for their turn (S6).
+  static constexpr std::uint64_t kReadAhead = std::uint64_t{1} << 20;
+  // It reads nothing while this many are open.
+  static constexpr std::uint64_t kMostOpen = 128;
+
+  StoreChecker();
+  ~StoreChecker() override;
+
+  // Begins anew. World and servers must stay until the run is over. A client has at most
+  // `pipeline` requests open.
+  void begin(const World& world, const StoreServers& servers, std::uint32_t clients,
+             std::uint32_t pipeline);
+  void visited(const VisitReport& report);
+
+  const StoreEvidence& evidence() const { return evidence_; }
+  const Health& health() const { return health_; }
+  const Probes& probes() const { return probes_; }
+
+  // Checker
+  bool can_recover(NodeSet gone) const override;
+  void lull() override;
+  Lsn committed() const override { return evidence_.committed(); }
+  Lsn last_lsn() const override { return evidence_.last_lsn(); }
+
+  // Observer and StoreObserver
+  void appended(NodeId node, ByteSpan bytes) override;
+  void cut(NodeId node, ByteCount size) override;
+  void dropped(NodeId node, ByteCount before) override;
+  void durable(NodeId node, ByteCount up_to) override;
+  void crashed(NodeId node, ByteSpan file, ByteCount durable) override;
+  void damaged(NodeId node, ByteSpan file) override;
+  void started(NodeId node) override;
+  void halted(NodeId node) override;
+  void said(NodeId node, NodeId peer, const TappedFrame& frame) override;
+  void corrupted(NodeId node, NodeId peer, Lsn record) override;
+  void forged(NodeId node) override;
+  void hung_up(NodeId node, NodeId peer) override;
+  void decided(NodeId node, const Facts& facts) override;
+  void reached(NodeId node, const ClientBytes& come, Time at) override;
+  void answered(NodeId node, std::uint32_t client, ByteSpan bytes, bool all) override;
+
+  // ClientListener
+  void began(const Request& request) override;
+  void sent(const Request& request) override;
+  void ended(const Request& request, const Answer& answer) override;
+  void closed_by_node(std::uint32_t client) override;
+  void disconnected(std::uint32_t client) override;
+
+ private:
+  struct List;
+  using FactTeller = void (*)(StoreChecker&, NodeId, const Fact&);
+
+  template <class Event>
+  void tell(const Event& event);
+  template <FactKind Kind>
+  static constexpr FactTeller teller();
+  template <FactKind Kind>
+  static void tell_fact(StoreChecker& checker, NodeId node, const Fact& fact);
+  static void count_fact(StoreChecker& checker, NodeId node, const Fact& fact);
+  void became_durable(NodeId node, Lsn before);
+  void count_if_broken(NodeId node);
+  void count_if_repaired(NodeId node);
+  void has_read_its_log(NodeId node);
+  void request_logged(const DiskLog::Added& added);
+  void answer_is_whole(NodeId node, ClientLine& line, Exchange& exchange, const RespReply& reply);
+  void on_settling(const event::Settling& settling) override;
+  void on_end(NodeSet gone) override;
+
+  StoreEvidence evidence_;
+  Health health_{evidence_};
+  ProbeCounter probes_;
+  std::unique_ptr<List> list_;  // so that only one file compiles the checks
+};
+
+}  // namespace quorate::sim

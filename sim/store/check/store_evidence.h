@@ -1,0 +1,95 @@
+// The evidence of the store's checks: what is on each disk, what is committed, and which requests
+// are where on the wire.
+//
+// The checker keeps it up to date, and checks only read it. It comes from disks, wires and clients;
+// a check that needs to look into a node is a Diagnostic (store_check.h).
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "sim/check/evidence.h"
+#include "sim/linear/string_value.h"
+#include "sim/store/check/backlog.h"
+#include "sim/store/check/client_line.h"
+#include "sim/store/check/ledger.h"
+#include "sim/store/nodes/store_servers.h"
+
+namespace quorate::sim {
+
+class Health;
+
+inline constexpr NodeId kLeader = NodeConfig::leader();  // where it is fixed
+
+// The part of the evidence that is plain numbers, which each run resets.
+struct RunTotals {
+  Backlog backlog;
+  Lsn ok_lsn;  // the greatest LSN that a fixed leader has OK'd
+  std::uint64_t ok_chain = 0;
+  PerNode<Lsn> ever_durable{};
+  NodeSet starting = 0;          // down, or still reading their logs
+  NodeSet restarted = 0;         // have been down since they last entered a generation
+  NodeSet bit_flipped = 0;       // at rest, whether or not a record was lost
+  NodeSet damaged = 0;           // have lost records to damage at rest
+  bool damages_overlap = false;  // one was damaged before another had its log back
+};
+
+struct StoreEvidence : Evidence, RunTotals {
+  const StoreServers* servers = nullptr;
+  const Health* health = nullptr;
+  PerNode<DiskLog> logs;
+  Ledger ledger;
+  std::vector<ClientLine> lines;  // by client
+
+  // Begins anew, in the storage of the run before.
+  void begin(const World& of, const StoreServers& of_store, std::uint32_t clients,
+             std::uint32_t pipeline);
+
+  const NodeConfig& config() const { return servers->config(); }
+  NodeId leader() const { return is(kFixedLeader) ? kLeader : world->who_leads(); }
+  // When the node's own clock has run for that long.
+  Time after(NodeId node, Time since, Duration duration) const {
+    return world->clock(node).when(world->clock(node).shows(since) + duration);
+  }
+  Time deadline(NodeId node, const Exchange& exchange) const {
+    return after(node, exchange.reached_at, config().write_timeout);
+  }
+  Lsn committed() const;
+  Lsn last_lsn() const;  // the leader's
+
+  // Where the nodes of `gone` never come back.
+  bool may_refuse_for_ever(NodeSet gone) const;  // more is damaged than B3 allows
+  NodeSet still_damaged() const;
+
+  // ---- where the leader is fixed
+  int followers_holding(Lsn lsn, std::uint64_t chain) const {
+    int count = 0;
+    for (const NodeId node : std::span(nodes).subspan(1))
+      count += logs[node].holds(lsn, chain) ? 1 : 0;
+    return count;
+  }
+  bool is_on_quorum(Lsn lsn) const;  // the leader's record there
+
+  // What the key holds after that record of the leader's log. Good until the next is written.
+  linear::StringValue value_at(std::string_view key, Lsn lsn) const;
+
+  // A read's answer, compared with the writes to its key in the leader's log.
+  struct Reading {
+    bool is_right = false;
+    Lsn missed = {};     // the write that it should have shown at least
+    Lsn too_early = {};  // it shows this one, which is not on a quorum
+    Lsn too_late = {};   // it shows this one, which is not before `before`
+  };
+  // It must show the state at `from` or later, and before `before` (none: there is no such limit).
+  Reading reading(std::string_view key, const RespReply& reply, Lsn from, Lsn before) const;
+};
+
+constexpr bool is_update(Op op) { return op == Op::incr || op == Op::append; }
+// Whether the record is what the request asks for.
+bool is_record_of(const RecordView& record, const Request& request);
+// Whether that is the answer to a read right after the record has taken effect. Requires one
+// that is no update.
+bool shows(const RespReply& reply, const RecordView& record);
+
+}  // namespace quorate::sim

@@ -1,0 +1,48 @@
+# sim/store: the built-in store as a kind of node, and its bench.
+store_hot_sources = files(
+  'bench.cc',
+  'store_cluster.cc',
+)
+# What is not needed at each step of a run.
+store_sources = files(
+  'each_core.cc',
+  'example_run.cc',
+  'find_mistakes.cc',
+  'general_swarm.cc',
+  'scenario_library.cc',
+  'store_format.cc',
+  'store_kind.cc',
+)
+
+subdir('nodes')
+subdir('check')
+subdir('mistakes')
+
+swarms = {}
+foreach name : ['general_swarm', 'elected_swarm', 'elected_swarm_adopt', 'union_swarm',
+                'union_swarm_fixed']
+  swarms += {name: fs.read('../../scenarios' / name + '.json')}
+endforeach
+configure_file(input: 'swarms.h.in', output: 'swarms.h', configuration: swarms)
+
+needs = [store_check_dep, mistakes_dep]
+store_dep = declare_dependency(
+  link_with: [
+    static_library('store_hot', store_hot_sources, kwargs: hot, dependencies: needs),
+    static_library('store', store_sources, kwargs: cold, cpp_args: folder_args,
+      dependencies: needs)],
+  dependencies: needs)
+
+# Runs what sweeps run, in a build that counts it: see b_pgo in the root file.
+run_target('learn', command: executable('learner', 'learner.cc',
+  implicit_include_directories: false, dependencies: store_dep, build_by_default: false))
+
+subdir('tests')
+subdir('real')
+
+tests += {'sim/store': [store_dep, [
+  'bench',
+  'each_core',
+  'example_run',
+  'find_mistakes',
+]]}

@@ -1,0 +1,94 @@
+#include "sim/store/nodes/frame_words.h"
+
+#include <variant>
+
+#include "core/log/record_codec.h"
+#include "core/protocol/effects.h"
+#include "core/wire/frame.h"
+
+namespace quorate::sim {
+
+namespace {
+
+std::string lsn_text(Lsn lsn) { return "LSN=" + std::to_string(lsn.value()); }
+
+// The records that follow that one.
+std::string records_text(Lsn prev, std::uint32_t records) {
+  const std::string first = lsn_text(prev.next());
+  return records == 1 ? first : first + ".." + std::to_string(prev.value() + records);
+}
+
+struct Speaker {
+  std::string operator()(const Hello&) const { return "hello"; }
+  std::string operator()(const Ship& ship) const {
+    if (ship.records == 0) return "same log up to " + lsn_text(ship.prev_lsn) + "?";
+    return records_text(ship.prev_lsn, ship.records);
+  }
+  std::string operator()(const Ack& ack) const {
+    switch (ack.status) {
+      case AckStatus::success: return "ack " + lsn_text(ack.lsn);
+      case AckStatus::crc_failure: return lsn_text(ack.lsn) + " arrived damaged";
+      case AckStatus::mismatch: return "ship after " + lsn_text(ack.lsn);
+      case AckStatus::no_space: return "no room for " + lsn_text(ack.lsn);
+    }
+    return "?";
+  }
+  std::string operator()(const Heartbeat&) const { return "heartbeat"; }
+  std::string operator()(const Fetch& fetch) const {
+    return "records after " + lsn_text(fetch.prev_lsn) + "?";
+  }
+  std::string operator()(const Give& give) const {
+    if (!give.agrees) return "ask after " + lsn_text(give.prev_lsn);
+    return give.records == 0 ? "nothing more" : records_text(give.prev_lsn, give.records);
+  }
+  std::string operator()(const VoteRequest& request) const {
+    return request.is_pre ? "would you vote for me?" : "vote for me";
+  }
+  std::string operator()(const Vote& vote) const { return vote.granted ? "yes" : "no"; }
+  std::string operator()(const Confirm&) const { return "am I still the leader?"; }
+  std::string operator()(const Confirmed&) const { return "yes"; }
+  std::string operator()(const Forward&) const { return "a client's request"; }
+  std::string operator()(const Forwarded& answer) const {
+    return "answer: " + std::string(to_text(answer.reply));
+  }
+  std::string operator()(const Chunk& chunk) const {
+    if (!chunk.has_record) return "snapshot up to " + lsn_text(chunk.id.lsn) + "?";
+    return "snapshot, byte " + std::to_string(chunk.at);
+  }
+  std::string operator()(const AskRoom& ask) const {
+    return "room for " + std::to_string(ask.bytes.value()) + " bytes?";
+  }
+  std::string operator()(const HasRoom&) const { return "has room"; }
+  std::string operator()(const Want& want) const {
+    return "yes, from byte " + std::to_string(want.at);
+  }
+};
+
+bool has_damaged_record(ByteSpan records) {
+  while (!records.empty()) {
+    const RecordScan scan = scan_record(records);
+    if (scan.status != RecordStatus::whole) return true;
+    records = records.subspan(scan.size);
+  }
+  return false;
+}
+
+}  // namespace
+
+std::size_t frame_size(ByteSpan bytes) {
+  const FrameScan scan = scan_frame(bytes);
+  if (scan.status == FrameStatus::incomplete) return 0;
+  return scan.status == FrameStatus::whole ? scan.size : bytes.size();
+}
+
+MessageWords frame_words(ByteSpan bytes) {
+  const FrameScan scan = scan_frame(bytes);
+  if (scan.status != FrameStatus::whole) return {"a damaged frame", true, false};
+  const MessageBody& body = scan.message.body;
+  const bool is_routine =
+      std::holds_alternative<Hello>(body) || std::holds_alternative<Heartbeat>(body) ||
+      std::holds_alternative<Confirm>(body) || std::holds_alternative<Confirmed>(body);
+  return {std::visit(Speaker(), body), has_damaged_record(scan.records), is_routine};
+}
+
+}  // namespace quorate::sim

@@ -1,0 +1,132 @@
+// The store's drivers as the servers of a world.
+//
+// It reads their frames (wire_tap.h), records and facts, tells them to a StoreObserver, and sets
+// off the faults that wait for them.
+#pragma once
+
+#include <array>
+#include <cstring>
+#include <vector>
+
+#include "core/env/driver.h"
+#include "sim/store/nodes/store_settings.h"
+#include "sim/store/nodes/wire_tap.h"
+#include "sim/world/world.h"
+
+namespace quorate::sim {
+
+// Hears what only a reader of the store's formats can tell. decided() replaces
+// Observer::turn_ended().
+class StoreObserver {
+ public:
+  virtual ~StoreObserver() = default;
+  // A frame has left the node for that peer, before anything happens to it on its way.
+  virtual void said(NodeId /*node*/, NodeId /*peer*/, const TappedFrame& /*frame*/) {}
+  // A frame's bytes were changed on their way; `record` is none when its head was hit.
+  virtual void corrupted(NodeId /*node*/, NodeId /*peer*/, Lsn /*record*/) {}
+  // A frame with another sender's name is put on connections from that node.
+  virtual void forged(NodeId /*node*/) {}
+  // A turn is over.
+  virtual void decided(NodeId /*node*/, const Facts& /*facts*/) {}
+};
+
+// Null while the node is down. Requires a world of StoreServers.
+inline const Driver* driver_of(const World& world, NodeId node) {
+  return static_cast<const Driver*>(world.server(node));
+}
+
+// Null while it is down or reads its log.
+inline const Node* running_node(const World& world, NodeId node) {
+  const Driver* const driver = driver_of(world, node);
+  return driver == nullptr ? nullptr : driver->node();
+}
+
+class StoreServers final : public Servers {
+ public:
+  class AckFrame {
+   public:
+    void keep(ByteSpan frame) {
+      std::memcpy(bytes_.data(), frame.data(), bytes_.size());
+      is_kept_ = true;
+    }
+    Bytes bytes() const { return is_kept_ ? Bytes(bytes_.begin(), bytes_.end()) : Bytes(); }
+
+   private:
+    std::array<Byte, kTappedHeads[static_cast<std::size_t>(TappedKind::ack)]> bytes_{};
+    bool is_kept_ = false;
+  };
+  // The successful acks that one node has sent to another.
+  struct Acks {
+    AckFrame newest;
+    Generation generation;    // of the newest
+    std::uint32_t dials = 0;  // of their link when the newest was sent
+    AckFrame older;           // the last one of the generation before
+  };
+
+  // A run begins. Completes `world`; the rules and the observer must stay until the run is over.
+  void reset(const StoreSettings& settings, const Rules& rules, StoreObserver& observer,
+             WorldSettings& world);
+
+  StoreObserver& observer() const { return *observer_; }
+  // What all nodes have in common, and all of one node.
+  const NodeConfig& config() const { return common_; }
+  const NodeConfig& config(NodeId node) const { return nodes_[node.value() - 1].config; }
+  const Acks& acks(NodeId from, NodeId to) const {
+    return nodes_[from.value() - 1].acks[to.value() - 1];
+  }
+  // What a node that is up has decided in its last turn. If that turn was cut short, only what had
+  // been done by then.
+  const Facts& decided(const World& world, NodeId node) const {
+    return world.is_cut_short(node) ? done_ : driver_of(world, node)->facts();
+  }
+
+  HeldServer make(const ServerSettings& settings) override;
+  void started(World& /*world*/, NodeId /*node*/) override {}  // a fact says when it has
+  TurnEnd end_turn(World& world, NodeId node, Server& server, Observer& observer) override;
+  void sent(World& world, NodeId from, NodeId to, Stream& stream, ByteSpan bytes) override;
+  void sent_in_vain(World& world, NodeId from, NodeId to, const Stream& stream,
+                    ByteSpan bytes) override;
+  void answered(World& world, NodeId node, SocketId client) override;
+  void stored(World& world, NodeId node, Moment did, ByteSpan records) override;
+  void cut_short(const World& world, NodeId node) override;
+  void begin_gathering(Server& server, Env& env) override;
+  void end_gathering(Server& server, Env& env) override;
+
+ private:
+  struct Member {
+    NodeConfig config;
+    std::size_t facts_done = 0;             // of a turn that is cut short
+    std::array<Acks, kMaxNodes> acks = {};  // by receiver - 1
+  };
+  // What a node has said or answered in its turn; kept only while a fault waits for a moment.
+  struct Said {
+    TappedKind kind = TappedKind::hello;
+    NodeId to;
+    Lsn lsn;                   // as in TappedFrame
+    std::uint64_t client = 0;  // instead: the socket of one that was answered
+  };
+
+  bool moments_matter(World& world) const {
+    return world.triggers().has_moments() || !said_.empty();
+  }
+  [[gnu::noinline]] void tap_pieces(World& world, NodeId from, NodeId to, Stream& stream,
+                                    ByteSpan written);
+  void tapped(World& world, NodeId from, NodeId to, Stream& stream, ByteSpan bytes,
+              std::uint64_t offset);
+  [[gnu::cold, gnu::noinline]] void strike_frame(World& world, NodeId from, NodeId to,
+                                                 Stream& stream, const TappedFrame& frame,
+                                                 std::uint64_t offset);
+  [[gnu::cold, gnu::noinline]] void moment_of(World& world, NodeId from, NodeId to,
+                                              const TappedFrame& frame);
+  [[gnu::cold, gnu::noinline]] void forget_undone(const Facts& facts, std::size_t done);
+  bool is_done(const Fact& fact) const;
+
+  const Rules* rules_ = nullptr;
+  StoreObserver* observer_ = nullptr;
+  NodeConfig common_;
+  std::vector<Member> nodes_;
+  std::vector<Said> said_;
+  Facts done_;  // of the turn that was cut short last
+};
+
+}  // namespace quorate::sim

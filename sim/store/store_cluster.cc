@@ -1,0 +1,116 @@
+#include "sim/store/store_cluster.h"
+
+#include <algorithm>
+
+#include "reports/words.h"
+#include "sim/run/recorder.h"
+#include "sim/store/nodes/frame_words.h"
+#include "sim/store/nodes/request_words.h"
+#include "sim/store/nodes/store_manners.h"
+#include "sim/store/store_kind.h"
+
+namespace quorate::sim {
+
+namespace {
+
+// What the node did, if a fault can wait for that.
+std::optional<After> moment_of(const std::string& node, const Fact& fact) {
+  const auto did = [&](Moment moment) {
+    return After{node, moment, static_cast<std::int64_t>(fact.lsn.value())};
+  };
+  switch (fact.kind) {
+    case FactKind::appended: return did(Moment::append);
+    case FactKind::synced: return did(Moment::sync);
+    case FactKind::shipped:
+    case FactKind::reshipped:
+      if (fact.a < fact.lsn.value()) return {};  // without records
+      return did(Moment::ship);
+    case FactKind::ack_sent:
+      if (fact.a != static_cast<std::uint64_t>(AckStatus::success)) return {};
+      return did(Moment::ack);
+    case FactKind::write_answered: return did(Moment::reply);
+    default: return {};
+  }
+}
+
+// What a message shows, needs no words where it leaves.
+bool is_shown_by_message(const Fact& fact) {
+  return fact.kind == FactKind::shipped || fact.kind == FactKind::reshipped ||
+         fact.kind == FactKind::ack_sent;
+}
+
+// What the picture shows by itself, or with another fact of the same turn.
+bool is_plain_to_see(const Fact& fact, const Facts& turn) {
+  if (fact.kind == FactKind::peer_connected) return true;
+  if (fact.kind != FactKind::ack_counted) return false;
+  return fact.lsn.is_none() || std::any_of(turn.begin(), turn.end(), [](const Fact& other) {
+           return other.kind == FactKind::quorum_reached;  // which has the number of acks
+         });
+}
+
+std::string caption_of(const Fact& fact, const Facts& turn, const std::string& text) {
+  if (is_plain_to_see(fact, turn)) return {};
+  if (fact.kind != FactKind::ack_counted) return text;
+  // Its arrow shows whose ack it is.
+  return reports::counted(fact.b, "ack") + " for LSN=" + std::to_string(fact.lsn.value());
+}
+
+}  // namespace
+
+Servers& StoreCluster::prepare(const Scenario& scenario, WorldSettings& settings) {
+  settings_ = draw_store_settings(scenario, settings.nodes, settings.seed);
+  servers_.reset(settings_, kind_.rules(), checker_, settings);
+  return servers_;
+}
+
+Checker& StoreCluster::begin(const RunContext& run) {
+  run_ = run;
+  faults_.reset();
+  checker_.begin(*run.world, servers_, run.plan->clients, run.plan->pipeline);
+  return checker_;
+}
+
+void StoreCluster::equip(ClientsSettings& clients) { clients.manners = manners_of(*run_.scenario); }
+
+void StoreCluster::clients_began() {
+  stranger_.begin(*run_.world, servers_, milliseconds(run_.scenario->workload.visit_every_ms));
+}
+
+void StoreCluster::happened(const Happening& happening) {
+  if (const VisitReport* report = stranger_.happened(happening)) checker_.visited(*report);
+}
+
+void StoreCluster::add_moments(NodeId node, std::vector<After>& to) const {
+  for (const Fact& fact : servers_.decided(*run_.world, node))
+    if (const auto after = moment_of(node_name(node, settings_.node.profile), fact))
+      to.push_back(*after);
+}
+
+void StoreCluster::add_coverage(Coverage& to) const {
+  const std::span<const std::uint64_t> counts = checker_.probes().counts();
+  to.probe_counts.assign(counts.begin(), counts.end());
+}
+
+void StoreCluster::record_turn(NodeId node) {
+  const Facts& turn = servers_.decided(*run_.world, node);
+  for (const Fact& fact : turn) {
+    const std::string text = narrate(fact, settings_.node.profile);
+    run_.recorder->note(node, text, caption_of(fact, turn, text),
+                        is_shown_by_message(fact) ? fact.peer : NodeId());
+  }
+}
+
+std::size_t StoreCluster::message_size(ByteSpan bytes) const { return frame_size(bytes); }
+
+MessageWords StoreCluster::message_words(NodeId /*from*/, NodeId /*to*/, ByteSpan message) {
+  return frame_words(message);
+}
+
+std::string StoreCluster::began_words(const Request& request) const { return asks_words(request); }
+
+std::string StoreCluster::ended_words(const Request& request, const Answer& answer,
+                                      Duration took) const {
+  return gets_words(request, answer, took);
+}
+
+}  // namespace quorate::sim

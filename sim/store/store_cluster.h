@@ -1,0 +1,48 @@
+// The store's nodes during a run: their drivers, checker, faults, stranger and words.
+#pragma once
+
+#include "sim/run/cluster.h"
+#include "sim/store/check/store_checker.h"
+#include "sim/store/nodes/store_faults.h"
+#include "sim/store/nodes/store_servers.h"
+#include "sim/store/nodes/stranger.h"
+
+namespace quorate::sim {
+
+class StoreKind;
+
+class StoreCluster final : public Cluster {
+ public:
+  // Each run has the rules that the kind has when it begins.
+  explicit StoreCluster(const StoreKind& kind) : kind_(kind) {}
+
+  const StoreSettings& settings() const { return settings_; }
+  const StoreChecker& checker() const { return checker_; }
+
+  Servers& prepare(const Scenario& scenario, WorldSettings& settings) override;
+  Checker& begin(const RunContext& run) override;
+  void equip(ClientsSettings& clients) override;
+  FormatFaults* format_faults() override { return &faults_; }
+  void clients_began() override;
+  void happened(const Happening& happening) override;
+  void add_moments(NodeId node, std::vector<After>& to) const override;
+  void add_coverage(Coverage& to) const override;
+
+  void record_turn(NodeId node) override;
+  std::size_t message_size(ByteSpan bytes) const override;
+  MessageWords message_words(NodeId from, NodeId to, ByteSpan message) override;
+  std::string began_words(const Request& request) const override;
+  std::string ended_words(const Request& request, const Answer& answer,
+                          Duration took) const override;
+
+ private:
+  const StoreKind& kind_;
+  RunContext run_;
+  StoreSettings settings_;
+  StoreChecker checker_;
+  StoreServers servers_;
+  StoreFaults faults_{servers_};
+  Stranger stranger_;
+};
+
+}  // namespace quorate::sim

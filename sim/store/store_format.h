@@ -1,0 +1,31 @@
+// The store's scenario files: the key `profile`, the timers and sizes of its nodes, and its probes.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "sim/json/json_text.h"
+#include "sim/scenario/scenario_json.h"
+#include "sim/store/nodes/store_settings.h"
+
+namespace quorate::sim {
+
+const ScenarioFormat& store_format();
+
+// These throw ScenarioError.
+inline Scenario read_scenario_text(std::string_view text, const std::string& name) {
+  return read_scenario(store_format(), text, name);
+}
+inline Scenario read_scenario_file(const std::string& path) {
+  return read_scenario_text(reading::bytes_of_json_file(path), path);
+}
+
+inline std::string write_scenario(const Scenario& scenario) {
+  return write_scenario(store_format(), scenario);
+}
+
+// The key whose time is over before the next heartbeat comes, so that a sound cluster breaks its
+// own connections or holds one election after the other. Empty: there is none.
+std::string_view shorter_than_a_heartbeat(const Scenario& scenario);
+
+}  // namespace quorate::sim

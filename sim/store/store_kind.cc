@@ -1,0 +1,131 @@
+#include "sim/store/store_kind.h"
+
+#include <algorithm>
+
+#include "core/base/bad_input.h"
+#include "reports/words.h"
+#include "sim/json/wording.h"
+#include "sim/store/check/store_clauses.h"
+#include "sim/store/example_run.h"
+#include "sim/store/scenario_library.h"
+#include "sim/store/store_cluster.h"
+#include "sim/store/store_format.h"
+
+namespace quorate::sim {
+
+namespace {
+
+// Unless the result could not be read again.
+ScenarioChange back_to_default(auto StoreKeys::*key) {
+  return [key](Scenario& scenario) {
+    const auto before = std::exchange(store_keys(scenario).*key, StoreKeys().*key);
+    if (!shorter_than_a_heartbeat(scenario).empty()) store_keys(scenario).*key = before;
+  };
+}
+
+}  // namespace
+
+std::unique_ptr<Cluster> StoreKind::make_cluster() const {
+  return std::make_unique<StoreCluster>(*this);
+}
+
+std::string StoreKind::describe(const Scenario& scenario, std::uint32_t nodes) const {
+  const StoreKeys& keys = store_keys(scenario);
+  if (scenario.elects)
+    return reports::counted(nodes, "node") + ", election by " +
+           std::string(to_text(keys.election)) + "; " + reports::quorum_of(nodes, nodes / 2);
+  const int acks = acks_needed(keys.quorum, static_cast<int>(nodes) - 1);
+  return "1 leader, " + reports::counted(nodes - 1, "follower") + "; " +
+         reports::quorum_of(nodes, static_cast<std::uint64_t>(acks));
+}
+
+const ScenarioFormat& StoreKind::format() const { return store_format(); }
+std::vector<NamedScenario> StoreKind::scenarios() const { return scenario_library(); }
+
+std::string StoreKind::profile_name(const Scenario& scenario) const {
+  return std::string(to_text(profile_of(scenario)));
+}
+
+void StoreKind::pin(Scenario& scenario) const {
+  const std::uint32_t nodes = topology_of(scenario).most_nodes(scenario.cluster);
+  sim::pin(draw_store_settings(scenario, nodes, scenario.seed), scenario);
+}
+
+std::vector<ScenarioChange> StoreKind::simplifications() const {
+  return {back_to_default(&StoreKeys::snapshot_bytes),
+          back_to_default(&StoreKeys::log_kept_bytes),
+          back_to_default(&StoreKeys::step_bytes),
+          back_to_default(&StoreKeys::max_sessions),
+          back_to_default(&StoreKeys::max_waits),
+          back_to_default(&StoreKeys::eager_percent),
+          back_to_default(&StoreKeys::gathers_percent),
+          back_to_default(&StoreKeys::election_timeout_ms),
+          back_to_default(&StoreKeys::peer_silence_ms),
+          back_to_default(&StoreKeys::ship_bytes),
+          [](Scenario& of) { of.cluster.write_timeout_ms = ClusterSpec().write_timeout_ms; },
+          back_to_default(&StoreKeys::heartbeat_ms),
+          [](Scenario& of) {
+            if (of.workload.operations.empty())
+              of.workload.value_bytes = WorkloadSpec().value_bytes;
+          }};
+}
+
+void StoreKind::remove_node(Scenario& scenario, std::int64_t number) const {
+  std::vector<std::int64_t>& times = store_keys(scenario).stands_after_ms;
+  if (number <= std::ssize(times)) times.erase(times.begin() + number - 1);
+}
+
+std::span<const About> StoreKind::checks() const { return store_checks(); }
+std::span<const Clause> StoreKind::clauses() const { return store_clauses(); }
+std::span<const std::string_view> StoreKind::counted_probes() const { return probe_names(); }
+
+std::vector<std::string> StoreKind::probes_of(const std::vector<Scenario>& scenarios) const {
+  std::vector<std::string> names;
+  for (std::size_t i = 0; i < kProbes; ++i) {
+    const auto probe = static_cast<ProbeId>(i);
+    const auto has_it = [probe](const Scenario& one) { return is_of(probe, profile_of(one)); };
+    if (std::ranges::any_of(scenarios, has_it)) names.emplace_back(probe_name(probe));
+  }
+  return names;
+}
+
+std::unique_ptr<NodeKind> StoreKind::with_mistake(const std::string& name) const {
+  return std::make_unique<StoreKind>(mistake_for("--mistake", name, {}));
+}
+
+void StoreKind::check_mistake_can_show(const std::vector<Scenario>& scenarios) const {
+  if (!mistake_.empty()) mistake_for("--mistake", std::string(mistake_), scenarios);
+}
+
+const NodeKind* StoreKind::without_mistake() const {
+  static const StoreKind sound;
+  return rules_ == &sound_rules() ? nullptr : &sound;
+}
+
+std::string StoreKind::command_that_shows_mistake() const {
+  std::vector<Scenario> library;
+  for (const NamedScenario& named : scenario_library())
+    library.emplace_back(read_scenario_file(named.file)).file = named.name;
+  return command_that_shows(*find_mistake(mistake_), library).value_or("");
+}
+
+const Mistake& mistake_for(const std::string& option, const std::string& name,
+                           const std::vector<Scenario>& scenarios) {
+  const Mistake* const mistake = find_mistake(name);
+  if (mistake == nullptr) {
+    reading::Words names;
+    for (const Mistake& known : mistakes()) names.push_back(known.name);
+    throw BadInput(option + ": there is no mistake " + reading::in_quotes(name) +
+                   reading::did_you_mean(name, names) + " (`quorate mistakes` lists them)");
+  }
+  if (profile_of(*mistake) == Profile::ack_quorum || scenarios.empty() ||
+      std::ranges::any_of(scenarios, &Scenario::elects))
+    return *mistake;
+  const std::string command = StoreKind(*mistake).command_that_shows_mistake();
+  throw BadInput(option + ": " + name + " is a mistake of the profile replicated_log, and " +
+                 (scenarios.size() == 1 ? scenarios.front().file + " is not of it"
+                                        : "no scenario here is of it") +
+                 (command.empty() ? "" : "; this shows it: " + command));
+}
+
+}  // namespace quorate::sim

@@ -1,0 +1,57 @@
+// The built-in store as a kind of node, sound or with one of its rules wrong.
+#pragma once
+
+#include <string>
+#include <utility>
+
+#include "core/protocol/rules.h"
+#include "sim/run/node_kind.h"
+#include "sim/store/mistakes/mistakes.h"
+
+namespace quorate::sim {
+
+class StoreKind final : public NodeKind {
+ public:
+  // `rules` must outlive it. `mistake` names what they have wrong.
+  explicit StoreKind(const Rules& rules = sound_rules(), std::string mistake = {})
+      : NodeKind("quorate"), rules_(&rules), mistake_(std::move(mistake)) {}
+  explicit StoreKind(const Mistake& mistake)
+      : StoreKind(*mistake.rules, std::string(mistake.name)) {}
+
+  const Rules& rules() const { return *rules_; }
+
+  std::unique_ptr<Cluster> make_cluster() const override;
+  bool is_trusted() const override { return true; }
+  // "1 leader, 2 followers; quorum 3 of 3 nodes: the leader and 2 acks"
+  std::string describe(const Scenario& scenario, std::uint32_t nodes) const override;
+
+  const ScenarioFormat& format() const override;
+  std::vector<NamedScenario> scenarios() const override;
+  std::string profile_name(const Scenario& scenario) const override;
+  void pin(Scenario& scenario) const override;
+  std::vector<ScenarioChange> simplifications() const override;
+  void remove_node(Scenario& scenario, std::int64_t number) const override;
+
+  std::span<const About> checks() const override;
+  std::span<const Clause> clauses() const override;
+  std::span<const std::string_view> counted_probes() const override;
+  std::vector<std::string> probes_of(const std::vector<Scenario>& scenarios) const override;
+
+  bool has_mistakes() const override { return true; }
+  std::unique_ptr<NodeKind> with_mistake(const std::string& name) const override;
+  void check_mistake_can_show(const std::vector<Scenario>& scenarios) const override;
+  std::string mistake() const override { return mistake_; }
+  const NodeKind* without_mistake() const override;
+  std::string command_that_shows_mistake() const override;
+
+ private:
+  const Rules* rules_;
+  std::string mistake_;
+};
+
+// The mistake of that name. Throws BadInput, which begins with `option`, if there is none or if it
+// can't show in any of the scenarios, unless there are none.
+const Mistake& mistake_for(const std::string& option, const std::string& name,
+                           const std::vector<Scenario>& scenarios);
+
+}  // namespace quorate::sim

@@ -1,0 +1,54 @@
+// For the tests that generate a file of the source tree from a table. They fail while the file is
+// stale, and rewrite it when QUORATE_WRITE_PAGES is set.
+#pragma once
+
+#include <doctest/doctest.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <fstream>
+#include <string>
+
+#include "sim/json/json_text.h"
+#include "sim/json/shape.h"
+#include "sim/scenario/scenario_format.h"
+#include "sim/store/store_format.h"
+
+namespace quorate::sim {
+
+inline void check_generated(const std::string& file, const std::string& fresh) {
+  const std::string path = QUORATE_SOURCE_ROOT "/" + file;
+  if (std::getenv("QUORATE_WRITE_PAGES") != nullptr) std::ofstream(path, std::ios::binary) << fresh;
+  const bool is_fresh = reading::bytes_of_json_file(path) == fresh;
+  CHECK_MESSAGE(is_fresh, file,
+                " is stale: run QUORATE_WRITE_PAGES=1 meson test -C build --suite sim_store_tests");
+}
+
+// The key's sentence, followed by the kinds of node that have it unless all do.
+inline std::string meaning_of(const reading::KeyShape& key) {
+  REQUIRE_MESSAGE(!key.use.about.empty(), std::string(key.key), " needs a sentence");
+  const std::string about(key.use.about);
+  const Features of_store = features_of(store_format()) | kOwnKeys;
+  const bool fixed_leader = has_all(of_store | kFixedLeader, key.use.scope);
+  const bool elected_leader = has_all(of_store | kElectedLeader, key.use.scope);
+  const bool replicas = has_all(kLooseMessages | kElectedLeader, key.use.scope);
+  if (fixed_leader && elected_leader)
+    return replicas ? about : about + " (not for replicas under test)";
+  reading::Words kinds;
+  if (fixed_leader) kinds.push_back("ack_quorum");
+  if (elected_leader) kinds.push_back("replicated_log");
+  if (replicas) kinds.push_back("replicas under test");
+  return about + " (only " + reading::joined(kinds) + ")";
+}
+
+// Whether leaving the key out of that object is the same as writing `key.by_default`.
+inline bool has_default(const reading::KeyShape& key, const reading::Shape& object) {
+  const reading::Words& one_of = object.exactly_one_of;
+  const reading::JsonValue& value = key.by_default;
+  if (key.use.need == reading::Need::required) return false;
+  if (std::find(one_of.begin(), one_of.end(), key.key) != one_of.end()) return false;
+  if (value.text() != nullptr) return !value.text()->empty();
+  return value.number() != nullptr || value.flag() != nullptr || value.object() != nullptr;
+}
+
+}  // namespace quorate::sim

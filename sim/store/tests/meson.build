@@ -1,0 +1,30 @@
+# sim/store/tests: tests of the harness that take the store as their subject.
+tests += {'sim/store/tests': [declare_dependency(dependencies: [store_dep, search_dep]), [
+  'asks_leader',
+  'classics',
+  'damaged',
+  'events',
+  'explore',
+  'go_on',
+  'keys_page',
+  'liveness',
+  'long_waits',
+  'lying_sync',
+  'node_names',
+  'picture',
+  'pipelined_sessions',
+  'plan',
+  'probe_pages',
+  'rare_runs',
+  'run',
+  'scenario_json',
+  'scenarios',
+  'schema',
+  'sessions',
+  'shrink',
+  'sweep',
+  'variations',
+  'write_scenario',
+]]}
+
+fuzzers += {'scenario': files('scenario_fuzz.cc')}

@@ -1,0 +1,379 @@
+// Orders of events that swarms draw once in tens of thousands of seeds, as `shrink` wrote them. The
+// core must pass each, and no check may raise a false alarm.
+#include <doctest/doctest.h>
+
+#include "sim/store/tests/store_fixture.h"
+
+namespace rare_runs_test {
+
+using namespace quorate;
+using namespace quorate::sim;
+
+void passes(const char* text) {
+  const Scenario scenario = read_scenario_text(text, "x.json");
+  const RunResult outcome = StoreRunner().run(scenario, scenario.seed, sound_rules());
+  CHECK(outcome.violated.value_or(Violated()).sentence == "");
+}
+
+TEST_CASE("rare runs: damage is beyond the budget once the snapshot that covered it is lost") {
+  passes(R"({"about": "x", "profile": "replicated_log", "seed": 2,
+    "cluster": {"nodes": 1, "snapshot_bytes": 119}, "workload": {"writes": 8},
+    "network": {"delay": 200, "split_percent": 0, "join_percent": 0, "short_write_percent": 0},
+    "disk": {"sync": {"min": 100, "max": 40000}, "page_sectors": 1},
+    "faults": [
+      {"fault": "crash", "at_ms": 280, "node": "node-1", "restart_after_ms": 0},
+      {"fault": "damage_disk", "at_ms": 200, "node": "node-1"},
+      {"fault": "crash", "at_ms": 260, "node": "node-1", "restart_after_ms": 12, "kills": true}],
+    "expect": {"ok": 5}})");
+}
+
+TEST_CASE("rare runs: a mismatch and an older ack in one turn leave no gap") {
+  passes(R"(
+    {"about": "x", "profile": "replicated_log", "seed": 17, "cluster": {"election": "adopt",
+    "election_timeout_ms": {"min": 100, "max": 250}, "ship_bytes": 18},
+    "network": {"delay": {"min": 50, "max": 8000}, "split_percent": 0, "join_percent": 0,
+    "short_write_percent": 0}, "disk": {"sync": 100, "page_sectors": 1},
+    "workload": {"writes": 2, "value_bytes": 97}, "faults": [{"fault": "inject_ack",
+    "at_ms": 400, "node": "node-1", "peer": "node-3", "ack": "foreign"}, {"fault": "crash",
+    "at_ms": 200, "node": "node-1", "restart_after_ms": 0}, {"fault": "slow_disk",
+    "at_ms": 100, "node": "node-1", "for_ms": 200, "by_us": 261370}]})");
+}
+
+TEST_CASE("rare runs: a node whose pause ends with the run has not heard of its sync yet") {
+  passes(R"(
+    {"about": "x", "profile": "replicated_log", "seed": 2, "cluster": {"snapshot_bytes": 104},
+    "network": {"delay": 200, "split_percent": 0, "join_percent": 0,
+    "short_write_percent": 0}, "disk": {"sync": 100, "page_sectors": 1},
+    "workload": {"writes": 1}, "faults": [{"fault": "pause", "at_ms": 400, "node": "node-2",
+    "for_ms": 200}, {"fault": "pause", "after": {"did": "install"}, "node": "actor",
+    "for_ms": 20}]})");
+}
+
+TEST_CASE("rare runs: a fetch that waits for room in a socket is under way") {
+  passes(R"(
+    {"about": "x", "seed": 3, "network": {"delay": 200, "split_percent": 0, "join_percent": 0,
+    "short_write_percent": 25}, "disk": {"sync": {"min": 100, "max": 12000},
+    "page_sectors": 1}, "workload": {"writes": 2}, "faults": [{"fault": "crash",
+    "after": {"did": "repair"}, "node": "follower-1", "restart_after_ms": 1},
+    {"fault": "damage_disk", "after": {"node": "leader", "did": "reply"}, "node": "leader",
+    "among_last": 7}, {"fault": "crash", "after": {"node": "leader", "did": "reply"},
+    "node": "leader", "restart_after_ms": 20, "kills": true}]})");
+}
+
+TEST_CASE("rare runs: a mismatch right after a CRC failure comes first") {
+  passes(R"(
+    {"about": "x", "seed": 19, "network": {"delay": {"min": 200, "max": 6000},
+    "split_percent": 0}, "disk": {"sync": 100, "page_sectors": 1}, "workload": {"writes": 1},
+    "faults": [{"fault": "partition", "after": {"did": "append", "from_ms": 50},
+    "node": "actor", "for_ms": 100}, {"fault": "corrupt", "at_ms": 200, "node": "leader",
+    "peer": "follower-1"}, {"fault": "corrupt", "after": {"did": "sync", "from_ms": 5},
+    "node": "leader", "peer": "follower-1"}, {"fault": "crash", "after": {"did": "append",
+    "from_ms": 1}, "node": "actor", "restart_after_ms": 1, "kills": true},
+    {"fault": "wake_up", "at_ms": 0, "node": "follower-2", "for_ms": 356, "by_us": 1000}]})");
+}
+
+TEST_CASE("rare runs: a snapshot is read from the chunks of an earlier attempt") {
+  passes(R"(
+    {"about": "x", "profile": "replicated_log", "seed": 12,
+    "cluster": {"election_timeout_ms": {"min": 100, "max": 250}, "eager_percent": 100,
+    "snapshot_bytes": 283, "step_bytes": 139}, "network": {"delay": {"min": 80, "max": 3000,
+    "distribution": "long_tail"}, "split_percent": 0, "join_percent": 0,
+    "short_write_percent": 0}, "disk": {"sync": 100, "page_sectors": 1},
+    "clock": {"drift_ppm": {"min": -200000, "max": 200000}}, "workload": {"clients": 2,
+    "keys": 3, "writes": 4, "value_bytes": 49}, "faults": [{"fault": "hold", "at_ms": 100,
+    "node": "node-1", "by_us": 10000, "peer": "node-2"}, {"fault": "hold", "at_ms": 0,
+    "node": "node-2", "by_us": 1, "peer": "node-3"}, {"fault": "corrupt", "at_ms": 0,
+    "node": "node-1", "peer": "node-2", "part": "ack"}, {"fault": "crash", "at_ms": 200,
+    "node": "node-3", "kills": true}, {"fault": "crash", "at_ms": 500, "node": "node-1",
+    "restart_after_ms": 0, "kills": true}, {"fault": "disk_full", "after": {"did": "sync"},
+    "node": "actor", "for_ms": 1, "room_bytes": 335}, {"fault": "fail_sync", "at_ms": 147,
+    "node": "node-1", "restart_after_ms": 0}, {"fault": "damage_disk",
+    "after": {"did": "snapshot"}, "node": "actor", "among_last": 2}, {"fault": "crash",
+    "after": {"did": "snapshot"}, "node": "actor", "restart_after_ms": 0, "kills": true}]})");
+}
+
+TEST_CASE("rare runs: a reship is withheld with a record that the leader's disk refuses") {
+  passes(R"(
+    {"about": "x", "seed": 8, "cluster": {"followers": 1, "gathers_percent": 100},
+    "network": {"delay": 200, "split_percent": 0, "join_percent": 0,
+    "short_write_percent": 0}, "disk": {"sync": 200, "page_sectors": 1},
+    "workload": {"clients": 2, "writes": 12, "value_bytes": 151, "think_us": 1000,
+    "reads_percent": 20}, "faults": [{"fault": "corrupt", "after": {"did": "commit",
+    "from_ms": 10}, "node": "leader", "peer": "follower-1"}, {"fault": "disk_full",
+    "after": {"did": "ack", "from_ms": 10}, "node": "leader", "for_ms": 20,
+    "room_bytes": 383}]})");
+}
+
+TEST_CASE("rare runs: a cut follows a repair that is not durable yet") {
+  passes(R"(
+    {"about": "x", "cluster": {"followers": 1}, "network": {"delay": 200,
+    "split_percent": 0, "join_percent": 0, "short_write_percent": 0}, "disk": {"sync": 100,
+    "page_sectors": 1}, "workload": {"writes": 2}, "faults": [{"fault": "slow_disk",
+    "after": {"did": "repair"}, "node": "actor", "for_ms": 1, "by_us": 20000},
+    {"fault": "slow_disk", "at_ms": 2, "node": "leader", "for_ms": 1, "by_us": 10000},
+    {"fault": "damage_disk", "at_ms": 0, "node": "follower-1"}, {"fault": "crash",
+    "at_ms": 10, "node": "follower-1", "restart_after_ms": 0, "kills": true},
+    {"fault": "crash", "at_ms": 11, "node": "leader", "restart_after_ms": 0}]})");
+}
+
+TEST_CASE("rare runs: a question about room from an earlier generation deposes nobody") {
+  passes(R"(
+    {"about": "x", "profile": "replicated_log", "seed": 5, "cluster": {"nodes": 5,
+    "election_timeout_ms": {"min": 100, "max": 600}, "eager_percent": 100,
+    "peer_silence_ms": 818}, "network": {"delay": 200, "split_percent": 0,
+    "join_percent": 0, "short_write_percent": 0}, "disk": {"sync": 100, "page_sectors": 1},
+    "workload": {"writes": 1}, "faults": [{"fault": "pause", "at_ms": 600, "node": "node-4",
+    "for_ms": 500}, {"fault": "pause", "at_ms": 100, "node": "node-2", "for_ms": 716},
+    {"fault": "disk_full", "at_ms": 100, "node": "node-4", "for_ms": 50,
+    "room_bytes": 104}]})");
+}
+
+TEST_CASE("rare runs: a snapshot is refused while a repair is not durable yet") {
+  passes(R"(
+    {"about": "x", "profile": "replicated_log", "seed": 8, "cluster": {"nodes": 5,
+    "eager_percent": 100, "snapshot_bytes": 364}, "network": {"delay": 200,
+    "split_percent": 0, "join_percent": 0, "short_write_percent": 0},
+    "disk": {"sync": {"min": 100, "max": 12000}, "page_sectors": 1},
+    "clock": {"drift_ppm": {"min": -200000, "max": 200000}}, "workload": {"clients": 2,
+    "writes": 2, "stays_percent": 60}, "faults": [{"fault": "damage_disk",
+    "after": {"did": "commit"}, "node": "actor", "among_last": 7}, {"fault": "crash",
+    "after": {"did": "commit"}, "node": "actor", "restart_after_ms": 100, "kills": true},
+    {"fault": "disk_full", "after": {"did": "transfer"}, "node": "node-1", "for_ms": 200},
+    {"fault": "slow_disk", "after": {"did": "truncation"}, "node": "actor", "for_ms": 2,
+    "by_us": 353996}, {"fault": "disk_full", "after": {"did": "election"}, "node": "actor",
+    "for_ms": 200, "room_bytes": 89}, {"fault": "disk_full", "after": {"did": "transfer"},
+    "node": "node-3", "for_ms": 200}, {"fault": "churn", "at_ms": 254, "node": "node-5",
+    "for_ms": 1297, "by_us": 454820}]})");
+}
+
+TEST_CASE(
+    "rare runs: a vote is asked for after a refused append, while a snapshot is not durable") {
+  passes(R"(
+    {"about": "x", "profile": "replicated_log", "seed": 10, "cluster": {"election": "adopt",
+    "snapshot_bytes": 120}, "network": {"delay": 200, "split_percent": 0, "join_percent": 0,
+    "short_write_percent": 0}, "disk": {"sync": 100, "page_sectors": 1},
+    "workload": {"writes": 4, "think_us": 100000, "reads_percent": 35},
+    "faults": [{"fault": "partition", "at_ms": 500, "node": "node-3", "for_ms": 1000,
+    "peer": "node-2"}, {"fault": "crash", "at_ms": 600, "node": "node-2",
+    "restart_after_ms": 0}, {"fault": "slow_disk", "after": {"did": "commit",
+    "from_ms": 724, "wait_us": 500}, "node": "actor", "for_ms": 303, "by_us": 500000},
+    {"fault": "disk_full", "after": {"did": "commit", "from_ms": 874}, "node": "node-1",
+    "for_ms": 500}]})");
+}
+
+TEST_CASE("rare runs: an ack to the last leader leaves after one to its successor") {
+  passes(R"(
+    {"about": "x", "profile": "replicated_log", "seed": 193537,
+    "cluster": {"election_timeout_ms": {"min": 100, "max": 250}, "eager_percent": 100,
+    "max_sessions": 2, "peer_silence_ms": 2959, "gathers_percent": 100},
+    "network": {"delay": {"min": 80, "max": 3000, "distribution": "long_tail"},
+    "split_percent": 0}, "disk": {"sync": {"min": 30, "max": 1000,
+    "distribution": "long_tail"}}, "clock": {"drift_ppm": {"min": -200000, "max": 200000}},
+    "workload": {"clients": 10, "writes": 20, "think_us": 56822, "reads_percent": 60,
+    "pipeline": 7, "pipelined_percent": 25}, "faults": [{"fault": "hold", "at_ms": 400,
+    "node": "node-3", "by_us": 200000, "peer": "node-2"}, {"fault": "partition",
+    "at_ms": 222, "node": "node-1", "for_ms": 423}, {"fault": "partition", "at_ms": 30,
+    "node": "node-1", "for_ms": 100, "peer": "node-3", "direction": "to_peer"},
+    {"fault": "pause", "at_ms": 600, "node": "node-3", "for_ms": 500}]})");
+}
+
+TEST_CASE("rare runs: a node leads again after a full disk has lowered its mark") {
+  passes(R"(
+    {"about": "x", "profile": "replicated_log", "seed": 13, "cluster": {"election": "adopt",
+    "snapshot_bytes": 572, "step_bytes": 95}, "network": {"delay": 200, "split_percent": 0,
+    "join_percent": 0, "short_write_percent": 0}, "disk": {"sync": 100, "page_sectors": 1},
+    "workload": {"writes": 1}, "faults": [{"fault": "disk_full",
+    "after": {"did": "transfer"}, "node": "actor", "for_ms": 1}, {"fault": "churn",
+    "at_ms": 0, "node": "node-1", "for_ms": 1942, "by_us": 168091}]})");
+}
+
+TEST_CASE("rare runs: a node that is behind may cut what a later generation has committed") {
+  passes(R"(
+    {"about": "x", "profile": "replicated_log", "seed": 4503599627375657,
+    "cluster": {"election_timeout_ms": {"min": 100, "max": 250}, "eager_percent": 100,
+    "snapshot_bytes": 401, "ship_bytes": 74}, "network": {"delay": {"min": 50, "max": 8000},
+    "split_percent": 0, "join_percent": 0, "short_write_percent": 0}, "disk": {"sync": 100,
+    "page_sectors": 1}, "clock": {"drift_ppm": {"min": -200000, "max": 200000}},
+    "workload": {"clients": 2, "writes": 3}, "faults": [{"fault": "crash",
+    "after": {"did": "ack"}, "node": "actor", "restart_after_ms": 0}, {"fault": "pause",
+    "after": {"did": "snapshot"}, "node": "actor", "for_ms": 500}, {"fault": "partition",
+    "at_ms": 200, "node": "node-1", "for_ms": 139, "peer": "node-3"}, {"fault": "cut",
+    "after": {"did": "sync", "from_ms": 200, "wait_us": 48308}, "node": "actor"},
+    {"fault": "churn", "after": {"did": "election", "from_ms": 200, "wait_us": 1000},
+    "node": "actor", "for_ms": 1000, "by_us": 120545}, {"fault": "pause", "at_ms": 230,
+    "node": "node-2", "for_ms": 500}, {"fault": "fail_sync", "after": {"did": "snapshot"},
+    "node": "node-2", "restart_after_ms": 0}, {"fault": "slow_disk",
+    "after": {"did": "vote", "from_ms": 200}, "node": "actor", "for_ms": 100,
+    "by_us": 500000}]})");
+}
+
+TEST_CASE("rare runs: to drop less than is gone already brings nothing back") {
+  passes(R"(
+    {"about": "x", "profile": "replicated_log", "seed": 19, "cluster": {"nodes": 5,
+    "election_timeout_ms": {"min": 100, "max": 250}, "eager_percent": 100,
+    "snapshot_bytes": 367}, "network": {"delay": 200, "split_percent": 40,
+    "join_percent": 30, "short_write_percent": 25}, "disk": {"sync": 100,
+    "page_sectors": 1}, "workload": {"clients": 2, "writes": 20, "think_us": 10000,
+    "reads_percent": 35, "pipeline": 10, "stays_percent": 60}, "faults": [{"fault": "hold",
+    "after": {"did": "install"}, "node": "actor", "by_us": 1}, {"fault": "corrupt",
+    "at_ms": 500, "node": "node-1", "peer": "node-2"}, {"fault": "corrupt",
+    "after": {"did": "ship"}, "node": "node-1", "peer": "node-2", "part": "ack"},
+    {"fault": "corrupt", "after": {"did": "truncation"}, "node": "node-1",
+    "peer": "node-2"}, {"fault": "crash", "after": {"did": "commit", "from_ms": 200},
+    "node": "actor", "restart_after_ms": 0}, {"fault": "crash", "after": {"did": "snapshot",
+    "from_ms": 200}, "node": "node-1", "restart_after_ms": 0}, {"fault": "crash",
+    "after": {"did": "repair"}, "node": "actor", "restart_after_ms": 0}, {"fault": "crash",
+    "after": {"did": "transfer"}, "node": "actor", "restart_after_ms": 0, "kills": true},
+    {"fault": "crash", "at_ms": 500, "node": "node-1", "restart_after_ms": 0},
+    {"fault": "crash", "after": {"did": "sync", "from_ms": 200}, "node": "node-3",
+    "restart_after_ms": 0}, {"fault": "crash", "at_ms": 600, "node": "node-2",
+    "restart_after_ms": 0}, {"fault": "crash", "at_ms": 500, "node": "node-1",
+    "restart_after_ms": 0}, {"fault": "slow_disk", "after": {"did": "install"},
+    "node": "actor", "for_ms": 1, "by_us": 1}, {"fault": "damage_disk",
+    "after": {"node": "node-1", "did": "append"}, "node": "node-1", "among_last": 12}]})");
+}
+
+TEST_CASE("rare runs: a damaged node that is damaged again still knows what it has lost") {
+  passes(R"(
+    {"about": "x", "profile": "replicated_log", "seed": 4, "network": {"delay": 200,
+    "split_percent": 0, "join_percent": 0, "short_write_percent": 0}, "disk": {"sync": 100,
+    "page_sectors": 1}, "workload": {"writes": 1}, "faults": [{"fault": "disk_full",
+    "at_ms": 0, "node": "node-2", "for_ms": 200}, {"fault": "damage_disk", "at_ms": 100,
+    "node": "node-1", "among_last": 8}, {"fault": "crash", "at_ms": 200, "node": "node-1",
+    "restart_after_ms": 0, "kills": true}, {"fault": "damage_disk", "at_ms": 300,
+    "node": "node-1", "among_last": 2}, {"fault": "crash", "at_ms": 300, "node": "node-1",
+    "restart_after_ms": 0, "kills": true}]})");
+}
+
+TEST_CASE("rare runs: a stale tail that damage has uncovered does not count as repaired") {
+  passes(R"(
+    {"about": "x", "seed": 18, "network": {"delay": {"min": 80, "max": 3000,
+    "distribution": "long_tail"}, "split_percent": 0, "join_percent": 30,
+    "short_write_percent": 0, "batch_us": 250}, "disk": {"sync": 100, "page_sectors": 1},
+    "workload": {"clients": 2, "writes": 14, "pipeline": 2}, "faults": [{"fault": "corrupt",
+    "at_ms": 200, "node": "leader", "peer": "follower-2"}, {"fault": "crash", "at_ms": 200,
+    "node": "leader", "restart_after_ms": 0}, {"fault": "slow_disk", "at_ms": 10,
+    "node": "leader", "for_ms": 5, "by_us": 10000}, {"fault": "crash", "at_ms": 20,
+    "node": "leader", "restart_after_ms": 0}, {"fault": "inject_ack", "at_ms": 0,
+    "node": "follower-2", "peer": "leader", "ack": "stale"}, {"fault": "inject_ack",
+    "at_ms": 100, "node": "follower-1", "peer": "leader"}, {"fault": "damage_disk",
+    "after": {"did": "ack"}, "node": "actor"}, {"fault": "crash", "after": {"did": "ack",
+    "from_ms": 50}, "node": "actor", "restart_after_ms": 0, "kills": true}]})");
+}
+
+TEST_CASE("rare runs: a fetch may wait for room in the socket") {
+  passes(R"(
+    {"about": "x", "seed": 1166489, "cluster": {"followers": 4},
+    "network": {"delay": {"min": 80, "max": 3000, "distribution": "long_tail"},
+    "split_percent": 0, "join_percent": 30, "short_write_percent": 25},
+    "disk": {"sync": 100, "page_sectors": 1}, "workload": {"writes": 1},
+    "faults": [{"fault": "damage_disk", "at_ms": 0, "node": "leader"}, {"fault": "crash",
+    "at_ms": 5, "node": "leader", "restart_after_ms": 50, "kills": true}]})");
+}
+
+TEST_CASE("rare runs: a request after 128 open ones may be read late") {
+  passes(R"(
+    {"about": "x", "profile": "replicated_log", "seed": 8, "cluster": {"nodes": 2,
+    "write_timeout_ms": 200, "ship_bytes": 60}, "network": {"delay": 200, "join_percent": 0,
+    "short_write_percent": 0}, "disk": {"sync": {"min": 100, "max": 12000},
+    "page_sectors": 1}, "workload": {"writes": 129, "deletes_percent": 10, "pipeline": 129}})");
+}
+
+TEST_CASE("rare runs: a belief that came from a dropped head outlasts the return of that head") {
+  passes(R"(
+    {"about": "x", "profile": "replicated_log", "seed": 7, "cluster": {"nodes": 2,
+    "election_timeout_ms": {"min": 100, "max": 250}, "eager_percent": 100,
+    "snapshot_bytes": 394}, "network": {"delay": 200, "split_percent": 0, "join_percent": 0,
+    "short_write_percent": 0}, "disk": {"sync": 100, "page_sectors": 1},
+    "workload": {"writes": 1, "value_bytes": 50, "key_bytes": 100, "records_percent": 80},
+    "faults": [{"fault": "partition", "after": {"did": "reply"}, "node": "actor",
+    "for_ms": 1}, {"fault": "crash", "at_ms": 200, "node": "node-1", "restart_after_ms": 0,
+    "kills": true}, {"fault": "crash", "at_ms": 400, "node": "node-2",
+    "restart_after_ms": 0}, {"fault": "damage_disk", "at_ms": 200, "node": "node-2",
+    "among_last": 9}, {"fault": "crash", "at_ms": 200, "node": "node-2",
+    "restart_after_ms": 0, "kills": true}, {"fault": "damage_disk", "at_ms": 200,
+    "node": "node-2", "among_last": 9}]})");
+}
+
+TEST_CASE("rare runs: damage may hide the end of the log together with the cut that names it") {
+  passes(R"(
+    {"about": "x", "seed": 5, "cluster": {"followers": 1, "quorum": "majority_of_all",
+    "ship_bytes": 44}, "network": {"delay": {"min": 80, "max": 3000,
+    "distribution": "long_tail"}, "split_percent": 0, "join_percent": 0,
+    "short_write_percent": 0}, "disk": {"sync": 100, "page_sectors": 1},
+    "workload": {"writes": 2}, "faults": [{"fault": "damage_disk",
+    "after": {"did": "truncation"}, "node": "follower-1", "among_last": 2},
+    {"fault": "crash", "after": {"did": "truncation", "wait_us": 100}, "node": "follower-1",
+    "restart_after_ms": 0, "kills": true}, {"fault": "damage_disk",
+    "after": {"did": "append", "from_ms": 2}, "node": "follower-1", "among_last": 13},
+    {"fault": "damage_disk", "at_ms": 0, "node": "follower-1", "among_last": 19},
+    {"fault": "crash", "at_ms": 100, "node": "follower-1", "restart_after_ms": 0,
+    "kills": true}]})");
+}
+
+TEST_CASE("rare runs: a fetch counts that leaves in the turn of a reconnect") {
+  passes(R"(
+    {"about": "x", "seed": 10, "network": {"delay": {"min": 200, "max": 6000},
+    "split_percent": 0, "short_write_percent": 0}, "disk": {"sync": 100, "page_sectors": 1},
+    "workload": {"writes": 3}, "faults": [{"fault": "slow_disk", "at_ms": 20,
+    "node": "leader", "for_ms": 50, "by_us": 316825}, {"fault": "damage_disk", "at_ms": 0,
+    "node": "leader"}, {"fault": "crash", "at_ms": 40, "node": "leader",
+    "restart_after_ms": 0, "kills": true}]})");
+}
+
+TEST_CASE("rare runs: damage to the note of a snapshot that was installed during a repair") {
+  passes(R"(
+    {"about": "x", "profile": "replicated_log", "seed": 20, "cluster": {"election": "adopt",
+    "election_timeout_ms": {"min": 100, "max": 250}, "eager_percent": 100,
+    "snapshot_bytes": 119}, "network": {"delay": 200, "split_percent": 0,
+    "short_write_percent": 0}, "disk": {"sync": {"min": 30, "max": 6000,
+    "distribution": "long_tail"}, "page_sectors": 1}, "workload": {"writes": 3,
+    "value_bytes": 78, "think_us": 10000, "cas_percent": 30}, "faults": [{"fault": "crash",
+    "after": {"did": "install"}, "node": "node-3", "restart_after_ms": 0, "kills": true},
+    {"fault": "damage_disk", "after": {"did": "snapshot", "from_ms": 200}, "node": "node-2",
+    "among_last": 2}, {"fault": "crash", "after": {"did": "snapshot", "from_ms": 200},
+    "node": "node-2", "restart_after_ms": 0, "kills": true}, {"fault": "damage_disk",
+    "after": {"node": "node-2", "did": "snapshot"}, "node": "node-2", "among_last": 1},
+    {"fault": "crash", "after": {"node": "node-2", "did": "snapshot", "from_ms": 167,
+    "wait_us": 50}, "node": "node-2", "restart_after_ms": 0, "kills": true}]})");
+}
+
+TEST_CASE("rare runs: chunks that a backed-up leader drops are asked for at a heartbeat") {
+  passes(R"(
+    {"about": "x", "profile": "replicated_log", "seed": 2108128,
+    "cluster": {"election_timeout_ms": {"min": 100, "max": 900}, "eager_percent": 100,
+    "snapshot_bytes": 564, "peer_silence_ms": 964}, "network": {"delay": {"min": 80,
+    "max": 3000, "distribution": "long_tail"}, "early_error_percent": 25},
+    "disk": {"sync": {"min": 30, "max": 6000, "distribution": "long_tail"},
+    "page_sectors": 1}, "clock": {"drift_ppm": {"min": -200000, "max": 200000}},
+    "workload": {"clients": 6, "writes": 4, "limits_percent": 12, "think_us": 71843,
+    "reads_percent": 70, "pipeline": 6, "asks_leader_percent": 25},
+    "faults": [{"fault": "hold", "at_ms": 10, "node": "leader", "by_us": 100000,
+    "peer": "node-3"}, {"fault": "partition", "after": {"did": "commit", "from_ms": 200},
+    "node": "actor", "for_ms": 369}, {"fault": "crash", "at_ms": 120, "node": "node-2",
+    "restart_after_ms": 0, "kills": true}, {"fault": "crash", "at_ms": 200,
+    "node": "node-2", "restart_after_ms": 31, "survives_percent": 62}, {"fault": "crash",
+    "at_us": 193152, "node": "node-2", "restart_after_ms": 52}, {"fault": "crash",
+    "at_us": 272406, "node": "leader", "restart_after_ms": 3}, {"fault": "disk_full",
+    "after": {"did": "start", "from_ms": 193, "wait_us": 341}, "node": "actor",
+    "for_ms": 45, "room_bytes": 28}, {"fault": "disk_full", "after": {"did": "transfer",
+    "from_ms": 193}, "node": "actor", "for_ms": 288, "room_bytes": 46}, {"fault": "wake_up",
+    "at_us": 366568, "node": "node-3", "for_ms": 327, "by_us": 21704},
+    {"fault": "power_cut", "at_us": 195076, "node": "node-2", "for_ms": 13},
+    {"fault": "fail_write", "at_us": 193693, "node": "leader"}]})");
+}
+
+TEST_CASE("rare runs: a refused snapshot may leave a repair to note") {
+  passes(R"(
+    {"about": "x", "profile": "replicated_log", "seed": 18,
+    "cluster": {"election_timeout_ms": {"min": 100, "max": 250}, "snapshot_bytes": 147,
+    "peer_silence_ms": 2567, "ship_bytes": 81}, "network": {"delay": 200,
+    "split_percent": 0, "join_percent": 0, "short_write_percent": 0}, "disk": {"sync": 100,
+    "page_sectors": 1}, "workload": {"clients": 3, "writes": 23, "pipeline": 8},
+    "faults": [{"fault": "crash", "at_ms": 100, "node": "node-1", "restart_after_ms": 0,
+    "at_next_append": true}, {"fault": "disk_full", "after": {"did": "transfer"},
+    "node": "actor", "for_ms": 1}, {"fault": "churn", "at_ms": 100, "node": "node-3",
+    "for_ms": 1000, "by_us": 269062}]})");
+}
+
+}  // namespace rare_runs_test

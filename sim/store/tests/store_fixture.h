@@ -1,0 +1,43 @@
+// The harness with the store as its subject, in the few words that tests need.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "sim/run/picture.h"
+#include "sim/run/replay.h"
+#include "sim/run/trace.h"
+#include "sim/scenario/scenario_format.h"
+#include "sim/store/store_format.h"
+#include "sim/store/store_runner.h"
+
+namespace quorate::sim {
+
+inline StoreKind store_with(std::string_view mistake) { return StoreKind(*find_mistake(mistake)); }
+
+// With its trace in the result.
+inline reports::ReplayResult traced(const NodeKind& kind, const Scenario& scenario,
+                                    std::uint64_t seed, bool goes_on = false) {
+  std::vector<std::string> lines;
+  reports::ReplayResult result =
+      replay(kind, scenario, seed,
+             {.goes_on = goes_on, .on_line = [&](const auto& line) { lines.push_back(line); }});
+  result.trace = std::move(lines);
+  return result;
+}
+
+inline std::vector<std::string> trace_of(const RunResult& run, const Scenario& scenario) {
+  std::vector<std::string> lines;
+  for (const RunEvent& event : run.events)
+    if (!event.text.empty()) lines.push_back(trace_line(event, scenario));
+  return lines;
+}
+
+inline reports::Diagram picture_of(const NodeKind& kind, const Scenario& scenario,
+                                   std::uint64_t seed) {
+  reports::Diagram diagram;
+  replay(kind, scenario, seed, {.picture = &diagram});
+  return diagram;
+}
+
+}  // namespace quorate::sim

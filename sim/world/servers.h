@@ -1,0 +1,58 @@
+// The servers of a world: how they are made, and what the world can read of their bytes.
+//
+// As it stands this class knows no format: each write to a peer counts as one message, any of
+// whose bytes may be damaged. A kind of node that can read its frames and records overrides the
+// hooks, and so lets faults aim at them.
+#pragma once
+
+#include <quorate/server.h>
+
+#include <array>
+
+#include "sim/spec/scenario.h"
+#include "sim/world/held_server.h"
+#include "sim/world/observer.h"
+#include "sim/world/pipe.h"
+
+namespace quorate::sim {
+
+class World;
+
+class Servers {
+ public:
+  struct TurnEnd {
+    bool has_halted = false;
+    Time deadline;
+  };
+
+  virtual ~Servers() = default;
+
+  // A process of that node begins.
+  virtual HeldServer make(const ServerSettings& settings) = 0;
+  // Server::start() has returned; end_turn() follows.
+  virtual void started(World& world, NodeId node);
+  // Tells the observer of the turn. The result is ignored if the turn was cut short.
+  virtual TurnEnd end_turn(World& world, NodeId node, Server& server, Observer& observer);
+
+  // These bytes have just been added to the stream, and their arrival is not scheduled yet.
+  virtual void sent(World& world, NodeId from, NodeId to, Stream& stream, ByteSpan bytes);
+  // These were written to a connection whose other end is gone.
+  virtual void sent_in_vain(World& /*world*/, NodeId /*from*/, NodeId /*to*/,
+                            const Stream& /*stream*/, ByteSpan /*bytes*/) {}
+
+  // A part of an answer has left on that socket.
+  virtual void answered(World& world, NodeId node, SocketId client);
+  // Called only while a fault waits for a moment. `did` is Moment::append or Moment::sync.
+  virtual void stored(World& world, NodeId node, Moment did, ByteSpan bytes);
+  // The node's turn goes on, but nothing that it does from now on has an effect.
+  virtual void cut_short(const World& /*world*/, NodeId /*node*/) {}
+
+  // With WorldSettings::gathers, the calls between these two are one turn.
+  virtual void begin_gathering(Server& /*server*/, Env& /*env*/) {}
+  virtual void end_gathering(Server& /*server*/, Env& /*env*/) {}
+
+ private:
+  std::array<Generation, kMaxNodes> led_{};  // by node - 1: its leads() after its last turn
+};
+
+}  // namespace quorate::sim
