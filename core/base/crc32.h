@@ -2,8 +2,8 @@
 // reflected).
 //
 // Computed by libdeflate: 14 ns for 64 bytes and 16 ns for 128, where zlib takes 180 and 149 and
-// ISA-L 17 and 26 (crc32_compare.cc measures it anew). crc32({}) is 0; crc32("123456789") is
-// 0xCBF43926.
+// ISA-L 17 and 26 (each sum waiting for the one before, over bytes in the cache).
+// crc32({}) is 0; crc32("123456789") is 0xCBF43926.
 #pragma once
 
 #include <libdeflate.h>
