@@ -47,7 +47,7 @@ std::vector<std::uint64_t> numbers() {
 }
 
 std::string death_in_turn(const std::function<void()>& what) {
-  const std::optional<Played> outcome = play_one([&] {
+  const std::optional<JobResult> outcome = in_worker([&] {
     std::uint64_t dice = 0;
     call_site->enter(1, 5000, "on_timer");
     begin_turn(5000, dice);

@@ -1,4 +1,4 @@
-// How did a process end that had not finished what it was to play?
+// The end of a worker process in the middle of a run, and the words for it.
 #pragma once
 
 #include <cstdint>

@@ -15,7 +15,6 @@ run_sources = files(
   'replay.cc',
   'runs.cc',
   'trace.cc',
-  'watch.cc',
   'worker.cc',
   'workers.cc',
 )

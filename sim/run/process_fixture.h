@@ -13,12 +13,12 @@ inline bool says(const std::string& text, std::string_view part) {
 }
 
 // A single job in a process of its own. Interrupted: nothing.
-inline std::optional<Played> play_one(const std::function<std::string()>& play,
-                                      const WorkerSettings& settings = {}) {
-  std::optional<Played> outcome;
-  const auto take = [&outcome](Played&& played) { return outcome = std::move(played), false; };
-  play_all(
-      0, 0, [&play](std::uint64_t) { return play(); }, take, settings);
+inline std::optional<JobResult> in_worker(const std::function<std::string()>& play,
+                                          const WorkerSettings& settings = {}) {
+  std::optional<JobResult> outcome;
+  const auto take = [&outcome](JobResult&& played) { return outcome = std::move(played), false; };
+  run_in_workers(
+      1, [&play](std::uint64_t) { return play(); }, take, settings);
   return outcome;
 }
 

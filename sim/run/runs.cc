@@ -31,15 +31,15 @@ void members(Packing& each, RunResult& of) {
 
 namespace {
 
-RunResult result_of(const Played& played) {
+RunResult result_of(const JobResult& job) {
   RunResult result;
   std::string sentence;
-  if (played.death) {
-    sentence = words(*played.death) + (played.died_after_others ? kNotAlone : "");
-    result.ended_at = Time(played.death->place.at_us);
+  if (job.death) {
+    sentence = words(*job.death) + (job.died_after_others ? kNotAlone : "");
+    result.ended_at = Time(job.death->place.at_us);
   } else {
-    result = unpacked<RunResult>(played.answer);
-    sentence = complaint(played.output);
+    result = unpacked<RunResult>(job.answer);
+    sentence = complaint(job.output);
   }
   const About& alive = AlwaysAlive::kAbout;
   if (!sentence.empty() && !result.violated)
@@ -87,15 +87,15 @@ int run_all(const NodeKind& kind, std::size_t count,
     return 1;
   }
   std::int64_t taken_at_us = wall_us();
-  const auto take_played = [&](Played&& played) {
-    if (played.death && kind.is_trusted()) report_own_death(*played.death, order(played.item));
-    RunResult result = result_of(played);
+  const auto take_result = [&](JobResult&& job) {
+    if (job.death && kind.is_trusted()) report_own_death(*job.death, order(job.item));
+    RunResult result = result_of(job);
     const std::int64_t before_us = std::exchange(taken_at_us, wall_us());
-    if (played.death) result.took_us = taken_at_us - before_us;  // it could not time itself
-    return take(played.item, result);
+    if (job.death) result.took_us = taken_at_us - before_us;  // it could not time itself
+    return take(job.item, result);
   };
-  return static_cast<int>(play_all(
-      0, count - 1, [&](std::uint64_t nth) { return packed(run(nth)); }, take_played,
+  return static_cast<int>(run_in_workers(
+      count, [&](std::uint64_t nth) { return packed(run(nth)); }, take_result,
       worker_settings(kind, jobs)));
 }
 
@@ -109,16 +109,16 @@ RunResult run_one(const NodeKind& kind, const Scenario& scenario, std::uint64_t 
     options.on_event ? options.on_event(event) : events.push_back(event);
   };
   const auto run = [&](std::uint64_t) {
-    RunOptions in_worker = options;
-    in_worker.on_event = [](const RunEvent& event) { send_part(packed(event)); };
-    return packed(Runner(kind).run(scenario, seed, in_worker));
+    RunOptions sending = options;
+    sending.on_event = [](const RunEvent& event) { send_part(packed(event)); };
+    return packed(Runner(kind).run(scenario, seed, sending));
   };
   RunResult result;
-  const auto take = [&result](Played&& played) {
-    result = result_of(played);
+  const auto take = [&result](JobResult&& job) {
+    result = result_of(job);
     return false;
   };
-  play_all(0, 0, run, take, settings);
+  run_in_workers(1, run, take, settings);
   result.events = std::move(events);
   return result;
 }

@@ -109,7 +109,7 @@ void Worker::start(const std::function<void(Worker&)>& body) {
   Fd writes(ends[1]);
   if (::ftruncate(output_.get(), 0) != 0) refused("what a process writes");
   slot_->begun = 0;
-  slot_->is_playing = false;
+  slot_->is_running = false;
   slot_->place = {};
   looked_at_ = 0;
   ended_for_.reset();
@@ -118,7 +118,7 @@ void Worker::start(const std::function<void(Worker&)>& body) {
   std::fflush(nullptr);
   const pid_t parent = ::getpid();
   process_ = ::fork();
-  if (process_ < 0) refused("no process to play in");
+  if (process_ < 0) refused("no worker process");
   if (process_ > 0) return;
   answers_ = std::move(writes);
   live(body, parent);
@@ -142,12 +142,12 @@ void Worker::live(const std::function<void(Worker&)>& body, pid_t parent) noexce
   ::_exit(0);
 }
 
-void Worker::run(std::uint64_t item, const std::function<std::string()>& play) {
+void Worker::run(std::uint64_t item, const Job& job) {
   slot_->item = item;
   ++slot_->begun;
-  slot_->is_playing = true;
-  const std::string answer = play();
-  slot_->is_playing = false;
+  slot_->is_running = true;
+  const std::string answer = job(item);
+  slot_->is_running = false;
   if (settings_.is_trusted) {
     constexpr std::int64_t kBatchUs = 2'000;
     add_record(item, answer, {});
@@ -178,7 +178,7 @@ std::string Worker::output() const {
   return text;
 }
 
-void Worker::read(std::vector<Played>& outcomes) {
+void Worker::read(std::vector<JobResult>& outcomes) {
   std::array<char, 64 * 1024> bytes;
   const ssize_t count = ::read(answers_.get(), bytes.data(), bytes.size());
   if (count < 0 && errno != EINTR) refused("the answers of a process");
@@ -187,14 +187,14 @@ void Worker::read(std::vector<Played>& outcomes) {
   if (count == 0) bury(outcomes);
 }
 
-void Worker::take_records(std::vector<Played>& outcomes) {
+void Worker::take_records(std::vector<JobResult>& outcomes) {
   std::size_t from = 0;
   while (arrived_.size() - from >= sizeof(Record)) {
     Record record;
     std::memcpy(&record, arrived_.data() + from, sizeof(record));
     const std::size_t size = sizeof(record) + record.answer_bytes + record.output_bytes;
     if (arrived_.size() - from < size) break;
-    Played outcome;
+    JobResult outcome;
     outcome.item = record.item;
     outcome.answer = arrived_.substr(from + sizeof(record), record.answer_bytes);
     outcome.output =
@@ -208,16 +208,16 @@ void Worker::take_records(std::vector<Played>& outcomes) {
   arrived_.erase(0, from);
 }
 
-void Worker::bury(std::vector<Played>& outcomes) {
+void Worker::bury(std::vector<JobResult>& outcomes) {
   int status = 0;
   while (::waitpid(process_, &status, 0) < 0)
     if (errno != EINTR) refused("the end of a process");
   process_ = 0;
   answers_.close();
   if (slot_->begun == 0 && status != 0)
-    throw std::runtime_error("a process to play in has died before it played anything");
-  if (settings_.is_trusted ? status == 0 : !slot_->is_playing) return;
-  Played outcome;
+    throw std::runtime_error("a worker process died before its first run");
+  if (settings_.is_trusted ? status == 0 : !slot_->is_running) return;
+  JobResult outcome;
   outcome.item = slot_->item;
   outcome.output = output();
   Death death;
@@ -234,7 +234,7 @@ void Worker::bury(std::vector<Played>& outcomes) {
 }
 
 void Worker::look(std::int64_t since_ms) {
-  if (process_ <= 0 || !slot_->is_playing || ended_for_) return;
+  if (process_ <= 0 || !slot_->is_running || ended_for_) return;
   // Without /proc there is only the time on the wall.
   const Usage usage = usage_of(process_).value_or(Usage{cpu_before_ms_, true});
   const std::uint64_t begun = slot_->begun;

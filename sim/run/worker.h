@@ -1,4 +1,4 @@
-// One process that plays, as seen by the one that has forked it.
+// One worker process, as seen by the one that has forked it.
 //
 // The two share a slot of memory, which says where the process is, a file, which takes what it
 // writes to stdout and stderr, and a pipe for its answers.
@@ -28,18 +28,18 @@ class Worker {
   // Forks. The process calls body(), which calls run() for each item, and ends after it. Requires
   // that none is there.
   void start(const std::function<void(Worker& self)>& body);
-  // In the process: plays one item and hands the outcome over.
-  void run(std::uint64_t item, const std::function<std::string()>& play);
+  // In the process: runs one item and hands the outcome over.
+  void run(std::uint64_t item, const Job& job);
 
   // In the process: hands over what run() has kept for a batch.
   void flush();
 
-  bool is_there() const { return process_ > 0; }
+  bool is_alive() const { return process_ > 0; }
   void stop();                                    // whatever the process is doing
   int answers() const { return answers_.get(); }  // to poll for reading
   // Takes what outcomes have come; at last, when the process has ended, that of the item in the
   // middle of which it died. died_after_others tells then whether there were any before it.
-  void read(std::vector<Played>& outcomes);
+  void read(std::vector<JobResult>& outcomes);
   // Is it in the same run as ever? To be called now and then, `since_ms` after the last time.
   void look(std::int64_t since_ms);
 
@@ -47,14 +47,14 @@ class Worker {
   struct Slot {
     std::atomic<std::uint64_t> item = 0;
     std::atomic<std::uint64_t> begun = 0;
-    std::atomic<bool> is_playing = false;
+    std::atomic<bool> is_running = false;
     CallSite place;
   };
 
   [[noreturn]] void live(const std::function<void(Worker&)>& body, pid_t parent) noexcept;
   std::string output() const;
-  void take_records(std::vector<Played>& outcomes);
-  void bury(std::vector<Played>& outcomes);
+  void take_records(std::vector<JobResult>& outcomes);
+  void bury(std::vector<JobResult>& outcomes);
   void end(Death::Cause cause);
 
   const WorkerSettings settings_;

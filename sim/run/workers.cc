@@ -1,3 +1,5 @@
+#include "sim/run/workers.h"
+
 #include <poll.h>
 
 #include <algorithm>
@@ -8,9 +10,8 @@
 #include <utility>
 #include <vector>
 
-#include "sim/run/watch.h"
+#include "sim/run/wall_clock.h"
 #include "sim/run/worker.h"
-#include "sim/run/workers.h"
 
 namespace quorate::sim {
 
@@ -18,14 +19,12 @@ namespace {
 
 class Pool {
  public:
-  Pool(std::uint64_t first, std::uint64_t last,
-       const std::function<std::string(std::uint64_t)>& play, const WorkerSettings& settings)
-      : first_(first), last_(last), play_(play), settings_(settings), next_back_(first) {
-    const std::uint64_t jobs = std::clamp<std::uint64_t>(settings.jobs, 1, last - first + 1);
-    while (workers_.size() < jobs) {
+  Pool(std::uint64_t count, const Job& job, const WorkerSettings& settings)
+      : count_(count), job_(job), settings_(settings) {
+    while (workers_.size() < std::clamp<std::uint64_t>(settings.jobs, 1, count)) {
       try {
         auto worker = std::make_unique<Worker>(settings);
-        worker->start([this](Worker& self) { play_some(self, {}); });
+        worker->start([this](Worker& self) { work(self, {}); });
         workers_.push_back(std::move(worker));
       } catch (const std::system_error&) {  // no more processes or descriptors
         if (workers_.empty()) throw;
@@ -36,108 +35,101 @@ class Pool {
 
   unsigned size() const { return static_cast<unsigned>(workers_.size()); }
 
-  void run(const std::function<bool(Played&&)>& take) {
-    Watch watch(settings_);
-    std::vector<Played> outcomes;
-    std::vector<Worker*> there;
-    while (!watch.is_interrupted()) {
-      start_idle();
-      there.clear();
-      for (const auto& worker : workers_)
-        if (worker->is_there()) there.push_back(worker.get());
-      outcomes.clear();
-      watch.wait(there, outcomes);
-      for (Played& outcome : outcomes) {
-        if (outcome.death && settings_.is_trusted) return void(take(std::move(outcome)));
-        receive(std::move(outcome));
+  void run(const std::function<bool(JobResult&&)>& take) {
+    while (settings_.interrupted == nullptr || !*settings_.interrupted) {
+      restart_dead();
+      for (JobResult& result : wait()) {
+        if (result.death && settings_.is_trusted) return void(take(std::move(result)));
+        receive(std::move(result));
       }
-      if (!hand_back(take)) return;
+      while (auto next = waiting_.extract(progress_->taken))
+        if (!take(std::move(next.mapped())) || ++progress_->taken == count_) return;
     }
   }
 
  private:
-  // How far the others may be ahead of one that takes long.
+  // How far the other workers may be ahead of one whose job takes long.
   static constexpr std::uint64_t kWindow = 4096;
 
   struct Progress {
     std::atomic<std::uint64_t> begun = 0;
-    std::atomic<std::uint64_t> handed_back = 0;
+    std::atomic<std::uint64_t> taken = 0;
   };
 
-  void start_idle() {
-    const auto is_there = [](const auto& worker) { return worker->is_there(); };
+  void restart_dead() {
     for (const auto& worker : workers_) {
-      if (worker->is_there()) continue;
-      std::optional<std::uint64_t> alone;
-      if (!again_.empty())
-        alone = again_.extract(again_.begin()).value();
-      else if (progress_->begun > last_ - first_) {
+      if (worker->is_alive()) continue;
+      std::optional<std::uint64_t> first;
+      if (!again_.empty()) {
+        first = again_.extract(again_.begin()).value();
+      } else if (progress_->begun >= count_) {
         // A process that was killed from outside may have taken an item along.
-        if (std::any_of(workers_.begin(), workers_.end(), is_there)) continue;
-        alone = next_back_;
+        if (std::ranges::any_of(workers_, &Worker::is_alive)) continue;
+        first = progress_->taken;
       }
-      worker->start([this, alone](Worker& self) { play_some(self, alone); });
+      worker->start([this, first](Worker& self) { work(self, first); });
     }
   }
 
   // In a worker's process.
-  void play_some(Worker& self, std::optional<std::uint64_t> alone) {
-    std::uint64_t played = 0;
-    if (alone) {
-      self.run(*alone, [&] { return play_(*alone); });
-      ++played;
-    }
-    for (; settings_.runs_per_process == 0 || played < settings_.runs_per_process; ++played) {
-      const std::uint64_t number = progress_->begun++;
-      if (number > last_ - first_) return;
-      for (; number >= progress_->handed_back + kWindow; ::poll(nullptr, 0, 1)) self.flush();
-      self.run(first_ + number, [&] { return play_(first_ + number); });
+  void work(Worker& self, std::optional<std::uint64_t> first) {
+    if (first) self.run(*first, job_);
+    for (std::uint64_t item = progress_->begun++; item < count_; item = progress_->begun++) {
+      for (; item >= progress_->taken + kWindow; ::poll(nullptr, 0, 1)) self.flush();
+      self.run(item, job_);
     }
   }
 
-  void receive(Played&& outcome) {
-    if (outcome.died_after_others) {
-      again_.insert(outcome.item);
-      deaths_[outcome.item] = *outcome.death;
+  // Returns when results have come, or after a while without any. Ends jobs that hang.
+  std::vector<JobResult> wait() {
+    const std::int64_t every_ms =
+        std::clamp<std::int64_t>(std::min(settings_.cpu_ms, settings_.asleep_ms) / 8, 5, 100);
+    std::vector<pollfd> polled;
+    for (const auto& worker : workers_) polled.push_back({worker->answers(), POLLIN, 0});
+    std::vector<JobResult> results;
+    if (::poll(polled.data(), polled.size(), static_cast<int>(every_ms)) > 0)
+      for (std::size_t i = 0; i < workers_.size(); ++i)
+        if (polled[i].revents != 0) workers_[i]->read(results);
+    const std::int64_t since_ms = (wall_us() - looked_at_us_) / 1000;
+    if (since_ms < every_ms) return results;
+    looked_at_us_ = wall_us();
+    // If this process was stopped for a while, nobody knows what the workers did meanwhile.
+    for (const auto& worker : workers_) worker->look(std::min(since_ms, 2 * every_ms));
+    return results;
+  }
+
+  void receive(JobResult&& result) {
+    if (result.died_after_others) {
+      again_.insert(result.item);
+      deaths_[result.item] = *result.death;
       return;
     }
-    const auto first = deaths_.find(outcome.item);
-    if (first != deaths_.end() && !outcome.death) {
-      outcome.death = first->second;
-      outcome.died_after_others = true;
+    const auto first = deaths_.find(result.item);
+    if (first != deaths_.end() && !result.death) {
+      result.death = first->second;
+      result.died_after_others = true;
     }
-    waiting_.insert_or_assign(outcome.item, std::move(outcome));
+    waiting_.insert_or_assign(result.item, std::move(result));
   }
 
-  // False: that was all.
-  bool hand_back(const std::function<bool(Played&&)>& take) {
-    for (auto next = waiting_.find(next_back_); next != waiting_.end();
-         next = waiting_.find(next_back_)) {
-      const bool goes_on = take(std::move(waiting_.extract(next).mapped()));
-      if (!goes_on || next_back_ == last_) return false;
-      progress_->handed_back = ++next_back_ - first_;
-    }
-    return true;
-  }
-
-  const std::uint64_t first_, last_;
-  const std::function<std::string(std::uint64_t)>& play_;
+  const std::uint64_t count_;
+  const Job& job_;
   const WorkerSettings settings_;
   SharedMemory<Progress> progress_;
   std::vector<std::unique_ptr<Worker>> workers_;
-  std::uint64_t next_back_;
-  std::map<std::uint64_t, Played> waiting_;  // for those before them
-  std::set<std::uint64_t> again_;            // to be played in a new process
-  std::map<std::uint64_t, Death> deaths_;    // of the first time
+  std::int64_t looked_at_us_ = wall_us();
+  std::map<std::uint64_t, JobResult> waiting_;  // for the items before them
+  std::set<std::uint64_t> again_;               // to be run in a new process
+  std::map<std::uint64_t, Death> deaths_;       // of their first attempt
 };
 
 }  // namespace
 
-unsigned play_all(std::uint64_t first, std::uint64_t last,
-                  const std::function<std::string(std::uint64_t)>& play,
-                  const std::function<bool(Played&&)>& take, const WorkerSettings& settings) {
-  if (first > last) return 0;
-  Pool pool(first, last, play, settings);
+unsigned run_in_workers(std::uint64_t count, const Job& job,
+                        const std::function<bool(JobResult&&)>& take,
+                        const WorkerSettings& settings) {
+  if (count == 0) return 0;
+  Pool pool(count, job, settings);
   pool.run(take);
   return pool.size();
 }

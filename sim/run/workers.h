@@ -1,11 +1,9 @@
 // Runs jobs in worker processes.
 //
-// A C library has globals, fails assertions, crashes, and goes round in circles. None of that may
-// end a sweep, so each run is played in a forked worker, and its death is a result like any other.
-//
-// A worker plays many runs, one after the other: to fork takes as long as some of them. What a run
-// leaves in globals is there for the next one, then. Who finds that it matters (a run that doesn't
-// repeat alone) sets runs_per_process to 1.
+// A C library has globals, fails assertions, crashes and loops. None of that may end a sweep, so
+// jobs run in forked workers, and a worker's death is a result like any other. A worker runs many
+// jobs in a row, since a fork takes as long as several runs; what a job leaves in globals is there
+// for the next.
 //
 // Fork from a process with a single thread. What a worker writes to stdout and stderr is no output
 // of the program, but a part of the outcome.
@@ -23,20 +21,22 @@
 
 namespace quorate::sim {
 
-struct Played {
+// Returns the answer for an item.
+using Job = std::function<std::string(std::uint64_t item)>;
+
+struct JobResult {
   std::uint64_t item = 0;
-  std::string answer;  // what play() returned; empty after a death
+  std::string answer;  // what the job returned; empty after a death
   std::string output;  // what it wrote to stdout and stderr, the last 64 KiB of it
   std::optional<Death> death;
-  // It died after other runs in the same process, and not when it was played again by itself: the
+  // It died after other runs in the same process, and not when it was run again by itself: the
   // runs before it have damaged memory, or left something in globals. Then `answer` is that of the
   // second time.
   bool died_after_others = false;
 };
 
 struct WorkerSettings {
-  unsigned jobs = 1;                   // processes at a time
-  std::uint64_t runs_per_process = 0;  // 0: as many as there are
+  unsigned jobs = 1;  // processes at a time
   // A run is endless when its virtual time stands still for this much CPU time, or when it takes
   // kSlowRun times as much in all. A busy machine makes no difference.
   static constexpr std::int64_t kSlowRun = 10;
@@ -52,13 +52,13 @@ struct WorkerSettings {
   std::function<void(std::string_view)> on_part = {};
 };
 
-// Plays the items first ... last, and hands their outcomes to take() in this order, whatever the
-// number of jobs. take() returns false when it has seen enough; the others are given up.
-// Returns the number of workers, which is less than the jobs if the machine has no more to give.
-unsigned play_all(std::uint64_t first, std::uint64_t last,
-                  const std::function<std::string(std::uint64_t item)>& play,
-                  const std::function<bool(Played&& outcome)>& take,
-                  const WorkerSettings& settings = {});
+// Runs the job for the items 0 ... count - 1, and hands the results to take() in this order,
+// whatever the number of jobs. take() returns false when it has seen enough; the others are given
+// up. Returns the number of workers, which is less than the jobs if the machine has no more to
+// give.
+unsigned run_in_workers(std::uint64_t count, const Job& job,
+                        const std::function<bool(JobResult&&)>& take,
+                        const WorkerSettings& settings = {});
 
 // In a worker: sends a part of its answer ahead, so that it survives the death of the process.
 void send_part(std::string_view part);

@@ -21,13 +21,12 @@ using namespace quorate::sim;
 
 namespace {
 
-std::vector<Played> all(std::uint64_t first, std::uint64_t last,
-                        const std::function<std::string(std::uint64_t)>& play,
-                        const WorkerSettings& settings = {}) {
-  std::vector<Played> outcomes;
-  play_all(
-      first, last, play,
-      [&](Played&& outcome) {
+std::vector<JobResult> all(std::uint64_t count, const Job& play,
+                           const WorkerSettings& settings = {}) {
+  std::vector<JobResult> outcomes;
+  run_in_workers(
+      count, play,
+      [&](JobResult&& outcome) {
         outcomes.push_back(std::move(outcome));
         return true;
       },
@@ -48,11 +47,11 @@ TEST_CASE(
     "of jobs") {
   const auto square = [](std::uint64_t item) { return std::to_string(item * item); };
   for (const unsigned count : {1U, 2U, 5U}) {
-    const std::vector<Played> outcomes = all(3, 502, square, jobs(count));
+    const std::vector<JobResult> outcomes = all(500, square, jobs(count));
     REQUIRE(outcomes.size() == 500);
     for (std::uint64_t i = 0; i < 500; ++i) {
-      CHECK(outcomes[i].item == i + 3);
-      CHECK(outcomes[i].answer == square(i + 3));
+      CHECK(outcomes[i].item == i);
+      CHECK(outcomes[i].answer == square(i));
       CHECK_FALSE(outcomes[i].death);
     }
   }
@@ -60,9 +59,9 @@ TEST_CASE(
 
 TEST_CASE("workers: whoever has seen enough, gets no more") {
   std::uint64_t seen = 0;
-  play_all(
-      0, 1'000'000'000, [](std::uint64_t) { return std::string(); },
-      [&](Played&& outcome) {
+  run_in_workers(
+      1'000'000'000, [](std::uint64_t) { return std::string(); },
+      [&](JobResult&& outcome) {
         CHECK(outcome.item == seen);
         return ++seen < 20;
       },
@@ -72,9 +71,9 @@ TEST_CASE("workers: whoever has seen enough, gets no more") {
 
 TEST_CASE("workers: an answer may be long") {
   const auto play = [](std::uint64_t item) { return std::string(1'000'000 + item, 'x'); };
-  const std::vector<Played> outcomes = all(0, 3, play, jobs(2));
+  const std::vector<JobResult> outcomes = all(4, play, jobs(2));
   REQUIRE(outcomes.size() == 4);
-  for (const Played& outcome : outcomes) CHECK(outcome.answer == play(outcome.item));
+  for (const JobResult& outcome : outcomes) CHECK(outcome.answer == play(outcome.item));
 }
 
 TEST_CASE(
@@ -92,9 +91,9 @@ TEST_CASE(
     return "fine";
   };
   for (const unsigned count : {1U, 3U}) {
-    const std::vector<Played> outcomes = all(0, 20, play, jobs(count));
+    const std::vector<JobResult> outcomes = all(21, play, jobs(count));
     REQUIRE(outcomes.size() == 21);
-    for (const Played& outcome : outcomes) {
+    for (const JobResult& outcome : outcomes) {
       const bool dies = outcome.item == 7 || outcome.item == 11 || outcome.item == 12;
       CHECK(outcome.death.has_value() == dies);
       CHECK_FALSE(outcome.died_after_others);
@@ -118,7 +117,7 @@ TEST_CASE("workers: a run without an end, ends when its CPU time is used up") {
     }
     return std::string("fine");
   };
-  const std::vector<Played> outcomes = all(0, 2, play, settings);
+  const std::vector<JobResult> outcomes = all(3, play, settings);
   REQUIRE(outcomes.size() == 3);
   REQUIRE(outcomes[1].death);
   CHECK(outcomes[1].death->cause == Death::Cause::endless);
@@ -129,7 +128,7 @@ TEST_CASE("workers: a run without an end, ends when its CPU time is used up") {
 TEST_CASE("workers: a run that waits for the real world, ends after a while") {
   WorkerSettings settings;
   settings.asleep_ms = 50;
-  const std::optional<Played> outcome = play_one(
+  const std::optional<JobResult> outcome = in_worker(
       [] {
         while (true) ::poll(nullptr, 0, 2);  // it never gets up for long
         return std::string();
@@ -146,15 +145,12 @@ TEST_CASE("workers: a death that earlier runs have caused, is told apart") {
     if (++runs == 3) std::abort();
     return "fine";
   };
-  const std::vector<Played> outcomes = all(0, 3, play);
+  const std::vector<JobResult> outcomes = all(4, play);
   REQUIRE(outcomes.size() == 4);
   CHECK(outcomes[2].death);
   CHECK(outcomes[2].died_after_others);
   CHECK(outcomes[2].answer == "fine");
   CHECK_FALSE(outcomes[3].death);
-  WorkerSettings apart;
-  apart.runs_per_process = 1;
-  for (const Played& outcome : all(0, 3, play, apart)) CHECK_FALSE(outcome.death);
 }
 
 TEST_CASE("workers: what a run prints, belongs to its outcome") {
@@ -163,7 +159,7 @@ TEST_CASE("workers: what a run prints, belongs to its outcome") {
     if (item == 2) std::cerr << "two\n";
     return std::string();
   };
-  const std::vector<Played> outcomes = all(0, 3, play);
+  const std::vector<JobResult> outcomes = all(4, play);
   REQUIRE(outcomes.size() == 4);
   CHECK(outcomes[0].output.empty());
   CHECK(outcomes[1].output == "one");
@@ -176,16 +172,16 @@ TEST_CASE("workers: an interrupted sweep gives up") {
   WorkerSettings settings;
   settings.interrupted = &interrupted;
   std::uint64_t seen = 0;
-  play_all(
-      0, 1'000'000'000, [](std::uint64_t) { return std::string(); },
-      [&](Played&&) {
+  run_in_workers(
+      1'000'000'000, [](std::uint64_t) { return std::string(); },
+      [&](JobResult&&) {
         interrupted = ++seen >= 5;
         return true;
       },
       settings);
   CHECK(seen >= 5);
   CHECK(seen < 1'000'000'000);
-  CHECK_FALSE(play_one([] { return std::string(); }, settings));
+  CHECK_FALSE(in_worker([] { return std::string(); }, settings));
 }
 
 TEST_CASE("workers: what a run sends ahead, outlives its process") {
@@ -198,8 +194,8 @@ TEST_CASE("workers: what a run sends ahead, outlives its process") {
     std::abort();
   };
   bool has_died = false;
-  const auto take = [&has_died](Played&& played) { return has_died = played.death.has_value(); };
-  play_all(0, 0, dies, take, settings);
+  const auto take = [&has_died](JobResult&& played) { return has_died = played.death.has_value(); };
+  run_in_workers(1, dies, take, settings);
   CHECK(has_died);
   CHECK(parts == "one, two");
 }
@@ -211,5 +207,5 @@ TEST_CASE("workers: a slow run whose virtual time advances is not taken for an e
     while (std::clock() < CLOCKS_PER_SEC * 3 / 10) call_site->enter(1, std::clock(), "on_timer");
     return std::string("done");
   };
-  CHECK(play_one(slow, settings)->answer == "done");
+  CHECK(in_worker(slow, settings)->answer == "done");
 }

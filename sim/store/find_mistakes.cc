@@ -129,7 +129,7 @@ std::vector<Search> search_all(const std::vector<Wanted>& wanted, const FindOpti
     return packed(search(one.scenario, *one.mistake->rules,
                          start_seed(options.first_seed, nth % options.starts), options.max_seeds));
   };
-  const auto take = [&](Played&& played) {
+  const auto take = [&](JobResult&& played) {
     if (played.death)
       throw std::runtime_error(words(*played.death) + ", in the search for " +
                                std::string(wanted[played.item / options.starts].mistake->name));
@@ -137,9 +137,8 @@ std::vector<Search> search_all(const std::vector<Wanted>& wanted, const FindOpti
     if (options.progress) options.progress(played.item + 1, searches.size());
     return true;
   };
-  if (!searches.empty())
-    play_all(0, searches.size() - 1, search_nth, take,
-             worker_settings(StoreKind(), {options.jobs, options.interrupted}));
+  run_in_workers(searches.size(), search_nth, take,
+                 worker_settings(StoreKind(), {options.jobs, options.interrupted}));
   return searches;
 }
 

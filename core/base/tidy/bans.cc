@@ -41,13 +41,11 @@ const std::vector<Ban>& bans() {
   constexpr std::string_view kCheck = "write QUORATE_CHECK(condition, \"why\"): it is never off";
   using Paths = std::vector<std::string_view>;
   const Paths real_time{"core/posix/",
-                        "core/base/crc32_compare.cc",
                         "sim/cli/",
                         "sim/history/",
                         "sim/store/real/",
                         "sim/store/bench",
                         "sim/run/wall_clock.h",
-                        "sim/run/watch",
                         "sim/run/workers_test",
                         "sim/store/find_mistakes.cc",
                         "sim/guest/simulated_system",
@@ -56,7 +54,6 @@ const std::vector<Ban>& bans() {
   const Paths replaced{"sim/guest/simulated_system", "sim/guest/guest_test", "sim/guest/examples/",
                        "core/replica/serve"};
   const Paths real_figures{"reports/",
-                           "core/base/crc32_compare.cc",
                            "sim/cli/",
                            "sim/commands/",
                            "sim/history/",
