@@ -17,12 +17,6 @@ namespace {
   throw PosixError("the address \"" + std::string(text) + "\": " + why);
 }
 
-std::uint16_t port_of(const sockaddr_storage& storage) {
-  if (storage.ss_family == AF_INET6)
-    return ntohs(reinterpret_cast<const sockaddr_in6*>(&storage)->sin6_port);
-  return ntohs(reinterpret_cast<const sockaddr_in*>(&storage)->sin_port);
-}
-
 struct HostAndPort {
   std::string host;
   std::string port;
@@ -66,7 +60,11 @@ int find(std::string_view text, int flags, std::vector<Address>& found) {
 
 }  // namespace
 
-std::uint16_t Address::port() const { return port_of(storage); }
+std::uint16_t Address::port() const {
+  if (family() == AF_INET6)
+    return ntohs(reinterpret_cast<const sockaddr_in6*>(&storage)->sin6_port);
+  return ntohs(reinterpret_cast<const sockaddr_in*>(&storage)->sin_port);
+}
 
 std::optional<Address> numeric_address(std::string_view text) {
   std::vector<Address> found;
@@ -93,13 +91,7 @@ bool is_self_connected(int fd) {
   socklen_t their_size = sizeof(theirs);
   if (getsockname(fd, reinterpret_cast<sockaddr*>(&ours), &our_size) != 0) return false;
   if (getpeername(fd, reinterpret_cast<sockaddr*>(&theirs), &their_size) != 0) return false;
-  if (our_size != their_size || port_of(ours) != port_of(theirs)) return false;
-  if (ours.ss_family == AF_INET6)
-    return std::memcmp(&reinterpret_cast<const sockaddr_in6*>(&ours)->sin6_addr,
-                       &reinterpret_cast<const sockaddr_in6*>(&theirs)->sin6_addr,
-                       sizeof(in6_addr)) == 0;
-  return reinterpret_cast<const sockaddr_in*>(&ours)->sin_addr.s_addr ==
-         reinterpret_cast<const sockaddr_in*>(&theirs)->sin_addr.s_addr;
+  return our_size == their_size && std::memcmp(&ours, &theirs, our_size) == 0;
 }
 
 }  // namespace quorate

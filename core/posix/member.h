@@ -81,9 +81,6 @@ class Member {
 
   // "leader", "follower-1", ..., or "node-1", ...
   std::string name() const { return node_name(config_.node.id, config_.node.profile); }
-  // For who looks on: its node (null until its log is durable), its buffers.
-  const Driver& driver() const { return driver_; }
-  std::size_t clients() const { return loop_.clients(); }
 
  private:
   void tell(const Happenings& happenings, bool look_at_clock);

@@ -37,10 +37,6 @@ void PollLoop::stop() noexcept {
   stop_.wake();
 }
 
-void PollLoop::say(const std::string& text) const {
-  if (settings_.notice) settings_.notice(text);
-}
-
 // ---- a turn
 
 const Happenings& PollLoop::wait(Time until) {
@@ -115,10 +111,10 @@ void PollLoop::pause_accepting(int error) {
   accept_again_ = clock_.now() + kAcceptPause;
   set_.wait_for(kPeers, 0);
   set_.wait_for(kClients, 0);
-  if (clock_.now() < say_again_) return;
+  if (!settings_.notice || clock_.now() < say_again_) return;
   say_again_ = clock_.now() + kSayPause;
-  say("no more connections for now, with " + std::to_string(sockets_.clients()) +
-      " clients here: " + errno_text(error));
+  settings_.notice("no more connections for now, with " + std::to_string(sockets_.clients()) +
+                   " clients here: " + errno_text(error));
 }
 
 void PollLoop::resume_accepting() {

@@ -66,7 +66,6 @@ class PollLoop {
   void admit(Fd accepted, bool is_client);
   void pause_accepting(int error);
   void resume_accepting();
-  void say(const std::string& text) const;
 
   PollLoopSettings settings_;
   MonotonicClock clock_;
