@@ -16,10 +16,10 @@ namespace {
 // Follows one run and writes down its course.
 class CourseRecorder final : public ClientListener {
  public:
-  CourseRecorder(Course& course, const Scenario& scenario)
-      : course_(course), scenario_(scenario), decisions_(profile_of(scenario)) {}
+  explicit CourseRecorder(const Scenario& scenario)
+      : scenario_(scenario), decisions_(profile_of(scenario)) {}
 
-  void play(std::uint64_t seed) {
+  Course record(std::uint64_t seed) {
     runner_.set_listener(this);
     bool goes_on = runner_.begin(scenario_, seed, sound_rules());
     course_.node = runner_.cluster().settings().node;
@@ -39,6 +39,9 @@ class CourseRecorder final : public ClientListener {
       if (last.kind == Happening::Kind::node_turn) hear(NodeId(last.party));
       look();
     }
+    runner_.end();
+    course_.violated = runner_.result().violated;
+    if (course_.violated) return std::move(course_);
     for (std::uint32_t n = 1; n <= nodes_.size(); ++n) {
       const SimDisk& disk = runner_.world().disk(NodeId(n));
       WalRecovery found;
@@ -49,6 +52,7 @@ class CourseRecorder final : public ClientListener {
     course_.reads_race = !course_.node.elects() && reads_race();
     add_requests();
     add_faults();
+    return std::move(course_);
   }
 
   void ended(const sim::Request& of, const Answer& answer) override {
@@ -167,7 +171,7 @@ class CourseRecorder final : public ClientListener {
         {at, does, which, later == history_.begin() ? Marks() : std::prev(later)->second});
   }
 
-  Course& course_;
+  Course course_;
   const Scenario& scenario_;
   StoreRunner runner_;
   Decisions decisions_;
@@ -180,18 +184,7 @@ class CourseRecorder final : public ClientListener {
 }  // namespace
 
 Course course_of(const Scenario& scenario, std::uint64_t seed) {
-  Course course;
-  StoreRunner judge;
-  if (const RunResult outcome = judge.run(scenario, seed, sound_rules()); outcome.violated) {
-    reports::Violation violation;
-    violation.check = outcome.violated->check;
-    violation.sentence = outcome.violated->sentence;
-    violation.at_us = outcome.violated->at.us();
-    course.violated = violation;
-    return course;
-  }
-  CourseRecorder(course, scenario).play(seed);
-  return course;
+  return CourseRecorder(scenario).record(seed);
 }
 
 }  // namespace quorate::sim

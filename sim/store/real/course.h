@@ -9,10 +9,11 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
-#include "reports/result.h"
+#include "sim/check/verdict.h"
 #include "sim/fault/plan.h"
 #include "sim/spec/scenario.h"
 #include "sim/store/real/decided.h"
@@ -57,7 +58,7 @@ struct Course {
   std::vector<UnsyncedEnd> unsynced_ends;
   // A client read a key while another one's write to it was under way: it may have been either way.
   bool reads_race = false;
-  std::optional<reports::Violation> violated;  // the simulated world breaks a check: no course
+  std::optional<Violated> violated;  // the simulated world breaks a check: no course
 };
 
 // Plays it with the sound core.

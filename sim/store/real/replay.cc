@@ -96,13 +96,13 @@ reports::RealReplayResult replay_for_real(const sim::Scenario& scenario, std::ui
   result.seed = seed;
   result.simulated = sim::command_for(sim::StoreKind(), "replay", scenario.file, seed) + " --trace";
   const sim::Course course = sim::course_of(scenario, seed);
-  result.cluster = course.cluster;
   if (course.violated) {
     result.outcome = "broken";
     result.broken = course.violated->sentence + " (check " + course.violated->check +
                     ", in the simulator; nothing was played with real processes)";
     return result;
   }
+  result.cluster = course.cluster;
   if (is_not_for_real(scenario, course, result)) {
     result.outcome = "not_for_real";
     return result;
