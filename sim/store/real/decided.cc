@@ -8,6 +8,7 @@
 #include "core/wire/message.h"
 #include "reports/words.h"
 #include "sim/scenario/scenario_names.h"
+#include "sim/store/real/errors.h"
 
 namespace quorate::sim {
 
@@ -18,9 +19,8 @@ constexpr std::size_t kMostShown = 60;  // bytes of a text
 // A text in quotes; of a long one the beginning, its size and its CRC.
 std::string shown(std::string_view text) {
   if (text.size() <= kMostShown) return '"' + std::string(text) + '"';
-  const ByteSpan bytes(reinterpret_cast<const Byte*>(text.data()), text.size());
   return '"' + std::string(text.substr(0, kMostShown)) + "...\" (" + std::to_string(text.size()) +
-         " bytes, CRC " + reports::hex16(crc32(bytes)).substr(8) + ")";
+         " bytes, CRC " + reports::hex16(crc32(as_bytes(text))).substr(8) + ")";
 }
 
 std::string shown(const RecordView& record) {
@@ -34,7 +34,14 @@ std::string shown(const RecordView& record) {
   return "set " + shown(record.key) + " to " + shown(record.value);
 }
 
-std::string lsn_words(std::uint64_t lsn) { return "LSN=" + std::to_string(lsn); }
+const char* word_of(DecidedKind kind) {
+  switch (kind) {
+    case DecidedKind::record: return "record";
+    case DecidedKind::answer: return "answer";
+    case DecidedKind::ack: return "ack";
+  }
+  return "?";
+}
 
 const char* words_of(Marks::Of what) {
   switch (what) {
@@ -85,7 +92,7 @@ void Decisions::heard(Time at, NodeId node, const Fact& fact) {
       marks_.raise(Marks::Of::applied, n, fact.lsn.value());
       if (elects()) break;
       committed_ = {DecidedKind::record, "what the leader has committed",
-                    "all up to " + lsn_words(fact.lsn.value()), at};
+                    "all up to " + cli::lsn_text(fact.lsn), at};
       break;
     case FactKind::snapshot_installed:  // instead of the records up to there
       marks_.raise(Marks::Of::appended, n, fact.lsn.value());
@@ -134,7 +141,7 @@ void Decisions::log(NodeId node, const Wal& wal) {
   for (Lsn lsn(1); lsn <= wal.last_lsn(); lsn = lsn.next()) {
     const auto at = appended_.find({node.value(), lsn.value()});
     records_.push_back({DecidedKind::record,
-                        "the record " + lsn_words(lsn.value()) + " of " + node_name(node, profile_),
+                        "the record " + cli::lsn_text(lsn) + " of " + node_name(node, profile_),
                         lsn > wal.base() ? shown(wal.record(lsn)) : kInSnapshot,
                         at == appended_.end() ? Time() : at->second});
   }
@@ -149,10 +156,10 @@ std::vector<Decided> Decisions::all() const {
     for (const std::uint64_t status : said.statuses)
       words +=
           (words.empty() ? "" : ", then ") + std::string(to_text(static_cast<AckStatus>(status)));
-    all.push_back(
-        {DecidedKind::ack,
-         "what " + node_name(NodeId(which.first)) + " acknowledged for " + lsn_words(which.second),
-         words, said.at});
+    all.push_back({DecidedKind::ack,
+                   "what " + node_name(NodeId(which.first)) + " acknowledged for " +
+                       cli::lsn_text(Lsn(which.second)),
+                   words, said.at});
   }
   std::stable_sort(all.begin(), all.end(),
                    [](const Decided& a, const Decided& b) { return a.at < b.at; });
@@ -179,14 +186,17 @@ std::string words_of(const Request& request, const Answer& answer) {
   return words_of(answer.reply->kind, answer.reply->text, answer.reply->integer);
 }
 
-std::optional<Difference> first_difference(const std::vector<Decided>& simulated,
-                                           const std::vector<Decided>& real) {
+std::optional<reports::Parting> first_difference(const std::vector<Decided>& simulated,
+                                                 const std::vector<Decided>& real) {
   constexpr const char* kNothing = "nothing";
   std::map<std::string, const Decided*> in_real;
   for (const Decided& decided : real) in_real[decided.about] = &decided;
-  std::optional<Difference> first;
-  const auto consider = [&first](const Decided& at, const std::string& a, const std::string& b) {
-    if (!first || at.at < first->at) first = Difference{at.kind, at.about, a, b, at.at};
+  std::optional<reports::Parting> first;
+  Time first_at = Time::never();
+  const auto consider = [&](const Decided& decided, const std::string& a, const std::string& b) {
+    if (decided.at >= first_at) return;
+    first = {word_of(decided.kind), decided.about, a, b};
+    first_at = decided.at;
   };
   for (const Decided& decided : simulated) {
     const auto other = in_real.find(decided.about);

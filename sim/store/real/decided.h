@@ -21,6 +21,7 @@
 
 #include "core/log/wal.h"
 #include "core/protocol/facts.h"
+#include "reports/result.h"
 #include "sim/client/request.h"
 #include "sim/spec/scenario.h"
 
@@ -102,17 +103,9 @@ inline constexpr const char* kRefused = "an error: nothing has happened";
 inline constexpr const char* kLost = "nothing: the connection was over";
 inline constexpr const char* kNeverSent = "nothing: the leader took no connection";
 
-struct Difference {
-  DecidedKind kind = DecidedKind::record;
-  std::string about;
-  std::string simulated;
-  std::string real;
-  Time at;
-};
-
 // The first, in the order of the simulated world (what is in the real one alone comes in its own),
 // of what the two did not decide alike. None: they agree.
-std::optional<Difference> first_difference(const std::vector<Decided>& simulated,
-                                           const std::vector<Decided>& real);
+std::optional<reports::Parting> first_difference(const std::vector<Decided>& simulated,
+                                                 const std::vector<Decided>& real);
 
 }  // namespace quorate::sim

@@ -12,14 +12,9 @@ namespace quorate::cli {
 
 namespace {
 
-const char* word_of(sim::DecidedKind kind) {
-  switch (kind) {
-    case sim::DecidedKind::record: return "record";
-    case sim::DecidedKind::answer: return "answer";
-    case sim::DecidedKind::ack: return "ack";
-  }
-  return "?";
-}
+// A machine that is later than this is not fit to say that the worlds differ.
+constexpr Duration kTooLate = milliseconds(30);
+constexpr std::uint64_t kMostPlays = 3;
 
 // Fills in what keeps it from being played. False: it can be played.
 bool is_not_for_real(const sim::Scenario& scenario, const sim::Course& course,
@@ -44,46 +39,31 @@ void count(const sim::Course& course, reports::RealReplayResult& result) {
   }
 }
 
-std::vector<std::string> guarantees() {
-  return {"all nodes that run hold the same log, byte for byte (L1)",
-          "each write that was told OK is in it (S1)",
-          "what the clients were told is linearizable (S15)"};
-}
-
-// Compares what was played. Where nodes elect their leader, another course is no difference: what
-// is owed has been judged.
-void compare(const sim::Course& course, const PlayedCourse& played, const PlayOptions& options,
-             reports::RealReplayResult& result) {
-  const bool elects = course.node.elects();
-  result.late_us = played.late.us();
-  result.waited_for = played.waited_for;
-  result.broken = played.broken;
-  if (const auto parts = sim::first_difference(course.decided, played.decided))
-    result.parting = {word_of(parts->kind), parts->about, parts->simulated, parts->real};
-  else if (!played.waited_for.empty() && !elects)
-    result.parting = {"process", "how far the world came", played.waited_for,
-                      "not within " + ms_text(options.patience)};
-  result.outcome = !result.broken.empty() ? "broken"
-                   : !result.parting      ? "agrees"
-                   : elects               ? "holds"
-                                          : "differs";
-}
-
-// Plays the real world once.
+// Plays the real world once, and compares. Where nodes elect their leader, another course is no
+// difference: the guarantees have been checked instead.
 void play(const sim::Course& course, const PlayOptions& options,
           reports::RealReplayResult& result) {
-  ++result.plays;
-  result.parting.reset();
-  result.waited_for.clear();
-  result.broken.clear();
-  result.late_us = 0;
+  const bool elects = course.node.elects();
+  PlayedCourse played;
   try {
-    compare(course, play_course(course, options), options, result);
+    played = play_course(course, options);
+    result.parting = sim::first_difference(course.decided, played.decided);
+    if (!result.parting && !played.waited_for.empty() && !elects)
+      result.parting = {"process", "how far the world came", played.waited_for,
+                        "not within " + ms_text(options.patience)};
+    result.outcome = !played.broken.empty() ? "broken"
+                     : !result.parting      ? "agrees"
+                     : elects               ? "holds"
+                                            : "differs";
   } catch (const ClusterError& error) {
     result.parting = {"process", "what became of the processes", "they ran as the faults had it",
                       error.what()};
     result.outcome = "differs";
   }
+  ++result.plays;
+  result.late_us = played.late.us();
+  result.waited_for = played.waited_for;
+  result.broken = played.broken;
 }
 
 }  // namespace
@@ -108,7 +88,10 @@ reports::RealReplayResult replay_for_real(const sim::Scenario& scenario, std::ui
     return result;
   }
   count(course, result);
-  if (course.node.elects()) result.owed = guarantees();
+  if (course.node.elects())
+    result.owed = {"all nodes that run hold the same log, byte for byte (L1)",
+                   "each write that was told OK is in it (S1)",
+                   "what the clients were told is linearizable (S15)"};
   for (;;) {
     play(course, options, result);
     // What is owed doesn't rest on speed.
