@@ -6,7 +6,6 @@
 #include "sim/store/real/fault_injector.h"
 #include "sim/store/real/guarantees.h"
 #include "sim/store/real/local_cluster.h"
-#include "sim/world/node_names.h"
 
 namespace quorate::cli {
 
@@ -31,8 +30,7 @@ class CoursePlayer {
         patience_(course.node.write_timeout + options.patience),
         decisions_(course.node.profile),
         cluster_(settings_of(course, options)),
-        resolved_(course.faults),
-        faults_(cluster_, resolved_),
+        faults_(cluster_, course.faults),
         clients_({cluster_.serving_addresses(), course.client_patience, options.interrupted},
                  [this](const sim::CourseRequest& request, const std::string& words) {
                    decisions_.answered(since_zero(moment()), request.client + 1, request.number,
@@ -114,25 +112,10 @@ class CoursePlayer {
         if (clients_.is_idle(course_.requests[step.which].client))
           clients_.ask(course_.requests[step.which]);
         break;
-      case sim::Step::Does::strike:
-        find_leader(resolved_[step.which]);
-        faults_.strike(step.which, moment());
-        break;
+      case sim::Step::Does::strike: faults_.strike(step.which, moment()); break;
       case sim::Step::Does::restart: faults_.restart(step.which); break;
       case sim::Step::Does::end: faults_.end(step.which); break;
     }
-  }
-
-  // Whoever leads now is meant: the one that was elected last, or if it is down, another that runs.
-  void find_leader(sim::PlannedFault& fault) {
-    if (fault.node != sim::kWhoLeads && fault.peer != sim::kWhoLeads) return;
-    NodeId found = cluster_.leader();
-    for (std::uint32_t n = course_.node.members; n > 0; --n)
-      if (found.is_none() || !cluster_.runs(found)) found = NodeId(n);
-    if (fault.node == sim::kWhoLeads) fault.node = found;
-    if (fault.peer == sim::kWhoLeads) fault.peer = found;
-    if (fault.peer == fault.node)
-      fault.peer = NodeId(fault.node.value() % course_.node.members + 1);
   }
 
   // Requires that all faults are over.
@@ -151,7 +134,6 @@ class CoursePlayer {
   sim::Decisions decisions_;
   PlayedCourse played_;
   LocalCluster cluster_;
-  std::vector<sim::PlannedFault> resolved_;  // its faults, with the node that leads for the leader
   FaultInjector faults_;
   CourseClients clients_;
   Time zero_ = Time::never();  // of the scenario, on this machine

@@ -128,8 +128,7 @@ class FailoverDemo final : public Demo {
 
   void hold_messages(bool on) {
     for (const NodeId other : others(old_))
-      cluster_.relay(old_, other)
-          .block(old_ > other ? sim::Direction::to_peer : sim::Direction::from_peer, on);
+      cluster_.relay(old_, other).block(relay_direction(old_, other), on);
   }
 
   // False: the machine stalled and the leader was deposed first. The write is then completed.

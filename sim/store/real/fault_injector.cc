@@ -1,9 +1,8 @@
 #include "sim/store/real/fault_injector.h"
 
 #include <algorithm>
-#include <filesystem>
 #include <fstream>
-#include <iterator>
+#include <utility>
 
 #include "core/base/check.h"
 #include "core/log/record_codec.h"
@@ -17,70 +16,70 @@ using sim::Direction;
 using sim::FaultKind;
 using sim::PlannedFault;
 
-namespace {
-
-// A fault's direction is seen from its node, a relay's from who dials.
-Direction seen_by_relay(bool is_dialer, Direction direction) {
-  if (direction == Direction::both || is_dialer) return direction;
-  return direction == Direction::to_peer ? Direction::from_peer : Direction::to_peer;
+FaultInjector::FaultInjector(LocalCluster& cluster, std::vector<PlannedFault> faults)
+    : cluster_(cluster), faults_(std::move(faults)), has_struck_(faults_.size(), false) {
+  for (const PlannedFault& fault : faults_)
+    if (sim::row_of(fault.kind).takes("peer")) ways_of(fault);
 }
 
-}  // namespace
-
-FaultInjector::FaultInjector(LocalCluster& cluster, const std::vector<PlannedFault>& faults)
-    : cluster_(cluster), faults_(faults), has_struck_(faults.size(), false) {
-  for (const PlannedFault& fault : faults_) {
-    if (!sim::row_of(fault.kind).takes("peer")) continue;
-    for (std::uint32_t high = 2; high <= cluster_.nodes().size(); ++high)
-      for (std::uint32_t low = 1; low < (cluster_.elects() ? high : 2); ++low) {
-        if (!concerns(fault, {high, low})) continue;
-        lines_.insert({high, low});
-        relay_on({high, low});
-      }
-  }
-}
-
-// Is that the link, or one of those, that it strikes?
-bool FaultInjector::concerns(const PlannedFault& fault, const Ends& ends) {
-  const auto fits = [](NodeId meant, std::uint32_t node) {
-    return meant.is_none() || meant == sim::kWhoLeads || meant == NodeId(node);
+// The ways that it strikes, or may strike while its leader is unknown; `direction` is seen from its
+// node. Creates their relays.
+std::vector<FaultInjector::Way> FaultInjector::ways_of(const PlannedFault& fault,
+                                                       Direction direction) {
+  const auto fits = [](NodeId meant, NodeId node) {
+    return meant.is_none() || meant == sim::kWhoLeads || meant == node;
   };
-  return (fits(fault.node, ends.dialer) && fits(fault.peer, ends.target)) ||
-         (fits(fault.node, ends.target) && fits(fault.peer, ends.dialer));
+  std::vector<Way> ways;
+  const auto add = [&](NodeId from, NodeId to) {
+    ways.push_back({from, to, cluster_.relay(from, to), relay_direction(from, to)});
+  };
+  for (const NodeId high : cluster_.nodes())
+    for (NodeId low(1); low < high; low = low.next()) {
+      if (!cluster_.elects() && low != cluster_.leader()) continue;  // followers have no link
+      if (!(fits(fault.node, high) && fits(fault.peer, low)) &&
+          !(fits(fault.node, low) && fits(fault.peer, high)))
+        continue;
+      const auto [node, peer] = fault.node == high ? std::pair(high, low) : std::pair(low, high);
+      if (direction != Direction::from_peer) add(node, peer);
+      if (direction != Direction::to_peer) add(peer, node);
+    }
+  return ways;
 }
 
 void FaultInjector::begin() {
   for (const PlannedFault& fault : faults_)
     if (sim::is_made_on_the_wire(fault))
-      each_relay(fault, Direction::to_peer, [&](const Ends&, Relay& relay, Direction way) {
-        relay.corrupt_next(fault.part, fault.after->lsn, 1, way);
-      });
+      for (const Way& way : ways_of(fault))
+        way.relay.corrupt_next(fault.part, fault.after->lsn, 1, way.direction);
 }
 
-template <class Act>
-void FaultInjector::each_relay(const PlannedFault& fault, Direction direction, Act act) {
-  for (const Ends& ends : lines_)
-    if (concerns(fault, ends))
-      act(ends, relay_on(ends), seen_by_relay(fault.node == NodeId(ends.dialer), direction));
+// Whoever leads now is meant: the one that was elected last, or if it is down, another that runs.
+void FaultInjector::find_leader(PlannedFault& fault) const {
+  if (fault.node != sim::kWhoLeads && fault.peer != sim::kWhoLeads) return;
+  const std::uint32_t members = cluster_.nodes().back().value();
+  NodeId found = cluster_.leader();
+  for (std::uint32_t n = members; n > 0; --n)
+    if (found.is_none() || !cluster_.runs(found)) found = NodeId(n);
+  if (fault.node == sim::kWhoLeads) fault.node = found;
+  if (fault.peer == sim::kWhoLeads) fault.peer = found;
+  if (fault.peer == fault.node) fault.peer = NodeId(fault.node.value() % members + 1);
 }
 
 void FaultInjector::strike(std::size_t index, Time now) {
-  const PlannedFault& fault = faults_[index];
+  PlannedFault& fault = faults_[index];
+  find_leader(fault);
   switch (fault.kind) {
-    case FaultKind::delay: on_link(index, Way::delay); break;
-    case FaultKind::partition: on_link(index, Way::block); break;
+    case FaultKind::delay:
+    case FaultKind::partition: set_link(index, true); break;
     case FaultKind::hold:
-      each_relay(fault, Direction::to_peer, [&](const Ends&, Relay& relay, Direction way) {
-        relay.hold_next(way, fault.by, fault.lsn);
-      });
+      for (const Way& way : ways_of(fault)) way.relay.hold_next(way.direction, fault.by, fault.lsn);
       break;
     case FaultKind::cut:
-      each_relay(fault, Direction::both, [](const Ends&, Relay& relay, Direction) { relay.cut(); });
+      for (const Way& way : ways_of(fault)) way.relay.cut();
       break;
     case FaultKind::corrupt:
-      each_relay(fault, Direction::to_peer, [&](const Ends&, Relay& relay, Direction way) {
-        relay.corrupt_next(fault.part, fault.lsn, static_cast<int>(fault.count), way);
-      });
+      for (const Way& way : ways_of(fault))
+        way.relay.corrupt_next(fault.part, fault.lsn, static_cast<int>(fault.count), way.direction);
       break;
     case FaultKind::crash:
       has_struck_[index] = cluster_.runs(fault.node);
@@ -101,8 +100,8 @@ void FaultInjector::strike(std::size_t index, Time now) {
 void FaultInjector::end(std::size_t index) {
   const PlannedFault& fault = faults_[index];
   switch (fault.kind) {
-    case FaultKind::delay: off_link(index, Way::delay); break;
-    case FaultKind::partition: off_link(index, Way::block); break;
+    case FaultKind::delay:
+    case FaultKind::partition: set_link(index, false); break;
     case FaultKind::pause:
       if (const auto owner = paused_by_.find(fault.node.value());
           owner != paused_by_.end() && owner->second == index) {
@@ -117,33 +116,18 @@ void FaultInjector::end(std::size_t index) {
   }
 }
 
-void FaultInjector::on_link(std::size_t index, Way way) {
+// Begins or ends a delay or a partition.
+void FaultInjector::set_link(std::size_t index, bool on) {
   const PlannedFault& fault = faults_[index];
-  const Direction direction = way == Way::block ? fault.direction : Direction::to_peer;
-  each_relay(fault, direction, [&](const Ends& ends, Relay& relay, Direction seen) {
-    for (const Direction one : {Direction::to_peer, Direction::from_peer}) {
-      if (seen != Direction::both && seen != one) continue;
-      owners_[{ends, one, way}] = index;
-      if (way == Way::block)
-        relay.block(one, true);
-      else
-        relay.delay(one, fault.by);
-    }
-  });
-}
-
-void FaultInjector::off_link(std::size_t index, Way way) {
-  for (auto owner = owners_.begin(); owner != owners_.end();) {
-    const auto& [ends, one, what] = owner->first;
-    if (owner->second != index || what != way) {
-      ++owner;
-      continue;
-    }
-    if (way == Way::block)
-      relay_on(ends).block(one, false);
+  const bool blocks = fault.kind == FaultKind::partition;
+  for (const Way& way : ways_of(fault, blocks ? fault.direction : Direction::to_peer)) {
+    std::size_t& owner = owners_[{way.from, way.to, fault.kind}];
+    if (on) owner = index;
+    if (owner != index) continue;
+    if (blocks)
+      way.relay.block(way.direction, on);
     else
-      relay_on(ends).delay(one, Duration());
-    owner = owners_.erase(owner);
+      way.relay.delay(way.direction, on ? fault.by : Duration());
   }
 }
 

@@ -5,11 +5,9 @@
 // (sim/store/real/for_real.h). One thread.
 #pragma once
 
-#include <compare>
 #include <map>
 #include <optional>
-#include <set>
-#include <string>
+#include <tuple>
 #include <vector>
 
 #include "sim/fault/fault.h"
@@ -20,9 +18,8 @@ namespace quorate::cli {
 
 class FaultInjector {
  public:
-  // Puts the relays in their places: before the cluster starts. Both outlive this. The node of a
-  // fault that is meant for whoever leads (sim::kWhoLeads) is known before that strikes.
-  FaultInjector(LocalCluster& cluster, const std::vector<sim::PlannedFault>& faults);
+  // Puts the relays in their places: before the cluster starts, which outlives this.
+  FaultInjector(LocalCluster& cluster, std::vector<sim::PlannedFault> faults);
 
   // The cluster runs: what is made on the wire waits there from now on.
   void begin();
@@ -35,36 +32,30 @@ class FaultInjector {
   void end_all();
 
  private:
-  enum class Way : std::uint8_t { delay, block };
   struct WakeUp {
     std::size_t index = 0;
     Time next;
     std::optional<RespClient> client;
   };
-
-  // A relay stands between two nodes, of which the higher number dials the lower.
-  struct Ends {
-    std::uint32_t dialer = 0;
-    std::uint32_t target = 0;
-    friend auto operator<=>(const Ends&, const Ends&) = default;
+  // One direction of a link.
+  struct Way {
+    NodeId from;
+    NodeId to;
+    Relay& relay;
+    sim::Direction direction;  // as the relay sees it
   };
-  static bool concerns(const sim::PlannedFault& fault, const Ends& ends);
 
-  Relay& relay_on(const Ends& ends) {
-    return cluster_.relay(NodeId(ends.dialer), NodeId(ends.target));
-  }
-  template <class Act>
-  void each_relay(const sim::PlannedFault& fault, sim::Direction direction, Act act);
-  void on_link(std::size_t index, Way way);
-  void off_link(std::size_t index, Way way);
+  std::vector<Way> ways_of(const sim::PlannedFault& fault,
+                           sim::Direction direction = sim::Direction::to_peer);
+  void find_leader(sim::PlannedFault& fault) const;
+  void set_link(std::size_t index, bool on);
   void wake(WakeUp& wake_up, Time now);
   void damage(const sim::PlannedFault& fault) const;
 
   LocalCluster& cluster_;
-  const std::vector<sim::PlannedFault>& faults_;
-  std::set<Ends> lines_;  // those with a relay
-  // Which fault has the last word there? By relay, direction and way.
-  std::map<std::tuple<Ends, sim::Direction, Way>, std::size_t> owners_;
+  std::vector<sim::PlannedFault> faults_;
+  // The last delay and the last partition that struck a way: only their end counts there.
+  std::map<std::tuple<NodeId, NodeId, sim::FaultKind>, std::size_t> owners_;
   std::map<std::uint32_t, std::size_t> paused_by_;  // by node
   std::vector<bool> has_struck_;                    // by fault: crashes that took a node down
   std::vector<std::size_t> damages_;                // that wait for their node's next start

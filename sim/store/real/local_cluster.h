@@ -36,6 +36,11 @@ struct ClusterSettings {
   const std::atomic<bool>* interrupted = nullptr;  // once set, waits throw Interrupted
 };
 
+// The direction in which the relay between two nodes carries what `from` sends to `to`.
+inline sim::Direction relay_direction(NodeId from, NodeId to) {
+  return from > to ? sim::Direction::to_peer : sim::Direction::from_peer;
+}
+
 class LocalCluster {
  public:
   static constexpr Duration kTick = milliseconds(1);  // how soon a wait sees a new fact
