@@ -5,11 +5,26 @@
 #include "reports/words.h"
 #include "sim/store/real/demo.h"
 #include "sim/store/real/guarantees.h"
-#include "sim/store/real/logs.h"
 
 namespace quorate::cli {
 
 namespace {
+
+// The first write of that key among the records that the log still has; or none.
+Lsn lsn_of_write(std::string_view key, const Wal& log) {
+  for (Lsn lsn = log.base().next(); lsn <= log.last_lsn(); lsn = lsn.next())
+    if (log.record(lsn).op == Op::set && log.record(lsn).key == key) return lsn;
+  return {};
+}
+
+// "LSN=3  generation 1  record-2 = value-2"
+std::string entry_text(const Wal& log, Lsn lsn) {
+  const RecordView record = log.record(lsn);
+  const std::string text =
+      lsn_text(lsn) + "  generation " + std::to_string(log.generation_at(lsn).value()) + "  ";
+  if (record.op == Op::noop) return text + "its leader's first entry";
+  return text + std::string(record.key) + " = " + std::string(record.value);
+}
 
 class FailoverDemo final : public Demo {
  public:
@@ -167,7 +182,7 @@ class FailoverDemo final : public Demo {
          " is unknown");
     result_.writes.push_back({failover_.cut_lsn, "no answer", 0});
     for (const NodeId node : cluster_.nodes()) {
-      const bool has_it = !place_of(key_of(lost_), cluster_.log(node)).is_none();
+      const bool has_it = !lsn_of_write(key_of(lost_), cluster_.log(node)).is_none();
       if (has_it != (node == old_))
         throw ClusterError(key_of(lost_) + (has_it ? " is" : " is not") + " in the log of " +
                            name(node));
@@ -197,7 +212,7 @@ class FailoverDemo final : public Demo {
     std::uint32_t n = 0;
     for (reports::DemoWrite& done : result_.writes) {
       if (done.answer != "OK") continue;
-      done.lsn = place_of(key_of(++n), log).value();
+      done.lsn = lsn_of_write(key_of(++n), log).value();
       if (done.lsn == 0) throw ClusterError(key_of(n) + " was told OK and is in no log");
     }
     result_.committed = n;

@@ -11,6 +11,15 @@ namespace {
 
 constexpr std::uint64_t kMemoryMib = 64;
 
+// Where a snapshot has taken the place of some records, the states must be the same.
+bool hold_the_same(const Wal& one, const Wal& other) {
+  const Lsn end = one.last_lsn();
+  if (end != other.last_lsn() || !first_difference(one, other, end).is_none()) return false;
+  if (one.base().is_none() && other.base().is_none()) return true;
+  const std::optional<StateMachine> first = state_at(one, end), second = state_at(other, end);
+  return first && second && are_alike(*first, *second);
+}
+
 }  // namespace
 
 std::string differing_logs(const LocalCluster& cluster, const std::vector<NodeId>& nodes) {
@@ -28,15 +37,15 @@ std::string lost_write(const Wal& log, std::span<const DoneWrite> done) {
   const std::optional<StateMachine> state = state_at(log, log.snapshot().lsn);
   if (!state) return "a snapshot holds no state";
   for (const DoneWrite& write : done) {
-    int count = 0;
     // Its session has come as far: what the snapshot stands for holds it, or what came after it.
     const Sessions::Session* session = state->sessions().find(ClientId(write.session));
     if (session != nullptr && session->sequence >= write.sequence) continue;
-    for (Lsn lsn = log.base().next(); lsn <= log.last_lsn(); lsn = lsn.next()) {
+    bool is_there = false;
+    for (Lsn lsn = log.base().next(); lsn <= log.last_lsn() && !is_there; lsn = lsn.next()) {
       const RecordView record = log.record(lsn);
-      count += record.client.value() == write.session && record.sequence == write.sequence ? 1 : 0;
+      is_there = record.client.value() == write.session && record.sequence == write.sequence;
     }
-    if (count == 0) return write.what + " was told OK and is in no log";
+    if (!is_there) return write.what + " was told OK and is in no log";
   }
   return {};
 }

@@ -3,8 +3,6 @@
 #pragma once
 
 #include <optional>
-#include <string>
-#include <string_view>
 
 #include "core/log/wal.h"
 #include "core/protocol/state_machine.h"
@@ -20,13 +18,5 @@ bool are_alike(const StateMachine& one, const StateMachine& other);
 // Up to `end`, where both still have records: the first that are not the same bytes; none: nowhere.
 // Requires that both reach as far.
 Lsn first_difference(const Wal& one, const Wal& other, Lsn end);
-// Do both end at the same LSN, with the same records? Where a snapshot has taken the place of some,
-// what all adds up to must be the same.
-bool hold_the_same(const Wal& one, const Wal& other);
-
-// Where the first write of that key stands, of those that the log still has; none: nowhere.
-Lsn place_of(std::string_view key, const Wal& log);
-// "LSN=3  generation 1  record-2 = value-2"
-std::string entry_text(const Wal& log, Lsn lsn);
 
 }  // namespace quorate::cli

@@ -356,11 +356,15 @@ reports::StressResult run(const StressPlan& plan) {
   result.deadline_us = kWriteTimeout.us();
   result.allowance_us = plan.allowance.us();
   Stress(plan, result).run();
+  const std::string quorum =
+      plan.elects
+          ? "at least " + std::to_string(result.acks_needed + 1) + " of " +
+                std::to_string(plan.followers + 1) + " nodes"
+          : "the leader and of at least " + std::to_string(result.acks_needed) + " followers";
   if (result.failure.empty())
     result.checked = {
         "when all had been killed under load, each write that was answered OK was in the logs of " +
-            quorum_words({result.acks_needed, {}, {}, {}, plan.elects}, plan.followers + 1) +
-            ", once, and so it is, now that all have caught up",
+            quorum + ", once, and so it is, now that all have caught up",
         "no write that was refused is in any log, and none is there twice",
         plan.elects ? "all logs recover whole, end alike, hold the same bytes at each LSN, and "
                       "add up to the same state, which is what the leader answers"

@@ -38,13 +38,6 @@ std::string stress_value(std::uint64_t n, std::size_t bytes) {
   return value;
 }
 
-std::string quorum_words(const StressRules& rules, std::uint32_t nodes) {
-  if (!rules.elects)
-    return "the leader and of at least " + std::to_string(rules.acks_needed) + " followers";
-  return "at least " + std::to_string(rules.acks_needed + 1) + " of " + std::to_string(nodes) +
-         " nodes";
-}
-
 StressCheck::StressCheck(const StressHistory& history, const StressRules& rules)
     : history_(history),
       rules_(rules),
@@ -112,7 +105,8 @@ Lsn StressCheck::agreed(const Wal& one, const Wal& other) const {
 void StressCheck::compare(const Node& one, const Node& other) {
   const Wal& ours = one.log;
   const Wal& its = other.log;
-  const std::string both = "the logs of " + calls(one) + " and " + other.name;
+  const std::string both =
+      "the logs of " + (rules_.elects ? one.name : "leader") + " and " + other.name;
   const Lsn end = agreed(ours, its);
   if (const Lsn lsn = first_difference(ours, its, end); !lsn.is_none())
     return fail(both + " differ at " + lsn_text(lsn));
@@ -126,10 +120,6 @@ void StressCheck::compare(const Node& one, const Node& other) {
     not_caught_up_ = "the log of " + other.name + " ends at " + lsn_text(its.last_lsn()) + ", " +
                      (rules_.elects ? "that of " + one.name : "the leader's") + " at " +
                      lsn_text(ours.last_lsn());
-}
-
-std::string StressCheck::calls(const Node& node) const {
-  return rules_.elects ? node.name : "leader";
 }
 
 // ---- the writes in a log

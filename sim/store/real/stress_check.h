@@ -57,9 +57,6 @@ struct StressRules {
   bool elects = false;  // any node may lead
 };
 
-// "the leader and of at least 2 followers"
-std::string quorum_words(const StressRules& rules, std::uint32_t nodes);
-
 class StressCheck {
  public:
   // The history must outlive it.
@@ -92,7 +89,6 @@ class StressCheck {
                 std::uint64_t& n);
   bool holds(std::size_t node, std::uint64_t n) const;
   std::string verdict_on(std::uint64_t n) const;
-  std::string calls(const Node& node) const;
   void fail(const std::string& sentence);
 
   const StressHistory& history_;
