@@ -30,7 +30,7 @@ struct ClusterMember {
   std::string name;
   std::string peers;      // "host:port", where the other members find it
   std::string clients;    // "host:port"
-  std::string data;       // its folder; where it is relative, it is so to the file
+  std::string data = {};  // its folder; where it is relative, it is so to the file
   bool is_usual = false;  // that was not given, and is data/NAME
   std::string listen_peers = {};    // empty: as `peers`
   std::string listen_clients = {};  // empty: as `clients`

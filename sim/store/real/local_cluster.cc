@@ -33,11 +33,7 @@ LocalCluster::LocalCluster(const ClusterSettings& settings)
       seats_(settings.node.members) {
   QUORATE_CHECK(!seats_.empty() && seats_.size() <= kMaxMembers, "1 to 32 members");
   if (!elects()) leader_ = NodeConfig::leader();
-  folder_.make("data");
-  for (NodeId node(1); node.value() <= seats_.size(); node = node.next()) {
-    nodes_.push_back(node);
-    folder_.make("data/" + name_of(node));
-  }
+  for (NodeId node(1); node.value() <= seats_.size(); node = node.next()) nodes_.push_back(node);
 }
 
 std::vector<std::string> LocalCluster::serving_addresses() const {
@@ -92,8 +88,7 @@ void LocalCluster::write_config(NodeId node) const {
   cluster.peer_silence_ms = config.peer_silence.us() / 1000;
   cluster.synced = settings_.synced;
   for (const NodeId member : nodes_)
-    cluster.members.push_back(
-        {name_of(member), peers_of(member), clients_of(member), "data/" + name_of(member)});
+    cluster.members.push_back({name_of(member), peers_of(member), clients_of(member)});
   for (const auto& [target, relay] : at(node).relays)
     cluster.members[target.value() - 1].peers = relay->address();
   const std::string path = file(node, ".json");

@@ -1,6 +1,5 @@
 #include "sim/store/real/own_folder.h"
 
-#include <sys/stat.h>
 #include <sys/vfs.h>
 
 #include <cstdlib>
@@ -27,12 +26,6 @@ OwnFolder::~OwnFolder() {
   if (keeps_) return;
   std::error_code ignored;
   fs::remove_all(path_, ignored);
-}
-
-std::string OwnFolder::make(const std::string& name) const {
-  const std::string folder = path_ + "/" + name;
-  if (::mkdir(folder.c_str(), 0755) != 0) throw_errno("the folder " + folder);
-  return folder;
 }
 
 std::string file_system_of(const std::string& folder) {

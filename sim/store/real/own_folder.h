@@ -15,8 +15,6 @@ class OwnFolder {
   OwnFolder& operator=(const OwnFolder&) = delete;
 
   const std::string& path() const { return path_; }
-  // A folder in it. Throws PosixError.
-  std::string make(const std::string& name) const;
   // It stays, for who wants to look at what went wrong.
   void keep() { keeps_ = true; }
 
