@@ -69,12 +69,11 @@ void check_names(const ClusterFile& cluster, const Place& at) {
     const Place here = at.item(i).key("name");
     for (std::size_t before = 0; before < i; ++before)
       if (cluster.members[before].name == name)
-        here.complain(sim::reading::in_quotes(name) + " is the name of member " +
-                      std::to_string(before) + " too");
+        here.complain(in_quotes(name) + " is the name of member " + std::to_string(before) +
+                      " too");
     const std::string due = node_name(NodeId(static_cast<std::uint32_t>(i) + 1), cluster.profile);
     if (name == due) continue;
-    here.complain("must be " + sim::reading::in_quotes(due) + ", not " +
-                  sim::reading::in_quotes(name) +
+    here.complain("must be " + in_quotes(due) + ", not " + in_quotes(name) +
                   (cluster.profile == Profile::replicated_log
                        ? ": the members are numbered, and any may lead"
                        : ": the first member is the leader, and the followers are numbered"));
@@ -85,8 +84,7 @@ class Addresses {
  public:
   void add(const std::string& text, const Place& at, const std::string& whose) {
     const auto [known, is_new] = known_.emplace(meaning(text, at), whose);
-    if (!is_new)
-      at.complain(sim::reading::in_quotes(text) + " is the address " + known->second + " too");
+    if (!is_new) at.complain(in_quotes(text) + " is the address " + known->second + " too");
   }
 
  private:
@@ -120,17 +118,14 @@ void check_profile(const ClusterFile& cluster, const Place& whole) {
 }
 
 void check_sense(const ClusterFile& cluster, const Place& whole) {
-  if (cluster.peer_silence_ms <= cluster.heartbeat_ms)
-    whole.key("peer_silence_ms")
-        .complain("must be more than heartbeat_ms, which is " +
-                  std::to_string(cluster.heartbeat_ms) + ", not " +
-                  std::to_string(cluster.peer_silence_ms));
-  if (cluster.election_timeout_ms <= cluster.heartbeat_ms &&
-      cluster.profile == Profile::replicated_log)
-    whole.key("election_timeout_ms")
-        .complain("must be more than heartbeat_ms, which is " +
-                  std::to_string(cluster.heartbeat_ms) + ", not " +
-                  std::to_string(cluster.election_timeout_ms));
+  const auto exceeds_heartbeat = [&](const char* key, std::int64_t ms) {
+    if (ms <= cluster.heartbeat_ms)
+      whole.key(key).complain("must be more than heartbeat_ms, which is " +
+                              std::to_string(cluster.heartbeat_ms) + ", not " + std::to_string(ms));
+  };
+  exceeds_heartbeat("peer_silence_ms", cluster.peer_silence_ms);
+  if (cluster.profile == Profile::replicated_log)
+    exceeds_heartbeat("election_timeout_ms", cluster.election_timeout_ms);
   check_profile(cluster, whole);
   const Place members = whole.key("members");
   check_names(cluster, members);
@@ -196,7 +191,7 @@ MemberConfig member_config(const ClusterFile& cluster, const std::string& name) 
     config.folder = member.data;
   }
   if (config.folder.empty())
-    throw BadInput("--id: " + cluster.file + " has no member " + sim::reading::in_quotes(name) +
+    throw BadInput("--id: " + cluster.file + " has no member " + in_quotes(name) +
                    did_you_mean(name, names) + " (members: " + joined(names) + ")");
   config.node.members = static_cast<std::uint32_t>(cluster.members.size());
   config.node.cluster = static_cast<std::uint64_t>(cluster.cluster);

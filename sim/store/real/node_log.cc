@@ -113,8 +113,6 @@ std::string NodeLog::sentence(const Fact& fact, Time now) {
       !refused_.is_none())
     return "";
   if (is_change_of_state(fact.kind)) return narrate(fact, profile_);
-  const std::uint32_t peer =
-      fact.peer.is_none() ? 0U : std::uint32_t{1} << ((fact.peer.value() - 1) % 32);
   switch (fact.kind) {
     case FactKind::disk_refused:
       return std::exchange(refused_, fact.lsn).is_none() ? narrate(fact, profile_) : "";
@@ -123,12 +121,10 @@ std::string NodeLog::sentence(const Fact& fact, Time now) {
       refused_ = Lsn();
       return "the disk has room again";
     case FactKind::no_space_heard:
-      return (std::exchange(full_peers_, full_peers_ | peer) & peer) != 0 ? ""
-                                                                          : narrate(fact, profile_);
+      return full_peers_.insert(fact.peer).second ? narrate(fact, profile_) : "";
     case FactKind::ack_counted:
-      return (std::exchange(full_peers_, full_peers_ & ~peer) & peer) != 0
-                 ? "the disk of " + node_name(fact.peer, profile_) + " has room again"
-                 : "";
+      if (full_peers_.erase(fact.peer) == 0) return "";
+      return "the disk of " + node_name(fact.peer, profile_) + " has room again";
     case FactKind::frame_damaged: return fact.peer.is_none() ? "" : narrate(fact, profile_);
     default: return "";
   }

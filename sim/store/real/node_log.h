@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -55,7 +56,7 @@ class NodeLog {
   std::uint32_t members_;
   Time alone_since_ = Time::never();  // started then, and has heard of nobody
   Lsn refused_;                       // found no room; none: there is room
-  std::uint32_t full_peers_ = 0;      // a bit for each node
+  std::set<NodeId> full_peers_;
   std::map<NodeId, std::pair<FactKind, std::uint64_t>> turned_away_;  // and why
   std::map<NodeId, Link> links_;
   bool is_unsteady_ = false;  // one of them
