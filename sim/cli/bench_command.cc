@@ -15,11 +15,10 @@ namespace quorate::cli {
 namespace {
 
 struct BenchArguments {
+  BenchPlan plan;
   bool json = false;
   bool real = false;
   double seconds = 1;
-  int rounds = 5;
-  std::vector<int> clients{1, 64};
   std::string folder;
 };
 
@@ -32,9 +31,7 @@ int bench_real(const BenchArguments& options) {
   if (std::isnan(options.seconds))
     throw BadInput("--seconds: must be a number");  // Range lets it by
   catch_interrupts(SecondInterrupt::is_nothing);  // the first one cleans up
-  BenchPlan bench;
-  bench.clients = options.clients;
-  bench.rounds = options.rounds;
+  BenchPlan bench = options.plan;
   bench.round = Duration(static_cast<std::int64_t>(options.seconds * 1e6));
   namespace fs = std::filesystem;
   const fs::path folder = options.folder.empty() ? folder_for_temporary_files() : options.folder;
@@ -63,10 +60,11 @@ void add_bench(Program& program) {
   command.add("--seconds", &options.seconds, "the length of a round (default: 1)")
       .within(0.01, 3600.0)
       .needs("--real");
-  command.add("--rounds", &options.rounds, "the number of rounds (default: 5)")
+  command.add("--rounds", &options.plan.rounds, "the number of rounds (default: 5)")
       .within(1, 1000)
       .needs("--real");
-  command.add("--clients", &options.clients, "numbers of clients to measure with (default: 1,64)")
+  command
+      .add("--clients", &options.plan.clients, "numbers of clients to measure with (default: 1,64)")
       .comma_separated()
       .within(1, 1000)
       .needs("--real");

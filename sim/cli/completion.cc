@@ -2,12 +2,15 @@
 
 #include <vector>
 
+#include "reports/words.h"
 #include "sim/commands/help_text.h"
 #include "sim/store/mistakes/mistakes.h"
 
 namespace quorate::cli {
 
 namespace {
+
+using reports::shell_word;
 
 enum class Completes { nothing, words, files, scenarios };
 
@@ -38,13 +41,6 @@ Values values_of(const Option& option) {
                        name == "--first-seed" || name == "--commit" || name == "--shard" ||
                        name == "--need-probe";
   return {is_free ? Completes::nothing : Completes::files, {}};
-}
-
-// As one word of a shell.
-std::string shell_word(const std::string& text) {
-  std::string word = "'";
-  for (const char c : text) word += c == '\'' ? std::string("'\\''") : std::string(1, c);
-  return word + "'";
 }
 
 // ---- bash

@@ -54,19 +54,14 @@ StressPlan plan_of(const StressArguments& options) {
   return plan;
 }
 
-int show(const StressArguments& options, const reports::StressResult& result) {
-  const bool is_written = print_result(result, options.json);
-  if (!result.failure.empty()) return kViolated;
-  return exit_code(result.interrupted ? kInterrupted : kFine, is_written);
-}
-
 int run(const StressArguments& options) {
   const StressPlan plan = plan_of(options);
   catch_interrupts(SecondInterrupt::is_nothing);  // the first one cleans up
   try {
     const reports::StressResult result = run(plan);
     end_progress();
-    return show(options, result);
+    return exit_code(verdict_of(!result.failure.empty(), result.interrupted),
+                     print_result(result, options.json));
   } catch (const Interrupted&) {
     end_progress();
     std::cerr << "quorate: stress: interrupted before anything was written\n";
