@@ -33,13 +33,6 @@ struct HealedNodeNeverVotes final : Rules {
     return asked.started_damaged ? VoteRefusal::restoring : Rules::judge_vote(asked);
   }
 };
-struct BacksRivalOfLiveLeader final : Rules {
-  std::optional<VoteRefusal> judge_vote(const VoteCase& asked) const override {
-    VoteCase believed = asked;
-    believed.hears_leader = false;
-    return Rules::judge_vote(believed);
-  }
-};
 
 const Mistake kLivenessMistakes[] = {
     {"commit_waits_for_own_disk", "commits_without_own_copy",
@@ -67,7 +60,7 @@ const Mistake kLivenessMistakes[] = {
      "refuses its vote even after it has got its damaged records back", "no public report",
      wrong<HealedNodeNeverVotes>(), kElected},
     {"backs_rival_of_live_leader", "judge_vote", "grants a pre-vote although it hears its leader",
-     "the family of nebula #5379", wrong<BacksRivalOfLiveLeader>(), kElected},
+     "the family of nebula #5379", wrong<RefusesNotFor<VoteRefusal::leader_lives>>(), kElected},
 };
 
 }  // namespace

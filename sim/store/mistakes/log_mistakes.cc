@@ -11,54 +11,36 @@ namespace {
 
 // ---- votes
 
-// The sound verdict, but for one reason to refuse.
-template <VoteRefusal kForgotten>
-struct RefusesNotFor : Rules {
-  std::optional<VoteRefusal> judge_vote(const VoteCase& asked) const override {
-    VoteCase believed = asked;
-    if (kForgotten == VoteRefusal::voted) believed.voted_for = NodeId();
-    if (kForgotten == VoteRefusal::restoring) believed.restoring = false;
-    if (kForgotten == VoteRefusal::leader_lives) believed.hears_leader = false;
-    if (kForgotten == VoteRefusal::older_log) believed.rule = ElectionRule::adopt;
-    return Rules::judge_vote(believed);
-  }
-};
-struct VotesTwice final : RefusesNotFor<VoteRefusal::voted> {};
-struct VotesForOlderLog final : RefusesNotFor<VoteRefusal::older_log> {};
-struct VotesWhileRestoring final : RefusesNotFor<VoteRefusal::restoring> {};
-
 // The sound verdict, but for how logs are compared.
-template <class IsOlder>
 struct ComparesLogs : Rules {
+  virtual bool is_older(const VoteCase& asked) const = 0;
   std::optional<VoteRefusal> judge_vote(const VoteCase& asked) const override {
     VoteCase believed = asked;
     believed.rule = ElectionRule::adopt;
     if (const auto refusal = Rules::judge_vote(believed)) return refusal;
-    if (IsOlder()(asked)) return VoteRefusal::older_log;
+    if (is_older(asked)) return VoteRefusal::older_log;
     return {};
   }
 };
-struct ShorterIsOlder {
-  bool operator()(const VoteCase& c) const { return c.request.last_lsn < c.last; }
+struct ComparesLsnOnly final : ComparesLogs {
+  bool is_older(const VoteCase& c) const override { return c.request.last_lsn < c.last; }
 };
-struct EarlierIsOlder {
-  bool operator()(const VoteCase& c) const { return c.request.last_generation < c.last_generation; }
+struct ComparesGenerationOnly final : ComparesLogs {
+  bool is_older(const VoteCase& c) const override {
+    return c.request.last_generation < c.last_generation;
+  }
 };
-struct BothIsOlder {
-  bool operator()(const VoteCase& c) const {
+struct RefusesOnlyIfBothAreOlder final : ComparesLogs {
+  bool is_older(const VoteCase& c) const override {
     return c.request.last_lsn < c.last && c.request.last_generation < c.last_generation;
   }
 };
-struct LongerOrLaterIsNewer {
-  bool operator()(const VoteCase& c) const {
+struct ComparesLsnFirst final : ComparesLogs {
+  bool is_older(const VoteCase& c) const override {
     return std::tie(c.request.last_lsn, c.request.last_generation) <
            std::tie(c.last, c.last_generation);
   }
 };
-struct ComparesLsnOnly final : ComparesLogs<ShorterIsOlder> {};
-struct ComparesGenerationOnly final : ComparesLogs<EarlierIsOlder> {};
-struct RefusesOnlyIfBothAreOlder final : ComparesLogs<BothIsOlder> {};
-struct ComparesLsnFirst final : ComparesLogs<LongerOrLaterIsNewer> {};
 
 struct VotesBeforeDurable final : Rules {
   bool waits_for_durable_vote() const override { return false; }
@@ -108,9 +90,6 @@ struct FollowerAppliesAtOnce final : Rules {
 struct FollowerAppliesUnsynced final : Rules {
   Lsn follower_applies(Lsn, Lsn, Lsn last) const override { return last; }
 };
-struct LeaderAppliesAtOnce final : Rules {
-  Lsn leader_applies(Lsn, Lsn last) const override { return last; }
-};
 struct ReadsUnconfirmed final : Rules {
   bool confirms_reads() const override { return false; }
 };
@@ -131,9 +110,6 @@ struct FollowerReadsAtOnce final : Rules {
 struct FollowerReadsBehind final : Rules {
   bool follower_may_read(bool is_confirmed, bool) const override { return is_confirmed; }
 };
-struct ServesBeforeOwnEntry final : Rules {
-  bool waits_for_quorum_at_start() const override { return false; }
-};
 
 // ---- copies
 
@@ -145,25 +121,11 @@ struct MajorityIsHalf final : Rules {
 struct MajorityOfConnected final : Rules {
   int acks_needed(QuorumRule, int, int connected) const override { return (connected + 1) / 2; }
 };
-struct NewLeaderCountsShipped final : Rules {
-  Lsn counted(const Progress& progress) const override {
-    return std::max(progress.match, progress.shipped);
-  }
-};
 struct FollowerAcksUnsynced final : Rules {
   Lsn may_ack(Lsn verified, Lsn, Lsn) const override { return verified; }
 };
-struct FollowerAcksItsOwnTail final : Rules {
-  Lsn may_ack(Lsn, Lsn durable, Lsn) const override { return durable; }
-};
 struct FollowerSkipsPrev final : Rules {
   bool prev_matches(bool there, bool) const override { return there; }
-};
-struct FollowerKeepsItsOwn final : Rules {
-  bool cuts_conflict() const override { return false; }
-};
-struct FollowerTakesDamageForTheEnd final : Rules {
-  bool restores_after_damage() const override { return false; }
 };
 struct CutsToItsMarkAtStart final : Rules {
   bool keeps_beyond_mark_at_start() const override { return false; }
@@ -179,15 +141,6 @@ struct CutsAtRepeatedRecord final : Rules {
 };
 struct ResumesBeyondItsLog final : Rules {
   Lsn resumes_after_full_disk(Lsn asked, Lsn) const override { return asked; }
-};
-struct SyncCoversWhatCameLater final : Rules {
-  ByteCount durable_after_sync(ByteCount, ByteCount now) const override { return now; }
-};
-struct AnswersTimeoutWithOk final : Rules {
-  ReplyKind answer_at_deadline() const override { return ReplyKind::ok; }
-};
-struct AnswersBeforeMajority final : Rules {
-  bool may_answer(Lsn, Lsn) const override { return true; }
 };
 
 // ---- forwarded requests
@@ -225,12 +178,13 @@ struct LeavesThemWaiting final : Rules {
 
 const Mistake kLogMistakes[] = {
     {"votes_twice", "judge_vote", "votes for two candidates in one generation", "etcd #10000",
-     wrong<VotesTwice>(), kElected},
+     wrong<RefusesNotFor<VoteRefusal::voted>>(), kElected},
     {"votes_for_older_log", "judge_vote", "votes for a candidate with an older log than its own",
-     "valkey #3887", wrong<VotesForOlderLog>(), kElected},
+     "valkey #3887", wrong<RefusesNotFor<VoteRefusal::older_log>>(), kElected},
     {"votes_while_restoring", "judge_vote",
      "votes although its log has lost records that it had acknowledged",
-     "Protocol-Aware Recovery, FAST '18; KAFKA-12181", wrong<VotesWhileRestoring>(), kElected},
+     "Protocol-Aware Recovery, FAST '18; KAFKA-12181",
+     wrong<RefusesNotFor<VoteRefusal::restoring>>(), kElected},
     {"compares_lsn_only", "judge_vote", "takes the longer log for the newer one",
      "MongoDB's first election protocol", wrong<ComparesLsnOnly>(), kElected},
     {"compares_generation_only", "judge_vote",
@@ -284,7 +238,7 @@ const Mistake kLogMistakes[] = {
      wrong<FollowerAppliesUnsynced>(), kElected},
     {"leader_applies_at_once", "leader_applies",
      "shows a write to readers before a majority has it", "MySQL #62174",
-     wrong<LeaderAppliesAtOnce>(), kElected},
+     wrong<AppliesBeforeQuorum>(), kElected},
     {"reads_unconfirmed", "confirms_reads", "answers reads without confirming that it still leads",
      "Raft thesis 6.4; redisraft #19", wrong<ReadsUnconfirmed>(), kElected},
     {"reads_confirmed_by_half", "confirmations_needed",
@@ -304,7 +258,7 @@ const Mistake kLogMistakes[] = {
      wrong<FollowerReadsBehind>(), kElected},
     {"serves_before_own_entry", "waits_for_quorum_at_start",
      "serves clients before an entry of its own generation is committed", "redisraft #18",
-     wrong<ServesBeforeOwnEntry>(), kElected},
+     wrong<ServesAtOnce>(), kElected},
     {"majority_is_half", "acks_needed", "commits with half of the nodes",
      "akka-data-replication #52", wrong<MajorityIsHalf>(), kElected},
     {"majority_of_connected", "acks_needed",
@@ -312,19 +266,19 @@ const Mistake kLogMistakes[] = {
      wrong<MajorityOfConnected>(), kElected},
     {"new_leader_counts_shipped", "counted",
      "counts a record as acknowledged as soon as it is shipped", "Copycat #29",
-     wrong<NewLeaderCountsShipped>(), kElected},
+     wrong<CountsShippedAsHeld>(), kElected},
     {"follower_acks_unsynced", "may_ack", "acknowledges records before they are synced",
      "NATS #7564", wrong<FollowerAcksUnsynced>(), kElected},
     {"follower_acks_its_own_tail", "may_ack", "acknowledges its whole log, whoever wrote it",
-     "RATIS-2605", wrong<FollowerAcksItsOwnTail>(), kElected},
+     "RATIS-2605", wrong<AcksUnverified>(), kElected},
     {"follower_skips_prev", "prev_matches", "appends records without checking the one before them",
      "c5 #43, willemt #118", wrong<FollowerSkipsPrev>(), kElected},
     {"follower_keeps_its_own", "cuts_conflict",
      "keeps its own record where the leader has another one", "rafter #34",
-     wrong<FollowerKeepsItsOwn>(), kElected},
+     wrong<KeepsConflicting>(), kElected},
     {"follower_takes_damage_for_the_end", "restores_after_damage",
      "truncates its log at a damaged record and keeps voting", "BookKeeper #2908, NATS #7556",
-     wrong<FollowerTakesDamageForTheEnd>(), kElected},
+     wrong<TakesDamageForTheEnd>(), kElected},
     {"cuts_to_its_mark_at_start", "keeps_beyond_mark_at_start",
      "truncates its log to its own high-water mark at each start", "KIP-101, first case",
      wrong<CutsToItsMarkAtStart>(), kElected},
@@ -342,11 +296,11 @@ const Mistake kLogMistakes[] = {
      "the family of Copycat #176", wrong<ResumesBeyondItsLog>(), kElected},
     {"sync_covers_what_came_later", "durable_after_sync",
      "takes records for durable that were appended while the sync was running", "Redpanda #3114",
-     wrong<SyncCoversWhatCameLater>(), kElected},
+     wrong<SyncCoversLater>(), kElected},
     {"answers_timeout_with_ok", "answer_at_deadline", "answers OK at the deadline",
-     "MongoDB 2.4's majority writes", wrong<AnswersTimeoutWithOk>(), kElected},
+     "MongoDB 2.4's majority writes", wrong<OkAtDeadline>(), kElected},
     {"answers_before_majority", "may_answer", "answers OK without waiting for a majority",
-     "Redis' asynchronous replication", wrong<AnswersBeforeMajority>(), kElected},
+     "Redis' asynchronous replication", wrong<OkBeforeQuorum>(), kElected},
     {"takes_late_answer_for_next", "answers_ticket",
      "gives the leader's answer to a request that has timed out to the next request", "jedis #230",
      wrong<TakesLateAnswerForNext>(), kElected},

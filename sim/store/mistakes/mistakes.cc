@@ -4,7 +4,6 @@
 #include <vector>
 
 #include "sim/store/mistakes/wrong.h"
-#include "sim/store/mistakes/wrong_streams.h"
 
 namespace quorate::sim {
 
@@ -27,11 +26,6 @@ struct QuorumIsAll final : Rules {
 struct QuorumOfConnected final : Rules {
   int acks_needed(QuorumRule rule, int, int connected) const override {
     return quorate::acks_needed(rule, connected);
-  }
-};
-struct CountsShippedAsHeld final : Rules {
-  Lsn counted(const Progress& progress) const override {
-    return std::max(progress.match, progress.shipped);
   }
 };
 struct CountsWhatHelloSays final : Rules {
@@ -91,29 +85,17 @@ struct TimesOutLate final : Rules {
     return began + timeout + microseconds(1);
   }
 };
-struct OkAtDeadline final : Rules {
-  ReplyKind answer_at_deadline() const override { return ReplyKind::ok; }
-};
 struct FailedAtDeadline final : Rules {
   ReplyKind answer_at_deadline() const override { return ReplyKind::busy; }
 };
 struct ForgetsAfterTimeout final : Rules {
   bool keeps_after_timeout() const override { return false; }
 };
-struct OkBeforeQuorum final : Rules {
-  bool may_answer(Lsn, Lsn) const override { return true; }
-};
-struct AppliesBeforeQuorum final : Rules {
-  Lsn leader_applies(Lsn, Lsn last) const override { return last; }
-};
 
 // ---- the follower
 
 struct SkipsCrc final : Rules {
   CrcCheck checks_record() const override { return CrcCheck::no; }
-};
-struct KeepsConflicting final : Rules {
-  bool cuts_conflict() const override { return false; }
 };
 struct KeepsOlderTail final : Rules {
   bool cuts_older_tail() const override { return false; }
@@ -125,9 +107,6 @@ struct AcksBeforeSync final : Rules {
   Lsn may_ack(Lsn verified, Lsn, Lsn appended) const override {
     return std::min(verified, appended);
   }
-};
-struct AcksUnverified final : Rules {
-  Lsn may_ack(Lsn, Lsn durable, Lsn) const override { return durable; }
 };
 struct AppliesRepeated final : Rules {
   bool applies_repeated() const override { return true; }
@@ -157,12 +136,6 @@ struct KeepsGeneration final : Rules {
 struct SpeaksBeforeGenerationIsDurable final : Rules {
   bool waits_for_durable_generation() const override { return false; }
 };
-struct ServesAtOnce final : Rules {
-  bool waits_for_quorum_at_start() const override { return false; }
-};
-struct TakesDamageForTheEnd final : Rules {
-  bool restores_after_damage() const override { return false; }
-};
 struct TakesLostPageForDamage final : Rules {
   bool expects_lost_pages() const override { return false; }
 };
@@ -180,6 +153,37 @@ struct TrustsPageCache final : Rules {
 };
 struct KeepsAcksOfLostRecords final : Rules {
   Lsn match_after_hello(Lsn match, Lsn) const override { return match; }
+};
+
+// ---- the disk and the stream
+
+struct RetriesFailedSync final : Rules {
+  bool stops_after_failed_sync() const override { return false; }
+};
+struct ReadsOnAfterDamagedHead final : Rules {
+  bool closes_on_damaged_head() const override { return false; }
+};
+struct DropsUnsentBytes final : Rules {
+  bool keeps_unsent_bytes() const override { return false; }
+};
+
+// ---- several requests on one connection
+
+struct AnswersWhenReady final : Rules {
+  bool answers_in_order() const override { return false; }
+  bool reads_wait_for_writes() const override { return false; }
+};
+struct ReadsAheadOfWrites final : Rules {
+  bool reads_wait_for_writes() const override { return false; }
+};
+struct WaitsFromItsTurn final : Rules {
+  Duration counts_as_waited(Duration) const override { return Duration(); }
+};
+struct TimesOutThoseBehind final : Rules {
+  bool times_out_alone() const override { return false; }
+};
+struct DropsRequestsBehind final : Rules {
+  bool keeps_requests_behind() const override { return false; }
 };
 
 const Mistake kMistakes[] = {

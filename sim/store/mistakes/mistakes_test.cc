@@ -2,13 +2,14 @@
 
 #include <doctest/doctest.h>
 
-#include <algorithm>
 #include <fstream>
 #include <iterator>
 #include <set>
 #include <sstream>
 #include <string>
+#include <typeindex>
 #include <typeinfo>
+#include <utility>
 #include <vector>
 
 using namespace quorate;
@@ -90,15 +91,13 @@ TEST_CASE("mistakes: every decision of rules.h, is got wrong by one of them") {
     CHECK_MESSAGE(wrong.count(decision) == 1, decision);
 }
 
-TEST_CASE("mistakes: each, has rules of its own, which are not the sound ones") {
+TEST_CASE("mistakes: each, has rules of its own in its profile, which are not the sound ones") {
   const Rules& sound = sound_rules();
-  std::vector<const std::type_info*> types{&typeid(sound)};
+  std::set<std::pair<Profile, std::type_index>> seen;
   for (const Mistake& mistake : mistakes()) {
     REQUIRE(mistake.rules != nullptr);
     const Rules& rules = *mistake.rules;
-    const std::type_info& type = typeid(rules);
-    CHECK_MESSAGE(std::none_of(types.begin(), types.end(), [&](auto* t) { return *t == type; }),
-                  mistake.name);
-    types.push_back(&type);
+    CHECK_MESSAGE((typeid(rules) != typeid(sound)), mistake.name);
+    CHECK_MESSAGE(seen.emplace(profile_of(mistake), typeid(rules)).second, mistake.name);
   }
 }

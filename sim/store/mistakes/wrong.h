@@ -1,5 +1,8 @@
-// Where do the wrong rules live, which the tables of mistakes point to?
+// What the tables of mistakes share: the wrong rules that occur in several of them, and the one
+// instance of each wrong rule.
 #pragma once
+
+#include <algorithm>
 
 #include "core/protocol/rules.h"
 #include "sim/store/mistakes/mistakes.h"
@@ -15,5 +18,50 @@ const Rules* wrong() {
   static const Wrong rules;
   return &rules;
 }
+
+// The sound verdict, but for one reason to refuse.
+template <VoteRefusal kForgotten>
+struct RefusesNotFor final : Rules {
+  std::optional<VoteRefusal> judge_vote(const VoteCase& asked) const override {
+    VoteCase believed = asked;
+    if (kForgotten == VoteRefusal::voted) believed.voted_for = NodeId();
+    if (kForgotten == VoteRefusal::restoring) believed.restoring = false;
+    if (kForgotten == VoteRefusal::leader_lives) believed.hears_leader = false;
+    if (kForgotten == VoteRefusal::older_log) believed.rule = ElectionRule::adopt;
+    return Rules::judge_vote(believed);
+  }
+};
+
+// ---- the same decision, made wrong in either profile
+
+struct CountsShippedAsHeld final : Rules {
+  Lsn counted(const Progress& progress) const override {
+    return std::max(progress.match, progress.shipped);
+  }
+};
+struct OkAtDeadline final : Rules {
+  ReplyKind answer_at_deadline() const override { return ReplyKind::ok; }
+};
+struct OkBeforeQuorum final : Rules {
+  bool may_answer(Lsn, Lsn) const override { return true; }
+};
+struct AppliesBeforeQuorum final : Rules {
+  Lsn leader_applies(Lsn, Lsn last) const override { return last; }
+};
+struct KeepsConflicting final : Rules {
+  bool cuts_conflict() const override { return false; }
+};
+struct AcksUnverified final : Rules {
+  Lsn may_ack(Lsn, Lsn durable, Lsn) const override { return durable; }
+};
+struct ServesAtOnce final : Rules {
+  bool waits_for_quorum_at_start() const override { return false; }
+};
+struct TakesDamageForTheEnd final : Rules {
+  bool restores_after_damage() const override { return false; }
+};
+struct SyncCoversLater final : Rules {
+  ByteCount durable_after_sync(ByteCount, ByteCount now) const override { return now; }
+};
 
 }  // namespace quorate::sim
