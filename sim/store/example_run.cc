@@ -15,7 +15,7 @@ std::optional<std::string> command_that_shows(const Mistake& mistake,
   const Scenario* shortest = nullptr;
   std::uint64_t happenings = Runner::kMostHappenings;
   for (const Scenario& scenario : scenarios) {
-    if (profile_of(scenario) != profile_of(mistake)) continue;
+    if (profile_of(scenario) != mistake.profile) continue;
     const RunResult outcome = runner.run(scenario, scenario.seed);
     if (!outcome.violated || outcome.happenings >= happenings) continue;
     shortest = &scenario;
@@ -25,7 +25,7 @@ std::optional<std::string> command_that_shows(const Mistake& mistake,
     return command_for(kind, "replay", scenario.file, seed) + " --trace";
   };
   if (shortest != nullptr) return command(*shortest, shortest->seed);
-  const Scenario swarm = swarm_for(mistake.swarm);
+  const Scenario swarm = swarm_for(mistake.profile);
   for (std::uint64_t seed = 0; seed < kMostSeeds; ++seed)
     if (runner.run(swarm, seed).violated) return command(swarm, seed);
   return {};

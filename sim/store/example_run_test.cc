@@ -41,7 +41,7 @@ TEST_CASE("example_run: where no scenario shows it the first run of its swarm do
   const std::string command = example_of("counts_crc_failure", {writes("calm.json", 1)});
   REQUIRE(command.starts_with(seed));
   CHECK(StoreRunner()
-            .run(swarm_for(Swarm::fixed_leader), std::stoull(command.substr(seed.size())),
+            .run(swarm_for(Profile::ack_quorum), std::stoull(command.substr(seed.size())),
                  *find_mistake("counts_crc_failure")->rules)
             .violated);
   CHECK(example_of("votes_twice", {writes("fixed_leader.json", 1)})

@@ -22,7 +22,7 @@ reports::MistakeResult described(const Mistake& mistake) {
   reports::MistakeResult result;
   result.name = mistake.name;
   result.rule = mistake.rule;
-  result.profile = to_text(profile_of(mistake));
+  result.profile = to_text(mistake.profile);
   result.about = mistake.about;
   result.source = mistake.source;
   return result;
@@ -108,14 +108,14 @@ struct Wanted {
 };
 
 std::vector<Wanted> wanted_in(const std::optional<Scenario>& scenario, const FindOptions& options) {
-  std::map<Swarm, Scenario> swarms;
+  std::map<Profile, Scenario> swarms;
   std::vector<Wanted> wanted;
   for (const Mistake& mistake : mistakes()) {
-    const bool can_show = !scenario || profile_of(mistake) == profile_of(*scenario);
+    const bool can_show = !scenario || mistake.profile == profile_of(*scenario);
     if (!(options.only.empty() ? can_show : is_asked_for(mistake, options))) continue;
-    if (!swarms.contains(mistake.swarm))
-      swarms[mistake.swarm] = scenario ? *scenario : swarm_for(mistake.swarm);
-    wanted.push_back({&mistake, swarms[mistake.swarm]});
+    if (!swarms.contains(mistake.profile))
+      swarms[mistake.profile] = scenario ? *scenario : swarm_for(mistake.profile);
+    wanted.push_back({&mistake, swarms[mistake.profile]});
   }
   return wanted;
 }

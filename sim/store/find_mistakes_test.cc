@@ -44,7 +44,7 @@ std::string words(const reports::MistakesResult& result) {
 std::size_t of_acks() {
   return static_cast<std::size_t>(
       std::count_if(mistakes().begin(), mistakes().end(),
-                    [](const Mistake& mistake) { return mistake.swarm == Swarm::fixed_leader; }));
+                    [](const Mistake& mistake) { return mistake.profile == Profile::ack_quorum; }));
 }
 
 }  // namespace
@@ -55,7 +55,7 @@ TEST_CASE("find_mistakes: the list, has all of them and has searched for none") 
   for (std::size_t i = 0; i < list.mistakes.size(); ++i) {
     CHECK(list.mistakes[i].name == mistakes()[i].name);
     CHECK(list.mistakes[i].source == mistakes()[i].source);
-    CHECK(list.mistakes[i].profile == to_text(profile_of(mistakes()[i])));
+    CHECK(list.mistakes[i].profile == to_text(mistakes()[i].profile));
     CHECK_FALSE(list.mistakes[i].found_after_seeds);
   }
 }

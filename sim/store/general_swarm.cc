@@ -22,9 +22,9 @@ Scenario elected_swarm(ElectionRule rule) {
                                      : built_in(kElectedSwarm, "elected_swarm");
 }
 
-Scenario swarm_for(Swarm swarm) {
-  return swarm == Swarm::fixed_leader ? built_in(kUnionSwarmFixed, "union_swarm_fixed")
-                                      : built_in(kUnionSwarm, "union_swarm");
+Scenario swarm_for(Profile profile) {
+  return profile == Profile::ack_quorum ? built_in(kUnionSwarmFixed, "union_swarm_fixed")
+                                        : built_in(kUnionSwarm, "union_swarm");
 }
 
 }  // namespace quorate::sim

@@ -11,8 +11,8 @@
 // - A damaged log matters while a leader is elected, and few seeds have one just then.
 #pragma once
 
+#include "core/protocol/rules.h"
 #include "sim/spec/scenario.h"
-#include "sim/store/mistakes/mistakes.h"
 
 namespace quorate::sim {
 
@@ -20,7 +20,7 @@ namespace quorate::sim {
 Scenario general_swarm();
 // Of the profile replicated_log: elected_swarm.json, or elected_swarm_adopt.json.
 Scenario elected_swarm(ElectionRule rule);
-// The union swarm in which such a mistake shows.
-Scenario swarm_for(Swarm swarm);
+// The union swarm in which the mistakes of that profile show.
+Scenario swarm_for(Profile profile);
 
 }  // namespace quorate::sim

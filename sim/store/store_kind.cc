@@ -118,7 +118,7 @@ const Mistake& mistake_for(const std::string& option, const std::string& name,
     throw BadInput(option + ": there is no mistake " + reading::in_quotes(name) +
                    reading::did_you_mean(name, names) + " (`quorate mistakes` lists them)");
   }
-  if (profile_of(*mistake) == Profile::ack_quorum || scenarios.empty() ||
+  if (mistake->profile == Profile::ack_quorum || scenarios.empty() ||
       std::ranges::any_of(scenarios, &Scenario::elects))
     return *mistake;
   const std::string command = StoreKind(*mistake).command_that_shows_mistake();

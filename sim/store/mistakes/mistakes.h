@@ -5,7 +5,6 @@
 // nothing, and a mistake that no check catches is a gap. Production never builds one.
 #pragma once
 
-#include <cstdint>
 #include <span>
 #include <string_view>
 
@@ -13,21 +12,14 @@
 
 namespace quorate::sim {
 
-// Where a mistake shows: the union swarm of which profile?
-enum class Swarm : std::uint8_t { fixed_leader, elected };
-
 struct Mistake {
   std::string_view name;    // as in --mistake
   std::string_view rule;    // the function of Rules that it overrides
   std::string_view about;   // what it does, in a sentence
   std::string_view source;  // who made it
   const Rules* rules = nullptr;
-  Swarm swarm = Swarm::fixed_leader;
+  Profile profile = Profile::ack_quorum;  // in which it shows
 };
-
-inline Profile profile_of(const Mistake& mistake) {
-  return mistake.swarm == Swarm::fixed_leader ? Profile::ack_quorum : Profile::replicated_log;
-}
 
 std::span<const Mistake> mistakes();
 // Those of them that need an elected leader.

@@ -98,6 +98,6 @@ TEST_CASE("mistakes: each, has rules of its own in its profile, which are not th
     REQUIRE(mistake.rules != nullptr);
     const Rules& rules = *mistake.rules;
     CHECK_MESSAGE((typeid(rules) != typeid(sound)), mistake.name);
-    CHECK_MESSAGE(seen.emplace(profile_of(mistake), typeid(rules)).second, mistake.name);
+    CHECK_MESSAGE(seen.emplace(mistake.profile, typeid(rules)).second, mistake.name);
   }
 }

@@ -10,7 +10,7 @@
 namespace quorate::sim {
 
 // Where the mistakes of the replicated log are looked for.
-inline constexpr Swarm kElected = Swarm::elected;
+inline constexpr Profile kElected = Profile::replicated_log;
 
 // The one of its kind: it has no state, and lives as long as the process.
 template <class Wrong>

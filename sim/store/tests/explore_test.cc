@@ -17,11 +17,11 @@ using namespace quorate::sim;
 namespace explore_test {
 namespace {
 
-Scenario two_writes(Swarm cluster = Swarm::fixed_leader) {
+Scenario two_writes(Profile cluster = Profile::ack_quorum) {
   Scenario scenario;
   scenario.file = "two.json";
   scenario.workload.writes = {2, 2};
-  if (cluster != Swarm::fixed_leader) scenario.elects = true;
+  if (cluster != Profile::ack_quorum) scenario.elects = true;
   return scenario;
 }
 
@@ -43,9 +43,9 @@ const Mistake& mistake(const std::string& name) {
 }  // namespace
 
 TEST_CASE("explore: two writes of a sound core, are broken by no fault at any moment") {
-  Scenario adopts = two_writes(Swarm::elected);
+  Scenario adopts = two_writes(Profile::replicated_log);
   store_keys(adopts).election = ElectionRule::adopt;
-  for (const Scenario& scenario : {two_writes(), two_writes(Swarm::elected), adopts}) {
+  for (const Scenario& scenario : {two_writes(), two_writes(Profile::replicated_log), adopts}) {
     if (kInstrumented && profile_of(scenario) != Profile::ack_quorum) break;
     const auto explored = explore(StoreKind(sound_rules()), scenario, 1, with(1));
     CHECK_FALSE(explored.broken);
@@ -75,8 +75,8 @@ TEST_CASE("explore: a mistake, breaks with as few faults as it can, once written
   for (const Case& tried : cases) {
     CAPTURE(tried.name);
     const Mistake& wrong = mistake(tried.name);
-    if (kInstrumented && (tried.faults == 2 || wrong.swarm != Swarm::fixed_leader)) continue;
-    Scenario scenario = two_writes(wrong.swarm);
+    if (kInstrumented && (tried.faults == 2 || wrong.profile != Profile::ack_quorum)) continue;
+    Scenario scenario = two_writes(wrong.profile);
     ExploreOptions options = with(1);
     if (tried.faults == 2) {
       options = with(2, {FaultKind::crash});
@@ -123,7 +123,8 @@ TEST_CASE("explore: what a seed draws, strikes in every run and is counted apart
 }
 
 TEST_CASE("explore: what breaks without the mistake, too, is not the mistake's") {
-  Scenario twins = two_writes(Swarm::elected);  // without node-2 they stand against each other
+  Scenario twins =
+      two_writes(Profile::replicated_log);  // without node-2 they stand against each other
   store_keys(twins).stands_after_ms = {100, 3000, 100};
   twins.workload.writes = {1, 1};
   const ExploreOptions options = with(1, {FaultKind::crash});
@@ -182,7 +183,7 @@ TEST_CASE("openings: within a turn, leave room for a crash of that node alone") 
 }
 
 TEST_CASE("openings: every fault of the menu, is one that a scenario may have") {
-  for (const Swarm cluster : {Swarm::fixed_leader, Swarm::elected}) {
+  for (const Profile cluster : {Profile::ack_quorum, Profile::replicated_log}) {
     Scenario scenario = two_writes(cluster);
     scenario.about = "All that can strike at 1.5 ms.";
     scenario.faults = faults_at({Time(1500), {}}, with(1).kinds, scenario, kRecords);

@@ -45,9 +45,10 @@ TEST_CASE("go_on: a run goes on after a broken check and shows the write that ge
 
 TEST_CASE("go_on: with every mistake a run comes to an end, and its first violation is the same") {
   StoreRunner runner;
-  const Scenario fixed = swarm_for(Swarm::fixed_leader), elected = swarm_for(Swarm::elected);
+  const Scenario fixed = swarm_for(Profile::ack_quorum),
+                 elected = swarm_for(Profile::replicated_log);
   for (const Mistake& mistake : mistakes()) {
-    const Scenario& swarm = mistake.swarm == Swarm::elected ? elected : fixed;
+    const Scenario& swarm = mistake.profile == Profile::replicated_log ? elected : fixed;
     for (std::uint64_t seed = 0; seed < some_of(10u); ++seed) {
       const RunResult first = runner.run(swarm, seed, *mistake.rules);
       const RunResult whole = runner.run(swarm, seed, *mistake.rules, {.goes_on = true});

@@ -219,7 +219,7 @@ TEST_CASE("scenarios: the mistakes that a scenario is there for, are caught by i
   // And of a leader for good, none is left to the swarm alone: each has a scenario that tells its
   // story.
   for (const Mistake& mistake : mistakes()) {
-    if (mistake.swarm != Swarm::fixed_leader) continue;
+    if (mistake.profile != Profile::ack_quorum) continue;
     CAPTURE(mistake.name);
     CHECK(caught.contains(mistake.name));
   }

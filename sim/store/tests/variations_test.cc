@@ -68,7 +68,7 @@ TEST_CASE("variations: one that is wrong, alone or beside another, is refused wi
 
 TEST_CASE("variations: a seed of a union swarm, written down and read again, plays the same") {
   StoreRunner runner;
-  for (const Swarm kind : {Swarm::fixed_leader, Swarm::elected}) {
+  for (const Profile kind : {Profile::ack_quorum, Profile::replicated_log}) {
     const Scenario swarm = swarm_for(kind);
     for (std::uint64_t seed = 0; seed < 60; ++seed) {
       CAPTURE(seed);
