@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "sim/check/client_history.h"
-#include "sim/check/per_node.h"
 #include "sim/spec/topology.h"
+#include "sim/world/per_node.h"
 #include "sim/world/world.h"
 
 namespace quorate::sim {

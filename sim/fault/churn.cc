@@ -12,8 +12,8 @@ constexpr Duration kLease = milliseconds(15);
 // How long it waits for an election before it picks another victim.
 constexpr Duration kNoElection = milliseconds(600);
 
-bool separates(std::uint32_t minority, Party a, Party b) {
-  return (minority >> (a - 1) & 1) != (minority >> (b - 1) & 1);
+bool separates(NodeSet minority, Party a, Party b) {
+  return contains(minority, NodeId(a)) != contains(minority, NodeId(b));
 }
 
 }  // namespace
@@ -44,7 +44,7 @@ void Churn::leads(World& world, NodeId node, Generation generation) {
 
 bool Churn::wake(World& world) {
   const Time now = world.now();
-  const std::uint32_t before = minority_;
+  const NodeSet before = minority_;
   if (now >= until_ || now >= heal_at_) {
     heal_at_ = Time::never();
     regroup(world, 0);
@@ -69,17 +69,17 @@ bool Churn::wake(World& world) {
 }
 
 // The victim, and up to half of the nodes with it.
-std::uint32_t Churn::draw_minority(const World& world) {
+NodeSet Churn::draw_minority(const World& world) {
   const std::uint32_t nodes = world.node_count();
   const NodeId victim = std::exchange(victim_, NodeId());
-  std::uint32_t minority = 1u << (victim.is_none() ? draw(world, nodes) : victim.value() - 1);
+  NodeSet minority = 1u << (victim.is_none() ? draw(world, nodes) : victim.value() - 1);
   for (std::uint32_t more = nodes / 2; more > 1; --more)
     if (draw(world, 3) != 0) minority |= 1u << draw(world, nodes);
   return minority;
 }
 
 // Where two nodes can reach each other again, what was held up is mostly lost, and sometimes late.
-void Churn::regroup(World& world, std::uint32_t minority) {
+void Churn::regroup(World& world, NodeSet minority) {
   for (Party a = 1; a <= world.node_count(); ++a)
     for (Party b = a + 1; b <= world.node_count(); ++b)
       if (separates(minority_, a, b) && !separates(minority, a, b) && draw(world, 3) != 0)

@@ -9,6 +9,7 @@
 
 #include <cstdint>
 
+#include "sim/world/per_node.h"
 #include "sim/world/world.h"
 
 namespace quorate::sim {
@@ -20,8 +21,8 @@ class Churn {
   Churn(World& world, NodeId first, Time until, Duration longest_reign, std::uint32_t alarm);
 
   std::uint32_t alarm() const { return alarm_; }
-  // The nodes that are cut off from the rest; bit n is node n + 1.
-  std::uint32_t minority() const { return minority_; }
+  // The nodes that are cut off from the rest.
+  NodeSet minority() const { return minority_; }
 
   // That node leads after its turn.
   void leads(World& world, NodeId node, Generation generation);
@@ -30,8 +31,8 @@ class Churn {
 
  private:
   std::uint32_t draw(const World& world, std::uint64_t bound);
-  std::uint32_t draw_minority(const World& world);
-  void regroup(World& world, std::uint32_t minority);
+  NodeSet draw_minority(const World& world);
+  void regroup(World& world, NodeSet minority);
 
   Time until_;
   Duration longest_reign_;
@@ -41,7 +42,7 @@ class Churn {
   Time strike_at_;
   Time renew_at_;
   Time heal_at_ = Time::never();
-  std::uint32_t minority_ = 0;
+  NodeSet minority_ = 0;
   std::uint64_t drawn_ = 0;
 };
 

@@ -8,8 +8,6 @@ namespace {
 
 constexpr std::uint32_t kNodeRestart = Faults::kAlarms - 64;  // + the node
 
-constexpr std::uint32_t bit(NodeId node) { return std::uint32_t{1} << (node.value() - 1); }
-
 // One machine's part in a power cut.
 void lose_power(World& world, NodeId node, Duration lasts, std::uint32_t index,
                 Observer& observer) {
@@ -28,8 +26,8 @@ void lose_power(World& world, NodeId node, Duration lasts, std::uint32_t index,
 
 // At least one node stays on the other side. Not keyed by the fault's place in the plan, so that
 // `shrink` can drop other faults.
-std::uint32_t draw_companions(const World& world, const PlannedFault& fault) {
-  std::uint32_t companions = 0;
+NodeSet draw_companions(const World& world, const PlannedFault& fault) {
+  NodeSet companions = 0;
   std::uint64_t others = world.node_count() - 1;
   std::uint64_t wanted = std::min(static_cast<std::uint64_t>(fault.group), others) - 1;
   const auto whom = static_cast<std::uint64_t>(fault.lasts.us());
@@ -42,26 +40,47 @@ std::uint32_t draw_companions(const World& world, const PlannedFault& fault) {
   return companions;
 }
 
+template <class Act>
+void each_peer(const World& world, const PlannedFault& fault, Act act) {
+  for (std::uint32_t n = 1; n <= world.node_count(); ++n)
+    if (NodeId(n) != fault.node && (fault.peer.is_none() || NodeId(n) == fault.peer))
+      act(NodeId(n));
+}
+
+template <class Act>
+void each_pair(const World& world, const PlannedFault& fault, Act act) {
+  const NodeSet side = fault.companions | bit(fault.node);
+  each_peer(world, fault, [&](NodeId peer) {
+    for (std::uint32_t n = 1; n <= world.node_count(); ++n)
+      if (contains(side, NodeId(n)) && !contains(side, peer)) act(NodeId(n), peer);
+  });
+}
+
+template <class Act>
+void each_link(World& world, const PlannedFault& fault, Direction direction, Act act) {
+  each_pair(world, fault, [&](NodeId node, NodeId peer) {
+    if (direction != Direction::from_peer) act(world.link(node.value(), peer.value()));
+    if (direction != Direction::to_peer) act(world.link(peer.value(), node.value()));
+  });
+}
+
 }  // namespace
 
 void Faults::begin(World& world, const std::vector<PlannedFault>& faults, Duration restart_pause,
                    const Topology& topology, FormatFaults* of_format) {
-  faults_ = faults;
+  faults_.clear();
   damages_.clear();
   leader_ = topology.leader;
   of_format_ = of_format;
-  armed_.assign(faults_.size(), false);
-  has_struck_.assign(faults_.size(), false);
   await_leader_.clear();
   churns_.clear();
   restart_pause_ = restart_pause;
   over_at_ = Time();
   struck_ = 0;
   down_for_good_ = 0;
-  awaits_event_.resize(faults_.size());
-  for (std::uint32_t i = 0; i < faults_.size(); ++i) {
-    const PlannedFault& fault = faults_[i];
-    awaits_event_[i] = fault.after.has_value();
+  for (std::uint32_t i = 0; i < faults.size(); ++i) {
+    const PlannedFault& fault = faults[i];
+    faults_.push_back({fault, fault.after.has_value()});
     if (fault.after && fault.at == Time())
       await_event(world, i);
     else
@@ -80,13 +99,13 @@ void Faults::await_event(World& world, std::uint32_t index) {
 }
 
 const PlannedFault* Faults::fired(World& world, std::uint32_t what, Observer& observer) {
-  if (has_struck_[what]) {  // and has damaged one more message
+  Tracked& fault = faults_[what];
+  if (fault.has_struck) {  // and has damaged one more message
     lasts_until(world.now());
     return nullptr;
   }
-  PlannedFault& fault = faults_[what];
-  if (awaits_event_[what]) {
-    awaits_event_[what] = false;
+  if (fault.awaits_event) {
+    fault.awaits_event = false;
     if (fault.node == kWhoActed) fault.node = world.actor_of(what);
     if (fault.wait > Duration()) {
       world.set_alarm(world.now() + fault.wait, alarm_of(what, kStrike));
@@ -105,7 +124,7 @@ const PlannedFault* Faults::alarm(World& world, std::uint32_t what, Observer& ob
   const std::uint32_t index = what / 4;
   switch (static_cast<Phase>(what % 4)) {
     case kStrike:
-      if (!awaits_event_[index]) return fired(world, index, observer);
+      if (!faults_[index].awaits_event) return fired(world, index, observer);
       await_event(world, index);
       return nullptr;
     case kRestart: restart(world, faults_[index].node, observer); return nullptr;
@@ -129,33 +148,9 @@ const PlannedFault* Faults::alarm(World& world, std::uint32_t what, Observer& ob
   return nullptr;
 }
 
-template <class Act>
-void Faults::each_peer(const World& world, const PlannedFault& fault, Act act) {
-  for (std::uint32_t n = 1; n <= world.node_count(); ++n)
-    if (NodeId(n) != fault.node && (fault.peer.is_none() || NodeId(n) == fault.peer))
-      act(NodeId(n));
-}
-
-template <class Act>
-void Faults::each_pair(const World& world, const PlannedFault& fault, Act act) {
-  const std::uint32_t side = fault.companions | bit(fault.node);
-  each_peer(world, fault, [&](NodeId peer) {
-    for (std::uint32_t n = 1; n <= world.node_count(); ++n)
-      if ((side & bit(NodeId(n))) != 0 && (side & bit(peer)) == 0) act(NodeId(n), peer);
-  });
-}
-
-template <class Act>
-void Faults::each_link(World& world, const PlannedFault& fault, Direction direction, Act act) {
-  each_pair(world, fault, [&](NodeId node, NodeId peer) {
-    if (direction != Direction::from_peer) act(world.link(node.value(), peer.value()));
-    if (direction != Direction::to_peer) act(world.link(peer.value(), node.value()));
-  });
-}
-
 bool Faults::waits_for_moment(World& world, std::uint32_t index) {
-  const PlannedFault& fault = faults_[index];
-  if (armed_[index]) return false;
+  Tracked& fault = faults_[index];
+  if (fault.is_armed) return false;
   World::ArmedMoment moment;
   moment.what = index;
   if (fault.kind == FaultKind::crash && fault.at_next_append) {
@@ -171,31 +166,47 @@ bool Faults::waits_for_moment(World& world, std::uint32_t index) {
     each_peer(world, fault, [&](NodeId peer) {
       world.arm(ArmedHold{fault.node, peer, fault.lsn, fault.by.us(), index});
     });
-    return armed_[index] = true;
+    return fault.is_armed = true;
   } else {
     return false;
   }
   world.arm(moment);
-  armed_[index] = true;
+  fault.is_armed = true;
   return true;
 }
 
 bool Faults::strike(World& world, std::uint32_t index, Observer& observer) {
-  PlannedFault& fault = faults_[index];
+  Tracked& fault = faults_[index];
   if (waits_for_next_leader(world, index)) return false;
   find_leader(world, fault);
   if (waits_for_moment(world, index)) return false;
   if (fault.group > 1) fault.companions = draw_companions(world, fault);
   fault.at = world.now();
-  has_struck_[index] = true;
+  fault.has_struck = true;
   ++struck_;
   const Time until = world.now() + fault.lasts;
   lasts_until(until);
   switch (fault.kind) {
     case FaultKind::delay:
+      each_link(world, fault, Direction::to_peer, [&](Link& link) {
+        link.slow_until = until;
+        link.slow_us = fault.by.us();
+      });
+      break;
     case FaultKind::hold:
+      if (fault.lsn.is_none())  // else the world has done it
+        each_link(world, fault, Direction::to_peer,
+                  [&](Link& link) { link.hold_us = fault.by.us(); });
+      lasts_until(world.now() + fault.by);
+      break;
+    case FaultKind::cut:
+      each_peer(world, fault, [&](NodeId peer) { world.cut(fault.node, peer); });
+      break;
+    case FaultKind::black_hole: world.set_alarm(until, alarm_of(index, kEnd)); [[fallthrough]];
     case FaultKind::partition:
-    case FaultKind::cut: strike_link(world, fault); break;
+      each_link(world, fault, fault.direction,
+                [&](Link& link) { link.blocked_until = std::max(link.blocked_until, until); });
+      break;
     case FaultKind::corrupt:
       world.arm(
           ArmedCorruption{fault.node, fault.peer, fault.part, fault.lsn, fault.count, index});
@@ -223,39 +234,11 @@ bool Faults::strike(World& world, std::uint32_t index, Observer& observer) {
       each_peer(world, fault,
                 [&](NodeId peer) { lose_power(world, peer, fault.lasts, index, observer); });
       break;
-    case FaultKind::black_hole:
-      strike_link(world, fault);
-      world.set_alarm(until, alarm_of(index, kEnd));
-      break;
     case FaultKind::churn:
       churns_.emplace_back(world, fault.node, until, fault.by, alarm_of(index, kRepeat));
       break;
   }
   return true;
-}
-
-void Faults::strike_link(World& world, const PlannedFault& fault) {
-  const Time until = world.now() + fault.lasts;
-  switch (fault.kind) {
-    case FaultKind::delay:
-      each_link(world, fault, Direction::to_peer, [&](Link& link) {
-        link.slow_until = until;
-        link.slow_us = fault.by.us();
-      });
-      break;
-    case FaultKind::hold:
-      if (fault.lsn.is_none())  // else the world has done it
-        each_link(world, fault, Direction::to_peer,
-                  [&](Link& link) { link.hold_us = fault.by.us(); });
-      lasts_until(world.now() + fault.by);
-      break;
-    case FaultKind::black_hole:
-    case FaultKind::partition:
-      each_link(world, fault, fault.direction,
-                [&](Link& link) { link.blocked_until = std::max(link.blocked_until, until); });
-      break;
-    default: each_peer(world, fault, [&](NodeId peer) { world.cut(fault.node, peer); }); break;
-  }
 }
 
 // ---- faults that are meant for the leader
@@ -345,16 +328,15 @@ void Faults::halted(World& world, NodeId node, Observer& observer) {
 // The last one that struck, if it is what has halted the node.
 const PlannedFault* Faults::failed_sync(World& world, NodeId node) const {
   const PlannedFault* last = nullptr;
-  for (std::size_t i = 0; i < faults_.size(); ++i) {
-    const PlannedFault& fault = faults_[i];
-    if (fault.kind != FaultKind::fail_sync || fault.node != node || !has_struck_[i]) continue;
+  for (const Tracked& fault : faults_) {
+    if (fault.kind != FaultKind::fail_sync || fault.node != node || !fault.has_struck) continue;
     if (last == nullptr || fault.at >= last->at) last = &fault;
   }
   return world.disk(node).lost ? last : nullptr;
 }
 
 void Faults::restart(World& world, NodeId node, Observer& observer) {
-  if (world.is_up(node) || (down_for_good_ & bit(node)) != 0) return;
+  if (world.is_up(node) || contains(down_for_good_, node)) return;
   // A failed sync has left bytes in memory that no disk has: only a restart of the machine clears
   // them (sim/docs/faults.md, fail_sync).
   if (world.disk(node).lost) world.lose_power(node, ByteCount(), 0, 0, observer);

@@ -12,6 +12,7 @@
 #include "sim/fault/churn.h"
 #include "sim/spec/scenario.h"
 #include "sim/spec/topology.h"
+#include "sim/world/per_node.h"
 #include "sim/world/world.h"
 
 namespace quorate::sim {
@@ -38,10 +39,10 @@ struct PlannedFault {
   Lsn lsn;  // of the record meant; none: any
   std::int64_t count = 1;
   ByteCount room;  // disk_full: so much fits still
-  std::int64_t among_last = 0;            // damage_disk
-  std::int64_t group = 1;                 // of a partition: the size of the node's side ...
-  std::uint32_t companions = 0;           // ... and, once it has struck, the others there
-  std::optional<std::uint32_t> minority;  // churn, once it has begun: the nodes that are cut off
+  std::int64_t among_last = 0;      // damage_disk
+  std::int64_t group = 1;           // of a partition: the size of the node's side ...
+  NodeSet companions = 0;           // ... and, once it has struck, the others there
+  std::optional<NodeSet> minority;  // churn, once it has begun: the nodes that are cut off
 };
 
 // One line about it, for the trace.
@@ -88,13 +89,18 @@ class Faults {
   Time over_at() const { return over_at_; }
   std::uint64_t struck() const { return struck_; }
   // Has that one of the plan?
-  bool has_struck(std::size_t index) const { return has_struck_[index]; }
+  bool has_struck(std::size_t index) const { return faults_[index].has_struck; }
   // Means nothing unless it has.
   Time struck_at(std::size_t index) const { return faults_[index].at; }
-  // Nodes that a fault took down for good (bit n: node n + 1).
-  std::uint32_t down_for_good() const { return down_for_good_; }
+  // Nodes that a fault took down for good.
+  NodeSet down_for_good() const { return down_for_good_; }
 
  private:
+  struct Tracked : PlannedFault {
+    bool awaits_event = false;  // its `after` has not happened yet
+    bool is_armed = false;      // it waits for its moment, or has done so
+    bool has_struck = false;
+  };
   struct AwaitsLeader {
     std::uint32_t index = 0;  // of the fault
     Generation led_before;    // somebody else leads in a newer one
@@ -108,22 +114,12 @@ class Faults {
   // Likewise for somebody else to lead, in a newer generation than at first.
   bool waits_for_next_leader(const World& world, std::uint32_t index);
   void find_leader(const World& world, PlannedFault& fault) const;
-  void strike_link(World& world, const PlannedFault& fault);
   void crash(World& world, std::uint32_t index, Observer& observer);
   const PlannedFault* failed_sync(World& world, NodeId node) const;
   void restart(World& world, NodeId node, Observer& observer);
   void lasts_until(Time at) { over_at_ = std::max(over_at_, at); }
-  template <class Act>
-  void each_peer(const World& world, const PlannedFault& fault, Act act);
-  template <class Act>
-  void each_pair(const World& world, const PlannedFault& fault, Act act);
-  template <class Act>
-  void each_link(World& world, const PlannedFault& fault, Direction direction, Act act);
 
-  std::vector<PlannedFault> faults_;
-  std::vector<bool> awaits_event_;  // by fault: its `after` has not happened yet
-  std::vector<bool> armed_;       // by fault: it waits for its moment, or has done so
-  std::vector<bool> has_struck_;  // by fault
+  std::vector<Tracked> faults_;
   std::vector<AwaitsLeader> await_leader_;
   std::vector<Churn> churns_;
   std::vector<std::uint32_t> damages_;  // faults that damage a record at their node's next start
@@ -132,7 +128,7 @@ class Faults {
   Duration restart_pause_;
   Time over_at_;
   std::uint64_t struck_ = 0;
-  std::uint32_t down_for_good_ = 0;
+  NodeSet down_for_good_ = 0;
 };
 
 }  // namespace quorate::sim

@@ -7,10 +7,10 @@ namespace quorate::sim {
 
 namespace {
 
-std::string names_of(std::uint32_t nodes, const Topology& topology) {
+std::string names_of(NodeSet nodes, const Topology& topology) {
   std::string names;
   for (std::uint32_t n = 1; n <= kMaxNodes; ++n)
-    if ((nodes >> (n - 1) & 1) != 0)
+    if (contains(nodes, NodeId(n)))
       names += (names.empty() ? "" : " and ") + topology.name_of(NodeId(n));
   return names;
 }
@@ -52,7 +52,7 @@ std::string filled_in(std::string_view blank, const PlannedFault& fault, const T
   return "has room for only " + std::to_string(fault.room.value()) + " bytes";
 }
 
-std::string groups_text(std::uint32_t minority, const Topology& topology) {
+std::string groups_text(NodeSet minority, const Topology& topology) {
   const std::string nodes = names_of(minority, topology);
   return nodes.empty() ? "no node is cut off now" : "cut off from the others now: " + nodes;
 }
