@@ -41,11 +41,7 @@ constexpr std::uint64_t step_of(std::uint64_t seed, int nth) {
   return is_member(seed) ? (seed >> (kRootBits + nth * kStepBits)) % (1 << kStepBits) : 0;
 }
 
-constexpr bool can_have_children(std::uint64_t seed) {
-  return is_member(seed) && step_of(seed, kMostSteps - 1) == 0;
-}
-
-// Requires can_have_children(parent).
+// Requires a member that has fewer than kMostSteps steps.
 constexpr std::uint64_t child_of(std::uint64_t parent, std::uint64_t step) {
   return parent | step << (step_of(parent, 0) == 0 ? kRootBits : kRootBits + kStepBits);
 }

@@ -117,7 +117,8 @@ void redraw_faults(const Scenario& scenario, std::uint64_t seed, Plan& plan) {
         faults.vary(dice);
       else if (lineage::kBranch.has(step))
         faults.branch(dice, step - lineage::kBranch.first);
-      else if (kind.fault == FaultKind::delay && kind.chance_percent > 0)
+      else if (lineage::kPrioritize.has(step) && kind.fault == FaultKind::delay &&
+               kind.chance_percent > 0)
         prioritize(dice, kind, plan);
     }
   }
