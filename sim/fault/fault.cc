@@ -91,11 +91,11 @@ void Faults::begin(World& world, const std::vector<PlannedFault>& faults, Durati
 
 void Faults::await_event(World& world, std::uint32_t index) {
   const PlannedFault& fault = faults_[index];
-  World::ArmedMoment moment = *fault.after;
+  ArmedMoment moment = *fault.after;
   moment.what = index;
   moment.dooms = fault.kind == FaultKind::crash && fault.wait == Duration() &&
                  (fault.node == moment.node || fault.node == kWhoActed);
-  world.arm(moment);
+  world.triggers().arm(moment);
 }
 
 const PlannedFault* Faults::fired(World& world, std::uint32_t what, Observer& observer) {
@@ -106,7 +106,7 @@ const PlannedFault* Faults::fired(World& world, std::uint32_t what, Observer& ob
   }
   if (fault.awaits_event) {
     fault.awaits_event = false;
-    if (fault.node == kWhoActed) fault.node = world.actor_of(what);
+    if (fault.node == kWhoActed) fault.node = world.triggers().actor_of(what);
     if (fault.wait > Duration()) {
       world.set_alarm(world.now() + fault.wait, alarm_of(what, kStrike));
       lasts_until(world.now() + fault.wait);
@@ -151,7 +151,7 @@ const PlannedFault* Faults::alarm(World& world, std::uint32_t what, Observer& ob
 bool Faults::waits_for_moment(World& world, std::uint32_t index) {
   Tracked& fault = faults_[index];
   if (fault.is_armed) return false;
-  World::ArmedMoment moment;
+  ArmedMoment moment;
   moment.what = index;
   if (fault.kind == FaultKind::crash && fault.at_next_append) {
     moment.node = fault.node;
@@ -164,13 +164,13 @@ bool Faults::waits_for_moment(World& world, std::uint32_t index) {
     moment.what = index;
   } else if (fault.kind == FaultKind::hold && !fault.lsn.is_none()) {
     each_peer(world, fault, [&](NodeId peer) {
-      world.arm(ArmedHold{fault.node, peer, fault.lsn, fault.by.us(), index});
+      world.triggers().arm(ArmedHold{fault.node, peer, fault.lsn, fault.by.us(), index});
     });
     return fault.is_armed = true;
   } else {
     return false;
   }
-  world.arm(moment);
+  world.triggers().arm(moment);
   fault.is_armed = true;
   return true;
 }
@@ -208,7 +208,7 @@ bool Faults::strike(World& world, std::uint32_t index, Observer& observer) {
                 [&](Link& link) { link.blocked_until = std::max(link.blocked_until, until); });
       break;
     case FaultKind::corrupt:
-      world.arm(
+      world.triggers().arm(
           ArmedCorruption{fault.node, fault.peer, fault.part, fault.lsn, fault.count, index});
       break;
     case FaultKind::inject_ack: of_format_->strike(world, fault, index, observer); break;

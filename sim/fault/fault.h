@@ -20,8 +20,8 @@ namespace quorate::sim {
 struct PlannedFault {
   FaultKind kind = FaultKind::crash;
   Time at;
-  std::optional<World::ArmedMoment> after;  // from `at` on it waits for that ...
-  Duration wait;                            // ... and strikes this much later
+  std::optional<ArmedMoment> after;  // from `at` on it waits for that ...
+  Duration wait;                     // ... and strikes this much later
   NodeId node;
   NodeId peer;  // none: all others
   Duration lasts;

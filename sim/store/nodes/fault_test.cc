@@ -35,7 +35,7 @@ struct Fault : PlannedFault {
   Fault& back_after(std::int64_t ms) { return set(restart_after, milliseconds(ms)); }
   Fault& one_way(Direction way) { return set(direction, way); }
   Fault& once(NodeId who, Moment did, std::uint64_t number) {
-    return set(after, World::ArmedMoment{who, did, Lsn(number), 0, false});
+    return set(after, ArmedMoment{who, did, Lsn(number), 0, false});
   }
 
  private:
@@ -228,7 +228,7 @@ TEST_CASE("fault: corrupt, changes what it names, as often as it says") {
   CHECK(drama.heard.times("follower-1: LSN=") == 2);  // ... came damaged
   CHECK(drama.heard.times("arrived damaged at follower-1") == 2);
   CHECK(drama.heard.take().find("corrupted") != std::string::npos);
-  CHECK_FALSE(drama.world().has_armed_corruption());
+  CHECK_FALSE(drama.world().triggers().has_corruptions());
 }
 
 TEST_CASE("fault: an ack that nobody should count, is refused for what is wrong with it") {

@@ -192,7 +192,7 @@ TEST_CASE("tap: a corrupted record, has one bit changed, within it, and the rest
   std::set<std::size_t> places;
   for (std::uint64_t seed = 1; seed <= 60; ++seed) {
     Tapped tapped(plain_network(), seed);
-    tapped.world.arm(from_leader(CorruptPart::record));
+    tapped.world.triggers().arm(from_leader(CorruptPart::record));
     const Bytes frame = ship_frame(0, 3);
     const std::size_t head = scan_frame(frame).head_size;
     const std::size_t record = scan_record(ByteSpan(frame).subspan(head)).size;
@@ -208,7 +208,7 @@ TEST_CASE("tap: a corrupted record, has one bit changed, within it, and the rest
 
 TEST_CASE("tap: the record that was named, is the one that is hit, in whatever frame it comes") {
   Tapped tapped;
-  tapped.world.arm(from_leader(CorruptPart::record, 5));
+  tapped.world.triggers().arm(from_leader(CorruptPart::record, 5));
   tapped.leader_says(ship_frame(0, 3));
   tapped.leader_says(ship_frame(3, 0));  // asks, and carries none
   CHECK(tapped.told() == "said 2 1>2, said 2 1>2");
@@ -224,7 +224,7 @@ TEST_CASE("tap: the record that was named, is the one that is hit, in whatever f
 
 TEST_CASE("tap: a corrupted head, is changed before its records") {
   Tapped tapped;
-  tapped.world.arm(from_leader(CorruptPart::head));
+  tapped.world.triggers().arm(from_leader(CorruptPart::head));
   const Bytes frame = ship_frame(0, 3);
   tapped.leader_says(frame);
   const Difference found = difference(frame, tapped.follower_hears());
@@ -234,7 +234,7 @@ TEST_CASE("tap: a corrupted head, is changed before its records") {
 
 TEST_CASE("tap: a corrupted ack, waits for an ack, and for its LSN if one is named") {
   Tapped tapped;
-  tapped.world.arm(from_follower(CorruptPart::ack, 4));
+  tapped.world.triggers().arm(from_follower(CorruptPart::ack, 4));
   Bytes heartbeat;
   encode_frame({NodeId(2), Generation(1), Heartbeat{}}, {}, heartbeat);
   for (const Bytes& frame : {heartbeat, ack_frame(3)}) {
@@ -248,7 +248,7 @@ TEST_CASE("tap: a corrupted ack, waits for an ack, and for its LSN if one is nam
 
 TEST_CASE("tap: corruption, strikes as often as it was told, and then no more") {
   Tapped tapped;
-  tapped.world.arm(from_leader(CorruptPart::record, 0, 2));
+  tapped.world.triggers().arm(from_leader(CorruptPart::record, 0, 2));
   int struck = 0;
   for (std::uint64_t prev = 0; prev < 5; ++prev) {
     const Bytes frame = ship_frame(prev, 1);
@@ -260,7 +260,7 @@ TEST_CASE("tap: corruption, strikes as often as it was told, and then no more") 
 
 TEST_CASE("tap: corruption of one link, leaves the way back and others alone") {
   Tapped tapped;
-  tapped.world.arm(from_follower(CorruptPart::head));
+  tapped.world.triggers().arm(from_follower(CorruptPart::head));
   const Bytes frame = ship_frame(0, 1);
   tapped.leader_says(frame);
   CHECK(difference(frame, tapped.follower_hears()).bytes == 0);
@@ -271,7 +271,7 @@ TEST_CASE("tap: corruption on a wild network, changes one byte all the same") {
     Tapped tapped(wild_network(), seed);
     Bytes said;
     for (std::uint64_t prev = 0; prev < 8; ++prev) {
-      if (prev == 4) tapped.world.arm(from_leader(CorruptPart::record));
+      if (prev == 4) tapped.world.triggers().arm(from_leader(CorruptPart::record));
       append_bytes(said, ship_frame(prev, 1));
       tapped.leader_says(ship_frame(prev, 1));
     }
@@ -336,7 +336,7 @@ TEST_CASE("tap: on a wild network, an injected frame never cuts another in two")
 
 TEST_CASE("tap: the last ack of a link, is remembered as it was said") {
   Tapped tapped;
-  tapped.world.arm(from_follower(CorruptPart::ack));
+  tapped.world.triggers().arm(from_follower(CorruptPart::ack));
   tapped.follower_says(ack_frame(1));
   tapped.follower_says(ack_frame(2, AckStatus::crc_failure));  // says nothing that could count
   CHECK(as_text(tapped.servers.acks(NodeId(2), NodeId(1)).newest.bytes()) == as_text(ack_frame(1)));
@@ -346,8 +346,8 @@ TEST_CASE("tap: the last ack of a link, is remembered as it was said") {
 
 TEST_CASE("tap: a moment that was waited for, is handed out once, and others are not") {
   Tapped tapped;
-  tapped.world.arm(World::ArmedMoment{NodeId(2), Moment::ack, Lsn(3), 41, false});
-  tapped.world.arm(World::ArmedMoment{NodeId(1), Moment::ship, Lsn(3), 42, false});
+  tapped.world.triggers().arm(ArmedMoment{NodeId(2), Moment::ack, Lsn(3), 41, false});
+  tapped.world.triggers().arm(ArmedMoment{NodeId(1), Moment::ship, Lsn(3), 42, false});
   tapped.follower_says(ack_frame(2));
   tapped.leader_says(ship_frame(3, 2));
   CHECK(tapped.world.fired().empty());
@@ -359,7 +359,7 @@ TEST_CASE("tap: a moment that was waited for, is handed out once, and others are
 
 TEST_CASE("tap: a node that is doomed by a moment, leaves no trace from there on") {
   Tapped tapped;
-  tapped.world.arm(World::ArmedMoment{NodeId(2), Moment::append, Lsn(3), 7, true});
+  tapped.world.triggers().arm(ArmedMoment{NodeId(2), Moment::append, Lsn(3), 7, true});
   SimEnv env = tapped.env(NodeId(2));
   CHECK(env.append(records_after(Lsn(1), Generation(1), "a b")).ok());  // it was still written
   const Bytes file = tapped.world.disk(NodeId(2)).file;
