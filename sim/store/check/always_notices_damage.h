@@ -18,7 +18,6 @@ class AlwaysNoticesDamage : public Diagnostic {
   void on(const event::Appended& appended) {
     if (!is_data(appended.added.op) && !log(appended.node).last().is_none())
       due_ |= bit(appended.node);
-    if (appended.added.op == Op::chunk) has_chunks_ |= bit(appended.node);
   }
   void on(const event::TurnOver& turn) {
     if (contains(due_, turn.node)) [[unlikely]]
@@ -64,12 +63,12 @@ class AlwaysNoticesDamage : public Diagnostic {
       would("take another log for its own");
     // Before a chunk or beside other damage it has to guess, and a dropped head may end inside a
     // value.
-    if (reached > ledger().highest() && !contains(has_chunks_ | evidence().bit_flipped, node))
+    if (reached > ledger().highest() &&
+        !contains(evidence().has_chunks | evidence().bit_flipped, node))
       would(format("believe that its log reached to {}, which no node has written", reached));
   }
 
   NodeSet due_ = 0;
-  NodeSet has_chunks_ = 0;
   std::uint64_t draws_ = 0;
   std::uint64_t bytes_ = 0;
 };

@@ -2,7 +2,7 @@
 // record can't be told from a torn tail (X1).
 #pragma once
 
-#include <bit>
+#include <algorithm>
 
 #include "sim/store/check/store_check.h"
 
@@ -22,9 +22,6 @@ struct AlwaysRecoveryIsHonest : Diagnostic {
       near_miss("{} started before the cut of its torn tail was durable", fact.node);
   }
 
-  void on(const event::Appended& appended) {
-    if (appended.added.op == Op::chunk) has_chunks_ |= bit(appended.node);
-  }
   void on(const event::DropsHead& drop) {
     if (!drop.before.is_none()) has_dropped_ |= bit(drop.node);
   }
@@ -35,8 +32,9 @@ struct AlwaysRecoveryIsHonest : Diagnostic {
       violate("{} reports a damaged log, but its disk has lost nothing that was synced", fact.node);
     // Before a chunk, it has to assume as many records as fit into the damage; elsewhere, one for
     // each further damaged record.
-    const std::uint64_t assumed =
-        contains(has_chunks_, fact.node) ? fact.a / record_format::kFixed : damages_[fact.node] - 1;
+    const std::uint64_t assumed = contains(evidence().has_chunks, fact.node)
+                                      ? fact.a / record_format::kFixed
+                                      : damages_[fact.node] - 1;
     const Lsn most(ledger().highest().value() + assumed);
     // A dropped head may end inside a value, and nothing tells a record in there from the log's.
     if (Lsn(fact.b) > most && !contains(has_dropped_, fact.node))
@@ -44,16 +42,11 @@ struct AlwaysRecoveryIsHonest : Diagnostic {
               fact.node, Lsn(fact.b));
   }
 
-  void on(const event::Started& started) { connected_[started.node] = 0; }
-  void on(const event::Decided<FactKind::peer_connected>& fact) {
-    connected_[fact.node] |= bit(fact.peer);
-  }
-  void on(const event::Decided<FactKind::peer_gone>& fact) {
-    connected_[fact.node] &= ~bit(fact.peer);
-  }
   void on(const event::Decided<FactKind::restored>& fact) const {
     if (!evidence().is(kFixedLeader) || fact.node != kLeader) return;
-    const int witnesses = std::popcount(connected_[kLeader]);
+    const auto witnesses = std::ranges::count_if(evidence().nodes, [&](NodeId peer) {
+      return health().knows_since(kLeader, peer) <= now();
+    });
     if (std::ssize(evidence().nodes) - witnesses >= evidence().quorum)
       near_miss(
           "the leader took its log for restored, but a quorum may have done without the "
@@ -78,9 +71,7 @@ struct AlwaysRecoveryIsHonest : Diagnostic {
  private:
   PerNode<std::uint64_t> damages_{};
   NodeSet has_unsynced_cut_ = 0;
-  NodeSet has_chunks_ = 0;
   NodeSet has_dropped_ = 0;
-  PerNode<NodeSet> connected_{};
 };
 
 }  // namespace quorate::sim

@@ -31,13 +31,6 @@ class AlwaysRefusalHasCause : public Diagnostic {
   void on(const event::Decided<FactKind::elected>& fact) { changed_at_[fact.node] = Time::never(); }
   void on(const event::Decided<FactKind::serving>& fact) { changed_at_[fact.node] = now(); }
   void on(const event::Decided<FactKind::leader_found>& fact) { changed_at_[fact.node] = now(); }
-  void on(const event::Decided<FactKind::peer_connected>& fact) {
-    connected_at_[fact.node][fact.peer] = now();
-  }
-  void on(const event::Decided<FactKind::peer_gone>& fact) {
-    connected_at_[fact.node][fact.peer] = Time::never();
-  }
-  void on(const event::Started& started) { connected_at_[started.node].fill(Time::never()); }
 
   // Only now is all known that the node has learnt in the turn of its answer.
   void on(const event::TurnOver& turn) {
@@ -104,7 +97,7 @@ class AlwaysRefusalHasCause : public Diagnostic {
     if (changed_at_[node] >= since || changed_at_[leader] >= since) return;
     if (node == leader)
       violate("{} refused a request as if it did not serve, but it did", node);
-    else if (connected_at_[node][leader] < since)
+    else if (health().knows_since(node, leader) < since)
       violate("{} refused a request for want of a leader, but it was connected to {}, which served",
               node, leader);
   }
@@ -112,7 +105,6 @@ class AlwaysRefusalHasCause : public Diagnostic {
   PerNode<Time> changed_at_{};    // when it last began to serve, or to follow
   PerNode<Time> corrupted_at_{};  // a frame from or to it
   PerNode<Time> backed_up_at_{};  // its last answer from a leader whose buffers have been full
-  PerNode<PerNode<Time>> connected_at_{};
   PerNode<Time> leaderless_since_{};  // the arrival of a request that it refused so in this turn
 };
 

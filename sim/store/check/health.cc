@@ -60,7 +60,7 @@ Time Health::clear_since(NodeId a, NodeId b) const {
 }
 
 Time Health::connected_since(NodeId a, NodeId b) const {
-  return std::max(peers_[a][b].connected_at, peers_[b][a].connected_at);
+  return std::max(knows_since(a, b), knows_since(b, a));
 }
 
 Time Health::in_touch_since(NodeId a, NodeId b) const {

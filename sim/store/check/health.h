@@ -40,6 +40,9 @@ class Health {
   // Whether it runs, and has no sync or long work under way.
   bool is_idle(NodeId node) const;
 
+  // Since when it has that peer's hello.
+  Time knows_since(NodeId node, NodeId peer) const { return peers_[node][peer].connected_at; }
+
   // ---- links, both ways
   Time on_time_since(NodeId a, NodeId b) const;    // nothing late, lost or damaged
   Time clear_since(NodeId a, NodeId b) const;      // also: no partition

@@ -79,6 +79,7 @@ void StoreChecker::appended(NodeId node, ByteSpan bytes) {
     if (is_entry && is_fixed_leader) request_logged(*added);
     if (is_entry) continue;
     is_cut = is_cut || added->op == Op::cut;
+    if (added->op == Op::chunk) evidence_.has_chunks |= bit(node);
     if (added->op == Op::generation) evidence_.restarted &= ~bit(node);
     const Lsn lsn = added->snapshot.lsn;
     if (added->op == Op::snapshot && added->installs && !lsn.is_none() && lsn <= ledger.committed())

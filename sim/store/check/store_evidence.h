@@ -30,6 +30,7 @@ struct RunTotals {
   PerNode<Lsn> ever_durable{};
   NodeSet starting = 0;          // down, or still reading their logs
   NodeSet restarted = 0;         // have been down since they last entered a generation
+  NodeSet has_chunks = 0;        // have written a chunk of a snapshot
   NodeSet bit_flipped = 0;       // at rest, whether or not a record was lost
   NodeSet damaged = 0;           // have lost records to damage at rest
   bool damages_overlap = false;  // one was damaged before another had its log back
