@@ -5,7 +5,7 @@
 #include "core/base/bad_input.h"
 #include "reports/words.h"
 #include "sim/json/wording.h"
-#include "sim/store/check/store_clauses.h"
+#include "sim/store/check/store_checker.h"
 #include "sim/store/example_run.h"
 #include "sim/store/scenario_library.h"
 #include "sim/store/store_cluster.h"

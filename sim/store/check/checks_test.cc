@@ -12,7 +12,6 @@
 
 #include "sim/check/black_box_checker.h"
 #include "sim/store/check/store_checker.h"
-#include "sim/store/check/store_clauses.h"
 
 using namespace quorate::sim;
 

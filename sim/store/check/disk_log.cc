@@ -70,7 +70,6 @@ void DiskLog::append_other(std::uint32_t index) {
   if (entry.op == Op::cut && value.size() == sizeof(std::uint64_t))
     entry.restore_until = Lsn(load_le<std::uint64_t>(as_bytes(value).data()));
   const Lsn first_taken = entry.record.lsn.next();
-  added_.restore_until = entry.restore_until;
   added_.cut_last = last();
   added_.first_taken = entry.op == Op::cut && first_taken <= last() ? record(first_taken).chain : 0;
   if (entry.op == Op::snapshot) return read_note(index);

@@ -40,7 +40,6 @@ class DiskLog {
     const DiskRecord* record = nullptr;  // of a cut: the LSN kept
     ByteSpan bytes;                      // all of it
     // Only of what is no data:
-    Lsn restore_until;              // of a cut
     Lsn cut_last;                   // of a cut or an install: the last LSN before it ...
     std::uint64_t first_taken = 0;  // ... and the chain of the first record that it took back
     SnapshotId snapshot;            // of a snapshot's note
@@ -48,9 +47,6 @@ class DiskLog {
     bool is_whole = true;           // likewise: its chunks are there, and have its size and CRC
 
     // What few ask for is read when they do.
-    ClientId client() const {
-      return ClientId(load_le<std::uint64_t>(bytes.data() + record_format::kClient));
-    }
     std::string_view key() const { return as_text(bytes.subspan(record_format::kKey, key_size())); }
     std::string_view value() const {
       return as_text(bytes.subspan(record_format::kFixed + key_size()));

@@ -115,10 +115,6 @@ class Probes {
   void saw(ProbeId probe);
   std::uint64_t count(ProbeId probe) const { return counts_[static_cast<std::size_t>(probe)]; }
   std::span<const std::uint64_t> counts() const { return counts_; }
-  void clear() {
-    counts_.fill(0);
-    damaged_at_ = 0;
-  }
 
   // What a node has decided.
   void decided(NodeId node, const Fact& fact);

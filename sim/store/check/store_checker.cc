@@ -251,7 +251,7 @@ void StoreChecker::reached(NodeId, const ClientBytes& come, Time at) {
     next.may_be_unread =
         next.was_behind && (line.is_blocked || line.reached - line.answered >= kMostOpen ||
                             next.request->ends_at - line.answered_bytes > kReadAhead);
-    tell(event::Reached{line, next});
+    tell(event::Reached{next});
   }
 }
 

@@ -13,6 +13,8 @@ namespace quorate::sim {
 
 // In the order of the list.
 std::span<const About> store_checks();
+// The titles of the clauses that the store guarantees. A test compares them with the manual.
+std::span<const Clause> store_clauses();
 
 class StoreChecker final : public Checker, public StoreObserver {
  public:
@@ -31,7 +33,6 @@ class StoreChecker final : public Checker, public StoreObserver {
   void visited(const VisitReport& report);
 
   const StoreEvidence& evidence() const { return evidence_; }
-  const Health& health() const { return health_; }
   const Probes& probes() const { return probes_; }
 
   // Checker

@@ -1,4 +1,4 @@
-#include "sim/store/check/store_clauses.h"
+#include "sim/store/check/store_checker.h"
 
 namespace quorate::sim {
 

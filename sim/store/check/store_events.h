@@ -86,7 +86,6 @@ struct Lull {};  // nothing more happens until a timer or an alarm goes off
 // ---- clients
 
 struct Reached {  // its last byte is at the node's machine
-  const ClientLine& line;
   const Exchange& exchange;
 };
 struct RequestLogged {  // by a fixed leader, before the line has it

@@ -19,22 +19,6 @@ std::string short_key(std::string_view key) {
   return short_value(key) + " (" + std::to_string(key.size()) + " bytes)";
 }
 
-std::string asks(OperationKind op, std::string_view key, std::string_view value,
-                 std::optional<std::string_view> from) {
-  const std::string name = short_key(key);
-  switch (op) {
-    case OperationKind::get: return "asks for " + name;
-    case OperationKind::set: return "asks to set " + name + " to " + short_value(value);
-    case OperationKind::del: return "asks to delete " + name;
-    case OperationKind::incr: return "asks to add " + std::string(value) + " to " + name;
-    case OperationKind::append: return "asks to append " + short_value(value) + " to " + name;
-    case OperationKind::cas:
-      return "asks to set " + name + " to " + short_value(value) + " if it is " +
-             (from ? short_value(*from) : "absent");
-  }
-  return "?";
-}
-
 std::string finds(OperationKind op, const std::string& key, const Answer& answer) {
   if (answer.reply->kind == RespKind::error) return key + " stays as it is (" + answer.text() + ")";
   switch (op) {
@@ -50,14 +34,32 @@ std::string finds(OperationKind op, const std::string& key, const Answer& answer
   return "?";
 }
 
-std::string gets(OperationKind op, std::string_view key, const Answer& answer, Duration took) {
-  const std::string name = short_key(key);
+}  // namespace
+
+std::string asks_words(const Request& request) {
+  const std::string& value = request.value;
+  const std::string name = short_key(request.key);
+  switch (request.op) {
+    case OperationKind::get: return "asks for " + name;
+    case OperationKind::set: return "asks to set " + name + " to " + short_value(value);
+    case OperationKind::del: return "asks to delete " + name;
+    case OperationKind::incr: return "asks to add " + value + " to " + name;
+    case OperationKind::append: return "asks to append " + short_value(value) + " to " + name;
+    case OperationKind::cas:
+      return "asks to set " + name + " to " + short_value(value) + " if it is " +
+             (request.expects_absent ? "absent" : short_value(request.from));
+  }
+  return "?";
+}
+
+std::string gets_words(const Request& request, const Answer& answer, Duration took) {
+  const std::string name = short_key(request.key);
   const std::string after = " after " + ms_text(took.us());
-  const bool is_read = op == OperationKind::get;
+  const bool is_read = request.op == OperationKind::get;
   switch (answer.outcome) {
     case Outcome::ok:
       return (is_read || answer.reply->kind == RespKind::error ? "gets an answer" : "gets OK") +
-             after + ": " + finds(op, name, answer);
+             after + ": " + finds(request.op, name, answer);
     case Outcome::timeout:
       return "gets a timeout" + after +
              (is_read ? ": " + name + " was not read"
@@ -69,16 +71,6 @@ std::string gets(OperationKind op, std::string_view key, const Answer& answer, D
              (is_read ? "" : ": whether " + name + " has changed is unknown");
   }
   return "?";
-}
-
-}  // namespace
-
-std::string asks_words(const Request& request) {
-  return asks(request.op, request.key, request.value, request.expected());
-}
-
-std::string gets_words(const Request& request, const Answer& answer, Duration took) {
-  return gets(request.op, request.key, answer, took);
 }
 
 }  // namespace quorate::sim
