@@ -389,7 +389,7 @@ TEST_CASE(
     trial.world.pause(kLeader, Time() + milliseconds(400));
     trial.at(milliseconds(400) + microseconds(late ? 1 : 0)).tell("-TIMEOUT");
     CHECK(trial.verdict() == (late ? "always_wait_ends_in_time" : ""));
-    CHECK(trial.checker.probes().count(ProbeId::node_paused_over_deadline) == 1);
+    CHECK(trial.checker.probes().count(sometimes("node_paused_over_deadline")) == 1);
   }
 }
 
@@ -398,10 +398,10 @@ TEST_CASE("checks: a pause that is over by the deadline, is no pause over the de
   trial.ask(1).hold(kLeader, 1);
   trial.world.pause(kLeader, Time() + milliseconds(200));
   trial.at(Trial::kTimeout).tell("-TIMEOUT");
-  CHECK(trial.checker.probes().count(ProbeId::node_paused_over_deadline) == 0);
+  CHECK(trial.checker.probes().count(sometimes("node_paused_over_deadline")) == 0);
   Trial late;  // nobody stood still
   late.ask(1).hold(kLeader, 1).at(milliseconds(400)).tell("-TIMEOUT");
-  CHECK(late.checker.probes().count(ProbeId::node_paused_over_deadline) == 0);
+  CHECK(late.checker.probes().count(sometimes("node_paused_over_deadline")) == 0);
 }
 
 TEST_CASE("checks: a request that is never answered, violates always_wait_ends_in_time") {
@@ -421,7 +421,7 @@ TEST_CASE(
   Trial trial;
   trial.all_hold(1).crash(kLeader).ask(1).get("k", 1).at(milliseconds(400)).tell("-LOADING");
   CHECK(trial.decide(kLeader, FactKind::started, 1).verdict() == "");
-  CHECK(trial.checker.probes().count(ProbeId::node_paused_over_deadline) == 0);
+  CHECK(trial.checker.probes().count(sometimes("node_paused_over_deadline")) == 0);
   trial.at(milliseconds(700) + kMicrosecond).tell("-LOADING", 1);  // from then on time counts
   CHECK(trial.verdict() == "always_wait_ends_in_time");
 }
@@ -485,7 +485,7 @@ TEST_CASE("checks: an answer in pieces, is one answer") {
   trial.ask(1).all_hold(1);
   for (const char piece : std::string("+OK\r\n"))
     trial.checker.answered(kLeader, 0, as_bytes(std::string(1, piece)), true);
-  CHECK((trial.verdict().empty() && trial.checker.probes().count(ProbeId::write_ok) == 1));
+  CHECK((trial.verdict().empty() && trial.checker.probes().count(sometimes("write_ok")) == 1));
 }
 
 TEST_CASE(
@@ -549,7 +549,7 @@ TEST_CASE("checks: begun again, have forgotten the run before") {
   trial.ask(2).tell("+OK");
   trial.checker.begin(trial.world, trial.servers, 2, 1);
   CHECK((trial.verdict().empty() && trial.evidence().answers.ok == 0));
-  CHECK(trial.checker.probes().count(ProbeId::write_ok) == 0);
+  CHECK(trial.checker.probes().count(sometimes("write_ok")) == 0);
 }
 
 TEST_CASE("checks: answers and times of writes, are counted as clients saw them") {

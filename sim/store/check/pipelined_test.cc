@@ -43,7 +43,7 @@ TEST_CASE("pipelined: answers in the order of the requests, are sound, each alon
   CHECK(together.tell("+OK\r\n$2\r\nv1\r\n:1").verdict() == "");
   CHECK(together.end(Outcome::ok, 0, 1).end(Outcome::ok, 0, 2).end(Outcome::ok, 0, 3).verdict() ==
         "");
-  CHECK(together.checker.probes().count(ProbeId::read_waited_for_its_turn) == 1);
+  CHECK(together.checker.probes().count(sometimes("read_waited_for_its_turn")) == 1);
 }
 
 TEST_CASE("pipelined: an answer of another kind, violates always_answers_in_order") {
@@ -122,7 +122,7 @@ TEST_CASE("pipelined: a new connection, begins with its first answer") {
   Trial trial;
   trial.ask(1).ask(2).ask(3, kGet).all_hold(1).tell("+OK");
   trial.end(Outcome::ok, 0, 1).end(Outcome::lost, 0, 2).end(Outcome::lost, 0, 3);
-  CHECK(trial.checker.probes().count(ProbeId::several_requests_lost) == 1);
+  CHECK(trial.checker.probes().count(sometimes("several_requests_lost")) == 1);
   CHECK(trial.ask(1, kGet).tell("$2\r\nv1").verdict() == "");
 }
 
@@ -141,7 +141,7 @@ TEST_CASE("pipelined: each of several, has its own deadline, to the microsecond"
     trial.ask(1).at(milliseconds(10)).ask(2).hold(kLeader, 1).hold(kLeader, 2);
     trial.at(Trial::kTimeout).tell("-TIMEOUT");
     CHECK(trial.verdict() == "");
-    CHECK(trial.checker.probes().count(ProbeId::timeout_while_others_wait) == 1);
+    CHECK(trial.checker.probes().count(sometimes("timeout_while_others_wait")) == 1);
     return trial.at(at).tell("-TIMEOUT").verdict();
   };
   const Duration due = Trial::kTimeout + milliseconds(10);

@@ -16,37 +16,38 @@ class ProbeCounter : public Probes {
 
   void on(const event::Appended& appended) {
     const DiskLog::Added& added = appended.added;
-    if (added.op == Op::cut && added.cut_last > added.record->lsn) saw(ProbeId::entry_overwritten);
+    if (added.op == Op::cut && added.cut_last > added.record->lsn)
+      saw(sometimes("entry_overwritten"));
     if (added.op == Op::snapshot)
-      saw(added.installs ? ProbeId::snapshot_installed : ProbeId::snapshot_taken);
+      saw(added.installs ? sometimes("snapshot_installed") : sometimes("snapshot_taken"));
   }
 
   void on(const event::Said& said) {
     if (said.leads() && said.frame.generation > newest_led_) {
-      if (!newest_led_.is_none() && count(ProbeId::several_elections) == 0)
-        saw(ProbeId::several_elections);
+      if (!newest_led_.is_none() && count(sometimes("several_elections")) == 0)
+        saw(sometimes("several_elections"));
       newest_led_ = said.frame.generation;
     }
     if (said.votes() &&
         std::exchange(voted_in_[said.node], said.frame.proposed) == said.frame.proposed)
-      saw(ProbeId::vote_given_again);
+      saw(sometimes("vote_given_again"));
   }
 
   void on(const event::Decided<FactKind::quorum_reached>& fact) {
     if (!evidence_->is(kFixedLeader) || fact.a + 1 >= evidence_->nodes.size()) return;
     for (const NodeId node : evidence_->nodes)
-      if (!evidence_->world->is_up(node)) return saw(ProbeId::quorum_with_follower_down);
+      if (!evidence_->world->is_up(node)) return saw(sometimes("quorum_with_follower_down"));
   }
   void on(const event::Decided<FactKind::adopted>& fact) {
     adopted_in_[fact.node] = evidence_->logs[fact.node].generation();
   }
   void on(const event::Decided<FactKind::serving>& fact) {
     if (adopted_in_[fact.node] == evidence_->logs[fact.node].generation())
-      saw(ProbeId::adopted_log_committed);
+      saw(sometimes("adopted_log_committed"));
     for (const NodeId node : evidence_->nodes) {
       const Node* other = running_node(*evidence_->world, node);
       if (node != fact.node && other != nullptr && other->leads() && other->is_serving())
-        return saw(ProbeId::two_leaders_at_once);
+        return saw(sometimes("two_leaders_at_once"));
     }
   }
 
@@ -54,29 +55,29 @@ class ProbeCounter : public Probes {
     const auto& [node, line, exchange, request, reply, outcome, deadline] = answered;
     if (!evidence_->is(kFixedLeader)) return;
     if (outcome == Outcome::timeout) {
-      saw(ProbeId::write_timed_out);
-      if (line.reached > request.nth) saw(ProbeId::timeout_while_others_wait);
+      saw(sometimes("write_timed_out"));
+      if (line.reached > request.nth) saw(sometimes("timeout_while_others_wait"));
     } else if (outcome == Outcome::ok && request.is_write()) {
-      saw(ProbeId::write_ok);
-      if (evidence_->answers.timeout > 0) saw(ProbeId::write_ok_after_timeout);
-      if (line.timed_out_last) saw(ProbeId::write_ok_right_behind_a_timeout);
-      if (exchange.answered_at == deadline) saw(ProbeId::ack_at_the_deadline);
+      saw(sometimes("write_ok"));
+      if (evidence_->answers.timeout > 0) saw(sometimes("write_ok_after_timeout"));
+      if (line.timed_out_last) saw(sometimes("write_ok_right_behind_a_timeout"));
+      if (exchange.answered_at == deadline) saw(sometimes("ack_at_the_deadline"));
     } else if (outcome == Outcome::ok) {
-      saw(ProbeId::read_answered);
-      if (exchange.was_behind) saw(ProbeId::read_waited_for_its_turn);
+      saw(sometimes("read_answered"));
+      if (exchange.was_behind) saw(sometimes("read_waited_for_its_turn"));
     }
     const Time paused_until = evidence_->world->paused_until(node);
     if (exchange.answered_at >= paused_until && paused_until > deadline)
-      saw(ProbeId::node_paused_over_deadline);
+      saw(sometimes("node_paused_over_deadline"));
   }
 
   void on(const event::ExchangeEnded& ended) {
     const Request& request = ended.request;
     if (ended.answer.outcome == Outcome::ok && evidence_->is(kElectedLeader))
-      saw(request.is_write() ? ProbeId::write_ok : ProbeId::read_answered);
-    if (ended.answer.outcome == Outcome::lost) saw(ProbeId::request_lost);
+      saw(request.is_write() ? sometimes("write_ok") : sometimes("read_answered"));
+    if (ended.answer.outcome == Outcome::lost) saw(sometimes("request_lost"));
     if (ended.unanswered != nullptr && request.nth > evidence_->lines[request.client].answered + 1)
-      saw(ProbeId::several_requests_lost);
+      saw(sometimes("several_requests_lost"));
   }
 
  private:

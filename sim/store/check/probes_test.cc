@@ -41,14 +41,14 @@ TEST_CASE("probes: names, are sometimes_ and what came up, and no two are alike"
   }
   CHECK(names.size() == kProbes);
   CHECK(probe_names().size() == kProbes);
-  CHECK(probe_name(ProbeId::write_ok) == "sometimes_write_ok");
-  CHECK(probe_name(ProbeId::request_lost) == "sometimes_request_lost");
-  CHECK(probe_name(ProbeId::several_requests_lost) == "sometimes_several_requests_lost");
+  CHECK(probe_name(sometimes("write_ok")) == "sometimes_write_ok");
+  CHECK(probe_name(sometimes("request_lost")) == "sometimes_request_lost");
+  CHECK(probe_name(sometimes("several_requests_lost")) == "sometimes_several_requests_lost");
 }
 
 TEST_CASE("probes: a record that is shipped again, counts once after each CRC failure there") {
   Probes probes;
-  const auto times = [&probes] { return probes.count(ProbeId::reship_after_crc_failure); };
+  const auto times = [&probes] { return probes.count(sometimes("reship_after_crc_failure")); };
   const Fact again{FactKind::reshipped, NodeId(2), Lsn(1), 1, 0};
   probes.decided(kLeader, again);  // for another reason: a full disk, a new connection
   CHECK(times() == 0);
@@ -88,9 +88,9 @@ TEST_CASE("probes: what becomes of the logs of nodes that elect, counts for its 
     probes.decided(kFollower, {kind, NodeId(), Lsn(8), 1, 2});
     return probes.count(probe);
   };
-  CHECK(seen_of(FactKind::log_dropped, ProbeId::log_dropped) == 1);
-  CHECK(seen_of(FactKind::snapshot_put_off, ProbeId::snapshot_put_off) == 1);
-  CHECK(seen_of(FactKind::disk_refused, ProbeId::snapshot_put_off) == 0);
+  CHECK(seen_of(FactKind::log_dropped, sometimes("log_dropped")) == 1);
+  CHECK(seen_of(FactKind::snapshot_put_off, sometimes("snapshot_put_off")) == 1);
+  CHECK(seen_of(FactKind::disk_refused, sometimes("snapshot_put_off")) == 0);
 }
 
 TEST_CASE("probes: what must be looked at twice, counts only when it is what it seems") {

@@ -93,7 +93,7 @@ void StoreChecker::appended(NodeId node, ByteSpan bytes) {
 void StoreChecker::count_if_repaired(NodeId node) {
   if (!contains(evidence_.damaged, node) || evidence_.logs[node].is_broken()) return;
   evidence_.damaged &= ~bit(node);
-  if (!evidence_.is(kFixedLeader) || node != kLeader) probes_.saw(ProbeId::follower_restored);
+  if (!evidence_.is(kFixedLeader) || node != kLeader) probes_.saw(sometimes("follower_restored"));
 }
 
 void StoreChecker::cut(NodeId node, ByteCount size) {
@@ -129,7 +129,7 @@ void StoreChecker::became_durable(NodeId node, Lsn before) {
 void StoreChecker::crashed(NodeId node, ByteSpan file, ByteCount durable) {
   DiskLog& log = evidence_.logs[node];
   const Lsn before = log.durable_lsn();
-  if (file.size() > log.durable_bytes().value()) probes_.saw(ProbeId::unsynced_bytes_survived);
+  if (file.size() > log.durable_bytes().value()) probes_.saw(sometimes("unsynced_bytes_survived"));
   log.crashed(file, durable);
   became_durable(node, before);  // what was not synced and is left, stays
   // Damage that an unsynced snapshot made harmless counts once that snapshot is lost.

@@ -111,5 +111,5 @@ TEST_CASE("long waits: a fault behind the append of a CAS, or in its record, str
       {"fault": "damage_disk", "at_ms": 290, "node": "node-2", "lsn": 3},
       {"fault": "crash", "at_ms": 300, "node": "node-2", "restart_after_ms": 50}])");
   CHECK(!runner.run(damaged, 1, sound_rules()).violated);
-  CHECK(runner.probes().count(ProbeId::follower_restored) == 1);
+  CHECK(runner.probes().count(sometimes("follower_restored")) == 1);
 }

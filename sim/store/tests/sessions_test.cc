@@ -33,7 +33,7 @@ struct Seen {
 Seen play(const Scenario& scenario) {
   StoreRunner runner;
   const RunResult outcome = runner.run(scenario, 1, sound_rules());
-  return {outcome.answers, runner.probes().count(ProbeId::dropped_session_refused),
+  return {outcome.answers, runner.probes().count(sometimes("dropped_session_refused")),
           outcome.violated ? outcome.violated->sentence : ""};
 }
 
