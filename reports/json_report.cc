@@ -85,7 +85,7 @@ Json json_of(const ReplayResult& run) {
           {"not_judged", or_null(run.not_judged)},
           {"probes", array_of(run.probes)},
           {"violations", array_of(run.violations)},
-          {"trace", run.trace},
+          {"trace", JsonList()},
           {"repro", run.repro},
           {"shrink", or_null(run.shrink)},
           {"history", or_null(run.history)},

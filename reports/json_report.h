@@ -14,9 +14,9 @@
 
 namespace quorate::reports {
 
-// An object. `trace` is empty unless it was asked for.
+// An object, whose `trace` is empty.
 void write_json(std::ostream& out, const ReplayResult& run);
-// The same object in pieces, with `trace` first: one or more lines, and then the rest.
+// The same object in pieces, with a `trace` that comes first: one or more lines, and then the rest.
 std::string json_trace_line(const std::string& line, bool is_first);
 std::string json_after_trace(const ReplayResult& run);
 

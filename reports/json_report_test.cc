@@ -38,7 +38,6 @@ ReplayResult violated() {
   run.answers = {1, 2, 3, 4};
   run.probes = {{"sometimes_a", 5}};
   run.violations = {{"always_a", "A broke.", -6, {"one line"}, "S1", "nothing is lost"}};
-  run.trace = {"one", "two"};
   run.repro = "quorate replay a.json --seed 7";
   run.history_lines = "not shown";
   run.history = "seen.jsonl";
@@ -87,10 +86,7 @@ TEST_CASE("reports: a replay in JSON, every member under its own name") {
       "tier": null
     }
   ],
-  "trace": [
-    "one",
-    "two"
-  ],
+  "trace": [],
   "repro": "quorate replay a.json --seed 7",
   "shrink": null,
   "history": "seen.jsonl",
@@ -272,14 +268,14 @@ TEST_CASE("reports: broken UTF-8 and control characters in JSON, replaced and es
   ReplayResult run;
   run.scenario = "half \xC3";
   run.about = "\"quoted\" \\ \n \x1b M\xC3\xBCller";
-  run.trace = {"\xFF"};
   const std::string text = json_of(run);
   CHECK(text.find(R"("scenario": "half )"
                   "\xEF\xBF\xBD\"") != std::string::npos);
   CHECK(text.find(R"("about": "\"quoted\" \\ \n \u001b M)"
                   "\xC3\xBC"
                   R"(ller")") != std::string::npos);
-  CHECK(parsed(run)["trace"][0] == "\xEF\xBF\xBD");
+  const std::string traced = json_trace_line("\xFF", true) + json_after_trace(run);
+  CHECK(nlohmann::json::parse(traced)["trace"][0] == "\xEF\xBF\xBD");
 }
 
 TEST_CASE("reports: the greatest numbers in JSON, none is rounded and no infinity is written") {

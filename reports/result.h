@@ -62,7 +62,6 @@ struct ReplayResult {
   Answers answers;
   std::vector<Probe> probes;  // those reached
   std::vector<Violation> violations;
-  std::vector<std::string> trace;  // only when asked for
   std::string repro;               // the command that plays it again
   std::string history_lines = {};  // what its clients saw (history_lines.h); when asked for
   std::string history = {};        // the file where that stands; empty: in none

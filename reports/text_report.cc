@@ -51,12 +51,8 @@ std::string measured(double number) {
 }  // namespace
 
 void write_text(std::ostream& out, const ReplayResult& run, TextOptions options) {
-  std::string text;
-  for (const std::string& line : run.trace) text += printable(line) + '\n';
-  if (!text.empty()) text += '\n';
-
-  text += run.violations.empty() ? painted("passed", Paint::good, options.colour)
-                                 : painted("VIOLATED", Paint::bad, options.colour);
+  std::string text = run.violations.empty() ? painted("passed", Paint::good, options.colour)
+                                            : painted("VIOLATED", Paint::bad, options.colour);
   text += ": " + printable(run.scenario) + ", seed " + std::to_string(run.seed) + '\n';
   text += wrapped(printable(run.about), 2, options.columns) + '\n' + figures_of(run) +
           reached_by(run) + untested_text(run, options.columns);

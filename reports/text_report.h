@@ -20,7 +20,7 @@ struct TextOptions {
   bool details = false;                // a sweep lists what it otherwise only counts
 };
 
-// The trace if there is one, then the verdict and the figures, then what broke.
+// The verdict and the figures, then what broke.
 void write_text(std::ostream& out, const ReplayResult& run, TextOptions options = {});
 
 // A row for each scenario (if there are many, only for those with violations), the totals, what was

@@ -106,16 +106,6 @@ TEST_CASE("reports: a replay that broke something, its command stands last") {
         "  quorate replay b.json --seed 7 --mistake ok_before_quorum\n");
 }
 
-TEST_CASE("reports: a replay with its trace, the story comes before the verdict") {
-  ReplayResult run = five_records();
-  run.trace = {"0.000 ms  leader  starts", "0.100 ms  leader  \x1b]0;title\x07"};
-  CHECK(
-      text_of(run).starts_with("0.000 ms  leader  starts\n"
-                               "0.100 ms  leader  ?]0;title?\n"
-                               "\n"
-                               "passed: scenarios/five-records.json, seed 4711\n"));
-}
-
 TEST_CASE("reports: a sweep that passed, a row a scenario and the totals") {
   CHECK(text_of(two_scenarios()) ==
         "scenario            runs  verdict  digest\n"

@@ -15,7 +15,7 @@ using namespace quorate::sim;
 namespace go_on_test {
 namespace {
 
-reports::ReplayResult lost_write(bool goes_on) {
+TracedReplay lost_write(bool goes_on) {
   const Scenario scenario =
       read_scenario_file(QUORATE_SOURCE_ROOT "/scenarios/leader_loses_unsynced_tail.json");
   return traced(store_with("ok_before_quorum"), scenario, 1, goes_on);
@@ -30,8 +30,8 @@ bool has(const std::vector<std::string>& lines, const std::string& words) {
 }  // namespace
 
 TEST_CASE("go_on: a run goes on after a broken check and shows the write that gets lost") {
-  const reports::ReplayResult first = lost_write(false);
-  const reports::ReplayResult whole = lost_write(true);
+  const TracedReplay first = lost_write(false);
+  const TracedReplay whole = lost_write(true);
   REQUIRE(first.violations.size() == 1);
   REQUIRE(whole.violations.size() > 1);
   CHECK(whole.violations[0].sentence == first.violations[0].sentence);

@@ -496,7 +496,7 @@ TEST_CASE("replay: a sound run, has all that a report wants to know") {
   CHECK(
       (result.digest == run(five(), 4).digest && result.committed == 5 && result.answers.ok == 5));
   CHECK(result.cluster == "1 leader, 2 followers; quorum 3 of 3 nodes: the leader and 2 acks");
-  CHECK((result.violations.empty() && result.trace.empty() && result.mistake.empty()));
+  CHECK((result.violations.empty() && result.mistake.empty()));
   REQUIRE(result.probes.size() == 1);
   CHECK((result.probes[0].name == "sometimes_write_ok" && result.probes[0].count == 5));
   CHECK(result.repro == "quorate replay five.json --seed 4 --trace");

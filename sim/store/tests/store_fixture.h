@@ -15,15 +15,15 @@ namespace quorate::sim {
 
 inline StoreKind store_with(std::string_view mistake) { return StoreKind(*find_mistake(mistake)); }
 
-// With its trace in the result.
-inline reports::ReplayResult traced(const NodeKind& kind, const Scenario& scenario,
-                                    std::uint64_t seed, bool goes_on = false) {
+struct TracedReplay : reports::ReplayResult {
+  std::vector<std::string> trace;
+};
+
+inline TracedReplay traced(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed,
+                           bool goes_on = false) {
   std::vector<std::string> lines;
-  reports::ReplayResult result =
-      replay(kind, scenario, seed,
-             {.goes_on = goes_on, .on_line = [&](const auto& line) { lines.push_back(line); }});
-  result.trace = std::move(lines);
-  return result;
+  const auto add = [&lines](const std::string& line) { lines.push_back(line); };
+  return {replay(kind, scenario, seed, {.goes_on = goes_on, .on_line = add}), std::move(lines)};
 }
 
 inline std::vector<std::string> trace_of(const RunResult& run, const Scenario& scenario) {
