@@ -19,33 +19,20 @@ std::string_view to_text(CorruptPart part);
 std::string_view to_text(InjectedAck ack);
 std::string_view to_text(Moment moment);
 
-template <class Enum>
-struct Name {
-  Enum value;
-  std::string_view word;
-};
-
-// All of an enumeration, in the order of its declaration: it counts from 0, and behind the last one
-// to_text says "?".
-template <class Enum>
-std::vector<Name<Enum>> names() {
-  std::vector<Name<Enum>> all;
-  for (int n = 0; to_text(static_cast<Enum>(n)) != "?"; ++n)
-    all.push_back({static_cast<Enum>(n), to_text(static_cast<Enum>(n))});
-  return all;
-}
-
+// The words of an enumeration, in the order of its declaration: it counts from 0, and after the
+// last enumerator to_text says "?".
 template <class Enum>
 std::vector<std::string_view> words_of() {
   std::vector<std::string_view> words;
-  for (const Name<Enum>& name : names<Enum>()) words.push_back(name.word);
+  for (int n = 0; to_text(static_cast<Enum>(n)) != "?"; ++n)
+    words.push_back(to_text(static_cast<Enum>(n)));
   return words;
 }
 
 template <class Enum>
 std::optional<Enum> from_text(std::string_view word) {
-  for (const Name<Enum>& name : names<Enum>())
-    if (name.word == word) return name.value;
+  for (int n = 0; to_text(static_cast<Enum>(n)) != "?"; ++n)
+    if (to_text(static_cast<Enum>(n)) == word) return static_cast<Enum>(n);
   return std::nullopt;
 }
 

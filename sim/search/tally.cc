@@ -6,7 +6,6 @@
 #include "sim/run/replay.h"
 #include "sim/run/runs.h"
 #include "sim/scenario/scenario_json.h"
-#include "sim/scenario/scenario_names.h"
 #include "sim/search/failure_place.h"
 #include "sim/search/scenario_source.h"
 #include "sim/search/sums.h"
@@ -117,11 +116,10 @@ void Tally::add_coverage(const Coverage& coverage) {
 }
 
 void Tally::count_fault_pairs() {
-  const std::vector<Name<FaultKind>> kinds = names<FaultKind>();
-  for (const Name<FaultKind>& one : kinds) {
-    for (const Name<FaultKind>& other : kinds) {
+  for (const FaultRow& one : kFaultRows) {
+    for (const FaultRow& other : kFaultRows) {
       if (one.word >= other.word) continue;
-      const std::uint32_t both = bit_of(one.value) | bit_of(other.value);
+      const std::uint32_t both = bit_of(one.kind) | bit_of(other.kind);
       std::optional<std::uint64_t> met;  // nothing: they could not
       for (const auto& [struck, count] : runs_by_kinds_)
         if ((struck & both) == both) met = met.value_or(0) + count;

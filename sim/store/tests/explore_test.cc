@@ -30,7 +30,7 @@ ExploreOptions with(int faults, std::vector<FaultKind> kinds = {}) {
   options.faults = faults;
   options.kinds = std::move(kinds);
   if (options.kinds.empty())
-    for (const Name<FaultKind>& kind : names<FaultKind>()) options.kinds.push_back(kind.value);
+    for (const FaultRow& row : kFaultRows) options.kinds.push_back(row.kind);
   return options;
 }
 

@@ -501,9 +501,9 @@ TEST_CASE("scenario_json: an empty file or one above 4 MiB, is refused") {
 }
 
 TEST_CASE("scenario_json: each word, stands for one enumerator and back") {
-  for (const auto& [value, word] : names<FaultKind>()) {
-    CHECK(to_text(value) == word);
-    CHECK(from_text<FaultKind>(word) == value);
+  for (const FaultRow& row : kFaultRows) {
+    CHECK(to_text(row.kind) == row.word);
+    CHECK(from_text<FaultKind>(row.word) == row.kind);
   }
   CHECK(to_text(Moment::reply) == "reply");
   CHECK(from_text<QuorumRule>("majority_of_all") == QuorumRule::majority_of_all);
