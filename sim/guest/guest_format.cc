@@ -48,7 +48,7 @@ ScenarioFormat::Keys guest_keys() {
                            "replicas under test have no profile: leave it out")},
       common_cluster_keys()};
   for (const auto& [key, harmless] : kOfTheStore)
-    keys.cluster.fields.push_back(store_key<ClusterSpec>(
+    keys.cluster.add(store_key<ClusterSpec>(
         key, harmless, "only quorate's own nodes have this, and here your own replicas run"));
   return keys;
 }

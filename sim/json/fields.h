@@ -4,9 +4,13 @@
 //   const Fields<DiskSpec> disk{{field("sync", &DiskSpec::sync, delay(0, kLongestUs), "about")}};
 //
 // A member whose key is not given keeps its default, and a member with its default is not written.
+//
+// The templates only check types. The work is done by AnyField and AnyFields, which take the struct
+// as void*, so that it is compiled once and not for each struct.
 #pragma once
 
-#include <algorithm>
+#include <cstddef>
+#include <initializer_list>
 #include <memory>
 #include <optional>
 #include <string>
@@ -14,6 +18,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/check.h"
 #include "sim/json/read_value.h"
 #include "sim/json/write_value.h"
 
@@ -28,14 +33,45 @@ struct FieldAccess {
   virtual void copy(const JsonValue& given, const void* from, void* into) const = 0;
 };
 
+struct AnyField {
+  void read(const JsonValue& value, const Place& at, void* into) const;
+  std::optional<JsonValue> write(const void* from, bool always) const;
+  void copy(const JsonValue& given, const void* from, void* into) const;
+
+  KeyShape key;
+  std::shared_ptr<const FieldAccess> access = {};
+  std::ptrdiff_t offset = 0;  // in bytes, from the owner to what `access` takes
+};
+
+struct AnyFields {
+  // `whose` is as for check_keys().
+  void read(const JsonValue& value, const Place& at, const Shape& shape, const std::string& whose,
+            void* into) const;
+  JsonObject write(const void* from) const;
+  // Copies what read() has set in `from` when it read `given`.
+  void copy(const JsonValue& given, const void* from, void* into) const;
+  const AnyField* find(std::string_view key) const;
+
+  std::vector<AnyField> fields;
+  Words exactly_one_of;    // as in Shape
+  std::string_view alone;  // as in Shape
+  Words beside;            // as in Shape
+};
+
+Shape shape_of(const AnyFields& table);
+
 template <class Owner>
-struct Field {
+struct Field : AnyField {
+  // Requires a field that was made for an Owner.
+  explicit Field(AnyField field) : AnyField(std::move(field)) {}
+
   // read(value, place, Owner& into) reads the key's value.
   // write(const Owner& from, bool always) gives nothing for a default value, unless `always`.
   // copy(given, const Owner& from, Owner& into) copies what read() has set in `from` when it read
   // `given`. Only variations need it.
   template <class Read, class Write, class Copy = std::nullptr_t>
-  Field(KeyShape described, Read read, Write write, Copy copy = {}) : key(std::move(described)) {
+  Field(KeyShape described, Read read, Write write, Copy copy = {})
+      : AnyField{std::move(described)} {
     struct Typed : FieldAccess {
       Typed(Read& r, Write& w, Copy& c) : reads(r), writes(w), copies(c) {}
       void read(const JsonValue& value, const Place& at, void* into) const override {
@@ -54,17 +90,22 @@ struct Field {
     };
     access.reset(static_cast<FieldAccess*>(new Typed(read, write, copy)));
   }
-
-  KeyShape key;
-  std::shared_ptr<const FieldAccess> access;
 };
 
 template <class Owner>
-struct Fields {
-  std::vector<Field<Owner>> fields;
-  Words exactly_one_of = {};    // as in Shape
-  std::string_view alone = {};  // as in Shape
-  Words beside = {};            // as in Shape
+struct Fields : AnyFields {
+  Fields() = default;
+  Fields(std::initializer_list<Field<Owner>> all) {
+    for (const Field<Owner>& field : all) add(field);
+  }
+
+  void add(const Field<Owner>& field) { fields.push_back(field); }
+  // Requires that there is such a key.
+  Field<Owner> operator[](std::string_view key) const {
+    const AnyField* const field = find(key);
+    QUORATE_CHECK(field != nullptr, "a table is asked only for keys that it has");
+    return Field<Owner>(*field);
+  }
 };
 
 // An object whose key `by` chooses the table. Each table begins with that key, and its one word.
@@ -74,16 +115,6 @@ struct Variants {
   std::string_view by_default;
   std::vector<Fields<Owner>> tables;
 };
-
-template <class Owner>
-Shape shape_of(const Fields<Owner>& table) {
-  Shape shape = of_kind(ShapeKind::object);
-  shape.exactly_one_of = table.exactly_one_of;
-  shape.alone = table.alone;
-  shape.beside = table.beside;
-  for (const Field<Owner>& field : table.fields) shape.keys.push_back(field.key);
-  return shape;
-}
 
 template <class Owner>
 Shape shape_of(const Variants<Owner>& variants) {
@@ -100,11 +131,7 @@ Shape shape_of(const Variants<Owner>& variants) {
 template <class Owner>
 void read_object(const JsonValue& value, const Place& at, const Fields<Owner>& table,
                  const Shape& shape, const std::string& whose, Owner& into) {
-  const JsonObject& object = need_object(value, at, shape);
-  check_keys(object, at, shape, whose);
-  for (const JsonMember& member : object)
-    for (const Field<Owner>& field : table.fields)
-      if (field.key.key == member.key) field.access->read(member.value, at.key(member.key), &into);
+  table.read(value, at, shape, whose, &into);
 }
 
 template <class Owner>
@@ -117,53 +144,42 @@ void read_object(const JsonValue& value, const Place& at, const Variants<Owner>&
 
 template <class Owner>
 JsonObject write_object(const Owner& owner, const Fields<Owner>& table) {
-  // Where one of several keys is needed and none has more to say than its default: the first.
-  std::string_view needed = table.exactly_one_of.empty() ? "" : table.exactly_one_of.front();
-  for (const Field<Owner>& field : table.fields)
-    if (std::count(table.exactly_one_of.begin(), table.exactly_one_of.end(), field.key.key) > 0 &&
-        field.access->write(&owner, false))
-      needed = field.key.key;
-  JsonObject object;
-  for (const Field<Owner>& field : table.fields)
-    if (auto value = field.access->write(
-            &owner, field.key.use.need == Need::required || field.key.key == needed))
-      object.push_back({std::string(field.key.key), std::move(*value)});
-  return object;
+  return table.write(&owner);
 }
 
 template <class Owner>
 JsonObject write_object(const Owner& owner, const Variants<Owner>& variants) {
   for (const Fields<Owner>& table : variants.tables) {
-    const Field<Owner>& by = table.fields.front();
-    if (*by.access->write(&owner, true)->text() == by.key.shape.words.front())
-      return write_object(owner, table);
+    const AnyField& by = table.fields.front();
+    if (*by.write(&owner, true)->text() == by.key.shape.words.front()) return table.write(&owner);
   }
   return {};
 }
 
-template <class Owner>
-void copy_given(const JsonValue& given, const Fields<Owner>& table, const Owner& from,
-                Owner& into) {
-  for (const JsonMember& member : *given.object())
-    for (const Field<Owner>& field : table.fields)
-      if (field.key.key == member.key) field.access->copy(member.value, &from, &into);
+// A value by itself, whose default is `usual`.
+template <class Value>
+Field<Value> value_field(std::string_view key, const Value& usual, const Shape& shape,
+                         const KeyUse& use) {
+  return {{key, shape, use, write_value(usual)},
+          [shape](const JsonValue& value, const Place& at, Value& into) {
+            read_value(value, at, shape, into);
+          },
+          [usual](const Value& from, bool always) -> std::optional<JsonValue> {
+            if (!always && from == usual) return {};
+            return write_value(from);
+          },
+          [](const JsonValue&, const Value& from, Value& into) { into = from; }};
 }
 
 // A member of any type that read_value and write_value know.
 template <class Owner, class Member>
 Field<Owner> field(std::string_view key, Member Owner::*member, const Shape& shape,
                    const KeyUse& use = {}) {
-  return {{key, shape, use, write_value(Owner().*member)},
-          [member, shape](const JsonValue& value, const Place& at, Owner& into) {
-            read_value(value, at, shape, into.*member);
-          },
-          [member](const Owner& from, bool always) -> std::optional<JsonValue> {
-            if (!always && from.*member == Owner().*member) return {};
-            return write_value(from.*member);
-          },
-          [member](const JsonValue&, const Owner& from, Owner& into) {
-            into.*member = from.*member;
-          }};
+  const Owner usual = Owner();
+  Field<Owner> result(value_field(key, usual.*member, shape, use));
+  result.offset =
+      reinterpret_cast<const char*>(&(usual.*member)) - reinterpret_cast<const char*>(&usual);
+  return result;
 }
 
 // A key that is checked and then means nothing.
@@ -201,7 +217,7 @@ Field<Owner> part(std::string_view key, Member Owner::*member, const Fields<Part
             if constexpr (kIsOptional)
               into.*member = from.*member;
             else
-              copy_given(given, table, from.*member, into.*member);
+              table.copy(given, &(from.*member), &(into.*member));
           }};
 }
 

@@ -1,5 +1,6 @@
 # sim/json: JSON, read strictly and written; the only folder that compiles nlohmann/json.
 json_sources = files(
+  'fields.cc',
   'input_file.cc',
   'json_cursor.cc',
   'json_syntax.cc',

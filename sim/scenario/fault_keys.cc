@@ -1,7 +1,6 @@
 // The keys of `faults` and `random_faults`. A kind has those that its FaultRow names.
 #include <algorithm>
 
-#include "core/base/check.h"
 #include "sim/scenario/scenario_keys.h"
 
 namespace quorate::sim::reading {
@@ -40,8 +39,8 @@ Fields<NextLeader> next_leader_keys() {
 }
 
 // Every key that some kind has.
-const std::vector<Field<FaultEntry>>& all_keys() {
-  static const std::vector<Field<FaultEntry>> table{
+const Fields<FaultEntry>& all_keys() {
+  static const Fields<FaultEntry> table{
       field("node", &FaultEntry::node, node_name(),
             "the node that it strikes; of a link, the sending side; with `after`, `actor` is the "
             "node that acted"),
@@ -88,12 +87,9 @@ const std::vector<Field<FaultEntry>>& all_keys() {
 }
 
 Field<FaultEntry> key_named(std::string_view key, Need need) {
-  for (Field<FaultEntry> found : all_keys()) {
-    if (found.key.key != key) continue;
-    found.key.use.need = need;
-    return found;
-  }
-  QUORATE_CHECK(false, "a fault kind's table names a key that no fault has");
+  Field<FaultEntry> found = all_keys()[key];
+  found.key.use.need = need;
+  return found;
 }
 
 Fields<FaultEntry> keys_of(const FaultRow& kind) {
@@ -108,9 +104,9 @@ Fields<FaultEntry> keys_of(const FaultRow& kind) {
       key_named("node", Need::required),
   }};
   for (const std::string_view key : kind.required)
-    if (!key.empty()) table.fields.push_back(key_named(key, Need::required));
+    if (!key.empty()) table.add(key_named(key, Need::required));
   for (const std::string_view key : kind.optional)
-    if (!key.empty()) table.fields.push_back(key_named(key, Need::optional));
+    if (!key.empty()) table.add(key_named(key, Need::optional));
   table.exactly_one_of = {"at_ms", "at_us", "after"};
   return table;
 }
@@ -123,39 +119,37 @@ Fields<RandomFault> random_keys_of(const FaultRow& kind) {
             "how many faults such a seed draws"),
   }};
   if (kind.needs("for_ms"))
-    table.fields.push_back(field("for_ms", &RandomFault::for_ms, range(1, kLongestMs),
-                                 {"how long each lasts", Need::required}));
+    table.add(field("for_ms", &RandomFault::for_ms, range(1, kLongestMs),
+                    {"how long each lasts", Need::required}));
   if (kind.takes("restart_after_ms") || kind.shows_at_start)
-    table.fields.push_back(field("for_ms", &RandomFault::for_ms, range(0, kLongestMs),
-                                 "how long the node stays down"));
+    table.add(field("for_ms", &RandomFault::for_ms, range(0, kLongestMs),
+                    "how long the node stays down"));
   if (kind.needs("by_us"))
-    table.fields.push_back(field("by_us", &RandomFault::by_us, range(1, kLongestUs),
-                                 {"as in `faults`", Need::required}));
+    table.add(field("by_us", &RandomFault::by_us, range(1, kLongestUs),
+                    {"as in `faults`", Need::required}));
   if (kind.takes("room_bytes"))
-    table.fields.push_back(field("room_bytes", &RandomFault::room_bytes, range(0, kMostRoomBytes),
-                                 "as in `faults`; each fault draws its own"));
+    table.add(field("room_bytes", &RandomFault::room_bytes, range(0, kMostRoomBytes),
+                    "as in `faults`; each fault draws its own"));
   if (kind.takes("among_last"))
-    table.fields.push_back(field("among_last", &RandomFault::among_last, range(0, kHighestLsn),
-                                 "as in `faults`; each fault draws its own"));
+    table.add(field("among_last", &RandomFault::among_last, range(0, kHighestLsn),
+                    "as in `faults`; each fault draws its own"));
   if (kind.kind == FaultKind::damage_disk)
-    table.fields.push_back(field("elsewhere_percent", &RandomFault::elsewhere_percent,
-                                 whole(0, 100),
-                                 "how often one draws its own node, which may exceed the budget "
-                                 "(B3); otherwise all strike one"));
+    table.add(field("elsewhere_percent", &RandomFault::elsewhere_percent, whole(0, 100),
+                    "how often one draws its own node, which may exceed the budget "
+                    "(B3); otherwise all strike one"));
   if (kind.takes("part"))
-    table.fields.push_back(
+    table.add(
         field("parts", &RandomFault::parts, some_of<CorruptPart>(),
               {"each fault draws its `part` from these; without it, from record, head and ack",
                kRecords}));
   if (kind.kind == FaultKind::crash)
-    table.fields.push_back(
+    table.add(
         field("leader_gone_percent", &RandomFault::leader_gone_percent, whole(0, 100),
               {"how often one of the crashes takes the leader down for good, if a majority is left",
                kElectedLeader}));
   if (kind.kind != FaultKind::inject_ack)
-    table.fields.push_back(field(
-        "after", &RandomFault::after, some_of<Moment>(),
-        "each fault draws one of these events, and from its time on waits for it"));
+    table.add(field("after", &RandomFault::after, some_of<Moment>(),
+                    "each fault draws one of these events, and from its time on waits for it"));
   return table;
 }
 
@@ -210,7 +204,7 @@ Fields<RandomFaultsSpec> random_fault_keys() {
        field("bunched_percent", &RandomFaultsSpec::bunched_percent, whole(0, 100),
              "percentage of the faults that begin within 0.4 to 400 ms of one instant that the "
              "seed draws, so that they overlap")}};
-  for (const FaultRow& kind : kFaultRows) table.fields.push_back(random_fault(kind));
+  for (const FaultRow& kind : kFaultRows) table.add(random_fault(kind));
   return table;
 }
 

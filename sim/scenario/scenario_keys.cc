@@ -79,14 +79,14 @@ Fields<Operation> operation_keys(OperationKind kind, std::string_view about, Sco
              kElectedClients}),
   }};
   if (kind == OperationKind::cas)
-    table.fields.push_back(field("from", &Operation::from, text(0, kLongestValue),
-                                 {"the expected old value", Need::required}));
+    table.add(field("from", &Operation::from, text(0, kLongestValue),
+                    {"the expected old value", Need::required}));
   if (row_of(kind).argument == OperationRow::Argument::amount)
-    table.fields.push_back(
+    table.add(
         field("by", &Operation::by, whole(-kLargestAmount, kLargestAmount), "the amount to add"));
   if (has_value(kind))
-    table.fields.push_back(field("value", &Operation::value, text(0, kLongestValue),
-                                 {"the value to write", Need::required}));
+    table.add(field("value", &Operation::value, text(0, kLongestValue),
+                    {"the value to write", Need::required}));
   return table;
 }
 
@@ -179,9 +179,10 @@ Fields<WorkloadSpec> workload_keys() {
              "absent",
              kElectedClients}),
   }};
-  for (auto& key : connection_keys().fields) table.fields.push_back(std::move(key));
-  table.fields.push_back(items("operations", &WorkloadSpec::operations, {1, kMostOperations},
-                               operations(), {"the requests one by one", kFullClients}));
+  const Fields<WorkloadSpec> connection = connection_keys();
+  table.fields.insert(table.fields.end(), connection.fields.begin(), connection.fields.end());
+  table.add(items("operations", &WorkloadSpec::operations, {1, kMostOperations}, operations(),
+                  {"the requests one by one", kFullClients}));
   table.alone = "operations";
   table.beside = {"pipeline"};
   return table;

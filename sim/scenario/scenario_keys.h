@@ -22,15 +22,14 @@ inline constexpr std::int64_t kHighestLsn = 1'000'000;     // that a scenario ma
 // A field of a part of Owner, as a field of Owner itself. `part_of` takes an Owner, const or not.
 template <class Owner, class Part, class PartOf>
 Field<Owner> inside(const Field<Part>& field, PartOf part_of) {
-  return {
-      field.key,
-      [=](const JsonValue& value, const Place& at, Owner& into) {
-        field.access->read(value, at, &part_of(into));
-      },
-      [=](const Owner& from, bool always) { return field.access->write(&part_of(from), always); },
-      [=](const JsonValue& given, const Owner& from, Owner& into) {
-        field.access->copy(given, &part_of(from), &part_of(into));
-      }};
+  return {field.key,
+          [=](const JsonValue& value, const Place& at, Owner& into) {
+            field.read(value, at, &part_of(into));
+          },
+          [=](const Owner& from, bool always) { return field.write(&part_of(from), always); },
+          [=](const JsonValue& given, const Owner& from, Owner& into) {
+            field.copy(given, &part_of(from), &part_of(into));
+          }};
 }
 
 // followers, nodes, names and write_timeout_ms.

@@ -37,9 +37,7 @@ Variation read_variation(const JsonValue& entry, const Place& at, const Shape& s
       for (const JsonMember& member : *part->object())
         if (member.value.list() != nullptr)
           at.key(object).key(member.key).complain("a variation can't change this list");
-  variation.apply = [given, values, keys](Scenario& into) {
-    copy_given(given, *keys, values, into);
-  };
+  variation.apply = [given, values, keys](Scenario& into) { keys->copy(given, &values, &into); };
   return variation;
 }
 
@@ -49,11 +47,10 @@ Fields<Scenario> with_variations(Fields<Scenario> table) {
   Shape entry = shape_of(own_keys());
   for (const char* key :
        {"cluster", "network", "disk", "clock", "workload", "random_faults", "recover_within_ms"})
-    for (const Field<Scenario>& varies : table.fields)
-      if (varies.key.key == key) entry.keys.emplace_back(varies.key).by_default = {};
+    entry.keys.emplace_back(table[key].key).by_default = {};
   const Shape shape = list(entry, 0, kMostVariations);
   const auto keys = std::make_shared<const Fields<Scenario>>(table);
-  table.fields.push_back(
+  table.add(
       {{"variations", shape,
         "changes of which each seed draws some; a key that one gives replaces the scenario's and "
         "that of an earlier variation"},

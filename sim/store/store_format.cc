@@ -19,11 +19,6 @@ constexpr std::int64_t kMostSessions = 1024;
 constexpr std::int64_t kMostWaits = 4096;
 constexpr std::string_view kSilence = "peer_silence_ms", kElection = "election_timeout_ms";
 
-Field<ClusterSpec> common(std::string_view key) {
-  const Fields<ClusterSpec> all = common_cluster_keys();
-  return *std::ranges::find(all.fields, key, [](const auto& one) { return one.key.key; });
-}
-
 template <class Member>
 Field<ClusterSpec> own(std::string_view key, Member StoreKeys::*member, const Shape& shape,
                        KeyUse use) {
@@ -34,13 +29,14 @@ Field<ClusterSpec> own(std::string_view key, Member StoreKeys::*member, const Sh
 }
 
 Fields<ClusterSpec> cluster_keys() {
+  const Fields<ClusterSpec> common = common_cluster_keys();
   return {{
-      common("followers"),
+      common["followers"],
       own("quorum", &StoreKeys::quorum, words(words_of<QuorumRule>()),
           {"how many acks are a quorum: F / 2 + 1 of the followers alone, or a majority of all F "
            "+ 1 nodes, the leader counted",
            kFixedLeader}),
-      common("nodes"),
+      common["nodes"],
       own("election", &StoreKeys::election, words(words_of<ElectionRule>()),
           {"who may win: one whose log is the most up-to-date of its majority, or anyone, who "
            "then takes over the best log of its majority",
@@ -59,7 +55,7 @@ Fields<ClusterSpec> cluster_keys() {
           {"after how many milliseconds without a leader node-1, node-2, ... stands for "
            "election, instead of a drawn time; two nodes with the same time may compete for ever",
            kElectedLeader}),
-      common("names"),
+      common["names"],
       own("snapshot_bytes", &StoreKeys::snapshot_bytes, range(0, kMostLogBytes),
           {"a node takes a snapshot when its log has grown by this many bytes, or by the size of "
            "the last snapshot if that is more, and drops the records that it covers; 0: never",
@@ -72,7 +68,7 @@ Fields<ClusterSpec> cluster_keys() {
            kElectedLeader}),
       own("max_waits", &StoreKeys::max_waits, range(1, kMostWaits),
           {"how many requests may wait at a node; it refuses more with TRYAGAIN", kAnyLeader}),
-      common("write_timeout_ms"),
+      common["write_timeout_ms"],
       own("heartbeat_ms", &StoreKeys::heartbeat_ms, whole(1, kLongestMs),
           {"interval between heartbeats of an idle node", kAnyLeader}),
       own("peer_silence_ms", &StoreKeys::peer_silence_ms, range(1, kLongestMs),
