@@ -3,9 +3,9 @@
 #include <string>
 #include <vector>
 
+#include "reports/json_parts.h"
 #include "reports/words.h"
 #include "sim/json/json_text.h"
-#include "sim/json/scenario_error.h"
 
 namespace quorate::reports {
 namespace {
@@ -15,11 +15,6 @@ using sim::reading::JsonList;
 using sim::reading::JsonValue;
 using Json = sim::reading::JsonObject;
 
-JsonValue or_null(const std::string& text) { return text.empty() ? JsonValue() : text; }
-
-std::string dumped(const JsonValue& json) { return json_in(JsonLayout::expanded, json); }
-void put_json(std::ostream& out, const JsonValue& json) { put(out, dumped(json) + '\n'); }
-
 Json json_of(const Violation& violation) {
   return {{"check", violation.check},           {"clause", violation.clause},
           {"sentence", violation.sentence},     {"at_us", violation.at_us},
@@ -27,13 +22,6 @@ Json json_of(const Violation& violation) {
 }
 
 Json json_of(const Probe& probe) { return {{"name", probe.name}, {"count", probe.count}}; }
-
-Json json_of(const Answers& answers) {
-  return {{"ok", answers.ok},
-          {"timeout", answers.timeout},
-          {"error", answers.error},
-          {"lost", answers.lost}};
-}
 
 Json json_of(const FaultPair& pair) {
   return {{"one", pair.one}, {"other", pair.other}, {"runs", pair.runs}};
@@ -51,14 +39,9 @@ Json json_of(const RequestCount& count) {
 }
 
 Json json_of(const SweptScenario& scenario);
-Json json_of(const RealBenchCase& one);
-Json json_of(const DemoWrite& write);
-Json json_of(const RealFaultResult& fault);
 Json json_of(const BrokenSeeds& broken, const SweepResult& sweep);
 Json json_of(const Failure& failure, const SweepResult& sweep);
 Json json_of(const KeptFailure& kept, const SweepResult& sweep);
-Json json_of(const CheckedOperation& op);
-Json json_of(const CheckedKey& key);
 
 template <class Item, class... Context>
 JsonList array_of(const std::vector<Item>& items, const Context&... context) {
@@ -79,7 +62,7 @@ Json json_of(const ReplayResult& run) {
           {"committed", run.committed},
           {"cluster", run.cluster},
           {"variations", run.variations},
-          {"answers", json_of(run.answers)},
+          {"answers", answers_json(run.answers)},
           {"never_struck", run.never_struck},
           {"struck_late", run.struck_late},
           {"not_judged", or_null(run.not_judged)},
@@ -178,250 +161,29 @@ Json json_of(const SweepResult& sweep) {
   return json;
 }
 
-Json json_of(const MistakeResult& mistake, bool searched) {
-  Json json{{"name", mistake.name},
-            {"rule", mistake.rule},
-            {"profile", mistake.profile},
-            {"about", mistake.about},
-            {"source", mistake.source}};
-  if (!searched) return json;
-  const auto if_found = [&mistake](const JsonValue& value) {
-    return mistake.found_after_seeds ? value : JsonValue();
-  };
-  JsonList seconds;
-  for (const std::uint64_t us : mistake.us_by_start)
-    seconds.emplace_back(static_cast<double>(us) / 1e6);
-  json.insert(json.end(), {{"found_after_seeds", mistake.found_after_seeds},
-                           {"check", if_found(mistake.check)},
-                           {"sentence", if_found(mistake.sentence)},
-                           {"seed", if_found(mistake.seed)},
-                           {"repro", if_found(mistake.repro)},
-                           {"median_seeds", mistake.median_seeds},
-                           {"seeds_by_start", mistake.seeds_by_start},
-                           {"median_seconds", static_cast<double>(mistake.median_us) / 1e6},
-                           {"seconds_by_start", seconds}});
-  return json;
-}
-
-JsonList json_of(const MistakesResult& mistakes) {
-  JsonList json;
-  for (const MistakeResult& mistake : mistakes.mistakes) {
-    if (mistakes.interrupted && !mistake.is_searched) continue;  // nothing can be said of it
-    json.emplace_back(json_of(mistake, mistakes.searched));
-  }
-  return json;
-}
-
-Json json_of(const BenchResult& bench) {
-  return {{"us_per_committed_write", bench.us_per_committed_write},
-          {"floor_us_per_committed_write", bench.floor_us_per_committed_write},
-          {"ratio_to_floor", bench.ratio_to_floor},
-          {"seeds_per_second_per_core", bench.seeds_per_second_per_core},
-          {"allocations_per_committed_write", bench.allocations_per_committed_write},
-          {"happenings_per_committed_write", bench.happenings_per_committed_write},
-          {"faults_per_seed", bench.faults_per_seed},
-          {"elected_us_per_committed_write", bench.elected_us_per_committed_write},
-          {"forwarded_us_per_committed_write", bench.forwarded_us_per_committed_write},
-          {"elected_seeds_per_second_per_core", bench.elected_seeds_per_second_per_core},
-          {"elected_faults_per_seed", bench.elected_faults_per_seed},
-          {"snapshot_us", bench.snapshot_us},
-          {"writes", bench.writes},
-          {"seeds", bench.seeds},
-          {"crc_ns_per_record", bench.crc_ns_per_record},
-          {"record_bytes", bench.record_bytes}};
-}
-
-Json json_of(const RealBenchFigures& figures) {
-  return {{"commits_per_second", figures.commits_per_second},
-          {"p50_us", figures.p50_us},
-          {"p99_us", figures.p99_us},
-          {"commits", figures.commits}};
-}
-
-Json json_of(const RealBenchCase& one) {
-  return {{"clients", one.clients},
-          {"synced", one.synced},
-          {"ours", json_of(one.ours)},
-          {"floor", json_of(one.floor)},
-          {"share_of_floor", one.share_of_floor}};
-}
-
-Json json_of(const RealBenchResult& bench) {
-  return {{"followers", bench.followers},     {"value_bytes", bench.value_bytes},
-          {"rounds", bench.rounds},           {"seconds_per_round", bench.seconds_per_round},
-          {"folder", bench.folder},           {"file_system", bench.file_system},
-          {"interrupted", bench.interrupted}, {"cases", array_of(bench.cases)}};
-}
-
-Json json_of(const DemoWrite& write) {
-  return {{"lsn", write.lsn}, {"answer", write.answer}, {"took_us", write.took_us}};
-}
-
-Json json_of(const DemoFailover& failover) {
-  return {{"old_leader", failover.old_leader},
-          {"old_generation", failover.old_generation},
-          {"cut_lsn", failover.cut_lsn},
-          {"new_leader", failover.new_leader},
-          {"new_generation", failover.new_generation}};
-}
-
-Json json_of(const DemoResult& demo) {
-  return {{"followers", demo.followers},
-          {"quorum", demo.quorum},
-          {"acks_needed", demo.acks_needed},
-          {"about", demo.about},
-          {"lines", demo.lines},
-          {"writes", array_of(demo.writes)},
-          {"committed", demo.committed},
-          {"simulated", demo.simulated},
-          {"failover", demo.failover ? json_of(*demo.failover) : JsonValue()},
-          {"failure", or_null(demo.failure)}};
-}
-
-Json json_of(const StressResult& stress) {
-  return {{"seed", stress.seed},
-          {"followers", stress.followers},
-          {"acks_needed", stress.acks_needed},
-          {"election", or_null(stress.election)},
-          {"snapshot_bytes", stress.snapshot_bytes},
-          {"clients", stress.clients},
-          {"redis_benchmark", stress.redis_benchmark},
-          {"benchmark_runs", stress.benchmark_runs},
-          {"interrupted", stress.interrupted},
-          {"seconds", stress.seconds},
-          {"kills", stress.kills},
-          {"leader_kills", stress.leader_kills},
-          {"restarts", stress.restarts},
-          {"rejoined", stress.rejoined},
-          {"never_rejoined", stress.never_rejoined},
-          {"torn_tails", stress.torn_tails},
-          {"snapshots_taken", stress.snapshots_taken},
-          {"snapshots_installed", stress.snapshots_installed},
-          {"answers", json_of(stress.answers)},
-          {"slowest_us", stress.slowest_us},
-          {"deadline_us", stress.deadline_us},
-          {"allowance_us", stress.allowance_us},
-          {"records", stress.records},
-          {"foreign_records", stress.foreign_records},
-          {"checked", stress.checked},
-          {"failure", or_null(stress.failure)},
-          {"folder", or_null(stress.folder)}};
-}
-
-Json json_of(const RealFaultResult& fault) {
-  return {{"fault", fault.fault},
-          {"made_by", or_null(fault.made_by)},
-          {"why_not", or_null(fault.why_not)}};
-}
-
-Json json_of(const Parting& parting) {
-  return {{"kind", parting.kind},
-          {"about", parting.about},
-          {"simulated", parting.simulated},
-          {"real", parting.real}};
-}
-
-Json json_of(const RealReplayResult& replay) {
-  return {{"scenario", replay.scenario},
-          {"about", replay.about},
-          {"seed", replay.seed},
-          {"cluster", replay.cluster},
-          {"outcome", replay.outcome},
-          {"why_not", replay.why_not},
-          {"faults", array_of(replay.faults)},
-          {"records", replay.records},
-          {"answers", replay.answers},
-          {"acks", replay.acks},
-          {"parting", replay.parting ? json_of(*replay.parting) : JsonValue()},
-          {"owed", replay.owed},
-          {"broken", or_null(replay.broken)},
-          {"waited_for", or_null(replay.waited_for)},
-          {"plays", replay.plays},
-          {"late_us", replay.late_us},
-          {"notes", replay.notes},
-          {"simulated", replay.simulated}};
-}
-
-// A key or a value of a history, which is JSON already.
-JsonValue parsed(const std::string& text) {
-  try {
-    return sim::reading::parse_json(text, "", text.size());
-  } catch (const sim::ScenarioError&) {
-    return text;
-  }
-}
-
-Json json_of(const CheckedOperation& op) {
-  const JsonValue value = parsed(op.value);
-  Json json{{"process", op.process},
-            {"f", op.f},
-            {"value", op.f == "cas" ? JsonList{parsed(op.from), value} : value},
-            {"outcome", op.outcome}};
-  if (!op.result.empty()) json.push_back({"result", parsed(op.result)});
-  json.insert(json.end(), {{"needed", op.is_needed},
-                           {"begin_line", op.begin_line},
-                           {"end_line", op.end_line == 0 ? JsonValue() : op.end_line},
-                           {"begin_time", op.begin_time},
-                           {"end_time", op.end_time}});
-  return json;
-}
-
-Json json_of(const CheckedKey& key) {
-  Json json{{"key", parsed(key.key)},
-            {"sentence", key.sentence},
-            {"minimal", key.is_minimal},
-            {"operations", array_of(key.operations)},
-            {"others", key.others}};
-  if (!key.hint.empty()) json.push_back({"hint", key.hint});
-  return json;
-}
-
-Json json_of(const CheckResult& check) {
-  JsonList undecided;
-  for (const std::string& key : check.undecided) undecided.push_back(parsed(key));
-  return {{"file", check.file},
-          {"linearizable", check.is_decided() ? check.contradictions.empty() : JsonValue()},
-          {"operations", check.operations},
-          {"unknown", check.unknown},
-          {"failed", check.failed},
-          {"keys", check.keys},
-          {"contradictions", array_of(check.contradictions)},
-          {"undecided", undecided},
-          {"memory_mib", check.memory_mib},
-          {"answered", check.answered()},
-          {"notes", check.notes}};
-}
-
 }  // namespace
+
+JsonValue answers_json(const Answers& answers) {
+  return Json{{"ok", answers.ok},
+              {"timeout", answers.timeout},
+              {"error", answers.error},
+              {"lost", answers.lost}};
+}
 
 void write_json(std::ostream& out, const ReplayResult& run) { put_json(out, json_of(run)); }
 
 std::string json_trace_line(const std::string& line, bool is_first) {
-  return (is_first ? "{\n  \"trace\": [\n    " : ",\n    ") + dumped(line);
+  return (is_first ? "{\n  \"trace\": [\n    " : ",\n    ") + json_in(JsonLayout::expanded, line);
 }
 
 std::string json_after_trace(const ReplayResult& run) {
   Json rest = json_of(run);
   std::erase_if(rest, [](const auto& member) { return member.key == "trace"; });
-  return "\n  ]," + dumped(rest).substr(1) + '\n';
+  return "\n  ]," + json_in(JsonLayout::expanded, rest).substr(1) + '\n';
 }
 
 void write_json(std::ostream& out, const SweepResult& sweep) { put_json(out, json_of(sweep)); }
 
-void write_json(std::ostream& out, const MistakesResult& mistakes) {
-  put_json(out, json_of(mistakes));
-}
-void write_json_of_one_strategy(std::ostream& out, const MistakesResult& mistakes) {
-  put_json(out, JsonList{Json{{"strategy", "uniform"}, {"mistakes", json_of(mistakes)}}});
-}
-void write_json(std::ostream& out, const BenchResult& bench) { put_json(out, json_of(bench)); }
-void write_json(std::ostream& out, const RealBenchResult& bench) { put_json(out, json_of(bench)); }
-void write_json(std::ostream& out, const DemoResult& demo) { put_json(out, json_of(demo)); }
-void write_json(std::ostream& out, const StressResult& stress) { put_json(out, json_of(stress)); }
-void write_json(std::ostream& out, const RealReplayResult& replay) {
-  put_json(out, json_of(replay));
-}
-void write_json(std::ostream& out, const CheckResult& check) { put_json(out, json_of(check)); }
 void write_json(std::ostream& out, const ScenariosResult& listed) {
   put_json(out, array_of(listed.scenarios));
 }

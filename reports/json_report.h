@@ -24,6 +24,11 @@ std::string json_after_trace(const ReplayResult& run);
 // sim/search/result_file.cc reads it back.
 void write_json(std::ostream& out, const SweepResult& sweep);
 
+// An array, with an object for each scenario.
+void write_json(std::ostream& out, const ScenariosResult& listed);
+
+// The rest is in the library cli_reports, which users' programs do not link.
+
 // An array, with an object for each mistake: name, rule, about, source; after a search also
 // found_after_seeds, check, sentence, seed and repro, all five null where nothing was found; then
 // median_seeds, null where it is beyond what was searched, and the array seeds_by_start, with null
@@ -33,9 +38,6 @@ void write_json(std::ostream& out, const MistakesResult& mistakes);
 
 // What `mistakes --strategies` prints: an array of one object, with `strategy` and `mistakes`.
 void write_json_of_one_strategy(std::ostream& out, const MistakesResult& mistakes);
-
-// An array, with an object for each scenario.
-void write_json(std::ostream& out, const ScenariosResult& listed);
 
 // An object.
 void write_json(std::ostream& out, const BenchResult& bench);

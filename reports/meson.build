@@ -1,14 +1,11 @@
 # reports: the shape of a result, and its writers.
 reports_sources = files(
-  'check_text.cc',
   'diagram.cc',
   'failure_text.cc',
   'history_lines.cc',
   'json_report.cc',
   'junit_report.cc',
-  'mistakes_text.cc',
   'progress.cc',
-  'real_text.cc',
   'sarif_report.cc',
   'source_line.cc',
   'sweep_result.cc',
@@ -27,7 +24,22 @@ reports_dep = declare_dependency(
   link_with: static_library('reports', reports_sources, kwargs: cold, dependencies: needs),
   dependencies: needs)
 
-tests += {'reports': [reports_dep, [
+# The writers that only the program `quorate` needs. Users' libraries do not contain them.
+cli_reports_sources = files(
+  'bench_text.cc',
+  'check_text.cc',
+  'cli_json.cc',
+  'mistakes_text.cc',
+  'real_text.cc',
+  'stress_text.cc',
+)
+
+needs = [reports_dep]
+cli_reports_dep = declare_dependency(
+  link_with: static_library('cli_reports', cli_reports_sources, kwargs: cold, dependencies: needs),
+  dependencies: needs)
+
+tests += {'reports': [cli_reports_dep, [
   'check_report',
   'diagram',
   'history_lines',

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "reports/table.h"
+#include "reports/text_report.h"
 #include "reports/utf8.h"
 #include "reports/words.h"
 
@@ -130,6 +131,10 @@ std::string mistakes_text(const MistakesResult& mistakes, bool colour, std::size
   if (!mistakes.searched) return list_of(mistakes, columns);
   return rows_of(mistakes, colour) + verdict_on(mistakes, colour) + search_of(mistakes) +
          example_of(mistakes);
+}
+
+void write_text(std::ostream& out, const MistakesResult& mistakes, TextOptions options) {
+  put(out, mistakes_text(mistakes, options.colour, options.columns));
 }
 
 std::string mistakes_markdown(const MistakesResult& mistakes) {

@@ -27,12 +27,13 @@ void write_text(std::ostream& out, const ReplayResult& run, TextOptions options 
 // not tested, the failures, and the verdict as the last line.
 void write_text(std::ostream& out, const SweepResult& sweep, TextOptions options = {});
 
-// Without a search what there is; with one what was found, by which check, and what is missing.
-void write_text(std::ostream& out, const MistakesResult& mistakes, TextOptions options = {});
-
-
 // Each name with its sentence below it, then how to play one and where the files are.
 void write_text(std::ostream& out, const ScenariosResult& listed, TextOptions options = {});
+
+// The rest is in the library cli_reports, which users' programs do not link.
+
+// Without a search what there is; with one what was found, by which check, and what is missing.
+void write_text(std::ostream& out, const MistakesResult& mistakes, TextOptions options = {});
 
 void write_text(std::ostream& out, const BenchResult& bench, TextOptions options = {});
 

@@ -1,0 +1,77 @@
+// The results of `quorate bench` as text.
+#include "reports/table.h"
+#include "reports/text_report.h"
+
+namespace quorate::reports {
+namespace {
+
+// With two decimals, but never as 0.00 what is not nothing.
+std::string measured(double number) {
+  return number > 0 && number < 0.005 ? "< 0.01" : grouped(number, 2);
+}
+
+}  // namespace
+
+void write_text(std::ostream& out, const BenchResult& bench, TextOptions /*no verdict*/) {
+  Table table({Align::left, Align::right, Align::left}, false);
+  table.row({{"a committed write"},
+             {measured(bench.us_per_committed_write)},
+             {"us, mean of " + counted(bench.writes, "write")}});
+  table.row({{"the lower bound of this machine"},
+             {measured(bench.floor_us_per_committed_write)},
+             {"us per write: queue, copy and CRC only"}});
+  table.row({{"ratio to the lower bound"}, {measured(bench.ratio_to_floor)}});
+  table.row({{"allocations per write"}, {measured(bench.allocations_per_committed_write)}});
+  table.row({{"events per write"}, {measured(bench.happenings_per_committed_write)}});
+  table.note("\n");
+  table.row({{"seeds per second, on one core"},
+             {grouped(bench.seeds_per_second_per_core, 0)},
+             {"over " + counted(bench.seeds, "seed")}});
+  table.row({{"faults per seed"}, {measured(bench.faults_per_seed)}});
+  table.note("\n");
+  table.row({{"a write, with an elected leader"},
+             {measured(bench.elected_us_per_committed_write)},
+             {"us"}});
+  table.row({{"the same, sent to a follower"},
+             {measured(bench.forwarded_us_per_committed_write)},
+             {"us"}});
+  table.row({{"seeds per second"}, {grouped(bench.elected_seeds_per_second_per_core, 0)}});
+  table.row({{"faults per seed"}, {measured(bench.elected_faults_per_seed)}});
+  table.note("\n");
+  table.row({{"a copy of a running world"}, {measured(bench.snapshot_us)}, {"us"}});
+  if (bench.record_bytes > 0)
+    table.row({{"a CRC-32 of " + counted(bench.record_bytes, "byte")},
+               {measured(bench.crc_ns_per_record)},
+               {"ns"}});
+  put(out, table.text(0));
+}
+
+void write_text(std::ostream& out, const RealBenchResult& bench, TextOptions options) {
+  if (bench.cases.empty())
+    return put(out, std::string("Interrupted before anything was measured.\n"));
+  constexpr Align kRight = Align::right;
+  Table table({Align::left, kRight, kRight, kRight, kRight, kRight, kRight, kRight}, false);
+  table.row(
+      {{""}, {"commits/s"}, {"floor"}, {"share"}, {"p50 us"}, {"floor"}, {"p99 us"}, {"floor"}});
+  for (const RealBenchCase& one : bench.cases)
+    table.row({{counted(one.clients, "client") + (one.synced ? ", synced" : ", unsynced")},
+               {grouped(one.ours.commits_per_second, 0)},
+               {grouped(one.floor.commits_per_second, 0)},
+               {grouped(one.share_of_floor, 2)},
+               {grouped(one.ours.p50_us, 0)},
+               {grouped(one.floor.p50_us, 0)},
+               {grouped(one.ours.p99_us, 0)},
+               {grouped(one.floor.p99_us, 0)}});
+  const std::string system = bench.file_system.empty() ? "" : " (" + bench.file_system + ")";
+  const std::string about =
+      "A leader and " + counted(bench.followers, "follower") + ", values of " +
+      counted(bench.value_bytes, "byte") + ", logs in " + bench.folder + system +
+      ". The floor: plain processes that exchange as many bytes in the same way, without a "
+      "protocol. " +
+      "Medians of " + counted(bench.rounds, "round") + " of " + wall_time(bench.seconds_per_round) +
+      " each, alternating with rounds of the floor" +
+      (bench.interrupted ? "; interrupted, the rest is missing." : ".");
+  put(out, table.text(0) + "\n" + wrapped(about, 0, options.columns));
+}
+
+}  // namespace quorate::reports

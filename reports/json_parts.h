@@ -1,0 +1,20 @@
+// What json_report.cc and cli_json.cc share.
+#pragma once
+
+#include "reports/result.h"
+#include "reports/words.h"
+#include "sim/json/json_text.h"
+
+namespace quorate::reports {
+
+inline sim::reading::JsonValue or_null(const std::string& text) {
+  return text.empty() ? sim::reading::JsonValue() : text;
+}
+
+inline void put_json(std::ostream& out, const sim::reading::JsonValue& json) {
+  put(out, json_in(sim::reading::JsonLayout::expanded, json) + '\n');
+}
+
+sim::reading::JsonValue answers_json(const Answers& answers);
+
+}  // namespace quorate::reports
