@@ -1,191 +1,228 @@
 #include "reports/json_report.h"
 
+#include <algorithm>
+#include <functional>
 #include <string>
 #include <vector>
 
 #include "reports/json_parts.h"
-#include "reports/words.h"
-#include "sim/json/json_text.h"
+#include "sim/json/json_mapping.h"
 
 namespace quorate::reports {
 namespace {
 
+using sim::JsonMapping;
 using sim::reading::JsonLayout;
 using sim::reading::JsonList;
+using sim::reading::JsonObject;
 using sim::reading::JsonValue;
-using Json = sim::reading::JsonObject;
 
-Json json_of(const Violation& violation) {
-  return {{"check", violation.check},           {"clause", violation.clause},
-          {"sentence", violation.sentence},     {"at_us", violation.at_us},
-          {"last_lines", violation.last_lines}, {"tier", or_null(violation.tier)}};
+void map_ascending(const JsonMapping& json, std::vector<std::uint64_t>& numbers,
+                   std::uint64_t least, std::uint64_t most) {
+  json.list(numbers,
+            [=](const JsonMapping& item, std::uint64_t& n) { item.count(n, least, most); });
+  json.require(
+      std::adjacent_find(numbers.begin(), numbers.end(), std::greater_equal()) == numbers.end(),
+      "the numbers are not in ascending order");
 }
 
-Json json_of(const Probe& probe) { return {{"name", probe.name}, {"count", probe.count}}; }
-
-Json json_of(const FaultPair& pair) {
-  return {{"one", pair.one}, {"other", pair.other}, {"runs", pair.runs}};
+void map_violation(const JsonMapping& json, Violation& violation) {
+  json["check"].text(violation.check);
+  json["clause"].text(violation.clause);
+  json["sentence"].text(violation.sentence);
+  json["at_us"].integer(violation.at_us);
+  json["last_lines"].texts(violation.last_lines);
+  if (json.has("tier")) json["tier"].text_or_null(violation.tier);
 }
 
-Json json_of(const ListedScenario& scenario) {
-  return {{"name", scenario.name},
-          {"profile", scenario.profile},
-          {"about", scenario.about},
-          {"file", scenario.file}};
+void map_probe(const JsonMapping& json, Probe& probe) {
+  json["name"].text(probe.name);
+  json["count"].count(probe.count);
 }
 
-Json json_of(const RequestCount& count) {
-  return {{"verb", count.verb}, {"asked", count.asked}, {"answered", count.answered}};
+void map_answers(const JsonMapping& json, Answers& answers) {
+  json["ok"].count(answers.ok);
+  json["timeout"].count(answers.timeout);
+  json["error"].count(answers.error);
+  json["lost"].count(answers.lost);
 }
 
-Json json_of(const SweptScenario& scenario);
-Json json_of(const BrokenSeeds& broken, const SweepResult& sweep);
-Json json_of(const Failure& failure, const SweepResult& sweep);
-Json json_of(const KeptFailure& kept, const SweepResult& sweep);
-
-template <class Item, class... Context>
-JsonList array_of(const std::vector<Item>& items, const Context&... context) {
-  JsonList list;
-  for (const Item& item : items) list.emplace_back(json_of(item, context...));
-  return list;
+void map_replay(const JsonMapping& json, ReplayResult& run) {
+  json["scenario"].text(run.scenario);
+  json["about"].text(run.about);
+  json["seed"].count(run.seed);
+  json["mistake"].text(run.mistake);
+  json["digest"].digest(run.digest);
+  json["virtual_us"].integer(run.virtual_us);
+  json["happenings"].count(run.happenings);
+  json["faults"].count(run.faults);
+  json["committed"].count(run.committed);
+  json["cluster"].text(run.cluster);
+  json["variations"].texts(run.variations);
+  map_answers(json["answers"], run.answers);
+  json["never_struck"].texts(run.never_struck);
+  json["struck_late"].texts(run.struck_late);
+  json["not_judged"].text_or_null(run.not_judged);
+  json["probes"].list(run.probes, map_probe);
+  json["violations"].list(run.violations, map_violation);
+  json.derived("trace", JsonList());
+  json["repro"].text(run.repro);
+  json["shrink"].text_or_null(run.shrink);
+  json["history"].text_or_null(run.history);
+  json.derived("shown_by", or_null(run.unshown.shown_by));
 }
 
-Json json_of(const ReplayResult& run) {
-  return {{"scenario", run.scenario},
-          {"about", run.about},
-          {"seed", run.seed},
-          {"mistake", run.mistake},
-          {"digest", hex16(run.digest)},
-          {"virtual_us", run.virtual_us},
-          {"happenings", run.happenings},
-          {"faults", run.faults},
-          {"committed", run.committed},
-          {"cluster", run.cluster},
-          {"variations", run.variations},
-          {"answers", answers_json(run.answers)},
-          {"never_struck", run.never_struck},
-          {"struck_late", run.struck_late},
-          {"not_judged", or_null(run.not_judged)},
-          {"probes", array_of(run.probes)},
-          {"violations", array_of(run.violations)},
-          {"trace", JsonList()},
-          {"repro", run.repro},
-          {"shrink", or_null(run.shrink)},
-          {"history", or_null(run.history)},
-          {"shown_by", or_null(run.unshown.shown_by)}};
+void map_story(const JsonMapping& parent, std::string_view key,
+               std::optional<ReplayResult>& story) {
+  if (parent.has(key, story.has_value()))
+    map_replay(parent[key], story ? *story : story.emplace());
+  else
+    parent.derived(key, JsonValue());
 }
 
-JsonValue json_of(const std::optional<ReplayResult>& run) {
-  return run ? json_of(*run) : JsonValue();
+void map_swept(const JsonMapping& json, SweptScenario& scenario) {
+  json["file"].text(scenario.file);
+  json["about"].text(scenario.about);
+  json["runs"].count(scenario.runs);
+  json["violations"].count(scenario.violations);
+  json["digest"].digest(scenario.digest);
+  json["seconds"].seconds(scenario.seconds);
+  json["idle_faults"].texts(scenario.idle_faults);
+  map_story(json, "first", scenario.first);
+  json["path"].text(scenario.path);
+  json["fingerprint"].digest(scenario.fingerprint);
+  json["swarm"].flag(scenario.is_swarm);
 }
 
-Json json_of(const SweptScenario& scenario) {
-  return {{"file", scenario.file},
-          {"about", scenario.about},
-          {"runs", scenario.runs},
-          {"violations", scenario.violations},
-          {"digest", hex16(scenario.digest)},
-          {"seconds", scenario.seconds},
-          {"idle_faults", scenario.idle_faults},
-          {"first", json_of(scenario.first)},
-          {"path", scenario.path},
-          {"fingerprint", hex16(scenario.fingerprint)},
-          {"swarm", scenario.is_swarm}};
+void map_broken(const JsonMapping& json, BrokenSeeds& broken, const SweepResult& sweep) {
+  json["scenario"].count(broken.scenario, 0, sweep.scenarios.size() - 1);
+  json.derived("file", sweep.scenarios[broken.scenario].file);
+  json["runs"].count(broken.runs);
+  const JsonMapping seeds = json["seeds"];
+  map_ascending(seeds, broken.seeds, 0, UINT64_MAX);
+  seeds.require(!broken.seeds.empty(), "the list is empty");
 }
 
-Json json_of(const BrokenSeeds& broken, const SweepResult& sweep) {
-  return {{"scenario", broken.scenario},
-          {"file", sweep.scenarios[broken.scenario].file},
-          {"runs", broken.runs},
-          {"seeds", broken.seeds}};
+void map_failure(const JsonMapping& json, Failure& failure, const SweepResult& sweep) {
+  json.derived("id", failure_id(failure.check, failure.place));
+  json["check"].text(failure.check);
+  json["place"].text(failure.place);
+  json.derived("runs", runs_of(failure));
+  const JsonMapping broken = json["broken"];
+  broken.list(failure.broken, map_broken, sweep);
+  broken.require(!failure.broken.empty(), "the list is empty");
+  map_story(json, "first", failure.first);
+  const JsonMapping quickest = json["quickest"];
+  quickest["scenario"].count(failure.quickest.scenario, 0, sweep.scenarios.size() - 1);
+  quickest["seed"].count(failure.quickest.seed);
+  quickest["events"].count(failure.quickest.events);
+  json["shrunk"].text_or_null(failure.shrunk);
 }
 
-Json json_of(const Failure& failure, const SweepResult& sweep) {
-  const QuickestRun& run = failure.quickest;
-  return {
-      {"id", failure_id(failure.check, failure.place)},
-      {"check", failure.check},
-      {"place", failure.place},
-      {"runs", runs_of(failure)},
-      {"broken", array_of(failure.broken, sweep)},
-      {"first", json_of(failure.first)},
-      {"quickest", Json{{"scenario", run.scenario}, {"seed", run.seed}, {"events", run.events}}},
-      {"shrunk", or_null(failure.shrunk)}};
+void map_kept(const JsonMapping& json, KeptFailure& kept, const SweepResult& sweep) {
+  json["file"].text(kept.file);
+  std::string state(to_text(state_of(kept, sweep)));
+  json["state"].text(state);
+  if (json.reads()) kept.is_new = state == to_text(KeptState::is_new);
+  json["check"].text(kept.check);
+  json["place"].text(kept.place);
+  json["commit"].text_or_null(kept.commit);
+  json["was_mended"].flag(kept.was_mended);
+  json["played"].flag(kept.is_played);
+  map_story(json, "story", kept.story);
 }
 
-Json json_of(const KeptFailure& kept, const SweepResult& sweep) {
-  return {{"file", kept.file},
-          {"state", to_text(state_of(kept, sweep))},
-          {"check", kept.check},
-          {"place", kept.place},
-          {"commit", or_null(kept.commit)},
-          {"was_mended", kept.was_mended},
-          {"played", kept.is_played},
-          {"story", json_of(kept.story)}};
+void map_shards(const JsonMapping& json, Shards& shards) {
+  json["count"].count(shards.count, 1, Shards::kMost);
+  map_ascending(json["included"], shards.included, 1, shards.count);
+  map_ascending(json["missing"], shards.missing, 1, shards.count);
 }
 
-Json json_of(const Shards& shards) {
-  return {{"count", shards.count}, {"included", shards.included}, {"missing", shards.missing}};
+void map_fault_pair(const JsonMapping& json, FaultPair& pair) {
+  json["one"].text(pair.one);
+  json["other"].text(pair.other);
+  json["runs"].count(pair.runs);
 }
 
-Json json_of(const SweepResult& sweep) {
-  Json json{{"first_seed", sweep.first_seed},
-            {"last_seed", sweep.last_seed},
-            {"mistake", sweep.mistake},
-            {"jobs", sweep.jobs},
-            {"interrupted", sweep.interrupted},
-            {"stopped_early", sweep.stopped_early},
-            {"runs", sweep.runs},
-            {"violations", sweep.violations},
-            {"not_judged", sweep.not_judged},
-            {"digest", hex16(sweep.digest)},
-            {"seconds", sweep.seconds},
-            {"scenarios", array_of(sweep.scenarios)},
-            {"probes", array_of(sweep.probes)},
-            {"shown_by", or_null(sweep.unshown.shown_by)},
-            {"verdict", to_text(verdict_of(sweep))},
-            {"program", sweep.program},
-            {"commit", or_null(sweep.commit)},
-            {"plan", sweep.plan},
-            {"strategy", sweep.strategy},
-            {"shards", json_of(sweep.shards)},
-            {"needed_probes", sweep.needed_probes},
-            {"fault_pairs", array_of(sweep.fault_pairs)},
-            {"failure_rate_below", failure_rate_bound(sweep)},
-            {"failures", array_of(sweep.failures, sweep)},
-            {"kept", array_of(sweep.kept, sweep)}};
-  if (!sweep.requests.empty()) json.push_back({"requests", array_of(sweep.requests)});
-  if (!sweep.not_looked_at.empty()) json.push_back({"not_looked_at", sweep.not_looked_at});
+void map_requests(const JsonMapping& json, RequestCount& count) {
+  json["verb"].text(count.verb);
+  json["asked"].count(count.asked);
+  json["answered"].count(count.answered);
+}
+
+void map_sweep(const JsonMapping& json, SweepResult& sweep) {
+  json["first_seed"].count(sweep.first_seed);
+  json["last_seed"].count(sweep.last_seed);
+  json["mistake"].text(sweep.mistake);
+  json["jobs"].count(sweep.jobs, 1);
+  json["interrupted"].flag(sweep.interrupted);
+  json["stopped_early"].flag(sweep.stopped_early);
+  json["runs"].count(sweep.runs);
+  json["violations"].count(sweep.violations);
+  json["not_judged"].count(sweep.not_judged);
+  json["digest"].digest(sweep.digest);
+  json["seconds"].seconds(sweep.seconds);
+  const JsonMapping scenarios = json["scenarios"];
+  scenarios.list(sweep.scenarios, map_swept);
+  scenarios.require(!sweep.scenarios.empty(), "the list is empty");
+  json["probes"].list(sweep.probes, map_probe);
+  json["shown_by"].text_or_null(sweep.unshown.shown_by);
+  json.derived("verdict", to_text(verdict_of(sweep)));
+  json["program"].text(sweep.program);
+  json["commit"].text_or_null(sweep.commit);
+  json["plan"].text(sweep.plan);
+  if (json.has("strategy")) json["strategy"].text(sweep.strategy);
+  map_shards(json["shards"], sweep.shards);
+  json["needed_probes"].texts(sweep.needed_probes);
+  json["fault_pairs"].list(sweep.fault_pairs, map_fault_pair);
+  json.derived("failure_rate_below", failure_rate_bound(sweep));
+  json["failures"].list(sweep.failures, map_failure, sweep);
+  json["kept"].list(sweep.kept, map_kept, sweep);
+  if (json.has("requests", !sweep.requests.empty()))
+    json["requests"].list(sweep.requests, map_requests);
+  if (json.has("not_looked_at", !sweep.not_looked_at.empty()))
+    json["not_looked_at"].texts(sweep.not_looked_at);
   if (const std::string why = never_answered(sweep); !why.empty())
-    json.push_back({"never_answered", why});
-  return json;
+    json.derived("never_answered", why);
 }
 
 }  // namespace
 
-JsonValue answers_json(const Answers& answers) {
-  return Json{{"ok", answers.ok},
-              {"timeout", answers.timeout},
-              {"error", answers.error},
-              {"lost", answers.lost}};
-}
+JsonValue answers_json(const Answers& answers) { return mapped_json(answers, map_answers); }
 
-void write_json(std::ostream& out, const ReplayResult& run) { put_json(out, json_of(run)); }
+void write_json(std::ostream& out, const ReplayResult& run) {
+  put_json(out, mapped_json(run, map_replay));
+}
 
 std::string json_trace_line(const std::string& line, bool is_first) {
   return (is_first ? "{\n  \"trace\": [\n    " : ",\n    ") + json_in(JsonLayout::expanded, line);
 }
 
 std::string json_after_trace(const ReplayResult& run) {
-  Json rest = json_of(run);
-  std::erase_if(rest, [](const auto& member) { return member.key == "trace"; });
+  JsonValue rest = mapped_json(run, map_replay);
+  std::erase_if(std::get<JsonObject>(rest.held),
+                [](const auto& member) { return member.key == "trace"; });
   return "\n  ]," + json_in(JsonLayout::expanded, rest).substr(1) + '\n';
 }
 
-void write_json(std::ostream& out, const SweepResult& sweep) { put_json(out, json_of(sweep)); }
+void write_json(std::ostream& out, const SweepResult& sweep) {
+  put_json(out, mapped_json(sweep, map_sweep));
+}
+
+SweepResult read_sweep(const JsonMapping& json) {
+  SweepResult sweep;
+  map_sweep(json, sweep);
+  return sweep;
+}
 
 void write_json(std::ostream& out, const ScenariosResult& listed) {
-  put_json(out, array_of(listed.scenarios));
+  JsonList list;
+  for (const ListedScenario& scenario : listed.scenarios)
+    list.emplace_back(JsonObject{{"name", scenario.name},
+                                 {"profile", scenario.profile},
+                                 {"about", scenario.about},
+                                 {"file", scenario.file}});
+  put_json(out, list);
 }
 
 }  // namespace quorate::reports

@@ -12,6 +12,10 @@
 #include "reports/result.h"
 #include "reports/sweep_result.h"
 
+namespace quorate::sim {
+class JsonMapping;
+}
+
 namespace quorate::reports {
 
 // An object, whose `trace` is empty.
@@ -21,8 +25,9 @@ std::string json_trace_line(const std::string& line, bool is_first);
 std::string json_after_trace(const ReplayResult& run);
 
 // An object. `first` of a scenario is an object as of a replay, or null when nothing broke.
-// sim/search/result_file.cc reads it back.
 void write_json(std::ostream& out, const SweepResult& sweep);
+// Reads it back, without the titles of clauses. Throws ScenarioError.
+SweepResult read_sweep(const sim::JsonMapping& json);
 
 // An array, with an object for each scenario.
 void write_json(std::ostream& out, const ScenariosResult& listed);

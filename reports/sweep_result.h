@@ -87,6 +87,8 @@ struct RequestCount {
 
 // Shards are numbered from 1. A sweep that was not split is shard 1 of 1.
 struct Shards {
+  static constexpr std::uint64_t kMost = 100'000;
+
   std::uint64_t count = 1;
   std::vector<std::uint64_t> included = {1};  // their runs are in this result; ascending
   std::vector<std::uint64_t> missing = {};    // after a merge: absent or interrupted; ascending

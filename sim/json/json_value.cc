@@ -1,7 +1,6 @@
 #include "sim/json/json_value.h"
 
-#include <charconv>
-
+#include "sim/json/parse_number.h"
 #include "sim/json/wording.h"
 
 namespace quorate::sim::reading {
@@ -10,21 +9,14 @@ namespace {
 
 constexpr std::size_t kLongestNumberShown = 30;
 
-template <class Number>
-std::optional<Number> converted(const std::string& digits) {
-  Number number = 0;
-  const char* const end = digits.data() + digits.size();
-  const auto [stopped, error] = std::from_chars(digits.data(), end, number);
-  if (error != std::errc() || stopped != end) return std::nullopt;
-  return number;
-}
-
 }  // namespace
 
-std::optional<std::int64_t> JsonNumber::as_int64() const { return converted<std::int64_t>(digits); }
+std::optional<std::int64_t> JsonNumber::as_int64() const {
+  return parse_number<std::int64_t>(digits);
+}
 
 std::optional<std::uint64_t> JsonNumber::as_uint64() const {
-  return converted<std::uint64_t>(digits);
+  return parse_number<std::uint64_t>(digits);
 }
 
 JsonValue::JsonValue() = default;

@@ -2,7 +2,7 @@
 json_sources = files(
   'fields.cc',
   'input_file.cc',
-  'json_cursor.cc',
+  'json_mapping.cc',
   'json_syntax.cc',
   'json_text.cc',
   'json_value.cc',

@@ -1,10 +1,11 @@
 #include "sim/search/shard.h"
 
-#include <charconv>
 #include <optional>
 #include <string_view>
 
 #include "core/base/bad_input.h"
+#include "reports/sweep_result.h"
+#include "sim/json/parse_number.h"
 #include "sim/json/wording.h"
 
 namespace quorate::sim {
@@ -29,10 +30,7 @@ constexpr Engine kEngines[] = {
 [[noreturn]] void refuse_shard(const std::string& why) { throw BadInput("--shard: " + why); }
 
 std::optional<std::uint64_t> shard_number(std::string_view text) {
-  std::uint32_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc() || end != text.data() + text.size()) return {};
-  return number;
+  return parse_number<std::uint32_t>(text);
 }
 
 std::optional<std::uint64_t> number_in(const char* variable, const Environment& environment) {
@@ -87,8 +85,8 @@ Shard parse_shard(const std::string& text, const Environment& environment) {
   if (text != "auto" && !(count && (number || head == "auto")))
     refuse_shard(reading::in_quotes(text) + " is not a shard like 3/16, auto/16 or auto");
   const Shard shard = number ? Shard{*number, *count} : shard_of_engine(count, environment);
-  if (shard.count == 0 || shard.count > Shard::kMost)
-    refuse_shard("a sweep has 1 to " + std::to_string(Shard::kMost) + " shards");
+  if (shard.count == 0 || shard.count > reports::Shards::kMost)
+    refuse_shard("a sweep has 1 to " + std::to_string(reports::Shards::kMost) + " shards");
   if (shard.number == 0 || shard.number > shard.count)
     refuse_shard("there is no shard " + std::to_string(shard.number) +
                  ": they are numbered from 1 to " + std::to_string(shard.count));

@@ -8,8 +8,6 @@
 namespace quorate::sim {
 
 struct Shard {
-  static constexpr std::uint64_t kMost = 100'000;
-
   std::uint64_t number = 1;  // from 1 to `count`
   std::uint64_t count = 1;
   friend bool operator==(const Shard&, const Shard&) = default;

@@ -1,0 +1,21 @@
+// Converts a whole text to a number.
+#pragma once
+
+#include <charconv>
+#include <optional>
+#include <string_view>
+
+namespace quorate::sim {
+
+// Nothing if the text is anything but one number, or if that does not fit. An integer may be given
+// a base.
+template <class Number, class... Base>
+std::optional<Number> parse_number(std::string_view text, Base... base) {
+  Number number = 0;
+  const char* const end = text.data() + text.size();
+  const auto [stopped, error] = std::from_chars(text.data(), end, number, base...);
+  if (error != std::errc() || stopped != end) return std::nullopt;
+  return number;
+}
+
+}  // namespace quorate::sim
