@@ -20,14 +20,14 @@ void write_text(std::ostream& out, const BenchResult& bench, TextOptions /*no ve
   table.row({{"the lower bound of this machine"},
              {measured(bench.floor_us_per_committed_write)},
              {"us per write: queue, copy and CRC only"}});
-  table.row({{"ratio to the lower bound"}, {measured(bench.ratio_to_floor)}});
-  table.row({{"allocations per write"}, {measured(bench.allocations_per_committed_write)}});
-  table.row({{"events per write"}, {measured(bench.happenings_per_committed_write)}});
+  table.row("ratio to the lower bound", measured(bench.ratio_to_floor));
+  table.row("allocations per write", measured(bench.allocations_per_committed_write));
+  table.row("events per write", measured(bench.happenings_per_committed_write));
   table.note("\n");
   table.row({{"seeds per second, on one core"},
              {grouped(bench.seeds_per_second_per_core, 0)},
              {"over " + counted(bench.seeds, "seed")}});
-  table.row({{"faults per seed"}, {measured(bench.faults_per_seed)}});
+  table.row("faults per seed", measured(bench.faults_per_seed));
   table.note("\n");
   table.row({{"a write, with an elected leader"},
              {measured(bench.elected_us_per_committed_write)},
@@ -35,8 +35,8 @@ void write_text(std::ostream& out, const BenchResult& bench, TextOptions /*no ve
   table.row({{"the same, sent to a follower"},
              {measured(bench.forwarded_us_per_committed_write)},
              {"us"}});
-  table.row({{"seeds per second"}, {grouped(bench.elected_seeds_per_second_per_core, 0)}});
-  table.row({{"faults per seed"}, {measured(bench.elected_faults_per_seed)}});
+  table.row("seeds per second", grouped(bench.elected_seeds_per_second_per_core, 0));
+  table.row("faults per seed", measured(bench.elected_faults_per_seed));
   table.note("\n");
   table.row({{"a copy of a running world"}, {measured(bench.snapshot_us)}, {"us"}});
   if (bench.record_bytes > 0)

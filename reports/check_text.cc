@@ -121,16 +121,16 @@ void write_text(std::ostream& out, const CheckResult& check, TextOptions options
                      : decided ? painted("linearizable", Paint::good, options.colour)
                                : "undecided";
   text += ": " + printable(check.file) + '\n';
-  Table table({Align::left, Align::left}, false);
+  Table table;
   std::string operations = grouped(check.operations);
   if (check.unknown > 0) operations += ", " + grouped(check.unknown) + " with an unknown outcome";
   if (check.failed > 0) operations += ", " + grouped(check.failed) + " failed";
-  table.row({{"operations"}, {operations}});
+  table.row("operations", operations);
   std::string keys = grouped(check.keys);
   if (!check.contradictions.empty())
     keys += ", " + grouped(check.contradictions.size()) + " not linearizable";
-  table.row({{"keys"}, {keys}});
-  for (const std::string& note : check.notes) table.row({{"note"}, {printable(note)}});
+  table.row("keys", keys);
+  for (const std::string& note : check.notes) table.row("note", printable(note));
   text += table.text(2);
   if (check.answered() == 0)
     text += "\nNo operation ended with ok, so there is no answer to check.\n";

@@ -105,15 +105,13 @@ std::string verdict_on(const MistakesResult& mistakes, bool colour) {
 }
 
 std::string search_of(const MistakesResult& mistakes) {
-  Table table({Align::left, Align::left}, false);
-  if (!mistakes.scenario.empty()) table.row({{"scenario"}, {mistakes.scenario}});
-  table.row({{"seeds"},
-             {"at most " + grouped(mistakes.max_seeds) + " for each, from seed " +
-              std::to_string(mistakes.first_seed)}});
+  Table table;
+  if (!mistakes.scenario.empty()) table.row("scenario", mistakes.scenario);
+  table.row("seeds", "at most " + grouped(mistakes.max_seeds) + " for each, from seed " +
+                         std::to_string(mistakes.first_seed));
   if (mistakes.starts > 1)
-    table.row(
-        {{"median"}, {"of " + grouped(mistakes.starts) + " searches, begun at seeds far apart"}});
-  table.row({{"time"}, {wall_time(mistakes.seconds)}});
+    table.row("median", "of " + grouped(mistakes.starts) + " searches, begun at seeds far apart");
+  table.row("time", wall_time(mistakes.seconds));
   return table.text(2);
 }
 

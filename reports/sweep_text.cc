@@ -89,58 +89,54 @@ class SweepText {
   }
 
   std::string totals() const {
-    Table table({Align::left, Align::left}, false);
-    const auto row = [&table](const char* name, const std::string& value) {
-      table.row({{name}, {value}});
-    };
-    if (sweep_.interrupted) row("interrupted", "the result so far");
+    Table table;
+    if (sweep_.interrupted) table.row("interrupted", "the result so far");
     if (sweep_.stopped_early)
-      row("stopped", "after the first violation; --keep-going runs the rest");
-    row("seeds", std::to_string(sweep_.first_seed) + ".." + std::to_string(sweep_.last_seed));
+      table.row("stopped", "after the first violation; --keep-going runs the rest");
+    table.row("seeds", std::to_string(sweep_.first_seed) + ".." + std::to_string(sweep_.last_seed));
     if (sweep_.strategy != "uniform")
-      row("strategy", sweep_.strategy + ", which derives the seeds of swarms from these");
+      table.row("strategy", sweep_.strategy + ", which derives the seeds of swarms from these");
     const Shards& shards = sweep_.shards;
     const bool is_merged = shards.included.size() != 1 || !shards.missing.empty();
     if (is_merged)
-      row("shards", grouped(shards.count - shards.missing.size()) + " of " + grouped(shards.count) +
-                        " finished");
+      table.row("shards", grouped(shards.count - shards.missing.size()) + " of " +
+                              grouped(shards.count) + " finished");
     else if (shards.count > 1)
-      row("shard", std::to_string(shards.included.front()) + "/" + std::to_string(shards.count));
-    if (!sweep_.commit.empty()) row("commit", sweep_.commit);
-    if (!sweep_.mistake.empty()) row("mistake", sweep_.mistake + ", switched on");
-    row("time", wall_time(sweep_.seconds) + " with " +
-                    counted(static_cast<std::uint64_t>(std::max(sweep_.jobs, 0)), "job") +
-                    (is_merged ? ", all shards added up" : ""));
+      table.row("shard",
+                std::to_string(shards.included.front()) + "/" + std::to_string(shards.count));
+    if (!sweep_.commit.empty()) table.row("commit", sweep_.commit);
+    if (!sweep_.mistake.empty()) table.row("mistake", sweep_.mistake + ", switched on");
+    table.row("time", wall_time(sweep_.seconds) + " with " +
+                          counted(static_cast<std::uint64_t>(std::max(sweep_.jobs, 0)), "job") +
+                          (is_merged ? ", all shards added up" : ""));
     if (sweep_.runs > 0 && sweep_.seconds > 0)
-      row("speed", grouped(per_second(sweep_.runs, sweep_.seconds), 0) + " seeds per second" +
-                       (is_merged ? " and shard" : ""));
+      table.row("speed", grouped(per_second(sweep_.runs, sweep_.seconds), 0) + " seeds per second" +
+                             (is_merged ? " and shard" : ""));
     if (sweep_.not_judged > 0)
-      row("not judged", "what clients saw in " + counted(sweep_.not_judged, "run") +
-                            ": too many possible orders");
-    if (sweep_.runs > 0) row("digest", hex16(sweep_.digest));
+      table.row("not judged", "what clients saw in " + counted(sweep_.not_judged, "run") +
+                                  ": too many possible orders");
+    if (sweep_.runs > 0) table.row("digest", hex16(sweep_.digest));
     add_coverage(table);
     return table.text(0);
   }
 
   void add_coverage(Table& table) const {
-    const auto row = [&table](const char* name, const std::string& value) {
-      table.row({{name}, {value}});
-    };
     std::uint64_t not_run = 0;
     for (const SweptScenario& scenario : sweep_.scenarios) not_run += scenario.runs == 0;
-    if (folds_rows() && not_run > 0) row("not run", counted(not_run, "scenario"));
+    if (folds_rows() && not_run > 0) table.row("not run", counted(not_run, "scenario"));
     if (!sweep_.probes.empty())
-      row("probes", reached_of(sweep_.probes.size(), unreached_probes_.size()) + " reached");
+      table.row("probes", reached_of(sweep_.probes.size(), unreached_probes_.size()) + " reached");
     if (!sweep_.fault_pairs.empty())
-      row("faults", reached_of(sweep_.fault_pairs.size(), unmet_pairs_.size()) +
-                        " pairs of kinds met in one run");
+      table.row("faults", reached_of(sweep_.fault_pairs.size(), unmet_pairs_.size()) +
+                              " pairs of kinds met in one run");
     if (!idle_faults_.empty())
-      row("idle", counted(idle_faults_.size(), "fault") + " never struck before the last answer");
+      table.row("idle",
+                counted(idle_faults_.size(), "fault") + " never struck before the last answer");
     if (const std::optional<double> bound = failure_rate_bound(sweep_); bound && *bound < 0.5)
-      row("bound", "fewer than 1 in " + grouped(std::floor(1 / *bound), 0) +
-                       " such runs fail (95 % confidence)");
+      table.row("bound", "fewer than 1 in " + grouped(std::floor(1 / *bound), 0) +
+                             " such runs fail (95 % confidence)");
     if (folds_rows() || (!options_.details && !details().empty()))
-      row("more", "--details lists each scenario, and what no run reached");
+      table.row("more", "--details lists each scenario, and what no run reached");
   }
 
   std::string details() const {

@@ -12,6 +12,8 @@ std::string painted(std::string_view text, Paint paint, bool colour) {
   return (paint == Paint::good ? "\x1b[32m" : "\x1b[31m") + std::string(text) + "\x1b[0m";
 }
 
+Table::Table() : Table({Align::left, Align::left}, false) {}
+
 Table::Table(std::vector<Align> columns, bool colour)
     : columns_(std::move(columns)), widths_(columns_.size(), 0), colour_(colour) {}
 
@@ -22,6 +24,10 @@ void Table::row(std::vector<Cell> cells) {
     widths_[i] = std::max(widths_[i], columns_of(cells[i].text));
   }
   rows_.push_back({std::move(cells), {}});
+}
+
+void Table::row(std::string_view name, std::string_view value) {
+  row({{std::string(name)}, {std::string(value)}});
 }
 
 void Table::note(std::string lines) {

@@ -24,10 +24,12 @@ struct Cell {
 
 class Table {
  public:
+  Table();  // names and their values: two columns, aligned to the left
   Table(std::vector<Align> columns, bool colour);
 
   // Requires at most as many cells as there are columns.
   void row(std::vector<Cell> cells);
+  void row(std::string_view name, std::string_view value);
   // Whole lines below the last row, as they are; they do not widen the columns.
   void note(std::string lines);
 

@@ -15,28 +15,28 @@ namespace {
 constexpr const char* kTooMuch = ": too many possible orders";
 
 std::string figures_of(const ReplayResult& run) {
-  Table table({Align::left, Align::left}, false);
-  if (!run.cluster.empty()) table.row({{"cluster"}, {run.cluster}});
+  Table table;
+  if (!run.cluster.empty()) table.row("cluster", run.cluster);
   for (std::size_t n = 0; n < run.variations.size(); ++n)
-    table.row({{n == 0 ? "variations" : ""}, {run.variations[n]}});
-  if (!run.mistake.empty()) table.row({{"mistake"}, {run.mistake + ", switched on"}});
-  table.row({{"virtual time"}, {virtual_time(run.virtual_us)}});
-  table.row({{"events"}, {grouped(run.happenings)}});
-  table.row({{"faults"}, {grouped(run.faults)}});
-  table.row({{"committed"}, {counted(run.committed, "record")}});
-  table.row({{"answers"},
-             {grouped(run.answers.ok) + " ok, " + grouped(run.answers.timeout) + " timeout, " +
-              grouped(run.answers.error) + " error, " + grouped(run.answers.lost) + " lost"}});
-  if (!run.not_judged.empty()) table.row({{"not judged"}, {run.not_judged + kTooMuch}});
-  table.row({{"digest"}, {hex16(run.digest)}});
-  if (!run.history.empty()) table.row({{"history"}, {run.history}});
+    table.row(n == 0 ? "variations" : "", run.variations[n]);
+  if (!run.mistake.empty()) table.row("mistake", run.mistake + ", switched on");
+  table.row("virtual time", virtual_time(run.virtual_us));
+  table.row("events", grouped(run.happenings));
+  table.row("faults", grouped(run.faults));
+  table.row("committed", counted(run.committed, "record"));
+  table.row("answers", grouped(run.answers.ok) + " ok, " + grouped(run.answers.timeout) +
+                           " timeout, " + grouped(run.answers.error) + " error, " +
+                           grouped(run.answers.lost) + " lost");
+  if (!run.not_judged.empty()) table.row("not judged", run.not_judged + kTooMuch);
+  table.row("digest", hex16(run.digest));
+  if (!run.history.empty()) table.row("history", run.history);
   return table.text(2);
 }
 
 std::string reached_by(const ReplayResult& run) {
   if (run.probes.empty()) return {};
   Table table({Align::left, Align::right}, false);
-  for (const Probe& probe : run.probes) table.row({{probe.name}, {grouped(probe.count)}});
+  for (const Probe& probe : run.probes) table.row(probe.name, grouped(probe.count));
   return "\nProbes reached, and how often:\n" + table.text(2);
 }
 

@@ -16,11 +16,11 @@ std::string violation_text(const ReplayResult& run) {
   const Violation& first = run.violations.front();
 
   std::string out = printable(first.sentence) + '\n';
-  Table facts({Align::left, Align::left}, false);
-  facts.row({{"check"}, {check_text(first)}});
+  Table facts;
+  facts.row("check", check_text(first));
   if (!first.clause.empty())
-    facts.row({{"breaks"}, {first.clause + " of the fault model: " + first.clause_says}});
-  facts.row({{"virtual time"}, {virtual_time(first.at_us)}});
+    facts.row("breaks", first.clause + " of the fault model: " + first.clause_says);
+  facts.row("virtual time", virtual_time(first.at_us));
   out += facts.text(2);
 
   out += listed("The last events before it", first.last_lines);
