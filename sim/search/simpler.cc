@@ -123,9 +123,6 @@ void less_work(const NodeKind&, const Scenario& from, const Attempt& attempt) {
     for (const std::int64_t count : counts)
       changed.with([&](Scenario& copy) { copy.workload.*member = {count, count}; });
   };
-  const auto none = [&](std::int64_t WorkloadSpec::*member) {
-    changed.with([&](Scenario& copy) { copy.workload.*member = 0; });
-  };
   fewer(&WorkloadSpec::pipeline);
   if (!work.operations.empty()) return;  // nothing else is drawn
   fewer(&WorkloadSpec::writes);
@@ -133,21 +130,15 @@ void less_work(const NodeKind&, const Scenario& from, const Attempt& attempt) {
   fewer(&WorkloadSpec::keys);
   for (const std::int64_t us : lower(work.think_us.max, 0))
     changed.with([us](Scenario& copy) { copy.workload.think_us = {us, us}; });
-  none(&WorkloadSpec::reads_percent);
-  none(&WorkloadSpec::deletes_percent);
-  none(&WorkloadSpec::cas_percent);
-  none(&WorkloadSpec::incr_percent);
-  none(&WorkloadSpec::append_percent);
-  none(&WorkloadSpec::asks_leader_percent);
-  none(&WorkloadSpec::stays_percent);
-  none(&WorkloadSpec::half_close_percent);
-  none(&WorkloadSpec::setnx_percent);
-  none(&WorkloadSpec::hang_up_percent);
-  none(&WorkloadSpec::visit_every_ms);
-  none(&WorkloadSpec::repeats_percent);
-  none(&WorkloadSpec::varied_lengths_percent);
-  none(&WorkloadSpec::records_percent);
-  none(&WorkloadSpec::limits_percent);
+  for (const auto member :
+       {&WorkloadSpec::reads_percent, &WorkloadSpec::deletes_percent, &WorkloadSpec::cas_percent,
+        &WorkloadSpec::incr_percent, &WorkloadSpec::append_percent,
+        &WorkloadSpec::asks_leader_percent, &WorkloadSpec::stays_percent,
+        &WorkloadSpec::half_close_percent, &WorkloadSpec::setnx_percent,
+        &WorkloadSpec::hang_up_percent, &WorkloadSpec::visit_every_ms,
+        &WorkloadSpec::repeats_percent, &WorkloadSpec::varied_lengths_percent,
+        &WorkloadSpec::records_percent, &WorkloadSpec::limits_percent})
+    changed.with([member](Scenario& copy) { copy.workload.*member = 0; });
   for (const std::int64_t bytes : lower(work.key_bytes.max, 0))
     changed.with([bytes](Scenario& copy) { copy.workload.key_bytes = {bytes, bytes}; });
 }
@@ -168,11 +159,10 @@ void plainer_world(const NodeKind& kind, const Scenario& from, const Attempt& at
        NetworkSpec().delay);
   even([](Scenario& copy) -> Delay& { return copy.disk.sync; }, from.disk.sync, 100,
        DiskSpec().sync);
-  changed.with([](Scenario& copy) { copy.network.split_percent = 0; });
-  changed.with([](Scenario& copy) { copy.network.join_percent = 0; });
-  changed.with([](Scenario& copy) { copy.network.short_write_percent = 0; });
-  changed.with([](Scenario& copy) { copy.network.batch_us = 0; });
-  changed.with([](Scenario& copy) { copy.network.early_error_percent = 0; });
+  for (const auto member :
+       {&NetworkSpec::split_percent, &NetworkSpec::join_percent, &NetworkSpec::short_write_percent,
+        &NetworkSpec::batch_us, &NetworkSpec::early_error_percent})
+    changed.with([member](Scenario& copy) { copy.network.*member = 0; });
   changed.with([](Scenario& copy) { copy.clock = {}; });
   for (const ScenarioChange& change : kind.simplifications()) changed.with(change);
   if (from.workload.pipeline.max == 1)
@@ -263,13 +253,15 @@ void plainer_faults(const NodeKind&, const Scenario& from, const Attempt& attemp
     const auto with = [&](auto change) {
       changed.with([&](Scenario& copy) { change(copy.faults[i]); });
     };
+    const auto lowered = [&](std::int64_t FaultEntry::*member, std::int64_t least) {
+      for (const std::int64_t value : lower(fault.*member, least))
+        with([&](FaultEntry& copy) { copy.*member = value; });
+    };
     if (!fault.after)
       for (const std::int64_t us : rounder(fault.at_ms * 1000 + fault.at_us))
         with([us](FaultEntry& copy) { copy.at_ms = us / 1000, copy.at_us = 0; });
-    for (const std::int64_t ms : lower(fault.for_ms, 1))
-      with([ms](FaultEntry& copy) { copy.for_ms = ms; });
-    for (const std::int64_t us : lower(fault.by_us, 1))
-      with([us](FaultEntry& copy) { copy.by_us = us; });
+    lowered(&FaultEntry::for_ms, 1);
+    lowered(&FaultEntry::by_us, 1);
     for (const std::int64_t ms : lower(fault.restart_after_ms.value_or(0), 0))
       with([ms](FaultEntry& copy) { copy.restart_after_ms = ms; });
     if (fault.after) {
@@ -282,8 +274,7 @@ void plainer_faults(const NodeKind&, const Scenario& from, const Attempt& attemp
     if (fault.next_leader)
       for (const std::int64_t us : lower(fault.next_leader->after_us, 0))
         with([us](FaultEntry& copy) { copy.next_leader->after_us = us; });
-    for (const std::int64_t percent : lower(fault.survives_percent, 0))
-      with([percent](FaultEntry& copy) { copy.survives_percent = percent; });
+    lowered(&FaultEntry::survives_percent, 0);
     with([](FaultEntry& copy) { copy.torn = false; });
     with([](FaultEntry& copy) { copy.at_next_append = false; });
     with([](FaultEntry& copy) { copy.direction = Direction::both; });
