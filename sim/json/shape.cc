@@ -34,8 +34,7 @@ void check_alone(const JsonObject& object, const Place& at, const Shape& shape) 
 }
 
 Shape within_limits(ShapeKind kind, std::int64_t min, std::int64_t max) {
-  Shape shape;
-  shape.kind = kind;
+  Shape shape = of_kind(kind);
   shape.limits = {min, max};
   return shape;
 }
@@ -85,8 +84,7 @@ Shape list(const Shape& item, std::int64_t min_items, std::int64_t max_items) {
 }
 
 Shape words(Words words) {
-  Shape shape;
-  shape.kind = ShapeKind::word;
+  Shape shape = of_kind(ShapeKind::word);
   shape.words = std::move(words);
   return shape;
 }

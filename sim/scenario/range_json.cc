@@ -1,22 +1,20 @@
 #include "sim/scenario/range_json.h"
 
 #include "sim/json/read_value.h"
-#include "sim/json/write_value.h"
 #include "sim/scenario/scenario_names.h"
 
 namespace quorate::sim {
 
 reading::JsonValue write_value(const Range& value) {
-  if (value.min == value.max) return reading::write_value(value.min);
-  return {reading::JsonObject{{"min", reading::write_value(value.min)},
-                              {"max", reading::write_value(value.max)}}};
+  if (value.min == value.max) return value.min;
+  return reading::JsonObject{{"min", value.min}, {"max", value.max}};
 }
 
 reading::JsonValue write_value(const Delay& value) {
   reading::JsonValue written = write_value(value.us);
   if (auto* object = std::get_if<reading::JsonObject>(&written.held);
       object != nullptr && value.distribution != Distribution::uniform)
-    object->push_back({"distribution", reading::write_value(value.distribution)});
+    object->push_back({"distribution", to_text(value.distribution)});
   return written;
 }
 
@@ -58,14 +56,10 @@ void read_value(const JsonValue& value, const Place& at, const Shape& shape, Ran
 
 void read_value(const JsonValue& value, const Place& at, const Shape& shape, Delay& into) {
   const JsonObject* object = value.object();
-  if (object == nullptr) {
-    read_value(value, at, shape, into.us);
-    into.distribution = Distribution::uniform;
-    return;
-  }
+  into.distribution = Distribution::uniform;
+  if (object == nullptr) return read_value(value, at, shape, into.us);
   check_keys(*object, at, object_with_min_and_max(true), "a delay");
   read_min_and_max(*object, at, shape.limits, into.us);
-  into.distribution = Distribution::uniform;
   if (const JsonValue* distribution = find(*object, "distribution"))
     read_value(*distribution, at.key("distribution"), words(words_of<Distribution>()),
                into.distribution);
