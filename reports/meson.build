@@ -19,11 +19,6 @@ reports_sources = files(
   'xml.cc',
 )
 
-needs = [json_dep]
-reports_dep = declare_dependency(
-  link_with: static_library('reports', reports_sources, kwargs: cold, dependencies: needs),
-  dependencies: needs)
-
 # The writers that only the program `quorate` needs. Users' libraries do not contain them.
 cli_reports_sources = files(
   'bench_text.cc',
@@ -34,12 +29,7 @@ cli_reports_sources = files(
   'stress_text.cc',
 )
 
-needs = [reports_dep]
-cli_reports_dep = declare_dependency(
-  link_with: static_library('cli_reports', cli_reports_sources, kwargs: cold, dependencies: needs),
-  dependencies: needs)
-
-tests += {'reports': [cli_reports_dep, [
+tests += {'reports': ['store', [
   'check_report',
   'diagram',
   'history_lines',

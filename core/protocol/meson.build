@@ -1,19 +1,16 @@
 # core/protocol: what decides (pure).
-protocol_sources = files(
+protocol_hot_sources = files(
   'adoption.cc',
   'candidate.cc',
   'cluster_number.cc',
-  'config.cc',
   'effects.cc',
   'election.cc',
-  'facts.cc',
   'follower.cc',
   'forwards.cc',
   'kv.cc',
   'leader.cc',
   'leadership.cc',
   'links.cc',
-  'narrate.cc',
   'node.cc',
   'pending_writes.cc',
   'quorum.cc',
@@ -26,13 +23,14 @@ protocol_sources = files(
   'state_codec.cc',
   'state_machine.cc',
 )
+# What is not needed at each step of a run.
+protocol_sources = files(
+  'config.cc',
+  'facts.cc',
+  'narrate.cc',
+)
 
-needs = [wire_dep]
-protocol_dep = declare_dependency(
-  link_with: static_library('protocol', protocol_sources, kwargs: hot, dependencies: needs),
-  dependencies: needs)
-
-tests += {'core/protocol': [protocol_dep, [
+tests += {'core/protocol': ['core', [
   'adoption',
   'candidate',
   'cluster_number',

@@ -173,7 +173,7 @@ constexpr bool carries_records(std::size_t kind_index) {
 template <std::size_t kKindIndex>
 std::uint32_t head_crc(const Byte* frame) {
   std::array<Byte, head_size(kKindIndex) - kHeadCrc> covered;
-  std::memcpy(covered.data(), frame + kLength, kHeadCrc);
+  std::memcpy(covered.data(), frame + frame_format::kLength, kHeadCrc);
   std::memcpy(covered.data() + kHeadCrc, frame + kKind, covered.size() - kHeadCrc);
   return crc32(covered);
 }
@@ -196,7 +196,7 @@ void append_frame(const Message& message, ByteSpan records, To& to) {
   QUORATE_CHECK(records.size() <= kMaxRecordBytes, "more records than a frame may carry");
   Byte* const frame = grow(to, kHeadBytes + records.size());
   const auto length = static_cast<std::uint32_t>(kHeadBytes - 4 + records.size());
-  store_be32(frame + kLength, length);
+  store_be32(frame + frame_format::kLength, length);
   store_be32(frame + kHeadCrc, length);  // for now, so that what the CRC covers is in one piece
   frame[kKind] = static_cast<Byte>(kKindIndex + 1);
   HeadWriter head(frame + kHead);
@@ -219,7 +219,7 @@ FrameScan scan_kind(ByteSpan from) {
   if (from.size() < kHeadBytes) return {};
   if (load_le<std::uint32_t>(from.data() + kHeadCrc) != head_crc<kKindIndex>(from.data()))
     return damaged("the head's CRC is wrong");
-  const std::size_t size = std::size_t{load_be32(from.data() + kLength)} + 4;
+  const std::size_t size = std::size_t{load_be32(from.data() + frame_format::kLength)} + 4;
   if (size < kHeadBytes) return damaged("the length is less than the head's");
   if (size > kMaxFrame) return damaged("the length is above its limit");
   if (size > kHeadBytes && !carries_records(kKindIndex))

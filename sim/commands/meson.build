@@ -17,20 +17,10 @@ commands_sources = files(
   'sweep_outputs.cc',
   'trace_printer.cc',
 )
-
 # The only code that sees CLI11.
-command_parser_dep = declare_dependency(
-  link_with: static_library('command_parser', 'command_parser.cc', kwargs: cold, include_directories: root,
-    dependencies: cli11_dep))
+parser_sources = files('command_parser.cc')
 
-needs = [search_dep, command_parser_dep]
-commands_dep = declare_dependency(
-  link_with: static_library('commands', commands_sources, kwargs: cold,
-    cpp_args: '-DQUORATE_VERSION="@0@"'.format(meson.project_version()),
-    dependencies: needs),
-  dependencies: needs)
-
-tests += {'sim/commands': [commands_dep, [
+tests += {'sim/commands': ['harness', [
   'command_line',
   'toy_kind',
 ]]}

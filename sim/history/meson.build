@@ -7,12 +7,7 @@ history_sources = files(
   'why.cc',
 )
 
-needs = [linear_dep, cli_reports_dep]
-history_dep = declare_dependency(
-  link_with: static_library('history', history_sources, kwargs: warm, dependencies: needs),
-  dependencies: needs)
-
-tests += {'sim/history': [history_dep, [
+tests += {'sim/history': ['store', [
   'check_history',
   'history_file',
   'jepsen',

@@ -13,11 +13,7 @@ json_sources = files(
   'wording.cc',
 )
 
-json_dep = declare_dependency(
-  link_with: static_library('json', json_sources, kwargs: warm, dependencies: [base_dep, nlohmann_json_dep]),
-  dependencies: base_dep)
-
-tests += {'sim/json': [json_dep, [
+tests += {'sim/json': ['harness', [
   'json_text',
   'wording',
 ]]}

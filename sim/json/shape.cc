@@ -6,7 +6,7 @@ namespace quorate::sim::reading {
 
 namespace {
 
-Words words_of(const std::vector<KeyShape>& keys) {
+Words names_of(const std::vector<KeyShape>& keys) {
   Words words;
   for (const KeyShape& key : keys) words.push_back(key.key);
   return words;
@@ -141,7 +141,7 @@ std::size_t variant_of(const JsonObject& object, const Place& at, const Shape& s
 
 void check_keys(const JsonObject& object, const Place& at, const Shape& shape,
                 const std::string& whose) {
-  const Words known = words_of(shape.keys);
+  const Words known = names_of(shape.keys);
   for (const JsonMember& member : object) {
     if (std::find(known.begin(), known.end(), member.key) != known.end()) continue;
     at.key(member.key)

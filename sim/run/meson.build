@@ -19,14 +19,7 @@ run_sources = files(
   'workers.cc',
 )
 
-needs = [check_dep, fault_dep, scenario_dep]
-run_dep = declare_dependency(
-  link_with: [
-    static_library('run_hot', run_hot_sources, kwargs: hot, dependencies: needs),
-    static_library('run', run_sources, kwargs: warm, dependencies: needs)],
-  dependencies: needs)
-
-tests += {'sim/run': [run_dep, [
+tests += {'sim/run': ['harness', [
   'death',
   'kept_memory',
   'workers',

@@ -12,7 +12,7 @@ namespace {
 
 using reports::Diagram;
 
-constexpr std::size_t kLongestText = 28;  // bytes of a message's words
+constexpr std::size_t kLongestCaption = 28;  // bytes of a message's words
 constexpr const char* kCutNote = "the run is too long to draw: --trace shows the earlier events";
 
 bool is_of_message(const RunEvent& event) { return event.type >= RunEvent::Type::send; }
@@ -88,7 +88,7 @@ void Painter::draw_caption(const RunEvent& event) {
 
 void Painter::draw_message(const RunEvent& event) {
   if (event.type == RunEvent::Type::send) {
-    diagram_.messages.push_back({reading::shown(event.caption, kLongestText),
+    diagram_.messages.push_back({reading::shown(event.caption, kLongestCaption),
                                  moment_of(event),
                                  lane_of(event.peer),
                                  {},

@@ -25,22 +25,12 @@ foreach name : ['general_swarm', 'elected_swarm', 'elected_swarm_adopt', 'union_
 endforeach
 configure_file(input: 'swarms.h.in', output: 'swarms.h', configuration: swarms)
 
-needs = [store_check_dep, mistakes_dep]
-store_dep = declare_dependency(
-  link_with: [
-    static_library('store_hot', store_hot_sources, kwargs: hot, dependencies: needs),
-    static_library('store', store_sources, kwargs: cold, cpp_args: folder_args,
-      dependencies: needs)],
-  dependencies: needs)
-
-# Runs what sweeps run, in a build that counts it: see b_pgo in the root file.
-run_target('learn', command: executable('learner', 'learner.cc',
-  implicit_include_directories: false, dependencies: store_dep, build_by_default: false))
+learner_sources = files('learner.cc')
 
 subdir('tests')
 subdir('real')
 
-tests += {'sim/store': [store_dep, [
+tests += {'sim/store': ['store', [
   'bench',
   'each_core',
   'example_run',

@@ -12,6 +12,6 @@ tidy_dep = declare_dependency(
     implicit_include_directories: false, build_by_default: false),
   include_directories: root)
 
-tests += {'core/base/tidy': [tidy_dep, [
+tests += {'core/base/tidy': ['tidy', [
   'tidy',
 ]]}

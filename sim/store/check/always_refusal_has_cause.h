@@ -102,9 +102,9 @@ class AlwaysRefusalHasCause : public Diagnostic {
               node, leader);
   }
 
-  PerNode<Time> changed_at_{};    // when it last began to serve, or to follow
-  PerNode<Time> corrupted_at_{};  // a frame from or to it
-  PerNode<Time> backed_up_at_{};  // its last answer from a leader whose buffers have been full
+  PerNode<Time> changed_at_{};        // when it last began to serve, or to follow
+  PerNode<Time> corrupted_at_{};      // a frame from or to it
+  PerNode<Time> backed_up_at_{};      // its last answer from a leader whose buffers have been full
   PerNode<Time> leaderless_since_{};  // the arrival of a request that it refused so in this turn
 };
 

@@ -10,12 +10,7 @@ store_check_sources = files(
   'store_evidence.cc',
 )
 
-needs = [nodes_dep]
-store_check_dep = declare_dependency(
-  link_with: static_library('store_check', store_check_sources, kwargs: hot, dependencies: needs),
-  dependencies: needs)
-
-tests += {'sim/store/check': [store_check_dep, [
+tests += {'sim/store/check': ['store', [
   'always_acts_for_cause',
   'always_crc_failure_is_reshipped',
   'always_hears_sound_peers',

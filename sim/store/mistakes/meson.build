@@ -7,11 +7,6 @@ mistakes_sources = files(
   'workload_mistakes.cc',
 )
 
-needs = [env_dep]
-mistakes_dep = declare_dependency(
-  link_with: static_library('mistakes', mistakes_sources, kwargs: warm, dependencies: needs),
-  dependencies: needs)
-
-tests += {'sim/store/mistakes': [mistakes_dep, [
+tests += {'sim/store/mistakes': ['store', [
   'mistakes',
 ]]}

@@ -13,14 +13,7 @@ nodes_sources = files(
   'visits.cc',
 )
 
-needs = [env_dep, run_dep]
-nodes_dep = declare_dependency(
-  link_with: [
-    static_library('nodes_hot', nodes_hot_sources, kwargs: hot, dependencies: needs),
-    static_library('nodes', nodes_sources, kwargs: warm, dependencies: needs)],
-  dependencies: needs)
-
-tests += {'sim/store/nodes': [nodes_dep, [
+tests += {'sim/store/nodes': ['store', [
   'client_sessions',
   'clients',
   'edge_cases',

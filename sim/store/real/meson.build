@@ -33,12 +33,7 @@ real_sources = files(
   'write_load.cc',
 )
 
-needs = [store_dep, posix_dep, reports_dep, history_dep]
-real_dep = declare_dependency(
-  link_with: static_library('real', real_sources, kwargs: cold, dependencies: needs),
-  dependencies: needs)
-
-tests += {'sim/store/real': [real_dep, [
+tests += {'sim/store/real': ['store', [
   'cluster_file',
   'course_clients',
   'decided',

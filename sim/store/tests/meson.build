@@ -1,5 +1,5 @@
 # sim/store/tests: tests of the harness that take the store as their subject.
-tests += {'sim/store/tests': [declare_dependency(dependencies: [store_dep, search_dep]), [
+tests += {'sim/store/tests': ['store', [
   'asks_leader',
   'classics',
   'damaged',
