@@ -38,9 +38,10 @@ void Painter::add(const RunEvent& event) {
 
 Diagram Painter::finish(const std::optional<Violated>& last) {
   draw_step();
+  const std::int64_t drawn_us = diagram_.moments.empty() ? 0 : diagram_.moments.back().at_us;
   if (last)
     diagram_.moments.push_back(
-        {last->at.us(), {}, {last->sentence + " (" + last->check + ")"}, true});
+        {std::max(last->at.us(), drawn_us), {}, {last->sentence + " (" + last->check + ")"}, true});
   is_over_ = true;
   shorten();
   leave_out_start();

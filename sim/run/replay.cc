@@ -104,14 +104,15 @@ void add_figures(const NodeKind& kind, const Scenario& scenario, const RunResult
   }
 }
 
+// A check may find a violation long after it happened; the picture ends at `until`.
 reports::Diagram draw(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed,
-                      const Plan& plan, bool goes_on) {
+                      const Plan& plan, bool goes_on, Time until) {
   Painter painter(scenario, plan);
   RunOptions options{.goes_on = goes_on, .records_events = true, .explains_messages = true};
   std::size_t drawn = 0;  // violations
   options.on_event = [&](const RunEvent& event) {
     drawn += event.type == RunEvent::Type::violation ? 1 : 0;
-    painter.add(event);
+    if (event.at <= until) painter.add(event);
   };
   const RunResult run = run_one(kind, scenario, seed, options);
   std::optional<Violated> last;  // one that the run did not survive has no event
@@ -174,7 +175,8 @@ reports::ReplayResult replay(const NodeKind& kind, const Scenario& scenario, std
   if (compares || run.violated)
     add_violations(kind, scenario, run, options.goes_on, compares ? &trace : nullptr, result);
   if (options.picture != nullptr)
-    *options.picture = draw(kind, scenario, seed, plan, options.goes_on);
+    *options.picture = draw(kind, scenario, seed, plan, options.goes_on,
+                            run.violated && !options.goes_on ? run.violated->at : Time::never());
   return result;
 }
 

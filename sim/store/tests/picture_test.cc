@@ -75,6 +75,18 @@ leader: answered the write of LSN=1
 )");
 }
 
+TEST_CASE("picture: a violation that is found late ends the picture at its own time") {
+  const StoreKind kind = store_with("follower_reads_behind");
+  const Scenario scenario = swarm_for(Profile::replicated_log);
+  for (const bool goes_on : {false, true}) {
+    Diagram diagram;
+    const auto result = replay(kind, scenario, 28, {.goes_on = goes_on, .picture = &diagram});
+    REQUIRE(result.violations.back().check == "always_linearizable");
+    CHECK(std::ranges::is_sorted(diagram.moments, {}, &Diagram::Moment::at_us));
+    CHECK((diagram.moments.back().at_us == result.violations.back().at_us) == !goes_on);
+  }
+}
+
 TEST_CASE("picture: a message, comes in a later moment of the one it was for") {
   for (std::uint64_t seed = 0; seed < 40; ++seed)
     for (const Scenario& scenario :
