@@ -1,4 +1,4 @@
-// The shape of a judged history: is it linearizable, key by key, and if not, why?
+// The result of checking a history for linearizability, with a reason for each key that fails.
 #pragma once
 
 #include <cstdint>

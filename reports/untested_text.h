@@ -1,5 +1,4 @@
-// What has a run that passed not tested? Faults that came to nothing, and a mistake that did not
-// show.
+// Text on what a passed run did not test: faults without effect, and a mistake that did not show.
 #pragma once
 
 #include <string>

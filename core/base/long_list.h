@@ -1,4 +1,4 @@
-// Where does a long list grow in memory? In place.
+// A list that grows in place, however long it gets.
 //
 // A list that has no more room is moved as a whole to where there is twice as much. A node stands
 // still meanwhile, and with hundreds of megabytes that is longer than its peers wait. So a long

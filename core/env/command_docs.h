@@ -1,5 +1,4 @@
-// Which commands does a node know? The answer to COMMAND DOCS, from which redis-cli has its hints
-// and its HELP.
+// The answer to COMMAND DOCS, from which redis-cli takes its hints and its HELP.
 #pragma once
 
 #include <cstddef>

@@ -1,5 +1,4 @@
-// Where can a peer be dialed, now? Its address as the cluster file has it, and what that stands
-// for.
+// A peer's address as the cluster file has it, and what that currently resolves to.
 //
 // A name can stand for several addresses, and for others tomorrow: a member that is started anew
 // may come back on another machine. So the name is looked up again whenever a connection to the

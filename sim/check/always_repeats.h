@@ -7,7 +7,7 @@ namespace quorate::sim {
 
 struct AlwaysRepeats : Check {
   static constexpr About kAbout{"always_repeats", "", kAnyLeader,
-                                "the same seed plays the same run"};
+                                "the same seed gives the same run"};
 };
 
 }  // namespace quorate::sim

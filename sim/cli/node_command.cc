@@ -195,10 +195,9 @@ void add_node(Program& program) {
       "(4194304: a snapshot is taken when the log has grown by so much; 0: never) and\n"
       "log_kept_bytes (1048576: of the log before it so much stays).\n"
       "SIGTERM, SIGINT and SIGHUP stop it.\n"
-      "Exit codes: 0 stopped as it was told to; 2 it can't begin (a bad configuration, a port "
-      "that\n"
-      "is taken, a folder that is missing or in use); 3 its disk has failed, so that its word is\n"
-      "worth nothing any more: mend the disk and start it again; or it has no memory left.";
+      "Exit codes: 0 stopped by a signal; 2 it can't start (a bad configuration, a\n"
+      "port that is taken, a folder that is missing or in use); 3 its disk has failed\n"
+      "(repair the disk and start it again), or it has no memory left.";
   command.action = [&options] { return run(options); };
 }
 

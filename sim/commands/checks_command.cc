@@ -32,7 +32,7 @@ int list_checks(const sim::NodeKind& kind) {
   std::string text = listed(kind, kind.checks());
   if (kind.checks().data() != sim::black_box_checks().data())
     text +=
-        "\nA guarantee is judged from disks, wires and clients; a diagnostic looks into the node.\n"
+        "\nA guarantee uses only disks, wires and clients; a diagnostic looks into the node.\n"
         "\nNodes of your own are checked for these:\n\n" +
         listed(kind, sim::black_box_checks());
   return exit_code(kFine, print(text));

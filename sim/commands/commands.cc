@@ -65,7 +65,7 @@ void check_has_history(const sim::NodeKind& kind) {
   if (!kind.has_register_history())
     throw BadInput(
         "--history: these clients have a workload of their own, which `quorate check` "
-        "can't judge; --trace shows their requests and answers");
+        "can't read; --trace shows their requests and answers");
 }
 
 void add_strategy_option(Command& command, std::string& to) {

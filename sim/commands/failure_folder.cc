@@ -19,7 +19,7 @@ namespace {
 
 constexpr const char* kFailuresOption = "--failures";
 
-// Any change to the code may change what a seed plays, and a run may then miss a bug that is still
+// Any change to the code may change the run of a seed, and a run may then miss a bug that is still
 // there. So a shrunk scenario has to pass with other seeds, too.
 constexpr std::uint64_t kOtherSeeds = 32;
 

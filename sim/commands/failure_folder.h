@@ -1,7 +1,7 @@
 // The failures that earlier sweeps found, one file for each check and place.
 //
-// A sweep plays them before anything else, and records what it has found when it ends. Shards only
-// play them: what they find travels in their results, and the merge records it. So there is one
+// A sweep runs them before anything else, and records what it has found when it ends. Shards only
+// run them: what they find travels in their results, and the merge records it. So there is one
 // writer, whether the shards share the folder or each has a copy. No file is ever deleted.
 #pragma once
 
@@ -23,7 +23,7 @@ class FailureFolder {
   // For SweepResult::kept. Throws ScenarioError if a shrunk scenario is not valid.
   std::vector<reports::KeptFailure> play(const NodeKind& kind, const SweepOptions& options) const;
 
-  // Writes the failures that are new and adds them to `result.kept`; marks the mended ones; renews
+  // Writes the failures that are new and adds them to `result.kept`; marks the fixed ones; renews
   // a file whose run passes although the sweep met its failure again. The folder must exist. False:
   // a file could not be written, and that has been said.
   bool record(reports::SweepResult& result) const;

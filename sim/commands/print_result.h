@@ -1,4 +1,4 @@
-// How does a command show what came out? As JSON for a machine, or as text for people.
+// Prints a command's result, as JSON or as text.
 #pragma once
 
 #include <unistd.h>

@@ -1,4 +1,4 @@
-// Prints the trace of a run while it is played, and then its report, so that a long trace takes no
+// Prints the trace of a run as it happens, and then its report, so that a long trace takes no
 // memory.
 #pragma once
 

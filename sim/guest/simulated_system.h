@@ -1,6 +1,6 @@
 // During a replica's turn the system's clock and its random numbers are the simulated ones.
 //
-// Code that asks the real ones would play another run each time. So a program that links this file
+// Code that asks the real ones would give another run each time. So a program that links this file
 // has functions of its own under the names of the C library's, and the linker takes them for all:
 // the program, static and shared libraries. clock_gettime(), time(), rand(), getrandom() and their
 // like, and what stands on them (std::chrono, std::random_device), answer from the turn while there

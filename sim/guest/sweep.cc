@@ -17,7 +17,7 @@ namespace quorate {
 
 namespace {
 
-constexpr const char* kReplay = "QUORATE_REPLAY";  // "small:5" plays that one run
+constexpr const char* kReplay = "QUORATE_REPLAY";  // "small:5" is that one run
 
 std::string story_of(reports::ReplayResult run) {
   if (run.violations.empty()) return {};

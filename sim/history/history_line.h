@@ -1,4 +1,4 @@
-// What does one line of a history say? An event, checked by itself.
+// Reads one line of a history as an event, and checks it by itself.
 //
 // What it means after the lines before it is for history_file to judge.
 #pragma once

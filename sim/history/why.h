@@ -1,4 +1,4 @@
-// Why do these operations contradict each other? One sentence for a person.
+// One sentence that explains why some operations contradict each other.
 //
 // Each sentence says only what was found to be so of the whole history, and what it says can't all
 // be: it is a contradiction by itself. Where no such sentence fits, a general one says so.

@@ -1,4 +1,4 @@
-// Is a history of somebody's own operations linearizable?
+// Checks a history of users' own operations for linearizability.
 //
 // What registers do, judge.h knows. For anything else a Model says what an object may answer when
 // it is asked one request after the other; the history is linearizable if there is an order of its

@@ -1,4 +1,4 @@
-// Is there an order of the operations that a model allows?
+// The search for an order of operations that a model allows.
 //
 // The search of search.h, without what only registers allow: it tries each operation that may come
 // next, and remembers where it was by the state, the next end, and who is placed. What it leaves

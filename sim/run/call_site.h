@@ -1,6 +1,6 @@
-// Where is a replica, should its process die there?
+// The call that a node is in, for the report if its process dies there.
 //
-// Whoever plays a run says so before each call of a replica. In a worker (workers.h) that is memory
+// A cluster records this before each call of its nodes. In a worker (workers.h) that is memory
 // which its parent reads after a death; anywhere else it is written and never read.
 #pragma once
 

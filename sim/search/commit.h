@@ -10,7 +10,7 @@ namespace quorate::sim {
 // in the environment. Empty if unknown.
 std::string current_commit();
 
-// A multiple of 10^9, so that two commits hardly ever play the same seeds, and below 2^53, so that
+// A multiple of 10^9, so that two commits hardly ever run the same seeds, and below 2^53, so that
 // readers of JSON that have only doubles keep every digit. 0 for an unknown commit.
 std::uint64_t first_seed_of(const std::string& commit);
 

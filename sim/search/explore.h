@@ -1,6 +1,6 @@
 // Is there any way to break it? Every fault at every moment of one run, and not a sample of them.
 //
-// A sweep draws schedules, an exploration leaves none out: the scenario is played once, then once
+// A sweep draws schedules, an exploration leaves none out: the scenario is run once, then once
 // more for each fault at each opening of it (openings.h), then for each two of them, and so on, as
 // far as asked. So what it finds first breaks with the fewest faults; and where it finds nothing,
 // that is a proof within its bounds: this workload, these times of messages and syncs, these

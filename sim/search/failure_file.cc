@@ -54,7 +54,7 @@ std::optional<std::string> shrunk_scenario_in(const std::string& path) {
   if (!is_failure_file(json)) return {};
   FailureFile file;
   map_failure_file(json, file);
-  json.require(!file.shrunk.empty(), "this failure has no shrunk scenario; play " +
+  json.require(!file.shrunk.empty(), "this failure has no shrunk scenario; replay " +
                                          reports::printable(file.scenario) + " with --seed " +
                                          std::to_string(file.seed));
   return file.shrunk;

@@ -25,7 +25,7 @@ FailureFile read_failure_file(const std::string& path);
 // JSON for people to read and to commit. Throws ScenarioError if `shrunk` is not JSON.
 std::string failure_file_text(const FailureFile& file);
 
-// The text of the shrunk scenario if `path` is a failure file, so that any command can play one.
+// The text of the shrunk scenario if `path` is a failure file, so that any command can run one.
 // Throws ScenarioError if it is one that has none.
 std::optional<std::string> shrunk_scenario_in(const std::string& path);
 

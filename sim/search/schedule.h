@@ -1,9 +1,9 @@
-// Decides which runs a sweep plays next.
+// Decides which runs a sweep makes next.
 //
 // A swarm draws its faults from the seed, so every seed is new ground. Any other scenario is a
 // regression test: it was written for its own seed, and further seeds only vary its timing.
 //
-// Each scenario has a fixed sequence of seeds, and a sweep plays a prefix of each. Time and the
+// Each scenario has a fixed sequence of seeds, and a sweep runs a prefix of each. Time and the
 // number of jobs decide only how the sequences are cut into rounds and, under a time limit, how
 // long the prefixes get. The first round has one run of every scenario. Without a time limit they
 // then advance together, in stages that end after 16, 32, 64, ... runs of each.
@@ -30,8 +30,8 @@ struct SweepPlan {
   std::uint64_t first_seed = 0;
   std::uint64_t last_seed = 999;  // inclusive, at most kLastSeed
   std::optional<std::int64_t> lasts_us = {};
-  // Regression tests play their own seed first and then get a tenth: each of the seeds or, under a
-  // time limit, all together of the time. Otherwise they are played like swarms.
+  // Regression tests run their own seed first and then get a tenth: each of the seeds or, under a
+  // time limit, all together of the time. Otherwise they are run like swarms.
   bool favours_swarms = false;
   Shard shard = {};
 };
@@ -49,13 +49,13 @@ class Schedule {
   std::vector<PlannedRun> next_round(std::int64_t elapsed_us);
   void played(const PlannedRun& run, std::int64_t took_us);
   // The run that is about to be reported as played has failed, and the sweep should end soon. Its
-  // scenario plays no further seed. The others finish their stage or, under a time limit, their
-  // first one: so none is left unplayed, and where they end does not depend on the jobs.
+  // scenario runs no further seed. The others finish their stage or, under a time limit, their
+  // first one: so none is left out, and where they end does not depend on the jobs.
   void wind_down(std::size_t scenario);
 
   // Never before each scenario has had a run.
   bool is_out_of_time(std::int64_t elapsed_us) const;
-  // The highest seed that was played, apart from scenarios' own.
+  // The highest seed that was run, apart from scenarios' own.
   std::uint64_t reached() const { return reached_; }
   // How many runs are left; 0 under a time limit, or if that is beyond counting.
   std::uint64_t runs_left() const;

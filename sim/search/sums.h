@@ -17,7 +17,7 @@ void add_fault_pair(reports::SweepResult& sum, const reports::FaultPair& part);
 // Returns the failure of `sum` that holds it now.
 const reports::Failure& add_failure(reports::SweepResult& sum, const reports::Failure& part);
 
-// Every shard plays all kept failures. One fails if it does in any of them.
+// Every shard runs all kept failures. One fails if it does in any of them.
 void add_kept(reports::SweepResult& sum, const reports::KeptFailure& part);
 
 // For lists of what never happened.

@@ -1,5 +1,5 @@
-// What is to be played? A scenario as plain data: the cluster, the world around it, what its
-// clients do, what goes wrong, and what must come out.
+// A scenario as plain data: the cluster, the world around it, what its clients do, what goes wrong,
+// and what must come out.
 //
 // Filled in by scenario_json (the only reader of JSON) or in code; read by sim/search, which draws
 // one plan a seed from it. Units stand in the names: _us microseconds, _ms milliseconds, _percent

@@ -1,4 +1,4 @@
-// Which run shows a mistake? For somebody who has switched it on where it makes no difference.
+// Finds a run that shows a mistake, for a user who switched it on where it makes no difference.
 #pragma once
 
 #include <optional>

@@ -1,4 +1,4 @@
-// What is under way between two parties? Byte streams, and the links that carry them.
+// Byte streams between two parties, and the links that carry them.
 //
 // Plain data, which Network moves. Parties are nodes (by their id) and clients. A pipe is one
 // connection with two ends, 0 dialed and 1 was dialed; a stream is one direction of it, named by

@@ -1,5 +1,4 @@
-// What has a sweep really reached? sometimes_... : things that are worth nothing if they never
-// happen.
+// The store's probes, sometimes_...: situations that a sweep should reach.
 //
 // A sweep that finds no violation has said little if it never saw a record re-shipped. Each probe
 // counts, over all runs, how often its situation came up; a sweep prints those that never did.

@@ -1,5 +1,5 @@
-// How is a fault of a scenario made in the real world? With a relay on each line that one concerns,
-// signals, and a bit flipped in a file.
+// Injects a scenario's faults into a real cluster: with a relay on each link concerned, with
+// signals, and with a bit flipped in a file.
 //
 // A real fault is to do what sim/docs/faults.md says of it; what can't be made is not asked for
 // (sim/store/real/for_real.h). One thread.

@@ -79,7 +79,7 @@ reports::RealReplayResult replay_for_real(const sim::Scenario& scenario, std::ui
   if (course.violated) {
     result.outcome = "broken";
     result.broken = course.violated->sentence + " (check " + course.violated->check +
-                    ", in the simulator; nothing was played with real processes)";
+                    ", in the simulator; nothing was run with real processes)";
     return result;
   }
   result.cluster = course.cluster;
@@ -99,7 +99,7 @@ reports::RealReplayResult replay_for_real(const sim::Scenario& scenario, std::ui
         result.late_us < kTooLate.us())
       return result;
     result.notes.push_back(
-        "Play " + std::to_string(result.plays) + " does not count: this machine was " +
+        "Attempt " + std::to_string(result.plays) + " does not count: this machine was " +
         std::to_string(result.late_us / 1000) + " ms late (" + result.parting->about + ": " +
         result.parting->simulated + "; for real: " + result.parting->real + ").");
   }
