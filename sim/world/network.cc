@@ -7,7 +7,7 @@ namespace quorate::sim {
 namespace {
 
 // The `whom` of a link's draws.
-std::uint64_t both(Party from, Party to) { return (std::uint64_t{from} << 32) | to; }
+std::uint64_t pair_of(Party from, Party to) { return (std::uint64_t{from} << 32) | to; }
 
 void is_late(Link& link, Time until) { link.late_until = std::max(link.late_until, until); }
 
@@ -63,7 +63,8 @@ void Network::reset(const NetworkSpec& spec, const Choice& choice, std::uint32_t
 
 Time Network::draw_arrival(Time now, Party from, Party to) {
   Link& out = link(from, to);
-  const std::int64_t delay_us = choice_.in(delay_, Purpose::delay, both(from, to), out.messages++);
+  const std::int64_t delay_us =
+      choice_.in(delay_, Purpose::delay, pair_of(from, to), out.messages++);
   return arrival_over(out, now, batched(now, delay_us, delay_));
 }
 
@@ -177,7 +178,7 @@ void Network::node_is_back(Timeline& time, NodeId id) {
 Network::Write Network::draw_write(std::uint32_t index, std::uint32_t end, std::size_t size) {
   Pipe& pipe = pipes_[index];
   Link& out = link(pipe.ends[end], pipe.ends[1 - end]);
-  const std::uint64_t whom = both(pipe.ends[end], pipe.ends[1 - end]);
+  const std::uint64_t whom = pair_of(pipe.ends[end], pipe.ends[1 - end]);
   const Fate fate(choice_.draw(Purpose::message_fate, whom, out.messages));
   const std::int64_t delay_us = choice_.in(delay_, Purpose::delay, whom, out.messages);
   return {pipe, out, index, 1 - end, fate, delay_us, size};
@@ -206,7 +207,7 @@ std::size_t Network::take_a_part(Timeline& time, std::uint32_t index, std::uint3
   if (taken < size) out.full_at = time.now;
   if (taken < size || time.now <= out.shortened_until) is_late(out, time.now + longest_hop(delay_));
   if (shortens && taken > 1) {
-    taken = 1 + choice_.below(taken - 1, Purpose::split_at, both(from, to), out.messages);
+    taken = 1 + choice_.below(taken - 1, Purpose::split_at, pair_of(from, to), out.messages);
     // And no room for the rest, for a moment.
     out.shortened_until = time.now + kShortWritePause;
     time.queue.push(out.shortened_until, EventKind::writable, index, pipe.use,
@@ -233,7 +234,7 @@ Time Network::split(Timeline& time, std::uint32_t index, std::uint32_t reader, T
   Stream& stream = pipe.to[reader];
   const Party from = pipe.ends[1 - reader], to = pipe.ends[reader];
   const std::uint64_t first =
-      1 + choice_.below(size - 1, Purpose::split_at, both(from, to), link(from, to).messages);
+      1 + choice_.below(size - 1, Purpose::split_at, pair_of(from, to), link(from, to).messages);
   at = std::max(at, stream.last_at);
   Link& out = link(from, to);
   if (at > std::max(time.now, out.blocked_until) + microseconds(2 * delay_.us.max))
