@@ -27,12 +27,7 @@ Painter::Painter(const Scenario& scenario, const Plan& plan, std::size_t most_mo
 }
 
 void Painter::add(const RunEvent& event) {
-  const auto is_its_cause = [&event](const RunEvent& other) { return other.number == event.cause; };
-  // A message that takes no time is still drawn below the moment that sent it.
-  if (!step_.empty() &&
-      (step_.back().step != event.step ||
-       (event.type == RunEvent::Type::receive && std::ranges::any_of(step_, is_its_cause))))
-    draw_step();
+  if (!step_.empty() && step_.back().step != event.step) draw_step();
   if (is_of_message(event) || !event.caption.empty()) step_.push_back(event);
 }
 

@@ -221,7 +221,10 @@ bool Runner::is_over() {
        .since = std::max(faults_.over_at(), clients_done_at_),
        .within = milliseconds(scenario_->recover_within_ms)});
   clients_done_ = next != Next::write;
-  if (next == Next::write) clients_.write_once_more();
+  if (next == Next::write) {
+    clients_.write_once_more();
+    if (recorder_) recorder_->step_ended({});  // the next step may already consume the request
+  }
   return next == Next::end;
 }
 

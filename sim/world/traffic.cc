@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "core/base/check.h"
 #include "core/wire/resp.h"
 
 namespace quorate::sim {
@@ -62,8 +63,13 @@ void Traffic::follow(Line& line, const Pipe& pipe, std::uint32_t end, bool had_t
     settle(line, had_turn ? Carried::Fate::came : Carried::Fate::lost);
     line = {pipe.use, pipe.ends[1 - end], pipe.ends[end], 0, {}, {}};
   }
+  if (!pipe.in_use && pipe.use != line.use + 1) {  // another one came and went within the step
+    settle(line, Carried::Fate::lost);
+    line = {};
+  }
   if (line.to == 0) return;  // not opened yet
   const auto fresh = static_cast<std::size_t>(stream.written - line.written);
+  QUORATE_CHECK(fresh <= stream.bytes.size(), "a stream is looked at before its reader takes it");
   append_bytes(line.part, stream.bytes.bytes().last(fresh));
   line.written = stream.written;
   split(line);

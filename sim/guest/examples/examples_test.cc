@@ -45,6 +45,12 @@ TEST_CASE("examples: a picture shows the messages, the crash and the violation")
   CHECK(first.run("./first replay small --picture run.png") == 2);
 }
 
+TEST_CASE("examples: a trace survives a node that starts, dials and crashes in one step") {
+  Example log("log");
+  CHECK(log.run("./log replay mixed --seed 5 --trace") == 0);
+  CHECK(log.says("FAULT: node-1 loses power"));
+}
+
 TEST_CASE("examples: a Server's own framing and recovery meet damage and torn tails") {
   Example mirror("mirror");
   CHECK(mirror.run("./mirror sweep --seeds 20 --json") == 0);
