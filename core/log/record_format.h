@@ -71,7 +71,7 @@ static_assert(kRecordOps.size() == kOperations.size());
 
 constexpr Op op_of(OperationKind kind) { return kRecordOps[static_cast<std::size_t>(kind)]; }
 
-// The write that a record with this op stands for, if any.
+// The client operation of a record with this op, if it has one.
 constexpr std::optional<OperationKind> operation_of(Op op) {
   for (const OperationRow& row : kOperations)
     if (is_write(row.kind) && op_of(row.kind) == op) return row.kind;

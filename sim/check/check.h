@@ -1,5 +1,5 @@
 // The shape of a check: a class in the file of its name, with a constant kAbout and a public
-// function on() for each event that it looks at (events.h). Each run makes it anew. A checker
+// function on() for each event that it looks at (events.h). Each run has a new one. A checker
 // has a list of them (check_list.h).
 #pragma once
 

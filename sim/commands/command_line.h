@@ -3,7 +3,7 @@
 //   Command& command = program.add("replay", "Run one scenario");
 //   auto& to = command.arguments<ReplayArguments>();
 //   command.add("FILE", &to.file, "the scenario").required();
-//   command.add("--jobs", &to.jobs, "number of threads").within(1, 1024);
+//   command.add("--jobs", &to.jobs, "number of workers").within(1, 1024);
 //   command.action = [&to] { return replay(to); };
 //
 // The parser, --help, the man page and the shells' completions all read this data. To extend a

@@ -1,4 +1,4 @@
-// The commands that every kind of node has, in `quorate` and in users' test programs alike.
+// The commands that every kind of node has, both in `quorate` and in users' test programs.
 //
 // Each function adds its command to the program. The kind must outlive the program.
 #pragma once
