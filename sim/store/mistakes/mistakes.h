@@ -12,13 +12,21 @@
 
 namespace quorate::sim {
 
-struct Mistake {
+// Rules that get one decision wrong.
+struct WrongRules {
+  std::string_view rule;  // the function of Rules that they override
+  const Rules* rules = nullptr;
+};
+
+struct Mistake : WrongRules {
+  Mistake(std::string_view its_name, std::string_view sentence, std::string_view made_by,
+          WrongRules wrong, Profile shows_in = Profile::ack_quorum)
+      : WrongRules(wrong), name(its_name), about(sentence), source(made_by), profile(shows_in) {}
+
   std::string_view name;    // as in --mistake
-  std::string_view rule;    // the function of Rules that it overrides
   std::string_view about;   // what it does, in a sentence
   std::string_view source;  // who made it
-  const Rules* rules = nullptr;
-  Profile profile = Profile::ack_quorum;  // in which it shows
+  Profile profile;          // in which it shows
 };
 
 std::span<const Mistake> mistakes();

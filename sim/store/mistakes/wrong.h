@@ -14,10 +14,25 @@ inline constexpr Profile kElected = Profile::replicated_log;
 
 // The one of its kind: it has no state, and lives as long as the process.
 template <class Wrong>
-const Rules* wrong() {
+WrongRules wrong(std::string_view rule) {
   static const Wrong rules;
-  return &rules;
+  return {rule, &rules};
 }
+
+template <class Answer, class... Parameters>
+Answer answer_of(Answer (Rules::*rule)(Parameters...) const);
+
+// Rules whose function `rule` returns the given expression, so that a mistake is one row of its
+// table: QUORATE_WRONG(acks_needed, (QuorumRule, int followers, int), followers / 2).
+// NOLINTBEGIN(bugprone-macro-parentheses)
+#define QUORATE_WRONG(rule, parameters, ...)                                                   \
+  [] {                                                                                         \
+    struct Wrong final : Rules {                                                               \
+      decltype(answer_of(&Rules::rule)) rule parameters const override { return __VA_ARGS__; } \
+    };                                                                                         \
+    return wrong<Wrong>(#rule);                                                                \
+  }()
+// NOLINTEND(bugprone-macro-parentheses)
 
 // The sound verdict, but for one reason to refuse.
 template <VoteRefusal kForgotten>
