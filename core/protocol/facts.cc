@@ -1,111 +1,277 @@
 #include "core/protocol/facts.h"
 
-#include <iterator>
+#include "core/protocol/cluster_number.h"
+#include "core/protocol/effects.h"
+#include "core/protocol/rules.h"
+#include "core/wire/message.h"
 
 namespace quorate {
 
-std::string_view to_text(FactKind kind) {
-  constexpr std::string_view kNames[] = {"started",
-                                         "torn_tail_cut",
-                                         "damage_found",
-                                         "generation_entered",
-                                         "serving",
-                                         "peer_connected",
-                                         "peer_gone",
-                                         "peer_silent",
-                                         "appended",
-                                         "shipped",
-                                         "reshipped",
-                                         "synced",
-                                         "ack_sent",
-                                         "ack_counted",
-                                         "ack_refused",
-                                         "crc_failure_heard",
-                                         "mismatch_heard",
-                                         "no_space_heard",
-                                         "quorum_reached",
-                                         "applied",
-                                         "write_answered",
-                                         "wait_timed_out",
-                                         "request_refused",
-                                         "record_damaged",
-                                         "ship_mismatched",
-                                         "ship_repeated",
-                                         "stale_refused",
-                                         "log_cut",
-                                         "state_rebuilt",
-                                         "disk_refused",
-                                         "sync_failed",
-                                         "restore_begun",
-                                         "restored",
-                                         "frame_damaged",
-                                         "answer_kept",
-                                         "stood",
-                                         "vote_given",
-                                         "vote_refused",
-                                         "vote_counted",
-                                         "elected",
-                                         "adoption_begun",
-                                         "adopted",
-                                         "leader_found",
-                                         "stepped_down",
-                                         "mark_learned",
-                                         "reads_confirmed",
-                                         "had_no_effect",
-                                         "answered_again",
-                                         "forwarded",
-                                         "forward_ended",
-                                         "snapshot_taken",
-                                         "log_dropped",
-                                         "snapshot_offered",
-                                         "snapshot_wanted",
-                                         "snapshot_resumed",
-                                         "snapshot_given",
-                                         "snapshot_installed",
-                                         "snapshot_put_off",
-                                         "foreign_cluster",
-                                         "misplaced",
-                                         "leader_stalled"};
-  static_assert(std::size(kNames) == static_cast<std::size_t>(FactKind::kind_count));
-  return kNames[static_cast<std::size_t>(kind)];
+namespace {
+
+std::string records_text(Lsn first, std::uint64_t last) {
+  if (first.value() == last) return "record " + lsn_text(first);
+  return "records LSN=" + std::to_string(first.value()) + ".." + std::to_string(last);
 }
 
-std::string_view to_text(AckRefusal refusal) {
+std::string acks_text(std::uint64_t acks) {
+  return std::to_string(acks) + (acks == 1 ? " ack" : " acks");
+}
+
+// "is empty", or where it ends.
+std::string end_text(Lsn last, std::uint64_t generation) {
+  if (last.is_none()) return "is empty";
+  return "ends at " + lsn_text(last) + " of generation " + std::to_string(generation);
+}
+
+std::string shipped_text(const Fact& fact, Profile profile) {
+  if (fact.a < fact.lsn.value())
+    return "asks " + node_name(fact.peer, profile) + " whether their logs match up to " +
+           lsn_text(fact.lsn.prev());
+  return "shipped " + records_text(fact.lsn, fact.a) + " to " + node_name(fact.peer, profile) +
+         ", waiting for " +
+         (profile == Profile::ack_quorum ? "quorum (Q=" + std::to_string(fact.b) + ")"
+                                         : acks_text(fact.b));
+}
+
+// Each follower acknowledges LSN=0 when it connects: that counts for no record.
+std::string counted_text(const Fact& fact, Profile profile) {
+  const std::string text =
+      "counted ack " + lsn_text(fact.lsn) + " from " + node_name(fact.peer, profile);
+  return fact.lsn.is_none() ? text : text + ", " + acks_text(fact.b) + " so far";
+}
+
+std::string ack_text(const Fact& fact) {
+  switch (static_cast<AckStatus>(fact.a)) {
+    case AckStatus::success: return "ack " + lsn_text(fact.lsn) + " status=OK";
+    case AckStatus::crc_failure:
+      return "ack " + lsn_text(fact.lsn) + " status=CRC_FAILURE: it arrived damaged";
+    case AckStatus::mismatch:
+      return "ack " + lsn_text(fact.lsn) + " status=MISMATCH: ship what follows it";
+    case AckStatus::no_space:
+      return "ack " + lsn_text(fact.lsn) + " status=NO_SPACE: the disk is full";
+  }
+  return "ack " + lsn_text(fact.lsn) + " status=?";
+}
+
+std::string refusal_text(const Fact& fact, Profile profile) {
+  const std::string what =
+      "ignored ack " + lsn_text(fact.lsn) + " from " + node_name(fact.peer, profile);
+  switch (static_cast<AckRefusal>(fact.a)) {
+    case AckRefusal::duplicate: return what + ": a duplicate";
+    case AckRefusal::stale_generation: return what + ": it is from an earlier generation";
+    case AckRefusal::foreign: return what + ": another node sent it";
+    case AckRefusal::never_shipped: return what + ": that record was never shipped to it";
+  }
+  return what;
+}
+
+std::string refusal_text(VoteRefusal refusal) {
   switch (refusal) {
-    case AckRefusal::duplicate: return "duplicate";
-    case AckRefusal::stale_generation: return "stale_generation";
-    case AckRefusal::foreign: return "foreign";
-    case AckRefusal::never_shipped: return "never_shipped";
+    case VoteRefusal::older_log: return "its log is older than mine";
+    case VoteRefusal::voted: return "I have voted for another node there";
+    case VoteRefusal::leader_lives: return "I have just heard from a leader";
+    case VoteRefusal::restoring: return "my own log has lost records";
   }
   return "?";
 }
 
-std::string_view to_text(VoteRefusal refusal) {
-  switch (refusal) {
-    case VoteRefusal::older_log: return "older_log";
-    case VoteRefusal::voted: return "voted";
-    case VoteRefusal::leader_lives: return "leader_lives";
-    case VoteRefusal::restoring: return "restoring";
-  }
-  return "?";
-}
-
-std::string_view to_text(StepDown why) {
+std::string step_down_text(StepDown why) {
   switch (why) {
-    case StepDown::newer_generation: return "newer_generation";
-    case StepDown::no_majority: return "no_majority";
-    case StepDown::no_log: return "no_log";
-    case StepDown::handed_over: return "handed_over";
-    case StepDown::disk_full: return "disk_full";
+    case StepDown::newer_generation: return "there is a newer generation";
+    case StepDown::no_majority: return "no majority answered in time";
+    case StepDown::no_log: return "the most up-to-date log of its majority did not arrive in time";
+    case StepDown::handed_over: return "its disk is full, and a majority has room";
+    case StepDown::disk_full: return "its disk has no room for its first entry";
   }
   return "?";
 }
+
+std::string no_effect_text(OnceVerdict verdict) {
+  switch (verdict) {
+    case OnceVerdict::applies: break;
+    case OnceVerdict::repeats: return "a retry of a request that has already taken effect";
+    case OnceVerdict::older: return "its session has already completed a later request";
+    case OnceVerdict::unknown: return "its session was dropped";
+  }
+  return "?";
+}
+
+std::string of_needed_text(const Fact& fact) {
+  return "(" + std::to_string(fact.a) + "/" + std::to_string(fact.b) + " acks)";
+}
+
+std::string quorum_text(const Fact& fact, Profile profile) {
+  if (profile == Profile::ack_quorum)
+    return "quorum reached for " + lsn_text(fact.lsn) + " " + of_needed_text(fact);
+  // With more acks than are needed it may lack the record itself.
+  return "quorum reached (" + std::string(fact.a == fact.b ? "the leader and " : "") +
+         acks_text(fact.a) + "): the high-water mark is " + lsn_text(fact.lsn);
+}
+
+std::string foreign_text(const Fact& fact) {
+  const std::string other = difference(fact.a, fact.b);
+  if (!other.empty()) return "its cluster file has " + other;
+  return "its log and ours did not begin together: one of the two data folders belongs to "
+         "another cluster, or is new because the old one was lost";
+}
+
+std::string misplaced_text(const Fact& fact, Profile profile) {
+  const NodeId dialed(static_cast<std::uint32_t>(fact.a));
+  const std::string peer = node_name(fact.peer, profile);
+  if (!dialed.is_none())
+    return peer + " answers at the address of " + node_name(dialed, profile) +
+           ": look at `peers` in the cluster files";
+  if (fact.peer.value() == fact.b)
+    return "turned away another process that runs as " + peer + ", too: look at its --id";
+  return "turned " + peer + " away, which takes this node for " +
+         node_name(NodeConfig::leader(), profile) + ": look at `peers` in its cluster file";
+}
+
+}  // namespace
+
+std::string lsn_text(Lsn lsn) { return "LSN=" + std::to_string(lsn.value()); }
 
 std::string node_name(NodeId id, Profile profile) {
   if (id.is_none()) return "somebody";
   const std::string number = std::to_string(id.value() - (profile == Profile::ack_quorum ? 1 : 0));
   if (profile == Profile::replicated_log) return "node-" + number;
   return id.value() == 1 ? "leader" : "follower-" + number;
+}
+
+std::string narrate(const Fact& fact, Profile profile) {
+  const std::string peer = node_name(fact.peer, profile);
+  const std::string lsn = lsn_text(fact.lsn);
+  const std::string a = std::to_string(fact.a);
+  const std::string b = std::to_string(fact.b);
+  const std::string generation = "generation " + a;
+  const std::string snapshot = "snapshot up to " + lsn;
+  switch (fact.kind) {
+    // ---- the connections and the messages on them
+    case FactKind::peer_connected:
+      return peer + " is connected, its log " + end_text(fact.lsn, fact.a);
+    case FactKind::peer_gone: return "the connection to " + peer + " is over";
+    case FactKind::foreign_cluster: return "turned " + peer + " away: " + foreign_text(fact);
+    case FactKind::leader_stalled:
+      return "gives up on " + peer + ", which commits nothing after " + lsn +
+             ", since another node is looking for a leader";
+    case FactKind::misplaced: return misplaced_text(fact, profile);
+    case FactKind::peer_silent:
+      return "has heard nothing from " + peer + " for " + std::to_string(fact.a / 1000) +
+             " ms: closes the connection";
+    case FactKind::shipped: return shipped_text(fact, profile);
+    case FactKind::reshipped:
+      return "shipped " + records_text(fact.lsn, fact.a) + " to " + peer + " again";
+    case FactKind::ack_sent: return ack_text(fact);
+    case FactKind::ack_counted: return counted_text(fact, profile);
+    case FactKind::ack_refused: return refusal_text(fact, profile);
+    case FactKind::crc_failure_heard:
+      return lsn + " arrived damaged at " + peer + ": ships it again";
+    case FactKind::mismatch_heard:
+      return "the log of " + peer + " does not match: tries again after " + lsn;
+    case FactKind::no_space_heard:
+      return "the disk of " + peer + " is full: ships " + lsn + " again later";
+    case FactKind::record_damaged: return lsn + " arrived damaged: its CRC is wrong";
+    case FactKind::ship_mismatched: return "its log does not match the leader's at " + lsn;
+    case FactKind::ship_repeated: return lsn + " arrived again: already in the log";
+    case FactKind::stale_refused:
+      return "refused a message from " + peer + ": it is of generation " + a +
+             ", this is generation " + b;
+    case FactKind::frame_damaged:
+      return "a frame from " + peer + " has a damaged header: closes the connection";
+    // ---- this node's disk, log and state
+    case FactKind::started:
+      return "starts with " + (fact.lsn.is_none() ? "an empty log" : "a log up to " + lsn) +
+             (fact.a == 0 ? "" : ", generation " + a);
+    case FactKind::torn_tail_cut: return "truncated a torn tail of " + a + " bytes after " + lsn;
+    case FactKind::damage_found:
+      return "CORRUPTION: the log is damaged after " + lsn + ", and " + a +
+             " bytes are discarded, intact records among them";
+    case FactKind::generation_entered: return "enters generation " + a;
+    case FactKind::serving:
+      return "serves clients" +
+             (fact.lsn.is_none() ? std::string() : ": a quorum holds its log up to " + lsn);
+    case FactKind::appended: return "appended " + lsn;
+    case FactKind::synced: return "durable up to " + lsn;
+    case FactKind::applied: return "applied " + lsn;
+    case FactKind::log_cut: return "truncated its log after " + lsn + ", it ended at LSN=" + a;
+    case FactKind::state_rebuilt: return "rebuilt its state up to " + lsn;
+    case FactKind::disk_refused: return "the disk is full: could not write " + lsn;
+    case FactKind::sync_failed:
+      return "a sync FAILED: the data on disk can no longer be trusted, stops";
+    case FactKind::restore_begun:
+      return "recovering: neither acks nor votes until it has " + lsn_text(Lsn(fact.a)) + " again";
+    case FactKind::restored: return "recovered its log up to " + lsn + ": acks and votes again";
+    // ---- the election and the leader
+    case FactKind::stood:
+      return fact.b == 1 ? "hears from no leader: asks who would vote for it in " + generation
+                         : "stands for election in " + generation;
+    case FactKind::vote_given:
+      return (fact.b == 1 ? "would vote for " : "votes for ") + peer + " in " + generation;
+    case FactKind::vote_refused:
+      return "does not vote for " + peer + " in " + generation + ": " +
+             refusal_text(static_cast<VoteRefusal>(fact.b));
+    case FactKind::vote_counted:
+      return "counted the vote of " + peer + " in " + generation + ", " + b + " so far";
+    case FactKind::elected:
+      return "is elected leader of " + generation + ", its log " +
+             (fact.lsn.is_none() ? "is empty" : "ends at " + lsn);
+    case FactKind::adoption_begun:
+      return "copies the log of " + peer + ", the most up-to-date of its majority: up to " + lsn +
+             " of " + generation;
+    case FactKind::adopted: return "has copied the log of " + peer + " up to " + lsn;
+    case FactKind::leader_found: return "follows " + peer + " in " + generation;
+    case FactKind::stepped_down:
+      return "steps down in " + generation + ": " + step_down_text(static_cast<StepDown>(fact.b));
+    case FactKind::mark_learned: return "learns that the high-water mark is " + lsn;
+    case FactKind::reads_confirmed:
+      return "is still the leader: answers " + b + (fact.b == 1 ? " read" : " reads") + " as of " +
+             lsn;
+    // ---- the clients' sessions, and their requests on the way to the leader
+    case FactKind::had_no_effect:
+      return "applied " + lsn +
+             " without effect: " + no_effect_text(static_cast<OnceVerdict>(fact.a));
+    case FactKind::answered_again:
+      return "a retry of the write of " + lsn + ": gave the same answer";
+    case FactKind::forwarded: return "forwards a client's request to " + peer;
+    case FactKind::forward_ended:
+      return "the request that it forwarded to " + peer +
+             " has ended: " + std::string(to_text(static_cast<ReplyKind>(fact.a)));
+    // ---- snapshots
+    case FactKind::snapshot_taken:
+      return "took a " + snapshot + ", " + a + " bytes: the log up to LSN=" + b +
+             " is not needed any more";
+    case FactKind::log_dropped:
+      return "dropped its log up to " + lsn + ", " + a + " bytes of the file";
+    case FactKind::snapshot_offered:
+      return "has dropped records that " + peer + " needs: offers it the " + snapshot + ", " + a +
+             " bytes";
+    case FactKind::snapshot_wanted:
+    case FactKind::snapshot_resumed:
+      return std::string(fact.kind == FactKind::snapshot_wanted ? "requests" : "resumes") +
+             " the " + snapshot + " from " + peer + ", has " + a + " of " + b + " bytes";
+    case FactKind::snapshot_given:
+      return "sends " + peer + " the bytes " + a + ".." + b + " of the " + snapshot;
+    case FactKind::snapshot_installed:
+      return "installed the " + snapshot + " from " + peer + ", " + a +
+             " bytes: its log had ended at LSN=" + b;
+    case FactKind::snapshot_put_off:
+      return "the disk has no room for the " + snapshot + ", " + a + " bytes: tries again in " +
+             std::to_string(fact.b / 1000) + " ms at the earliest";
+    // ---- clients' writes
+    case FactKind::quorum_reached: return quorum_text(fact, profile);
+    case FactKind::write_answered: return "answered the write of " + lsn;
+    case FactKind::wait_timed_out:
+      return "no quorum for " + lsn + " in time " + of_needed_text(fact) +
+             ": its fate is unknown, it stays in the log";
+    case FactKind::request_refused:
+      return "refused a request: " + std::string(to_text(static_cast<ReplyKind>(fact.a)));
+    case FactKind::answer_kept:
+      return "holds the answer to request " + a +
+             " of a connection until those before it are answered";
+    case FactKind::kind_count: break;
+  }
+  return "?";
 }
 
 }  // namespace quorate

@@ -7,7 +7,6 @@
 
 #include <cstdint>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "core/base/ids.h"
@@ -112,10 +111,7 @@ struct Fact {
 
 using Facts = std::vector<Fact>;
 
-std::string_view to_text(FactKind kind);
-std::string_view to_text(AckRefusal refusal);
-std::string_view to_text(VoteRefusal refusal);
-std::string_view to_text(StepDown why);
+std::string lsn_text(Lsn lsn);  // "LSN=3"
 
 // In the profile ack_quorum "leader", or "follower-1" for node 2, and so on; in replicated_log,
 // where any may lead, "node-1" and so on.

@@ -22,35 +22,12 @@ std::string told(FactKind kind, std::uint32_t peer, std::uint64_t lsn, std::uint
 
 }  // namespace
 
-TEST_CASE("facts: each kind, has a name of its own in snake_case") {
-  std::set<std::string> names;
-  for (std::uint8_t kind = 0; kind < kKinds; ++kind) {
-    const std::string name(to_text(static_cast<FactKind>(kind)));
-    CHECK(name.find_first_not_of("abcdefghijklmnopqrstuvwxyz_") == std::string::npos);
-    CHECK(names.insert(name).second);
-  }
-}
-
-TEST_CASE("facts: the names, stand in the order of the kinds") {
-  CHECK(to_text(FactKind::started) == "started");
-  CHECK(to_text(FactKind::shipped) == "shipped");
-  CHECK(to_text(FactKind::quorum_reached) == "quorum_reached");
-  CHECK(to_text(FactKind::wait_timed_out) == "wait_timed_out");
-  CHECK(to_text(FactKind::record_damaged) == "record_damaged");
-  CHECK(to_text(FactKind::state_rebuilt) == "state_rebuilt");
-  CHECK(to_text(FactKind::restore_begun) == "restore_begun");
-  CHECK(to_text(FactKind::frame_damaged) == "frame_damaged");
-  CHECK(to_text(FactKind::answer_kept) == "answer_kept");
-  CHECK(to_text(FactKind::snapshot_put_off) == "snapshot_put_off");
-}
-
 TEST_CASE("facts: each kind, is narrated by a sentence of its own without an end") {
   std::set<std::string> sentences;
   for (std::uint8_t kind = 0; kind < kKinds; ++kind) {
     const Fact fact{static_cast<FactKind>(kind), NodeId(2), Lsn(3), 1, 2};
     const std::string sentence = narrate(fact);
     CAPTURE(sentence);
-    CHECK(sentence != to_text(fact.kind));
     CHECK(sentence.find(' ') != std::string::npos);
     CHECK(std::string(".!? \n").find(sentence.back()) == std::string::npos);
     CHECK(sentences.insert(sentence).second);
@@ -117,11 +94,7 @@ TEST_CASE("facts: nodes, are called by their role and number") {
         "follows node-1 in generation 4");
 }
 
-TEST_CASE("facts: refusals, statuses and replies, are named as in JSON") {
-  CHECK(to_text(AckRefusal::duplicate) == "duplicate");
-  CHECK(to_text(AckRefusal::stale_generation) == "stale_generation");
-  CHECK(to_text(AckRefusal::foreign) == "foreign");
-  CHECK(to_text(AckRefusal::never_shipped) == "never_shipped");
+TEST_CASE("facts: statuses and replies, are named as in JSON") {
   CHECK(to_text(AckStatus::no_space) == "no_space");
   CHECK(to_text(ReplyKind::disk_full) == "disk_full");
 }

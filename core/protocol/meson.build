@@ -27,7 +27,6 @@ protocol_hot_sources = files(
 protocol_sources = files(
   'config.cc',
   'facts.cc',
-  'narrate.cc',
 )
 
 tests += {'core/protocol': ['core', [

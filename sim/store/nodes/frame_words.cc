@@ -4,16 +4,15 @@
 
 #include "core/log/record_codec.h"
 #include "core/protocol/effects.h"
+#include "core/protocol/facts.h"
 #include "core/wire/frame.h"
 
 namespace quorate::sim {
 
 namespace {
 
-std::string lsn_text(Lsn lsn) { return "LSN=" + std::to_string(lsn.value()); }
-
 // The records that follow that one.
-std::string records_text(Lsn prev, std::uint32_t records) {
+std::string range_text(Lsn prev, std::uint32_t records) {
   const std::string first = lsn_text(prev.next());
   return records == 1 ? first : first + ".." + std::to_string(prev.value() + records);
 }
@@ -22,7 +21,7 @@ struct Speaker {
   std::string operator()(const Hello&) const { return "hello"; }
   std::string operator()(const Ship& ship) const {
     if (ship.records == 0) return "same log up to " + lsn_text(ship.prev_lsn) + "?";
-    return records_text(ship.prev_lsn, ship.records);
+    return range_text(ship.prev_lsn, ship.records);
   }
   std::string operator()(const Ack& ack) const {
     switch (ack.status) {
@@ -39,7 +38,7 @@ struct Speaker {
   }
   std::string operator()(const Give& give) const {
     if (!give.agrees) return "ask after " + lsn_text(give.prev_lsn);
-    return give.records == 0 ? "nothing more" : records_text(give.prev_lsn, give.records);
+    return give.records == 0 ? "nothing more" : range_text(give.prev_lsn, give.records);
   }
   std::string operator()(const VoteRequest& request) const {
     return request.is_pre ? "would you vote for me?" : "vote for me";

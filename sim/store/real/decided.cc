@@ -92,7 +92,7 @@ void Decisions::heard(Time at, NodeId node, const Fact& fact) {
       marks_.raise(Marks::Of::applied, n, fact.lsn.value());
       if (elects()) break;
       committed_ = {DecidedKind::record, "what the leader has committed",
-                    "all up to " + cli::lsn_text(fact.lsn), at};
+                    "all up to " + lsn_text(fact.lsn), at};
       break;
     case FactKind::snapshot_installed:  // instead of the records up to there
       marks_.raise(Marks::Of::appended, n, fact.lsn.value());
@@ -141,7 +141,7 @@ void Decisions::log(NodeId node, const Wal& wal) {
   for (Lsn lsn(1); lsn <= wal.last_lsn(); lsn = lsn.next()) {
     const auto at = appended_.find({node.value(), lsn.value()});
     records_.push_back({DecidedKind::record,
-                        "the record " + cli::lsn_text(lsn) + " of " + node_name(node, profile_),
+                        "the record " + lsn_text(lsn) + " of " + node_name(node, profile_),
                         lsn > wal.base() ? shown(wal.record(lsn)) : kInSnapshot,
                         at == appended_.end() ? Time() : at->second});
   }
@@ -158,7 +158,7 @@ std::vector<Decided> Decisions::all() const {
           (words.empty() ? "" : ", then ") + std::string(to_text(static_cast<AckStatus>(status)));
     all.push_back({DecidedKind::ack,
                    "what " + node_name(NodeId(which.first)) + " acknowledged for " +
-                       cli::lsn_text(Lsn(which.second)),
+                       lsn_text(Lsn(which.second)),
                    words, said.at});
   }
   std::stable_sort(all.begin(), all.end(),

@@ -7,8 +7,6 @@
 #include <stdexcept>
 #include <string>
 
-#include "core/base/ids.h"
-
 namespace quorate::cli {
 
 // A member is unreachable, has died or did not do what was expected. what() is one line.
@@ -27,7 +25,6 @@ inline void throw_if_interrupted(const std::atomic<bool>* interrupted) {
   if (interrupted != nullptr && interrupted->load()) throw Interrupted();
 }
 
-inline std::string lsn_text(Lsn lsn) { return "LSN=" + std::to_string(lsn.value()); }
 inline std::string ms_text(Duration span) { return std::to_string(span.us() / 1000) + " ms"; }
 
 }  // namespace quorate::cli
