@@ -1,6 +1,7 @@
 #include "core/wire/frame.h"
 
 #include <array>
+#include <tuple>
 
 #include "core/base/check.h"
 #include "core/base/crc32.h"
@@ -11,159 +12,72 @@ using namespace frame_format;
 
 namespace {
 
-template <class Head, class Snapshot>
-void snapshot_fields(Head& head, Snapshot& id) {
-  head.field(id.lsn);
-  head.field(id.generation);
-  head.field(id.size);
-  head.field(id.crc);
+// The fields of each kind's head, in their order. One list serves writing, reading and the size, so
+// that they can't come apart. A field has the same bytes on the wire as in memory.
+auto fields(Hello& m) { return std::tie(m.cluster, m.last_lsn, m.last_generation, m.restoring); }
+auto fields(Ship& m) {
+  return std::tie(m.prev_lsn, m.prev_generation, m.generation_start, m.high_water_mark, m.last_lsn,
+                  m.records);
+}
+auto fields(Ack& m) { return std::tie(m.lsn, m.status); }
+auto fields(Heartbeat& m) { return std::tie(m.high_water_mark); }
+auto fields(Fetch& m) { return std::tie(m.prev_lsn, m.prev_generation); }
+auto fields(Give& m) {
+  return std::tie(m.prev_lsn, m.prev_generation, m.last_lsn, m.agrees, m.records);
+}
+auto fields(VoteRequest& m) {
+  return std::tie(m.proposed, m.last_lsn, m.last_generation, m.is_pre);
+}
+auto fields(Vote& m) {
+  return std::tie(m.proposed, m.last_lsn, m.last_generation, m.is_pre, m.granted);
+}
+auto fields(Confirm& m) { return std::tie(m.round, m.high_water_mark); }
+auto fields(Confirmed& m) { return std::tie(m.round); }
+auto fields(Forward& m) { return std::tie(m.ticket, m.is_read); }
+auto fields(Forwarded& m) { return std::tie(m.ticket, m.reply, m.number); }
+auto fields(Chunk& m) {
+  return std::tie(m.id.lsn, m.id.generation, m.id.size, m.id.crc, m.at, m.for_adoption,
+                  m.has_record);
+}
+auto fields(Want& m) {
+  return std::tie(m.id.lsn, m.id.generation, m.id.size, m.id.crc, m.at, m.to);
+}
+auto fields(AskRoom& m) { return std::tie(m.bytes); }
+auto fields(HasRoom& m) { return std::tie(m.bytes); }
+
+template <std::size_t kKindIndex>
+using BodyOf = std::variant_alternative_t<kKindIndex, MessageBody>;
+
+template <class Fields>
+constexpr std::size_t kBytesOf = 0;
+template <class... Field>
+constexpr std::size_t kBytesOf<std::tuple<Field&...>> = (sizeof(Field) + ...);
+
+template <std::size_t kKindIndex>
+constexpr std::size_t kHeadSize =
+    kHead + kCommon + kBytesOf<decltype(fields(std::declval<BodyOf<kKindIndex>&>()))>;
+static_assert(kHeadSize<1> == kHead + kMaxHead && kHeadSize<3> == kMinFrame);
+
+template <class Body>
+constexpr bool kCarriesRecords =
+    std::is_same_v<Body, Ship> || std::is_same_v<Body, Give> || std::is_same_v<Body, Forward> ||
+    std::is_same_v<Body, Forwarded> || std::is_same_v<Body, Chunk>;
+
+template <class... Field>
+void write_fields(Byte* at, const Field&... field) {
+  ((store_le(at, field), at += sizeof(field)), ...);
 }
 
-// Writes and reads the fields of a head one after the other. The same list of fields serves both
-// ways, so that the two can't come apart.
-class HeadWriter {
- public:
-  explicit HeadWriter(Byte* at) : at_(at) {}
-  template <class Tag, class Rep>
-  void field(const Id<Tag, Rep>& id) {
-    number(id.value());
-  }
-  void field(std::uint64_t value) { number(value); }
-  void field(std::uint32_t value) { number(value); }
-  void field(bool value) { *at_++ = value ? 1 : 0; }
-  void field(AckStatus value) { *at_++ = static_cast<Byte>(value); }
-  void field(ReplyKind value) { *at_++ = static_cast<Byte>(value); }
-  void field(const SnapshotId& id) { snapshot_fields(*this, id); }
-  Byte* end() const { return at_; }
-
- private:
-  template <class Unsigned>
-  void number(Unsigned value) {
-    store_le(at_, value);
-    at_ += sizeof(Unsigned);
-  }
-  Byte* at_;
-};
-
-class HeadReader {
- public:
-  explicit HeadReader(const Byte* at) : at_(at) {}
-  template <class Tag, class Rep>
-  void field(Id<Tag, Rep>& id) {
-    id = Id<Tag, Rep>(number<Rep>());
-  }
-  void field(std::uint64_t& value) { value = number<std::uint64_t>(); }
-  void field(std::uint32_t& value) { value = number<std::uint32_t>(); }
-  void field(bool& value) { value = at_most(1) != 0; }
-  void field(AckStatus& value) {
-    value = static_cast<AckStatus>(at_most(static_cast<Byte>(AckStatus::no_space)));
-  }
-  void field(ReplyKind& value) {
-    value = static_cast<ReplyKind>(at_most(static_cast<Byte>(kLastReplyKind)));
-  }
-  void field(SnapshotId& id) { snapshot_fields(*this, id); }
-  // Every value was one that the field can have.
-  bool sound() const { return sound_; }
-
- private:
-  template <class Unsigned>
-  Unsigned number() {
-    const Unsigned value = load_le<Unsigned>(at_);
-    at_ += sizeof(Unsigned);
-    return value;
-  }
-  Byte at_most(Byte most) {
-    const Byte value = *at_++;
-    sound_ = sound_ && value <= most;
-    return value;
-  }
-  const Byte* at_;
-  bool sound_ = true;
-};
-
-template <class Head, class Body>
-void fields(Head& head, Body& body) {
-  using Plain = std::remove_const_t<Body>;
-  if constexpr (std::is_same_v<Plain, Hello>) {
-    head.field(body.cluster);
-    head.field(body.last_lsn);
-    head.field(body.last_generation);
-    head.field(body.restoring);
-  } else if constexpr (std::is_same_v<Plain, Ship>) {
-    head.field(body.prev_lsn);
-    head.field(body.prev_generation);
-    head.field(body.generation_start);
-    head.field(body.high_water_mark);
-    head.field(body.last_lsn);
-    head.field(body.records);
-  } else if constexpr (std::is_same_v<Plain, Ack>) {
-    head.field(body.lsn);
-    head.field(body.status);
-  } else if constexpr (std::is_same_v<Plain, Heartbeat>) {
-    head.field(body.high_water_mark);
-  } else if constexpr (std::is_same_v<Plain, Fetch>) {
-    head.field(body.prev_lsn);
-    head.field(body.prev_generation);
-  } else if constexpr (std::is_same_v<Plain, Give>) {
-    head.field(body.prev_lsn);
-    head.field(body.prev_generation);
-    head.field(body.last_lsn);
-    head.field(body.agrees);
-    head.field(body.records);
-  } else if constexpr (std::is_same_v<Plain, VoteRequest>) {
-    head.field(body.proposed);
-    head.field(body.last_lsn);
-    head.field(body.last_generation);
-    head.field(body.is_pre);
-  } else if constexpr (std::is_same_v<Plain, Vote>) {
-    head.field(body.proposed);
-    head.field(body.last_lsn);
-    head.field(body.last_generation);
-    head.field(body.is_pre);
-    head.field(body.granted);
-  } else if constexpr (std::is_same_v<Plain, Confirm>) {
-    head.field(body.round);
-    head.field(body.high_water_mark);
-  } else if constexpr (std::is_same_v<Plain, Confirmed>) {
-    head.field(body.round);
-  } else if constexpr (std::is_same_v<Plain, Forward>) {
-    head.field(body.ticket);
-    head.field(body.is_read);
-  } else if constexpr (std::is_same_v<Plain, Forwarded>) {
-    head.field(body.ticket);
-    head.field(body.reply);
-    head.field(body.number);
-  } else if constexpr (std::is_same_v<Plain, Chunk>) {
-    head.field(body.id);
-    head.field(body.at);
-    head.field(body.for_adoption);
-    head.field(body.has_record);
-  } else if constexpr (std::is_same_v<Plain, AskRoom> || std::is_same_v<Plain, HasRoom>) {
-    head.field(body.bytes);
-  } else {
-    static_assert(std::is_same_v<Plain, Want>);
-    head.field(body.id);
-    head.field(body.at);
-    head.field(body.to);
-  }
-}
-
-constexpr std::size_t kSnapshotId = 8 + 8 + 8 + 4;
-constexpr std::size_t kBodySizes[] = {
-    8 + 8 + 8 + 1,           8 + 8 + 8 + 8 + 8 + 4, 8 + 1, 8, 8 + 8, 8 + 8 + 8 + 1 + 4,
-    8 + 8 + 8 + 1,           8 + 8 + 8 + 1 + 1,     8 + 8, 8, 8 + 1, 8 + 1 + 8,
-    kSnapshotId + 8 + 1 + 1, kSnapshotId + 8 + 8,   8,     8};
-static_assert(std::size(kBodySizes) == std::variant_size_v<MessageBody>);
-
-constexpr std::size_t head_size(std::size_t kind_index) {
-  return kHead + kCommon + kBodySizes[kind_index];
-}
-static_assert(head_size(1) == kHead + kMaxHead && head_size(3) == kMinFrame);
-
-constexpr bool carries_records(std::size_t kind_index) {
-  const auto kind = static_cast<FrameKind>(kind_index + 1);
-  return kind == FrameKind::ship || kind == FrameKind::give || kind == FrameKind::forward ||
-         kind == FrameKind::forwarded || kind == FrameKind::chunk;
+// False: the bytes are no value of that type.
+template <class Field>
+bool read_field(const Byte*& at, Field& field) {
+  if (std::is_same_v<Field, bool> && *at > 1) return false;
+  if (std::is_same_v<Field, AckStatus> && *at > static_cast<Byte>(AckStatus::no_space))
+    return false;
+  if (std::is_same_v<Field, ReplyKind> && *at > static_cast<Byte>(kLastReplyKind)) return false;
+  field = load_le<Field>(at);
+  at += sizeof(field);
+  return true;
 }
 
 // What follows is made once for each kind, so that all sizes are known when it is compiled.
@@ -172,7 +86,7 @@ constexpr bool carries_records(std::size_t kind_index) {
 // all of it costs half of two.
 template <std::size_t kKindIndex>
 std::uint32_t head_crc(const Byte* frame) {
-  std::array<Byte, head_size(kKindIndex) - kHeadCrc> covered;
+  std::array<Byte, kHeadSize<kKindIndex> - kHeadCrc> covered;
   std::memcpy(covered.data(), frame + frame_format::kLength, kHeadCrc);
   std::memcpy(covered.data() + kHeadCrc, frame + kKind, covered.size() - kHeadCrc);
   return crc32(covered);
@@ -191,19 +105,21 @@ Byte* grow(Buffer& to, std::size_t size) {
 
 template <std::size_t kKindIndex, class To>
 void append_frame(const Message& message, ByteSpan records, To& to) {
-  constexpr std::size_t kHeadBytes = head_size(kKindIndex);
-  QUORATE_CHECK(records.empty() || carries_records(kKindIndex), "a kind that carries no records");
+  constexpr std::size_t kHeadBytes = kHeadSize<kKindIndex>;
+  QUORATE_CHECK(records.empty() || kCarriesRecords<BodyOf<kKindIndex>>,
+                "a kind that carries no records");
   QUORATE_CHECK(records.size() <= kMaxRecordBytes, "more records than a frame may carry");
   Byte* const frame = grow(to, kHeadBytes + records.size());
   const auto length = static_cast<std::uint32_t>(kHeadBytes - 4 + records.size());
   store_be32(frame + frame_format::kLength, length);
   store_be32(frame + kHeadCrc, length);  // for now, so that what the CRC covers is in one piece
   frame[kKind] = static_cast<Byte>(kKindIndex + 1);
-  HeadWriter head(frame + kHead);
-  head.field(message.generation);
-  head.field(message.from);
-  fields(head, *std::get_if<kKindIndex>(&message.body));
-  QUORATE_CHECK(head.end() == frame + kHeadBytes, "a head has the size its kind says");
+  BodyOf<kKindIndex> body = *std::get_if<kKindIndex>(&message.body);
+  std::apply(
+      [&](const auto&... field) {
+        write_fields(frame + kHead, message.generation, message.from, field...);
+      },
+      fields(body));
   store_le(frame + kHeadCrc, crc32({frame + kHeadCrc, frame + kHeadBytes}));
   if (!records.empty()) std::memcpy(frame + kHeadBytes, records.data(), records.size());
 }
@@ -215,23 +131,23 @@ void append_frame(const Message& message, ByteSpan records, To& to) {
 // Requires that the kind has come.
 template <std::size_t kKindIndex>
 FrameScan scan_kind(ByteSpan from) {
-  constexpr std::size_t kHeadBytes = head_size(kKindIndex);
+  constexpr std::size_t kHeadBytes = kHeadSize<kKindIndex>;
   if (from.size() < kHeadBytes) return {};
   if (load_le<std::uint32_t>(from.data() + kHeadCrc) != head_crc<kKindIndex>(from.data()))
     return damaged("the head's CRC is wrong");
   const std::size_t size = std::size_t{load_be32(from.data() + frame_format::kLength)} + 4;
   if (size < kHeadBytes) return damaged("the length is less than the head's");
   if (size > kMaxFrame) return damaged("the length is above its limit");
-  if (size > kHeadBytes && !carries_records(kKindIndex))
+  if (size > kHeadBytes && !kCarriesRecords<BodyOf<kKindIndex>>)
     return damaged("records behind a kind that carries none");
-  HeadReader head(from.data() + kHead);
   Generation generation;
   NodeId sender;
-  std::variant_alternative_t<kKindIndex, MessageBody> body;
-  head.field(generation);
-  head.field(sender);
-  fields(head, body);
-  if (!head.sound()) return damaged("a field has a value that it can't have");
+  BodyOf<kKindIndex> body;
+  auto read = [at = from.data() + kHead](auto&... field) mutable {
+    return (read_field(at, field) && ...);
+  };
+  if (!read(generation, sender) || !std::apply(read, fields(body)))
+    return damaged("a field has a value that it can't have");
   if (from.size() < size) return {};
   return {FrameStatus::whole,
           "",

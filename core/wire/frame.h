@@ -4,7 +4,7 @@
 //
 // `length` (network byte order) counts what follows it. The head has a fixed size per kind; the
 // head's CRC covers length, kind and head. All other numbers are little-endian. Every head begins
-// with generation:8 from:4; what follows is
+// with generation:8 from:4; what follows is, for the kinds 1 to 16,
 //
 //   hello      cluster:8 last_lsn:8 last_generation:8 restoring:1
 //   ship       prev_lsn:8 prev_generation:8 generation_start:8 high_water_mark:8 last_lsn:8
@@ -40,25 +40,6 @@
 #include "core/wire/message.h"
 
 namespace quorate {
-
-enum class FrameKind : std::uint8_t {
-  hello = 1,
-  ship,
-  ack,
-  heartbeat,
-  fetch,
-  give,
-  vote_request,
-  vote,
-  confirm,
-  confirmed,
-  forward,
-  forwarded,
-  chunk,
-  want,
-  ask_room,
-  has_room
-};
 
 namespace frame_format {
 
