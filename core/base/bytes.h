@@ -36,11 +36,6 @@ inline std::uint32_t load_be32(const Byte* from) {
          (std::uint32_t{from[2]} << 8) | std::uint32_t{from[3]};
 }
 
-// Texts are in order as these numbers of theirs are.
-inline std::uint64_t load_be64(const Byte* from) {
-  return (std::uint64_t{load_be32(from)} << 32) | load_be32(from + 4);
-}
-
 inline void store_be32(Byte* to, std::uint32_t number) {
   to[0] = static_cast<Byte>(number >> 24);
   to[1] = static_cast<Byte>(number >> 16);

@@ -16,18 +16,6 @@ void forget(std::string& text) {
   if (text.capacity() > kLong) std::string().swap(text);
 }
 
-std::size_t shared_length(std::string_view a, std::string_view b) {
-  const auto [end, ignored] = std::mismatch(a.begin(), a.end(), b.begin(), b.end());
-  return static_cast<std::size_t>(end - a.begin());
-}
-
-// The first eight bytes, as a number that is less where the text comes before another one.
-std::uint64_t head_of(std::string_view text) {
-  Byte head[sizeof(std::uint64_t)] = {};
-  std::copy_n(text.begin(), std::min(text.size(), sizeof(head)), head);
-  return __builtin_bswap64(load_le<std::uint64_t>(head));
-}
-
 }  // namespace
 
 [[gnu::flatten]] int Kv::apply(const RecordView& record) {
@@ -162,23 +150,11 @@ std::uint32_t Kv::preserve(std::uint32_t place) {
   return unwalked_;
 }
 
-// Entries that are compared lie anywhere in memory, and waiting for that is what sorting a million
-// of them takes. So each is sorted by a few bytes beside its pointer: those after what all keys
-// begin with.
 std::vector<const Kv::Entry*> Kv::in_order() const {
-  std::size_t shared = size_ == 0 ? 0 : entries_[0].key.size();
-  for (const Entry& entry : entries())
-    shared = shared_length(std::string_view(entries_[0].key).substr(0, shared), entry.key);
-  std::vector<std::pair<std::uint64_t, const Entry*>> heads;
-  heads.reserve(size_);
-  for (const Entry& entry : entries())
-    heads.emplace_back(head_of(std::string_view(entry.key).substr(shared)), &entry);
-  std::sort(heads.begin(), heads.end(), [](const auto& a, const auto& b) {
-    return a.first != b.first ? a.first < b.first : a.second->key < b.second->key;
-  });
   std::vector<const Entry*> sorted;
   sorted.reserve(size_);
-  for (const auto& [head, entry] : heads) sorted.push_back(entry);
+  for (const Entry& entry : entries()) sorted.push_back(&entry);
+  std::ranges::sort(sorted, {}, &Entry::key);
   return sorted;
 }
 

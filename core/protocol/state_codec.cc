@@ -22,16 +22,6 @@ Unsigned take_number(Buffer& from) {
   return number;
 }
 
-// Entries in order lie anywhere in memory: those to come are fetched while one is written.
-void fetch_ahead(const std::vector<const Kv::Entry*>& entries, std::size_t n) {
-  constexpr std::size_t kAhead = 16;
-  if (n + kAhead >= entries.size()) return;
-  const Kv::Entry* const later = entries[n + kAhead];
-  __builtin_prefetch(&later->key);
-  __builtin_prefetch(&later->value);
-  __builtin_prefetch(entries[n + kAhead / 2]->value.data());
-}
-
 }  // namespace
 
 void encode_sessions(const Sessions& sessions, Bytes& to) {
@@ -57,11 +47,7 @@ void encode_entry(const Kv::Entry& entry, Bytes& to) {
 
 void encode_state(const Kv& kv, const Sessions& sessions, Bytes& to) {
   encode_sessions(sessions, to);
-  const std::vector<const Kv::Entry*> entries = kv.in_order();
-  for (std::size_t n = 0; n < entries.size(); ++n) {
-    fetch_ahead(entries, n);
-    encode_entry(*entries[n], to);
-  }
+  for (const Kv::Entry* entry : kv.in_order()) encode_entry(*entry, to);
 }
 
 void StateDecoder::add(ByteSpan piece) {
