@@ -10,7 +10,6 @@
 #include <cstdint>
 #include <optional>
 #include <string_view>
-#include <variant>
 #include <vector>
 
 #include "core/base/bytes.h"
@@ -22,8 +21,6 @@
 #include "core/wire/message.h"
 
 namespace quorate {
-
-std::string_view to_text(ReplyKind kind);
 
 // Which request of which session? A write that has both numbers takes effect once, however often it
 // comes (sessions.h). Client 0: of none.
@@ -90,9 +87,6 @@ struct ClientRequest {
 // All that has come in this turn was told: now is the time to ship it together.
 struct TurnEnded {};
 
-using Event = std::variant<PeerConnected, PeerGone, PeerSaid, Synced, SyncFailed, AppendRefused,
-                           RoomChecked, DeadlinePassed, ClientRequest, TurnEnded>;
-
 // ---- effects
 
 // A message, with the log's bytes [from, to) behind it, or a part of Effects::payloads.
@@ -144,7 +138,7 @@ struct Effects {
   }
   void reply(const Reply& to) { push(replies, to); }
   // The connection to that one is to be over.
-  [[gnu::cold]] void hang_up(NodeId peer);
+  [[gnu::cold, gnu::noinline]] void hang_up(NodeId peer) { hang_ups.push_back(peer); }
 };
 
 }  // namespace quorate

@@ -48,10 +48,6 @@ void Node::start(Time now, Effects& out) {
   state_.woken_last = now;
 }
 
-void Node::step(Time now, const Event& event, Effects& out) {
-  std::visit([this, now, &out](const auto& happened) { step(now, happened, out); }, event);
-}
-
 void Node::on(Time now, const PeerConnected& event, Effects& out) {
   state_.links.connected(event.peer, now, state_.deadlines);
   forwards_.gone(event.peer, out);  // by the connection before

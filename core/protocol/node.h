@@ -28,7 +28,7 @@ class Node {
   Node(const NodeConfig& config, const Rules& rules, Wal wal, const WalRecovery& found);
 
   void start(Time now, Effects& out);
-  // One of those in Event; step(now, Event) takes any.
+  // One of the events of effects.h.
   template <class Happened>
   void step(Time now, const Happened& happened, Effects& out) {
     if (state_.config.elects())
@@ -48,7 +48,6 @@ class Node {
     }
     state_.woken_last = now;
   }
-  void step(Time now, const Event& event, Effects& out);
 
   // When it must be told DeadlinePassed at the latest; Time::never() if it waits for nothing.
   Time next_deadline() const { return state_.deadlines.least(); }

@@ -15,6 +15,7 @@
 #include <sstream>
 #include <string>
 #include <utility>
+#include <variant>
 #include <vector>
 
 #include "core/base/check.h"
@@ -22,6 +23,9 @@
 #include "core/protocol/node.h"
 
 namespace quorate {
+
+using Event = std::variant<PeerConnected, PeerGone, PeerSaid, Synced, SyncFailed, AppendRefused,
+                           RoomChecked, DeadlinePassed, ClientRequest, TurnEnded>;
 
 inline NodeConfig config_of(std::uint32_t id, int followers) {
   NodeConfig config;
@@ -74,17 +78,20 @@ class Stage {
 
   // ---- what happens to it
 
+  void step(const Event& event) {
+    std::visit([this](const auto& happened) { node_->step(now_, happened, effects_); }, event);
+  }
   Stage& tell_it(const Event& event) {
     effects_.clear();
     if (!is_up()) return *this;
-    node_->step(now_, event, effects_);
+    step(event);
     return end_turn();
   }
   // Both were learned of together: they are one turn.
   Stage& tell_both(const Event& first, const Event& second) {
     effects_.clear();
-    node_->step(now_, first, effects_);
-    node_->step(now_, second, effects_);
+    step(first);
+    step(second);
     return end_turn();
   }
   Stage& at(std::int64_t ms) {

@@ -21,23 +21,20 @@ class MockElection {
   bool votes() { return is_granted(false); }
   bool stands() {
     let_time_pass();
-    copy_.step(now_, Input(DeadlinePassed{}), out_);
+    copy_.step(now_, DeadlinePassed{}, out_);
     for (const RoomQuery& query : std::exchange(out_.room_queries, {}))
-      copy_.step(now_, Input(RoomChecked{query, true}), out_);
+      copy_.step(now_, RoomChecked{query, true}, out_);
     return has_decided(FactKind::stood);
   }
 
  private:
-  using Input = quorate::Event;
-
   bool is_granted(bool is_pre) {
     let_time_pass();
     const NodeId peer(copy_.config().id.value() % copy_.config().members + 1);
     const Generation next = log_.generation().next();
     const VoteRequest request{next, log_.last(), log_.record(log_.last()).generation, is_pre};
-    copy_.step(now_, Input(PeerSaid{peer, {peer, is_pre ? log_.generation() : next, request}, {}}),
-               out_);
-    if (!is_pre) copy_.step(now_, Input(Synced{copy_.log().wal().end()}), out_);
+    copy_.step(now_, PeerSaid{peer, {peer, is_pre ? log_.generation() : next, request}, {}}, out_);
+    if (!is_pre) copy_.step(now_, Synced{copy_.log().wal().end()}, out_);
     return has_decided(FactKind::vote_given);
   }
   void let_time_pass() {
