@@ -4,7 +4,7 @@
 #include <span>
 #include <string>
 
-#include "core/env/command_docs.h"
+#include "core/env/info.h"
 #include "core/log/record_codec.h"
 
 namespace quorate {

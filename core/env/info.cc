@@ -1,5 +1,7 @@
 #include "core/env/info.h"
 
+#include <algorithm>
+#include <array>
 #include <string_view>
 
 namespace quorate {
@@ -9,6 +11,104 @@ namespace {
 std::string_view role_of(const Node& node) {
   if (node.leads()) return "leader";
   return node.stands() ? "candidate" : "follower";
+}
+
+struct Argument {
+  std::string_view name;
+  std::string_view type;  // key, string or integer, as Redis names them
+  std::string_view flag = {};
+};
+
+struct CommandDoc {
+  std::string_view name;
+  std::string_view group;
+  std::string_view summary;
+  std::array<Argument, 4> arguments = {};  // up to the first without a name
+
+  std::span<const Argument> given() const {
+    const auto is_none = [](const Argument& argument) { return argument.name.empty(); };
+    return {arguments.begin(), std::find_if(arguments.begin(), arguments.end(), is_none)};
+  }
+};
+
+constexpr Argument kKey{"key", "key"};
+constexpr Argument kValue{"value", "string"};
+
+constexpr CommandDoc kCommands[] = {
+    {"get", "string", "Reads the value of a key.", {kKey}},
+    {"set", "string", "Writes the value of a key.", {kKey, kValue}},
+    {"setnx", "string", "Writes a key that is not there; 0: it is there.", {kKey, kValue}},
+    {"cas",
+     "string",
+     "Writes `to` where the key has the value `from`; 0: it has another one.",
+     {kKey, {"from", "string"}, {"to", "string"}}},
+    {"incr", "string", "Adds 1 to the integer at a key, and answers the sum.", {kKey}},
+    {"incrby",
+     "string",
+     "Adds to the integer at a key, and answers the sum.",
+     {kKey, {"increment", "integer"}}},
+    {"append", "string", "Appends to the value of a key, and answers its length.", {kKey, kValue}},
+    {"del", "generic", "Deletes a key.", {kKey}},
+    {"once",
+     "generic",
+     "Makes a write take effect once, however often it is sent.",
+     {{{"client", "integer"},
+       {"sequence", "integer"},
+       {"command", "string"},
+       {"argument", "string", "multiple"}}}},
+    {"ping", "connection", "Answers PONG, or the message.", {{{"message", "string", "optional"}}}},
+    {"echo", "connection", "Answers the message.", {{{"message", "string"}}}},
+    {"hello",
+     "connection",
+     "Chooses RESP2 or RESP3 for this connection, and says who answers.",
+     {{{"protover", "integer", "optional"}}}},
+    {"quit", "connection", "Ends the connection."},
+    {"client",
+     "connection",
+     "SETNAME and SETINFO are taken, and forgotten.",
+     {{{"subcommand", "string"}, {"argument", "string", "multiple"}}}},
+    {"info", "server", "Says where this node stands."},
+    {"command",
+     "server",
+     "DOCS describes the commands, COUNT counts them.",
+     {{{"subcommand", "string", "optional"}}}},
+};
+
+bool is_one_of(std::string_view name, std::span<const std::string_view> names) {
+  const auto is_same = [](char known, char given) {
+    return known == (given >= 'A' && given <= 'Z' ? given - 'A' + 'a' : given);
+  };
+  return std::any_of(names.begin(), names.end(), [&](std::string_view given) {
+    return std::equal(name.begin(), name.end(), given.begin(), given.end(), is_same);
+  });
+}
+
+void write_line(std::string_view name, std::string_view value, Bytes& to) {
+  encode_bulk(to, name);
+  encode_bulk(to, value);
+}
+
+void write_argument(const Argument& argument, RespVersion version, Bytes& to) {
+  encode_map_header(to, argument.flag.empty() ? 3 : 4, version);
+  write_line("name", argument.name, to);
+  write_line("type", argument.type, to);
+  write_line("display_text", argument.name, to);
+  if (argument.flag.empty()) return;
+  encode_bulk(to, "flags");
+  encode_array_header(to, 1);
+  encode_simple(to, argument.flag);
+}
+
+void write_doc(const CommandDoc& doc, RespVersion version, Bytes& to) {
+  const std::span<const Argument> arguments = doc.given();
+  encode_bulk(to, doc.name);
+  encode_map_header(to, arguments.empty() ? 2 : 3, version);
+  write_line("summary", doc.summary, to);
+  write_line("group", doc.group, to);
+  if (arguments.empty()) return;
+  encode_bulk(to, "arguments");
+  encode_array_header(to, arguments.size());
+  for (const Argument& argument : arguments) write_argument(argument, version, to);
 }
 
 }  // namespace
@@ -56,21 +156,29 @@ std::string info_text(const Node& node) {
 
 void write_hello(const Node& node, std::uint64_t connection, RespVersion version, Bytes& to) {
   const bool takes_writes = node.config().elects() || node.leads();
-  const auto line = [&to](std::string_view name, std::string_view value) {
-    encode_bulk(to, name);
-    encode_bulk(to, value);
-  };
   encode_map_header(to, 7, version);
-  line("server", "quorate");
-  line("version", node.config().release);
+  write_line("server", "quorate", to);
+  write_line("version", node.config().release, to);
   encode_bulk(to, "proto");
   encode_integer(to, version == RespVersion::three ? 3 : 2);
   encode_bulk(to, "id");
   encode_integer(to, static_cast<std::int64_t>(connection));
-  line("mode", "standalone");
-  line("role", takes_writes ? "master" : "replica");
+  write_line("mode", "standalone", to);
+  write_line("role", takes_writes ? "master" : "replica", to);
   encode_bulk(to, "modules");
   encode_array_header(to, 0);
+}
+
+std::size_t command_count() { return std::size(kCommands); }
+
+void write_command_docs(std::span<const std::string_view> names, RespVersion version, Bytes& to) {
+  const auto is_asked = [names](const CommandDoc& doc) {
+    return names.empty() || is_one_of(doc.name, names);
+  };
+  const auto count = std::count_if(std::begin(kCommands), std::end(kCommands), is_asked);
+  encode_map_header(to, static_cast<std::size_t>(count), version);
+  for (const CommandDoc& doc : kCommands)
+    if (is_asked(doc)) write_doc(doc, version, to);
 }
 
 }  // namespace quorate

@@ -73,19 +73,11 @@ class PosixStage final : public EnvStage {
 }  // namespace
 
 TEST_CASE("posix_env: with a disk that syncs, keeps every clause of the contract") {
-  for (const EnvClause& clause : env_contract()) {
-    SUBCASE(clause.sentence) {
-      PosixStage stage(true);
-      clause.holds(stage);
-    }
-  }
+  PosixStage stage(true);
+  check_env_contract(stage);
 }
 
 TEST_CASE("posix_env: with a disk that does not, keeps every clause of the contract") {
-  for (const EnvClause& clause : env_contract()) {
-    SUBCASE(clause.sentence) {
-      PosixStage stage(false);
-      clause.holds(stage);
-    }
-  }
+  PosixStage stage(false);
+  check_env_contract(stage);
 }

@@ -34,21 +34,13 @@ class SimStage final : public EnvStage {
 }  // namespace
 
 TEST_CASE("sim_env: on a plain network, keeps every clause of the contract") {
-  for (const EnvClause& clause : env_contract()) {
-    SUBCASE(clause.sentence) {
-      SimStage stage(plain_network());
-      clause.holds(stage);
-    }
-  }
+  SimStage stage(plain_network());
+  check_env_contract(stage);
 }
 
 TEST_CASE("sim_env: on a network that cuts and joins all it can, keeps every clause") {
-  for (const EnvClause& clause : env_contract()) {
-    SUBCASE(clause.sentence) {
-      SimStage stage(wild_network());
-      clause.holds(stage);
-    }
-  }
+  SimStage stage(wild_network());
+  check_env_contract(stage);
 }
 
 TEST_CASE("sim_env: a disk that is full, takes nothing of an append until its time is over") {
