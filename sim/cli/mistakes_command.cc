@@ -93,19 +93,13 @@ reports::MistakesResult result_of(const MistakesArguments& options) {
   if (!options.find) return listed(options.words);
   const std::optional<sim::Scenario> scenario = scenario_to_search(options);
   const sim::FindOptions find = find_options(options, scenario);
-  reports::MistakesResult result =
-      scenario ? sim::find_mistakes(*scenario, find) : sim::find_mistakes(find);
+  reports::MistakesResult result = sim::find_mistakes(scenario, find);
   end_progress();
   return result;
 }
 
-bool is_searched(const reports::MistakeResult& mistake) { return mistake.is_searched; }
 bool is_missed(const reports::MistakeResult& mistake) {
   return mistake.is_searched && !mistake.median_seeds;
-}
-
-auto count(const reports::MistakesResult& result, bool (*which)(const reports::MistakeResult&)) {
-  return std::count_if(result.mistakes.begin(), result.mistakes.end(), which);
 }
 
 int run(const MistakesArguments& options) {
@@ -115,14 +109,16 @@ int run(const MistakesArguments& options) {
   const reports::MistakesResult result = result_of(options);
   // Neither the array nor the table has a place for it.
   if ((options.json || options.markdown) && result.interrupted)
-    std::cerr << "quorate: interrupted: " << count(result, &is_searched) << " of "
-              << reports::counted(result.mistakes.size(), "mistake") << " searched for\n";
+    std::cerr << "quorate: interrupted: "
+              << std::ranges::count(result.mistakes, true, &reports::MistakeResult::is_searched)
+              << " of " << reports::counted(result.mistakes.size(), "mistake") << " searched for\n";
   std::ostringstream compared;
   if (options.compares && options.json) reports::write_json_of_one_strategy(compared, result);
   const bool is_written = options.markdown          ? print(reports::mistakes_markdown(result))
                           : compared.view().empty() ? print_result(result, options.json)
                                                     : print(compared.str());
-  return exit_code(verdict_of(count(result, &is_missed) > 0, result.interrupted), is_written);
+  return exit_code(verdict_of(std::ranges::any_of(result.mistakes, is_missed), result.interrupted),
+                   is_written);
 }
 
 }  // namespace

@@ -1,10 +1,10 @@
-#include "sim/store/example_run.h"
 
 #include <doctest/doctest.h>
 
 #include <string>
 #include <vector>
 
+#include "sim/store/find_mistakes.h"
 #include "sim/store/general_swarm.h"
 #include "sim/store/store_format.h"
 #include "sim/store/store_runner.h"

@@ -8,10 +8,13 @@
 
 #include "sim/run/kept_memory.h"
 #include "sim/run/packing.h"
+#include "sim/run/runner.h"
 #include "sim/run/runs.h"
 #include "sim/run/wall_clock.h"
 #include "sim/store/general_swarm.h"
 #include "sim/store/mistakes/mistakes.h"
+#include "sim/store/nodes/store_settings.h"
+#include "sim/store/store_kind.h"
 #include "sim/store/store_runner.h"
 
 namespace quorate::sim {
@@ -142,26 +145,6 @@ std::vector<Search> search_all(const std::vector<Wanted>& wanted, const FindOpti
   return searches;
 }
 
-reports::MistakesResult find_all(const std::vector<Wanted>& wanted, const FindOptions& options) {
-  const std::int64_t began = wall_us();
-  const std::vector<Search> searches = search_all(wanted, options);
-  reports::MistakesResult result;
-  result.starts = options.starts;
-  result.searched = true;
-  result.max_seeds = options.max_seeds;
-  result.first_seed = options.first_seed;
-  result.interrupted = options.interrupted != nullptr && *options.interrupted;
-  result.seconds = static_cast<decltype(result.seconds)>(wall_us() - began) / 1'000'000;
-  for (std::size_t m = 0; m < wanted.size(); ++m) {
-    const Scenario& scenario = wanted[m].scenario;
-    gather(std::span(searches).subspan(m * options.starts, options.starts), scenario,
-           result.mistakes.emplace_back(described(*wanted[m].mistake)));
-    if (result.scenario.find(scenario.file) == std::string::npos)
-      result.scenario += (result.scenario.empty() ? "" : ", ") + scenario.file;
-  }
-  return result;
-}
-
 }  // namespace
 
 std::uint64_t start_seed(std::uint64_t first_seed, std::uint64_t nth) {
@@ -182,12 +165,50 @@ reports::MistakesResult list_mistakes() {
   return result;
 }
 
-reports::MistakesResult find_mistakes(const FindOptions& options) {
-  return find_all(wanted_in({}, options), options);
+reports::MistakesResult find_mistakes(const std::optional<Scenario>& given,
+                                      const FindOptions& options) {
+  const std::vector<Wanted> wanted = wanted_in(given, options);
+  const std::int64_t began = wall_us();
+  const std::vector<Search> searches = search_all(wanted, options);
+  reports::MistakesResult result;
+  result.starts = options.starts;
+  result.searched = true;
+  result.max_seeds = options.max_seeds;
+  result.first_seed = options.first_seed;
+  result.interrupted = options.interrupted != nullptr && *options.interrupted;
+  result.seconds = static_cast<decltype(result.seconds)>(wall_us() - began) / 1'000'000;
+  for (std::size_t m = 0; m < wanted.size(); ++m) {
+    const Scenario& scenario = wanted[m].scenario;
+    gather(std::span(searches).subspan(m * options.starts, options.starts), scenario,
+           result.mistakes.emplace_back(described(*wanted[m].mistake)));
+    if (result.scenario.find(scenario.file) == std::string::npos)
+      result.scenario += (result.scenario.empty() ? "" : ", ") + scenario.file;
+  }
+  return result;
 }
 
-reports::MistakesResult find_mistakes(const Scenario& scenario, const FindOptions& options) {
-  return find_all(wanted_in(scenario, options), options);
+std::optional<std::string> command_that_shows(const Mistake& mistake,
+                                              std::span<const Scenario> scenarios) {
+  constexpr std::uint64_t kMostSeeds = 5'000;
+  const StoreKind kind(mistake);
+  Runner runner(kind);
+  const Scenario* shortest = nullptr;
+  std::uint64_t happenings = Runner::kMostHappenings;
+  for (const Scenario& scenario : scenarios) {
+    if (profile_of(scenario) != mistake.profile) continue;
+    const RunResult outcome = runner.run(scenario, scenario.seed);
+    if (!outcome.violated || outcome.happenings >= happenings) continue;
+    shortest = &scenario;
+    happenings = outcome.happenings;
+  }
+  const auto command = [&kind](const Scenario& scenario, std::uint64_t seed) {
+    return command_for(kind, "replay", scenario.file, seed) + " --trace";
+  };
+  if (shortest != nullptr) return command(*shortest, shortest->seed);
+  const Scenario swarm = swarm_for(mistake.profile);
+  for (std::uint64_t seed = 0; seed < kMostSeeds; ++seed)
+    if (runner.run(swarm, seed).violated) return command(swarm, seed);
+  return {};
 }
 
 }  // namespace quorate::sim

@@ -1,15 +1,17 @@
-// Would we notice? Sweeps for each mistake until a check catches it.
+// Searches for runs in which a check catches a mistake.
 #pragma once
 
 #include <atomic>
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
 #include "reports/result.h"
 #include "sim/spec/scenario.h"
+#include "sim/store/mistakes/mistakes.h"
 
 namespace quorate::sim {
 
@@ -37,11 +39,16 @@ std::optional<std::uint64_t> median_of(std::vector<std::optional<std::uint64_t>>
 // The list alone.
 reports::MistakesResult list_mistakes();
 
-// Plays the general swarm in which a mistake may show, with each mistake, seed after seed, until
-// something breaks.
-reports::MistakesResult find_mistakes(const FindOptions& options);
-// The same with this scenario alone, for the mistakes of its profile, or for those that are asked
+// Runs each mistake, seed after seed, until a check catches it: in the union swarm of its profile,
+// or in the given scenario. That is for the mistakes of its profile, or for those that are asked
 // for.
-reports::MistakesResult find_mistakes(const Scenario& scenario, const FindOptions& options);
+reports::MistakesResult find_mistakes(const std::optional<Scenario>& scenario,
+                                      const FindOptions& options);
+
+// The command that plays the shortest of these scenarios, each with its own seed, in which a check
+// catches the mistake; or else the first run of its swarm that does. Nothing where neither is found
+// within some thousand runs.
+std::optional<std::string> command_that_shows(const Mistake& mistake,
+                                              std::span<const Scenario> scenarios);
 
 }  // namespace quorate::sim

@@ -6,10 +6,8 @@ store_hot_sources = files(
 # What is not needed at each step of a run.
 store_sources = files(
   'each_core.cc',
-  'example_run.cc',
   'find_mistakes.cc',
   'general_swarm.cc',
-  'scenario_library.cc',
   'store_format.cc',
   'store_kind.cc',
 )

@@ -4,9 +4,8 @@
 
 #include "reports/words.h"
 #include "sim/run/recorder.h"
-#include "sim/store/nodes/frame_words.h"
-#include "sim/store/nodes/request_words.h"
 #include "sim/store/nodes/store_manners.h"
+#include "sim/store/nodes/store_words.h"
 #include "sim/store/store_kind.h"
 
 namespace quorate::sim {

@@ -1,13 +1,13 @@
 #include "sim/store/store_kind.h"
 
 #include <algorithm>
+#include <filesystem>
 
 #include "core/base/bad_input.h"
 #include "reports/words.h"
 #include "sim/json/wording.h"
 #include "sim/store/check/store_checker.h"
-#include "sim/store/example_run.h"
-#include "sim/store/scenario_library.h"
+#include "sim/store/find_mistakes.h"
 #include "sim/store/store_cluster.h"
 #include "sim/store/store_format.h"
 
@@ -21,6 +21,26 @@ ScenarioChange back_to_default(auto StoreKeys::*key) {
     const auto before = std::exchange(store_keys(scenario).*key, StoreKeys().*key);
     if (!shorter_than_a_heartbeat(scenario).empty()) store_keys(scenario).*key = before;
   };
+}
+
+namespace fs = std::filesystem;
+
+bool is_folder(const fs::path& path) {
+  std::error_code none;
+  return fs::is_directory(path, none);
+}
+
+// It is share/quorate/scenarios beside the folder of the executable, or else in the source tree, or
+// else in the configured data folder.
+fs::path scenario_folder() {
+  std::error_code none;
+  const fs::path program = fs::read_symlink("/proc/self/exe", none);
+  const fs::path installed =
+      (program.parent_path().parent_path() / "share/quorate/scenarios").lexically_normal();
+  const fs::path built_from = fs::path(QUORATE_SOURCE_ROOT) / "scenarios";
+  return is_folder(installed)    ? installed
+         : is_folder(built_from) ? built_from
+                                 : fs::path(QUORATE_DATA_FOLDER) / "scenarios";
 }
 
 }  // namespace
@@ -40,7 +60,16 @@ std::string StoreKind::describe(const Scenario& scenario, std::uint32_t nodes) c
 }
 
 const ScenarioFormat& StoreKind::format() const { return store_format(); }
-std::vector<NamedScenario> StoreKind::scenarios() const { return scenario_library(); }
+// In alphabetical order; none if their folder is missing.
+std::vector<NamedScenario> StoreKind::scenarios() const {
+  std::vector<NamedScenario> all;
+  std::error_code none;
+  for (const fs::directory_entry& entry : fs::directory_iterator(scenario_folder(), none))
+    if (entry.path().extension() == ".json")
+      all.push_back({.name = entry.path().stem().string(), .file = entry.path().string()});
+  std::sort(all.begin(), all.end(), [](const auto& a, const auto& b) { return a.name < b.name; });
+  return all;
+}
 
 std::string StoreKind::profile_name(const Scenario& scenario) const {
   return std::string(to_text(profile_of(scenario)));
@@ -104,7 +133,7 @@ const NodeKind* StoreKind::without_mistake() const {
 
 std::string StoreKind::command_that_shows_mistake() const {
   std::vector<Scenario> library;
-  for (const NamedScenario& named : scenario_library())
+  for (const NamedScenario& named : scenarios())
     library.emplace_back(read_scenario_file(named.file)).file = named.name;
   return command_that_shows(*find_mistake(mistake_), library).value_or("");
 }

@@ -5,8 +5,7 @@ nodes_hot_sources = files(
 )
 # What is not needed at each step of a run.
 nodes_sources = files(
-  'frame_words.cc',
-  'request_words.cc',
+  'store_words.cc',
   'store_faults.cc',
   'store_manners.cc',
   'stranger.cc',

@@ -2,8 +2,8 @@
 
 #include <utility>
 
-#include "sim/store/nodes/frame_words.h"
 #include "sim/store/nodes/live_world.h"
+#include "sim/store/nodes/store_words.h"
 #include "sim/world/traffic.h"
 
 using namespace quorate;

@@ -1,0 +1,22 @@
+// The store's frames, requests and answers in a few words, for a trace or a picture.
+#pragma once
+
+#include <string>
+
+#include "core/base/bytes.h"
+#include "sim/client/request.h"
+#include "sim/run/run_event.h"
+
+namespace quorate::sim {
+
+// Of the frame with which these bytes begin; 0: it is not whole yet. What is no frame counts as
+// one.
+std::size_t frame_size(ByteSpan bytes);
+MessageWords frame_words(ByteSpan bytes);
+
+// "asks to set k0 to c1.0"
+std::string asks_words(const Request& request);
+// "gets OK after 0.512 ms: k0 is set"
+std::string gets_words(const Request& request, const Answer& answer, Duration took);
+
+}  // namespace quorate::sim
