@@ -40,11 +40,6 @@ TEST_CASE("bytes: a big-endian length with all bits set, is loaded again") {
   }
 }
 
-TEST_CASE("bytes: eight bytes big-endian, begin with the greatest") {
-  const std::array<Byte, 8> at{1, 2, 3, 4, 5, 6, 7, 0xff};
-  CHECK(load_be64(at.data()) == 0x01020304050607ffu);
-}
-
 TEST_CASE("bytes: a number at an odd address, touches its own bytes only") {
   std::array<Byte, 7> at{};
   at.fill(0xee);

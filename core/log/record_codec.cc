@@ -50,7 +50,7 @@ void encode_record(const RecordView& record, Bytes& to) {
 RecordScan scan_record(ByteSpan from, CrcCheck check) {
   if (from.size() < kPrefix) return {RecordStatus::incomplete, 0, {}};
   const RecordScan damaged{RecordStatus::damaged, 0, {}};
-  const std::size_t size = std::size_t{load_le<std::uint32_t>(from.data() + kLength)} + kPrefix;
+  const std::size_t size = claimed_size(from);
   if (size < kFixed || size > kMaxRecord) return damaged;
   if (from.size() < size) return {RecordStatus::incomplete, 0, {}};
   // The inner lengths first: they cost less than the CRC and turn away most of what is no record,
@@ -72,7 +72,7 @@ RecordScan scan_record(ByteSpan from, CrcCheck check) {
 // is the one with which the CRC is right as soon as it says what the others do.
 std::optional<std::size_t> size_of_damaged(ByteSpan from) {
   if (from.size() < kFixed) return {};
-  const std::size_t size = std::size_t{load_le<std::uint32_t>(from.data() + kLength)} + kPrefix;
+  const std::size_t size = claimed_size(from);
   const auto inner_size = [from](std::size_t key) {
     return kFixed + key + load_le<std::uint32_t>(from.data() + kKey + key);
   };

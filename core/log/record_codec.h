@@ -45,6 +45,11 @@ constexpr std::size_t encoded_size(const RecordView& record) {
 // Requires key and value within their limits (record_format::kMaxKey, kMaxValue).
 void encode_record(const RecordView& record, Bytes& to);
 
+// The size that the record at the front claims to have. Requires record_format::kPrefix bytes.
+inline std::size_t claimed_size(ByteSpan from) {
+  return load_le<std::uint32_t>(from.data() + record_format::kLength) + record_format::kPrefix;
+}
+
 enum class CrcCheck { yes, no };
 
 RecordScan scan_record(ByteSpan from, CrcCheck check = CrcCheck::yes);

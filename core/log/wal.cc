@@ -36,7 +36,7 @@ std::size_t next_sound(ByteSpan file, std::size_t at, bool& is_begin) {
 bool is_cut_short(ByteSpan tail) {
   using namespace record_format;
   if (tail.size() < kFixed) return true;
-  const std::size_t size = std::size_t{load_le<std::uint32_t>(tail.data() + kLength)} + kPrefix;
+  const std::size_t size = claimed_size(tail);
   const std::size_t key = load_le<std::uint16_t>(tail.data() + kKeyLength);
   if (size > tail.size() && kFixed + key > tail.size()) return true;
   return size_of_damaged(tail).value_or(0) > tail.size();

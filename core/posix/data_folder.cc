@@ -34,9 +34,7 @@ std::string head_of(const std::string& path, std::size_t most) {
 // Can a record begin so, or one whose bytes have not reached the disk?
 bool may_be_record(const std::string& head) {
   if (head.size() < record_format::kPrefix) return true;
-  const std::uint64_t size =
-      record_format::kPrefix +
-      std::uint64_t{load_le<std::uint32_t>(as_bytes(head).data() + record_format::kLength)};
+  const std::size_t size = claimed_size(as_bytes(head));
   // Programs, too, have a small number where a record has its length.
   const Byte op = head.size() > record_format::kOp ? as_bytes(head)[record_format::kOp] : Byte{};
   return head.find_first_not_of('\0') >= record_format::kPrefix ||

@@ -137,6 +137,13 @@ struct Effects {
     push(facts, {kind, peer, lsn, a, b});
   }
   void reply(const Reply& to) { push(replies, to); }
+  // Notes and answers that nothing was done, or for `deposed` that nobody knows; `lsn` is of the
+  // request's record, if it has one.
+  void refuse(ClientId client, std::uint64_t sequence, const WriteResult& why, Lsn lsn = {}) {
+    note(FactKind::request_refused, NodeId(), lsn, static_cast<std::uint64_t>(why.kind),
+         client.value());
+    reply({client, sequence, why.kind, why.count});
+  }
   // The connection to that one is to be over.
   [[gnu::cold, gnu::noinline]] void hang_up(NodeId peer) { hang_ups.push_back(peer); }
 };

@@ -43,10 +43,7 @@ void Forwards::forward(NodeState& node, Time now, NodeId leader, const ClientReq
   const bool fits = under_way_.empty() || bytes_ + size <= kMaxBytes;
   if (under_way_.size() >= node.config.max_waits || !fits) {
     out.payloads.resize(begin);
-    out.note(FactKind::request_refused, NodeId(), Lsn(),
-             static_cast<std::uint64_t>(ReplyKind::busy), event.client.value());
-    out.reply({event.client, event.sequence, ReplyKind::busy, 0, 0, 0});
-    return;
+    return out.refuse(event.client, event.sequence, {ReplyKind::busy});
   }
   const bool is_read = event.kind == OperationKind::get;
   const Time began = node.began(now, event);

@@ -12,12 +12,6 @@ void answer_now(const ClientRequest& event, const WriteResult& with, Effects& ou
   out.reply({event.client, event.sequence, with.kind, with.count, 0, 0});
 }
 
-void refuse(const ClientRequest& event, const WriteResult& why, Effects& out) {
-  out.note(FactKind::request_refused, NodeId(), Lsn(), static_cast<std::uint64_t>(why.kind),
-           event.client.value());
-  answer_now(event, why, out);
-}
-
 // Is a record of that request in the log, and not applied yet?
 bool is_under_way(const ReplicatedLog& log, const Once& once) {
   for (Lsn lsn = log.applied().next(); lsn <= log.last(); lsn = lsn.next()) {
@@ -247,14 +241,14 @@ void Leader::append_refused(NodeState& node, Time now, ByteCount writes, Effects
 // ---- client requests
 
 void Leader::request(NodeState& node, Time now, const ClientRequest& event, Effects& out) {
-  if (!serving_) return refuse(event, {ReplyKind::loading, 0}, out);
+  if (!serving_) return out.refuse(event.client, event.sequence, {ReplyKind::loading, 0});
   const bool is_read = event.kind == OperationKind::get;
   if (is_read && (!node.config.elects() || leadership_.has_led_since(node, now, event.waited)))
     return node.read(event.client, event.sequence, event.key, out);
   if (!event.once.is_none() && answer_repeat(node, event, out)) return;
   const std::size_t waiting = pending_.size() + leadership_.waiting();
   if (node.rules->load(waiting, node.high_water_mark, node.log.last()) >= node.config.max_waits)
-    return refuse(event, {ReplyKind::busy, 0}, out);
+    return out.refuse(event.client, event.sequence, {ReplyKind::busy, 0});
   if (is_read) return leadership_.read(node, event, now);
   if (waiting > 0 && !node.rules->logs_repeated_value() && repeats_unapplied(node.log, event))
     return answer_now(event, {ReplyKind::ok, 0}, out);
@@ -273,9 +267,12 @@ bool Leader::answer_repeat(const NodeState& node, const ClientRequest& event, Ef
       out.note(FactKind::answered_again, NodeId(), session->lsn, 0, event.client.value());
       answer_now(event, node.rules->repeated_answer(session->result), out);
       return true;
-    case OnceVerdict::older: refuse(event, {ReplyKind::old_sequence, 0}, out); return true;
+    case OnceVerdict::older:
+      out.refuse(event.client, event.sequence, {ReplyKind::old_sequence, 0});
+      return true;
     case OnceVerdict::unknown:
-      refuse(event, {ReplyKind::no_session, sessions.dropped_up_to().value()}, out);
+      out.refuse(event.client, event.sequence,
+                 {ReplyKind::no_session, sessions.dropped_up_to().value()});
       return true;
   }
   if (!node.rules->answers_uncommitted_repeat() || !is_under_way(node.log, event.once))

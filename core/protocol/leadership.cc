@@ -83,11 +83,7 @@ void Leadership::expire(const NodeState& node, Time now, Effects& out) {
 }
 
 void Leadership::refuse_all(ReplyKind why, Effects& out) {
-  for (const Read& read : reads_) {
-    out.note(FactKind::request_refused, NodeId(), Lsn(), static_cast<std::uint64_t>(why),
-             read.client.value());
-    out.reply({read.client, read.sequence, why, 0, 0, 0});
-  }
+  for (const Read& read : reads_) out.refuse(read.client, read.sequence, {why});
   reads_.clear();
 }
 

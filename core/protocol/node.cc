@@ -339,9 +339,7 @@ void Node::pass_on(Time now, const ClientRequest& event, Effects& out) {
   const NodeId to = leader();
   if (state_.config.elects() && !to.is_none() && state_.links.is_connected(to))
     return forwards_.forward(state_, now, to, event, out);
-  out.note(FactKind::request_refused, NodeId(), Lsn(),
-           static_cast<std::uint64_t>(ReplyKind::not_leader), event.client.value());
-  out.reply({event.client, event.sequence, ReplyKind::not_leader, to.value(), 0, 0});
+  out.refuse(event.client, event.sequence, {ReplyKind::not_leader, to.value()});
 }
 
 void Node::take_forward(Time now, const PeerSaid& event, const Forward& forward, Effects& out) {

@@ -41,11 +41,8 @@ std::optional<QuorumWait> PendingWrites::expire_first(const Rules& rules, Lsn hi
 }
 
 void PendingWrites::give_up(Effects& out) {
-  for (; !empty(); drop_front()) {
-    out.note(FactKind::request_refused, NodeId(), front().lsn,
-             static_cast<std::uint64_t>(ReplyKind::deposed), front().client.value());
-    out.reply({front().client, front().sequence, ReplyKind::deposed, 0, 0, 0});
-  }
+  for (; !empty(); drop_front())
+    out.refuse(front().client, front().sequence, {ReplyKind::deposed}, front().lsn);
 }
 
 void PendingWrites::refuse_after(Lsn last, Effects& out) {

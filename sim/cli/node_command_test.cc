@@ -12,7 +12,7 @@
 #include "core/base/instrumented.h"
 #include "core/log/wal.h"
 #include "sim/store/real/cluster_file.h"
-#include "sim/store/real/own_port.h"
+#include "sim/store/real/loopback.h"
 #include "sim/store/real/processes_fixture.h"
 #include "sim/store/real/resp_client.h"
 

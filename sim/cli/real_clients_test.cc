@@ -6,7 +6,7 @@
 #include <iostream>
 
 #include "sim/store/real/cluster_file.h"
-#include "sim/store/real/own_port.h"
+#include "sim/store/real/loopback.h"
 #include "sim/store/real/processes_fixture.h"
 
 using namespace quorate;

@@ -57,7 +57,11 @@ class EventQueue {
   void clear() { count_ = 0; }
 
  private:
-  [[gnu::noinline]] void make_room();
+  [[gnu::noinline]] void make_room() {
+    constexpr std::size_t kFirst = 16;
+    room_ = room_ * 2 + kFirst;
+    places_.resize(room_);
+  }
 
   std::vector<Event> places_;  // the first count_ of them are taken, the next one to happen last
   std::size_t count_ = 0;

@@ -3,7 +3,6 @@ tidy_sources = files(
   'bans.cc',
   'floors.cc',
   'places.cc',
-  'sizes.cc',
   'text.cc',
 )
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "core/log/record_codec.h"
 #include "core/log/record_format.h"
 
 namespace quorate::sim {
@@ -38,8 +39,7 @@ std::optional<Target> target_in(const TappedFrame& frame, const ArmedCorruption&
     record.begin += record.size;
     const ByteSpan rest = frame.bytes.subspan(record.begin);
     if (rest.size() < record_format::kFixed) return {};
-    record.size = std::size_t{load_le<std::uint32_t>(rest.data() + record_format::kLength)} +
-                  record_format::kPrefix;
+    record.size = claimed_size(rest);
     if (record.size > rest.size()) return {};
     record.record = record.record.next();
   }
@@ -241,9 +241,7 @@ void StoreServers::answered(World& world, NodeId node, SocketId client) {
 void StoreServers::stored(World& world, NodeId node, Moment did, ByteSpan records) {
   Lsn first, last;
   while (records.size() >= record_format::kFixed) {
-    const std::size_t size =
-        std::size_t{load_le<std::uint32_t>(records.data() + record_format::kLength)} +
-        record_format::kPrefix;
+    const std::size_t size = claimed_size(records);
     if (size > records.size()) break;
     if (is_data(static_cast<Op>(records[record_format::kOp]))) {
       last = Lsn(load_le<std::uint64_t>(records.data() + record_format::kLsn));

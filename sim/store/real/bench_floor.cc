@@ -11,7 +11,7 @@
 
 #include "core/base/bytes.h"
 #include "core/posix/posix_error.h"
-#include "sim/store/real/dial.h"
+#include "sim/store/real/loopback.h"
 
 namespace quorate::cli::bench_floor {
 

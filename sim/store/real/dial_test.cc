@@ -1,11 +1,10 @@
-#include "sim/store/real/dial.h"
 
 #include <doctest/doctest.h>
 #include <sys/time.h>
 
 #include <csignal>
 
-#include "sim/store/real/own_port.h"
+#include "sim/store/real/loopback.h"
 
 using namespace quorate;
 using namespace quorate::cli;

@@ -17,8 +17,8 @@
 #include "core/protocol/config.h"
 #include "sim/store/real/child.h"
 #include "sim/store/real/fact_file.h"
+#include "sim/store/real/loopback.h"
 #include "sim/store/real/own_folder.h"
-#include "sim/store/real/own_port.h"
 #include "sim/store/real/relay.h"
 #include "sim/store/real/resp_client.h"
 

@@ -23,7 +23,7 @@
 
 #include "core/posix/listener.h"
 #include "core/posix/waker.h"
-#include "sim/store/real/own_port.h"
+#include "sim/store/real/loopback.h"
 #include "sim/store/real/relay_link.h"
 
 namespace quorate::cli {

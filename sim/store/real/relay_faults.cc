@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <variant>
 
+#include "core/log/record_codec.h"
 #include "core/log/record_format.h"
 
 namespace quorate::cli {
@@ -35,9 +36,7 @@ bool is_about(const MessageBody& body, Lsn lsn) {
 std::span<Byte> nth_record(std::span<Byte> records, std::uint64_t nth) {
   for (;; --nth) {
     if (records.size() < record_format::kFixed) return {};
-    const std::size_t size =
-        std::size_t{load_le<std::uint32_t>(records.data() + record_format::kLength)} +
-        record_format::kPrefix;
+    const std::size_t size = claimed_size(records);
     if (size > records.size()) return {};
     if (nth == 0) return records.first(size);
     records = records.subspan(size);

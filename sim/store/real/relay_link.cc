@@ -5,7 +5,7 @@
 #include <cerrno>
 #include <utility>
 
-#include "sim/store/real/dial.h"
+#include "sim/store/real/loopback.h"
 
 namespace quorate::cli {
 

@@ -5,7 +5,7 @@
 #include "core/posix/monotonic_clock.h"
 #include "core/posix/poll_set.h"
 #include "core/posix/posix_error.h"
-#include "sim/store/real/dial.h"
+#include "sim/store/real/loopback.h"
 
 namespace quorate::cli {
 

@@ -8,7 +8,7 @@
 
 #include "core/posix/listener.h"
 #include "core/wire/resp.h"
-#include "sim/store/real/own_port.h"
+#include "sim/store/real/loopback.h"
 
 namespace quorate::cli {
 
