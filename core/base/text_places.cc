@@ -14,22 +14,12 @@ namespace {
 constexpr std::size_t kFewestSlots = 64;
 constexpr std::size_t kLong = 64;  // bytes: from there on a CRC is sooner done
 
-// Those of a text that is shorter than a word; some may be taken twice.
-std::uint64_t short_word(const Byte* at, std::size_t size) {
-  if (size >= 4)
-    return load_le<std::uint32_t>(at) |
-           (std::uint64_t{load_le<std::uint32_t>(at + size - 4)} << 32);
-  if (size == 0) return 0;
-  return at[0] | (std::uint64_t{at[size / 2]} << 8) | (std::uint64_t{at[size - 1]} << 16);
-}
-
 }  // namespace
 
-std::uint32_t TextPlaces::hash_of(std::string_view text) {
+std::uint32_t TextPlaces::hash_of_long(std::string_view text) {
   constexpr std::size_t kWord = sizeof(std::uint64_t);
   const Byte* const at = as_bytes(text).data();
   const std::size_t size = text.size();
-  if (size < kWord) return static_cast<std::uint32_t>(mix(size ^ short_word(at, size)));
   if (size > kLong) return crc32(as_bytes(text));
   std::uint64_t hash = size;
   for (std::size_t done = 0; done + kWord < size; done += kWord)

@@ -11,6 +11,9 @@
 #include <string_view>
 #include <vector>
 
+#include "core/base/bytes.h"
+#include "core/base/mix.h"
+
 namespace quorate {
 
 class TextPlaces {
@@ -18,7 +21,11 @@ class TextPlaces {
   static constexpr std::uint32_t kNowhere = 0xFFFFFFFF;
 
   // Of all of its bytes, and the same everywhere.
-  static std::uint32_t hash_of(std::string_view text);
+  static std::uint32_t hash_of(std::string_view text) {
+    if (text.size() >= sizeof(std::uint64_t)) return hash_of_long(text);
+    return static_cast<std::uint32_t>(
+        mix(text.size() ^ short_word(as_bytes(text).data(), text.size())));
+  }
 
   // The place of the text with that hash for which lies_at(place) is true, or kNowhere.
   template <class LiesAt>
@@ -44,6 +51,15 @@ class TextPlaces {
     std::uint32_t taken_by = 0;  // place + 1, or 0
     std::uint32_t hash = 0;
   };
+  // Those of a text that is shorter than a word; some may be taken twice.
+  static std::uint64_t short_word(const Byte* at, std::size_t size) {
+    if (size >= 4)
+      return load_le<std::uint32_t>(at) |
+             (std::uint64_t{load_le<std::uint32_t>(at + size - 4)} << 32);
+    if (size == 0) return 0;
+    return at[0] | (std::uint64_t{at[size / 2]} << 8) | (std::uint64_t{at[size - 1]} << 16);
+  }
+  static std::uint32_t hash_of_long(std::string_view text);
   std::size_t mask() const { return slots_.size() - 1; }
   std::size_t slot_of(std::uint32_t hash, std::uint32_t place) const;
   void put(const Slot& slot);

@@ -22,12 +22,12 @@ bool is(std::string_view word, std::string_view name) {
                     [](char c, char capital) { return (c & kCapital) == capital; });
 }
 
-Command refuse(std::string_view why, Bytes& answer) {
+[[gnu::noinline]] Command refuse(std::string_view why, Bytes& answer) {
   encode_error(answer, why);
   return {};
 }
 
-Command wrong_count(std::string_view name, Bytes& answer) {
+[[gnu::noinline]] Command wrong_count(std::string_view name, Bytes& answer) {
   std::string small;
   for (const char letter : name) small += static_cast<char>(letter | 0x20);
   return refuse("ERR wrong number of arguments for '" + small + "' command", answer);
@@ -41,8 +41,9 @@ Command request(OperationKind kind, std::string_view key, std::string_view value
   return {CommandKind::request, kind, key, value};
 }
 
-Command compare_and_set(std::string_view key, std::optional<std::string_view> from,
-                        std::string_view to, Bytes& answer) {
+[[gnu::noinline]] Command compare_and_set(std::string_view key,
+                                          std::optional<std::string_view> from, std::string_view to,
+                                          Bytes& answer) {
   if (encoded_size(CasValue{from, to}) > record_format::kMaxValue)
     return refuse("ERR the two values of a CAS have at most 1048571 bytes together", answer);
   Command command = request(OperationKind::cas, key, to, answer);
@@ -87,7 +88,7 @@ std::optional<Command> write_command(std::span<const std::string_view> words, By
   return {};
 }
 
-Command once_command(std::span<const std::string_view> words, Bytes& answer) {
+[[gnu::noinline]] Command once_command(std::span<const std::string_view> words, Bytes& answer) {
   if (words.size() < 4) return wrong_count("once", answer);
   const Once once{ClientId(session_number(words[1])), session_number(words[2])};
   if (once.is_none() || once.sequence == 0)
@@ -141,7 +142,8 @@ bool is_of_http(std::string_view name) {
 }
 
 // What needs no node.
-Command small_talk(const RespArguments& arguments, RespVersion version, Bytes& answer) {
+[[gnu::noinline]] Command small_talk(const RespArguments& arguments, RespVersion version,
+                                     Bytes& answer) {
   const std::string_view name = arguments[0];
   const std::size_t count = arguments.size();
   if (is(name, "PING")) {
@@ -183,7 +185,8 @@ std::string not_leader_text(std::uint64_t leader, std::span<const std::string> a
 
 }  // namespace
 
-Command read_command(const RespArguments& arguments, RespVersion version, Bytes& answer) {
+[[gnu::flatten]] Command read_command(const RespArguments& arguments, RespVersion version,
+                                      Bytes& answer) {
   const std::string_view name = arguments[0];
   const OperationRow& get = row_of(OperationKind::get);
   if (is(name, get.verb)) return operation(get, arguments, answer);

@@ -119,7 +119,7 @@ void Driver::writable(Env& env, SocketId socket) {
   end_turn(env);
 }
 
-void Driver::synced(Env& env, bool succeeded) {
+[[gnu::flatten]] void Driver::synced(Env& env, bool succeeded) {
   begin_turn(env);
   syncing_ = false;
   if (!succeeded) {
@@ -295,7 +295,7 @@ void Driver::hear_peer(Env& env, Connection& connection) {
   }
 }
 
-void Driver::hear_client(Env& env, Connection& connection) {
+[[gnu::flatten]] void Driver::hear_client(Env& env, Connection& connection) {
   bool had_all = false;
   while (connection.kind != ConnectionKind::unused && !connection.ends) {
     if (connection.in.size() >= kMaxBuffered) return;

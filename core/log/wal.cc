@@ -257,8 +257,8 @@ Lsn Wal::run_from(Lsn first, ByteCount at_most) const {
   return last;
 }
 
-Lsn Wal::append(Generation generation, ClientId client, std::uint64_t sequence, Op op,
-                std::string_view key, std::string_view value) {
+[[gnu::flatten]] Lsn Wal::append(Generation generation, ClientId client, std::uint64_t sequence,
+                                 Op op, std::string_view key, std::string_view value) {
   QUORATE_CHECK(is_data(op), "only data records take an LSN");
   QUORATE_CHECK(generation >= last_generation(), "the generations of a log never fall");
   const Lsn lsn = last_lsn().next();

@@ -26,8 +26,9 @@ class Candidate {
   // Begins, or begins anew when the time is over without a winner.
   void stand(NodeState& node, Time now, Effects& out);
   void connected(NodeState& node, Time now, NodeId peer, Effects& out);
-  void synced(NodeState& node, Time now, Effects& out);
-  void voted(NodeState& node, Time now, NodeId voter, const Vote& vote, Effects& out);
+  [[gnu::noinline]] void synced(NodeState& node, Time now, Effects& out);
+  [[gnu::noinline]] void voted(NodeState& node, Time now, NodeId voter, const Vote& vote,
+                               Effects& out);
   void deadline(NodeState& node, Time now, Effects& out);
 
   bool has_won() const { return has_won_; }

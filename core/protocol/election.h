@@ -31,8 +31,8 @@ class Voter {
     owed_to_ = candidate;
     owed_in_ = generation;
   }
-  void give(NodeState& node, Time now, NodeId candidate, Generation proposed, bool is_pre,
-            Effects& out);
+  [[gnu::noinline]] void give(NodeState& node, Time now, NodeId candidate, Generation proposed,
+                              bool is_pre, Effects& out);
 
   NodeId owed_to_;      // a vote that is not durable yet; none: none
   Generation owed_in_;  // in which it was given; it is void in any other

@@ -60,9 +60,13 @@ bool Follower::in_generation(NodeState& node, NodeId peer, Generation generation
 }
 
 void Follower::message(NodeState& node, Time now, const PeerSaid& event, Effects& out) {
-  if (const auto* ship = std::get_if<Ship>(&event.message.body)) {
-    shipped(node, now, event, *ship, out);
-  } else if (std::holds_alternative<Heartbeat>(event.message.body)) {
+  if (const auto* ship = std::get_if<Ship>(&event.message.body))
+    return shipped(node, now, event, *ship, out);
+  other_message(node, now, event, out);
+}
+
+void Follower::other_message(NodeState& node, Time now, const PeerSaid& event, Effects& out) {
+  if (std::holds_alternative<Heartbeat>(event.message.body)) {
     // A leader beats only when it has nothing under way: so it has not understood what we miss. Of
     // an elected one that is seen by what it asks; heartbeats are those of the other followers.
     if (awaits_reship_ && !node.config.elects())
@@ -86,8 +90,8 @@ void Follower::message(NodeState& node, Time now, const PeerSaid& event, Effects
 
 // ---- ships
 
-[[gnu::flatten]] void Follower::shipped(NodeState& node, Time now, const PeerSaid& event,
-                                        const Ship& ship, Effects& out) {
+void Follower::shipped(NodeState& node, Time now, const PeerSaid& event, const Ship& ship,
+                       Effects& out) {
   if (node.config.elects()) {
     follow(node, now, event.peer, out);
   } else if (!in_generation(node, event.peer, event.message.generation, out)) {
@@ -267,7 +271,7 @@ void Follower::send_ack(NodeState& node, Time now, NodeId leader, Lsn lsn, AckSt
   node.send(leader, Ack{lsn, status}, now, out);
 }
 
-[[gnu::flatten]] void Follower::synced(NodeState& node, Time now, Effects& out) {
+void Follower::synced(NodeState& node, Time now, Effects& out) {
   apply(node, out);
   acknowledge(node, now, out);
 }

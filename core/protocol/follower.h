@@ -62,6 +62,8 @@ class Follower {
   void confirm(NodeState& node, Time now, NodeId leader, const Confirm& asked, Effects& out);
   void learn_mark(NodeState& node, Lsn said, Effects& out);
   void look_for_leader(NodeState& node, Time now);
+  [[gnu::noinline]] void other_message(NodeState& node, Time now, const PeerSaid& event,
+                                       Effects& out);
   void shipped(NodeState& node, Time now, const PeerSaid& event, const Ship& ship, Effects& out);
   bool prev_matches(NodeState& node, Time now, NodeId leader, const Ship& ship, Effects& out);
   // Says where our logs may agree. `there`: we hold a record with that LSN.

@@ -47,8 +47,8 @@ class Forwards {
   // Sends it to the leader, or refuses it. Requires a connection to `leader`.
   void forward(NodeState& node, Time now, NodeId leader, const ClientRequest& event, Effects& out);
   // The leader has answered.
-  void answered(const NodeState& node, NodeId leader, const Forwarded& answer, ByteSpan records,
-                Effects& out);
+  [[gnu::noinline]] void answered(const NodeState& node, NodeId leader, const Forwarded& answer,
+                                  ByteSpan records, Effects& out);
   // A read has its turn that came so long ago. Did the leader answer one that was sent to it later,
   // and is all applied here that any client was shown? Then this node may answer it itself.
   bool may_read_here(const NodeState& node, Time now, Duration waited);

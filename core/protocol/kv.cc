@@ -18,7 +18,7 @@ void forget(std::string& text) {
 
 }  // namespace
 
-[[gnu::flatten]] int Kv::apply(const RecordView& record) {
+int Kv::apply(const RecordView& record) {
   switch (record.op) {
     case Op::set: set(record.key, record.value); return 0;
     case Op::del: {

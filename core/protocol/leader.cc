@@ -405,11 +405,15 @@ void Leader::ship_again_from(Progress& follower, Lsn lsn) {
 // ---- messages from followers
 
 void Leader::message(NodeState& node, Time now, const PeerSaid& event, Effects& out) {
+  const auto* said = std::get_if<Ack>(&event.message.body);
+  if (said == nullptr) return other_message(node, now, event, out);
+  ack(node, now, event, *said, out);
+  if (node.config.elects()) leadership_.heard(event.peer, now);
+}
+
+void Leader::other_message(NodeState& node, Time now, const PeerSaid& event, Effects& out) {
   const ByteCount before = node.log.wal().end();
-  if (const auto* said = std::get_if<Ack>(&event.message.body)) {
-    ack(node, now, event, *said, out);
-    if (node.config.elects()) leadership_.heard(event.peer, now);
-  } else if (const auto* give = std::get_if<Give>(&event.message.body)) {
+  if (const auto* give = std::get_if<Give>(&event.message.body)) {
     leadership_.heard(event.peer, now);
     if (restore_ && restore_->given(node, now, event, *give, out)) begin_generation(node, now, out);
     if (adoption_ && adoption_->given(node, now, event, *give, out)) take_office(node, now, out);
@@ -432,8 +436,7 @@ void Leader::message(NodeState& node, Time now, const PeerSaid& event, Effects& 
     node.deadlines.set(DeadlineName::election, now + node.config.election_timeout);
 }
 
-[[gnu::flatten]] void Leader::ack(NodeState& node, Time now, const PeerSaid& event, const Ack& ack,
-                                  Effects& out) {
+void Leader::ack(NodeState& node, Time now, const PeerSaid& event, const Ack& ack, Effects& out) {
   if (!announced_) return;
   Progress& follower = progress(event.peer);
   const AckVerdict verdict =

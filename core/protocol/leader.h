@@ -63,7 +63,7 @@ class Leader {
 
   void begin_generation(NodeState& node, Time now, Effects& out);
   void take_office(NodeState& node, Time now, Effects& out);
-  void announce(NodeState& node, Time now, Effects& out);
+  [[gnu::noinline]] void announce(NodeState& node, Time now, Effects& out);
   void greet(NodeState& node, Time now, Progress& follower, Effects& out);
 
   // Nothing is to be shipped to that one: the usual case at the end of a turn.
@@ -76,6 +76,8 @@ class Leader {
   void ship_run(NodeState& node, Time now, Progress& follower, Effects& out);
   bool window_is_open(const NodeState& node, const Progress& follower) const;
 
+  [[gnu::noinline]] void other_message(NodeState& node, Time now, const PeerSaid& event,
+                                       Effects& out);
   void ack(NodeState& node, Time now, const PeerSaid& event, const Ack& ack, Effects& out);
   void ack_success(NodeState& node, Progress& follower, Lsn lsn, Effects& out);
   [[gnu::noinline]] void ack_failure(NodeState& node, Time now, Progress& follower, Lsn lsn,

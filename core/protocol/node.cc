@@ -76,7 +76,7 @@ void Node::on(Time now, const PeerGone& event, Effects& out) {
     follower->gone(event.peer);
 }
 
-void Node::on(Time now, const PeerSaid& event, Effects& out) {
+[[gnu::flatten]] void Node::on(Time now, const PeerSaid& event, Effects& out) {
   state_.links.heard(event.peer, now);
   if (state_.config.elects()) return hear(now, event, out);
   if (!state_.config.is_leader() && event.message.from != event.peer) {
@@ -89,7 +89,7 @@ void Node::on(Time now, const PeerSaid& event, Effects& out) {
     std::get<Follower>(role_).message(state_, now, event, out);
 }
 
-void Node::on(Time now, const Synced& event, Effects& out) {
+[[gnu::flatten]] void Node::on(Time now, const Synced& event, Effects& out) {
   if (state_.log.synced(event.up_to)) out.note(FactKind::synced, NodeId(), state_.log.durable());
   if (state_.config.elects()) voter_.synced(state_, now, out);
   if (auto* leader = std::get_if<Leader>(&role_))
@@ -167,7 +167,7 @@ void Node::on(Time now, const DeadlinePassed&, Effects& out) {
     std::get<Follower>(role_).deadline(state_, now, out);
 }
 
-void Node::on(Time now, const ClientRequest& event, Effects& out) {
+[[gnu::flatten]] void Node::on(Time now, const ClientRequest& event, Effects& out) {
   if (auto* leader = std::get_if<Leader>(&role_)) {
     leader->request(state_, now, event, out);
     return;

@@ -109,18 +109,20 @@ class Node {
   }
   // Another role, if the present one is over.
   void change_role(Time now, Effects& out);
-  void become_follower(Time now, Effects& out);
+  [[gnu::noinline]] void become_follower(Time now, Effects& out);
   void enter(Time now, Generation generation, Effects& out);
   // Is what the peer says of our generation? Enters a newer one; tells the peer of an older one.
-  bool is_current(Time now, NodeId peer, Generation generation, Effects& out);
+  [[gnu::noinline]] bool is_current(Time now, NodeId peer, Generation generation, Effects& out);
   void greet(Time now, const PeerConnected& event, Effects& out);
-  [[gnu::noinline]] void hear(Time now, const PeerSaid& event, Effects& out);
-  void take_vote_request(Time now, NodeId candidate, const VoteRequest& request, Effects& out);
+  void hear(Time now, const PeerSaid& event, Effects& out);
+  [[gnu::noinline]] void take_vote_request(Time now, NodeId candidate, const VoteRequest& request,
+                                           Effects& out);
   bool hears_leader(Time now) const;
   void beat(Time now, Effects& out);
   // A client's request that is another's to answer.
-  void pass_on(Time now, const ClientRequest& event, Effects& out);
-  void take_forward(Time now, const PeerSaid& event, const Forward& forward, Effects& out);
+  [[gnu::noinline]] void pass_on(Time now, const ClientRequest& event, Effects& out);
+  [[gnu::noinline]] void take_forward(Time now, const PeerSaid& event, const Forward& forward,
+                                      Effects& out);
   void hand_back(Time now, std::size_t first, Effects& out);
 
   NodeState state_;

@@ -75,7 +75,7 @@ class Sessions {
   ClientId dropped_up_to() const { return dropped_up_to_; }
 
  private:
-  void begin(ClientId client, const Session& session);
+  [[gnu::noinline]] void begin(ClientId client, const Session& session);
   void drop_one();
 
   std::size_t most_ = 1;

@@ -7,7 +7,7 @@
 
 namespace quorate {
 
-Applied StateMachine::apply(const RecordView& record, bool asks_sessions) {
+[[gnu::flatten]] Applied StateMachine::apply(const RecordView& record, bool asks_sessions) {
   const Once write{record.client, record.sequence};
   if (rules_ == nullptr || write.is_none() || !asks_sessions) return {take_effect(record), {}};
   Sessions::Session* const session = sessions_.find(write.client);

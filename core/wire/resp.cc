@@ -145,7 +145,7 @@ RespStatus scan_array_request(Cursor& cursor, RespArguments& arguments) {
   return status;
 }
 
-RespStatus scan_inline_request(Cursor& cursor, RespArguments& arguments) {
+[[gnu::noinline]] RespStatus scan_inline_request(Cursor& cursor, RespArguments& arguments) {
   constexpr std::string_view kBlanks = " \t";
   std::string_view line;
   bool with_cr = false;
@@ -219,12 +219,12 @@ RespStatus scan_one_reply(Cursor& cursor, RespReply& reply) {
 
 }  // namespace
 
-void RespArguments::add_far(std::string_view argument) {
+[[gnu::noinline]] void RespArguments::add_far(std::string_view argument) {
   if (size_ == kNear) far_.assign(near_.begin(), near_.end());
   far_.push_back(argument);
 }
 
-RequestScan scan_request(ByteSpan in, RespArguments& arguments) {
+[[gnu::flatten]] RequestScan scan_request(ByteSpan in, RespArguments& arguments) {
   arguments.clear();
   std::size_t start = 0;
   while (start < in.size()) {

@@ -58,7 +58,7 @@ class AlwaysAnswersInOrder : public Guarantee {
   static constexpr const char* kReplies[] = {"OK",      "a timeout",       "a count",
                                              "a value", "\"no such key\"", "a list"};
 
-  void judge_by_log(const event::Answered& read) const {
+  [[gnu::noinline]] void judge_by_log(const event::Answered& read) const {
     const Lsn ok_before = read.exchange.ok_before;
     Lsn next_write;
     for (std::uint64_t n = read.request.nth + 1; n <= read.line.reached && next_write.is_none();
@@ -81,7 +81,8 @@ class AlwaysAnswersInOrder : public Guarantee {
   }
 
   // What had ended before the read began is for always_linearizable to judge.
-  void judge_by_history(const Request& read, const RespReply& reply, const OwnWrite& own) const {
+  [[gnu::noinline]] void judge_by_history(const Request& read, const RespReply& reply,
+                                          const OwnWrite& own) const {
     if (read.tries == 1 && evidence().history.found_own_later(read))
       violate("client {} read {} as its own later write on the same connection left it",
               read.client + 1, shown(read.key));

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "core/base/push.h"
 #include "sim/store/check/store_check.h"
 
 namespace quorate::sim {
@@ -45,7 +46,7 @@ class AlwaysCrcFailureIsReshipped : public Diagnostic {
   void on(const event::Said& said) {
     if (!said.is(TappedKind::ship) || said.frame.records == 0) return;
     const Lsn before = said.frame.lsn;
-    shipped_.push_back({said.peer, before.next(), Lsn(before.value() + said.frame.records), now()});
+    push(shipped_, {said.peer, before.next(), Lsn(before.value() + said.frame.records), now()});
     full_ &= ~bit(said.peer);
     if (!owed_.empty())
       std::erase_if(owed_, [this](const Records& owed) { return shipped_.back().has(owed); });

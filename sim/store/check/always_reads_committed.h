@@ -13,11 +13,15 @@ class AlwaysReadsCommitted : public Guarantee {
 
   void on(const event::Answered& answered) const {
     if (answered.outcome != Outcome::ok) return;
-    const std::string& key = answered.request.key;
     if (answered.request.op == OperationKind::del)
-      removed(key, answered.exchange.lsn, answered.reply.integer);
+      removed(answered.request.key, answered.exchange.lsn, answered.reply.integer);
     if (answered.request.is_update() && !answered.exchange.lsn.is_none()) updated(answered);
-    if (answered.request.is_write()) return;
+    if (!answered.request.is_write()) read(answered);
+  }
+
+ private:
+  [[gnu::noinline]] void read(const event::Answered& answered) const {
+    const std::string& key = answered.request.key;
     const StoreEvidence::Reading found =
         evidence().reading(key, answered.reply, answered.exchange.ok_before, Lsn());
     if (found.is_right) return;
@@ -30,7 +34,6 @@ class AlwaysReadsCommitted : public Guarantee {
       violate("a read of \"{}\" showed a value that no client has written", shown(key));
   }
 
- private:
   [[gnu::noinline]] void updated(const event::Answered& answered) const {
     const Request& update = answered.request;
     linear::StringValue value = evidence().value_at(update.key, answered.exchange.lsn.prev());
@@ -41,7 +44,7 @@ class AlwaysReadsCommitted : public Guarantee {
               answered.exchange.lsn, result_of(answered.reply), right);
   }
 
-  void removed(std::string_view key, Lsn lsn, std::int64_t count) const {
+  [[gnu::noinline]] void removed(std::string_view key, Lsn lsn, std::int64_t count) const {
     const bool was_absent = evidence().reading(key, RespReply(), lsn, lsn).is_right;
     if (count != (was_absent ? 0 : 1))
       violate("the del of {} was answered {}, but removed {}", lsn, count,

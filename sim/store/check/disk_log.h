@@ -68,7 +68,7 @@ class DiskLog {
   }
   // What stands at the LSN of the snapshot that was installed just now. Makes the chains behind it
   // what they should be.
-  void installed(std::uint64_t chain);
+  [[gnu::noinline]] void installed(std::uint64_t chain);
   void cut_file(ByteCount size);
   // What is before that place can't be read.
   void dropped(ByteCount before) { dropped_ = before; }
@@ -166,7 +166,7 @@ class DiskLog {
     live_in(entry.record);
     log_.push_back(index);
   }
-  void append_other(std::uint32_t index);
+  [[gnu::noinline]] void append_other(std::uint32_t index);
   bool is_lost(const Entry& entry) const { return entry.is_damaged || entry.begin < dropped_; }
   void take(std::uint32_t index);
   void drop_last();

@@ -68,7 +68,7 @@ bool StoreChecker::can_recover(NodeSet gone) const {
 
 // ---- disks and processes
 
-void StoreChecker::appended(NodeId node, ByteSpan bytes) {
+[[gnu::flatten]] void StoreChecker::appended(NodeId node, ByteSpan bytes) {
   DiskLog& log = evidence_.logs[node];
   Ledger& ledger = evidence_.ledger;
   const bool is_fixed_leader = evidence_.is(kFixedLeader) && node == kLeader;
@@ -106,7 +106,7 @@ void StoreChecker::dropped(NodeId node, ByteCount before) {
   evidence_.logs[node].dropped(before);
 }
 
-void StoreChecker::durable(NodeId node, ByteCount up_to) {
+[[gnu::flatten]] void StoreChecker::durable(NodeId node, ByteCount up_to) {
   tell(event::Synced{node, up_to});
   const Lsn before = evidence_.logs[node].durable_lsn();
   evidence_.logs[node].durable(up_to);
@@ -190,12 +190,14 @@ constexpr StoreChecker::FactTeller StoreChecker::teller() {
     return &tell_fact<Kind>;
 }
 
-void StoreChecker::count_fact(StoreChecker& checker, NodeId node, const Fact& fact) {
+[[gnu::noinline]] void StoreChecker::count_fact(StoreChecker& checker, NodeId node,
+                                                const Fact& fact) {
   checker.probes_.decided(node, fact);
 }
 
 template <FactKind Kind>
-void StoreChecker::tell_fact(StoreChecker& checker, NodeId node, const Fact& fact) {
+[[gnu::flatten]] void StoreChecker::tell_fact(StoreChecker& checker, NodeId node,
+                                              const Fact& fact) {
   if constexpr (!is_routine(Kind)) count_fact(checker, node, fact);
   if constexpr (Kind == FactKind::started) checker.has_read_its_log(node);
   checker.tell(event::Decided<Kind>{fact, node});
@@ -237,7 +239,7 @@ void StoreChecker::sent(const Request& request) {
   line.exchange(request.nth) = {&request, evidence_.ok_lsn};
 }
 
-void StoreChecker::reached(NodeId, const ClientBytes& come, Time at) {
+[[gnu::flatten]] void StoreChecker::reached(NodeId, const ClientBytes& come, Time at) {
   ClientLine& line = evidence_.lines[come.client];
   if (come.pipe != line.pipe) return;  // the rest of an earlier connection
   line.socket = come.socket;
@@ -269,7 +271,8 @@ void StoreChecker::request_logged(const DiskLog::Added& added) {
   }
 }
 
-void StoreChecker::answered(NodeId node, std::uint32_t client, ByteSpan bytes, bool all) {
+[[gnu::flatten]] void StoreChecker::answered(NodeId node, std::uint32_t client, ByteSpan bytes,
+                                             bool all) {
   ClientLine& line = evidence_.lines[client];
   const Time now = evidence_.now();
   if (line.is_blocked) line.blocked_until = now;
@@ -324,7 +327,7 @@ void StoreChecker::answer_is_whole(NodeId node, ClientLine& line, Exchange& exch
   evidence_.ok_chain = exchange.chain;
 }
 
-void StoreChecker::ended(const Request& request, const Answer& answer) {
+[[gnu::flatten]] void StoreChecker::ended(const Request& request, const Answer& answer) {
   if (!evidence_.is(kFixedLeader)) evidence_.history.ended(request, answer, evidence_.now());
   evidence_.count(request, answer.outcome);
   Exchange& last_try = evidence_.lines[request.client].exchange(request.nth);

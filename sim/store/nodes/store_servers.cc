@@ -105,9 +105,10 @@ void StoreServers::end_gathering(Server& server, Env& env) {
 Servers::TurnEnd StoreServers::end_turn(World& world, NodeId node, Server& server,
                                         Observer& /*observer*/) {
   const Driver& driver = static_cast<Driver&>(server);
-  if (world.is_cut_short(node)) forget_undone(driver.facts(), nodes_[node.value() - 1].facts_done);
-  if (!said_.empty()) said_.clear();
-  const Facts& facts = decided(world, node);
+  const bool is_cut_short = world.is_cut_short(node);
+  if (is_cut_short) forget_undone(driver.facts(), nodes_[node.value() - 1].facts_done);
+  said_.clear();
+  const Facts& facts = is_cut_short ? done_ : driver.facts();
   for (const Fact& fact : facts)
     world.digest_decision((static_cast<std::uint64_t>(fact.kind) << 56) ^ (fact.lsn.value() << 24) ^
                           (std::uint64_t{fact.peer.value()} << 16) ^ fact.a);
