@@ -125,6 +125,8 @@ class Wal {
   const SnapshotId& snapshot() const { return snapshot_.id; }
   // Where it is whole in the file.
   ByteCount snapshot_end() const { return snapshot_.note_end; }
+  // Whether it was installed while the log lacked records beyond it.
+  bool is_snapshot_of_repair() const { return !note_.restore_until.is_none(); }
   // From there on the file is needed, once that is durable.
   ByteCount needed_from() const;
   // What is here of one that is not whole yet.

@@ -417,6 +417,24 @@ TEST_CASE("snapshot_intake: a damaged log, is replaced by one that reaches beyon
   CHECK_FALSE(taker.node().log().wal().is_damaged());
 }
 
+TEST_CASE("snapshot_intake: the log before it stays while a repair lasts, and tells what is lost") {
+  NodeConfig config = in_pieces();
+  config.snapshot_bytes = ByteCount(1000);
+  Seat taker("", config);
+  const std::uint64_t generation = take_over_damage(taker, std::string(kTwelve) + " m@1 n@1 o@1");
+  taker.sync().sync();
+  SUBCASE("its note is damaged, too") {
+    taker.file().back() ^= 1;
+    taker.restart();
+    CHECK(taker.node().log().wal().restore_until() >= Lsn(15));
+  }
+  SUBCASE("the repair ends") {
+    taker.shipped(2, generation, "12@1", "m@1 n@1 o@1", 15);
+    CHECK(taker.dropped() == 0);
+    CHECK(taker.sync().dropped() > 0);
+  }
+}
+
 // ---- adoption
 
 TEST_CASE("snapshot_intake: the winner of an election, takes over a log that begins with one") {

@@ -85,7 +85,10 @@ void continue_snapshot(NodeState& node, Effects& out) {
 
 void tend_log(NodeState& node, Time now, Transfer transfer, Effects& out) {
   const Wal& wal = node.log.wal();
-  if (node.log.can_drop_head()) drop_head(node, out);
+  // During a repair only the snapshot's note and the head tell how much was lost, and the note may
+  // be damaged next.
+  if (node.log.can_drop_head() && (!wal.is_snapshot_of_repair() || vouches(node)))
+    drop_head(node, out);
   if (node.log.writer() != nullptr) {
     if (writer_may_continue(node, now)) node.has_long_work = true;
     return;
