@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <span>
 #include <string>
+#include <utility>
 
 #include "core/env/info.h"
 #include "core/log/record_codec.h"
@@ -12,6 +13,8 @@ namespace quorate {
 namespace {
 
 constexpr std::string_view kNoPasswords = "ERR this node has no passwords: connect without one";
+constexpr std::string_view kOneDatabase =
+    "ERR there is only database 0: no key is read or written until SELECT 0";
 constexpr std::string_view kNotAnInteger = "ERR value is not an integer or out of range";
 
 // Requires `name` in capitals, and letters only: they differ from the small ones in one bit.
@@ -100,6 +103,14 @@ std::optional<Command> write_command(std::span<const std::string_view> words, By
   return *command;
 }
 
+// Nothing: it is about no key.
+std::optional<Command> key_command(std::span<const std::string_view> words, Bytes& answer) {
+  const OperationRow& get = row_of(OperationKind::get);
+  if (is(words[0], get.verb)) return operation(get, words, answer);
+  if (is(words[0], "ONCE")) return once_command(words, answer);
+  return write_command(words, answer);
+}
+
 Command client_command(const RespArguments& arguments, Bytes& answer) {
   if (arguments.size() < 2) return wrong_count("client", answer);
   const std::string_view name = arguments[1];
@@ -141,11 +152,46 @@ bool is_of_http(std::string_view name) {
   return is(name, "POST") || (name.ends_with(':') && is(name.substr(0, name.size() - 1), "HOST"));
 }
 
+// Nothing: it neither opens nor ends a mode.
+std::optional<Command> mode_command(std::span<const std::string_view> words, RefusedModes modes,
+                                    Bytes& answer) {
+  const std::string_view name = words[0];
+  if (is(name, "EXEC") || is(name, "DISCARD")) {
+    if (!std::exchange(modes.transaction, false))
+      encode_error(answer,
+                   is(name, "EXEC") ? "ERR EXEC without MULTI" : "ERR DISCARD without MULTI");
+    else if (is(name, "EXEC"))
+      encode_error(answer, "EXECABORT there are no transactions; nothing since MULTI was done");
+    else
+      encode_simple(answer, "OK");
+  } else if (modes.transaction || is(name, "MULTI")) {
+    modes.transaction = true;
+    encode_error(answer, "ERR there are no transactions: nothing is done until EXEC or DISCARD");
+  } else if (is(name, "SELECT")) {
+    modes.database = words.size() != 2 || words[1] != "0";
+    if (modes.database)
+      encode_error(answer, kOneDatabase);
+    else
+      encode_simple(answer, "OK");
+  } else {
+    return {};
+  }
+  Command command;
+  command.modes = modes;
+  return command;
+}
+
 // What needs no node.
 [[gnu::noinline]] Command small_talk(const RespArguments& arguments, RespVersion version,
-                                     Bytes& answer) {
+                                     RefusedModes modes, Bytes& answer) {
   const std::string_view name = arguments[0];
   const std::size_t count = arguments.size();
+  if (is(name, "QUIT")) {
+    encode_simple(answer, "OK");
+    return {CommandKind::quit, OperationKind::get, {}, {}};
+  }
+  if (is_of_http(name)) return {CommandKind::quit, OperationKind::get, {}, {}};
+  if (const auto command = mode_command(arguments, modes, answer)) return *command;
   if (is(name, "PING")) {
     if (count > 2) return wrong_count("ping", answer);
     if (count == 1)
@@ -159,16 +205,11 @@ bool is_of_http(std::string_view name) {
     encode_bulk(answer, arguments[1]);
     return {};
   }
-  if (is(name, "QUIT")) {
-    encode_simple(answer, "OK");
-    return {CommandKind::quit, OperationKind::get, {}, {}};
-  }
   if (is(name, "INFO")) return {CommandKind::info, OperationKind::get, {}, {}};
   if (is(name, "HELLO")) return hello_command(arguments, version, answer);
   if (is(name, "COMMAND")) return command_command(arguments, version, answer);
   if (is(name, "CLIENT")) return client_command(arguments, answer);
   if (is(name, "AUTH")) return refuse(kNoPasswords, answer);
-  if (is_of_http(name)) return {CommandKind::quit, OperationKind::get, {}, {}};
   constexpr std::size_t kShown = 64;
   std::string why = "ERR unknown command '" + std::string(name.substr(0, kShown)) + "'";
   // This is where redis-benchmark without options ends.
@@ -186,13 +227,12 @@ std::string not_leader_text(std::uint64_t leader, std::span<const std::string> a
 }  // namespace
 
 [[gnu::flatten]] Command read_command(const RespArguments& arguments, RespVersion version,
-                                      Bytes& answer) {
-  const std::string_view name = arguments[0];
-  const OperationRow& get = row_of(OperationKind::get);
-  if (is(name, get.verb)) return operation(get, arguments, answer);
-  if (is(name, "ONCE")) return once_command(arguments, answer);
-  if (const auto command = write_command(arguments, answer)) return *command;
-  return small_talk(arguments, version, answer);
+                                      Bytes& answer, RefusedModes modes) {
+  if (modes.transaction) return small_talk(arguments, version, modes, answer);
+  const std::optional<Command> command = key_command(arguments, answer);
+  if (!command) return small_talk(arguments, version, modes, answer);
+  if (modes.database && command->kind == CommandKind::request) return refuse(kOneDatabase, answer);
+  return *command;
 }
 
 void write_reply(const Reply& reply, ByteSpan values, std::span<const std::string> addresses,

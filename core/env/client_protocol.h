@@ -11,6 +11,9 @@
 // and CLIENT are answered as far as client libraries and redis-cli need them to begin with: a name
 // is taken and forgotten, and there are no passwords.
 //
+// There are no transactions, and only database 0. A client may send on without waiting for the
+// refusal of MULTI or SELECT, so what it means for that mode is refused, too (RefusedModes).
+//
 // A browser that is told to send a form to this port writes lines that would pass for inline
 // commands. Each HTTP request has `POST` or `Host:` before its body, and those end the connection
 // without a word, as Redis does.
@@ -37,6 +40,12 @@ enum class CommandKind : std::uint8_t {
   hello,     // likewise its hello, and the connection speaks `version` from now on
 };
 
+// The modes that a client has asked for in vain, and may believe its connection to be in.
+struct RefusedModes {
+  bool transaction = false;  // from MULTI to its EXEC or DISCARD
+  bool database = false;     // from a SELECT of another one to SELECT 0
+};
+
 struct Command {
   CommandKind kind = CommandKind::answered;
   OperationKind request = OperationKind::get;
@@ -45,11 +54,13 @@ struct Command {
   std::optional<std::string_view> from = {};
   Once once = {};
   RespVersion version = RespVersion::two;
+  std::optional<RefusedModes> modes = {};  // of the connection from now on, if they change
 };
 
 // `version` is what the connection speaks. Requires at least one argument. The views are those of
 // the arguments.
-Command read_command(const RespArguments& arguments, RespVersion version, Bytes& answer);
+Command read_command(const RespArguments& arguments, RespVersion version, Bytes& answer,
+                     RefusedModes modes = {});
 
 // `values` is Effects::values; `addresses` is where clients find the nodes, node n at n - 1, as far
 // as that is known.

@@ -20,6 +20,7 @@ Connection& Connections::open(SocketId socket, ConnectionKind kind, NodeId peer)
   connection.peer = peer;
   connection.dirty = connection.ends = connection.held = connection.waits = false;
   connection.version = RespVersion::two;
+  connection.modes = {};
   connection.in.clear();  // the buffers keep their storage
   connection.out.clear();
   connection.arrivals.clear();

@@ -12,6 +12,7 @@
 
 #include "core/base/buffer.h"
 #include "core/base/ids.h"
+#include "core/env/client_protocol.h"
 #include "core/wire/resp.h"
 
 namespace quorate {
@@ -32,6 +33,7 @@ struct Connection {
   bool ends = false;   // closed as soon as `out` is flushed
   bool held = false;   // a client's, not read from although there may be more, or its end
   RespVersion version = RespVersion::two;  // a client's, as it has asked for
+  RefusedModes modes;                      // likewise
   Buffer in;
   Buffer out;
   // A client's requests that have come and wait for those before them: when had so many bytes of

@@ -430,7 +430,7 @@ bool Driver::may_ask(const Connection& connection) const {
 
 // What it answers is in scratch_.
 Command Driver::understand(const Connection& connection, const RespArguments& arguments) {
-  const Command command = read_command(arguments, connection.version, scratch_);
+  const Command command = read_command(arguments, connection.version, scratch_, connection.modes);
   if (command.once.is_none() || config_.elects()) return command;
   encode_error(scratch_, "ERR ONCE needs the profile replicated_log");
   return {};
@@ -447,6 +447,7 @@ void Driver::take_request(Connection& connection, const Command& command, std::s
                               command.request, command.key, command.value, command.from,
                               command.once, waited});
   }
+  if (command.modes) connection.modes = *command.modes;
   if (command.kind == CommandKind::info) encode_bulk(scratch_, info_text(*node_));
   if (command.kind == CommandKind::hello) {
     connection.version = command.version;
