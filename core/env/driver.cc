@@ -49,6 +49,11 @@ void Driver::start_from(Env& env, LogMirror file) {
   const ByteCount durable = rules_->expects_lost_pages() ? env.disk.known_durable() : Wal::kAll;
   Wal wal = Wal::recover_from(std::move(file), found, durable, rules_->covered_cuts(),
                               rules_->skips_damaged_record());
+  if (found.unknown_at || !ReplicatedLog::can_read(wal, config_.max_sessions)) {
+    effects_.note(found.unknown_at ? Unknown::own_record : Unknown::own_snapshot, NodeId(),
+                  wal.snapshot().lsn, found.unknown_at.value_or(ByteCount()));
+    return halt(env);
+  }
   if (found.torn() && rules_->cuts_torn_tail() && !env.disk.cut(wal.end())) return halt(env);
   written_ = wal.end();
   found_.emplace(std::move(wal), found);
@@ -256,6 +261,10 @@ void Driver::take_frames(Env& env, Connection& connection) {
   while (!connection.in.empty()) {
     const FrameScan scan = scan_frame(connection.in.bytes());
     if (scan.status == FrameStatus::incomplete) return;
+    if (scan.status == FrameStatus::damaged && is_unknown_frame(connection.in.bytes())) {
+      effects_.note(Unknown::message, connection.peer);
+      return drop(env, connection);
+    }
     if (scan.status == FrameStatus::damaged ||
         (scan.size > record_format::kMaxValue && !rules_->takes_longest_frame())) {
       damaged_frame(env, connection);

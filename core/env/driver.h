@@ -55,7 +55,8 @@ class Driver final : public Server {
   Driver(const NodeConfig& config, const Rules& rules, std::vector<std::string> addresses = {});
 
   // Reads the log, and starts the node as soon as what it found is durable: bytes that a crashed
-  // process had not synced may be in the file and still be lost.
+  // process had not synced may be in the file and still be lost. If the log has something that a
+  // newer release wrote, it notes that and halts, and has not touched the disk.
   void start(Env& env) override;
   // The same with a mirror of the disk's file that the caller has made.
   void start_from(Env& env, LogMirror file);

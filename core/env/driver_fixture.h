@@ -53,7 +53,10 @@ struct Played final : Clock, Sockets, Disk {
     append_bytes(file, bytes);
     return Done{};
   }
-  Status cut(ByteCount) override { return Done{}; }
+  Status cut(ByteCount) override {
+    ++cuts;
+    return Done{};
+  }
   void drop(ByteCount) override {}
   void start_sync() override { ++syncs; }
 
@@ -61,6 +64,7 @@ struct Played final : Clock, Sockets, Disk {
   Bytes file;
   Time time{1'000'000};
   int appends = 0;
+  int cuts = 0;
   int syncs = 0;
   int reads = 0;
   bool knows_what_was_all = false;

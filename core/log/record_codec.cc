@@ -55,17 +55,26 @@ RecordScan scan_record(ByteSpan from, CrcCheck check) {
   if (from.size() < size) return {RecordStatus::incomplete, 0, {}};
   // The inner lengths first: they cost less than the CRC and turn away most of what is no record,
   // which matters where recovery looks for a sound record at every byte behind a damaged one.
-  const std::size_t key = load_le<std::uint16_t>(from.data() + kKeyLength);
-  if (kFixed + key > size) return damaged;
-  const std::size_t value = load_le<std::uint32_t>(from.data() + kKey + key);
-  if (kFixed + key + value != size || !is_op(from[kOp])) return damaged;
-  if (from[kOp] == static_cast<Byte>(Op::cas) &&
-      !read_cas(as_text(from.subspan(kFixed + key, value))))
-    return damaged;
+  if (!has_sound_lengths(from) || !is_op(from[kOp])) return damaged;
+  if (from[kOp] == static_cast<Byte>(Op::cas) && !read_cas(read_record(from).value)) return damaged;
   const std::uint32_t crc = load_le<std::uint32_t>(from.data() + kCrc);
   if (check == CrcCheck::yes && crc != crc32({from.data() + kLength, size - kLength}))
     return damaged;
   return {RecordStatus::whole, size, read_record(from)};
+}
+
+bool is_unknown_record(ByteSpan from) {
+  if (from.size() < kPrefix || claimed_size(from) > from.size()) return false;
+  return load_le<std::uint32_t>(from.data() + kCrc) ==
+         crc32(from.first(claimed_size(from)).subspan(kLength));
+}
+
+bool has_sound_lengths(ByteSpan from) {
+  if (from.size() < kFixed) return false;
+  const std::size_t size = claimed_size(from);
+  const std::size_t key = load_le<std::uint16_t>(from.data() + kKeyLength);
+  return size <= from.size() && kFixed + key <= size &&
+         kFixed + key + load_le<std::uint32_t>(from.data() + kKey + key) == size;
 }
 
 // The length and those of key and value say the same. Where they don't, one of them is damaged: it

@@ -54,6 +54,11 @@ enum class CrcCheck { yes, no };
 
 RecordScan scan_record(ByteSpan from, CrcCheck check = CrcCheck::yes);
 
+// Whether the CRC is right of a record that scan_record() does not take: a newer release wrote it.
+bool is_unknown_record(ByteSpan from);
+// Whether a record's three lengths fit each other and the bytes. It costs much less than the CRC.
+bool has_sound_lengths(ByteSpan from);
+
 // How long was the damaged record that was written there? Nothing: more than one of its lengths is
 // damaged, or so much of it is missing. It may be more than there is: then the rest was torn off.
 std::optional<std::size_t> size_of_damaged(ByteSpan from);

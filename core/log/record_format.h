@@ -37,6 +37,9 @@
 // by a cut: so an offset means one thing for ever, a sync that completes late can't vouch for other
 // bytes than it wrote (Redpanda #3114, etcd #1690), and no crash can separate a cut from the reason
 // for it.
+//
+// Every release keeps the CRC and the length where they are. So a record with the right CRC that a
+// release can't read was written by a newer one, and is neither torn nor damaged.
 #pragma once
 
 #include <array>

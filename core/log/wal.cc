@@ -13,6 +13,23 @@ using namespace snapshot_format;
 
 namespace {
 
+bool is_sound(ByteSpan from) {
+  return scan_record(from).status == RecordStatus::whole || is_unknown_record(from);
+}
+
+// Whether key and value are what this release writes with that op.
+bool has_known_form(const RecordView& record) {
+  const std::size_t key = record.key.size(), value = record.value.size();
+  const bool is_lsn_or_empty = value == 0 || value == sizeof(std::uint64_t);
+  switch (record.op) {
+    case Op::generation: return key == 0 && is_lsn_or_empty;
+    case Op::cut: return (key == 0 || key == sizeof(std::uint32_t)) && is_lsn_or_empty;
+    case Op::chunk: return key == kId;
+    case Op::snapshot: return key == kId && value == kNote;
+    default: return true;
+  }
+}
+
 // Where the first sound record behind the damaged one at `at` begins, or the end of the file.
 // `is_begin`: a record began there, not some byte of one. Then what lies in damaged records is
 // passed over as long as their size is known: a client's value may hold whole records, and those
@@ -23,11 +40,11 @@ std::size_t next_sound(ByteSpan file, std::size_t at, bool& is_begin) {
     if (!size) break;
     if (*size >= file.size() - at) return file.size();
     at += *size;
-    if (scan_record(file.subspan(at)).status == RecordStatus::whole) return at;
+    if (is_sound(file.subspan(at))) return at;
   }
   is_begin = false;
   for (++at; at < file.size(); ++at)
-    if (scan_record(file.subspan(at)).status == RecordStatus::whole) return at;
+    if (has_sound_lengths(file.subspan(at)) && is_sound(file.subspan(at))) return at;
   return file.size();
 }
 
@@ -108,7 +125,14 @@ Wal Wal::recover_from(LogMirror file, WalRecovery& found, ByteCount known_durabl
   while (at < bytes.size()) {
     const ByteCount offset = begin + ByteCount(at);
     const RecordScan scan = scan_record(wal.mirror_.from(offset));
-    if (scan.status == RecordStatus::whole) {
+    const bool is_whole = scan.status == RecordStatus::whole;
+    if (is_whole ? scan.record.client.value() == offset.value() && !has_known_form(scan.record)
+                 : is_unknown_record(bytes.subspan(at))) {
+      found.unknown_at = found.unknown_at.value_or(offset);
+      // Otherwise it may lie in a client's value: it counts unless a snapshot's note leads past it.
+      if (is_whole || is_begin) return wal;
+    }
+    if (is_whole) {
       if (wal.begin_with(scan.record, offset, offset + ByteCount(scan.size))) {
         found = {};
         at = (wal.note_.starts_at - begin).value();
@@ -141,7 +165,7 @@ Wal Wal::recover_from(LogMirror file, WalRecovery& found, ByteCount known_durabl
     }
     if (!found.corrupt()) found.damaged_at = offset;
     found.damaged_bytes = found.damaged_bytes + ByteCount(next - at);
-    wal.pass_damage(offset, bytes.subspan(at, next - at), read_record(bytes.subspan(next)));
+    wal.pass_damage(offset, bytes.subspan(at, next - at), scan_record(bytes.subspan(next)).record);
     at = next;
   }
   if (!begin.is_none() && wal.damaged_ && wal.snapshot_.id.is_none()) {

@@ -16,6 +16,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <utility>
 #include <vector>
@@ -35,6 +36,8 @@ struct WalRecovery {
   ByteCount torn_bytes;  // what a crash left unfinished, cut from the mirror: the file must follow
   ByteCount damaged_bytes;  // before a sound record: lost. Never cut, never passed over in silence
   ByteCount damaged_at;     // the first of them
+  // The first record that a newer release has written. Then nothing else that was found counts.
+  std::optional<ByteCount> unknown_at = {};
   bool torn() const { return !torn_bytes.is_none(); }
   bool corrupt() const { return !damaged_bytes.is_none(); }
 };

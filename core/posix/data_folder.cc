@@ -47,7 +47,8 @@ void require_log(const std::string& path) {
   const LogFile log = read_log_file(path);
   WalRecovery found;
   log.recover(found);
-  if (!log.begin.is_none() || found.torn_bytes.value() < log.bytes.size()) return;
+  if (!log.begin.is_none() || found.unknown_at || found.torn_bytes.value() < log.bytes.size())
+    return;
   throw PosixError("the file " + path + " is no log: there is no record in its " +
                    std::to_string(log.bytes.size()) + " bytes. It is left as it is");
 }
@@ -68,6 +69,10 @@ void write_whole(const std::string& folder, const std::string& name, const std::
   if (fd) ::fsync(fd.get());
 }
 
+std::string member_text(NodeId id, std::uint64_t cluster) {
+  return "node " + std::to_string(id.value()) + " cluster " + std::to_string(cluster) + "\n";
+}
+
 // Another than before, and not 0.
 std::uint64_t drawn_origin(std::uint64_t before) {
   const auto process = static_cast<std::uint64_t>(::getpid());
@@ -81,8 +86,7 @@ std::uint64_t drawn_origin(std::uint64_t before) {
 }  // namespace
 
 void note_member(const std::string& folder, NodeId id, std::uint64_t cluster) {
-  write_whole(folder, "member",
-              "node " + std::to_string(id.value()) + " cluster " + std::to_string(cluster) + "\n");
+  write_whole(folder, "member", member_text(id, cluster));
 }
 
 void require_kept_log(const std::string& folder) {
@@ -100,11 +104,17 @@ void require_kept_log(const std::string& folder) {
 
 std::uint64_t claim_folder(const std::string& folder, const NodeConfig& node) {
   require_log(folder + "/log");
-  std::istringstream known(head_of(folder + "/member", 100));
+  const std::string text = head_of(folder + "/member", 100);
+  std::istringstream known(text);
   std::string word;
   std::uint32_t id = 0;
   std::uint64_t cluster = 0;
-  const bool is_known = static_cast<bool>(known >> word >> id >> word >> cluster);
+  known >> word >> id >> word >> cluster;
+  const bool is_known = !text.empty();
+  if (is_known && text != member_text(NodeId(id), cluster))
+    throw PosixError("the file " + folder +
+                     "/member can't be read by this release, and is left as it is: start the "
+                     "member with the release that wrote it, or remove the file");
   const std::string what = "the data folder " + folder;
   if (is_known && without_origin(cluster) != node.cluster)
     throw PosixError(what + " is of a cluster that has " + difference(cluster, node.cluster) +

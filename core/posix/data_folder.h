@@ -20,6 +20,7 @@ namespace quorate {
 // then, if
 // - the folder is another member's, or its log began under other rules than the cluster has now:
 //   what was on a quorum then may be on none now;
+// - the file `member` says something else than the above;
 // - the file `log` is none. A crash tears a log's first record, but leaves a head of it, or zeros:
 //   whatever else has no record in it is somebody's file, which recovery would cut to nothing.
 // Requires that the caller has the folder locked, and that node.cluster is a cluster number.

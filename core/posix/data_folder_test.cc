@@ -89,6 +89,15 @@ TEST_CASE("data folder: a file that says nothing of a member, is written anew") 
   CHECK(folder.read("member.new") == "");
 }
 
+TEST_CASE("data folder: a file that names its member in an unknown way, is left as it is") {
+  for (const char* text : {"member 2 of cluster 7\n", "node 2 cluster 0x7\n", "2 2 2 2\n"}) {
+    const Folder folder;
+    folder.write("member", text);
+    CHECK(folder.refuses(node(2)).starts_with("/member can't be read by this release"));
+    CHECK(folder.read("member") == text);
+  }
+}
+
 TEST_CASE("data folder: a file that can't be read, is not taken for none") {
   const Folder folder;
   std::filesystem::create_symlink("member", folder.path() + "/member");

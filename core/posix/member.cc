@@ -104,6 +104,9 @@ Member::Member(const MemberConfig& config, MemberEars ears)
     driver_.start_from(env, std::move(*mapped));
   else
     driver_.start(env);
+  for (const Fact& fact : driver_.facts())
+    if (fact.kind == FactKind::unknown_format)
+      throw PosixError("the log " + config_.folder + "/log is left as it is: " + narrate(fact));
   report();
   if (halted()) throw DiskError(why_halted());
   if (!config_.synced) return;

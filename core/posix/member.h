@@ -54,9 +54,9 @@ class Member {
  public:
   // Listens, reads the log, and begins to be a member. Throws PosixError, which says what is wrong:
   // the configuration, an address, a port that is taken, a folder that is missing or locked (those
-  // that somebody else has: InUseError) or another member's (data_folder.h), a log that can't be
-  // read (DiskError). Raises the process's limit of descriptors and ignores its SIGPIPE and SIGXFSZ
-  // (process.h).
+  // that somebody else has: InUseError) or another member's (data_folder.h), a log of a newer
+  // release or one that can't be read (DiskError). Raises the process's limit of descriptors and
+  // ignores its SIGPIPE and SIGXFSZ (process.h).
   explicit Member(const MemberConfig& config, MemberEars ears = {});
 
   // Waits for something to happen, but not beyond `until`, and acts on it; that may take as long as

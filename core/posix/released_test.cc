@@ -7,7 +7,10 @@
 #include <filesystem>
 #include <fstream>
 
+#include "core/log/newer_fixture.h"
 #include "core/posix/cluster_fixture.h"
+#include "core/posix/log_file.h"
+#include "core/posix/posix_error.h"
 
 using namespace quorate;
 
@@ -24,6 +27,16 @@ std::string served(RawClient& client, std::initializer_list<std::string_view> wo
 }
 
 }  // namespace
+
+TEST_CASE("released: a log of a newer release stops the start with a sentence, and stays") {
+  Cluster cluster;
+  const Bytes newer = newer_record(1);
+  std::filesystem::create_directories(cluster.config(1).folder);
+  std::ofstream(cluster.log(1), std::ios::binary) << as_text(newer);
+  CHECK_THROWS_WITH_AS(Member(cluster.config(1)), doctest::Contains("record at byte 0 "),
+                       PosixError);
+  CHECK(read_log_file(cluster.log(1)).bytes == newer);
+}
 
 TEST_CASE("released: the data folders of earlier releases open, and take further writes") {
   std::string commit;

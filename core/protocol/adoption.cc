@@ -26,6 +26,10 @@ bool Adoption::given(NodeState& node, Time now, const PeerSaid& event, const Giv
   ByteSpan records = event.records;
   for (std::uint32_t n = 0; n < give.records; ++n) {
     const RecordScan scan = scan_record(records);
+    if (scan.status != RecordStatus::whole && is_unknown_record(records)) {
+      out.note(Unknown::record, event.peer);
+      return false;
+    }
     if (scan.status != RecordStatus::whole || !is_data(scan.record.op)) break;
     if (scan.record.lsn > node.log.last().next()) break;
     take(node, scan.record, records.first(scan.size), out);

@@ -136,6 +136,9 @@ struct Effects {
   void note(FactKind kind, NodeId peer, Lsn lsn, std::uint64_t a = 0, std::uint64_t b = 0) {
     push(facts, {kind, peer, lsn, a, b});
   }
+  void note(Unknown what, NodeId peer, Lsn lsn = {}, ByteCount offset = {}) {
+    note(FactKind::unknown_format, peer, lsn, static_cast<std::uint64_t>(what), offset.value());
+  }
   void reply(const Reply& to) { push(replies, to); }
   // Notes and answers that nothing was done, or for `deposed` that nobody knows; `lsn` is of the
   // request's record, if it has one.

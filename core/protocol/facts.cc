@@ -116,6 +116,26 @@ std::string foreign_text(const Fact& fact) {
          "another cluster, or is new because the old one was lost";
 }
 
+std::string unknown_text(const Fact& fact, const std::string& peer) {
+  const auto own = [](const std::string& what) {
+    return what +
+           " is intact, but this release can't read it: start the member with the newer release "
+           "that wrote it";
+  };
+  const auto sent = [&peer](const char* what) {
+    return peer + " sends a " + what +
+           " that this release can't read: upgrade this member to the release that it runs";
+  };
+  switch (static_cast<Unknown>(fact.a)) {
+    case Unknown::own_record: return own("the record at byte " + std::to_string(fact.b));
+    case Unknown::own_snapshot: return own("the snapshot up to " + lsn_text(fact.lsn));
+    case Unknown::record: return sent("record");
+    case Unknown::snapshot: return sent("snapshot");
+    case Unknown::message: return sent("message");
+  }
+  return "?";
+}
+
 std::string misplaced_text(const Fact& fact, Profile profile) {
   const NodeId dialed(static_cast<std::uint32_t>(fact.a));
   const std::string peer = node_name(fact.peer, profile);
@@ -155,6 +175,7 @@ std::string narrate(const Fact& fact, Profile profile) {
     case FactKind::leader_stalled:
       return "gives up on " + peer + ", which commits nothing after " + lsn +
              ", since another node is looking for a leader";
+    case FactKind::unknown_format: return unknown_text(fact, peer);
     case FactKind::misplaced: return misplaced_text(fact, profile);
     case FactKind::peer_silent:
       return "has heard nothing from " + peer + " for " + std::to_string(fact.a / 1000) +

@@ -76,6 +76,7 @@ enum class FactKind : std::uint8_t {
   foreign_cluster,     // peer, a: its cluster number (cluster_number.h), b: ours
   misplaced,           // peer: who it says it is, a: whom we dialed (0: nobody), b: who we are
   leader_stalled,      // peer, lsn: the high-water mark
+  unknown_format,      // peer, lsn: of a snapshot, a: Unknown, b: the offset of an own record
   kind_count,          // not a fact: how many there are
 };
 
@@ -100,6 +101,9 @@ enum class StepDown : std::uint8_t {
   disk_full,         // there is no room for the first entry of its generation
   handed_over,       // its disk is full, and a majority has room
 };
+
+// What is intact, but in a format that this release does not know.
+enum class Unknown : std::uint8_t { own_record, own_snapshot, record, snapshot, message };
 
 struct Fact {
   FactKind kind = FactKind::started;

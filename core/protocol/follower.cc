@@ -159,15 +159,22 @@ bool Follower::take_records(NodeState& node, Time now, const PeerSaid& event, co
     expected = expected.next();
     const RecordScan scan = scan_record(rest, node.rules->checks_record());
     if (scan.status != RecordStatus::whole) {
-      out.note(FactKind::record_damaged, event.peer, expected);
-      awaits_reship_ = true;
-      send_ack(node, now, event.peer, expected, AckStatus::crc_failure, out);
+      refuse_record(node, now, event.peer, expected, rest, out);
       return false;
     }
     if (!take(node, event.peer, scan.record, rest.first(scan.size), out)) return false;
     rest = rest.subspan(scan.size);
   }
   return true;
+}
+
+// One of a newer release would only come again at once. It is asked for with the next heartbeat.
+void Follower::refuse_record(NodeState& node, Time now, NodeId leader, Lsn lsn, ByteSpan bytes,
+                             Effects& out) {
+  awaits_reship_ = true;
+  if (is_unknown_record(bytes)) return out.note(Unknown::record, leader);
+  out.note(FactKind::record_damaged, leader, lsn);
+  send_ack(node, now, leader, lsn, AckStatus::crc_failure, out);
 }
 
 bool Follower::take(NodeState& node, NodeId leader, const RecordView& record, ByteSpan encoded,

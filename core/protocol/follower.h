@@ -71,6 +71,8 @@ class Follower {
                                   bool there, Effects& out);
   bool take_records(NodeState& node, Time now, const PeerSaid& event, const Ship& ship,
                     Effects& out);
+  [[gnu::noinline]] void refuse_record(NodeState& node, Time now, NodeId leader, Lsn lsn,
+                                       ByteSpan bytes, Effects& out);
   bool take(NodeState& node, NodeId leader, const RecordView& record, ByteSpan encoded,
             Effects& out);
   // Is it here already? What is there in its place is cut.

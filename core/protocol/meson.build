@@ -42,6 +42,7 @@ tests += {'core/protocol': ['core', [
   'leader',
   'leadership',
   'links',
+  'newer_peer',
   'node',
   'node_elects',
   'once',

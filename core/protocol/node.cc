@@ -345,7 +345,10 @@ void Node::pass_on(Time now, const ClientRequest& event, Effects& out) {
 void Node::take_forward(Time now, const PeerSaid& event, const Forward& forward, Effects& out) {
   const RecordScan scan = scan_record(event.records, state_.rules->checks_record());
   if (scan.status != RecordStatus::whole) {
-    out.note(FactKind::record_damaged, event.peer, Lsn());
+    if (is_unknown_record(event.records))
+      out.note(Unknown::record, event.peer);
+    else
+      out.note(FactKind::record_damaged, event.peer, Lsn());
     return state_.send(event.peer, Forwarded{forward.ticket, ReplyKind::damaged, 0}, now, out);
   }
   auto request = request_of(scan.record, forward.is_read);

@@ -8,6 +8,25 @@
 
 namespace quorate {
 
+namespace {
+
+std::optional<DecodedState> decoded_snapshot(const Wal& wal, StateDecoder decoder) {
+  for (std::uint64_t at = 0; at < wal.snapshot().size;) {
+    const ByteSpan piece = wal.snapshot_bytes(at);
+    decoder.add(piece);
+    at += piece.size();
+  }
+  return std::move(decoder).finish();
+}
+
+}  // namespace
+
+bool ReplicatedLog::can_read(const Wal& wal, std::size_t max_sessions) {
+  if (wal.snapshot().is_none()) return true;
+  const std::optional<DecodedState> state = decoded_snapshot(wal, StateDecoder(false));
+  return state && state->sessions.size() <= max_sessions;
+}
+
 ReplicatedLog::ReplicatedLog(Wal wal, StateMachine machine, ByteCount step_bytes)
     : wal_(std::move(wal)),
       machine_(std::move(machine)),
@@ -48,13 +67,7 @@ void ReplicatedLog::load_snapshot() {
     replace_state(DecodedState());
     return;
   }
-  StateDecoder decoder;
-  for (std::uint64_t at = 0; at < wal_.snapshot().size;) {
-    const ByteSpan piece = wal_.snapshot_bytes(at);
-    decoder.add(piece);
-    at += piece.size();
-  }
-  QUORATE_CHECK(replace_state(std::move(decoder).finish()),
+  QUORATE_CHECK(replace_state(decoded_snapshot(wal_, StateDecoder())),
                 "a snapshot with a sound CRC is a state");
 }
 
@@ -143,7 +156,8 @@ void ReplicatedLog::append_chunk(const SnapshotId& id, std::uint64_t at, ByteSpa
 }
 
 void ReplicatedLog::decode_partial() {
-  if (!incoming_ || incoming_->id != wal_.partial()) incoming_ = Incoming{wal_.partial(), 0, 0, {}};
+  if (!incoming_ || incoming_->id != wal_.partial())
+    incoming_ = Incoming{wal_.partial(), 0, 0, StateDecoder()};
   while (incoming_->size < wal_.partial_held()) {
     const ByteSpan piece = wal_.partial_bytes(incoming_->size);
     incoming_->decoder.add(piece);
@@ -155,10 +169,11 @@ void ReplicatedLog::decode_partial() {
 bool ReplicatedLog::install_partial(const AfterInstall& after, bool at_once_durable) {
   const SnapshotId id = wal_.partial();
   decode_partial();
-  const bool is_sound =
-      incoming_->crc == id.crc && replace_state(std::move(incoming_->decoder).finish());
+  const bool is_intact = incoming_->crc == id.crc;
+  const bool is_state = is_intact && replace_state(std::move(incoming_->decoder).finish());
   incoming_.reset();
-  if (!is_sound) {
+  if (!is_state) {
+    if (is_intact) unknown_snapshot_ = id;
     wal_.give_up_partial();
     return false;
   }

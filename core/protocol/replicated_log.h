@@ -24,6 +24,9 @@ class ReplicatedLog {
   explicit ReplicatedLog(Wal wal, StateMachine machine = {},
                          ByteCount step_bytes = NodeConfig().step_bytes);
 
+  // Whether the snapshot of that log, if it has one, is a state. The constructor requires it.
+  static bool can_read(const Wal& wal, std::size_t max_sessions);
+
   const Wal& wal() const { return wal_; }
   const Kv& state() const { return machine_.kv(); }
   const Sessions& sessions() const { return machine_.sessions(); }
@@ -72,6 +75,8 @@ class ReplicatedLog {
   // has the CRC that it should have. Or else it is given up. Returns whether it was installed. It
   // is durable, and this node's word worth something, only when durable() is there.
   bool install_partial(const AfterInstall& after, bool at_once_durable = false);
+  // The last one that had the right CRC and yet was no state: a newer release has taken it.
+  const SnapshotId& unknown_snapshot() const { return unknown_snapshot_; }
   // Is the newest snapshot durable, and the log before it still here?
   bool can_drop_head() const {
     return is_durable(wal_.snapshot_end()) && wal_.needed_from() > wal_.begin();
@@ -138,6 +143,7 @@ class ReplicatedLog {
   Bytes scratch_;  // a snapshot that is taken at once
   std::optional<SnapshotWriter> writer_;
   std::optional<Incoming> incoming_;
+  SnapshotId unknown_snapshot_;
   std::optional<SnapshotWriter> old_writer_;
   std::optional<Kv> old_kv_;
 };

@@ -57,6 +57,10 @@ bool Restore::given(NodeState& node, Time now, const PeerSaid& event, const Give
   ByteSpan records = event.records;
   for (std::uint32_t n = 0; n < give.records; ++n) {
     const RecordScan scan = scan_record(records);
+    if (scan.status != RecordStatus::whole && is_unknown_record(records)) {
+      out.note(Unknown::record, event.peer);
+      return false;
+    }
     if (scan.status != RecordStatus::whole || !is_data(scan.record.op) ||
         scan.record.lsn != node.log.last().next())
       break;

@@ -164,6 +164,10 @@ SnapshotIntake::Came SnapshotIntake::take(NodeState& node, Time now, const PeerS
     under_way_ = false;
     return Came::not_needed;
   }
+  if (chunk.id == node.log.unknown_snapshot()) {
+    out.note(Unknown::snapshot, event.peer, lsn);
+    return Came::goes_on;
+  }
   came_ = now;
   if (!chunk.has_record) {
     under_way_ = true;
@@ -225,8 +229,13 @@ SnapshotIntake::Came SnapshotIntake::install(NodeState& node, Time now, NodeId g
   const InstallCase replaced{id_, own, node.vouches_from, wal.voted_for()};
   const bool waits = node.rules->waits_for_durable_snapshot();
   if (!node.log.install_partial(node.rules->after_install(replaced), !waits)) {
-    out.note(FactKind::record_damaged, giver, id_.lsn);
-    ask(node, now, giver, out);  // all of it once more
+    if (id_ == node.log.unknown_snapshot()) {
+      out.note(Unknown::snapshot, giver, id_.lsn);
+      under_way_ = false;
+    } else {
+      out.note(FactKind::record_damaged, giver, id_.lsn);
+      ask(node, now, giver, out);  // all of it once more
+    }
     return Came::goes_on;
   }
   under_way_ = false;

@@ -53,6 +53,9 @@ struct DecodedState {
 // Decodes a state that comes in pieces, which may be cut anywhere.
 class StateDecoder {
  public:
+  // Without `keeps_keys` it only checks them, and the state that it yields has none.
+  explicit StateDecoder(bool keeps_keys = true) : keeps_keys_(keeps_keys) {}
+
   void add(ByteSpan piece);
   // The state, as decode_state() of all pieces would return it.
   std::optional<DecodedState> finish() &&;
@@ -65,7 +68,8 @@ class StateDecoder {
   DecodedState state_;
   Buffer pending_;
   std::optional<std::uint64_t> sessions_left_;  // nothing: their number has not come yet
-  std::string last_key_;
+  std::optional<std::string> last_key_;
+  bool keeps_keys_;
   bool sound_ = true;
 };
 

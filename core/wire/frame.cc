@@ -1,5 +1,6 @@
 #include "core/wire/frame.h"
 
+#include <algorithm>
 #include <array>
 #include <tuple>
 
@@ -190,6 +191,16 @@ FrameScan scan_frame(ByteSpan from) {
   const std::size_t kind_index = static_cast<std::size_t>(from[kKind]) - 1;
   if (kind_index >= kScanners.size()) return damaged("no such kind of frame");
   return kScanners[kind_index](from);
+}
+
+bool is_unknown_frame(ByteSpan from) {
+  constexpr std::size_t kLongestHead = 512;
+  std::uint32_t crc = crc32(from.first(kHeadCrc));
+  for (std::size_t at = kKind; at < std::min(from.size(), kLongestHead); ++at) {
+    crc = crc32(from.subspan(at, 1), crc);
+    if (crc == load_le<std::uint32_t>(from.data() + kHeadCrc)) return true;
+  }
+  return false;
 }
 
 }  // namespace quorate

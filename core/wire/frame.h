@@ -80,4 +80,8 @@ void encode_frame(const Message& message, ByteSpan records, Buffer& to);
 // known: at once for a bad head, whether or not the rest of the frame has come.
 FrameScan scan_frame(ByteSpan from);
 
+// Whether a frame that scan_frame() calls damaged has the right CRC, over a head of any size: then
+// a newer release has sent it. That can't be told before all of its head has come.
+bool is_unknown_frame(ByteSpan from);
+
 }  // namespace quorate

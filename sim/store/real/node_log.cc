@@ -25,6 +25,7 @@ bool is_change_of_state(FactKind kind) {
     case FactKind::peer_silent:
     case FactKind::foreign_cluster:
     case FactKind::misplaced:
+    case FactKind::unknown_format:
     case FactKind::log_cut:
     case FactKind::state_rebuilt:
     case FactKind::sync_failed:
@@ -41,6 +42,7 @@ bool is_change_of_state(FactKind kind) {
 }
 
 bool NodeLog::is_said(const Fact& fact) {
+  if (fact.kind == FactKind::unknown_format) return !newer_peers_.insert(fact.peer).second;
   if (fact.kind == FactKind::peer_connected) turned_away_.erase(fact.peer);
   if (fact.kind != FactKind::foreign_cluster && fact.kind != FactKind::misplaced) return false;
   const std::pair why(fact.kind, fact.a);

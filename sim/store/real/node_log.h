@@ -57,6 +57,7 @@ class NodeLog {
   Time alone_since_ = Time::never();  // started then, and has heard of nobody
   Lsn refused_;                       // found no room; none: there is room
   std::set<NodeId> full_peers_;
+  std::set<NodeId> newer_peers_;  // have sent what this release can't read
   std::map<NodeId, std::pair<FactKind, std::uint64_t>> turned_away_;  // and why
   std::map<NodeId, Link> links_;
   bool is_unsteady_ = false;  // one of them

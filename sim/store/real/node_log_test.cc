@@ -13,6 +13,17 @@ std::string said(NodeLog& log, FactKind kind, NodeId peer = NodeId(), Lsn lsn = 
 
 }  // namespace
 
+TEST_CASE("node_log: that a peer runs a newer release, is said once for each peer") {
+  NodeLog log;
+  const auto sent_by = [](std::uint32_t peer) {
+    return Fact{FactKind::unknown_format, NodeId(peer), Lsn(),
+                static_cast<std::uint64_t>(Unknown::record)};
+  };
+  CHECK(log.sentence(sent_by(1)).starts_with("leader sends a record that this release can't read"));
+  CHECK(log.sentence(sent_by(1)) == "");
+  CHECK(log.sentence(sent_by(3)) != "");
+}
+
 TEST_CASE("node log: a write, is no line, unless every fact is asked for") {
   NodeLog changes;
   NodeLog all(NodeLog::Shows::every_fact);
