@@ -17,7 +17,7 @@ inline constexpr std::int64_t kMostFollowers = 6;
 inline constexpr std::int64_t kMostClients = 64;
 inline constexpr std::int64_t kMostWrites = 100'000;
 inline constexpr std::int64_t kMostRequests = 10'000'000;  // what an expectation may count up to
-inline constexpr std::int64_t kHighestLsn = 1'000'000;     // that a scenario may name
+inline constexpr std::int64_t kHighestLsn = 1'000'000'000'000'000;  // that a scenario may name
 
 // A field of a part of Owner, as a field of Owner itself. `part_of` takes an Owner, const or not.
 template <class Owner, class Part, class PartOf>
