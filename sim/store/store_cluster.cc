@@ -66,6 +66,14 @@ Checker& StoreCluster::begin(const RunContext& run) {
   run_ = run;
   faults_.reset();
   checker_.begin(*run.world, servers_, run.plan->clients, run.plan->pipeline);
+  if (settings_.base.is_none()) return checker_;
+  const Bytes file = first_file(settings_.base);
+  checker_.begin_with(file, settings_.base);
+  for (const NodeId node : checker_.evidence().nodes) {
+    SimDisk& disk = run.world->disk(node);
+    disk.append(file);
+    disk.durable = disk.size();
+  }
   return checker_;
 }
 

@@ -17,6 +17,7 @@ constexpr std::int64_t kMostShipBytes = 65'536;  // what a real node ships
 constexpr std::int64_t kMostLogBytes = 1'000'000'000;
 constexpr std::int64_t kMostSessions = 1024;
 constexpr std::int64_t kMostWaits = 4096;
+constexpr std::int64_t kHighestFirstLsn = kHighestLsn / 10;
 constexpr std::string_view kSilence = "peer_silence_ms", kElection = "election_timeout_ms";
 
 template <class Member>
@@ -81,6 +82,10 @@ Fields<ClusterSpec> cluster_keys() {
       own("step_bytes", &StoreKeys::step_bytes, range(1, kMostLogBytes),
           {"how much of a snapshot, or of a backlog of records, a node handles per millisecond; "
            "a low value makes a small state behave like a large one",
+           kAnyLeader}),
+      own("first_lsn", &StoreKeys::first_lsn, range(1, kHighestFirstLsn),
+          {"the LSN of the first record; above 1 every node begins with a snapshot of the empty "
+           "state, in a generation that is as high, as if the cluster had run for long",
            kAnyLeader}),
       own("gathers_percent", &StoreKeys::gathers_percent, whole(0, 100),
           {"percentage of seeds whose nodes handle everything that arrives at one time in one "

@@ -81,7 +81,8 @@ void StoreKind::pin(Scenario& scenario) const {
 }
 
 std::vector<ScenarioChange> StoreKind::simplifications() const {
-  return {back_to_default(&StoreKeys::snapshot_bytes),
+  return {back_to_default(&StoreKeys::first_lsn),
+          back_to_default(&StoreKeys::snapshot_bytes),
           back_to_default(&StoreKeys::log_kept_bytes),
           back_to_default(&StoreKeys::step_bytes),
           back_to_default(&StoreKeys::max_sessions),

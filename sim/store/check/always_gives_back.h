@@ -66,8 +66,9 @@ class AlwaysGivesBack : public Diagnostic {
     if (const Time full = world().disk(node).full_until; full > Time())
       since = std::max(since, evidence().after(node, std::min(full, now()), kPauseAfterFullDisk));
     // A step takes a millisecond and handles a record or step_bytes, in up to three passes.
-    const std::uint64_t steps =
-        own.last().value() + size.value() / cluster_config().step_bytes.value();
+    const std::uint64_t steps = std::max(own.last(), ledger().base()).value() -
+                                ledger().base().value() +
+                                size.value() / cluster_config().step_bytes.value();
     const Duration work = milliseconds(3 * static_cast<std::int64_t>(steps));
     if (now() > evidence().after(node, since, work) + kInterval) must_be_done(node, *running);
   }

@@ -18,15 +18,15 @@ void Ledger::begin(std::uint32_t members, StateMachine empty) {
   for (std::vector<std::uint32_t>& writes : by_key_) writes.clear();
   indexed_ = 1;
   state_ = std::move(empty);
-  applied_ = Lsn();
+  begin_after({});
   snapshots_.clear();
 }
 
 void Ledger::add(const DiskLog::Added& added) {
   const DiskRecord& record = *added.record;
-  while (newest_.size() <= record.lsn.value()) newest_.push_back(0);
+  while (newest_.size() <= place_of(record.lsn)) newest_.push_back(0);
   const std::uint32_t older =
-      std::exchange(newest_[record.lsn.value()], static_cast<std::uint32_t>(entries_.size()));
+      std::exchange(newest_[place_of(record.lsn)], static_cast<std::uint32_t>(entries_.size()));
   entries_.push_back(
       {record.lsn, record.generation, record.chain, record.sequence, bytes_.size(), older});
   append_bytes(bytes_, added.bytes);
@@ -55,7 +55,7 @@ bool Ledger::commit(const DiskLog& log, Lsn up_to) {
 
 Lsn Ledger::committed_before(Generation generation) const {
   Lsn lsn = committed();
-  while (!lsn.is_none() && commits_[lsn.value() - 1].committed_in >= generation) lsn = lsn.prev();
+  while (lsn > base_ && commit_at(lsn).committed_in >= generation) lsn = lsn.prev();
   return lsn;
 }
 
@@ -88,7 +88,7 @@ bool Ledger::has_write_after(ClientId session, std::uint64_t sequence) const {
 const StateMachine& Ledger::state_at(Lsn lsn, const DiskLog& log) const {
   if (lsn < applied_) {
     state_.clear();
-    applied_ = Lsn();
+    applied_ = base_;
   }
   while (applied_ < lsn) {
     applied_ = applied_.next();
@@ -104,7 +104,7 @@ const StateMachine& Ledger::state_at(Lsn lsn, const DiskLog& log) const {
 std::vector<Once> Ledger::effective_writes() const {
   std::vector<Once> writes;
   state_.clear();
-  for (applied_ = Lsn(); applied_ < committed();) {
+  for (applied_ = base_; applied_ < committed();) {
     applied_ = applied_.next();
     const std::uint32_t index = find(applied_, &Entry::chain, chain(applied_));
     if (index == 0) continue;
@@ -120,7 +120,7 @@ SnapshotId Ledger::snapshot_at(Lsn lsn, const DiskLog& log) const {
     if (known.lsn == lsn) return known;
   Bytes state;
   state_at(lsn, log).encode(state);
-  snapshots_.push_back({lsn, commits_[lsn.value() - 1].generation, state.size(), crc32(state)});
+  snapshots_.push_back({lsn, commit_at(lsn).generation, state.size(), crc32(state)});
   return snapshots_.back();
 }
 

@@ -35,6 +35,13 @@ class Ledger {
 
   // `empty`: the state before the first record.
   void begin(std::uint32_t members, StateMachine empty);
+  // Right after begin(): all up to that record is committed, and has left the state empty.
+  void begin_after(const DiskRecord& base) {
+    applied_ = base_ = base.lsn;
+    base_commit_ = {base.chain, base.generation, base.generation};
+  }
+  Lsn base() const { return base_; }
+
   // Requires a sound data record.
   Writing written(const DiskLog::Added& added) {
     const std::uint32_t known =
@@ -57,10 +64,10 @@ class Ledger {
   bool has_write_after(ClientId session, std::uint64_t sequence) const;
 
   // The greatest LSN that any node has written.
-  Lsn highest() const { return Lsn(newest_.empty() ? 0 : newest_.size() - 1); }
-  Lsn committed() const { return Lsn(commits_.size()); }
+  Lsn highest() const { return Lsn(base_.value() + (newest_.empty() ? 0 : newest_.size() - 1)); }
+  Lsn committed() const { return Lsn(base_.value() + commits_.size()); }
   // Requires 1 <= lsn <= committed().
-  std::uint64_t chain(Lsn lsn) const { return commits_[lsn.value() - 1].chain; }
+  std::uint64_t chain(Lsn lsn) const { return commit_at(lsn).chain; }
   bool is_committed(Lsn lsn, std::uint64_t its_chain) const {
     return lsn <= committed() && !lsn.is_none() && chain(lsn) == its_chain;
   }
@@ -86,10 +93,15 @@ class Ledger {
     Generation committed_in;  // its own, or that of the later record with which it was committed
   };
 
+  // 0 stands for all up to base(), where only a node with a mistake writes.
+  std::size_t place_of(Lsn lsn) const { return lsn > base_ ? lsn.value() - base_.value() : 0; }
+  const Commit& commit_at(Lsn lsn) const {
+    return lsn > base_ ? commits_[place_of(lsn) - 1] : base_commit_;
+  }
   // The newest entry at that LSN whose member has that value; 0: none.
   template <class T>
   std::uint32_t find(Lsn lsn, T Entry::*member, T value) const {
-    std::uint32_t index = lsn.value() < newest_.size() ? newest_[lsn.value()] : 0;
+    std::uint32_t index = place_of(lsn) < newest_.size() ? newest_[place_of(lsn)] : 0;
     while (index != 0 && entries_[index].*member != value) index = entries_[index].older;
     return index;
   }
@@ -97,10 +109,12 @@ class Ledger {
   bool commit(const DiskLog& log, Lsn up_to);
 
   int majority_ = 0;
+  Lsn base_;
+  Commit base_commit_;
   std::vector<Entry> entries_;         // the first one stands for none
-  std::vector<std::uint32_t> newest_;  // by LSN
+  std::vector<std::uint32_t> newest_;  // by place_of()
   Bytes bytes_;
-  std::vector<Commit> commits_;  // by LSN - 1
+  std::vector<Commit> commits_;  // by place_of() - 1
 
   // Brought up to date when somebody asks.
   mutable TextNumbers keys_;

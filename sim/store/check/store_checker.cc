@@ -52,6 +52,16 @@ void StoreChecker::begin(const World& world, const StoreServers& servers, std::u
   list_ = std::make_unique<List>(evidence_, verdict_);
 }
 
+void StoreChecker::begin_with(ByteSpan file, Lsn base) {
+  for (const NodeId node : evidence_.nodes) {
+    evidence_.logs[node].append(file);
+    evidence_.logs[node].durable(ByteCount(file.size()));
+    evidence_.ever_durable[node] = base;
+    evidence_.has_chunks |= bit(node);
+  }
+  evidence_.ledger.begin_after(evidence_.logs[kLeader].record(base));
+}
+
 void StoreChecker::on_settling(const event::Settling& settling) { tell(settling); }
 
 void StoreChecker::on_end(NodeSet gone) {

@@ -30,6 +30,8 @@ class StoreChecker final : public Checker, public StoreObserver {
   // `pipeline` requests open.
   void begin(const World& world, const StoreServers& servers, std::uint32_t clients,
              std::uint32_t pipeline);
+  // Right after begin(): every disk holds that file, a snapshot of the empty state up to `base`.
+  void begin_with(ByteSpan file, Lsn base);
   void visited(const VisitReport& report);
 
   const StoreEvidence& evidence() const { return evidence_; }

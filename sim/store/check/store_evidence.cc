@@ -55,7 +55,7 @@ bool StoreEvidence::may_refuse_for_ever(NodeSet gone) const {
 
 bool StoreEvidence::is_on_quorum(Lsn lsn) const {
   const DiskLog& log = logs[kLeader];
-  if (lsn.is_none()) return true;
+  if (lsn <= ledger.base()) return true;
   if (lsn > log.durable_lsn()) return log.is_broken();
   return 1 + followers_holding(lsn, log.record(lsn).chain) >= quorum;
 }

@@ -38,6 +38,8 @@ void StoreFaults::damage_record(World& world, const PlannedFault& fault, std::ui
     if (scan.status != RecordStatus::whole || at + scan.size > durable) break;
     if (fault.lsn.is_none() || (is_data(scan.record.op) && scan.record.lsn == fault.lsn))
       places.emplace_back(at, scan.size);
+    // A fixed leader has no way to give back the snapshot with which a log begins (`first_lsn`).
+    if (scan.record.op == Op::snapshot && !servers_.config().elects()) places.clear();
     at += scan.size;
   }
   if (!places.empty() && places.back().first + places.back().second == at) places.pop_back();

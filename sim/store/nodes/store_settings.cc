@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include "core/base/crc32.h"
+#include "core/log/wal.h"
+#include "core/protocol/state_machine.h"
 #include "sim/world/choice.h"
 
 namespace quorate::sim {
@@ -48,7 +51,21 @@ StoreSettings draw_store_settings(const Scenario& scenario, std::uint32_t nodes,
   node.log_kept_bytes = bytes(keys.log_kept_bytes, Purpose::plan_log_kept_bytes);
   node.max_sessions = static_cast<std::size_t>(draw(keys.max_sessions, Purpose::plan_max_sessions));
   node.max_waits = static_cast<std::size_t>(draw(keys.max_waits, Purpose::plan_max_waits));
+  drawn.base =
+      Lsn(static_cast<std::uint64_t>(draw(keys.first_lsn, Purpose::plan_first_lsn))).prev();
   return drawn;
+}
+
+Bytes first_file(Lsn base) {
+  const Generation generation(base.value());
+  Bytes state;
+  StateMachine().encode(state);
+  Wal wal;
+  wal.enter(generation);
+  wal.append_chunk({base, generation, state.size(), crc32(state)}, 0, state);
+  wal.install_snapshot({generation});
+  const ByteSpan file = wal.bytes(ByteCount(), wal.end());
+  return {file.begin(), file.end()};
 }
 
 void pin(const StoreSettings& drawn, Scenario& scenario) {
@@ -56,6 +73,7 @@ void pin(const StoreSettings& drawn, Scenario& scenario) {
   StoreKeys& keys = store_keys(scenario);
   keys.peer_silence_ms = only(node.peer_silence.us() / 1000);
   keys.ship_bytes = only(node.ship_bytes);
+  keys.first_lsn = only(static_cast<std::int64_t>(drawn.base.next().value()));
   keys.step_bytes = only(node.step_bytes);
   keys.snapshot_bytes = only(node.snapshot_bytes);
   keys.log_kept_bytes = only(node.log_kept_bytes);

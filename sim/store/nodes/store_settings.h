@@ -25,6 +25,7 @@ struct StoreKeys {
   Range max_sessions{1024, 1024};
   Range step_bytes{1 << 20, 1 << 20};
   Range max_waits{4096, 4096};
+  Range first_lsn{1, 1};
   friend bool operator==(const StoreKeys&, const StoreKeys&) = default;
 };
 
@@ -40,10 +41,15 @@ struct StoreSettings {
   std::vector<Duration> stands_after;   // by node; those after its end draw theirs
   Range election_timeout_ms{300, 300};  // each node draws its own
   bool gathers = false;
+  Lsn base;  // every log begins after it
 };
 
 StoreSettings draw_store_settings(const Scenario& scenario, std::uint32_t nodes,
                                   std::uint64_t seed);
+// The file with which a node begins whose first record follows `base`, which is not 0: a snapshot
+// of the empty state. Its generation is as high as its LSN, so that both are tried at that size.
+Bytes first_file(Lsn base);
+
 // Writes what was drawn into the scenario, so that every seed draws the same.
 void pin(const StoreSettings& drawn, Scenario& scenario);
 

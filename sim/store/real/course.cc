@@ -16,13 +16,13 @@ namespace {
 // Follows one run and writes down its course.
 class CourseRecorder final : public ClientListener {
  public:
-  explicit CourseRecorder(const Scenario& scenario)
-      : scenario_(scenario), decisions_(profile_of(scenario)) {}
+  explicit CourseRecorder(const Scenario& scenario) : scenario_(scenario) {}
 
   Course record(std::uint64_t seed) {
     runner_.set_listener(this);
     bool goes_on = runner_.begin(scenario_, seed, sound_rules());
     course_.node = runner_.cluster().settings().node;
+    decisions_ = Decisions(course_.node.profile, runner_.cluster().settings().base);
     course_.client_patience = course_.node.write_timeout + manners_of(scenario_).patience;
     course_.faults = runner_.plan().faults;
     for (std::uint32_t n = 0; n < course_.node.members; ++n)

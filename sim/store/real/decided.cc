@@ -114,7 +114,7 @@ void Decisions::acked(Time at, NodeId follower, const Fact& fact) {
     if (fact.a != static_cast<std::uint64_t>(AckStatus::mismatch)) say_status(at, n, lsn, fact.a);
     return;
   }
-  std::uint64_t& up_to = acked_up_to_[n];
+  std::uint64_t& up_to = acked_up_to_.try_emplace(n, base_.value()).first->second;
   while (up_to < lsn) say_status(at, n, ++up_to, fact.a);
   marks_.raise(Marks::Of::acked, n, lsn);
 }
@@ -138,7 +138,7 @@ void Decisions::answered(Time at, std::uint32_t client, std::uint64_t request, O
 }
 
 void Decisions::log(NodeId node, const Wal& wal) {
-  for (Lsn lsn(1); lsn <= wal.last_lsn(); lsn = lsn.next()) {
+  for (Lsn lsn = base_.next(); lsn <= wal.last_lsn(); lsn = lsn.next()) {
     const auto at = appended_.find({node.value(), lsn.value()});
     records_.push_back({DecidedKind::record,
                         "the record " + lsn_text(lsn) + " of " + node_name(node, profile_),

@@ -57,7 +57,9 @@ class Marks {
 // leads.
 class Decisions {
  public:
-  explicit Decisions(Profile profile = Profile::ack_quorum) : profile_(profile) {}
+  // The logs begin after `base`.
+  explicit Decisions(Profile profile = Profile::ack_quorum, Lsn base = {})
+      : profile_(profile), base_(base) {}
   void heard(Time at, NodeId node, const Fact& fact);
   void answered(Time at, std::uint32_t client, std::uint64_t request, OperationKind op,
                 const std::string& key, const std::string& words);
@@ -80,6 +82,7 @@ class Decisions {
   bool elects() const { return profile_ == Profile::replicated_log; }
 
   Profile profile_;
+  Lsn base_;
   Marks marks_;
   std::vector<Decided> answers_;
   std::vector<Decided> records_;

@@ -134,6 +134,8 @@ std::vector<std::string> why_not_for_real(const Scenario& scenario, std::uint64_
     reasons.push_back("it sets `max_sessions`, which a real node does not support");
   if (store_keys(scenario).max_waits != StoreKeys().max_waits)
     reasons.push_back("it sets `max_waits`, which a real node does not support");
+  if (store_keys(scenario).first_lsn != StoreKeys().first_lsn)
+    reasons.push_back("it sets `first_lsn`, which a real node does not support");
   if (scenario.workload.half_close_percent > 0)
     reasons.push_back("its clients shut their sending side, real ones keep it open");
   if (scenario.workload.hang_up_percent > 0)

@@ -22,6 +22,7 @@ tests += {'sim/store/tests': ['store', [
   'schema',
   'sessions',
   'shrink',
+  'swarm_reach',
   'sweep',
   'variations',
   'write_scenario',

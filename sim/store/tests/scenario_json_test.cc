@@ -443,7 +443,7 @@ TEST_CASE("scenario_json: a misspelt key or word, is told what was meant") {
         R"(/cluster/folowers: there is no such key; did you mean "followers"? (keys: followers,)"
         " quorum, nodes, election, election_timeout_ms, eager_percent, stands_after_ms, names, "
         "snapshot_bytes, log_kept_bytes, max_sessions, max_waits, write_timeout_ms, heartbeat_ms, "
-        "peer_silence_ms, ship_bytes, step_bytes, gathers_percent)");
+        "peer_silence_ms, ship_bytes, step_bytes, first_lsn, gathers_percent)");
   CHECK(refusal(R"("cluster": {"quorum": "Majority-of-all"})") ==
         R"(/cluster/quorum: there is no "Majority-of-all"; did you mean "majority_of_all"?)"
         " (known: followers_majority, majority_of_all)");
