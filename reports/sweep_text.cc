@@ -113,8 +113,8 @@ class SweepText {
       table.row("speed", grouped(per_second(sweep_.runs, sweep_.seconds), 0) + " seeds per second" +
                              (is_merged ? " and shard" : ""));
     if (sweep_.not_judged > 0)
-      table.row("not judged", "what clients saw in " + counted(sweep_.not_judged, "run") +
-                                  ": too many possible orders");
+      table.row("not judged", counted(sweep_.not_judged, "run") +
+                                  ": too many possible orders, or too long a run");
     if (sweep_.runs > 0) table.row("digest", hex16(sweep_.digest));
     add_coverage(table);
     return table.text(0);

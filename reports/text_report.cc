@@ -12,7 +12,7 @@ namespace quorate::reports {
 namespace {
 
 // Of a check that gave up.
-constexpr const char* kTooMuch = ": too many possible orders";
+constexpr const char* kTooMuch = ": too many possible orders, or too long a run";
 
 std::string figures_of(const ReplayResult& run) {
   Table table;

@@ -21,9 +21,23 @@ const Scenario& varied(const Scenario& scenario, std::uint64_t on, Scenario& sto
   if (scenario.variations.empty()) return scenario;
   // Copying the variations would cost as much as a short run. A new member fails to compile here.
   const auto& [file, about, elects, seed, cluster, network, disk, clock, workload, faults,
-               random_faults, recover_within_ms, expect, variations] = scenario;
-  storage = {file,  about,    elects, seed,          cluster,           network, disk,
-             clock, workload, faults, random_faults, recover_within_ms, expect,  {}};
+               random_faults, recover_within_ms, restart_all_after_ms, expect, variations] =
+      scenario;
+  storage = {file,
+             about,
+             elects,
+             seed,
+             cluster,
+             network,
+             disk,
+             clock,
+             workload,
+             faults,
+             random_faults,
+             recover_within_ms,
+             restart_all_after_ms,
+             expect,
+             {}};
   for (std::size_t n = 0; n < variations.size(); ++n)
     if ((on >> n & 1) != 0) variations[n].apply(storage);
   return storage;

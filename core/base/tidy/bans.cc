@@ -52,7 +52,7 @@ const std::vector<Ban>& bans() {
                         "sim/guest/guest_test"};
   // It stands in for the system's own functions. Replicas under test may ask for what they like.
   const Paths replaced{"sim/guest/simulated_system", "sim/guest/guest_test", "sim/guest/examples/",
-                       "core/replica/serve"};
+                       "sim/guest/habits_fixture", "core/replica/serve"};
   const Paths real_figures{"reports/",
                            "sim/cli/",
                            "sim/commands/",
@@ -64,8 +64,8 @@ const std::vector<Ban>& bans() {
                            "sim/search/sweep.cc",
                            "sim/search/tally.cc",
                            "sim/json/"};
-  const Paths real_threads{"core/posix/", "sim/cli/", "sim/commands/cli.cc", "sim/store/real/",
-                           replaced.front()};
+  const Paths real_threads{"core/posix/",     "sim/cli/",       "sim/commands/cli.cc",
+                           "sim/store/real/", replaced.front(), "sim/guest/habits_fixture"};
   // clang-format off
   static const std::vector<Ban> kBans{
       {When::always, {"system_clock", "steady_clock", "high_resolution_clock", "utc_clock",
