@@ -29,6 +29,11 @@ struct ReplicaFrame {
 
 void append_replica_frame(Bytes& to, ReplicaFrameKind kind, std::uint64_t place, ByteSpan body);
 
+// The place that a frame claims to have. Requires a whole head.
+inline std::uint64_t place_of_replica_frame(ByteSpan frame) {
+  return load_le<std::uint64_t>(frame.data() + 8);
+}
+
 enum class ReplicaFrameScan { whole, incomplete, damaged };
 // Looks for a frame of that place at the beginning of `from`. What it finds is a view into it.
 ReplicaFrameScan scan_replica_frame(ByteSpan from, std::uint64_t place, ReplicaFrame& found);

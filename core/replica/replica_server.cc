@@ -13,6 +13,7 @@ namespace quorate {
 namespace {
 
 constexpr Duration kRedial = milliseconds(20);
+constexpr std::chrono::hours kNever(24 * 365);  // a longer timer would overflow a clock
 // What may wait for a peer that doesn't read. Beyond that the connection is given up.
 constexpr std::size_t kMostUnsent = std::size_t{64} << 20;
 
@@ -21,6 +22,7 @@ constexpr std::size_t kMostUnsent = std::size_t{64} << 20;
 // ---- a turn
 
 ReplicaServer::~ReplicaServer() {
+  is_ending_ = true;
   if (witness_ != nullptr) witness_->call_begins(settings_.id, "its destructor", 0, {});
   replica_.reset();
   if (witness_ != nullptr) witness_->call_ends(settings_.id);
@@ -44,10 +46,18 @@ template <class Call>
 void ReplicaServer::call(const char* name, std::uint32_t from, std::string_view text, Call call) {
   if (halted_) return;
   const std::size_t before = said_.size();
-  if (witness_ == nullptr)
+  now_ = env_->clock.now();
+  const auto whole_call = [&] {
+    is_in_call_ = true;
     call();
-  else if (!witness_->watch(settings_.id, name, from, text, call))
+    is_in_call_ = false;
+    leads_ = replica_->leads();
+  };
+  if (witness_ == nullptr)
+    whole_call();
+  else if (!witness_->watch(settings_.id, name, from, text, whole_call))
     halted_ = true;
+  is_in_call_ = false;
   // What it has said by send_now() is not among them.
   for (std::size_t i = before; i < said_.size(); ++i) said_[i].after = log_.written();
   if (stops_) halted_ = true;
@@ -71,7 +81,7 @@ void ReplicaServer::release() {
 }
 
 void ReplicaServer::leave(Said& said) {
-  if (said.what == Said::What::message) return send_now(static_cast<Node>(said.number), said.text);
+  if (said.what == Said::What::message) return transmit(static_cast<Node>(said.number), said.text);
   if (said.what == Said::What::applied) {
     if (witness_ != nullptr) witness_->applied(settings_.id, said.number, said.text);
     return;
@@ -281,19 +291,49 @@ void ReplicaServer::write_answers(Line& line) {
   flush(line);
 }
 
+std::size_t ReplicaServer::unsent_bytes() const {
+  std::size_t bytes = 0;
+  for (const Said& said : said_)
+    if (said.what == Said::What::message) bytes += ReplicaFrame::kHead + said.text.size();
+  for (const Line& line : lines_)
+    if (line.kind == Kind::to_peer) bytes += line.out.size();
+  return bytes;
+}
+
 // ---- Host
 
+// A process that has ended does nothing more, whatever its destructors ask for.
+bool ReplicaServer::may_act(const char* function) {
+  if (!is_in_call_ && !is_ending_)
+    broken(std::string(function) +
+           " outside of a call of this replica: from another node's call, "
+           "an invariant, or a const function");
+  return is_in_call_;
+}
+
+Host::Duration ReplicaServer::now() const {
+  const bool is_known = is_in_call_ || witness_ == nullptr;
+  return Duration((is_known ? now_ : witness_->clock_of(settings_.id, now_)).us() * clock_speed());
+}
+
 std::uint64_t ReplicaServer::random() {
-  return mix(settings_.seed + ++drawn_ * 0x9E3779B97F4A7C15u);
+  // describe() is called only for a trace, and must not change the run.
+  const std::uint64_t nth = is_in_call_ ? ++drawn_ : --drawn_between_calls_;
+  return mix(settings_.seed + nth * 0x9E3779B97F4A7C15u);
 }
 
 bool ReplicaServer::may_send(Node to, std::size_t size) {
-  if (to == 0 || to > settings_.members || to == settings_.id.value()) {
-    broken("send() to node " + std::to_string(to) + ": there are 1 to " +
-           std::to_string(settings_.members) + ", and this is " +
-           std::to_string(settings_.id.value()));
+  if (!may_act("send()")) return false;
+  if (to == settings_.id.value()) {
+    broken("send() to node " + std::to_string(to) + ": a node can't send to itself");
     return false;
   }
+  if (to == 0 || to > settings_.members) {
+    broken("send() to node " + std::to_string(to) + ": the nodes are 1 to " +
+           std::to_string(settings_.members));
+    return false;
+  }
+  if (witness_ != nullptr) witness_->sends(size);
   if (size <= ReplicaFrame::kLongest) return true;
   broken("send() of " + std::to_string(size) + " bytes: at most " +
          std::to_string(ReplicaFrame::kLongest));
@@ -306,7 +346,11 @@ void ReplicaServer::send(Node to, Text message) {
 }
 
 void ReplicaServer::send_now(Node to, Text message) {
-  if (halted_ || !may_send(to, message.size())) return;
+  if (may_send(to, message.size())) transmit(to, message);
+}
+
+void ReplicaServer::transmit(Node to, Text message) {
+  if (halted_) return;
   if (to_peers_[to] == 0) return;  // lost: there is no connection
   Line& line = lines_[to_peers_[to] - 1];
   if (line.out.size() > kMostUnsent) return close(line);
@@ -317,22 +361,25 @@ void ReplicaServer::send_now(Node to, Text message) {
 }
 
 std::uint64_t ReplicaServer::append(Text record) {
-  if (!halted_ && !log_.append(env_->disk, record)) halted_ = true;
+  if (may_act("append()") && !halted_ && !log_.append(env_->disk, record)) halted_ = true;
   return log_.appends();
 }
 
 std::uint64_t ReplicaServer::replace_log(std::span<const Text> records) {
-  if (!halted_ && !log_.replace(env_->disk, records)) halted_ = true;
+  if (may_act("replace_log()") && !halted_ && !log_.replace(env_->disk, records)) halted_ = true;
   return log_.appends();
 }
 
 void ReplicaServer::wake_after(Duration after) {
+  if (!may_act("wake_after()")) return;
+  wake_at_ = Time::never();
+  if (after >= kNever) return;
   const std::int64_t us = after.count() > 0 ? (after.count() - 1) / clock_speed() + 1 : 0;
   wake_at_ = env_->clock.now() + microseconds(us);
 }
 
 void ReplicaServer::answer(const RequestId& to, std::string bytes) {
-  if (to == RequestId{}) return;
+  if (to == RequestId{} || !may_act("an answer")) return;
   Line* line = find(SocketId(to.client));
   if (line == nullptr) return;  // the client has gone
   const auto asked = std::find_if(line->waiting.begin(), line->waiting.end(),
@@ -345,6 +392,7 @@ void ReplicaServer::answer(const RequestId& to, std::string bytes) {
 }
 
 void ReplicaServer::applied(std::uint64_t index, Text command) {
+  if (!may_act("applied()")) return;
   said_.push_back({Said::What::applied, log_.written(), index, {}, std::string(command)});
 }
 

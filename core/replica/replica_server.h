@@ -50,9 +50,11 @@ class ReplicaServer final : public Server, private Host {
   void time_passed(Env& env) override;
   Time next_deadline() const override;
   bool halted() const override { return halted_; }
-  std::uint64_t leads() const override { return replica_->leads(); }
+  std::uint64_t leads() const override { return leads_; }
 
   const Replica& replica() const { return *replica_; }
+  // The size of the messages, with their frames, that wait for the disk or for room in a socket.
+  std::size_t unsent_bytes() const;
 
  private:
   enum class Kind : std::uint8_t { none, client, from_peer, to_peer };
@@ -83,14 +85,14 @@ class ReplicaServer final : public Server, private Host {
   // ---- Host
   Node self() const override { return settings_.id.value(); }
   Node members() const override { return settings_.members; }
-  Duration now() const override { return Duration(env_->clock.now().us() * clock_speed()); }
+  Duration now() const override;
   std::uint64_t random() override;
   void send(Node to, Text message) override;
   void send_now(Node to, Text message) override;
   std::uint64_t append(Text record) override;
   std::uint64_t replace_log(std::span<const Text> records) override;
   void wake_after(Duration after) override;
-  void stop() override { stops_ = true; }
+  void stop() override { stops_ = may_act("stop()") || stops_; }
   void answer_ok(const RequestId& to) override { answer(to, resp::ok()); }
   void answer_value(const RequestId& to, std::optional<Text> value) override {
     answer(to, resp::value(value));
@@ -112,7 +114,9 @@ class ReplicaServer final : public Server, private Host {
 
   void answer(const RequestId& to, std::string bytes);
   std::int64_t clock_speed() const { return witness_ == nullptr ? 1 : witness_->clock_speed(); }
+  bool may_act(const char* function);
   bool may_send(Node to, std::size_t size);
+  void transmit(Node to, Text message);
 
   // A call of the replica: what it says meanwhile leaves when what it appends is durable.
   template <class Call>
@@ -138,7 +142,8 @@ class ReplicaServer final : public Server, private Host {
   ServerSettings settings_;
   Witness* witness_;
   LatePost* late_post_;
-  Env* env_ = nullptr;  // during a turn
+  Env* env_ = nullptr;  // dangles between turns
+  Time now_;            // of the last call
   ReplicaLog log_;
   std::vector<Line> lines_;              // by slot
   std::vector<std::uint32_t> to_peers_;  // by node: slot + 1 of the connection that was dialed
@@ -146,6 +151,10 @@ class ReplicaServer final : public Server, private Host {
   std::deque<Said> said_;
   Time wake_at_ = Time::never();
   std::uint64_t drawn_ = 0;
+  std::uint64_t drawn_between_calls_ = 0;
+  std::uint64_t leads_ = 0;  // after the last call
+  bool is_in_call_ = false;
+  bool is_ending_ = false;
   bool stops_ = false;
   bool halted_ = false;
 };

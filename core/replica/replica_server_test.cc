@@ -112,7 +112,7 @@ TEST_CASE("replica server: what nobody may do is said with its reason") {
   stage.ask({"SET", "k", "v"});
   REQUIRE(stage.heard.lines.size() == 2);
   CHECK(stage.heard.lines[0].starts_with("a request is answered twice"));
-  CHECK(stage.heard.lines[1] == "send() to node 9: there are 1 to 3, and this is 1");
+  CHECK(stage.heard.lines[1] == "send() to node 9: the nodes are 1 to 3");
 }
 
 TEST_CASE("replica server: an exception is told, and ends the process") {

@@ -5,6 +5,24 @@
 
 namespace quorate {
 
+namespace {
+
+// The world of a process that has ended, for its destructors: nothing has an effect.
+struct Void final : Sockets, Disk {
+  Result<SocketId> dial(NodeId) override { return ErrorKind::refused; }
+  Result<Taken> read(SocketId, std::span<Byte>) override { return ErrorKind::closed; }
+  Result<std::size_t> write(SocketId, ByteSpan bytes) override { return bytes.size(); }
+  void close(SocketId) override {}
+  ByteCount begin() const override { return {}; }
+  Result<Bytes> read() override { return ErrorKind::io_error; }
+  Status append(ByteSpan) override { return Done{}; }
+  Status cut(ByteCount) override { return Done{}; }
+  void drop(ByteCount) override {}
+  void start_sync() override {}
+};
+
+}  // namespace
+
 WatchedServer::WatchedServer(const ServerMaker& make, const ServerSettings& settings,
                              Witness& witness)
     : settings_(settings), witness_(witness) {
@@ -13,18 +31,29 @@ WatchedServer::WatchedServer(const ServerMaker& make, const ServerSettings& sett
 }
 
 WatchedServer::~WatchedServer() {
+  Void nothing;
+  Env env{*this, nothing, nothing};
+  env_ = &env;
+  is_ending_ = true;
   witness_.watch(settings_.id, "its destructor", 0, {}, [this] { server_.reset(); });
+  env_ = nullptr;
 }
 
 template <class... Arguments>
 void WatchedServer::turn(const char* name, void (Server::*call)(Env&, Arguments...), Env& env,
                          Arguments... arguments) {
   const std::size_t before = applied_.size();
-  Env checked{*this, *this, *this};
-  env_ = &env;
-  has_thrown_ =
-      !witness_.watch(settings_.id, name, 0, {}, [&] { (*server_.*call)(checked, arguments...); });
+  now_ = env.clock.now();
+  const bool has_returned = witness_.watch(settings_.id, name, 0, {}, [&] {
+    env_ = &env;
+    (*server_.*call)(checked_, arguments...);
+    env_ = nullptr;
+    deadline_ = server_->next_deadline();
+    leads_ = server_->leads();
+    halted_ = server_->halted();
+  });
   env_ = nullptr;
+  halted_ = halted_ || !has_returned;
   for (std::size_t i = before; i < applied_.size(); ++i) applied_[i].appends = appends_;
   for (; !applied_.empty() && applied_.front().appends <= durable_; applied_.pop_front())
     witness_.applied(settings_.id, applied_.front().index, applied_.front().command);
@@ -66,12 +95,16 @@ void WatchedServer::time_passed(Env& env) { turn("time_passed", &Server::time_pa
 void WatchedServer::woken(Env& env) { turn("woken", &Server::woken, env); }
 
 Time WatchedServer::next_deadline() const {
-  const Time deadline = server_->next_deadline();
-  if (deadline == Time::never() || deadline <= Time()) return deadline;
-  return Time((deadline.us() - 1) / witness_.clock_speed() + 1);
+  if (deadline_ == Time::never() || deadline_ <= Time()) return deadline_;
+  return Time((deadline_.us() - 1) / witness_.clock_speed() + 1);
 }
 
 // ---- the Env's contract
+
+Time WatchedServer::now() const {
+  const Time shown = env_ != nullptr && !is_ending_ ? now_ : witness_.clock_of(settings_.id, now_);
+  return Time(shown.us() * witness_.clock_speed());
+}
 
 Env& WatchedServer::world() const {
   if (env_ == nullptr)
@@ -80,7 +113,7 @@ Env& WatchedServer::world() const {
 }
 
 bool WatchedServer::require(bool holds, const char* misuse) {
-  if (!holds) broken(misuse);
+  if (!holds && !is_ending_) broken(misuse);
   return holds;
 }
 

@@ -37,8 +37,8 @@ class WatchedServer final : public Server,
   void time_passed(Env& env) override;
   void woken(Env& env) override;
   Time next_deadline() const override;
-  bool halted() const override { return has_thrown_ || server_->halted(); }
-  std::uint64_t leads() const override { return server_->leads(); }
+  bool halted() const override { return halted_; }
+  std::uint64_t leads() const override { return leads_; }
 
   const Server& server() const { return *server_; }
 
@@ -64,7 +64,7 @@ class WatchedServer final : public Server,
   void reached(std::string_view situation) override { witness_.reached(situation); }
 
   // ---- Clock
-  Time now() const override { return Time(world().clock.now().us() * witness_.clock_speed()); }
+  Time now() const override;
 
   // ---- Sockets
   Result<SocketId> dial(NodeId peer) override;
@@ -87,6 +87,12 @@ class WatchedServer final : public Server,
   ServerSettings settings_;
   Witness& witness_;
   Env* env_ = nullptr;  // during a turn
+  Env checked_{*this, *this, *this};
+  Time now_;  // of the last turn
+  // What the server said at the end of its last turn, when the system's clock was still its own.
+  Time deadline_ = Time::never();
+  std::uint64_t leads_ = 0;
+  bool halted_ = false;
   std::set<SocketId> open_;
   std::set<SocketId> unconnected_;  // of those
   std::deque<Applied> applied_;
@@ -95,7 +101,7 @@ class WatchedServer final : public Server,
   std::uint64_t sync_covers_ = 0;  // appends
   std::uint64_t durable_ = 0;      // appends
   bool is_syncing_ = false;
-  bool has_thrown_ = false;
+  bool is_ending_ = false;
   std::unique_ptr<Server> server_;
 };
 

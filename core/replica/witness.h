@@ -4,10 +4,16 @@
 // On real sockets nobody listens.
 #pragma once
 
+#include <cxxabi.h>
+#include <quorate/units.h>
+
 #include <cstdint>
+#include <cstdlib>
 #include <exception>
+#include <memory>
 #include <string>
 #include <string_view>
+#include <typeinfo>
 
 #include "core/base/ids.h"
 
@@ -23,6 +29,8 @@ class Witness {
                            std::string_view text) = 0;
   virtual void call_ends(NodeId node) = 0;
 
+  // A replica has sent a message of that size in the call under way.
+  virtual void sends(std::size_t /*bytes*/) {}
   // The index-th command was carried out, and all that was appended before is durable.
   virtual void applied(NodeId node, std::uint64_t index, std::string_view command) = 0;
   virtual void noted(NodeId node, std::string_view line) = 0;
@@ -34,6 +42,8 @@ class Witness {
 
   // Testing::clock_speed; at least 1.
   virtual std::int64_t clock_speed() const { return 1; }
+  // What that node's clock shows between its calls. `last` is what it showed in the last one.
+  virtual Time clock_of(NodeId /*node*/, Time last) { return last; }
 
   // Makes one call of the code under test. False: it has thrown, which is a finding like others.
   template <class Call>
@@ -46,9 +56,21 @@ class Witness {
     } catch (const std::exception& thrown) {
       threw(node, std::string(thrown.what()) + " (in " + name + ")");
       has_returned = false;
+    } catch (...) {
+      threw(node, "a value of type " + thrown_type() + " (in " + name + ")");
+      has_returned = false;
     }
     call_ends(node);
     return has_returned;
+  }
+
+ private:
+  static std::string thrown_type() {
+    const std::type_info* const type = abi::__cxa_current_exception_type();
+    if (type == nullptr) return "unknown";
+    const std::unique_ptr<char, decltype(&std::free)> name(
+        abi::__cxa_demangle(type->name(), nullptr, nullptr, nullptr), &std::free);
+    return name ? name.get() : type->name();
   }
 };
 

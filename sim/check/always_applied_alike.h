@@ -1,6 +1,7 @@
-// Compares what nodes report through applied().
+// Compares what nodes report through applied(). Indexes may begin anywhere and have gaps.
 #pragma once
 
+#include <algorithm>
 #include <vector>
 
 #include "sim/check/check.h"
@@ -12,15 +13,11 @@ class AlwaysAppliedAlike : public Check {
   static constexpr About kAbout{"always_applied_alike", "", kAnyLeader,
                                 "no two nodes carry out different commands with the same number"};
 
-  static constexpr std::uint64_t kMostCommands = 1'000'000;
-
   void on(const event::CarriedOut& done) {
-    if (done.index == 0 || done.index > kMostCommands)
-      return violate("{} calls applied() with the index {}; the first command has the index 1",
-                     done.node, done.index);
-    if (done.index > commands_.size()) commands_.resize(done.index);
-    Command& first = commands_[done.index - 1];
-    if (first.by.is_none()) first = {done.node, std::string(done.command)};
+    auto place = std::ranges::lower_bound(commands_, done.index, {}, &Command::index);
+    if (place == commands_.end() || place->index != done.index)
+      place = commands_.insert(place, {done.index, done.node, std::string(done.command)});
+    const Command& first = *place;
     if (first.text != done.command)
       violate("command {} is {} on {} and {} on {}", done.index, shown(done.command), done.node,
               shown(first.text), first.by);
@@ -28,10 +25,11 @@ class AlwaysAppliedAlike : public Check {
 
  private:
   struct Command {
-    NodeId by;  // the first node that carried it out; none: nobody has
+    std::uint64_t index = 0;
+    NodeId by;  // the first node that carried it out
     std::string text;
   };
-  std::vector<Command> commands_;  // by index - 1
+  std::vector<Command> commands_;  // sorted by index
 };
 
 }  // namespace quorate::sim

@@ -1,4 +1,7 @@
 // Compares the terms in which the nodes say that they lead.
+//
+// A claim is forgotten if the node crashes before what it had written by then is durable: a node
+// may count its own vote as soon as it has appended it, provided that it tells nobody yet.
 #pragma once
 
 #include <map>
@@ -15,13 +18,25 @@ class AlwaysOneLeader : public Check {
   void on(const event::TurnOver& turn) {
     const Generation term = world().leads(turn.node);
     if (term.is_none()) return;
-    const NodeId first = leaders_.try_emplace(term, turn.node).first->second;
+    const Claim claim{turn.node, world().disk(turn.node).size()};
+    const NodeId first = claims_.try_emplace(term, claim).first->second.node;
     if (first != turn.node)
       violate("{} leads {}, but {} is the leader of that generation", turn.node, term, first);
   }
 
+  void on(const event::NodeDown& down) {
+    const ByteCount durable = world().disk(down.node).durable;
+    std::erase_if(claims_, [&](const auto& of) {
+      return of.second.node == down.node && of.second.written > durable;
+    });
+  }
+
  private:
-  std::map<Generation, NodeId> leaders_;
+  struct Claim {
+    NodeId node;
+    ByteCount written;  // the size of its file
+  };
+  std::map<Generation, Claim> claims_;
 };
 
 }  // namespace quorate::sim

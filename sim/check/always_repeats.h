@@ -1,4 +1,4 @@
-// Takes two runs: a replay runs twice, and reports it (sim/run/replay.cc).
+// Takes two runs: sim/run/repeats.h compares them, and reports it.
 #pragma once
 
 #include "sim/check/check.h"

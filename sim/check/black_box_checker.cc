@@ -52,6 +52,7 @@ void BlackBoxChecker::begin(const World& world, const Topology& topology, std::u
   lines_.assign(clients, {});
   requests_.clear();
   last_index_ = 0;
+  has_carried_out_ = false;
   newest_term_ = Generation();
   has_leader_changed_ = false;
 }
@@ -69,15 +70,32 @@ void BlackBoxChecker::turn_ended(NodeId node) {
 }
 
 void BlackBoxChecker::carried_out(NodeId node, std::uint64_t index, std::string_view command) {
-  if (index <= AlwaysAppliedAlike::kMostCommands) last_index_ = std::max(last_index_, index);
+  has_carried_out_ = true;
+  last_index_ = std::max(last_index_, index);
   evidence_.history.carried_out(index, command);
   tell(event::CarriedOut{node, index, command});
+}
+
+void BlackBoxChecker::crashed(NodeId node, ByteSpan /*file*/, ByteCount /*durable*/) {
+  tell(event::NodeDown{node, false});
+}
+
+void BlackBoxChecker::halted(NodeId node) { tell(event::NodeDown{node, true}); }
+
+void BlackBoxChecker::wrote(NodeId from, NodeId to, std::size_t bytes) {
+  tell(event::WroteToPeer{from, to, bytes});
+}
+
+void BlackBoxChecker::began(const Request& request) {
+  evidence_.history.began(request);
+  tell(event::RequestBegan{request});
 }
 
 void BlackBoxChecker::sent(const Request& request) {
   Line& line = lines_[request.client];
   if (request.nth == 1) line = {};
   ++line.unanswered;
+  tell(event::RequestSent{request});
 }
 
 void BlackBoxChecker::answered(NodeId node, std::uint32_t client, ByteSpan bytes, bool /*all*/) {
@@ -110,7 +128,7 @@ void BlackBoxChecker::add_coverage(Coverage& to) const {
     return evidence_.world->is_up(node) && !evidence_.state(node).empty();
   };
   std::vector<std::string>& missing = to.not_looked_at;
-  if (last_index_ == 0)
+  if (!has_carried_out_)
     missing.emplace_back(
         "whether all nodes carry out the same commands: no replica calls Host::applied()");
   if (std::ranges::none_of(evidence_.nodes, has_state))

@@ -24,13 +24,16 @@ class BlackBoxChecker final : public Checker {
   void begin(const World& world, const Topology& topology, std::uint32_t clients,
              const linear::Model* model, std::function<std::string(NodeId)> state);
   void carried_out(NodeId node, std::uint64_t index, std::string_view command);
+  void wrote(NodeId from, NodeId to, std::size_t bytes);
   // At the end of a run.
   void add_coverage(Coverage& to) const;
 
   Lsn committed() const override { return Lsn(last_index_); }
   void turn_ended(NodeId node) override;
+  void crashed(NodeId node, ByteSpan file, ByteCount durable) override;
+  void halted(NodeId node) override;
   void answered(NodeId node, std::uint32_t client, ByteSpan bytes, bool all) override;
-  void began(const Request& request) override { evidence_.history.began(request); }
+  void began(const Request& request) override;
   void sent(const Request& request) override;
   void ended(const Request& request, const Answer& answer) override;
 
@@ -52,6 +55,7 @@ class BlackBoxChecker final : public Checker {
   std::vector<Line> lines_;  // by client
   std::map<std::string, Coverage::Requests> requests_;
   std::uint64_t last_index_ = 0;  // of the commands that were carried out
+  bool has_carried_out_ = false;
   Generation newest_term_;
   NodeId leader_;  // of that term
   bool has_leader_changed_ = false;

@@ -16,6 +16,7 @@ struct Trial : SilentNodes {
   Trial() {
     world.reset({}, servers, 1);
     checker.begin(world, kWithElections, 1, nullptr, {});
+    checker.writes_must_succeed_from(Time() + milliseconds(1010), milliseconds(1000));
   }
 
   Trial& carry_out(std::uint32_t node, std::uint64_t index, std::string_view command) {
@@ -26,6 +27,7 @@ struct Trial : SilentNodes {
     request = {.op = op, .key = "k", .value = value, .began_at = world.now()};
     request.node = NodeId(1);
     request.nth = 1;
+    request.has_begun = true;
     checker.began(request);
     checker.sent(request);
     return *this;
@@ -43,11 +45,11 @@ struct Trial : SilentNodes {
     world.step(checker);
     return *this;
   }
-  // The faults were over at 10 ms, and the cluster has 100 ms to recover.
+  // The faults were over at 10 ms, and the cluster has a second to recover.
   Next settle(std::int64_t ms) {
     at(milliseconds(ms));
     return checker.settle(
-        {0, true, true, Time() + milliseconds(10), world.now(), milliseconds(100)});
+        {0, true, true, Time() + milliseconds(10), world.now(), milliseconds(1000)});
   }
   std::string verdict() const { return checker.verdict().violated().value_or(Violated()).check; }
   std::string sentence() const { return checker.verdict().violated().value().sentence; }
@@ -57,12 +59,12 @@ struct Trial : SilentNodes {
   Request request;
 };
 
-TEST_CASE("black box: a command is the same on all nodes, and numbered from 1") {
+TEST_CASE("black box: a command is the same on all nodes, however they are numbered") {
   CHECK(Trial().carry_out(1, 2, "b").carry_out(2, 1, "a").carry_out(2, 2, "b").verdict() == "");
   CHECK(Trial().carry_out(1, 1, "a").carry_out(3, 1, "{}").sentence() ==
         "command 1 is {} on node-3 and a on node-1");
-  CHECK(Trial().carry_out(1, 0, "a").verdict() == "always_applied_alike");
-  CHECK(Trial().carry_out(1, ~0ull, "a").verdict() == "always_applied_alike");
+  CHECK(Trial().carry_out(1, ~0ull, "a").carry_out(1, 0, "b").verdict() == "");
+  CHECK(Trial().carry_out(1, ~0ull, "a").carry_out(2, ~0ull, "b").verdict() != "");
 }
 
 TEST_CASE("black box: an answer of the wrong kind, or one too many, is not understood") {
@@ -77,22 +79,37 @@ TEST_CASE("black box: an answer of the wrong kind, or one too many, is not under
   CHECK(Trial().ask(OperationKind::set).tell("+OK").tell("+OK").verdict() == "always_understood");
 }
 
-TEST_CASE("black box: writes that are asked for at the end don't put off the deadline") {
-  Trial trial;
-  CHECK(trial.settle(20) == Next::write);
-  CHECK(trial.settle(120) == Next::write);
-  CHECK(trial.settle(121) == Next::end);
-  CHECK(trial.verdict() == "eventually_serves");
+TEST_CASE("black box: a write that fails shows an outage only if it began after the deadline") {
+  const auto verdict_after = [](std::int64_t second_ms) {
+    Trial trial;
+    CHECK(trial.settle(10) == Next::write);
+    trial.ask(OperationKind::set, "a").at(milliseconds(second_ms)).end(Outcome::lost, {});
+    return trial.ask(OperationKind::set, "b")
+        .at(milliseconds(5000))
+        .end(Outcome::lost, {})
+        .verdict();
+  };
+  CHECK(verdict_after(1010) == "");
+  CHECK(verdict_after(1011) == "eventually_serves");
 }
 
-TEST_CASE("black box: nodes that differ get time, then another write, then a verdict") {
+TEST_CASE("black box: nodes that differ get writes ever more rarely, then rest, then a verdict") {
   Trial trial;  // whose nodes are all down
-  trial.at(milliseconds(20))
-      .ask(OperationKind::set, "a")
-      .end(Outcome::ok, {RespKind::simple, "OK"});
-  CHECK(trial.settle(20) == Next::wait);
-  CHECK(trial.settle(70) == Next::write);
-  CHECK(trial.settle(121) == Next::end);
+  trial.world.set_alarm(Time() + milliseconds(9000), 0);
+  std::vector<std::int64_t> writes_at;
+  const auto write = [&trial] {
+    trial.ask(OperationKind::set, "a").end(Outcome::ok, {RespKind::simple, "OK"});
+  };
+  trial.at(milliseconds(20));
+  write();
+  for (std::int64_t ms = 20; ms <= 1020; ms += 10) {
+    if (trial.settle(ms) != Next::write) continue;
+    writes_at.push_back(ms);
+    write();
+  }
+  CHECK(writes_at == std::vector<std::int64_t>{70, 170, 370});
+  CHECK(trial.verdict() == "");
+  CHECK(trial.settle(1021) == Next::end);
   CHECK(trial.verdict() == "eventually_agrees");
 }
 

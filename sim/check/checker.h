@@ -28,8 +28,11 @@ class Checker : public Observer, public ClientListener {
     verdict_.violate(check.name, check.clause, std::move(sentence), common_.now());
   }
 
-  // Time::never(): not yet, or no longer.
-  void writes_must_succeed_from(Time at) { common_.must_succeed_from = at; }
+  // Time::never(): not yet, or no longer. The faults are over `recover_within` before that.
+  void writes_must_succeed_from(Time at, Duration recover_within = {}) {
+    common_.must_succeed_from = at;
+    common_.recover_within = recover_within;
+  }
   // Whether writes must succeed again although the nodes of `gone` never come back.
   virtual bool can_recover(NodeSet gone) const { return common_.quorum_is_possible(gone); }
   // Nothing more happens until a timer or an alarm goes off.

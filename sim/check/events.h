@@ -12,6 +12,15 @@ namespace quorate::sim::event {
 struct TurnOver {
   NodeId node;
 };
+struct NodeDown {  // by a crash, or because it has stopped itself
+  NodeId node;
+  bool has_halted;
+};
+struct WroteToPeer {
+  NodeId from;
+  NodeId to;
+  std::size_t bytes;
+};
 struct CarriedOut {  // durably, as the node reports through TestHooks::applied()
   NodeId node;
   std::uint64_t index;
@@ -20,6 +29,12 @@ struct CarriedOut {  // durably, as the node reports through TestHooks::applied(
 struct StrayAnswer {
   NodeId node;
   const char* fault;
+};
+struct RequestBegan {
+  const Request& request;
+};
+struct RequestSent {  // each try
+  const Request& request;
 };
 struct RequestEnded {  // at its client
   const Request& request;

@@ -1,5 +1,8 @@
-// Keeps a run going until the states of the nodes are equal. Some protocols commit what is
-// old only with what is new, so a client writes on while they differ.
+// Keeps a run going until the states of the nodes are equal.
+//
+// Some protocols commit old entries only with a new one, and so need another write. Others tell
+// followers of a commit only with the next heartbeat, and so need a rest. A client therefore writes
+// at intervals that double, and not at all in the second half of the time.
 #pragma once
 
 #include "sim/check/check.h"
@@ -14,12 +17,18 @@ class EventuallyAgrees : public Check {
   void on(const event::Settling& settling) {
     using Next = event::Settling::Next;
     if (!settling.may_write || settling.next != Next::end) return;
-    difference_ = difference(settling.gone);
-    if (difference_.empty()) return;
-    if (now() > settling.first_deadline(evidence()))
+    const Time deadline = settling.first_deadline(evidence());
+    const Duration half = microseconds(settling.within.us() / 2);
+    if (!difference_.empty() && now() > std::max(deadline, evidence().answered_at + half))
       return violate("{} within {} ms after the last fault and the last request", difference_,
                      settling.within.us() / 1000);
-    settling.next = now() < evidence().answered_at + kLearns ? Next::wait : Next::write;
+    difference_ = difference(settling.gone);
+    if (difference_.empty()) return;
+    const bool has_rested =
+        now() >= evidence().answered_at + rest_ || world().next_at() == Time::never();
+    const bool writes = has_rested && rest_ < half && now() + half < deadline;
+    if (writes) rest_ = rest_ + rest_;
+    settling.next = writes ? Next::write : Next::wait;
   }
 
   void on(const event::RunEnded& ended) const {
@@ -28,9 +37,6 @@ class EventuallyAgrees : public Check {
   }
 
  private:
-  // Followers learn of a commit from the leader's next message, so they are given this time.
-  static constexpr Duration kLearns = milliseconds(50);
-
   std::string difference(NodeSet gone) const {
     std::string first;
     NodeId whose;
@@ -48,7 +54,8 @@ class EventuallyAgrees : public Check {
     return {};
   }
 
-  std::string difference_;  // when it last looked
+  std::string difference_;            // when it last looked
+  Duration rest_ = milliseconds(50);  // before the next write
 };
 
 }  // namespace quorate::sim

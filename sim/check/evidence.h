@@ -30,6 +30,7 @@ struct ClientTotals {
   std::int64_t least_write_us = std::numeric_limits<std::int64_t>::max();
   std::int64_t most_write_us = 0;
   Time must_succeed_from = Time::never();  // requests that begin from then on (L2)
+  Duration recover_within;                 // the faults are over this long before that
   Time first_settling = Time::never();     // not put off by the writes that checks ask for
 };
 

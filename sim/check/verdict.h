@@ -39,6 +39,7 @@ class Verdict {
   void clear() { violated_.reset(); }
 
   std::string_view not_judged;  // the check that had too much to search; empty: none
+  bool is_final = false;        // the run must not go on after this violation, even on request
 
  private:
   std::optional<Violated> violated_;

@@ -45,6 +45,7 @@ void Clients::begin(World& world, const ClientsSettings& settings,
     for (Place& place : client.places) place.is_open = false;
     if (manners.retry == Retry::with_session) client.session = ClientId(n + 1);
     client.pause = manners.pause;
+    client.timeout = settings.write_timeout;
     client.stays = choice.percent(settings.workload->stays_percent, Purpose::client_stays, n, 0);
     client.follows_leader = !client.stays && choice.percent(settings.workload->asks_leader_percent,
                                                             Purpose::client_asks_leader, n, 0);
@@ -145,7 +146,7 @@ void Clients::open(Client& client) {
   request.stays = client.stays;
   request.has_begun = request.is_excused = request.is_sent = request.may_have_happened = false;
   request.began_at = client.tried_at = world_->now();
-  request.gives_up_at = world_->now() + settings_.write_timeout + settings_.manners.patience;
+  request.gives_up_at = world_->now() + client.timeout + settings_.manners.patience;
   watch(client);
   move_to(client, request.pinned);
   if (retries()) announce(request);
@@ -311,7 +312,7 @@ Time Clients::patience_ends(const Client& client) const {
   Time first = Time::never();
   for (const Place* request : client.line) first = std::min(first, request->gives_up_at);
   if (!settings_.manners.times_tries) return first;
-  return std::min(first, client.tried_at + settings_.write_timeout);
+  return std::min(first, client.tried_at + client.timeout);
 }
 
 void Clients::watch(Client& client) {
@@ -322,7 +323,11 @@ void Clients::watch(Client& client) {
 void Clients::check_patience(Client& client) {
   client.is_watched = false;
   if (client.line.empty()) return;
-  world_->now() < patience_ends(client) ? watch(client) : leave(client);
+  if (world_->now() < patience_ends(client)) return watch(client);
+  if (settings_.manners.grows_patient && client.tried_at >= patient_from_ &&
+      world_->now() >= client.tried_at + client.timeout)
+    client.timeout = std::clamp(longest_try_, client.timeout, client.timeout + client.timeout);
+  leave(client);
 }
 
 // Not on the last write, which shows that the cluster has recovered.

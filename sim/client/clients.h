@@ -28,6 +28,12 @@ class Clients {
   // Requires an event of a client's pipe, or one of their alarms.
   void happened(const Happening& event);
 
+  // For Manners::grows_patient: when the faults are over, and how long a try may take from then on.
+  void be_patient(Time from, Duration longest) {
+    patient_from_ = from;
+    longest_try_ = longest;
+  }
+
   bool all_done() const { return done_ == clients_.size(); }
   bool draw_writes() const;
   // One more write, by the first client. Requires all_done() and draw_writes().
@@ -66,6 +72,7 @@ class Clients {
     std::uint64_t sends = 0;
     std::uint64_t waits = 0;  // times it could have hung up
     Duration pause;           // the next one
+    Duration timeout;         // of a try
     Time tried_at;            // when it last began, dialed or sent something
     Time called_at;           // of the alarm for the next listed operation
 
@@ -115,6 +122,8 @@ class Clients {
   ClientsSettings settings_;
   std::vector<ClientListener*> listeners_;
   std::vector<Client> clients_;
+  Time patient_from_ = Time::never();
+  Duration longest_try_;
   std::size_t done_ = 0;
   std::size_t writers_ = 0;  // that are not done
 };

@@ -25,6 +25,8 @@ struct Manners {
   Duration longest_pause = pause;          // ... up to this, until a request succeeds
   // Nodes need not keep a deadline: the client ends a try itself, after the write timeout.
   bool times_tries = false;
+  // Nor need they be that quick: once the faults are over, each such end doubles the timeout.
+  bool grows_patient = false;
   bool follows_hints = false;  // "NOTLEADER ask node 2"
   // Where there are reads, every third client only reads. It never waits for a write, so it stays
   // with a leader that has lost its majority and is the first at a new one.

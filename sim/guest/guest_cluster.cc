@@ -3,15 +3,19 @@
 #include <quorate/words.h>
 
 #include <array>
+#include <exception>
 
 #include "core/replica/replica_frame.h"
 #include "core/replica/replica_server.h"
 #include "core/replica/watched_server.h"
+#include "reports/words.h"
 #include "sim/check/always_alive.h"
 #include "sim/check/always_invariant.h"
+#include "sim/guest/refused_calls.h"
 #include "sim/guest/simulated_system.h"
 #include "sim/run/call_site.h"
 #include "sim/run/recorder.h"
+#include "sim/run/workers.h"
 
 namespace quorate::sim {
 
@@ -41,13 +45,13 @@ Checker& GuestCluster::begin(const RunContext& run) {
   code_.assign(run.world->node_count(), nullptr);
   thrown_.assign(run.plan->clients, 0);
   reached_.clear();
+  reactions_ = {};
   return BlackBoxCluster::begin(run);
 }
 
 HeldServer GuestCluster::make(const ServerSettings& settings) {
   const NodeId node = settings.id;
   members_[node].dice = settings.seed;
-  is_ending_ = false;
   enter(node, "its constructor", 0, {});
   std::unique_ptr<Server> server;
   Witness& witness = *this;
@@ -61,8 +65,8 @@ HeldServer GuestCluster::make(const ServerSettings& settings) {
     code_[node.value() - 1] = &made->replica();
     server = std::move(made);
   }
-  sim::end_turn();
-  call_site->leave();
+  leave();
+  if (is_recorded()) run().recorder->note_output(node);
   forget_description(node);
   return server;
 }
@@ -105,17 +109,54 @@ MessageWords GuestCluster::message_words(NodeId from, NodeId to, ByteSpan messag
   return BlackBoxCluster::message_words(from, to, frame.body);
 }
 
+std::vector<ByteSpan> GuestCluster::unframed(ByteSpan bytes) const {
+  if (testing_.make_server) return {bytes};
+  std::vector<ByteSpan> parts;
+  ReplicaFrame frame;
+  while (bytes.size() >= ReplicaFrame::kHead &&
+         scan_replica_frame(bytes, place_of_replica_frame(bytes), frame) ==
+             ReplicaFrameScan::whole) {
+    const std::vector<ByteSpan> inner =
+        frame.kind == ReplicaFrameKind::log ? unframed(frame.body) : std::vector{frame.body};
+    parts.insert(parts.end(), inner.begin(), inner.end());
+    bytes = bytes.subspan(frame.size);
+  }
+  if (!bytes.empty()) parts.push_back(bytes);
+  return parts;
+}
+
 // ---- calls of the user's code
 
-void GuestCluster::enter(NodeId node, const char* call, std::uint32_t from, std::string_view text) {
-  Member& member = members_[node];
+Time GuestCluster::clock_of(NodeId node, Time /*last*/) {
   // A world that ends takes its nodes with it, and must not be asked any more.
   if (!is_ending_) {
     now_ = run().world->now();
-    member.clock = run().world->clock(node).shows(now_);
+    members_[node].clock = run().world->clock(node).shows(now_);
   }
+  return members_[node].clock;
+}
+
+void GuestCluster::enter(NodeId node, const char* call, std::uint32_t from, std::string_view text) {
+  const Time clock = clock_of(node, {});
   call_site->enter(node.value(), now_.us(), call, text, from);
-  begin_turn(member.clock.us() * clock_speed(), member.dice);
+  begin_turn(clock.us() * clock_speed(), members_[node].dice);
+  from_ = from;
+  message_ = text;
+  sends_ = sent_bytes_ = 0;
+}
+
+void GuestCluster::leave() {
+  sim::end_turn();
+  call_site->leave();
+  is_ending_ = false;
+}
+
+std::string GuestCluster::state_of(NodeId node) {
+  enter(node, "state", 0, {});
+  // An exception ends the process here, where the call is still known.
+  std::string state = [&]() noexcept { return inspect(node)->state(); }();
+  leave();
+  return state;
 }
 
 void GuestCluster::call_begins(NodeId node, const char* call, std::uint32_t from,
@@ -133,17 +174,60 @@ void GuestCluster::call_begins(NodeId node, const char* call, std::uint32_t from
 void GuestCluster::call_ends(NodeId node) {
   if (is_ending_) {
     code_[node.value() - 1] = nullptr;
+    if (is_recorded()) take_output();  // or it would be shown as that of the next node
   } else {
+    const std::uint64_t dice = members_[node].dice;
     if (is_recorded()) note_description(node);
+    members_[node].dice = dice;  // a trace must not change the run
+    if (from_ != 0) check_storm(node);
     check_invariant();
   }
-  sim::end_turn();
-  call_site->leave();
+  leave();
+}
+
+void GuestCluster::sends(std::size_t bytes) {
+  constexpr std::uint64_t kMostSends = 1'000'000;
+  constexpr std::uint64_t kMostBytes = std::uint64_t{1} << 30;
+  sent_bytes_ += bytes;
+  if (++sends_ > kMostSends || sent_bytes_ > kMostBytes)
+    refuse("has sent more than a million messages, or a gigabyte, in one call");
+}
+
+// A backlog brings forth one answer for each message. In a storm each brings forth more than one.
+void GuestCluster::check_storm(NodeId node) {
+  constexpr std::uint64_t kMostUnderWay = 50'000;
+  reactions_.count += sends_;
+  reactions_.bytes += sent_bytes_ + sends_ * ReplicaFrame::kHead;
+  reactions_.surplus = std::max<std::uint64_t>(reactions_.surplus + sends_, 1) - 1;
+  if (reactions_.surplus <= 2 * kMostUnderWay || sends_ < 2) return;
+  const World& world = *run().world;
+  std::uint64_t bytes = 0;
+  for (const Pipe& pipe : world.pipes())
+    if (pipe.in_use && pipe.port == Port::peers) bytes += pipe.to[1].bytes.size();
+  for (std::uint32_t n = 1; n <= world.node_count(); ++n)
+    if (const Server* const server = world.server(NodeId(n)))
+      bytes += static_cast<const ReplicaServer*>(server)->unsent_bytes();
+  reactions_.surplus = bytes / (reactions_.bytes / reactions_.count);
+  if (reactions_.surplus <= kMostUnderWay) return;
+  checker().violate(AlwaysAlive::kAbout,
+                    "a storm of messages: about " + reports::grouped(reactions_.surplus) +
+                        " are under way, such as \"" + shown(explain(node, message_)) +
+                        "\" from node-" + std::to_string(from_) + ", to which node-" +
+                        std::to_string(node.value()) + " reacts with " + std::to_string(sends_) +
+                        " more");
+  checker().verdict().is_final = true;
 }
 
 void GuestCluster::check_invariant() {
-  const std::string broken = testing_.make_server ? broken_by(testing_.server_invariant, code_)
-                                                  : broken_by(testing_.invariant, code_);
+  if (!testing_.invariant && !testing_.server_invariant) return;
+  call_site->call = "Testing::invariant";
+  std::string broken;
+  try {
+    broken = testing_.make_server ? broken_by(testing_.server_invariant, code_)
+                                  : broken_by(testing_.invariant, code_);
+  } catch (const std::exception& thrown) {
+    broken = std::string("the invariant has thrown an exception: ") + thrown.what();
+  }
   if (!broken.empty()) checker().violate(AlwaysInvariant::kAbout, broken);
 }
 

@@ -30,6 +30,7 @@ class GuestCluster final : public BlackBoxCluster, private Witness {
   void record_turn(NodeId /*node*/) override {}  // each call is recorded when it ends
   std::size_t message_size(ByteSpan bytes) const override;
   MessageWords message_words(NodeId from, NodeId to, ByteSpan message) override;
+  std::vector<ByteSpan> unframed(ByteSpan bytes) const override;
 
  private:
   struct Member {
@@ -38,16 +39,28 @@ class GuestCluster final : public BlackBoxCluster, private Witness {
     Time clock;              // what it showed last
   };
 
+  // The messages that replicas send in reaction to messages.
+  struct Reactions {
+    std::uint64_t count = 0;
+    std::uint64_t bytes = 0;
+    std::uint64_t surplus = 0;  // over those that have arrived; lost ones make it too high
+  };
+
+  std::string state_of(NodeId node) override;
   const Inspectable* inspect(NodeId node) const override { return code_[node.value() - 1]; }
   bool is_recorded() const { return run().recorder != nullptr; }
   void enter(NodeId node, const char* call, std::uint32_t from, std::string_view text);
+  void leave();
   void check_invariant();
+  void check_storm(NodeId node);
 
   // Witness
   void call_begins(NodeId node, const char* call, std::uint32_t from,
                    std::string_view text) override;
   std::int64_t clock_speed() const override { return std::max<int>(testing_.clock_speed, 1); }
+  Time clock_of(NodeId node, Time last) override;
   void call_ends(NodeId node) override;
+  void sends(std::size_t bytes) override;
   void applied(NodeId node, std::uint64_t index, std::string_view command) override;
   void noted(NodeId node, std::string_view line) override;
   void reached(std::string_view situation) override { ++reached_[std::string(situation)]; }
@@ -59,7 +72,13 @@ class GuestCluster final : public BlackBoxCluster, private Witness {
   std::vector<const Inspectable*> code_;  // by node - 1; null: down
   std::vector<std::uint64_t> thrown_;     // by client: dice for the workload so far
   std::map<std::string, std::uint64_t> reached_;
-  Time now_;                // of the last call
+  Reactions reactions_;
+  // Of the last call:
+  Time now_;
+  std::uint32_t from_ = 0;  // the sender of its message; 0: it has none
+  std::string_view message_;
+  std::uint64_t sends_ = 0;
+  std::uint64_t sent_bytes_ = 0;
   bool is_ending_ = false;  // the replica under way is being destroyed
 };
 

@@ -17,6 +17,7 @@ class GuestKind final : public NodeKind {
   GuestKind(const Testing& testing, std::string program);
 
   std::unique_ptr<Cluster> make_cluster() const override;
+  bool any_majority_suffices() const override { return testing_.any_majority_suffices; }
   const ScenarioFormat& format() const override;
   std::vector<NamedScenario> scenarios() const override;
   std::vector<std::string> probes_of(const std::vector<Scenario>& scenarios) const override;

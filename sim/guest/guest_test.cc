@@ -2,6 +2,7 @@
 #include <doctest/doctest.h>
 #include <quorate/registers.h>
 #include <quorate/test.h>
+#include <unistd.h>
 
 #include <chrono>
 #include <cstdlib>
@@ -197,18 +198,37 @@ TEST_CASE("guests: what a replica does wrong has a check that names it") {
   CHECK(found<Mistake::reads_real_clock>().empty());  // it gets the simulated one, and repeats
 }
 
-TEST_CASE(
-    "guests: a violation that earlier runs have caused is shown, though its own seed passes") {
+TEST_CASE("guests: no run sees what an earlier one has left, in a static or in a captured local") {
   Testing subject = testing<Mistake::none>();
-  subject.invariant = [](std::span<const Replica* const>) {
-    static int turns = 0;  // no run sets it back
-    return std::string(++turns == 1000 ? "a thousand turns" : "");
+  int captured = 0;
+  subject.invariant = [&captured](std::span<const Replica* const>) {
+    static int turns = 0;
+    return std::string(++turns == 3000 || ++captured == 3000 ? "more turns than a run has" : "");
   };
-  const reports::SweepResult result = swept(subject, "small", 1);
-  REQUIRE(result.violations == 1);
-  const reports::ReplayResult& first = *result.scenarios[0].first;
-  REQUIRE(first.violations.size() == 1);
-  CHECK(has(first.violations[0].sentence, "a thousand turns; this run alone does not show it"));
+  CHECK(swept(subject, "small", 1, 100).violations == 0);
+}
+
+TEST_CASE("guests: a sweep within a test makes runs twice, also later ones") {
+  struct Rare final : Replica {
+    void start(Host& host, std::span<const Text>) override {
+      if (host.members() == 5) host.append(std::to_string(::getpid()));
+    }
+    void on_message(Host&, Node, Text) override {}
+    void on_request(Host& host, const RequestId& id, Text) override { host.answer_ok(id); }
+  };
+  const sim::Scenario scenario =
+      scenario_of(R"({"about": "x", "cluster": {"nodes": {"min": 1, "max": 5}}})", "sizes.json");
+  const auto first_broken_seed = [&](int jobs) {
+    sim::SweepOptions options;
+    options.plan = {1, 5000};
+    options.jobs.count = jobs;
+    const auto first =
+        sim::sweep(kind_of(Testing::of<Rare>()), {scenario}, options).scenarios[0].first;
+    CHECK(first.value().violations.at(0).check == "always_repeats");
+    return first.value().seed;
+  };
+  const std::uint64_t seed = first_broken_seed(1);
+  CHECK((seed > 100 && first_broken_seed(3) == seed));
 }
 
 TEST_CASE("guests: a replica that waits for all nodes learns how many were up") {

@@ -3,11 +3,14 @@
 
 #include "sim/commands/commands.h"
 #include "sim/guest/guest_kind.h"
+#include "sim/run/second_run.h"
 
 namespace quorate {
 
 int test_main(int argc, char** argv, const Testing& testing) {
-  return cli::run_test_program(sim::GuestKind(testing, argc > 0 ? argv[0] : "test"), argc, argv);
+  const sim::GuestKind kind(testing, argc > 0 ? argv[0] : "test");
+  sim::serve_second_runs(kind, argc, argv);
+  return cli::run_test_program(kind, argc, argv);
 }
 
 }  // namespace quorate

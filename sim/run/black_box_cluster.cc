@@ -21,19 +21,25 @@ Checker& BlackBoxCluster::begin(const RunContext& run) {
   described_ = {};
   last_on_link_.clear();
   checker_.begin(*run.world, topology_of(*run.scenario), run.plan->clients, model_,
-                 [this](NodeId node) { return inspect(node)->state(); });
+                 [this](NodeId node) { return state_of(node); });
   return checker_;
 }
 
 void BlackBoxCluster::equip(ClientsSettings& clients) {
   clients.manners = {.retry = Retry::if_harmless,
                      .times_tries = true,
+                     .grows_patient = true,
                      .follows_hints = true,
                      .has_readers = true,
                      .pipelines = false};
 }
 
 void BlackBoxCluster::add_coverage(Coverage& to) const { checker_.add_coverage(to); }
+
+void BlackBoxCluster::sent(World& world, NodeId from, NodeId to, Stream& stream, ByteSpan bytes) {
+  checker_.wrote(from, to, bytes.size());
+  Servers::sent(world, from, to, stream, bytes);
+}
 
 std::string BlackBoxCluster::shown(std::string_view text) {
   return reading::shown(text, kLongestShown);
@@ -46,10 +52,13 @@ std::string BlackBoxCluster::explain(NodeId node, std::string_view message) cons
 
 void BlackBoxCluster::note(NodeId node, const std::string& what) {
   // After a violation the rest of that turn would bury the cause.
-  if (checker_.verdict().sound()) run_.recorder->note(node, what, what);
+  if (!checker_.verdict().sound()) return;
+  run_.recorder->note_output(node);
+  run_.recorder->note(node, what, what);
 }
 
 void BlackBoxCluster::note_description(NodeId node) {
+  run_.recorder->note_output(node);
   std::string described = inspect(node)->describe();
   if (described != described_[node]) note(node, reading::shown(described, 2 * kLongestShown));
   described_[node] = std::move(described);

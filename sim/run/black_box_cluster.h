@@ -24,6 +24,7 @@ class BlackBoxCluster : public Cluster, public Servers {
   Checker& begin(const RunContext& run) override;
   void equip(ClientsSettings& clients) override;
   void add_coverage(Coverage& to) const override;
+  void sent(World& world, NodeId from, NodeId to, Stream& stream, ByteSpan bytes) override;
 
   void record_turn(NodeId node) override;
   // What a node writes to one socket in one turn counts as one message.
@@ -36,6 +37,8 @@ class BlackBoxCluster : public Cluster, public Servers {
  protected:
   // The code under test of that node; null while it is down.
   virtual const Inspectable* inspect(NodeId node) const { return run_.world->server(node); }
+  // Its state(). Requires that it is up.
+  virtual std::string state_of(NodeId node) { return inspect(node)->state(); }
 
   const RunContext& run() const { return run_; }
   BlackBoxChecker& checker() { return checker_; }
@@ -43,7 +46,7 @@ class BlackBoxCluster : public Cluster, public Servers {
   std::string explain(NodeId node, std::string_view message) const;
   // A line of the trace and the picture. Requires a recorder.
   void note(NodeId node, const std::string& what);
-  // The node's describe(), if it has changed. Requires a recorder.
+  // What the node has printed, and its describe() if it has changed. Requires a recorder.
   void note_description(NodeId node);
   void forget_description(NodeId node) { described_[node].clear(); }
   // A node's or client's text, cut to a length that suits a line of the trace.

@@ -11,8 +11,11 @@ std::string in_ms(std::int64_t us) {
   return std::to_string(us / 1000) + "." + std::string(3 - behind.size(), '0') + behind + " ms";
 }
 
-// Within quotes, and on one line whatever it is.
-std::string quoted(std::string_view bytes, bool is_whole) {
+}  // namespace
+
+CallSite* call_site = &unread;
+
+std::string quoted_bytes(std::string_view bytes, bool is_whole) {
   constexpr std::string_view kDigits = "0123456789abcdef";
   std::string text = "\"";
   for (const char c : bytes) {
@@ -28,16 +31,12 @@ std::string quoted(std::string_view bytes, bool is_whole) {
   return text + (is_whole ? "\"" : "...\"");
 }
 
-}  // namespace
-
-CallSite* call_site = &unread;
-
 std::string words(const CallSite& place) {
   if (place.node == 0) return {};
   std::string about;
   if (place.message_bytes > 0) {
     const std::size_t kept = std::min<std::size_t>(place.message_bytes, CallSite::kMostMessage);
-    about = quoted({place.message, kept}, kept == place.message_bytes);
+    about = quoted_bytes({place.message, kept}, kept == place.message_bytes);
   }
   if (place.from != 0)
     about += (about.empty() ? "from node-" : " from node-") + std::to_string(place.from);

@@ -45,6 +45,9 @@ struct CallSite {
 // This process' own. Never null.
 extern CallSite* call_site;
 
+// Within quotes, and on one line whatever the bytes are. "..." follows them unless they are whole.
+std::string quoted_bytes(std::string_view bytes, bool is_whole);
+
 // "node-2 in on_message("vote 3" from node-1) at 12.345 ms"; empty where it is nobody's turn.
 std::string words(const CallSite& place);
 

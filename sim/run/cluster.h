@@ -54,6 +54,9 @@ class Cluster {
   // The size of the message between nodes with which these bytes begin; 0: it is not whole yet.
   virtual std::size_t message_size(ByteSpan bytes) const = 0;
   virtual MessageWords message_words(NodeId from, NodeId to, ByteSpan message) = 0;
+  // Of a message between nodes, or of what a node has stored in one step: the parts that the code
+  // under test has written, without the frames that its kind has added.
+  virtual std::vector<ByteSpan> unframed(ByteSpan bytes) const { return {bytes}; }
   // What a client does when a request begins, at each try, and at its end. Empty: not worth a line.
   virtual std::string began_words(const Request& /*request*/) const { return {}; }
   virtual std::string sent_words(const Request& /*request*/) const { return {}; }

@@ -54,6 +54,7 @@ std::string why(const Death& death) {
       return said.empty() ? exit : said + " [" + exit + "]";
     }
     case Death::Cause::endless:
+    case Death::Cause::slow:
       return "no end after " + std::to_string(death.after_ms) + " ms of CPU time";
     case Death::Cause::asleep:
       return "waits in a system call, for " + std::to_string(death.after_ms) +

@@ -4,8 +4,10 @@
 #ifdef __GLIBC__
 #include <malloc.h>
 #endif
+#include <unistd.h>
 
 #include <limits>
+#include <utility>
 
 namespace quorate::sim {
 
@@ -15,6 +17,53 @@ void keep_freed_memory() {
   mallopt(M_MMAP_THRESHOLD, kLargest);
   mallopt(M_TRIM_THRESHOLD, std::numeric_limits<int>::max());
 #endif
+}
+
+void reserve_heap() {
+  keep_freed_memory();
+  void* const volatile block = std::malloc(std::size_t{16} << 20);
+  std::free(block);
+}
+
+HeapPlugs::HeapPlugs() {
+  constexpr std::size_t kLargestCached = 1032;  // up to here malloc has a list for every 16 bytes
+  const std::uintptr_t end = unused_heap().begin;
+  if (end == 0) return;
+  for (std::size_t size = kLargestCached << 9; size > sizeof(void*);) {
+    void* const block = std::malloc(size);
+    if (block != nullptr && reinterpret_cast<std::uintptr_t>(block) + size < end) {
+      *static_cast<void**>(block) = std::exchange(first_, block);
+    } else {
+      std::free(block);
+      size = size > kLargestCached ? size / 2 : size - 16;
+    }
+  }
+}
+
+HeapPlugs::~HeapPlugs() {
+  while (first_ != nullptr) std::free(std::exchange(first_, *static_cast<void**>(first_)));
+}
+
+UnusedHeap unused_heap() {
+#if defined(__GLIBC__) && (__GLIBC__ > 2 || __GLIBC_MINOR__ >= 33)
+  constexpr std::size_t kHeader = 64;  // at least that of the last chunk
+  const auto end = reinterpret_cast<std::uintptr_t>(::sbrk(0));
+  if (const std::size_t size = mallinfo2().keepcost; size > kHeader)
+    return {end - size + kHeader, end};
+#endif
+  return {};
+}
+
+void disturb_heap(int layout) {
+#ifdef __GLIBC__
+  mallopt(M_PERTURB, 0x1b * layout);
+#endif
+  // They are never freed: the process ends after one run.
+  static void* volatile kept = nullptr;
+  for (int n = 0; n < layout; ++n)
+    for (std::size_t size = 8; size < 20'000; size += size < 512 ? 16 : size)
+      kept = std::malloc(size);
+  (void)kept;
 }
 
 }  // namespace quorate::sim

@@ -1,12 +1,41 @@
-// Where does the memory of a run go? To the next one.
+// What workers ask of malloc. Where the C library is not glibc, these functions do nothing.
 #pragma once
+
+#include <cstdint>
 
 namespace quorate::sim {
 
 // From now on what this process frees stays with it. A long run frees megabytes at its end, which
 // malloc would hand back to the kernel, for the next run to get them anew: a page at a time, each
 // with a fault and filled with zeros, a tenth of the time that such a run takes.
-// To be called once, before many runs. Where the C library is not glibc it does nothing.
+// To be called once, before many runs.
 void keep_freed_memory();
+
+// The same, and grows the heap so far that most runs need no more.
+void reserve_heap();
+
+// The addresses at the end of the heap that hold nothing, not even notes of malloc's own.
+struct UnusedHeap {
+  std::uintptr_t begin = 0;
+  std::uintptr_t end = 0;
+};
+UnusedHeap unused_heap();
+
+// Fills the holes of the heap while it lives. New blocks then come from the heap's end, and its old
+// pages are not written: that leaves a fifth of the pages to put back after a run.
+class HeapPlugs {
+ public:
+  HeapPlugs();
+  ~HeapPlugs();
+  HeapPlugs(const HeapPlugs&) = delete;
+  HeapPlugs& operator=(const HeapPlugs&) = delete;
+
+ private:
+  void* first_ = nullptr;  // each block points to the next
+};
+
+// From now on blocks have other addresses than they would have had, and are not zero when they are
+// new. Each `layout` from 1 to 9 gives other addresses and contents.
+void disturb_heap(int layout);
 
 }  // namespace quorate::sim

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "sim/check/checker.h"
+#include "sim/run/repeat_sample.h"
 #include "sim/spec/scenario.h"
 
 namespace quorate::sim {
@@ -43,6 +44,12 @@ class NodeKind {
   // Code that is not trusted may crash, hang or fail to repeat, and each of these is a violation.
   // So it never runs in the process that reports. In trusted code they are bugs of quorate.
   virtual bool is_trusted() const { return false; }
+  // Whether the nodes' code runs in the worker's own process, whose memory is then put back after
+  // each run (process_image.h). Only asked of a kind that is not trusted.
+  virtual bool shares_process() const { return true; }
+  // False: no fault leaves a node down for good.
+  virtual bool any_majority_suffices() const { return true; }
+  RepeatSample& repeat_sample() const { return repeat_sample_; }
   // "3 nodes"
   virtual std::string describe(const Scenario& scenario, std::uint32_t nodes) const;
 
@@ -91,6 +98,7 @@ class NodeKind {
 
  private:
   std::string program_;
+  mutable RepeatSample repeat_sample_;
 };
 
 // "quorate replay a.json --seed 7 --mistake skips_crc"

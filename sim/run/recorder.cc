@@ -1,8 +1,11 @@
 #include "sim/run/recorder.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "reports/words.h"
+#include "sim/json/wording.h"
+#include "sim/run/workers.h"
 #include "sim/world/node_names.h"
 
 namespace quorate::sim {
@@ -30,6 +33,18 @@ std::string words_of_answer(ByteSpan bytes) {
 }
 
 }  // namespace
+
+std::vector<RunEvent> output_notes(Party node, Time at, std::string_view output) {
+  constexpr std::size_t kLongestLine = 1000;
+  std::vector<RunEvent> notes;
+  while (!output.empty()) {
+    const std::string_view line = output.substr(0, output.find('\n'));
+    output.remove_prefix(std::min(line.size() + 1, output.size()));
+    if (!line.empty())
+      notes.push_back({Type::note, at, node, 0, "prints: " + reading::shown(line, kLongestLine)});
+  }
+  return notes;
+}
 
 Recorder::Recorder(const Scenario& scenario, const World& world, Cluster& cluster,
                    bool explains_messages, EventSink sink)
@@ -67,6 +82,11 @@ void Recorder::note(NodeId node, std::string text, std::string caption, NodeId p
       {Type::note, world_.now(), node.value(), peer.value(), std::move(text), std::move(caption)});
 }
 
+void Recorder::note_output(NodeId node) {
+  for (RunEvent& note : output_notes(node.value(), world_.now(), take_output()))
+    add_of_party(std::move(note));
+}
+
 void Recorder::struck(const PlannedFault& fault) {
   const std::string text = describe(fault, topology_of(scenario_));
   causes_[0] = add({.type = Type::fault, .at = world_.now(), .text = text, .caption = text});
@@ -97,8 +117,30 @@ void Recorder::ended(const Request& request, const Answer& answer) {
 
 void Recorder::step_ended(const Happening& last) {
   add_messages(traffic_.arrivals(world_));
+  if (keeps_bytes_) add_stores();
   add_messages(traffic_.look(world_, last));
   causes_.clear();
+}
+
+void Recorder::add_stores() {
+  for (std::uint32_t n = 1; n <= world_.node_count(); ++n) {
+    const ByteSpan file = world_.disk(NodeId(n)).file;
+    const std::size_t before = std::exchange(file_sizes_[NodeId(n)], file.size());
+    if (file.size() <= before) continue;
+    for (const ByteSpan part : cluster_.unframed(file.subspan(before)))
+      add({.type = Type::store,
+           .at = world_.now(),
+           .party = n,
+           .bytes = std::string(as_text(part))});
+  }
+}
+
+std::string Recorder::bytes_of(const Carried& message) const {
+  if (!keeps_bytes_) return {};
+  if (is_client(message.from) || is_client(message.to)) return std::string(as_text(message.bytes));
+  std::string bytes;
+  for (const ByteSpan part : cluster_.unframed(message.bytes)) bytes += as_text(part);
+  return bytes;
 }
 
 MessageWords Recorder::words_of(const Carried& message) {
@@ -112,8 +154,10 @@ void Recorder::add_messages(const std::vector<Carried>& news) {
   for (const Carried& message : news) {
     if (message.fate == Carried::Fate::said) {
       MessageWords words = words_of(message);
-      sends_[message.number] = add({Type::send, world_.now(), message.from, message.to, "",
-                                    std::move(words.text), words.is_damaged, words.is_routine});
+      RunEvent send{Type::send, world_.now(),          message.from,     message.to,
+                    "",         std::move(words.text), words.is_damaged, words.is_routine};
+      send.bytes = bytes_of(message);
+      sends_[message.number] = add(std::move(send));
       continue;
     }
     const bool has_come = message.fate == Carried::Fate::came;

@@ -20,8 +20,11 @@ class Recorder final : public ClientListener {
 
   // For the cluster; the arguments are those of RunEvent.
   void note(NodeId node, std::string text, std::string caption, NodeId peer = {});
+  // Notes what the process has printed since the last time as that node's output.
+  void note_output(NodeId node);
 
   // For the runner.
+  void keep_bytes() { keeps_bytes_ = true; }
   void struck(const PlannedFault& fault);
   void violated(const Violated& what);
   void step_ended(const Happening& last);
@@ -34,12 +37,16 @@ class Recorder final : public ClientListener {
   std::uint64_t add(RunEvent event);
   void add_of_party(RunEvent event);
   void add_messages(const std::vector<Carried>& news);
+  void add_stores();
   MessageWords words_of(const Carried& message);
+  std::string bytes_of(const Carried& message) const;
 
   const Scenario& scenario_;
   const World& world_;
   Cluster& cluster_;
   bool explains_messages_;
+  bool keeps_bytes_ = false;
+  PerNode<std::size_t> file_sizes_{};  // after the last step
   EventSink sink_;
   Traffic traffic_;
   std::uint64_t count_ = 0;
@@ -47,5 +54,8 @@ class Recorder final : public ClientListener {
   // The cause of what a party does in this step: what it has received, or a fault (party 0).
   std::map<Party, std::uint64_t> causes_;
 };
+
+// Notes for the lines of a node's output.
+std::vector<RunEvent> output_notes(Party node, Time at, std::string_view output);
 
 }  // namespace quorate::sim

@@ -1,11 +1,10 @@
 #include "sim/run/replay.h"
 
-#include <algorithm>
 #include <deque>
 
-#include "sim/check/always_repeats.h"
 #include "sim/fault/variations.h"
 #include "sim/run/picture.h"
+#include "sim/run/repeats.h"
 #include "sim/run/runs.h"
 #include "sim/run/trace.h"
 #include "sim/scenario/scenario_names.h"
@@ -39,42 +38,16 @@ class LastLines {
   std::deque<RunEvent> events_;
 };
 
-std::string parting(const std::vector<std::string>& one, const std::vector<std::string>& other) {
-  const auto [first, second] = std::ranges::mismatch(one, other);
-  if (first == one.end() && second == other.end())
-    return "two runs of this seed send or store different bytes, though their stories are the "
-           "same: a pointer, perhaps, or the padding of a struct that was copied whole";
-  const auto line = [](const auto at, const auto& of) {
-    return at == of.end() ? std::string("nothing more") : "\"" + *at + "\"";
-  };
-  return "two runs of this seed differ: one goes on with " + line(first, one) +
-         ", the other with " + line(second, other) +
-         ". Some code reads what its Host has not given: an address, memory that nobody has set, "
-         "or a global that an earlier run has changed";
-}
-
-// Makes the run a second time, now that the time of its violation is known. `trace` is that of the
-// first time, if the two are to be compared.
+// Makes the run again, now that the time of its violation is known.
 void add_violations(const NodeKind& kind, const Scenario& scenario, const RunResult& run,
-                    bool goes_on, const std::vector<std::string>* trace,
-                    reports::ReplayResult& result) {
-  LastLines last(run.violated ? run.violated->at : run.ended_at);
-  std::vector<std::string> second_trace;
+                    bool goes_on, reports::ReplayResult& result) {
+  LastLines last(run.violated->at);
   RunOptions options{.goes_on = goes_on, .records_events = true};
-  options.on_event = [&](const RunEvent& event) {
-    last.add(event);
-    if (trace != nullptr && !event.text.empty())
-      second_trace.push_back(trace_line(event, scenario));
-  };
-  const RunResult again = run_one(kind, scenario, result.seed, options);
-  if (run.violated) result.violations.push_back(violation_of(kind, *run.violated));
+  options.on_event = [&last](const RunEvent& event) { last.add(event); };
+  run_one(kind, scenario, result.seed, options);
+  result.violations.push_back(violation_of(kind, *run.violated));
   for (const Violated& further : run.further_violations)
     result.violations.push_back(violation_of(kind, further));
-  const About& repeats = AlwaysRepeats::kAbout;
-  if (trace != nullptr && (run.digest != again.digest || *trace != second_trace))
-    result.violations.push_back(violation_of(
-        kind, {repeats.name, repeats.clause, parting(*trace, second_trace), run.ended_at}));
-  if (result.violations.empty()) return;
   result.violations.front().last_lines = last.lines(scenario);
   // What is shrunk must not be what is written.
   const bool is_taken = ('/' + scenario.file).ends_with("/smaller.json");
@@ -148,19 +121,19 @@ std::string place_of_fault(const Scenario& scenario, std::size_t index, FaultKin
 
 reports::ReplayResult replay(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed,
                              const ReplayOptions& options) {
-  const bool compares = !kind.is_trusted();
-  std::vector<std::string> trace;
   const auto add_line = [&](const RunEvent& event) {
-    if (event.text.empty()) return;
-    const std::string line = trace_line(event, scenario);
-    if (options.on_line) options.on_line(line);
-    if (compares) trace.push_back(line);
+    if (options.on_line && !event.text.empty()) options.on_line(trace_line(event, scenario));
   };
-  const RunResult run = run_one(kind, scenario, seed,
-                                {.goes_on = options.goes_on,
-                                 .records_events = compares || options.on_line,
-                                 .on_event = add_line,
-                                 .records_history = options.history});
+  RunResult run = run_one(kind, scenario, seed,
+                          {.goes_on = options.goes_on,
+                           .records_events = static_cast<bool>(options.on_line),
+                           .on_event = add_line,
+                           .records_history = options.history,
+                           .checks_repeats = false});
+  std::optional<Violated> differs;
+  if (!kind.is_trusted() && run.happenings > 0)  // a run that has died has no digest
+    differs = check_repeats(kind, scenario, seed, run,
+                            {.times = run.violated ? 1 : 4, .goes_on = options.goes_on});
   Plan plan;
   reports::ReplayResult result;
   result.scenario = scenario.file;
@@ -172,8 +145,9 @@ reports::ReplayResult replay(const NodeKind& kind, const Scenario& scenario, std
   result.variations = variation_names(scenario, plan.variations);
   result.repro = command_for(kind, "replay", scenario.file, seed) + " --trace";
   add_figures(kind, scenario, run, result);
-  if (compares || run.violated)
-    add_violations(kind, scenario, run, options.goes_on, compares ? &trace : nullptr, result);
+  if (differs)
+    (run.violated ? run.further_violations.emplace_back() : run.violated.emplace()) = *differs;
+  if (run.violated) add_violations(kind, scenario, run, options.goes_on, result);
   if (options.picture != nullptr)
     *options.picture = draw(kind, scenario, seed, plan, options.goes_on,
                             run.violated && !options.goes_on ? run.violated->at : Time::never());

@@ -17,7 +17,7 @@ struct ReplayOptions {
   reports::Diagram* picture = nullptr;                   // is drawn there
 };
 
-// Code that is not trusted runs twice: if the runs differ, that is a violation.
+// Code that is not trusted runs several times: if the runs differ, that is a violation.
 reports::ReplayResult replay(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed,
                              const ReplayOptions& options = {});
 

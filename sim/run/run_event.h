@@ -22,6 +22,7 @@ struct RunEvent {
     fault,
     violation,  // after which the run goes on
     note,       // what a node has done or decided
+    store,      // a node appends to its file
     request,    // a client begins one, or tries it again
     answer,     // a client's request ends
     send,
@@ -42,6 +43,7 @@ struct RunEvent {
   std::uint64_t number = 0;  // from 1
   std::uint64_t cause = 0;   // the number of an earlier event; 0: a timer, a disk, or the plan
   std::uint64_t step = 0;    // of the world; the events of one turn have the same
+  std::string bytes = {};    // with RunOptions::records_bytes: what is sent or stored
 };
 
 using EventSink = std::function<void(const RunEvent&)>;

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "sim/check/coverage.h"
@@ -28,6 +29,9 @@ struct FaultFate {
   Struck struck = Struck::never;
 };
 
+// In RunResult::not_judged: the run was given up at the simulator's limit of events or CPU time.
+inline constexpr std::string_view kTooLong = "the whole run";
+
 struct RunOptions {
   // The run goes on after a violation, until the nodes give up or nothing happens any more.
   bool goes_on = false;
@@ -36,13 +40,15 @@ struct RunOptions {
   EventSink on_event = {};         // gets the events as they happen; then the result keeps none
   bool records_history = false;
   bool lists_openings = false;
+  bool records_bytes = false;  // sends have their bytes, and there are events of the type `store`
+  bool checks_repeats = true;  // see run_one()
 };
 
 struct RunResult {
   std::optional<Violated> violated;  // the first
   // With RunOptions::goes_on: those after it, but none twice that differs in its numbers alone.
   std::vector<Violated> further_violations;
-  std::string not_judged;  // the check that had too much to search; empty: none
+  std::string not_judged;  // the check that had too much to search, or kTooLong; empty: none
 
   std::uint64_t digest = 0;
   std::uint64_t happenings = 0;  // steps of the world

@@ -33,6 +33,7 @@ bool Runner::begin(const Scenario& scenario, std::uint64_t seed, RunOptions opti
   seed_ = seed;
   options_ = std::move(options);
   scenario_ = &draw_plan(scenario, seed, plan_);
+  plan_restarts();
   world_.reset(plan_.world, cluster_->prepare(*scenario_, plan_.world), plan_.clients);
   recorder_.reset();
   history_.reset();
@@ -43,19 +44,38 @@ bool Runner::begin(const Scenario& scenario, std::uint64_t seed, RunOptions opti
     const EventSink keep = [this](const RunEvent& event) { events_.push_back(event); };
     recorder_.emplace(*scenario_, world_, *cluster_, options_.explains_messages,
                       options_.on_event ? options_.on_event : keep);
+    if (options_.records_bytes) recorder_->keep_bytes();
   }
   if (options_.records_history) history_.emplace(world_);
   is_watched_ = options_.records_events || options_.lists_openings;
   checker_ = &cluster_->begin({scenario_, &plan_, &world_, recorder_ ? &*recorder_ : nullptr});
-  clients_done_ = false;
+  clients_done_ = is_given_up_ = false;
   broken_.clear();
   guarded([this] { start_all(); });
   return checker_->verdict().sound() || goes_on_after_violation();
 }
 
+void Runner::plan_restarts() {
+  constexpr std::int64_t kUsualMs = 1000;
+  if (!scenario_->restart_all_after_ms && kind_.any_majority_suffices()) return;
+  for (PlannedFault& fault : plan_.faults)
+    if (!fault.restart_after && row_of(fault.kind).takes("restart_after_ms"))
+      fault.restart_after = milliseconds(scenario_->restart_all_after_ms.value_or(kUsualMs));
+}
+
+void Runner::give_up() {
+  is_given_up_ = true;
+  if (!kind_.is_trusted()) return;
+  checker_->verdict().violate(kInvariant, "",
+                              "the run has not ended after " + reports::grouped(kMostHappenings) +
+                                  " events: the nodes loop, or the scenario is too large",
+                              world_.now());
+}
+
 bool Runner::goes_on_after_violation() {
   const Violated violated = *checker_->verdict().violated();
-  if (!options_.goes_on || violated.check == kInvariant) return false;
+  if (!options_.goes_on || violated.check == kInvariant || checker_->verdict().is_final)
+    return false;
   checker_->verdict().clear();
   if (broken_.add(violated) && recorder_) recorder_->violated(violated);
   return true;
@@ -129,12 +149,10 @@ bool Runner::take_steps(std::uint64_t happenings) {
     if (is_watched_) [[unlikely]]
       step_ended();
     if (world_.is_lull()) checker_->lull();
-    if (world_.happenings() > kMostHappenings)
-      checker_->verdict().violate(kInvariant, "",
-                                  "the run has not ended after " +
-                                      reports::grouped(kMostHappenings) +
-                                      " events: the nodes loop, or the scenario is too large",
-                                  world_.now());
+    if (world_.happenings() > kMostHappenings) [[unlikely]] {
+      give_up();
+      return false;
+    }
     if (!checker_->verdict().sound() && !goes_on_after_violation()) [[unlikely]]
       return false;
     if (clients_done_ && is_over()) return false;
@@ -175,8 +193,9 @@ void Runner::turns_over() {
 
 void Runner::require_writes() {
   const bool must = checker_->can_recover(faults_.down_for_good());
-  checker_->writes_must_succeed_from(
-      must ? faults_.over_at() + milliseconds(scenario_->recover_within_ms) : Time::never());
+  const Duration within = milliseconds(scenario_->recover_within_ms);
+  checker_->writes_must_succeed_from(must ? faults_.over_at() + within : Time::never(), within);
+  clients_.be_patient(faults_.over_at(), microseconds(within.us() / 2));
 }
 
 void Runner::strike(std::uint32_t alarm) {
@@ -230,7 +249,7 @@ bool Runner::is_over() {
 
 void Runner::end() {
   if (recorder_) recorder_->step_ended({});  // a last request, or the rest of a broken step
-  if (!checker_->verdict().sound()) return;
+  if (!checker_->verdict().sound() || is_given_up_) return;
   guarded([this] {
     checker_->end(faults_.down_for_good());
     if (scenario_->expect == ExpectSpec()) return;
@@ -258,7 +277,7 @@ RunResult Runner::result() {
     one.sentence = with_names(one.sentence, scenario_->cluster.names);
     (result.violated ? result.further_violations.emplace_back() : result.violated.emplace()) = one;
   }
-  result.not_judged = checker_->verdict().not_judged;
+  result.not_judged = is_given_up_ && !result.violated ? kTooLong : checker_->verdict().not_judged;
   result.digest = world_.digest();
   result.happenings = world_.happenings();
   result.ended_at = world_.now();

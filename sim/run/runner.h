@@ -21,7 +21,7 @@ namespace quorate::sim {
 
 class Runner {
  public:
-  // A run that takes more steps is a bug of the nodes or of the scenario.
+  // A run that takes more steps is not judged; with a trusted kind it is a violation.
   static constexpr std::uint64_t kMostHappenings = kMostEvents;
 
   // `kind` must outlive it.
@@ -51,6 +51,7 @@ class Runner {
   // An invariant that breaks in what `act` does is a violation like others.
   template <class Act>
   void guarded(Act act);
+  void plan_restarts();
   void start_all();
   void begin_clients();
   bool take_steps(std::uint64_t happenings);  // false: the run is over
@@ -64,6 +65,7 @@ class Runner {
   [[gnu::noinline]] void step_ended();
   void list_openings();
   bool goes_on_after_violation();
+  [[gnu::cold, gnu::noinline]] void give_up();
   bool is_over();
   Coverage coverage() const;
 
@@ -89,6 +91,7 @@ class Runner {
   Happening last_;
   Time clients_done_at_;
   bool clients_done_ = false;
+  bool is_given_up_ = false;
 };
 
 }  // namespace quorate::sim

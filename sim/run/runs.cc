@@ -1,56 +1,33 @@
 #include "sim/run/runs.h"
 
 #include <algorithm>
+#include <cstdio>
+#include <cstring>
 #include <new>
 #include <stdexcept>
 #include <utility>
 
-#include "sim/check/always_alive.h"
 #include "sim/run/kept_memory.h"
-#include "sim/run/packing.h"
+#include "sim/run/packed_result.h"
+#include "sim/run/repeats.h"
 #include "sim/run/runner.h"
 #include "sim/run/wall_clock.h"
 
 namespace quorate::sim {
 
-void members(Packing& each, Violated& of) { each(of.check, of.clause, of.sentence, of.at); }
-void members(Packing& each, After& of) { each(of.node, of.did, of.lsn, of.from_ms, of.wait_us); }
-void members(Packing& each, Opening& of) { each(of.at, of.after); }
-void members(Packing& each, Coverage& of) {
-  each(of.probe_counts, of.reached, of.requests, of.not_looked_at);
-}
-void members(Packing& each, RunEvent& of) {
-  each(of.type, of.at, of.party, of.peer, of.text, of.caption, of.is_damaged, of.is_routine,
-       of.number, of.cause, of.step);
-}
-void members(Packing& each, RunResult& of) {
-  each(of.violated, of.further_violations, of.not_judged, of.digest, of.happenings, of.ended_at,
-       of.took_us, of.nodes, of.faults, of.fault_fates, of.committed, of.answers, of.coverage,
-       of.events, of.history, of.openings);
-}
-
 namespace {
-
-RunResult result_of(const JobResult& job) {
-  RunResult result;
-  std::string sentence;
-  if (job.death) {
-    sentence = words(*job.death) + (job.died_after_others ? kNotAlone : "");
-    result.ended_at = Time(job.death->place.at_us);
-  } else {
-    result = unpacked<RunResult>(job.answer);
-    sentence = complaint(job.output);
-  }
-  const About& alive = AlwaysAlive::kAbout;
-  if (!sentence.empty() && !result.violated)
-    result.violated = {alive.name, alive.clause, std::move(sentence), result.ended_at};
-  return result;
-}
 
 [[noreturn]] void report_own_death(const Death& death, const RunOrder& run) {
   if (death.last_words.find("std::bad_alloc") != std::string::npos) throw std::bad_alloc();
   throw std::runtime_error(words(death) + ", in " + run.scenario.file + ", seed " +
                            std::to_string(run.seed) + "; replay that seed under a debugger");
+}
+
+void tell_if_killed(const JobResult& job) {
+  if (job.killed_by == 0 || job.death) return;
+  std::fprintf(stderr,
+               "note: a worker process was killed from outside (%s); its run was made again\n",
+               ::strsignal(job.killed_by));
 }
 
 }  // namespace
@@ -59,6 +36,7 @@ WorkerSettings worker_settings(const NodeKind& kind, const Jobs& jobs) {
   WorkerSettings settings;
   settings.jobs = static_cast<unsigned>(std::max(jobs.count, 1));
   settings.interrupted = jobs.interrupted;
+  settings.restores_image = !kind.is_trusted() && kind.shares_process();
   if (!kind.is_trusted()) return settings;
   // Its scenarios may be large, and it never sleeps unless the machine swaps.
   settings.cpu_ms *= 10;
@@ -89,7 +67,15 @@ int run_all(const NodeKind& kind, std::size_t count,
   std::int64_t taken_at_us = wall_us();
   const auto take_result = [&](JobResult&& job) {
     if (job.death && kind.is_trusted()) report_own_death(*job.death, order(job.item));
+    tell_if_killed(job);
     RunResult result = result_of(job);
+    if (!kind.is_trusted() && !result.violated) {
+      const RunOrder made = order(job.item);
+      const RepeatSample::Check check = kind.repeat_sample().check_for(made.scenario, made.seed);
+      if (check != RepeatSample::Check::none)
+        result.violated = check_repeats(kind, made.scenario, made.seed, result,
+                                        {.is_thorough = check == RepeatSample::Check::thorough});
+    }
     const std::int64_t before_us = std::exchange(taken_at_us, wall_us());
     if (job.death) result.took_us = taken_at_us - before_us;  // it could not time itself
     return take(job.item, result);
@@ -103,22 +89,29 @@ RunResult run_one(const NodeKind& kind, const Scenario& scenario, std::uint64_t 
                   const RunOptions& options) {
   if (kind.is_trusted()) return Runner(kind).run(scenario, seed, options);
   std::vector<RunEvent> events;
-  WorkerSettings settings;
-  settings.on_part = [&](std::string_view part) {
-    const auto event = unpacked<RunEvent>(part);
+  const auto add = [&](const RunEvent& event) {
     options.on_event ? options.on_event(event) : events.push_back(event);
   };
+  WorkerSettings settings;
+  settings.on_part = [&](std::string_view part) { add(unpacked<RunEvent>(part)); };
   const auto run = [&](std::uint64_t) {
     RunOptions sending = options;
     sending.on_event = [](const RunEvent& event) { send_part(packed(event)); };
     return packed(Runner(kind).run(scenario, seed, sending));
   };
   RunResult result;
-  const auto take = [&result](JobResult&& job) {
+  const auto take = [&](JobResult&& job) {
+    tell_if_killed(job);
     result = result_of(job);
+    if (options.records_events && job.death && job.death->place.node != 0)
+      for (const RunEvent& note :
+           output_notes(job.death->place.node, result.ended_at, job.untaken_output))
+        add(note);
     return false;
   };
   run_in_workers(1, run, take, settings);
+  if (!result.violated && options.checks_repeats && !options.records_events)
+    result.violated = check_repeats(kind, scenario, seed, result, {.goes_on = options.goes_on});
   result.events = std::move(events);
   return result;
 }

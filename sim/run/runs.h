@@ -2,6 +2,9 @@
 //
 // If a worker dies of a run, or a test framework or sanitizer complains in it, that is the run's
 // violation. For a trusted kind it is a bug of quorate, and these functions throw.
+//
+// Of a kind that is not trusted, each run starts from the same image of the process, and a sample
+// of the runs (repeat_sample.h) is made a second time. If the two differ, that is a violation, too.
 #pragma once
 
 #include <atomic>
@@ -35,12 +38,14 @@ struct Jobs {
 
 // Makes the runs order(0) to order(count - 1), and calls `take` with their results in this order
 // and in this process, until it returns false or the jobs are interrupted. `order` may be called in
-// a worker, and its scenario must stay until the next call. Returns the number of jobs that ran.
+// a worker and more than once, and its scenario must stay until the next call. Returns the number
+// of jobs that ran.
 int run_all(const NodeKind& kind, std::size_t count,
             const std::function<RunOrder(std::size_t)>& order, const Jobs& jobs,
             const std::function<bool(std::size_t, RunResult&)>& take);
 
-// A run that dies has the events up to its death.
+// A run that dies has the events up to its death. A run that passes is made a second time, unless
+// its events are asked for, or `checks_repeats` is off.
 RunResult run_one(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed,
                   const RunOptions& options = {});
 

@@ -50,6 +50,7 @@ void write_all(int to, std::string_view bytes) {
 }
 
 // In a worker.
+Worker* this_worker = nullptr;
 int to_parent = -1;
 std::string unsent;
 
@@ -58,6 +59,19 @@ void add_record(std::uint64_t item, std::string_view answer, std::string_view ou
   unsent.append(reinterpret_cast<const char*>(&record), sizeof(record))
       .append(answer)
       .append(output);
+}
+
+// Signals that no fault of a program raises.
+bool may_be_from_outside(int signal) {
+  constexpr std::array kSignals{SIGKILL, SIGTERM, SIGHUP,  SIGINT,
+                                SIGQUIT, SIGUSR1, SIGUSR2, SIGXCPU};
+  return std::ranges::count(kSignals, signal) > 0;
+}
+
+void flush_output() {
+  std::cout.flush();
+  std::clog.flush();
+  std::fflush(stdout);
 }
 
 struct Usage {
@@ -88,6 +102,15 @@ void send_part(std::string_view part) {
   write_all(to_parent, std::exchange(unsent, {}));
 }
 
+std::string take_output() { return this_worker == nullptr ? "" : this_worker->take_output(); }
+
+int parent_across_exec() {
+  ::fcntl(to_parent, F_SETFD, 0);
+  return to_parent;
+}
+
+void adopt_parent(int number) { to_parent = number; }
+
 Worker::Worker(const WorkerSettings& settings)
     : settings_(settings), output_(::memfd_create("quorate-output", MFD_CLOEXEC)) {
   if (!output_ || ::fcntl(output_.get(), F_SETFL, O_APPEND) != 0)
@@ -100,6 +123,7 @@ void Worker::stop() {
   while (::waitpid(process_, nullptr, 0) < 0 && errno == EINTR) {
   }
   process_ = 0;
+  answers_.close();
 }
 
 void Worker::start(const std::function<void(Worker&)>& body) {
@@ -114,6 +138,7 @@ void Worker::start(const std::function<void(Worker&)>& body) {
   looked_at_ = 0;
   ended_for_.reset();
   arrived_.clear();
+  parts_ = 0;
   std::cout.flush();  // or a process that calls exit() would write it once more
   std::fflush(nullptr);
   const pid_t parent = ::getpid();
@@ -132,10 +157,14 @@ void Worker::live(const std::function<void(Worker&)>& body, pid_t parent) noexce
   // A test framework's handlers would tell of a crashed test case.
   if (__sanitizer_set_death_callback == nullptr)
     for (const int signal : {SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGSEGV}) ::signal(signal, SIG_DFL);
+  // The parent's handlers would leave it running, or make its end look like a call of exit().
+  for (const int signal : {SIGTERM, SIGHUP})
+    if (::signal(signal, SIG_DFL) == SIG_IGN) ::signal(signal, SIG_IGN);
   ::dup2(output_.get(), STDOUT_FILENO);
   ::dup2(output_.get(), STDERR_FILENO);
   std::setvbuf(stdout, nullptr, _IOLBF, 0);  // so that a crash loses nothing
   call_site = &slot_->place;
+  this_worker = this;
   to_parent = answers_.get();
   body(*this);
   flush();
@@ -144,6 +173,7 @@ void Worker::live(const std::function<void(Worker&)>& body, pid_t parent) noexce
 
 void Worker::run(std::uint64_t item, const Job& job) {
   slot_->item = item;
+  slot_->output_taken = 0;
   ++slot_->begun;
   slot_->is_running = true;
   const std::string answer = job(item);
@@ -154,8 +184,7 @@ void Worker::run(std::uint64_t item, const Job& job) {
     if (wall_us() - flushed_at_us_ >= kBatchUs) flush();
     return;
   }
-  std::cout.flush();
-  std::fflush(stdout);
+  flush_output();
   const std::string said = output();
   if (!said.empty() && ::ftruncate(output_.get(), 0) != 0) ::_exit(1);
   add_record(item, answer, said);
@@ -168,9 +197,17 @@ void Worker::flush() {
   flushed_at_us_ = wall_us();
 }
 
-std::string Worker::output() const {
+std::string Worker::take_output() {
+  flush_output();
+  std::string text = output(slot_->output_taken);
+  if (!text.empty())
+    slot_->output_taken = static_cast<std::size_t>(::lseek(output_.get(), 0, SEEK_END));
+  return text;
+}
+
+std::string Worker::output(std::size_t from) const {
   const auto size = static_cast<std::size_t>(::lseek(output_.get(), 0, SEEK_END));
-  std::string text(std::min(size, kMostOutput), '\0');
+  std::string text(std::min(size - std::min(from, size), kMostOutput), '\0');
   if (text.empty()) return text;
   const ssize_t count =
       ::pread(output_.get(), text.data(), text.size(), static_cast<off_t>(size - text.size()));
@@ -199,10 +236,12 @@ void Worker::take_records(std::vector<JobResult>& outcomes) {
     outcome.answer = arrived_.substr(from + sizeof(record), record.answer_bytes);
     outcome.output =
         arrived_.substr(from + sizeof(record) + record.answer_bytes, record.output_bytes);
-    if (record.item == Record::kPart)
-      settings_.on_part(outcome.answer);
-    else
+    if (record.item != Record::kPart) {
       outcomes.push_back(std::move(outcome));
+    } else if (++parts_ > parts_passed_) {
+      parts_passed_ = parts_;
+      settings_.on_part(outcome.answer);
+    }
     from += size;
   }
   arrived_.erase(0, from);
@@ -214,12 +253,16 @@ void Worker::bury(std::vector<JobResult>& outcomes) {
     if (errno != EINTR) refused("the end of a process");
   process_ = 0;
   answers_.close();
-  if (slot_->begun == 0 && status != 0)
+  const bool is_killed =
+      WIFSIGNALED(status) && may_be_from_outside(WTERMSIG(status)) && !ended_for_;
+  if (!is_killed && slot_->begun == 0 && status != 0)
     throw std::runtime_error("a worker process died before its first run");
-  if (settings_.is_trusted ? status == 0 : !slot_->is_running) return;
+  if (!is_killed && (settings_.is_trusted ? status == 0 : !slot_->is_running)) return;
   JobResult outcome;
-  outcome.item = slot_->item;
+  outcome.item = is_killed && !slot_->is_running ? kNoItem : slot_->item.load();
+  outcome.killed_by = is_killed ? WTERMSIG(status) : 0;
   outcome.output = output();
+  outcome.untaken_output = output(slot_->output_taken);
   Death death;
   death.place = slot_->place;
   death.last_words = last_words(outcome.output);
@@ -228,8 +271,9 @@ void Worker::bury(std::vector<JobResult>& outcomes) {
   if (death.place.refused != nullptr) death.cause = Death::Cause::refused;
   if (ended_for_) death.cause = *ended_for_;
   death.after_ms = death.cause == Death::Cause::asleep ? settings_.asleep_ms : settings_.cpu_ms;
+  if (death.cause == Death::Cause::slow) death.after_ms *= WorkerSettings::kSlowRun;
   outcome.death = std::move(death);
-  outcome.died_after_others = slot_->begun > 1 && !settings_.is_trusted;
+  outcome.died_after_others = slot_->begun > 1 && !settings_.is_trusted && !is_killed;
   outcomes.push_back(std::move(outcome));
 }
 
@@ -247,10 +291,10 @@ void Worker::look(std::int64_t since_ms) {
   if (usage.is_asleep) asleep_ms_ += since_ms;
   const std::int64_t virtual_us = std::atomic_ref(slot_->place.at_us).load();
   if (std::exchange(virtual_us_, virtual_us) != virtual_us) cpu_at_progress_ms_ = usage.cpu_ms;
-  if (usage.cpu_ms - cpu_at_progress_ms_ >= settings_.cpu_ms ||
-      (!settings_.is_trusted &&
-       usage.cpu_ms - cpu_before_ms_ >= WorkerSettings::kSlowRun * settings_.cpu_ms))
-    end(Death::Cause::endless);
+  if (!settings_.is_trusted &&
+      usage.cpu_ms - cpu_before_ms_ >= WorkerSettings::kSlowRun * settings_.cpu_ms)
+    end(Death::Cause::slow);
+  if (usage.cpu_ms - cpu_at_progress_ms_ >= settings_.cpu_ms) end(Death::Cause::endless);
   if (asleep_ms_ >= settings_.asleep_ms) end(Death::Cause::asleep);
 }
 

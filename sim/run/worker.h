@@ -22,6 +22,8 @@ namespace quorate::sim {
 
 class Worker {
  public:
+  static constexpr std::uint64_t kNoItem = UINT64_MAX;  // of an outcome: it died between two
+
   explicit Worker(const WorkerSettings& settings);
   ~Worker() { stop(); }
 
@@ -31,6 +33,8 @@ class Worker {
   // In the process: runs one item and hands the outcome over.
   void run(std::uint64_t item, const Job& job);
 
+  // In the process: what it has printed since the last call.
+  std::string take_output();
   // In the process: hands over what run() has kept for a batch.
   void flush();
 
@@ -38,7 +42,8 @@ class Worker {
   void stop();                                    // whatever the process is doing
   int answers() const { return answers_.get(); }  // to poll for reading
   // Takes what outcomes have come; at last, when the process has ended, that of the item in the
-  // middle of which it died. died_after_others tells then whether there were any before it.
+  // middle of which it died. died_after_others tells then whether there were any before it. A
+  // signal that may have come from outside always gives an outcome, with `killed_by`.
   void read(std::vector<JobResult>& outcomes);
   // Is it in the same run as ever? To be called now and then, `since_ms` after the last time.
   void look(std::int64_t since_ms);
@@ -48,11 +53,12 @@ class Worker {
     std::atomic<std::uint64_t> item = 0;
     std::atomic<std::uint64_t> begun = 0;
     std::atomic<bool> is_running = false;
+    std::size_t output_taken = 0;  // bytes
     CallSite place;
   };
 
   [[noreturn]] void live(const std::function<void(Worker&)>& body, pid_t parent) noexcept;
-  std::string output() const;
+  std::string output(std::size_t from = 0) const;
   void take_records(std::vector<JobResult>& outcomes);
   void bury(std::vector<JobResult>& outcomes);
   void end(Death::Cause cause);
@@ -63,7 +69,9 @@ class Worker {
   Fd answers_;  // in the process: where to write them
   pid_t process_ = 0;
   std::int64_t flushed_at_us_ = 0;
-  std::string arrived_;  // and not yet whole
+  std::string arrived_;             // and not yet whole
+  std::uint64_t parts_ = 0;         // from the present process
+  std::uint64_t parts_passed_ = 0;  // to on_part, from all
 
   // What look() has seen of the run under way.
   std::uint64_t looked_at_ = 0;

@@ -6,10 +6,14 @@
 #include <map>
 #include <memory>
 #include <set>
+#include <stdexcept>
+#include <string>
 #include <system_error>
 #include <utility>
 #include <vector>
 
+#include "sim/run/kept_memory.h"
+#include "sim/run/process_image.h"
 #include "sim/run/wall_clock.h"
 #include "sim/run/worker.h"
 
@@ -39,11 +43,16 @@ class Pool {
     while (settings_.interrupted == nullptr || !*settings_.interrupted) {
       restart_dead();
       for (JobResult& result : wait()) {
+        if (result.killed_by != 0 && is_run_again(result)) continue;
         if (result.death && settings_.is_trusted) return void(take(std::move(result)));
         receive(std::move(result));
       }
-      while (auto next = waiting_.extract(progress_->taken))
-        if (!take(std::move(next.mapped())) || ++progress_->taken == count_) return;
+      while (auto next = waiting_.extract(progress_->taken)) {
+        JobResult& result = next.mapped();
+        const auto kills = kills_.extract(result.item);
+        result.killed_by = kills && !result.death ? kills.mapped().signal : 0;
+        if (!take(std::move(result)) || ++progress_->taken == count_) return;
+      }
     }
   }
 
@@ -56,6 +65,38 @@ class Pool {
     std::atomic<std::uint64_t> taken = 0;
   };
 
+  // The signals that have ended the attempts at one item.
+  struct Kills {
+    int signal = 0;
+    std::string place;  // of the last one
+    int at_that_place = 0;
+    int count = 0;
+  };
+
+  // A job that is killed at the same place each time has done that itself, or has used up the
+  // machine's memory there.
+  bool is_run_again(const JobResult& killed) {
+    constexpr int kAlike = 3;
+    constexpr int kMostKills = 100;
+    const bool is_in_job = killed.item != Worker::kNoItem;
+    Kills& kills = kills_[is_in_job ? killed.item : progress_->taken.load()];
+    const std::string place = words(*killed.death) + std::to_string(killed.death->place.at_us);
+    kills.at_that_place = std::exchange(kills.place, place) == place ? kills.at_that_place + 1 : 1;
+    kills.signal = killed.killed_by;
+    if (is_in_job && kills.at_that_place >= kAlike) return false;
+    if (++kills.count > kMostKills)
+      throw std::runtime_error("something keeps killing the worker processes, with signal " +
+                               std::to_string(killed.killed_by));
+    if (is_in_job && !settings_.is_trusted) {
+      again_.insert(killed.item);
+    } else {  // nobody knows which items it had claimed, or had not yet handed over
+      for (const auto& worker : workers_) worker->stop();
+      again_.clear();
+      progress_->begun = progress_->taken.load();
+    }
+    return true;
+  }
+
   void restart_dead() {
     for (const auto& worker : workers_) {
       if (worker->is_alive()) continue;
@@ -63,7 +104,7 @@ class Pool {
       if (!again_.empty()) {
         first = again_.extract(again_.begin()).value();
       } else if (progress_->begun >= count_) {
-        // A process that was killed from outside may have taken an item along.
+        // A process that died between two jobs may have taken an item along.
         if (std::ranges::any_of(workers_, &Worker::is_alive)) continue;
         first = progress_->taken;
       }
@@ -73,10 +114,16 @@ class Pool {
 
   // In a worker's process.
   void work(Worker& self, std::optional<std::uint64_t> first) {
-    if (first) self.run(*first, job_);
-    for (std::uint64_t item = progress_->begun++; item < count_; item = progress_->begun++) {
+    if (first) return self.run(*first, job_);
+    const auto run_next = [&] {
+      const std::uint64_t item = progress_->begun++;
+      if (item >= count_) return false;
       for (; item >= progress_->taken + kWindow; ::poll(nullptr, 0, 1)) self.flush();
       self.run(item, job_);
+      return true;
+    };
+    if (settings_.restores_image && count_ > 1) return repeat_from_same_image(run_next);
+    while (run_next()) {
     }
   }
 
@@ -105,7 +152,8 @@ class Pool {
       return;
     }
     const auto first = deaths_.find(result.item);
-    if (first != deaths_.end() && !result.death) {
+    // A limit of time may have struck because the machine was short of memory.
+    if (first != deaths_.end() && !result.death && !first->second.is_timeout()) {
       result.death = first->second;
       result.died_after_others = true;
     }
@@ -121,6 +169,7 @@ class Pool {
   std::map<std::uint64_t, JobResult> waiting_;  // for the items before them
   std::set<std::uint64_t> again_;               // to be run in a new process
   std::map<std::uint64_t, Death> deaths_;       // of their first attempt
+  std::map<std::uint64_t, Kills> kills_;
 };
 
 }  // namespace
@@ -129,6 +178,8 @@ unsigned run_in_workers(std::uint64_t count, const Job& job,
                         const std::function<bool(JobResult&&)>& take,
                         const WorkerSettings& settings) {
   if (count == 0) return 0;
+  std::optional<HeapPlugs> plugs;
+  if (settings.restores_image && count > 1) plugs.emplace();
   Pool pool(count, job, settings);
   pool.run(take);
   return pool.size();

@@ -2,8 +2,8 @@
 //
 // A C library has globals, fails assertions, crashes and loops. None of that may end a sweep, so
 // jobs run in forked workers, and a worker's death is a result like any other. A worker runs many
-// jobs in a row, since a fork takes as long as several runs; what a job leaves in globals is there
-// for the next.
+// jobs in a row, since a fork takes as long as several runs. If a worker is killed from outside,
+// its job is run again.
 //
 // Fork from a process with a single thread. What a worker writes to stdout and stderr is no output
 // of the program, but a part of the outcome.
@@ -33,12 +33,14 @@ struct JobResult {
   // runs before it have damaged memory, or left something in globals. Then `answer` is that of the
   // second time.
   bool died_after_others = false;
+  std::string untaken_output;  // after a death: the end of `output` that take_output() has not got
+  int killed_by = 0;           // the signal from outside that ended an earlier attempt; 0: none
 };
 
 struct WorkerSettings {
   unsigned jobs = 1;  // processes at a time
-  // A run is endless when its virtual time stands still for this much CPU time, or when it takes
-  // kSlowRun times as much in all. A busy machine makes no difference.
+  // A run is endless when its virtual time stands still for this much CPU time, and slow when it
+  // takes kSlowRun times as much in all. A busy machine makes no difference.
   static constexpr std::int64_t kSlowRun = 10;
   std::int64_t cpu_ms = kInstrumented ? 60'000 : 3'000;  // a sanitizer takes its time
   // How long it may sleep in system calls, as seen by looking at it now and then.
@@ -47,8 +49,11 @@ struct WorkerSettings {
   // its output is ignored, and the first death is taken at once and ends all. Its outcomes travel
   // in batches, which saves a third of the time of very short runs.
   bool is_trusted = false;
+  // Each job finds the memory of its process as the parent has left it (process_image.h).
+  bool restores_image = false;
   const std::atomic<bool>* interrupted = nullptr;  // true: give up, with what there is by then
-  // Gets what a worker passes to send_part(), at once and in the parent.
+  // Gets what a worker passes to send_part(), at once and in the parent. For a single job: if that
+  // is run again, the parts that have come already are skipped.
   std::function<void(std::string_view)> on_part = {};
 };
 
@@ -62,5 +67,12 @@ unsigned run_in_workers(std::uint64_t count, const Job& job,
 
 // In a worker: sends a part of its answer ahead, so that it survives the death of the process.
 void send_part(std::string_view part);
+// In a worker: what it has printed since the last call. Anywhere else: nothing.
+std::string take_output();
+
+// A job may exec a program that sends parts in its place. The job passes the number from the first
+// function on to it, and the program calls the second. Its end is then a death of the job.
+int parent_across_exec();
+void adopt_parent(int number);
 
 }  // namespace quorate::sim

@@ -6,6 +6,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
@@ -14,7 +15,9 @@
 #include <stdexcept>
 #include <vector>
 
+#include "sim/run/packed_result.h"
 #include "sim/run/process_fixture.h"
+#include "sim/run/shared_memory.h"
 
 using namespace quorate;
 using namespace quorate::sim;
@@ -151,6 +154,49 @@ TEST_CASE("workers: a death that earlier runs have caused, is told apart") {
   CHECK(outcomes[2].died_after_others);
   CHECK(outcomes[2].answer == "fine");
   CHECK_FALSE(outcomes[3].death);
+}
+
+TEST_CASE("workers: with its image put back, a process makes many runs that all begin alike") {
+  static std::vector<int> seen{7};
+  WorkerSettings settings;
+  settings.restores_image = true;
+  const auto play = [](std::uint64_t item) {
+    seen.resize(seen.size() + 1000, ++seen[0]);
+    if (item == 5) ::dup(STDOUT_FILENO);  // that can't be put back
+    return std::to_string(seen.size()) + ' ' + std::to_string(seen[0]) + ' ' +
+           std::to_string(::getpid());
+  };
+  const std::vector<JobResult> outcomes = all(10, play, settings);
+  for (const JobResult& outcome : outcomes) CHECK(outcome.answer.starts_with("1001 8 "));
+  CHECK((outcomes.at(0).answer == outcomes.at(5).answer) == !kInstrumented);
+  CHECK(outcomes.at(5).answer != outcomes.at(6).answer);
+}
+
+TEST_CASE("workers: a job whose process is killed from outside is run again, trusted or not") {
+  for (const bool is_trusted : {false, true}) {
+    const SharedMemory<std::atomic<int>> signals;
+    const auto play = [&signals](std::uint64_t item) {
+      if (item == 50 && ++*signals <= 2) std::raise(*signals == 1 ? SIGKILL : SIGTERM);
+      return std::to_string(item);
+    };
+    WorkerSettings settings = jobs(2);
+    settings.is_trusted = is_trusted;
+    const std::vector<JobResult> outcomes = all(10'000, play, settings);
+    REQUIRE(outcomes.size() == 10'000);
+    CHECK(std::ranges::all_of(
+        outcomes, [](const JobResult& one) { return one.answer == std::to_string(one.item); }));
+    CHECK(outcomes[50].killed_by == SIGTERM);
+  }
+}
+
+TEST_CASE("workers: a run that advances, but takes too long, is not judged") {
+  WorkerSettings settings;
+  settings.cpu_ms = 30;
+  const auto long_run = []() -> std::string {
+    while (true) call_site->enter(1, std::clock(), "on_timer");
+  };
+  const RunResult result = result_of(in_worker(long_run, settings).value());
+  CHECK((!result.violated && result.not_judged == kTooLong));
 }
 
 TEST_CASE("workers: what a run prints, belongs to its outcome") {

@@ -245,6 +245,9 @@ Fields<Scenario> scenario_keys(std::vector<Field<Scenario>> own,
            "faults drawn by the seed"),
       field("recover_within_ms", &Scenario::recover_within_ms, whole(1, kLongestMs),
             "how soon the cluster must have recovered after the last fault has ended"),
+      field("restart_all_after_ms", &Scenario::restart_all_after_ms, whole(0, kLongestMs),
+            "a node that a fault would leave down for good starts again after this long; for "
+            "protocols in which not every majority of the nodes is enough"),
       part("expect", &Scenario::expect, expect_keys(),
            "the expected result, with every seed; the protocol's own checks always run"),
   }};

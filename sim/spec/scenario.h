@@ -241,6 +241,7 @@ struct Scenario {
   std::vector<FaultEntry> faults;
   RandomFaultsSpec random_faults;
   std::int64_t recover_within_ms = 5000;
+  std::optional<std::int64_t> restart_all_after_ms;
   ExpectSpec expect;
   std::vector<Variation> variations;
   friend bool operator==(const Scenario&, const Scenario&) = default;

@@ -2,7 +2,8 @@
 //
 // The simulator and the poll(2) backend both implement these, and pass the same contract tests.
 // Nothing blocks and nothing calls back: what happens later (bytes arrive, a sync completes) is a
-// new call of the Server. An Env is valid only during the call that it is passed to.
+// new call of the Server. An Env is valid only during the call that it is passed to. In a test its
+// clock may also be read between calls, and what a destructor does with it has no effect.
 #pragma once
 
 #include <quorate/result.h>

@@ -32,7 +32,12 @@ struct RequestId {
   friend auto operator<=>(const RequestId&, const RequestId&) = default;
 };
 
-// What a replica may ask for, during a call. Good for as long as the replica lives.
+// What a replica may ask for. Good for as long as the replica lives.
+//
+// Between its calls, as in an invariant or in state(), now() is this node's present time, and
+// whatever would act (send, append, answer, ...) is reported as a misuse. In its destructor such
+// functions do nothing: the process has ended.
+//
 // From TestHooks it has applied(), broken(), note() and reached().
 class Host : public TestHooks {
  public:
@@ -74,7 +79,7 @@ class Host : public TestHooks {
     return replace_log(std::span<const Text>(records));
   }
 
-  // on_timer() is called then. Only the last call counts.
+  // on_timer() is called then. Only the last call counts; Duration::max() is never.
   virtual void wake_after(Duration) = 0;
   // Ends this process when the call is over. It is started again after a while, from its log.
   virtual void stop() = 0;

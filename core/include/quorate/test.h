@@ -28,6 +28,7 @@ struct Testing {
   // A new process of a node begins.
   std::function<std::unique_ptr<Replica>()> make = {};
   // Looked at after each turn of a node: what is broken, or "". A node that is down is null.
+  // Each replica's Host::now() shows that node's own time meanwhile.
   std::function<std::string(std::span<const Replica* const>)> invariant = {};
   // What the clients ask; null: registers ...
   std::shared_ptr<const Workload> workload = {};
@@ -42,6 +43,9 @@ struct Testing {
   std::function<std::string(std::span<const Server* const>)> server_invariant = {};
   // The situations that your nodes report by reached(). A sweep names those that no run met.
   std::vector<std::string> probes = {};
+  // False: a majority of all nodes may not be enough, as when only some of them vote. No fault then
+  // leaves a node down for good, as with `restart_all_after_ms` in a scenario.
+  bool any_majority_suffices = true;
 
   // For a Replica with a default constructor, or a Server that takes its ServerSettings.
   template <class MyNode>

@@ -1,0 +1,45 @@
+#include "sim/run/packed_result.h"
+
+#include <utility>
+
+#include "sim/check/always_alive.h"
+#include "sim/run/runs.h"
+
+namespace quorate::sim {
+
+void members(Packing& each, Violated& of) { each(of.check, of.clause, of.sentence, of.at); }
+void members(Packing& each, After& of) { each(of.node, of.did, of.lsn, of.from_ms, of.wait_us); }
+void members(Packing& each, Opening& of) { each(of.at, of.after); }
+void members(Packing& each, Coverage& of) {
+  each(of.probe_counts, of.reached, of.requests, of.not_looked_at);
+}
+void members(Packing& each, RunEvent& of) {
+  each(of.type, of.at, of.party, of.peer, of.text, of.caption, of.is_damaged, of.is_routine,
+       of.number, of.cause, of.step, of.bytes);
+}
+void members(Packing& each, RunResult& of) {
+  each(of.violated, of.further_violations, of.not_judged, of.digest, of.happenings, of.ended_at,
+       of.took_us, of.nodes, of.faults, of.fault_fates, of.committed, of.answers, of.coverage,
+       of.events, of.history, of.openings);
+}
+
+RunResult result_of(const JobResult& job) {
+  RunResult result;
+  std::string sentence;
+  if (job.death) {
+    if (job.death->cause == Death::Cause::slow)
+      result.not_judged = kTooLong;
+    else
+      sentence = words(*job.death) + (job.died_after_others ? kNotAlone : "");
+    result.ended_at = Time(job.death->place.at_us);
+  } else {
+    result = unpacked<RunResult>(job.answer);
+    sentence = complaint(job.output);
+  }
+  const About& alive = AlwaysAlive::kAbout;
+  if (!sentence.empty() && !result.violated)
+    result.violated = {alive.name, alive.clause, std::move(sentence), result.ended_at};
+  return result;
+}
+
+}  // namespace quorate::sim
