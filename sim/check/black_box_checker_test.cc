@@ -36,7 +36,7 @@ struct Trial : SilentNodes {
     checker.answered(request.node, 0, as_bytes(answer + "\r\n"), true);
     return *this;
   }
-  Trial& end(Outcome outcome, const RespReply& reply) {
+  Trial& end(Outcome outcome, std::optional<RespReply> reply) {
     checker.ended(request, {outcome, reply});
     return *this;
   }
@@ -74,7 +74,7 @@ TEST_CASE("black box: an answer of the wrong kind, or one too many, is not under
         "node-1 does not understand GET k: a GET is answered by answer_value()");
   CHECK(Trial()
             .ask(OperationKind::set, "a")
-            .end(Outcome::error, {RespKind::error, "ERR no"})
+            .end(Outcome::error, RespReply{RespKind::error, "ERR no"})
             .sentence() == "node-1 does not understand SET k a: ERR no");
   CHECK(Trial().ask(OperationKind::set).tell("+OK").tell("+OK").verdict() == "always_understood");
 }
@@ -98,7 +98,7 @@ TEST_CASE("black box: nodes that differ get writes ever more rarely, then rest, 
   trial.world.set_alarm(Time() + milliseconds(9000), 0);
   std::vector<std::int64_t> writes_at;
   const auto write = [&trial] {
-    trial.ask(OperationKind::set, "a").end(Outcome::ok, {RespKind::simple, "OK"});
+    trial.ask(OperationKind::set, "a").end(Outcome::ok, RespReply{RespKind::simple, "OK"});
   };
   trial.at(milliseconds(20));
   write();
