@@ -9,8 +9,9 @@
 
 namespace quorate::sim {
 
-GuestKind::GuestKind(const Testing& testing, std::string program)
-    : NodeKind(std::move(program)), testing_(testing) {
+GuestKind::GuestKind(const Testing& testing, std::string program,
+                     std::optional<reports::SourceLine> source)
+    : NodeKind(std::move(program)), testing_(testing), source_(std::move(source)) {
   if (testing.workload) model_.emplace(*testing.workload);
 }
 

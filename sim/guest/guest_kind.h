@@ -13,9 +13,11 @@ namespace quorate::sim {
 
 class GuestKind final : public NodeKind {
  public:
-  // `testing` must outlive it. `program`: as it was called.
-  GuestKind(const Testing& testing, std::string program);
+  // `testing` must outlive it. `program`: as it was called. `source`: where it calls test_main().
+  GuestKind(const Testing& testing, std::string program,
+            std::optional<reports::SourceLine> source = {});
 
+  std::optional<reports::SourceLine> source() const override { return source_; }
   std::unique_ptr<Cluster> make_cluster() const override;
   bool any_majority_suffices() const override { return testing_.any_majority_suffices; }
   const ScenarioFormat& format() const override;
@@ -25,6 +27,7 @@ class GuestKind final : public NodeKind {
 
  private:
   const Testing& testing_;
+  std::optional<reports::SourceLine> source_;
   std::optional<WorkloadModel> model_;
 };
 

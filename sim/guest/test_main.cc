@@ -7,8 +7,8 @@
 
 namespace quorate {
 
-int test_main(int argc, char** argv, const Testing& testing) {
-  const sim::GuestKind kind(testing, argc > 0 ? argv[0] : "test");
+int test_main(int argc, char** argv, const Testing& testing, const char* file, unsigned line) {
+  const sim::GuestKind kind(testing, argc > 0 ? argv[0] : "test", reports::SourceLine{file, line});
   sim::serve_second_runs(kind, argc, argv);
   return cli::run_test_program(kind, argc, argv);
 }

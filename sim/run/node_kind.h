@@ -6,10 +6,12 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
 
+#include "reports/source_line.h"
 #include "sim/check/checker.h"
 #include "sim/run/repeat_sample.h"
 #include "sim/spec/scenario.h"
@@ -35,6 +37,8 @@ class NodeKind {
   virtual ~NodeKind() = default;
 
   const std::string& program() const { return program_; }
+  // The line of the user's code to which reports link a failure that names none itself.
+  virtual std::optional<reports::SourceLine> source() const { return {}; }
 
   // ---- runs
 

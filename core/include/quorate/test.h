@@ -72,10 +72,13 @@ std::string sweep(const Sweep& options = {}) {
 }
 
 // The whole main() of a test program. Exit codes: 0 nothing broke, 1 something did, 2 bad input.
-int test_main(int argc, char** argv, const Testing& testing);
+// SARIF points to `file` and `line` for a failure that names no line of code.
+int test_main(int argc, char** argv, const Testing& testing, const char* file = __builtin_FILE(),
+              unsigned line = __builtin_LINE());
 template <class MyNode>
-int test_main(int argc, char** argv) {
-  return test_main(argc, argv, Testing::of<MyNode>());
+int test_main(int argc, char** argv, const char* file = __builtin_FILE(),
+              unsigned line = __builtin_LINE()) {
+  return test_main(argc, argv, Testing::of<MyNode>(), file, line);
 }
 
 }  // namespace quorate
