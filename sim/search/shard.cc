@@ -18,6 +18,7 @@ struct Engine {
   const char* index;
   const char* count;  // null: it does not say
   Counts counts;
+  bool hosts_others = false;  // another engine that is started within its jobs goes before it
 };
 
 constexpr Engine kEngines[] = {
@@ -25,6 +26,8 @@ constexpr Engine kEngines[] = {
     {"PARALLEL_SEQ", nullptr, Engine::from_one},           // GNU parallel
     {"JOB_COMPLETION_INDEX", nullptr, Engine::from_zero},  // Kubernetes
     {"CI_NODE_INDEX", "CI_NODE_TOTAL", Engine::from_one},  // GitLab
+    {"CIRCLE_NODE_INDEX", "CIRCLE_NODE_TOTAL", Engine::from_zero, true},
+    {"BUILDKITE_PARALLEL_JOB", "BUILDKITE_PARALLEL_JOB_COUNT", Engine::from_zero, true},
 };
 
 [[noreturn]] void refuse_shard(const std::string& why) { throw BadInput("--shard: " + why); }
@@ -47,6 +50,7 @@ const Engine& engine_of(const Environment& environment) {
   for (const Engine& engine : kEngines) {
     variables.emplace_back(engine.index);
     if (!number_in(engine.index, environment)) continue;
+    if (found != nullptr && engine.hosts_others && !found->hosts_others) break;
     if (found != nullptr)
       refuse_shard(std::string("both ") + found->index + " and " + engine.index +
                    " are set; give the number yourself, like 3/16");
@@ -58,6 +62,20 @@ const Engine& engine_of(const Environment& environment) {
   return *found;
 }
 
+// Of a Slurm array like 0-30:2 or 101-116 that has one task for each shard: the place of this task
+// in it, from 1. The tasks of any other array are named by their shards.
+std::optional<std::uint64_t> place_in_array(std::uint64_t task, std::uint64_t shards,
+                                            const Environment& environment) {
+  const std::uint64_t first = number_in("SLURM_ARRAY_TASK_MIN", environment).value_or(0);
+  const std::uint64_t step = number_in("SLURM_ARRAY_TASK_STEP", environment).value_or(1);
+  const bool is_whole =
+      shards > 1 && number_in("SLURM_ARRAY_TASK_COUNT", environment) == shards &&
+      number_in("SLURM_ARRAY_TASK_MAX", environment) == first + (shards - 1) * step;
+  if (!is_whole || step == 0 || (first <= 1 && step == 1)) return {};
+  if (task < first || (task - first) % step != 0) return {};
+  return (task - first) / step + 1;
+}
+
 Shard shard_of_engine(std::optional<std::uint64_t> count, const Environment& environment) {
   const Engine& engine = engine_of(environment);
   if (!count) count = number_in(engine.count, environment);
@@ -67,7 +85,8 @@ Shard shard_of_engine(std::optional<std::uint64_t> count, const Environment& env
   const std::uint64_t index = *number_in(engine.index, environment);
   Shard shard{engine.counts == Engine::from_zero ? index + 1 : index, *count};
   // So the arrays 0-15 and 1-16 both cover all shards, and shard N is repeated as task N.
-  if (engine.counts == Engine::from_either && index == 0) shard.number = shard.count;
+  if (engine.counts == Engine::from_either)
+    shard.number = place_in_array(index, *count, environment).value_or(index == 0 ? *count : index);
   if (shard.number > shard.count)
     refuse_shard(engine.index + (" is " + std::to_string(index)) + ", but the count of shards is " +
                  std::to_string(shard.count) + "; give the count of the whole sweep, like auto/16");

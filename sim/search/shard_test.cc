@@ -39,6 +39,39 @@ TEST_CASE("each engine's first task plays a shard, whether it counts from 0 or f
   CHECK(shard("auto", {{"SLURM_ARRAY_TASK_ID", "0"}, {"SLURM_ARRAY_TASK_COUNT", "4"}}) == "4/4");
 }
 
+TEST_CASE("CircleCI and Buildkite count from 0, and give way to an engine within their job") {
+  CHECK(shard("auto", {{"CIRCLE_NODE_INDEX", "0"}, {"CIRCLE_NODE_TOTAL", "4"}}) == "1/4");
+  CHECK(shard("auto", {{"BUILDKITE_PARALLEL_JOB", "3"}, {"BUILDKITE_PARALLEL_JOB_COUNT", "4"}}) ==
+        "4/4");
+  CHECK(shard("auto/4", {{"CIRCLE_NODE_INDEX", "0"}, {"PARALLEL_SEQ", "3"}}) == "3/4");
+  CHECK(shard("auto/4", {{"CIRCLE_NODE_INDEX", "0"}, {"BUILDKITE_PARALLEL_JOB", "3"}})
+            .starts_with("--shard: both "));
+}
+
+// The shards of all tasks of `sbatch --array=FIRST-LAST:STEP`.
+std::string array(const std::string& text, int first, int last, int step) {
+  const std::string min = std::to_string(first), max = std::to_string(last),
+                    by = std::to_string(step), count = std::to_string((last - first) / step + 1);
+  std::string shards;
+  for (int task = first; task <= last; task += step)
+    shards += shard(text, {{"SLURM_ARRAY_TASK_ID", std::to_string(task).c_str()},
+                           {"SLURM_ARRAY_TASK_MIN", min.c_str()},
+                           {"SLURM_ARRAY_TASK_MAX", max.c_str()},
+                           {"SLURM_ARRAY_TASK_STEP", by.c_str()},
+                           {"SLURM_ARRAY_TASK_COUNT", count.c_str()}}) +
+              ' ';
+  return shards;
+}
+
+TEST_CASE("a Slurm array with a step or an offset covers each shard once") {
+  CHECK(array("auto", 1, 7, 2) == "1/4 2/4 3/4 4/4 ");
+  CHECK(array("auto/3", 0, 20, 10) == "1/3 2/3 3/3 ");
+  CHECK(array("auto", 0, 2, 2) == "1/2 2/2 ");
+  CHECK(array("auto", 101, 103, 1) == "1/3 2/3 3/3 ");
+  CHECK(array("auto", 0, 2, 1) == "3/3 1/3 2/3 ");
+  CHECK(array("auto/16", 3, 11, 4) == "3/16 7/16 11/16 ");  // those that merge has named
+}
+
 TEST_CASE("a Slurm task that is repeated alone needs the count of the whole sweep") {
   const std::map<std::string, const char*> alone{{"SLURM_ARRAY_TASK_ID", "7"},
                                                  {"SLURM_ARRAY_TASK_COUNT", "1"}};
