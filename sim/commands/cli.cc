@@ -15,17 +15,26 @@
 
 #include "reports/words.h"
 #include "sim/json/wording.h"
+#include "sim/run/wall_clock.h"
 
 namespace quorate::cli {
 
 namespace {
 
 std::atomic<bool> interrupted_flag{false};
+std::atomic<std::int64_t> interrupted_at_us{0};
 bool closed_flag = false;  // standard output
 std::string name_in_messages = "quorate";
 
+// `timeout` signals its child and then its whole group, so one request may arrive twice.
 void on_interrupt(int) {
-  if (interrupted_flag.exchange(true)) _exit(128 + SIGINT);
+  constexpr std::int64_t kSameRequestUs = 1'000'000;
+  const std::int64_t now_us = sim::wall_us();
+  std::int64_t first_us = 0;
+  if (!interrupted_at_us.compare_exchange_strong(first_us, now_us) &&
+      now_us - first_us > kSameRequestUs)
+    _exit(kInterrupted);
+  interrupted_flag.store(true);
 }
 
 void on_interrupt_that_waits(int) { interrupted_flag.store(true); }
@@ -52,10 +61,7 @@ const std::atomic<bool>& interrupted() { return interrupted_flag; }
 void catch_interrupts(SecondInterrupt second) {
   const auto handler =
       second == SecondInterrupt::ends_at_once ? on_interrupt : on_interrupt_that_waits;
-  handle_unless_ignored(SIGINT, handler);
-  handle_unless_ignored(SIGTERM, handler);
-  // Who has something to clean up does so, too, when the terminal is closed.
-  if (second == SecondInterrupt::is_nothing) handle_unless_ignored(SIGHUP, handler);
+  for (const int signal : {SIGINT, SIGTERM, SIGHUP}) handle_unless_ignored(signal, handler);
 }
 
 std::uint64_t parse_seed(const std::string& option, const std::string& text) {
@@ -142,8 +148,10 @@ std::size_t text_columns(int descriptor) {
   return std::min(reports::kTextColumns, static_cast<std::size_t>(terminal_columns(descriptor)));
 }
 
+bool shows_progress() { return is_able_terminal(STDERR_FILENO); }
+
 void show_progress(const std::string& line) {
-  if (!is_able_terminal(STDERR_FILENO)) return;
+  if (!shows_progress()) return;
   const auto room = static_cast<std::size_t>(terminal_columns() - 1);  // some wrap at the last one
   std::cerr << '\r' << line.substr(0, room) << "\x1b[K" << std::flush;
 }

@@ -25,9 +25,9 @@ inline constexpr int kUndecided = 4;      // check, replay --real, merge: nothin
 inline constexpr int kProbesMissed = 5;   // --need-probes
 inline constexpr int kInterrupted = 130;  // as a shell says it of SIGINT
 
-// Set by Ctrl-C and SIGTERM, for commands that look; they end all the others, as any process. A
-// second one ends the process at once, or is nothing more (and then a terminal that is closed is an
-// interrupt, too). A signal that was ignored when the process began stays so.
+// Set by Ctrl-C, SIGTERM and SIGHUP, for commands that look; they end all the others, as any
+// process. Another one, more than a second later, ends the process at once or is nothing more. A
+// signal that was ignored when the process began stays so.
 const std::atomic<bool>& interrupted();
 enum class SecondInterrupt { ends_at_once, is_nothing };
 void catch_interrupts(SecondInterrupt second = SecondInterrupt::ends_at_once);
@@ -57,6 +57,7 @@ std::size_t text_columns(int descriptor);
 // else nothing. What is too long for it is cut.
 void show_progress(const std::string& line);
 void end_progress();
+bool shows_progress();
 int terminal_columns(int descriptor = STDERR_FILENO);
 // What was interrupted is not whole: a script that goes on when all is well must not go on.
 inline int verdict_of(bool is_violated, bool is_interrupted) {
