@@ -5,6 +5,7 @@
 #include <exception>
 #include <string>
 
+#include "reports/utf8.h"
 #include "reports/violation_text.h"
 #include "reports/words.h"
 #include "sim/commands/commands.h"
@@ -38,7 +39,10 @@ std::string replay_one(const sim::NodeKind& kind, const std::string& which) {
   std::string trace;
   const auto add = [&trace](const std::string& line) { trace += line + '\n'; };
   const std::string story = story_of(sim::replay(kind, scenario, seed, {.on_line = add}));
-  return story.empty() ? story : story + trace;
+  // Never empty: a variable that was left in a shell or a CI job must not make the tests pass.
+  return kReplay + ('=' + reports::printable(which)) + ": one run was made in place of the sweep" +
+         (story.empty() ? ", and it passed. Unset the variable to sweep.\n" : ".\n" + story) +
+         trace;
 }
 
 std::string sweep_all(const sim::NodeKind& kind, const Sweep& wanted) {
@@ -64,7 +68,7 @@ std::string sweep(const Testing& testing, const Sweep& options) {
   try {
     const sim::GuestKind kind(testing, "PROGRAM");
     const char* const one = std::getenv(kReplay);
-    return one == nullptr ? sweep_all(kind, options) : replay_one(kind, one);
+    return one == nullptr || *one == '\0' ? sweep_all(kind, options) : replay_one(kind, one);
   } catch (const std::exception& error) {
     return error.what();
   }
