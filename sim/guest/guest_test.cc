@@ -298,6 +298,18 @@ TEST_CASE("guests: within a test a sweep is a text, empty when all is well") {
   CHECK(has(sweep<Primary<Mistake::none>>({.seeds = 0}), "tests nothing"));
 }
 
+TEST_CASE("guest: QUORATE_REPLAY never makes a test pass") {
+  const auto with = [](const char* run) {
+    ::setenv("QUORATE_REPLAY", run, 1);
+    const std::string text = sweep<Primary<Mistake::none>>({.seeds = 1, .scenario = "small"});
+    ::unsetenv("QUORATE_REPLAY");
+    return text;
+  };
+  CHECK(with("small:4").starts_with(
+      "QUORATE_REPLAY=small:4: one run was made in place of the sweep, and it passed."));
+  CHECK(with("").empty());
+}
+
 namespace {
 
 // Node 1 counts by itself, one record for each INCR; the wrong one forgets each fifth record.
