@@ -18,6 +18,17 @@ std::string seeds_text(const BrokenSeeds& broken, std::size_t most) {
   return next < broken.runs ? text + " and " + grouped(broken.runs - next) + " more" : text;
 }
 
+std::string nearby_text(const KeptFailure& kept, const SweepResult& sweep) {
+  if (kept.nearby_runs == 0) return {};
+  if (kept.story) return "no longer the same run; the failure was found again near it";
+  if (failure_of(kept, sweep) != nullptr)
+    return "no longer the same run; the sweep found the failure again";
+  const std::string pass = counted(kept.nearby_runs, "run") + " near it pass";
+  if (state_of(kept, sweep) != KeptState::changed) return "its own run and " + pass;
+  return "no longer the same run; " + pass +
+         ", but the failure was too rare for that to show a fix";
+}
+
 std::string missing_shards_text(const Shards& shards) {
   std::string list;
   for (const std::uint64_t shard : shards.missing)

@@ -11,6 +11,9 @@ namespace quorate::reports {
 // "3 7 10..14 and 20 more": at most `most` seeds and ranges.
 std::string seeds_text(const BrokenSeeds& broken, std::size_t most = BrokenSeeds::kMostListed);
 
+// "no longer the same run; found again near it". Empty unless the file's own runs have passed.
+std::string nearby_text(const KeptFailure& kept, const SweepResult& sweep);
+
 // "shards 3,7 of 16 did not finish"; the list is as sbatch --array takes it. Empty if all did.
 std::string missing_shards_text(const Shards& shards);
 

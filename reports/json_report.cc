@@ -92,6 +92,11 @@ void map_swept(const JsonMapping& json, SweptScenario& scenario) {
   json["path"].text(scenario.path);
   json["fingerprint"].digest(scenario.fingerprint);
   json["swarm"].flag(scenario.is_swarm);
+  if (!json.has("events", scenario.events > 0)) return;
+  json["events"].count(scenario.events);
+  const JsonMapping longest = json["longest"];
+  longest["seed"].count(scenario.longest.seed);
+  longest["events"].count(scenario.longest.events);
 }
 
 void map_broken(const JsonMapping& json, BrokenSeeds& broken, const SweepResult& sweep) {
@@ -117,6 +122,7 @@ void map_failure(const JsonMapping& json, Failure& failure, const SweepResult& s
   quickest["seed"].count(failure.quickest.seed);
   quickest["events"].count(failure.quickest.events);
   json["shrunk"].text_or_null(failure.shrunk);
+  if (json.has("rare")) json["rare"].flag(failure.is_rare);
 }
 
 void map_kept(const JsonMapping& json, KeptFailure& kept, const SweepResult& sweep) {
@@ -130,6 +136,24 @@ void map_kept(const JsonMapping& json, KeptFailure& kept, const SweepResult& swe
   json["was_mended"].flag(kept.was_mended);
   json["played"].flag(kept.is_played);
   map_story(json, "story", kept.story);
+  if (json.has("version")) json["version"].text_or_null(kept.version);
+  if (json.has("nearby_runs")) json["nearby_runs"].count(kept.nearby_runs);
+  if (json.has("rare")) json["rare"].flag(kept.is_rare);
+  if (json.has("shrunk")) json["shrunk"].text_or_null(kept.shrunk);
+}
+
+void map_source(const JsonMapping& json, SourceLine& source) {
+  json["file"].text(source.file);
+  json["line"].count(source.line, 1);
+}
+
+void map_resume(const JsonMapping& json, Resume& resume, const SweepResult& sweep) {
+  json["build"].digest(resume.build);
+  json["samples"].list(resume.samples, [&sweep](const JsonMapping& item, Resume::Sample& sample) {
+    item["scenario"].count(sample.scenario, 0, sweep.scenarios.size() - 1);
+    item["seed"].count(sample.seed);
+    item["digest"].digest(sample.digest);
+  });
 }
 
 void map_shards(const JsonMapping& json, Shards& shards) {
@@ -169,10 +193,15 @@ void map_sweep(const JsonMapping& json, SweepResult& sweep) {
   json["shown_by"].text_or_null(sweep.unshown.shown_by);
   json.derived("verdict", to_text(verdict_of(sweep)));
   json["program"].text(sweep.program);
+  if (json.has("source", sweep.source.has_value()))
+    map_source(json["source"], sweep.source ? *sweep.source : sweep.source.emplace());
+  if (json.has("version", !sweep.version.empty())) json["version"].text(sweep.version);
   json["commit"].text_or_null(sweep.commit);
   json["plan"].text(sweep.plan);
   if (json.has("strategy")) json["strategy"].text(sweep.strategy);
   map_shards(json["shards"], sweep.shards);
+  if (json.has("resume", sweep.resume.has_value()))
+    map_resume(json["resume"], sweep.resume ? *sweep.resume : sweep.resume.emplace(), sweep);
   json["needed_probes"].texts(sweep.needed_probes);
   json["fault_pairs"].list(sweep.fault_pairs, map_fault_pair);
   json.derived("failure_rate_below", failure_rate_bound(sweep));

@@ -44,6 +44,7 @@ std::string properties_of(const SweepResult& sweep) {
   std::string out = "    <properties>\n";
   out +=
       property("seeds", std::to_string(sweep.first_seed) + ".." + std::to_string(sweep.last_seed));
+  if (!sweep.version.empty()) out += property("version", sweep.version);
   if (!sweep.commit.empty()) out += property("commit", sweep.commit);
   if (!sweep.mistake.empty()) out += property("mistake", sweep.mistake);
   out += property("jobs", std::to_string(sweep.jobs));
@@ -59,7 +60,7 @@ std::string properties_of(const SweepResult& sweep) {
 
 struct TestCase {
   std::string name;
-  std::string classname = "quorate.sweep";
+  std::string group = "sweep";
   std::string file = {};
   double seconds = 0;
   std::string outcome = {};  // the element: failure, error or skipped; empty: it passed
@@ -77,10 +78,10 @@ struct TestCase {
   }
 };
 
-std::string xml_of(const TestCase& test, JunitDialect dialect) {
+std::string xml_of(const TestCase& test, const std::string& program, JunitDialect dialect) {
   const bool has_file = dialect == JunitDialect::common && !test.file.empty();
   std::string out = "    <testcase" + attribute("name", test.name) +
-                    attribute("classname", test.classname) +
+                    attribute("classname", program + '.' + test.group) +
                     (has_file ? attribute("file", test.file) : "") +
                     attribute("time", seconds_text(test.seconds)) + ">\n";
   if (!test.outcome.empty()) {
@@ -137,8 +138,10 @@ TestCase scenario_case(const SweepResult& sweep, std::size_t index) {
 }
 
 TestCase kept_case(const SweepResult& sweep, const KeptFailure& kept) {
-  TestCase test{.name = kept.file, .classname = "quorate.kept", .file = kept.file};
+  TestCase test{.name = kept.file, .group = "kept", .file = kept.file};
   test.output = to_text(state_of(kept, sweep));
+  const std::string nearby = nearby_text(kept, sweep);
+  if (!nearby.empty()) test.output += ": " + nearby;
   if (kept.story) {
     test.fail_with(*kept.story);
   } else if (const Failure* failure = failure_of(kept, sweep)) {
@@ -146,6 +149,9 @@ TestCase kept_case(const SweepResult& sweep, const KeptFailure& kept) {
   } else if (!kept.is_played) {
     test.outcome = "skipped";
     test.message = "not played";
+  } else if (state_of(kept, sweep) == KeptState::changed) {
+    test.outcome = "skipped";
+    test.message = nearby;
   }
   return test;
 }
@@ -158,6 +164,8 @@ std::vector<TestCase> cases_of(const SweepResult& sweep) {
     if (!why.empty()) tests.push_back({.name = name, .outcome = outcome, .message = why});
   };
   object("all shards finish", "error", missing_shards_text(sweep.shards));
+  if (sweep.interrupted && sweep.shards.missing.empty())
+    object("the sweep finishes", "error", "the sweep was interrupted");
   object("requests are answered", "failure", never_answered(sweep));
   object("needed probes are reached", "failure", missed_probes_text(sweep));
   return tests;
@@ -171,13 +179,13 @@ void write_junit(std::ostream& out, const SweepResult& sweep, JunitDialect diale
     return std::to_string(std::count_if(
         tests.begin(), tests.end(), [&](const TestCase& test) { return test.outcome == outcome; }));
   };
+  const std::string program = sweep.program.empty() ? "quorate" : sweep.program;
   std::string cases;
-  for (const TestCase& test : tests) cases += xml_of(test, dialect);
-  const std::string counts = attribute("name", "quorate sweep") +
-                             attribute("tests", std::to_string(tests.size())) +
-                             attribute("failures", count("failure")) +
-                             attribute("errors", count("error")) +
-                             attribute("time", seconds_text(sweep.seconds));
+  for (const TestCase& test : tests) cases += xml_of(test, program, dialect);
+  const std::string counts =
+      attribute("name", program + " sweep") + attribute("tests", std::to_string(tests.size())) +
+      attribute("failures", count("failure")) + attribute("errors", count("error")) +
+      attribute("time", seconds_text(sweep.seconds));
   const std::string text = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites" + counts +
                            ">\n  <testsuite" + counts +
                            attribute("skipped", count("skipped")) + ">\n" +

@@ -2,10 +2,11 @@
 //
 // One suite, one case a scenario file: passed, failed (with its broken seeds by check and place,
 // and their stories), or skipped when the sweep never came to it. Each kept failure is a case, too,
-// and so is anything else that keeps the sweep from passing, such as a missing shard. Times are
-// seconds: of a case, processor time; of the suite, by the wall clock. There is no timestamp: the
-// same result gives the same bytes, and the writer has no clock. What XML can't hold (most control
-// characters, bytes that are not UTF-8) becomes U+FFFD, or '?' within the words of
+// and so is anything else that keeps the sweep from passing, such as a missing shard. The names of
+// suite and classes begin with the program's, so that several programs can share a report. Times
+// are seconds: of a case, processor time; of the suite, by the wall clock. There is no timestamp:
+// the same result gives the same bytes, and the writer has no clock. What XML can't hold (most
+// control characters, bytes that are not UTF-8) becomes U+FFFD, or '?' within the words of
 // violation_text.h.
 #pragma once
 

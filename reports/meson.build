@@ -1,5 +1,6 @@
 # reports: the shape of a result, and its writers.
 reports_sources = files(
+  'cost_text.cc',
   'diagram.cc',
   'failure_text.cc',
   'history_lines.cc',

@@ -3,6 +3,7 @@
 #include <cctype>
 #include <map>
 #include <string>
+#include <vector>
 
 #include "reports/failure_text.h"
 #include "reports/source_line.h"
@@ -43,7 +44,7 @@ Json sarif_message(const std::string& text) {
 
 class SarifRun {
  public:
-  explicit SarifRun(const SweepResult& sweep) : sweep_(sweep) {
+  SarifRun(const SweepResult& sweep, const FindInRepository& find) : sweep_(sweep), find_(find) {
     for (const Failure& failure : sweep.failures) {
       const BrokenSeeds& first = failure.broken.front();
       const SweptScenario& scenario = sweep.scenarios[first.scenario];
@@ -58,14 +59,41 @@ class SarifRun {
 
   Json json() const {
     JsonList rules;
-    for (const auto& [check, about] : rules_)
-      rules.emplace_back(Json{{"id", check}, {"shortDescription", sarif_message(about)}});
-    return {{"tool", Json{{"driver", Json{{"name", "quorate"}, {"rules", rules}}}}},
+    for (const auto& [check, about] : rules_) rules.emplace_back(rule(check, about));
+    Json driver{{"name", "quorate"}, {"rules", rules}};
+    if (!sweep_.version.empty())
+      for (const char* key : {"version", "semanticVersion"})
+        driver.push_back({key, sweep_.version});
+    return {{"tool", Json{{"driver", driver}}},
             {"invocations", JsonList{invocation()}},
             {"results", results_}};
   }
 
  private:
+  Json rule(const std::string& check, const std::string& about) const {
+    const std::string program = sweep_.program.empty() ? "quorate" : printable(sweep_.program);
+    return {{"id", check},
+            {"shortDescription", sarif_message(about)},
+            {"fullDescription", sarif_message("A simulated run violated the check " + check +
+                                              (about == check ? "." : " (" + about + ")."))},
+            {"help", sarif_message("Each result has the command that repeats its run. `" + program +
+                                   " shrink` reduces the run to a minimal scenario, and `" +
+                                   program + " checks` describes the checks.")},
+            {"defaultConfiguration", Json{{"level", "error"}}}};
+  }
+
+  SourceLine locate(const std::string& check, const std::string& place,
+                    const std::string& scenario) const {
+    std::vector<SourceLine> candidates;
+    if (const std::optional<SourceLine> named = source_line_in(place)) candidates.push_back(*named);
+    if (sweep_.source && !is_expectation(check)) candidates.push_back(*sweep_.source);
+    candidates.push_back({scenario, 1});
+    for (const SourceLine& candidate : candidates)
+      if (const std::optional<std::string> file = find_ ? find_(candidate.file) : std::nullopt)
+        return {*file, candidate.line};
+    return candidates.front();
+  }
+
   void add(const std::string& check, const std::string& place,
            const std::optional<ReplayResult>& story, const std::string& file,
            const std::string& runs) {
@@ -79,9 +107,11 @@ class SarifRun {
       text += "\nCheck: " + printable(check_text(*violation));
     if (story && !story->repro.empty()) text += "\nTo see it again: " + printable(story->repro);
 
-    const SourceLine source = source_line_in(place).value_or(SourceLine{file, 1});
+    const SourceLine source = locate(check, place, file);
+    const Json region{
+        {"startLine", source.line}, {"startColumn", 1}, {"endLine", source.line}, {"endColumn", 1}};
     const Json location{{"artifactLocation", Json{{"uri", uri_of(source.file)}}},
-                        {"region", Json{{"startLine", source.line}}}};
+                        {"region", region}};
     results_.emplace_back(
         Json{{"ruleId", check},
              {"level", "error"},
@@ -102,16 +132,17 @@ class SarifRun {
   }
 
   const SweepResult& sweep_;
+  const FindInRepository& find_;
   std::map<std::string, std::string> rules_;
   JsonList results_;
 };
 
 }  // namespace
 
-void write_sarif(std::ostream& out, const SweepResult& sweep) {
+void write_sarif(std::ostream& out, const SweepResult& sweep, const FindInRepository& find) {
   const Json log{{"$schema", "https://json.schemastore.org/sarif-2.1.0.json"},
                  {"version", "2.1.0"},
-                 {"runs", JsonList{SarifRun(sweep).json()}}};
+                 {"runs", JsonList{SarifRun(sweep, find).json()}}};
   put(out, json_in(sim::reading::JsonLayout::expanded, log) + '\n');
 }
 

@@ -39,9 +39,9 @@ bool junit_has(const SweepResult& sweep, const char* part,
   return out.str().find(part) != std::string::npos;
 }
 
-nlohmann::json sarif_run(const SweepResult& sweep) {
+nlohmann::json sarif_run(const SweepResult& sweep, const FindInRepository& find = {}) {
   std::ostringstream out;
-  write_sarif(out, sweep);
+  write_sarif(out, sweep, find);
   return nlohmann::json::parse(out.str())["runs"][0];
 }
 
@@ -66,6 +66,57 @@ TEST_CASE("reports: SARIF locates a failure at its line of code, or else at its 
   CHECK(location(1)["artifactLocation"]["uri"] == "src/log.cc");
   CHECK(location(1)["region"]["startLine"] == 17);
   CHECK(results[0]["message"]["text"].get<std::string>().starts_with(R"(\[click\](here) {{0}})"));
+}
+
+TEST_CASE("reports: SARIF prefers the test program's source to a line outside the repository") {
+  SweepResult sweep = broken();
+  sweep.source = {"../test.cc", 40};
+  sweep.failures.push_back({"expect_ok", "a", {{0, 1, {6}}}});
+  const auto uris = [&sweep](const std::string& outside) {
+    const auto find = [&outside](const std::string& file) -> std::optional<std::string> {
+      if (file == outside) return {};
+      return file == "../test.cc" ? "test.cc" : file;
+    };
+    std::string all;
+    const nlohmann::json run = sarif_run(sweep, find);
+    for (const nlohmann::json& result : run["results"])
+      all += result["locations"][0]["physicalLocation"]["artifactLocation"]["uri"].dump();
+    return all;
+  };
+  CHECK(uris("") == R"("test.cc""src/log.cc""my%20scenarios/a%231.json")");
+  CHECK(uris("src/log.cc") == R"("test.cc""test.cc""my%20scenarios/a%231.json")");
+}
+
+TEST_CASE("reports: SARIF has all that GitHub requires of rules and regions") {
+  nlohmann::json run = sarif_run(broken());
+  for (const char* key : {"shortDescription", "fullDescription", "help"})
+    CHECK(run["tool"]["driver"]["rules"][0][key]["text"].get<std::string>().size() > 5);
+  for (const char* key : {"startLine", "startColumn", "endLine", "endColumn"})
+    CHECK(run["results"][0]["locations"][0]["physicalLocation"]["region"][key] >= 1);
+}
+
+TEST_CASE("reports: a scenario or a run that costs far more than its like is pointed out") {
+  SweepResult sweep;
+  for (const char* name : {"a", "b", "c"})
+    sweep.scenarios.push_back({.file = name,
+                               .about = "",
+                               .runs = 100,
+                               .seconds = 1,
+                               .first = {},
+                               .is_swarm = true,
+                               .events = 100'000,
+                               .longest = {3000, 7}});
+  SweptScenario& last = sweep.scenarios.back();
+  CHECK_FALSE(text_has(sweep, "costly"));
+  last.longest.events = 50'500;
+  CHECK(text_has(sweep, "\n  c, seed 7: 50,500 events, 101 times the mean of its other runs\n"));
+  last.events = 800'000;
+  CHECK(text_has(sweep, "rest:\n  c: 80 % of all events; 8,000 per run, 8 times the median"));
+  CHECK_FALSE(text_has(sweep, "of it in"));
+  last.seconds = 6;
+  CHECK(text_has(sweep, "; 75 % of it in c\n"));
+  sweep.scenarios[0].is_swarm = sweep.scenarios[1].is_swarm = false;
+  CHECK_FALSE(text_has(sweep, "80 %"));
 }
 
 TEST_CASE("reports: JUnit and SARIF name the tier of a violated check") {

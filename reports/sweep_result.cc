@@ -35,7 +35,8 @@ KeptState state_of(const KeptFailure& kept, const SweepResult& sweep) {
   if (kept.story || failure_of(kept, sweep) != nullptr)
     return kept.was_mended ? KeptState::failing_again : KeptState::still_failing;
   if (!kept.is_played) return KeptState::not_played;
-  return kept.was_mended ? KeptState::still_mended : KeptState::mended;
+  if (kept.was_mended) return KeptState::still_mended;
+  return kept.is_rare ? KeptState::changed : KeptState::mended;
 }
 
 std::string_view to_text(KeptState state) {
@@ -43,6 +44,7 @@ std::string_view to_text(KeptState state) {
     case KeptState::is_new: return "new";
     case KeptState::still_failing: return "still_failing";
     case KeptState::failing_again: return "failing_again";
+    case KeptState::changed: return "changed";
     case KeptState::mended: return "mended";
     case KeptState::still_mended: return "still_mended";
     case KeptState::not_played: return "not_played";

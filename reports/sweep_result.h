@@ -12,8 +12,15 @@
 #include <vector>
 
 #include "reports/result.h"
+#include "reports/source_line.h"
 
 namespace quorate::reports {
+
+// The run of a scenario that had the most events; of equal ones, that with the lowest seed.
+struct LongestRun {
+  std::uint64_t events = 0;
+  std::uint64_t seed = 0;
+};
 
 struct SweptScenario {
   std::string file;  // as it was named on the command line
@@ -28,6 +35,8 @@ struct SweptScenario {
   std::string path = {};          // of its file; relative if that is below the working directory
   std::uint64_t fingerprint = 0;  // of its contents
   bool is_swarm = false;          // it draws its faults from the seed
+  std::uint64_t events = 0;       // of all its runs
+  LongestRun longest = {};
 };
 
 // The runs of one scenario that failed in the same way.
@@ -57,6 +66,7 @@ struct Failure {
   std::optional<ReplayResult> first = {};  // the story of the first seed in `broken`
   QuickestRun quickest = {};
   std::string shrunk = {};  // the quickest run as the text of a minimal scenario; may be empty
+  bool is_rare = false;     // hardly any run near that one shows it; known once it is shrunk
 };
 
 // A file of the failure folder.
@@ -69,6 +79,11 @@ struct KeptFailure {
   bool was_mended = false;  // before this sweep
   bool is_played = false;
   std::optional<ReplayResult> story = {};  // if it was played and failed
+  std::string version = {};                // of quorate, that wrote the file; empty: unknown
+  // The runs that were searched for it because its own pass. With a story: until one failed.
+  std::uint64_t nearby_runs = 0;
+  bool is_rare = false;     // as of a Failure
+  std::string shrunk = {};  // a minimal scenario that fails, where the file had none
 };
 
 // In how many runs two kinds of fault both struck while clients were at work.
@@ -94,12 +109,24 @@ struct Shards {
   std::vector<std::uint64_t> missing = {};    // after a merge: absent or interrupted; ascending
 };
 
+// What tells whether an interrupted sweep can be continued: the code must still be the same.
+struct Resume {
+  struct Sample {
+    std::size_t scenario = 0;
+    std::uint64_t seed = 0;
+    std::uint64_t digest = 0;
+  };
+
+  std::uint64_t build = 0;           // the fingerprint of the executable
+  std::vector<Sample> samples = {};  // a run of each scenario
+};
+
 struct SweepResult {
   std::uint64_t first_seed = 0;
   std::uint64_t last_seed = 0;  // the last one asked for; with --for, or interrupted, reached
   std::string mistake;
   int jobs = 1;
-  bool interrupted = false;    // Ctrl-C: the verdict so far
+  bool interrupted = false;    // or still running: the verdict so far
   bool stopped_early = false;  // after the first violation, without --keep-going
   std::uint64_t runs = 0;
   std::uint64_t violations = 0;
@@ -113,10 +140,13 @@ struct SweepResult {
   std::vector<Failure> failures;           // sorted by check and place
   std::vector<KeptFailure> kept;           // sorted by file
   std::string program;                     // whose nodes were swept
+  std::optional<SourceLine> source;        // where that program hands its nodes to quorate
+  std::string version;                     // of quorate; empty: before 0.2.0
   std::string commit;                      // empty: unknown
   std::string plan;                        // the seeds that were asked for, in words
   std::string strategy = "uniform";        // another one only in results of release 0.1
   Shards shards;
+  std::optional<Resume> resume;
   UnshownMistake unshown;  // as in a replay
   // Of replicas under test only.
   std::vector<std::string> not_looked_at;  // by any run, a sentence each
@@ -129,7 +159,16 @@ SweepVerdict verdict_of(const SweepResult& sweep);
 std::string_view to_text(SweepVerdict verdict);
 
 // How a kept failure has changed since the sweep before.
-enum class KeptState { is_new, still_failing, failing_again, mended, still_mended, not_played };
+// `changed`: it passes, but it was so rare that this does not show a fix.
+enum class KeptState {
+  is_new,
+  still_failing,
+  failing_again,
+  changed,
+  mended,
+  still_mended,
+  not_played
+};
 KeptState state_of(const KeptFailure& kept, const SweepResult& sweep);
 std::string_view to_text(KeptState state);
 
@@ -138,6 +177,9 @@ const Failure* failure_of(const KeptFailure& kept, const SweepResult& sweep);
 const KeptFailure* kept_of(const Failure& failure, const SweepResult& sweep);
 
 std::uint64_t runs_of(const Failure& failure);
+
+// The check is about a scenario's `expect`.
+inline bool is_expectation(const std::string& check) { return check.starts_with("expect_"); }
 
 // FNV-1a: the same on every machine and in every release.
 std::uint64_t fingerprint_of(std::string_view text);

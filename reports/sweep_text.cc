@@ -3,6 +3,7 @@
 #include <cmath>
 #include <string>
 
+#include "reports/cost_text.h"
 #include "reports/failure_text.h"
 #include "reports/table.h"
 #include "reports/text_report.h"
@@ -33,8 +34,9 @@ class SweepText {
 
   std::string whole() const {
     return rows() + totals() + (options_.details ? details() : "") +
-           untested_text(sweep_, options_.columns) + not_looked_at() + failures() + kept_stories() +
-           kept() + objections() + '\n' + verdict();
+           untested_text(sweep_, options_.columns) + not_looked_at() +
+           listed("Far more costly than the rest", costly_texts(sweep_)) + failures() +
+           kept_stories() + kept() + objections() + '\n' + verdict();
   }
 
  private:
@@ -106,9 +108,11 @@ class SweepText {
                 std::to_string(shards.included.front()) + "/" + std::to_string(shards.count));
     if (!sweep_.commit.empty()) table.row("commit", sweep_.commit);
     if (!sweep_.mistake.empty()) table.row("mistake", sweep_.mistake + ", switched on");
+    const std::string slowest = slowest_text(sweep_);
     table.row("time", wall_time(sweep_.seconds) + " with " +
                           counted(static_cast<std::uint64_t>(std::max(sweep_.jobs, 0)), "job") +
-                          (is_merged ? ", all shards added up" : ""));
+                          (is_merged ? ", all shards added up" : "") +
+                          (slowest.empty() ? "" : "; " + slowest));
     if (sweep_.runs > 0 && sweep_.seconds > 0)
       table.row("speed", grouped(per_second(sweep_.runs, sweep_.seconds), 0) + " seeds per second" +
                              (is_merged ? " and shard" : ""));
@@ -188,6 +192,16 @@ class SweepText {
     return text;
   }
 
+  // Another version of quorate may give a seed another meaning.
+  std::string origin(const KeptFailure& one) const {
+    if (one.is_new) return {};
+    const std::string at = one.commit.empty() ? "" : " at " + one.commit.substr(0, 12);
+    const std::string by = one.version == sweep_.version ? ""
+                           : one.version.empty()         ? " by an earlier quorate"
+                                                         : " by quorate " + one.version;
+    return at.empty() && by.empty() ? "" : "found" + at + by;
+  }
+
   std::string kept() const {
     if (sweep_.kept.empty()) return {};
     Table table({Align::left, Align::left, Align::left}, options_.colour);
@@ -202,7 +216,8 @@ class SweepText {
       std::replace(words.begin(), words.end(), '_', ' ');
       table.row({{words, state == KeptState::mended ? Paint::good : Paint::bad},
                  {one.file},
-                 {one.is_new || one.commit.empty() ? "" : "found at " + one.commit.substr(0, 12)}});
+                 {origin(one)}});
+      table.note(wrapped(nearby_text(one, sweep_), 4, options_.columns));
     }
     if (still_mended > 0)
       table.row({{"still mended", Paint::good}, {counted(still_mended, "file")}});

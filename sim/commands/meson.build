@@ -15,6 +15,7 @@ commands_sources = files(
   'shrink_command.cc',
   'sweep_command.cc',
   'sweep_outputs.cc',
+  'sweep_progress.cc',
   'trace_printer.cc',
 )
 # The only code that sees CLI11.
@@ -22,5 +23,6 @@ parser_sources = files('command_parser.cc')
 
 tests += {'sim/commands': ['harness', [
   'command_line',
+  'sweep_progress',
   'toy_kind',
 ]]}

@@ -8,6 +8,7 @@
 #include <cstdio>
 #include <filesystem>
 #include <system_error>
+#include <utility>
 
 #include "sim/commands/cli.h"
 #include "sim/json/wording.h"
@@ -19,7 +20,7 @@ namespace {
 namespace fs = std::filesystem;
 
 // Closes it, too. Returns errno; 0: it took all of the text.
-int write_all(int fd, const std::string& text) {
+int write_all(int fd, const std::string& text, bool syncs = false) {
   std::size_t written = 0;
   int error = 0;
   while (written < text.size() && error == 0) {
@@ -29,6 +30,7 @@ int write_all(int fd, const std::string& text) {
     else if (errno != EINTR)
       error = errno;
   }
+  if (syncs && error == 0 && ::fdatasync(fd) != 0 && errno != EINVAL) error = errno;
   if (::close(fd) != 0 && error == 0) error = errno;
   return error;
 }
@@ -47,12 +49,13 @@ int replace(const std::string& path, const std::string& text) {
   std::error_code none;
   const std::string target = is_there ? fs::canonical(path, none).string() : path;
   const std::string beside = target + "." + std::to_string(::getpid()) + ".partial";
+  ::unlink(beside.c_str());  // left by a killed process: containers use the same ids again
   const int fd = ::open(beside.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0666);
   if (fd < 0) return write_into(path, text);
   // Whoever could read it before still can.
   const bool keeps_owner = !is_there || ::fchown(fd, before.st_uid, before.st_gid) == 0;
   if (is_there && keeps_owner) ::fchmod(fd, before.st_mode & 07777);
-  int error = write_all(fd, text);
+  int error = write_all(fd, text, /*syncs=*/true);
   if (error == 0 && std::rename(beside.c_str(), target.c_str()) != 0) error = errno;
   if (error != 0) ::unlink(beside.c_str());
   return error;
@@ -84,8 +87,15 @@ OutFile::OutFile(const std::string& option, const std::string& path,
     throw BadInput(option + ": can't write " + path + ": " + reason(error));
 }
 
+bool OutFile::is_stream() const {
+  std::error_code none;
+  return is_standard_output() || path_.starts_with("/dev/std") || path_.starts_with("/dev/fd/") ||
+         path_.starts_with("/proc/") || fs::is_other(path_, none);
+}
+
 bool OutFile::close() {
-  return is_standard_output() ? print(text_.str()) : write_file(option_, path_, text_.str());
+  const std::string text = std::exchange(text_, {}).str();
+  return is_standard_output() ? print(text) : write_file(option_, path_, text);
 }
 
 bool write_file(const std::string& option, const std::string& path, const std::string& text) {

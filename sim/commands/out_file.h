@@ -22,9 +22,12 @@ class OutFile {
 
   // Then the command's own report has to go elsewhere.
   bool is_standard_output() const { return path_ == "-"; }
+  // A pipe or a device: what it has been given can't be replaced.
+  bool is_stream() const;
 
   std::ostream& text() { return text_; }
-  // Writes the text. False: it could not be written whole, and that has been said.
+  // Writes the text, and begins a new one. False: it could not be written whole, and that has been
+  // said.
   bool close();
 
  private:

@@ -2,14 +2,18 @@
 #include <algorithm>
 #include <cstdlib>
 #include <filesystem>
+#include <functional>
+#include <optional>
 
-#include "reports/progress.h"
+#include "reports/words.h"
 #include "sim/commands/commands.h"
 #include "sim/commands/history_folder.h"
 #include "sim/commands/sweep_outputs.h"
+#include "sim/commands/sweep_progress.h"
+#include "sim/json/scenario_error.h"
 #include "sim/json/wording.h"
-#include "sim/run/wall_clock.h"
 #include "sim/search/commit.h"
+#include "sim/search/kept_runs.h"
 #include "sim/search/result_file.h"
 #include "sim/search/sweep.h"
 
@@ -99,27 +103,39 @@ void check_needed_probes(const ReportArguments& arguments, const std::vector<std
                      sim::reading::did_you_mean_one_of(name, known));
 }
 
-// An earlier result of this shard is removed: if the shard dies, that must not pass for its own.
-std::string clear_result_file(const SweepArguments& arguments, sim::Shard shard) {
+std::string result_file_of(const SweepArguments& arguments, sim::Shard shard) {
   if (arguments.results.empty()) return {};
-  std::error_code error;
-  if (std::filesystem::equivalent(arguments.results, arguments.report.failures, error))
+  std::error_code none;
+  if (std::filesystem::equivalent(arguments.results, arguments.report.failures, none))
     throw BadInput("--results and --failures name the same folder; each needs its own");
-  const auto file = std::filesystem::path(arguments.results) / sim::result_file_name(shard);
-  std::filesystem::remove(file, error);
-  if (error) throw BadInput("--results: can't replace " + file.string() + ": " + error.message());
-  return file.string();
+  return (std::filesystem::path(arguments.results) / sim::result_file_name(shard)).string();
 }
 
-auto progress_on_terminal() {
-  return [began_us = sim::wall_us(), shown_us = std::int64_t{0}](
-             std::uint64_t runs, std::uint64_t total, std::uint64_t violations) mutable {
-    const std::int64_t now_us = sim::wall_us();
-    if (now_us - shown_us < 100'000) return;
-    shown_us = now_us;
-    show_progress(reports::progress_line(runs, total, static_cast<double>(now_us - began_us) / 1e6,
-                                         violations, terminal_columns() - 1));
-  };
+std::optional<reports::SweepResult> interrupted_result(const sim::NodeKind& kind,
+                                                       const std::string& file) {
+  std::error_code none;
+  if (!std::filesystem::is_regular_file(file, none) || std::filesystem::is_empty(file, none))
+    return {};
+  try {
+    reports::SweepResult result = std::move(sim::read_results(kind, {file}).front().result);
+    if (result.interrupted) return result;
+  } catch (const sim::ScenarioError& error) {
+    complain(std::string("beginning anew: ") + error.what());
+  }
+  return {};
+}
+
+// Any other result of this shard is removed: if the shard dies, that must not pass for its own.
+void continue_or_clear(const sim::NodeKind& kind, sim::Sweeper& sweeper, const std::string& file) {
+  if (const std::optional<reports::SweepResult> earlier = interrupted_result(kind, file)) {
+    const std::string why_not = sweeper.continue_from(*earlier);
+    if (why_not.empty())
+      return complain("continuing " + file + " after " + reports::counted(earlier->runs, "run"));
+    complain("beginning anew, since " + file + " can't be continued: " + why_not);
+  }
+  std::error_code error;
+  std::filesystem::remove(file, error);
+  if (error) throw BadInput("--results: can't replace " + file + ": " + error.message());
 }
 
 int run_sweep(const sim::NodeKind& sound, const SweepArguments& arguments) {
@@ -127,28 +143,46 @@ int run_sweep(const sim::NodeKind& sound, const SweepArguments& arguments) {
   if (!arguments.history.empty()) check_has_history(sound);
   const UnderTest tested(sound, arguments.scenarios, arguments.mistake);
   const std::string commit = commit_of(arguments);
-  const sim::SweepOptions options{.plan = plan_of(arguments, commit, tested.scenarios),
-                                  .jobs = {arguments.jobs, &interrupted()},
-                                  .keep_going = arguments.keep_going || is_unattended(arguments),
-                                  .history = !arguments.history.empty(),
-                                  .progress = progress_on_terminal()};
+  sim::SweepOptions options{.plan = plan_of(arguments, commit, tested.scenarios),
+                            .jobs = {arguments.jobs, &interrupted()},
+                            .keep_going = arguments.keep_going || is_unattended(arguments),
+                            .history = !arguments.history.empty(),
+                            .progress = {},
+                            .commit = commit,
+                            .build = arguments.results.empty() ? 0 : sim::current_build()};
   const bool is_shard = !arguments.shard.empty();
   check_needed_probes(arguments.report, sound.probes_of(tested.scenarios), is_shard);
   const HistoryFolder histories(arguments.history);
   if (!arguments.results.empty()) make_folder("--results", arguments.results);
   SweepOutputs outputs(arguments.report, arguments.scenarios, is_shard);
-  const std::string result_file = clear_result_file(arguments, options.plan.shard);
+  const std::string result_file = result_file_of(arguments, options.plan.shard);
   if (!arguments.strategy.empty() && arguments.strategy != "uniform")
     tell_strategies_are_gone("--strategy");
 
+  SweepProgress progress(/*is_reticent=*/arguments.report.json && arguments.lasts.empty());
+  const auto doing = [&progress](const std::string& what) { progress.doing(what); };
   std::vector<reports::KeptFailure> kept;
-  if (outputs.failures()) kept = outputs.failures()->play(tested.kind, options);
-  reports::SweepResult result = sim::sweep(tested.kind, tested.scenarios, options);
-  result.commit = commit;
-  result.kept = std::move(kept);
-  if (outputs.failures()) {
-    show_progress("shrinking the failures");
-    sim::shrink_failures(tested.kind, tested.scenarios, result);
+  options.progress = std::bind_front(&SweepProgress::ran, &progress);
+  options.checkpoint = [&](reports::SweepResult so_far) {
+    so_far.kept = kept;
+    outputs.save(so_far, result_file);
+    progress.found(so_far);
+  };
+  sim::Sweeper sweeper(tested.kind, tested.scenarios, options);
+  if (!result_file.empty()) continue_or_clear(tested.kind, sweeper, result_file);
+  outputs.save(sweeper.so_far(), /*result_file=*/{});  // or a killed sweep would leave old reports
+
+  if (outputs.failures())
+    for (const auto& [path, file] : outputs.failures()->files())
+      if (kept.emplace_back(sim::run_kept(tested.kind, path, file, options, doing)).story)
+        options.checkpoint(sweeper.so_far());
+  reports::SweepResult result = sweeper.run();
+  result.kept = kept;
+  if (outputs.failures() && !result.failures.empty()) {
+    options.checkpoint(result);
+    for (reports::Failure& failure : result.failures)
+      if (sim::shrink_failure(tested.kind, tested.scenarios, result, failure, options.jobs, doing))
+        options.checkpoint(result);
   }
   end_progress();
   if (tested.mistaken && result.violations == 0 && !result.interrupted)
@@ -202,8 +236,9 @@ void add_sweep(Program& program, const sim::NodeKind& kind) {
               "run the failures in this folder first, and keep new ones there");
   command.add("--shard", &to.shard,
               "run one part of the sweep: 3/16; auto/16 and auto ask Slurm, GNU parallel, "
-              "Kubernetes or GitLab");
-  command.add("--results", &to.results, "write the result to this folder, for `merge`");
+              "Kubernetes, GitLab, CircleCI or Buildkite");
+  command.add("--results", &to.results,
+              "write the result to this folder, for `merge`; an interrupted one is continued");
   add_report_options(command, to.report);
   command.add("--history", &to.history,
               "write the clients' requests and answers to this folder, one file for each "

@@ -7,6 +7,7 @@
 
 #include "reports/junit_report.h"
 #include "reports/sarif_report.h"
+#include "sim/search/repository_path.h"
 
 namespace quorate::cli {
 
@@ -47,27 +48,43 @@ SweepOutputs::SweepOutputs(ReportArguments arguments, std::vector<std::string> i
   if (!is_shard) make_folder("--failures", arguments_.failures);
 }
 
+void SweepOutputs::save(reports::SweepResult result, const std::string& result_file) {
+  write_files(result, result_file);
+  write_reports(result, /*to_streams=*/false);
+}
+
 int SweepOutputs::write(reports::SweepResult& result, const std::string& result_file) {
-  add_needed_probes(arguments_, result);
-  bool is_written = !failures_ || is_shard_ || failures_->record(result);
-  if (!result_file.empty()) {
-    std::ostringstream json;
-    reports::write_json(json, result);
-    is_written = write_file("--results", result_file, json.str()) && is_written;
-  }
+  // Files come first: a stream may block for ever.
+  bool is_written = write_files(result, result_file);
+  is_written = write_reports(result, /*to_streams=*/false) && is_written;
   is_written = print_result(result, report_, arguments_.details) && is_written;
-  if (junit_) {
+  is_written = write_reports(result, /*to_streams=*/true) && is_written;
+  return exit_code(exit_code_of(reports::verdict_of(result)), is_written);
+}
+
+bool SweepOutputs::write_files(reports::SweepResult& result, const std::string& result_file) {
+  add_needed_probes(arguments_, result);
+  const bool is_recorded = !failures_ || is_shard_ || failures_->record(result);
+  if (result_file.empty()) return is_recorded;
+  std::ostringstream json;
+  reports::write_json(json, result);
+  return write_file("--results", result_file, json.str()) && is_recorded;
+}
+
+bool SweepOutputs::write_reports(const reports::SweepResult& result, bool to_streams) {
+  bool is_written = true;
+  if (junit_ && junit_->is_stream() == to_streams) {
     const bool is_jenkins = std::getenv("JENKINS_URL") != nullptr;
     reports::write_junit(
         junit_->text(), result,
         is_jenkins ? reports::JunitDialect::strict : reports::JunitDialect::common);
-    is_written = junit_->close() && is_written;
+    is_written = junit_->close();
   }
-  if (sarif_) {
-    reports::write_sarif(sarif_->text(), result);
+  if (sarif_ && sarif_->is_stream() == to_streams) {
+    reports::write_sarif(sarif_->text(), result, sim::repository_path);
     is_written = sarif_->close() && is_written;
   }
-  return exit_code(exit_code_of(reports::verdict_of(result)), is_written);
+  return is_written;
 }
 
 }  // namespace quorate::cli

@@ -31,11 +31,17 @@ class SweepOutputs {
 
   const std::optional<sim::FailureFolder>& failures() const { return failures_; }
 
+  // Writes a result so far to all the files that a later one can replace, and prints no report.
+  void save(reports::SweepResult result, const std::string& result_file);
+
   // Adds the needed probes and the kept failures to `result`, and writes it; as JSON also to
   // `result_file`, if one is given. Returns the exit code.
   int write(reports::SweepResult& result, const std::string& result_file = {});
 
  private:
+  bool write_files(reports::SweepResult& result, const std::string& result_file);
+  bool write_reports(const reports::SweepResult& result, bool to_streams);
+
   ReportArguments arguments_;
   bool is_shard_;
   Report report_;

@@ -1,4 +1,4 @@
-// The commit that a sweep tests, and the seeds that belong to it.
+// The commit and the build that a sweep tests, and the seeds that belong to a commit.
 #pragma once
 
 #include <cstdint>
@@ -9,6 +9,9 @@ namespace quorate::sim {
 // HEAD of the git repository around the working directory; without one, what GitHub or GitLab say
 // in the environment. Empty if unknown.
 std::string current_commit();
+
+// A fingerprint of the executable of this process; 0 if that can't be read.
+std::uint64_t current_build();
 
 // A multiple of 10^9, so that two commits hardly ever run the same seeds, and below 2^53, so that
 // readers of JSON that have only doubles keep every digit. 0 for an unknown commit.

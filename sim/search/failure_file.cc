@@ -19,7 +19,9 @@ void map_failure_file(const JsonMapping& json, FailureFile& file) {
   json["seed"].count(file.seed);
   if (json.has("mistake", !file.mistake.empty())) json["mistake"].text(file.mistake);
   if (json.has("commit", !file.commit.empty())) json["commit"].text(file.commit);
+  if (json.has("version", !file.version.empty())) json["version"].text(file.version);
   if (json.has("mended")) json["mended"].flag(file.is_mended);
+  if (json.has("rare", file.is_rare)) json["rare"].flag(file.is_rare);
   if (json.has("shrunk", !file.shrunk.empty()))
     json["shrunk"].nested_json(file.shrunk, "the shrunk scenario");
 }
@@ -39,12 +41,12 @@ FailureFile read_failure_file(const std::string& path) {
 std::string failure_file_text(const FailureFile& file) {
   FailureFile plain = file;
   for (std::string* text :
-       {&plain.check, &plain.place, &plain.scenario, &plain.mistake, &plain.commit})
+       {&plain.check, &plain.place, &plain.scenario, &plain.mistake, &plain.commit, &plain.version})
     *text = reports::printable(*text);
   return reading::json_text(mapped_json(plain, map_failure_file));
 }
 
-std::optional<std::string> shrunk_scenario_in(const std::string& path) {
+std::optional<FailureFile> read_if_failure_file(const std::string& path) {
   std::error_code error;
   if (!std::filesystem::is_regular_file(path, error)) return {};  // a pipe can be read only once
   const std::string text = reading::bytes_of_json_file(path);
@@ -54,10 +56,7 @@ std::optional<std::string> shrunk_scenario_in(const std::string& path) {
   if (!is_failure_file(json)) return {};
   FailureFile file;
   map_failure_file(json, file);
-  json.require(!file.shrunk.empty(), "this failure has no shrunk scenario; replay " +
-                                         reports::printable(file.scenario) + " with --seed " +
-                                         std::to_string(file.seed));
-  return file.shrunk;
+  return file;
 }
 
 }  // namespace quorate::sim

@@ -14,7 +14,9 @@ struct FailureFile {
   std::uint64_t seed = 0;
   std::string mistake;     // that was switched on
   std::string commit;      // at which it was found
+  std::string version;     // of quorate; empty: before 0.2.0
   bool is_mended = false;  // the last sweep could not make it fail
+  bool is_rare = false;    // see nearby.h
   std::string shrunk;      // the text of a scenario; may be empty
   friend bool operator==(const FailureFile&, const FailureFile&) = default;
 };
@@ -25,8 +27,7 @@ FailureFile read_failure_file(const std::string& path);
 // JSON for people to read and to commit. Throws ScenarioError if `shrunk` is not JSON.
 std::string failure_file_text(const FailureFile& file);
 
-// The text of the shrunk scenario if `path` is a failure file, so that any command can run one.
-// Throws ScenarioError if it is one that has none.
-std::optional<std::string> shrunk_scenario_in(const std::string& path);
+// Nothing if `path` is another sort of file. Throws ScenarioError.
+std::optional<FailureFile> read_if_failure_file(const std::string& path);
 
 }  // namespace quorate::sim

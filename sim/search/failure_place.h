@@ -3,6 +3,7 @@
 
 #include <string>
 
+#include "reports/sweep_result.h"
 #include "sim/check/verdict.h"
 #include "sim/spec/scenario.h"
 
@@ -14,8 +15,7 @@ namespace quorate::sim {
 //   "* wrote * to its log although it had arrived damaged".
 std::string failure_place(const Violated& violated, const Scenario& scenario);
 
-// The check is about a scenario's `expect`.
-inline bool is_expectation(const std::string& check) { return check.starts_with("expect_"); }
+using reports::is_expectation;
 
 // Without "." and "..", and relative if it is below the working directory: as a code host knows it.
 std::string project_path(const std::string& path);

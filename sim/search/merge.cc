@@ -12,34 +12,6 @@ namespace quorate::sim {
 
 namespace {
 
-void require_same_sweep(const ShardResult& one, const ShardResult& other) {
-  const auto same = [&](const std::string& what, const std::string& here,
-                        const std::string& there) {
-    if (here == there) return;
-    const auto shown = [](const std::string& text) {
-      return text.empty() ? "none" : reading::shown(text, 200);
-    };
-    throw BadInput(one.file + " and " + other.file + " belong to different sweeps: " + shown(what) +
-                   " is " + shown(here) + " in one and " + shown(there) +
-                   " in the other; give each sweep a folder of its own");
-  };
-  const reports::SweepResult& a = one.result;
-  const reports::SweepResult& b = other.result;
-  same("the program", a.program, b.program);
-  same("the commit", a.commit, b.commit);
-  same("the mistake", a.mistake, b.mistake);
-  same("the plan", a.plan, b.plan);
-  same("the strategy", a.strategy, b.strategy);
-  same("the count of shards", std::to_string(a.shards.count), std::to_string(b.shards.count));
-  same("the count of scenarios", std::to_string(a.scenarios.size()),
-       std::to_string(b.scenarios.size()));
-  for (std::size_t i = 0; i < a.scenarios.size(); ++i) {
-    same("scenario " + std::to_string(i + 1), a.scenarios[i].file, b.scenarios[i].file);
-    same("the fingerprint of " + a.scenarios[i].file, reports::hex16(a.scenarios[i].fingerprint),
-         reports::hex16(b.scenarios[i].fingerprint));
-  }
-}
-
 bool has_finished(const reports::SweepResult& result, std::uint64_t shard) {
   // A result that is merged already knows which of its shards were interrupted.
   const std::vector<std::uint64_t>& missing = result.shards.missing;
@@ -72,10 +44,45 @@ void add_scenario(reports::SweptScenario& sum, const reports::SweptScenario& par
   sum.violations += part.violations;
   sum.digest += part.digest;
   sum.seconds += part.seconds;
+  sum.events += part.events;
+  add_longest(sum.longest, part.longest);
   if (part.first && (!sum.first || part.first->seed < sum.first->seed)) sum.first = part.first;
 }
 
-void add_shard(reports::SweepResult& sum, const reports::SweepResult& part) {
+}  // namespace
+
+std::string sweep_difference(const reports::SweepResult& one, const reports::SweepResult& other) {
+  std::string difference;
+  const auto same = [&](const std::string& what, const std::string& here,
+                        const std::string& there) {
+    const auto shown = [](const std::string& text) {
+      return text.empty() ? "none" : reading::shown(text, 200);
+    };
+    if (here != there && difference.empty())
+      difference =
+          shown(what) + " is " + shown(here) + " in one and " + shown(there) + " in the other";
+  };
+  same("the program", one.program, other.program);
+  if (!one.version.empty() && !other.version.empty())
+    same("the version of quorate", one.version, other.version);
+  same("the commit", one.commit, other.commit);
+  same("the mistake", one.mistake, other.mistake);
+  same("the plan", one.plan, other.plan);
+  same("the strategy", one.strategy, other.strategy);
+  same("the count of shards", std::to_string(one.shards.count), std::to_string(other.shards.count));
+  same("the count of scenarios", std::to_string(one.scenarios.size()),
+       std::to_string(other.scenarios.size()));
+  for (std::size_t i = 0; i < one.scenarios.size() && difference.empty(); ++i) {
+    const reports::SweptScenario &here = one.scenarios[i], &there = other.scenarios[i];
+    same("scenario " + std::to_string(i + 1), here.file, there.file);
+    same("the fingerprint of " + here.file, reports::hex16(here.fingerprint),
+         reports::hex16(there.fingerprint));
+  }
+  return difference;
+}
+
+void add_part(reports::SweepResult& sum, const reports::SweepResult& part) {
+  if (sum.version.empty()) sum.version = part.version;
   if (sum.runs == 0) sum.not_looked_at = part.not_looked_at;
   if (part.runs > 0) keep_common(sum.not_looked_at, part.not_looked_at);
   for (const reports::Probe& probe : part.probes) add_probe(sum, probe);
@@ -94,20 +101,27 @@ void add_shard(reports::SweepResult& sum, const reports::SweepResult& part) {
   for (const reports::FaultPair& pair : part.fault_pairs) add_fault_pair(sum, pair);
   for (const reports::Failure& failure : part.failures) add_failure(sum, failure);
   for (const reports::KeptFailure& kept : part.kept) add_kept(sum, kept);
-}
-
-}  // namespace
-
-reports::SweepResult merge(const std::vector<ShardResult>& parts) {
-  for (const ShardResult& part : parts) require_same_sweep(parts.front(), part);
-  reports::SweepResult sum = parts.front().result;
-  sum.shards = shards_of(parts);
-  for (std::size_t i = 1; i < parts.size(); ++i) add_shard(sum, parts[i].result);
   for (std::size_t i = 0; i < sum.failures.size(); ++i) {
     if (gets_story(sum.failures, i)) continue;
     sum.failures[i].first.reset();
     sum.failures[i].shrunk.clear();
+    sum.failures[i].is_rare = false;
   }
+}
+
+reports::SweepResult merge(const std::vector<ShardResult>& parts) {
+  // Results without a version go with any, so the others are compared with one that has it.
+  const auto has_version = [](const ShardResult& part) { return !part.result.version.empty(); };
+  const auto versioned = std::ranges::find_if(parts, has_version);
+  const ShardResult& model = versioned == parts.end() ? parts.front() : *versioned;
+  for (const ShardResult& part : parts)
+    if (const std::string why = sweep_difference(model.result, part.result); !why.empty())
+      throw BadInput(model.file + " and " + part.file + " belong to different sweeps: " + why +
+                     "; give each sweep a folder of its own");
+  reports::SweepResult sum = parts.front().result;
+  sum.shards = shards_of(parts);
+  sum.resume.reset();
+  for (std::size_t i = 1; i < parts.size(); ++i) add_part(sum, parts[i].result);
   return sum;
 }
 

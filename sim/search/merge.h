@@ -17,4 +17,10 @@ struct ShardResult {
 // part. Throws BadInput if two of them belong to different sweeps or hold the same shard.
 reports::SweepResult merge(const std::vector<ShardResult>& parts);
 
+// "the commit is c1 in one and c2 in the other"; empty if both are parts of the same sweep.
+std::string sweep_difference(const reports::SweepResult& one, const reports::SweepResult& other);
+
+// Adds other runs of the same sweep. Leaves `shards` as it is.
+void add_part(reports::SweepResult& sum, const reports::SweepResult& part);
+
 }  // namespace quorate::sim

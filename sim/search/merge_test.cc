@@ -71,7 +71,7 @@ reports::SweepResult swept(const Arithmetic& nodes, Shard shard, std::uint64_t s
       schedule.played(run, 1);
       tally.add(run, nodes.result_of(run.seed));
     }
-  reports::SweepResult result = tally.finish();
+  reports::SweepResult result = tally.sum();
   result.shards = {.count = shard.count, .included = {shard.number}};
   return result;
 }
@@ -142,6 +142,12 @@ TEST_CASE("an absent or interrupted shard is missing, also after a second merge"
   CHECK(merged.shards.missing == std::vector<std::uint64_t>{2, 4});
   CHECK(verdict_of(merged) == reports::SweepVerdict::incomplete);
   CHECK(merge({{"merged", merged}, late}).shards.missing == std::vector<std::uint64_t>{2});
+}
+
+TEST_CASE("events are added, and the longest run is the lowest seed of the longest") {
+  const reports::SweptScenario scenario = merge(shards({}, 3)).scenarios[0];
+  CHECK(scenario.events == 4 * 136 + 126);  // 0 to 16 four times, and 5 to 16
+  CHECK((scenario.longest.events == 16 && scenario.longest.seed == 11));
 }
 
 TEST_CASE("times are added") {

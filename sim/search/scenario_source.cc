@@ -4,10 +4,12 @@
 #include <filesystem>
 #include <optional>
 
+#include "reports/utf8.h"
 #include "sim/json/json_text.h"
 #include "sim/json/wording.h"
 #include "sim/scenario/scenario_json.h"
 #include "sim/search/failure_file.h"
+#include "sim/search/repository_path.h"
 
 namespace quorate::sim {
 
@@ -41,9 +43,8 @@ std::optional<NamedScenario> named(const NodeKind& kind, const std::string& word
                       " (`" + kind.program() + " scenarios` lists them)");
 }
 
-}  // namespace
-
-Scenario find_scenario(const NodeKind& kind, const std::string& word) {
+// `depth`: how many kept failures have led to this word.
+Scenario scenario_called(const NodeKind& kind, const std::string& word, int depth) {
   if (word == "-")
     throw ScenarioError(
         "-: a scenario is read from a file, so that a run can be repeated; save it first");
@@ -56,13 +57,39 @@ Scenario find_scenario(const NodeKind& kind, const std::string& word) {
   }
   std::error_code none;
   if (fs::status(word, none).type() == fs::file_type::not_found) complain_of_unknown(kind, word);
-  const std::optional<std::string> shrunk = shrunk_scenario_in(word);
-  return read_scenario(kind.format(), shrunk ? *shrunk : reading::bytes_of_json_file(word), word);
+  const std::optional<FailureFile> kept = read_if_failure_file(word);
+  if (!kept) return read_scenario(kind.format(), reading::bytes_of_json_file(word), word);
+  if (!kept->shrunk.empty()) return read_scenario(kind.format(), kept->shrunk, word);
+  constexpr int kDeepest = 4;
+  if (depth == kDeepest) throw ScenarioError(word + ": kept failures name each other in a circle");
+  try {
+    Scenario original = with_seed(scenario_called(kind, kept->scenario, depth + 1), kept->seed);
+    original.file = word;
+    return original;
+  } catch (const ScenarioError& error) {
+    if (depth > 0) throw;
+    throw ScenarioError(word + ": this failure is not shrunk, so it needs its scenario: " +
+                        reports::printable(error.what()));
+  }
+}
+
+}  // namespace
+
+Scenario find_scenario(const NodeKind& kind, const std::string& word) {
+  return scenario_called(kind, word, 0);
+}
+
+Scenario with_seed(Scenario scenario, std::uint64_t seed) {
+  if (scenario.seed != seed) scenario.expect.digest.reset();  // it belongs to the old one
+  scenario.seed = seed;
+  return scenario;
 }
 
 std::string scenario_path(const NodeKind& kind, const std::string& word) {
   const std::optional<NamedScenario> known = named(kind, word);
-  return !known ? word : known->file.empty() ? kind.program() : known->file;
+  if (!known || !known->file.empty()) return known ? known->file : word;
+  const std::optional<reports::SourceLine> source = source_in_repository(kind);
+  return source ? source->file : kind.program();
 }
 
 }  // namespace quorate::sim

@@ -2,15 +2,19 @@
 // of node knows.
 #pragma once
 
+#include <cstdint>
 #include <string>
 
 #include "sim/run/node_kind.h"
 
 namespace quorate::sim {
 
-// The `file` of the result is the word. A kept failure stands for its shrunk scenario. Throws
-// ScenarioError, with names that are like the word.
+// The `file` of the result is the word. A kept failure stands for its shrunk scenario or, until
+// it has one, for its original run. Throws ScenarioError, with names that are like the word.
 Scenario find_scenario(const NodeKind& kind, const std::string& word);
+
+// The same scenario with another seed as its own.
+Scenario with_seed(Scenario scenario, std::uint64_t seed);
 
 // The file to which reports link for that word.
 std::string scenario_path(const NodeKind& kind, const std::string& word);

@@ -127,6 +127,13 @@ void Schedule::played(const PlannedRun& run, std::int64_t took_us) {
   if (!lane.seeds.is_own(run.seed)) reached_ = std::max(reached_, run.seed);
 }
 
+void Schedule::skip(std::size_t scenario, std::uint64_t runs, double took_us) {
+  Lane& lane = lanes_[scenario];
+  lane.runs = std::min(runs, lane.left);
+  lane.left -= lane.runs;
+  lane.spent_us = std::max(took_us, static_cast<double>(lane.runs));
+}
+
 void Schedule::wind_down(std::size_t scenario) {
   const std::uint64_t end = lasts_us_ ? kFirstStage : stage_end();
   for (Lane& lane : lanes_) lane.left = std::min(lane.left, end - std::min(lane.runs, end));

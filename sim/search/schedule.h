@@ -48,6 +48,8 @@ class Schedule {
   // The next runs; none when the sweep is over. Those that are not reported as played come again.
   std::vector<PlannedRun> next_round(std::int64_t elapsed_us);
   void played(const PlannedRun& run, std::int64_t took_us);
+  // An earlier process has made the first `runs` of this scenario. Call it before any round.
+  void skip(std::size_t scenario, std::uint64_t runs, double took_us);
   // The run that is about to be reported as played has failed, and the sweep should end soon. Its
   // scenario runs no further seed. The others finish their stage or, under a time limit, their
   // first one: so none is left out, and where they end does not depend on the jobs.

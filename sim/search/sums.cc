@@ -36,6 +36,7 @@ void add_broken_runs(reports::Failure& sum, const reports::Failure& part) {
   if (part.quickest < sum.quickest) {
     sum.quickest = part.quickest;
     sum.shrunk = part.shrunk;
+    sum.is_rare = part.is_rare;
   }
   const auto key = [](const auto& one) { return one.scenario; };
   for (const reports::BrokenSeeds& broken : part.broken)
@@ -63,6 +64,10 @@ void add_requests(reports::SweepResult& sum, const reports::RequestCount& part) 
   });
 }
 
+void add_longest(reports::LongestRun& sum, const reports::LongestRun& part) {
+  if (part.events > sum.events || (part.events == sum.events && part.seed < sum.seed)) sum = part;
+}
+
 void add_fault_pair(reports::SweepResult& sum, const reports::FaultPair& part) {
   const auto key = [](const auto& pair) { return std::tie(pair.one, pair.other); };
   insert_or_add(sum.fault_pairs, part, key,
@@ -77,7 +82,8 @@ const reports::Failure& add_failure(reports::SweepResult& sum, const reports::Fa
 void add_kept(reports::SweepResult& sum, const reports::KeptFailure& part) {
   const auto key = [](const auto& one) { return std::tie(one.file); };
   insert_or_add(sum.kept, part, key, [](auto& to, const auto& from) {
-    if (!to.story && from.is_played) to = from;
+    const bool brings_shrunk = to.shrunk.empty() && !from.shrunk.empty();
+    if ((!to.story && from.is_played) || brings_shrunk) to = from;
   });
 }
 

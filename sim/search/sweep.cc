@@ -1,53 +1,128 @@
 #include "sim/search/sweep.h"
 
 #include <algorithm>
+#include <utility>
 
-#include "sim/search/tally.h"
+#include "sim/run/replay.h"
+#include "sim/search/merge.h"
+#include "sim/search/pace.h"
 
 namespace quorate::sim {
 
-reports::SweepResult sweep(const NodeKind& kind, const std::vector<Scenario>& scenarios,
-                           const SweepOptions& options) {
-  const SweepPlan& plan = options.plan;
-  const std::int64_t began_us = options.wall_us();
-  const auto elapsed_us = [&] { return options.wall_us() - began_us; };
-  Schedule schedule(scenarios, plan, std::max(options.jobs.count, 1));
-  Tally tally(kind, scenarios, options.history);
+Sweeper::Sweeper(const NodeKind& kind, const std::vector<Scenario>& scenarios,
+                 const SweepOptions& options)
+    : kind_(kind),
+      scenarios_(scenarios),
+      options_(options),
+      schedule_(scenarios, options.plan, std::max(options.jobs.count, 1)),
+      tally_(kind, scenarios, options.history) {}
+
+std::string Sweeper::continue_from(reports::SweepResult earlier) {
+  const reports::SweepResult own = so_far();
+  if (const std::string why = sweep_difference(earlier, own); !why.empty()) return why;
+  if (earlier.shards.included != own.shards.included) return "it holds other shards";
+  if (!earlier.resume || earlier.resume->build != options_.build)
+    return "another build of the program has written it";
+  if (!repeats(earlier)) return "its seeds are no longer the same runs";
+  for (std::size_t i = 0; i < scenarios_.size(); ++i)
+    schedule_.skip(i, earlier.scenarios[i].runs, earlier.scenarios[i].seconds * 1e6);
+  earlier.kept.clear();
+  earlier.interrupted = false;
+  earlier_ = std::move(earlier);
+  return {};
+}
+
+// Also gives the stories their histories, which a result file does not hold.
+bool Sweeper::repeats(reports::SweepResult& earlier) const {
+  const std::vector<reports::Resume::Sample>& samples = earlier.resume->samples;
+  bool is_same = true;
+  const auto order = [&](std::size_t nth) {
+    return RunOrder{scenarios_[samples[nth].scenario], samples[nth].seed};
+  };
+  // Not to be interrupted: the earlier result would be dropped.
+  run_all(kind_, samples.size(), order, {options_.jobs.count},
+          [&](std::size_t nth, const RunResult& run) {
+            is_same = run.digest == samples[nth].digest;
+            return is_same;
+          });
+  const auto repeat = [&](std::size_t scenario, std::optional<reports::ReplayResult>& story) {
+    if (!story || !is_same) return;
+    reports::ReplayResult again =
+        replay(kind_, scenarios_[scenario], story->seed, {.history = options_.history});
+    is_same = again.digest == story->digest;
+    story->history_lines = std::move(again.history_lines);
+  };
+  for (std::size_t i = 0; i < scenarios_.size(); ++i) repeat(i, earlier.scenarios[i].first);
+  for (reports::Failure& failure : earlier.failures)
+    repeat(failure.broken.front().scenario, failure.first);
+  return is_same;
+}
+
+reports::SweepResult Sweeper::run() {
+  constexpr double kLongestSeconds = 1e12;  // a damaged file may say more
+  const auto earlier_us =
+      static_cast<std::int64_t>(earlier_ ? std::min(earlier_->seconds, kLongestSeconds) * 1e6 : 0);
+  const std::int64_t began_us = options_.wall_us();
+  const auto elapsed_us = [&] {
+    took_us_ = options_.wall_us() - began_us;
+    return earlier_us + took_us_;
+  };
+  Pace checkpoints(1'000'000);
   std::uint64_t total = 0;
-  int jobs = 1;
 
   std::vector<PlannedRun> round;
   const auto order = [&](std::size_t nth) {
-    return RunOrder{scenarios[round[nth].scenario], round[nth].seed};
+    return RunOrder{scenarios_[round[nth].scenario], round[nth].seed};
   };
-  const auto take = [&](std::size_t nth, const RunResult& result) {
-    const PlannedRun& run = round[nth];
-    const bool stops = result.violated && !options.keep_going;
-    if (stops) schedule.wind_down(run.scenario);
-    schedule.played(run, result.took_us);
-    tally.add(run, result);
-    if (options.progress) options.progress(tally.runs(), total, tally.violations());
-    if (stops) return false;  // the rest of the round is planned anew
-    return !options.jobs.is_interrupted() && !schedule.is_out_of_time(elapsed_us());
+  const auto take = [&](std::size_t nth, const RunResult& outcome) {
+    const PlannedRun& planned = round[nth];
+    const bool stops = outcome.violated && !options_.keep_going;
+    if (stops) schedule_.wind_down(planned.scenario);
+    schedule_.played(planned, outcome.took_us);
+    const bool is_news = tally_.add(planned, outcome);
+    const bool is_over = schedule_.is_out_of_time(elapsed_us());
+    if (options_.checkpoint && (is_news || checkpoints.is_due(took_us_)))
+      options_.checkpoint(so_far());
+    if (options_.progress)
+      options_.progress(tally_.runs(), total,
+                        tally_.violations() + (earlier_ ? earlier_->violations : 0));
+    // After a stop the rest of the round is planned anew.
+    return !stops && !is_over && !options_.jobs.is_interrupted();
   };
-  while (!options.jobs.is_interrupted()) {
-    round = schedule.next_round(elapsed_us());
+  while (!options_.jobs.is_interrupted()) {
+    round = schedule_.next_round(elapsed_us());
     if (round.empty()) break;
-    total = schedule.runs_left() == 0 ? 0 : tally.runs() + schedule.runs_left();
-    jobs = std::max(jobs, run_all(kind, round.size(), order, options.jobs, take));
+    total = schedule_.runs_left() == 0 ? 0 : tally_.runs() + schedule_.runs_left();
+    jobs_ = std::max(jobs_, run_all(kind_, round.size(), order, options_.jobs, take));
   }
+  elapsed_us();
+  return result(options_.jobs.is_interrupted());
+}
 
-  const std::int64_t took_us = elapsed_us();
-  reports::SweepResult result = tally.finish();
-  result.interrupted = options.jobs.is_interrupted();
-  result.stopped_early = result.violations > 0 && !options.keep_going;
-  result.first_seed = plan.first_seed;
-  result.last_seed = plan.lasts_us || result.interrupted ? schedule.reached() : plan.last_seed;
-  result.jobs = jobs;
-  result.plan = plan_text(plan);
-  result.shards = {.count = plan.shard.count, .included = {plan.shard.number}};
-  result.seconds = static_cast<double>(took_us) / 1e6;
-  return result;
+reports::SweepResult Sweeper::result(bool is_interrupted) {
+  const SweepPlan& plan = options_.plan;
+  reports::SweepResult sum = tally_.sum();
+  sum.interrupted = is_interrupted;
+  sum.stopped_early = sum.violations > 0 && !options_.keep_going;
+  sum.first_seed = plan.first_seed;
+  sum.last_seed = plan.lasts_us || is_interrupted ? schedule_.reached() : plan.last_seed;
+  sum.jobs = jobs_;
+  sum.commit = options_.commit;
+  sum.plan = plan_text(plan);
+  sum.shards = {.count = plan.shard.count, .included = {plan.shard.number}};
+  sum.seconds = static_cast<double>(took_us_) / 1e6;
+  if (earlier_) add_part(sum, *earlier_);
+  if (!is_interrupted) return sum;
+  sum.resume = earlier_ ? earlier_->resume : reports::Resume{options_.build};
+  for (const reports::Resume::Sample& sample : tally_.samples())
+    if (!earlier_ || earlier_->scenarios[sample.scenario].runs == 0)
+      sum.resume->samples.push_back(sample);
+  return sum;
+}
+
+reports::SweepResult sweep(const NodeKind& kind, const std::vector<Scenario>& scenarios,
+                           const SweepOptions& options) {
+  return Sweeper(kind, scenarios, options).run();
 }
 
 }  // namespace quorate::sim

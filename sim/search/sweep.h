@@ -6,12 +6,15 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
+#include <string>
 #include <vector>
 
 #include "reports/sweep_result.h"
 #include "sim/run/runs.h"
 #include "sim/run/wall_clock.h"
 #include "sim/search/schedule.h"
+#include "sim/search/tally.h"
 
 namespace quorate::sim {
 
@@ -23,6 +26,41 @@ struct SweepOptions {
   std::function<std::int64_t()> wall_us = sim::wall_us;
   // Called after each run. `total` is 0 where it is not known.
   std::function<void(std::uint64_t runs, std::uint64_t total, std::uint64_t violations)> progress;
+  // Gets the result so far, as if the sweep were interrupted: at once when it has a new failure,
+  // and otherwise now and then.
+  std::function<void(reports::SweepResult)> checkpoint = {};
+  std::string commit = {};
+  std::uint64_t build = 0;  // see reports::Resume
+};
+
+// One sweep. All three arguments must outlive it.
+class Sweeper {
+ public:
+  Sweeper(const NodeKind& kind, const std::vector<Scenario>& scenarios,
+          const SweepOptions& options);
+
+  // Takes over the runs of an interrupted sweep, and the time that they took, after it has repeated
+  // some of them. Returns why it does not; empty if it does. Call it before run().
+  std::string continue_from(reports::SweepResult earlier);
+
+  // The result if the sweep were interrupted now.
+  reports::SweepResult so_far() { return result(/*is_interrupted=*/true); }
+
+  // Call it once.
+  reports::SweepResult run();
+
+ private:
+  bool repeats(reports::SweepResult& earlier) const;
+  reports::SweepResult result(bool is_interrupted);
+
+  const NodeKind& kind_;
+  const std::vector<Scenario>& scenarios_;
+  const SweepOptions& options_;
+  Schedule schedule_;
+  Tally tally_;
+  std::optional<reports::SweepResult> earlier_;
+  std::int64_t took_us_ = 0;  // in run()
+  int jobs_ = 1;
 };
 
 reports::SweepResult sweep(const NodeKind& kind, const std::vector<Scenario>& scenarios,

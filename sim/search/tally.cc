@@ -7,6 +7,7 @@
 #include "sim/run/runs.h"
 #include "sim/scenario/scenario_json.h"
 #include "sim/search/failure_place.h"
+#include "sim/search/repository_path.h"
 #include "sim/search/scenario_source.h"
 #include "sim/search/sums.h"
 #include "sim/world/digest.h"
@@ -44,6 +45,8 @@ Tally::Tally(const NodeKind& kind, const std::vector<Scenario>& scenarios, bool 
       spent_us_(scenarios.size()),
       struck_(scenarios.size()) {
   result_.program = std::filesystem::path(kind.program()).filename().string();
+  result_.source = source_in_repository(kind);
+  result_.version = QUORATE_VERSION;
   result_.mistake = kind.mistake();
   for (const std::string& name : kind.probes_of(scenarios)) result_.probes.push_back({name, 0});
   for (const Scenario& scenario : scenarios) {
@@ -57,34 +60,39 @@ Tally::Tally(const NodeKind& kind, const std::vector<Scenario>& scenarios, bool 
   }
 }
 
-void Tally::add(const PlannedRun& run, const RunResult& result) {
+bool Tally::add(const PlannedRun& run, const RunResult& result) {
   reports::SweptScenario& swept = result_.scenarios[run.scenario];
   Digest digest;
   digest.add(run.seed);
   digest.add(result.digest);
   swept.digest += digest.value();
   result_.digest += digest.value();
-  ++swept.runs;
+  swept.events += result.happenings;
+  add_longest(swept.longest, {result.happenings, run.seed});
+  if (++swept.runs == 1) samples_.push_back({run.scenario, run.seed, result.digest});
   ++result_.runs;
   if (!result.not_judged.empty()) ++result_.not_judged;
   spent_us_[run.scenario] += result.took_us;
 
   add_faults(run, result);
   add_coverage(result.coverage);
-  if (result.violated) add_broken(run, result);
+  return result.violated && add_broken(run, result);
 }
 
-void Tally::add_broken(const PlannedRun& run, const RunResult& result) {
+bool Tally::add_broken(const PlannedRun& run, const RunResult& result) {
   ++result_.violations;
-  ++result_.scenarios[run.scenario].violations;
+  const bool is_first_of_scenario = ++result_.scenarios[run.scenario].violations == 1;
   const Violated& violated = *result.violated;
   const reports::Failure part{.check = violated.check,
                               .place = failure_place(violated, scenarios_[run.scenario]),
                               .broken = {{run.scenario, 1, {run.seed}}},
                               .quickest = {result.happenings, run.scenario, run.seed}};
-  for (const reports::BrokenSeeds& broken : add_failure(result_, part).broken)
+  const reports::Failure& failure = add_failure(result_, part);
+  for (const reports::BrokenSeeds& broken : failure.broken)
     if (broken.scenario == run.scenario && broken.seeds.front() == run.seed)
       firsts_[{run.scenario, run.seed}] = violated;
+  const auto index = static_cast<std::size_t>(&failure - result_.failures.data());
+  return is_first_of_scenario || (runs_of(failure) == 1 && gets_story(result_.failures, index));
 }
 
 void Tally::add_faults(const PlannedRun& run, const RunResult& result) {
@@ -115,7 +123,7 @@ void Tally::add_coverage(const Coverage& coverage) {
   keep_common(result_.not_looked_at, coverage.not_looked_at);
 }
 
-void Tally::count_fault_pairs() {
+void Tally::count_fault_pairs(reports::SweepResult& sum) const {
   for (const FaultRow& one : kFaultRows) {
     for (const FaultRow& other : kFaultRows) {
       if (one.word >= other.word) continue;
@@ -123,50 +131,52 @@ void Tally::count_fault_pairs() {
       std::optional<std::uint64_t> met;  // nothing: they could not
       for (const auto& [struck, count] : runs_by_kinds_)
         if ((struck & both) == both) met = met.value_or(0) + count;
-      if (met) add_fault_pair(result_, {std::string(one.word), std::string(other.word), *met});
+      if (met) add_fault_pair(sum, {std::string(one.word), std::string(other.word), *met});
     }
   }
 }
 
-void Tally::name_idle_faults(std::size_t index) {
+std::vector<std::string> Tally::idle_faults(std::size_t index) const {
   const Scenario& scenario = scenarios_[index];
-  reports::SweptScenario& swept = result_.scenarios[index];
+  const reports::SweptScenario& swept = result_.scenarios[index];
+  std::vector<std::string> idle;
   // A broken run ends before its later faults.
-  if (swept.runs == 0 || swept.violations > 0) return;
+  if (swept.runs == 0 || swept.violations > 0) return idle;
   for (std::size_t fault = 0; fault < scenario.faults.size(); ++fault)
     if (!struck_[index].listed[fault])
-      swept.idle_faults.push_back(place_of_fault(scenario, fault, scenario.faults[fault].fault));
-  if (swept.is_swarm && !struck_[index].any_drawn)
-    swept.idle_faults.emplace_back("/random_faults: all of them");
+      idle.push_back(place_of_fault(scenario, fault, scenario.faults[fault].fault));
+  if (swept.is_swarm && !struck_[index].any_drawn) idle.emplace_back("/random_faults: all of them");
+  return idle;
 }
 
-void Tally::tell_stories() {
+void Tally::tell_stories(reports::SweepResult& sum) {
   const auto story = [this](const RunId& run) {
-    const std::optional<reports::ReplayResult>& told = result_.scenarios[run.first].first;
-    if (told && told->seed == run.second) return *told;
-    return story_of(kind_, scenarios_[run.first], run.second, firsts_.at(run), history_);
+    if (!stories_.contains(run))
+      stories_[run] = story_of(kind_, scenarios_[run.first], run.second, firsts_.at(run), history_);
+    return stories_[run];
   };
   for (const auto& [run, violated] : firsts_)
-    if (auto& first = result_.scenarios[run.first].first; !first) first = story(run);
-  for (std::size_t i = 0; i < result_.failures.size(); ++i) {
-    const reports::BrokenSeeds& broken = result_.failures[i].broken.front();
-    if (gets_story(result_.failures, i))
-      result_.failures[i].first = story({broken.scenario, broken.seeds.front()});
+    if (auto& first = sum.scenarios[run.first].first; !first) first = story(run);
+  for (std::size_t i = 0; i < sum.failures.size(); ++i) {
+    const reports::BrokenSeeds& broken = sum.failures[i].broken.front();
+    if (gets_story(sum.failures, i))
+      sum.failures[i].first = story({broken.scenario, broken.seeds.front()});
   }
 }
 
-reports::SweepResult Tally::finish() {
+reports::SweepResult Tally::sum() {
+  reports::SweepResult sum = result_;
   for (std::size_t i = 0; i < scenarios_.size(); ++i) {
-    result_.scenarios[i].seconds = static_cast<double>(spent_us_[i]) / 1e6;
-    name_idle_faults(i);
+    sum.scenarios[i].seconds = static_cast<double>(spent_us_[i]) / 1e6;
+    sum.scenarios[i].idle_faults = idle_faults(i);
   }
   for (std::size_t i = 0; i < probe_counts_.size(); ++i)
     if (probe_counts_[i] > 0)
-      add_probe(result_, {std::string(kind_.counted_probes()[i]), probe_counts_[i]});
-  if (result_.violations > 0) result_.not_looked_at.clear();
-  count_fault_pairs();
-  tell_stories();
-  return std::move(result_);
+      add_probe(sum, {std::string(kind_.counted_probes()[i]), probe_counts_[i]});
+  if (sum.violations > 0) sum.not_looked_at.clear();
+  count_fault_pairs(sum);
+  tell_stories(sum);
+  return sum;
 }
 
 }  // namespace quorate::sim

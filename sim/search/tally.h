@@ -23,13 +23,18 @@ class Tally {
   // Both must outlive it. `history`: stories have their clients' history.
   Tally(const NodeKind& kind, const std::vector<Scenario>& scenarios, bool history);
 
-  void add(const PlannedRun& run, const RunResult& result);
+  // True if the run brings a new story: it is the first to fail in its scenario or in its way.
+  bool add(const PlannedRun& run, const RunResult& result);
 
   std::uint64_t runs() const { return result_.runs; }
   std::uint64_t violations() const { return result_.violations; }
 
-  // Replays the first broken run of each scenario and of each failure for its story. Call it once.
-  reports::SweepResult finish();
+  // The first run of each scenario.
+  const std::vector<reports::Resume::Sample>& samples() const { return samples_; }
+
+  // Of the runs so far. Replays the first broken run of each scenario and of each failure for its
+  // story, unless an earlier call has.
+  reports::SweepResult sum();
 
  private:
   using RunId = std::pair<std::size_t, std::uint64_t>;  // scenario and seed
@@ -42,10 +47,10 @@ class Tally {
 
   void add_faults(const PlannedRun& run, const RunResult& result);
   void add_coverage(const Coverage& coverage);
-  void add_broken(const PlannedRun& run, const RunResult& result);
-  void count_fault_pairs();
-  void name_idle_faults(std::size_t index);
-  void tell_stories();
+  bool add_broken(const PlannedRun& run, const RunResult& result);
+  void count_fault_pairs(reports::SweepResult& sum) const;
+  std::vector<std::string> idle_faults(std::size_t index) const;
+  void tell_stories(reports::SweepResult& sum);
 
   const NodeKind& kind_;
   const std::vector<Scenario>& scenarios_;
@@ -56,6 +61,8 @@ class Tally {
   std::vector<Struck> struck_;                            // by scenario
   std::map<std::uint32_t, std::uint64_t> runs_by_kinds_;  // of the faults that struck
   std::map<RunId, Violated> firsts_;  // runs that were the first of a failure in their scenario
+  std::map<RunId, reports::ReplayResult> stories_;
+  std::vector<reports::Resume::Sample> samples_;
 };
 
 }  // namespace quorate::sim

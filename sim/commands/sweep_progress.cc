@@ -1,0 +1,60 @@
+#include "sim/commands/sweep_progress.h"
+
+#include <optional>
+#include <utility>
+
+#include "reports/progress.h"
+#include "reports/utf8.h"
+#include "sim/commands/as_typed.h"
+#include "sim/commands/cli.h"
+
+namespace quorate::cli {
+
+SweepProgress::SweepProgress(bool is_reticent, std::function<std::int64_t()> wall_us)
+    : wall_us_(std::move(wall_us)),
+      is_reticent_(is_reticent),
+      is_live_(shows_progress()),
+      began_us_(wall_us_()) {}
+
+void SweepProgress::ran(std::uint64_t runs, std::uint64_t total, std::uint64_t violations) {
+  constexpr int kLogColumns = 200;
+  const std::int64_t now_us = wall_us_();
+  if (runs == 1) first_run_us_ = now_us;
+  if (!is_due(now_us)) return;
+  show(reports::progress_line(runs, total, static_cast<double>(now_us - first_run_us_) / 1e6,
+                              violations, is_live_ ? terminal_columns() - 1 : kLogColumns));
+}
+
+void SweepProgress::doing(const std::string& what) {
+  if (is_due(wall_us_())) show(reports::printable(what));
+}
+
+void SweepProgress::found(const reports::SweepResult& result) {
+  if (is_live_ || (is_reticent_ && wall_us_() - began_us_ < kFirstLineUs)) return;
+  const auto name = [this](const auto& failure, const std::optional<reports::ReplayResult>& story) {
+    if (!story || story->violations.empty()) return;
+    if (!named_.insert(reports::failure_id(failure.check, failure.place)).second) return;
+    const reports::Violation& violation = story->violations.front();
+    complain(reports::printable("found " + violation.check + " in " + story->scenario + ", seed " +
+                                std::to_string(story->seed) + ": " + violation.sentence) +
+             (story->repro.empty() ? "" : as_typed("\n  " + reports::printable(story->repro))));
+  };
+  for (const reports::KeptFailure& kept : result.kept) name(kept, kept.story);
+  for (const reports::Failure& failure : result.failures) name(failure, failure.first);
+}
+
+bool SweepProgress::is_due(std::int64_t now_us) {
+  if (!is_live_) return log_lines_.is_due(now_us - began_us_);
+  if (now_us - shown_us_ < 100'000) return false;
+  shown_us_ = now_us;
+  return true;
+}
+
+void SweepProgress::show(const std::string& line) const {
+  if (is_live_)
+    show_progress(line);
+  else
+    complain(line);
+}
+
+}  // namespace quorate::cli

@@ -1,0 +1,67 @@
+#include "sim/search/nearby.h"
+
+#include <vector>
+
+#include "sim/search/failure_place.h"
+#include "sim/search/found_scenario.h"
+
+namespace quorate::sim {
+
+namespace {
+
+// Where this many failing runs are expected, there is none in less than 1 % of all searches.
+constexpr std::uint64_t kEnoughHits = 5;
+constexpr std::uint64_t kSortsOfRun = 3;
+
+// Ends after `hits` failing runs, and has the last of them; with fewer it has none.
+NearbySearch search_for_hits(const NodeKind& kind, const KnownFailure& failure, std::uint64_t runs,
+                             std::uint64_t hits, const Jobs& jobs, const Doing& doing) {
+  struct Sort {
+    Scenario scenario;
+    bool is_in_file;
+    bool compares_place;  // shrinking keeps only the check
+  };
+  std::vector<Sort> sorts;
+  if (failure.shrunk) sorts.push_back({*failure.shrunk, true, false});
+  if (failure.original) {
+    sorts.push_back({pinned(kind, *failure.original, failure.original->seed), false, true});
+    sorts.push_back({*failure.original, true, true});
+  }
+  NearbySearch search;
+  if (sorts.empty()) return search;
+  const auto order = [&sorts](std::size_t nth) {
+    const Scenario& scenario = sorts[nth % sorts.size()].scenario;
+    return RunOrder{scenario, scenario.seed + 1 + nth / sorts.size()};
+  };
+  run_all(kind, runs, order, jobs, [&](std::size_t nth, const RunResult& result) {
+    doing("searching near a failure of " + failure.check + ": run " +
+          std::to_string(++search.runs));
+    const Sort& sort = sorts[nth % sorts.size()];
+    if (!result.violated || result.violated->check != failure.check) return true;
+    if (sort.compares_place && failure_place(*result.violated, sort.scenario) != failure.place)
+      return true;
+    if (--hits > 0) return true;
+    search.found = {sort.scenario, *result.violated, sort.is_in_file};
+    search.found->scenario.seed = order(nth).seed;
+    return false;
+  });
+  return search;
+}
+
+}  // namespace
+
+NearbySearch search_nearby(const NodeKind& kind, const KnownFailure& failure, std::uint64_t runs,
+                           const Jobs& jobs, const Doing& doing) {
+  return search_for_hits(kind, failure, runs, 1, jobs, doing);
+}
+
+bool is_rare(const NodeKind& kind, const KnownFailure& failure, const Jobs& jobs,
+             const Doing& doing) {
+  return !search_for_hits(kind, failure, kNearbyRuns, kEnoughHits, jobs, doing).found;
+}
+
+bool is_rare(std::uint64_t failed, std::uint64_t runs) {
+  return failed * (kNearbyRuns / kSortsOfRun / kEnoughHits) < runs;
+}
+
+}  // namespace quorate::sim

@@ -1,0 +1,53 @@
+// Searches the runs near a failing one for the same failure.
+//
+// Any change to the code may change the run of a seed, which then passes although the bug is still
+// there. Three sorts of run are near it, and are tried in turns: the shrunk scenario with other
+// seeds, the same cluster and faults with other delays, and the following seeds of its scenario.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+
+#include "sim/run/runs.h"
+
+namespace quorate::sim {
+
+// How many runs count as near.
+inline constexpr std::uint64_t kNearbyRuns = 1500;
+
+// Called often, with a few words on the work in hand.
+using Doing = std::function<void(const std::string& what)>;
+
+// A failure, and the runs that showed it: each scenario with its own seed.
+struct KnownFailure {
+  std::string check;
+  std::string place;
+  std::optional<Scenario> shrunk;
+  std::optional<Scenario> original;
+};
+
+struct FailingRun {
+  Scenario scenario;  // with the seed of the run
+  Violated violated;
+  bool is_in_file = true;  // `scenario.file` names it, so a command can repeat the run
+};
+
+struct NearbySearch {
+  std::uint64_t runs = 0;
+  std::optional<FailingRun> found;
+};
+
+// Makes at most `runs` runs. The result does not depend on the number of jobs.
+NearbySearch search_nearby(const NodeKind& kind, const KnownFailure& failure, std::uint64_t runs,
+                           const Jobs& jobs, const Doing& doing);
+
+// Whether so few of the nearby runs fail that, after a change, all might pass by chance.
+bool is_rare(const NodeKind& kind, const KnownFailure& failure, const Jobs& jobs,
+             const Doing& doing);
+
+// The same, judged only by how many of the runs of its scenario have failed.
+bool is_rare(std::uint64_t failed, std::uint64_t runs);
+
+}  // namespace quorate::sim
