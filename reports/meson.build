@@ -1,5 +1,6 @@
 # reports: the shape of a result, and its writers.
 reports_sources = files(
+  'abbreviation.cc',
   'cost_text.cc',
   'diagram.cc',
   'failure_text.cc',
@@ -31,6 +32,7 @@ cli_reports_sources = files(
 )
 
 tests += {'reports': ['store', [
+  'abbreviation',
   'check_report',
   'diagram',
   'history_lines',

@@ -1,0 +1,17 @@
+// Shortens a long value so that it can still be told from the others that are shown with it.
+#pragma once
+
+#include <cstddef>
+#include <span>
+#include <string>
+#include <string_view>
+
+namespace quorate::reports {
+
+// A value of up to `width` bytes stays whole, and a longer one is cut: `"the beginning of...`.
+// If another of `all` begins alike, the places where they differ are kept, even beyond `width`:
+// `"the same<22 bytes>, then one"`. Never cuts within a character. Requires width >= 16.
+std::string abbreviated(std::string_view value, std::span<const std::string_view> all,
+                        std::size_t width);
+
+}  // namespace quorate::reports
