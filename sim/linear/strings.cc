@@ -22,11 +22,21 @@ std::uint32_t leading_number(std::string_view text) {
 // A request is the number of an operation that has asked it, and an answer that of one that got it.
 // A state is empty for a missing key, and otherwise the values that were written and appended,
 // by their numbers, after the last sum if there is one: "+3+7", "42+7". So it is short, however
-// long they are.
+// long they are. All values that no answer begins with are one state, kUnseen: more appends can't
+// make them visible, so their orders need not be told apart.
 class StringModel final : public Model {
  public:
-  StringModel(const History& history, const Strings& strings)
-      : history_(history), strings_(strings) {}
+  StringModel(const History& history, std::span<const Event> events, const Strings& strings)
+      : history_(history), strings_(strings) {
+    for (const Event& event : events) {
+      const Operation& op = history.operations[event.op];
+      if (event.is_end || op.fate == Fate::failed) continue;
+      if (op.kind == OperationKind::incr || op.result != kNull) is_any_value_seen_ = true;
+      if (op.kind == OperationKind::get) seen_.push_back(bytes_of(op.value));
+      if (op.kind == OperationKind::cas) seen_.push_back(bytes_of(op.from));
+    }
+    if (!is_any_value_seen_) std::ranges::sort(seen_);
+  }
 
   std::string begin() const override { return state_of(history_.initial); }
 
@@ -38,6 +48,8 @@ class StringModel final : public Model {
   // `is_told`: the operation's answer must fit, too.
   bool step(std::string& state, OpId id, bool is_told) const {
     const Operation& op = history_.operations[id];
+    if (state == kUnseen && op.kind != OperationKind::set)
+      return !is_told || (op.kind != OperationKind::get && !op.swapped);
     StringValue value = value_in(state);
     if (op.kind == OperationKind::get) return !is_told || holds(value, op.value);
     if (op.kind == OperationKind::set) {
@@ -56,10 +68,28 @@ class StringModel final : public Model {
     if (op.kind == OperationKind::incr && result != kNotAnInteger && result != kOverflow)
       state = result;
     if (op.kind == OperationKind::append && result != kTooLong) state += state_of(op.value);
+    if (value.exists && !may_be_seen(value)) state = kUnseen;
     return !is_told || op.result == kNull || result == bytes_of(op.result);
   }
 
  private:
+  static constexpr std::string_view kUnseen = "?";
+
+  bool may_be_seen(const StringValue& value) const {
+    if (is_any_value_seen_) return true;
+    std::span<const std::string_view> alike = seen_;
+    std::size_t at = 0;
+    for (const std::string_view piece : value.pieces) {
+      const auto is_less = [&](std::string_view seen) { return seen.substr(at) < piece; };
+      const auto goes_on = [&](std::string_view seen) {
+        return seen.substr(at).starts_with(piece);
+      };
+      const auto first = std::partition_point(alike.begin(), alike.end(), is_less);
+      alike = {first, std::partition_point(first, alike.end(), goes_on)};
+      at += piece.size();
+    }
+    return !alike.empty();
+  }
   static std::string state_of(Value value) {
     return value == kNull ? "" : '+' + std::to_string(value);
   }
@@ -79,6 +109,8 @@ class StringModel final : public Model {
 
   const History& history_;
   const Strings& strings_;
+  bool is_any_value_seen_ = false;      // by its sum or its length
+  std::vector<std::string_view> seen_;  // otherwise: what is read or expected by a cas, sorted
 };
 
 // Whether these writes, in this order, explain all answers. Each read takes the earliest place that
@@ -139,7 +171,7 @@ class OperationNames {
 
 ModelVerdict judge_string(const History& history, std::span<const Event> events,
                           const Strings& strings, const ModelLimits& limits) {
-  const StringModel model(history, strings);
+  const StringModel model(history, events, strings);
   std::vector<OpId> likely = strings.likely_order;
   const Key key = history.operations[events.front().op].key;
   std::erase_if(likely, [&](OpId id) { return history.operations[id].key != key; });

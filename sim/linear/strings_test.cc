@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <utility>
 
 #include "core/base/mix.h"
 
@@ -64,6 +65,51 @@ TEST_CASE("strings: no likely order changes a verdict") {
     } while (std::next_permutation(writes.begin(), writes.end()));
   }
   CHECK((linearizable > 25 && linearizable < 125));
+}
+
+TEST_CASE("strings: merging the values that nobody sees changes no verdict") {
+  constexpr std::string_view kTexts[] = {"", "a", "b", "", "ab", "ba", "aa", "?", "aab", "bab"};
+  const Strings strings{[&](Value value) { return kTexts[value]; }};
+  constexpr OperationKind kKinds[] = {OperationKind::get, OperationKind::set, OperationKind::cas,
+                                      OperationKind::append, OperationKind::append};
+  int linearizable = 0;
+  for (std::uint64_t seed = 0; seed < 2000; ++seed) {
+    std::uint64_t dice = seed << 32;
+    const auto below = [&dice](Value bound) { return static_cast<Value>(mix(++dice) % bound); };
+    History history;
+    std::array<OpId, 3> open{kNone, kNone, kNone};
+    for (int event = 0; event < 12; ++event) {
+      OpId& slot = open[below(3)];
+      const OpId op = std::exchange(slot, kNone);
+      if (op == kNone)
+        slot = history.begin({.kind = kKinds[below(5)], .value = 1 + below(3), .from = below(8)});
+      else if (history.operations[op].kind == OperationKind::get)
+        history.end_ok_read(op, below(10));
+      else
+        history.end_ok_cas(op, history.operations[op].kind == OperationKind::cas && below(3) == 0);
+    }
+    const auto outcome = [&] {
+      return judge_string(history, history.events, strings, {.shrink_tries = 0}).outcome;
+    };
+    const Outcome merged = outcome();
+    history.begin({.kind = OperationKind::incr});  // too late to matter, but it could see any value
+    CAPTURE(seed);
+    REQUIRE(merged == outcome());
+    linearizable += merged == Outcome::linearizable ? 1 : 0;
+  }
+  CHECK((linearizable > 400 && linearizable < 1600));
+}
+
+TEST_CASE("strings: the orders of appends that nobody sees are not all tried") {
+  const Strings strings{
+      [](Value value) { return std::string_view("abcdefghijk").substr(value, 1); }};
+  History history;
+  for (Value value = 1; value <= 10; ++value)
+    history.begin({.kind = OperationKind::append, .value = value});
+  for (OpId op = 0; op < 10; ++op) history.end_ok(op);
+  history.end_ok_read(history.begin({}), 1);
+  CHECK(judge_string(history, history.events, strings, {.tries = 10'000, .shrink_tries = 0})
+            .outcome == Outcome::not_linearizable);
 }
 
 TEST_CASE("strings: the right order needs no search") {
