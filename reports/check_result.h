@@ -43,6 +43,8 @@ struct CheckResult {
   std::vector<std::string> undecided;      // keys for which the memory did not suffice
   std::uint64_t memory_mib = 0;            // that was allowed
   std::vector<std::string> notes = {};     // on what the reader has passed over
+  // Keys whose search was stopped because another key is not linearizable.
+  std::vector<std::string> unfinished = {};
 
   // Without any answer every history is linearizable, and nothing is shown by that.
   std::uint64_t answered() const { return operations - unknown - failed; }

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <map>
 
+#include "reports/abbreviation.h"
 #include "reports/table.h"
 #include "reports/text_report.h"
 #include "reports/utf8.h"
@@ -15,12 +16,11 @@ constexpr std::size_t kWidestDrawing = 60;
 constexpr std::size_t kLongestValue = 24;
 constexpr std::size_t kMostRows = 100;
 
-std::string short_of(const std::string& value) {
-  const std::string text = printable(value);
-  return text.size() <= kLongestValue ? text : text.substr(0, kLongestValue - 3) + "...";
-}
-
-std::string what(const CheckedOperation& op) {
+// `values` are those of the whole table.
+std::string what(const CheckedOperation& op, std::span<const std::string_view> values) {
+  const auto short_of = [values](const std::string& value) {
+    return printable(abbreviated(value, values, kLongestValue));
+  };
   std::string text = op.f + ' ';
   if (op.f == "cas") text += short_of(op.from) + " -> ";
   text += short_of(op.value);
@@ -75,10 +75,12 @@ class Drawing {
 std::string table_of(const std::vector<CheckedOperation>& operations) {
   if (operations.size() > kMostRows) return "  They are too many for a table; --json lists them.\n";
   const Drawing drawing(operations);
+  std::vector<std::string_view> values;
+  for (const CheckedOperation& op : operations) values.insert(values.end(), {op.value, op.from});
   Table table({Align::left, Align::right, Align::left, Align::left}, false);
   table.row({{"lines"}, {"process"}, {"operation"}, {"from start to end"}});
   for (const CheckedOperation& op : operations)
-    table.row({{lines_of(op)}, {std::to_string(op.process)}, {what(op)}, {drawing.of(op)}});
+    table.row({{lines_of(op)}, {std::to_string(op.process)}, {what(op, values)}, {drawing.of(op)}});
   return table.text(2);
 }
 
@@ -138,6 +140,10 @@ void write_text(std::ostream& out, const CheckResult& check, TextOptions options
   for (const std::string& key : check.undecided)
     text += '\n' + register_name(key) + ": undecided, " + grouped(check.memory_mib) +
             " MiB were not enough (--memory-mib allows more)\n";
+  if (!check.unfinished.empty())
+    text += '\n' + wrapped("The search on " + counted(check.unfinished.size(), "other key") +
+                               " was stopped, as the verdict is known; --all-keys goes on.",
+                           0, kTextColumns);
   put(out, text);
 }
 

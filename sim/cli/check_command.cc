@@ -1,4 +1,8 @@
-// quorate check FILE [--initial VALUE] [--memory-mib N]
+// quorate check FILE [--initial VALUE] [--memory-mib N] [--all-keys]
+#include <utility>
+
+#include "reports/utf8.h"
+#include "reports/words.h"
 #include "sim/cli/commands.h"
 #include "sim/commands/cli.h"
 #include "sim/commands/print_result.h"
@@ -10,17 +14,39 @@ namespace quorate::cli {
 
 namespace {
 
+constexpr std::string_view kNoInitial{"\0", 1};  // no argument can be this
+
 struct CheckArguments {
   std::string file;
-  std::string initial = "null";
+  std::string initial{kNoInitial};
   std::uint64_t memory_mib = 512;
+  bool all_keys = false;
   bool json = false;
 };
 
+// A terminal gets a live line, and a log one line for each round.
+auto progress_of_check(std::uint64_t keys) {
+  return [keys, told_round = std::uint64_t{0}](const CheckProgress& progress) mutable {
+    const std::string line =
+        reports::grouped(progress.keys_done) + " of " + reports::counted(keys, "key") +
+        " checked; " +
+        (progress.key == "null" ? "the register" : "key " + reports::printable(progress.key)) +
+        " needs more than " + reports::grouped(progress.steps) + " steps";
+    if (is_terminal(STDERR_FILENO))
+      show_progress(line);
+    else if (std::exchange(told_round, progress.round) != progress.round)
+      complain(line);
+  };
+}
+
 int run(const CheckArguments& options) {
-  const std::string initial = typed_value(options.initial, "--initial");
-  const reports::CheckResult result =
-      check_history(read_history_file(options.file, initial), options.memory_mib);
+  std::optional<std::string> initial;
+  if (options.initial != kNoInitial) initial = typed_value(options.initial, "--initial");
+  const HistoryFile file = read_history_file(options.file, initial);
+  const reports::CheckResult result = check_history(
+      file, options.memory_mib,
+      {.all_keys = options.all_keys, .on_progress = progress_of_check(file.keys.size())});
+  end_progress();
   const bool is_written = print_result(result, options.json);
   if (!result.contradictions.empty()) return kViolated;
   return exit_code(result.is_decided() ? kFine : kUndecided, is_written);
@@ -31,7 +57,9 @@ int run(const CheckArguments& options) {
 void add_check(Program& program) {
   Command& command = program.add("check", "Check a recorded history: is every key linearizable?");
   auto& options = command.arguments<CheckArguments>();
-  command.add("FILE", &options.file, "the history in JSON Lines or EDN, or - for standard input")
+  command
+      .add("FILE", &options.file,
+           "the history (JSON, EDN, Jepsen's text; gzip), or - for standard input")
       .required();
   command
       .add("--initial", &options.initial,
@@ -41,6 +69,8 @@ void add_check(Program& program) {
       .add("--memory-mib", &options.memory_mib,
            "the most memory for the search, besides the history (default: 512)")
       .within(1, 1 << 20);
+  command.add("--all-keys", &options.all_keys,
+              "finish the hard keys even if another key has failed");
   command.add("--json", &options.json, "print one JSON object");
   command.footer =
       "One event per line, in the order in which they happened:\n"
@@ -49,7 +79,8 @@ void add_check(Program& program) {
       "type: invoke, ok, fail (it did not happen), info (nobody knows). f: read, write, cas; the\n"
       "value of a cas is [from, to]; if it found another value, its ok has \"swapped\": false.\n"
       "f may also be incr or append; its ok has the sum or the length as \"result\".\n"
-      "Jepsen's history.edn is read as it is. sim/docs/histories.md has the details.\n"
+      "Register histories of Jepsen, Maelstrom and Porcupine are read as they are: history.edn,\n"
+      "history.txt, jepsen.log. sim/docs/histories.md has the details.\n"
       "Exit codes: 0 linearizable, 1 not, 2 bad input, 4 undecided: it needs more memory, or\n"
       "no operation was answered.";
   command.action = [&options] { return run(options); };

@@ -182,6 +182,22 @@ TEST_CASE("check command: what its memory does not suffice for, is undecided, wi
   CHECK(shell.run("ulimit -d 30720; $Q check hard.jsonl --memory-mib 24") == 4);
 }
 
+TEST_CASE("check command: a hard key reports progress, and does not hold up the verdict") {
+  Histories shell;
+  std::string appends;  // of which a search would try all 2^20 subsets
+  for (const std::string type : {"invoke", "ok"})
+    for (int process = 0; process < 20; ++process)
+      appends += std::to_string(process) + " :" + type + " :append [:hard \"" +
+                 std::to_string(process) + "\"]\n";
+  shell.write("history.txt", appends + "0 :invoke :get [:hard nil]\n0 :ok :get [:hard \"x\"]\n" +
+                                 "0 :invoke :get [:easy nil]\n0 :ok :get [:easy 1]\n");
+  CHECK(shell.run("gzip history.txt && $Q check history.txt.gz") == 1);
+  CHECK(shell.err == "quorate: 0 of 2 keys checked; key \"hard\" needs more than 250,336 steps\n");
+  CHECK(shell.out.find("1 other key was stopped") != std::string::npos);
+  CHECK(shell.run("$Q check history.txt.gz --json") == 1);
+  CHECK(nlohmann::json::parse(shell.out)["undecided"][0] == "hard");
+}
+
 TEST_CASE("check command: 10,000 operations of 20 clients on 10 keys, are judged" *
           doctest::skip(quorate::kInstrumented)) {
   Histories shell;

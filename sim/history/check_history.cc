@@ -1,6 +1,9 @@
 #include "sim/history/check_history.h"
 
 #include <algorithm>
+#include <map>
+#include <numeric>
+#include <utility>
 
 #include "reports/history_lines.h"
 #include "sim/history/history_line.h"
@@ -74,9 +77,40 @@ std::vector<std::string> bytes_of_values(const HistoryFile& file) {
   return bytes;
 }
 
+void check_in_turns(const HistoryFile& file, Judge& judge, const CheckOptions& options,
+                    reports::CheckResult& result) {
+  constexpr std::uint64_t kStepsPerEvent = 8;  // a long history needs more even if it is easy
+  std::vector<Key> waiting(judge.keys());
+  std::iota(waiting.begin(), waiting.end(), Key{0});
+  std::map<Key, reports::CheckedKey> refuted;
+  std::uint64_t done = 0;
+  for (std::uint64_t round = 1, factor = 1;
+       !waiting.empty() && (refuted.empty() || options.all_keys); ++round, factor *= 4) {
+    const bool is_alone = round > 1 && waiting.size() == 1;
+    for (const Key key : std::exchange(waiting, {})) {
+      const std::uint64_t steps =
+          is_alone ? kAnyNumber
+                   : factor * (options.first_steps + kStepsPerEvent * judge.events_of(key).size());
+      const Outcome outcome = judge.judge(key, steps);
+      if (outcome == Outcome::undecided && judge.tries(key) >= steps) {
+        waiting.push_back(key);
+        if (options.on_progress) options.on_progress({file.keys[key], steps, round, done});
+        continue;
+      }
+      ++done;
+      if (outcome == Outcome::undecided) result.undecided.push_back(file.keys[key]);
+      if (outcome == Outcome::not_linearizable) refuted.emplace(key, shown(file, key, judge));
+    }
+  }
+  for (auto& [key, contradiction] : refuted)
+    result.contradictions.push_back(std::move(contradiction));
+  for (const Key key : waiting) result.unfinished.push_back(file.keys[key]);
+}
+
 }  // namespace
 
-reports::CheckResult check_history(const HistoryFile& file, std::uint64_t memory_mib) {
+reports::CheckResult check_history(const HistoryFile& file, std::uint64_t memory_mib,
+                                   const CheckOptions& options) {
   reports::CheckResult result;
   result.file = file.name;
   result.operations = file.told.size();
@@ -93,12 +127,7 @@ reports::CheckResult check_history(const HistoryFile& file, std::uint64_t memory
   const std::vector<std::string> bytes = bytes_of_values(file);
   const Strings strings{[&bytes](Value value) { return std::string_view(bytes[value]); }};
   judge.take(file.history, bytes.empty() ? nullptr : &strings);
-  for (Key key = 0; key < judge.keys(); ++key) {
-    const Outcome outcome = judge.judge(key);
-    if (outcome == Outcome::undecided) result.undecided.push_back(file.keys[key]);
-    if (outcome == Outcome::not_linearizable)
-      result.contradictions.push_back(shown(file, key, judge));
-  }
+  check_in_turns(file, judge, options, result);
   return result;
 }
 

@@ -1,14 +1,34 @@
-// Is a stored history linearizable? From the file's content to the result that is shown.
+// Checks a stored history for linearizability, from the file's content to the result that is shown.
+//
+// The keys take turns, with four times as many steps in each round, so that a hard key can't keep
+// an easy one from being refuted. Steps are counted, not timed: the result is the same everywhere.
 #pragma once
 
 #include <cstdint>
+#include <functional>
+#include <string_view>
 
 #include "reports/result.h"
 #include "sim/history/history_file.h"
 
 namespace quorate::cli {
 
+// A key has used up its steps, and waits for its next turn.
+struct CheckProgress {
+  std::string_view key;  // as JSON text
+  std::uint64_t steps = 0;
+  std::uint64_t round = 0;      // from 1
+  std::uint64_t keys_done = 0;  // that need no further turn
+};
+
+struct CheckOptions {
+  bool all_keys = false;                // false: the round in which a key is refuted is the last
+  std::uint64_t first_steps = 250'000;  // of a key in the first round, plus some for each event
+  std::function<void(const CheckProgress&)> on_progress = {};
+};
+
 // `memory_mib` bounds the search of each key.
-reports::CheckResult check_history(const HistoryFile& file, std::uint64_t memory_mib);
+reports::CheckResult check_history(const HistoryFile& file, std::uint64_t memory_mib,
+                                   const CheckOptions& options = {});
 
 }  // namespace quorate::cli

@@ -195,3 +195,33 @@ TEST_CASE("check: registers may begin with another value, and a first read of on
   CHECK(checked("0r 0=null", "0").contradictions.size() == 1);
   CHECK(checked("0w1 0. 1r 1=0").contradictions.at(0).hint.empty());
 }
+
+TEST_CASE("check history: keys take turns, and a refuted key ends the search on hard ones") {
+  // Each subset of the appends is tried before it is clear that no order explains the read.
+  const std::string appends =
+      lines(R"(0a"a" 1a"b" 2a"c" 3a"d" 4a"e" 5a"f" 6a"g" 7a"h" 0. 1. 2. 3. 4. 5. 6. 7. 0r 0="")");
+  std::string hard = appends;
+  for (std::size_t at = 0; (at = hard.find("\"k\"")) != std::string::npos;) hard[at + 1] = 'h';
+  std::vector<std::uint64_t> steps;
+  CheckOptions options{.first_steps = 10,
+                       .on_progress = [&](const auto& turn) { steps.push_back(turn.steps); }};
+  const auto check = [&](const std::string& text) {
+    std::istringstream in(text);
+    steps.clear();
+    return check_history(read_history(in, "h"), 64, options);
+  };
+
+  const reports::CheckResult stopped = check(hard + lines("0r 0=1"));
+  REQUIRE(stopped.contradictions.size() == 1);
+  CHECK(stopped.contradictions[0].key == "\"k\"");
+  CHECK(stopped.unfinished == std::vector<std::string>{"\"h\""});
+  CHECK(steps.size() == 1);
+
+  CHECK(check(hard + lines("0w1 0.")).contradictions.size() == 1);
+
+  options.all_keys = true;
+  const reports::CheckResult both = check(hard + appends);
+  CHECK((both.contradictions.size() == 2 && both.unfinished.empty()));
+  REQUIRE(steps.size() >= 4);
+  CHECK(steps[2] == 4 * steps[0]);
+}

@@ -47,10 +47,17 @@ class EdnParser {
     while (!is_closing(skip_blanks())) {
       event_line_ = input_.line();
       event_bytes_ = 0;
-      if (const auto event = element(0)) sink(*event, event_line_);
+      if (auto event = element(0)) sink(std::move(*event), event_line_);
     }
     if (opening != 0) close(opening, first_line);
     if (skip_blanks() != Input::kEnd) complain("there is more text after the end");
+  }
+
+  std::optional<JsonValue> read_value() {
+    event_line_ = input_.line();
+    if (skip_blanks() == Input::kEnd) return {};
+    if (is_closing(input_.peek())) complain("this bracket closes nothing");
+    return element(1);
   }
 
  private:
@@ -194,5 +201,7 @@ bool looks_like_edn(std::string_view start) {
 }
 
 void read_edn(Input& input, const EventSink& sink) { EdnParser(input).read_events(sink); }
+
+std::optional<JsonValue> read_edn_value(Input& input) { return EdnParser(input).read_value(); }
 
 }  // namespace quorate::cli

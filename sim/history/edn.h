@@ -6,7 +6,7 @@
 // correctly: a set becomes an empty object, and a map loses the keys that are not texts.
 #pragma once
 
-#include <functional>
+#include <optional>
 #include <string_view>
 
 #include "sim/history/input.h"
@@ -17,9 +17,10 @@ namespace quorate::cli {
 // Whether a file that begins with these bytes is EDN rather than JSON.
 bool looks_like_edn(std::string_view start);
 
-using EventSink = std::function<void(const sim::reading::JsonValue& event, std::size_t line)>;
-
 // Holds one event at a time. Throws ScenarioError with line, column and cause.
 void read_edn(Input& input, const EventSink& sink);
+
+// The next value, or nothing at the end. Throws likewise.
+std::optional<sim::reading::JsonValue> read_edn_value(Input& input);
 
 }  // namespace quorate::cli

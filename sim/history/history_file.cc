@@ -5,11 +5,16 @@
 #include <map>
 #include <set>
 
+#include "reports/abbreviation.h"
 #include "reports/words.h"
+#include "sim/history/dialects.h"
 #include "sim/history/edn.h"
+#include "sim/history/foreign_file.h"
+#include "sim/history/gzip.h"
 #include "sim/history/history_line.h"
+#include "sim/history/jepsen_text.h"
+#include "sim/history/json_events.h"
 #include "sim/json/input_file.h"
-#include "sim/json/json_text.h"
 #include "sim/json/wording.h"
 
 namespace quorate::cli {
@@ -61,17 +66,21 @@ class Timeline {
 
 class Reader {
  public:
-  Reader(const std::string& name, const std::string& initial) {
+  Reader(const std::string& name, const std::optional<std::string>& initial)
+      : is_initial_given_(initial) {
     file_.name = name;
     file_.values.push_back("null");
     values_.emplace("null", sim::linear::kNull);
-    file_.history.initial = number_of(initial, values_, file_.values);
+    file_.history.initial = number_of(initial.value_or("null"), values_, file_.values);
   }
 
-  void add(const sim::reading::JsonValue& event, std::size_t number) {
+  void add(sim::reading::JsonValue& event, std::size_t number) {
     constexpr std::size_t kMostIgnoredShown = 8;
     number_ = number;
-    const std::optional<HistoryLine> line = read_history_line(event, place(), keyed_);
+    const Place at = place();
+    if (auto* fields = std::get_if<sim::reading::JsonObject>(&event.held))
+      translator_.translate(*fields, at);
+    const std::optional<HistoryLine> line = read_history_line(event, at, keyed_);
     if (!line) {
       ++nemesis_events_;
       return;
@@ -86,8 +95,11 @@ class Reader {
       end(*line);
   }
 
-  HistoryFile take() {
+  HistoryFile take(std::uint64_t skipped_lines) {
     if (number_ == 0) throw ScenarioError(file_.name + ": there is no event in it");
+    if (!is_initial_given_ && translator_.has_seen_get()) begin_as_porcupine_does();
+    if (skipped_lines > 0)
+      file_.notes.push_back(reports::counted(skipped_lines, "line") + " without an event skipped");
     if (nemesis_events_ > 0)
       file_.notes.push_back(reports::counted(nemesis_events_, "event") + " of the nemesis skipped");
     const sim::reading::Words ignored(ignored_.begin(), ignored_.end());
@@ -103,6 +115,18 @@ class Reader {
   }
   static std::string process(const HistoryLine& line) {
     return "process " + std::to_string(line.process);
+  }
+
+  // In its model of a key-value store a get of a missing key returns "", and none returns null.
+  void begin_as_porcupine_does() {
+    const auto is_seen = [this](sim::linear::Value value) {
+      return std::ranges::any_of(file_.history.operations,
+                                 [value](const Operation& op) { return op.seen() == value; });
+    };
+    const auto empty = values_.find(R"("")");
+    if (empty == values_.end() || !is_seen(empty->second) || is_seen(sim::linear::kNull)) return;
+    file_.history.initial = empty->second;
+    file_.notes.emplace_back(R"(keys begin as "", as in Porcupine; --initial overrides that)");
   }
 
   std::uint32_t next_event() const {
@@ -145,7 +169,8 @@ class Reader {
       place().key("f").complain("in " + begun + " it began as a " +
                                 std::string(row_of(op.kind).history_word));
     if (line.key && *line.key != file_.keys[op.key])
-      place().key("key").complain("in " + begun + " the key was " + shown(file_.keys[op.key]));
+      place().key("key").complain("in " + begun + " the key was " +
+                                  was_and_is(file_.keys[op.key], *line.key));
     check_value(line, op, begun);
     const bool tells_swapped = op.kind == OperationKind::cas && line.type == LineType::ok;
     if (line.swapped && !tells_swapped)
@@ -176,11 +201,11 @@ class Reader {
       at.complain("the value of a cas is a list of two, [from, to]");
     }
     if (*line.value != file_.values[op.value])
-      at.complain("in " + begun + " the value to be written was " + shown(file_.values[op.value]) +
-                  ", here it is " + shown(*line.value));
+      at.complain("in " + begun + " the value to be written was " +
+                  was_and_is(file_.values[op.value], *line.value));
     if (line.from && *line.from != file_.values[op.from])
-      at.complain("in " + begun + " the value to be found was " + shown(file_.values[op.from]) +
-                  ", here it is " + shown(*line.from));
+      at.complain("in " + begun + " the value to be found was " +
+                  was_and_is(file_.values[op.from], *line.from));
   }
 
   void finish(const HistoryLine& line, OpId id) {
@@ -203,6 +228,11 @@ class Reader {
   }
 
   static std::string shown(std::string_view text) { return sim::reading::shown(text, 40); }
+  static std::string was_and_is(std::string_view was, std::string_view is) {
+    const std::string_view both[] = {was, is};
+    return reports::abbreviated(was, both, 40) + ", here it is " +
+           reports::abbreviated(is, both, 40);
+  }
 
   static std::uint32_t number_of(const std::string& text,
                                  std::map<std::string, std::uint32_t>& numbers,
@@ -213,6 +243,8 @@ class Reader {
     return found->second;
   }
 
+  const bool is_initial_given_;
+  Translator translator_;
   HistoryFile file_;
   std::size_t number_ = 0;
   std::map<std::string, std::uint32_t> keys_, values_;
@@ -223,44 +255,20 @@ class Reader {
   Timeline timeline_;
 };
 
-bool is_blank(std::string_view text) {
-  return text.find_first_not_of(" \t") == std::string_view::npos;
-}
-
-// "[" or "[{...", as a whole list of events would begin.
-bool begins_list(std::string_view text) {
-  const std::size_t bracket = text.find_first_not_of(" \t");
-  if (bracket == std::string_view::npos || text[bracket] != '[') return false;
-  const std::size_t next = text.find_first_not_of(" \t", bracket + 1);
-  return next == std::string_view::npos || text[next] == '{';
-}
-
-void read_json_lines(Input& input, const EventSink& sink) {
-  for (std::string line; input.peek() != Input::kEnd; line.clear()) {
-    const std::size_t number = input.line();
-    const auto refuse = [&](const std::string& cause) {
-      throw ScenarioError(input.name() + ": line " + std::to_string(number) + ": " + cause);
-    };
-    for (int c = 0; line.size() <= kLongestLine && (c = input.get()) != Input::kEnd && c != '\n';)
-      line += static_cast<char>(c);
-    if (begins_list(line))
-      refuse("this is a JSON list, but a history has one event per line; jq -c '.[]' converts it");
-    if (line.size() > kLongestLine)
-      refuse("it is longer than " + std::to_string(kLongestLine) + " bytes, the limit");
-    if (!is_blank(line)) sink(sim::reading::parse_json_line(line, input.name(), number), number);
-  }
-}
-
-HistoryFile read_input(Input input, const std::string& initial) {
+HistoryFile read_input(Input input, const std::optional<std::string>& initial) {
+  if (looks_like_gzip(input.ahead())) input = gunzipped(input);
+  refuse_foreign_file(input);
   Reader reader(input.name(), initial);
-  const auto read_events = looks_like_edn(input.ahead()) ? read_edn : read_json_lines;
-  read_events(input, [&reader](const auto& event, std::size_t line) { reader.add(event, line); });
-  return reader.take();
+  const EventSink sink = [&reader](auto event, std::size_t line) { reader.add(event, line); };
+  if (looks_like_jepsen_text(input.ahead())) return reader.take(read_jepsen_text(input, sink));
+  (looks_like_edn(input.ahead()) ? read_edn : read_json_events)(input, sink);
+  return reader.take(0);
 }
 
 }  // namespace
 
-HistoryFile read_history(std::istream& in, const std::string& name, const std::string& initial) {
+HistoryFile read_history(std::istream& in, const std::string& name,
+                         const std::optional<std::string>& initial) {
   const auto read = [&](std::size_t most) {
     std::string bytes(most, '\0');
     in.read(bytes.data(), static_cast<std::streamsize>(most));
@@ -270,7 +278,7 @@ HistoryFile read_history(std::istream& in, const std::string& name, const std::s
   return read_input({read, name}, initial);
 }
 
-HistoryFile read_history_file(const std::string& path, const std::string& initial) {
+HistoryFile read_history_file(const std::string& path, const std::optional<std::string>& initial) {
   auto file = path == "-" ? sim::reading::InputFile() : sim::reading::InputFile(path);
   return read_input({[&file](std::size_t most) { return file.read(most); }, file.name()}, initial);
 }

@@ -1,4 +1,4 @@
-// The reader of stored histories, in JSON Lines or EDN.
+// The reader of stored histories, in JSON, EDN or Jepsen's text, plain or compressed with gzip.
 //
 // sim/docs/histories.md describes the formats. A history is read whole or not at all: whatever is
 // misspelt, missing or without a meaning is an error that names file, line and cause.
@@ -38,10 +38,12 @@ struct HistoryFile {
 };
 
 // Both throw ScenarioError, one line: file, line, cause. `name` stands for the file in messages.
-// `initial` is the value that every register begins with, as JSON text.
+// `initial` is the value that every register begins with, as JSON text. Without it that is null,
+// or "" in a history that follows Porcupine's model of a key-value store.
 HistoryFile read_history(std::istream& in, const std::string& name,
-                         const std::string& initial = "null");
+                         const std::optional<std::string>& initial = {});
 // "-" is standard input.
-HistoryFile read_history_file(const std::string& path, const std::string& initial = "null");
+HistoryFile read_history_file(const std::string& path,
+                              const std::optional<std::string>& initial = {});
 
 }  // namespace quorate::cli

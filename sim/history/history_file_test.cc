@@ -102,8 +102,6 @@ TEST_CASE("history file: what is no JSON, is refused with line and column") {
   refused(kWrite + "\n" + kWritten + " x", "line 2, column 68: ", "after the end");
   refused(kWrite + kWritten, "line 1, column 71: ", "after the end");
   refused("}", "line 1, column 1: ", "an object is expected");
-  refused("[\n" + kWrite + ",\n" + kWritten + "]", "line 1: ", "this is a JSON list");
-  refused(" [" + kWrite + "," + kWritten + "]", "line 1: ", "this is a JSON list");
   refused("```json\n" + kWrite, "line 1, column 1: ", "Markdown fence");
   refused("{'process':0}", "line 1, column 2: ", "double quotes");
   refused("{\"process\":01}", "line 1, column 12: ", "not a JSON number");
@@ -129,7 +127,7 @@ TEST_CASE("history file: what is no event, is refused with what was meant") {
   refused(R"({"process":1.0,"type":"ok"})", "line 1: /process: ", "the number 1.0");
   refused(R"({"process":0,"type":"invoke","f":"wirte"})",
           "line 1: /f: ", "did you mean \"write\"?");
-  refused(R"({"process":0,"type":"invoke","f":"enqueue"})",
+  refused(R"({"process":0,"type":"invoke","f":"juggle"})",
           "line 1: /f: ", "known: read, write, cas");
   refused(R"({"process":0,"type":"invoke","f":"read","key":null})", "line 1: /key: ", "not null");
   refused(R"({"process":0,"type":"invoke","f":"read","key":[1]})", "line 1: /key: ", "a list");

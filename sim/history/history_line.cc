@@ -99,10 +99,6 @@ OperationKind operation_named(const Line& line, const JsonValue& f) {
   return std::ranges::find(kOperations, word, &OperationRow::history_word)->recorded_as;
 }
 
-bool is_pair(const JsonValue* value) {
-  return value != nullptr && value->list() != nullptr && value->list()->size() == 2;
-}
-
 Keyed keyed_like(const Line& line, std::optional<OperationKind> f) {
   if (line.find("key") != nullptr) return Keyed::by_field;
   const JsonValue* value = line.find("value");
@@ -123,10 +119,18 @@ void read_values(const Line& line, HistoryLine& read) {
     place = place.item(1);
   }
   if (read.type == LineType::invoke && read.f == OperationKind::get) return;  // Knossos fills it in
+  if (read.f == OperationKind::get && value->list() != nullptr)
+    place.complain(std::string("the read returned a list, as in tests of sets, lists and ") +
+                   "broadcasts; " + kOnlyRegisters);
+  if (read.f == OperationKind::get && value->object() != nullptr)
+    place.complain(
+        std::string("the read returned a map or a set, as in tests of banks and sets; ") +
+        kOnlyRegisters);
   if (read.f == OperationKind::incr && (value->number() == nullptr || !value->number()->as_int64()))
     place.complain("the amount of an incr is a whole number of 64 bits, not " + what_it_is(*value));
   if (read.f == OperationKind::append && value->text() == nullptr)
-    place.complain("what is appended is a text, not " + what_it_is(*value));
+    place.complain("what is appended is a text, not " + what_it_is(*value) + "; " + kOnlyRegisters +
+                   ", not lists");
   if (read.f != OperationKind::cas && (read.f || value->list() == nullptr)) {
     read.value = simple(*value, place, "value: null, a whole number, a text, true or false");
     return;
@@ -155,6 +159,10 @@ void read_numbers(const Line& line, HistoryLine& read) {
 }
 
 }  // namespace
+
+bool is_pair(const JsonValue* value) {
+  return value != nullptr && value->list() != nullptr && value->list()->size() == 2;
+}
 
 Place place_of_line(const std::string& name, std::size_t number) {
   return Place(name + ": line " + std::to_string(number));

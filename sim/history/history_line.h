@@ -15,6 +15,8 @@
 
 namespace quorate::cli {
 
+inline constexpr const char* kOnlyRegisters = "only registers can be checked";
+
 enum class LineType { invoke, ok, fail, info };
 
 // How a history names its registers: by a field `key`, by values [key, value], or not at all
@@ -41,6 +43,9 @@ struct HistoryLine {
 std::optional<HistoryLine> read_history_line(const sim::reading::JsonValue& event,
                                              const sim::reading::Place& place,
                                              std::optional<Keyed> keyed);
+
+// Whether it is there, and a list of two.
+bool is_pair(const sim::reading::JsonValue* value);
 
 // A value as typed on a command line, as JSON text: 0, null or nil, "0"; any other word is a text.
 // Throws ScenarioError, which names `option`.

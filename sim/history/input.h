@@ -1,15 +1,29 @@
 // The bytes of a history file, one by one, with their line and column.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <functional>
 #include <string>
 #include <string_view>
 #include <utility>
 
+#include "sim/json/json_value.h"
+#include "sim/json/scenario_error.h"
+
 namespace quorate::cli {
 
 inline constexpr std::size_t kLongestLine = std::size_t{8} << 20;  // bytes; in EDN, of an event
+
+// Receives what the reader of a format finds.
+using EventSink = std::function<void(sim::reading::JsonValue event, std::size_t line)>;
+
+// The first line that is not blank, without blanks at its ends. Empty if there is none.
+inline std::string_view first_line_of(std::string_view text) {
+  text.remove_prefix(std::min(text.find_first_not_of(" \t\r\n"), text.size()));
+  text = text.substr(0, text.find_first_of("\r\n"));
+  return text.substr(0, text.find_last_not_of(" \t") + 1);
+}
 
 class Input {
  public:
@@ -21,6 +35,12 @@ class Input {
   Input(Read read, std::string name) : read_(std::move(read)), name_(std::move(name)) {
     if (ahead().starts_with("\xEF\xBB\xBF")) at_ = 3;
   }
+  // One line of a file.
+  Input(std::string text, std::string name, std::size_t line)
+      : read_([](std::size_t) { return std::string(); }),
+        name_(std::move(name)),
+        block_(std::move(text)),
+        line_(line) {}
 
   // Some of the next bytes: up to 64 KiB at the start, none at the end.
   std::string_view ahead() {
@@ -42,6 +62,27 @@ class Input {
     ++line_;
     column_ = 1;
     return '\n';
+  }
+
+  // Without its line feed. Throws ScenarioError if it is longer than kLongestLine.
+  std::string take_line() {
+    std::string line;
+    for (int c = get(); c != kEnd && c != '\n'; c = get()) {
+      if (line.size() == kLongestLine)
+        complain(line_, "it is longer than " + std::to_string(kLongestLine) + " bytes, the limit");
+      line += static_cast<char>(c);
+    }
+    return line;
+  }
+  // All bytes that are left, unchanged.
+  std::string rest() {
+    std::string bytes;
+    for (; peek() != kEnd; at_ = block_.size()) bytes += ahead();
+    return bytes;
+  }
+
+  [[noreturn]] void complain(std::size_t line, const std::string& cause) const {
+    throw sim::ScenarioError(name_ + ": line " + std::to_string(line) + ": " + cause);
   }
 
   const std::string& name() const { return name_; }

@@ -1,14 +1,20 @@
 # sim/history: stored histories, read and judged.
 history_sources = files(
   'check_history.cc',
+  'dialects.cc',
   'edn.cc',
+  'foreign_file.cc',
+  'gzip.cc',
   'history_file.cc',
   'history_line.cc',
+  'jepsen_text.cc',
+  'json_events.cc',
   'why.cc',
 )
 
 tests += {'sim/history': ['store', [
   'check_history',
+  'dialects',
   'history_file',
   'jepsen',
 ]]}

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <optional>
 
-#include "sim/json/wording.h"
+#include "reports/abbreviation.h"
 
 namespace quorate::cli {
 
@@ -27,6 +27,9 @@ class Why {
     constexpr std::size_t kMostSuspects = 8;
     std::sort(must_.begin(), must_.end(), [&](OpId a, OpId b) { return end_of(a) > end_of(b); });
     must_.resize(std::min(must_.size(), kMostSuspects));
+    // A lone answer is wrong because it differs from all that was written.
+    for (const OpId op : must_.size() == 1 ? of_key : must_) compare_with(op);
+    for (const OpId op : contradiction.may) compare_with(op);
   }
 
   std::string stuck_at(OpId op) const {
@@ -41,6 +44,11 @@ class Why {
       if (ops_[other].held() && end_of(other) < begin_of(op)) return {};
     return "Registers were taken to begin as " + text_of(initial_) + ". If yours begin as " +
            text_of(*ops_[op].seen()) + ", say so with --initial.";
+  }
+
+  // On a key with updates, any other value may have been computed.
+  std::string hint_at_empty() const {
+    return must_.size() == 1 && file_.values[ops_[must_.front()].value] == R"("")" ? hint() : "";
   }
 
   std::string sentence() const {
@@ -230,7 +238,12 @@ class Why {
            ops_[op].from != ops_[op].value;
   }
 
-  std::string text_of(Value value) const { return sim::reading::shown(file_.values[value], 40); }
+  void compare_with(OpId op) {
+    compared_.insert(compared_.end(), {file_.values[ops_[op].value], file_.values[ops_[op].from]});
+  }
+  std::string text_of(Value value) const {
+    return reports::abbreviated(file_.values[value], compared_, 40);
+  }
   // Who was told what the sentence is about.
   std::string who(OpId op) const {
     if (ops_[op].removed != Removed::untold) return "The delete" + lines(op);
@@ -260,16 +273,17 @@ class Why {
   Value initial_;
   std::span<const OpId> of_key_;
   std::vector<OpId> must_;
+  std::vector<std::string_view> compared_;  // a long value is shown so that it differs from these
 };
 
 }  // namespace
 
 Explanation why(const HistoryFile& file, std::span<const OpId> of_key,
                 const Contradiction& contradiction) {
+  const Why reasons(file, of_key, contradiction);
   // The reasons rest on knowing what each operation writes.
   for (const OpId op : of_key)
-    if (is_update(file.history.operations[op].kind)) return {kNoOrder, {}};
-  const Why reasons(file, of_key, contradiction);
+    if (is_update(file.history.operations[op].kind)) return {kNoOrder, reasons.hint_at_empty()};
   Explanation found{reasons.sentence(), reasons.hint()};
   if (!contradiction.is_minimal && contradiction.stuck_at != kNone)
     found.sentence += reasons.stuck_at(contradiction.stuck_at);

@@ -36,14 +36,14 @@ Outcome Judge::judge_updates(Key key, std::uint64_t most_tries) {
   return of_updates_.outcome;
 }
 
-Outcome Judge::judge(Key key) {
-  if (has_updates(key)) return judge_updates(key, kAnyNumber);
-  if (stale_reads_.find(*history_, events_of(key)).empty()) return judge(key, kAnyNumber);
+Outcome Judge::judge(Key key, std::uint64_t most_tries) {
+  if (has_updates(key)) return judge_updates(key, most_tries);
+  if (stale_reads_.find(*history_, events_of(key)).empty()) return search(key, most_tries);
   search_ = Search();  // so that its counts are not another key's
   return Outcome::not_linearizable;
 }
 
-Outcome Judge::judge(Key key, std::uint64_t most_tries) {
+Outcome Judge::search(Key key, std::uint64_t most_tries) {
   problem_.build(*history_, events_of(key), {});
   return search_.run(problem_, limits_.search_bytes, most_tries);
 }
@@ -78,7 +78,7 @@ Key Judge::first_bad() {
   std::uint64_t tries = limits_.first_bad_tries;
   for (Key key = 0; key < keys() && outcome_ != Outcome::not_linearizable; ++key) {
     if (explains_itself(key)) continue;
-    const Outcome outcome = has_updates(key) ? judge_updates(key, tries) : judge(key, tries);
+    const Outcome outcome = has_updates(key) ? judge_updates(key, tries) : search(key, tries);
     tries -= std::min(tries, search_.tries());
     if (outcome == Outcome::linearizable) continue;
     if (outcome == Outcome::undecided && outcome_ == Outcome::undecided) continue;

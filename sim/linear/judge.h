@@ -54,7 +54,11 @@ class Judge {
   }
   bool has_updates(Key key) const;
   // Nothing known of a key is linearizable.
-  Outcome judge(Key key);
+  Outcome judge(Key key, std::uint64_t most_tries = kAnyNumber);
+  // Requires that the key was judged last, and is undecided. Fewer than allowed: memory ran out.
+  std::uint64_t tries(Key key) const {
+    return has_updates(key) ? of_updates_.tries : search_.tries();
+  }
   // Of the key that was judged last. Requires a linearizable one without updates: an order, as ids
   // of the history's operations; those of unknown fate that are not in it did not happen.
   std::vector<OpId> order();
@@ -73,7 +77,7 @@ class Judge {
   Outcome outcome() const { return outcome_; }
 
  private:
-  Outcome judge(Key key, std::uint64_t most_tries);
+  Outcome search(Key key, std::uint64_t most_tries);
   Outcome judge_updates(Key key, std::uint64_t most_tries);
   Outcome try_with(std::span<const Event> events);
   void take_all(std::span<const OpId> ops, Take take);

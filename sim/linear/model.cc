@@ -163,6 +163,7 @@ ModelVerdict judge(const Model& model, const ModelHistory& history, const ModelL
     if (outcome == Outcome::not_linearizable) return judge.contradiction(events[object]);
     if (outcome == Outcome::undecided) verdict.outcome = outcome;
     tries -= std::min(tries, judge.tries());
+    verdict.tries += judge.tries();
   }
   return verdict;
 }

@@ -77,8 +77,9 @@ struct ModelVerdict {
   // Of a history that is not linearizable: operations that contradict each other whatever the
   // others did, in the order in which they began, ...
   std::vector<OpId> contradiction;
-  bool is_minimal = true;  // ... and none of which can be left out
-  std::string why;         // the same in words
+  bool is_minimal = true;   // ... and none of which can be left out
+  std::string why;          // the same in words
+  std::uint64_t tries = 0;  // that were used, unless there is a contradiction
 };
 
 // The same verdict everywhere: the limits count, and measure no time.

@@ -1,0 +1,93 @@
+#include "sim/history/jepsen_text.h"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include "sim/history/edn.h"
+
+namespace quorate::cli {
+
+namespace {
+
+using sim::reading::JsonObject;
+
+// Removes the first word from `text`. Empty if there is none.
+std::string_view take_word(std::string_view& text) {
+  text.remove_prefix(std::min(text.find_first_not_of(" \t"), text.size()));
+  const std::string_view word = text.substr(0, text.find_first_of(" \t"));
+  text.remove_prefix(word.size());
+  return word;
+}
+
+bool begins_with_event(std::string_view text) {
+  const std::string_view process = take_word(text);
+  const std::string_view type = take_word(text);
+  return (process == ":nemesis" || process.find_first_not_of("0123456789") == process.npos) &&
+         (type == ":invoke" || type == ":ok" || type == ":fail" || type == ":info");
+}
+
+// The rest of the line from the event's process on, if it has an event.
+std::optional<std::string_view> event_in(std::string_view line) {
+  if (begins_with_event(line)) return line;
+  for (std::string_view word; !(word = take_word(line)).empty();) {
+    if (word.ends_with(':')) word.remove_suffix(1);
+    if (word != "jepsen.util" && word != "jepsen.print") continue;
+    if (line.starts_with(" - ")) line.remove_prefix(2);
+    if (begins_with_event(line)) return line;
+  }
+  return {};
+}
+
+// Leaves `columns` at the error, if there is one. What decides nothing is not parsed: Jepsen prints
+// any Java object there.
+JsonObject event_of(Input& columns) {
+  JsonObject event;
+  for (const char* field : {"process", "type", "f", "value"}) {
+    auto value = read_edn_value(columns);
+    if (!value) break;
+    const std::string* const word = value->text();
+    const bool is_last = word != nullptr && event.size() < 2 && *word != "invoke" && *word != "ok";
+    event.push_back({field, std::move(*value)});
+    if (is_last) break;
+  }
+  return event;
+}
+
+}  // namespace
+
+bool looks_like_jepsen_text(std::string_view start) {
+  const std::string_view line = first_line_of(start);
+  if (event_in(line)) return true;
+  // A log begins with other lines, each with a level and a logger.
+  return line.find_first_of("{(#;") != 0 && !line.starts_with("[{") && line != "[" &&
+         start.find("INFO") != start.npos && start.find(" jepsen.") != start.npos;
+}
+
+std::uint64_t read_jepsen_text(Input& input, const EventSink& sink) {
+  const bool is_log = !begins_with_event(first_line_of(input.ahead()));
+  std::uint64_t skipped = 0;
+  bool is_within_error = false;
+  while (input.peek() != Input::kEnd) {
+    const std::size_t number = input.line();
+    const std::string line = input.take_line();
+    if (const auto event = event_in(line)) {
+      Input columns(line, input.name(), number);
+      for (std::size_t prefix = line.size() - event->size(); prefix > 0; --prefix) columns.get();
+      sink(event_of(columns), number);
+      is_within_error = columns.rest().find_first_not_of(" \t") != std::string::npos;
+    } else if (!first_line_of(line).empty()) {
+      std::string_view words = line;
+      take_word(words);
+      // A process and a keyword are a misspelt event, not a part of an error.
+      if (!is_log && (!is_within_error || words.starts_with("\t:")))
+        input.complain(number,
+                       "an event is a process, then :invoke, :ok, :fail or :info, an operation and "
+                       "a value");
+      ++skipped;
+    }
+  }
+  return skipped;
+}
+
+}  // namespace quorate::cli
