@@ -218,6 +218,7 @@ Json json_of(const CheckedKey& key) {
 Json json_of(const CheckResult& check) {
   JsonList undecided;
   for (const std::string& key : check.undecided) undecided.push_back(parsed(key));
+  for (const std::string& key : check.unfinished) undecided.push_back(parsed(key));
   return {{"file", check.file},
           {"linearizable", check.is_decided() ? check.contradictions.empty() : JsonValue()},
           {"operations", check.operations},
