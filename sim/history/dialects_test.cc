@@ -140,6 +140,8 @@ TEST_CASE("dialects: errors, the nemesis and other lines of a log are skipped, a
   says("INFO [main] jepsen.core: Running {:ok 1}\n" + std::string(70'000, '.') +
            "\nINFO jepsen.util - 0 :invoke :read nil\nINFO jepsen.util - 0 :ok :read 5\n",
        "The read (lines 3-4) saw 5");
+  for (const char* first : {"Results\n", "# run 7\n", "0.0\t:ok\t:read\t1\n"})
+    says(first + text, "line 1: an event is a process, then");
   says(text + "2\t:invok\t:read\tnil\n", "line 7: an event is a process, then");
   says("0\t:invoke\t:read\tnil\n0\t:fail\t:read\tnil\n0\t:okay\t:read\t1", "line 3: an event is");
   says(text + "2\t:invoke\t:cas\t[1 2\n", "line 7, column 20: the text ends here");

@@ -54,18 +54,28 @@ JsonObject event_of(Input& columns) {
   return event;
 }
 
+// A log may begin with many lines that have a level and a logger, but no event.
+bool looks_like_log(std::string_view start) {
+  const std::string_view line = first_line_of(start);
+  if (event_in(line)) return !begins_with_event(line);
+  return start.find("INFO") != start.npos && start.find(" jepsen.") != start.npos;
+}
+
 }  // namespace
 
 bool looks_like_jepsen_text(std::string_view start) {
   const std::string_view line = first_line_of(start);
   if (event_in(line)) return true;
-  // A log begins with other lines, each with a level and a logger.
-  return line.find_first_of("{(#;") != 0 && !line.starts_with("[{") && line != "[" &&
-         start.find("INFO") != start.npos && start.find(" jepsen.") != start.npos;
+  const bool begins_list =
+      line.starts_with('[') && first_line_of(line.substr(1)).find_first_not_of("{#;") != 0;
+  if (begins_list || line.starts_with('{') || looks_like_edn(line)) return false;
+  // Also if its first line is wrong, so that the error speaks of the right format.
+  return looks_like_log(start) ||
+         (start.find(":invoke") != start.npos && start.find(":type") == start.npos);
 }
 
 std::uint64_t read_jepsen_text(Input& input, const EventSink& sink) {
-  const bool is_log = !begins_with_event(first_line_of(input.ahead()));
+  const bool is_log = looks_like_log(input.ahead());
   std::uint64_t skipped = 0;
   bool is_within_error = false;
   while (input.peek() != Input::kEnd) {
