@@ -1,5 +1,7 @@
 #include "sim/json/json_text.h"
 
+// A user's program may contain nlohmann/json with other settings, so this copy is renamed.
+#define nlohmann quorate_nlohmann
 #include <algorithm>
 #include <cmath>
 #include <nlohmann/json.hpp>
