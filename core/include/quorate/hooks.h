@@ -5,6 +5,8 @@
 #include <string>
 #include <string_view>
 
+#include <quorate/build_check.h>
+
 namespace quorate {
 
 // Outside a test these do nothing.

@@ -6,6 +6,8 @@
 #include <string_view>
 #include <vector>
 
+#include <quorate/build_check.h>
+
 namespace quorate {
 
 // A backslash within double quotes begins \n, \r, \t, \xHH, or stands for what follows it.
