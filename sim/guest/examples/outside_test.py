@@ -2,6 +2,7 @@
 
 outside_test.py BUILD [unittest's arguments]
 """
+import json
 import os
 import pathlib
 import re
@@ -15,7 +16,9 @@ import unittest
 
 BUILD = pathlib.Path(sys.argv.pop(1)).resolve()
 EXAMPLES = pathlib.Path(__file__).resolve().parent
-PAGES = EXAMPLES.parents[1] / "docs"
+SOURCE = EXAMPLES.parents[2]
+PAGES = SOURCE / "sim/docs"
+CCACHE = "ccache" if shutil.which("ccache") else ""
 
 
 def blocks(page):
@@ -23,8 +26,8 @@ def blocks(page):
     return re.findall(r"^```(\w+)\n(.*?)^```$", (PAGES / page).read_text(), re.M | re.S)
 
 
-def block_with(part):
-    return next(text for _, text in blocks("library.md") if part in text)
+def block_with(part, page="library.md"):
+    return next(text for _, text in blocks(page) if part in text)
 
 
 def free_port():
@@ -47,6 +50,8 @@ def ask(ports, request):
 
 
 class Outside(unittest.TestCase):
+    """The library is installed elsewhere than it was configured for, as in a moved prefix."""
+
     @classmethod
     def setUpClass(cls):
         cls.root = pathlib.Path(tempfile.mkdtemp())
@@ -55,8 +60,7 @@ class Outside(unittest.TestCase):
                         "--destdir", cls.root, "-C", BUILD], check=True)
         cls.headers = next(cls.root.rglob("replica.h")).parent
         prefix = cls.headers.parent.parent
-        for package in cls.root.rglob("*.pc"):  # it was not installed where it thinks
-            package.write_text(package.read_text().replace("prefix=", f"prefix={cls.root}", 1))
+        package = next(cls.root.rglob("quorate.pc"))
         os.environ.update(PKG_CONFIG_PATH=str(package.parent), CMAKE_PREFIX_PATH=str(prefix))
         os.environ.pop("MALLOC_PERTURB_", None)
 
@@ -70,6 +74,13 @@ class Outside(unittest.TestCase):
         self.assertEqual(run.returncode, code, f"{command}\n{run.stdout}")
         return run.stdout
 
+    def with_main(self, example, main):
+        """Writes an example to mine.cc, with something else in place of its main()."""
+        text = (EXAMPLES / example).read_text()
+        (self.folder / "mine.cc").write_text(text[:text.index("int main(")] + main)
+
+
+class Pages(Outside):
     def play(self, console):
         """Runs each command. The lines quoted after it must be in its output."""
         for line in console.splitlines():
@@ -105,11 +116,6 @@ class Outside(unittest.TestCase):
         self.assertEqual(block_with("struct Primary"), (self.folder / "first.cc").read_text())
         self.play(block_with("$ ./first"))
 
-    def with_main(self, example, main):
-        """Writes an example to mine.cc, with something else in place of its main()."""
-        text = (EXAMPLES / example).read_text()
-        (self.folder / "mine.cc").write_text(text[:text.index("int main(")] + main)
-
     def test_a_served_replica_keeps_a_write_when_all_are_killed(self):
         ports = {port: free_port() for port in (7001, 7002, 7003, 7101, 7102, 7103)}
         self.with_main("log.cc", re.sub(r"7[01]0\d", lambda port: str(ports[int(port[0])]),
@@ -139,15 +145,167 @@ class Outside(unittest.TestCase):
         self.assertIn("host.self()", self.shell("./a.out --gtest_filter='Picky*'", 1))
 
     def test_a_meson_project_finds_the_planted_bug(self):
-        (self.folder / "meson.build").write_text(block_with("dependency('quorate'"))
+        (self.folder / "meson.build").write_text(block_with("dependency(", "linking.md"))
         self.shell("meson setup build && ninja -C build")
         self.assertIn("always_linearizable", self.shell("build/first", 1))
 
     @unittest.skipUnless(shutil.which("cmake"), "CMake is not installed")
     def test_a_cmake_project_finds_the_planted_bug(self):
-        (self.folder / "CMakeLists.txt").write_text(block_with("find_package"))
+        (self.folder / "CMakeLists.txt").write_text(block_with("find_package", "linking.md"))
         self.shell("cmake -G Ninja -B build && ninja -C build")
         self.assertIn("always_linearizable", self.shell("build/first", 1))
+
+
+CHANCY = """
+    #include <random>
+    struct Chancy : Primary {
+      void on_timer(Host& host) override {
+        Primary::on_timer(host);
+        const auto now = std::chrono::steady_clock::now().time_since_epoch().count();
+        host.wake_after(std::chrono::milliseconds(30 + std::random_device()() % 40 + now % 7));
+      }
+    };
+    int main(int argc, char** argv) {
+      std::random_device real;
+      if (real() == real() && real() == real()) return 9;
+      return test_main<Chancy>(argc, argv);
+    }"""
+LIBS = "$(pkg-config --libs quorate)"
+# Mangled names: a table, guard or local of something, and then its outermost namespace.
+WITHIN = r"_Z(T[VISTCHW]|Thn\d+_|G[VR]|Z|P|K)*N?[VKRO]*"
+OURS = re.compile(WITHIN + "(7quorate|13quorate_cli11|16quorate_nlohmann)")
+STANDARD = re.compile(WITHIN + r"(S[tabsiod]|9__gnu_cxx)|_ZT[IS]P?(Do)?F|_Z(n[wa]mPv|d[la]PvS_)$"
+                      r"|DW\.ref\.|__clang_call_terminate")
+
+
+class Linking(Outside):
+    """A replica whose runs depend on std::chrono and std::random_device, linked in many ways."""
+
+    def setUp(self) -> None:
+        super().setUp()
+        self.with_main("first.cc", CHANCY)
+
+    def compile(self, flags: str = "", source: str = "mine.cc", compiler: str = "g++") -> str:
+        """The path of the object file. Tests share it, unless their flags differ."""
+        target = self.root / (re.sub(r"\W", "_", compiler + flags + source) + ".o")
+        if not target.exists():
+            self.shell(f"{compiler} -c -fPIC {flags} {source} -o {target} "
+                       "$(pkg-config --cflags quorate)")
+        return str(target)
+
+    def digest(self, link: str) -> str:
+        self.shell(link)
+        return json.loads(self.shell("./a.out sweep small --seeds 0..2 --json 2>err; true"))["digest"]
+
+    def assert_works(self, link: str) -> None:
+        self.assertEqual(self.digest(link), self.digest(f"g++ {self.compile()} {LIBS}"))
+
+    def assert_refused(self, link: str, words: str) -> None:
+        self.shell(link)
+        self.assertRegex(self.shell("./a.out", 2), rf"\Aquorate: .*{re.escape(words)}.*\n\Z")
+
+    def foreign_symbols(self, archive: str) -> set[str]:
+        listed = self.shell(f"nm -gP --defined-only {next(self.root.rglob(archive))}")
+        symbols = re.findall(r"^(\S+) (\w) ", listed, re.M)
+        self.assertGreater(len(symbols), 100)
+        return {name for name, kind in symbols
+                if not OURS.match(name) and not (kind in "WVu" and STANDARD.match(name))}
+
+    def test_the_archives_define_only_what_the_page_lists(self) -> None:
+        table = (PAGES / "linking.md").read_text().split("| stand-ins |")[1]
+        self.assertEqual(self.foreign_symbols("libquorate.a"), set(re.findall(r"`(\w+)`", table)))
+        self.assertEqual(self.foreign_symbols("libquorate-serve.a"), set())
+
+    def test_a_program_keeps_its_own_allocator_and_libraries(self) -> None:
+        (self.folder / "own.cc").write_text("""
+            #include <cstdlib>
+            #define JSON_ASSERT(condition) std::abort()
+            #include <nlohmann/json.hpp>
+            bool is_json(const char* from, const char* to) { return nlohmann::json::accept(from, to); }
+            namespace CLI {  // of another version
+            struct App { void parse(int, const char* const*); ~App(); };
+            void App::parse(int, const char* const*) { std::abort(); }
+            App::~App() { std::abort(); }
+            }
+            void* operator new(std::size_t size) { return std::malloc(size ? size : 1); }
+            void operator delete(void* memory) noexcept { std::free(memory); }""")
+        self.assert_works(f"g++ {self.compile()} {self.compile(source='own.cc')} {LIBS}")
+        self.assertIn("sweep", self.shell("./a.out --help"))
+
+    def test_address_sanitizer_still_sees_a_wrong_delete(self) -> None:
+        flags = "-fsanitize=address,undefined"
+        (self.folder / "wrong.cc").write_text("int unused = (delete new int[4], 0);")
+        self.assert_works(f"g++ {flags} {self.compile(flags)} {LIBS}")
+        self.shell(f"g++ {flags} {self.compile(flags)} wrong.cc {LIBS}")
+        self.assertIn("alloc-dealloc-mismatch", self.shell("./a.out --help", 1))
+
+    def test_thread_sanitizer_works(self) -> None:
+        flags = "-fsanitize=thread"
+        compiler = "clang++" if shutil.which("clang++") else "g++"
+        self.assert_works(f"{compiler} {flags} {self.compile(flags, compiler=compiler)} {LIBS}")
+
+    def test_a_static_cxx_library_works(self) -> None:
+        self.assert_works(f"g++ -static-libstdc++ -static-libgcc {self.compile()} {LIBS}")
+
+    def test_a_real_random_device_is_refused(self) -> None:
+        self.assert_refused(f"g++ {self.compile()} -l:libstdc++.a {LIBS}", "std::random_device")
+
+    def test_a_static_program_is_refused(self) -> None:
+        for flag in "-static", "-static-pie":
+            self.assert_refused(f"g++ {flag} {self.compile()} {LIBS}", "linked with -static")
+
+    def test_other_containers_are_refused(self) -> None:
+        self.assert_refused(f"g++ {self.compile('-D_GLIBCXX_DEBUG')} {LIBS}", "-D_GLIBCXX_DEBUG")
+
+    def test_a_shared_library_works_unless_it_comes_after_the_c_library(self) -> None:
+        self.shell(f"g++ -shared -Wl,--no-undefined {self.compile()} {LIBS} -o libmine.so")
+        self.assert_works("g++ ./libmine.so")
+        (self.folder / "load.cc").write_text("""
+            #include <dlfcn.h>
+            int main(int argc, char** argv) {
+              return ((int (*)(int, char**))dlsym(dlopen("./libmine.so", RTLD_NOW), "main"))(argc, argv);
+            }""")
+        self.assert_refused("g++ load.cc -ldl", "the real clock")
+
+    def test_hidden_stand_ins_are_refused(self) -> None:
+        self.assert_refused(f"g++ -Wl,--exclude-libs,ALL {self.compile()} {LIBS}", "the real clock")
+
+    def test_the_standard_is_the_users_if_they_name_one(self) -> None:
+        (self.folder / "std.cc").write_text("#include <quorate/build_check.h>\n__cplusplus\n")
+        for compiler in filter(shutil.which, ["g++", "clang++"]):
+            command = compiler + " -Werror -E {} $(pkg-config --cflags quorate) std.cc"
+            self.assertEqual(self.shell(command.format("")).split()[-1], "202002L")
+            self.assertGreater(self.shell(command.format("-std=c++2b")).split()[-1], "202002L")
+            self.assertIn("quorate needs C++20", self.shell(command.format("-std=c++17"), 1))
+
+
+@unittest.skipUnless(shutil.which("cmake") and shutil.which("git"), "CMake or git is not installed")
+class Fetched(Outside):
+    def setUp(self) -> None:
+        """Always in the same folder, or ccache would never find what it has compiled."""
+        self.folder = BUILD / "fetched"
+        shutil.rmtree(self.folder, ignore_errors=True)
+        self.folder.mkdir()
+        self.addCleanup(shutil.rmtree, self.folder)
+        shutil.copy(EXAMPLES / "first.cc", self.folder)
+
+    def test_a_cmake_project_builds_quorate_from_git_with_its_own_flags(self) -> None:
+        origin = self.folder / "origin"
+        for part in "core", "reports", "scenarios", "sim":
+            shutil.copytree(SOURCE / part, origin / part)
+        for part in "LICENSE", "README.md", "meson.build":
+            shutil.copy(SOURCE / part, origin)
+        self.shell("cd origin && git init -q -b main && git add . && "
+                   "git -c user.name=test -c user.email=test@example.org commit -qm all")
+        recipe = block_with("FetchContent", "linking.md")
+        (self.folder / "CMakeLists.txt").write_text(re.sub(r"https://\S+", origin.as_uri(), recipe))
+        # The installed library refuses this flag. Without optimisation the build is quicker.
+        self.shell("cmake -G Ninja -B build "
+                   f"-DCMAKE_CXX_COMPILER_LAUNCHER={CCACHE} -DCMAKE_CXX_FLAGS=-D_GLIBCXX_DEBUG "
+                   "'-DQUORATE_MESON_OPTIONS=-Doptimization=0;--wrap-mode=nodownload'")
+        self.shell("ninja -C build")
+        self.assertIn("always_linearizable", self.shell("build/first sweep small", 1))
+        self.assertIn("no work to do", self.shell("cmake build && ninja -C build"))
 
 
 unittest.main()
