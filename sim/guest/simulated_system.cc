@@ -173,14 +173,7 @@ void srand48(long seed) noexcept {
   if (!in_turn()) real(seed);
 }
 
-// std::random_device asks the processor, where it can: no function of the C library's. Weak, for a
-// program that has libstdc++ within itself.
-[[gnu::weak]] unsigned _ZNSt13random_device9_M_getvalEv(void* self) {
-  static auto* const real = next<unsigned(void*)>("_ZNSt13random_device9_M_getvalEv");
-  return in_turn() ? static_cast<unsigned>(drawn()) : real(self);
-}
-
-// The same of libc++.
+// libc++'s std::random_device; that of libstdc++ is in simulated_system_linking.cc.
 [[gnu::weak]] unsigned _ZNSt3__113random_deviceclEv(void* self) {
   static auto* const real = next<unsigned(void*)>("_ZNSt3__113random_deviceclEv");
   return in_turn() ? static_cast<unsigned>(drawn()) : real(self);

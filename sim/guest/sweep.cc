@@ -10,6 +10,7 @@
 #include "reports/words.h"
 #include "sim/commands/commands.h"
 #include "sim/guest/guest_kind.h"
+#include "sim/guest/simulated_system_linking.h"
 #include "sim/run/replay.h"
 #include "sim/search/scenario_source.h"
 #include "sim/search/sweep.h"
@@ -65,6 +66,7 @@ std::string sweep_all(const sim::NodeKind& kind, const Sweep& wanted) {
 }  // namespace
 
 std::string sweep(const Testing& testing, const Sweep& options) {
+  if (const char* const problem = sim::linking_problem()) return problem;
   try {
     const sim::GuestKind kind(testing, "PROGRAM");
     const char* const one = std::getenv(kReplay);

@@ -1,13 +1,19 @@
 // The main() of a user's test program.
 #include <quorate/test.h>
 
+#include "sim/commands/cli.h"
 #include "sim/commands/commands.h"
 #include "sim/guest/guest_kind.h"
+#include "sim/guest/simulated_system_linking.h"
 #include "sim/run/second_run.h"
 
 namespace quorate {
 
 int test_main(int argc, char** argv, const Testing& testing, const char* file, unsigned line) {
+  if (const char* const problem = sim::linking_problem()) {
+    cli::complain(problem);
+    return cli::kBadInput;
+  }
   const sim::GuestKind kind(testing, argc > 0 ? argv[0] : "test", reports::SourceLine{file, line});
   sim::serve_second_runs(kind, argc, argv);
   return cli::run_test_program(kind, argc, argv);
