@@ -23,6 +23,8 @@ class BlackBoxChecker final : public Checker {
   // A run begins. The world and the model, which is null for registers, must stay until it is over.
   void begin(const World& world, const Topology& topology, std::uint32_t clients,
              const linear::Model* model, std::function<std::string(NodeId)> state);
+  // Writes must succeed again only if no node is down for good.
+  void need_all_nodes() { evidence_.quorum = static_cast<int>(evidence_.nodes.size()); }
   void carried_out(NodeId node, std::uint64_t index, std::string_view command);
   void wrote(NodeId from, NodeId to, std::size_t bytes);
   // At the end of a run.

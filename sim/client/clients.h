@@ -11,33 +11,20 @@
 #include <vector>
 
 #include "core/base/buffer.h"
+#include "sim/client/client_group.h"
 #include "sim/client/request.h"
-#include "sim/client/script.h"
-#include "sim/world/world.h"
 
 namespace quorate::sim {
 
-class Clients {
+// Their alarms: kAlarms + 2 * client for the next step, + 1 for the end of patience.
+class Clients final : public ClientGroup {
  public:
-  // Their alarms: kAlarms + 2 * client for the next step, + 1 for the end of patience.
-  static constexpr std::uint32_t kAlarms = 1u << 24;
-
-  // The world and the listeners must stay until the run is over. Null listeners are skipped.
   void begin(World& world, const ClientsSettings& settings,
-             std::initializer_list<ClientListener*> listeners);
-  // Requires an event of a client's pipe, or one of their alarms.
-  void happened(const Happening& event);
-
-  // For Manners::grows_patient: when the faults are over, and how long a try may take from then on.
-  void be_patient(Time from, Duration longest) {
-    patient_from_ = from;
-    longest_try_ = longest;
-  }
-
-  bool all_done() const { return done_ == clients_.size(); }
-  bool draw_writes() const;
-  // One more write, by the first client. Requires all_done() and draw_writes().
-  void write_once_more();
+             std::initializer_list<ClientListener*> listeners) override;
+  void happened(const Happening& event) override;
+  bool all_done() const override { return done_ == clients_.size(); }
+  bool draw_writes() const override;
+  void write_once_more() override;
 
  private:
   enum class Link : std::uint8_t { none, pausing, dialing, connected, pausing_connected };
@@ -122,8 +109,6 @@ class Clients {
   ClientsSettings settings_;
   std::vector<ClientListener*> listeners_;
   std::vector<Client> clients_;
-  Time patient_from_ = Time::never();
-  Duration longest_try_;
   std::size_t done_ = 0;
   std::size_t writers_ = 0;  // that are not done
 };

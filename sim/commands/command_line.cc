@@ -15,6 +15,7 @@
 #include "sim/commands/help_text.h"
 #include "sim/json/scenario_error.h"
 #include "sim/json/wording.h"
+#include "sim/run/cannot_run.h"
 
 namespace quorate::cli {
 
@@ -91,6 +92,9 @@ int run_and_complain(const Program& program, int argc, char** argv) {
     complain(as_typed(error.what()));
   } catch (const BadInput& error) {
     complain(as_typed(error.what()));
+  } catch (const sim::CannotRun& error) {
+    complain("no verdict: " + as_typed(error.what()));
+    return kUndecided;
   } catch (const std::bad_alloc&) {
     complain("there is not enough memory for this");
   } catch (const std::exception& error) {

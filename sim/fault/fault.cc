@@ -7,6 +7,7 @@ namespace quorate::sim {
 namespace {
 
 constexpr std::uint32_t kNodeRestart = Faults::kAlarms - 64;  // + the node
+constexpr std::int64_t kSurvivesPowerCut = 33;                // percent
 
 // One machine's part in a power cut.
 void lose_power(World& world, NodeId node, Duration lasts, std::uint32_t index,
@@ -18,8 +19,9 @@ void lose_power(World& world, NodeId node, Duration lasts, std::uint32_t index,
   const auto unsynced = static_cast<std::int64_t>(world.disk(node).unsynced().value());
   const std::int64_t keep =
       std::clamp(draw({-unsynced, 2 * unsynced}, Purpose::survives), {}, unsynced);
-  world.lose_power(node, ByteCount(static_cast<std::uint64_t>(keep)), 0,
-                   world.choice().draw(Purpose::torn_bit, node.value(), index), observer);
+  const std::uint64_t noise = world.choice().draw(Purpose::torn_bit, node.value(), index);
+  world.servers().loses_power(node, kSurvivesPowerCut, false, noise);
+  world.lose_power(node, ByteCount(static_cast<std::uint64_t>(keep)), 0, noise, observer);
   const Duration down(draw({lasts.us() / 2, lasts.us()}, Purpose::fault_restart));
   world.set_alarm(world.now() + down, kNodeRestart + node.value());
 }
@@ -301,6 +303,7 @@ void Faults::crash(World& world, std::uint32_t index, Observer& observer) {
     if (fault.torn && keep > 1)
       keep -= world.choice().below(keep / 2, Purpose::survives, fault.node.value(), index);
     const std::uint64_t noise = world.choice().draw(Purpose::torn_bit, fault.node.value(), index);
+    world.servers().loses_power(fault.node, fault.survives_percent, fault.torn, noise);
     world.lose_power(fault.node, ByteCount(keep), torn, noise, observer);
   }
   if (fault.restart_after) {
@@ -339,7 +342,10 @@ void Faults::restart(World& world, NodeId node, Observer& observer) {
   if (world.is_up(node) || contains(down_for_good_, node)) return;
   // A failed sync has left bytes in memory that no disk has: only a restart of the machine clears
   // them (sim/docs/faults.md, fail_sync).
-  if (world.disk(node).lost) world.lose_power(node, ByteCount(), 0, 0, observer);
+  if (world.disk(node).lost) {
+    world.servers().loses_power(node, 0, false, 0);
+    world.lose_power(node, ByteCount(), 0, 0, observer);
+  }
   for (std::size_t i = 0; i < damages_.size(); ++i)
     if (faults_[damages_[i]].node == node)
       of_format_->strike(world, faults_[damages_[i]], damages_[i], observer);

@@ -9,7 +9,7 @@
 
 #include "sim/check/checker.h"
 #include "sim/check/coverage.h"
-#include "sim/client/script.h"
+#include "sim/client/client_group.h"
 #include "sim/fault/plan.h"
 #include "sim/run/run_event.h"
 
@@ -37,6 +37,8 @@ class Cluster {
   virtual Checker& begin(const RunContext& run) = 0;
   // Sets their manners, and what they ask unless that is registers.
   virtual void equip(ClientsSettings& clients) = 0;
+  // Null: the usual ones, which speak RESP2 over the world's pipes.
+  virtual ClientGroup* own_clients() { return nullptr; }
   virtual FormatFaults* format_faults() { return nullptr; }
   virtual void clients_began() {}
   // Of a party of its own: World::is_of_stranger().
@@ -46,6 +48,8 @@ class Cluster {
   virtual void add_moments(NodeId /*node*/, std::vector<After>& /*to*/) const {}
   // At the end.
   virtual void add_coverage(Coverage& to) const = 0;
+  // Ends the sentence of a violation: what its reader should know of the simulator in this run.
+  virtual std::string caveat() const { return {}; }
 
   // ---- its words, asked for only while a run is recorded
 

@@ -27,7 +27,7 @@ std::string command_for(const NodeKind& kind, const char* verb, const std::strin
                         std::uint64_t seed) {
   const std::string mistake = kind.mistake();
   return reports::shell_word(kind.program()) + ' ' + verb + ' ' + reports::shell_word(file) +
-         " --seed " + std::to_string(seed) +
+         " --seed " + std::to_string(seed) + kind.arguments() +
          (mistake.empty() ? "" : " --mistake " + reports::shell_word(mistake));
 }
 

@@ -40,6 +40,9 @@ class NodeKind {
   // The line of the user's code to which reports link a failure that names none itself.
   virtual std::optional<reports::SourceLine> source() const { return {}; }
 
+  // What those commands need to name these nodes, with a space before each option.
+  virtual std::string arguments() const { return {}; }
+
   // ---- runs
 
   // Servers, clients' manners, checker and words, for one run after the other. The kind must
@@ -48,8 +51,8 @@ class NodeKind {
   // Code that is not trusted may crash, hang or fail to repeat, and each of these is a violation.
   // So it never runs in the process that reports. In trusted code they are bugs of quorate.
   virtual bool is_trusted() const { return false; }
-  // Whether the nodes' code runs in the worker's own process, whose memory is then put back after
-  // each run (process_image.h). Only asked of a kind that is not trusted.
+  // Whether the nodes' code is a part of the worker's own program, whose memory is then put back
+  // after each run (process_image.h). Otherwise the death of a worker is no verdict on the nodes.
   virtual bool shares_process() const { return true; }
   // False: no fault leaves a node down for good.
   virtual bool any_majority_suffices() const { return true; }

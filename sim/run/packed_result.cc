@@ -20,7 +20,7 @@ void members(Packing& each, RunEvent& of) {
 void members(Packing& each, RunResult& of) {
   each(of.violated, of.further_violations, of.not_judged, of.digest, of.happenings, of.ended_at,
        of.took_us, of.nodes, of.faults, of.fault_fates, of.committed, of.answers, of.coverage,
-       of.events, of.history, of.openings);
+       of.events, of.history, of.openings, of.cannot_run);
 }
 
 RunResult result_of(const JobResult& job) {

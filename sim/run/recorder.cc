@@ -160,14 +160,29 @@ void Recorder::add_messages(const std::vector<Carried>& news) {
       sends_[message.number] = add(std::move(send));
       continue;
     }
-    const bool has_come = message.fate == Carried::Fate::came;
-    const std::uint64_t number = add({.type = has_come ? Type::receive : Type::loss,
-                                      .at = world_.now(),
-                                      .party = message.to,
-                                      .peer = message.from,
-                                      .cause = sends_.extract(message.number).mapped()});
-    if (has_come) causes_[message.to] = number;
+    carry(sends_.extract(message.number).mapped(), message.from, message.to,
+          message.fate == Carried::Fate::came);
   }
+}
+
+std::uint64_t Recorder::send(Party from, Party to, std::string_view bytes, bool is_damaged) {
+  constexpr std::size_t kLongestCaption = 60;
+  return add({.type = Type::send,
+              .at = world_.now(),
+              .party = from,
+              .peer = to,
+              .caption = explains_messages_ ? reading::shown(bytes, kLongestCaption) : "",
+              .is_damaged = is_damaged,
+              .bytes = std::string(keeps_bytes_ ? bytes : "")});
+}
+
+void Recorder::carry(std::uint64_t ticket, Party from, Party to, bool has_come) {
+  const std::uint64_t number = add({.type = has_come ? Type::receive : Type::loss,
+                                    .at = world_.now(),
+                                    .party = to,
+                                    .peer = from,
+                                    .cause = ticket});
+  if (has_come) causes_[to] = number;
 }
 
 }  // namespace quorate::sim

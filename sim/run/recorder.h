@@ -20,6 +20,9 @@ class Recorder final : public ClientListener {
 
   // For the cluster; the arguments are those of RunEvent.
   void note(NodeId node, std::string text, std::string caption, NodeId peer = {});
+  // For messages that do not go through the world's pipes. send() returns the ticket for carry().
+  std::uint64_t send(Party from, Party to, std::string_view bytes, bool is_damaged);
+  void carry(std::uint64_t ticket, Party from, Party to, bool has_come);
   // Notes what the process has printed since the last time as that node's output.
   void note_output(NodeId node);
 

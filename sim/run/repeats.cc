@@ -94,7 +94,9 @@ std::optional<Violated> check_repeats(const NodeKind& kind, const Scenario& scen
   for (int layout = 1; layout <= options.times; ++layout) {
     const SecondRun run{seed, layout, options.is_thorough, options.goes_on};
     const RunResult second = make_second_run(kind, scenario, run);
-    if (second.not_judged == kTooLong || second.digest == first.digest) continue;
+    if (second.not_judged == kTooLong || !second.cannot_run.empty() ||
+        second.digest == first.digest)
+      continue;
     kind.repeat_sample().has_failed = true;
     const Parting parting = find_parting(kind, scenario, run, first, second);
     const About& about = AlwaysRepeats::kAbout;

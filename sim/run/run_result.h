@@ -49,6 +49,7 @@ struct RunResult {
   // With RunOptions::goes_on: those after it, but none twice that differs in its numbers alone.
   std::vector<Violated> further_violations;
   std::string not_judged;  // the check that had too much to search, or kTooLong; empty: none
+  std::string cannot_run;  // what a CannotRun says; then nothing else is set
 
   std::uint64_t digest = 0;
   std::uint64_t happenings = 0;  // steps of the world

@@ -5,6 +5,7 @@
 
 #include "reports/words.h"
 #include "sim/run/call_site.h"
+#include "sim/run/cannot_run.h"
 #include "sim/run/expectations.h"
 #include "sim/world/node_names.h"
 
@@ -114,9 +115,15 @@ void Runner::begin_clients() {
 
 RunResult Runner::run(const Scenario& scenario, std::uint64_t seed, RunOptions options) {
   constexpr std::uint64_t kStepsPerSignOfLife = 256;
-  if (begin(scenario, seed, std::move(options)))
-    while (advance(kStepsPerSignOfLife)) call_site->at_us = world_.now().us();
-  end();
+  try {
+    if (begin(scenario, seed, std::move(options)))
+      while (advance(kStepsPerSignOfLife)) call_site->at_us = world_.now().us();
+    end();
+  } catch (const CannotRun& why) {
+    RunResult none;
+    none.cannot_run = why.what();
+    return none;
+  }
   return result();
 }
 
@@ -161,9 +168,12 @@ bool Runner::take_steps(std::uint64_t happenings) {
 }
 
 void Runner::tell_client(const Happening& happening) {
-  if (world_.is_of_stranger(happening)) [[unlikely]]
-    return cluster_->happened(happening);
-  clients_.happened(happening);
+  if (world_.is_of_stranger(happening)) [[unlikely]] {
+    cluster_->happened(happening);
+    turns_over();
+  } else {
+    clients_.happened(happening);
+  }
   if (!clients_.all_done() || clients_done_) return;
   clients_done_ = true;
   clients_done_at_ = world_.now();
@@ -244,7 +254,9 @@ bool Runner::is_over() {
     clients_.write_once_more();
     if (recorder_) recorder_->step_ended({});  // the next step may already consume the request
   }
-  return next == Next::end;
+  if (next != Next::end) return false;
+  clients_done_ = !clients_.ask_at_end();
+  return clients_done_;
 }
 
 void Runner::end() {
@@ -294,6 +306,7 @@ RunResult Runner::result() {
   result.committed = checker_->committed();
   result.answers = checker_->evidence().answers;
   result.coverage = coverage();
+  if (result.violated) result.violated->sentence += cluster_->caveat();
   if (result.faults == 0 && !kind_.is_trusted())
     result.coverage.not_looked_at.emplace_back("faults: none has struck");
   result.events = std::move(events_);

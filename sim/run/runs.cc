@@ -7,6 +7,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "sim/run/cannot_run.h"
 #include "sim/run/kept_memory.h"
 #include "sim/run/packed_result.h"
 #include "sim/run/repeats.h"
@@ -23,6 +24,17 @@ namespace {
                            std::to_string(run.seed) + "; replay that seed under a debugger");
 }
 
+// Nodes that have memory of their own can only crash themselves: the worker is the simulator.
+RunResult result_with_verdict(const NodeKind& kind, const JobResult& job, const RunOrder& run) {
+  RunResult result = result_of(job);
+  if (job.death && !kind.shares_process() && result.violated)
+    result.cannot_run =
+        "the simulator has failed, perhaps by a node's wild write: " + result.violated->sentence;
+  if (result.cannot_run.empty()) return result;
+  throw CannotRun(result.cannot_run + " (" + run.scenario.file + ", seed " +
+                  std::to_string(run.seed) + ")");
+}
+
 void tell_if_killed(const JobResult& job) {
   if (job.killed_by == 0 || job.death) return;
   std::fprintf(stderr,
@@ -37,6 +49,7 @@ WorkerSettings worker_settings(const NodeKind& kind, const Jobs& jobs) {
   settings.jobs = static_cast<unsigned>(std::max(jobs.count, 1));
   settings.interrupted = jobs.interrupted;
   settings.restores_image = !kind.is_trusted() && kind.shares_process();
+  if (!kind.shares_process()) settings.asleep_ms = INT64_MAX;  // it waits for other processes
   if (!kind.is_trusted()) return settings;
   // Its scenarios may be large, and it never sleeps unless the machine swaps.
   settings.cpu_ms *= 10;
@@ -68,7 +81,8 @@ int run_all(const NodeKind& kind, std::size_t count,
   const auto take_result = [&](JobResult&& job) {
     if (job.death && kind.is_trusted()) report_own_death(*job.death, order(job.item));
     tell_if_killed(job);
-    RunResult result = result_of(job);
+    RunResult result =
+        kind.is_trusted() ? result_of(job) : result_with_verdict(kind, job, order(job.item));
     if (!kind.is_trusted() && !result.violated) {
       const RunOrder made = order(job.item);
       const RepeatSample::Check check = kind.repeat_sample().check_for(made.scenario, made.seed);
@@ -92,7 +106,8 @@ RunResult run_one(const NodeKind& kind, const Scenario& scenario, std::uint64_t 
   const auto add = [&](const RunEvent& event) {
     options.on_event ? options.on_event(event) : events.push_back(event);
   };
-  WorkerSettings settings;
+  WorkerSettings settings = worker_settings(kind, {});
+  settings.restores_image = false;
   settings.on_part = [&](std::string_view part) { add(unpacked<RunEvent>(part)); };
   const auto run = [&](std::uint64_t) {
     RunOptions sending = options;
@@ -102,7 +117,7 @@ RunResult run_one(const NodeKind& kind, const Scenario& scenario, std::uint64_t 
   RunResult result;
   const auto take = [&](JobResult&& job) {
     tell_if_killed(job);
-    result = result_of(job);
+    result = result_with_verdict(kind, job, {scenario, seed});
     if (options.records_events && job.death && job.death->place.node != 0)
       for (const RunEvent& note :
            output_notes(job.death->place.node, result.ended_at, job.untaken_output))

@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "sim/scenario/scenario_format.h"
 #include "sim/spec/topology.h"
 
 namespace quorate::sim {
@@ -87,6 +88,7 @@ void remove_node(Scenario& scenario, std::int64_t gone) {
 }
 
 void fewer_nodes(const NodeKind& kind, const Scenario& from, const Attempt& attempt) {
+  if (kind.format().fixed_nodes() > 0) return;
   const auto count = topology_of(from).size;
   const std::int64_t now = (from.cluster.*count).max;
   Changed changed(from, attempt);

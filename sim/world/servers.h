@@ -47,6 +47,13 @@ class Servers {
   // The node's turn goes on, but nothing that it does from now on has an effect.
   virtual void cut_short(const World& /*world*/, NodeId /*node*/) {}
 
+  // For servers that have disks and connections of their own. `survives_percent` is the chance of
+  // what is not synced, and `noise` is drawn for this loss. stops() follows it, and any other end.
+  virtual void loses_power(NodeId /*node*/, std::int64_t /*survives_percent*/, bool /*is_torn*/,
+                           std::uint64_t /*noise*/) {}
+  virtual void stops(NodeId /*node*/) {}
+  virtual void cut(NodeId /*a*/, NodeId /*b*/) {}
+
   // With WorldSettings::gathers, the calls between these two are one turn.
   virtual void begin_gathering(Server& /*server*/, Env& /*env*/) {}
   virtual void end_gathering(Server& /*server*/, Env& /*env*/) {}

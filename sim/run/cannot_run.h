@@ -1,0 +1,14 @@
+// The end of a run that has no verdict: the nodes need what the simulator, or this machine, lacks.
+//
+// A cluster throws it in a run; runs.h passes it on to the command, which ends with exit code 4.
+#pragma once
+
+#include <stdexcept>
+
+namespace quorate::sim {
+
+struct CannotRun : std::runtime_error {
+  using runtime_error::runtime_error;
+};
+
+}  // namespace quorate::sim
