@@ -1,0 +1,42 @@
+// Where programs live in the address space.
+//
+// Each process has a window of addresses, so that many fit into the simulator's own process. All
+// addresses are chosen here and none by the real kernel, so they are the same in every run.
+#pragma once
+
+#include "sim/program/cpu/registers.h"
+
+namespace quorate::sim::program {
+
+inline constexpr std::uint64_t kGiB = std::uint64_t{1} << 30;
+
+struct Window {
+  static constexpr Address kFirst = 0x2000'0000'0000;
+  static constexpr std::uint64_t kSize = 256 * kGiB;
+  static constexpr unsigned kCount = 192;
+  static constexpr Address kEndOfAll = kFirst + kCount * kSize;
+  // A library is in the middle of a slot. The rest of the slot is for call_sites.h.
+  static constexpr std::uint64_t kSlot = 4 * kGiB;
+  static constexpr std::uint64_t kStackSize = 8 << 20;
+
+  unsigned number = 0;
+
+  Address begin() const { return kFirst + number * kSize; }  // and the slots
+  Address mappings() const { return begin() + 128 * kGiB; }
+  Address heap() const { return begin() + 192 * kGiB; }
+  Address stack() const { return end() - kGiB; }  // its lowest address
+  Address end() const { return begin() + kSize; }
+  bool holds(Address at, std::uint64_t size) const {
+    return at >= begin() && at <= end() && size <= end() - at;
+  }
+};
+
+// Whether a program may ask for these addresses. Linux puts the simulator itself into the others.
+constexpr bool is_for_programs(Address at, std::uint64_t size) {
+  const auto is_within = [&](Address from, Address to) {
+    return at >= from && at <= to && size <= to - at;
+  };
+  return is_within(0x1'0000, 0x5500'0000'0000) || is_within(0x5800'0000'0000, 0x7000'0000'0000);
+}
+
+}  // namespace quorate::sim::program

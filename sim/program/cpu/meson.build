@@ -1,0 +1,8 @@
+# sim/program/cpu: runs a program's threads on the real processor, in memory of their own.
+cpu_sources = files(
+  'call_sites.cc',
+  'instruction_length.cc',
+  'processor.cc',
+  'real_memory.cc',
+  'space.cc',
+)

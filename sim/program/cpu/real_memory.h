@@ -1,0 +1,58 @@
+// The real memory behind a program's addresses: in this process, or in a helper process.
+//
+// A helper is a fork of this process that only does what it is asked, and never runs at the same
+// time. It is for programs that can't share an address space: the child of a fork(), and one that
+// needs addresses outside its window. A call costs about ten times as much there.
+#pragma once
+
+#include <sys/types.h>
+
+#include <array>
+#include <memory>
+#include <span>
+#include <string>
+
+#include "sim/program/cpu/layout.h"
+
+namespace quorate::sim::program {
+
+inline char* pointer_to(Address address) {
+  return reinterpret_cast<char*>(address);  // NOLINT(performance-no-int-to-ptr)
+}
+
+// Each function throws CannotRun if the helper has died.
+class RealMemory {
+ public:
+  RealMemory() = default;  // that of this process
+  RealMemory(RealMemory&& other) noexcept { *this = std::move(other); }
+  RealMemory& operator=(RealMemory&& other) noexcept;
+  ~RealMemory();
+
+  bool is_here() const { return helper_ == 0; }
+  // A helper with a copy of this memory. Of this process's windows it gets only that one.
+  RealMemory fork(Window window) const;
+
+  Stop run(Registers& registers) const;
+  // A call of the real kernel on this memory: munmap, mprotect, madvise, mremap.
+  long call(long number, Address at, std::uint64_t size, long c = 0, long d = 0, long e = 0) const;
+  // As mmap(). `path` is empty for anonymous memory.
+  long map(Address at, std::uint64_t size, int protection, int flags, const std::string& path,
+           std::uint64_t offset) const;
+  // These require that the memory is mapped, and may be read or written.
+  bool read(Address from, std::span<char> to) const;
+  bool write(Address to, std::span<const char> from) const;
+
+ private:
+  struct Order;
+
+  static void carry_out(Order& order);
+  [[noreturn]] static void serve(Order* order);
+  static long fork_helper(Order* order, long flags);
+  static Order* orders();
+  long ask(Order& order) const;
+
+  pid_t helper_ = 0;
+  Order* order_ = nullptr;  // shared with the helper
+};
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,51 @@
+// A thread of a program while it does not run: its x86-64 registers, and why it has stopped.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+
+namespace quorate::sim::program {
+
+using Address = std::uint64_t;
+
+inline constexpr std::uint64_t kPage = 4096;
+constexpr std::uint64_t page_down(std::uint64_t bytes) { return bytes & ~(kPage - 1); }
+constexpr std::uint64_t page_up(std::uint64_t bytes) { return page_down(bytes + kPage - 1); }
+
+// In the order of mcontext_t, which signal handlers see.
+struct GeneralRegisters {
+  std::uint64_t r8 = 0, r9 = 0, r10 = 0, r11 = 0, r12 = 0, r13 = 0, r14 = 0, r15 = 0;
+  std::uint64_t rdi = 0, rsi = 0, rbp = 0, rbx = 0, rdx = 0, rax = 0, rcx = 0, rsp = 0;
+  std::uint64_t rip = 0, flags = 0x202;
+};
+
+// The x87, SSE, AVX and AVX-512 registers, in the format of XSAVE. Initially as after execve().
+struct alignas(64) VectorRegisters {
+  std::array<std::uint8_t, 24> x87{0x7f, 0x03};
+  std::uint32_t mxcsr = 0x1f80;
+  std::array<std::uint8_t, 2660> rest{};
+};
+
+struct Registers : GeneralRegisters {
+  std::uint64_t fs = 0;
+  VectorRegisters vectors;
+};
+
+struct Stop {
+  enum class Kind : std::uint8_t {
+    call,   // its number is in rax, and rip is behind the instruction
+    fault,  // rip is at the instruction
+    spins,  // it has made no call for kSpinSeconds of processor time
+  };
+
+  Kind kind = Kind::call;
+  bool was_trapped = false;  // a call that has cost a signal: its site is not patched
+  int signal = 0;            // these three: of a fault, as in siginfo_t
+  int code = 0;
+  Address address = 0;
+};
+
+inline constexpr int kSpinSeconds = 2;
+
+}  // namespace quorate::sim::program
