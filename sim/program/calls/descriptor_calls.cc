@@ -1,0 +1,239 @@
+// The calls on descriptors as such: closing, duplicating, flags and locks. And pipes and eventfds.
+#include <fcntl.h>
+#include <linux/close_range.h>
+#include <sys/eventfd.h>
+#include <sys/file.h>
+#include <sys/ioctl.h>
+#include <sys/resource.h>
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <cstring>
+
+#include "reports/words.h"
+#include "sim/program/calls/table.h"
+
+namespace quorate::sim::program {
+
+namespace {
+
+long sys_close(Call& call, int descriptor) {
+  call.file(descriptor);
+  call.kernel.close(call.machine, call.process, descriptor);
+  return 0;
+}
+
+long sys_close_range(Call& call, unsigned first, unsigned last, unsigned flags) {
+  require(first <= last && (flags & ~(CLOSE_RANGE_CLOEXEC | CLOSE_RANGE_UNSHARE)) == 0, EINVAL);
+  for (std::size_t one = first; one <= last && one < call.process.descriptors.size(); ++one) {
+    if (call.process.descriptors[one].file == 0) continue;
+    if ((flags & CLOSE_RANGE_CLOEXEC) != 0)
+      call.process.descriptors[one].closes_at_exec = true;
+    else
+      sys_close(call, static_cast<int>(one));
+  }
+  return 0;
+}
+
+bool is_within_limit(const Call& call, int descriptor) {
+  return descriptor >= 0 &&
+         static_cast<std::uint64_t>(descriptor) < limit_of(call.process, RLIMIT_NOFILE).soft;
+}
+
+long sys_dup(Call& call, int descriptor) {
+  return call.kernel.install(call.machine, call.process, call.file(descriptor), false);
+}
+
+long sys_dup3(Call& call, int descriptor, int copy, int flags) {
+  require(descriptor != copy && (flags & ~O_CLOEXEC) == 0, EINVAL);
+  OpenFile& file = call.file(descriptor);
+  require(is_within_limit(call, copy), EBADF);
+  if (call.find_file(copy) != nullptr) sys_close(call, copy);
+  return call.kernel.install(call.machine, call.process, file, flags != 0, copy);
+}
+
+long sys_dup2(Call& call, int descriptor, int copy) {
+  call.file(descriptor);
+  return descriptor == copy ? copy : sys_dup3(call, descriptor, copy, 0);
+}
+
+// ---- locks
+
+const FileLock* lock_in_the_way(const Machine& machine, const FileLock& wanted) {
+  const auto found = std::ranges::find_if(machine.locks, [&](const FileLock& held) {
+    return held.file == wanted.file && held.is_flock == wanted.is_flock &&
+           held.owner != wanted.owner && held.begin < wanted.end && wanted.begin < held.end &&
+           (held.is_exclusive || wanted.is_exclusive);
+  });
+  return found == machine.locks.end() ? nullptr : &*found;
+}
+
+// What the owner holds of that range is given up first.
+long set_lock(Call& call, const FileLock& wanted, bool unlocks, bool waits) {
+  if (!unlocks && lock_in_the_way(call.machine, wanted) != nullptr)
+    return waits ? call.wait(Until::news) : -EAGAIN;
+  std::vector<FileLock> locks;
+  for (FileLock held : call.machine.locks) {
+    const bool is_own =
+        held.file == wanted.file && held.is_flock == wanted.is_flock && held.owner == wanted.owner;
+    if (is_own && held.end > wanted.end)
+      locks.emplace_back(held).begin = std::max(held.begin, wanted.end);
+    if (is_own) held.end = std::min(held.end, wanted.begin);
+    if (held.begin < held.end) locks.push_back(held);
+  }
+  if (!unlocks) locks.push_back(wanted);
+  call.machine.locks = std::move(locks);
+  call.kernel.agenda.stir(call.machine.party);
+  return 0;
+}
+
+long sys_flock(Call& call, int descriptor, int how) {
+  const FileRef file = call.file_as<DiskFile>(descriptor, EINVAL).file;
+  const int type = how & ~LOCK_NB;
+  require(type == LOCK_SH || type == LOCK_EX || type == LOCK_UN, EINVAL);
+  const std::uint64_t owner = FileLock::kOfOpenFile + call.file(descriptor).number;
+  return set_lock(call, {file, true, owner, 0, UINT64_MAX, type == LOCK_EX}, type == LOCK_UN,
+                  (how & LOCK_NB) == 0);
+}
+
+long lock_record(Call& call, OpenFile& file, int command, Address at) {
+  const DiskFile* const on_disk = file.as<DiskFile>();
+  require(on_disk != nullptr, EBADF);
+  auto given = call.get<struct flock>(at);
+  const std::uint64_t base = given.l_whence == SEEK_CUR   ? on_disk->position
+                             : given.l_whence == SEEK_END ? size_of(call.disk, on_disk->file)
+                                                          : 0;
+  const std::uint64_t start = base + given.l_start, end = start + given.l_len;
+  const FileLock wanted{
+      on_disk->file,
+      false,
+      command >= F_OFD_GETLK ? FileLock::kOfOpenFile + file.number : call.process.pid,
+      given.l_len < 0 ? end : start,
+      given.l_len == 0  ? UINT64_MAX
+      : given.l_len < 0 ? start
+                        : end,
+      given.l_type == F_WRLCK};
+  require(static_cast<long>(wanted.begin) >= 0 && given.l_type >= 0 && given.l_type <= F_UNLCK,
+          EINVAL);
+  if (command != F_GETLK && command != F_OFD_GETLK) {
+    const int unfit = given.l_type == F_WRLCK ? O_RDONLY : O_WRONLY;
+    require(given.l_type == F_UNLCK || (file.flags & O_ACCMODE) != unfit, EBADF);
+    return set_lock(call, wanted, given.l_type == F_UNLCK,
+                    command == F_SETLKW || command == F_OFD_SETLKW);
+  }
+  given.l_type = F_UNLCK;
+  if (const FileLock* const held = lock_in_the_way(call.machine, wanted)) {
+    given.l_type = held->is_exclusive ? F_WRLCK : F_RDLCK;
+    given.l_whence = SEEK_SET;
+    given.l_start = static_cast<off_t>(held->begin);
+    given.l_len = held->end == UINT64_MAX ? 0 : static_cast<off_t>(held->end - held->begin);
+    given.l_pid = held->owner < FileLock::kOfOpenFile ? static_cast<pid_t>(held->owner) : -1;
+  }
+  return call.put(at, given);
+}
+
+// ---- flags
+
+long sys_fcntl(Call& call, int descriptor, int command, Address argument) {
+  constexpr int kChangeable = O_APPEND | O_NONBLOCK | O_DIRECT | O_NOATIME;
+  OpenFile& file = call.file(descriptor);
+  bool& closes_at_exec = call.process.descriptors[descriptor].closes_at_exec;
+  const auto number = static_cast<int>(argument);
+  call.is_idle = true;
+  switch (command) {
+    case F_DUPFD:
+    case F_DUPFD_CLOEXEC:
+      require(is_within_limit(call, number), EINVAL);
+      return call.kernel.install(call.machine, call.process, file, command != F_DUPFD, number);
+    case F_GETFD: return closes_at_exec ? FD_CLOEXEC : 0;
+    case F_SETFD: closes_at_exec = (number & FD_CLOEXEC) != 0; return 0;
+    case F_GETFL: return file.flags;
+    case F_SETFL:
+      if ((number & O_ASYNC) != 0) call.lacks("fcntl(O_ASYNC)", EINVAL);
+      file.flags = (file.flags & ~kChangeable) | (number & kChangeable);
+      return 0;
+    case F_GETLK:
+    case F_SETLK:
+    case F_SETLKW:
+    case F_OFD_GETLK:
+    case F_OFD_SETLK:
+    case F_OFD_SETLKW: return lock_record(call, file, command, argument);
+    case F_GETPIPE_SZ:
+    case F_SETPIPE_SZ:
+      require(file.as<PipeEnd>() != nullptr, EBADF);
+      require(command == F_GETPIPE_SZ || argument <= Pipe::kSize, EPERM);
+      return Pipe::kSize;
+    case F_SET_RW_HINT: return 0;
+    default: call.lacks("fcntl(" + std::to_string(command) + ')', EINVAL);
+  }
+}
+
+std::size_t readable_bytes(const Call& call, OpenFile& file) {
+  if (const PipeEnd* const end = file.as<PipeEnd>())
+    return call.machine.pipes.at(end->pipe).bytes.size();
+  if (const DiskFile* const on_disk = file.as<DiskFile>())
+    return size_of(call.disk, on_disk->file) - on_disk->position;
+  require(file.as<SocketEnd>() != nullptr, ENOTTY);
+  const Socket& socket = call.kernel.network[file.as<SocketEnd>()->socket];
+  require(socket.state != Socket::State::listening, EINVAL);
+  return socket.datagrams.empty() ? socket.in.size() : socket.datagrams.front().bytes.size();
+}
+
+long sys_ioctl(Call& call, int descriptor, unsigned request, Address argument) {
+  constexpr unsigned kOfTerminals = 'T';
+  OpenFile& file = call.file(descriptor);
+  switch (request) {
+    case FIONBIO:
+      file.flags = (file.flags & ~O_NONBLOCK) | (call.get<int>(argument) != 0 ? O_NONBLOCK : 0);
+      return 0;
+    case FIOCLEX:
+    case FIONCLEX: return sys_fcntl(call, descriptor, F_SETFD, request == FIOCLEX ? FD_CLOEXEC : 0);
+    case FIONREAD: return call.put(argument, static_cast<int>(readable_bytes(call, file)));
+    case TIOCOUTQ: {
+      const Socket& socket =
+          call.kernel.network[call.file_as<SocketEnd>(descriptor, ENOTTY).socket];
+      return call.put(argument, static_cast<int>(socket.sent_bytes));
+    }
+    default:
+      if (_IOC_TYPE(request) == kOfTerminals || file.as<DiskFile>() != nullptr) return -ENOTTY;
+      call.lacks("ioctl(0x" + reports::hex16(request).substr(8) + ')', ENOTTY);
+  }
+}
+
+// ---- pipes and eventfds
+
+long sys_pipe2(Call& call, Address to, int flags) {
+  require((flags & ~(O_CLOEXEC | O_NONBLOCK)) == 0, EINVAL);
+  call.put(to, std::array{-1, -1});
+  const std::uint64_t number = ++call.machine.numbers_given;
+  call.machine.pipes[number].readers = 1;
+  const int reader = call.install(PipeEnd{number}, flags | O_RDONLY);
+  call.machine.pipes[number].writers = 1;
+  try {
+    return call.put(to, std::array{reader, call.install(PipeEnd{number}, flags | O_WRONLY)});
+  } catch (const CallFails&) {
+    sys_close(call, reader);
+    throw;
+  }
+}
+long sys_pipe(Call& call, Address to) { return sys_pipe2(call, to, 0); }
+
+long sys_eventfd2(Call& call, unsigned count, int flags) {
+  require((flags & ~(EFD_CLOEXEC | EFD_NONBLOCK | EFD_SEMAPHORE)) == 0, EINVAL);
+  return call.install(EventCounter{count, (flags & EFD_SEMAPHORE) != 0},
+                      O_RDWR | (flags & ~EFD_SEMAPHORE));
+}
+long sys_eventfd(Call& call, unsigned count) { return sys_eventfd2(call, count, 0); }
+
+}  // namespace
+
+CallRows descriptor_calls() {
+  return {row<sys_close>(SYS_close),     row<sys_close_range>(SYS_close_range),
+          row<sys_dup>(SYS_dup),         row<sys_dup2>(SYS_dup2),
+          row<sys_dup3>(SYS_dup3),       row<sys_flock>(SYS_flock),
+          row<sys_fcntl>(SYS_fcntl),     row<sys_ioctl>(SYS_ioctl),
+          row<sys_pipe>(SYS_pipe),       row<sys_pipe2>(SYS_pipe2),
+          row<sys_eventfd>(SYS_eventfd), row<sys_eventfd2>(SYS_eventfd2)};
+}
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,355 @@
+// Opening files, and what can be done to an open one besides reading and writing.
+#include <dirent.h>
+#include <fcntl.h>
+#include <linux/falloc.h>
+#include <linux/magic.h>
+#include <sys/mman.h>
+#include <sys/stat.h>
+#include <sys/statfs.h>
+#include <sys/sysmacros.h>
+#include <unistd.h>
+
+#include <cstdio>
+#include <cstring>
+
+#include "reports/words.h"
+#include "sim/program/calls/table.h"
+#include "sim/program/calls/transfer.h"
+#include "sim/program/kernel/fresh_disk.h"
+
+namespace quorate::sim::program {
+
+namespace {
+
+// ---- opening
+
+std::string text_of_mappings(const Space& space) {
+  std::string text;
+  for (const auto& [at, region] : space.regions()) {
+    std::array<char, 100> line{};
+    std::snprintf(line.data(), line.size(), "%08lx-%08lx %c%c%c%c %08lx 00:00 %d ", at, region.end,
+                  (region.protection & PROT_READ) != 0 ? 'r' : '-',
+                  (region.protection & PROT_WRITE) != 0 ? 'w' : '-',
+                  (region.protection & PROT_EXEC) != 0 ? 'x' : '-', region.shared != 0 ? 's' : 'p',
+                  region.path.empty() ? 0 : region.offset, region.path.empty() ? 0 : 1);
+    const bool is_stack = at == space.window().stack();
+    text += line.data() + (is_stack ? "[stack]" : region.shared != 0 ? "" : region.path) + '\n';
+  }
+  return text;
+}
+
+std::string text_of_special(Call& call, Special special) {
+  const Process& process = call.process;
+  std::string text;
+  switch (special) {
+    case Special::own_mappings: return text_of_mappings(call.space());
+    case Special::own_command_line: return process.command_line;
+    case Special::own_environment: return process.environment;
+    case Special::own_status:
+      text = std::to_string(process.pid) + " (" + process.name + ") R " +
+             std::to_string(process.parent);
+      for (int field = 5; field <= 52; ++field) text += field == 20 || field == 24 ? " 1" : " 0";
+      return text + '\n';
+    case Special::uptime:
+      return std::to_string(timespec_of(call.clock_ns(CLOCK_BOOTTIME)).tv_sec) + ".00 0.00\n";
+    case Special::uuid:
+      text = reports::hex16(call.kernel.throw_dice(call.machine));
+      text += reports::hex16(call.kernel.throw_dice(call.machine));
+      return text.insert(20, "-").insert(16, "-").insert(12, "-").insert(8, "-") + '\n';
+    default: return {};
+  }
+}
+
+long sys_openat(Call& call, int directory, Path path, int flags, mode_t mode) {
+  const bool is_exclusive = (flags & O_CREAT) != 0 && (flags & O_EXCL) != 0;
+  const bool writes = (flags & O_ACCMODE) != O_RDONLY;
+  const Found found = call.find(
+      directory, path, is_exclusive || (flags & O_NOFOLLOW) != 0 ? AT_SYMLINK_NOFOLLOW : 0);
+  require((flags & O_TMPFILE) != O_TMPFILE, EOPNOTSUPP);
+  require(!found.file || !is_exclusive, EEXIST);
+  if (!found.file && (flags & O_CREAT) == 0) return -ENOENT;  // too frequent to be thrown
+  require(found.file || !found.must_be_directory, EISDIR);
+  DiskFile opened{found.file ? found.file
+                             : FileRef{create_on_disk(call, found, S_IFREG | (mode & 07777))}};
+  const std::uint32_t type = mode_of(call.disk, opened.file) & S_IFMT;
+  require(type == S_IFDIR || (flags & O_DIRECTORY) == 0, ENOTDIR);
+  if ((flags & O_PATH) == 0) {
+    require(type != S_IFLNK, ELOOP);
+    require(type != S_IFSOCK, ENXIO);
+    require(type != S_IFDIR || !(writes || (flags & O_CREAT) != 0), EISDIR);
+    require(opened.file.inode != 0 || !(writes || (flags & O_TRUNC) != 0), EROFS);
+  }
+  if (const InodeId inode = opened.file.inode; inode != 0) {
+    const Special special = call.disk.at(inode).special;
+    if (special >= Special::standard_input && special <= Special::standard_error) {
+      const int standard = static_cast<int>(special) - static_cast<int>(Special::standard_input);
+      return call.kernel.install(call.machine, call.process, call.file(standard),
+                                 (flags & O_CLOEXEC) != 0);
+    }
+    opened.text = text_of_special(call, special);
+    if ((flags & O_TRUNC) != 0 && call.disk.at(inode).data.size() > 0)
+      resize_on_disk(call, inode, 0);
+  }
+  return call.install(std::move(opened), flags & ~(O_CREAT | O_EXCL | O_TRUNC | O_NOCTTY));
+}
+long sys_open(Call& call, Path path, int flags, mode_t mode) {
+  return sys_openat(call, AT_FDCWD, path, flags, mode);
+}
+long sys_creat(Call& call, Path path, mode_t mode) {
+  return sys_open(call, path, O_CREAT | O_WRONLY | O_TRUNC, mode);
+}
+
+long sys_memfd_create(Call& call, Address /*name*/, unsigned flags) {
+  const FileRef file{call.disk.create(S_IFREG | 0777, call.now())};
+  return call.install(DiskFile{file}, O_RDWR | ((flags & MFD_CLOEXEC) != 0 ? O_CLOEXEC : 0));
+}
+
+// ---- status
+
+long put_status(const Call& call, Address to, FileRef file) {
+  struct stat status {};
+  status.st_mode = mode_of(call.disk, file);
+  status.st_size = static_cast<off_t>(size_of(call.disk, file));
+  status.st_blksize = kPage;
+  status.st_blocks = static_cast<blkcnt_t>(page_up(status.st_size) / 512);
+  if (file.installed != nullptr) {
+    status.st_dev = 1;
+    status.st_ino = file.installed->number;
+    status.st_nlink = 1;
+    status.st_mtim.tv_sec = file.installed->modified_s;
+  } else {
+    const Inode& inode = call.disk.at(file.inode);
+    status.st_dev = 2;
+    status.st_ino = file.inode;
+    status.st_nlink = inode.links;
+    status.st_uid = status.st_gid = kUser;
+    status.st_mtim = timespec_of(1000 * call.machine.clock_at(inode.modified_at).us());
+    status.st_mtim.tv_sec += kEpochSeconds;
+  }
+  status.st_atim = status.st_ctim = status.st_mtim;
+  return call.put(to, status);
+}
+
+long sys_fstat(Call& call, int descriptor, Address to) {
+  OpenFile& file = call.file(descriptor);
+  if (const DiskFile* const on_disk = file.as<DiskFile>())
+    return put_status(call, to, on_disk->file);
+  struct stat status {};
+  status.st_mode = file.as<SocketEnd>() != nullptr ? S_IFSOCK | 0777
+                   : file.as<PipeEnd>() != nullptr ? S_IFIFO | 0600
+                   : file.as<Log>() != nullptr     ? S_IFCHR | 0600
+                                                   : 0600;
+  // By the number of a pseudo-terminal glibc flushes each line, so the trace has it in time.
+  // isatty() says no, so there are no colours.
+  if (file.as<Log>() != nullptr) status.st_rdev = makedev(136, 0);
+  status.st_dev = 3;
+  status.st_ino = file.number;
+  status.st_nlink = 1;
+  status.st_uid = status.st_gid = kUser;
+  status.st_blksize = kPage;
+  return call.put(to, status);
+}
+
+long sys_fstatat(Call& call, int directory, Path path, Address to, int flags) {
+  require((flags & ~(AT_SYMLINK_NOFOLLOW | AT_EMPTY_PATH | AT_NO_AUTOMOUNT)) == 0, EINVAL);
+  if ((flags & AT_EMPTY_PATH) != 0 && directory != AT_FDCWD && call.text(path).empty())
+    return sys_fstat(call, directory, to);
+  const FileRef file = call.find(directory, path, flags).file;
+  return file ? put_status(call, to, file) : -ENOENT;
+}
+long sys_stat(Call& call, Path path, Address to) {
+  return sys_fstatat(call, AT_FDCWD, path, to, 0);
+}
+long sys_lstat(Call& call, Path path, Address to) {
+  return sys_fstatat(call, AT_FDCWD, path, to, AT_SYMLINK_NOFOLLOW);
+}
+
+long put_file_system(const Call& call, Address to) {
+  struct statfs status {};
+  status.f_type = EXT4_SUPER_MAGIC;
+  status.f_bsize = status.f_frsize = kPage;
+  status.f_blocks = 64 * kGiB / kPage;
+  status.f_bfree = status.f_bavail = 60 * kGiB / kPage;
+  status.f_files = status.f_ffree = 1 << 20;
+  status.f_namelen = NAME_MAX;
+  return call.put(to, status);
+}
+long sys_statfs(Call& call, Path path, Address to) {
+  call.find_existing(AT_FDCWD, path, 0);
+  return put_file_system(call, to);
+}
+long sys_fstatfs(Call& call, int descriptor, Address to) {
+  call.file(descriptor);
+  return put_file_system(call, to);
+}
+
+// ---- position, size and entries
+
+long sys_lseek(Call& call, int descriptor, long offset, int whence) {
+  DiskFile& file = call.file_as<DiskFile>(descriptor, ESPIPE);
+  const auto size = static_cast<long>(size_of(call.disk, file.file));
+  require(whence >= SEEK_SET && whence <= SEEK_HOLE, EINVAL);
+  require(whence < SEEK_DATA || (offset >= 0 && offset < size), ENXIO);
+  const long from = whence == SEEK_CUR   ? static_cast<long>(file.position)
+                    : whence == SEEK_END ? size
+                                         : 0;
+  long to = size;
+  require(whence == SEEK_HOLE || (!__builtin_add_overflow(from, offset, &to) && to >= 0), EINVAL);
+  if (to == 0) file.listing.reset();
+  file.position = to;
+  call.is_idle = true;
+  return to;
+}
+
+InodeId writable_file(const Call& call, int descriptor, int if_read_only) {
+  require((call.file(descriptor).flags & O_ACCMODE) != O_RDONLY, if_read_only);
+  const InodeId inode = call.file_as<DiskFile>(descriptor, EINVAL).file.inode;
+  require(S_ISREG(call.disk.at(inode).mode), EINVAL);
+  return inode;
+}
+
+long sys_ftruncate(Call& call, int descriptor, long size) {
+  require(size >= 0, EINVAL);
+  resize_on_disk(call, writable_file(call, descriptor, EINVAL), size);
+  return 0;
+}
+
+long sys_truncate(Call& call, Path path, long size) {
+  require(size >= 0, EINVAL);
+  const FileRef file = call.find_existing(AT_FDCWD, path, 0);
+  require(!S_ISDIR(mode_of(call.disk, file)), EISDIR);
+  require(file.inode != 0, EROFS);
+  resize_on_disk(call, file.inode, size);
+  return 0;
+}
+
+long sys_fallocate(Call& call, int descriptor, int mode, long offset, long length) {
+  call.file(descriptor);
+  require(offset >= 0 && length > 0, EINVAL);
+  const InodeId file = writable_file(call, descriptor, EBADF);
+  require((mode & ~FALLOC_FL_KEEP_SIZE) == 0, EOPNOTSUPP);  // as on file systems without holes
+  const std::uint64_t size = call.disk.at(file).data.size();
+  const std::uint64_t end = static_cast<std::uint64_t>(offset) + length;
+  if (end <= size) return 0;
+  require(call.kernel.surroundings().takes_room(call.machine.party, end - size), ENOSPC);
+  if (mode == 0) resize_on_disk(call, file, end);
+  return 0;
+}
+
+long sys_getdents64(Call& call, int descriptor, Address to, unsigned size) {
+  DiskFile& directory = call.file_as<DiskFile>(descriptor, ENOTDIR);
+  require(S_ISDIR(mode_of(call.disk, directory.file)), ENOTDIR);
+  if (!directory.listing) {
+    std::map<std::string, FileRef> all = list_directory(call.disk, directory.file);
+    all["."] = all[".."] = directory.file;
+    directory.listing = std::make_shared<const std::map<std::string, FileRef>>(std::move(all));
+  }
+  if (directory.position >= directory.listing->size()) return 0;
+  std::string records;
+  for (auto entry = std::next(directory.listing->begin(), static_cast<long>(directory.position));
+       entry != directory.listing->end(); ++entry) {
+    const auto& [name, file] = *entry;
+    dirent64 record;
+    std::memset(&record, 0, sizeof record);
+    record.d_reclen =
+        static_cast<unsigned short>((offsetof(dirent64, d_name) + name.size() + 8) & ~7U);
+    if (records.size() + record.d_reclen > size) break;
+    record.d_ino = file.installed != nullptr ? file.installed->number : file.inode;
+    record.d_off = static_cast<off_t>(++directory.position);
+    record.d_type = static_cast<unsigned char>(IFTODT(mode_of(call.disk, file)));
+    name.copy(record.d_name, NAME_MAX);
+    records.append(reinterpret_cast<const char*>(&record), record.d_reclen);
+  }
+  require(!records.empty(), EINVAL);
+  call.write(to, records);
+  return std::ssize(records);
+}
+
+// ---- syncs
+
+long sys_fsync(Call& call, int descriptor) {
+  require((call.file(descriptor).flags & O_PATH) == 0, EBADF);
+  const FileRef file = call.file_as<DiskFile>(descriptor, EINVAL).file;
+  require(!S_ISCHR(mode_of(call.disk, file)), EINVAL);
+  return file.inode == 0 ? 0 : sync_to_disk(call, file.inode);
+}
+
+long sys_sync(Call& call) {
+  const Time done = call.now() + call.kernel.surroundings().sync_time(call.machine.party);
+  if (call.wait(Until::deadline, done) == kWaits) return kWaits;
+  call.disk.sync_all(call.now());
+  if (call.is_traced()) call.note("has synced its whole disk");
+  call.did(Moment::sync);
+  return 0;
+}
+
+// It makes nothing durable, as its manual says.
+long sys_sync_file_range(Call& call, int descriptor) {
+  call.file_as<DiskFile>(descriptor, ESPIPE);
+  return 0;
+}
+
+}  // namespace
+
+void resize_on_disk(Call& call, InodeId file, std::uint64_t size) {
+  require(size < std::uint64_t{1} << 44, EFBIG);
+  call.disk.resize(file, size, call.now());
+  if (call.is_traced())
+    call.note("sets the size of " + call.disk.path_of(file) + " to " + reports::grouped(size));
+  call.did(Moment::append);
+}
+
+long sync_to_disk(Call& call, InodeId file, long result) {
+  Wait& wait = call.thread.wait;
+  Time done = wait.deadline;
+  if (!wait.has_begun) {
+    wait.mark = call.disk.mark(file, call.now());
+    done = call.now() + call.kernel.surroundings().sync_time(call.machine.party);
+  }
+  if (call.wait(Until::deadline, done) == kWaits) return kWaits;
+  return finish_sync(call.kernel, call.machine, file, wait.mark) ? result : -EIO;
+}
+
+bool finish_sync(Kernel& kernel, Machine& machine, InodeId file, FileSystem::Mark mark) {
+  Surroundings& around = kernel.surroundings();
+  const bool fails = around.fails_sync(machine.party);
+  if (around.is_traced)
+    around.note(machine.party,
+                (fails ? "fails to sync " : "has synced ") + machine.disk.path_of(file));
+  if (fails) {
+    machine.disk.fail_sync(file, mark);
+    return false;
+  }
+  machine.disk.sync(file, mark, kernel.syncs_names_with_files);
+  around.did(machine.party, Moment::sync);
+  return true;
+}
+
+CallRows file_calls() {
+  return {row<sys_open>(SYS_open),
+          row<sys_openat>(SYS_openat),
+          row<sys_creat>(SYS_creat),
+          row<sys_memfd_create>(SYS_memfd_create),
+          row<sys_stat>(SYS_stat),
+          row<sys_lstat>(SYS_lstat),
+          row<sys_fstat>(SYS_fstat),
+          row<sys_fstatat>(SYS_newfstatat),
+          row<sys_statfs>(SYS_statfs),
+          row<sys_fstatfs>(SYS_fstatfs),
+          row<sys_lseek>(SYS_lseek),
+          row<sys_truncate>(SYS_truncate),
+          row<sys_ftruncate>(SYS_ftruncate),
+          row<sys_fallocate>(SYS_fallocate),
+          row<sys_getdents64>(SYS_getdents64),
+          row<sys_fsync>(SYS_fsync),
+          row<sys_fsync>(SYS_fdatasync),
+          row<sys_sync>(SYS_sync),
+          row<sys_sync>(SYS_syncfs),
+          row<sys_sync_file_range>(SYS_sync_file_range),
+          row<sys_sync_file_range>(SYS_fadvise64),
+          row<sys_sync_file_range>(SYS_readahead),
+          row<returns<-ENOSYS>>(SYS_statx),
+          row<returns<-ENOSYS>>(SYS_openat2)};
+}
+
+}  // namespace quorate::sim::program

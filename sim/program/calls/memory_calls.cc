@@ -1,0 +1,178 @@
+// The calls on a process's memory.
+#include <fcntl.h>
+#include <sys/mman.h>
+#include <sys/stat.h>
+
+#include "sim/program/calls/table.h"
+#include "sim/program/calls/transfer.h"
+#include "sim/program/kernel/loader.h"
+
+namespace quorate::sim::program {
+
+namespace {
+
+constexpr int kAnyAccess = PROT_READ | PROT_WRITE | PROT_EXEC;
+constexpr std::uint64_t kLargestMapping = std::uint64_t{1} << 46;
+constexpr std::uint64_t kSharedFile = std::uint64_t{1} << 63;  // + its inode, in Region::shared
+
+// Returns the size in whole pages.
+std::uint64_t mapped_range(const Call& call, Address at, std::uint64_t size) {
+  require(at % kPage == 0, EINVAL);
+  require(size <= kLargestMapping && call.space().allows(at, page_up(size), 0), ENOMEM);
+  return page_up(size);
+}
+
+Address place_of(const Call& call, Address wish, std::uint64_t size, int flags, bool is_library) {
+  const Space& space = call.space();
+  if ((flags & (MAP_FIXED | MAP_FIXED_NOREPLACE)) != 0) {
+    require(wish % kPage == 0, EINVAL);
+    require(is_for_programs(wish, size), wish == 0 ? EPERM : ENOMEM);
+    require((flags & MAP_FIXED_NOREPLACE) == 0 || space.is_free(wish, size), EEXIST);
+    return wish;
+  }
+  if ((flags & MAP_32BIT) != 0) call.lacks("mmap(MAP_32BIT)", ENOMEM);
+  wish = page_down(wish);
+  if (is_for_programs(wish, size) && space.is_free(wish, size)) return wish;
+  const Address found = space.find_room(size, is_library);
+  require(found != 0, ENOMEM);
+  return found;
+}
+
+long sys_mmap(Call& call, Address wish, std::uint64_t length, int protection, int flags,
+              int descriptor, std::uint64_t offset) {
+  require(offset % kPage == 0, EINVAL);
+  FileRef file;
+  const bool is_shared = (flags & MAP_SHARED) != 0;
+  if ((flags & MAP_ANONYMOUS) == 0) {
+    const int access = call.file(descriptor).flags & O_ACCMODE;
+    file = call.file_as<DiskFile>(descriptor, ENODEV).file;
+    require(
+        access == O_RDWR || (access == O_RDONLY && !(is_shared && (protection & PROT_WRITE) != 0)),
+        EACCES);
+    if (file.inode != 0 && call.disk.at(file.inode).special == Special::zero) file = {};
+    require(!file || S_ISREG(mode_of(call.disk, file)), ENODEV);
+  }
+  require(length > 0 && (flags & (MAP_SHARED | MAP_PRIVATE)) != 0, EINVAL);
+  require(length <= kLargestMapping && (flags & MAP_HUGETLB) == 0, ENOMEM);
+  require(!file || offset < kLargestMapping, EOVERFLOW);
+  const std::uint64_t size = page_up(length);
+  const Address at = place_of(call, wish, size, flags, (flags & MAP_DENYWRITE) != 0);
+  Region region{.end = at + size, .protection = protection & kAnyAccess};
+  if (file && (!is_shared || file.installed != nullptr)) {
+    map_privately(call.space(), call.disk, file, offset, at, size, region.protection);
+    return static_cast<long>(at);
+  }
+  if (is_shared) region.shared = file ? kSharedFile + file.inode : ++call.machine.numbers_given;
+  if (file) {
+    region.path = call.disk.mirror(file.inode).path();
+    region.offset = offset;
+  }
+  call.space().map(at, std::move(region));
+  return static_cast<long>(at);
+}
+
+long sys_munmap(Call& call, Address at, std::uint64_t size) {
+  require(at % kPage == 0 && size > 0 && size <= kLargestMapping && at < 2 * kLargestMapping,
+          EINVAL);
+  call.space().unmap(at, page_up(size));
+  return 0;
+}
+
+long sys_mprotect(Call& call, Address at, std::uint64_t length, int protection) {
+  const std::uint64_t size = mapped_range(call, at, length);
+  require((protection & ~(kAnyAccess | PROT_GROWSDOWN)) == 0, EINVAL);
+  if (size > 0) call.space().protect(at, size, protection & kAnyAccess);
+  return 0;
+}
+
+long sys_madvise(Call& call, Address at, std::uint64_t length, int advice) {
+  // Those that change what a fork() gives are refused, as by Linux before 4.14.
+  require(advice >= 0 && advice <= MADV_PAGEOUT && advice != MADV_WIPEONFORK &&
+              advice != MADV_KEEPONFORK && advice != MADV_REMOVE,
+          EINVAL);
+  const std::uint64_t size = mapped_range(call, at, length);
+  if (size > 0 && (advice == MADV_DONTNEED || advice == MADV_FREE)) call.space().discard(at, size);
+  return 0;
+}
+
+long sys_mremap(Call& call, Address at, std::uint64_t old_length, std::uint64_t length, int flags,
+                Address wish) {
+  Space& space = call.space();
+  const std::uint64_t old_size = page_up(old_length), size = page_up(length);
+  require(at % kPage == 0 && size > 0 && old_size > 0 && size <= kLargestMapping &&
+              (flags == 0 || (flags & ~MREMAP_FIXED) == MREMAP_MAYMOVE),
+          EINVAL);
+  require(space.allows(at, old_size, 0), EFAULT);
+  const auto& [last_at, last] = *space.region_at(at + old_size - 1);
+  Region added = last;
+  added.offset += at + old_size - last_at;
+  if (size > old_size && added.shared != 0 && added.path.empty())
+    call.lacks("mremap() of shared memory", ENOMEM);
+  Address to = at;
+  if ((flags & MREMAP_FIXED) != 0) {
+    require(wish + size <= at || at + old_size <= wish, EINVAL);
+    to = place_of(call, wish, size, MAP_FIXED, false);
+  } else if (size > old_size &&
+             !(space.is_free(at + old_size, size - old_size) && space.window().holds(at, size))) {
+    require(flags != 0, ENOMEM);
+    to = place_of(call, 0, size, 0, false);
+  }
+  if (size < old_size) space.unmap(at + size, old_size - size);
+  if (to != at) space.move(at, std::min(size, old_size), to);
+  added.end = to + size;
+  if (size > old_size) space.map(to + old_size, std::move(added));
+  return static_cast<long>(to);
+}
+
+long sys_brk(Call& call, Address wanted) {
+  Space& space = call.space();
+  const Address old_end = page_up(space.heap_end), end = page_up(wanted);
+  if (wanted < space.window().heap() || wanted >= space.window().stack() ||
+      (end > old_end && !space.is_free(old_end, end - old_end)))
+    return static_cast<long>(space.heap_end);
+  if (end > old_end) space.map(old_end, {.end = end, .protection = PROT_READ | PROT_WRITE});
+  if (end < old_end) space.unmap(end, old_end - end);
+  return static_cast<long>(space.heap_end = wanted);
+}
+
+// It syncs the whole file of the first page.
+long sys_msync(Call& call, Address at, std::uint64_t length, int flags) {
+  require((flags & ~(MS_SYNC | MS_ASYNC | MS_INVALIDATE)) == 0 &&
+              (flags & (MS_SYNC | MS_ASYNC)) != (MS_SYNC | MS_ASYNC),
+          EINVAL);
+  if (mapped_range(call, at, length) == 0 || (flags & MS_SYNC) == 0) return 0;
+  const std::uint64_t shared = call.space().region_at(at)->second.shared;
+  return shared < kSharedFile ? 0 : sync_to_disk(call, static_cast<InodeId>(shared - kSharedFile));
+}
+
+long sys_mincore(Call& call, Address at, std::uint64_t length, Address to) {
+  const std::uint64_t pages = mapped_range(call, at, length) / kPage;
+  require(call.space().allows(to, pages, PROT_WRITE), EFAULT);
+  call.write(to, std::string(pages, '\1'));
+  return 0;
+}
+
+}  // namespace
+
+CallRows memory_calls() {
+  return {row<sys_mmap>(SYS_mmap),
+          row<sys_munmap>(SYS_munmap),
+          row<sys_mprotect>(SYS_mprotect),
+          row<sys_madvise>(SYS_madvise),
+          row<sys_mremap>(SYS_mremap),
+          row<sys_brk>(SYS_brk),
+          row<sys_msync>(SYS_msync),
+          row<sys_mincore>(SYS_mincore),
+          row<returns<0>>(SYS_mlock),
+          row<returns<0>>(SYS_mlock2),
+          row<returns<0>>(SYS_munlock),
+          row<returns<0>>(SYS_mlockall),
+          row<returns<0>>(SYS_munlockall),
+          row<returns<-ENOSYS>>(SYS_membarrier),
+          row<returns<-ENOSYS>>(SYS_mbind),
+          row<returns<-ENOSYS>>(SYS_get_mempolicy),
+          row<returns<-ENOSYS>>(SYS_set_mempolicy),
+          row<returns<-ENOSYS>>(SYS_pkey_alloc)};
+}
+
+}  // namespace quorate::sim::program

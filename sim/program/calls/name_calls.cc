@@ -1,0 +1,275 @@
+// The calls that make, change and remove names, and those on a file's attributes.
+//
+// There is one user, who may do everything to the simulated files, and only read installed ones.
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cstdio>
+
+#include "sim/program/calls/table.h"
+#include "sim/program/calls/transfer.h"
+#include "sim/program/kernel/fresh_disk.h"
+
+namespace quorate::sim::program {
+
+namespace {
+
+constexpr int kNoFollow = AT_SYMLINK_NOFOLLOW;
+
+bool is_dots(const Found& found) { return found.name == "." || found.name == ".."; }
+
+std::string path_in(const Call& call, const Found& found) {
+  const std::string directory = path_of(call.disk, found.directory);
+  return directory + (directory == "/" ? "" : "/") + found.name;
+}
+
+void require_changeable(const Call& call, const Found& found) {
+  require(found.directory.inode != 0 && found.file.installed == nullptr, EROFS);
+  require(call.disk.at(found.directory.inode).links > 0, ENOENT);
+}
+
+// ---- new names
+
+long sys_mkdirat(Call& call, int directory, Path path, mode_t mode) {
+  create_on_disk(call, call.find(directory, path, kNoFollow), S_IFDIR | (mode & 01777));
+  return 0;
+}
+long sys_mkdir(Call& call, Path path, mode_t mode) {
+  return sys_mkdirat(call, AT_FDCWD, path, mode);
+}
+
+long sys_symlinkat(Call& call, Path target, int directory, Path path) {
+  std::string text = call.text(target);
+  require(!text.empty(), ENOENT);
+  Inode& link =
+      call.disk.edit(create_on_disk(call, call.find(directory, path, kNoFollow), S_IFLNK));
+  link.mode |= 0777;
+  link.target = std::move(text);
+  return 0;
+}
+long sys_symlink(Call& call, Path target, Path path) {
+  return sys_symlinkat(call, target, AT_FDCWD, path);
+}
+
+long sys_linkat(Call& call, int old_directory, Path old_path, int directory, Path path, int flags) {
+  const FileRef file =
+      call.find_existing(old_directory, old_path, (flags & AT_SYMLINK_FOLLOW) != 0 ? 0 : kNoFollow);
+  const Found place = call.find(directory, path, kNoFollow);
+  require(!place.file, EEXIST);
+  require_changeable(call, place);
+  require(file.inode != 0, EXDEV);
+  require(!S_ISDIR(mode_of(call.disk, file)), EPERM);
+  if (call.is_traced())
+    call.note("links " + path_of(call.disk, file) + " to " + path_in(call, place));
+  call.disk.link(place.directory.inode, place.name, file.inode, call.now());
+  call.did(Moment::append);
+  return 0;
+}
+long sys_link(Call& call, Path old_path, Path path) {
+  return sys_linkat(call, AT_FDCWD, old_path, AT_FDCWD, path, 0);
+}
+
+// ---- removing and renaming
+
+long sys_unlinkat(Call& call, int directory, Path path, int flags) {
+  require((flags & ~AT_REMOVEDIR) == 0, EINVAL);
+  const Found found = call.find(directory, path, kNoFollow);
+  require(static_cast<bool>(found.file), ENOENT);
+  const bool is_directory = S_ISDIR(mode_of(call.disk, found.file));
+  require(is_directory == (flags != 0), is_directory ? EISDIR : ENOTDIR);
+  require(!is_dots(found), found.name == "." ? EINVAL : ENOTEMPTY);
+  require_changeable(call, found);
+  require(!is_directory || list_directory(call.disk, found.file).empty(), ENOTEMPTY);
+  if (call.is_traced()) call.note("removes " + path_in(call, found));
+  call.disk.unlink(found.directory.inode, found.name, call.now());
+  call.did(Moment::append);
+  return 0;
+}
+long sys_unlink(Call& call, Path path) { return sys_unlinkat(call, AT_FDCWD, path, 0); }
+long sys_rmdir(Call& call, Path path) { return sys_unlinkat(call, AT_FDCWD, path, AT_REMOVEDIR); }
+
+long sys_renameat2(Call& call, int old_directory, Path old_path, int directory, Path path,
+                   unsigned flags) {
+  if ((flags & ~RENAME_NOREPLACE) != 0) call.lacks("renameat2(RENAME_EXCHANGE)", EINVAL);
+  const Found from = call.find(old_directory, old_path, kNoFollow);
+  const Found to = call.find(directory, path, kNoFollow);
+  require(!is_dots(from) && !is_dots(to), EBUSY);
+  require(static_cast<bool>(from.file), ENOENT);
+  require(!to.file || flags == 0, EEXIST);
+  require_changeable(call, from);
+  require_changeable(call, to);
+  if (from.file == to.file) return 0;
+  const bool is_directory = S_ISDIR(mode_of(call.disk, from.file));
+  require(is_directory || !to.must_be_directory, ENOTDIR);
+  for (InodeId above = to.directory.inode; above != FileSystem::kRoot;
+       above = call.disk.at(above).parent)
+    require(above != from.file.inode, EINVAL);
+  if (to.file) {
+    require(is_directory == S_ISDIR(mode_of(call.disk, to.file)), is_directory ? ENOTDIR : EISDIR);
+    require(!is_directory || list_directory(call.disk, to.file).empty(), ENOTEMPTY);
+  }
+  if (call.is_traced()) call.note("renames " + path_in(call, from) + " to " + path_in(call, to));
+  call.disk.rename(from.directory.inode, from.name, to.directory.inode, to.name, call.now());
+  call.did(Moment::append);
+  return 0;
+}
+long sys_renameat(Call& call, int old_directory, Path old_path, int directory, Path path) {
+  return sys_renameat2(call, old_directory, old_path, directory, path, 0);
+}
+long sys_rename(Call& call, Path old_path, Path path) {
+  return sys_renameat2(call, AT_FDCWD, old_path, AT_FDCWD, path, 0);
+}
+
+// ---- looking
+
+long sys_faccessat2(Call& call, int directory, Path path, int wanted, int flags) {
+  require((wanted & ~(R_OK | W_OK | X_OK)) == 0, EINVAL);
+  const FileRef file = call.find(directory, path, flags).file;
+  if (!file) return -ENOENT;
+  require((wanted & W_OK) == 0 || file.inode != 0, EROFS);
+  require((wanted & X_OK) == 0 || (mode_of(call.disk, file) & 0111) != 0, EACCES);
+  return 0;
+}
+long sys_faccessat(Call& call, int directory, Path path, int wanted) {
+  return sys_faccessat2(call, directory, path, wanted, 0);
+}
+long sys_access(Call& call, Path path, int wanted) {
+  return sys_faccessat2(call, AT_FDCWD, path, wanted, 0);
+}
+
+long sys_readlinkat(Call& call, int directory, Path path, Address to, int size) {
+  require(size > 0, EINVAL);
+  const FileRef link = call.find_existing(directory, path, kNoFollow);
+  require(S_ISLNK(mode_of(call.disk, link)), EINVAL);
+  const std::string_view target = target_of(call.disk, link, call.viewpoint()).substr(0, size);
+  call.write(to, target);
+  return std::ssize(target);
+}
+long sys_readlink(Call& call, Path path, Address to, int size) {
+  return sys_readlinkat(call, AT_FDCWD, path, to, size);
+}
+
+// ---- the working directory
+
+long enter_directory(Call& call, FileRef directory) {
+  require(S_ISDIR(mode_of(call.disk, directory)), ENOTDIR);
+  call.process.directory = directory;
+  return 0;
+}
+long sys_chdir(Call& call, Path path) {
+  return enter_directory(call, call.find_existing(AT_FDCWD, path, 0));
+}
+long sys_fchdir(Call& call, int descriptor) {
+  return enter_directory(call, call.file_as<DiskFile>(descriptor, ENOTDIR).file);
+}
+
+long sys_getcwd(Call& call, Address to, std::size_t size) {
+  const FileRef directory = call.process.directory;
+  require(directory.inode == 0 || call.disk.at(directory.inode).links > 0, ENOENT);
+  const std::string path = path_of(call.disk, directory) + '\0';
+  require(path.size() <= size, ERANGE);
+  call.write(to, path);
+  return std::ssize(path);
+}
+
+// ---- attributes
+
+long set_mode(Call& call, FileRef file, mode_t mode) {
+  require(file.inode != 0, EROFS);
+  call.disk.edit(file.inode).mode = (mode_of(call.disk, file) & S_IFMT) | (mode & 07777);
+  return 0;
+}
+long sys_fchmodat(Call& call, int directory, Path path, mode_t mode) {
+  return set_mode(call, call.find_existing(directory, path, 0), mode);
+}
+long sys_chmod(Call& call, Path path, mode_t mode) {
+  return sys_fchmodat(call, AT_FDCWD, path, mode);
+}
+long sys_fchmod(Call& call, int descriptor, mode_t mode) {
+  const DiskFile* const file = call.file(descriptor).as<DiskFile>();
+  return file == nullptr ? 0 : set_mode(call, file->file, mode);
+}
+
+long keep_owner(int user, int group) {
+  return (user == -1 || user == kUser) && (group == -1 || group == kUser) ? 0 : -EPERM;
+}
+long sys_fchownat(Call& call, int directory, Path path, int user, int group, int flags) {
+  call.find_existing(directory, path, flags);
+  return keep_owner(user, group);
+}
+long sys_chown(Call& call, Path path, int user, int group) {
+  return sys_fchownat(call, AT_FDCWD, path, user, group, 0);
+}
+long sys_lchown(Call& call, Path path, int user, int group) {
+  return sys_fchownat(call, AT_FDCWD, path, user, group, kNoFollow);
+}
+long sys_fchown(Call& call, int descriptor, int user, int group) {
+  call.file(descriptor);
+  return keep_owner(user, group);
+}
+
+// A file has one time, that of its last change.
+long sys_utimensat(Call& call, int directory, Path path, Address times, int flags) {
+  const FileRef file = path == Path{} ? call.file_as<DiskFile>(directory, EINVAL).file
+                                      : call.find_existing(directory, path, flags);
+  require(file.inode != 0, EROFS);
+  timespec given = times == 0 ? timespec{0, UTIME_NOW} : call.get<timespec>(times + sizeof given);
+  if (given.tv_nsec == UTIME_OMIT) return 0;
+  call.disk.edit(file.inode).modified_at =
+      given.tv_nsec == UTIME_NOW
+          ? call.now()
+          : call.machine.when(Time(call.duration_of(given).us() - kEpochSeconds * 1'000'000));
+  return 0;
+}
+
+long sys_umask(Call& call, mode_t mask) { return std::exchange(call.process.umask, mask & 0777); }
+
+}  // namespace
+
+InodeId create_on_disk(Call& call, const Found& found, std::uint32_t mode) {
+  require(!found.file, EEXIST);
+  require_changeable(call, found);
+  const InodeId id = call.disk.create(mode & ~call.process.umask, call.now());
+  call.disk.link(found.directory.inode, found.name, id, call.now());
+  if (call.is_traced()) call.note("creates " + path_in(call, found) + (S_ISDIR(mode) ? "/" : ""));
+  call.did(Moment::append);
+  return id;
+}
+
+CallRows name_calls() {
+  CallRows rows{row<sys_mkdir>(SYS_mkdir),
+                row<sys_mkdirat>(SYS_mkdirat),
+                row<sys_symlink>(SYS_symlink),
+                row<sys_symlinkat>(SYS_symlinkat),
+                row<sys_link>(SYS_link),
+                row<sys_linkat>(SYS_linkat),
+                row<sys_unlink>(SYS_unlink),
+                row<sys_unlinkat>(SYS_unlinkat),
+                row<sys_rmdir>(SYS_rmdir),
+                row<sys_rename>(SYS_rename),
+                row<sys_renameat>(SYS_renameat),
+                row<sys_renameat2>(SYS_renameat2),
+                row<sys_access>(SYS_access),
+                row<sys_faccessat>(SYS_faccessat),
+                row<sys_faccessat2>(SYS_faccessat2),
+                row<sys_readlink>(SYS_readlink),
+                row<sys_readlinkat>(SYS_readlinkat),
+                row<sys_chdir>(SYS_chdir),
+                row<sys_fchdir>(SYS_fchdir),
+                row<sys_getcwd>(SYS_getcwd),
+                row<sys_chmod>(SYS_chmod),
+                row<sys_fchmod>(SYS_fchmod),
+                row<sys_fchmodat>(SYS_fchmodat),
+                row<sys_chown>(SYS_chown),
+                row<sys_lchown>(SYS_lchown),
+                row<sys_fchown>(SYS_fchown),
+                row<sys_fchownat>(SYS_fchownat),
+                row<sys_utimensat>(SYS_utimensat),
+                row<sys_umask>(SYS_umask)};
+  for (long attribute_call = SYS_setxattr; attribute_call <= SYS_fremovexattr; ++attribute_call)
+    rows.push_back(row<returns<-EOPNOTSUPP>>(attribute_call));
+  return rows;
+}
+
+}  // namespace quorate::sim::program

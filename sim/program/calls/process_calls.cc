@@ -1,0 +1,290 @@
+// The lives of threads and processes, and futexes.
+#include <asm/prctl.h>
+#include <linux/futex.h>
+#include <sched.h>
+#include <sys/resource.h>
+#include <sys/wait.h>
+
+#include <climits>
+
+#include "sim/program/calls/table.h"
+#include "sim/program/kernel/loader.h"
+#include "sim/program/kernel/signals.h"
+
+namespace quorate::sim::program {
+
+namespace {
+
+constexpr std::size_t kMostThreads = 2048;  // of a machine
+
+// ---- beginnings
+
+Process& copy_process(Call& call, int pid, std::uint64_t flags) {
+  Process copy = call.process;
+  if ((flags & CLONE_VM) == 0) {
+    copy.space = call.space().fork();
+    copy.memory = ++call.machine.numbers_given;
+  }
+  copy.pid = pid;
+  copy.parent = call.process.pid;
+  copy.is_main = false;
+  copy.exit_signal = static_cast<int>(flags & CSIGNAL);
+  copy.parent_death_signal = 0;
+  copy.holds_parent = (flags & CLONE_VFORK) != 0;
+  copy.pending.clear();
+  copy.timers.clear();
+  copy.aio.clear();
+  for (const Descriptor& descriptor : copy.descriptors)
+    if (descriptor.file != 0) ++call.machine.files.at(descriptor.file).descriptors;
+  return call.machine.processes[pid] = std::move(copy);
+}
+
+long wait_for_vfork(Call& call) {
+  const auto pid = static_cast<int>(call.thread.wait.progress);
+  const auto child = call.machine.processes.find(pid);
+  const bool is_held = child != call.machine.processes.end() && child->second.holds_parent;
+  return is_held ? call.wait(Until::news_despite_signal) : pid;
+}
+
+long sys_clone(Call& call, std::uint64_t flags, Address stack, Address parent_id, Address child_id,
+               Address tls) {
+  constexpr std::uint64_t kOfThreads = CLONE_THREAD | CLONE_FS | CLONE_FILES | CLONE_SIGHAND;
+  constexpr std::uint64_t kKnown = CSIGNAL | kOfThreads | CLONE_VM | CLONE_VFORK | CLONE_SYSVSEM |
+                                   CLONE_SETTLS | CLONE_PARENT_SETTID | CLONE_CHILD_SETTID |
+                                   CLONE_CHILD_CLEARTID | CLONE_DETACHED;
+  if (call.thread.wait.has_begun) return wait_for_vfork(call);
+  const bool is_thread = (flags & kOfThreads) != 0;
+  if ((flags & ~kKnown) != 0 || (flags & CSIGNAL) > kSignals ||
+      (is_thread && (~flags & (kOfThreads | CLONE_VM)) != 0))
+    call.lacks("clone() for anything but a thread, fork() or vfork()", EINVAL);
+  require(call.machine.threads.size() < kMostThreads, EAGAIN);
+  require((flags & CLONE_SETTLS) == 0 || tls < std::uint64_t{1} << 47, EPERM);
+  const int id = ++call.machine.last_pid;
+  const Process& process = is_thread ? call.process : copy_process(call, id, flags);
+  Thread& thread = call.machine.threads[id];
+  thread.id = id;
+  thread.pid = process.pid;
+  thread.blocked = call.thread.blocked;
+  thread.registers = call.thread.registers;
+  thread.registers.rax = 0;
+  if (stack != 0) thread.registers.rsp = stack;
+  if (!is_thread) {
+    thread.signal_stack = call.thread.signal_stack;
+    thread.signal_stack_size = call.thread.signal_stack_size;
+    thread.interruptions = call.thread.interruptions;
+  }
+  const std::span id_bytes(reinterpret_cast<const char*>(&id), sizeof id);
+  if ((flags & CLONE_SETTLS) != 0) thread.registers.fs = tls;
+  if ((flags & CLONE_PARENT_SETTID) != 0) call.space().write(parent_id, id_bytes);
+  if ((flags & CLONE_CHILD_SETTID) != 0) process.space->write(child_id, id_bytes);
+  if ((flags & CLONE_CHILD_CLEARTID) != 0) thread.cleared_at_exit = child_id;
+  call.thread.wait.progress = id;
+  return (flags & CLONE_VFORK) != 0 ? wait_for_vfork(call) : id;
+}
+long sys_fork(Call& call) { return sys_clone(call, SIGCHLD, 0, 0, 0, 0); }
+long sys_vfork(Call& call) { return sys_clone(call, CLONE_VM | CLONE_VFORK | SIGCHLD, 0, 0, 0, 0); }
+
+std::vector<std::string> get_words(const Call& call, Address list) {
+  constexpr std::size_t kLongestWord = 128 << 10, kMostWords = 1 << 16;
+  std::vector<std::string> words;
+  for (; list != 0 && call.get<Address>(list) != 0; list += sizeof(Address)) {
+    require(words.size() < kMostWords, E2BIG);
+    words.push_back(call.text(call.get<Address>(list), kLongestWord, E2BIG));
+  }
+  return words;
+}
+
+long sys_execve(Call& call, Path path, Address words, Address environment) {
+  Process& process = call.process;
+  load(call.kernel, call.machine, process, call.thread,
+       {call.text(path), get_words(call, words), get_words(call, environment)});
+  if (call.is_traced()) call.note("runs " + process.program);
+  for (auto& [id, thread] : call.machine.threads)
+    if (thread.pid == process.pid && id != call.thread.id) {
+      thread.state = Thread::State::ended;
+      thread.wait = {};
+    }
+  for (int descriptor = 0; descriptor < std::ssize(process.descriptors); ++descriptor)
+    if (process.descriptors[descriptor].closes_at_exec)
+      call.kernel.close(call.machine, process, descriptor);
+  for (SignalAction& action : process.actions)
+    action = {action.handler == kIgnored ? kIgnored : kByDefault};
+  std::erase_if(process.timers, [](const auto& one) { return one.first != Process::kRealTimer; });
+  process.aio.clear();
+  process.holds_parent = false;
+  call.thread.cleared_at_exit = call.thread.signal_stack = call.thread.signal_stack_size = 0;
+  call.thread.interruptions.clear();
+  call.kernel.agenda.stir(call.machine.party);
+  return kSetsRegisters;
+}
+
+long sys_set_tid_address(Call& call, Address at) {
+  call.thread.cleared_at_exit = at;
+  return call.thread.id;
+}
+
+long sys_arch_prctl(Call& call, int what, Address value) {
+  if (what == ARCH_GET_FS) return call.put(value, call.thread.registers.fs);
+  if (what == ARCH_SET_GS) call.lacks("arch_prctl(ARCH_SET_GS)", EINVAL);
+  require(what == ARCH_SET_FS, EINVAL);
+  require(value < std::uint64_t{1} << 47, EPERM);
+  call.thread.registers.fs = value;
+  return 0;
+}
+
+// ---- ends
+
+long sys_exit(Call& call, int code) {
+  call.kernel.end_thread(call.machine, call.thread, W_EXITCODE(code & 0xff, 0));
+  return kSetsRegisters;
+}
+
+long sys_exit_group(Call& call, int code) {
+  call.kernel.end_process(call.machine, call.process, W_EXITCODE(code & 0xff, 0));
+  return kSetsRegisters;
+}
+
+// `pid` as for waitpid(). Null: there are such children, and none has ended.
+Process* ended_child(Call& call, int pid) {
+  bool has_child = false;
+  for (auto& [id, child] : call.machine.processes) {
+    if (child.parent != call.process.pid || (pid > 0 && id != pid) ||
+        (pid <= 0 && pid != -1 && child.group != (pid == 0 ? call.process.group : -pid)))
+      continue;
+    if (child.status) return &child;
+    has_child = true;
+  }
+  require(has_child, ECHILD);
+  return nullptr;
+}
+
+long sys_wait4(Call& call, int pid, Address status, int options, Address usage) {
+  require((options & ~(WNOHANG | WUNTRACED | WCONTINUED | __WALL | __WCLONE | __WNOTHREAD)) == 0,
+          EINVAL);
+  const Process* const child = ended_child(call, pid);
+  if (child == nullptr) return (options & WNOHANG) != 0 ? 0 : call.wait(Until::news);
+  call.offer(status, *child->status);
+  call.offer(usage, rusage{});
+  pid = child->pid;
+  call.machine.processes.erase(pid);
+  return pid;
+}
+
+long sys_waitid(Call& call, int type, int id, Address to, int options, Address usage) {
+  require(
+      (type == P_ALL || type == P_PGID || (type == P_PID && id > 0)) && (options & WEXITED) != 0,
+      EINVAL);
+  const Process* const child = ended_child(call, type == P_ALL ? -1 : type == P_PID ? id : -id);
+  if (child == nullptr)
+    return (options & WNOHANG) != 0 ? call.offer(to, siginfo_t{}) : call.wait(Until::news);
+  call.offer(to, info_of(signal_of_end(*child, SIGCHLD)));
+  call.offer(usage, rusage{});
+  if ((options & WNOWAIT) == 0) call.machine.processes.erase(int{child->pid});
+  return 0;
+}
+
+// ---- groups and sessions
+
+Process& process_of(Call& call, int pid) {
+  const auto found = call.machine.processes.find(pid == 0 ? call.process.pid : pid);
+  require(found != call.machine.processes.end(), ESRCH);
+  return found->second;
+}
+
+long sys_getpgid(Call& call, int pid) { return process_of(call, pid).group; }
+long sys_getpgrp(Call& call) { return call.process.group; }
+long sys_getsid(Call& call, int pid) { return process_of(call, pid).session; }
+
+long sys_setpgid(Call& call, int pid, int group) {
+  require(group >= 0, EINVAL);
+  Process& process = process_of(call, pid);
+  require(&process == &call.process || process.parent == call.process.pid, ESRCH);
+  require(process.session != process.pid, EPERM);
+  process.group = group == 0 ? process.pid : group;
+  return 0;
+}
+
+long sys_setsid(Call& call) {
+  require(call.process.group != call.process.pid, EPERM);
+  return call.process.session = call.process.group = call.process.pid;
+}
+
+// ---- futexes
+
+long wait_on_futex(Call& call, Address at, int expected, std::uint32_t bits, Time deadline) {
+  Wait& wait = call.thread.wait;
+  if (wait.has_begun && wait.futex == FutexKey()) return 0;
+  if (!wait.has_begun) {
+    if (call.get<int>(at) != expected) return -EAGAIN;
+    wait.futex = call.kernel.futex_key(call.process, at);
+    wait.futex_bits = bits;
+    wait.progress = ++call.machine.numbers_given;  // its place in the queue
+  }
+  return call.wait(deadline == Time::never() ? Until::wake : Until::signal, deadline, -ETIMEDOUT);
+}
+
+long requeue(Call& call, FutexKey from, int most_woken, int most_moved, FutexKey to) {
+  require(most_woken >= 0 && most_moved >= 0, EINVAL);
+  long count = call.kernel.wake(call.machine, from, UINT32_MAX, most_woken);
+  for (auto& [id, thread] : call.machine.threads)
+    if (thread.wait.futex == from && most_moved-- > 0) {
+      thread.wait.futex = to;
+      ++count;
+    }
+  return count;
+}
+
+long sys_futex(Call& call, Address at, int operation, int value, Address timeout, Address other,
+               std::uint32_t bits) {
+  require(at % sizeof(int) == 0, EINVAL);
+  const int clock = (operation & FUTEX_CLOCK_REALTIME) != 0 ? CLOCK_REALTIME : CLOCK_MONOTONIC;
+  const auto key = [&](Address of) { return call.kernel.futex_key(call.process, of); };
+  switch (operation & FUTEX_CMD_MASK) {
+    case FUTEX_WAIT: return wait_on_futex(call, at, value, UINT32_MAX, call.after(timeout));
+    case FUTEX_WAIT_BITSET:
+      require(bits != 0, EINVAL);
+      return wait_on_futex(call, at, value, bits, call.when(clock, timeout));
+    case FUTEX_WAKE: bits = UINT32_MAX; [[fallthrough]];
+    case FUTEX_WAKE_BITSET:
+      require(bits != 0, EINVAL);
+      return call.kernel.wake(call.machine, key(at), bits, std::max(value, 1));
+    case FUTEX_CMP_REQUEUE:
+      if (call.get<std::uint32_t>(at) != bits) return -EAGAIN;
+      [[fallthrough]];
+    case FUTEX_REQUEUE: return requeue(call, key(at), value, static_cast<int>(timeout), key(other));
+    default: call.lacks("futex(" + std::to_string(operation & FUTEX_CMD_MASK) + ')', ENOSYS);
+  }
+}
+
+long sys_sched_yield(Call& call) {
+  call.yields = true;
+  return 0;
+}
+
+}  // namespace
+
+CallRows process_calls() {
+  return {row<sys_clone>(SYS_clone),
+          row<sys_fork>(SYS_fork),
+          row<sys_vfork>(SYS_vfork),
+          row<sys_execve>(SYS_execve),
+          row<sys_set_tid_address>(SYS_set_tid_address),
+          row<sys_arch_prctl>(SYS_arch_prctl),
+          row<sys_exit>(SYS_exit),
+          row<sys_exit_group>(SYS_exit_group),
+          row<sys_wait4>(SYS_wait4),
+          row<sys_waitid>(SYS_waitid),
+          row<sys_getpgid>(SYS_getpgid),
+          row<sys_getpgrp>(SYS_getpgrp),
+          row<sys_getsid>(SYS_getsid),
+          row<sys_setpgid>(SYS_setpgid),
+          row<sys_setsid>(SYS_setsid),
+          row<sys_futex>(SYS_futex),
+          row<sys_sched_yield>(SYS_sched_yield),
+          row<returns<0>>(SYS_set_robust_list),
+          row<returns<-ENOSYS>>(SYS_clone3),
+          row<returns<-ENOSYS>>(SYS_rseq),
+          row<returns<-ENOSYS>>(SYS_pidfd_open)};
+}
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,180 @@
+// What a process can learn about itself and its machine: one user, two processors, 4 GiB.
+#include <sys/prctl.h>
+#include <sys/random.h>
+#include <sys/resource.h>
+#include <sys/sysinfo.h>
+#include <sys/times.h>
+#include <sys/utsname.h>
+
+#include <cstring>
+
+#include "sim/program/calls/table.h"
+#include "sim/program/kernel/fresh_disk.h"
+
+namespace quorate::sim::program {
+
+namespace {
+
+long idly(Call& call, long result) {
+  call.is_idle = true;
+  return result;
+}
+
+long sys_getpid(Call& call) { return idly(call, call.process.pid); }
+long sys_getppid(Call& call) { return idly(call, call.process.parent); }
+long sys_gettid(Call& call) { return idly(call, call.thread.id); }
+
+template <class... Ids>
+long keep_user(Call& /*call*/, Ids... ids) {
+  return ((ids == -1 || ids == kUser) && ...) ? 0 : -EPERM;
+}
+
+long sys_getresuid(Call& call, Address real, Address effective, Address saved) {
+  for (const Address to : {real, effective, saved}) call.put(to, kUser);
+  return 0;
+}
+
+long sys_capget(Call& call, Address /*header*/, Address to) {
+  return call.offer(to, std::array<std::uint32_t, 6>{});
+}
+
+long sys_uname(Call& call, Address to) {
+  utsname names{"Linux", "", "6.1.0", "#1 SMP quorate", "x86_64", "(none)"};
+  host_name_of(call.machine.party).copy(names.nodename, sizeof names.nodename - 1);
+  return call.put(to, names);
+}
+
+long sys_sysinfo(Call& call, Address to) {
+  struct sysinfo info;
+  std::memset(&info, 0, sizeof info);
+  info.uptime = timespec_of(call.clock_ns(CLOCK_BOOTTIME)).tv_sec;
+  info.totalram = 4 * kGiB;
+  info.freeram = 2 * kGiB;
+  info.procs = 1;
+  info.mem_unit = 1;
+  return call.put(to, info);
+}
+
+long sys_getrusage(Call& call, int who, Address to) {
+  require(who >= RUSAGE_CHILDREN && who <= RUSAGE_THREAD, EINVAL);
+  return call.put(to, rusage{});
+}
+
+long sys_times(Call& call, Address to) {
+  call.offer(to, tms{});
+  return idly(call, call.clock_ns(CLOCK_MONOTONIC) / 10'000'000);
+}
+
+long sys_prlimit(Call& call, int pid, int resource, Address from, Address old) {
+  require(pid == 0 || pid == call.process.pid, ESRCH);
+  require(resource >= 0 && resource < RLIM_NLIMITS, EINVAL);
+  const Limit before = limit_of(call.process, resource);
+  if (from != 0) {
+    const auto wanted = call.get<Limit>(from);
+    require(wanted.soft <= wanted.hard, EINVAL);
+    require(wanted.hard <= before.hard, EPERM);
+    call.process.limits[resource] = wanted;
+  }
+  return call.offer(old, before);
+}
+long sys_getrlimit(Call& call, int resource, Address to) {
+  return sys_prlimit(call, 0, resource, 0, to);
+}
+long sys_setrlimit(Call& call, int resource, Address from) {
+  return sys_prlimit(call, 0, resource, from, 0);
+}
+
+long sys_getrandom(Call& call, Address to, std::size_t size, unsigned flags) {
+  require((flags & ~(GRND_NONBLOCK | GRND_RANDOM | GRND_INSECURE)) == 0, EINVAL);
+  std::string bytes(std::min<std::size_t>(size, 1 << 20), '\0');
+  call.kernel.fill_by_dice(call.machine, bytes);
+  call.write(to, bytes);
+  return std::ssize(bytes);
+}
+
+long sys_prctl(Call& call, int what, Address value) {
+  std::array<char, 16> name{};
+  switch (what) {
+    case PR_SET_NAME:  // the trace keeps the name of the program
+    case PR_SET_DUMPABLE:
+    case PR_SET_KEEPCAPS:
+    case PR_SET_TIMERSLACK:
+    case PR_SET_THP_DISABLE:
+    case PR_SET_NO_NEW_PRIVS:
+    case PR_SET_PTRACER: return 0;
+    case PR_GET_DUMPABLE: return 1;
+    case PR_GET_NAME:
+      call.process.name.copy(name.data(), name.size() - 1);
+      return call.put(value, name);
+    case PR_SET_PDEATHSIG:
+      require(value <= kSignals, EINVAL);
+      call.process.parent_death_signal = static_cast<int>(value);
+      return 0;
+    case PR_GET_PDEATHSIG: return call.put(value, call.process.parent_death_signal);
+    case PR_CAPBSET_READ:
+    case PR_SET_VMA: return -EINVAL;
+    default: call.lacks("prctl(" + std::to_string(what) + ')', EINVAL);
+  }
+}
+
+long sys_sched_getaffinity(Call& call, int /*thread*/, unsigned size, Address to) {
+  require(size > 0 && size % sizeof(std::uint64_t) == 0, EINVAL);
+  call.put(to, std::uint64_t{0b11});
+  return idly(call, sizeof(std::uint64_t));
+}
+
+long sys_sched_getparam(Call& call, int /*thread*/, Address to) { return call.put(to, 0); }
+
+long sys_getcpu(Call& call, Address processor, Address node) {
+  call.offer(processor, 0);
+  return call.offer(node, 0);
+}
+
+}  // namespace
+
+CallRows system_calls() {
+  return {row<sys_getpid>(SYS_getpid),
+          row<sys_getppid>(SYS_getppid),
+          row<sys_gettid>(SYS_gettid),
+          row<returns<kUser>>(SYS_getuid),
+          row<returns<kUser>>(SYS_geteuid),
+          row<returns<kUser>>(SYS_getgid),
+          row<returns<kUser>>(SYS_getegid),
+          row<sys_getresuid>(SYS_getresuid),
+          row<sys_getresuid>(SYS_getresgid),
+          row<keep_user<int>>(SYS_setuid),
+          row<keep_user<int>>(SYS_setgid),
+          row<keep_user<int, int>>(SYS_setreuid),
+          row<keep_user<int, int>>(SYS_setregid),
+          row<keep_user<int, int, int>>(SYS_setresuid),
+          row<keep_user<int, int, int>>(SYS_setresgid),
+          row<returns<0>>(SYS_getgroups),
+          row<returns<-EPERM>>(SYS_setgroups),
+          row<returns<-EPERM>>(SYS_chroot),
+          row<sys_capget>(SYS_capget),
+          row<sys_uname>(SYS_uname),
+          row<sys_sysinfo>(SYS_sysinfo),
+          row<sys_getrusage>(SYS_getrusage),
+          row<sys_times>(SYS_times),
+          row<sys_prlimit>(SYS_prlimit64),
+          row<sys_getrlimit>(SYS_getrlimit),
+          row<sys_setrlimit>(SYS_setrlimit),
+          row<sys_getrandom>(SYS_getrandom),
+          row<sys_prctl>(SYS_prctl),
+          row<returns<0>>(SYS_personality),
+          row<sys_getcpu>(SYS_getcpu),
+          row<sys_sched_getaffinity>(SYS_sched_getaffinity),
+          row<returns<0>>(SYS_sched_setaffinity),
+          row<sys_sched_getparam>(SYS_sched_getparam),
+          row<returns<0>>(SYS_sched_setparam),
+          row<returns<0>>(SYS_sched_getscheduler),
+          row<returns<0>>(SYS_sched_setscheduler),
+          row<returns<0>>(SYS_sched_get_priority_min),
+          row<returns<0>>(SYS_sched_get_priority_max),
+          row<returns<20>>(SYS_getpriority),
+          row<returns<0>>(SYS_setpriority),
+          row<returns<0>>(SYS_ioprio_set),
+          row<returns<-ENOSYS>>(SYS_perf_event_open)};
+}
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,305 @@
+// read(), write() and their kin, on every kind of descriptor.
+#include <fcntl.h>
+#include <sys/signalfd.h>
+#include <sys/stat.h>
+#include <sys/uio.h>
+
+#include <climits>
+#include <cstring>
+
+#include "reports/words.h"
+#include "sim/program/calls/table.h"
+#include "sim/program/calls/transfer.h"
+#include "sim/program/kernel/signals.h"
+
+namespace quorate::sim::program {
+
+namespace {
+
+using Offset = std::optional<std::uint64_t>;  // none: the file's position
+
+constexpr std::size_t kLargestTransfer = 0x7fff'f000;
+constexpr std::size_t kLargestFromDevice = 1 << 20;
+
+long would_wait(const Call& call, const OpenFile& file) {
+  return (file.flags & O_NONBLOCK) != 0 ? -EAGAIN : call.wait(Until::news);
+}
+
+template <class Value>
+long give(const Buffers& to, const Value& value) {
+  to.scatter(0, {reinterpret_cast<const char*>(&value), sizeof value});
+  return sizeof value;
+}
+
+// ---- reading
+
+std::string bytes_of_file(Call& call, const DiskFile& file, std::uint64_t at, std::size_t most) {
+  require(!S_ISDIR(mode_of(call.disk, file.file)), EISDIR);
+  const Special special =
+      file.file.inode == 0 ? Special::none : call.disk.at(file.file.inode).special;
+  std::string bytes;
+  if (special == Special::none) {
+    const std::uint64_t size = size_of(call.disk, file.file);
+    bytes.resize(std::min<std::uint64_t>(most, size - std::min(size, at)));
+    bytes.resize(read_file(call.disk, file.file, at, bytes));
+  } else if (special == Special::zero || special == Special::random) {
+    bytes.resize(std::min(most, kLargestFromDevice));
+    if (special == Special::random) call.kernel.fill_by_dice(call.machine, bytes);
+  } else if (at < file.text.size()) {
+    bytes = file.text.substr(at, most);
+  }
+  return bytes;
+}
+
+long read_pipe(Call& call, const OpenFile& file, Pipe& pipe, const Buffers& to) {
+  if (pipe.bytes.empty() && to.size() > 0) return pipe.writers == 0 ? 0 : would_wait(call, file);
+  const std::size_t count = std::min(to.size(), pipe.bytes.size());
+  to.scatter(0, as_text(pipe.bytes.bytes().first(count)));
+  if (pipe.bytes.size() + PIPE_BUF > Pipe::kSize) {
+    ++pipe.news;
+    call.kernel.agenda.stir(call.machine.party);
+  }
+  pipe.bytes.consume(count);
+  return static_cast<long>(count);
+}
+
+long read_signal(Call& call, const OpenFile& file, const SignalReader& reader, const Buffers& to) {
+  require(to.size() >= sizeof(signalfd_siginfo), EINVAL);
+  const std::optional<Signal> signal = take_signal(call.machine, call.thread, reader.signals);
+  if (!signal) return would_wait(call, file);
+  signalfd_siginfo info{};
+  info.ssi_signo = signal->number;
+  info.ssi_code = signal->code;
+  info.ssi_pid = signal->sender;
+  info.ssi_uid = info_of(*signal).si_uid;
+  info.ssi_status = info.ssi_int = static_cast<int>(signal->value);
+  info.ssi_ptr = signal->value;
+  return give(to, info);
+}
+
+long read_from(Call& call, int descriptor, const Buffers& to, Offset offset) {
+  OpenFile& file = call.file(descriptor);
+  require((file.flags & O_ACCMODE) != O_WRONLY && (file.flags & O_PATH) == 0, EBADF);
+  if (DiskFile* const on_disk = file.as<DiskFile>()) {
+    const std::string bytes =
+        bytes_of_file(call, *on_disk, offset.value_or(on_disk->position), to.size());
+    to.scatter(0, bytes);
+    if (!offset) on_disk->position += bytes.size();
+    return std::ssize(bytes);
+  }
+  require(!offset, ESPIPE);
+  if (file.as<SocketEnd>() != nullptr) return to.size() == 0 ? 0 : receive(call, file, to, 0);
+  if (const PipeEnd* const end = file.as<PipeEnd>())
+    return read_pipe(call, file, call.machine.pipes.at(end->pipe), to);
+  if (const SignalReader* const reader = file.as<SignalReader>())
+    return read_signal(call, file, *reader, to);
+  require(to.size() >= sizeof(std::uint64_t) && file.as<Epoll>() == nullptr, EINVAL);
+  std::uint64_t count = 0;
+  if (EventCounter* const counter = file.as<EventCounter>()) {
+    if (counter->count == UINT64_MAX - 1) call.kernel.agenda.stir(call.machine.party);
+    count = counter->is_semaphore ? std::min<std::uint64_t>(counter->count, 1) : counter->count;
+    counter->count -= count;
+  } else if (Timer* const timer = file.as<Timer>()) {
+    count = timer->take_expirations(call.now());
+    if (count > 0) call.kernel.agenda.add(timer->expires_at, Due::Kind::news, call.machine.party);
+  }
+  return count == 0 ? would_wait(call, file) : give(to, count);
+}
+
+// ---- writing
+
+long write_file(Call& call, OpenFile& file, const Buffers& from, Offset offset, bool syncs) {
+  DiskFile& on_disk = *file.as<DiskFile>();
+  const InodeId inode = on_disk.file.inode;
+  const auto size = static_cast<long>(from.size());
+  if (call.disk.at(inode).special != Special::none || size == 0) return size;
+  if (!call.thread.wait.has_begun) {
+    const std::uint64_t at = (file.flags & O_APPEND) != 0 ? call.disk.at(inode).data.size()
+                                                          : offset.value_or(on_disk.position);
+    write_to_disk(call, inode, at, from.gather(0, from.size()));
+    if (!offset) on_disk.position = at + size;
+  }
+  return syncs || (file.flags & O_DSYNC) != 0 ? sync_to_disk(call, inode, size) : size;
+}
+
+long write_pipe(Call& call, const OpenFile& file, Pipe& pipe, const Buffers& from) {
+  std::uint64_t& done = call.thread.wait.progress;
+  if (from.size() == 0) return 0;
+  if (pipe.readers == 0) return done > 0 ? static_cast<long>(done) : broken_pipe(call);
+  const std::size_t room = Pipe::kSize - std::min(Pipe::kSize, pipe.bytes.size());
+  if (room >= std::min<std::size_t>(from.size() - done, PIPE_BUF)) {
+    const std::string bytes = from.gather(done, std::min(room, from.size() - done));
+    pipe.bytes.append(as_bytes(bytes));
+    done += bytes.size();
+    ++pipe.news;
+    call.kernel.agenda.stir(call.machine.party);
+  }
+  const long waits = done == from.size() ? 0 : would_wait(call, file);
+  return waits == kWaits || done == 0 ? waits : static_cast<long>(done);
+}
+
+long write_counter(Call& call, const OpenFile& file, EventCounter& counter, const Buffers& from) {
+  std::uint64_t amount = 0;
+  require(from.size() >= sizeof amount, EINVAL);
+  std::memcpy(&amount, from.gather(0, sizeof amount).data(), sizeof amount);
+  require(amount != UINT64_MAX, EINVAL);
+  if (amount >= UINT64_MAX - counter.count) return would_wait(call, file);
+  counter.count += amount;
+  ++counter.news;
+  call.kernel.agenda.stir(call.machine.party);
+  return sizeof amount;
+}
+
+long write_to(Call& call, int descriptor, const Buffers& from, Offset offset, bool syncs = false) {
+  OpenFile& file = call.file(descriptor);
+  require((file.flags & O_ACCMODE) != O_RDONLY, EBADF);
+  if (file.as<DiskFile>() != nullptr) return write_file(call, file, from, offset, syncs);
+  require(!offset, ESPIPE);
+  if (file.as<SocketEnd>() != nullptr) return send(call, file, from, 0);
+  if (const PipeEnd* const end = file.as<PipeEnd>())
+    return write_pipe(call, file, call.machine.pipes.at(end->pipe), from);
+  if (EventCounter* const counter = file.as<EventCounter>())
+    return write_counter(call, file, *counter, from);
+  Log* const log = file.as<Log>();
+  require(log != nullptr, EINVAL);
+  const std::string bytes = from.gather(0, std::min(from.size(), kLargestFromDevice));
+  call.kernel.print(call.machine, call.process, *log, bytes);
+  call.is_idle = true;
+  return std::ssize(bytes);
+}
+
+// ---- the calls
+
+Offset offset_of(long offset) {
+  require(offset >= 0, EINVAL);
+  return offset;
+}
+
+long sys_read(Call& call, int descriptor, Address to, std::size_t size) {
+  return read_from(call, descriptor, {call, to, size}, {});
+}
+long sys_pread(Call& call, int descriptor, Address to, std::size_t size, long offset) {
+  return read_from(call, descriptor, {call, to, size}, offset_of(offset));
+}
+long sys_readv(Call& call, int descriptor, Address to, long count) {
+  return read_from(call, descriptor, Buffers::of_vector(call, to, count), {});
+}
+long sys_preadv(Call& call, int descriptor, Address to, long count, long offset) {
+  return read_from(call, descriptor, Buffers::of_vector(call, to, count), offset_of(offset));
+}
+long sys_preadv2(Call& call, int descriptor, Address to, long count, long offset) {
+  return offset == -1 ? sys_readv(call, descriptor, to, count)
+                      : sys_preadv(call, descriptor, to, count, offset);
+}
+
+long sys_write(Call& call, int descriptor, Address from, std::size_t size) {
+  return write_to(call, descriptor, {call, from, size}, {});
+}
+long sys_pwrite(Call& call, int descriptor, Address from, std::size_t size, long offset) {
+  return write_to(call, descriptor, {call, from, size}, offset_of(offset));
+}
+long sys_writev(Call& call, int descriptor, Address from, long count) {
+  return write_to(call, descriptor, Buffers::of_vector(call, from, count), {});
+}
+long sys_pwritev(Call& call, int descriptor, Address from, long count, long offset) {
+  return write_to(call, descriptor, Buffers::of_vector(call, from, count), offset_of(offset));
+}
+long sys_pwritev2(Call& call, int descriptor, Address from, long count, long offset,
+                  long /*high_offset*/, int flags) {
+  require((flags & ~(RWF_HIPRI | RWF_DSYNC | RWF_SYNC | RWF_NOWAIT)) == 0, EOPNOTSUPP);
+  return write_to(call, descriptor, Buffers::of_vector(call, from, count),
+                  offset == -1 ? Offset() : offset_of(offset),
+                  (flags & (RWF_DSYNC | RWF_SYNC)) != 0);
+}
+
+long sys_sendfile(Call& call, int to, int from, Address offset, std::size_t size) {
+  require((call.file(from).flags & O_ACCMODE) != O_WRONLY, EBADF);
+  DiskFile& source = call.file_as<DiskFile>(from, EINVAL);
+  const std::uint64_t at = offset == 0 ? source.position : *offset_of(call.get<long>(offset));
+  const std::string bytes = bytes_of_file(call, source, at, std::min(size, Pipe::kSize));
+  const long count = write_to(call, to, {call, bytes}, {});
+  if (count > 0 && offset == 0) source.position += count;
+  if (count > 0) call.offer(offset, at + count);
+  return count;
+}
+
+}  // namespace
+
+Buffers::Buffers(const Call& call, Address at, std::size_t size)
+    : call_(call), first_{at, std::min(size, kLargestTransfer)}, size_(first_.size) {
+  require(static_cast<long>(size) >= 0, EFAULT);
+}
+
+Buffers::Buffers(const Call& call, std::string_view own)
+    : call_(call), first_{}, own_(own), size_(own.size()) {}
+
+Buffers Buffers::of_vector(const Call& call, Address iovecs, long count) {
+  require(count >= 0 && count <= IOV_MAX, EINVAL);
+  Buffers all(call, 0, 0);
+  all.others_ = call.get<Part>(iovecs, count);
+  for (Part& part : all.others_) {
+    require(static_cast<long>(part.size) >= 0, EINVAL);
+    all.size_ += part.size = std::min(part.size, kLargestTransfer - all.size_);
+  }
+  return all;
+}
+
+// Calls act(address, place among those bytes, size).
+template <class Act>
+void Buffers::each_part(std::size_t from, std::size_t count, Act act) const {
+  for (std::size_t nth = 0, done = 0; done < count; ++nth) {
+    const Part& part = nth == 0 ? first_ : others_[nth - 1];
+    const std::size_t skipped = std::min(from, part.size);
+    const std::size_t size = std::min(part.size - skipped, count - done);
+    act(part.at + skipped, done, size);
+    from -= skipped;
+    done += size;
+  }
+}
+
+std::string Buffers::gather(std::size_t from, std::size_t count) const {
+  if (!own_.empty()) return std::string(own_.substr(from, count));
+  std::string bytes;
+  each_part(from, count, [&](Address at, std::size_t place, std::size_t size) {
+    require(size <= kPage || call_.space().allows(at, size, 0), EFAULT);  // before it takes memory
+    bytes.resize(place + size);
+    call_.read(at, std::span(bytes).subspan(place));
+  });
+  call_.kernel.digest.add(as_bytes(bytes));
+  return bytes;
+}
+
+void Buffers::scatter(std::size_t from, std::string_view bytes) const {
+  each_part(from, bytes.size(), [&](Address at, std::size_t place, std::size_t size) {
+    call_.write(at, bytes.substr(place, size));
+  });
+}
+
+long broken_pipe(Call& call) {
+  send_signal(call.kernel, call.machine, call.process, {SIGPIPE, SI_USER, call.process.pid},
+              &call.thread);
+  return -EPIPE;
+}
+
+void write_to_disk(Call& call, InodeId file, std::uint64_t offset, std::string_view bytes) {
+  require(offset < std::uint64_t{1} << 44, EFBIG);
+  const std::uint64_t size = call.disk.at(file).data.size(), end = offset + bytes.size();
+  require(end <= size || call.kernel.surroundings().takes_room(call.machine.party, end - size),
+          ENOSPC);
+  call.disk.write(file, offset, bytes, call.now());
+  if (call.is_traced())
+    call.note("writes " + reports::counted(bytes.size(), "byte") + " to " +
+              call.disk.path_of(file) + " at " + reports::grouped(offset));
+  call.did(Moment::append);
+}
+
+CallRows transfer_calls() {
+  return {row<sys_read>(SYS_read),         row<sys_pread>(SYS_pread64),
+          row<sys_readv>(SYS_readv),       row<sys_preadv>(SYS_preadv),
+          row<sys_preadv2>(SYS_preadv2),   row<sys_write>(SYS_write),
+          row<sys_pwrite>(SYS_pwrite64),   row<sys_writev>(SYS_writev),
+          row<sys_pwritev>(SYS_pwritev),   row<sys_pwritev2>(SYS_pwritev2),
+          row<sys_sendfile>(SYS_sendfile), row<returns<-ENOSYS>>(SYS_copy_file_range)};
+}
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,45 @@
+#include "sim/program/kernel/contents.h"
+
+#include <algorithm>
+
+namespace quorate::sim::program {
+
+void Contents::read(std::uint64_t offset, std::span<char> to) const {
+  while (!to.empty()) {
+    const std::size_t count = std::min<std::size_t>(to.size(), kPage - offset % kPage);
+    if (const auto page = pages_.find(page_down(offset)); page != pages_.end())
+      std::copy_n(page->second->begin() + offset % kPage, count, to.begin());
+    else
+      std::fill_n(to.begin(), count, '\0');
+    offset += count;
+    to = to.subspan(count);
+  }
+}
+
+Contents::Page& Contents::own_page(std::uint64_t start) {
+  std::shared_ptr<Page>& page = pages_[start];
+  if (page.use_count() != 1) page = page ? std::make_shared<Page>(*page) : std::make_shared<Page>();
+  return *page;
+}
+
+void Contents::write(std::uint64_t offset, std::string_view bytes) {
+  while (!bytes.empty()) {
+    const std::string_view part = bytes.substr(0, kPage - offset % kPage);
+    if (pages_.contains(page_down(offset)) || part.find_first_not_of('\0') != part.npos)
+      std::ranges::copy(part, own_page(page_down(offset)).begin() + offset % kPage);
+    offset += part.size();
+    size_ = std::max(size_, offset);
+    bytes.remove_prefix(part.size());
+  }
+}
+
+void Contents::resize(std::uint64_t size) {
+  pages_.erase(pages_.lower_bound(size), pages_.end());
+  if (size < size_ && pages_.contains(page_down(size))) {
+    Page& last = own_page(page_down(size));
+    std::fill(last.begin() + size % kPage, last.end(), '\0');
+  }
+  size_ = size;
+}
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,150 @@
+// A machine's disk: its files as readers see them, as they are durable, and the changes in between.
+//
+// Each file and each directory has its own unsynced changes. A sync of a file makes its bytes and
+// size durable, and not its name; that takes a sync of the directory. sim/docs/programs.md says
+// what a power loss leaves of the rest. Copies of a file system are cheap, and independent unless
+// it has_mirrors().
+#pragma once
+
+#include <quorate/units.h>
+
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "sim/program/kernel/contents.h"
+#include "sim/program/kernel/installed_files.h"
+#include "sim/program/kernel/mirror.h"
+
+namespace quorate::sim::program {
+
+using InodeId = std::uint32_t;  // 0: none
+
+// The files of /dev and /proc that are not plain text.
+enum class Special : std::uint8_t {
+  none,
+  null,
+  zero,
+  random,
+  standard_input,
+  standard_output,
+  standard_error,
+  own_program,
+  own_mappings,
+  own_command_line,
+  own_environment,
+  own_status,
+  uptime,
+  uuid,
+};
+
+struct Inode {
+  struct Change {
+    Time at;
+    bool is_resize = false;
+    std::uint64_t offset = 0;  // or the new size
+    std::string bytes;
+  };
+  using Entries = std::map<std::string, InodeId, std::less<>>;
+
+  std::uint32_t mode = 0;
+  std::uint32_t links = 0;
+  InodeId parent = 0;  // these two: of its latest name
+  std::string name;
+  Time modified_at;
+  Special special = Special::none;
+  std::string target;  // of a symbolic link
+
+  Contents data, durable_data;
+  std::vector<Change> unsynced;
+  std::uint64_t settled = 0;  // changes before those
+  std::shared_ptr<Mirror> mirror;
+
+  Entries entries, durable_entries;
+  const InstalledFile* under = nullptr;  // a real directory, whose names show where it has none
+  bool is_in_memory = false;             // a directory that is empty after a power loss
+};
+
+struct PowerLoss {
+  std::int64_t survives_percent = 0;  // the chance that a file or directory loses nothing
+  bool is_torn = false;               // a write may end at any sector, not only at a page
+  std::uint64_t unordered_bytes = 0;  // blocks of this size are written in any order; 0: in order
+  std::uint64_t noise = 0;
+};
+
+class FileSystem {
+ public:
+  static constexpr InodeId kRoot = 1;
+  // Linux writes dirty pages back after 30 seconds, and looks for them every 5.
+  static constexpr Duration kWriteBack = milliseconds(35'000);
+  static constexpr std::uint64_t kMostWritten = std::uint64_t{1} << 30;  // in one run
+
+  // What has been changed so far, to be made durable when a sync is complete.
+  struct Mark {
+    std::uint64_t changes = 0;
+    std::uint64_t renames = 0;
+  };
+
+  FileSystem();
+
+  const Inode& at(InodeId id) const { return *inodes_[id]; }
+  // For what is durable at once: modes and times.
+  Inode& edit(InodeId id);
+  std::string path_of(InodeId id) const;
+  bool has_mirrors() const;
+
+  // ---- names. These check nothing.
+
+  InodeId create(std::uint32_t mode, Time now);  // without a name
+  void link(InodeId directory, const std::string& name, InodeId id, Time now);
+  void unlink(InodeId directory, const std::string& name, Time now);
+  void rename(InodeId from, const std::string& old_name, InodeId to, const std::string& new_name,
+              Time now);
+
+  // ---- bytes
+
+  std::size_t read(InodeId id, std::uint64_t offset, std::span<char> to) const;
+  // Throws CannotRun beyond kMostWritten.
+  void write(InodeId id, std::uint64_t offset, std::string_view bytes, Time now);
+  void resize(InodeId id, std::uint64_t size, Time now);
+  const Mirror& mirror(InodeId id);
+
+  // ---- durability
+
+  Mark mark(InodeId id, Time now);
+  // `with_name`: a file's sync also syncs its directories, as on ext4.
+  void sync(InodeId id, Mark up_to, bool with_name);
+  // Readers go on seeing these changes, but they never reach the disk.
+  void fail_sync(InodeId id, Mark up_to);
+  void sync_all(Time now);
+  // Returns a sentence for each thing that is lost.
+  std::vector<std::string> lose_power(const PowerLoss& loss, Time now);
+
+ private:
+  // Takes a name away, gives one, or both at once.
+  struct Rename {
+    std::uint64_t number = 0;
+    Time at;
+    InodeId id = 0;
+    InodeId from = 0, to = 0;  // directories
+    std::string old_name, new_name;
+  };
+
+  void change_name(Rename rename);
+  void change_data(InodeId id, Inode::Change change);
+  void collect_mapped_writes(InodeId id, Time now);
+  void settle(Inode& file, std::uint64_t changes);
+  void settle(const Rename& rename);
+  void sync_directory(InodeId id, std::uint64_t up_to);
+  void lose_names(const PowerLoss& loss, Time now, std::vector<std::string>& lost);
+  void lose_data(InodeId id, const PowerLoss& loss, Time now, std::vector<std::string>& lost);
+  void reopen(InodeId directory);
+
+  std::vector<std::shared_ptr<Inode>> inodes_;
+  std::vector<Rename> renames_;  // unsynced
+  std::uint64_t renames_made_ = 0;
+  std::uint64_t written_ = 0;
+};
+
+}  // namespace quorate::sim::program

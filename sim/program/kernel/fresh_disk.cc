@@ -1,0 +1,121 @@
+#include "sim/program/kernel/fresh_disk.h"
+
+#include <sys/stat.h>
+
+#include "sim/program/kernel/network.h"
+
+namespace quorate::sim::program {
+
+namespace {
+
+constexpr std::pair<std::string_view, std::string_view> kPlainFiles[] = {
+    {"/etc/passwd", "root:x:0:0::/root:/bin/sh\nquorate:x:1000:1000::/data:/bin/sh\n"},
+    {"/etc/group", "root:x:0:\nquorate:x:1000:\n"},
+    {"/etc/nsswitch.conf", "passwd: files\ngroup: files\nhosts: files\nservices: files\n"},
+    {"/etc/resolv.conf", ""},
+    {"/etc/host.conf", ""},
+    {"/etc/gai.conf", ""},
+    {"/etc/ld.so.preload", ""},
+    {"/etc/localtime", ""},
+    {"/etc/machine-id", "00000000000000000000000000000001\n"},
+    {"/proc/cpuinfo",
+     "processor\t: 0\ncpu MHz\t\t: 1000.000\n\nprocessor\t: 1\n"
+     "cpu MHz\t\t: 1000.000\n\n"},
+    {"/proc/meminfo", "MemTotal: 4194304 kB\nMemFree: 2097152 kB\nMemAvailable: 2097152 kB\n"},
+    {"/proc/loadavg", "0.00 0.00 0.00 1/1 1\n"},
+    {"/proc/sys/net/core/somaxconn", "4096\n"},
+    {"/proc/sys/vm/overcommit_memory", "1\n"},
+    {"/sys/devices/system/cpu/online", "0-1\n"},
+    {"/sys/devices/system/cpu/possible", "0-1\n"},
+};
+
+struct SpecialFile {
+  std::string_view path;
+  std::uint32_t type;
+  Special special;
+};
+constexpr SpecialFile kSpecialFiles[] = {
+    {"/dev/null", S_IFCHR, Special::null},
+    {"/dev/zero", S_IFCHR, Special::zero},
+    {"/dev/random", S_IFCHR, Special::random},
+    {"/dev/urandom", S_IFCHR, Special::random},
+    {"/dev/stdin", S_IFCHR, Special::standard_input},
+    {"/dev/stdout", S_IFCHR, Special::standard_output},
+    {"/dev/stderr", S_IFCHR, Special::standard_error},
+    {"/proc/self/exe", S_IFLNK, Special::own_program},
+    {"/proc/self/maps", S_IFREG, Special::own_mappings},
+    {"/proc/self/cmdline", S_IFREG, Special::own_command_line},
+    {"/proc/self/environ", S_IFREG, Special::own_environment},
+    {"/proc/self/stat", S_IFREG, Special::own_status},
+    {"/proc/uptime", S_IFREG, Special::uptime},
+    {"/proc/sys/kernel/random/uuid", S_IFREG, Special::uuid},
+};
+
+// Finds or makes it, and the directories above it. A new directory that hides a real one shows its
+// files.
+InodeId make_path(FileSystem& disk, std::string_view path, std::uint32_t mode) {
+  if (path.empty()) return FileSystem::kRoot;
+  const std::size_t slash = path.rfind('/');
+  const InodeId directory = make_path(disk, path.substr(0, slash), S_IFDIR | 0755);
+  const std::string name(path.substr(slash + 1));
+  if (name.empty() || name == ".") return directory;
+  if (const auto there = disk.at(directory).entries.find(name);
+      there != disk.at(directory).entries.end())
+    return there->second;
+  const InodeId id = disk.create(mode, {});
+  if (const InstalledFile* const above = disk.at(directory).under; above && S_ISDIR(mode))
+    disk.edit(id).under = above->find(name);
+  disk.link(directory, name, id, {});
+  return id;
+}
+
+Inode& make_directory(FileSystem& disk, std::string_view path) {
+  return disk.edit(make_path(disk, path, S_IFDIR | 0755));
+}
+
+void show_folder(FileSystem& disk, const std::string& folder) {
+  const InstalledFile* real = &InstalledFile::root();
+  for (std::size_t at = 1; real != nullptr && at < folder.size();) {
+    const std::string name = folder.substr(at, folder.find('/', at) - at);
+    real = real->find(name);
+    at += name.size() + 1;
+  }
+  make_directory(disk, folder).under = real;
+}
+
+}  // namespace
+
+FileSystem fresh_disk(const std::string& host_name, std::uint32_t nodes,
+                      const std::vector<std::string>& folders) {
+  FileSystem disk;
+  for (const char* own : {"/data", "/tmp", "/var/lib", "/var/log", "/var/tmp", "/sys", "/proc"})
+    make_directory(disk, own);
+  for (const char* in_memory : {"/run", "/dev/shm"})
+    make_directory(disk, in_memory).is_in_memory = true;
+  disk.edit(make_path(disk, "/var/run", S_IFLNK | 0777)).target = "/run";
+  disk.edit(FileSystem::kRoot).under = &InstalledFile::root();
+  for (const auto& [path, text] : kPlainFiles) put_file(disk, path, text);
+  for (const SpecialFile& file : kSpecialFiles)
+    disk.edit(make_path(disk, file.path, file.type | 0666)).special = file.special;
+  std::string hosts = "127.0.0.1 localhost\n";
+  for (Party node = 1; node <= nodes; ++node)
+    hosts += to_text(address_of(node)) + ' ' + host_name_of(node) + '\n';
+  put_file(disk, "/etc/hosts", hosts);
+  put_file(disk, "/etc/hostname", host_name + '\n');
+  for (const std::string& folder : folders) {
+    const std::string top = folder.substr(1, folder.find('/', 1) - 1);
+    const Inode::Entries& own = disk.at(FileSystem::kRoot).entries;
+    if (own.contains(top) && disk.at(own.at(top)).under == nullptr) show_folder(disk, folder);
+  }
+  disk.sync_all({});
+  return disk;
+}
+
+void put_file(FileSystem& disk, std::string_view absolute_path, std::string_view text) {
+  const InodeId id =
+      make_path(disk, absolute_path, S_IFREG | (text.starts_with("#!") ? 0755 : 0644));
+  disk.resize(id, 0, {});
+  disk.write(id, 0, text, {});
+}
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,26 @@
+// The disk of a machine that has never run.
+//
+// /data, /tmp, /var, /run, /dev, /proc and /sys are its own, and so are the files of /etc that say
+// who and where it is. Everything else shows the real machine's files.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/program/kernel/file_system.h"
+
+namespace quorate::sim::program {
+
+inline constexpr std::string_view kDataFolder = "/data";
+inline constexpr int kUser = 1000;  // and group, of all processes and simulated files
+
+// `folders`: real ones that must show although they lie within the disk's own. They are absolute,
+// and without symbolic links.
+FileSystem fresh_disk(const std::string& host_name, std::uint32_t nodes,
+                      const std::vector<std::string>& folders);
+
+// Makes the directories that it needs. It is not durable yet.
+void put_file(FileSystem& disk, std::string_view absolute_path, std::string_view text);
+
+}  // namespace quorate::sim::program

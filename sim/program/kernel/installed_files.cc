@@ -1,0 +1,65 @@
+#include "sim/program/kernel/installed_files.h"
+
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <filesystem>
+
+#include "core/base/fd.h"
+#include "sim/program/kernel/errors.h"
+#include "sim/world/digest.h"
+
+namespace quorate::sim::program {
+
+namespace {
+
+std::unique_ptr<InstalledFile> look_at(const std::string& path) {
+  struct stat status {};
+  if (::lstat(path.empty() ? "/" : path.c_str(), &status) != 0 ||
+      !(S_ISREG(status.st_mode) || S_ISDIR(status.st_mode) || S_ISLNK(status.st_mode)))
+    return nullptr;
+  auto file = std::make_unique<InstalledFile>();
+  file->path = path;
+  file->mode = status.st_mode & ~static_cast<mode_t>(S_ISUID | S_ISGID);
+  file->size = S_ISDIR(status.st_mode) ? 4096 : status.st_size;
+  file->modified_s = status.st_mtime;
+  Digest digest;
+  digest.add(as_bytes(path));
+  file->number = digest.value() >> 1;
+  std::error_code unreadable;
+  if (S_ISLNK(status.st_mode)) file->target = std::filesystem::read_symlink(path, unreadable);
+  return file;
+}
+
+}  // namespace
+
+const InstalledFile& InstalledFile::root() {
+  static const std::unique_ptr<InstalledFile> kRoot = look_at("");
+  return *kRoot;
+}
+
+const InstalledFile* InstalledFile::find(std::string_view name) const {
+  auto known = entries_.find(name);
+  if (known == entries_.end())
+    known = entries_.emplace(name, look_at(path + '/' + std::string(name))).first;
+  return known->second.get();
+}
+
+const InstalledFile::Entries& InstalledFile::entries() const {
+  if (std::exchange(is_listed_, true)) return entries_;
+  std::error_code unreadable;
+  for (const auto& entry : std::filesystem::directory_iterator(path + '/', unreadable))
+    find(entry.path().filename().string());
+  return entries_;
+}
+
+std::size_t InstalledFile::read(std::uint64_t offset, std::span<char> to) const {
+  const Fd file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK));
+  require(static_cast<bool>(file), EACCES);
+  const ssize_t count = ::pread(file.get(), to.data(), to.size(), offset);
+  require(count >= 0, EIO);
+  return count;
+}
+
+}  // namespace quorate::sim::program

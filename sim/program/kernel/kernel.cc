@@ -1,0 +1,273 @@
+#include "sim/program/kernel/kernel.h"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <sys/epoll.h>
+#include <sys/resource.h>
+#include <sys/wait.h>
+
+#include <algorithm>
+#include <climits>
+#include <csignal>
+
+#include "sim/program/kernel/errors.h"
+#include "sim/program/kernel/signals.h"
+
+namespace quorate::sim::program {
+
+namespace {
+
+constexpr unsigned kReadable = POLLIN | POLLRDNORM, kWritable = POLLOUT | POLLWRNORM;
+
+unsigned poll_pipe(const Pipe& pipe, bool is_reader) {
+  if (is_reader) return (pipe.bytes.empty() ? 0 : kReadable) | (pipe.writers == 0 ? POLLHUP : 0);
+  return (pipe.bytes.size() + PIPE_BUF <= Pipe::kSize ? kWritable : 0) |
+         (pipe.readers == 0 ? POLLERR : 0);
+}
+
+}  // namespace
+
+Limit limit_of(const Process& process, int resource) {
+  if (const auto changed = process.limits.find(resource); changed != process.limits.end())
+    return changed->second;
+  switch (resource) {
+    case RLIMIT_NOFILE: return {1024, 65536};
+    case RLIMIT_STACK: return {Window::kStackSize, RLIM_INFINITY};
+    case RLIMIT_CORE: return {0, RLIM_INFINITY};
+    default: return {RLIM_INFINITY, RLIM_INFINITY};
+  }
+}
+
+void Kernel::attach(Surroundings& around) {
+  surroundings_ = &around;
+  network.attach(agenda, around);
+}
+
+Machine& Kernel::add_machine(Party party, FileSystem disk) {
+  Machine& machine = machines[party] = {};
+  machine.party = party;
+  machine.disk = std::move(disk);
+  machine.last_pid = kFirstPid - 1;
+  return machine;
+}
+
+void Kernel::fill_by_dice(Machine& machine, std::span<char> bytes) const {
+  std::uint64_t bits = 0;
+  for (std::size_t i = 0; i < bytes.size(); ++i, bits >>= 8) {
+    if (i % 8 == 0) bits = throw_dice(machine);
+    bytes[i] = static_cast<char>(bits);
+  }
+}
+
+// ---- files
+
+OpenFile& Kernel::open(Machine& machine, OpenFile::What what, int flags) {
+  const FileNumber number = ++machine.numbers_given;
+  return machine.files[number] = {std::move(what), flags, number};
+}
+
+int Kernel::install(Machine& machine, Process& process, OpenFile& file, bool closes_at_exec,
+                    int least) {
+  std::vector<Descriptor>& table = process.descriptors;
+  std::size_t number = least;
+  while (number < table.size() && table[number].file != 0) ++number;
+  if (number >= limit_of(process, RLIMIT_NOFILE).soft) {
+    if (file.descriptors == 0) close_file(machine, process, file);
+    fail(EMFILE);
+  }
+  if (number >= table.size()) table.resize(number + 1);
+  table[number] = {file.number, closes_at_exec};
+  ++file.descriptors;
+  return static_cast<int>(number);
+}
+
+void Kernel::close(Machine& machine, Process& process, int descriptor) {
+  OpenFile& file = machine.files.at(std::exchange(process.descriptors[descriptor], {}).file);
+  const bool is_last = --file.descriptors == 0;
+  if (const DiskFile* const on_disk = file.as<DiskFile>()) {
+    const auto is_released = [&](const FileLock& lock) {
+      return lock.file == on_disk->file &&
+             (lock.owner == static_cast<std::uint64_t>(process.pid) ||
+              (is_last && lock.owner == FileLock::kOfOpenFile + file.number));
+    };
+    if (std::erase_if(machine.locks, is_released) > 0) agenda.stir(machine.party);
+  }
+  if (is_last) close_file(machine, process, file);
+}
+
+void Kernel::close_file(Machine& machine, const Process& process, OpenFile& file) {
+  if (const SocketEnd* const end = file.as<SocketEnd>()) network.close(network[end->socket]);
+  if (Log* const log = file.as<Log>(); log != nullptr && !log->unfinished_line.empty())
+    print(machine, process, *log, "\n");
+  if (const PipeEnd* const end = file.as<PipeEnd>()) {
+    Pipe& pipe = machine.pipes.at(end->pipe);
+    --((file.flags & O_ACCMODE) == O_RDONLY ? pipe.readers : pipe.writers);
+    ++pipe.news;
+    if (pipe.readers + pipe.writers == 0) machine.pipes.erase(end->pipe);
+    agenda.stir(machine.party);
+  }
+  machine.files.erase(file.number);
+}
+
+unsigned Kernel::poll(Machine& machine, const Thread& asking, OpenFile& file) {
+  if (const SocketEnd* const end = file.as<SocketEnd>()) return network.poll(network[end->socket]);
+  if (const PipeEnd* const end = file.as<PipeEnd>())
+    return poll_pipe(machine.pipes.at(end->pipe), (file.flags & O_ACCMODE) == O_RDONLY);
+  if (const EventCounter* const counter = file.as<EventCounter>())
+    return (counter->count > 0 ? POLLIN : 0) | (counter->count < UINT64_MAX - 1 ? POLLOUT : 0);
+  if (const Timer* const timer = file.as<Timer>()) return timer->expires_at <= now() ? POLLIN : 0;
+  if (const SignalReader* const reader = file.as<SignalReader>())
+    return (pending_signals(machine, asking) & reader->signals) != 0 ? POLLIN : 0;
+  if (const Epoll* const epoll = file.as<Epoll>()) {
+    const auto is_due = [&](const auto& entry) {
+      const FileNumber watched = entry.first.second;
+      return machine.files.contains(watched) &&
+             due_events(machine, asking, watched, entry.second) != 0;
+    };
+    return std::ranges::any_of(epoll->interests, is_due) ? kReadable : 0;
+  }
+  return file.as<Log>() != nullptr ? kWritable : kReadable | kWritable;
+}
+
+std::uint64_t Kernel::news_of(Machine& machine, const Thread& asking, OpenFile& file) {
+  if (const SocketEnd* const end = file.as<SocketEnd>()) return network[end->socket].news;
+  if (const PipeEnd* const end = file.as<PipeEnd>()) return machine.pipes.at(end->pipe).news;
+  if (const EventCounter* const counter = file.as<EventCounter>()) return counter->news;
+  if (const Timer* const timer = file.as<Timer>()) return timer->expires_at.us();
+  if (file.as<SignalReader>() != nullptr) return machine.numbers_given;  // each signal takes one
+  std::uint64_t sum = 0;
+  if (const Epoll* const epoll = file.as<Epoll>())
+    for (const auto& [key, interest] : epoll->interests)
+      if (const auto watched = machine.files.find(key.second); watched != machine.files.end())
+        sum += news_of(machine, asking, watched->second);
+  return sum;
+}
+
+unsigned Kernel::due_events(Machine& machine, const Thread& asking, FileNumber file,
+                            const Epoll::Interest& interest) {
+  OpenFile& watched = machine.files.at(file);
+  if ((interest.events & EPOLLET) != 0 &&
+      interest.news_told == news_of(machine, asking, watched) + 1)
+    return 0;
+  return poll(machine, asking, watched) & interest.events;
+}
+
+void Kernel::print(Machine& machine, const Process& process, Log& log, std::string_view bytes) {
+  constexpr std::size_t kLongestLine = 1000;  // the rest of a longer one is dropped
+  std::string& line = log.unfinished_line;
+  for (;;) {
+    const std::size_t end = bytes.find('\n');
+    line += bytes.substr(0, std::min(end, kLongestLine - line.size()));
+    if (end == bytes.npos) return;
+    surroundings_->printed(machine.party, process.name, line);
+    line.clear();
+    bytes.remove_prefix(end + 1);
+  }
+}
+
+// ---- threads and processes
+
+FutexKey Kernel::futex_key(const Process& process, Address at) const {
+  const auto region = process.space->region_at(at);
+  if (region == process.space->regions().end() || region->second.shared == 0)
+    return {process.memory, at};
+  return {region->second.shared, region->second.offset + (at - region->first)};
+}
+
+int Kernel::wake(Machine& machine, FutexKey key, std::uint32_t bits, int most) {
+  for (int woken = 0;; ++woken) {
+    Thread* first = nullptr;
+    for (auto& [id, thread] : machine.threads)
+      if (thread.wait.futex == key && (thread.wait.futex_bits & bits) != 0 &&
+          (first == nullptr || thread.wait.progress < first->wait.progress))
+        first = &thread;
+    if (first == nullptr || woken == most) return woken;
+    first->wait.futex = {};
+    first->state = Thread::State::calls;
+  }
+}
+
+void Kernel::end_thread(Machine& machine, Thread& thread, int status) {
+  Process& process = machine.processes.at(thread.pid);
+  thread.state = Thread::State::ended;
+  thread.wait = {};
+  constexpr std::array<char, sizeof(int)> kZero{};
+  if (thread.cleared_at_exit != 0 && process.space->write(thread.cleared_at_exit, kZero))
+    wake(machine, futex_key(process, thread.cleared_at_exit), UINT32_MAX, 1);
+  const auto is_alive = [&](const auto& entry) {
+    return entry.second.pid == process.pid && entry.second.state != Thread::State::ended;
+  };
+  if (std::ranges::none_of(machine.threads, is_alive)) end_process(machine, process, status);
+}
+
+void Kernel::end_process(Machine& machine, Process& process, int status) {
+  if (process.status) return;
+  process.status = status;
+  for (auto& [id, thread] : machine.threads) {
+    if (thread.pid != process.pid) continue;
+    thread.state = Thread::State::ended;
+    thread.wait = {};
+  }
+  for (int descriptor = 0; descriptor < std::ssize(process.descriptors); ++descriptor)
+    if (process.descriptors[descriptor].file != 0) close(machine, process, descriptor);
+  process.space.reset();
+  process.timers.clear();
+  process.aio.clear();
+  process.holds_parent = false;
+  for (auto& [pid, child] : machine.processes) {
+    if (child.parent != process.pid) continue;
+    child.parent = Process::kInit;
+    if (child.parent_death_signal != 0)
+      send_signal(*this, machine, child, {child.parent_death_signal, SI_USER, process.pid});
+  }
+  tell_parent(machine, process);
+  if (process.is_main) end_command(machine, process);
+  agenda.stir(machine.party);
+}
+
+void Kernel::tell_parent(Machine& machine, Process& process) {
+  const auto parent = machine.processes.find(process.parent);
+  if (parent == machine.processes.end()) return;
+  const SignalAction& action = parent->second.actions[SIGCHLD];
+  if (action.handler == kIgnored || (action.flags & SA_NOCLDWAIT) != 0)
+    process.parent = Process::kInit;
+  if (process.exit_signal != 0)
+    send_signal(*this, machine, parent->second, signal_of_end(process, process.exit_signal));
+}
+
+// A process that ends well and leaves a descendant has started a daemon.
+void Kernel::end_command(Machine& machine, const Process& process) {
+  for (auto& [pid, other] : machine.processes) {
+    if (*process.status != 0 || other.status || other.command != process.command) continue;
+    other.is_main = true;
+    return;
+  }
+  surroundings_->exited(machine.party, {process.command, *process.status, process.name});
+}
+
+void Kernel::bury(Machine& machine) {
+  std::erase_if(machine.threads,
+                [](const auto& entry) { return entry.second.state == Thread::State::ended; });
+  std::erase_if(machine.processes, [](const auto& entry) {
+    return entry.second.status && entry.second.parent == Process::kInit;
+  });
+}
+
+void Kernel::kill_all(Machine& machine) {
+  for (auto& [pid, process] : machine.processes) {
+    process.is_main = false;
+    process.parent = Process::kInit;
+  }
+  for (auto& [pid, process] : machine.processes) end_process(machine, process, SIGKILL);
+  bury(machine);
+  machine.last_pid = kFirstPid - 1;
+}
+
+void Kernel::lose_power(Machine& machine, const PowerLoss& loss) {
+  network.lose_power(machine.party);
+  kill_all(machine);
+  for (const std::string& what : machine.disk.lose_power(loss, now()))
+    if (surroundings_->is_traced) surroundings_->note(machine.party, "loses " + what);
+}
+
+}  // namespace quorate::sim::program

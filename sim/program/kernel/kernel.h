@@ -1,0 +1,126 @@
+// All simulated machines as one value: their processes, files and sockets, and what is to happen.
+//
+// A copy shares the processes' address spaces with the original; snapshot.h makes one that doesn't.
+// The system calls (sim/program/calls) and the scheduler act on this state.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "sim/program/kernel/process.h"
+#include "sim/world/choice.h"
+#include "sim/world/digest.h"
+#include "sim/world/sim_clock.h"
+
+namespace quorate::sim::program {
+
+struct FileLock {
+  FileRef file;
+  bool is_flock = false;    // those and record locks don't see each other
+  std::uint64_t owner = 0;  // a pid, or a FileNumber + kOfOpenFile
+  std::uint64_t begin = 0, end = 0;
+  bool is_exclusive = false;
+
+  static constexpr std::uint64_t kOfOpenFile = std::uint64_t{1} << 32;
+};
+
+struct Machine {
+  Party party = 0;
+  FileSystem disk;
+  std::map<int, Process> processes;
+  std::map<int, Thread> threads;
+  std::map<FileNumber, OpenFile> files;
+  std::map<std::uint64_t, Pipe> pipes;
+  std::vector<FileLock> locks;
+  std::uint64_t numbers_given = 0;
+  int last_pid = 0;
+
+  // Its clock shows the kernel's time until `drifts_from`.
+  Time drifts_from;
+  SimClock drift;
+  Time booted_at;                      // by its clock
+  Time busy_until;                     // with its last turn
+  Time next_timer_at = Time::never();  // of its processes' signal timers and AIO, at the earliest
+  std::uint64_t idle_calls = 0;        // in a row, without a wait
+  std::uint64_t dice_thrown = 0;
+  std::uint64_t switches_drawn = 0;
+
+  Time clock_at(Time now) const {
+    return drifts_from + (drift.shows(Time() + (now - drifts_from)) - Time());
+  }
+  // When its clock shows that.
+  Time when(Time shown) const {
+    constexpr Duration kTooFar = microseconds(1'000'000'000'000);  // 11 days: SimClock overflows
+    if (shown - drifts_from > kTooFar) return Time::never();
+    return shown <= drifts_from
+               ? shown
+               : drifts_from + (drift.when(Time() + (shown - drifts_from)) - Time());
+  }
+};
+
+class Kernel {
+ public:
+  static constexpr int kFirstPid = 100;
+
+  // Required before anything else, and again for a copy.
+  void attach(Surroundings& around);
+  Time now() const { return agenda.now; }
+  Surroundings& surroundings() const { return *surroundings_; }
+  Machine& add_machine(Party party, FileSystem disk);
+  std::uint64_t throw_dice(Machine& machine) const {
+    return choice.draw(Purpose::program_dice, machine.party, machine.dice_thrown++);
+  }
+  void fill_by_dice(Machine& machine, std::span<char> bytes) const;
+
+  // ---- files
+
+  // It is closed when its last descriptor is.
+  OpenFile& open(Machine& machine, OpenFile::What what, int flags);
+  // Gives the file the lowest free descriptor from `least` on. Throws CallFails.
+  int install(Machine& machine, Process& process, OpenFile& file, bool closes_at_exec,
+              int least = 0);
+  void close(Machine& machine, Process& process, int descriptor);
+  // The poll() events that hold.
+  unsigned poll(Machine& machine, const Thread& asking, OpenFile& file);
+  // Changes whenever epoll has an edge to report.
+  std::uint64_t news_of(Machine& machine, const Thread& asking, OpenFile& file);
+  // The events that an epoll has to report for that interest, whose file must be open.
+  unsigned due_events(Machine& machine, const Thread& asking, FileNumber file,
+                      const Epoll::Interest& interest);
+  // Bytes for a node's standard output.
+  void print(Machine& machine, const Process& process, Log& log, std::string_view bytes);
+
+  // ---- threads and processes. What has ended stays in its map until bury() is called.
+
+  // Wakes at most that many, those first that have waited longest. Returns how many.
+  int wake(Machine& machine, FutexKey key, std::uint32_t bits, int most);
+  FutexKey futex_key(const Process& process, Address at) const;
+  void end_thread(Machine& machine, Thread& thread, int status);
+  // `status`: as wait() gives it.
+  void end_process(Machine& machine, Process& process, int status);
+  static void bury(Machine& machine);
+  // Ends all its processes at once; none of them is reported to the surroundings.
+  void kill_all(Machine& machine);
+  void lose_power(Machine& machine, const PowerLoss& loss);
+
+  Agenda agenda;
+  Network network;
+  std::map<Party, Machine> machines;
+  Choice choice;
+  Digest digest;
+  Mechanics mechanics;
+  bool syncs_names_with_files = false;
+  std::uint64_t calls = 0;
+
+ private:
+  void close_file(Machine& machine, const Process& process, OpenFile& file);
+  void tell_parent(Machine& machine, Process& process);
+  void end_command(Machine& machine, const Process& process);
+
+  Surroundings* surroundings_ = nullptr;
+};
+
+Limit limit_of(const Process& process, int resource);
+
+}  // namespace quorate::sim::program

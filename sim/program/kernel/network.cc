@@ -1,0 +1,563 @@
+#include "sim/program/kernel/network.h"
+
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <poll.h>
+
+#include <algorithm>
+#include <cstring>
+
+#include "sim/program/kernel/errors.h"
+
+namespace quorate::sim::program {
+
+namespace {
+
+using State = Socket::State;
+
+constexpr std::uint32_t kNodeNet = 0x7f00'0100, kClientNet = 0x7f00'0200;
+constexpr int kDefaultBuffer = 64 << 10;  // of each direction; Linux doubles what it is given
+constexpr std::size_t kMostDatagrams = 256;
+constexpr Duration kDialTimeout = milliseconds(127'000);  // tcp_syn_retries = 6
+constexpr int kSendTimeoutMs = 924'600;                   // tcp_retries2 = 15
+
+bool is_loopback(Ip ip) { return static_cast<std::uint32_t>(ip) >> 24 == 127; }
+
+Party machine_at(Ip ip, std::uint32_t nodes) {
+  const std::uint32_t net = static_cast<std::uint32_t>(ip) & ~0xffU;
+  const std::uint32_t number = static_cast<std::uint32_t>(ip) & 0xffU;
+  if (net == kNodeNet && number <= nodes) return number;
+  return net == kClientNet && number > 0 ? kFirstClient + number - 1 : 0;
+}
+
+bool overlap(const Endpoint& a, const Endpoint& b) {
+  if (!a.path.empty()) return a.inode != 0 ? a.inode == b.inode : a.path == b.path;
+  return a.port == b.port && (a.ip == b.ip || a.ip == Ip::any || b.ip == Ip::any);
+}
+
+Duration keepalive_option(const Socket& socket, int name) {
+  return milliseconds(1000L * socket.tcp_option(name));
+}
+
+}  // namespace
+
+Ip address_of(Party machine) {
+  return Ip{is_client(machine) ? kClientNet + machine - kFirstClient + 1 : kNodeNet + machine};
+}
+
+std::string host_name_of(Party machine) {
+  return is_client(machine) ? "client-" + std::to_string(machine - kFirstClient + 1)
+                            : "node-" + std::to_string(machine);
+}
+
+std::string to_text(Ip ip) {
+  std::string text;
+  for (const int shift : {24, 16, 8, 0})
+    text += std::to_string(static_cast<std::uint32_t>(ip) >> shift & 0xff) + (shift > 0 ? "." : "");
+  return text;
+}
+
+std::string to_text(const Endpoint& endpoint) {
+  return endpoint.port != 0 ? to_text(endpoint.ip) + ':' + std::to_string(endpoint.port)
+                            : endpoint.path;
+}
+
+int Socket::option(int level, int name, int otherwise) const {
+  const auto set = options.find({level, name});
+  if (set != options.end()) std::memcpy(&otherwise, set->second.data(), sizeof otherwise);
+  return otherwise;
+}
+
+int Socket::tcp_option(int name) const {
+  constexpr std::pair<int, int> kDefaults[] = {
+      {TCP_KEEPIDLE, 7200}, {TCP_KEEPINTVL, 75}, {TCP_KEEPCNT, 9}, {TCP_MAXSEG, 1448}};
+  const auto* const usual = std::ranges::find(kDefaults, name, &std::pair<int, int>::first);
+  return option(IPPROTO_TCP, name, usual == std::end(kDefaults) ? 0 : usual->second);
+}
+
+std::size_t Socket::buffer_size(int name) const {
+  return 2 * std::clamp<std::size_t>(option(SOL_SOCKET, name, kDefaultBuffer), 2304, 4 << 20);
+}
+
+void Network::attach(Agenda& agenda, Surroundings& surroundings) {
+  agenda_ = &agenda;
+  surroundings_ = &surroundings;
+}
+
+void Network::tell(Socket& socket) {
+  ++socket.news;
+  if (!socket.is_closed) agenda_->stir(socket.machine);
+}
+
+void Network::note(const Socket& socket, const char* what) const {
+  if (!surroundings_->is_traced || socket.machine == socket.remote_machine) return;
+  surroundings_->note(socket.machine, "connection " + std::to_string(socket.local.port) + " - " +
+                                          host_name_of(socket.remote_machine) + ':' +
+                                          std::to_string(socket.remote.port) + ' ' + what);
+}
+
+// ---- addresses
+
+Socket& Network::open(Party machine, bool is_unix, bool is_stream) {
+  Socket& socket = sockets_[++made_];
+  socket.number = made_;
+  socket.machine = socket.remote_machine = machine;
+  socket.is_unix = is_unix;
+  socket.is_stream = is_stream;
+  return socket;
+}
+
+Socket* Network::bound_to(Party machine, bool is_stream, const Endpoint& endpoint) {
+  Socket* found = nullptr;
+  for (auto& [number, socket] : sockets_) {
+    if (socket.machine != machine || socket.is_closed || socket.is_stream != is_stream ||
+        !overlap(endpoint, socket.local) || (is_stream && socket.state != State::listening))
+      continue;
+    if (found == nullptr || socket.local.ip != Ip::any) found = &socket;
+  }
+  return found;
+}
+
+void Network::bind(Socket& socket, Endpoint to) {
+  require(!socket.local.is_set(), EINVAL);
+  const Party owner = machine_at(to.ip, nodes);
+  require(to.ip == Ip::any || (is_loopback(to.ip) && (owner == 0 || owner == socket.machine)),
+          EADDRNOTAVAIL);
+  const auto is_in_the_way = [&](const auto& entry) {
+    const Socket& other = entry.second;
+    if (other.machine != socket.machine || other.is_closed || other.is_stream != socket.is_stream ||
+        !overlap(to, other.local))
+      return false;
+    const auto both = [&](int name) {
+      return socket.option(SOL_SOCKET, name) != 0 && other.option(SOL_SOCKET, name) != 0;
+    };
+    return !both(SO_REUSEPORT) && !(both(SO_REUSEADDR) && other.state != State::listening);
+  };
+  if (to.is_set()) require(std::ranges::none_of(sockets_, is_in_the_way), EADDRINUSE);
+  for (int tries = 0; !to.is_set() && !socket.is_unix; ++tries) {
+    constexpr int kFirstPort = 32768, kPorts = 28232;
+    require(tries < kPorts, EADDRINUSE);
+    to.port = static_cast<std::uint16_t>(kFirstPort + ports_given_++ % kPorts);
+    if (std::ranges::any_of(sockets_, is_in_the_way)) to.port = 0;
+  }
+  if (shares_localhost) owners_[{socket.is_stream, to.port, to.ip}] = socket.machine;
+  socket.local = std::move(to);
+}
+
+Party Network::route(const Socket& socket, const Endpoint& to) const {
+  if (const Party machine = machine_at(to.ip, nodes); machine != 0) return machine;
+  require(socket.is_unix || is_loopback(to.ip), ENETUNREACH);
+  for (const Ip ip : {to.ip, Ip::any})
+    if (const auto owner = owners_.find({socket.is_stream, to.port, ip});
+        owner != owners_.end() && !socket.is_unix)
+      return owner->second;
+  return socket.machine;
+}
+
+// Gives the socket the address from which it reaches `to`.
+void Network::bind_for(Socket& socket, const Endpoint& to) {
+  if (socket.is_unix) return;
+  if (socket.local.port == 0) bind(socket, {});
+  if (socket.local.ip == Ip::any)
+    socket.local.ip = machine_at(to.ip, nodes) != 0 ? address_of(socket.machine) : Ip::localhost;
+}
+
+// ---- connections
+
+void Network::pair(Socket& one, Socket& other) {
+  one.state = other.state = State::open;
+  one.has_told_connection = other.has_told_connection = true;
+  one.peer = other.number;
+  other.peer = one.number;
+}
+
+void Network::listen(Socket& socket, int backlog) {
+  require(socket.is_stream, EOPNOTSUPP);
+  require(socket.state == State::fresh || socket.state == State::listening, EINVAL);
+  require(!socket.is_unix || socket.local.is_set(), EINVAL);
+  if (!socket.local.is_set()) bind(socket, {});
+  socket.state = State::listening;
+  socket.most_backlog = std::min(static_cast<unsigned>(backlog), 4096U) + 1;
+  if (surroundings_->is_traced)
+    surroundings_->note(socket.machine, "listens on " + to_text(socket.local));
+}
+
+bool Network::connect(Socket& socket, const Endpoint& to) {
+  socket.remote_machine = route(socket, to);
+  if (socket.is_unix) {
+    const Socket* const there = bound_to(socket.machine, socket.is_stream, to);
+    require(there != nullptr, ECONNREFUSED);
+    if (socket.is_stream && there->backlog.size() >= there->most_backlog) return false;
+    if (!socket.is_stream) socket.peer = there->number;
+  }
+  bind_for(socket, to);
+  socket.remote = to;
+  socket.state = socket.is_stream ? State::connecting : State::open;
+  if (socket.is_stream) transmit(socket, Kind::dial);
+  return true;
+}
+
+Socket* Network::accept(Socket& listener) {
+  require(listener.is_stream, EOPNOTSUPP);
+  require(listener.state == State::listening, EINVAL);
+  if (listener.backlog.empty()) return nullptr;
+  Socket& accepted = sockets_.at(listener.backlog.front());
+  listener.backlog.erase(listener.backlog.begin());
+  if (listener.is_unix) agenda_->stir(listener.machine);  // another may wait for room
+  return &accepted;
+}
+
+void Network::shut_down(Socket& socket, bool reading, bool writing) {
+  if (socket.state == State::listening && reading) {
+    socket.state = State::fresh;
+    for (const SocketNumber waiting : std::exchange(socket.backlog, {})) {
+      sockets_.at(waiting).in.append(as_bytes("?"));  // so that it is reset, not ended
+      close(sockets_.at(waiting));
+    }
+    return tell(socket);
+  }
+  require(socket.state == State::open || socket.state == State::listening || socket.is_unix,
+          ENOTCONN);
+  socket.is_read_shut = socket.is_read_shut || reading;
+  if (socket.is_stream && socket.state == State::open) {
+    if (reading && socket.is_unix) sockets_.at(socket.peer).is_write_shut = true;
+    if (writing && !socket.is_write_shut) transmit(socket, Kind::end);
+  }
+  socket.is_write_shut = socket.is_write_shut || writing;
+  tell(socket);
+}
+
+void Network::close(Socket& socket) {
+  if (socket.state == State::listening) shut_down(socket, true, true);
+  socket.is_closed = true;
+  linger lingers{};
+  if (const auto set = socket.options.find({SOL_SOCKET, SO_LINGER}); set != socket.options.end())
+    std::memcpy(&lingers, set->second.data(), sizeof lingers);
+  if (socket.has_lost_power || !socket.is_stream) {
+    socket.peer = socket.is_stream ? socket.peer : 0;
+  } else if (socket.state == State::connecting) {
+    drop_sent(socket);
+  } else if (socket.state == State::open && socket.is_unix) {
+    Socket& peer = sockets_.at(socket.peer);
+    peer.is_read_shut = peer.is_write_shut = true;
+    if (!socket.in.empty()) peer.error = ECONNRESET;
+    tell(peer);
+  } else if (socket.state == State::open) {
+    note(socket, "is closed");
+    if (!socket.in.empty() || (lingers.l_onoff != 0 && lingers.l_linger == 0))
+      transmit(socket, Kind::reset);
+    else if (!socket.is_write_shut)
+      transmit(socket, Kind::end);
+  }
+  socket.in.clear();
+  forget_if_done(socket.number);
+}
+
+Socket& Network::renew(Socket& socket) {
+  Socket& made = open(socket.machine, socket.is_unix, socket.is_stream);
+  made.options = socket.options;
+  made.news = socket.news + 1;
+  close(socket);
+  return made;
+}
+
+void Network::forget_if_done(SocketNumber number) {
+  const auto is_done = [this](SocketNumber one) {
+    const auto found = sockets_.find(one);
+    return found == sockets_.end() || (found->second.is_closed && found->second.sent.empty());
+  };
+  const SocketNumber peer = sockets_.at(number).peer;
+  if (!is_done(number) || !is_done(peer)) return;
+  sockets_.erase(number);
+  sockets_.erase(peer);
+}
+
+// ---- reading and writing
+
+std::size_t Network::room(const Socket& socket) const {
+  const auto peer = sockets_.find(socket.peer);
+  if (peer == sockets_.end()) return kDefaultBuffer;
+  if (!socket.is_stream) return peer->second.datagrams.size() < kMostDatagrams ? kDefaultBuffer : 0;
+  const std::size_t all = socket.buffer_size(SO_SNDBUF) + peer->second.buffer_size(SO_RCVBUF);
+  return all - std::min(all, socket.sent_bytes + peer->second.in.size());
+}
+
+unsigned Network::poll(const Socket& socket) const {
+  if (socket.state == State::listening) return socket.backlog.empty() ? 0 : POLLIN | POLLRDNORM;
+  unsigned events = socket.error != 0 ? POLLERR : 0;
+  if (socket.state == State::connecting) return events;
+  if (!socket.in.empty() || !socket.datagrams.empty()) events |= POLLIN | POLLRDNORM;
+  if (socket.is_read_shut) events |= POLLIN | POLLRDNORM | POLLRDHUP;
+  if (socket.is_write_shut || room(socket) > 0) events |= POLLOUT | POLLWRNORM;
+  if ((socket.is_read_shut && socket.is_write_shut) ||
+      (socket.is_stream && socket.state == State::fresh))
+    events |= POLLHUP;
+  return events;
+}
+
+void Network::send(Socket& socket, std::string bytes) {
+  if (socket.machine != socket.remote_machine) {
+    const std::size_t ahead =
+        surroundings_->split(socket.machine, socket.remote_machine, bytes.size());
+    if (ahead > 0) transmit(socket, Kind::data, bytes.substr(0, ahead));
+    bytes.erase(0, ahead);
+  }
+  transmit(socket, Kind::data, std::move(bytes));
+}
+
+bool Network::send_datagram(Socket& socket, const Endpoint& to, std::string bytes) {
+  constexpr std::size_t kLargestUdp = 65507;
+  require(bytes.size() <= (socket.is_unix ? 2 * kDefaultBuffer : kLargestUdp), EMSGSIZE);
+  if (socket.is_unix) {
+    const auto peer = sockets_.find(socket.peer);
+    Socket* const there = to.is_set()              ? bound_to(socket.machine, false, to)
+                          : peer != sockets_.end() ? &peer->second
+                                                   : nullptr;
+    require(there != nullptr && !there->is_closed, ECONNREFUSED);
+    if (there->datagrams.size() >= kMostDatagrams) return false;
+    there->datagrams.push_back({socket.local, std::move(bytes)});
+    tell(*there);
+    return true;
+  }
+  const Party machine = route(socket, to);
+  const Ip bound = socket.local.ip;
+  bind_for(socket, to);
+  Flying flying{socket.number, socket.machine, machine, to, {socket.local, std::move(bytes)}};
+  if (socket.state != State::open) socket.local.ip = bound;
+  if (machine == socket.machine) {
+    receive_datagram(flying);
+    return true;
+  }
+  if (surroundings_->blocked_until(socket.machine, machine) > agenda_->now) return true;
+  flying.ticket = surroundings_->sends(socket.machine, machine, flying.datagram.bytes);
+  flying_[++made_] = std::move(flying);
+  agenda_->add(agenda_->now + surroundings_->delay(socket.machine, machine), Due::Kind::datagram,
+               made_);
+  return true;
+}
+
+void Network::receive_datagram(const Flying& flying) {
+  const bool is_reached = !is_unpowered(flying.to) &&
+                          surroundings_->blocked_until(flying.from, flying.to) <= agenda_->now;
+  Socket* there = is_reached ? bound_to(flying.to, false, flying.destination) : nullptr;
+  if (there != nullptr && there->state == State::open &&
+      !overlap(there->remote, flying.datagram.from))
+    there = nullptr;
+  const bool is_taken = there != nullptr && there->datagrams.size() < kMostDatagrams;
+  if (flying.ticket != 0) surroundings_->carried(flying.ticket, is_taken);
+  if (is_taken) {
+    there->datagrams.push_back(flying.datagram);
+    return tell(*there);
+  }
+  const auto sender = sockets_.find(flying.sender);
+  if (!is_reached || there != nullptr || sender == sockets_.end() ||
+      sender->second.state != State::open)
+    return;
+  sender->second.error = ECONNREFUSED;
+  tell(sender->second);
+}
+
+void Network::consume(Socket& socket, std::size_t count) {
+  if (!socket.is_stream) {
+    if (socket.datagrams.size() == kMostDatagrams) agenda_->stir(socket.machine);
+    socket.datagrams.erase(socket.datagrams.begin());
+    return;
+  }
+  Socket& writer = sockets_.at(socket.peer);
+  const bool was_full = room(writer) == 0;
+  socket.in.consume(count);
+  if (was_full) tell(writer);
+}
+
+// ---- segments
+
+void Network::transmit(Socket& from, Kind kind, std::string bytes) {
+  Socket::Segment segment{kind, agenda_->now, std::move(bytes)};
+  const bool is_local = from.machine == from.remote_machine;
+  if (!is_local) {
+    segment.arrives_at = agenda_->now + surroundings_->delay(from.machine, from.remote_machine);
+    if (kind == Kind::data)
+      segment.ticket = surroundings_->sends(from.machine, from.remote_machine, segment.bytes);
+  } else if (from.sent.empty() && kind != Kind::dial) {
+    return receive(from, segment);
+  }
+  from.sent_bytes += segment.bytes.size();
+  from.sent.push_back(std::move(segment));
+  if (from.sent.size() > 1) return;
+  if (is_local) return deliver_due(from);
+  agenda_->add(from.sent.front().arrives_at, Due::Kind::segment, from.number);
+}
+
+void Network::happen(const Due& due) {
+  if (due.kind == Due::Kind::datagram) return receive_datagram(flying_.extract(due.whose).mapped());
+  const auto found = sockets_.find(due.whose);
+  if (found == sockets_.end()) return;
+  Socket& socket = found->second;
+  if (due.kind == Due::Kind::keepalive && socket.keepalive_at == due.at) probe(socket);
+  if (due.kind == Due::Kind::segment && !socket.sent.empty() &&
+      socket.sent.front().arrives_at == due.at)
+    deliver_due(socket);
+  forget_if_done(due.whose);
+}
+
+void Network::deliver_due(Socket& from) {
+  while (!from.sent.empty() && from.sent.front().arrives_at <= agenda_->now && !hold(from)) {
+    const Socket::Segment segment = std::move(from.sent.front());
+    from.sent.erase(from.sent.begin());
+    from.sent_bytes -= segment.bytes.size();
+    from.held_since = Time::never();
+    receive(from, segment);
+  }
+  if (!from.sent.empty())
+    agenda_->add(from.sent.front().arrives_at, Due::Kind::segment, from.number);
+}
+
+// Puts off or gives up the oldest segment, and returns true, if it can't be delivered now.
+bool Network::hold(Socket& from) {
+  const Time now = agenda_->now;
+  const Party to = from.remote_machine;
+  const bool is_dial = from.sent.front().kind == Kind::dial;
+  const Time blocked = to == from.machine ? Time() : surroundings_->blocked_until(from.machine, to);
+  const Socket* const listener = is_dial ? bound_to(to, true, from.remote) : nullptr;
+  const bool is_full = listener != nullptr && listener->backlog.size() >= listener->most_backlog;
+  if (blocked <= now && !is_unpowered(to) && !is_full) return false;
+  from.held_since = std::min(from.held_since, now);
+  const int user_timeout_ms = from.tcp_option(TCP_USER_TIMEOUT);
+  const Time gives_up_at = from.held_since + (user_timeout_ms > 0 ? milliseconds(user_timeout_ms)
+                                              : is_dial           ? kDialTimeout
+                                                                  : milliseconds(kSendTimeoutMs));
+  if (from.has_lost_power || now >= gives_up_at) {
+    break_off(from, ETIMEDOUT);
+    return true;
+  }
+  // The wait doubles, as that of a retransmission does.
+  const Duration wait = std::clamp(now - from.held_since, milliseconds(200), milliseconds(3200));
+  const Time again = blocked > now ? blocked + surroundings_->delay(from.machine, to) : now + wait;
+  from.sent.front().arrives_at = std::min(again, gives_up_at);
+  return true;
+}
+
+void Network::receive(Socket& from, const Socket::Segment& segment) {
+  if (segment.kind == Kind::dial) return receive_dial(from);
+  Socket& to = sockets_.at(from.peer);
+  const bool is_gone = to.is_closed || to.state == State::broken || to.has_lost_power;
+  if (segment.ticket != 0) surroundings_->carried(segment.ticket, !is_gone);
+  if (is_gone) {
+    const bool resets = segment.kind == Kind::data || segment.kind == Kind::answer;
+    if (resets && (to.sent.empty() || to.sent.back().kind != Kind::reset))
+      transmit(to, Kind::reset);
+    return;
+  }
+  to.heard_at = from.heard_at = agenda_->now;
+  switch (segment.kind) {
+    case Kind::dial: break;
+    case Kind::answer:
+      to.state = State::open;
+      note(to, "is made");
+      options_changed(to);
+      break;
+    case Kind::data: to.in.append(as_bytes(segment.bytes)); break;
+    case Kind::end: to.is_read_shut = true; break;
+    case Kind::reset:
+      return break_off(to, to.state == State::connecting ? ECONNREFUSED
+                           : to.is_read_shut             ? EPIPE
+                                                         : ECONNRESET);
+  }
+  tell(to);
+}
+
+// A socket is made even to refuse, as the reset has to travel.
+void Network::receive_dial(Socket& from) {
+  Socket* const listener = bound_to(from.remote_machine, true, from.remote);
+  Socket& made = open(from.remote_machine, from.is_unix, true);
+  made.local = from.remote;
+  made.remote = from.local;
+  made.remote_machine = from.machine;
+  made.state = State::open;
+  made.has_told_connection = true;
+  made.heard_at = agenda_->now;
+  made.peer = from.number;
+  from.peer = made.number;
+  made.is_closed = listener == nullptr;
+  if (listener != nullptr) {
+    made.options = listener->options;
+    options_changed(made);
+    listener->backlog.push_back(made.number);
+    tell(*listener);
+  }
+  transmit(made, listener == nullptr ? Kind::reset : Kind::answer);
+}
+
+void Network::drop_sent(Socket& socket) {
+  for (const Socket::Segment& segment : std::exchange(socket.sent, {}))
+    if (segment.ticket != 0) surroundings_->carried(segment.ticket, false);
+  socket.sent_bytes = 0;
+  socket.held_since = Time::never();
+}
+
+void Network::break_off(Socket& socket, int error) {
+  drop_sent(socket);
+  if (socket.is_closed || socket.state == State::broken) return;
+  note(socket, error == ECONNREFUSED ? "is refused"
+               : error == ETIMEDOUT  ? "times out"
+                                     : "is reset");
+  socket.state = State::broken;
+  socket.error = error;
+  socket.is_read_shut = socket.is_write_shut = true;
+  tell(socket);
+}
+
+// ---- keepalives
+
+void Network::options_changed(Socket& socket) {
+  const bool probes = socket.is_stream && socket.state == State::open &&
+                      socket.machine != socket.remote_machine &&
+                      socket.option(SOL_SOCKET, SO_KEEPALIVE) != 0;
+  const Time at = probes ? agenda_->now + keepalive_option(socket, TCP_KEEPIDLE) : Time::never();
+  if (std::exchange(socket.keepalive_at, at) != at)
+    agenda_->add(at, Due::Kind::keepalive, socket.number);
+}
+
+void Network::probe(Socket& socket) {
+  if (socket.is_closed || socket.state != State::open) return;
+  const Time now = agenda_->now;
+  const Duration idle = keepalive_option(socket, TCP_KEEPIDLE);
+  const Party there = socket.remote_machine;
+  if (now < socket.heard_at + idle || !socket.sent.empty()) {
+    socket.unanswered_probes = 0;
+    socket.keepalive_at = (socket.sent.empty() ? socket.heard_at : now) + idle;
+  } else if (is_unpowered(there) || surroundings_->blocked_until(socket.machine, there) > now ||
+             surroundings_->blocked_until(there, socket.machine) > now) {
+    if (socket.unanswered_probes++ >= socket.tcp_option(TCP_KEEPCNT))
+      return break_off(socket, ETIMEDOUT);
+    socket.keepalive_at = now + keepalive_option(socket, TCP_KEEPINTVL);
+  } else {
+    const Socket& peer = sockets_.at(socket.peer);
+    if (peer.has_lost_power || peer.state == State::broken) return break_off(socket, ECONNRESET);
+    socket.unanswered_probes = 0;
+    socket.keepalive_at = now + idle;
+  }
+  agenda_->add(socket.keepalive_at, Due::Kind::keepalive, socket.number);
+}
+
+// ---- faults
+
+void Network::cut(Party a, Party b) {
+  for (auto& [number, socket] : sockets_)
+    if (socket.is_stream && socket.peer != 0 &&
+        std::minmax(socket.machine, socket.remote_machine) == std::minmax(a, b))
+      break_off(socket, ECONNRESET);
+}
+
+void Network::lose_power(Party machine) {
+  unpowered_ |= 1U << machine;
+  for (auto& [number, socket] : sockets_) {
+    if (socket.machine != machine) continue;
+    socket.has_lost_power = true;
+    if (socket.held_since != Time::never() ||
+        surroundings_->blocked_until(machine, socket.remote_machine) > agenda_->now)
+      drop_sent(socket);
+  }
+}
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,169 @@
+// The sockets of all machines: TCP and UDP over IPv4, and Unix sockets.
+//
+// Within a machine everything arrives at once. Between machines a stream's bytes stay with their
+// sender until they arrive, so a partition holds them up, and a power loss may lose them. The
+// functions are the system calls of the same names: they throw CallFails, and never wait.
+#pragma once
+
+#include <map>
+#include <string>
+#include <tuple>
+#include <vector>
+
+#include "core/base/buffer.h"
+#include "sim/program/kernel/agenda.h"
+#include "sim/program/kernel/surroundings.h"
+
+namespace quorate::sim::program {
+
+enum class Ip : std::uint32_t { any = 0, localhost = 0x7f00'0001 };
+
+// Node n is 127.0.1.n and node-n; client n is 127.0.2.n and client-n.
+Ip address_of(Party machine);
+std::string host_name_of(Party machine);
+std::string to_text(Ip ip);
+
+struct Endpoint {
+  Ip ip = Ip::any;
+  std::uint16_t port = 0;
+  std::string path = {};    // of a Unix socket; an abstract one begins with a zero byte
+  std::uint32_t inode = 0;  // of that path
+
+  bool is_set() const { return port != 0 || !path.empty(); }
+};
+std::string to_text(const Endpoint& endpoint);
+
+struct Datagram {
+  Endpoint from;
+  std::string bytes;
+};
+
+using SocketNumber = std::uint64_t;  // 0: none
+
+struct Socket {
+  enum class State : std::uint8_t { fresh, listening, connecting, open, broken };
+
+  struct Segment {
+    enum class Kind : std::uint8_t { dial, answer, data, end, reset };
+
+    Kind kind = Kind::data;
+    Time arrives_at;
+    std::string bytes = {};
+    std::uint64_t ticket = 0;
+  };
+
+  SocketNumber number = 0;
+  Party machine = 0;
+  bool is_unix = false;
+  bool is_stream = true;
+  State state = State::fresh;
+  Endpoint local, remote;
+  Party remote_machine = 0;
+  SocketNumber peer = 0;
+  std::map<std::pair<int, int>, std::string> options;  // by level and name, as they were set
+
+  Buffer in;
+  std::vector<Datagram> datagrams;
+  std::vector<SocketNumber> backlog;
+  std::size_t most_backlog = 0;
+  int error = 0;              // not reported yet
+  bool is_read_shut = false;  // by either end
+  bool is_write_shut = false;
+  bool has_told_connection = false;  // connect() has returned 0
+  std::uint64_t news = 0;            // counts what epoll calls an edge
+
+  std::vector<Segment> sent;  // and not arrived
+  std::size_t sent_bytes = 0;
+  Time held_since = Time::never();  // the first of those can't get through
+  Time heard_at;
+  Time keepalive_at = Time::never();
+  int unanswered_probes = 0;
+  bool is_closed = false;  // it only finishes sending, and resets what arrives
+  bool has_lost_power = false;
+
+  int option(int level, int name, int otherwise = 0) const;
+  int tcp_option(int name) const;           // with Linux's default
+  std::size_t buffer_size(int name) const;  // SO_SNDBUF or SO_RCVBUF
+};
+
+class Network {
+ public:
+  // Required before anything else, and again for a copy.
+  void attach(Agenda& agenda, Surroundings& surroundings);
+  // All machines have one 127.0.0.1: a port there belongs to the machine that has bound it.
+  bool shares_localhost = false;
+  std::uint32_t nodes = 0;
+
+  Socket& operator[](SocketNumber number) { return sockets_.at(number); }
+  Socket& open(Party machine, bool is_unix, bool is_stream);
+  void pair(Socket& one, Socket& other);
+  void bind(Socket& socket, Endpoint to);
+  void listen(Socket& socket, int backlog);
+  // Begins to connect. False: a Unix listener has no room.
+  bool connect(Socket& socket, const Endpoint& to);
+  Socket* accept(Socket& listener);  // null: nobody is there
+  void shut_down(Socket& socket, bool reading, bool writing);
+  void close(Socket& socket);
+  // Closes a socket that has failed to connect, and returns one that can try again.
+  Socket& renew(Socket& socket);
+  void options_changed(Socket& socket);
+
+  unsigned poll(const Socket& socket) const;
+  std::size_t room(const Socket& socket) const;
+  // Requires an open stream that has room for it.
+  void send(Socket& socket, std::string bytes);
+  // False: a Unix receiver has no room.
+  bool send_datagram(Socket& socket, const Endpoint& to, std::string bytes);
+  // The reader has taken that many bytes of a stream, or a datagram.
+  void consume(Socket& socket, std::size_t count);
+
+  // ---- for the kernel
+
+  void happen(const Due& due);
+  void cut(Party a, Party b);
+  // Before its processes end.
+  void lose_power(Party machine);
+  void power_on(Party machine) { unpowered_ &= ~(1U << machine); }
+
+ private:
+  using Kind = Socket::Segment::Kind;
+
+  struct Flying {
+    SocketNumber sender = 0;
+    Party from = 0, to = 0;
+    Endpoint destination;
+    Datagram datagram;
+    std::uint64_t ticket = 0;
+  };
+
+  Party route(const Socket& socket, const Endpoint& to) const;
+  Socket* bound_to(Party machine, bool is_stream, const Endpoint& endpoint);
+  void bind_for(Socket& socket, const Endpoint& to);
+  bool is_unpowered(Party machine) const {
+    return machine <= kMaxNodes && (unpowered_ >> machine & 1) != 0;
+  }
+  void tell(Socket& socket);
+  void note(const Socket& socket, const char* what) const;
+
+  void transmit(Socket& from, Kind kind, std::string bytes = {});
+  void deliver_due(Socket& from);
+  bool hold(Socket& from);
+  void receive(Socket& from, const Socket::Segment& segment);
+  void receive_dial(Socket& from);
+  void receive_datagram(const Flying& flying);
+  void break_off(Socket& socket, int error);
+  void drop_sent(Socket& socket);
+  void probe(Socket& socket);
+  void forget_if_done(SocketNumber number);
+
+  Agenda* agenda_ = nullptr;
+  Surroundings* surroundings_ = nullptr;
+  std::map<SocketNumber, Socket> sockets_;
+  std::map<std::uint64_t, Flying> flying_;
+  std::map<std::tuple<bool, std::uint16_t, Ip>, Party> owners_;  // of the shared localhost's ports
+  std::uint64_t made_ = 0;
+  std::uint32_t ports_given_ = 0;
+  std::uint32_t unpowered_ = 0;  // a bit for each node
+};
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,97 @@
+// What a descriptor can name. Descriptors that were duplicated or inherited share one OpenFile.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <string>
+#include <variant>
+
+#include "sim/program/kernel/network.h"
+#include "sim/program/kernel/paths.h"
+
+namespace quorate::sim::program {
+
+using FileNumber = std::uint64_t;  // never used twice on a machine; 0: none
+
+// A regular file, a directory or a device.
+struct DiskFile {
+  FileRef file;
+  std::uint64_t position = 0;
+  std::string text = {};  // of a special file in /proc, as it was when it was opened
+  std::shared_ptr<const std::map<std::string, FileRef>> listing = {};  // of a directory, likewise
+};
+
+// The standard output and error of a node.
+struct Log {
+  std::string unfinished_line;
+};
+
+struct Pipe {
+  static constexpr std::size_t kSize = 64 << 10;
+
+  Buffer bytes;
+  int readers = 0, writers = 0;
+  std::uint64_t news = 0;
+};
+struct PipeEnd {
+  std::uint64_t pipe = 0;
+};
+
+struct SocketEnd {
+  SocketNumber socket = 0;
+};
+
+struct EventCounter {
+  std::uint64_t count = 0;
+  bool is_semaphore = false;
+  std::uint64_t news = 0;
+};
+
+// Also for the timers that send signals. Times are the kernel's.
+struct Timer {
+  int clock = 0;
+  Time expires_at = Time::never();
+  Duration interval = {};
+
+  // Returns how often it has expired, and sets it for the next time.
+  std::uint64_t take_expirations(Time now) {
+    if (now < expires_at) return 0;
+    const std::int64_t count = interval.us() == 0 ? 1 : 1 + (now - expires_at).us() / interval.us();
+    expires_at = interval.us() == 0 ? Time::never() : expires_at + Duration(count * interval.us());
+    return count;
+  }
+};
+
+struct SignalReader {
+  std::uint64_t signals = 0;
+};
+
+struct Epoll {
+  struct Interest {
+    std::uint32_t events = 0;
+    std::uint64_t data = 0;
+    std::uint64_t news_told = 0;  // + 1; for EPOLLET
+    std::uint64_t told_as = 0;    // the files that were told longest ago go first
+  };
+
+  std::map<std::pair<int, FileNumber>, Interest> interests;
+  std::uint64_t told = 0;
+};
+
+struct OpenFile {
+  using What =
+      std::variant<DiskFile, Log, PipeEnd, SocketEnd, EventCounter, Timer, SignalReader, Epoll>;
+
+  What what;
+  int flags = 0;  // as F_GETFL gives them
+  FileNumber number = 0;
+  int descriptors = 0;
+
+  // Null if it is something else.
+  template <class Kind>
+  Kind* as() {
+    return std::get_if<Kind>(&what);
+  }
+};
+
+}  // namespace quorate::sim::program

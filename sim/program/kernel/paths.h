@@ -1,0 +1,48 @@
+// Finds what a path names: a file of the simulated disk, or an installed one that shows through it.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "sim/program/kernel/file_system.h"
+
+namespace quorate::sim::program {
+
+// At most one of the two.
+struct FileRef {
+  InodeId inode = 0;
+  const InstalledFile* installed = nullptr;
+
+  explicit operator bool() const { return inode != 0 || installed != nullptr; }
+  friend bool operator==(const FileRef&, const FileRef&) = default;
+};
+
+struct Found {
+  FileRef directory;
+  std::string name;                // the last part of the path; may be "." or ".."
+  FileRef file;                    // none: the directory has no such name
+  bool must_be_directory = false;  // the path ends with a slash
+};
+
+// What a process brings to a look-up.
+struct Viewpoint {
+  FileRef directory;  // where a relative path begins
+  int pid = 0;
+  std::string_view program;  // for /proc/self/exe
+};
+
+// `follows`: whether a symbolic link at the end is followed. Throws CallFails for what is wrong
+// before the last part.
+Found find_path(const FileSystem& disk, const Viewpoint& from, std::string_view path, bool follows);
+
+std::uint32_t mode_of(const FileSystem& disk, FileRef file);
+std::uint64_t size_of(const FileSystem& disk, FileRef file);
+std::string path_of(const FileSystem& disk, FileRef file);
+std::string_view target_of(const FileSystem& disk, FileRef link, const Viewpoint& from);
+// Returns how many bytes there were.
+std::size_t read_file(const FileSystem& disk, FileRef file, std::uint64_t offset,
+                      std::span<char> to);
+// Without "." and "..".
+std::map<std::string, FileRef> list_directory(const FileSystem& disk, FileRef directory);
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,141 @@
+// Processes and threads as plain data. They know each other by their ids.
+#pragma once
+
+#include <array>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/program/cpu/space.h"
+#include "sim/program/kernel/open_file.h"
+
+namespace quorate::sim::program {
+
+using SignalSet = std::uint64_t;
+inline constexpr int kSignals = 64;
+constexpr SignalSet only(int signal) { return SignalSet{1} << (signal - 1); }
+
+// The parts of siginfo_t that the simulator fills in.
+struct Signal {
+  int number = 0;
+  int code = 0;
+  int sender = 0;           // its pid, or the id of a timer
+  std::uint64_t value = 0;  // an address, a child's status, or what the sender has queued
+};
+
+// The kernel's `struct sigaction`.
+struct SignalAction {
+  Address handler = 0;
+  std::uint64_t flags = 0;
+  Address restorer = 0;
+  SignalSet mask = 0;
+};
+
+struct FutexKey {
+  std::uint64_t memory = 0;  // an address space or a shared object; 0: none
+  std::uint64_t offset = 0;
+  friend bool operator==(const FutexKey&, const FutexKey&) = default;
+};
+
+// What a call keeps from one try to the next.
+struct Wait {
+  bool has_begun = false;
+  bool wants_news = false;  // otherwise only its deadline, a signal or a futex wakes it
+  Time deadline = Time::never();
+  std::uint64_t progress = 0;  // bytes, or a child's pid
+  FileSystem::Mark mark;
+  FutexKey futex;
+  std::uint32_t futex_bits = 0;
+};
+
+struct Thread {
+  enum class State : std::uint8_t {
+    runs,   // from its registers
+    calls,  // its call is to be tried
+    waits,  // to try it again
+    ended,
+  };
+  // A signal's handler runs.
+  struct Interruption {
+    Address frame = 0;
+    VectorRegisters vectors;
+  };
+
+  Registers registers;
+  int id = 0;
+  int pid = 0;
+  State state = State::runs;
+  Wait wait;
+  Address cleared_at_exit = 0;
+
+  SignalSet blocked = 0;
+  std::optional<SignalSet> blocked_after_call;  // during ppoll() and its kin
+  std::vector<Signal> pending;
+  Address signal_stack = 0;
+  std::uint64_t signal_stack_size = 0;  // 0: it has none
+  std::vector<Interruption> interruptions;
+};
+
+struct Descriptor {
+  FileNumber file = 0;
+  bool closes_at_exec = false;
+};
+
+struct SignalTimer : Timer {
+  Signal signal;   // number 0: it sends none
+  int thread = 0;  // 0: any
+};
+
+struct AioContext {
+  struct Request {
+    Time ends_at;
+    std::array<std::uint64_t, 4> event{};  // struct io_event
+    InodeId synced = 0;                    // 0: it syncs nothing
+    FileSystem::Mark mark;
+    FileNumber counter = 0;  // an eventfd
+    bool has_ended = false;
+  };
+
+  std::vector<Request> requests;
+};
+
+struct Limit {
+  std::uint64_t soft = 0, hard = 0;
+};
+
+struct Process {
+  static constexpr int kInit = 1;
+  static constexpr int kRealTimer = -1;  // the id of that of setitimer()
+
+  int pid = 0;
+  int parent = kInit;
+  int group = 0;
+  int session = 0;
+  int command = 0;            // among those of its machine: the one that it descends from
+  bool is_main = false;       // its end is the end of that command
+  std::optional<int> status;  // as wait() gives it, once it has ended
+  int exit_signal = 0;
+  int parent_death_signal = 0;
+  bool is_stopped = false;
+  bool holds_parent = false;  // the child of a vfork()
+
+  std::shared_ptr<Space> space;
+  std::uint64_t memory = 0;  // names that space
+  std::string program;       // its path
+  std::string name;
+  std::string command_line, environment;  // each word ends with a zero byte
+
+  FileRef directory;
+  std::uint32_t umask = 022;
+  std::vector<Descriptor> descriptors;
+  std::map<int, Limit> limits;  // that it has changed
+
+  std::array<SignalAction, kSignals + 1> actions{};
+  std::vector<Signal> pending;
+  std::map<int, SignalTimer> timers;
+  std::map<Address, AioContext> aio;
+};
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,195 @@
+#include "sim/program/kernel/signals.h"
+
+#include <sys/wait.h>
+
+#include <algorithm>
+#include <cstring>
+
+#include "sim/program/kernel/fresh_disk.h"
+
+namespace quorate::sim::program {
+
+namespace {
+
+constexpr SignalSet kHarmless = only(SIGCHLD) | only(SIGURG) | only(SIGWINCH) | only(SIGCONT);
+constexpr SignalSet kStopping = only(SIGSTOP) | only(SIGTSTP) | only(SIGTTIN) | only(SIGTTOU);
+constexpr SignalSet kOfFaults = only(SIGSEGV) | only(SIGBUS) | only(SIGILL) | only(SIGFPE);
+constexpr int kFirstQueued = 32;  // lower ones are pending at most once
+constexpr std::size_t kMostQueued = 4096;
+
+// What a handler finds on its stack: the kernel's `struct rt_sigframe`.
+struct Frame {
+  Address restorer = 0;
+  std::uint64_t context_flags = 0;  // ucontext_t begins here
+  Address link = 0;
+  Address stack = 0;
+  std::uint64_t stack_flags = 0, stack_size = 0;
+  GeneralRegisters registers;
+  std::array<std::uint64_t, 5> segments_and_trap{};
+  Address floating_point = 0;
+  std::array<std::uint64_t, 8> reserved{};
+  SignalSet blocked = 0;
+  siginfo_t info{};
+  std::array<char, 512> floating_point_copy{};  // for readers; what counts is Thread's own copy
+};
+
+std::span<char> bytes_of(Frame& frame) { return {reinterpret_cast<char*>(&frame), sizeof frame}; }
+
+bool is_on_signal_stack(const Thread& thread) {
+  return thread.registers.rsp - thread.signal_stack < thread.signal_stack_size;
+}
+
+// False: there is no room on the stack.
+bool enter_handler(Process& process, Thread& thread, const Signal& signal) {
+  constexpr std::uint64_t kRedZone = 128;
+  SignalAction& action = process.actions[signal.number];
+  Registers& registers = thread.registers;
+  const bool switches = (action.flags & SA_ONSTACK) != 0 && thread.signal_stack_size > 0 &&
+                        !is_on_signal_stack(thread);
+  const Address top =
+      switches ? thread.signal_stack + thread.signal_stack_size : registers.rsp - kRedZone;
+  const Address at = (top - sizeof(Frame)) / 16 * 16 - 8;
+  Frame frame{.restorer = action.restorer,
+              .stack = thread.signal_stack,
+              .stack_flags = thread.signal_stack_size == 0 ? unsigned{SS_DISABLE} : 0U,
+              .stack_size = thread.signal_stack_size,
+              .registers = registers,
+              .floating_point = at + offsetof(Frame, floating_point_copy),
+              .blocked = std::exchange(thread.blocked_after_call, {}).value_or(thread.blocked),
+              .info = info_of(signal)};
+  if (!process.space->write(at, bytes_of(frame))) return false;
+  // A handler that has left by longjmp() never returns.
+  std::erase_if(thread.interruptions, [at](const auto& earlier) { return earlier.frame == at; });
+  thread.interruptions.push_back({at, std::exchange(registers.vectors, {})});
+  registers.rdi = signal.number;
+  registers.rsi = at + offsetof(Frame, info);
+  registers.rdx = at + offsetof(Frame, context_flags);
+  registers.rax = 0;
+  registers.rsp = at;
+  registers.rip = action.handler;
+  registers.flags = GeneralRegisters().flags;
+  thread.blocked |= action.mask | ((action.flags & SA_NODEFER) != 0 ? 0 : only(signal.number));
+  if ((action.flags & SA_RESETHAND) != 0) action.handler = kByDefault;
+  return true;
+}
+
+}  // namespace
+
+bool is_ignored(const Process& process, int signal) {
+  const Address handler = process.actions[signal].handler;
+  return handler == kIgnored || (handler == kByDefault && (only(signal) & kHarmless) != 0);
+}
+
+void send_signal(Kernel& kernel, Machine& machine, Process& process, const Signal& signal,
+                 Thread* thread) {
+  if (process.status) return;
+  if (signal.number == SIGKILL) return kernel.end_process(machine, process, SIGKILL);
+  if (signal.number == SIGCONT) process.is_stopped = false;
+  Thread* taker = nullptr;
+  for (auto& [id, one] : machine.threads)
+    if (taker == nullptr && one.pid == process.pid && one.state != Thread::State::ended &&
+        (thread == nullptr || &one == thread) && (one.blocked & only(signal.number)) == 0)
+      taker = &one;
+  kernel.agenda.stir(machine.party);
+  if (taker != nullptr && is_ignored(process, signal.number)) return;
+  std::vector<Signal>& pending = thread != nullptr ? thread->pending : process.pending;
+  const auto count =
+      static_cast<std::size_t>(std::ranges::count(pending, signal.number, &Signal::number));
+  if (count < (signal.number < kFirstQueued ? 1 : kMostQueued)) pending.push_back(signal);
+  ++machine.numbers_given;
+  if (taker != nullptr && taker->state == Thread::State::waits) taker->state = Thread::State::calls;
+}
+
+void send_fault(Kernel& kernel, Machine& machine, Thread& thread, const Signal& signal) {
+  Process& process = machine.processes.at(thread.pid);
+  if ((thread.blocked & only(signal.number)) != 0 ||
+      process.actions[signal.number].handler <= kIgnored)
+    return kernel.end_process(machine, process, signal.number);
+  thread.pending.push_back(signal);
+  deliver_signals(kernel, machine, thread);
+}
+
+SignalSet pending_signals(const Machine& machine, const Thread& thread) {
+  SignalSet all = 0;
+  for (const Signal& signal : thread.pending) all |= only(signal.number);
+  for (const Signal& signal : machine.processes.at(thread.pid).pending) all |= only(signal.number);
+  return all;
+}
+
+std::optional<Signal> take_signal(Machine& machine, Thread& thread, SignalSet among) {
+  const SignalSet there = pending_signals(machine, thread) & among;
+  if (there == 0) return {};
+  for (auto* pending : {&thread.pending, &machine.processes.at(thread.pid).pending}) {
+    const auto found = std::ranges::find(*pending, std::countr_zero(there) + 1, &Signal::number);
+    if (found == pending->end()) continue;
+    const Signal signal = *found;
+    pending->erase(found);
+    return signal;
+  }
+  return {};
+}
+
+Signal signal_of_end(const Process& process, int number) {
+  const int status = *process.status;
+  return {number, WIFEXITED(status) ? CLD_EXITED : CLD_KILLED, process.pid,
+          static_cast<std::uint64_t>(WIFEXITED(status) ? WEXITSTATUS(status) : status)};
+}
+
+siginfo_t info_of(const Signal& signal) {
+  siginfo_t info;
+  std::memset(&info, 0, sizeof info);
+  info.si_signo = signal.number;
+  info.si_code = signal.code;
+  if (signal.code > 0 && (only(signal.number) & kOfFaults) != 0) {
+    info.si_addr = pointer_to(signal.value);
+    return info;
+  }
+  info.si_pid = signal.sender;
+  info.si_uid = signal.code == SI_TIMER || signal.code == SI_KERNEL ? 0 : kUser;
+  info.si_ptr = pointer_to(signal.value);  // si_status is at the same place
+  return info;
+}
+
+void deliver_signals(Kernel& kernel, Machine& machine, Thread& thread,
+                     std::optional<long> restarts) {
+  const auto restart = [&] {
+    thread.registers.rax = *std::exchange(restarts, {});
+    thread.registers.rip -= 2;
+  };
+  Process& process = machine.processes.at(thread.pid);
+  while (const std::optional<Signal> signal = take_signal(machine, thread, ~thread.blocked)) {
+    const SignalAction& action = process.actions[signal->number];
+    if (is_ignored(process, signal->number)) continue;
+    if (action.handler == kByDefault) {
+      if ((only(signal->number) & kStopping) == 0)
+        return kernel.end_process(machine, process, signal->number);
+      process.is_stopped = true;
+      continue;
+    }
+    if (restarts && (action.flags & SA_RESTART) != 0) restart();
+    restarts.reset();
+    if (!enter_handler(process, thread, *signal))
+      return kernel.end_process(machine, process, SIGSEGV);
+  }
+  if (restarts) restart();  // no handler has seen the interruption
+  thread.blocked = std::exchange(thread.blocked_after_call, {}).value_or(thread.blocked);
+}
+
+bool return_from_handler(Machine& machine, Thread& thread) {
+  // The arithmetic flags and the direction: others would trap in the simulator.
+  constexpr std::uint64_t kOwnFlags = 0xcd5;
+  const Address at = thread.registers.rsp - 8;
+  Frame frame;
+  if (!machine.processes.at(thread.pid).space->read(at, bytes_of(frame))) return false;
+  frame.registers.flags = (frame.registers.flags & kOwnFlags) | GeneralRegisters().flags;
+  static_cast<GeneralRegisters&>(thread.registers) = frame.registers;
+  thread.blocked = frame.blocked & ~kUnblockable;
+  auto& all = thread.interruptions;
+  if (const auto own = std::ranges::find(all, at, &Thread::Interruption::frame); own != all.end()) {
+    thread.registers.vectors = own->vectors;
+    all.erase(own, all.end());
+  }
+  return true;
+}
+
+}  // namespace quorate::sim::program

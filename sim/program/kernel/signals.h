@@ -1,0 +1,37 @@
+// Signals: sending them, and running their handlers. They are simulated; no real one is involved.
+//
+// A handler runs when its thread returns from a call or has faulted, never in between.
+#pragma once
+
+#include <csignal>
+#include <optional>
+
+#include "sim/program/kernel/kernel.h"
+
+namespace quorate::sim::program {
+
+inline constexpr Address kByDefault = 0, kIgnored = 1;  // as handlers
+inline constexpr SignalSet kUnblockable = only(SIGKILL) | only(SIGSTOP);
+
+// `thread`: null for any thread of the process. The process may end during the call.
+void send_signal(Kernel& kernel, Machine& machine, Process& process, const Signal& signal,
+                 Thread* thread = nullptr);
+// Of an instruction that has failed: it can be neither blocked nor ignored.
+void send_fault(Kernel& kernel, Machine& machine, Thread& thread, const Signal& signal);
+
+bool is_ignored(const Process& process, int signal);
+SignalSet pending_signals(const Machine& machine, const Thread& thread);
+// Removes the lowest pending one of these.
+std::optional<Signal> take_signal(Machine& machine, Thread& thread, SignalSet among);
+// What the parent of a process that has ended is told.
+Signal signal_of_end(const Process& process, int number);
+siginfo_t info_of(const Signal& signal);
+
+// Acts on all that are pending and not blocked. `restarts`: the number of the call that they have
+// interrupted, if SA_RESTART applies to it.
+void deliver_signals(Kernel& kernel, Machine& machine, Thread& thread,
+                     std::optional<long> restarts = {});
+// rt_sigreturn(). False: the frame can't be read.
+bool return_from_handler(Machine& machine, Thread& thread);
+
+}  // namespace quorate::sim::program

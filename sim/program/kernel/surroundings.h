@@ -1,0 +1,68 @@
+// What is around the simulated machines: their links, their disks' health, and whoever watches.
+//
+// As it stands this class is a calm world that watches nothing. A run overrides it with the state
+// of its faults. Times are the kernel's.
+#pragma once
+
+#include <quorate/units.h>
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "sim/spec/scenario.h"
+#include "sim/world/pipe.h"
+
+namespace quorate::sim::program {
+
+// How a command has ended by itself.
+struct Exit {
+  int command = 0;   // its place among those that the machine has started
+  int status = 0;    // as wait() gives it
+  std::string name;  // of its process
+};
+
+class Surroundings {
+ public:
+  virtual ~Surroundings() = default;
+
+  // ---- links between two machines
+
+  virtual Duration delay(Party /*from*/, Party /*to*/) { return microseconds(200); }
+  // Nothing gets through before that.
+  virtual Time blocked_until(Party /*from*/, Party /*to*/) const { return {}; }
+  // How many bytes of a write arrive ahead of the rest. 0: all arrive together.
+  virtual std::size_t split(Party /*from*/, Party /*to*/, std::size_t /*size*/) { return 0; }
+  // May damage the bytes. Returns a ticket for carried(), or 0.
+  virtual std::uint64_t sends(Party /*from*/, Party /*to*/, std::string& /*bytes*/) { return 0; }
+  virtual void carried(std::uint64_t /*ticket*/, bool /*has_arrived*/) {}
+
+  // ---- disks
+
+  virtual Duration sync_time(Party /*machine*/) { return microseconds(200); }
+  virtual bool fails_sync(Party /*machine*/) { return false; }
+  virtual bool takes_room(Party /*machine*/, std::uint64_t /*bytes*/) { return true; }
+
+  // ---- processors
+
+  virtual Time paused_until(Party /*machine*/) const { return {}; }
+  // Moment::append: it has changed a file or a name. Moment::sync: a sync is complete.
+  virtual void did(Party /*machine*/, Moment /*what*/) {}
+  // Whether a machine whose time has run ahead to `at` must let others act before its next call.
+  virtual bool interrupts(Time /*at*/) const { return false; }
+
+  // ---- what the programs do
+
+  virtual void printed(Party /*machine*/, std::string_view /*process*/, std::string_view /*line*/) {
+  }
+  virtual void exited(Party /*machine*/, const Exit& /*exit*/) {}
+  // A call, or a use of one, that the simulator does not have. The program gets an error.
+  virtual void misses(const std::string& /*call*/) {}
+  // A line of the trace. Required only if `is_traced`.
+  virtual void note(Party /*machine*/, const std::string& /*text*/) {}
+
+  bool is_traced = false;
+  bool traces_calls = false;
+};
+
+}  // namespace quorate::sim::program
