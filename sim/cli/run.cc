@@ -1,6 +1,7 @@
 #include "sim/cli/run.h"
 
 #include "sim/cli/commands.h"
+#include "sim/cli/system_options.h"
 #include "sim/commands/as_typed.h"
 #include "sim/store/store_kind.h"
 
@@ -18,10 +19,17 @@ int run(int argc, char** argv) {
           "  quorate scenarios                     list the scenarios\n"
           "  quorate replay five_records --trace   one run, event by event\n"
           "  quorate sweep general_swarm           a thousand runs with random faults"};
+  std::vector<std::string> words(argv, argv + argc);
+  if (take_programs(words)) {
+    std::vector<char*> changed;
+    for (std::string& word : words) changed.push_back(word.data());
+    return run_with_programs(program, static_cast<int>(changed.size()), changed.data());
+  }
   const sim::StoreKind store;
   for (const auto add :
        {add_replay, add_sweep, add_merge, add_shrink, add_explore, add_scenarios, add_checks})
     add(program, store);
+  add_system_options(program);
   for (const auto add : {add_replay_for_real, add_check, add_demo, add_mistakes, add_bench,
                          add_node, add_stress, add_manual})
     add(program);

@@ -15,16 +15,38 @@ struct Floor {
 
 // Two of one rank are siblings, and do not include each other. The first that fits a path counts.
 constexpr std::array kFloors{
-    Floor{"core/base/", 0, true},   Floor{"core/wire/resp", 1, true}, Floor{"core/log/", 1},
-    Floor{"core/wire/", 2},         Floor{"core/protocol/", 3},       Floor{"core/env/", 4},
+    Floor{"core/base/", 0, true},
+    Floor{"core/wire/resp", 1, true},
+    Floor{"core/log/", 1},
+    Floor{"core/wire/", 2},
+    Floor{"core/protocol/", 3},
+    Floor{"core/env/", 4},
     Floor{"core/posix/", 5},  // no simulated code includes it
-    Floor{"core/replica/", 6},      Floor{"sim/json/", 1, true},      Floor{"reports/", 7, true},
-    Floor{"sim/spec/", 7, true},    Floor{"sim/scenario/", 8, true},  Floor{"sim/linear/", 8, true},
-    Floor{"sim/world/", 8, true},   Floor{"sim/history/", 9, true},   Floor{"sim/fault/", 9, true},
-    Floor{"sim/client/", 9, true},  Floor{"sim/check/", 10, true},    Floor{"sim/run/", 11, true},
-    Floor{"sim/search/", 12, true}, Floor{"sim/commands/", 13, true}, Floor{"sim/guest/", 14},
-    Floor{"sim/store/nodes/", 14},  Floor{"sim/store/mistakes/", 15}, Floor{"sim/store/check/", 16},
-    Floor{"sim/store/tests/", 18},  Floor{"sim/store/real/", 18},     Floor{"sim/store/", 17},
+    Floor{"core/replica/", 6},
+    Floor{"sim/json/", 1, true},
+    Floor{"reports/", 7, true},
+    Floor{"sim/spec/", 7, true},
+    Floor{"sim/scenario/", 8, true},
+    Floor{"sim/linear/", 8, true},
+    Floor{"sim/world/", 8, true},
+    Floor{"sim/history/", 9, true},
+    Floor{"sim/fault/", 9, true},
+    Floor{"sim/client/", 9, true},
+    Floor{"sim/check/", 10, true},
+    Floor{"sim/run/", 11, true},
+    Floor{"sim/search/", 12, true},
+    Floor{"sim/commands/", 13, true},
+    Floor{"sim/guest/", 14},
+    Floor{"sim/store/nodes/", 14},
+    Floor{"sim/store/mistakes/", 15},
+    Floor{"sim/store/check/", 16},
+    Floor{"sim/store/tests/", 18},
+    Floor{"sim/store/real/", 18},
+    Floor{"sim/store/", 17},
+    Floor{"sim/program/cpu/", 14},
+    Floor{"sim/program/kernel/", 15},
+    Floor{"sim/program/calls/", 16},
+    Floor{"sim/program/", 17},
     Floor{"sim/cli/", 19},
 };
 
@@ -42,6 +64,9 @@ bool may_include(std::string_view from, std::string_view to) {
   if (mine->is_harness && !theirs->is_harness) return false;
   if (mine->folder == "sim/guest/" && !theirs->is_harness) return theirs->folder == "core/replica/";
   if (theirs->folder == "sim/guest/") return false;
+  const auto is_program = [](const Floor* one) { return one->folder.starts_with("sim/program/"); };
+  if (is_program(mine) != is_program(theirs) && !theirs->is_harness)
+    return mine->folder == "sim/cli/";
   if (theirs->folder == "core/posix/")
     return mine->folder == "sim/cli/" || mine->folder == "sim/store/real/" ||
            from == "core/replica/serve.cc";

@@ -1,0 +1,119 @@
+#include "sim/cli/system_options.h"
+
+#include <algorithm>
+#include <filesystem>
+
+#include "reports/words.h"
+#include "sim/commands/commands.h"
+#include "sim/json/json_text.h"
+#include "sim/program/program_kind.h"
+
+namespace quorate::cli {
+
+namespace {
+
+constexpr std::array<std::string_view, 7> kCommandsForPrograms{
+    "replay", "sweep", "merge", "shrink", "explore", "scenarios", "checks"};
+
+struct SystemArguments {
+  std::string file, client, run, files;
+  std::int64_t nodes = 0;
+  bool calls = false, no_patch = false, isolate = false;
+};
+
+bool is_for_programs(std::string_view command) {
+  return std::ranges::count(kCommandsForPrograms, command) > 0;
+}
+
+[[maybe_unused]] void load(sim::program::ProgramKind& kind, const SystemArguments& given) {
+  using namespace sim::reading;
+  sim::program::ProgramOptions options{
+      {}, given.calls, !given.no_patch, !given.isolate, given.files};
+  const auto repeat = [&](const std::string& option, const std::string& value) {
+    options.arguments += ' ' + option + ' ' + reports::shell_word(value);
+  };
+  std::error_code none;
+  if (std::filesystem::exists(given.files, none) && !std::filesystem::is_empty(given.files, none))
+    throw BadInput("--files: " + given.files + " is there already, and is not empty");
+  if (!given.file.empty()) {
+    repeat("--system", given.file);
+    const JsonValue whole = parse_json(bytes_of_json_file(given.file), given.file);
+    const std::string folder = std::filesystem::absolute(given.file).parent_path();
+    return kind.load(sim::program::read_system(whole, given.file, folder), options);
+  }
+  if (given.client.empty() || given.run.empty())
+    throw BadInput("programs need --system FILE, or both --client and a command after --");
+  JsonObject keys{{"client", given.client}, {"run", given.run}};
+  repeat("--client", given.client);
+  repeat("--run", given.run);
+  if (given.nodes != 0) keys.push_back({"nodes", given.nodes});
+  if (given.nodes != 0) repeat("--nodes", std::to_string(given.nodes));
+  kind.load(sim::program::read_system(keys, "the command line", "."), options);
+}
+
+}  // namespace
+
+bool take_programs(std::vector<std::string>& words) {
+  if (words.size() < 2 || !is_for_programs(words[1])) return false;
+  const auto rest = std::ranges::find(words, "--");
+  const bool names_programs = std::any_of(words.begin(), rest, [](const std::string& word) {
+    const std::string option = word.substr(0, word.find('='));
+    return option == "--system" || option == "--client" || option == "--run";
+  });
+  if (!names_programs || rest == words.end()) return names_programs;
+  std::string command;
+  for (auto word = rest + 1; word != words.end(); ++word)
+    command += (command.empty() ? "" : " ") +
+               (word->empty() || word->find_first_of(" \t\n'\"\\") != word->npos
+                    ? reports::shell_word(*word)
+                    : *word);
+  words.erase(rest, words.end());
+  words.insert(words.end(), {"--run", command});
+  return true;
+}
+
+void add_system_options(Program& program) {
+  for (Command& command : program.commands) {
+    if (!is_for_programs(command.name)) continue;
+    auto& to = command.arguments<SystemArguments>();
+    command.add("--system", &to.file, "test the ordinary programs that this file describes");
+    command
+        .add("--client", &to.client,
+             "in place of that file: resp://{address}:PORT, or a client's command")
+        .excludes("--system");
+    command.add("--run", &to.run, "with --client: each node's command; it may also follow --")
+        .excludes("--system");
+    command.add("--nodes", &to.nodes, "with --client: the number of nodes (default: 3)")
+        .within(1, 7)
+        .needs("--client");
+    if (command.name != "replay" && command.name != "sweep") continue;
+    command.add("--no-patch", &to.no_patch, "programs: change none of their code; slower");
+    command.add("--isolate", &to.isolate, "programs: a real process for each; slower");
+    if (command.name != "replay") continue;
+    command.add("--calls", &to.calls, "programs: every system call in the trace").needs("--trace");
+    command.add("--files", &to.files, "programs: write each node's /data to this folder");
+  }
+}
+
+int run_with_programs(Program program, int argc, char** argv) {
+#if QUORATE_RUNS_PROGRAMS
+  sim::program::ProgramKind kind(program.name);
+  program.default_command = "sweep";  // which then needs no scenario
+  for (const auto add :
+       {add_replay, add_sweep, add_merge, add_shrink, add_explore, add_scenarios, add_checks})
+    add(program, kind);
+  add_system_options(program);
+  for (Command& command : program.commands)
+    command.action = [&kind, &command, action = command.action] {
+      load(kind, command.arguments<SystemArguments>());
+      if (command.name == "sweep" || command.name == "explore") kind.try_out();
+      return action();
+    };
+  return run_program(program, argc, argv);
+#else
+  complain("programs can be tested only on Linux for x86-64");
+  return kUndecided;
+#endif
+}
+
+}  // namespace quorate::cli

@@ -1,0 +1,20 @@
+// The options that put ordinary programs in the place of the built-in store.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "sim/commands/command_line.h"
+
+namespace quorate::cli {
+
+// Whether the command line names programs. Turns "-- ./node {id}" into the option --run.
+bool take_programs(std::vector<std::string>& words);
+
+// Declares the options, so that the help and the completions have them.
+void add_system_options(Program& program);
+
+// Runs a command line that names programs, and returns the exit code.
+int run_with_programs(Program program, int argc, char** argv);
+
+}  // namespace quorate::cli

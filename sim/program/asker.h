@@ -1,0 +1,40 @@
+// How one client reaches the system: by RESP2, or through the user's own client program.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "sim/client/request.h"
+#include "sim/program/run_surroundings.h"
+
+namespace quorate::sim::program {
+
+struct Reply {
+  enum class Kind : std::uint8_t {
+    ok,
+    no,       // a cas has found another value
+    fail,     // it has not happened, and never will
+    unknown,  // it may happen, even later
+  };
+
+  Kind kind = Kind::ok;
+  std::optional<std::string> text = {};  // the value that was read, or the reason
+};
+
+// One request at a time. Functions throw CannotRun.
+class Asker {
+ public:
+  virtual ~Asker() = default;
+
+  // Only a resp:// client looks at Request::node.
+  virtual void ask(const Request& request) = 0;
+  // To be called after each turn of its machine. Nothing: there is none yet.
+  virtual std::optional<Reply> reply() = 0;
+  // Ends its connection or its program. Returns whether the open request may have left.
+  virtual bool hang_up() = 0;
+};
+
+std::unique_ptr<Asker> make_asker(RunSurroundings& around, Party client);
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,108 @@
+// Processes, threads and signals.
+#include "see.c"
+
+#include <pthread.h>
+#include <setjmp.h>
+#include <sys/mman.h>
+#include <sys/resource.h>
+#include <sys/signalfd.h>
+#include <sys/time.h>
+
+static volatile int caught, ends[2];
+static sigjmp_buf escape;
+static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
+static pthread_cond_t changed = PTHREAD_COND_INITIALIZER;
+static long sum;
+
+static void count(int signal) { caught = signal; }
+static void feed(int signal) { caught = signal + (int)write(ends[1], "x", 1); }
+static void leave(int signal, siginfo_t* info, void* context) {
+  siglongjmp(escape, signal + (info->si_addr == unmapped && context != NULL));
+}
+
+static void catch_alarm(void (*handler)(int), int flags) {
+  sigaction(SIGALRM, &(struct sigaction){.sa_handler = handler, .sa_flags = flags}, NULL);
+  setitimer(ITIMER_REAL, &(struct itimerval){.it_value = {0, 200000}}, NULL);
+}
+
+static void signals(void) {
+  sigset_t set, none;
+  sigemptyset(&none);
+  sigemptyset(&set);
+  sigaddset(&set, SIGUSR1);
+  SEE(signal(SIGKILL, count));
+  signal(SIGUSR1, count);
+  SEE(sigprocmask(SIG_BLOCK, &set, NULL) + raise(SIGUSR1) + caught);
+  SEE(sigsuspend(&none));
+  SEE(caught);
+  SEE(kill(getpid(), SIGUSR1) + kill(getpid(), SIGUSR1) + sigwaitinfo(&set, NULL));
+  SEE(sigtimedwait(&set, NULL, &(struct timespec){0, 1000}));
+  SEE(raise(SIGUSR1) + read(signalfd(-1, &set, 0), buffer, 999) + buffer[0]);
+  SEE(pipe((int*)ends));
+  catch_alarm(count, 0);
+  SEE(read(ends[0], buffer, 1));
+  catch_alarm(feed, SA_RESTART);
+  SEE(read(ends[0], buffer, 1));
+  catch_alarm(count, SA_RESTART);
+  SEE(sleep(100) > 50);
+  sigaltstack(&(stack_t){buffer, 0, sizeof buffer}, NULL);
+  sigaction(SIGSEGV,
+            &(struct sigaction){.sa_sigaction = leave, .sa_flags = SA_SIGINFO | SA_ONSTACK}, NULL);
+  const int escaped = sigsetjmp(escape, 1);
+  if (escaped == 0) *(char*)unmapped = 0;
+  SEE(escaped);
+}
+
+static void processes(void) {
+  int* const shared = mmap(NULL, 4096, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+  setrlimit(RLIMIT_CORE, &(struct rlimit){0, 0});
+  SEE(wait(NULL));
+  pid_t child = fork();
+  if (child == 0) _exit(*shared = caught = 3);
+  SEE(status_of(child));
+  SEE(*shared * 100 + caught);
+  if ((child = fork()) == 0) pause();
+  SEE(waitpid(child, NULL, WNOHANG) + kill(child, SIGTERM));
+  SEE(status_of(child));
+  SEE(kill(child, 0));
+  if ((child = fork()) == 0) abort();
+  SEE(status_of(child));
+  if ((child = fork()) == 0) _exit(setsid() == getpid() && setsid() == -1);
+  SEE(status_of(child));
+  SEE(execl("/no/such/program", "x", NULL));
+  SEE(execl(".", "x", NULL));
+  SEE(system("echo piped | cat > out; exit 7"));
+  SEE(fread(buffer, 1, 99, popen("cat out", "r")));
+}
+
+static void* add(void* amount) {
+  for (int i = 0; i < 100; ++i) {
+    pthread_mutex_lock(&lock);
+    const long before = sum;
+    sched_yield();
+    sum = before + (long)amount;
+    pthread_cond_broadcast(&changed);
+    pthread_mutex_unlock(&lock);
+  }
+  return amount;
+}
+
+static void threads(void) {
+  pthread_t all[3];
+  for (long i = 0; i < 3; ++i) pthread_create(&all[i], NULL, add, (void*)(i + 1));
+  pthread_mutex_lock(&lock);
+  while (sum < 600) pthread_cond_wait(&changed, &lock);
+  SEE(pthread_cond_timedwait(&changed, &lock, &(struct timespec){1, 0}));
+  pthread_mutex_unlock(&lock);
+  for (int i = 0; i < 3; ++i) {
+    void* result = NULL;
+    pthread_join(all[i], &result);
+    SEE(sum + (long)result);
+  }
+}
+
+int main(void) {
+  signals();
+  processes();
+  threads();
+}

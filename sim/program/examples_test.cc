@@ -1,0 +1,40 @@
+// The examples show what sim/docs/programs.md says of them.
+#include <array>
+
+#include "sim/program/programs_fixture.h"
+
+TEST_CASE("examples: the lesson's solution passes, and a sweep finds each of its mistakes") {
+  Programs programs;
+  programs.compile("lesson", "examples/lesson.c", "-O1");
+  programs.copy_example("lesson.json");
+  CHECK(programs.run("$Q sweep --system lesson.json --seeds 30") == 0);
+  CHECK(programs.says("passed: 270 runs"));
+  for (const auto& [mistake, scenario, check] :
+       {std::array<const char*, 3>{"hasty", "leader_gone", "always_keeps_writes"},
+        {"counts_crc", "leader_gone", "always_keeps_writes"},
+        {"no_reship", "damaged_bytes", "eventually_serves"},
+        {"restarts", "partitions", "always_answers_in_time"}}) {
+    CAPTURE(std::string(mistake));
+    CHECK(programs.run("sed 's/lesson leader/& " + std::string(mistake) +
+                       "/' lesson.json >wrong.json && $Q sweep --system wrong.json " + scenario) ==
+          1);
+    CHECK(programs.says(check));
+  }
+}
+
+TEST_CASE(
+    "examples: with appendfsync everysec, a power cut loses a write that Redis has confirmed") {
+  Programs programs;
+  if (programs.run("command -v redis-server && test -x /usr/bin/python3") != 0) {
+    MESSAGE("skipped: redis-server or python3 is not installed");
+    return;
+  }
+  programs.copy_example("redis.json");
+  programs.copy_example("redis_client.py");
+  programs.write("cut.json", R"({"about": "A power cut.", "recover_within_ms": 60000,
+      "workload": {"writes": 10, "think_us": 100000},
+      "faults": [{"at_ms": 550, "fault": "power_cut", "node": "node-1", "for_ms": 100}]})");
+  CHECK(programs.run("sed 's/appendfsync always/appendfsync everysec/' redis.json >hasty.json && "
+                     "PATH=/usr/bin $Q sweep --system hasty.json cut.json --seeds 20") == 1);
+  CHECK(programs.says("always_keeps_writes"));
+}

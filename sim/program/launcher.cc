@@ -1,0 +1,217 @@
+#include "sim/program/launcher.h"
+
+#include <fcntl.h>
+#include <linux/futex.h>
+#include <sys/ioctl.h>
+#include <sys/mman.h>
+
+#include <algorithm>
+#include <cstring>
+
+#include "sim/program/calls/table.h"
+#include "sim/program/kernel/fresh_disk.h"
+#include "sim/program/kernel/random_instructions.h"
+#include "sim/program/scheduler.h"
+#include "sim/run/cannot_run.h"
+
+namespace quorate::sim::program {
+
+namespace {
+
+constexpr std::uint64_t kClientImages = 8;
+constexpr int kMostPreparingCalls = 100'000;
+
+constexpr std::array<long, 22> kOwnAffairs{SYS_munmap,
+                                           SYS_mprotect,
+                                           SYS_brk,
+                                           SYS_madvise,
+                                           SYS_mremap,
+                                           SYS_arch_prctl,
+                                           SYS_rseq,
+                                           SYS_prlimit64,
+                                           SYS_set_tid_address,
+                                           SYS_set_robust_list,
+                                           SYS_getpid,
+                                           SYS_gettid,
+                                           SYS_getuid,
+                                           SYS_geteuid,
+                                           SYS_getgid,
+                                           SYS_getegid,
+                                           SYS_getcwd,
+                                           SYS_rt_sigaction,
+                                           SYS_rt_sigprocmask,
+                                           SYS_sigaltstack,
+                                           SYS_sched_getaffinity,
+                                           SYS_statx};
+constexpr std::array<long, 5> kTimeAndChance{SYS_getrandom, SYS_clock_gettime, SYS_gettimeofday,
+                                             SYS_time, SYS_sysinfo};
+
+FileRef file_at(const Machine& machine, std::string_view path) {
+  return find_path(machine.disk, {}, path, true).file;
+}
+
+// Whether the call finds the same, and changes only its own process, whenever the command starts.
+bool is_preparation(const Call& call) {
+  const bool of_client = is_client(call.machine.party);
+  const auto argument = [&](std::size_t nth) { return argument_of(call.thread.registers, nth); };
+  const auto number = static_cast<long>(call.thread.registers.rax);
+  const auto first = static_cast<int>(argument(0));
+  const auto is_constant = [&](int directory, std::size_t nth) {
+    const Path path{argument(nth)};
+    if (of_client || call.text(path).empty() || call.text(path) == "/etc/ld.so.preload")
+      return true;
+    // Up to the last part that is there: ld.so looks into many folders that are not.
+    for (std::string name = call.text(path); directory == AT_FDCWD && name.starts_with('/');) {
+      try {
+        const Found found = find_path(call.disk, call.viewpoint(), name, true);
+        return found.file.installed != nullptr || found.directory.installed != nullptr;
+      } catch (const CallFails&) {
+        name.erase(name.rfind('/'));
+      }
+    }
+    return false;
+  };
+  try {
+    switch (number) {
+      case SYS_mmap: return (argument(3) & MAP_SHARED) == 0 || argument(2) == PROT_READ;
+      case SYS_futex: return (argument(1) & FUTEX_CMD_MASK) == FUTEX_WAKE;
+      case SYS_openat:
+        return (argument(2) & (O_ACCMODE | O_CREAT | O_TRUNC)) == 0 && is_constant(first, 1) &&
+               !call.text(Path{argument(1)}).starts_with("/dev/std");
+      case SYS_newfstatat: return is_constant(first, 1);
+      case SYS_access:
+      case SYS_stat:
+      case SYS_lstat:
+      case SYS_readlink: return is_constant(AT_FDCWD, 0);
+      case SYS_read:
+      case SYS_pread64:
+      case SYS_getdents64:
+      case SYS_close: return first > STDERR_FILENO;
+      case SYS_fstat:
+      case SYS_lseek: return true;
+      case SYS_fcntl: return argument(1) == F_GETFD || argument(1) == F_GETFL;
+      case SYS_ioctl:
+        return argument(1) == TCGETS || (argument(1) == FIOCLEX && first > STDERR_FILENO);
+      default:
+        return std::ranges::count(kOwnAffairs, number) > 0 ||
+               (of_client && std::ranges::count(kTimeAndChance, number) > 0);
+    }
+  } catch (const CallFails&) {
+    return false;
+  }
+}
+
+// The dynamic linker measures itself with `rdtsc`.
+bool may_emulate(const Machine& machine, const Process& process, const Thread& thread) {
+  const auto code = process.space->region_at(thread.registers.rip);
+  return is_client(machine.party) || (code != process.space->regions().end() &&
+                                      code->second.path.find("/ld-") != std::string::npos);
+}
+
+Started open_standard_files(Kernel& kernel, Machine& machine, Process& process) {
+  const auto add = [&](OpenFile::What what, int flags) {
+    kernel.install(machine, process, kernel.open(machine, std::move(what), flags), false);
+  };
+  const auto add_pipe = [&](int flags) {
+    const std::uint64_t number = ++machine.numbers_given;
+    machine.pipes[number].readers = machine.pipes[number].writers = 1;
+    add(PipeEnd{number}, flags);
+    return number;
+  };
+  Started started{process.pid};
+  if (is_client(machine.party)) {
+    started.input = add_pipe(O_RDONLY);
+    started.output = add_pipe(O_WRONLY);
+  } else {
+    add(DiskFile{file_at(machine, "/dev/null")}, O_RDONLY);
+    add(Log(), O_WRONLY);
+  }
+  add(Log(), O_WRONLY);
+  return started;
+}
+
+Started start_anew(Kernel& kernel, Machine& machine, const Command& command) {
+  const int pid = ++machine.last_pid;
+  Process& process = machine.processes[pid];
+  Thread& thread = machine.threads[pid];
+  process.pid = process.group = thread.pid = thread.id = pid;
+  process.session = Process::kInit;
+  process.directory = file_at(machine, kDataFolder);
+  try {
+    load(kernel, machine, process, thread, command);
+  } catch (const CallFails& failure) {
+    throw CannotRun(command.path + " can't be executed: " +
+                    (failure.error == ENOEXEC
+                         ? "it is neither a program for Linux on x86-64 nor a script with #!"
+                     : failure.error == ENOENT ? "it, or its interpreter, is not there"
+                                               : std::strerror(failure.error)));
+  }
+  return open_standard_files(kernel, machine, process);
+}
+
+}  // namespace
+
+Launcher::Prepared Launcher::prepare(const Kernel& kernel, const Machine& machine,
+                                     const Command& command, std::uint64_t dice) {
+  Surroundings calm;
+  Kernel scratch;
+  scratch.attach(calm);
+  scratch.mechanics = kernel.mechanics;
+  scratch.choice = Choice(dice);
+  Machine& copy = scratch.add_machine(std::min(machine.party, kFirstClient), machine.disk);
+  copy.processes = machine.processes;  // for the windows that they take
+  copy.last_pid = machine.last_pid;
+  const int pid = start_anew(scratch, copy, command).pid;
+  Process& process = copy.processes.at(pid);
+  Thread& thread = copy.threads.at(pid);
+  for (int calls = 0; calls < kMostPreparingCalls; ++calls) {
+    const Stop stop = process.space->run(thread.registers);
+    if (stop.kind == Stop::Kind::fault && may_emulate(copy, process, thread) &&
+        emulate_instruction(scratch, copy, thread, stop))
+      continue;
+    if (stop.kind == Stop::Kind::spins) throw_spins(machine, process, thread);
+    if (stop.kind != Stop::Kind::call) break;  // it faults again in the run
+    Call call(scratch, copy, process, thread);
+    if (!is_preparation(call)) {
+      thread.state = Thread::State::calls;
+      break;
+    }
+    thread.registers.rax = perform(call);
+  }
+  Image image = std::exchange(process.space, {})->image();
+  return {std::move(process), std::move(thread), std::move(copy.files), std::move(image)};
+}
+
+Started Launcher::start(Kernel& kernel, Machine& machine, const Command& command, int number) {
+  Started started;
+  if (!command.path.starts_with('/') || file_at(machine, command.path).installed == nullptr) {
+    started = start_anew(kernel, machine, command);
+  } else {
+    const std::uint64_t dice =
+        is_client(machine.party) ? kernel.throw_dice(machine) % kClientImages : 0;
+    Key key{command.words, machine.last_pid, free_window(machine).number, dice};
+    auto found = prepared_.find(key);
+    if (found == prepared_.end())
+      found = prepared_.emplace(std::move(key), prepare(kernel, machine, command, dice)).first;
+    const Prepared& prepared = found->second;
+    const int pid = ++machine.last_pid;
+    machine.threads[pid] = prepared.thread;
+    Process& process = machine.processes[pid] = prepared.process;
+    process.space = std::make_shared<Space>(prepared.image, kernel.mechanics);
+    process.memory = ++machine.numbers_given;
+    const std::vector<Descriptor> were = std::exchange(process.descriptors, {});
+    started = open_standard_files(kernel, machine, process);
+    for (int one = STDERR_FILENO + 1; one < std::ssize(were); ++one)
+      if (const auto file = prepared.files.find(were[one].file); file != prepared.files.end())
+        kernel.install(machine, process,
+                       kernel.open(machine, file->second.what, file->second.flags),
+                       were[one].closes_at_exec, one);
+  }
+  Process& process = machine.processes.at(started.pid);
+  process.command = number;
+  process.is_main = true;
+  kernel.agenda.stir(machine.party);
+  return started;
+}
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,31 @@
+# sim/program: ordinary Linux programs as nodes.
+subdir('cpu')
+subdir('kernel')
+subdir('calls')
+program_sources = files(
+  'asker.cc',
+  'launcher.cc',
+  'program_clients.cc',
+  'program_cluster.cc',
+  'program_kind.cc',
+  'run_surroundings.cc',
+  'scheduler.cc',
+  'snapshot.cc',
+  'swarms.cc',
+  'system.cc',
+  'testbed.cc',
+)
+
+# The interface of system calls mixes signed and unsigned numbers throughout.
+program_args = cpp.get_supported_arguments('-Wno-sign-conversion')
+program_dep = declare_dependency(dependencies: harness_dep, link_with: [
+  static_library('linux', cpu_sources, kernel_sources, calls_sources, kwargs: warm,
+    cpp_args: program_args, dependencies: base_dep),
+  static_library('program', program_sources, kwargs: warm, cpp_args: program_args,
+    dependencies: base_dep)])
+
+tests += {'sim/program': ['base', [
+  'conformance',
+  'examples',
+  'programs',
+]]}

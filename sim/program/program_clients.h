@@ -1,0 +1,90 @@
+// The clients of programs. Each has a machine of its own, and one request at a time.
+//
+// They differ by the seed: some are on one node's side of every partition, some give up early, and
+// some stay idle on their connection for a long time. They also make the checks of the promises
+// `keeps_writes` and `answers_within_ms`.
+#pragma once
+
+#include <deque>
+#include <memory>
+#include <vector>
+
+#include "sim/check/checker.h"
+#include "sim/client/client_group.h"
+#include "sim/program/asker.h"
+
+namespace quorate::sim::program {
+
+inline constexpr About kKeepsWrites{"always_keeps_writes", "", kAnyLeader,
+                                    "each confirmed write can be read when the faults are over"};
+inline constexpr About kAnswersInTime{"always_answers_in_time", "", kAnyLeader,
+                                      "nodes that are well answer within `answers_within_ms`"};
+
+class ProgramClients final : public ClientGroup {
+ public:
+  // Before begin(). All must stay until the run is over.
+  void join(RunSurroundings& around, Checker& checker, const Scenario& scenario);
+  void begin(World& world, const ClientsSettings& settings,
+             std::initializer_list<ClientListener*> listeners) override;
+  void happened(const Happening& event) override;
+  // That client's machine has had a turn.
+  void look(Party machine);
+
+  bool all_done() const override;
+  bool draw_writes() const override {
+    return settings_.writes > 0 && settings_.workload->reads_percent < 100;
+  }
+  void write_once_more() override;
+  bool ask_at_end() override;
+
+ private:
+  enum class Phase : std::uint8_t { resting, asking, pausing, done };
+  struct Client {
+    std::uint32_t number = 0;
+    Script script;
+    std::unique_ptr<Asker> asker;
+    Request request;
+    Phase phase = Phase::resting;
+    Time wakes_at = Time::never();  // other alarms are stale
+    Time tried_at;
+    Duration patience;  // with one try
+    bool idles = false;
+    std::uint64_t draws = 0;
+  };
+  struct Confirmed {
+    std::string key, value;
+    Time at;
+  };
+  // The reading of the confirmed writes at the end, by the first client.
+  struct Audit {
+    Time overdue_at;
+    bool is_denied = false;  // a node has answered without the write that it reads now
+  };
+
+  const System& system() const { return around_->testbed.system; }
+  Duration failover() const { return milliseconds(system().failover_ms); }
+  std::uint64_t draw(Client& client, std::uint64_t bound) const;
+  void wake(Client& client, Phase phase, Duration after);
+  void take_next(Client& client);
+  void try_once(Client& client);
+  void hear(Client& client, const Reply& reply);
+  void end(Client& client, const Reply& reply);
+  void move_on(Client& client);
+  void check_answer_time(const Client& client);
+  bool audit(Client& client, const Reply& reply);
+
+  RunSurroundings* around_ = nullptr;
+  Checker* checker_ = nullptr;
+  Duration recover_within_;
+  World* world_ = nullptr;
+  ClientsSettings settings_;
+  std::vector<ClientListener*> listeners_;
+  std::vector<Client> clients_;
+  bool is_ready_ = false;       // a write has been confirmed
+  bool has_abandoned_ = false;  // a request, since the last such write: a node may be busy with it
+  std::uint64_t keys_written_ = 0;
+  std::deque<Confirmed> unread_;
+  std::optional<Audit> audit_;
+};
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,184 @@
+#include "sim/program/program_cluster.h"
+
+#include <sys/stat.h>
+
+#include <filesystem>
+#include <fstream>
+
+#include "sim/check/always_alive.h"
+#include "sim/program/kernel/fresh_disk.h"
+#include "sim/run/cannot_run.h"
+
+namespace quorate::sim::program {
+
+namespace {
+
+// Only regular files and directories: a link could lead a later write out of the folder.
+void write_out(const FileSystem& disk, InodeId id, const std::filesystem::path& to) {
+  const Inode& inode = disk.at(id);
+  std::error_code error;
+  if (S_ISDIR(inode.mode) && !inode.is_in_memory) {
+    std::filesystem::create_directories(to, error);
+    for (const auto& [name, entry] : inode.entries) write_out(disk, entry, to / name);
+  } else if (S_ISREG(inode.mode)) {
+    std::ofstream file(to, std::ios::binary);
+    Contents::Page page{};
+    for (std::uint64_t at = 0; file && at < inode.data.size(); at += page.size())
+      file.write(page.data(), static_cast<std::streamsize>(disk.read(id, at, page)));
+    if (!file.flush()) throw CannotRun("--files: can't write " + to.string());
+  }
+}
+
+}  // namespace
+
+class ProgramCluster::Stand final : public Server {
+ public:
+  Stand(const ProgramCluster& cluster, NodeId node) : cluster_(cluster), node_(node) {}
+
+  void start(Env& /*env*/) override {}
+  void accepted_peer(Env& /*env*/, SocketId /*socket*/) override {}
+  void accepted_client(Env& /*env*/, SocketId /*socket*/) override {}
+  void dialed(Env& /*env*/, SocketId /*socket*/, bool /*established*/) override {}
+  void readable(Env& /*env*/, SocketId /*socket*/) override {}
+  void writable(Env& /*env*/, SocketId /*socket*/) override {}
+  void synced(Env& /*env*/, bool /*succeeded*/) override {}
+  bool halted() const override { return cluster_.lives_[node_] == Life::halted; }
+  std::uint64_t leads() const override {
+    const Hearsay& hearsay = cluster_.around_->hearsay;
+    return hearsay.leader == node_ ? hearsay.term : 0;
+  }
+
+ private:
+  const ProgramCluster& cluster_;
+  NodeId node_;
+};
+
+Checker& ProgramCluster::begin(const RunContext& run) {
+  BlackBoxCluster::begin(run);
+  around_.reset();
+  around_.emplace(testbed_(), run, options_.traces_calls);
+  const System& system = around_->testbed.system;
+  if (!system.serves_without_minority) checker().need_all_nodes();
+  clients_.join(*around_, checker(), *run.scenario);
+  for (Party node = 1; node <= run.world->node_count(); ++node)
+    lives_[NodeId(node)] = system.warm_up_ms > 0 ? Life::up : Life::down;
+  told_term_ = around_->hearsay.term;
+  has_leader_changed_ = false;
+  return checker();
+}
+
+void ProgramCluster::equip(ClientsSettings& clients) {
+  const System& system = around_->testbed.system;
+  clients.manners = {.has_readers = !system.keeps_writes,
+                     .has_del = false,
+                     .has_cas = system.has_cas && !system.keeps_writes};
+}
+
+// ---- faults
+
+HeldServer ProgramCluster::make(const ServerSettings& settings) {
+  const NodeId node = settings.id;
+  Kernel& kernel = around_->kernel();
+  const Life before = std::exchange(lives_[node], Life::up);
+  if (before == Life::unpowered) {
+    Machine& machine = kernel.machines.at(node.value());
+    machine.booted_at = machine.clock_at(kernel.now());
+    kernel.network.power_on(node.value());
+  }
+  if (before != Life::up) {
+    around_->tell(node.value(), "starts");
+    around_->has_had_disk_error[node] = false;
+    around_->started_at[node] = run().world->now();
+    around_->hearsay.last_lines.erase(node.value());
+    around_->testbed.start_node(kernel, node.value());
+  }
+  around_->arm();
+  return std::make_unique<Stand>(*this, node);
+}
+
+void ProgramCluster::loses_power(NodeId node, std::int64_t survives_percent, bool is_torn,
+                                 std::uint64_t noise) {
+  const auto sectors = static_cast<std::uint64_t>(run().world->settings().disk.page_sectors);
+  Kernel& kernel = around_->kernel();
+  kernel.lose_power(kernel.machines.at(node.value()),
+                    {survives_percent, is_torn, 512 * sectors, noise});
+  lives_[node] = Life::unpowered;
+}
+
+void ProgramCluster::stops(NodeId node) {
+  Kernel& kernel = around_->kernel();
+  kernel.kill_all(kernel.machines.at(node.value()));
+  if (lives_[node] != Life::unpowered) lives_[node] = Life::down;
+  around_->arm();
+}
+
+void ProgramCluster::cut(NodeId a, NodeId b) {
+  around_->kernel().network.cut(a.value(), b.value());
+  around_->arm();
+}
+
+// ---- turns
+
+void ProgramCluster::happened(const Happening& /*happening*/) {
+  around_->catch_up([this](Party machine) { return after_turn(machine); });
+}
+
+// False: the runner must see this before anything else happens.
+bool ProgramCluster::after_turn(Party machine) {
+  World& world = *run().world;
+  if (is_client(machine)) clients_.look(machine);
+  for (const auto& [where, exit] : std::exchange(around_->exits, {}))
+    if (!is_client(where)) judge_exit(NodeId(where), exit);
+  const Hearsay& hearsay = around_->hearsay;
+  if (const std::uint64_t before = std::exchange(told_term_, hearsay.term);
+      before != hearsay.term && !hearsay.leader.is_none()) {
+    has_leader_changed_ = has_leader_changed_ || before > 0;
+    world.wake(hearsay.leader, checker());
+  }
+  return checker().verdict().sound() && world.turned().empty();
+}
+
+// After an error of its disk, to stop is the right thing for a program to do.
+void ProgramCluster::judge_exit(NodeId node, const Exit& exit) {
+  const std::string words = around_->hearsay.words_of(node.value(), exit);
+  if (around_->hearsay.missing.contains("io_uring_setup"))
+    throw CannotRun(words + around_->hearsay.caveat());
+  if (!around_->testbed.system.restarts && !around_->has_had_disk_error[node])
+    checker().violate(AlwaysAlive::kAbout, words);
+  around_->tell(node.value(), words);
+  lives_[node] = Life::halted;
+  run().world->wake(node, checker());
+}
+
+// ---- reports
+
+void ProgramCluster::add_coverage(Coverage& to) const {
+  BlackBoxCluster::add_coverage(to);
+  const System& system = around_->testbed.system;
+  to.not_looked_at.clear();
+  if (has_leader_changed_)
+    to.reached["a new leader"] = 1;
+  else if (system.nodes.size() > 1)
+    to.not_looked_at.emplace_back("a change of leader: none was seen; is failover_ms long enough?");
+  if (!system.survives_minority && system.nodes.size() > 2)
+    to.not_looked_at.emplace_back("nodes that are gone for good: the system makes no such promise");
+  for (const std::string& call : around_->hearsay.missing) {
+    to.reached[std::string(kMissing) + call] = 1;
+    to.not_looked_at.push_back("what the programs do with " + call + ": the simulator lacks it");
+  }
+  if (options_.files_to.empty()) return;
+  for (const auto& [party, machine] : around_->kernel().machines)
+    if (!is_client(party))
+      write_out(machine.disk, find_path(machine.disk, {}, kDataFolder, true).file.inode,
+                std::filesystem::path(options_.files_to) / host_name_of(party));
+}
+
+std::string ProgramCluster::sent_words(const Request& request) const {
+  const System::Node& node = around_->testbed.system.nodes[request.node.value() - 1];
+  return (node.resp_port == 0
+              ? "asks: "
+              : "asks " + node.resp_host + ':' + std::to_string(node.resp_port) + ": ") +
+         shown(text_of(request));
+}
+
+}  // namespace quorate::sim::program

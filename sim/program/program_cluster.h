@@ -1,0 +1,55 @@
+// The nodes of a system of programs during a run.
+//
+// For the world each node is a Server that does nothing: its faults go to the node's machine in the
+// kernel, which runs by the stranger's alarm (run_surroundings.h).
+#pragma once
+
+#include <functional>
+#include <optional>
+
+#include "sim/program/program_clients.h"
+#include "sim/program/program_kind.h"
+#include "sim/run/black_box_cluster.h"
+
+namespace quorate::sim::program {
+
+// Begins the name of the probe that counts the runs in which a call was missing.
+inline constexpr std::string_view kMissing = "missing: ";
+
+class ProgramCluster final : public BlackBoxCluster {
+ public:
+  // The options must outlive it.
+  ProgramCluster(const ProgramOptions& options, std::function<Testbed&()> testbed)
+      : options_(options), testbed_(std::move(testbed)) {}
+
+  Checker& begin(const RunContext& run) override;
+  ClientGroup* own_clients() override { return &clients_; }
+  void equip(ClientsSettings& clients) override;
+  void happened(const Happening& happening) override;
+  void add_coverage(Coverage& to) const override;
+  std::string caveat() const override { return around_->hearsay.caveat(); }
+  std::string sent_words(const Request& request) const override;
+
+  HeldServer make(const ServerSettings& settings) override;
+  void loses_power(NodeId node, std::int64_t survives_percent, bool is_torn,
+                   std::uint64_t noise) override;
+  void stops(NodeId node) override;
+  void cut(NodeId a, NodeId b) override;
+
+ private:
+  class Stand;
+  enum class Life : std::uint8_t { down, unpowered, up, halted };
+
+  bool after_turn(Party machine);
+  void judge_exit(NodeId node, const Exit& exit);
+
+  const ProgramOptions& options_;
+  std::function<Testbed&()> testbed_;
+  mutable std::optional<RunSurroundings> around_;
+  ProgramClients clients_;
+  PerNode<Life> lives_{};
+  std::uint64_t told_term_ = 0;
+  bool has_leader_changed_ = false;
+};
+
+}  // namespace quorate::sim::program

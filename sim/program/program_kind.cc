@@ -1,0 +1,106 @@
+#include "sim/program/program_kind.h"
+
+#include <algorithm>
+#include <deque>
+
+#include "core/base/bad_input.h"
+#include "sim/program/cpu/processor.h"
+#include "sim/program/program_cluster.h"
+#include "sim/program/swarms.h"
+#include "sim/run/cannot_run.h"
+#include "sim/run/runs.h"
+#include "sim/run/trace.h"
+#include "sim/scenario/scenario_format.h"
+#include "sim/scenario/scenario_json.h"
+
+namespace quorate::sim::program {
+
+namespace {
+
+class ProgramFormat final : public ScenarioFormat {
+ public:
+  explicit ProgramFormat(std::int64_t nodes) : ScenarioFormat(0, true, {}), nodes_(nodes) {}
+
+  std::int64_t fixed_nodes() const override { return nodes_; }
+  void check(const Scenario& scenario, const reading::Place& whole) const override {
+    Scenario varied = scenario;
+    bool is_changed = scenario.cluster.nodes != Range{nodes_, nodes_};
+    for (const Variation& variation : scenario.variations) {
+      variation.apply(varied);
+      is_changed = is_changed || varied.cluster.nodes != scenario.cluster.nodes;
+    }
+    if (is_changed)
+      whole.key("cluster").key("nodes").complain("the system has " + std::to_string(nodes_) +
+                                                 ", and its commands depend on that; leave it out");
+  }
+
+ private:
+  std::int64_t nodes_;
+};
+
+}  // namespace
+
+ProgramKind::ProgramKind(std::string program)
+    : NodeKind(std::move(program)), format_(std::make_unique<ProgramFormat>(0)) {}
+ProgramKind::~ProgramKind() = default;
+
+void ProgramKind::load(System system, ProgramOptions options) {
+  if (const std::string missing = missing_mechanism(); !missing.empty()) throw CannotRun(missing);
+  system_ = std::move(system);
+  options_ = std::move(options);
+  format_ = std::make_unique<ProgramFormat>(std::ssize(system_.nodes));
+  scenarios_ = swarms_for(system_);
+}
+
+void ProgramKind::try_out() const {
+  constexpr std::size_t kLines = 16;
+  const Scenario calm =
+      read_scenario(format(), scenarios_.front().second, scenarios_.front().first);
+  std::deque<std::string> last;
+  const auto keep = [&](const RunEvent& event) {
+    if (!event.text.empty()) last.push_back(trace_line(event, calm));
+    if (last.size() > kLines) last.pop_front();
+  };
+  const RunResult run = run_one(*this, calm, calm.seed, {.records_events = true, .on_event = keep});
+  const auto writes = run.coverage.requests.find("SET");
+  if (writes != run.coverage.requests.end() && writes->second.answered > 0) return;
+  std::string message = "even without faults no write is confirmed" +
+                        (run.violated ? ": " + run.violated->sentence : "") + '\n';
+  for (const std::string& line : last) message += '\n' + line;
+  if (!system_.client.words.empty())
+    message += "\n\nA client must flush its standard output after each answer.";
+  message +=
+      "\n\nThe whole run:\n  " + command_for(*this, "replay", calm.file, calm.seed) + " --trace";
+  const auto is_missing_call = [](const auto& probe) { return probe.first.starts_with(kMissing); };
+  if (std::ranges::any_of(run.coverage.reached, is_missing_call)) throw CannotRun(message);
+  throw BadInput(message);
+}
+
+std::unique_ptr<Cluster> ProgramKind::make_cluster() const {
+  return std::make_unique<ProgramCluster>(options_, [this]() -> Testbed& {
+    if (!testbed_)
+      testbed_ = std::make_unique<Testbed>(
+          system_, Mechanics{options_.patches_calls, options_.shares_process});
+    return *testbed_;
+  });
+}
+
+std::vector<NamedScenario> ProgramKind::scenarios() const {
+  std::vector<NamedScenario> all;
+  for (const auto& [name, text] : scenarios_) all.push_back({name, text});
+  return all;
+}
+
+std::span<const About> ProgramKind::checks() const {
+  static const std::vector<About> kChecks = [] {
+    std::vector<About> all{kKeepsWrites, kAnswersInTime};
+    for (const About& check : black_box_checks())
+      for (const std::string_view name :
+           {"always_linearizable", "always_alive", "always_repeats", "eventually_serves"})
+        if (check.name == name) all.push_back(check);
+    return all;
+  }();
+  return kChecks;
+}
+
+}  // namespace quorate::sim::program

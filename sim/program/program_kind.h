@@ -1,0 +1,49 @@
+// Ordinary Linux programs as a kind of node (sim/docs/programs.md).
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "sim/program/system.h"
+#include "sim/run/node_kind.h"
+
+namespace quorate::sim::program {
+
+struct ProgramOptions {
+  std::string arguments;  // see NodeKind::arguments()
+  bool traces_calls = false;
+  bool patches_calls = true;
+  bool shares_process = true;
+  std::string files_to;  // a real folder that gets the nodes' files at the end of each run
+};
+
+class Testbed;
+
+class ProgramKind final : public NodeKind {
+ public:
+  explicit ProgramKind(std::string program);
+  ~ProgramKind() override;
+
+  // Required before any run. Throws CannotRun if this machine can't run programs.
+  void load(System system, ProgramOptions options);
+  // Makes a run without faults. Throws BadInput or CannotRun unless a write is confirmed.
+  void try_out() const;
+
+  std::string arguments() const override { return options_.arguments; }
+  std::unique_ptr<Cluster> make_cluster() const override;
+  bool shares_process() const override { return false; }
+  bool any_majority_suffices() const override { return system_.survives_minority; }
+  const ScenarioFormat& format() const override { return *format_; }
+  std::vector<NamedScenario> scenarios() const override;
+  std::vector<ScenarioChange> simplifications() const override { return {}; }
+  std::span<const About> checks() const override;
+
+ private:
+  System system_;
+  ProgramOptions options_;
+  std::unique_ptr<ScenarioFormat> format_;
+  std::vector<std::pair<std::string, std::string>> scenarios_;  // names and texts
+  mutable std::unique_ptr<Testbed> testbed_;                    // only in a worker
+};
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,158 @@
+#include "sim/program/run_surroundings.h"
+
+#include "sim/json/wording.h"
+#include "sim/program/scheduler.h"
+#include "sim/run/call_site.h"
+#include "sim/run/recorder.h"
+
+namespace quorate::sim::program {
+
+RunSurroundings::RunSurroundings(Testbed& bed, const RunContext& run, bool shows_calls)
+    : Listener(bed.leader_pattern),
+      testbed(bed),
+      run_(run),
+      world_(*run.world),
+      kernel_(bed.begin_run(hearsay)),
+      origin_(kernel_.now()) {
+  is_traced = run.recorder != nullptr;
+  traces_calls = is_traced && shows_calls;
+  kernel_.attach(*this);
+  kernel_.choice = world_.choice();
+  for (auto& [node, machine] : kernel_.machines) {
+    machine.drifts_from = origin_;
+    machine.drift = SimClock(0, world_.choice().in(world_.settings().clock.drift_ppm,
+                                                   Purpose::clock_drift, node - 1, 0));
+  }
+}
+
+Kernel& RunSurroundings::kernel() {
+  kernel_.agenda.now = in_kernel(world_.now());
+  return kernel_;
+}
+
+void RunSurroundings::arm() {
+  const Time next = kernel_.agenda.next_at();
+  if (next >= armed_for_) return;
+  armed_for_ = next;
+  world_.set_alarm(std::max(world_.now(), in_world(next)), World::kStrangerAlarm);
+}
+
+void RunSurroundings::catch_up(const std::function<bool(Party)>& after_turn) {
+  const Time now = in_kernel(world_.now());
+  if (armed_for_ <= now) armed_for_ = Time::never();
+  call_site->at_us = world_.now().us();
+  while (kernel_.agenda.next_at() <= now && world_.fired().empty())
+    if (const Party turned = step(kernel_); turned != 0 && !after_turn(turned)) break;
+  world_.digest_decision(kernel_.digest.value());
+  arm();
+}
+
+// ---- links
+
+std::uint64_t RunSurroundings::draw_for(Party from, Party to) {
+  return world_.link(from, to).messages++;
+}
+
+Duration RunSurroundings::delay(Party from, Party to) {
+  Link& link = world_.link(from, to);
+  return microseconds(world_.choice().in(world_.settings().network.delay, Purpose::delay,
+                                         from << 16 | to, draw_for(from, to)) +
+                      std::exchange(link.hold_us, 0) +
+                      (world_.now() < link.slow_until ? link.slow_us : 0));
+}
+
+Time RunSurroundings::blocked_until(Party from, Party to) const {
+  const auto side_of = [this](Party party) {
+    const auto home = homes_.find(party);
+    return home == homes_.end() ? party : home->second;
+  };
+  return in_kernel(world_.link(side_of(from), side_of(to)).blocked_until);
+}
+
+std::size_t RunSurroundings::split(Party from, Party to, std::size_t size) {
+  const std::uint64_t whom = from << 16 | to, nth = draw_for(from, to);
+  const Choice& choice = world_.choice();
+  if (!choice.percent(world_.settings().network.split_percent, Purpose::message_fate, whom, nth))
+    return 0;
+  return choice.below(size, Purpose::split_at, whom, nth);
+}
+
+std::uint64_t RunSurroundings::sends(Party from, Party to, std::string& bytes) {
+  bool is_damaged = false;
+  if (!is_client(from)) world_.moment(NodeId(from), is_client(to) ? Moment::reply : Moment::ship);
+  if (!is_client(from) && is_client(to)) last_to_answer = NodeId(from);
+  if (!is_client(from) && !is_client(to) && world_.triggers().has_corruptions()) {
+    Stream stream;
+    stream.bytes.append(as_bytes(bytes));
+    stream.written = bytes.size();
+    is_damaged = world_.triggers().corrupt(NodeId(from), NodeId(to), stream, 0, [&](const auto&) {
+      return ByteRange{0, bytes.size()};
+    });
+    bytes = as_text(stream.bytes.bytes());
+  }
+  if (!is_traced) return 0;
+  const std::uint64_t ticket = run_.recorder->send(from, to, bytes, is_damaged);
+  under_way_[ticket] = {from, to};
+  return ticket;
+}
+
+void RunSurroundings::carried(std::uint64_t ticket, bool has_arrived) {
+  const auto [from, to] = under_way_.extract(ticket).mapped();
+  run_.recorder->carry(ticket, from, to, has_arrived);
+}
+
+// ---- disks
+
+Duration RunSurroundings::sync_time(Party machine) {
+  if (is_client(machine)) return Listener::sync_time(machine);
+  const SimDisk& disk = world_.disk(NodeId(machine));
+  return microseconds(world_.choice().in(world_.settings().disk.sync, Purpose::sync_delay, machine,
+                                         syncs_[NodeId(machine)]++) +
+                      (world_.now() < disk.slow_until ? disk.slow_us : 0));
+}
+
+bool RunSurroundings::fails_sync(Party machine) {
+  if (is_client(machine)) return false;
+  SimDisk& disk = world_.disk(NodeId(machine));
+  if (!std::exchange(disk.fails_next_sync, false)) return false;
+  return disk.lost = has_had_disk_error[NodeId(machine)] = true;
+}
+
+bool RunSurroundings::takes_room(Party machine, std::uint64_t bytes) {
+  if (is_client(machine)) return true;
+  SimDisk& disk = world_.disk(NodeId(machine));
+  if (world_.now() >= disk.full_until) return true;
+  if (disk.full_at >= ByteCount(bytes)) {
+    disk.full_at = disk.full_at - ByteCount(bytes);
+    return true;
+  }
+  has_had_disk_error[NodeId(machine)] = true;
+  tell(machine, "finds its disk full");
+  return false;
+}
+
+// ---- processors and programs
+
+Time RunSurroundings::paused_until(Party machine) const {
+  return is_client(machine) ? Time() : in_kernel(world_.paused_until(NodeId(machine)));
+}
+
+void RunSurroundings::did(Party machine, Moment what) {
+  if (!is_client(machine) && world_.triggers().has_moments()) world_.moment(NodeId(machine), what);
+}
+
+bool RunSurroundings::interrupts(Time at) const {
+  return !world_.fired().empty() || in_world(at) >= world_.next_at();
+}
+
+void RunSurroundings::printed(Party machine, std::string_view process, std::string_view line) {
+  Listener::printed(machine, process, line);
+  if (is_traced && !line.empty()) note(machine, std::string(process) + "| " + std::string(line));
+}
+
+void RunSurroundings::note(Party machine, const std::string& text) {
+  constexpr std::size_t kLongest = 1000;
+  run_.recorder->note(NodeId(machine), reading::shown(text, kLongest), "");
+}
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,68 @@
+// Joins a kernel to the world of a run: the world has the faults and the time, the kernel the rest.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <vector>
+
+#include "sim/program/testbed.h"
+#include "sim/run/cluster.h"
+
+namespace quorate::sim::program {
+
+class RunSurroundings final : public Listener {
+ public:
+  // The testbed and the run must outlive it. Throws CannotRun.
+  RunSurroundings(Testbed& bed, const RunContext& run, bool shows_calls);
+
+  // The kernel at the world's time. Call arm() after acting on it.
+  Kernel& kernel();
+  // Sets the stranger's alarm for what the kernel does next.
+  void arm();
+  // For that alarm. Calls `after_turn` with each machine that has had one, until it returns false.
+  void catch_up(const std::function<bool(Party)>& after_turn);
+
+  // The client is on that node's side of every partition.
+  void place_client(Party client, Party node) { homes_[client] = node; }
+  // A line of the trace, if there is one.
+  void tell(Party machine, const std::string& text) {
+    if (is_traced) note(machine, text);
+  }
+
+  Duration delay(Party from, Party to) override;
+  Time blocked_until(Party from, Party to) const override;
+  std::size_t split(Party from, Party to, std::size_t size) override;
+  std::uint64_t sends(Party from, Party to, std::string& bytes) override;
+  void carried(std::uint64_t ticket, bool has_arrived) override;
+  Duration sync_time(Party machine) override;
+  bool fails_sync(Party machine) override;
+  bool takes_room(Party machine, std::uint64_t bytes) override;
+  Time paused_until(Party machine) const override;
+  void did(Party machine, Moment what) override;
+  bool interrupts(Time at) const override;
+  void printed(Party machine, std::string_view process, std::string_view line) override;
+  void exited(Party machine, const Exit& exit) override { exits.emplace_back(machine, exit); }
+  void note(Party machine, const std::string& text) override;
+
+  Testbed& testbed;
+  std::vector<std::pair<Party, Exit>> exits;  // for the cluster to take
+  PerNode<bool> has_had_disk_error{};         // in its present life
+  PerNode<Time> started_at{};
+  NodeId last_to_answer;  // a client
+
+ private:
+  Time in_kernel(Time of_world) const { return of_world + (origin_ - Time()); }
+  Time in_world(Time of_kernel) const { return Time() + (of_kernel - origin_); }
+  std::uint64_t draw_for(Party from, Party to);
+
+  const RunContext run_;
+  World& world_;
+  Kernel kernel_;
+  const Time origin_;
+  Time armed_for_ = Time::never();
+  std::map<Party, Party> homes_;
+  std::map<std::uint64_t, std::pair<Party, Party>> under_way_;  // by ticket
+  PerNode<std::uint64_t> syncs_{};
+};
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,28 @@
+#include "sim/program/snapshot.h"
+
+namespace quorate::sim::program {
+
+std::optional<Snapshot> Snapshot::of(const Kernel& kernel) {
+  for (const auto& [party, machine] : kernel.machines) {
+    if (machine.disk.has_mirrors()) return {};
+    for (const auto& [pid, process] : machine.processes)
+      if (process.space && (process.space.use_count() > 1 || process.space->has_shared_regions()))
+        return {};
+  }
+  Snapshot snapshot;
+  snapshot.kernel_ = kernel;
+  for (auto& [party, machine] : snapshot.kernel_.machines)
+    for (auto& [pid, process] : machine.processes)
+      if (process.space) snapshot.images_[{party, pid}] = std::exchange(process.space, {})->image();
+  return snapshot;
+}
+
+Kernel Snapshot::restore() const {
+  Kernel kernel = kernel_;
+  for (const auto& [whose, image] : images_)
+    kernel.machines.at(whose.first).processes.at(whose.second).space =
+        std::make_shared<Space>(image, kernel.mechanics);
+  return kernel;
+}
+
+}  // namespace quorate::sim::program

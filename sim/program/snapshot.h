@@ -1,0 +1,23 @@
+// A kernel with the memory of all its processes, from which any number of runs can continue.
+#pragma once
+
+#include <map>
+#include <optional>
+
+#include "sim/program/kernel/kernel.h"
+
+namespace quorate::sim::program {
+
+class Snapshot {
+ public:
+  // Nothing if processes share memory, or have mapped a file that way. Throws CannotRun.
+  static std::optional<Snapshot> of(const Kernel& kernel);
+  // The result needs Kernel::attach(). Requires that no other kernel has processes.
+  Kernel restore() const;
+
+ private:
+  Kernel kernel_;                                  // without spaces
+  std::map<std::pair<Party, int>, Image> images_;  // by machine and pid
+};
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,128 @@
+#include "sim/program/swarms.h"
+
+#include <algorithm>
+
+#include "sim/json/json_text.h"
+
+namespace quorate::sim::program {
+
+namespace {
+
+using reading::JsonList;
+using reading::JsonObject;
+
+class Swarms {
+ public:
+  explicit Swarms(const System& system) : system_(system) {}
+
+  std::vector<std::pair<std::string, std::string>> all() {
+    JsonObject calm = scenario("A few requests, and no faults.");
+    calm.push_back({"workload", JsonObject{{"writes", 3}, {"value_bytes", 1}}});
+    swarms_.emplace_back("calm", reading::json_text(calm));
+    if (system_.nodes.size() > 1)
+      add("partitions",
+          "Partitions that last from a quarter of a failover to three, and slow links.",
+          {{"partition", fault(100, 3, 25, 300)},
+           {"black_hole", fault(30, 2, 25, 300)},
+           {"delay", with(fault(50, 4, 50, 300), "by_us", range(100, 1000, 1))},
+           {"cut", JsonObject{{"chance_percent", 30}, {"count", counts(4)}}}});
+    add("crashes", "Kills and power losses of single nodes, many right after a write or a message.",
+        {{"crash", fault(100, 4, 1, 200)}, {"pause", fault(30, 2, 25, 300)}}, 50);
+    add("power_cuts", "All machines lose power at once.", {{"power_cut", fault(100, 2, 1, 100)}},
+        50);
+    add("early_crashes", "Crashes while the nodes start, and then again and again.",
+        {{"crash", fault(100, 8, 0, 10)}}, 70, 20);
+    add("bad_disks", "Slow and full disks, and failed syncs.",
+        {{"slow_disk", with(fault(60, 2, 50, 300), "by_us", range(100, 2000, 1))},
+         {"disk_full",
+          with(fault(50, 1, 25, 200), "room_bytes", JsonObject{{"min", 0}, {"max", 200}})},
+         {"fail_sync", fault(40, 1, 1, 100)},
+         {"crash", fault(30, 1, 1, 100)}});
+    add("mixed", "Some of all the others, close together.",
+        {{"bunched_percent", 40},
+         {"crash", fault(60, 4, 1, 200)},
+         {"partition", fault(60, 3, 25, 300)},
+         {"pause", fault(30, 2, 25, 300)},
+         {"delay", with(fault(30, 4, 50, 300), "by_us", range(100, 1000, 1))},
+         {"churn", with(fault(20, 1, 300, 800), "by_us", range(300, 2000, 1))},
+         {"power_cut", fault(15, 1, 1, 100)}},
+        30);
+    if (system_.survives_minority && system_.nodes.size() > 2)
+      add("leader_gone", "The leader is cut off or slow, and then gone for good.",
+          {{"bunched_percent", 60},
+           {"crash", with(fault(100, 1, 1, 100), "leader_gone_percent", 100)},
+           {"partition", fault(80, 3, 100, 300)},
+           {"corrupt",
+            JsonObject{{"chance_percent", system_.corrupts ? 50 : 0}, {"count", counts(6)}}}});
+    if (system_.corrupts && system_.nodes.size() > 1)
+      add("damaged_bytes", "Bits change on their way between the nodes.",
+          {{"corrupt", JsonObject{{"chance_percent", 100}, {"count", counts(8)}}},
+           {"crash", fault(30, 1, 1, 100)}});
+    return std::move(swarms_);
+  }
+
+ private:
+  // From `least` to `most` times the failover's milliseconds, divided by `per`.
+  JsonObject range(std::int64_t least, std::int64_t most, std::int64_t per = 100) const {
+    return {{"min", system_.failover_ms * least / per}, {"max", system_.failover_ms * most / per}};
+  }
+  static JsonObject counts(std::int64_t most) { return {{"min", 1}, {"max", most}}; }
+  static JsonObject with(JsonObject object, const char* key, reading::JsonValue value) {
+    object.push_back({key, std::move(value)});
+    return object;
+  }
+  // It lasts from `shortest` to `longest` percent of a failover.
+  JsonObject fault(int chance_percent, int most, int shortest, int longest) const {
+    return {{"chance_percent", chance_percent},
+            {"count", counts(most)},
+            {"for_ms", range(shortest, longest)}};
+  }
+
+  JsonObject scenario(const char* about) const {
+    return {
+        {"about", about},
+        {"cluster",
+         JsonObject{{"write_timeout_ms", std::min<std::int64_t>(2 * system_.failover_ms, 60'000)}}},
+        {"recover_within_ms", std::clamp<std::int64_t>(40 * system_.failover_ms, 30'000, 600'000)}};
+  }
+
+  void add(const char* name, const char* about, JsonObject faults, int aimed_percent = 0,
+           int window_percent = 600) {
+    JsonList variations{JsonObject{{"name", "pages_in_any_order"},
+                                   {"chance_percent", 25},
+                                   {"disk", JsonObject{{"page_sectors", 8}}}}};
+    JsonObject aimed;
+    for (const auto& [kind, drawn] : faults)
+      if (kind == "crash" || kind == "power_cut")
+        aimed.push_back({kind, with(*drawn.object(), "after",
+                                    JsonList{"append", "append", "sync", "ship", "reply"})});
+    if (aimed_percent > 0)
+      variations.emplace_back(JsonObject{
+          {"name", "aimed_crashes"}, {"chance_percent", aimed_percent}, {"random_faults", aimed}});
+    faults.push_back({"window_ms", range(window_percent / 3, window_percent)});
+    JsonObject swarm = scenario(about);
+    swarm.push_back({"workload", JsonObject{{"clients", counts(system_.max_clients)},
+                                            {"keys", counts(2)},
+                                            {"writes", JsonObject{{"min", 15}, {"max", 50}}},
+                                            {"value_bytes", 1},
+                                            {"think_us", range(20, 400, 1)},
+                                            {"reads_percent", system_.keeps_writes ? 0 : 40},
+                                            {"cas_percent", system_.has_cas ? 20 : 0}}});
+    swarm.push_back({"random_faults", std::move(faults)});
+    swarm.push_back({"disk", JsonObject{{"sync", JsonObject{{"min", 100}, {"max", 3000}}}}});
+    swarm.push_back({"clock", JsonObject{{"drift_ppm", JsonObject{{"min", -500}, {"max", 500}}}}});
+    swarm.push_back({"variations", std::move(variations)});
+    swarms_.emplace_back(name, reading::json_text(swarm));
+  }
+
+  const System& system_;
+  std::vector<std::pair<std::string, std::string>> swarms_;
+};
+
+}  // namespace
+
+std::vector<std::pair<std::string, std::string>> swarms_for(const System& system) {
+  return Swarms(system).all();
+}
+
+}  // namespace quorate::sim::program

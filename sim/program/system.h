@@ -1,0 +1,52 @@
+// A system of ordinary programs: what runs on each node, how clients ask, and what it promises.
+//
+// sim/docs/programs.md describes the keys of its file. Placeholders are filled in here.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "sim/json/json_value.h"
+
+namespace quorate::sim::program {
+
+struct SystemCommand {
+  std::string path;
+  std::vector<std::string> words;
+};
+
+struct System {
+  struct Node {
+    std::vector<SystemCommand> setup, run;
+    std::map<std::string, std::string> files;  // by absolute path
+    std::string resp_host;                     // where resp:// clients reach it ...
+    std::uint16_t resp_port = 0;
+  };
+
+  std::vector<Node> nodes;
+  SystemCommand client;  // without words: resp://
+  std::vector<std::string> environment;
+  std::vector<std::string> folders;  // real ones that its programs are in
+  bool shares_localhost = false;     // it names no node's address
+  std::string leader;                // a POSIX extended regular expression
+  bool restarts = false;
+  bool has_cas = false;
+  bool corrupts = false;
+  bool fsync_keeps_name = false;
+  std::int64_t max_clients = 4;
+  std::int64_t failover_ms = 300;
+  std::int64_t warm_up_ms = 0;
+
+  bool keeps_writes = false;  // in place of linearizability
+  bool survives_minority = false;
+  bool serves_without_minority = false;
+  std::int64_t answers_within_ms = 0;  // 0: no promise
+};
+
+// `name` begins each message, and "./x" is looked for in `folder`. Throws ScenarioError.
+System read_system(const reading::JsonValue& whole, const std::string& name,
+                   const std::string& folder);
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,136 @@
+#include "sim/program/testbed.h"
+
+#include <sys/wait.h>
+
+#include <cstring>
+
+#include "sim/json/wording.h"
+#include "sim/program/cpu/processor.h"
+#include "sim/program/kernel/fresh_disk.h"
+#include "sim/program/scheduler.h"
+#include "sim/run/call_site.h"
+#include "sim/run/cannot_run.h"
+
+namespace quorate::sim::program {
+
+namespace {
+
+constexpr Duration kLongestSetup = milliseconds(600'000);  // of one command
+
+struct SetupListener : Listener {
+  using Listener::Listener;
+  void exited(Party machine, const Exit& exit) override { ended.emplace(machine, exit); }
+
+  std::optional<std::pair<Party, Exit>> ended;
+};
+
+// Stops early when a command ends.
+void run_until(Kernel& kernel, const SetupListener& listener, Time end) {
+  while (!listener.ended && kernel.agenda.next_at() <= end) {
+    step(kernel);
+    call_site->at_us = kernel.now().us();
+  }
+}
+
+}  // namespace
+
+std::string Hearsay::words_of(Party machine, const Exit& exit) const {
+  const auto last = last_lines.find(machine);
+  return reading::shown(exit.name, 16) + " on " + host_name_of(machine) +
+         (WIFEXITED(exit.status)
+              ? " has exited with code " + std::to_string(WEXITSTATUS(exit.status))
+              : " was ended by signal " + std::to_string(exit.status) + " (" +
+                    ::strsignal(exit.status) + ')') +
+         (last == last_lines.end() ? "" : "; its last line: " + reading::shown(last->second, 200));
+}
+
+std::string Hearsay::caveat() const {
+  if (missing.empty()) return {};
+  return "; the programs have asked for what the simulator lacks: " +
+         reading::joined(reading::Words(missing.begin(), missing.end()));
+}
+
+void Listener::printed(Party machine, std::string_view /*process*/, std::string_view line) {
+  if (line.find_first_not_of("= \t\r") == line.npos) return;
+  const std::string& kept = hearsay.last_lines[machine] = line;
+  if (!is_client(machine) && leader_.is_in(kept)) hearsay.leads(NodeId(machine));
+}
+
+Testbed::Testbed(const System& of, Mechanics mechanics)
+    : system(of),
+      leader_pattern(of.leader),
+      mechanics_(mechanics),
+      client_disk_(fresh_disk("client", static_cast<std::uint32_t>(of.nodes.size()), of.folders)) {
+  claim_processor();
+}
+
+Kernel Testbed::begin_run(Hearsay& hearsay) {
+  if (!warm_) {
+    Kernel kernel = warm_up(warm_hearsay_);
+    warm_ = Snapshot::of(kernel);
+    hearsay = warm_hearsay_;
+    return kernel;
+  }
+  hearsay = warm_hearsay_;
+  return warm_->restore();
+}
+
+Kernel Testbed::warm_up(Hearsay& hearsay) {
+  SetupListener listener(leader_pattern);
+  const auto count = static_cast<Party>(system.nodes.size());
+  Kernel kernel;
+  kernel.attach(listener);
+  kernel.mechanics = mechanics_;
+  kernel.syncs_names_with_files = system.fsync_keeps_name;
+  kernel.network.nodes = count;
+  kernel.network.shares_localhost = system.shares_localhost;
+  const auto complain = [&](const char* when) {
+    return CannotRun(when +
+                     listener.hearsay.words_of(listener.ended->first, listener.ended->second) +
+                     listener.hearsay.caveat());
+  };
+  for (Party node = 1; node <= count; ++node) {
+    Machine& machine =
+        kernel.add_machine(node, fresh_disk(host_name_of(node), count, system.folders));
+    for (const auto& [path, text] : system.nodes[node - 1].files)
+      put_file(machine.disk, path, text);
+    for (const SystemCommand& command : system.nodes[node - 1].setup) {
+      launcher_.start(kernel, machine, {command.path, command.words, system.environment}, 0);
+      run_until(kernel, listener, kernel.now() + kLongestSetup);
+      if (!listener.ended)
+        throw CannotRun("the set-up of " + host_name_of(node) + " does not end: " + command.path);
+      if (listener.ended->second.status != 0) throw complain("in the set-up, ");
+      listener.ended.reset();
+      kernel.kill_all(machine);
+    }
+  }
+  if (system.warm_up_ms > 0) {
+    const Time end = kernel.now() + milliseconds(system.warm_up_ms);
+    for (Party node = 1; node <= count; ++node) start_node(kernel, node);
+    run_until(kernel, listener, end);
+    if (listener.ended) throw complain("in the warm-up, ");
+    kernel.agenda.now = end;
+  }
+  for (auto& [party, machine] : kernel.machines) machine.disk.sync_all(kernel.now());
+  kernel.calls = 0;
+  hearsay = listener.hearsay;
+  return kernel;
+}
+
+void Testbed::start_node(Kernel& kernel, Party node) {
+  int number = 0;
+  for (const SystemCommand& command : system.nodes[node - 1].run)
+    launcher_.start(kernel, kernel.machines.at(node),
+                    {command.path, command.words, system.environment}, number++);
+}
+
+Started Testbed::start_client(Kernel& kernel, Party client) {
+  if (!kernel.machines.contains(client)) kernel.add_machine(client, {});
+  Machine& machine = kernel.machines.at(client);
+  machine.disk = client_disk_;
+  machine.pipes.clear();
+  return launcher_.start(kernel, machine,
+                         {system.client.path, system.client.words, system.environment}, 0);
+}
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,71 @@
+// The machines of a system in one worker process: it sets them up once, and gives each run a copy.
+//
+// Set-up and warm-up are the same for every seed, and have no faults. A run's time 0 is their end.
+#pragma once
+
+#include <optional>
+#include <set>
+
+#include "sim/program/launcher.h"
+#include "sim/program/line_pattern.h"
+#include "sim/program/snapshot.h"
+#include "sim/program/system.h"
+#include "sim/world/per_node.h"
+
+namespace quorate::sim::program {
+
+// What is known of the programs from their output and their calls.
+struct Hearsay {
+  NodeId leader;           // the last to print the system's `leader`, or to confirm a write
+  std::uint64_t term = 0;  // counts the changes of that
+  std::map<Party, std::string> last_lines;
+  std::set<std::string> missing;  // calls
+
+  void leads(NodeId node) { term += std::exchange(leader, node) != node ? 1 : 0; }
+  // "redis-server on node-1 has exited with code 1; its last line: ..."
+  std::string words_of(Party machine, const Exit& exit) const;
+  // "; it has asked for ...", or empty.
+  std::string caveat() const;
+};
+
+// A calm world that keeps the hearsay up to date.
+class Listener : public Surroundings {
+ public:
+  explicit Listener(const LinePattern& leader) : leader_(leader) {}
+
+  void printed(Party machine, std::string_view process, std::string_view line) override;
+  void misses(const std::string& call) override { hearsay.missing.insert(call); }
+
+  Hearsay hearsay;
+
+ private:
+  const LinePattern& leader_;
+};
+
+// All functions throw CannotRun.
+class Testbed {
+ public:
+  // The system must outlive it.
+  Testbed(const System& of, Mechanics mechanics);
+
+  // The kernel at time 0, which needs Kernel::attach(). Its nodes run if the system has a warm-up.
+  // Requires that the kernel of the run before is gone.
+  Kernel begin_run(Hearsay& hearsay);
+  void start_node(Kernel& kernel, Party node);
+  // On a machine that is new, or whose processes are gone.
+  Started start_client(Kernel& kernel, Party client);
+
+  const System& system;
+  const LinePattern leader_pattern;
+
+ private:
+  Kernel warm_up(Hearsay& hearsay);
+
+  Mechanics mechanics_;
+  FileSystem client_disk_;
+  Launcher launcher_;
+  std::optional<Snapshot> warm_;
+  Hearsay warm_hearsay_;
+};
+
+}  // namespace quorate::sim::program
