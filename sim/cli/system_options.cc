@@ -83,7 +83,7 @@ void add_system_options(Program& program) {
         .excludes("--system");
     command.add("--run", &to.run, "with --client: each node's command; it may also follow --")
         .excludes("--system");
-    command.add("--nodes", &to.nodes, "with --client: the number of nodes (default: 3)")
+    command.add("--nodes", &to.nodes, "the number of nodes (default: 3)")
         .within(1, 7)
         .needs("--client");
     if (command.name != "replay" && command.name != "sweep") continue;

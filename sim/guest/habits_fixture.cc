@@ -60,7 +60,7 @@ std::uint64_t jitter(const void* node) {
 }
 
 // A text, and then a byte of heap memory that nobody has set.
-std::string with_unset_byte(std::string text) {
+std::string with_unset_byte(const std::string& text) {
   const std::unique_ptr<char, decltype(&std::free)> block(static_cast<char*>(std::malloc(5000)),
                                                           &std::free);
   const volatile char* volatile unset = block.get() + 2500;

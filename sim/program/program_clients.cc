@@ -214,7 +214,7 @@ void ProgramClients::check_answer_time(const Client& client) {
 
 bool ProgramClients::ask_at_end() {
   if (audit_ || unread_.empty()) return false;
-  audit_.emplace();
+  audit_ = Audit{world_->now()};
   for (Client& client : clients_) client.asker->hang_up();
   around_->arm();
   clients_.front().patience = std::max(clients_.front().patience, settings_.write_timeout);

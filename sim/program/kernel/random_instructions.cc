@@ -37,7 +37,7 @@ void find_in_segment(const InstalledFile& file, const Elf64_Phdr& segment,
   constexpr std::size_t kLongestFunction = 1 << 16;
   const auto code = items_of<std::uint8_t>(file, segment.p_offset, segment.p_filesz);
   const std::string_view text(reinterpret_cast<const char*>(code.data()), code.size());
-  for (std::size_t at = 0; (at = text.find("\xc7", at + 1)) < text.size() - 1;) {
+  for (std::size_t at = 0; (at = text.find('\xc7', at + 1)) < text.size() - 1;) {
     if (code[at - 1] != 0x0f || code[at + 1] < 0xf0) continue;
     const auto after = std::ranges::upper_bound(starts, segment.p_vaddr + at - 1);
     if (after == starts.begin() || after[-1] < segment.p_vaddr) continue;
