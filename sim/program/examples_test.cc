@@ -14,7 +14,6 @@ TEST_CASE("examples: the lesson's solution passes, and a sweep finds each of its
         {"counts_crc", "leader_gone", "always_keeps_writes"},
         {"no_reship", "damaged_bytes", "eventually_serves"},
         {"restarts", "partitions", "always_answers_in_time"}}) {
-    CAPTURE(std::string(mistake));
     CHECK(programs.run("sed 's/lesson leader/& " + std::string(mistake) +
                        "/' lesson.json >wrong.json && $Q sweep --system wrong.json " + scenario) ==
           1);

@@ -166,12 +166,12 @@ void Recorder::add_messages(const std::vector<Carried>& news) {
 }
 
 std::uint64_t Recorder::send(Party from, Party to, std::string_view bytes, bool is_damaged) {
-  constexpr std::size_t kLongestCaption = 60;
+  constexpr std::size_t kMostCaptionBytes = 60;
   return add({.type = Type::send,
               .at = world_.now(),
               .party = from,
               .peer = to,
-              .caption = explains_messages_ ? reading::shown(bytes, kLongestCaption) : "",
+              .caption = explains_messages_ ? reading::shown(bytes, kMostCaptionBytes) : "",
               .is_damaged = is_damaged,
               .bytes = std::string(keeps_bytes_ ? bytes : "")});
 }
