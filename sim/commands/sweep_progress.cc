@@ -30,7 +30,7 @@ void SweepProgress::doing(const std::string& what) {
 }
 
 void SweepProgress::found(const reports::SweepResult& result) {
-  if (is_live_ || (is_reticent_ && wall_us_() - began_us_ < kFirstLineUs)) return;
+  if (is_live_ || is_reticent_) return;
   const auto name = [this](const auto& failure, const std::optional<reports::ReplayResult>& story) {
     if (!story || story->violations.empty()) return;
     if (!named_.insert(reports::failure_id(failure.check, failure.place)).second) return;
@@ -44,7 +44,7 @@ void SweepProgress::found(const reports::SweepResult& result) {
 }
 
 bool SweepProgress::is_due(std::int64_t now_us) {
-  if (!is_live_) return log_lines_.is_due(now_us - began_us_);
+  if (!is_live_) return !is_reticent_ && log_lines_.is_due(now_us - began_us_);
   if (now_us - shown_us_ < 100'000) return false;
   shown_us_ = now_us;
   return true;

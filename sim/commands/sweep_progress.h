@@ -17,7 +17,7 @@ namespace quorate::cli {
 
 class SweepProgress {
  public:
-  // `is_reticent`: a log gets nothing in the first seconds, so a short sweep has only its result.
+  // `is_reticent`: a log gets nothing, as a script may read both streams as one JSON object.
   explicit SweepProgress(bool is_reticent, std::function<std::int64_t()> wall_us = sim::wall_us);
 
   // These two may be called often. `total` is 0 where it is not known.

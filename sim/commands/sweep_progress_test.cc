@@ -59,8 +59,7 @@ TEST_CASE("a log gets each failure once, as plain text") {
   };
   const std::string log = log_until(false, 0);
   CHECK(log_until(false, 9'000'000) == log);
-  CHECK(log_until(true, 4'000'000).empty());
-  CHECK(log_until(true, 5'000'000) == log);
+  CHECK(log_until(true, 9'000'000).empty());
   CHECK(log.find(": found always_a in small, seed 5: it ") != std::string::npos);
   CHECK((std::ranges::count(log, '\n') == 1 && std::ranges::count(log, '\x1b') == 0));
 }
