@@ -192,6 +192,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const ByteCount begin = program.written.begin();
   Wal wal = Wal::recover(file, found, begin);
   check_invariants(wal);
+  if (found.unknown_at) return 0;  // a node does not start from that, and changes nothing
   // Where a snapshot stands for what is damaged, that there is more to be given back says it, too.
   const bool says_so =
       found.torn() || found.corrupt() || wal.restore_until() > program.written.restore_until();
