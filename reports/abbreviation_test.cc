@@ -28,7 +28,7 @@ TEST_CASE("abbreviation: values that differ early are cut at the end") {
         Texts{"short", "one that is r...", "one other, ju..."});
 }
 
-TEST_CASE("abbreviation: values that begin alike show where they differ") {
+TEST_CASE("abbreviation: values with the same prefix show where they differ") {
   const std::string same = "beginning" + std::string(100, '-') + "and then ";
   CHECK(side_by_side({same + "one", same + "two" + same}) ==
         Texts{"beginning<100 bytes>and then one", "beginning<100 bytes>and then twobeginn..."});

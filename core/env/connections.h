@@ -36,8 +36,8 @@ struct Connection {
   RefusedModes modes;                      // likewise
   Buffer in;
   Buffer out;
-  // A client's requests that have come and wait for those before them: when had so many bytes of
-  // the connection come?
+  // For a client's requests that wait behind earlier ones: the time by which the connection had
+  // delivered a given number of bytes.
   struct Arrival {
     std::uint64_t up_to = 0;
     Time at;

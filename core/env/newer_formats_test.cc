@@ -128,7 +128,7 @@ TEST_CASE("newer formats: a dropped head that ends within such a value does not 
   }
 }
 
-TEST_CASE("newer formats: a sound frame that can't be read is told from a damaged one") {
+TEST_CASE("newer formats: an unknown frame with a valid CRC does not count as damaged") {
   using namespace frame_format;
   const auto hears = [](const Bytes& frame) {
     DriverStage stage(member());
