@@ -99,8 +99,6 @@ long perform(Call& call) {
   }
 }
 
-bool has_call(long number) { return row_of_call(number) != nullptr; }
-
 std::string name_of_call(long number) {
   std::string_view names = number >= kLaterCalls ? kLaterCallNames : kCallNames;
   for (long nth = number >= kLaterCalls ? kLaterCalls : 0; !names.empty(); ++nth) {

@@ -66,7 +66,6 @@ CallRows transfer_calls();
 // Tries the call whose number is in the thread's rax. Returns its result or -errno, or one of the
 // constants of call.h. No call reaches the real kernel: one without a row is named, and fails.
 long perform(Call& call);
-bool has_call(long number);
 std::string name_of_call(long number);
 // Before it is performed: `openat(-100, "wal", 66, 420)`.
 std::string words_of_call(const Call& call);
