@@ -319,7 +319,8 @@ Host::Duration ReplicaServer::now() const {
 std::uint64_t ReplicaServer::random() {
   // describe() is called only for a trace, and must not change the run.
   const std::uint64_t nth = is_in_call_ ? ++drawn_ : --drawn_between_calls_;
-  return mix(settings_.seed + nth * 0x9E3779B97F4A7C15u);
+  const std::uint64_t seed = settings_.seed + (witness_ == nullptr ? 0 : witness_->other_dice());
+  return mix(seed + nth * 0x9E3779B97F4A7C15u);
 }
 
 bool ReplicaServer::may_send(Node to, std::size_t size) {

@@ -42,6 +42,8 @@ class Witness {
 
   // Testing::clock_speed; at least 1.
   virtual std::int64_t clock_speed() const { return 1; }
+  // Is added to the seed of Host::random(), for a run that goes on with different dice.
+  virtual std::uint64_t other_dice() const { return 0; }
   // What that node's clock shows between its calls. `last` is what it showed in the last one.
   virtual Time clock_of(NodeId /*node*/, Time last) { return last; }
 

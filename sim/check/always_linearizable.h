@@ -15,7 +15,8 @@ struct AlwaysLinearizable : Check {
     const ClientHistory::Finding finding = evidence().history.judge(ended.likely_order);
     if (finding.is_undecided) verdict().not_judged = kAbout.name;
     if (!finding.contradiction.empty())
-      verdict().violate(kAbout.name, kAbout.clause, finding.contradiction, finding.at);
+      verdict().violate(
+          {kAbout.name, kAbout.clause, finding.contradiction, finding.at, finding.operations});
   }
 };
 

@@ -107,7 +107,7 @@ ClientHistory::Finding ClientHistory::judge(std::span<const WriteId> likely) con
     const linear::ModelVerdict verdict = linear::judge(*model_, commands_);
     if (verdict.outcome != linear::Outcome::not_linearizable)
       return {verdict.outcome == linear::Outcome::undecided};
-    return {false, verdict.why, last_end(verdict.contradiction)};
+    return {false, verdict.why, last_end(verdict.contradiction), verdict.contradiction};
   }
   const linear::Strings strings{
       [this](linear::Value value) { return values_.text(value - kFirstValue); },
@@ -120,7 +120,7 @@ ClientHistory::Finding ClientHistory::judge(std::span<const WriteId> likely) con
   std::string text;
   for (const linear::OpId op : operations) text += (text.empty() ? "" : "; ") + words(op);
   return {false, "no order of these operations explains their answers: " + text,
-          last_end(operations)};
+          last_end(operations), operations};
 }
 
 Time ClientHistory::last_end(const std::vector<linear::OpId>& operations) const {

@@ -41,6 +41,7 @@ class ClientHistory {
     bool is_undecided = false;       // the search was given up: nothing is known
     std::string contradiction = {};  // in words; empty: none was found
     Time at = {};                    // when the last of its operations ended
+    std::vector<linear::OpId> operations = {};
   };
   // `likely`: the order of the writes that is tried first on keys with updates.
   Finding judge(std::span<const WriteId> likely = {}) const;

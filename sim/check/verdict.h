@@ -11,6 +11,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 namespace quorate::sim {
 
@@ -19,12 +20,17 @@ struct Violated {
   std::string clause;    // of the fault model, on which that rests; empty for the last two
   std::string sentence;  // what was broken, for a person
   Time at;
+  // The requests that contradict each other, numbered from 0 in the order in which they began.
+  std::vector<std::uint32_t> requests = {};
 };
 
 class Verdict {
  public:
   void violate(const char* check, const char* clause, std::string sentence, Time at) {
     if (!violated_) violated_ = Violated{check, clause, std::move(sentence), at};
+  }
+  void violate(Violated violated) {
+    if (!violated_) violated_ = std::move(violated);
   }
   void near_miss(Violated step) {
     if (!near_miss_) near_miss_ = std::move(step);

@@ -83,6 +83,7 @@ void Faults::begin(World& world, const std::vector<PlannedFault>& faults, Durati
   for (std::uint32_t i = 0; i < faults.size(); ++i) {
     const PlannedFault& fault = faults[i];
     faults_.push_back({fault, fault.after.has_value()});
+    faults_.back().index = i;
     if (fault.after && fault.at == Time())
       await_event(world, i);
     else
@@ -96,7 +97,7 @@ void Faults::await_event(World& world, std::uint32_t index) {
   ArmedMoment moment = *fault.after;
   moment.what = index;
   moment.dooms = fault.kind == FaultKind::crash && fault.wait == Duration() &&
-                 (fault.node == moment.node || fault.node == kWhoActed);
+                 (fault.node == moment.node || fault.node == kWhoActed) && !fault.is_spared;
   world.triggers().arm(moment);
 }
 
@@ -179,7 +180,7 @@ bool Faults::waits_for_moment(World& world, std::uint32_t index) {
 
 bool Faults::strike(World& world, std::uint32_t index, Observer& observer) {
   Tracked& fault = faults_[index];
-  if (waits_for_next_leader(world, index)) return false;
+  if (fault.is_spared || waits_for_next_leader(world, index)) return false;
   find_leader(world, fault);
   if (waits_for_moment(world, index)) return false;
   if (fault.group > 1) fault.companions = draw_companions(world, fault);

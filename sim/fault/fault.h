@@ -43,6 +43,8 @@ struct PlannedFault {
   std::int64_t group = 1;           // of a partition: the size of the node's side ...
   NodeSet companions = 0;           // ... and, once it has struck, the others there
   std::optional<NodeSet> minority;  // churn, once it has begun: the nodes that are cut off
+  bool is_spared = false;           // it keeps its place in the plan, and never strikes
+  std::uint32_t index = 0;          // that place; Faults::begin() sets it
 };
 
 // One line about it, for the trace.

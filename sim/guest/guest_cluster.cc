@@ -46,6 +46,7 @@ Checker& GuestCluster::begin(const RunContext& run) {
   thrown_.assign(run.plan->clients, 0);
   reached_.clear();
   reactions_ = {};
+  other_dice_ = 0;
   return BlackBoxCluster::begin(run);
 }
 
@@ -83,6 +84,14 @@ void GuestCluster::equip(ClientsSettings& clients) {
     request.value = testing_.workload->ask(dice, request.client, nth);
     request.words = quorate::words(request.value);
   };
+}
+
+void GuestCluster::dice_changed() {
+  other_dice_ = run().world->choice().draw(Purpose::server_seed, 0, 0);
+  for (std::uint32_t n = 1; n <= run().world->node_count(); ++n) {
+    members_[NodeId(n)].dice += other_dice_;
+    members_[NodeId(n)].post.seed += other_dice_;
+  }
 }
 
 void GuestCluster::add_coverage(Coverage& to) const {

@@ -25,6 +25,7 @@ class GuestCluster final : public BlackBoxCluster, private Witness {
   HeldServer make(const ServerSettings& settings) override;
   Checker& begin(const RunContext& run) override;
   void equip(ClientsSettings& clients) override;
+  void dice_changed() override;
   void add_coverage(Coverage& to) const override;
 
   void record_turn(NodeId /*node*/) override {}  // each call is recorded when it ends
@@ -58,6 +59,7 @@ class GuestCluster final : public BlackBoxCluster, private Witness {
   void call_begins(NodeId node, const char* call, std::uint32_t from,
                    std::string_view text) override;
   std::int64_t clock_speed() const override { return std::max<int>(testing_.clock_speed, 1); }
+  std::uint64_t other_dice() const override { return other_dice_; }
   Time clock_of(NodeId node, Time last) override;
   void call_ends(NodeId node) override;
   void sends(std::size_t bytes) override;
@@ -73,6 +75,7 @@ class GuestCluster final : public BlackBoxCluster, private Witness {
   std::vector<std::uint64_t> thrown_;     // by client: dice for the workload so far
   std::map<std::string, std::uint64_t> reached_;
   Reactions reactions_;
+  std::uint64_t other_dice_ = 0;
   // Of the last call:
   Time now_;
   std::uint32_t from_ = 0;  // the sender of its message; 0: it has none

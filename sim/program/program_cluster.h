@@ -25,6 +25,7 @@ class ProgramCluster final : public BlackBoxCluster {
   Checker& begin(const RunContext& run) override;
   ClientGroup* own_clients() override { return &clients_; }
   void equip(ClientsSettings& clients) override;
+  void dice_changed() override { around_->kernel().choice = run().world->choice(); }
   void happened(const Happening& happening) override;
   void add_coverage(Coverage& to) const override;
   std::string caveat() const override { return around_->hearsay.caveat(); }

@@ -41,6 +41,8 @@ class Cluster {
   virtual ClientGroup* own_clients() { return nullptr; }
   virtual FormatFaults* format_faults() { return nullptr; }
   virtual void clients_began() {}
+  // World::choice() is another from now on: so are the dice that it has given to the nodes.
+  virtual void dice_changed() {}
   // Of a party of its own: World::is_of_stranger().
   virtual void happened(const Happening& /*happening*/) {}
   // For `explore`: adds what that node has done in its last turn, if a crash can follow right
@@ -66,6 +68,9 @@ class Cluster {
   virtual std::string sent_words(const Request& /*request*/) const { return {}; }
   virtual std::string ended_words(const Request& request, const Answer& answer,
                                   Duration took) const = 0;
+
+  // Lines for gdb, between two steps: they make it stop where that node's code runs next.
+  virtual std::string breakpoints(NodeId /*node*/) const { return {}; }
 };
 
 }  // namespace quorate::sim

@@ -7,7 +7,9 @@
 
 namespace quorate::sim {
 
-void members(Packing& each, Violated& of) { each(of.check, of.clause, of.sentence, of.at); }
+void members(Packing& each, Violated& of) {
+  each(of.check, of.clause, of.sentence, of.at, of.requests);
+}
 void members(Packing& each, After& of) { each(of.node, of.did, of.lsn, of.from_ms, of.wait_us); }
 void members(Packing& each, Opening& of) { each(of.at, of.after); }
 void members(Packing& each, Coverage& of) {

@@ -29,6 +29,13 @@ struct FaultFate {
   Struck struck = Struck::never;
 };
 
+// Makes a run part from the one that its seed gives.
+struct Branch {
+  Time after;                         // the last instant that is the same; before 0: none is
+  std::optional<std::uint64_t> dice;  // the seed of all later draws
+  std::vector<std::size_t> spared;    // faults of the plan that do not strike
+};
+
 // In RunResult::not_judged: the run was given up at the simulator's limit of events or CPU time.
 inline constexpr std::string_view kTooLong = "the whole run";
 
@@ -42,6 +49,8 @@ struct RunOptions {
   bool lists_openings = false;
   bool records_bytes = false;  // sends have their bytes, and there are events of the type `store`
   bool checks_repeats = true;  // see run_one()
+  std::optional<Branch> branch = {};
+  std::uint64_t most_happenings = UINT64_MAX;  // soon after that the run is given up as too long
 };
 
 struct RunResult {

@@ -35,6 +35,8 @@ bool Runner::begin(const Scenario& scenario, std::uint64_t seed, RunOptions opti
   options_ = std::move(options);
   scenario_ = &draw_plan(scenario, seed, plan_);
   plan_restarts();
+  if (options_.branch)
+    for (const std::size_t fault : options_.branch->spared) plan_.faults.at(fault).is_spared = true;
   world_.reset(plan_.world, cluster_->prepare(*scenario_, plan_.world), plan_.clients);
   recorder_.reset();
   history_.reset();
@@ -52,6 +54,7 @@ bool Runner::begin(const Scenario& scenario, std::uint64_t seed, RunOptions opti
   checker_ = &cluster_->begin({scenario_, &plan_, &world_, recorder_ ? &*recorder_ : nullptr});
   clients_done_ = is_given_up_ = false;
   broken_.clear();
+  if (options_.branch && options_.branch->after < Time()) change_dice();
   guarded([this] { start_all(); });
   return checker_->verdict().sound() || goes_on_after_violation();
 }
@@ -116,8 +119,11 @@ void Runner::begin_clients() {
 RunResult Runner::run(const Scenario& scenario, std::uint64_t seed, RunOptions options) {
   constexpr std::uint64_t kStepsPerSignOfLife = 256;
   try {
-    if (begin(scenario, seed, std::move(options)))
-      while (advance(kStepsPerSignOfLife)) call_site->at_us = world_.now().us();
+    if (begin(scenario, seed, std::move(options)) && reach_branch())
+      while (!is_given_up_ && advance(kStepsPerSignOfLife)) {
+        call_site->at_us = world_.now().us();
+        is_given_up_ = world_.happenings() > options_.most_happenings;
+      }
     end();
   } catch (const CannotRun& why) {
     RunResult none;
@@ -125,6 +131,20 @@ RunResult Runner::run(const Scenario& scenario, std::uint64_t seed, RunOptions o
     return none;
   }
   return result();
+}
+
+bool Runner::reach_branch() {
+  if (!options_.branch || options_.branch->after < Time()) return true;
+  while (world_.next_at() <= options_.branch->after)
+    if (!advance()) return false;
+  change_dice();
+  return true;
+}
+
+void Runner::change_dice() {
+  if (!options_.branch->dice) return;
+  world_.change_dice(Choice(*options_.branch->dice));
+  cluster_->dice_changed();
 }
 
 bool Runner::advance(std::uint64_t happenings) {

@@ -52,6 +52,8 @@ class Runner {
   template <class Act>
   void guarded(Act act);
   void plan_restarts();
+  bool reach_branch();  // false: the run is over
+  void change_dice();
   void start_all();
   void begin_clients();
   bool take_steps(std::uint64_t happenings);  // false: the run is over

@@ -67,7 +67,8 @@ int run_all(const NodeKind& kind, std::size_t count,
   const auto run = [&](std::size_t nth) {
     const std::int64_t began_us = wall_us();
     const RunOrder next = order(nth);
-    RunResult result = (runner ? *runner : runner.emplace(kind)).run(next.scenario, next.seed);
+    RunResult result =
+        (runner ? *runner : runner.emplace(kind)).run(next.scenario, next.seed, next.options);
     if (!kind.is_trusted()) runner.reset();  // its nodes may crash when they end
     result.took_us = wall_us() - began_us;
     return result;
@@ -83,7 +84,7 @@ int run_all(const NodeKind& kind, std::size_t count,
     tell_if_killed(job);
     RunResult result =
         kind.is_trusted() ? result_of(job) : result_with_verdict(kind, job, order(job.item));
-    if (!kind.is_trusted() && !result.violated) {
+    if (!kind.is_trusted() && !result.violated && order(job.item).options.checks_repeats) {
       const RunOrder made = order(job.item);
       const RepeatSample::Check check = kind.repeat_sample().check_for(made.scenario, made.seed);
       if (check != RepeatSample::Check::none)

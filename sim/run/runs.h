@@ -26,6 +26,7 @@ inline constexpr const char* kNotAlone =
 struct RunOrder {
   const Scenario& scenario;
   std::uint64_t seed;
+  RunOptions options = {};
 };
 
 struct Jobs {

@@ -51,6 +51,7 @@ struct ByteRange {
 class Triggers {
  public:
   void reset(const Choice& choice);
+  void change_dice(const Choice& choice) { choice_ = choice; }
 
   void arm(const ArmedMoment& moment) { moments_.push_back(moment); }
   void arm(const ArmedCorruption& corruption) { corruptions_.push_back(corruption); }
