@@ -11,9 +11,9 @@
 namespace quorate {
 
 // What the clock on the wall shows, within a turn too.
-inline Time moment() {
+inline Time moment(clockid_t clock = CLOCK_MONOTONIC) {
   timespec time{};
-  clock_gettime(CLOCK_MONOTONIC, &time);
+  clock_gettime(clock, &time);
   return Time(std::int64_t{time.tv_sec} * 1'000'000 + time.tv_nsec / 1000);
 }
 
@@ -22,6 +22,7 @@ class MonotonicClock final : public Clock {
   MonotonicClock() { look(); }
 
   Time now() const override { return now_; }
+  Duration wall_clock() const override { return moment(CLOCK_REALTIME) - Time(); }
 
   // For the loop, at the beginning of a turn.
   void look() { now_ = moment(); }

@@ -20,7 +20,8 @@ Scan take_request(std::string& received, std::string& request) {
   const RequestScan scan = scan_request(as_bytes(received), arguments);
   if (scan.status == RespStatus::incomplete) return Scan::incomplete;
   if (scan.status != RespStatus::whole) return Scan::malformed;
-  request = request_of(std::vector<std::string>(arguments.begin(), arguments.end()));
+  request.clear();
+  for (const std::string_view word : arguments) append_word(request, word);
   received.erase(0, scan.consumed);
   return Scan::whole;
 }

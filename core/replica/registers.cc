@@ -2,6 +2,8 @@
 #include <quorate/resp.h>
 #include <quorate/words.h>
 
+#include <algorithm>
+#include <utility>
 #include <vector>
 
 namespace quorate {
@@ -24,6 +26,7 @@ void Registers::Answer::send(Host& host, const RequestId& to) const {
     case Kind::value: return host.answer_value(to, value);
     case Kind::count: return host.answer_count(to, count);
     case Kind::not_understood: return host.answer_not_understood(to, *value);
+    case Kind::unknown: return host.answer_unknown(to);
   }
 }
 
@@ -32,12 +35,22 @@ std::string Registers::Answer::bytes() const {
     case Kind::ok: return resp::ok();
     case Kind::value: return resp::value(value);
     case Kind::count: return resp::count(count);
+    case Kind::unknown: return resp::unknown();
     case Kind::not_understood: break;
   }
   return resp::not_understood(*value);
 }
 
 Registers::Answer Registers::apply(std::string_view command) {
+  const OnceRequest once = split_once(command);
+  if (once.client == 0) return execute(command);
+  Session& session = sessions_[once.client];
+  if (once.serial < session.serial) return {Answer::Kind::unknown};
+  if (once.serial > session.serial) session = {once.serial, execute(once.command)};
+  return session.answer;
+}
+
+Registers::Answer Registers::execute(std::string_view command) {
   const std::vector<std::string> said = words(command);
   if (is_command(said, "SET", 3)) {
     values_[said[1]] = said[2];
@@ -72,19 +85,40 @@ void Registers::read(Host& host, std::string_view command, const RequestId& aske
   host.answer_value(asker, found->second);
 }
 
+// A line of keys and values, and a line for each session. Within a word a line end is escaped.
 std::string Registers::save() const {
-  std::vector<std::string> all;
+  std::string saved;
   for (const auto& [key, value] : values_) {
-    all.push_back(key);
-    all.push_back(value);
+    append_word(saved, key);
+    append_word(saved, value);
   }
-  return request_of(all);
+  for (const auto& [client, session] : sessions_) {
+    const Answer& answer = session.answer;
+    saved += '\n' + request_of({std::to_string(client), std::to_string(session.serial),
+                                std::to_string(static_cast<int>(answer.kind)),
+                                std::to_string(answer.count)});
+    if (answer.value) append_word(saved, *answer.value);
+  }
+  return saved;
 }
 
 void Registers::load(std::string_view saved) {
   values_.clear();
-  const std::vector<std::string> all = words(saved);
+  sessions_.clear();
+  const auto take_line = [&saved] {
+    const std::string_view line = saved.substr(0, saved.find('\n'));
+    saved.remove_prefix(std::min(saved.size(), line.size() + 1));
+    return words(line);
+  };
+  const std::vector<std::string> all = take_line();
   for (std::size_t i = 0; i + 1 < all.size(); i += 2) values_[all[i]] = all[i + 1];
+  while (!saved.empty()) {
+    const std::vector<std::string> said = take_line();
+    if (said.size() < 4) continue;
+    Answer answer{static_cast<Answer::Kind>(std::stoi(said[2])), {}, std::stoll(said[3])};
+    if (said.size() > 4) answer.value = said[4];
+    sessions_[std::stoull(said[0])] = {std::stoull(said[1]), std::move(answer)};
+  }
 }
 
 }  // namespace quorate

@@ -18,8 +18,8 @@ void append_replica_frame(Bytes& to, ReplicaFrameKind kind, std::uint64_t place,
 ReplicaFrameScan scan_replica_frame(ByteSpan from, std::uint64_t place, ReplicaFrame& found) {
   if (from.size() < ReplicaFrame::kHead) return ReplicaFrameScan::incomplete;
   const std::size_t size = load_le<std::uint32_t>(from.data());
-  if (load_le<std::uint32_t>(from.data() + 16) != crc32(from.first(16)) ||
-      size > ReplicaFrame::kLongest || place_of_replica_frame(from) != place)
+  if (size > ReplicaFrame::kLongest || place_of_replica_frame(from) != place ||
+      load_le<std::uint32_t>(from.data() + 16) != crc32(from.first(16)))
     return ReplicaFrameScan::damaged;
   if (from.size() < ReplicaFrame::kHead + size) return ReplicaFrameScan::incomplete;
   found.kind = static_cast<ReplicaFrameKind>(load_le<std::uint32_t>(from.data() + 4));

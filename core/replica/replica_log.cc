@@ -1,15 +1,13 @@
 #include "core/replica/replica_log.h"
 
-#include <stdexcept>
+#include <algorithm>
 #include <utility>
-
-#include "core/replica/replica_frame.h"
 
 namespace quorate {
 
 namespace {
 
-void take_log(ByteSpan body, std::vector<std::string>& records) {
+void take_log(ByteSpan body, ReplicaLog::Records& records) {
   records.clear();
   for (ReplicaFrame frame; scan_replica_frame(body, 0, frame) == ReplicaFrameScan::whole;
        body = body.subspan(frame.size))
@@ -18,61 +16,68 @@ void take_log(ByteSpan body, std::vector<std::string>& records) {
 
 }  // namespace
 
-bool ReplicaLog::open(Disk& disk, std::vector<std::string>& records) {
+bool ReplicaLog::open(Disk& disk, Records& records) {
   const Result<Bytes> read = disk.read();
   if (!read) return false;
   const std::uint64_t begin = disk.begin().value();
   const ByteSpan file = read.value();
+  const std::uint64_t end = begin + file.size();
+  const std::uint64_t durable = std::min(disk.known_durable().value(), end);
+  const auto add_gap = [&] {
+    records.emplace_back();
+    if (!damaged_at_) damaged_at_ = std::max(written_, begin);
+  };
   // What was given back may be there still, or zeros, or the rest of a record: then the newest
   // whole log comes later. No other frame can stand there, since each knows its place.
-  std::size_t sound = 0;
-  bool is_sound = begin == 0;
-  for (std::size_t at = 0; at < file.size();) {
+  for (std::uint64_t at = begin; at < end;) {
     ReplicaFrame frame;
-    if (scan_replica_frame(file.subspan(at), begin + at, frame) != ReplicaFrameScan::whole ||
-        (!is_sound && frame.kind != ReplicaFrameKind::log)) {
-      is_sound = false;
+    const bool is_whole =
+        scan_replica_frame(file.subspan(at - begin), at, frame) == ReplicaFrameScan::whole;
+    if (is_whole && frame.kind == ReplicaFrameKind::log) {
+      take_log(frame.body, records);
+      damaged_at_.reset();
+      begins_ = at;
+    } else if (is_whole && (at == written_ || at <= durable)) {
+      if (at != written_) add_gap();
+      records.emplace_back(as_text(frame.body));
+    } else {
       ++at;
       continue;
     }
-    is_sound = true;
-    if (frame.kind == ReplicaFrameKind::log) {
-      take_log(frame.body, records);
-      begins_ = begin + at;
-    } else {
-      records.emplace_back(as_text(frame.body));
-    }
-    at += frame.size;
-    sound = at;
+    written_ = at += frame.size;
   }
-  written_ = begin + sound;
-  if (sound < file.size() && written_ < disk.known_durable().value())
-    throw std::runtime_error("the log is damaged at byte " + std::to_string(written_) +
-                             ", within its synced part; the file is left as it is");
-  return sound == file.size() || disk.cut(ByteCount(written_)).ok();
+  if (written_ < durable) add_gap();
+  written_ = std::max({written_, durable, begin});
+  has_tail_ = written_ < end;
+  may_fail_ = written_ == 0;
+  return damaged_at_ || drop_tail(disk);  // a log that is refused is left as it is
 }
 
-bool ReplicaLog::write(Disk& disk, const Bytes& frame) {
-  if (!disk.append(frame)) return false;
-  written_ += frame.size();
+bool ReplicaLog::drop_tail(Disk& disk) {
+  has_tail_ = has_tail_ && !disk.cut(ByteCount(written_));
+  return !has_tail_;
+}
+
+bool ReplicaLog::write(Disk& disk, ReplicaFrameKind kind, ByteSpan body) {
+  frame_.clear();
+  append_replica_frame(frame_, kind, written_, body);
+  if (!drop_tail(disk) || !disk.append(frame_)) return false;
+  written_ += frame_.size();
   ends_.push_back(written_);
   ++appends_;
   return true;
 }
 
 bool ReplicaLog::append(Disk& disk, std::string_view record) {
-  Bytes frame;
-  append_replica_frame(frame, ReplicaFrameKind::record, written_, as_bytes(record));
-  return write(disk, frame);
+  return write(disk, ReplicaFrameKind::record, as_bytes(record));
 }
 
 bool ReplicaLog::replace(Disk& disk, std::span<const std::string_view> records) {
-  Bytes log, frame;
+  Bytes log;
   for (const std::string_view record : records)
     append_replica_frame(log, ReplicaFrameKind::record, 0, as_bytes(record));
-  append_replica_frame(frame, ReplicaFrameKind::log, written_, log);
   const std::uint64_t begins = written_;
-  if (!write(disk, frame)) return false;
+  if (!write(disk, ReplicaFrameKind::log, log)) return false;
   begins_ = begins;
   return true;
 }
@@ -86,6 +91,7 @@ void ReplicaLog::sync(Disk& disk) {
 
 bool ReplicaLog::synced(Disk& disk) {
   syncing_ = false;
+  may_fail_ = true;
   const std::uint64_t before = std::exchange(durable_, sync_covers_);
   for (; !ends_.empty() && ends_.front() <= durable_; ends_.pop_front()) ++durable_appends_;
   if (begins_ > dropped_ && durable_ > begins_) {
@@ -93,6 +99,18 @@ bool ReplicaLog::synced(Disk& disk) {
     dropped_ = begins_;
   }
   return durable_ > before;
+}
+
+// The page cache may call the lost bytes clean, so they are cut off and never synced again.
+bool ReplicaLog::sync_failed(Disk& disk) {
+  syncing_ = false;
+  if (!std::exchange(may_fail_, false)) return false;
+  written_ = durable_;
+  appends_ = durable_appends_;
+  ends_.clear();
+  begins_ = dropped_;
+  has_tail_ = true;
+  return drop_tail(disk);
 }
 
 }  // namespace quorate

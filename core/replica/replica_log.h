@@ -9,18 +9,25 @@
 
 #include <cstdint>
 #include <deque>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "core/replica/replica_frame.h"
+
 namespace quorate {
 
 class ReplicaLog {
  public:
-  // Reads what an earlier life has left. False: the disk has failed. Throws std::runtime_error for
-  // damage in what was durable: to truncate there would take back votes and acks.
-  bool open(Disk& disk, std::vector<std::string>& records);
+  using Records = std::vector<std::optional<std::string>>;
+
+  // Reads what an earlier life has left. False: the disk has failed. Damage in what was durable
+  // becomes a gap, and stays in the file: to truncate there would take back votes and acks.
+  bool open(Disk& disk, Records& records);
+  // Where the first gap of open() begins.
+  std::optional<std::uint64_t> damaged_at() const { return damaged_at_; }
 
   // These two return false when the disk has refused. Nothing of the log is changed then.
   bool append(Disk& disk, std::string_view record);
@@ -30,6 +37,8 @@ class ReplicaLog {
   void sync(Disk& disk);
   // One has ended well. Returns whether more is durable than before.
   bool synced(Disk& disk);
+  // One has failed: cuts off all that is not durable. False: the log can't be used any more.
+  bool sync_failed(Disk& disk);
 
   // In bytes, over all its life.
   std::uint64_t written() const { return written_; }
@@ -39,14 +48,19 @@ class ReplicaLog {
   std::uint64_t appends() const { return appends_; }
 
  private:
-  bool write(Disk& disk, const Bytes& frame);
+  bool drop_tail(Disk& disk);
+  bool write(Disk& disk, ReplicaFrameKind kind, ByteSpan body);
 
   std::uint64_t written_ = 0, durable_ = 0, sync_covers_ = 0;
   std::uint64_t appends_ = 0, durable_appends_ = 0;
   std::deque<std::uint64_t> ends_;  // of the appends that are not durable yet
   std::uint64_t begins_ = 0;        // the newest whole log: what is before it is not needed ...
   std::uint64_t dropped_ = 0;       // ... and given back up to there
+  std::optional<std::uint64_t> damaged_at_;
+  Bytes frame_;            // only for its storage
+  bool has_tail_ = false;  // torn bytes follow `written_`
   bool syncing_ = false;
+  bool may_fail_ = false;  // what earlier lives have left is durable, and the last sync succeeded
 };
 
 }  // namespace quorate

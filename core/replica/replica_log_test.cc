@@ -3,7 +3,6 @@
 #include <doctest/doctest.h>
 
 #include <algorithm>
-#include <stdexcept>
 
 #include "core/replica/replica_frame.h"
 
@@ -37,7 +36,7 @@ struct File final : Disk {
   bool is_full = false;
 };
 
-using Records = std::vector<std::string>;
+using Records = ReplicaLog::Records;
 
 Records read(File& file) {
   ReplicaLog log;
@@ -52,7 +51,7 @@ File written(const Records& records) {
   ReplicaLog log;
   Records none;
   REQUIRE(log.open(file, none));
-  for (const std::string& record : records) REQUIRE(log.append(file, record));
+  for (const auto& record : records) REQUIRE(log.append(file, record.value_or("")));
   return file;
 }
 
@@ -142,12 +141,47 @@ TEST_CASE("replica log: an append is durable when a sync that began after it has
   CHECK(log.appends() == 2);
 }
 
-TEST_CASE("replica log: damage in its synced part is an error, and nothing is truncated") {
-  File file = written({"one", "two"});
-  file.durable = ByteCount(file.bytes.size());
-  file.bytes[ReplicaFrame::kHead] ^= 1;
+TEST_CASE("replica log: damage in its synced part is a gap until the log is replaced") {
+  const File whole = written({"one", "two", "six"});
+  const std::size_t each = whole.bytes.size() / 3;
+  for (std::size_t byte = 0; byte < whole.bytes.size(); ++byte) {
+    File file = whole;
+    file.durable = ByteCount(file.bytes.size());
+    file.bytes[byte] ^= 1;
+    file.bytes.push_back(7);  // a torn tail
+    Records expected{"one", "two", "six"};
+    expected[byte / each].reset();
+    ReplicaLog log;
+    Records records;
+    REQUIRE(log.open(file, records));
+    REQUIRE(records == expected);
+    REQUIRE(log.damaged_at() == byte / each * each);
+    REQUIRE(file.bytes.size() == whole.bytes.size() + 1);
+    REQUIRE(log.append(file, "ten"));
+    expected.emplace_back("ten");
+    REQUIRE(read(file) == expected);
+    const std::string_view repaired[] = {"all"};
+    REQUIRE(log.replace(file, repaired));
+    REQUIRE(read(file) == Records{"all"});
+  }
+}
+
+TEST_CASE("replica log: a failed sync takes back what was not durable, and only that") {
+  File file = written({"one"});
   ReplicaLog log;
   Records records;
-  CHECK_THROWS_AS(log.open(file, records), std::runtime_error);
-  CHECK(file.bytes.size() == file.durable.value());
+  REQUIRE(log.open(file, records));
+  log.sync(file);
+  CHECK_FALSE(ReplicaLog(log).sync_failed(file));  // the replica has seen "one" already
+  log.synced(file);
+  const std::string_view anew[] = {"lost"};
+  REQUIRE(log.replace(file, anew));
+  log.sync(file);
+  REQUIRE(log.sync_failed(file));
+  CHECK_FALSE(ReplicaLog(log).sync_failed(file));
+  REQUIRE(log.append(file, "two"));
+  log.sync(file);
+  log.synced(file);
+  CHECK((log.durable_appends() == 1 && file.dropped == 0));
+  CHECK(read(file) == Records{"one", "two"});
 }

@@ -3,6 +3,8 @@
 #include <quorate/words.h>
 
 #include <algorithm>
+#include <charconv>
+#include <stdexcept>
 
 #include "core/base/mix.h"
 #include "core/replica/replica_frame.h"
@@ -16,6 +18,7 @@ constexpr Duration kRedial = milliseconds(20);
 constexpr std::chrono::hours kNever(24 * 365);  // a longer timer would overflow a clock
 // What may wait for a peer that doesn't read. Beyond that the connection is given up.
 constexpr std::size_t kMostUnsent = std::size_t{64} << 20;
+constexpr int kMostDiskErrors = 8;
 
 }  // namespace
 
@@ -32,14 +35,36 @@ void ReplicaServer::start(Env& env) {
   env_ = &env;
   to_peers_.assign(settings_.members + 1, 0);
   dial_at_.assign(settings_.members + 1, env.clock.now());
-  std::vector<std::string> records;
+  ReplicaLog::Records records;
   if (!log_.open(env.disk, records)) {
     halted_ = true;
     return;
   }
-  const std::vector<Text> views(records.begin(), records.end());
-  call("start", 0, {}, [&] { replica_->start(*this, views); });
+  if (log_.damaged_at()) {
+    start_damaged(records);
+  } else {
+    std::vector<Text> views;
+    views.reserve(records.size());
+    for (const auto& record : records) views.emplace_back(*record);
+    call("start", 0, {}, [&] { replica_->start(*this, views); });
+  }
   end_turn();
+}
+
+void ReplicaServer::start_damaged(const ReplicaLog::Records& records) {
+  const std::vector<std::optional<Text>> views(records.begin(), records.end());
+  call("start_damaged", 0, {}, [&] {
+    if (!replica_->start_damaged(*this, views))
+      throw std::runtime_error("the log is damaged at byte " + std::to_string(*log_.damaged_at()) +
+                               ", within its synced part, and start_damaged() has refused it");
+  });
+}
+
+void ReplicaServer::exit_orderly() {
+  is_ending_ = true;
+  const auto exit = [this] { replica_->on_orderly_exit(*this); };
+  if (witness_ == nullptr) return exit();
+  witness_->watch(settings_.id, "on_orderly_exit", 0, {}, exit);
 }
 
 template <class Call>
@@ -61,6 +86,25 @@ void ReplicaServer::call(const char* name, std::uint32_t from, std::string_view 
   // What it has said by send_now() is not among them.
   for (std::size_t i = before; i < said_.size(); ++i) said_[i].after = log_.written();
   if (stops_) halted_ = true;
+  if (refused_appends_ > 0) disk_failed(before);
+}
+
+// What is said from `first_lost` on has waited for appends that are lost.
+void ReplicaServer::disk_failed(std::size_t first_lost) {
+  const auto first = said_.begin() + static_cast<std::ptrdiff_t>(first_lost);
+  const auto is_dropped = [](const Said& said) { return said.what != Said::What::answer; };
+  said_.erase(std::remove_if(first, said_.end(), is_dropped), said_.end());
+  for (std::size_t i = first_lost; i < said_.size(); ++i) {
+    said_[i].text = resp::unknown();
+    said_[i].after = log_.written();
+  }
+  refused_appends_ = 0;
+  // A replica that answers each error with another append would never return.
+  if (++failures_in_call_ > kMostDiskErrors) halted_ = true;
+  call("on_disk_error", 0, {}, [this] {
+    if (!replica_->on_disk_error(*this, log_.appends())) stops_ = true;
+  });
+  --failures_in_call_;
 }
 
 void ReplicaServer::end_turn() {
@@ -70,6 +114,10 @@ void ReplicaServer::end_turn() {
       dial(peer);
   log_.sync(env_->disk);
   release();
+  if (resumed_.empty()) return;
+  for (const SocketId socket : std::exchange(resumed_, {}))
+    if (!take_requests(socket)) close(*find(socket));
+  end_turn();
 }
 
 void ReplicaServer::release() {
@@ -93,6 +141,10 @@ void ReplicaServer::leave(Said& said) {
       const ByteSpan bytes = as_bytes(said.text);
       asked.answer.emplace(bytes.begin(), bytes.end());
     }
+  if (line->modes.waits() && said.asked.number == line->asked) {
+    line->modes.answered(said.text);
+    resumed_.push_back(line->socket);
+  }
   write_answers(*line);
 }
 
@@ -134,8 +186,9 @@ void ReplicaServer::writable(Env& env, SocketId socket) {
 void ReplicaServer::synced(Env& env, bool succeeded) {
   env_ = &env;
   if (!succeeded) {
-    halted_ = true;
-    return;
+    if (!log_.sync_failed(env.disk)) halted_ = true;
+    disk_failed(0);
+    return end_turn();
   }
   const std::uint64_t before = log_.durable_appends();
   if (log_.synced(env.disk)) release();
@@ -159,6 +212,12 @@ void ReplicaServer::time_passed(Env& env) {
   end_turn();
 }
 
+void ReplicaServer::on_action(Env& env, const Action& action) {
+  env_ = &env;
+  act(action);
+  end_turn();
+}
+
 Time ReplicaServer::next_deadline() const {
   Time next = wake_at_;
   if (late_post_ != nullptr) next = std::min(next, late_post_->next());
@@ -173,11 +232,34 @@ void ReplicaServer::deliver(std::uint32_t from, std::string_view message) {
   call("on_message", from, message, [&] { replica_->on_message(*this, from, message); });
 }
 
-void ReplicaServer::ask(SocketId client, std::string_view request) {
-  Line& line = *find(client);
-  line.waiting.push_back({++line.asked, false, {}});
-  const RequestId id{client.value(), line.asked};
-  call("on_request", 0, request, [&] { replica_->on_request(*this, id, request); });
+void ReplicaServer::ask(Line& line, const RespArguments& words) {
+  const RequestId id{line.socket.value(), ++line.asked};
+  line.waiting.push_back({id.number, false, {}});
+  std::string own_answer(line.modes.refusal(words));
+  if (own_answer.empty() && ModeGuard::is(words[0], "QUORATE.ACTION"))
+    own_answer = act_for_client(words);
+  if (!own_answer.empty())
+    return said_.push_back({Said::What::answer, log_.written(), 0, id, std::move(own_answer)});
+  request_.clear();
+  for (const std::string_view word : words) append_word(request_, word);
+  call("on_request", 0, request_, [&] { replica_->on_request(*this, id, request_); });
+}
+
+void ReplicaServer::act(const Action& action) {
+  call("on_action", 0, action.name, [&] { replica_->on_action(*this, action); });
+}
+
+// Returns the answer.
+std::string ReplicaServer::act_for_client(const RespArguments& words) {
+  const std::string_view number = words.size() == 3 ? words[2] : "0";
+  Node node = 0;
+  const auto [end, error] = std::from_chars(number.data(), number.data() + number.size(), node);
+  if (words.size() < 2 || words.size() > 3 || error != std::errc() ||
+      end != number.data() + number.size() || node > settings_.members)
+    return resp::not_understood("QUORATE.ACTION takes a name, and may take a node from 1 to " +
+                                std::to_string(settings_.members));
+  act({words[1], node});
+  return resp::ok();
 }
 
 // ---- connections
@@ -273,13 +355,12 @@ bool ReplicaServer::take_frames(SocketId socket) {
 
 bool ReplicaServer::take_requests(SocketId socket) {
   while (Line* line = find(socket)) {
+    if (line->modes.waits()) break;
     RespArguments arguments;
     const RequestScan scan = scan_request(line->in.bytes(), arguments);
     if (scan.status != RespStatus::whole) return scan.status == RespStatus::incomplete;
-    const std::string request =
-        request_of(std::vector<std::string>(arguments.begin(), arguments.end()));
-    line->in.consume(scan.consumed);
-    ask(socket, request);
+    line->in.consume(scan.consumed);  // the bytes stay until the next read
+    ask(*line, arguments);
   }
   return true;
 }
@@ -313,7 +394,12 @@ bool ReplicaServer::may_act(const char* function) {
 
 Host::Duration ReplicaServer::now() const {
   const bool is_known = is_in_call_ || witness_ == nullptr;
-  return Duration((is_known ? now_ : witness_->clock_of(settings_.id, now_)).us() * clock_speed());
+  return Duration(speed_.for_node((is_known ? now_ : witness_->clock_of(settings_.id, now_)).us()));
+}
+
+Host::Duration ReplicaServer::wall_clock() const {
+  if (witness_ != nullptr) return Duration(witness_->wall_clock_of(settings_.id).us());
+  return Duration(is_in_call_ ? env_->clock.wall_clock().us() : 0);
 }
 
 std::uint64_t ReplicaServer::random() {
@@ -347,7 +433,7 @@ void ReplicaServer::send(Node to, Text message) {
 }
 
 void ReplicaServer::send_now(Node to, Text message) {
-  if (may_send(to, message.size())) transmit(to, message);
+  if (may_send(to, message.size()) && refused_appends_ == 0) transmit(to, message);
 }
 
 void ReplicaServer::transmit(Node to, Text message) {
@@ -361,21 +447,26 @@ void ReplicaServer::transmit(Node to, Text message) {
   flush(line);
 }
 
+// After one append has failed, the rest of its call fail too: a log has no holes.
+void ReplicaServer::store(const auto& write, const char* function) {
+  if (may_act(function) && !halted_ && (refused_appends_ > 0 || !write())) ++refused_appends_;
+}
+
 std::uint64_t ReplicaServer::append(Text record) {
-  if (may_act("append()") && !halted_ && !log_.append(env_->disk, record)) halted_ = true;
-  return log_.appends();
+  store([&] { return log_.append(env_->disk, record); }, "append()");
+  return log_.appends() + refused_appends_;
 }
 
 std::uint64_t ReplicaServer::replace_log(std::span<const Text> records) {
-  if (may_act("replace_log()") && !halted_ && !log_.replace(env_->disk, records)) halted_ = true;
-  return log_.appends();
+  store([&] { return log_.replace(env_->disk, records); }, "replace_log()");
+  return log_.appends() + refused_appends_;
 }
 
 void ReplicaServer::wake_after(Duration after) {
   if (!may_act("wake_after()")) return;
   wake_at_ = Time::never();
   if (after >= kNever) return;
-  const std::int64_t us = after.count() > 0 ? (after.count() - 1) / clock_speed() + 1 : 0;
+  const std::int64_t us = after.count() > 0 ? speed_.for_simulation(after.count()) : 0;
   wake_at_ = env_->clock.now() + microseconds(us);
 }
 
@@ -407,6 +498,10 @@ void ReplicaServer::note(Text line) {
 
 void ReplicaServer::reached(Text situation) {
   if (witness_ != nullptr) witness_->reached(situation);
+}
+
+bool ReplicaServer::sometimes(Text name) {
+  return is_in_call_ && witness_ != nullptr && witness_->sometimes(settings_.id, name);
 }
 
 }  // namespace quorate

@@ -1,8 +1,8 @@
 // A server made of a Replica: connections, frames, and the order of disk and network.
 //
 // Each node dials all others, and sends by the connections that it has dialed. Clients speak RESP2,
-// so redis-cli is one. A disk that refuses an append or fails a sync ends the process: nothing of
-// that turn leaves, and the replica is started anew from its log.
+// so redis-cli is one. When the disk refuses an append or fails a sync, nothing that waited for it
+// leaves, and the process ends unless the replica goes on (Replica::on_disk_error).
 #pragma once
 
 #include <cstdint>
@@ -21,6 +21,7 @@
 #include "core/base/buffer.h"
 #include "core/base/bytes.h"
 #include "core/replica/late_post.h"
+#include "core/replica/mode_guard.h"
 #include "core/replica/replica_log.h"
 #include "core/replica/witness.h"
 
@@ -34,7 +35,8 @@ class ReplicaServer final : public Server, private Host {
       : replica_(std::move(replica)),
         settings_(settings),
         witness_(witness),
-        late_post_(late_post) {}
+        late_post_(late_post),
+        speed_(witness == nullptr ? ClockSpeed() : witness->clock_speed()) {}
 
   ~ReplicaServer() override;
   ReplicaServer(const ReplicaServer&) = delete;
@@ -48,9 +50,13 @@ class ReplicaServer final : public Server, private Host {
   void writable(Env& env, SocketId socket) override;
   void synced(Env& env, bool succeeded) override;
   void time_passed(Env& env) override;
+  void on_action(Env& env, const Action& action) override;
   Time next_deadline() const override;
   bool halted() const override { return halted_; }
   std::uint64_t leads() const override { return leads_; }
+
+  // Calls Replica::on_orderly_exit(). No turn may follow.
+  void exit_orderly();
 
   const Replica& replica() const { return *replica_; }
   // The size of the messages, with their frames, that wait for the disk or for room in a socket.
@@ -70,6 +76,7 @@ class ReplicaServer final : public Server, private Host {
     std::uint32_t peer = 0;     // 0: it has not said hello
     std::uint64_t asked = 0;    // requests so far
     std::deque<Asked> waiting;  // those without an answer on its way, in their order
+    ModeGuard modes;
     Buffer in, out;
   };
   // What waits until all that was appended before the end of its call is durable.
@@ -85,7 +92,9 @@ class ReplicaServer final : public Server, private Host {
   // ---- Host
   Node self() const override { return settings_.id.value(); }
   Node members() const override { return settings_.members; }
+  Node founders() const override { return settings_.founders; }
   Duration now() const override;
+  Duration wall_clock() const override;
   std::uint64_t random() override;
   void send(Node to, Text message) override;
   void send_now(Node to, Text message) override;
@@ -111,9 +120,9 @@ class ReplicaServer final : public Server, private Host {
   void broken(Text why) override;
   void note(Text line) override;
   void reached(Text situation) override;
+  bool sometimes(Text name) override;
 
   void answer(const RequestId& to, std::string bytes);
-  std::int64_t clock_speed() const { return witness_ == nullptr ? 1 : witness_->clock_speed(); }
   bool may_act(const char* function);
   bool may_send(Node to, std::size_t size);
   void transmit(Node to, Text message);
@@ -121,11 +130,16 @@ class ReplicaServer final : public Server, private Host {
   // A call of the replica: what it says meanwhile leaves when what it appends is durable.
   template <class Call>
   void call(const char* name, std::uint32_t from, std::string_view text, Call call);
+  void start_damaged(const ReplicaLog::Records& records);
+  void store(const auto& write, const char* function);
+  void disk_failed(std::size_t first_lost);
   void end_turn();
   void release();
   void leave(Said& said);
   void deliver(std::uint32_t from, std::string_view message);
-  void ask(SocketId client, std::string_view request);
+  void ask(Line& line, const RespArguments& words);
+  void act(const Action& action);
+  std::string act_for_client(const RespArguments& words);
 
   // ---- connections
   Line* find(SocketId socket);
@@ -142,6 +156,7 @@ class ReplicaServer final : public Server, private Host {
   ServerSettings settings_;
   Witness* witness_;
   LatePost* late_post_;
+  ClockSpeed speed_;
   Env* env_ = nullptr;  // dangles between turns
   Time now_;            // of the last call
   ReplicaLog log_;
@@ -149,12 +164,16 @@ class ReplicaServer final : public Server, private Host {
   std::vector<std::uint32_t> to_peers_;  // by node: slot + 1 of the connection that was dialed
   std::vector<Time> dial_at_;            // by node
   std::deque<Said> said_;
+  std::vector<SocketId> resumed_;  // clients whose next requests need not wait any longer
+  std::string request_;            // only for its storage
   Time wake_at_ = Time::never();
   std::uint64_t drawn_ = 0;
   std::uint64_t drawn_between_calls_ = 0;
   std::uint64_t leads_ = 0;  // after the last call
   bool is_in_call_ = false;
   bool is_ending_ = false;
+  std::uint64_t refused_appends_ = 0;  // of the call under way
+  int failures_in_call_ = 0;           // calls of on_disk_error() that have caused each other
   bool stops_ = false;
   bool halted_ = false;
 };

@@ -2,8 +2,10 @@
 #include "core/replica/replica_server.h"
 
 #include <doctest/doctest.h>
+#include <quorate/registers.h>
 
 #include <functional>
+#include <sstream>
 
 #include "core/env/driver_fixture.h"
 #include "core/replica/replica_frame.h"
@@ -19,6 +21,9 @@ struct Scripted final : Replica {
   std::function<void(Host&, const RequestId&, Text)> asked = [](Host&, const RequestId&, Text) {};
   std::function<void(Host&, Node, Text)> told = [](Host&, Node, Text) {};
   std::vector<std::string> found;
+  std::vector<std::string> actions;
+  std::vector<std::uint64_t> disk_errors;
+  bool goes_on = false;  // after those
 
   void start(Host& host, std::span<const Text> records) override {
     found.assign(records.begin(), records.end());
@@ -27,6 +32,13 @@ struct Scripted final : Replica {
   void on_message(Host& host, Node from, Text message) override { told(host, from, message); }
   void on_request(Host& host, const RequestId& id, Text command) override {
     asked(host, id, command);
+  }
+  void on_action(Host&, const Action& action) override {
+    actions.push_back(std::string(action.name) + " " + std::to_string(action.node));
+  }
+  bool on_disk_error(Host&, std::uint64_t appends) override {
+    disk_errors.push_back(appends);
+    return goes_on;
   }
 };
 
@@ -46,6 +58,17 @@ struct Stage {
     world.sockets[11].in += as_text(request);
     server.readable(env, SocketId(11));
   }
+  // Inline requests, all at once. Returns the first word of each answer.
+  std::string pipeline(const std::string& requests) {
+    world.sockets[11].in += requests;
+    server.readable(env, SocketId(11));
+    for (; synced < world.syncs; ++synced) server.synced(env, true);
+    std::istringstream lines(std::exchange(world.sockets[11].out, {}));
+    std::string words;
+    for (std::string line; std::getline(lines, line);)
+      words += (words.empty() ? "" : " ") + line.substr(0, line.find_first_of(" \r"));
+    return words;
+  }
   const std::string& answers() { return world.sockets[11].out; }
 
   Heard heard;  // outlives the server
@@ -53,6 +76,7 @@ struct Stage {
   Env env{world, world, world};
   Scripted* replica;
   ReplicaServer server;
+  int synced = 0;
 };
 
 }  // namespace
@@ -161,4 +185,52 @@ TEST_CASE("replica server: a replica that stops itself is over when the call is"
   CHECK_FALSE(stage.server.halted());
   stage.ask({"SHUTDOWN"});
   CHECK(stage.server.halted());
+}
+
+TEST_CASE("replica server: nothing takes effect after a refused MULTI or SELECT") {
+  Stage stage;
+  Registers registers;
+  stage.replica->asked = [&registers](Host& host, const RequestId& id, Host::Text command) {
+    host.append(command);  // so the refusal comes later than the next requests
+    registers.apply(command).send(host, id);
+  };
+  stage.start();
+  CHECK(stage.pipeline("MULTI\nSET m 1\nEXEC\nGET m\n") == "-ERR -ERR -EXECABORT $-1");
+  CHECK(stage.pipeline("multi\nSET m 1\ndiscard\nGET m\n") == "-ERR -ERR +OK $-1");
+  CHECK(stage.pipeline("SELECT 3\nSET m 1\nSELECT 0\nGET m\nSET m 2\n") ==
+        "-ERR -ERR -ERR $-1 +OK");
+}
+
+TEST_CASE("replica server: a replica that accepts MULTI gets the requests after it") {
+  Stage stage;
+  stage.replica->asked = [](Host& host, const RequestId& id, Host::Text) { host.answer_ok(id); };
+  stage.start();
+  CHECK(stage.pipeline("MULTI\nSET m 1\nEXEC\n") == "+OK +OK +OK");
+}
+
+TEST_CASE("replica server: an operator gives actions through the clients' port") {
+  Stage stage;
+  stage.start();
+  CHECK(stage.pipeline("QUORATE.ACTION add 3\nquorate.action snapshot\nQUORATE.ACTION add 4\n"
+                       "QUORATE.ACTION add 2x\nQUORATE.ACTION\n") == "+OK +OK -ERR -ERR -ERR");
+  CHECK(stage.replica->actions == std::vector<std::string>{"add 3", "snapshot 0"});
+}
+
+TEST_CASE("replica server: a replica may go on after a failed sync, which confirms nothing") {
+  Stage stage;
+  stage.replica->goes_on = true;
+  std::vector<std::uint64_t> numbers;
+  stage.replica->asked = [&numbers](Host& host, const RequestId& id, Host::Text command) {
+    numbers.push_back(host.append(command));
+    host.applied(1, command);
+    host.answer_ok(id);
+  };
+  stage.start();
+  stage.ask({"SET", "k", "lost"});
+  stage.server.synced(stage.env, false);
+  ++stage.synced;
+  CHECK(stage.replica->disk_errors == std::vector<std::uint64_t>{0});
+  CHECK(stage.pipeline("SET k kept\n") == "-TIMEOUT +OK");
+  CHECK(numbers == std::vector<std::uint64_t>{1, 1});
+  CHECK(stage.heard.lines == std::vector<std::string>{"1 SET k kept"});
 }

@@ -16,6 +16,8 @@ PollLoopSettings loop_settings(const ServeSettings& settings) {
   if (settings.self == 0 || settings.self > settings.nodes.size())
     throw std::invalid_argument("serve(): there is no node " + std::to_string(settings.self) +
                                 ", only 1 to " + std::to_string(settings.nodes.size()));
+  if (settings.founders > settings.nodes.size())
+    throw std::invalid_argument("serve(): there are more founders than nodes");
   PollLoopSettings loop;
   for (const ServeSettings::Node& node : settings.nodes) loop.peers.emplace_back(node.peers);
   loop.listen_peers = parse_address(settings.nodes[settings.self - 1].peers);
@@ -44,7 +46,8 @@ Served serve(const ServerMaker& make, const ServeSettings& settings) {
   stop_on_signals(loop.stop_fd());
   TestHooks no_test;
   const auto members = static_cast<std::uint32_t>(settings.nodes.size());
-  const std::unique_ptr<Server> made = make({NodeId(settings.self), members, new_seed(), &no_test});
+  const std::unique_ptr<Server> made = make({NodeId(settings.self), members, new_seed(), &no_test,
+                                             settings.founders == 0 ? members : settings.founders});
   Server& server = *made;
   Env env = loop.env();
   server.start(env);
@@ -56,6 +59,8 @@ Served serve(const ServerMaker& make, const ServeSettings& settings) {
     if (!server.halted() && env.clock.now() >= server.next_deadline()) server.time_passed(env);
   }
   keep_signals();
+  auto* const of_replica = dynamic_cast<ReplicaServer*>(&server);
+  if (of_replica != nullptr && !server.halted()) of_replica->exit_orderly();
   return server.halted() ? Served::stopped : Served::interrupted;
 }
 

@@ -94,16 +94,20 @@ void WatchedServer::time_passed(Env& env) { turn("time_passed", &Server::time_pa
 
 void WatchedServer::woken(Env& env) { turn("woken", &Server::woken, env); }
 
+void WatchedServer::on_action(Env& env, const Action& action) {
+  turn<const Action&>("on_action", &Server::on_action, env, action);
+}
+
 Time WatchedServer::next_deadline() const {
   if (deadline_ == Time::never() || deadline_ <= Time()) return deadline_;
-  return Time((deadline_.us() - 1) / witness_.clock_speed() + 1);
+  return Time(witness_.clock_speed().for_simulation(deadline_.us()));
 }
 
 // ---- the Env's contract
 
 Time WatchedServer::now() const {
   const Time shown = env_ != nullptr && !is_ending_ ? now_ : witness_.clock_of(settings_.id, now_);
-  return Time(shown.us() * witness_.clock_speed());
+  return Time(witness_.clock_speed().for_node(shown.us()));
 }
 
 Env& WatchedServer::world() const {

@@ -36,6 +36,7 @@ class WatchedServer final : public Server,
   void synced(Env& env, bool succeeded) override;
   void time_passed(Env& env) override;
   void woken(Env& env) override;
+  void on_action(Env& env, const Action& action) override;
   Time next_deadline() const override;
   bool halted() const override { return halted_; }
   std::uint64_t leads() const override { return leads_; }
@@ -62,9 +63,13 @@ class WatchedServer final : public Server,
   void broken(std::string_view why) override { witness_.broken(settings_.id, why); }
   void note(std::string_view line) override { witness_.noted(settings_.id, line); }
   void reached(std::string_view situation) override { witness_.reached(situation); }
+  bool sometimes(std::string_view name) override {
+    return env_ != nullptr && !is_ending_ && witness_.sometimes(settings_.id, name);
+  }
 
   // ---- Clock
   Time now() const override;
+  Duration wall_clock() const override { return witness_.wall_clock_of(settings_.id); }
 
   // ---- Sockets
   Result<SocketId> dial(NodeId peer) override;

@@ -16,6 +16,7 @@
 #include <typeinfo>
 
 #include "core/base/ids.h"
+#include "core/replica/clock_speed.h"
 
 namespace quorate {
 
@@ -35,17 +36,19 @@ class Witness {
   virtual void applied(NodeId node, std::uint64_t index, std::string_view command) = 0;
   virtual void noted(NodeId node, std::string_view line) = 0;
   virtual void reached(std::string_view situation) = 0;
+  virtual bool sometimes(NodeId /*node*/, std::string_view /*name*/) { return false; }
   // The replica's own assertion, or its Host used as nobody may: the run is over.
   virtual void broken(NodeId node, std::string_view why) = 0;
   // The call under way has thrown an exception.
   virtual void threw(NodeId node, std::string_view what) = 0;
 
-  // Testing::clock_speed; at least 1.
-  virtual std::int64_t clock_speed() const { return 1; }
+  virtual ClockSpeed clock_speed() const { return {}; }
   // Is added to the seed of Host::random(), for a run that goes on with different dice.
   virtual std::uint64_t other_dice() const { return 0; }
   // What that node's clock shows between its calls. `last` is what it showed in the last one.
   virtual Time clock_of(NodeId /*node*/, Time last) { return last; }
+  // Since 1970, at the node's own speed.
+  virtual Duration wall_clock_of(NodeId /*node*/) { return {}; }
 
   // Makes one call of the code under test. False: it has thrown, which is a finding like others.
   template <class Call>

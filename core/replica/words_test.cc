@@ -1,4 +1,5 @@
 #include <doctest/doctest.h>
+#include <quorate/registers.h>
 #include <quorate/words.h>
 
 using namespace quorate;
@@ -22,4 +23,20 @@ TEST_CASE("words: a request of any words is divided into the same ones") {
   for (const Words& all : {Words{"SET", "k", "v"}, Words{"", "x y", any_bytes}, Words{"'", "\\"}})
     CHECK(words(request_of(all)) == all);
   CHECK(request_of({"SET", "k", "two words"}) == "SET k \"two words\"");
+}
+
+TEST_CASE("words: a request with ONCE takes effect once, also after a snapshot") {
+  using quorate::Registers;
+  Registers registers;
+  registers.apply("SET k \"a\\nb\"");
+  CHECK(registers.apply("ONCE 7 2 DEL k").count == 1);
+  registers.apply("SET k again");
+  Registers loaded;
+  loaded.load(registers.save());
+  CHECK(loaded.save() == registers.save());
+  CHECK(loaded.apply("ONCE 7 2 DEL k").count == 1);
+  CHECK(loaded.apply("ONCE 7 1 DEL k").kind == Registers::Answer::Kind::unknown);
+  CHECK(loaded.apply("GET k").value == "again");
+  for (const char* plain : {"ONCE", "ONCE 7 DEL k", "ONCE 0 1 DEL k", "ONCE 7 x DEL k", "GET k"})
+    CHECK(quorate::split_once(plain).command == plain);
 }

@@ -148,7 +148,7 @@ Time GuestCluster::clock_of(NodeId node, Time /*last*/) {
 void GuestCluster::enter(NodeId node, const char* call, std::uint32_t from, std::string_view text) {
   const Time clock = clock_of(node, {});
   call_site->enter(node.value(), now_.us(), call, text, from);
-  begin_turn(clock.us() * clock_speed(), members_[node].dice);
+  begin_turn(clock_speed().for_node(clock.us()), members_[node].dice);
   from_ = from;
   message_ = text;
   sends_ = sent_bytes_ = 0;

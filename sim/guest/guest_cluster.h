@@ -58,7 +58,9 @@ class GuestCluster final : public BlackBoxCluster, private Witness {
   // Witness
   void call_begins(NodeId node, const char* call, std::uint32_t from,
                    std::string_view text) override;
-  std::int64_t clock_speed() const override { return std::max<int>(testing_.clock_speed, 1); }
+  ClockSpeed clock_speed() const override {
+    return {ClockSpeed::kSame * std::max<int>(testing_.clock_speed, 1)};
+  }
   std::uint64_t other_dice() const override { return other_dice_; }
   Time clock_of(NodeId node, Time last) override;
   void call_ends(NodeId node) override;

@@ -26,6 +26,8 @@ class Clock {
   virtual ~Clock() = default;
   // Monotonic, and the same throughout one turn.
   virtual Time now() const = 0;
+  // Since 1970. It may step forward and back.
+  virtual Duration wall_clock() const { return now() - Time(); }
 };
 
 // What a read has taken.

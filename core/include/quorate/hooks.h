@@ -4,10 +4,26 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include <quorate/build_check.h>
 
 namespace quorate {
+
+// What an operator asks of a node. A test draws the names in Testing::actions, and mostly gives
+// them to the leader. An action may be ignored, as by a node that doesn't lead, and may come again.
+//
+//   name      node
+//   add       a node that is no voter yet; it began empty. It may join as a learner or as a voter.
+//   promote   a node that was given to "add", and is no voter yet
+//   remove    a voter, maybe the receiver itself. It is never added again, and may be shut down.
+//   transfer  another voter, which is to lead next
+//   snapshot  0: take one now
+//   others    any node
+struct Action {
+  std::string_view name;
+  std::uint32_t node = 0;
+};
 
 // Outside a test these do nothing.
 class TestHooks {
@@ -22,6 +38,10 @@ class TestHooks {
   virtual void note(std::string_view /*line*/) {}
   // A situation that tests should meet. A sweep says how often it did.
   virtual void reached(std::string_view /*situation*/) {}
+  // Makes a rare path common: `if (log.size() > 10000 || host.sometimes("early snapshot"))`. Each
+  // seed draws which names are on, and for each how often it is true: from one call in 2 to one in
+  // 64. It stays false once the cluster has to show that it recovers.
+  virtual bool sometimes(std::string_view /*name*/) { return false; }
 
   virtual ~TestHooks() = default;
 };
@@ -39,6 +59,10 @@ class Inspectable {
   // A message in a few words, for traces and pictures. A Server gets the bytes that it has written
   // to one socket in one turn.
   virtual std::string explain(std::string_view message) const { return std::string(message); }
+  // The voters of the newest configuration that this node knows; during a joint consensus, only the
+  // nodes that are in both sets. Empty: it knows none, or all nodes vote. Faults leave a majority
+  // of the voters alive, and only voters must come to the same state().
+  virtual std::vector<std::uint32_t> reported_voters() const { return {}; }
 
   virtual ~Inspectable() = default;
 };

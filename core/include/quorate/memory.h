@@ -3,13 +3,17 @@
 // A killed replica must not be closed tidily: that would run code that no killed process runs. But
 // what its library has taken from the heap has to go. Such a library mostly takes allocation
 // functions of your own: hand it these, call use() at the start of each call, and leave the rest to
-// the destructor.
+// the destructor. To find leaks, close the library in Replica::on_orderly_exit(), and then call
+// expect_empty().
 #pragma once
 
 #include <algorithm>
 #include <cstddef>
 #include <cstdlib>
 #include <cstring>
+#include <string>
+
+#include <quorate/hooks.h>
 
 namespace quorate {
 
@@ -23,15 +27,36 @@ class Memory {
     while (blocks_.next != nullptr) release(blocks_.next);
   }
 
-  // From now on the functions below take from this one.
-  void use() { current_ = this; }
+  // From now on the functions below take from this one. `call` is a literal that names a leak.
+  void use(const char* call = __builtin_FUNCTION()) {
+    current_ = this;
+    blocks_.call = call;
+  }
+
+  // What is still allocated is a leak, and a violation.
+  void expect_empty(TestHooks& test) const {
+    std::size_t count = 0, bytes = 0;
+    const Block* oldest = nullptr;
+    for (const Block* block = blocks_.next; block != nullptr; block = block->next) {
+      ++count;
+      bytes += block->size;
+      oldest = block;
+    }
+    if (oldest == nullptr) return;
+    test.broken("a leak of " + std::to_string(bytes) + " bytes in " + std::to_string(count) +
+                (count == 1 ? " block" : " blocks") + "; the oldest has " +
+                std::to_string(oldest->size) + " bytes and was allocated in " + oldest->call);
+  }
 
   static void* allocate(std::size_t size) {
     auto* const block = static_cast<Block*>(std::malloc(sizeof(Block) + size));
     if (block == nullptr) return nullptr;
     Block* const first = current_ == nullptr ? nullptr : &current_->blocks_;
-    *block = {first, first == nullptr ? nullptr : first->next, size};
-    if (first != nullptr) first->next = block;
+    *block = {nullptr, nullptr, size, ""};
+    if (first != nullptr) {
+      *block = {first, first->next, size, first->call};
+      first->next = block;
+    }
     if (block->next != nullptr) block->next->before = block;
     return block + 1;
   }
@@ -56,6 +81,7 @@ class Memory {
     Block* before;
     Block* next;
     std::size_t size;
+    const char* call;
   };
   static Block* block_of(void* memory) { return static_cast<Block*>(memory) - 1; }
   static void release(Block* block) {
@@ -65,7 +91,7 @@ class Memory {
   }
 
   static inline Memory* current_ = nullptr;
-  Block blocks_{nullptr, nullptr, 0};
+  Block blocks_{nullptr, nullptr, 0, ""};
 };
 
 }  // namespace quorate

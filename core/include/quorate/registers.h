@@ -1,5 +1,6 @@
 // The state machine for what a test's clients ask: SET key value, GET key, DEL key, and CAS key old
-// new. For those who test a log, and have none of their own.
+// new. For those who test a log, and have none of their own. A command behind `ONCE client serial`
+// takes effect once, and its copies get the first answer.
 #pragma once
 
 #include <cstdint>
@@ -16,7 +17,7 @@ class Registers {
  public:
   // What a command has come to, for whoever answers later.
   struct Answer {
-    enum class Kind : std::uint8_t { ok, value, count, not_understood };
+    enum class Kind : std::uint8_t { ok, value, count, not_understood, unknown };
     Kind kind = Kind::ok;
     std::optional<std::string> value = {};
     std::int64_t count = 0;
@@ -37,7 +38,15 @@ class Registers {
   void load(std::string_view saved);
 
  private:
+  struct Session {
+    std::uint64_t serial = 0;
+    Answer answer;
+  };
+
+  Answer execute(std::string_view command);
+
   std::map<std::string, std::string, std::less<>> values_;
+  std::map<std::uint64_t, Session> sessions_;  // by client
 };
 
 }  // namespace quorate

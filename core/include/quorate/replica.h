@@ -38,7 +38,7 @@ struct RequestId {
 // whatever would act (send, append, answer, ...) is reported as a misuse. In its destructor such
 // functions do nothing: the process has ended.
 //
-// From TestHooks it has applied(), broken(), note() and reached().
+// From TestHooks it has applied(), broken(), note(), reached() and sometimes().
 class Host : public TestHooks {
  public:
   using Node = std::uint32_t;     // 1 to members(); 0: none
@@ -47,8 +47,13 @@ class Host : public TestHooks {
 
   virtual Node self() const = 0;
   virtual Node members() const = 0;
+  // Nodes 1 to founders() form the first configuration. The others begin empty, and wait for the
+  // action "add". It is members() unless Testing::actions has "add".
+  virtual Node founders() const { return members(); }
   // Since some moment of this node's own: monotonic, and the same throughout one call.
   virtual Duration now() const = 0;
+  // Since 1970. It differs from node to node, and may step forward and back.
+  virtual Duration wall_clock() const { return now(); }
   // Drawn from the run's seed, in a test; another one in each life of a node.
   virtual std::uint64_t random() = 0;
 
@@ -95,7 +100,8 @@ class Host : public TestHooks {
   virtual void answer_not_understood(const RequestId&, Text why) = 0;
 };
 
-// From Inspectable it has leads(), describe(), state() and explain(), which are worth overriding.
+// From Inspectable it has leads(), describe(), state(), explain() and reported_voters(), which are
+// worth overriding.
 class Replica : public Inspectable {
  public:
   using Node = Host::Node;
@@ -110,6 +116,23 @@ class Replica : public Inspectable {
   virtual void on_timer(Host&) {}
   // The first `appends` appends of this life are on the disk.
   virtual void on_durable(Host&, std::uint64_t /*appends*/) {}
+  // An operator asks for one of Testing::actions.
+  virtual void on_action(Host&, const Action&) {}
+
+  // The disk has refused an append or failed a sync. The log is as it was after the first `appends`
+  // appends of this life, and the next one has the number `appends` + 1. The messages that waited
+  // for the lost appends are dropped, and such answers become answer_unknown(). Return true to go
+  // on. Otherwise, or if two syncs in a row fail, the process ends.
+  virtual bool on_disk_error(Host&, std::uint64_t /*appends*/) { return false; }
+  // In place of start(), if records that were durable can't be read (Testing::survives_damage).
+  // Each gap stands for one or more appends, of which any may have been a replace_log(). The gaps
+  // are there at every start until replace_log() is called. Return false to refuse the log.
+  virtual bool start_damaged(Host&, std::span<const std::optional<Text>> /*records*/) {
+    return false;
+  }
+  // A run has passed, or serve() was interrupted. Close a C library here, and then call
+  // Memory::expect_empty(). What would act does nothing, and no other call follows.
+  virtual void on_orderly_exit(Host&) {}
 };
 
 }  // namespace quorate

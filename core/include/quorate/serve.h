@@ -6,7 +6,7 @@
 //       {"127.0.0.1:7103", "127.0.0.1:7003"}}});
 //
 // Link quorate-serve. Messages travel in order over TCP, with a CRC; whoever reaches the port for
-// peers is trusted.
+// peers is trusted. A client's `QUORATE.ACTION add 4` becomes a call of Replica::on_action().
 #pragma once
 
 #include <functional>
@@ -30,6 +30,7 @@ struct ServeSettings {
   Host::Node self = 1;
   std::string folder;       // for the log, and for this process alone; must exist
   std::vector<Node> nodes;  // node 1, node 2, ...
+  Host::Node founders = 0;  // see Host::founders(); 0: all nodes
 };
 
 // Returns when the replica has called stop(), when its disk has failed, or after SIGTERM or SIGINT.

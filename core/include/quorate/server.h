@@ -36,6 +36,8 @@ class Server : public Inspectable {
   virtual void time_passed(Env& /*env*/) {}
   // A spurious wake-up.
   virtual void woken(Env& /*env*/) {}
+  // An operator asks for one of Testing::actions.
+  virtual void on_action(Env& /*env*/, const Action& /*action*/) {}
 
   // These two are asked after each turn.
   virtual Time next_deadline() const { return Time::never(); }
@@ -49,6 +51,8 @@ struct ServerSettings {
   std::uint32_t members = 0;  // their ids are 1 to `members`
   std::uint64_t seed = 0;     // for its random numbers: another one for each node and each start
   TestHooks* test = nullptr;  // set by test_main(), sweep() and serve(); outlives the server
+  // Nodes 1 to `founders` form the first configuration; the others wait to be added.
+  std::uint32_t founders = members;
 };
 
 using ServerMaker = std::function<std::unique_ptr<Server>(const ServerSettings&)>;

@@ -35,8 +35,7 @@ struct Testing {
   // ... with SET and GET, and these two unless your replicas don't have them.
   bool has_del = true;
   bool has_cas = true;
-  // Your nodes' clocks run this many times as fast as the simulation's. The built-in scenarios are
-  // made for election timeouts of about 150 ms; if yours is fixed at a second, say 7.
+  // Your nodes' clocks run this many times as fast as the simulation's, in every scenario.
   std::uint16_t clock_speed = 1;
   // For a Server, instead of `make` and `invariant`.
   std::function<std::unique_ptr<Server>(const ServerSettings&)> make_server = {};
@@ -46,6 +45,17 @@ struct Testing {
   // False: a majority of all nodes may not be enough, as when only some of them vote. No fault then
   // leaves a node down for good, as with `restart_all_after_ms` in a scenario.
   bool any_majority_suffices = true;
+  // What on_action() understands: "add", "promote", "remove", "transfer", "snapshot" (see Action),
+  // and names of your own.
+  std::vector<std::string> actions = {};
+  // Clients send each write as `ONCE client serial SET k v` (see split_once() in quorate/words.h),
+  // and repeat it until they know its outcome. It must take effect once. Registers sees to that.
+  bool has_sessions = false;
+  // Durable records of a Replica may be damaged, on one node of a run: see start_damaged().
+  bool survives_damage = false;
+  // How long your nodes wait, at least, before they replace a silent leader. Scenarios with a
+  // `time_scale_ms`, such as the built-in ones, are stretched to it. Zero: it is measured.
+  std::chrono::milliseconds election_timeout = {};
 
   // For a Replica with a default constructor, or a Server that takes its ServerSettings.
   template <class MyNode>

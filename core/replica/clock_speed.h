@@ -1,0 +1,23 @@
+// How much faster than the simulation's clock that of a node under test runs. It fits the node's
+// timeouts, whatever they are, to the durations of a scenario.
+#pragma once
+
+#include <cstdint>
+
+namespace quorate {
+
+struct ClockSpeed {
+  static constexpr std::int64_t kSame = 64;
+
+  std::int64_t parts = kSame;  // of kSame; at least 1
+
+  std::int64_t for_node(std::int64_t us) const { return us * parts / kSame; }
+  // The least time of the simulation in which `us` > 0 pass for the node.
+  std::int64_t for_simulation(std::int64_t us) const {
+    if (parts == kSame) return us;
+    if (us / parts >= INT64_MAX / kSame) return INT64_MAX;
+    return us / parts * kSame + (us % parts * kSame + parts - 1) / parts;
+  }
+};
+
+}  // namespace quorate
