@@ -17,40 +17,6 @@ JsonList array_of(const std::vector<Item>& items, Json (*to_json)(const Item&)) 
   return list;
 }
 
-Json json_of(const MistakeResult& mistake, bool searched) {
-  Json json{{"name", mistake.name},
-            {"rule", mistake.rule},
-            {"profile", mistake.profile},
-            {"about", mistake.about},
-            {"source", mistake.source}};
-  if (!searched) return json;
-  const auto if_found = [&mistake](const JsonValue& value) {
-    return mistake.found_after_seeds ? value : JsonValue();
-  };
-  JsonList seconds;
-  for (const std::uint64_t us : mistake.us_by_start)
-    seconds.emplace_back(static_cast<double>(us) / 1e6);
-  json.insert(json.end(), {{"found_after_seeds", mistake.found_after_seeds},
-                           {"check", if_found(mistake.check)},
-                           {"sentence", if_found(mistake.sentence)},
-                           {"seed", if_found(mistake.seed)},
-                           {"repro", if_found(mistake.repro)},
-                           {"median_seeds", mistake.median_seeds},
-                           {"seeds_by_start", mistake.seeds_by_start},
-                           {"median_seconds", static_cast<double>(mistake.median_us) / 1e6},
-                           {"seconds_by_start", seconds}});
-  return json;
-}
-
-JsonList json_of(const MistakesResult& mistakes) {
-  JsonList json;
-  for (const MistakeResult& mistake : mistakes.mistakes) {
-    if (mistakes.interrupted && !mistake.is_searched) continue;  // nothing can be said of it
-    json.emplace_back(json_of(mistake, mistakes.searched));
-  }
-  return json;
-}
-
 Json json_of(const BenchResult& bench) {
   return {{"us_per_committed_write", bench.us_per_committed_write},
           {"floor_us_per_committed_write", bench.floor_us_per_committed_write},
@@ -234,12 +200,6 @@ Json json_of(const CheckResult& check) {
 
 }  // namespace
 
-void write_json(std::ostream& out, const MistakesResult& mistakes) {
-  put_json(out, json_of(mistakes));
-}
-void write_json_of_one_strategy(std::ostream& out, const MistakesResult& mistakes) {
-  put_json(out, JsonList{Json{{"strategy", "uniform"}, {"mistakes", json_of(mistakes)}}});
-}
 void write_json(std::ostream& out, const BenchResult& bench) { put_json(out, json_of(bench)); }
 void write_json(std::ostream& out, const RealBenchResult& bench) { put_json(out, json_of(bench)); }
 void write_json(std::ostream& out, const DemoResult& demo) { put_json(out, json_of(demo)); }

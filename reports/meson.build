@@ -7,6 +7,8 @@ reports_sources = files(
   'history_lines.cc',
   'json_report.cc',
   'junit_report.cc',
+  'mistakes_json.cc',
+  'mistakes_text.cc',
   'progress.cc',
   'sarif_report.cc',
   'source_line.cc',
@@ -26,7 +28,6 @@ cli_reports_sources = files(
   'bench_text.cc',
   'check_text.cc',
   'cli_json.cc',
-  'mistakes_text.cc',
   'real_text.cc',
   'stress_text.cc',
 )

@@ -13,16 +13,25 @@ namespace {
 
 std::string list_of(const MistakesResult& mistakes, std::size_t columns) {
   if (mistakes.mistakes.empty()) return "no mistakes\n";
-  Table table({Align::left, Align::left, Align::left, Align::left}, false);
-  table.row({{"mistake"}, {"profile"}, {"rule"}, {"source"}});
+  // Only the store has profiles and rules.
+  const bool has_rules = !mistakes.mistakes.front().rule.empty();
+  Table table(std::vector(has_rules ? 4 : 2, Align::left), false);
+  const auto row = [&](const Cell& name, const Cell& profile, const Cell& rule,
+                       const Cell& source) {
+    if (has_rules)
+      table.row({name, profile, rule, source});
+    else
+      table.row({name, source});
+  };
+  row({"mistake"}, {"profile"}, {"rule"}, {"source"});
   for (const MistakeResult& mistake : mistakes.mistakes) {
     table.note("\n");
-    table.row({{mistake.name}, {mistake.profile}, {mistake.rule}, {mistake.source}});
+    row({mistake.name}, {mistake.profile}, {mistake.rule}, {mistake.source});
     table.note(wrapped(printable(mistake.about), 2, columns));
   }
   return table.text(0) + '\n' + counted(mistakes.mistakes.size(), "mistake") +
-         ". Switch one on with --mistake NAME, in a replay or in a sweep of scenarios of its "
-         "profile.\n";
+         ". Switch one on with --mistake NAME, in a replay or in a sweep" +
+         (has_rules ? " of scenarios of its profile.\n" : ".\n");
 }
 
 // From how many of its starting seeds was it found?

@@ -41,7 +41,7 @@ std::string duration(const std::string& text) {
 
 std::string rules(const std::string& name) {
   try {
-    sim::mistake_for("--mistake", name, {});
+    sim::mistaken_kind(sim::StoreKind(), "--mistake", name);
     return "found";
   } catch (const BadInput& error) {
     return error.what();
@@ -99,7 +99,7 @@ TEST_CASE("cli: a time that is none, is refused with what is wrong") {
 
 TEST_CASE("cli: each mistake, is found by its name") {
   for (const sim::Mistake& mistake : sim::mistakes())
-    CHECK(&sim::mistake_for("--mistake", std::string(mistake.name), {}) == &mistake);
+    CHECK(sim::StoreKind().with_mistake(std::string(mistake.name))->mistake() == mistake.name);
 }
 
 TEST_CASE("cli: a mistake that is misspelt, is told what was meant") {

@@ -7,7 +7,6 @@
 
 namespace quorate::cli {
 
-void add_mistakes(Program& program);
 void add_bench(Program& program);
 void add_node(Program& program);
 void add_demo(Program& program);

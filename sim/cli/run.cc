@@ -30,9 +30,9 @@ int run(int argc, char** argv) {
        {add_replay, add_sweep, add_merge, add_shrink, add_explore, add_scenarios, add_checks})
     add(program, store);
   add_system_options(program);
-  for (const auto add : {add_replay_for_real, add_check, add_demo, add_mistakes, add_bench,
-                         add_node, add_stress, add_manual})
-    add(program);
+  for (const auto add : {add_replay_for_real, add_check, add_demo}) add(program);
+  add_mistakes(program, store);
+  for (const auto add : {add_bench, add_node, add_stress, add_manual}) add(program);
   return run_program(program, argc, argv);
 }
 

@@ -8,11 +8,9 @@ namespace {
 
 std::vector<sim::Scenario> find_all(const sim::NodeKind& kind,
                                     const std::vector<std::string>& words) {
+  if (words.empty()) return sim::default_scenarios(kind);
   std::vector<sim::Scenario> scenarios;
   for (const std::string& word : words) scenarios.push_back(sim::find_scenario(kind, word));
-  if (words.empty())
-    for (const sim::NamedScenario& named : kind.scenarios())
-      scenarios.push_back(sim::find_scenario(kind, named.name));
   return scenarios;
 }
 
@@ -28,15 +26,16 @@ int run_test_program(const sim::NodeKind& kind, int argc, char** argv) {
   for (const auto add :
        {add_sweep, add_merge, add_replay, add_shrink, add_explore, add_scenarios, add_checks})
     add(program, kind);
+  if (!kind.known_mistakes().empty()) add_mistakes(program, kind);
   return run_program(program, argc, argv);
 }
 
 UnderTest::UnderTest(const sim::NodeKind& sound, const std::vector<std::string>& words,
                      const std::string& mistake)
-    : mistaken(mistake.empty() ? nullptr : sound.with_mistake(mistake)),
+    : mistaken(mistake.empty() ? nullptr : sim::mistaken_kind(sound, "--mistake", mistake)),
       kind(mistaken ? *mistaken : sound),
       scenarios(find_all(sound, words)) {
-  kind.check_mistake_can_show(scenarios);
+  kind.check_mistake_can_show("--mistake", scenarios);
 }
 
 RunArguments& add_run_arguments(Command& command, const sim::NodeKind& kind) {
@@ -52,7 +51,7 @@ std::string scenario_help(const sim::NodeKind& kind) {
 }
 
 void add_mistake_option(Command& command, const sim::NodeKind& kind, std::string& to) {
-  if (kind.has_mistakes())
+  if (!kind.known_mistakes().empty())
     command.add("--mistake", &to,
                 "switch on a known mistake (`" + kind.program() + " mistakes` lists them)");
 }

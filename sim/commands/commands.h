@@ -14,7 +14,7 @@
 
 namespace quorate::cli {
 
-// If `sweep` is the program's default command, it needs no scenario: it takes all of the kind's.
+// If `sweep` is the program's default command, it needs no scenario: it takes the kind's.
 void add_sweep(Program& program, const sim::NodeKind& kind);
 void add_merge(Program& program, const sim::NodeKind& kind);
 void add_replay(Program& program, const sim::NodeKind& kind);
@@ -22,6 +22,8 @@ void add_shrink(Program& program, const sim::NodeKind& kind);
 void add_explore(Program& program, const sim::NodeKind& kind);
 void add_scenarios(Program& program, const sim::NodeKind& kind);
 void add_checks(Program& program, const sim::NodeKind& kind);
+// For a kind that has known mistakes.
+void add_mistakes(Program& program, const sim::NodeKind& kind);
 
 // The main() of a test program that has all of these, and sweeps by default.
 int run_test_program(const sim::NodeKind& kind, int argc, char** argv);

@@ -9,6 +9,7 @@ commands_sources = files(
   'failure_folder.cc',
   'help_text.cc',
   'history_folder.cc',
+  'mistakes_command.cc',
   'out_file.cc',
   'replay_command.cc',
   'scenarios_command.cc',

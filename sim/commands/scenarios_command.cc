@@ -24,7 +24,7 @@ int list_scenarios(const sim::NodeKind& kind, const ScenariosArguments& options)
   result.program = kind.program();
   result.folder = std::filesystem::path(all.front().file).parent_path().string();
   sim::reading::Words known;
-  for (const auto& [name, text, file] : all) {
+  for (const auto& [name, text, file, is_default] : all) {
     // It has no file that one could open.
     if (file.empty() && options.words == std::vector{name})
       return exit_code(kFine, print(std::string(text)));

@@ -13,9 +13,8 @@ namespace quorate::sim {
 
 class GuestKind final : public NodeKind {
  public:
-  // `testing` must outlive it. `program`: as it was called. `source`: where it calls test_main().
-  GuestKind(const Testing& testing, std::string program,
-            std::optional<reports::SourceLine> source = {});
+  // `program`: as it was called. `source`: where it calls test_main().
+  GuestKind(Testing testing, std::string program, std::optional<reports::SourceLine> source = {});
 
   std::optional<reports::SourceLine> source() const override { return source_; }
   std::unique_ptr<Cluster> make_cluster() const override;
@@ -25,10 +24,18 @@ class GuestKind final : public NodeKind {
   std::vector<std::string> probes_of(const std::vector<Scenario>& scenarios) const override;
   bool has_register_history() const override { return !model_; }
 
+  std::vector<KnownMistake> known_mistakes() const override;
+  // This kind must outlive the result.
+  std::unique_ptr<NodeKind> with_mistake(const std::string& name) const override;
+  std::string mistake() const override { return mistake_; }
+  const NodeKind* without_mistake() const override { return sound_; }
+
  private:
-  const Testing& testing_;
+  Testing testing_;
   std::optional<reports::SourceLine> source_;
   std::optional<WorkloadModel> model_;
+  std::string mistake_;
+  const GuestKind* sound_ = nullptr;
 };
 
 }  // namespace quorate::sim

@@ -1,7 +1,11 @@
 #include "sim/run/node_kind.h"
 
+#include <algorithm>
+
+#include "core/base/bad_input.h"
 #include "reports/words.h"
 #include "sim/check/black_box_checker.h"
+#include "sim/json/wording.h"
 #include "sim/scenario/scenario_json.h"
 
 namespace quorate::sim {
@@ -22,6 +26,17 @@ std::vector<ScenarioChange> NodeKind::simplifications() const {
 
 std::span<const About> NodeKind::checks() const { return black_box_checks(); }
 std::span<const Clause> NodeKind::clauses() const { return black_box_clauses(); }
+
+std::unique_ptr<NodeKind> mistaken_kind(const NodeKind& sound, const std::string& option,
+                                        const std::string& name) {
+  const std::vector<KnownMistake> known = sound.known_mistakes();
+  if (std::ranges::count(known, name, &KnownMistake::name) > 0) return sound.with_mistake(name);
+  reading::Words names;
+  for (const KnownMistake& mistake : known) names.emplace_back(mistake.name);
+  throw BadInput(option + ": there is no mistake " + reading::in_quotes(name) +
+                 reading::did_you_mean(name, names) + " (`" + sound.program() +
+                 " mistakes` lists them)");
+}
 
 std::string command_for(const NodeKind& kind, const char* verb, const std::string& file,
                         std::uint64_t seed) {

@@ -26,6 +26,16 @@ struct NamedScenario {
   std::string name;
   std::string_view text = {};  // if it is compiled in
   std::string file = {};       // otherwise
+  bool is_default = true;      // a sweep that names no scenario runs it
+};
+
+// A bug that can be switched on, to see whether the tests find it.
+struct KnownMistake {
+  std::string name;
+  std::string about;         // what it does, in a sentence
+  std::string source;        // where it was made
+  std::string rule = {};     // the decision that it gets wrong
+  std::string profile = {};  // of the scenarios in which it can show
 };
 
 using ScenarioChange = std::function<void(Scenario&)>;
@@ -90,13 +100,17 @@ class NodeKind {
 
   // ---- known mistakes, which --mistake switches on
 
-  virtual bool has_mistakes() const { return false; }
-  // The same nodes with that mistake. Throws BadInput if there is none of that name.
+  virtual std::vector<KnownMistake> known_mistakes() const { return {}; }
+  // The same nodes with one of those.
   virtual std::unique_ptr<NodeKind> with_mistake(const std::string& /*name*/) const {
     return nullptr;
   }
-  // Throws BadInput if these nodes have a mistake that none of the scenarios can show.
-  virtual void check_mistake_can_show(const std::vector<Scenario>& /*scenarios*/) const {}
+  // Throws BadInput, which begins with `option`, if these nodes have a mistake that none of the
+  // scenarios can show.
+  virtual void check_mistake_can_show(const std::string& /*option*/,
+                                      const std::vector<Scenario>& /*scenarios*/) const {}
+  // Where to search for the mistake of these nodes. Nothing: in the default sweep.
+  virtual std::optional<Scenario> swarm_for_mistake() const { return {}; }
   // Of a kind with a mistake: its name, the same nodes without it, and the command of a run in
   // which a check catches it.
   virtual std::string mistake() const { return {}; }
@@ -107,6 +121,11 @@ class NodeKind {
   std::string program_;
   mutable RepeatSample repeat_sample_;
 };
+
+// The same nodes with the mistake of that name. Throws BadInput, which begins with `option`, if
+// there is none.
+std::unique_ptr<NodeKind> mistaken_kind(const NodeKind& sound, const std::string& option,
+                                        const std::string& name);
 
 // "quorate replay a.json --seed 7 --mistake skips_crc"
 std::string command_for(const NodeKind& kind, const char* verb, const std::string& file,

@@ -79,6 +79,13 @@ Scenario find_scenario(const NodeKind& kind, const std::string& word) {
   return scenario_called(kind, word, 0);
 }
 
+std::vector<Scenario> default_scenarios(const NodeKind& kind) {
+  std::vector<Scenario> scenarios;
+  for (const NamedScenario& named : kind.scenarios())
+    if (named.is_default) scenarios.push_back(find_scenario(kind, named.name));
+  return scenarios;
+}
+
 Scenario with_seed(Scenario scenario, std::uint64_t seed) {
   if (scenario.seed != seed) scenario.expect.digest.reset();  // it belongs to the old one
   scenario.seed = seed;

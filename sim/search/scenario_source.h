@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "sim/run/node_kind.h"
 
@@ -12,6 +13,9 @@ namespace quorate::sim {
 // The `file` of the result is the word. A kept failure stands for its shrunk scenario or, until
 // it has one, for its original run. Throws ScenarioError, with names that are like the word.
 Scenario find_scenario(const NodeKind& kind, const std::string& word);
+
+// Those of a sweep that names none.
+std::vector<Scenario> default_scenarios(const NodeKind& kind);
 
 // The same scenario with another seed as its own.
 Scenario with_seed(Scenario scenario, std::uint64_t seed);

@@ -4,9 +4,9 @@
 #include <string>
 #include <vector>
 
-#include "sim/store/find_mistakes.h"
 #include "sim/store/general_swarm.h"
 #include "sim/store/store_format.h"
+#include "sim/store/store_kind.h"
 #include "sim/store/store_runner.h"
 
 using namespace quorate;

@@ -1,4 +1,4 @@
-#include "sim/store/find_mistakes.h"
+#include "sim/search/find_mistakes.h"
 
 #include <doctest/doctest.h>
 
@@ -11,6 +11,7 @@
 #include "sim/store/general_swarm.h"
 #include "sim/store/mistakes/mistakes.h"
 #include "sim/store/store_format.h"
+#include "sim/store/store_kind.h"
 #include "sim/store/store_runner.h"
 
 using namespace quorate;
@@ -26,7 +27,8 @@ FindOptions within(std::uint64_t seeds, const std::string& only = "") {
 }
 
 reports::MistakeResult found(const std::string& name, std::uint64_t seeds) {
-  const reports::MistakesResult result = find_mistakes(general_swarm(), within(seeds, name));
+  const reports::MistakesResult result =
+      find_mistakes(StoreKind(), general_swarm(), within(seeds, name));
   REQUIRE(result.mistakes.size() == 1);
   REQUIRE(result.mistakes[0].name == name);
   return result.mistakes[0];
@@ -50,7 +52,7 @@ std::size_t of_acks() {
 }  // namespace
 
 TEST_CASE("find_mistakes: the list, has all of them and has searched for none") {
-  const reports::MistakesResult list = list_mistakes();
+  const reports::MistakesResult list = list_mistakes(StoreKind());
   CHECK((list.mistakes.size() == mistakes().size() && !list.searched));
   for (std::size_t i = 0; i < list.mistakes.size(); ++i) {
     CHECK(list.mistakes[i].name == mistakes()[i].name);
@@ -76,14 +78,15 @@ TEST_CASE("find_mistakes: what is found, is found again by its own command") {
       StoreRunner().run(general_swarm(), result.seed, *find_mistake("quorum_is_one")->rules);
   REQUIRE(again.violated);
   CHECK((again.violated->check == result.check && again.violated->sentence == result.sentence));
-  CHECK(result.repro == "quorate replay general_swarm --seed " +
-                            std::to_string(result.seed) + " --mistake quorum_is_one --trace");
+  CHECK(result.repro == "quorate replay general_swarm --seed " + std::to_string(result.seed) +
+                            " --mistake quorum_is_one --trace");
 }
 
 TEST_CASE("find_mistakes: begun at another seed, counts from there") {
   FindOptions options = within(100, "quorum_is_one");
   options.first_seed = 50;
-  const reports::MistakeResult result = find_mistakes(general_swarm(), options).mistakes[0];
+  const reports::MistakeResult result =
+      find_mistakes(StoreKind(), general_swarm(), options).mistakes[0];
   REQUIRE(result.found_after_seeds);
   CHECK(result.seed == 50 + *result.found_after_seeds - 1);
 }
@@ -103,13 +106,14 @@ TEST_CASE("find_mistakes: several starts, each finds what a search begun there f
   std::vector<std::optional<std::uint64_t>> alone;
   for (std::uint64_t n = 0; n < 4; ++n) {
     options.first_seed = start_seed(3, n);
-    alone.push_back(find_mistakes(general_swarm(), options).mistakes[0].found_after_seeds);
+    alone.push_back(
+        find_mistakes(StoreKind(), general_swarm(), options).mistakes[0].found_after_seeds);
   }
   CHECK(std::set<std::optional<std::uint64_t>>(alone.begin(), alone.end()).size() > 1);
   options.first_seed = 3;
   options.starts = 4;
   options.jobs = 2;
-  const reports::MistakesResult result = find_mistakes(general_swarm(), options);
+  const reports::MistakesResult result = find_mistakes(StoreKind(), general_swarm(), options);
   CHECK(result.starts == 4);
   CHECK(result.mistakes[0].seeds_by_start == alone);
   CHECK(result.mistakes[0].median_seeds == median_of(alone));
@@ -119,7 +123,8 @@ TEST_CASE("find_mistakes: several starts, each finds what a search begun there f
 TEST_CASE("find_mistakes: found from a later start only, tells of that one and has no median") {
   FindOptions options = within(1, "counts_what_hello_says");
   options.starts = 1000;
-  const reports::MistakeResult result = find_mistakes(general_swarm(), options).mistakes[0];
+  const reports::MistakeResult result =
+      find_mistakes(StoreKind(), general_swarm(), options).mistakes[0];
   const auto found = std::find(result.seeds_by_start.begin(), result.seeds_by_start.end(), 1);
   REQUIRE(found != result.seeds_by_start.end());
   REQUIRE(found != result.seeds_by_start.begin());
@@ -138,7 +143,7 @@ TEST_CASE("find_mistakes: what is not found in time, is left open") {
 TEST_CASE("find_mistakes: on a calm sea, what needs a storm is not found") {
   Scenario calm;
   calm.file = "calm.json";
-  const reports::MistakesResult result = find_mistakes(calm, within(5));
+  const reports::MistakesResult result = find_mistakes(StoreKind(), calm, within(5));
   CHECK((result.searched && result.scenario == "calm.json" && result.max_seeds == 5));
   const auto of = [&](std::string_view name) {
     return std::find_if(result.mistakes.begin(), result.mistakes.end(),
@@ -151,10 +156,10 @@ TEST_CASE("find_mistakes: on a calm sea, what needs a storm is not found") {
 
 TEST_CASE("find_mistakes: the jobs, change nothing of what is found") {
   FindOptions options = within(5);
-  const std::string alone = words(find_mistakes(general_swarm(), options));
+  const std::string alone = words(find_mistakes(StoreKind(), general_swarm(), options));
   for (const int jobs : {2, 5}) {
     options.jobs = jobs;
-    CHECK(words(find_mistakes(general_swarm(), options)) == alone);
+    CHECK(words(find_mistakes(StoreKind(), general_swarm(), options)) == alone);
   }
 }
 
@@ -165,7 +170,7 @@ TEST_CASE("find_mistakes: its progress, tells how many are done, up to all") {
     CHECK((done > last && done <= of && of == of_acks()));
     last = done;
   };
-  find_mistakes(general_swarm(), options);
+  find_mistakes(StoreKind(), general_swarm(), options);
   CHECK(last == of_acks());
 }
 
@@ -174,7 +179,7 @@ TEST_CASE("find_mistakes: interrupted, ends with what it has") {
   FindOptions options = within(1'000'000'000);
   options.interrupted = &interrupted;
   options.progress = [&](std::uint64_t done, std::uint64_t) { interrupted = done >= 3; };
-  const reports::MistakesResult result = find_mistakes(general_swarm(), options);
+  const reports::MistakesResult result = find_mistakes(StoreKind(), general_swarm(), options);
   CHECK((result.interrupted && result.mistakes.size() == of_acks()));
   CHECK(result.mistakes[0].found_after_seeds);
   CHECK_FALSE(result.mistakes.back().found_after_seeds);

@@ -6,7 +6,6 @@ store_hot_sources = files(
 # What is not needed at each step of a run.
 store_sources = files(
   'each_core.cc',
-  'find_mistakes.cc',
   'general_swarm.cc',
   'store_format.cc',
   'store_kind.cc',

@@ -5,9 +5,9 @@
 
 #include "core/base/bad_input.h"
 #include "reports/words.h"
-#include "sim/json/wording.h"
+#include "sim/run/runner.h"
 #include "sim/store/check/store_checker.h"
-#include "sim/store/find_mistakes.h"
+#include "sim/store/general_swarm.h"
 #include "sim/store/store_cluster.h"
 #include "sim/store/store_format.h"
 
@@ -119,12 +119,33 @@ std::vector<std::string> StoreKind::probes_of(const std::vector<Scenario>& scena
   return names;
 }
 
-std::unique_ptr<NodeKind> StoreKind::with_mistake(const std::string& name) const {
-  return std::make_unique<StoreKind>(mistake_for("--mistake", name, {}));
+std::vector<KnownMistake> StoreKind::known_mistakes() const {
+  std::vector<KnownMistake> known;
+  for (const Mistake& mistake : mistakes())
+    known.push_back({std::string(mistake.name), std::string(mistake.about),
+                     std::string(mistake.source), std::string(mistake.rule),
+                     std::string(to_text(mistake.profile))});
+  return known;
 }
 
-void StoreKind::check_mistake_can_show(const std::vector<Scenario>& scenarios) const {
-  if (!mistake_.empty()) mistake_for("--mistake", std::string(mistake_), scenarios);
+std::unique_ptr<NodeKind> StoreKind::with_mistake(const std::string& name) const {
+  return std::make_unique<StoreKind>(*find_mistake(name));
+}
+
+void StoreKind::check_mistake_can_show(const std::string& option,
+                                       const std::vector<Scenario>& scenarios) const {
+  if (mistake_.empty() || find_mistake(mistake_)->profile == Profile::ack_quorum ||
+      scenarios.empty() || std::ranges::any_of(scenarios, &Scenario::elects))
+    return;
+  const std::string command = command_that_shows_mistake();
+  throw BadInput(option + ": " + mistake_ + " is a mistake of the profile replicated_log, and " +
+                 (scenarios.size() == 1 ? scenarios.front().file + " is not of it"
+                                        : "no scenario here is of it") +
+                 (command.empty() ? "" : "; this shows it: " + command));
+}
+
+std::optional<Scenario> StoreKind::swarm_for_mistake() const {
+  return swarm_for(find_mistake(mistake_)->profile);
 }
 
 const NodeKind* StoreKind::without_mistake() const {
@@ -139,23 +160,28 @@ std::string StoreKind::command_that_shows_mistake() const {
   return command_that_shows(*find_mistake(mistake_), library).value_or("");
 }
 
-const Mistake& mistake_for(const std::string& option, const std::string& name,
-                           const std::vector<Scenario>& scenarios) {
-  const Mistake* const mistake = find_mistake(name);
-  if (mistake == nullptr) {
-    reading::Words names;
-    for (const Mistake& known : mistakes()) names.push_back(known.name);
-    throw BadInput(option + ": there is no mistake " + reading::in_quotes(name) +
-                   reading::did_you_mean(name, names) + " (`quorate mistakes` lists them)");
+std::optional<std::string> command_that_shows(const Mistake& mistake,
+                                              std::span<const Scenario> scenarios) {
+  constexpr std::uint64_t kMostSeeds = 5'000;
+  const StoreKind kind(mistake);
+  Runner runner(kind);
+  const Scenario* shortest = nullptr;
+  std::uint64_t happenings = Runner::kMostHappenings;
+  for (const Scenario& scenario : scenarios) {
+    if (profile_of(scenario) != mistake.profile) continue;
+    const RunResult outcome = runner.run(scenario, scenario.seed);
+    if (!outcome.violated || outcome.happenings >= happenings) continue;
+    shortest = &scenario;
+    happenings = outcome.happenings;
   }
-  if (mistake->profile == Profile::ack_quorum || scenarios.empty() ||
-      std::ranges::any_of(scenarios, &Scenario::elects))
-    return *mistake;
-  const std::string command = StoreKind(*mistake).command_that_shows_mistake();
-  throw BadInput(option + ": " + name + " is a mistake of the profile replicated_log, and " +
-                 (scenarios.size() == 1 ? scenarios.front().file + " is not of it"
-                                        : "no scenario here is of it") +
-                 (command.empty() ? "" : "; this shows it: " + command));
+  const auto command = [&kind](const Scenario& scenario, std::uint64_t seed) {
+    return command_for(kind, "replay", scenario.file, seed) + " --trace";
+  };
+  if (shortest != nullptr) return command(*shortest, shortest->seed);
+  const Scenario swarm = swarm_for(mistake.profile);
+  for (std::uint64_t seed = 0; seed < kMostSeeds; ++seed)
+    if (runner.run(swarm, seed).violated) return command(swarm, seed);
+  return {};
 }
 
 }  // namespace quorate::sim

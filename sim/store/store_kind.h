@@ -37,9 +37,11 @@ class StoreKind final : public NodeKind {
   std::span<const std::string_view> counted_probes() const override;
   std::vector<std::string> probes_of(const std::vector<Scenario>& scenarios) const override;
 
-  bool has_mistakes() const override { return true; }
+  std::vector<KnownMistake> known_mistakes() const override;
   std::unique_ptr<NodeKind> with_mistake(const std::string& name) const override;
-  void check_mistake_can_show(const std::vector<Scenario>& scenarios) const override;
+  void check_mistake_can_show(const std::string& option,
+                              const std::vector<Scenario>& scenarios) const override;
+  std::optional<Scenario> swarm_for_mistake() const override;
   std::string mistake() const override { return mistake_; }
   const NodeKind* without_mistake() const override;
   std::string command_that_shows_mistake() const override;
@@ -49,9 +51,10 @@ class StoreKind final : public NodeKind {
   std::string mistake_;
 };
 
-// The mistake of that name. Throws BadInput, which begins with `option`, if there is none or if it
-// can't show in any of the scenarios, unless there are none.
-const Mistake& mistake_for(const std::string& option, const std::string& name,
-                           const std::vector<Scenario>& scenarios);
+// The command that plays the shortest of these scenarios, each with its own seed, in which a check
+// catches the mistake; or else the first run of its swarm that does. Nothing where neither is found
+// within some thousand runs.
+std::optional<std::string> command_that_shows(const Mistake& mistake,
+                                              std::span<const Scenario> scenarios);
 
 }  // namespace quorate::sim

@@ -47,7 +47,6 @@ const std::vector<Ban>& bans() {
                         "sim/store/bench",
                         "sim/run/wall_clock.h",
                         "sim/run/workers_test",
-                        "sim/store/find_mistakes.cc",
                         "sim/guest/simulated_system",
                         "sim/guest/guest_test"};
   // It stands in for the system's own functions. Replicas under test may ask for what they like.

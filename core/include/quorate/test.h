@@ -57,6 +57,16 @@ struct Testing {
   // `time_scale_ms`, such as the built-in ones, are stretched to it. Zero: it is measured.
   std::chrono::milliseconds election_timeout = {};
 
+  // A bug that your code has only when asked to. With some of these the test program has the option
+  // `--mistake NAME`, and the command `mistakes --find`, which shows how soon a sweep finds each.
+  struct Mistake {
+    std::string name;
+    std::string about;                        // what goes wrong, in a sentence
+    std::function<void(Testing&)> switch_on;  // changes a copy of this Testing, such as its `make`
+    std::string source = {};                  // where it was reported
+  };
+  std::vector<Mistake> mistakes = {};
+
   // For a Replica with a default constructor, or a Server that takes its ServerSettings.
   template <class MyNode>
   static Testing of() {

@@ -1,18 +1,15 @@
-// quorate mistakes [WORD...] [--find]
+// mistakes [WORD...] [--find]
 #include <algorithm>
 #include <iostream>
 #include <optional>
 
 #include "reports/mistakes_text.h"
 #include "reports/words.h"
-#include "sim/cli/commands.h"
-#include "sim/commands/cli.h"
+#include "sim/commands/commands.h"
 #include "sim/commands/print_result.h"
 #include "sim/json/wording.h"
+#include "sim/search/find_mistakes.h"
 #include "sim/search/scenario_source.h"
-#include "sim/store/find_mistakes.h"
-#include "sim/store/nodes/store_settings.h"
-#include "sim/store/store_kind.h"
 
 namespace quorate::cli {
 
@@ -34,8 +31,8 @@ struct MistakesArguments {
 };
 
 // Those that have each of the words. Throws BadInput where there is none.
-reports::MistakesResult listed(const std::vector<std::string>& words) {
-  reports::MistakesResult list = sim::list_mistakes();
+reports::MistakesResult listed(const sim::NodeKind& kind, const std::vector<std::string>& words) {
+  reports::MistakesResult list = sim::list_mistakes(kind);
   std::erase_if(list.mistakes, [&words](const reports::MistakeResult& mistake) {
     const std::string told = mistake.name + '\n' + mistake.profile + '\n' + mistake.rule + '\n' +
                              mistake.about + '\n' + mistake.source;
@@ -51,30 +48,32 @@ reports::MistakesResult listed(const std::vector<std::string>& words) {
 }
 
 // The mistakes to search for; empty: all of the scenario's profile.
-std::vector<std::string> names_asked_for(const MistakesArguments& options,
+std::vector<std::string> names_asked_for(const sim::NodeKind& kind,
+                                         const MistakesArguments& options,
                                          const std::optional<sim::Scenario>& scenario) {
   if (!options.only.empty()) return {options.only};
   if (options.words.empty()) return {};
   std::vector<std::string> names;
-  for (const reports::MistakeResult& mistake : listed(options.words).mistakes)
-    if (!scenario || mistake.profile == to_text(profile_of(*scenario)))
-      names.push_back(mistake.name);
+  for (const reports::MistakeResult& mistake : listed(kind, options.words).mistakes)
+    if (!scenario || mistake.profile == kind.profile_name(*scenario)) names.push_back(mistake.name);
   if (names.empty())
     throw BadInput("none of the mistakes with that word can show in " + scenario->file +
                    ": they are not of its profile");
   return names;
 }
 
-std::optional<sim::Scenario> scenario_to_search(const MistakesArguments& options) {
+std::optional<sim::Scenario> scenario_to_search(const sim::NodeKind& kind,
+                                                const MistakesArguments& options) {
   if (options.scenario.empty()) return {};
-  return sim::find_scenario(sim::StoreKind(), options.scenario);
+  return sim::find_scenario(kind, options.scenario);
 }
 
-sim::FindOptions find_options(const MistakesArguments& options,
+sim::FindOptions find_options(const sim::NodeKind& kind, const MistakesArguments& options,
                               const std::optional<sim::Scenario>& scenario) {
   if (!options.only.empty())
-    sim::mistake_for("--only", options.only,
-                     scenario ? std::vector{*scenario} : std::vector<sim::Scenario>());
+    sim::mistaken_kind(kind, "--only", options.only)
+        ->check_mistake_can_show("--only",
+                                 scenario ? std::vector{*scenario} : std::vector<sim::Scenario>());
   sim::FindOptions find;
   find.first_seed = parse_seed("--first-seed", options.first_seed);
   find.max_seeds = options.max_seeds;
@@ -85,15 +84,15 @@ sim::FindOptions find_options(const MistakesArguments& options,
     show_progress("did " + std::to_string(done) + " of " + std::to_string(of) +
                   " searches for mistakes");
   };
-  find.only = names_asked_for(options, scenario);
+  find.only = names_asked_for(kind, options, scenario);
   return find;
 }
 
-reports::MistakesResult result_of(const MistakesArguments& options) {
-  if (!options.find) return listed(options.words);
-  const std::optional<sim::Scenario> scenario = scenario_to_search(options);
-  const sim::FindOptions find = find_options(options, scenario);
-  reports::MistakesResult result = sim::find_mistakes(scenario, find);
+reports::MistakesResult result_of(const sim::NodeKind& kind, const MistakesArguments& options) {
+  if (!options.find) return listed(kind, options.words);
+  const std::optional<sim::Scenario> scenario = scenario_to_search(kind, options);
+  const sim::FindOptions find = find_options(kind, options, scenario);
+  reports::MistakesResult result = sim::find_mistakes(kind, scenario, find);
   end_progress();
   return result;
 }
@@ -102,11 +101,11 @@ bool is_missed(const reports::MistakeResult& mistake) {
   return mistake.is_searched && !mistake.median_seeds;
 }
 
-int run(const MistakesArguments& options) {
+int run_mistakes(const sim::NodeKind& kind, const MistakesArguments& options) {
   catch_interrupts();
   if (options.compares || (!options.strategy.empty() && options.strategy != "uniform"))
     tell_strategies_are_gone(options.compares ? "--strategies" : "--strategy");
-  const reports::MistakesResult result = result_of(options);
+  const reports::MistakesResult result = result_of(kind, options);
   // Neither the array nor the table has a place for it.
   if ((options.json || options.markdown) && result.interrupted)
     std::cerr << "quorate: interrupted: "
@@ -123,7 +122,7 @@ int run(const MistakesArguments& options) {
 
 }  // namespace
 
-void add_mistakes(Program& program) {
+void add_mistakes(Program& program, const sim::NodeKind& kind) {
   Command& command =
       program.add("mistakes", "List the known mistakes, or test that each is caught");
   auto& options = command.arguments<MistakesArguments>();
@@ -137,7 +136,7 @@ void add_mistakes(Program& program) {
       .excludes("WORD");
   command
       .add("--scenario", &options.scenario,
-           "the scenario to search in (default: union_swarm, union_swarm_fixed)")
+           "the scenario to search in (default: the built-in swarms)")
       .needs("--find");
   add_strategy_option(command, options.strategy);
   command.add("--strategies", &options.compares, "has no effect").hidden();
@@ -161,7 +160,7 @@ void add_mistakes(Program& program) {
   command.footer =
       "With --starts: the median of an even number is the greater of the two in the\n"
       "middle, and a mistake that half of the searches miss counts as not found.";
-  command.action = [&options] { return run(options); };
+  command.action = [&] { return run_mistakes(kind, options); };
 }
 
 }  // namespace quorate::cli

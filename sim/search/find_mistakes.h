@@ -5,13 +5,11 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
-#include <span>
 #include <string>
 #include <vector>
 
 #include "reports/result.h"
-#include "sim/spec/scenario.h"
-#include "sim/store/mistakes/mistakes.h"
+#include "sim/run/node_kind.h"
 
 namespace quorate::sim {
 
@@ -37,18 +35,12 @@ std::uint64_t start_seed(std::uint64_t first_seed, std::uint64_t nth);
 std::optional<std::uint64_t> median_of(std::vector<std::optional<std::uint64_t>> seeds);
 
 // The list alone.
-reports::MistakesResult list_mistakes();
+reports::MistakesResult list_mistakes(const NodeKind& kind);
 
-// Runs each mistake, seed after seed, until a check catches it: in the union swarm of its profile,
-// or in the given scenario. That is for the mistakes of its profile, or for those that are asked
-// for.
-reports::MistakesResult find_mistakes(const std::optional<Scenario>& scenario,
+// Runs each mistake, seed after seed, until a check catches it: in the kind's swarm for it, or in
+// each scenario of the default sweep in turn. With a `scenario` it searches only there, for the
+// mistakes of its profile or for those that are asked for.
+reports::MistakesResult find_mistakes(const NodeKind& kind, const std::optional<Scenario>& scenario,
                                       const FindOptions& options);
-
-// The command that plays the shortest of these scenarios, each with its own seed, in which a check
-// catches the mistake; or else the first run of its swarm that does. Nothing where neither is found
-// within some thousand runs.
-std::optional<std::string> command_that_shows(const Mistake& mistake,
-                                              std::span<const Scenario> scenarios);
 
 }  // namespace quorate::sim
