@@ -83,6 +83,8 @@ Findings include_findings(std::string_view path, const std::string& text) {
     std::erase_if(line, is_space);
     if (!line.starts_with("#include\"")) continue;
     const std::string to = line.substr(9, line.find('"', 9) - 9);
+    // Users copy an example's folder, so its files name each other without a path.
+    if (path.starts_with("sim/guest/examples/") && to.find('/') == std::string::npos) continue;
     if (floor_of(to) == nullptr) {
       findings.push_back(place(path, number) + "\"" + to +
                          "\" is not in a known folder; name it from the root: \"core/base/ids.h\"");

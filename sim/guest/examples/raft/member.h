@@ -1,0 +1,54 @@
+// What the roles of one node share: its log, its state machine, and the way to the other nodes.
+#pragma once
+
+#include <quorate/registers.h>
+
+#include <chrono>
+#include <utility>
+#include <vector>
+
+#include "log.h"
+
+namespace raft {
+
+using namespace std::chrono_literals;
+
+inline constexpr Duration kHeartbeat = 30ms;
+// A node stands for election after one to two of these without a leader. Each ack is a promise to
+// vote for nobody else during one of them.
+inline constexpr Duration kElectionTimeout = 100ms;
+// Shorter than that promise, so that clocks may run up to 10 % fast or slow.
+inline constexpr Duration kLease = 80ms;
+
+struct Member {
+  Member(quorate::Host& its_host, std::span<const std::string_view> records)
+      : host(its_host), self(host.self()), log(host, records) {
+    load_snapshot();
+  }
+
+  void load_snapshot() {
+    registers.load(log.snapshot().state);
+    commit = applied = log.snapshot().last.index;
+  }
+
+  // The message leaves when all that the log holds by the end of this call is durable.
+  void send(Node to, Message::Body body) {
+    if (to == self) return to_self.push_back(std::move(body));
+    host.send(to, encoded(Message{log.term(), std::move(body)}));
+  }
+  void send_before_sync(Node to, Message::Body body) {
+    host.send_now(to, encoded(Message{log.term(), std::move(body)}));
+  }
+
+  quorate::Host& host;
+  const Node self;
+  Log log;
+  quorate::Registers registers;  // with the clients' sessions
+  Index commit = 0;
+  Index applied = 0;
+  Node leader = 0;  // 0: not known
+  // A leader's own clients take the same path as a follower's. These are handled within the call.
+  std::vector<Message::Body> to_self;
+};
+
+}  // namespace raft
