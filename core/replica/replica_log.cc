@@ -101,8 +101,8 @@ bool ReplicaLog::synced(Disk& disk) {
   return durable_ > before;
 }
 
-// The page cache may call the lost bytes clean, so they are cut off and never synced again.
-bool ReplicaLog::sync_failed(Disk& disk) {
+// The page cache may call the lost bytes clean, so the next append cuts them off.
+bool ReplicaLog::sync_failed() {
   syncing_ = false;
   if (!std::exchange(may_fail_, false)) return false;
   written_ = durable_;
@@ -110,7 +110,7 @@ bool ReplicaLog::sync_failed(Disk& disk) {
   ends_.clear();
   begins_ = dropped_;
   has_tail_ = true;
-  return drop_tail(disk);
+  return true;
 }
 
 }  // namespace quorate

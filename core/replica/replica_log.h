@@ -37,8 +37,8 @@ class ReplicaLog {
   void sync(Disk& disk);
   // One has ended well. Returns whether more is durable than before.
   bool synced(Disk& disk);
-  // One has failed: cuts off all that is not durable. False: the log can't be used any more.
-  bool sync_failed(Disk& disk);
+  // One has failed: gives up all that is not durable. False: the log can't be used any more.
+  bool sync_failed();
 
   // In bytes, over all its life.
   std::uint64_t written() const { return written_; }

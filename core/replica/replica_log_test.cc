@@ -172,13 +172,13 @@ TEST_CASE("replica log: a failed sync takes back what was not durable, and only 
   Records records;
   REQUIRE(log.open(file, records));
   log.sync(file);
-  CHECK_FALSE(ReplicaLog(log).sync_failed(file));  // the replica has seen "one" already
+  CHECK_FALSE(ReplicaLog(log).sync_failed());  // the replica has seen "one" already
   log.synced(file);
   const std::string_view anew[] = {"lost"};
   REQUIRE(log.replace(file, anew));
   log.sync(file);
-  REQUIRE(log.sync_failed(file));
-  CHECK_FALSE(ReplicaLog(log).sync_failed(file));
+  REQUIRE(log.sync_failed());
+  CHECK_FALSE(ReplicaLog(log).sync_failed());
   REQUIRE(log.append(file, "two"));
   log.sync(file);
   log.synced(file);

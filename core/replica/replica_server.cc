@@ -186,7 +186,7 @@ void ReplicaServer::writable(Env& env, SocketId socket) {
 void ReplicaServer::synced(Env& env, bool succeeded) {
   env_ = &env;
   if (!succeeded) {
-    if (!log_.sync_failed(env.disk)) halted_ = true;
+    if (!log_.sync_failed()) halted_ = true;
     disk_failed(0);
     return end_turn();
   }

@@ -1,11 +1,14 @@
-// Keeps a run going until the states of the nodes are equal.
+// Keeps a run going until the states of the voters are equal.
 //
 // Some protocols commit old entries only with a new one, and so need another write. Others tell
 // followers of a commit only with the next heartbeat, and so need a rest. A client therefore writes
 // at intervals that double, and not at all in the second half of the time.
 #pragma once
 
+#include <optional>
+
 #include "sim/check/check.h"
+#include "sim/world/voters.h"
 
 namespace quorate::sim {
 
@@ -13,6 +16,9 @@ class EventuallyAgrees : public Check {
  public:
   static constexpr About kAbout{"eventually_agrees", "L1", kAnyLeader,
                                 "all nodes come to the same `state()` when the faults are over"};
+
+  void on(const event::TurnOver& turn) { forget(turn.node); }
+  void on(const event::NodeDown& down) { forget(down.node); }
 
   void on(const event::Settling& settling) {
     using Next = event::Settling::Next;
@@ -22,7 +28,7 @@ class EventuallyAgrees : public Check {
     if (!difference_.empty() && now() > std::max(deadline, evidence().answered_at + half))
       return violate("{} within {} ms after the last fault and the last request", difference_,
                      settling.within.us() / 1000);
-    difference_ = difference(settling.gone);
+    if (std::exchange(has_changed_, false)) difference_ = difference(settling.gone);
     if (difference_.empty()) return;
     const bool has_rested =
         now() >= evidence().answered_at + rest_ || world().next_at() == Time::never();
@@ -37,23 +43,33 @@ class EventuallyAgrees : public Check {
   }
 
  private:
-  std::string difference(NodeSet gone) const {
-    std::string first;
+  void forget(NodeId node) {
+    states_[node].reset();
+    has_changed_ = true;
+  }
+
+  std::string difference(NodeSet gone) {
+    const NodeSet compared = Voters(world()).current() & ~gone;
+    const std::string* first = nullptr;
     NodeId whose;
     for (const NodeId node : evidence().nodes) {
-      if (contains(gone, node)) continue;
+      if (!contains(compared, node)) continue;
       if (!world().is_up(node)) return format("{} is down", node);
-      const std::string state = evidence().state(node);
-      if (first.empty()) {
-        first = state;
+      std::optional<std::string>& state = states_[node];
+      if (!state) state = evidence().state(node);
+      if (state->empty()) continue;
+      if (first == nullptr) {
+        first = &*state;
         whose = node;
-      } else if (!state.empty() && state != first) {
-        return format("{} has the state {}, and {} {}", node, shown(state), whose, shown(first));
+      } else if (*state != *first) {
+        return format("{} has the state {}, and {} {}", node, shown(*state), whose, shown(*first));
       }
     }
     return {};
   }
 
+  PerNode<std::optional<std::string>> states_;  // since the node's last turn
+  bool has_changed_ = true;
   std::string difference_;            // when it last looked
   Duration rest_ = milliseconds(50);  // before the next write
 };

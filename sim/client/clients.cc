@@ -39,8 +39,8 @@ void Clients::begin(World& world, const ClientsSettings& settings,
     client.script.begin(settings_, n);
     client.line.clear();
     disconnect(client);
-    const bool pipelines = manners.pipelines && choice.percent(settings.workload->pipelined_percent,
-                                                               Purpose::client_pipelines, n, 0);
+    const bool pipelines =
+        choice.percent(settings.workload->pipelined_percent, Purpose::client_pipelines, n, 0);
     client.places.resize(pipelines ? settings.pipeline : 1);
     for (Place& place : client.places) place.is_open = false;
     if (manners.retry == Retry::with_session) client.session = ClientId(n + 1);
@@ -140,6 +140,8 @@ void Clients::open(Client& client) {
   request.place = place;
   client.script.take(world_->choice(), request);
   request.session = client.session;
+  if (settings_.manners.has_session_per_place)
+    request.session = ClientId(client.session.value() + place * settings_.clients);
   request.sequence = request.is_write() ? ++client.writes : 0;
   request.tries = 0;
   request.is_open = true;
@@ -229,7 +231,7 @@ void Clients::all_answered(Client& client) {
   if (!client.is_leaving) {
     disconnect(client);
     if (!client.line.empty()) ask(client);
-  } else if (client.stays && !client.is_shutting) {
+  } else if (client.stays && !client.is_shutting && !settings_.manners.follows_hints) {
     client.is_leaving = false;
     retry(client);
   } else {
@@ -261,6 +263,7 @@ void Clients::hear(Client& client, Place& request, const RespReply& reply) {
     client.pause = settings_.manners.pause;
   } else if (is_worth_retrying(reply) && may_retry(request)) {
     client.is_leaving = true;
+    client.is_sent_away = settings_.manners.follows_hints && answer.outcome == Outcome::error;
     // After more tries than there are nodes, the hints may go round in a circle.
     if (settings_.manners.follows_hints && request.tries % (world_->node_count() + 1) != 0 &&
         reply.text.starts_with("NOTLEADER")) {
@@ -330,9 +333,15 @@ void Clients::check_patience(Client& client) {
   leave(client);
 }
 
+// Where nodes need not be quick, clients stop being awkward in time for the cluster to recover.
+bool Clients::is_cooperative() const {
+  return settings_.manners.grows_patient &&
+         world_->now() >= patient_from_ + microseconds(longest_try_.us() / 2);
+}
+
 // Not on the last write, which shows that the cluster has recovered.
 void Clients::maybe_hang_up(Client& client) {
-  if (first_sent(client) == nullptr || client.writes_once_more ||
+  if (first_sent(client) == nullptr || client.writes_once_more || is_cooperative() ||
       !world_->choice().percent(settings_.workload->hang_up_percent, Purpose::client_hangs_up,
                                 client.number, client.waits++))
     return;
@@ -343,7 +352,8 @@ void Clients::maybe_hang_up(Client& client) {
 // The connection is over, or of no more use.
 void Clients::leave(Client& client) {
   disconnect(client);
-  if (!client.stays) choose_node(client);
+  if (std::exchange(client.is_sent_away, false) || !client.stays || is_cooperative())
+    choose_node(client);
   retry(client);
 }
 

@@ -47,8 +47,9 @@ class Clients final : public ClientGroup {
     bool follows_leader = false;  // it knows who leads, and goes there between two requests
     bool is_leaving = false;      // as soon as all that was sent here is answered
     bool stays = false;
-    bool is_shutting = false;  // it sends no more here, and shuts its side once `out` is flushed
-    bool is_watched = false;   // an alarm is set for the end of its patience
+    bool is_sent_away = false;  // by a node that does not serve, and so even if it stays
+    bool is_shutting = false;   // it sends no more here, and shuts its side once `out` is flushed
+    bool is_watched = false;    // an alarm is set for the end of its patience
     bool has_asked_all = false;
     bool is_done = false;
     bool writes_once_more = false;
@@ -97,6 +98,7 @@ class Clients final : public ClientGroup {
   Time patience_ends(const Client& client) const;
   void watch(Client& client);
   void check_patience(Client& client);
+  bool is_cooperative() const;
   void maybe_hang_up(Client& client);
   void leave(Client& client);
   void retry(Client& client);

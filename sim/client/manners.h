@@ -31,7 +31,7 @@ struct Manners {
   // Where there are reads, every third client only reads. It never waits for a write, so it stays
   // with a leader that has lost its majority and is the first at a new one.
   bool has_readers = false;
-  bool pipelines = true;
+  bool has_session_per_place = false;  // of its pipeline, so that a session has one write open
   bool has_del = true;
   bool has_cas = true;
   bool keeps_values_short = false;      // a value has `value_bytes`, even if its name needs more

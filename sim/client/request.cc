@@ -22,9 +22,13 @@ void with_words(const Request& request, const Use& use) {
 
 void encode(const Request& request, Buffer& to) {
   if (!request.words.empty()) {
+    const std::string session = std::to_string(request.session.value());
+    const std::string sequence = std::to_string(request.sequence);
+    std::vector<std::string_view> words;
+    if (!request.session.is_none()) words = {"ONCE", session, sequence};
+    words.insert(words.end(), request.words.begin(), request.words.end());
     Bytes bytes;
-    encode_request(bytes,
-                   std::vector<std::string_view>(request.words.begin(), request.words.end()));
+    encode_request(bytes, words);
     return to.append(bytes);
   }
   with_words(request, [&](const auto&... words) {

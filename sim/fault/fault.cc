@@ -8,6 +8,7 @@ namespace {
 
 constexpr std::uint32_t kNodeRestart = Faults::kAlarms - 64;  // + the node
 constexpr std::int64_t kSurvivesPowerCut = 33;                // percent
+constexpr Duration kNeededAfterAll = milliseconds(1000);
 
 // One machine's part in a power cut.
 void lose_power(World& world, NodeId node, Duration lasts, std::uint32_t index,
@@ -80,6 +81,7 @@ void Faults::begin(World& world, const std::vector<PlannedFault>& faults, Durati
   over_at_ = Time();
   struck_ = 0;
   down_for_good_ = 0;
+  membership_ = {};
   for (std::uint32_t i = 0; i < faults.size(); ++i) {
     const PlannedFault& fault = faults[i];
     faults_.push_back({fault, fault.after.has_value()});
@@ -132,6 +134,7 @@ const PlannedFault* Faults::alarm(World& world, std::uint32_t what, Observer& ob
       return nullptr;
     case kRestart: restart(world, faults_[index].node, observer); return nullptr;
     case kEnd:
+      if (faults_[index].kind == FaultKind::action) return retire(world, faults_[index], observer);
       each_pair(world, faults_[index], [&](NodeId node, NodeId peer) { world.cut(node, peer); });
       return nullptr;
     case kRepeat: {
@@ -141,6 +144,10 @@ const PlannedFault* Faults::alarm(World& world, std::uint32_t what, Observer& ob
         if (!churn.wake(world)) return nullptr;
         fault.minority = churn.minority();
         return &fault;
+      }
+      if (fault.kind == FaultKind::action) {
+        world.act(fault.node, {fault.action, fault.peer.value()}, observer);
+        return nullptr;
       }
       if (world.now() >= fault.at + fault.lasts) return nullptr;
       world.wake(fault.node, observer);
@@ -183,6 +190,7 @@ bool Faults::strike(World& world, std::uint32_t index, Observer& observer) {
   if (fault.is_spared || waits_for_next_leader(world, index)) return false;
   find_leader(world, fault);
   if (waits_for_moment(world, index)) return false;
+  if (fault.kind == FaultKind::action && !prepare_action(world, index)) return false;
   if (fault.group > 1) fault.companions = draw_companions(world, fault);
   fault.at = world.now();
   fault.has_struck = true;
@@ -240,8 +248,49 @@ bool Faults::strike(World& world, std::uint32_t index, Observer& observer) {
     case FaultKind::churn:
       churns_.emplace_back(world, fault.node, until, fault.by, alarm_of(index, kRepeat));
       break;
+    case FaultKind::action:  // in a step of its own, so that a trace shows the cause first
+      world.set_alarm(world.now(), alarm_of(index, kRepeat));
+      if (fault.lasts > Duration()) world.set_alarm(until, alarm_of(index, kEnd));
+      break;
+    case FaultKind::clock_step:
+      world.step_clock(fault.node, fault.is_back ? microseconds(-fault.by.us()) : fault.by);
+      break;
+    case FaultKind::slow_node:
+      world.slow_down(fault.node, until, fault.by);
+      lasts_until(until + fault.by);
+      break;
   }
   return true;
+}
+
+// ---- actions
+
+bool Faults::prepare_action(World& world, std::uint32_t index) {
+  PlannedFault& fault = faults_[index];
+  if (!world.is_up(fault.node)) return false;
+  if (fault.peer.is_none()) {
+    // Not keyed by the fault's place in the plan, so that `shrink` can drop other faults.
+    const auto whom = static_cast<std::uint64_t>((fault.at + fault.wait).us());
+    const std::optional<NodeId> subject = membership_.draw_subject(
+        world, fault.action, fault.node, world.choice().draw(Purpose::action_subject, whom, 0));
+    if (!subject) return false;
+    fault.peer = *subject;
+  }
+  membership_.asked(world, fault.action, fault.peer);
+  return true;
+}
+
+const PlannedFault* Faults::retire(World& world, PlannedFault& removal, Observer& observer) {
+  const NodeId node = removal.peer;
+  if (contains(down_for_good_, node) || !membership_.retire(world, node)) return nullptr;
+  if (world.is_up(node)) world.kill(node, observer);
+  down_for_good_ |= bit(node);
+  removal.is_shutdown = true;
+  return &removal;
+}
+
+void Faults::keep_budget(const World& world, NodeId node, std::optional<Duration>& restart_after) {
+  if (!restart_after && !membership_.lose(world, node)) restart_after = kNeededAfterAll;
 }
 
 // ---- faults that are meant for the leader
@@ -259,7 +308,8 @@ void Faults::find_leader(const World& world, PlannedFault& fault) const {
   if (fault.node == kWhoLeads) fault.node = found;
   if (fault.peer == kWhoLeads) fault.peer = found;
   // A link has two ends.
-  if (fault.peer == fault.node) fault.peer = NodeId(fault.node.value() % world.node_count() + 1);
+  if (fault.peer == fault.node && fault.kind != FaultKind::action)
+    fault.peer = NodeId(fault.node.value() % world.node_count() + 1);
 }
 
 bool Faults::waits_for_next_leader(const World& world, std::uint32_t index) {
@@ -289,8 +339,9 @@ void Faults::turn_over(World& world, NodeId node) {
 // ---- nodes that go down and come back
 
 void Faults::crash(World& world, std::uint32_t index, Observer& observer) {
-  const PlannedFault& fault = faults_[index];
+  PlannedFault& fault = faults_[index];
   if (!world.is_up(fault.node)) return;
+  keep_budget(world, fault.node, fault.restart_after);
   if (fault.kills) {
     world.kill(fault.node, observer);
   } else {
@@ -316,17 +367,20 @@ void Faults::crash(World& world, std::uint32_t index, Observer& observer) {
 }
 
 void Faults::halted(World& world, NodeId node, Observer& observer) {
-  world.end_halted(node, observer);
-  Duration pause = restart_pause_;
-  if (const PlannedFault* failed = failed_sync(world, node)) {
-    if (!failed->restart_after) {
-      down_for_good_ |= bit(node);
-      return;
-    }
-    pause = *failed->restart_after;
+  std::optional<Duration> pause = restart_pause_;
+  if (membership_.leaves(world, node)) {
+    pause.reset();
+  } else if (const PlannedFault* failed = failed_sync(world, node)) {
+    pause = failed->restart_after;
+    keep_budget(world, node, pause);
   }
-  world.set_alarm(world.now() + pause, kNodeRestart + node.value());
-  lasts_until(world.now() + pause);
+  world.end_halted(node, observer);
+  if (!pause) {
+    down_for_good_ |= bit(node);
+    return;
+  }
+  world.set_alarm(world.now() + *pause, kNodeRestart + node.value());
+  lasts_until(world.now() + *pause);
 }
 
 // The last one that struck, if it is what has halted the node.
@@ -348,7 +402,8 @@ void Faults::restart(World& world, NodeId node, Observer& observer) {
     world.lose_power(node, ByteCount(), 0, 0, observer);
   }
   for (std::size_t i = 0; i < damages_.size(); ++i)
-    if (faults_[damages_[i]].node == node)
+    if (faults_[damages_[i]].node == node &&
+        (!of_format_->damage_costs_vote() || membership_.lose(world, node, true)))
       of_format_->strike(world, faults_[damages_[i]], damages_[i], observer);
   std::erase_if(damages_, [&](std::uint32_t index) { return faults_[index].node == node; });
   world.start(node, observer);

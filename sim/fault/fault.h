@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "sim/fault/churn.h"
+#include "sim/fault/membership.h"
 #include "sim/spec/scenario.h"
 #include "sim/spec/topology.h"
 #include "sim/world/per_node.h"
@@ -23,7 +24,7 @@ struct PlannedFault {
   std::optional<ArmedMoment> after;  // from `at` on it waits for that ...
   Duration wait;                     // ... and strikes this much later
   NodeId node;
-  NodeId peer;  // none: all others
+  NodeId peer;  // none: all others; of an action, its subject
   Duration lasts;
   Duration by;
   std::optional<Duration> restart_after;
@@ -43,6 +44,9 @@ struct PlannedFault {
   std::int64_t group = 1;           // of a partition: the size of the node's side ...
   NodeSet companions = 0;           // ... and, once it has struck, the others there
   std::optional<NodeSet> minority;  // churn, once it has begun: the nodes that are cut off
+  std::string_view action;          // its name, which lives in the scenario
+  bool is_shutdown = false;         // a removal, once its subject is shut down
+  bool is_back = false;             // clock_step
   bool is_spared = false;           // it keeps its place in the plan, and never strikes
   std::uint32_t index = 0;          // that place; Faults::begin() sets it
 };
@@ -50,12 +54,14 @@ struct PlannedFault {
 // One line about it, for the trace.
 std::string describe(const PlannedFault& fault, const Topology& topology);
 
-// The faults that need a kind of node's own formats (kRecords): inject_ack and damage_disk.
+// The faults that need a kind of node's own formats: inject_ack and damage_disk.
 class FormatFaults {
  public:
   virtual ~FormatFaults() = default;
   // The moment that the fault waits for once its time has come, if any.
-  virtual std::optional<ArmedMoment> moment_for(const PlannedFault& fault) const = 0;
+  virtual std::optional<ArmedMoment> moment_for(const PlannedFault& /*fault*/) const { return {}; }
+  // Whether a damaged node counts as lost in the budget of voters (membership.h).
+  virtual bool damage_costs_vote() const { return false; }
   // `index` is its place in the plan. A fault that shows at a start strikes just before that.
   virtual void strike(World& world, const PlannedFault& fault, std::uint32_t index,
                       Observer& observer) = 0;
@@ -96,6 +102,7 @@ class Faults {
   Time struck_at(std::size_t index) const { return faults_[index].at; }
   // Nodes that a fault took down for good.
   NodeSet down_for_good() const { return down_for_good_; }
+  const Membership& membership() const { return membership_; }
 
  private:
   struct Tracked : PlannedFault {
@@ -116,6 +123,11 @@ class Faults {
   // Likewise for somebody else to lead, in a newer generation than at first.
   bool waits_for_next_leader(const World& world, std::uint32_t index);
   void find_leader(const World& world, PlannedFault& fault) const;
+  // Chooses its subject. False: there is none.
+  bool prepare_action(World& world, std::uint32_t index);
+  const PlannedFault* retire(World& world, PlannedFault& removal, Observer& observer);
+  // Gives the node a time for its restart, if the cluster can't do without it.
+  void keep_budget(const World& world, NodeId node, std::optional<Duration>& restart_after);
   void crash(World& world, std::uint32_t index, Observer& observer);
   const PlannedFault* failed_sync(World& world, NodeId node) const;
   void restart(World& world, NodeId node, Observer& observer);
@@ -131,6 +143,7 @@ class Faults {
   Time over_at_;
   std::uint64_t struck_ = 0;
   NodeSet down_for_good_ = 0;
+  Membership membership_;
 };
 
 }  // namespace quorate::sim

@@ -43,6 +43,9 @@ std::string filled_in(std::string_view blank, const PlannedFault& fault, const T
     if (fault.direction == Direction::from_peer) return "from " + peer + " to " + node;
     return "from " + node + " to " + peer + (fault.direction == Direction::both ? " or back" : "");
   }
+  if (blank == "action")
+    return std::string(fault.action) + (fault.peer.is_none() ? "" : " " + peer);
+  if (blank == "forward") return fault.is_back ? "back" : "forward";
   if (blank == "part") return part_text(fault.part);
   if (blank == "goes down") return fault.kills ? "is killed" : "loses power";
   if (blank == "restart")
@@ -61,10 +64,14 @@ std::string groups_text(NodeSet minority, const Topology& topology) {
 
 std::string describe(const PlannedFault& fault, const Topology& topology) {
   if (fault.minority) return groups_text(*fault.minority, topology);
+  if (fault.is_shutdown)
+    return topology.name_of(fault.peer) + " has left, and is shut down for good";
   std::string text(row_of(fault.kind).trace);
-  for (std::size_t open = 0; (open = text.find('{')) != std::string::npos;) {
-    const std::size_t size = text.find('}') - open + 1;
-    text.replace(open, size, filled_in(text.substr(open + 1, size - 2), fault, topology));
+  for (std::size_t open = 0; (open = text.find('{', open)) != std::string::npos;) {
+    const std::size_t size = text.find('}', open) - open + 1;
+    const std::string filled = filled_in(text.substr(open + 1, size - 2), fault, topology);
+    text.replace(open, size, filled);
+    open += filled.size();  // the name of an action may have braces
   }
   return text;
 }

@@ -38,7 +38,10 @@ FaultEntry entry_of(const PlannedFault& fault, const Topology& topology) {
     entry.torn = fault.torn;
     return entry;
   }
-  if (row_of(fault.kind).takes("peer")) entry.peer = name_of(fault.peer, topology);
+  if (row_of(fault.kind).takes("peer") || row_of(fault.kind).takes("subject"))
+    entry.peer = name_of(fault.peer, topology);
+  entry.name = fault.action;
+  entry.back = fault.is_back;
   entry.for_ms = for_ms;
   entry.by_us = fault.by.us();
   entry.direction = fault.direction;
@@ -66,6 +69,7 @@ Scenario pinned(const Scenario& scenario, std::uint64_t seed) {
   const Topology& topology = topology_of(result);
   result.seed = plan.world.seed;
   result.cluster.*topology.size = only(plan.world.nodes - topology.uncounted());
+  result.cluster.spares = only(plan.world.spares);
 
   WorkloadSpec& workload = result.workload;
   workload.pipeline = only(plan.pipeline);

@@ -17,6 +17,10 @@ constexpr std::array kMoments{
     Moment::commit,   Moment::truncation, Moment::start,    Moment::repair, Moment::vote,
     Moment::election, Moment::snapshot,   Moment::transfer, Moment::install};
 constexpr std::size_t kFixedLeaderMoments = 9;
+// Half of the actions wait for one of these: a leader that has committed nothing yet, an entry or
+// another action under way, a node that is just back.
+constexpr std::array kActionMoments{Moment::election, Moment::election, Moment::append,
+                                    Moment::action, Moment::start};
 
 // A node that is alone has no links, and nobody to repair its log from.
 bool needs_others(FaultKind kind) {
@@ -36,7 +40,8 @@ class Drawer {
         elects_(scenario.elects),
         window_us_{0, window_ms * 1000},
         bunch_(choice.in(Range{window_us_.max / 2, window_us_.max}, Purpose::fault_at, 0, 1)),
-        all_(scenario.random_faults) {}
+        all_(scenario.random_faults),
+        offers_(scenario.offers) {}
 
   void draw(std::vector<PlannedFault>& to) const {
     if (!choice_.percent(spec_.chance_percent, Purpose::fault_on, whom_, 0)) return;
@@ -87,6 +92,8 @@ class Drawer {
         break;
       case FaultKind::damage_disk:
       case FaultKind::fail_read: return with_restart(fault, nth, to);
+      case FaultKind::action: return action(fault, nth, to);
+      case FaultKind::clock_step: fault.is_back = below(2, Purpose::fault_detail, nth) == 0; break;
       default: break;
     }
     to.push_back(fault);
@@ -105,6 +112,9 @@ class Drawer {
     std::span<const Moment> moments = spec_.after;
     if (moments.empty() && choice_.percent(all_.aimed_percent, Purpose::fault_aim, whom_, nth))
       moments = std::span(kMoments).first(elects_ ? kMoments.size() : kFixedLeaderMoments);
+    if (moments.empty() && spec_.fault == FaultKind::action &&
+        choice_.percent(50, Purpose::fault_aim, whom_, nth))
+      moments = kActionMoments;
     if (moments.empty()) return;
     const auto detail = [&](std::uint64_t which, std::uint64_t bound) {
       return below(bound, Purpose::fault_aim, which * 1000 + nth);
@@ -115,6 +125,30 @@ class Drawer {
     if (detail(5, 3) == 0) return;
     fault.node = kWhoActed;
     fault.peer = NodeId();
+  }
+
+  void action(PlannedFault fault, std::uint64_t nth, std::vector<PlannedFault>& to) const {
+    std::vector<std::string_view> names;
+    for (const std::string& name : spec_.names.empty() ? offers_.actions : spec_.names)
+      if (offers_.has_action(name)) names.emplace_back(name);
+    if (names.empty()) return;
+    const auto detail = [&](std::uint64_t which, std::uint64_t bound) {
+      return below(bound, Purpose::fault_detail, which * 1000 + nth);
+    };
+    // From 1 to 512 ms, each order of magnitude equally often.
+    const auto soon = [&] { return milliseconds(1 + detail(3, 512u >> detail(4, 8))); };
+    fault.action = names[detail(0, names.size())];
+    fault.peer = NodeId();
+    if (elects_ && detail(1, fault.action == "snapshot" ? 2 : 8) != 0) fault.node = kWhoLeads;
+    if (fault.action == "remove" && detail(2, 2) == 0) fault.lasts = soon();
+    to.push_back(fault);
+    if (fault.action != "add" || !offers_.has_action("promote")) return;
+    fault.action = "promote";
+    if (fault.after)
+      fault.wait = fault.wait + soon();
+    else
+      fault.at = fault.at + soon();
+    to.push_back(fault);
   }
 
   void draw_corruption(PlannedFault& fault, NodeId leader, NodeId follower,
@@ -240,6 +274,7 @@ class Drawer {
   Range window_us_;
   Time bunch_;  // the same for all kinds
   const RandomFaultsSpec& all_;
+  const Offers& offers_;
 };
 
 }  // namespace
@@ -247,7 +282,7 @@ class Drawer {
 void draw_random_faults(const Scenario& scenario, const RandomFault& kind, const Choice& choice,
                         std::uint32_t nodes, std::int64_t window_ms,
                         std::vector<PlannedFault>& to) {
-  if (nodes > 1 || !needs_others(kind.fault))
+  if (scenario.offers.has_fault(kind.fault) && (nodes > 1 || !needs_others(kind.fault)))
     Drawer(scenario, choice, kind, nodes, window_ms).draw(to);
 }
 

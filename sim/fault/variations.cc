@@ -21,8 +21,8 @@ const Scenario& varied(const Scenario& scenario, std::uint64_t on, Scenario& sto
   if (scenario.variations.empty()) return scenario;
   // Copying the variations would cost as much as a short run. A new member fails to compile here.
   const auto& [file, about, elects, seed, cluster, network, disk, clock, workload, faults,
-               random_faults, recover_within_ms, restart_all_after_ms, expect, variations] =
-      scenario;
+               random_faults, recover_within_ms, restart_all_after_ms, expect, time_scale_ms,
+               node_time_scale_ms, sometimes_percent, offers, variations] = scenario;
   storage = {file,
              about,
              elects,
@@ -37,6 +37,10 @@ const Scenario& varied(const Scenario& scenario, std::uint64_t on, Scenario& sto
              recover_within_ms,
              restart_all_after_ms,
              expect,
+             time_scale_ms,
+             node_time_scale_ms,
+             sometimes_percent,
+             offers,
              {}};
   for (std::size_t n = 0; n < variations.size(); ++n)
     if ((on >> n & 1) != 0) variations[n].apply(storage);

@@ -5,6 +5,7 @@
 #include <array>
 #include <exception>
 
+#include "core/base/crc32.h"
 #include "core/replica/replica_frame.h"
 #include "core/replica/replica_server.h"
 #include "core/replica/watched_server.h"
@@ -45,8 +46,13 @@ Checker& GuestCluster::begin(const RunContext& run) {
   code_.assign(run.world->node_count(), nullptr);
   thrown_.assign(run.plan->clients, 0);
   reached_.clear();
+  before_exit_.reset();
   reactions_ = {};
   other_dice_ = 0;
+  speed_.parts = ClockSpeed::kSame * std::max<int>(testing_.clock_speed, 1);
+  if (const std::int64_t own_ms = run.scenario->node_time_scale_ms; own_ms > 0)
+    speed_.parts = std::clamp<std::int64_t>(speed_.parts * own_ms / run.scenario->time_scale_ms, 1,
+                                            ClockSpeed::kSame * UINT16_MAX);
   return BlackBoxCluster::begin(run);
 }
 
@@ -64,6 +70,7 @@ HeldServer GuestCluster::make(const ServerSettings& settings) {
     auto made =
         std::make_unique<ReplicaServer>(testing_.make(), settings, &witness, &members_[node].post);
     code_[node.value() - 1] = &made->replica();
+    members_[node].server = made.get();
     server = std::move(made);
   }
   leave();
@@ -76,6 +83,8 @@ void GuestCluster::equip(ClientsSettings& clients) {
   BlackBoxCluster::equip(clients);
   clients.manners.has_del = testing_.has_del;
   clients.manners.has_cas = testing_.has_cas;
+  if (testing_.has_sessions) clients.manners.retry = Retry::with_session;
+  clients.manners.has_session_per_place = testing_.has_sessions;
   if (!testing_.workload) return;
   clients.make_request = [this](Request& request, std::uint64_t nth) {
     const auto dice = [this, client = request.client] {
@@ -84,6 +93,13 @@ void GuestCluster::equip(ClientsSettings& clients) {
     request.value = testing_.workload->ask(dice, request.client, nth);
     request.words = quorate::words(request.value);
   };
+}
+
+void GuestCluster::passed() {
+  BlackBoxCluster::add_coverage(before_exit_.emplace());  // it asks for state()
+  for (std::uint32_t n = 1; n <= run().world->node_count(); ++n)
+    if (run().world->is_up(NodeId(n)) && members_[NodeId(n)].server != nullptr)
+      members_[NodeId(n)].server->exit_orderly();
 }
 
 void GuestCluster::dice_changed() {
@@ -95,7 +111,10 @@ void GuestCluster::dice_changed() {
 }
 
 void GuestCluster::add_coverage(Coverage& to) const {
-  BlackBoxCluster::add_coverage(to);
+  if (before_exit_)
+    to = *before_exit_;
+  else
+    BlackBoxCluster::add_coverage(to);
   to.reached = reached_;
 }
 
@@ -141,14 +160,37 @@ Time GuestCluster::clock_of(NodeId node, Time /*last*/) {
   if (!is_ending_) {
     now_ = run().world->now();
     members_[node].clock = run().world->clock(node).shows(now_);
+    members_[node].wall_step = run().world->clock(node).wall_step();
   }
   return members_[node].clock;
+}
+
+Duration GuestCluster::wall_clock_of(NodeId node) {
+  const Time clock = clock_of(node, {});
+  return microseconds(kFirstWallSecond * 1'000'000 + speed_.for_node(clock.us()) +
+                      speed_.for_node(members_[node].wall_step.us()));
+}
+
+bool GuestCluster::sometimes(NodeId node, std::string_view name) {
+  const Evidence& evidence = checker().evidence();
+  const Duration half = microseconds(evidence.recover_within.us() / 2);
+  if (now_ >= evidence.first_settling || now_ + half >= evidence.must_succeed_from) return false;
+  const Choice of_seed(run().plan->world.seed);
+  const std::uint64_t whom = crc32(as_bytes(name));
+  if (!of_seed.percent(run().scenario->sometimes_percent, Purpose::sometimes, whom, 0))
+    return false;
+  const std::uint64_t one_in = std::uint64_t{2} << of_seed.below(6, Purpose::sometimes, whom, 1);
+  const std::uint64_t nth = ++members_[node].asked_sometimes * kFirstClient + node.value();
+  if (run().world->choice().below(one_in, Purpose::sometimes, whom, nth) != 0) return false;
+  if (is_recorded()) note(node, "sometimes: " + shown(name));
+  return true;
 }
 
 void GuestCluster::enter(NodeId node, const char* call, std::uint32_t from, std::string_view text) {
   const Time clock = clock_of(node, {});
   call_site->enter(node.value(), now_.us(), call, text, from);
-  begin_turn(clock_speed().for_node(clock.us()), members_[node].dice);
+  begin_turn(speed_.for_node(clock.us()), members_[node].dice,
+             speed_.for_node(members_[node].wall_step.us()));
   from_ = from;
   message_ = text;
   sends_ = sent_bytes_ = 0;
@@ -168,10 +210,26 @@ std::string GuestCluster::state_of(NodeId node) {
   return state;
 }
 
+NodeSet GuestCluster::voters(NodeId node) {
+  enter(node, "reported_voters", 0, {});
+  const auto reported = [&]() noexcept { return inspect(node)->reported_voters(); }();
+  leave();
+  NodeSet voters = 0;
+  for (const std::uint32_t voter : reported) {
+    if (voter >= 1 && voter <= code_.size())
+      voters |= bit(NodeId(voter));
+    else
+      broken(node, "reported_voters() has node " + std::to_string(voter) + ": the nodes are 1 to " +
+                       std::to_string(code_.size()));
+  }
+  return voters;
+}
+
 void GuestCluster::call_begins(NodeId node, const char* call, std::uint32_t from,
                                std::string_view text) {
   const std::string_view name = call;
   is_ending_ = name == "its destructor";
+  is_exiting_ = name == "on_orderly_exit";
   if (is_recorded() && name == "start") note(node, "starts");
   // In a picture the arrow says it.
   if (is_recorded() && name == "on_message" && checker().verdict().sound())
@@ -184,7 +242,7 @@ void GuestCluster::call_ends(NodeId node) {
   if (is_ending_) {
     code_[node.value() - 1] = nullptr;
     if (is_recorded()) take_output();  // or it would be shown as that of the next node
-  } else {
+  } else if (!is_exiting_) {           // or else there is nothing left to look at
     const std::uint64_t dice = members_[node].dice;
     if (is_recorded()) note_description(node);
     members_[node].dice = dice;  // a trace must not change the run
@@ -243,7 +301,9 @@ void GuestCluster::check_invariant() {
 void GuestCluster::applied(NodeId node, std::uint64_t index, std::string_view command) {
   if (is_recorded() && !is_ending_)
     note(node, "has carried out command " + std::to_string(index) + ": " + shown(command));
-  checker().carried_out(node, index, command);
+  // The model of a workload knows its requests without their sessions.
+  const bool strips = testing_.workload && testing_.has_sessions;
+  checker().carried_out(node, index, strips ? split_once(command).command : command);
 }
 
 void GuestCluster::noted(NodeId node, std::string_view line) {

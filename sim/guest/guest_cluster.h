@@ -7,12 +7,18 @@
 #include <quorate/test.h>
 
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "core/replica/late_post.h"
 #include "core/replica/witness.h"
+#include "sim/guest/replica_damage.h"
 #include "sim/run/black_box_cluster.h"
+
+namespace quorate {
+class ReplicaServer;
+}
 
 namespace quorate::sim {
 
@@ -25,6 +31,9 @@ class GuestCluster final : public BlackBoxCluster, private Witness {
   HeldServer make(const ServerSettings& settings) override;
   Checker& begin(const RunContext& run) override;
   void equip(ClientsSettings& clients) override;
+  FormatFaults* format_faults() override { return &damage_; }
+  NodeSet voters(NodeId node) override;
+  void passed() override;
   void dice_changed() override;
   void add_coverage(Coverage& to) const override;
 
@@ -37,7 +46,10 @@ class GuestCluster final : public BlackBoxCluster, private Witness {
   struct Member {
     LatePost post;
     std::uint64_t dice = 0;  // of what its code draws from the system
-    Time clock;              // what it showed last
+    Time clock;              // what it showed last ...
+    Duration wall_step;      // ... and how far its wall clock had been set
+    std::uint64_t asked_sometimes = 0;
+    ReplicaServer* server = nullptr;  // of a Replica; stale while it is down
   };
 
   // The messages that replicas send in reaction to messages.
@@ -58,11 +70,11 @@ class GuestCluster final : public BlackBoxCluster, private Witness {
   // Witness
   void call_begins(NodeId node, const char* call, std::uint32_t from,
                    std::string_view text) override;
-  ClockSpeed clock_speed() const override {
-    return {ClockSpeed::kSame * std::max<int>(testing_.clock_speed, 1)};
-  }
+  ClockSpeed clock_speed() const override { return speed_; }
   std::uint64_t other_dice() const override { return other_dice_; }
   Time clock_of(NodeId node, Time last) override;
+  Duration wall_clock_of(NodeId node) override;
+  bool sometimes(NodeId node, std::string_view name) override;
   void call_ends(NodeId node) override;
   void sends(std::size_t bytes) override;
   void applied(NodeId node, std::uint64_t index, std::string_view command) override;
@@ -72,10 +84,13 @@ class GuestCluster final : public BlackBoxCluster, private Witness {
   void threw(NodeId node, std::string_view what) override;
 
   const Testing& testing_;
+  ClockSpeed speed_;
+  ReplicaDamage damage_;
   PerNode<Member> members_;
   std::vector<const Inspectable*> code_;  // by node - 1; null: down
   std::vector<std::uint64_t> thrown_;     // by client: dice for the workload so far
   std::map<std::string, std::uint64_t> reached_;
+  std::optional<Coverage> before_exit_;
   Reactions reactions_;
   std::uint64_t other_dice_ = 0;
   // Of the last call:
@@ -84,6 +99,7 @@ class GuestCluster final : public BlackBoxCluster, private Witness {
   std::string_view message_;
   std::uint64_t sends_ = 0;
   std::uint64_t sent_bytes_ = 0;
+  bool is_exiting_ = false;
   bool is_ending_ = false;  // the replica under way is being destroyed
 };
 

@@ -1,7 +1,9 @@
 #include "sim/guest/guest_format.h"
 
+#include "core/base/bad_input.h"
+#include "reports/utf8.h"
 #include "sim/json/json_text.h"
-#include "sim/scenario/scenario_format.h"
+#include "sim/json/wording.h"
 #include "sim/scenario/scenario_keys.h"
 
 namespace quorate::sim {
@@ -55,9 +57,21 @@ ScenarioFormat::Keys guest_keys() {
 
 }  // namespace
 
-const ScenarioFormat& guest_format() {
-  static const ScenarioFormat format(kLooseMessages, true, guest_keys());
-  return format;
+GuestFormat::GuestFormat(const Testing& testing)
+    : ScenarioFormat(kGuestFeatures, true, guest_keys()),
+      offers_{testing.actions, testing.survives_damage && !testing.make_server},
+      has_own_workload_(testing.workload != nullptr) {}
+
+void GuestFormat::check(const Scenario& scenario, const Place& whole) const {
+  for (const std::string& name : offers_.actions)
+    if (name.empty() || std::ssize(name) > kLongestAction || reports::printable(name) != name)
+      throw BadInput("Testing::actions: " + in_quotes(name) + " is no name: it takes 1 to " +
+                     std::to_string(kLongestAction) + " printable bytes");
+  if (has_own_workload_ && !scenario.workload.operations.empty())
+    whole.key("workload")
+        .key("operations")
+        .complain(
+            "these are operations of registers, but the clients ask what Testing::workload says");
 }
 
 }  // namespace quorate::sim

@@ -1,10 +1,25 @@
-// The scenario files of users' nodes.
+// The scenario files of users' Replicas and Servers.
 #pragma once
 
-#include "sim/scenario/scenario_json.h"
+#include <quorate/test.h>
+
+#include "sim/scenario/scenario_format.h"
 
 namespace quorate::sim {
 
-const ScenarioFormat& guest_format();
+inline constexpr Features kGuestFeatures =
+    kLooseMessages | kOneFile | kCommonClients | kCalledCode | kWallClock | kActions;
+
+class GuestFormat final : public ScenarioFormat {
+ public:
+  explicit GuestFormat(const Testing& testing = {});
+
+  Offers offers() const override { return offers_; }
+  void check(const Scenario& scenario, const reading::Place& whole) const override;
+
+ private:
+  Offers offers_;
+  bool has_own_workload_;
+};
 
 }  // namespace quorate::sim

@@ -5,12 +5,21 @@
 #include <utility>
 
 #include "core/base/bad_input.h"
+#include "sim/guest/failover_time.h"
 #include "sim/guest/guest_cluster.h"
-#include "sim/guest/guest_format.h"
 #include "sim/guest/guest_swarms.h"
 #include "sim/json/wording.h"
+#include "sim/scenario/scenario_keys.h"
 
 namespace quorate::sim {
+
+namespace {
+
+bool is_rescaled(const Scenario& scenario) {
+  return scenario.node_time_scale_ms > 0 && scenario.node_time_scale_ms != scenario.time_scale_ms;
+}
+
+}  // namespace
 
 GuestKind::GuestKind(Testing testing, std::string program,
                      std::optional<reports::SourceLine> source)
@@ -22,7 +31,34 @@ std::unique_ptr<Cluster> GuestKind::make_cluster() const {
   return std::make_unique<GuestCluster>(testing_, model_ ? &*model_ : nullptr);
 }
 
-const ScenarioFormat& GuestKind::format() const { return guest_format(); }
+std::string GuestKind::describe(const Scenario& scenario, std::uint32_t nodes) const {
+  const std::string counted = NodeKind::describe(scenario, nodes);
+  if (!is_rescaled(scenario)) return counted;
+  return counted + ", whose clocks count " + std::to_string(scenario.node_time_scale_ms) +
+         " ms in " + std::to_string(scenario.time_scale_ms);
+}
+
+void GuestKind::fit(Scenario& scenario) const {
+  if (sound_ != nullptr) return sound_->fit(scenario);
+  if (scenario.time_scale_ms == 0 || scenario.node_time_scale_ms > 0 || testing_.clock_speed > 1)
+    return;
+  scenario.node_time_scale_ms =
+      std::clamp<std::int64_t>(testing_.election_timeout.count(), 0, reading::kLongestMs);
+  if (scenario.node_time_scale_ms > 0) return;
+  if (!failover_) failover_ = measure_failover(*this);
+  scenario.node_time_scale_ms = election_timeout_ms(*failover_, scenario.time_scale_ms);
+}
+
+void GuestKind::pin(Scenario& scenario) const {
+  if (!is_rescaled(scenario)) scenario.time_scale_ms = scenario.node_time_scale_ms = 0;
+}
+
+std::vector<ScenarioChange> GuestKind::simplifications() const {
+  std::vector<ScenarioChange> changes = NodeKind::simplifications();
+  changes.emplace_back([](Scenario& of) { of.sometimes_percent = Scenario().sometimes_percent; });
+  return changes;
+}
+
 std::vector<NamedScenario> GuestKind::scenarios() const { return guest_swarms(); }
 
 std::vector<std::string> GuestKind::probes_of(const std::vector<Scenario>& /*scenarios*/) const {

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 
+#include "sim/guest/guest_format.h"
 #include "sim/guest/workload_model.h"
 #include "sim/run/node_kind.h"
 
@@ -19,7 +20,11 @@ class GuestKind final : public NodeKind {
   std::optional<reports::SourceLine> source() const override { return source_; }
   std::unique_ptr<Cluster> make_cluster() const override;
   bool any_majority_suffices() const override { return testing_.any_majority_suffices; }
-  const ScenarioFormat& format() const override;
+  std::string describe(const Scenario& scenario, std::uint32_t nodes) const override;
+  const ScenarioFormat& format() const override { return format_; }
+  void fit(Scenario& scenario) const override;
+  void pin(Scenario& scenario) const override;
+  std::vector<ScenarioChange> simplifications() const override;
   std::vector<NamedScenario> scenarios() const override;
   std::vector<std::string> probes_of(const std::vector<Scenario>& scenarios) const override;
   bool has_register_history() const override { return !model_; }
@@ -36,6 +41,8 @@ class GuestKind final : public NodeKind {
   std::optional<WorkloadModel> model_;
   std::string mistake_;
   const GuestKind* sound_ = nullptr;
+  GuestFormat format_{testing_};
+  mutable std::optional<Duration> failover_;  // once it is measured
 };
 
 }  // namespace quorate::sim

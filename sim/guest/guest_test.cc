@@ -111,7 +111,7 @@ sim::GuestKind kind_of(const Testing& of) { return {of, "./test"}; }
 
 sim::Scenario built_in(const char* name) { return sim::find_scenario(kind_of({}), name); }
 sim::Scenario scenario_of(std::string_view text, const char* name) {
-  return sim::read_scenario(sim::guest_format(), text, name);
+  return sim::read_scenario(sim::GuestFormat(), text, name);
 }
 
 reports::SweepResult swept(const Testing& of, const char* scenario, int jobs = 2,
@@ -255,7 +255,7 @@ TEST_CASE("guests: a failing run shrinks to the faults that matter, and still fa
   CHECK(shrunk->scenario.workload.writes.max <= 2);
   // As a person would save and play it.
   const sim::Scenario read =
-      scenario_of(sim::write_scenario(sim::guest_format(), shrunk->scenario), "smaller.json");
+      scenario_of(sim::write_scenario(sim::GuestFormat(), shrunk->scenario), "smaller.json");
   CHECK(sim::replay(kind_of(subject), read, read.seed).violations.size() == 1);
   CHECK_FALSE(sim::shrink(kind_of(testing<Mistake::none>()), small, 1).has_value());
 }

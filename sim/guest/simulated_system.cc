@@ -18,7 +18,6 @@ SimulatedSystem simulated_system;
 
 namespace {
 
-constexpr std::int64_t kMillennium = 946'684'800;  // in seconds since 1970
 constexpr std::uint64_t kMostAsked = 10'000'000;
 
 std::uint64_t drawn() { return mix(*simulated_system.dice += 0x9E3779B97F4A7C15u); }
@@ -49,6 +48,10 @@ timespec as_timespec(std::int64_t us, std::int64_t since_s) {
   return time;
 }
 
+timespec wall_time() {
+  return as_timespec(clock_us() + simulated_system.wall_step_us, kFirstWallSecond);
+}
+
 bool is_calendar(clockid_t clock) {
   return clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE || clock == CLOCK_TAI;
 }
@@ -68,14 +71,14 @@ extern "C" {
 int clock_gettime(clockid_t clock, timespec* to) noexcept {
   static auto* const real = next<int(clockid_t, timespec*)>("clock_gettime");
   if (!in_turn()) return real(clock, to);
-  *to = as_timespec(clock_us(), is_calendar(clock) ? kMillennium : 0);
+  *to = is_calendar(clock) ? wall_time() : as_timespec(clock_us(), 0);
   return 0;
 }
 
 int gettimeofday(timeval* to, void* zone) noexcept {
   static auto* const real = next<int(timeval*, void*)>("gettimeofday");
   if (!in_turn()) return real(to, zone);
-  const timespec time = as_timespec(clock_us(), kMillennium);
+  const timespec time = wall_time();
   *to = {time.tv_sec, time.tv_nsec / 1000};
   return 0;
 }
@@ -83,14 +86,14 @@ int gettimeofday(timeval* to, void* zone) noexcept {
 int timespec_get(timespec* to, int base) noexcept {
   static auto* const real = next<int(timespec*, int)>("timespec_get");
   if (!in_turn() || base != TIME_UTC) return real(to, base);
-  *to = as_timespec(clock_us(), kMillennium);
+  *to = wall_time();
   return base;
 }
 
 time_t time(time_t* to) noexcept {
   static auto* const real = next<time_t(time_t*)>("time");
   if (!in_turn()) return real(to);
-  const time_t seconds = as_timespec(clock_us(), kMillennium).tv_sec;
+  const time_t seconds = wall_time().tv_sec;
   if (to != nullptr) *to = seconds;
   return seconds;
 }

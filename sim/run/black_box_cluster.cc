@@ -30,8 +30,7 @@ void BlackBoxCluster::equip(ClientsSettings& clients) {
                      .times_tries = true,
                      .grows_patient = true,
                      .follows_hints = true,
-                     .has_readers = true,
-                     .pipelines = false};
+                     .has_readers = true};
 }
 
 void BlackBoxCluster::add_coverage(Coverage& to) const { checker_.add_coverage(to); }

@@ -48,6 +48,8 @@ class Cluster {
   // For `explore`: adds what that node has done in its last turn, if a crash can follow right
   // after.
   virtual void add_moments(NodeId /*node*/, std::vector<After>& /*to*/) const {}
+  // The run is over, and no check has objected. The nodes get no further turn.
+  virtual void passed() {}
   // At the end.
   virtual void add_coverage(Coverage& to) const = 0;
   // Ends the sentence of a violation: what its reader should know of the simulator in this run.

@@ -78,6 +78,8 @@ class NodeKind {
   virtual std::vector<NamedScenario> scenarios() const = 0;
   // Where a kind has several protocols: the name of this scenario's.
   virtual std::string profile_name(const Scenario& /*scenario*/) const { return {}; }
+  // Completes a scenario that has been read with what only runs of these nodes can tell.
+  virtual void fit(Scenario& /*scenario*/) const {}
   // Writes down what the scenario's seed draws from the kind's own keys. The rest is pinned.
   virtual void pin(Scenario& /*scenario*/) const {}
   // For `shrink`: each change puts a key back to its plainest value.

@@ -221,8 +221,14 @@ void Runner::turns_over() {
   world_.turned().clear();
 }
 
+bool Runner::can_recover() const {
+  const Membership& membership = faults_.membership();
+  return membership.is_within_budget() &&
+         checker_->can_recover(faults_.down_for_good() & ~membership.retired());
+}
+
 void Runner::require_writes() {
-  const bool must = checker_->can_recover(faults_.down_for_good());
+  const bool must = can_recover();
   const Duration within = milliseconds(scenario_->recover_within_ms);
   checker_->writes_must_succeed_from(must ? faults_.over_at() + within : Time::never(), within);
   clients_.be_patient(faults_.over_at(), microseconds(within.us() / 2));
@@ -262,13 +268,12 @@ void Runner::list_openings() {
 bool Runner::is_over() {
   using Next = event::Settling::Next;
   if (world_.now() < faults_.over_at()) return false;
-  const Next next = checker_->settle(
-      {.gone = faults_.down_for_good(),
-       .had_faults = faults_.struck() > 0,
-       .may_write = clients_.draw_writes() && checker_->can_recover(faults_.down_for_good()),
-       .faults_over_at = faults_.over_at(),
-       .since = std::max(faults_.over_at(), clients_done_at_),
-       .within = milliseconds(scenario_->recover_within_ms)});
+  const Next next = checker_->settle({.gone = faults_.down_for_good(),
+                                      .had_faults = faults_.struck() > 0,
+                                      .may_write = clients_.draw_writes() && can_recover(),
+                                      .faults_over_at = faults_.over_at(),
+                                      .since = std::max(faults_.over_at(), clients_done_at_),
+                                      .within = milliseconds(scenario_->recover_within_ms)});
   clients_done_ = next != Next::write;
   if (next == Next::write) {
     clients_.write_once_more();
@@ -284,6 +289,7 @@ void Runner::end() {
   if (!checker_->verdict().sound() || is_given_up_) return;
   guarded([this] {
     checker_->end(faults_.down_for_good());
+    if (checker_->verdict().sound()) cluster_->passed();
     if (scenario_->expect == ExpectSpec()) return;
     // A mistake changes what happens: that alone is not what should give it away.
     const bool has_digest = seed_ == scenario_->seed && kind_.without_mistake() == nullptr;

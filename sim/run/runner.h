@@ -63,6 +63,7 @@ class Runner {
   void strike(std::uint32_t alarm);
   void strike_fired();
   void record(const PlannedFault* fault);
+  bool can_recover() const;
   void require_writes();
   [[gnu::noinline]] void step_ended();
   void list_openings();

@@ -12,6 +12,8 @@ constexpr std::int64_t kMostRoomBytes = 1'000'000'000;
 
 Shape node_name() { return text(1, 20, TextForm::node); }
 
+Shape action_name() { return text(1, kLongestAction, TextForm::sentence); }
+
 template <class Enum>
 Shape some_of() {
   return list(words(words_of<Enum>()), 1, 32);
@@ -82,6 +84,13 @@ const Fields<FaultEntry>& all_keys() {
       field("among_last", &FaultEntry::among_last, whole(0, kHighestLsn),
             "the record is one of the last N that can be damaged, notes and snapshots included; 0: "
             "any"),
+      field("name", &FaultEntry::name, action_name(), "the action, one that the nodes offer"),
+      field("subject", &FaultEntry::peer, node_name(),
+            "the node that the action is about; without it, a suitable one is drawn"),
+      field("shutdown_after_ms", &FaultEntry::for_ms, whole(0, kLongestMs),
+            "of `remove`: this much later the subject is shut down for good, if it is no voter "
+            "any more; 0: never"),
+      field("back", &FaultEntry::back, of_kind(ShapeKind::flag), "whether the clock is set back"),
   };
   return table;
 }
@@ -142,6 +151,10 @@ Fields<RandomFault> random_keys_of(const FaultRow& kind) {
         field("parts", &RandomFault::parts, some_of<CorruptPart>(),
               {"each fault draws its `part` from these; without it, from record, head and ack",
                kRecords}));
+  if (kind.needs("name"))
+    table.add(field("names", &RandomFault::names, list(action_name(), 1, 32),
+                    "each action draws its name from those of these that the nodes offer; without "
+                    "it, from all that they offer"));
   if (kind.kind == FaultKind::crash)
     table.add(
         field("leader_gone_percent", &RandomFault::leader_gone_percent, whole(0, 100),

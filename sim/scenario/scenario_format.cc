@@ -18,9 +18,10 @@ ScenarioFormat::ScenarioFormat(Features features, bool elects, Keys keys)
 std::string ScenarioFormat::refusal(Features missing) const {
   constexpr std::pair<Features, const char*> kReasons[] = {
       {kRecords, "this needs a reading of the nodes' records and frames, whose format is unknown"},
-      {kFullClients,
-       "clients of these nodes send one request at a time: a drawn SET, GET, DEL or CAS"},
-      {kRawSockets, "this is not simulated for these nodes"},
+      {kFullClients, "clients of these nodes send only plain requests: SET, GET, DEL or CAS"},
+      {kCommonClients, "clients of these nodes send one drawn request at a time"},
+      {kActions, "these nodes have no actions"},
+      {kRawSockets | kOneFile | kCalledCode | kWallClock, "this is not simulated for these nodes"},
       {kLooseMessages, "these nodes speak TCP, which keeps the order of messages"},
       {kListedProbes, "the probes of these nodes are not known in advance; use sweep --need-probe"},
       {kFixedLeader, "this is for a cluster with a fixed leader, but here any node may lead"}};

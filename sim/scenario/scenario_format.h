@@ -29,6 +29,7 @@ class ScenarioFormat {
 
   // The only number of nodes that the kind can have. 0: scenarios choose.
   virtual std::int64_t fixed_nodes() const { return 0; }
+  virtual Offers offers() const { return {}; }
   // Why a key is refused that needs the features `missing`.
   virtual std::string refusal(Features missing) const;
   // Complains of what the common checks (scenario_sense.h) can't know.

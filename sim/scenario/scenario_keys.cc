@@ -18,7 +18,7 @@ constexpr std::int64_t kMostProbes = 100;
 constexpr std::int64_t kLargestAmount = 1'000'000'000;
 constexpr std::int64_t kFastestDriftPpm = 200'000;
 
-constexpr Scope kElectedClients = kElectedLeader | kFullClients;
+constexpr Scope kElectedClients = kElectedLeader | kCommonClients;
 
 Shape percent() { return whole(0, 100); }
 Shape count() { return range(0, kMostRequests); }
@@ -61,7 +61,9 @@ Fields<DiskSpec> disk_keys() {
 
 Fields<ClockSpec> clock_keys() {
   return {{field("drift_ppm", &ClockSpec::drift_ppm, range(-kFastestDriftPpm, kFastestDriftPpm),
-                 "how many millionths each node's clock runs too fast, or too slow if negative")}};
+                 "how many millionths each node's clock runs too fast, or too slow if negative"),
+           field("skew_us", &ClockSpec::skew_us, whole(0, ClockSpec().skew_us),
+                 "how far apart the nodes' clocks are at the beginning, at most")}};
 }
 
 Fields<Operation> operation_keys(OperationKind kind, std::string_view about, Scope scope = 0) {
@@ -98,8 +100,8 @@ Variants<Operation> operations() {
        operation_keys(OperationKind::get, "read the key"),
        operation_keys(OperationKind::del, "delete the key"),
        operation_keys(OperationKind::cas, "write `value` if the key holds `from`", kElectedClients),
-       operation_keys(OperationKind::incr, "add `by` to the key's integer"),
-       operation_keys(OperationKind::append, "append `value` to the key's value")}};
+       operation_keys(OperationKind::incr, "add `by` to the key's integer", kFullClients),
+       operation_keys(OperationKind::append, "append `value` to the key's value", kFullClients)}};
 }
 
 // How clients use their connections.
@@ -108,17 +110,17 @@ Fields<WorkloadSpec> connection_keys() {
       field("pipeline", &WorkloadSpec::pipeline, range(1, kMostUnderWay),
             {"how many requests a client may have in flight on its connection: it sends the next "
              "ones before the first is answered",
-             kFullClients}),
+             kCommonClients}),
       field("pipelined_percent", &WorkloadSpec::pipelined_percent, percent(),
             {"percentage of clients that pipeline; the others have one request at a time",
-             kFullClients}),
+             kCommonClients}),
       field("asks_leader_percent", &WorkloadSpec::asks_leader_percent, percent(),
             {"percentage of clients that know the leader and ask it; the others stay with any node "
              "as long as it answers",
              kElectedClients}),
       field("stays_percent", &WorkloadSpec::stays_percent, percent(),
-            {"percentage of clients that retry on the same connection, whatever the answer, and "
-             "change nodes only when they can't connect",
+            {"percentage of clients that stay with their node as long as they can connect; those "
+             "of replicas also leave when it sends them elsewhere",
              kElectedClients}),
       field("half_close_percent", &WorkloadSpec::half_close_percent, percent(),
             {"how often a client shuts its sending side after it has sent; it reads the answers "
@@ -126,7 +128,7 @@ Fields<WorkloadSpec> connection_keys() {
              kFullClients}),
       field("hang_up_percent", &WorkloadSpec::hang_up_percent, percent(),
             {"how often a client closes its connection while it still waits for answers",
-             kFullClients}),
+             kCommonClients}),
       field(
           "visit_every_ms", &WorkloadSpec::visit_every_ms, whole(0, kLongestMs),
           {"the mean pause between connections of a stranger, who sends what no client or member "
@@ -177,12 +179,12 @@ Fields<WorkloadSpec> workload_keys() {
       field("setnx_percent", &WorkloadSpec::setnx_percent, percent(),
             {"percentage of the writes remaining after that which take effect only if the key is "
              "absent",
-             kElectedClients}),
+             kElectedLeader | kFullClients}),
   }};
   const Fields<WorkloadSpec> connection = connection_keys();
   table.fields.insert(table.fields.end(), connection.fields.begin(), connection.fields.end());
   table.add(items("operations", &WorkloadSpec::operations, {1, kMostOperations}, operations(),
-                  {"the requests one by one", kFullClients}));
+                  {"the requests one by one", kCommonClients}));
   table.alone = "operations";
   table.beside = {"pipeline"};
   return table;
@@ -220,6 +222,10 @@ Fields<ClusterSpec> common_cluster_keys() {
             {"what node-1, node-2, ... is called in this file and in its trace: a capital letter, "
              "letters and digits",
              kElectedLeader}),
+      field("spares", &ClusterSpec::spares, range(0, kMostFollowers),
+            {"how many of the nodes, the last ones, begin outside the configuration, if the nodes "
+             "offer the action `add`; one node never does",
+             kActions}),
       field("write_timeout_ms", &ClusterSpec::write_timeout_ms, whole(1, kLongestMs),
             "how long a write waits for its quorum before its client gets a timeout"),
   }};
@@ -248,6 +254,16 @@ Fields<Scenario> scenario_keys(std::vector<Field<Scenario>> own,
       field("restart_all_after_ms", &Scenario::restart_all_after_ms, whole(0, kLongestMs),
             "a node that a fault would leave down for good starts again after this long; for "
             "protocols in which not every majority of the nodes is enough"),
+      field("time_scale_ms", &Scenario::time_scale_ms, whole(0, kLongestMs),
+            {"the election timeout for which the durations of this file are written: the nodes' "
+             "clocks run as much faster as their own timeout is longer; 0: they don't",
+             kCalledCode}),
+      field("node_time_scale_ms", &Scenario::node_time_scale_ms, whole(0, kLongestMs),
+            {"the nodes' own election timeout, for `time_scale_ms`; 0: it is "
+             "`Testing::election_timeout`, or else measured",
+             kCalledCode}),
+      field("sometimes_percent", &Scenario::sometimes_percent, percent(),
+            {"percentage of the names given to `sometimes()` that a seed turns on", kCalledCode}),
       part("expect", &Scenario::expect, expect_keys(),
            "the expected result, with every seed; the protocol's own checks always run"),
   }};

@@ -31,7 +31,8 @@ std::string_view to_text(InjectedAck ack) {
 }
 std::string_view to_text(Moment moment) {
   return word_of(moment, {"append", "sync", "ship", "ack", "reply", "commit", "vote", "election",
-                          "truncation", "snapshot", "transfer", "install", "start", "repair"});
+                          "truncation", "snapshot", "transfer", "install", "start", "repair",
+                          "action"});
 }
 
 }  // namespace quorate::sim

@@ -105,10 +105,24 @@ void check_fault(const FaultEntry& fault, const Place& at, const NodeNames& node
   if (fault.part > CorruptPart::ack && fault.lsn != 0)
     at.key("lsn").complain("has no effect with this `part`; leave it out");
   if (fault.peer.empty()) return;
+  if (fault.fault == FaultKind::action) return nodes.check(fault.peer, at.key("subject"));
   if (fault.group > 1) at.key("group").complain("is cut off from all others: leave out `peer`");
   nodes.check(fault.peer, at.key("peer"));
   if (fault.peer == fault.node)
     at.key("peer").complain("a link has two ends, but node is " + in_quotes(fault.node) + " too");
+}
+
+void check_offered(const FaultEntry& fault, const Place& at, const Offers& offers) {
+  if (fault.fault == FaultKind::damage_disk && !offers.survives_damage)
+    at.key("fault").complain("this needs a Replica, and Testing::survives_damage");
+  if (fault.fault != FaultKind::action) return;
+  const Words known(offers.actions.begin(), offers.actions.end());
+  if (!offers.has_action(fault.name))
+    at.key("name").complain("these nodes have no action " + in_quotes(fault.name) +
+                            did_you_mean(fault.name, known) +
+                            " (actions: " + (known.empty() ? "none" : joined(known)) + ")");
+  if (fault.for_ms > 0 && fault.name != "remove")
+    at.key("shutdown_after_ms").complain("has an effect only on \"remove\"; leave it out");
 }
 
 // Or else the run would be played up to its limit, and then reported as a violation.
@@ -127,7 +141,7 @@ void check_wake_ups(const std::vector<FaultEntry>& faults, const Place& at) {
 // The other events show only to a reader of the protocol.
 void check_visible_events(const Scenario& scenario, const Place& at) {
   const auto check = [](Moment did, const Place& place) {
-    const Words seen{"append", "sync", "ship", "reply", "election", "start"};
+    const Words seen{"append", "sync", "ship", "reply", "election", "start", "action"};
     if (std::find(seen.begin(), seen.end(), to_text(did)) == seen.end())
       place.complain(in_quotes(to_text(did)) +
                      " can't be seen in these nodes (events: " + joined(seen) + ")");
@@ -181,8 +195,12 @@ void check_sense(const ScenarioFormat& format, const Scenario& scenario, const P
     if (const std::string& node = scenario.workload.operations[i].node; !node.empty())
       nodes.check_numbered(node, operations.item(i).key("node"));
   const Place faults = whole.key("faults");
-  for (std::size_t i = 0; i < scenario.faults.size(); ++i)
+  for (std::size_t i = 0; i < scenario.faults.size(); ++i) {
     check_fault(scenario.faults[i], faults.item(i), nodes, scenario.elects);
+    check_offered(scenario.faults[i], faults.item(i), scenario.offers);
+  }
+  if (scenario.node_time_scale_ms > 0 && scenario.time_scale_ms == 0)
+    whole.key("node_time_scale_ms").complain("has no effect without \"time_scale_ms\"");
   check_wake_ups(scenario.faults, faults);
   format.check(scenario, whole);
 }

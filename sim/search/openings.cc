@@ -18,6 +18,7 @@ class Menu {
  public:
   Menu(const Opening& opening, const Scenario& scenario, Features features)
       : features_(features),
+        actions_(scenario.offers.actions),
         topology_(topology_of(scenario)),
         nodes_(topology_.most_nodes(scenario.cluster)) {
     at_.after = opening.after;
@@ -38,6 +39,7 @@ class Menu {
   void strike_node(const std::string& node) {
     FaultEntry fault = at_;
     fault.node = node;
+    if (fault.fault == FaultKind::action) return add_each_action(fault);
     if (fault.fault == FaultKind::crash) all_.push_back(fault);  // and never comes back
     add_each_length(fault);
   }
@@ -45,6 +47,22 @@ class Menu {
   std::vector<FaultEntry> all() { return std::move(all_); }
 
  private:
+  // With each subject, but for the actions whose subject is a node that is still empty, or none.
+  void add_each_action(FaultEntry fault) {
+    for (const std::string& name : actions_) {
+      fault.name = name;
+      fault.peer.clear();
+      if (name == "add" || name == "promote" || name == "snapshot") {
+        all_.push_back(fault);
+        continue;
+      }
+      for (std::uint32_t subject = 1; subject <= nodes_; ++subject) {
+        fault.peer = topology_.name_of(NodeId(subject));
+        if (name != "transfer" || fault.peer != fault.node) all_.push_back(fault);
+      }
+    }
+  }
+
   void add_each_length(FaultEntry fault) {
     const FaultRow& row = row_of(fault.fault);
     for (const std::int64_t ms : kLasts_ms) {
@@ -53,6 +71,7 @@ class Menu {
       if (row.takes("by_us")) fault.by_us = fault.fault == FaultKind::wake_up ? 1000 : ms * 1000;
       if (!all_.empty() && all_.back() == fault) return;  // this kind has no length
       all_.push_back(fault);
+      if (row.takes("back")) all_.emplace_back(fault).back = true;
       if (fault.fault != FaultKind::crash) continue;
       all_.push_back(fault);
       all_.back().kills = true;
@@ -93,6 +112,7 @@ class Menu {
   }
 
   Features features_;
+  const std::vector<std::string>& actions_;
   Topology topology_;
   std::uint32_t nodes_;
   FaultEntry at_;

@@ -76,7 +76,9 @@ Scenario scenario_called(const NodeKind& kind, const std::string& word, int dept
 }  // namespace
 
 Scenario find_scenario(const NodeKind& kind, const std::string& word) {
-  return scenario_called(kind, word, 0);
+  Scenario scenario = scenario_called(kind, word, 0);
+  kind.fit(scenario);
+  return scenario;
 }
 
 std::vector<Scenario> default_scenarios(const NodeKind& kind) {

@@ -97,6 +97,8 @@ void fewer_nodes(const NodeKind& kind, const Scenario& from, const Attempt& atte
       remove_node(copy, gone);
       kind.remove_node(copy, gone);
       copy.cluster.*count = {now - 1, now - 1};
+      const std::int64_t spares = from.cluster.spares.max;
+      if (gone > now - spares) copy.cluster.spares = {spares - 1, spares - 1};
     });
 }
 
@@ -166,6 +168,7 @@ void plainer_world(const NodeKind& kind, const Scenario& from, const Attempt& at
         &NetworkSpec::batch_us, &NetworkSpec::early_error_percent})
     changed.with([member](Scenario& copy) { copy.network.*member = 0; });
   changed.with([](Scenario& copy) { copy.clock = {}; });
+  changed.with([](Scenario& copy) { copy.cluster.spares = {}; });
   for (const ScenarioChange& change : kind.simplifications()) changed.with(change);
   if (from.workload.pipeline.max == 1)
     changed.with(
@@ -218,6 +221,15 @@ void numbered_leaders(const NodeKind&, const Scenario& from, const Attempt& atte
     nodes.push_back("node-" + std::to_string(n));
   for (std::size_t i = 0; i < from.faults.size(); ++i) {
     const FaultEntry& fault = from.faults[i];
+    if (fault.fault == FaultKind::action) {
+      for (const std::string& node : nodes) {
+        if (fault.node == "leader")
+          changed.with([&](Scenario& copy) { copy.faults[i].node = node; });
+        if (fault.peer.empty() && fault.name != "snapshot")
+          changed.with([&](Scenario& copy) { copy.faults[i].peer = node; });
+      }
+      continue;
+    }
     if (fault.next_leader || (fault.node != "leader" && fault.peer != "leader")) continue;
     // Both ends are tried: if the numbered one was leading, the fault has struck another link.
     for (const std::string& node : nodes)
@@ -262,7 +274,7 @@ void plainer_faults(const NodeKind&, const Scenario& from, const Attempt& attemp
     if (!fault.after)
       for (const std::int64_t us : rounder(fault.at_ms * 1000 + fault.at_us))
         with([us](FaultEntry& copy) { copy.at_ms = us / 1000, copy.at_us = 0; });
-    lowered(&FaultEntry::for_ms, 1);
+    lowered(&FaultEntry::for_ms, fault.fault == FaultKind::action ? 0 : 1);
     lowered(&FaultEntry::by_us, 1);
     for (const std::int64_t ms : lower(fault.restart_after_ms.value_or(0), 0))
       with([ms](FaultEntry& copy) { copy.restart_after_ms = ms; });

@@ -13,7 +13,7 @@ inline constexpr Features kAnyLeader = 0;
 
 // The harness can read the nodes' records and frames, so faults can aim at an LSN.
 inline constexpr Features kRecords = 4;
-// The nodes take all that clients can send: pipelines, updates, odd lengths, listed operations.
+// The nodes take all that clients can send: updates, odd lengths, half-closed connections.
 inline constexpr Features kFullClients = 8;
 // They handle their sockets themselves, with errors and batches of events.
 inline constexpr Features kRawSockets = 16;
@@ -23,6 +23,16 @@ inline constexpr Features kLooseMessages = 32;
 inline constexpr Features kListedProbes = 64;
 // Marks the keys that one kind of node adds to the common ones.
 inline constexpr Features kOwnKeys = 128;
+// A node stores everything in the world's one file for it.
+inline constexpr Features kOneFile = 256;
+// Its clients are those of sim/client/clients.h: they can pipeline, stay, and ask from a list.
+inline constexpr Features kCommonClients = 512;
+// The harness makes each call of the user's code, and so controls its clocks and its sometimes().
+inline constexpr Features kCalledCode = 1024;
+// The nodes read a wall clock, which follows SimClock::wall_step().
+inline constexpr Features kWallClock = 2048;
+// Servers::act() gives actions to the nodes.
+inline constexpr Features kActions = 4096;
 
 constexpr bool has_all(Features offered, Features needed) { return (needed & ~offered) == 0; }
 

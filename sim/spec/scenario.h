@@ -9,6 +9,7 @@
 // from there in sim/docs/keys.md.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <optional>
@@ -46,6 +47,7 @@ struct ClusterSpec {
   std::vector<std::string> names = {};
   std::int64_t write_timeout_ms = 300;
   OwnKeys own = {};
+  Range spares{0, 0};
   friend bool operator==(const ClusterSpec&, const ClusterSpec&) = default;
 };
 
@@ -69,6 +71,7 @@ struct DiskSpec {
 
 struct ClockSpec {
   Range drift_ppm{0, 0};
+  std::int64_t skew_us = 1'000'000'000;
   friend bool operator==(const ClockSpec&, const ClockSpec&) = default;
 };
 
@@ -133,6 +136,7 @@ enum class Moment {
   install,
   start,
   repair,
+  action,
 };
 
 // Strikes right after `node` did that to that LSN, within the same turn: what the node still wanted
@@ -177,6 +181,8 @@ struct FaultEntry {
   std::int64_t room_bytes = 0;
   std::int64_t group = 1;
   std::int64_t among_last = 0;
+  std::string name = {};  // of an action, whose `subject` is `peer`
+  bool back = false;
   friend bool operator==(const FaultEntry&, const FaultEntry&) = default;
 };
 
@@ -193,6 +199,7 @@ struct RandomFault {
   std::int64_t elsewhere_percent = 0;
   std::vector<CorruptPart> parts = {};
   std::vector<Moment> after = {};
+  std::vector<std::string> names = {};
   friend bool operator==(const RandomFault&, const RandomFault&) = default;
 };
 
@@ -215,6 +222,20 @@ struct ExpectSpec {
   std::vector<std::string> reached;
   std::optional<std::string> digest;
   friend bool operator==(const ExpectSpec&, const ExpectSpec&) = default;
+};
+
+// What the nodes under test have agreed to. Random faults that they have not are never drawn, so
+// one swarm serves all nodes.
+struct Offers {
+  std::vector<std::string> actions = {};
+  bool survives_damage = true;
+
+  bool has_action(std::string_view name) const { return std::ranges::count(actions, name) > 0; }
+  bool has_fault(FaultKind kind) const {
+    if (kind == FaultKind::action) return !actions.empty();
+    return kind != FaultKind::damage_disk || survives_damage;
+  }
+  friend bool operator==(const Offers&, const Offers&) = default;
 };
 
 struct Scenario;
@@ -243,6 +264,10 @@ struct Scenario {
   std::int64_t recover_within_ms = 5000;
   std::optional<std::int64_t> restart_all_after_ms;
   ExpectSpec expect;
+  std::int64_t time_scale_ms = 0;
+  std::int64_t node_time_scale_ms = 0;
+  std::int64_t sometimes_percent = 50;
+  Offers offers;  // those of its format; not a key
   std::vector<Variation> variations;
   friend bool operator==(const Scenario&, const Scenario&) = default;
 };

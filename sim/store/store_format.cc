@@ -38,6 +38,7 @@ Fields<ClusterSpec> cluster_keys() {
            "+ 1 nodes, the leader counted",
            kFixedLeader}),
       common["nodes"],
+      common["spares"],
       own("election", &StoreKeys::election, words(words_of<ElectionRule>()),
           {"who may win: one whose log is the most up-to-date of its majority, or anyone, who "
            "then takes over the best log of its majority",
@@ -165,8 +166,9 @@ void check_probe(const std::string& name, Profile profile, const Place& at) {
 class StoreFormat final : public ScenarioFormat {
  public:
   StoreFormat()
-      : ScenarioFormat(kRecords | kFullClients | kRawSockets | kListedProbes, false,
-                       {{profile_key()}, cluster_keys()}) {}
+      : ScenarioFormat(
+            kRecords | kFullClients | kRawSockets | kListedProbes | kOneFile | kCommonClients,
+            false, {{profile_key()}, cluster_keys()}) {}
 
   std::string refusal(Features missing) const override {
     if (missing == kFixedLeader)

@@ -12,7 +12,7 @@
 #include "sim/spec/scenario.h"
 #include "sim/world/held_server.h"
 #include "sim/world/observer.h"
-#include "sim/world/pipe.h"
+#include "sim/world/per_node.h"
 
 namespace quorate::sim {
 
@@ -53,6 +53,13 @@ class Servers {
                            std::uint64_t /*noise*/) {}
   virtual void stops(NodeId /*node*/) {}
   virtual void cut(NodeId /*a*/, NodeId /*b*/) {}
+
+  // For a kind with kActions. The node is up and not paused, and this is a turn of it.
+  virtual void act(NodeId /*node*/, Server& server, Env& env, const Action& action) {
+    server.on_action(env, action);
+  }
+  // The voters that a node reports, which is up; empty: it doesn't say.
+  virtual NodeSet voters(NodeId /*node*/) { return 0; }
 
   // With WorldSettings::gathers, the calls between these two are one turn.
   virtual void begin_gathering(Server& /*server*/, Env& /*env*/) {}

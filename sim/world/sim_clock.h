@@ -31,10 +31,15 @@ class SimClock {
     return Time(drift_ > 0 ? (elapsed + rate - 1) / rate : (elapsed - kMillion) / rate + 1);
   }
 
+  // How far its wall clock has been set, against shows().
+  Duration wall_step() const { return wall_step_; }
+  void step(Duration by) { wall_step_ = wall_step_ + by; }
+
  private:
   static constexpr std::int64_t kMillion = 1'000'000;
   std::int64_t offset_us_ = 0;
   std::int64_t drift_ = 0;
+  Duration wall_step_;
 };
 
 }  // namespace quorate::sim

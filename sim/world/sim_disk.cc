@@ -22,6 +22,7 @@ void SimDisk::clear() {
 
 void SimDisk::cut(ByteCount to) {
   file.resize(std::min<std::size_t>(to.value(), file.size()));
+  if (size() <= durable) lost = false;  // the bytes that were only in memory are gone
   durable = std::min(durable, size());
   known_durable = std::min(known_durable, size());
   sync_target = std::min(sync_target, size());

@@ -29,8 +29,7 @@ ExploreOptions with(int faults, std::vector<FaultKind> kinds = {}) {
   ExploreOptions options;
   options.faults = faults;
   options.kinds = std::move(kinds);
-  if (options.kinds.empty())
-    for (const FaultRow& row : kFaultRows) options.kinds.push_back(row.kind);
+  if (options.kinds.empty()) options.kinds = fault_kinds_of(StoreKind());
   return options;
 }
 

@@ -9,6 +9,7 @@
 #include <fstream>
 #include <string>
 
+#include "sim/guest/guest_format.h"
 #include "sim/json/json_text.h"
 #include "sim/json/shape.h"
 #include "sim/scenario/scenario_format.h"
@@ -31,7 +32,7 @@ inline std::string meaning_of(const reading::KeyShape& key) {
   const Features of_store = features_of(store_format()) | kOwnKeys;
   const bool fixed_leader = has_all(of_store | kFixedLeader, key.use.scope);
   const bool elected_leader = has_all(of_store | kElectedLeader, key.use.scope);
-  const bool replicas = has_all(kLooseMessages | kElectedLeader, key.use.scope);
+  const bool replicas = has_all(kGuestFeatures | kElectedLeader, key.use.scope);
   if (fixed_leader && elected_leader)
     return replicas ? about : about + " (not for replicas under test)";
   reading::Words kinds;

@@ -13,6 +13,8 @@
 using namespace quorate;
 using namespace quorate::sim;
 
+constexpr int kStoreFaults = static_cast<int>(FaultKind::fail_write) + 1;
+
 namespace {
 
 constexpr std::uint64_t kSeeds = 300;
@@ -28,7 +30,7 @@ Scenario wide() {
   scenario.workload.think_us = {0, 5000};
   scenario.workload.pipeline = {1, 64};
   scenario.random_faults.window_ms = {20, 200};
-  for (int kind = 0; kind < kFaultKinds; ++kind)
+  for (int kind = 0; kind < kStoreFaults; ++kind)
     scenario.random_faults.faults.push_back(
         {static_cast<FaultKind>(kind), 50, {1, 3}, {1, 80}, {100, 9000}});
   return scenario;
@@ -169,7 +171,7 @@ TEST_CASE("plan: one size that is pinned, leaves all other draws as they were") 
 }
 
 TEST_CASE("plan: one kind of fault that is left out, leaves all others as they were") {
-  for (int left_out = 0; left_out < kFaultKinds; ++left_out) {
+  for (int left_out = 0; left_out < kStoreFaults; ++left_out) {
     Scenario scenario = wide();
     scenario.random_faults.faults[static_cast<std::size_t>(left_out)].chance_percent = 0;
     for (std::uint64_t seed = 0; seed < 40; ++seed) {

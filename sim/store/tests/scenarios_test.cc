@@ -193,7 +193,8 @@ TEST_CASE("scenarios: each kind of fault, is in some scenario besides the swarm"
   std::set<FaultKind> seen;
   for (const std::string& name : names())
     for (const FaultEntry& entry : read(name).faults) seen.insert(entry.fault);
-  CHECK(seen.size() == kFaultKinds);
+  for (const FaultRow& row : kFaultRows)
+    CHECK(seen.contains(row.kind) == has_all(features_of(store_format()), row.features));
 }
 
 TEST_CASE("scenarios: the mistakes that a scenario is there for, are caught by it") {

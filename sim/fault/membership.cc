@@ -1,0 +1,79 @@
+#include "sim/fault/membership.h"
+
+#include <bit>
+
+namespace quorate::sim {
+
+namespace {
+
+std::optional<NodeId> one_of(NodeSet nodes, std::uint64_t bits) {
+  if (nodes == 0) return {};
+  for (bits %= static_cast<std::uint64_t>(std::popcount(nodes)); bits > 0; --bits)
+    nodes &= nodes - 1;
+  return first_of(nodes);
+}
+
+}  // namespace
+
+bool Membership::has_majority(const Voters& voters, NodeSet lost, NodeSet removed) const {
+  const NodeSet live = voters.of_all & ~(lost_ | lost | removed_ | removed);
+  const NodeSet dead = ((voters.of_all | voters.of_any | (added_ & ~retired_)) & lost_) | lost;
+  return std::popcount(live) > std::popcount(dead);
+}
+
+std::optional<NodeId> Membership::draw_subject(const World& world, std::string_view action,
+                                               NodeId receiver, std::uint64_t bits) const {
+  if (action == "snapshot") return NodeId();
+  const Voters voters(world);
+  const NodeSet all = (NodeSet{1} << world.node_count()) - 1;
+  const NodeSet outside = all & ~(world.founders() | voters.current() | removed_ | lost_);
+  if (action == "add") return one_of(outside, bits);
+  if (action == "promote") return one_of(outside & added_, bits);
+  if (action == "transfer") return one_of(voters.current() & ~bit(receiver), bits);
+  if (action != "remove") return one_of(all, bits);
+  NodeSet removable = 0;
+  for (NodeSet rest = voters.current(); rest != 0; rest &= rest - 1)
+    if (has_majority(voters, 0, bit(first_of(rest)))) removable |= bit(first_of(rest));
+  return one_of(removable, bits);
+}
+
+void Membership::asked(const World& world, std::string_view action, NodeId subject) {
+  const bool adds = action == "add" || action == "promote";
+  if (subject.is_none() || (!adds && action != "remove")) return;
+  (adds ? added_ : removed_) |= bit(subject);
+  const bool may_harm = contains(lost_, subject) == adds;
+  if (may_harm && !has_majority(Voters(world), 0, 0)) is_within_budget_ = false;
+}
+
+bool Membership::lose(const World& world, NodeId node, bool is_damaged) {
+  const Voters voters(world);
+  const bool is_fixed = voters.of_any == 0 && world.settings().spares == 0 && removed_ == 0;
+  const bool may_vote = contains(voters.of_all | voters.of_any | added_, node);
+  if ((!is_fixed || is_damaged || has_damage_) && may_vote && !has_majority(voters, bit(node), 0))
+    return false;
+  lost_ |= bit(node);
+  has_damage_ = has_damage_ || is_damaged;
+  return true;
+}
+
+// A voter that is down, or restarts, may still count the node as one.
+bool Membership::retire(const World& world, NodeId node) {
+  const Voters voters(world);
+  if (voters.of_leader == 0 || contains(voters.of_any, node) || !has_majority(voters, bit(node), 0))
+    return false;
+  lost_ |= bit(node);
+  retired_ |= bit(node);
+  return true;
+}
+
+bool Membership::leaves(const World& world, NodeId node) {
+  if (!contains(removed_, node)) return false;
+  const NodeSet reported = world.servers().voters(node);
+  if (reported == 0 || contains(reported, node)) return false;
+  lost_ |= bit(node);
+  retired_ |= bit(node);
+  if (!has_majority(Voters(world), 0, 0)) is_within_budget_ = false;
+  return true;
+}
+
+}  // namespace quorate::sim

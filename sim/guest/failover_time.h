@@ -1,0 +1,21 @@
+// Measures how long nodes take to replace their leader, so that scenarios can be fitted to them.
+#pragma once
+
+#include <quorate/units.h>
+
+#include <cstdint>
+
+#include "sim/run/node_kind.h"
+
+namespace quorate::sim {
+
+// The median time from the death of the first leader to the next election, in a few calm runs of
+// three nodes. Zero: in one of them there was no second leader, or the nodes crashed.
+Duration measure_failover(const NodeKind& kind);
+
+// The election timeout that such a failover suggests. It is `usual_ms` wherever that is near
+// enough, and otherwise has one significant digit: a small change of the nodes should not change
+// every run.
+std::int64_t election_timeout_ms(Duration failover, std::int64_t usual_ms);
+
+}  // namespace quorate::sim

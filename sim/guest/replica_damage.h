@@ -1,0 +1,15 @@
+// The fault damage_disk, on the log of a Replica.
+#pragma once
+
+#include "sim/fault/fault.h"
+
+namespace quorate::sim {
+
+class ReplicaDamage final : public FormatFaults {
+ public:
+  bool damage_costs_vote() const override { return true; }
+  void strike(World& world, const PlannedFault& fault, std::uint32_t index,
+              Observer& observer) override;
+};
+
+}  // namespace quorate::sim
