@@ -7,9 +7,6 @@
 
 namespace quorate::sim {
 
-inline constexpr Features kGuestFeatures =
-    kLooseMessages | kOneFile | kCommonClients | kCalledCode | kWallClock | kActions;
-
 class GuestFormat final : public ScenarioFormat {
  public:
   explicit GuestFormat(const Testing& testing = {});

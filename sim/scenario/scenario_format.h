@@ -8,6 +8,10 @@
 
 namespace quorate::sim {
 
+// Of users' code that is linked with the harness. The page of all keys needs them, too.
+inline constexpr Features kGuestFeatures =
+    kLooseMessages | kOneFile | kCommonClients | kCalledCode | kWallClock | kActions;
+
 class ScenarioFormat {
  public:
   struct Keys {

@@ -9,7 +9,6 @@
 #include <fstream>
 #include <string>
 
-#include "sim/guest/guest_format.h"
 #include "sim/json/json_text.h"
 #include "sim/json/shape.h"
 #include "sim/scenario/scenario_format.h"
