@@ -58,7 +58,7 @@ ScenarioFormat::Keys guest_keys() {
 }  // namespace
 
 GuestFormat::GuestFormat(const Testing& testing)
-    : ScenarioFormat(kGuestFeatures, true, guest_keys()),
+    : ScenarioFormat(kLinkedCodeFeatures, true, guest_keys()),
       offers_{testing.actions, testing.survives_damage && !testing.make_server},
       has_own_workload_(testing.workload != nullptr) {}
 

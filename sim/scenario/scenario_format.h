@@ -9,7 +9,7 @@
 namespace quorate::sim {
 
 // Of users' code that is linked with the harness. The page of all keys needs them, too.
-inline constexpr Features kGuestFeatures =
+inline constexpr Features kLinkedCodeFeatures =
     kLooseMessages | kOneFile | kCommonClients | kCalledCode | kWallClock | kActions;
 
 class ScenarioFormat {

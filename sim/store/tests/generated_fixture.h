@@ -31,7 +31,7 @@ inline std::string meaning_of(const reading::KeyShape& key) {
   const Features of_store = features_of(store_format()) | kOwnKeys;
   const bool fixed_leader = has_all(of_store | kFixedLeader, key.use.scope);
   const bool elected_leader = has_all(of_store | kElectedLeader, key.use.scope);
-  const bool replicas = has_all(kGuestFeatures | kElectedLeader, key.use.scope);
+  const bool replicas = has_all(kLinkedCodeFeatures | kElectedLeader, key.use.scope);
   if (fixed_leader && elected_leader)
     return replicas ? about : about + " (not for replicas under test)";
   reading::Words kinds;
