@@ -7,9 +7,9 @@ namespace quorate::resp {
 
 namespace {
 
-std::string encoded(auto encode, const auto&... arguments) {
+std::string error(std::string_view text) {
   Bytes bytes;
-  encode(bytes, arguments...);
+  encode_error(bytes, text);
   return std::string(as_text(bytes));
 }
 
@@ -26,22 +26,25 @@ Scan take_request(std::string& received, std::string& request) {
   return Scan::whole;
 }
 
-std::string ok() { return encoded(encode_simple, "OK"); }
+// Each try of each request gets one of the next four, so they are spelt out.
+std::string ok() { return "+OK\r\n"; }
 
 std::string value(std::optional<std::string_view> found) {
-  return found ? encoded(encode_bulk, *found) : encoded(encode_nil, RespVersion::two);
+  if (!found) return "$-1\r\n";
+  return ('$' + std::to_string(found->size())).append(kCrlf).append(*found).append(kCrlf);
 }
 
-std::string count(std::int64_t number) { return encoded(encode_integer, number); }
+std::string count(std::int64_t number) { return (':' + std::to_string(number)).append(kCrlf); }
 
 std::string elsewhere(std::uint32_t leader) {
-  return encoded(encode_error, "NOTLEADER ask node " + std::to_string(leader));
+  std::string bytes;
+  bytes.reserve(32);
+  bytes.append("-NOTLEADER ask node ").append(std::to_string(leader)).append(kCrlf);
+  return bytes;
 }
 
-std::string unknown() { return encoded(encode_error, "TIMEOUT it may have happened, or may yet"); }
+std::string unknown() { return error("TIMEOUT it may have happened, or may yet"); }
 
-std::string not_understood(std::string_view why) {
-  return encoded(encode_error, "ERR " + std::string(why));
-}
+std::string not_understood(std::string_view why) { return error("ERR " + std::string(why)); }
 
 }  // namespace quorate::resp

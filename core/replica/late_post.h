@@ -28,32 +28,31 @@ struct LatePost {
   std::uint64_t seed = 0;
   std::uint64_t drawn = 0;
   std::vector<Message> under_way;
+  Time first_due = Time::never();  // of those
+
+  bool is_on() const { return late_percent + twice_percent > 0; }
 
   // A message has arrived. Returns whether it is to be delivered at once.
   bool takes(Time now, std::uint32_t from, std::string_view text) {
-    if (late_percent + twice_percent == 0) return true;
     const std::uint64_t lot = draw(100);
     if (lot >= late_percent + twice_percent) return true;
     // Mostly soon, now and then much later.
     const std::uint64_t most = static_cast<std::uint64_t>(latest.us()) >> draw(10);
     const auto delay = static_cast<std::int64_t>(draw(most + 1));
     under_way.push_back({now + microseconds(delay), from, std::string(text)});
+    first_due = std::min(first_due, under_way.back().due);
     return lot >= late_percent;
-  }
-
-  Time next() const {
-    Time next = Time::never();
-    for (const Message& message : under_way) next = std::min(next, message.due);
-    return next;
   }
 
   // Takes out one that is due. False: there is none.
   bool take_due(Time now, Message& due) {
+    if (now < first_due) return false;
     const auto found = std::find_if(under_way.begin(), under_way.end(),
                                     [now](const Message& message) { return message.due <= now; });
-    if (found == under_way.end()) return false;
     due = std::move(*found);
     under_way.erase(found);
+    first_due = Time::never();
+    for (const Message& message : under_way) first_due = std::min(first_due, message.due);
     return true;
   }
 

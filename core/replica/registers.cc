@@ -3,6 +3,7 @@
 #include <quorate/words.h>
 
 #include <algorithm>
+#include <array>
 #include <utility>
 #include <vector>
 
@@ -10,13 +11,39 @@ namespace quorate {
 
 namespace {
 
-// As redis-cli and its users write them: in either case.
-bool is_command(const std::vector<std::string>& said, std::string_view verb, std::size_t size) {
-  if (said.size() != size || said[0].size() != verb.size()) return false;
-  for (std::size_t i = 0; i < verb.size(); ++i)
-    if ((said[0][i] & ~0x20) != verb[i]) return false;
-  return true;
-}
+// The first words of a command. Every node parses every command, and most have only plain words,
+// which need no copy.
+class Command {
+ public:
+  explicit Command(std::string_view text) {
+    if (std::ranges::any_of(text, [](char c) { return c != ' ' && c <= '\''; })) {
+      unquoted_ = words(text);
+      for (const std::string& word : unquoted_) add(word);
+      return;
+    }
+    for (const char *at = text.begin(), *end = at; end != text.end(); at = end + 1) {
+      end = std::find(at, text.end(), ' ');
+      if (end != at) add({at, end});
+    }
+  }
+
+  std::string_view operator[](std::size_t nth) const { return first_[nth]; }
+  // As redis-cli and its users write it: in either case.
+  bool is(std::string_view verb, std::size_t size) const {
+    return size_ == size &&
+           std::ranges::equal(first_[0], verb, {}, [](char c) { return c & ~0x20; });
+  }
+
+ private:
+  void add(std::string_view word) {
+    if (size_ < first_.size()) first_[size_] = word;
+    ++size_;
+  }
+
+  std::vector<std::string> unquoted_;
+  std::array<std::string_view, 4> first_;
+  std::size_t size_ = 0;
+};
 
 }  // namespace
 
@@ -51,15 +78,16 @@ Registers::Answer Registers::apply(std::string_view command) {
 }
 
 Registers::Answer Registers::execute(std::string_view command) {
-  const std::vector<std::string> said = words(command);
-  if (is_command(said, "SET", 3)) {
-    values_[said[1]] = said[2];
+  const Command said(command);
+  if (said.is("SET", 3)) {
+    values_[std::string(said[1])] = said[2];
     return {};
   }
-  if (is_command(said, "DEL", 2))
-    return {Answer::Kind::count, {}, static_cast<std::int64_t>(values_.erase(said[1]))};
-  const bool is_get = is_command(said, "GET", 2);
-  if (!is_get && !is_command(said, "CAS", 4))
+  if (said.is("DEL", 2))
+    return {
+        Answer::Kind::count, {}, static_cast<std::int64_t>(values_.erase(std::string(said[1])))};
+  const bool is_get = said.is("GET", 2);
+  if (!is_get && !said.is("CAS", 4))
     return {Answer::Kind::not_understood,
             "registers know SET key value, GET key, DEL key and CAS key old new"};
   const auto found = values_.find(said[1]);
@@ -78,8 +106,8 @@ void Registers::apply(Host& host, std::uint64_t index, std::string_view command,
 }
 
 void Registers::read(Host& host, std::string_view command, const RequestId& asker) const {
-  const std::vector<std::string> said = words(command);
-  if (!is_command(said, "GET", 2)) return host.answer_not_understood(asker, "not a GET");
+  const Command said(command);
+  if (!said.is("GET", 2)) return host.answer_not_understood(asker, "not a GET");
   const auto found = values_.find(said[1]);
   if (found == values_.end()) return host.answer_value(asker, std::nullopt);
   host.answer_value(asker, found->second);

@@ -4,15 +4,29 @@
 
 namespace quorate {
 
-void append_replica_frame(Bytes& to, ReplicaFrameKind kind, std::uint64_t place, ByteSpan body) {
-  Byte head[ReplicaFrame::kHead];
+namespace {
+
+void store_head(Byte* head, ReplicaFrameKind kind, std::uint64_t place, ByteSpan body) {
   store_le(head, static_cast<std::uint32_t>(body.size()));
   store_le(head + 4, static_cast<std::uint32_t>(kind));
   store_le(head + 8, place);
   store_le(head + 16, crc32(ByteSpan(head, 16)));
   store_le(head + 20, crc32(body));
+}
+
+}  // namespace
+
+void append_replica_frame(Bytes& to, ReplicaFrameKind kind, std::uint64_t place, ByteSpan body) {
+  Byte head[ReplicaFrame::kHead];
+  store_head(head, kind, place, body);
   append_bytes(to, head);
   append_bytes(to, body);
+}
+
+void append_replica_frame(Buffer& to, ReplicaFrameKind kind, std::uint64_t place, ByteSpan body) {
+  store_head(to.room(ReplicaFrame::kHead + body.size()).data(), kind, place, body);
+  to.added(ReplicaFrame::kHead);
+  to.append(body);
 }
 
 ReplicaFrameScan scan_replica_frame(ByteSpan from, std::uint64_t place, ReplicaFrame& found) {

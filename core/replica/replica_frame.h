@@ -7,6 +7,7 @@
 // never taken for one; of a message it is 0.
 #pragma once
 
+#include "core/base/buffer.h"
 #include "core/base/bytes.h"
 
 namespace quorate {
@@ -28,6 +29,7 @@ struct ReplicaFrame {
 };
 
 void append_replica_frame(Bytes& to, ReplicaFrameKind kind, std::uint64_t place, ByteSpan body);
+void append_replica_frame(Buffer& to, ReplicaFrameKind kind, std::uint64_t place, ByteSpan body);
 
 // The place that a frame claims to have. Requires a whole head.
 inline std::uint64_t place_of_replica_frame(ByteSpan frame) {

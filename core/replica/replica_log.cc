@@ -61,9 +61,8 @@ bool ReplicaLog::drop_tail(Disk& disk) {
 bool ReplicaLog::write(Disk& disk, ReplicaFrameKind kind, ByteSpan body) {
   frame_.clear();
   append_replica_frame(frame_, kind, written_, body);
-  if (!drop_tail(disk) || !disk.append(frame_)) return false;
+  if (!drop_tail(disk) || !disk.append(frame_.bytes())) return false;
   written_ += frame_.size();
-  ends_.push_back(written_);
   ++appends_;
   return true;
 }
@@ -86,6 +85,7 @@ void ReplicaLog::sync(Disk& disk) {
   if (syncing_ || durable_ == written_) return;
   syncing_ = true;
   sync_covers_ = written_;
+  sync_covers_appends_ = appends_;
   disk.start_sync();
 }
 
@@ -93,7 +93,7 @@ bool ReplicaLog::synced(Disk& disk) {
   syncing_ = false;
   may_fail_ = true;
   const std::uint64_t before = std::exchange(durable_, sync_covers_);
-  for (; !ends_.empty() && ends_.front() <= durable_; ends_.pop_front()) ++durable_appends_;
+  durable_appends_ = sync_covers_appends_;
   if (begins_ > dropped_ && durable_ > begins_) {
     disk.drop(ByteCount(begins_));
     dropped_ = begins_;
@@ -107,7 +107,6 @@ bool ReplicaLog::sync_failed() {
   if (!std::exchange(may_fail_, false)) return false;
   written_ = durable_;
   appends_ = durable_appends_;
-  ends_.clear();
   begins_ = dropped_;
   has_tail_ = true;
   return true;

@@ -8,7 +8,6 @@
 #include <quorate/env.h>
 
 #include <cstdint>
-#include <deque>
 #include <optional>
 #include <span>
 #include <string>
@@ -52,12 +51,11 @@ class ReplicaLog {
   bool write(Disk& disk, ReplicaFrameKind kind, ByteSpan body);
 
   std::uint64_t written_ = 0, durable_ = 0, sync_covers_ = 0;
-  std::uint64_t appends_ = 0, durable_appends_ = 0;
-  std::deque<std::uint64_t> ends_;  // of the appends that are not durable yet
-  std::uint64_t begins_ = 0;        // the newest whole log: what is before it is not needed ...
-  std::uint64_t dropped_ = 0;       // ... and given back up to there
+  std::uint64_t appends_ = 0, durable_appends_ = 0, sync_covers_appends_ = 0;
+  std::uint64_t begins_ = 0;   // the newest whole log: what is before it is not needed ...
+  std::uint64_t dropped_ = 0;  // ... and given back up to there
   std::optional<std::uint64_t> damaged_at_;
-  Bytes frame_;            // only for its storage
+  Buffer frame_;           // only for its storage
   bool has_tail_ = false;  // torn bytes follow `written_`
   bool syncing_ = false;
   bool may_fail_ = false;  // what earlier lives have left is durable, and the last sync succeeded

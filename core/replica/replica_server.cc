@@ -18,6 +18,7 @@ constexpr Duration kRedial = milliseconds(20);
 constexpr std::chrono::hours kNever(24 * 365);  // a longer timer would overflow a clock
 // What may wait for a peer that doesn't read. Beyond that the connection is given up.
 constexpr std::size_t kMostUnsent = std::size_t{64} << 20;
+constexpr std::size_t kUsualBuffer = 4096;
 constexpr int kMostDiskErrors = 8;
 
 }  // namespace
@@ -34,7 +35,8 @@ ReplicaServer::~ReplicaServer() {
 void ReplicaServer::start(Env& env) {
   env_ = &env;
   to_peers_.assign(settings_.members + 1, 0);
-  dial_at_.assign(settings_.members + 1, env.clock.now());
+  next_dial_ = env.clock.now();
+  dial_at_.assign(settings_.members + 1, next_dial_);
   ReplicaLog::Records records;
   if (!log_.open(env.disk, records)) {
     halted_ = true;
@@ -70,7 +72,7 @@ void ReplicaServer::exit_orderly() {
 template <class Call>
 void ReplicaServer::call(const char* name, std::uint32_t from, std::string_view text, Call call) {
   if (halted_) return;
-  const std::size_t before = said_.size();
+  const std::size_t before = outbox_.entries().size();
   now_ = env_->clock.now();
   const auto whole_call = [&] {
     is_in_call_ = true;
@@ -84,19 +86,16 @@ void ReplicaServer::call(const char* name, std::uint32_t from, std::string_view 
     halted_ = true;
   is_in_call_ = false;
   // What it has said by send_now() is not among them.
-  for (std::size_t i = before; i < said_.size(); ++i) said_[i].after = log_.written();
+  for (Said& said : outbox_.entries().subspan(before)) said.after = log_.written();
   if (stops_) halted_ = true;
   if (refused_appends_ > 0) disk_failed(before);
 }
 
 // What is said from `first_lost` on has waited for appends that are lost.
 void ReplicaServer::disk_failed(std::size_t first_lost) {
-  const auto first = said_.begin() + static_cast<std::ptrdiff_t>(first_lost);
-  const auto is_dropped = [](const Said& said) { return said.what != Said::What::answer; };
-  said_.erase(std::remove_if(first, said_.end(), is_dropped), said_.end());
-  for (std::size_t i = first_lost; i < said_.size(); ++i) {
-    said_[i].text = resp::unknown();
-    said_[i].after = log_.written();
+  for (Said& said : outbox_.entries().subspan(first_lost)) {
+    said.is_lost = true;
+    said.after = log_.written();
   }
   refused_appends_ = 0;
   // A replica that answers each error with another append would never return.
@@ -109,9 +108,7 @@ void ReplicaServer::disk_failed(std::size_t first_lost) {
 
 void ReplicaServer::end_turn() {
   if (halted_) return;
-  for (std::uint32_t peer = 1; peer <= settings_.members; ++peer)
-    if (peer != settings_.id.value() && to_peers_[peer] == 0 && env_->clock.now() >= dial_at_[peer])
-      dial(peer);
+  if (next_dial_ != Time::never() && env_->clock.now() >= next_dial_) dial_due();
   log_.sync(env_->disk);
   release();
   if (resumed_.empty()) return;
@@ -121,31 +118,36 @@ void ReplicaServer::end_turn() {
 }
 
 void ReplicaServer::release() {
-  while (!said_.empty() && said_.front().after <= log_.durable()) {
-    Said said = std::move(said_.front());
-    said_.pop_front();
-    leave(said);
-  }
+  outbox_.release(log_.durable(), [this](const Said& said, Text text) { leave(said, text); });
 }
 
-void ReplicaServer::leave(Said& said) {
-  if (said.what == Said::What::message) return transmit(static_cast<Node>(said.number), said.text);
-  if (said.what == Said::What::applied) {
-    if (witness_ != nullptr) witness_->applied(settings_.id, said.number, said.text);
-    return;
-  }
-  Line* line = find(SocketId(said.asked.client));
+void ReplicaServer::leave(const Said& said, std::string_view text) {
+  if (said.kind == Said::Kind::answer)
+    return said.is_lost ? leave_answer(said.asked, resp::unknown())
+                        : leave_answer(said.asked, text);
+  if (said.is_lost) return;
+  if (said.kind == Said::Kind::message) return transmit(static_cast<Node>(said.number), text);
+  if (witness_ != nullptr) witness_->applied(settings_.id, said.number, text);
+}
+
+// A client gets its answers in the order of its requests.
+void ReplicaServer::leave_answer(const RequestId& to, std::string_view bytes) {
+  Line* const line = find(SocketId(to.client));
   if (line == nullptr) return;
-  for (Asked& asked : line->waiting)
-    if (asked.number == said.asked.number) {
-      const ByteSpan bytes = as_bytes(said.text);
-      asked.answer.emplace(bytes.begin(), bytes.end());
-    }
-  if (line->modes.waits() && said.asked.number == line->asked) {
-    line->modes.answered(said.text);
+  if (line->modes.waits() && to.number == line->asked) {
+    line->modes.answered(bytes);
     resumed_.push_back(line->socket);
   }
-  write_answers(*line);
+  std::deque<Asked>& waiting = line->waiting;
+  if (to.number != waiting.front().number) {
+    waiting[to.number - waiting.front().number].answer = bytes;
+  } else {
+    line->out.append(as_bytes(bytes));
+    for (waiting.pop_front(); !waiting.empty() && !waiting.front().answer.empty();
+         waiting.pop_front())
+      line->out.append(as_bytes(waiting.front().answer));
+  }
+  flush(*line);
 }
 
 void ReplicaServer::accepted_peer(Env& env, SocketId socket) {
@@ -201,7 +203,7 @@ void ReplicaServer::time_passed(Env& env) {
   env_ = &env;
   if (late_post_ != nullptr)
     for (LatePost::Message due; late_post_->take_due(env.clock.now(), due);) {
-      note("an older message from node-" + std::to_string(due.from) + " arrives");
+      note_message("an older message", due.from, "arrives");
       call("on_message", due.from, due.text,
            [&] { replica_->on_message(*this, due.from, due.text); });
     }
@@ -219,17 +221,20 @@ void ReplicaServer::on_action(Env& env, const Action& action) {
 }
 
 Time ReplicaServer::next_deadline() const {
-  Time next = wake_at_;
-  if (late_post_ != nullptr) next = std::min(next, late_post_->next());
-  for (std::uint32_t peer = 1; peer < to_peers_.size(); ++peer)
-    if (peer != settings_.id.value() && to_peers_[peer] == 0) next = std::min(next, dial_at_[peer]);
-  return next;
+  const Time next = std::min(wake_at_, next_dial_);
+  return late_post_ == nullptr ? next : std::min(next, late_post_->first_due);
 }
 
 void ReplicaServer::deliver(std::uint32_t from, std::string_view message) {
-  if (late_post_ != nullptr && !late_post_->takes(env_->clock.now(), from, message))
-    return note("a message from node-" + std::to_string(from) + " is held back");
+  if (late_post_ != nullptr && late_post_->is_on() &&
+      !late_post_->takes(env_->clock.now(), from, message))
+    return note_message("a message", from, "is held back");
   call("on_message", from, message, [&] { replica_->on_message(*this, from, message); });
+}
+
+void ReplicaServer::note_message(const char* which, std::uint32_t from, const char* fate) {
+  if (witness_ != nullptr && witness_->is_recorded())
+    note(std::string(which) + " from node-" + std::to_string(from) + " " + fate);
 }
 
 void ReplicaServer::ask(Line& line, const RespArguments& words) {
@@ -239,7 +244,7 @@ void ReplicaServer::ask(Line& line, const RespArguments& words) {
   if (own_answer.empty() && ModeGuard::is(words[0], "QUORATE.ACTION"))
     own_answer = act_for_client(words);
   if (!own_answer.empty())
-    return said_.push_back({Said::What::answer, log_.written(), 0, id, std::move(own_answer)});
+    return outbox_.push({Said::Kind::answer, 0, id, log_.written()}, own_answer);
   request_.clear();
   for (const std::string_view word : words) append_word(request_, word);
   call("on_request", 0, request_, [&] { replica_->on_request(*this, id, request_); });
@@ -274,20 +279,39 @@ ReplicaServer::Line* ReplicaServer::find(SocketId socket) {
 ReplicaServer::Line& ReplicaServer::open(SocketId socket, Kind kind) {
   const std::uint32_t slot = slot_of(socket);
   if (slot >= lines_.size()) lines_.resize(slot + std::size_t{1});
-  lines_[slot] = Line();
-  lines_[slot].socket = socket;
-  lines_[slot].kind = kind;
-  lines_[slot].is_up = kind != Kind::to_peer;
-  return lines_[slot];
+  // Clients come and go all the time, so a line keeps its storage.
+  Line& line = lines_[slot];
+  line.socket = socket;
+  line.kind = kind;
+  line.is_up = kind != Kind::to_peer;
+  line.peer = 0;
+  line.asked = 0;
+  line.modes = {};
+  line.waiting.clear();
+  for (Buffer* buffer : {&line.in, &line.out}) {
+    buffer->clear();
+    if (buffer->room(0).size() > kUsualBuffer) buffer->release();
+  }
+  return line;
 }
 
 void ReplicaServer::close(Line& line) {
   if (line.kind == Kind::to_peer) {
     to_peers_[line.peer] = 0;
     dial_at_[line.peer] = env_->clock.now() + kRedial;
+    next_dial_ = std::min(next_dial_, dial_at_[line.peer]);
   }
   env_->sockets.close(line.socket);
   line.kind = Kind::none;
+}
+
+void ReplicaServer::dial_due() {
+  next_dial_ = Time::never();
+  for (std::uint32_t peer = 1; peer <= settings_.members; ++peer) {
+    if (peer == settings_.id.value()) continue;
+    if (to_peers_[peer] == 0 && env_->clock.now() >= dial_at_[peer]) dial(peer);
+    if (to_peers_[peer] == 0) next_dial_ = std::min(next_dial_, dial_at_[peer]);
+  }
 }
 
 void ReplicaServer::dial(std::uint32_t peer) {
@@ -301,9 +325,7 @@ void ReplicaServer::dial(std::uint32_t peer) {
   to_peers_[peer] = slot_of(socket.value()) + 1;
   Byte name[4];
   store_le(name, settings_.id.value());
-  Bytes hello;
-  append_replica_frame(hello, ReplicaFrameKind::hello, 0, name);
-  line.out.append(hello);
+  append_replica_frame(line.out, ReplicaFrameKind::hello, 0, name);
 }
 
 void ReplicaServer::flush(Line& line) {
@@ -345,10 +367,8 @@ bool ReplicaServer::take_frames(SocketId socket) {
       if (line->peer == 0 || line->peer > settings_.members) return false;
       continue;
     }
-    const std::string message(as_text(frame.body));
-    const std::uint32_t from = line->peer;
-    line->in.consume(frame.size);
-    deliver(from, message);
+    line->in.consume(frame.size);  // the bytes stay until the next read
+    deliver(line->peer, as_text(frame.body));
   }
   return true;
 }
@@ -365,17 +385,10 @@ bool ReplicaServer::take_requests(SocketId socket) {
   return true;
 }
 
-// A client gets its answers in the order of its requests.
-void ReplicaServer::write_answers(Line& line) {
-  for (; !line.waiting.empty() && line.waiting.front().answer; line.waiting.pop_front())
-    line.out.append(*line.waiting.front().answer);
-  flush(line);
-}
-
 std::size_t ReplicaServer::unsent_bytes() const {
   std::size_t bytes = 0;
-  for (const Said& said : said_)
-    if (said.what == Said::What::message) bytes += ReplicaFrame::kHead + said.text.size();
+  for (const Said& said : outbox_.entries())
+    if (said.kind == Said::Kind::message) bytes += ReplicaFrame::kHead + said.size;
   for (const Line& line : lines_)
     if (line.kind == Kind::to_peer) bytes += line.out.size();
   return bytes;
@@ -385,7 +398,7 @@ std::size_t ReplicaServer::unsent_bytes() const {
 
 // A process that has ended does nothing more, whatever its destructors ask for.
 bool ReplicaServer::may_act(const char* function) {
-  if (!is_in_call_ && !is_ending_)
+  if (!is_in_call_ && !is_ending_) [[unlikely]]
     broken(std::string(function) +
            " outside of a call of this replica: from another node's call, "
            "an invariant, or a const function");
@@ -428,8 +441,7 @@ bool ReplicaServer::may_send(Node to, std::size_t size) {
 }
 
 void ReplicaServer::send(Node to, Text message) {
-  if (may_send(to, message.size()))
-    said_.push_back({Said::What::message, log_.written(), to, {}, std::string(message)});
+  if (may_send(to, message.size())) outbox_.push({Said::Kind::message, to}, message);
 }
 
 void ReplicaServer::send_now(Node to, Text message) {
@@ -441,9 +453,7 @@ void ReplicaServer::transmit(Node to, Text message) {
   if (to_peers_[to] == 0) return;  // lost: there is no connection
   Line& line = lines_[to_peers_[to] - 1];
   if (line.out.size() > kMostUnsent) return close(line);
-  Bytes frame;
-  append_replica_frame(frame, ReplicaFrameKind::message, 0, as_bytes(message));
-  line.out.append(frame);
+  append_replica_frame(line.out, ReplicaFrameKind::message, 0, as_bytes(message));
   flush(line);
 }
 
@@ -470,22 +480,21 @@ void ReplicaServer::wake_after(Duration after) {
   wake_at_ = env_->clock.now() + microseconds(us);
 }
 
-void ReplicaServer::answer(const RequestId& to, std::string bytes) {
+void ReplicaServer::answer(const RequestId& to, std::string_view bytes) {
   if (to == RequestId{} || !may_act("an answer")) return;
   Line* line = find(SocketId(to.client));
   if (line == nullptr) return;  // the client has gone
-  const auto asked = std::find_if(line->waiting.begin(), line->waiting.end(),
-                                  [&to](const Asked& one) { return one.number == to.number; });
-  if (asked == line->waiting.end() || asked->is_answered)
+  // The numbers of those that wait have no gaps.
+  const std::uint64_t nth = line->waiting.size() - 1 - (line->asked - to.number);
+  if (nth >= line->waiting.size() || std::exchange(line->waiting[nth].is_answered, true))
     return broken("a request is answered twice: number " + std::to_string(to.number) +
                   " of its connection");
-  asked->is_answered = true;
-  said_.push_back({Said::What::answer, log_.written(), 0, to, std::move(bytes)});
+  outbox_.push({Said::Kind::answer, 0, to}, bytes);
 }
 
 void ReplicaServer::applied(std::uint64_t index, Text command) {
   if (!may_act("applied()")) return;
-  said_.push_back({Said::What::applied, log_.written(), index, {}, std::string(command)});
+  outbox_.push({Said::Kind::applied, index}, command);
 }
 
 void ReplicaServer::broken(Text why) {

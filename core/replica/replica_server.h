@@ -22,6 +22,7 @@
 #include "core/base/bytes.h"
 #include "core/replica/late_post.h"
 #include "core/replica/mode_guard.h"
+#include "core/replica/outbox.h"
 #include "core/replica/replica_log.h"
 #include "core/replica/witness.h"
 
@@ -67,7 +68,7 @@ class ReplicaServer final : public Server, private Host {
   struct Asked {
     std::uint64_t number = 0;
     bool is_answered = false;
-    std::optional<Bytes> answer;  // once it may leave
+    std::string answer;  // once it may leave, but for those before it
   };
   struct Line {  // a connection
     SocketId socket;
@@ -79,15 +80,7 @@ class ReplicaServer final : public Server, private Host {
     ModeGuard modes;
     Buffer in, out;
   };
-  // What waits until all that was appended before the end of its call is durable.
-  struct Said {
-    enum class What : std::uint8_t { message, answer, applied };
-    What what = What::message;
-    std::uint64_t after = 0;
-    std::uint64_t number = 0;  // whom it is for; of `applied` the index
-    RequestId asked;
-    std::string text;
-  };
+  using Said = Outbox::Entry;
 
   // ---- Host
   Node self() const override { return settings_.id.value(); }
@@ -122,7 +115,7 @@ class ReplicaServer final : public Server, private Host {
   void reached(Text situation) override;
   bool sometimes(Text name) override;
 
-  void answer(const RequestId& to, std::string bytes);
+  void answer(const RequestId& to, std::string_view bytes);
   bool may_act(const char* function);
   bool may_send(Node to, std::size_t size);
   void transmit(Node to, Text message);
@@ -135,8 +128,10 @@ class ReplicaServer final : public Server, private Host {
   void disk_failed(std::size_t first_lost);
   void end_turn();
   void release();
-  void leave(Said& said);
+  void leave(const Said& said, std::string_view text);
+  void leave_answer(const RequestId& to, std::string_view bytes);
   void deliver(std::uint32_t from, std::string_view message);
+  void note_message(const char* which, std::uint32_t from, const char* fate);
   void ask(Line& line, const RespArguments& words);
   void act(const Action& action);
   std::string act_for_client(const RespArguments& words);
@@ -145,11 +140,11 @@ class ReplicaServer final : public Server, private Host {
   Line* find(SocketId socket);
   Line& open(SocketId socket, Kind kind);
   void close(Line& line);
+  void dial_due();
   void dial(std::uint32_t peer);
   void hear(SocketId socket);
   bool take_frames(SocketId socket);
   bool take_requests(SocketId socket);
-  void write_answers(Line& line);
   void flush(Line& line);
 
   std::unique_ptr<Replica> replica_;
@@ -163,7 +158,8 @@ class ReplicaServer final : public Server, private Host {
   std::vector<Line> lines_;              // by slot
   std::vector<std::uint32_t> to_peers_;  // by node: slot + 1 of the connection that was dialed
   std::vector<Time> dial_at_;            // by node
-  std::deque<Said> said_;
+  Time next_dial_;                       // the earliest of those that have no connection
+  Outbox outbox_;
   std::vector<SocketId> resumed_;  // clients whose next requests need not wait any longer
   std::string request_;            // only for its storage
   Time wake_at_ = Time::never();

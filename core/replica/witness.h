@@ -34,6 +34,8 @@ class Witness {
   virtual void sends(std::size_t /*bytes*/) {}
   // The index-th command was carried out, and all that was appended before is durable.
   virtual void applied(NodeId node, std::uint64_t index, std::string_view command) = 0;
+  // False: nobody reads what is noted.
+  virtual bool is_recorded() const { return true; }
   virtual void noted(NodeId node, std::string_view line) = 0;
   virtual void reached(std::string_view situation) = 0;
   virtual bool sometimes(NodeId /*node*/, std::string_view /*name*/) { return false; }

@@ -14,7 +14,11 @@ class AlwaysAppliedAlike : public Check {
                                 "no two nodes carry out different commands with the same number"};
 
   void on(const event::CarriedOut& done) {
-    auto place = std::ranges::lower_bound(commands_, done.index, {}, &Command::index);
+    // Without gaps, the index gives the place.
+    const std::uint64_t guess = commands_.empty() ? 0 : done.index - commands_.front().index;
+    auto place = guess < commands_.size() && commands_[guess].index == done.index
+                     ? commands_.begin() + static_cast<std::ptrdiff_t>(guess)
+                     : std::ranges::lower_bound(commands_, done.index, {}, &Command::index);
     if (place == commands_.end() || place->index != done.index)
       place = commands_.insert(place, {done.index, done.node, std::string(done.command)});
     const Command& first = *place;

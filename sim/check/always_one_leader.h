@@ -17,7 +17,7 @@ class AlwaysOneLeader : public Check {
 
   void on(const event::TurnOver& turn) {
     const Generation term = world().leads(turn.node);
-    if (term.is_none()) return;
+    if (term.is_none() || std::exchange(claimed_[turn.node], term) == term) return;
     const Claim claim{turn.node, world().disk(turn.node).size()};
     const NodeId first = claims_.try_emplace(term, claim).first->second.node;
     if (first != turn.node)
@@ -25,6 +25,7 @@ class AlwaysOneLeader : public Check {
   }
 
   void on(const event::NodeDown& down) {
+    claimed_ = {};
     const ByteCount durable = world().disk(down.node).durable;
     std::erase_if(claims_, [&](const auto& of) {
       return of.second.node == down.node && of.second.written > durable;
@@ -37,6 +38,7 @@ class AlwaysOneLeader : public Check {
     ByteCount written;  // the size of its file
   };
   std::map<Generation, Claim> claims_;
+  PerNode<Generation> claimed_{};  // its last claim, which need not be looked up again
 };
 
 }  // namespace quorate::sim

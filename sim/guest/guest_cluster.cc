@@ -34,6 +34,11 @@ std::string broken_by(const std::function<std::string(std::span<const Node* cons
 
 }  // namespace
 
+Servers& GuestCluster::prepare(const Scenario& scenario, WorldSettings& settings) {
+  settings.merges_held_arrivals = true;
+  return BlackBoxCluster::prepare(scenario, settings);
+}
+
 Checker& GuestCluster::begin(const RunContext& run) {
   const NetworkSpec& network = run.plan->world.network;
   members_ = {};

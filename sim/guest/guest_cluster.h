@@ -29,6 +29,7 @@ class GuestCluster final : public BlackBoxCluster, private Witness {
       : BlackBoxCluster(model), testing_(testing) {}
 
   HeldServer make(const ServerSettings& settings) override;
+  Servers& prepare(const Scenario& scenario, WorldSettings& settings) override;
   Checker& begin(const RunContext& run) override;
   void equip(ClientsSettings& clients) override;
   FormatFaults* format_faults() override { return &damage_; }
@@ -61,7 +62,7 @@ class GuestCluster final : public BlackBoxCluster, private Witness {
 
   std::string state_of(NodeId node) override;
   const Inspectable* inspect(NodeId node) const override { return code_[node.value() - 1]; }
-  bool is_recorded() const { return run().recorder != nullptr; }
+  bool is_recorded() const override { return run().recorder != nullptr; }
   void enter(NodeId node, const char* call, std::uint32_t from, std::string_view text);
   void leave();
   void check_invariant();

@@ -17,7 +17,7 @@ void Stream::clear() {
   bytes.clear();
   written = arrived = 0;
   drop_arrivals();
-  last_at = Time();
+  last_at = held_until = Time();
   ended = writer_waits = false;
   tap.clear();
 }

@@ -73,6 +73,7 @@ struct Stream {
   Arrivals arrivals;
   Time last_at;               // of the last arrival scheduled: nothing overtakes it
   Time heard_at;              // of the last one that has happened, or else of the dial
+  Time held_until;            // an event at that time stands for the arrivals that were held up
   bool ends = false;          // the writer has closed: the last arrival is the end
   bool ended = false;         // the reader gets no more than what has arrived
   bool writer_waits = false;  // it was told that there is no room

@@ -22,7 +22,7 @@ Servers::TurnEnd Servers::end_turn(World& world, NodeId node, Server& server, Ob
 
 void Servers::sent(World& world, NodeId from, NodeId to, Stream& stream, ByteSpan bytes) {
   world.digest_bytes(bytes);
-  world.moment(from, Moment::ship);
+  if (world.triggers().has_moments()) world.moment(from, Moment::ship);
   if (!world.triggers().has_corruptions()) return;
   world.triggers().corrupt(from, to, stream, stream.written - bytes.size(),
                            [&](const ArmedCorruption&) {
@@ -35,7 +35,7 @@ void Servers::stored(World& world, NodeId node, Moment did, ByteSpan /*bytes*/) 
 }
 
 void Servers::answered(World& world, NodeId node, SocketId /*client*/) {
-  world.moment(node, Moment::reply);
+  if (world.triggers().has_moments()) world.moment(node, Moment::reply);
 }
 
 }  // namespace quorate::sim

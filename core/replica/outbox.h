@@ -1,0 +1,55 @@
+// What a replica has said and what waits for its disk: messages, answers and applied commands.
+#pragma once
+
+#include <quorate/replica.h>
+
+#include <cstdint>
+#include <span>
+#include <string_view>
+#include <vector>
+
+#include "core/base/buffer.h"
+
+namespace quorate {
+
+// A queue. All texts share one buffer, so an entry costs no allocation.
+class Outbox {
+ public:
+  struct Entry {
+    enum class Kind : std::uint8_t { message, answer, applied };
+    Kind kind = Kind::message;
+    std::uint64_t number = 0;  // whom a message is for; the index of a command
+    RequestId asked = {};
+    std::uint64_t after = 0;  // it may leave when the log is durable up to there
+    bool is_lost = false;     // it has waited for appends that have failed
+    std::size_t size = 0;     // of its text
+  };
+
+  void push(Entry entry, std::string_view text) {
+    entry.size = text.size();
+    entries_.push_back(entry);
+    texts_.append(as_bytes(text));
+  }
+  // The oldest first.
+  std::span<Entry> entries() { return std::span(entries_).subspan(first_); }
+  std::span<const Entry> entries() const { return std::span(entries_).subspan(first_); }
+
+  // Takes out the entries that may leave, and calls leave(entry, text), which must not push.
+  void release(std::uint64_t durable, const auto& leave) {
+    while (first_ < entries_.size() && entries_[first_].after <= durable) {
+      const Entry& entry = entries_[first_++];
+      leave(entry, as_text(texts_.bytes().first(entry.size)));
+      texts_.consume(entry.size);
+    }
+    if (first_ == 0 || 2 * first_ < entries_.size()) return;
+    entries_.erase(entries_.begin(), entries_.begin() + static_cast<std::ptrdiff_t>(first_));
+    first_ = 0;
+  }
+
+ private:
+  std::vector<Entry> entries_;  // those before `first_` have left
+  std::size_t first_ = 0;
+  Buffer texts_;
+};
+
+}  // namespace quorate
