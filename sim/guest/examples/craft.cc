@@ -2,7 +2,7 @@
 // cut cables and power failures, and each run repeats by its seed.
 //
 // Here is what the library leaves to its users: a disk and a network (raft_io), and a state machine
-// (raft_fsm).
+// (raft_fsm). The test takes snapshots, changes members, transfers leadership and looks for leaks.
 #include <quorate/memory.h>
 #include <quorate/registers.h>
 #include <quorate/test.h>
@@ -10,7 +10,6 @@
 #include <cstdlib>
 #include <cstring>
 #include <deque>
-#include <list>
 #include <sstream>
 
 extern "C" {
@@ -28,34 +27,64 @@ raft_heap heap{.malloc = [](void*, std::size_t size) { return Memory::allocate(s
                .realloc = [](void*, void* block,
                              std::size_t size) { return Memory::reallocate(block, size); }};
 
-// On the disk are log entries, and these, with a number in place of the term.
-enum : unsigned short { kTerm = 100, kVote, kTruncate };
+// On the disk are log entries, and these, with a number in place of the term. The last two hold the
+// message that would install the snapshot.
+enum : unsigned short { kTerm = 100, kVote, kTruncate, kSnapshotTaken, kSnapshotInstalled };
 
-// term, type and length, then the entry's bytes.
-std::string& operator<<(std::string& bytes, const raft_entry& entry) {
-  const std::uint64_t head[] = {entry.term, entry.type, entry.buf.len};
-  bytes.append(reinterpret_cast<const char*>(head), sizeof(head));
-  if (entry.buf.len > 0) bytes.append(static_cast<const char*>(entry.buf.base), entry.buf.len);
-  return bytes;
+void put(std::string& bytes, std::uint64_t number) {
+  bytes.append(reinterpret_cast<const char*>(&number), sizeof(number));
 }
 
-template <class T = void>  // for the library, which frees it
-T* copy_of(const void* data, std::size_t size) {
-  void* const copy = raft_malloc(size);
-  return static_cast<T*>(size == 0 ? copy : std::memcpy(copy, data, size));
+std::uint64_t take(std::string_view& bytes) {
+  std::uint64_t number = 0;
+  std::memcpy(&number, bytes.data(), sizeof(number));
+  bytes.remove_prefix(sizeof(number));
+  return number;
+}
+
+std::string_view text_of(const raft_buffer& buffer) {
+  return {static_cast<const char*>(buffer.base), buffer.len};
+}
+
+void put(std::string& bytes, const raft_entry& entry) {
+  const std::uint64_t head[] = {entry.term, entry.type, entry.buf.len};
+  bytes.append(reinterpret_cast<const char*>(head), sizeof(head)).append(text_of(entry.buf));
+}
+
+// Its buffer points into `bytes`.
+raft_entry take_entry(std::string_view& bytes) {
+  raft_entry entry{take(bytes), static_cast<unsigned short>(take(bytes))};
+  entry.buf.len = take(bytes);
+  entry.buf.base = const_cast<char*>(bytes.data());
+  bytes.remove_prefix(entry.buf.len);
+  return entry;
+}
+
+template <class T>  // for the library, which frees it
+T* copy_of(const T* items, std::size_t count = 1) {
+  void* const copy = raft_malloc(count * sizeof(T));
+  return static_cast<T*>(count == 0 ? copy : std::memcpy(copy, items, count * sizeof(T)));
+}
+
+raft_buffer buffer_of(std::string_view text) {
+  return {copy_of(text.data(), text.size()), text.size()};
 }
 
 // The library frees together what has come together: a batch.
-std::vector<raft_entry> entries_in(std::string_view bytes) {
-  auto* const batch = copy_of<char>(bytes.data(), bytes.size());
-  std::vector<raft_entry> entries;
-  std::uint64_t head[3];
-  for (char* at = batch; at != batch + bytes.size(); at += head[2]) {
-    std::memcpy(head, at, sizeof(head));
-    at += sizeof(head);
-    entries.push_back({head[0], static_cast<unsigned short>(head[1]), {at, head[2]}, batch});
+raft_entry* entries_in(std::string_view bytes, std::size_t count) {
+  if (count == 0) return nullptr;
+  auto* const entries = static_cast<raft_entry*>(raft_malloc(count * sizeof(raft_entry)));
+  const raft_buffer batch = buffer_of(bytes);
+  bytes = text_of(batch);
+  for (raft_entry& entry : std::span(entries, count)) {
+    entry = take_entry(bytes);
+    entry.batch = batch.base;
   }
   return entries;
+}
+
+void add_server(raft_configuration& to, raft_id id, int role) {
+  raft_configuration_add(&to, id, std::to_string(id).c_str(), role);
 }
 
 // Calls visit() with each number of a message. To copy the struct whole would send pointers, and
@@ -81,20 +110,60 @@ void each_number(auto& message, const auto& visit) {
       auto& of = message.request_vote_result;
       return all(of.term, of.vote_granted, of.pre_vote);
     }
-    default: std::abort();  // no snapshots, and no leadership is handed over
+    case RAFT_IO_INSTALL_SNAPSHOT: {
+      auto& of = message.install_snapshot;
+      return all(of.term, of.last_index, of.last_term, of.conf_index);
+    }
+    default: {
+      auto& of = message.timeout_now;
+      return all(of.term, of.last_log_index, of.last_log_term);
+    }
   }
 }
 
-// Takes the message from the front of `bytes`.
-raft_message message_in(std::string_view& bytes) {
+void put(std::string& bytes, const raft_message& message) {
+  each_number(message, [&bytes](auto number) { put(bytes, static_cast<std::uint64_t>(number)); });
+  if (message.type == RAFT_IO_APPEND_ENTRIES)
+    for (const raft_entry& entry :
+         std::span(message.append_entries.entries, message.append_entries.n_entries))
+      put(bytes, entry);
+  if (message.type != RAFT_IO_INSTALL_SNAPSHOT) return;
+  const raft_install_snapshot& install = message.install_snapshot;
+  put(bytes, install.conf.n);
+  for (const raft_server& server : std::span(install.conf.servers, install.conf.n)) {
+    put(bytes, server.id);
+    put(bytes, static_cast<std::uint64_t>(server.role));
+  }
+  bytes += text_of(install.data);
+}
+
+// Only its numbers, which it takes from the front of `bytes`.
+raft_message take_head(std::string_view& bytes) {
   raft_message message{};
   each_number(message, [&bytes](auto& number) {
-    std::uint64_t sent = 0;
-    std::memcpy(&sent, bytes.data(), sizeof(sent));
-    bytes.remove_prefix(sizeof(sent));
-    number = static_cast<std::remove_reference_t<decltype(number)>>(sent);
+    number = static_cast<std::remove_reference_t<decltype(number)>>(take(bytes));
   });
   return message;
+}
+
+raft_message message_in(std::string_view bytes) {
+  raft_message message = take_head(bytes);
+  if (message.type == RAFT_IO_APPEND_ENTRIES)
+    message.append_entries.entries = entries_in(bytes, message.append_entries.n_entries);
+  if (message.type != RAFT_IO_INSTALL_SNAPSHOT) return message;
+  for (std::uint64_t left = take(bytes); left > 0; --left) {
+    const raft_id id = take(bytes);
+    add_server(message.install_snapshot.conf, id, static_cast<int>(take(bytes)));
+  }
+  message.install_snapshot.data = buffer_of(bytes);
+  return message;
+}
+
+raft_snapshot* snapshot_in(std::string_view bytes) {
+  const raft_install_snapshot of = message_in(bytes).install_snapshot;
+  const raft_snapshot snapshot{of.last_index, of.last_term,      of.conf,
+                               of.conf_index, copy_of(&of.data), 1};
+  return copy_of(&snapshot);
 }
 
 class Node final : public Replica {
@@ -106,7 +175,10 @@ class Node final : public Replica {
       raft_init(&raft_, &io_, &fsm_, host.self(), "");
       raft_set_election_timeout(&raft_, 150);
       raft_set_heartbeat_timeout(&raft_, 30);
-      raft_set_snapshot_threshold(&raft_, 1'000'000);  // none
+      raft_set_install_snapshot_timeout(&raft_, 300);
+      raft_set_snapshot_threshold(&raft_, kNever);
+      raft_set_snapshot_trailing(&raft_, 2);
+      raft_set_pre_vote(&raft_, host.random() % 2 == 0);
       if (raft_start(&raft_) != 0) std::abort();
     });
     host.wake_after(kTick);
@@ -118,14 +190,10 @@ class Node final : public Replica {
   }
 
   void on_message(Host&, Replica::Node from, Text bytes) override {
-    raft_message message = message_in(bytes);
-    message.server_id = from;
-    message.server_address = "";
     turn([&] {
-      const std::vector<raft_entry> entries = entries_in(bytes);
-      if (!entries.empty())
-        message.append_entries.entries =
-            copy_of<raft_entry>(entries.data(), entries.size() * sizeof(raft_entry));
+      raft_message message = message_in(bytes);
+      message.server_id = from;
+      message.server_address = "";
       receive_(&io_, &message);
     });
   }
@@ -136,22 +204,47 @@ class Node final : public Replica {
       if (status != 0) return one.host->answer_unknown(one.id);
       static_cast<Registers::Answer*>(answer)->send(*one.host, one.id);
     };
+    if (raft_.state != RAFT_LEADER || raft_.transfer != nullptr) return host.answer_elsewhere(id);
     turn([&] {
       Asked& asked = asked_.emplace_back(Asked{{}, &host, id});
       asked.request.data = &asked;
-      const raft_buffer buffer{copy_of(command.data(), command.size()), command.size()};
-      if (raft_apply(&raft_, &asked.request, &buffer, 1, done) != 0) host.answer_elsewhere(id);
+      const raft_buffer buffer = buffer_of(command);
+      if (raft_apply(&raft_, &asked.request, &buffer, 1, done) != 0) std::abort();
+    });
+  }
+
+  // The library refuses what it can't do now, as an operator would find.
+  void on_action(Host&, const Action& action) override {
+    const auto ignore = [](raft_change*, int) {};
+    const Text name = action.name;
+    const raft_id node = action.node;
+    turn([&] {
+      raft_change* const change = &changes_.emplace_back();
+      if (name == "add") raft_add(&raft_, change, node, std::to_string(node).c_str(), ignore);
+      if (name == "promote") raft_assign(&raft_, change, node, RAFT_VOTER, ignore);
+      if (name == "remove") raft_remove(&raft_, change, node, ignore);
+      if (name == "transfer") raft_transfer(&raft_, &transfers_.emplace_back(), node, nullptr);
+      if (name == "snapshot") raft_set_snapshot_threshold(&raft_, 1);
     });
   }
 
   void on_durable(Host&, std::uint64_t appends) override {
     durable_ = appends;
-    turn([&] {
-      for (; !appends_.empty() && appends_.front().first <= appends; appends_.pop_front())
-        appends_.front().second->cb(appends_.front().second, 0);
-    });
+    turn([&] { end_writes(appends, 0); });
   }
 
+  void on_orderly_exit(Host& host) override {
+    turn([&] { raft_close(&raft_, nullptr); });
+    memory_.expect_empty(host);
+  }
+
+  std::string state() const override { return registers_.save(); }
+  std::vector<Host::Node> reported_voters() const override {
+    std::vector<Host::Node> voters;
+    for (const raft_server& server : std::span(raft_.configuration.servers, raft_.configuration.n))
+      if (server.role == RAFT_VOTER) voters.push_back(static_cast<Host::Node>(server.id));
+    return voters;
+  }
   std::uint64_t leads() const override {
     return raft_.state == RAFT_LEADER ? raft_.current_term : 0;
   }
@@ -162,7 +255,7 @@ class Node final : public Replica {
     return text.str();
   }
   std::string explain(Text bytes) const override {
-    const raft_message message = message_in(bytes);
+    const raft_message message = take_head(bytes);
     std::ostringstream text;
     switch (message.type) {
       case RAFT_IO_APPEND_ENTRIES:
@@ -174,53 +267,100 @@ class Node final : public Replica {
         text << "answer: rejected " << message.append_entries_result.rejected << ", last "
              << message.append_entries_result.last_log_index;
         break;
-      case RAFT_IO_REQUEST_VOTE: text << "asks for a vote"; break;
+      case RAFT_IO_REQUEST_VOTE:
+        text << (message.request_vote.pre_vote ? "asks for a pre-vote" : "asks for a vote");
+        break;
       case RAFT_IO_REQUEST_VOTE_RESULT:
         text << (message.request_vote_result.vote_granted ? "votes for it"
                                                           : "does not vote for it");
         break;
-      default: text << "message " << message.type;
+      case RAFT_IO_INSTALL_SNAPSHOT:
+        text << "snapshot up to " << message.install_snapshot.last_index;
+        break;
+      default: text << "hands over";
     }
     return text.str();
   }
 
  private:
   static constexpr std::chrono::milliseconds kTick{20};
+  static constexpr unsigned kNever = 1'000'000;  // entries between two snapshots
 
   struct Asked {
     struct raft_apply request;
     Host* host;
     RequestId id;
   };
+  // A request that waits for the disk: one of the two.
+  struct Write {
+    std::uint64_t appends = 0;
+    raft_io_append* entries = nullptr;
+    raft_io_snapshot_put* snapshot = nullptr;
+  };
 
-  // The library wants to hear what became of its messages, but not before it has returned.
-  void turn(const auto& act) {
-    memory_.use();
-    for (act(); !sent_.empty(); sent_.pop_front())
-      if (sent_.front()->cb != nullptr) sent_.front()->cb(sent_.front(), 0);
+  // The library wants to hear what became of its requests, but not before it has returned. After an
+  // error it gives up, and its process has to be restarted.
+  void turn(const auto& act, const char* call = __builtin_FUNCTION()) {
+    memory_.use(call);
+    act();
+    for (std::size_t i = 0; i < reads_.size(); ++i)  // both lists may grow meanwhile
+      reads_[i]->cb(reads_[i], snapshot_in(snapshot_), 0);
+    for (std::size_t i = 0; i < sent_.size(); ++i)
+      if (sent_[i]->cb != nullptr) sent_[i]->cb(sent_[i], 0);
+    reads_.clear();
+    sent_.clear();
+    if (raft_.state == RAFT_UNAVAILABLE) host_->stop();
+  }
+
+  void end_writes(std::uint64_t appends, int status) {
+    for (; !writes_.empty() && writes_.front().appends <= appends; writes_.pop_front()) {
+      const Write write = writes_.front();
+      if (write.entries != nullptr) write.entries->cb(write.entries, status);
+      if (write.snapshot != nullptr) write.snapshot->cb(write.snapshot, status);
+    }
+  }
+
+  void close(raft_io_close_cb done) {
+    end_writes(stored_, RAFT_CANCELED);
+    done(&io_);
+  }
+
+  // The first entry. It is the same on all founders, so none of them needs to store it.
+  std::string first_configuration() const {
+    raft_configuration founders{};
+    for (Host::Node id = 1; id <= host_->founders(); ++id) add_server(founders, id, RAFT_VOTER);
+    raft_entry entry{1, RAFT_CHANGE};
+    raft_configuration_encode(&founders, &entry.buf);
+    std::string record;
+    put(record, entry);
+    raft_free(entry.buf.base);
+    raft_configuration_close(&founders);
+    return record;
   }
 
   int load(raft_term* term, raft_id* vote, raft_snapshot** snapshot, raft_index* first,
            raft_entry** entries, std::size_t* count) {
-    raft_configuration all;  // the first entry: the same on all nodes, so nobody needs to store it
-    raft_configuration_init(&all);
-    for (Host::Node id = 1; id <= host_->members(); ++id)
-      raft_configuration_add(&all, id, std::to_string(id).c_str(), RAFT_VOTER);
-    std::vector<raft_entry> log{{1, RAFT_CHANGE, {}, nullptr}};
-    raft_configuration_encode(&all, &log[0].buf);
-    log[0].batch = log[0].buf.base;
-    *term = *first = 1;
+    const std::string founding = first_configuration();
+    std::vector<Text> log;
+    if (host_->self() <= host_->founders()) log.emplace_back(founding);
+    *term = log.size();
+    *first = 1;
     *vote = 0;
-    *snapshot = nullptr;
     for (const Text record : records_) {
-      const raft_entry entry = entries_in(record).front();
+      Text bytes = record;
+      const raft_entry entry = take_entry(bytes);
+      if (entry.type < kTerm) log.push_back(record);
       if (entry.type == kTerm) *term = entry.term, *vote = 0;
       if (entry.type == kVote) *vote = entry.term;
-      if (entry.type == kTruncate) log.resize(entry.term - 1);
-      if (entry.type < kTerm) log.push_back(entry);
+      if (entry.type == kTruncate) log.resize(entry.term - *first);
+      if (entry.type >= kSnapshotTaken) snapshot_ = text_of(entry.buf);
+      if (entry.type == kSnapshotInstalled) log.clear(), *first = entry.term + 1;
     }
-    *entries = copy_of<raft_entry>(log.data(), log.size() * sizeof(raft_entry));
+    bytes_.clear();
+    for (const Text record : log) bytes_ += record;
+    *entries = entries_in(bytes_, log.size());
     *count = log.size();
+    *snapshot = snapshot_.empty() ? nullptr : snapshot_in(snapshot_);
     return 0;
   }
 
@@ -231,9 +371,10 @@ class Node final : public Replica {
   }
 
   int store(const raft_entry& entry) {
-    std::string record;
-    stored_ = host_->append(record << entry);
-    if (entry.type >= kTerm) vowed_ = stored_;
+    bytes_.clear();
+    put(bytes_, entry);
+    stored_ = host_->append(bytes_);
+    if (entry.type >= kTerm && entry.type <= kTruncate) vowed_ = stored_;
     return 0;
   }
   raft_time time() {
@@ -247,22 +388,35 @@ class Node final : public Replica {
              raft_io_append_cb done) {
     for (unsigned i = 0; i < n; ++i) store(entries[i]);
     request->cb = done;
-    appends_.emplace_back(stored_, request);
+    writes_.push_back({stored_, request, nullptr});
+    return 0;
+  }
+  int put_snapshot(unsigned trailing, raft_io_snapshot_put* request, const raft_snapshot* of,
+                   raft_io_snapshot_put_cb done) {
+    raft_message message{.type = RAFT_IO_INSTALL_SNAPSHOT};
+    message.install_snapshot = {
+        0, of->index, of->term, of->configuration, of->configuration_index, of->bufs[0]};
+    snapshot_.clear();
+    put(snapshot_, message);
+    store({of->index,
+           trailing == 0 ? kSnapshotInstalled : kSnapshotTaken,
+           {snapshot_.data(), snapshot_.size()}});
+    request->cb = done;
+    writes_.push_back({stored_, nullptr, request});
+    return 0;
+  }
+  int get_snapshot(raft_io_snapshot_get* request, raft_io_snapshot_get_cb done) {
+    request->cb = done;
+    reads_.push_back(request);
     return 0;
   }
 
   int send(raft_io_send* request, const raft_message* message, raft_io_send_cb done) {
-    std::string bytes;
-    each_number(*message, [&bytes](const auto& number) {
-      const auto sent = static_cast<std::uint64_t>(number);
-      bytes.append(reinterpret_cast<const char*>(&sent), sizeof(sent));
-    });
-    if (message->type == RAFT_IO_APPEND_ENTRIES)
-      for (unsigned i = 0; i < message->append_entries.n_entries; ++i)
-        bytes << message->append_entries.entries[i];
+    bytes_.clear();
+    put(bytes_, *message);
     // It takes terms and votes for durable at once; for entries it waits by itself.
     const auto to = static_cast<Host::Node>(message->server_id);
-    vowed_ > durable_ ? host_->send(to, bytes) : host_->send_now(to, bytes);
+    vowed_ > durable_ ? host_->send(to, bytes_) : host_->send_now(to, bytes_);
     request->cb = done;
     sent_.push_back(request);
     return 0;
@@ -270,10 +424,25 @@ class Node final : public Replica {
 
   static int apply(raft_fsm* fsm, const raft_buffer* buffer, void** answer) {
     Node& node = *static_cast<Node*>(fsm->data);
-    const std::string_view command(static_cast<const char*>(buffer->base), buffer->len);
-    node.host_->applied(++node.applied_, command);
+    const Text command = text_of(*buffer);
+    node.host_->applied(node.raft_.last_applied + 1, command);
+    if (node.host_->sometimes("snapshot")) raft_set_snapshot_threshold(&node.raft_, 1);
     node.answer_ = node.registers_.apply(command);
     *answer = &node.answer_;
+    return 0;
+  }
+
+  static int save(raft_fsm* fsm, raft_buffer** buffers, unsigned* count) {
+    Node& node = *static_cast<Node*>(fsm->data);
+    const raft_buffer saved = buffer_of(node.registers_.save());
+    *buffers = copy_of(&saved);
+    *count = 1;
+    raft_set_snapshot_threshold(&node.raft_, kNever);
+    return 0;
+  }
+  static int restore(raft_fsm* fsm, raft_buffer* saved) {
+    static_cast<Node*>(fsm->data)->registers_.load(text_of(*saved));
+    raft_free(saved->base);
     return 0;
   }
 
@@ -285,6 +454,7 @@ class Node final : public Replica {
   raft_io io_{.version = 1,
               .impl = this,
               .init = [](raft_io*, raft_id, const char*) { return 0; },
+              .close = call<&Node::close>,
               .load = call<&Node::load>,
               .start = call<&Node::listen>,
               .set_term = call<&Node::set_term>,
@@ -292,27 +462,35 @@ class Node final : public Replica {
               .send = call<&Node::send>,
               .append = call<&Node::append>,
               .truncate = call<&Node::truncate>,
+              .snapshot_put = call<&Node::put_snapshot>,
+              .snapshot_get = call<&Node::get_snapshot>,
               .time = call<&Node::time>,
               .random = [](raft_io*, int from, int to) { return from + rand() % (to - from + 1); }};
-  raft_fsm fsm_{.version = 1, .data = this, .apply = apply};
+  raft_fsm fsm_{.version = 1, .data = this, .apply = apply, .snapshot = save, .restore = restore};
   Memory memory_;
   struct raft raft_ {};
   raft_io_tick_cb tick_ = nullptr;
   raft_io_recv_cb receive_ = nullptr;
   Host* host_ = nullptr;
   std::span<const Text> records_;
-  std::deque<raft_io_send*> sent_;
-  std::deque<std::pair<std::uint64_t, raft_io_append*>> appends_;  // with the last record of each
+  std::string bytes_;     // of the last record or message
+  std::string snapshot_;  // the newest, as a message
+  std::vector<raft_io_send*> sent_;
+  std::vector<raft_io_snapshot_get*> reads_;
+  std::deque<Write> writes_;
   std::uint64_t stored_ = 0, vowed_ = 0, durable_ = 0;  // appends: the last, no entry, durable
-  std::list<Asked> asked_;
+  std::deque<Asked> asked_;                             // the library points into these three
+  std::deque<raft_change> changes_;
+  std::deque<struct raft_transfer> transfers_;
   Registers registers_;
   Registers::Answer answer_;
-  std::uint64_t applied_ = 0;
 };
 
 }  // namespace
 
 int main(int argc, char** argv) {
   raft_heap_set(&heap);
-  return test_main<Node>(argc, argv);
+  Testing testing = Testing::of<Node>();
+  testing.actions = {"add", "promote", "remove", "transfer", "snapshot"};
+  return test_main(argc, argv, testing);
 }
