@@ -270,13 +270,19 @@ class Linking(Outside):
     def test_hidden_stand_ins_are_refused(self) -> None:
         self.assert_refused(f"g++ -Wl,--exclude-libs,ALL {self.compile()} {LIBS}", "the real clock")
 
-    def test_the_standard_is_the_users_if_they_name_one(self) -> None:
+    def test_an_older_standard_is_raised_and_a_newer_one_is_kept(self) -> None:
         (self.folder / "std.cc").write_text("#include <quorate/build_check.h>\n__cplusplus\n")
+
+        def standard(flags: str) -> str:
+            ours = "$(pkg-config --cflags quorate)"
+            return self.shell(flags.format(ours) + " -Werror -E std.cc").split()[-1]
+
         for compiler in filter(shutil.which, ["g++", "clang++"]):
-            command = compiler + " -Werror -E {} $(pkg-config --cflags quorate) std.cc"
-            self.assertEqual(self.shell(command.format("")).split()[-1], "202002L")
-            self.assertGreater(self.shell(command.format("-std=c++2b")).split()[-1], "202002L")
-            self.assertIn("quorate needs C++20", self.shell(command.format("-std=c++17"), 1))
+            for flags in " {}", " -std=c++17 {}", " -std=gnu++14 {}":
+                self.assertEqual(standard(compiler + flags), "202002L")
+            self.assertGreater(standard(compiler + " {} -std=c++2b"), "202002L")
+        for flags in "g++ -std=c++23 {}", "g++ -std=gnu++2b {}":
+            self.assertGreater(standard(flags), "202002L")
 
 
 @unittest.skipUnless(shutil.which("cmake") and shutil.which("git"), "CMake or git is not installed")
