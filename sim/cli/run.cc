@@ -8,8 +8,7 @@
 namespace quorate::cli {
 
 int run(int argc, char** argv) {
-  if (argc > 0) set_program(argv[0]);
-  Program program{
+  const Program bare{
       .name = "quorate",
       .help =
           "A replicated key-value store, and a simulator that tests it: thousands of runs\n"
@@ -19,12 +18,7 @@ int run(int argc, char** argv) {
           "  quorate scenarios                     list the scenarios\n"
           "  quorate replay five_records --trace   one run, event by event\n"
           "  quorate sweep general_swarm           a thousand runs with random faults"};
-  std::vector<std::string> words(argv, argv + argc);
-  if (take_programs(words)) {
-    std::vector<char*> changed;
-    for (std::string& word : words) changed.push_back(word.data());
-    return run_with_programs(program, static_cast<int>(changed.size()), changed.data());
-  }
+  Program program = bare;
   const sim::StoreKind store;
   for (const auto add :
        {add_replay, add_sweep, add_merge, add_shrink, add_explore, add_scenarios, add_checks})
@@ -33,6 +27,15 @@ int run(int argc, char** argv) {
   for (const auto add : {add_replay_for_real, add_check, add_demo}) add(program);
   add_mistakes(program, store);
   for (const auto add : {add_bench, add_node, add_stress, add_manual}) add(program);
+  std::vector<std::string> names;
+  for (const Command& command : program.commands) names.push_back(command.name);
+  if (argc > 0) set_program(argv[0], names);
+  std::vector<std::string> words(argv, argv + argc);
+  if (take_programs(words)) {
+    std::vector<char*> changed;
+    for (std::string& word : words) changed.push_back(word.data());
+    return run_with_programs(bare, static_cast<int>(changed.size()), changed.data());
+  }
   return run_program(program, argc, argv);
 }
 

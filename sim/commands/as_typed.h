@@ -5,14 +5,15 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 namespace quorate::cli {
 
-// The first word of the command line. Before any text is printed.
-void set_program(const std::string& typed);
+// The first word of the command line, and the names of the commands. Before any text is printed.
+void set_program(const std::string& typed, std::vector<std::string> commands);
 
-// The text with that word in place of `quorate` wherever a command begins. JSON and XML are for
-// other machines and keep the name.
+// The text with that word in place of `quorate` wherever a command line begins, but not within a
+// sentence. JSON and XML are for other machines and keep the name.
 std::string as_typed(std::string text);
 
 }  // namespace quorate::cli

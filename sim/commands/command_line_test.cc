@@ -6,6 +6,7 @@
 #include <sstream>
 #include <stdexcept>
 
+#include "sim/commands/as_typed.h"
 #include "sim/commands/cli.h"
 #include "sim/commands/help_text.h"
 
@@ -129,5 +130,15 @@ TEST_CASE("command line: the help gives ranges and relations, and omits hidden o
 }
 
 }  // namespace
+
+TEST_CASE("a printed command line begins as the user's did, and a sentence stays as it is") {
+  set_program("./q", {"check", "node"});
+  CHECK(as_typed("quorate node\n  quorate check a; zcat b | quorate check -, `quorate check`") ==
+        "./q node\n  ./q check a; zcat b | ./q check -, `./q check`");
+  for (const char* sentence : {"quorate checks it", "  quorate nodes vote", "a quorate node leads",
+                               "quorate check-lists", "inquorate node", "quorate ", "quorate"})
+    CHECK(as_typed(sentence) == sentence);
+  set_program("quorate", {});
+}
 
 }  // namespace quorate::cli
