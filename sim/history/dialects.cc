@@ -80,6 +80,14 @@ void set_field(JsonObject& event, std::string_view field, JsonValue value) {
   event.push_back({std::string(field), std::move(value)});
 }
 
+// Programs that write a struct for each event give null for the fields that it does not use.
+void erase_null_fields(JsonObject& event) {
+  constexpr std::string_view kOptional[] = {"f", "key", "time", "swapped", "found", "result"};
+  std::erase_if(event, [&kOptional](const JsonMember& member) {
+    return member.value.is_null() && std::ranges::count(kOptional, member.key) > 0;
+  });
+}
+
 // [[:r 1 nil] [:w 2 3] ...]
 bool is_transaction(const JsonValue* value) {
   const auto is_step = [](const JsonValue& step) {
@@ -151,6 +159,7 @@ void Translator::translate(JsonObject& event, const Place& place) {
       if (const std::string what = meaning_in(kOtherRecords, member.key); !what.empty())
         place.complain("this is not an event, but " + what);
 
+  erase_null_fields(event);
   const bool has_value = text_in(event, "type") != "fail" && text_in(event, "type") != "info";
   if (const JsonValue* value = find(event, "value"); has_value && is_transaction(value))
     unwrap_transaction(event, *value->list(), place);
@@ -162,8 +171,7 @@ void Translator::translate(JsonObject& event, const Place& place) {
                             kOnlyRegisters);
   has_seen_get_ |= plain_word(name) == "get";
   if (f == "txn" && has_value) refuse_transaction(place, "a transaction of an unknown form");
-  if (const JsonValue* given = find(event, "f");
-      f == "txn" || (given != nullptr && given->is_null()))
+  if (f == "txn")
     erase_field(event, "f");
   else if (!f.empty() && f != name)
     set_field(event, "f", f);

@@ -208,6 +208,27 @@ TEST_CASE("dialects: a file that is no history is named") {
   says(R"({"src": "c1", "dest": "n1", "body": {}})", "Maelstrom");
 }
 
+TEST_CASE("dialects: a field that is null is not there") {
+  const std::string unused = " :time nil :swapped nil :found nil :result nil";
+  is_read_like_plain(done(":f :write :key 7 :value 1" + unused, ":f :write :key nil :value nil") +
+                     done(":f :cas :key 7 :value [1 2]", ":f nil :value nil" + unused) +
+                     done(":f :read :key 7", ":value ?" + unused));
+  says(done(":f :write :value [7 1]", ":f :write :value nil"), "linearizable: h");
+}
+
+TEST_CASE("dialects: an answer in a field that is not read accuses nobody") {
+  const std::string written = done(":f :write :value 1", ":result :done");
+  says(written, "fields ignored: result");
+  says(written + done(":f :read", ":value nil :result 1"), R"(belongs in "value")");
+  says(written + done(":f :cas :value [5 6]", ":result false"), R"(has "swapped": false)");
+}
+
+TEST_CASE("dialects: a misspelt line of history.txt is refused as that, wherever it stands") {
+  says("0 :invoke :write 1\n0 :info :write 1 timeout\n1 :Invoke :read nil\n",
+       "line 3: an event is");
+  says("0 invoke write 1\n", "line 1: an event is a process");
+}
+
 TEST_CASE("dialects: long values are shown with the part in which they differ") {
   const auto with = [](const std::string& f, const std::string& end) {
     return ":f :" + f + " :value \"" + std::string(60, 'x') + end + '"';

@@ -15,6 +15,7 @@
 #include "sim/history/jepsen_text.h"
 #include "sim/history/json_events.h"
 #include "sim/json/input_file.h"
+#include "sim/json/json_text.h"
 #include "sim/json/wording.h"
 
 namespace quorate::cli {
@@ -178,6 +179,8 @@ class Reader {
     const bool deletes = op.kind == OperationKind::set && op.value == sim::linear::kNull;
     if (line.found && !(deletes && line.type == LineType::ok))
       place().key("found").complain(kWhoFinds);
+    if (line.result != nullptr && line.type == LineType::ok && !is_update(op.kind))
+      ignore_result(line, op);
     open_.erase(found);
     file_.told[id].end_line = number_;
     file_.told[id].end_time = line.time;
@@ -192,20 +195,27 @@ class Reader {
       if (line.type == LineType::ok && !line.value) at.complain("it is missing: what was read?");
       return;
     }
-    if (!line.value) return;
+    if (!line.value || (*line.value == "null" && !line.from)) return;
     if (op.kind != OperationKind::cas && line.from)
       at.complain("a write has one value, not a list");
-    if (op.kind == OperationKind::cas &&
-        !line.from) {  // f is not said again, and so it was not known there
-      if (*line.value == "null") return;
+    if (op.kind == OperationKind::cas && !line.from)  // f is not said again, so it was not known
       at.complain("the value of a cas is a list of two, [from, to]");
-    }
     if (*line.value != file_.values[op.value])
       at.complain("in " + begun + " the value to be written was " +
                   was_and_is(file_.values[op.value], *line.value));
     if (line.from && *line.from != file_.values[op.from])
       at.complain("in " + begun + " the value to be found was " +
                   was_and_is(file_.values[op.from], *line.from));
+  }
+
+  // Unless it holds the operation's answer: without that a sound system would be accused.
+  void ignore_result(const HistoryLine& line, const Operation& op) {
+    const std::string result = sim::reading::json_line(*line.result);
+    if (op.kind == OperationKind::cas && !line.swapped && result == "false")
+      place().key("result").complain(R"(a cas that found another value has "swapped": false)");
+    if (op.kind == OperationKind::get && line.value == "null" && values_.contains(result))
+      place().key("result").complain(R"(what a read has returned belongs in "value")");
+    ignored_.insert("result");
   }
 
   void finish(const HistoryLine& line, OpId id) {

@@ -129,7 +129,7 @@ TEST_CASE("history file: what is no event, is refused with what was meant") {
           "line 1: /f: ", "did you mean \"write\"?");
   refused(R"({"process":0,"type":"invoke","f":"juggle"})",
           "line 1: /f: ", "known: read, write, cas");
-  refused(R"({"process":0,"type":"invoke","f":"read","key":null})", "line 1: /key: ", "not null");
+  refused(R"({"process":0,"type":"invoke","f":"read","key":true})", "line 1: /key: ", "not true");
   refused(R"({"process":0,"type":"invoke","f":"read","key":[1]})", "line 1: /key: ", "a list");
   refused(R"({"process":0,"type":"invoke","f":"read","key":1,"time":"now"})",
           "line 1: /time: ", "whole number");

@@ -111,6 +111,8 @@ void read_values(const Line& line, HistoryLine& read) {
   const JsonValue* value = line.find("value");
   // Without an answer the value means nothing; Jepsen's clients put errors there.
   if (value == nullptr || read.type == LineType::fail || read.type == LineType::info) return;
+  if (read.type == LineType::ok && read.f && read.f != OperationKind::get && value->is_null())
+    return;
   Place place = line.place("value");
   if (read.keyed == Keyed::by_pair) {
     if (!is_pair(value)) place.complain("must be [key, value], as in the first operation");

@@ -20,11 +20,22 @@ std::string_view take_word(std::string_view& text) {
   return word;
 }
 
+// Removes the first word from `text`, and says whether that names a process.
+bool take_process(std::string_view& text) {
+  const std::string_view word = take_word(text);
+  return word == ":nemesis" || (!word.empty() && word.find_first_not_of("0123456789") == word.npos);
+}
+
+// A process and a keyword are a misspelt event, not a part of an error.
+bool is_meant_as_event(std::string_view line) {
+  const bool has_process = take_process(line);
+  return line.starts_with("\t:") || (has_process && take_word(line).starts_with(':'));
+}
+
 bool begins_with_event(std::string_view text) {
-  const std::string_view process = take_word(text);
+  const bool has_process = take_process(text);
   const std::string_view type = take_word(text);
-  return (process == ":nemesis" || process.find_first_not_of("0123456789") == process.npos) &&
-         (type == ":invoke" || type == ":ok" || type == ":fail" || type == ":info");
+  return has_process && (type == ":invoke" || type == ":ok" || type == ":fail" || type == ":info");
 }
 
 // The rest of the line from the event's process on, if it has an event.
@@ -70,7 +81,8 @@ bool looks_like_jepsen_text(std::string_view start) {
       line.starts_with('[') && first_line_of(line.substr(1)).find_first_not_of("{#;") != 0;
   if (begins_list || line.starts_with('{') || looks_like_edn(line)) return false;
   // Also if its first line is wrong, so that the error speaks of the right format.
-  return looks_like_log(start) ||
+  std::string_view rest = line;
+  return looks_like_log(start) || (take_process(rest) && !rest.empty()) ||
          (start.find(":invoke") != start.npos && start.find(":type") == start.npos);
 }
 
@@ -87,10 +99,7 @@ std::uint64_t read_jepsen_text(Input& input, const EventSink& sink) {
       sink(event_of(columns), number);
       is_within_error = columns.rest().find_first_not_of(" \t") != std::string::npos;
     } else if (!first_line_of(line).empty()) {
-      std::string_view words = line;
-      take_word(words);
-      // A process and a keyword are a misspelt event, not a part of an error.
-      if (!is_log && (!is_within_error || words.starts_with("\t:")))
+      if (!is_log && (!is_within_error || is_meant_as_event(line)))
         input.complain(number,
                        "an event is a process, then :invoke, :ok, :fail or :info, an operation and "
                        "a value");
