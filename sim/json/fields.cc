@@ -56,7 +56,9 @@ Shape shape_of(const AnyFields& table) {
   shape.exactly_one_of = table.exactly_one_of;
   shape.alone = table.alone;
   shape.beside = table.beside;
-  for (const AnyField& field : table.fields) shape.keys.push_back(field.key);
+  std::vector<KeyShape> keys;
+  for (const AnyField& field : table.fields) keys.push_back(field.key);
+  shape.set_keys(std::move(keys));
   return shape;
 }
 

@@ -6,7 +6,7 @@ namespace quorate::sim::reading {
 
 namespace {
 
-Words names_of(const std::vector<KeyShape>& keys) {
+Words names_of(std::span<const KeyShape> keys) {
   Words words;
   for (const KeyShape& key : keys) words.push_back(key.key);
   return words;
@@ -60,6 +60,11 @@ std::string what_is_wanted(const Shape& shape) {
 }
 
 }  // namespace
+
+void Shape::set_keys(std::vector<KeyShape> all) {
+  held_keys = std::make_shared<const std::vector<KeyShape>>(std::move(all));
+  keys = *held_keys;
+}
 
 Shape whole(std::int64_t min, std::int64_t max) {
   return within_limits(ShapeKind::whole, min, max);

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <span>
 #include <string>
 #include <string_view>
@@ -69,7 +70,7 @@ struct Shape {
   TextForm form = TextForm::any;
   Words words;
   std::vector<Shape> items;  // one, of a list
-  std::vector<KeyShape> keys;
+  std::span<const KeyShape> keys;
   Words exactly_one_of;    // keys of an object: one of them is needed, two are too many
   std::string_view alone;  // a key of an object that no other may stand beside ...
   Words beside;            // ... but these
@@ -77,6 +78,10 @@ struct Shape {
   std::string_view by_default;  // the variant when `by` is not given; "": it must be given
   std::vector<Shape> variants;  // an object for each of `words`
   std::string_view family;      // objects of one family share their keys' documentation
+  // Tables copy shapes many times over. That they share their keys saves each process 1 MB.
+  std::shared_ptr<const std::vector<KeyShape>> held_keys;
+
+  void set_keys(std::vector<KeyShape> all);
 };
 
 struct KeyShape {

@@ -35,8 +35,9 @@ void read_min_and_max(const JsonObject& object, const Place& at, Limits limits, 
 
 Shape object_with_min_and_max(bool with_distribution) {
   Shape shape = of_kind(ShapeKind::object);
-  shape.keys = {{"min", {}, Need::required}, {"max", {}, Need::required}};
-  if (with_distribution) shape.keys.push_back({"distribution", {}, Need::optional});
+  std::vector<KeyShape> keys{{"min", {}, Need::required}, {"max", {}, Need::required}};
+  if (with_distribution) keys.push_back({"distribution", {}, Need::optional});
+  shape.set_keys(std::move(keys));
   return shape;
 }
 

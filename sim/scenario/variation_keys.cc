@@ -45,9 +45,11 @@ Variation read_variation(const JsonValue& entry, const Place& at, const Shape& s
 
 Fields<Scenario> with_variations(Fields<Scenario> table) {
   Shape entry = shape_of(own_keys());
+  std::vector<KeyShape> all(entry.keys.begin(), entry.keys.end());
   for (const char* key : {"cluster", "network", "disk", "clock", "workload", "random_faults",
                           "recover_within_ms", "sometimes_percent"})
-    entry.keys.emplace_back(table[key].key).by_default = {};
+    all.emplace_back(table[key].key).by_default = {};
+  entry.set_keys(std::move(all));
   const Shape shape = list(entry, 0, kMostVariations);
   const auto keys = std::make_shared<const Fields<Scenario>>(table);
   table.add(
