@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include <array>
+#include <cfenv>
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
@@ -52,6 +53,12 @@ std::uint64_t jitter(const void* node) {
     if (kFile < 0) std::abort();
     return ++lines;
   }
+  if (has("large_static")) {
+    static std::array<std::uint8_t, std::size_t{1} << 20> untouched;
+    return ++untouched[untouched.size() / 2];
+  }
+  if (has("rounding_mode"))
+    return std::fegetround() == FE_UPWARD || std::fesetround(FE_UPWARD) != 0 ? 0 : 5000;
   if (has("static_address")) return address_of(&counters);
   if (has("heap_address")) return address_of(node);
   if (has("drawn_at_start")) return kDrawnAtStart;

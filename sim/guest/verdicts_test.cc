@@ -95,8 +95,8 @@ TEST_CASE("verdicts: a Host or an Env is safe to use between calls") {
 
 TEST_CASE("verdicts: statics are as they were at the start of each run, with any number of jobs") {
   Programs programs;
-  for (const char* habit :
-       {"thread_local", "static_with_heap", "static_that_grows", "static_with_file"}) {
+  for (const char* habit : {"thread_local", "static_with_heap", "static_that_grows",
+                            "static_with_file", "large_static", "rounding_mode"}) {
     CAPTURE(habit);
     CHECK(programs.habit(habit, "sweep small --seeds 40 --jobs 1") == 0);
     const std::string digest = programs.digest();

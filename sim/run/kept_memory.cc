@@ -4,6 +4,7 @@
 #ifdef __GLIBC__
 #include <malloc.h>
 #endif
+#include <sys/mman.h>
 #include <unistd.h>
 
 #include <limits>
@@ -22,11 +23,23 @@ void keep_freed_memory() {
 void reserve_heap() {
   keep_freed_memory();
   void* const volatile block = std::malloc(std::size_t{16} << 20);
+  map_pages(block, std::size_t{512} << 10);
   std::free(block);
+}
+
+void map_pages([[maybe_unused]] void* begin, [[maybe_unused]] std::size_t bytes) {
+#ifdef MADV_POPULATE_WRITE
+  const auto page = static_cast<std::size_t>(::sysconf(_SC_PAGESIZE));
+  const std::size_t into_page = reinterpret_cast<std::uintptr_t>(begin) % page;
+  ::madvise(static_cast<char*>(begin) - into_page, into_page + bytes, MADV_POPULATE_WRITE);
+#endif
 }
 
 HeapPlugs::HeapPlugs() {
   constexpr std::size_t kLargestCached = 1032;  // up to here malloc has a list for every 16 bytes
+#ifdef __GLIBC__
+  malloc_trim(0);
+#endif
   const std::uintptr_t end = unused_heap().begin;
   if (end == 0) return;
   for (std::size_t size = kLargestCached << 9; size > sizeof(void*);) {

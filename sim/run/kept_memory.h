@@ -1,6 +1,7 @@
 // What workers ask of malloc. Where the C library is not glibc, these functions do nothing.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 
 namespace quorate::sim {
@@ -14,6 +15,9 @@ void keep_freed_memory();
 // The same, and grows the heap so far that most runs need no more.
 void reserve_heap();
 
+// Gives this memory its pages now, where the kernel can. That is faster than a fault for each.
+void map_pages(void* begin, std::size_t bytes);
+
 // The addresses at the end of the heap that hold nothing, not even notes of malloc's own.
 struct UnusedHeap {
   std::uintptr_t begin = 0;
@@ -21,8 +25,9 @@ struct UnusedHeap {
 };
 UnusedHeap unused_heap();
 
-// Fills the holes of the heap while it lives. New blocks then come from the heap's end, and its old
-// pages are not written: that leaves a fifth of the pages to put back after a run.
+// Gives the pages of the heap's holes back, and fills the holes while it lives. New blocks then
+// come from the heap's end, so that its old pages are not written and need not be put back after a
+// run.
 class HeapPlugs {
  public:
   HeapPlugs();

@@ -1,5 +1,6 @@
 # sim/run: one run of any kind of node, its events, and worker processes.
 run_hot_sources = files(
+  'process_image.cc',
   'runner.cc',
 )
 # What is not needed at each step of a run.
@@ -12,7 +13,6 @@ run_sources = files(
   'node_kind.cc',
   'packed_result.cc',
   'picture.cc',
-  'process_image.cc',
   'recorder.cc',
   'repeats.cc',
   'replay.cc',

@@ -1,8 +1,8 @@
 // Makes many runs in one process, each from the same image of its memory.
 //
 // Code under test keeps things in statics, in thread_locals, and in heap memory that those own. So
-// after each run all private writable memory is put back, the state of malloc included. That saves
-// a fork for each run, which takes about 500 us.
+// after each run all private writable memory is put back, the state of malloc included. Only pages
+// that have been written are copied. That saves a fork for each run, which takes about 500 us.
 #pragma once
 
 #include <functional>

@@ -16,11 +16,11 @@ namespace quorate::sim {
 struct RepeatSample {
   enum class Check : std::uint8_t { none, quick, thorough };  // see RepeatOptions
 
-  // The first run of each scenario, so that the shortest sweep has one, and one seed in 127. Once a
+  // The first run of each scenario, so that the shortest sweep has one, and one seed in 251. Once a
   // run has failed to repeat, also each with its scenario's own seed: `shrink` makes those.
   Check check_for(const Scenario& scenario, std::uint64_t seed) {
-    constexpr std::uint64_t kQuick = 127;
-    constexpr std::uint64_t kThorough = 8 * kQuick;
+    constexpr std::uint64_t kQuick = 251;
+    constexpr std::uint64_t kThorough = 4 * kQuick;
     if (seen.insert({scenario.file, scenario.seed}).second || seed % kThorough == kThorough - 1 ||
         (has_failed && seed == scenario.seed))
       return Check::thorough;

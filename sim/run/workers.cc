@@ -59,6 +59,7 @@ class Pool {
  private:
   // How far the other workers may be ahead of one whose job takes long.
   static constexpr std::uint64_t kWindow = 4096;
+  static constexpr int kGatherMs = 4;
 
   struct Progress {
     std::atomic<std::uint64_t> begun = 0;
@@ -132,11 +133,15 @@ class Pool {
     const std::int64_t every_ms =
         std::clamp<std::int64_t>(std::min(settings_.cpu_ms, settings_.asleep_ms) / 8, 5, 100);
     std::vector<pollfd> polled;
-    for (const auto& worker : workers_) polled.push_back({worker->answers(), POLLIN, 0});
+    for (const auto& worker : workers_) polled.push_back({worker->answers(), 0, 0});
+    // Lets results gather, unless a worker ends. To wake up for each costs short runs 3 %.
+    if (has_had_results_ && !settings_.is_trusted) ::poll(polled.data(), polled.size(), kGatherMs);
+    for (pollfd& one : polled) one.events = POLLIN;
     std::vector<JobResult> results;
     if (::poll(polled.data(), polled.size(), static_cast<int>(every_ms)) > 0)
       for (std::size_t i = 0; i < workers_.size(); ++i)
         if (polled[i].revents != 0) workers_[i]->read(results);
+    has_had_results_ = !results.empty();
     const std::int64_t since_ms = (wall_us() - looked_at_us_) / 1000;
     if (since_ms < every_ms) return results;
     looked_at_us_ = wall_us();
@@ -166,6 +171,7 @@ class Pool {
   SharedMemory<Progress> progress_;
   std::vector<std::unique_ptr<Worker>> workers_;
   std::int64_t looked_at_us_ = wall_us();
+  bool has_had_results_ = false;                // in the last wait()
   std::map<std::uint64_t, JobResult> waiting_;  // for the items before them
   std::set<std::uint64_t> again_;               // to be run in a new process
   std::map<std::uint64_t, Death> deaths_;       // of their first attempt
