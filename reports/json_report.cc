@@ -92,6 +92,11 @@ void map_swept(const JsonMapping& json, SweptScenario& scenario) {
   json["path"].text(scenario.path);
   json["fingerprint"].digest(scenario.fingerprint);
   json["swarm"].flag(scenario.is_swarm);
+  if (json.has("given_up", scenario.given_up.runs > 0)) {
+    const JsonMapping given_up = json["given_up"];
+    given_up["runs"].count(scenario.given_up.runs);
+    given_up["seed"].count(scenario.given_up.seed);
+  }
   if (!json.has("events", scenario.events > 0)) return;
   json["events"].count(scenario.events);
   const JsonMapping longest = json["longest"];
@@ -140,6 +145,7 @@ void map_kept(const JsonMapping& json, KeptFailure& kept, const SweepResult& swe
   if (json.has("nearby_runs")) json["nearby_runs"].count(kept.nearby_runs);
   if (json.has("rare")) json["rare"].flag(kept.is_rare);
   if (json.has("shrunk")) json["shrunk"].text_or_null(kept.shrunk);
+  if (json.has("given_up", kept.is_given_up)) json["given_up"].flag(kept.is_given_up);
 }
 
 void map_source(const JsonMapping& json, SourceLine& source) {

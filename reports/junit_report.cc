@@ -122,6 +122,10 @@ TestCase scenario_case(const SweepResult& sweep, std::size_t index) {
   }
   test.output = scenario.about + (scenario.about.empty() ? "" : "\n") +
                 counted(scenario.runs, "run") + ", digest " + hex16(scenario.digest);
+  if (scenario.given_up.runs > 0) {
+    test.outcome = "skipped";
+    test.message = "seed " + std::to_string(scenario.given_up.seed) + " was given up";
+  }
   if (scenario.violations == 0) return test;
   test.outcome = "failure";
   test.type = "violation";
@@ -167,6 +171,7 @@ std::vector<TestCase> cases_of(const SweepResult& sweep) {
   if (sweep.interrupted && sweep.shards.missing.empty())
     object("the sweep finishes", "error", "the sweep was interrupted");
   object("requests are answered", "failure", never_answered(sweep));
+  object("all runs end", "error", given_up_text(sweep));
   object("needed probes are reached", "failure", missed_probes_text(sweep));
   return tests;
 }

@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "reports/check_result.h"
@@ -47,6 +48,9 @@ struct UnshownMistake {
   std::string shown_by;          // the command of a run that a check catches; empty: none is known
 };
 
+// In `not_judged`: the run was given up at the simulator's limit of events or processor time.
+inline constexpr std::string_view kTooLong = "the whole run";
+
 struct ReplayResult {
   std::string scenario;  // the file
   std::string about;
@@ -71,6 +75,8 @@ struct ReplayResult {
   // Where a mistake was switched on and no check caught it.
   UnshownMistake unshown = {};
   std::string not_judged = {};  // the check that had too much to look through; empty: none
+
+  bool is_given_up() const { return violations.empty() && not_judged == kTooLong; }
 };
 
 struct MistakeResult {

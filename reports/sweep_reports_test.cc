@@ -136,6 +136,18 @@ TEST_CASE("reports: none of them passes a sweep with missing shards") {
   CHECK(text_has(sweep, "\nINCONCLUSIVE: 1,000 runs"));
 }
 
+TEST_CASE("reports: none of them passes a sweep with a run that was given up") {
+  SweepResult sweep = clean();
+  sweep.not_judged = 2;  // a history that is too hard to check is only counted
+  CHECK(verdict_of(sweep) == SweepVerdict::passed);
+  sweep.scenarios[0].given_up = {2, 7};
+  CHECK(verdict_of(sweep) == SweepVerdict::undecided);
+  CHECK(sarif_run(sweep)["invocations"][0]["executionSuccessful"] == false);
+  CHECK(junit_has(sweep, "<error message=\"2 runs reached"));
+  CHECK(text_has(sweep, "(the first: a, seed 7)"));
+  CHECK_FALSE(text_has(sweep, "passed"));
+}
+
 TEST_CASE("reports: the bound on the failure rate rests on the judged runs of swarms") {
   SweepResult sweep = clean();
   CHECK(*failure_rate_bound(sweep) == doctest::Approx(0.0029912));

@@ -4,6 +4,7 @@
 #include <cctype>
 #include <cmath>
 
+#include "reports/utf8.h"
 #include "reports/words.h"
 
 namespace quorate::reports {
@@ -15,6 +16,7 @@ SweepVerdict verdict_of(const SweepResult& sweep) {
   if (!sweep.shards.missing.empty()) return SweepVerdict::incomplete;
   if (sweep.interrupted) return SweepVerdict::interrupted;
   if (!never_answered(sweep).empty()) return SweepVerdict::worthless;
+  if (!given_up_text(sweep).empty()) return SweepVerdict::undecided;
   return missed_probes(sweep).empty() ? SweepVerdict::passed : SweepVerdict::probes_missed;
 }
 
@@ -24,6 +26,7 @@ std::string_view to_text(SweepVerdict verdict) {
     case SweepVerdict::incomplete: return "incomplete";
     case SweepVerdict::interrupted: return "interrupted";
     case SweepVerdict::worthless: return "worthless";
+    case SweepVerdict::undecided: return "undecided";
     case SweepVerdict::probes_missed: return "probes_missed";
     case SweepVerdict::passed: return "passed";
   }
@@ -99,9 +102,26 @@ std::string never_answered(const SweepResult& sweep) {
   return {};
 }
 
+std::string given_up_text(const SweepResult& sweep) {
+  std::uint64_t runs = 0;
+  std::string first;
+  for (const KeptFailure& kept : sweep.kept)
+    if (kept.is_given_up && ++runs == 1) first = kept.file;
+  for (const SweptScenario& scenario : sweep.scenarios) {
+    if (runs == 0) first = scenario.file + ", seed " + std::to_string(scenario.given_up.seed);
+    runs += scenario.given_up.runs;
+  }
+  if (runs == 0) return {};
+  return counted(runs, "run") + " reached the simulator's limit of events or processor time (" +
+         (runs > 1 ? "the first: " : "") + printable(first) +
+         "); the nodes may loop, or the scenario is too large";
+}
+
 std::optional<double> failure_rate_bound(const SweepResult& sweep) {
   const SweepVerdict verdict = verdict_of(sweep);
-  if (verdict == SweepVerdict::violated || verdict == SweepVerdict::worthless) return {};
+  if (verdict == SweepVerdict::violated || verdict == SweepVerdict::worthless ||
+      verdict == SweepVerdict::undecided)
+    return {};
   std::uint64_t runs = 0;
   for (const SweptScenario& scenario : sweep.scenarios)
     if (scenario.is_swarm) runs += scenario.runs;

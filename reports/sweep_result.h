@@ -22,6 +22,12 @@ struct LongestRun {
   std::uint64_t seed = 0;
 };
 
+// The runs of a scenario that reached the simulator's limit of events or processor time.
+struct GivenUp {
+  std::uint64_t runs = 0;
+  std::uint64_t seed = 0;  // the lowest
+};
+
 struct SweptScenario {
   std::string file;  // as it was named on the command line
   std::string about;
@@ -37,6 +43,7 @@ struct SweptScenario {
   bool is_swarm = false;          // it draws its faults from the seed
   std::uint64_t events = 0;       // of all its runs
   LongestRun longest = {};
+  GivenUp given_up = {};
 };
 
 // The runs of one scenario that failed in the same way.
@@ -82,8 +89,9 @@ struct KeptFailure {
   std::string version = {};                // of quorate, that wrote the file; empty: unknown
   // The runs that were searched for it because its own pass. With a story: until one failed.
   std::uint64_t nearby_runs = 0;
-  bool is_rare = false;     // as of a Failure
-  std::string shrunk = {};  // a minimal scenario that fails, where the file had none
+  bool is_rare = false;      // as of a Failure
+  std::string shrunk = {};   // a minimal scenario that fails, where the file had none
+  bool is_given_up = false;  // its own run has no verdict; then it is not played
 };
 
 // In how many runs two kinds of fault both struck while clients were at work.
@@ -127,10 +135,10 @@ struct SweepResult {
   std::string mistake;
   int jobs = 1;
   bool interrupted = false;    // or still running: the verdict so far
-  bool stopped_early = false;  // after the first violation, without --keep-going
+  bool stopped_early = false;  // at a violation or a run given up, without --keep-going
   std::uint64_t runs = 0;
   std::uint64_t violations = 0;
-  std::uint64_t not_judged = 0;  // runs of which one check could say nothing
+  std::uint64_t not_judged = 0;  // runs given up, or of which one check could say nothing
   std::uint64_t digest = 0;
   double seconds = 0;  // by the wall clock; of several shards, the sum
   std::vector<SweptScenario> scenarios;
@@ -154,7 +162,15 @@ struct SweepResult {
 };
 
 // The first of these that applies.
-enum class SweepVerdict { violated, incomplete, interrupted, worthless, probes_missed, passed };
+enum class SweepVerdict {
+  violated,
+  incomplete,
+  interrupted,
+  worthless,
+  undecided,
+  probes_missed,
+  passed
+};
 SweepVerdict verdict_of(const SweepResult& sweep);
 std::string_view to_text(SweepVerdict verdict);
 
@@ -192,6 +208,9 @@ std::vector<std::string> missed_probes(const SweepResult& sweep);
 // A sentence on a request that was often asked and never answered, which makes a clean sweep
 // worthless. Empty if there is none.
 std::string never_answered(const SweepResult& sweep);
+
+// A sentence on the runs that were given up, which leave a sweep undecided. Empty without any.
+std::string given_up_text(const SweepResult& sweep);
 
 // The greatest failure rate at which this many clean runs still have a chance of 5 %. Where there
 // are swarms only their runs count. Nothing after a violation.

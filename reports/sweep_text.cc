@@ -47,6 +47,8 @@ class SweepText {
   Cell verdict_on(const SweptScenario& scenario) const {
     if (scenario.violations > 0)
       return {"VIOLATED in " + counted(scenario.violations, "run"), Paint::bad};
+    if (scenario.given_up.runs > 0)
+      return {"GIVEN UP in " + counted(scenario.given_up.runs, "run"), Paint::bad};
     if (scenario.runs == 0) return {"not run"};
     const bool is_unfinished =
         !sweep_.shards.missing.empty() || sweep_.interrupted ||
@@ -94,7 +96,9 @@ class SweepText {
     Table table;
     if (sweep_.interrupted) table.row("interrupted", "the result so far");
     if (sweep_.stopped_early)
-      table.row("stopped", "after the first violation; --keep-going runs the rest");
+      table.row("stopped", std::string("after the first ") +
+                               (sweep_.violations > 0 ? "violation" : "run that was given up") +
+                               "; --keep-going runs the rest");
     table.row("seeds", std::to_string(sweep_.first_seed) + ".." + std::to_string(sweep_.last_seed));
     if (sweep_.strategy != "uniform")
       table.row("strategy", sweep_.strategy + ", which derives the seeds of swarms from these");
@@ -229,7 +233,7 @@ class SweepText {
     const auto line = [this](std::string_view word, const std::string& why) {
       return why.empty() ? why : '\n' + alarm(word) + printable(why) + '\n';
     };
-    return line("WORTHLESS", never_answered(sweep_)) +
+    return line("WORTHLESS", never_answered(sweep_)) + line("UNDECIDED", given_up_text(sweep_)) +
            line("PROBES MISSED", sweep_.stopped_early ? "" : missed_probes_text(sweep_)) +
            line("INCOMPLETE", missing_shards_text(sweep_.shards));
   }

@@ -11,9 +11,6 @@
 namespace quorate::reports {
 namespace {
 
-// Of a check that gave up.
-constexpr const char* kTooMuch = ": too many possible orders, or too long a run";
-
 std::string figures_of(const ReplayResult& run) {
   Table table;
   if (!run.cluster.empty()) table.row("cluster", run.cluster);
@@ -27,7 +24,10 @@ std::string figures_of(const ReplayResult& run) {
   table.row("answers", grouped(run.answers.ok) + " ok, " + grouped(run.answers.timeout) +
                            " timeout, " + grouped(run.answers.error) + " error, " +
                            grouped(run.answers.lost) + " lost");
-  if (!run.not_judged.empty()) table.row("not judged", run.not_judged + kTooMuch);
+  if (run.not_judged == kTooLong)
+    table.row("given up", "at the simulator's limit of events or processor time");
+  else if (!run.not_judged.empty())
+    table.row("not judged", run.not_judged + ": too many possible orders");
   table.row("digest", hex16(run.digest));
   if (!run.history.empty()) table.row("history", run.history);
   return table.text(2);
@@ -45,6 +45,7 @@ std::string reached_by(const ReplayResult& run) {
 void write_text(std::ostream& out, const ReplayResult& run, TextOptions options) {
   std::string text = run.violations.empty() ? painted("passed", Paint::good, options.colour)
                                             : painted("VIOLATED", Paint::bad, options.colour);
+  if (run.is_given_up()) text = painted("INCONCLUSIVE", Paint::bad, options.colour);
   text += ": " + printable(run.scenario) + ", seed " + std::to_string(run.seed) + '\n';
   text += wrapped(printable(run.about), 2, options.columns) + '\n' + figures_of(run) +
           reached_by(run) + untested_text(run, options.columns);

@@ -21,7 +21,7 @@ inline constexpr int kViolated = 1;
 inline constexpr int kBadInput = 2;
 inline constexpr int kNotWritten = kBadInput;  // the output was not, and that has been said
 inline constexpr int kOurBug = 3;
-inline constexpr int kUndecided = 4;      // check, replay --real, merge: nothing could be said
+inline constexpr int kUndecided = 4;      // no violation, but no verdict either
 inline constexpr int kProbesMissed = 5;   // --need-probes
 inline constexpr int kInterrupted = 130;  // as a shell says it of SIGINT
 

@@ -55,6 +55,7 @@ int run_replay(const sim::NodeKind& sound, const RunArguments& run,
     is_written = picture->close() && is_written;
   }
   is_written = printer.finish(result) && is_written;
+  if (result.is_given_up()) return kUndecided;
   return exit_code(result.violations.empty() ? kFine : kViolated, is_written);
 }
 
@@ -74,7 +75,7 @@ void add_replay(Program& program, const sim::NodeKind& kind) {
               "continue after a violated check, to see what follows from it (with --trace "
               "or --picture)");
   command.add("--json", &options.json, "print one JSON object");
-  command.footer = "Exit codes: 0 passed; 1 a check was violated; 2 bad input.";
+  command.footer = "Exit codes: 0 passed; 1 a check was violated; 2 bad input; 4 undecided.";
   command.action = [&] { return run_replay(kind, run, options); };
 }
 

@@ -253,7 +253,7 @@ void add_merge(Program& program, const sim::NodeKind& kind) {
   command.add("--failures", &to.report.failures,
               "keep new failures in this folder, and mark those that no longer fail");
   add_report_options(command, to.report);
-  command.footer = "Exit code 4: no violation, but a shard did not finish.";
+  command.footer = "Exit code 4: no violation, but a shard did not finish or a run was given up.";
   command.action = [&] { return run_merge(kind, to); };
 }
 

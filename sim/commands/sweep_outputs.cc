@@ -17,7 +17,8 @@ int exit_code_of(reports::SweepVerdict verdict) {
   switch (verdict) {
     case reports::SweepVerdict::violated:
     case reports::SweepVerdict::worthless: return kViolated;
-    case reports::SweepVerdict::incomplete: return kUndecided;
+    case reports::SweepVerdict::incomplete:
+    case reports::SweepVerdict::undecided: return kUndecided;
     case reports::SweepVerdict::interrupted: return kInterrupted;
     case reports::SweepVerdict::probes_missed: return kProbesMissed;
     case reports::SweepVerdict::passed: return kFine;

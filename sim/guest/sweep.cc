@@ -22,6 +22,7 @@ namespace {
 constexpr const char* kReplay = "QUORATE_REPLAY";  // "small:5" is that one run
 
 std::string story_of(reports::ReplayResult run) {
+  if (run.is_given_up()) return "It was given up at the simulator's limit.\n";
   if (run.violations.empty()) return {};
   run.shrink.clear();  // those two are commands of a program that there is not
   run.repro.clear();
@@ -60,7 +61,8 @@ std::string sweep_all(const sim::NodeKind& kind, const Sweep& wanted) {
       sim::sweep(kind, cli::UnderTest(kind, names, "").scenarios, options);
   for (const reports::SweptScenario& scenario : result.scenarios)
     if (scenario.first) return story_of(*scenario.first);
-  return never_answered(result);
+  const std::string unanswered = never_answered(result);
+  return unanswered.empty() ? given_up_text(result) : unanswered;
 }
 
 }  // namespace

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "reports/result.h"
 #include "sim/check/coverage.h"
 #include "sim/check/evidence.h"
 #include "sim/check/verdict.h"
@@ -36,8 +37,7 @@ struct Branch {
   std::vector<std::size_t> spared;    // faults of the plan that do not strike
 };
 
-// In RunResult::not_judged: the run was given up at the simulator's limit of events or CPU time.
-inline constexpr std::string_view kTooLong = "the whole run";
+using reports::kTooLong;
 
 struct RunOptions {
   // The run goes on after a violation, until the nodes give up or nothing happens any more.
@@ -75,6 +75,8 @@ struct RunResult {
   std::vector<RunEvent> events;
   std::string history;  // for `quorate check`
   std::vector<Opening> openings;
+
+  bool is_given_up() const { return !violated && not_judged == kTooLong; }
 };
 
 }  // namespace quorate::sim

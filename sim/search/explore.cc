@@ -3,6 +3,7 @@
 #include <numeric>
 #include <span>
 
+#include "sim/run/cannot_run.h"
 #include "sim/scenario/scenario_json.h"
 #include "sim/search/found_scenario.h"
 #include "sim/search/openings.h"
@@ -18,6 +19,7 @@ class Explorer {
 
   Explored explore() {
     const RunResult plain = look();
+    require_verdict(plain, scenario_);
     explored_ = {.openings = plain.openings.size(), .runs = {1}, .is_whole = true, .broken = {}};
     if (plain.violated) explored_.broken = {scenario_, *plain.violated};
     for (int faults = 1; faults <= options_.faults && !is_over(); ++faults) {
@@ -31,6 +33,12 @@ class Explorer {
  private:
   RunResult look() const {
     return run_one(kind_, scenario_, scenario_.seed, {.lists_openings = true});
+  }
+  // An exploration that has left a run out proves nothing.
+  void require_verdict(const RunResult& result, const Scenario& scenario) const {
+    if (!result.is_given_up()) return;
+    throw CannotRun("this run reaches the simulator's limit of events or processor time:\n" +
+                    write_scenario(kind_.format(), scenario));
   }
   bool is_over() const { return explored_.broken || options_.jobs.is_interrupted(); }
 
@@ -71,6 +79,7 @@ class Explorer {
     };
     run_all(kind_, faults.size(), order, options_.jobs, [&](std::size_t nth, RunResult& result) {
       ++explored_.runs.back();
+      require_verdict(result, order(nth).scenario);
       if (!result.violated) return true;
       const Scenario& broken = order(nth).scenario;
       // What breaks without the mistake, too, is not what is looked for.

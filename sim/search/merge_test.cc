@@ -36,6 +36,7 @@ class Arithmetic final : public NodeKind {
     result.digest = seed * 31;
     result.happenings = (seed + 5) % 17;
     if (seed == 4) result.not_judged = "always_a";
+    if (seed == 6 || seed == 21) result.not_judged = kTooLong;
     result.fault_fates.resize(2);
     if (seed == 9) result.fault_fates[0].struck = FaultFate::Struck::in_time;
     for (const int kind : {0, 1, 2})
@@ -107,6 +108,7 @@ TEST_CASE("what never happened is what happened in no shard") {
   const reports::SweepResult merged = merge(shards({}, 16));
   CHECK(merged.not_looked_at == std::vector<std::string>{"that"});
   CHECK(merged.scenarios[0].idle_faults == std::vector<std::string>{"/faults/1: crash"});
+  CHECK((merged.scenarios[0].given_up.runs == 2 && merged.scenarios[0].given_up.seed == 6));
   CHECK(never_answered(merged) == "DEL was asked 160 times and never answered");
   REQUIRE(merged.fault_pairs.size() == 4);
   CHECK(merged.fault_pairs[1].runs == 40);  // two of three bits are set in a quarter of the seeds

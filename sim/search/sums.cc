@@ -68,6 +68,11 @@ void add_longest(reports::LongestRun& sum, const reports::LongestRun& part) {
   if (part.events > sum.events || (part.events == sum.events && part.seed < sum.seed)) sum = part;
 }
 
+void add_given_up(reports::GivenUp& sum, const reports::GivenUp& part) {
+  if (part.runs > 0 && (sum.runs == 0 || part.seed < sum.seed)) sum.seed = part.seed;
+  sum.runs += part.runs;
+}
+
 void add_fault_pair(reports::SweepResult& sum, const reports::FaultPair& part) {
   const auto key = [](const auto& pair) { return std::tie(pair.one, pair.other); };
   insert_or_add(sum.fault_pairs, part, key,
@@ -84,6 +89,7 @@ void add_kept(reports::SweepResult& sum, const reports::KeptFailure& part) {
   insert_or_add(sum.kept, part, key, [](auto& to, const auto& from) {
     const bool brings_shrunk = to.shrunk.empty() && !from.shrunk.empty();
     if ((!to.story && from.is_played) || brings_shrunk) to = from;
+    to.is_given_up = !to.is_played && (to.is_given_up || from.is_given_up);
   });
 }
 

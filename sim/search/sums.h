@@ -13,6 +13,7 @@ namespace quorate::sim {
 void add_probe(reports::SweepResult& sum, const reports::Probe& part);
 void add_requests(reports::SweepResult& sum, const reports::RequestCount& part);
 void add_longest(reports::LongestRun& sum, const reports::LongestRun& part);
+void add_given_up(reports::GivenUp& sum, const reports::GivenUp& part);
 void add_fault_pair(reports::SweepResult& sum, const reports::FaultPair& part);
 
 // Returns the failure of `sum` that holds it now.

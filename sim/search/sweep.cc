@@ -76,7 +76,7 @@ reports::SweepResult Sweeper::run() {
   };
   const auto take = [&](std::size_t nth, const RunResult& outcome) {
     const PlannedRun& planned = round[nth];
-    const bool stops = outcome.violated && !options_.keep_going;
+    const bool stops = (outcome.violated || outcome.is_given_up()) && !options_.keep_going;
     if (stops) schedule_.wind_down(planned.scenario);
     schedule_.played(planned, outcome.took_us);
     const bool is_news = tally_.add(planned, outcome);
@@ -103,7 +103,7 @@ reports::SweepResult Sweeper::result(bool is_interrupted) {
   const SweepPlan& plan = options_.plan;
   reports::SweepResult sum = tally_.sum();
   sum.interrupted = is_interrupted;
-  sum.stopped_early = sum.violations > 0 && !options_.keep_going;
+  sum.stopped_early = (sum.violations > 0 || !given_up_text(sum).empty()) && !options_.keep_going;
   sum.first_seed = plan.first_seed;
   sum.last_seed = plan.lasts_us || is_interrupted ? schedule_.reached() : plan.last_seed;
   sum.jobs = jobs_;

@@ -21,7 +21,7 @@ namespace quorate::sim {
 struct SweepOptions {
   SweepPlan plan;
   Jobs jobs;
-  bool keep_going = false;  // otherwise it ends soon after the first violation
+  bool keep_going = false;  // otherwise it ends soon after a run is violated or given up
   bool history = false;     // the stories of failures have their clients' history
   std::function<std::int64_t()> wall_us = sim::wall_us;
   // Called after each run. `total` is 0 where it is not known.

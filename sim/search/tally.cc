@@ -72,6 +72,7 @@ bool Tally::add(const PlannedRun& run, const RunResult& result) {
   if (++swept.runs == 1) samples_.push_back({run.scenario, run.seed, result.digest});
   ++result_.runs;
   if (!result.not_judged.empty()) ++result_.not_judged;
+  if (result.is_given_up()) add_given_up(swept.given_up, {1, run.seed});
   spent_us_[run.scenario] += result.took_us;
 
   add_faults(run, result);
