@@ -18,7 +18,6 @@ BUILD = pathlib.Path(sys.argv.pop(1)).resolve()
 EXAMPLES = pathlib.Path(__file__).resolve().parent
 SOURCE = EXAMPLES.parents[2]
 PAGES = SOURCE / "sim/docs"
-CCACHE = "ccache" if shutil.which("ccache") else ""
 
 
 def blocks(page):
@@ -285,16 +284,20 @@ class Linking(Outside):
             self.assertGreater(standard(flags), "202002L")
 
 
+# Before the compiler: notes its command, and takes the object file from our own build if that has it.
+LAUNCHER = """#!/bin/sh
+echo "$*" >>'{commands}'
+for word; do
+  case $option in -o) object=$word ;; -MF) dependencies=$word ;; esac
+  option=$word
+done
+[ -f '{build}'/"$object" ] || exec "$@"
+cp '{build}'/"$object" "$object" && echo "$object:" >"$dependencies"
+"""
+
+
 @unittest.skipUnless(shutil.which("cmake") and shutil.which("git"), "CMake or git is not installed")
 class Fetched(Outside):
-    def setUp(self) -> None:
-        """Always in the same folder, or ccache would never find what it has compiled."""
-        self.folder = BUILD / "fetched"
-        shutil.rmtree(self.folder, ignore_errors=True)
-        self.folder.mkdir()
-        self.addCleanup(shutil.rmtree, self.folder)
-        shutil.copy(EXAMPLES / "first.cc", self.folder)
-
     def test_a_cmake_project_builds_quorate_from_git_with_its_own_flags(self) -> None:
         origin = self.folder / "origin"
         for part in "core", "reports", "scenarios", "sim":
@@ -305,11 +308,14 @@ class Fetched(Outside):
                    "git -c user.name=test -c user.email=test@example.org commit -qm all")
         recipe = block_with("FetchContent", "linking.md")
         (self.folder / "CMakeLists.txt").write_text(re.sub(r"https://\S+", origin.as_uri(), recipe))
-        # The installed library refuses this flag. Without optimisation the build is quicker.
-        self.shell("cmake -G Ninja -B build "
-                   f"-DCMAKE_CXX_COMPILER_LAUNCHER={CCACHE} -DCMAKE_CXX_FLAGS=-D_GLIBCXX_DEBUG "
+        launcher, commands = self.folder / "launcher", self.folder / "commands"
+        launcher.write_text(LAUNCHER.format(commands=commands, build=BUILD))
+        launcher.chmod(0o755)
+        self.shell(f"cmake -G Ninja -B build -DCMAKE_CXX_COMPILER_LAUNCHER={launcher} "
+                   "-DCMAKE_CXX_FLAGS=-DMINE "
                    "'-DQUORATE_MESON_OPTIONS=-Doptimization=0;--wrap-mode=nodownload'")
         self.shell("ninja -C build")
+        self.assertRegex(commands.read_text(), r" -O0 .*-DMINE .*libharness\.a")
         self.assertIn("always_linearizable", self.shell("build/first sweep small", 1))
         self.assertIn("no work to do", self.shell("cmake build && ninja -C build"))
 
