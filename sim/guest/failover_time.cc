@@ -55,14 +55,12 @@ Duration measure_failover(const NodeKind& kind) {
         return times_us.back() > 0;
       },
       worker_settings(kind, {}));
-  if (times_us.empty() || times_us.back() == 0) return {};
-  std::ranges::sort(times_us);
-  return microseconds(times_us[times_us.size() / 2]);
+  // The others may have had split votes.
+  return times_us.empty() ? Duration() : microseconds(std::ranges::min(times_us));
 }
 
 std::int64_t election_timeout_ms(Duration failover, std::int64_t usual_ms) {
-  // The earlier of two timeouts that are drawn from [T, 2T] is about 1.3 T.
-  const std::int64_t ms = failover.us() / 1300;
+  const std::int64_t ms = failover.us() / 1100;  // even the luckiest timeout is above its minimum
   if (ms == 0 || (2 * ms >= usual_ms && 3 * ms <= 5 * usual_ms)) return usual_ms;
   std::int64_t unit = 1;
   while (ms >= 10 * unit) unit *= 10;

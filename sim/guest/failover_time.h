@@ -9,7 +9,7 @@
 
 namespace quorate::sim {
 
-// The median time from the death of the first leader to the next election, in a few calm runs of
+// The shortest time from the death of the first leader to the next election, in a few calm runs of
 // three nodes. Zero: in one of them there was no second leader, or the nodes crashed.
 Duration measure_failover(const NodeKind& kind);
 

@@ -37,7 +37,7 @@ struct Heir final : Single {
   explicit Heir(Duration given) : timeout(given) {}
   void start(Host& host, std::span<const Text> /*records*/) override {
     self = host.self();
-    host.wake_after(timeout * (2 + self) / 3);
+    host.wake_after(timeout * (9 + self) / 10);
   }
   void on_timer(Host& host) override {
     is_leader = true;
@@ -45,7 +45,7 @@ struct Heir final : Single {
     host.wake_after(timeout / 10);
   }
   void on_message(Host& host, Node /*from*/, Text /*message*/) override {
-    host.wake_after(timeout * (2 + self) / 3);
+    host.wake_after(timeout * (9 + self) / 10);
   }
   std::uint64_t leads() const override { return is_leader ? self : 0; }
 

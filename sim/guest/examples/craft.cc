@@ -20,7 +20,8 @@ using namespace quorate;
 
 namespace {
 
-raft_heap heap{.malloc = [](void*, std::size_t size) { return Memory::allocate(size); },
+// Zeroed, since the library stores and sends configurations with padding that it has not set.
+raft_heap heap{.malloc = [](void*, std::size_t size) { return Memory::allocate_zeroed(1, size); },
                .free = [](void*, void* block) { Memory::free(block); },
                .calloc = [](void*, std::size_t count,
                             std::size_t size) { return Memory::allocate_zeroed(count, size); },
