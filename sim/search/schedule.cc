@@ -15,6 +15,7 @@ constexpr std::uint64_t kTestsPart = 10;  // regression tests get one part in te
 constexpr double kVariationsPerShare = 5;
 
 constexpr std::uint64_t kFirstStage = 16;  // runs
+constexpr double kLongestLead = 32;
 
 // At the end of a round the jobs wait for its slowest run, so rounds should be long.
 constexpr std::int64_t kRoundUs = 2'000'000;
@@ -83,11 +84,12 @@ std::vector<PlannedRun> Schedule::next_round(std::int64_t elapsed_us) {
   }
   if (is_out_of_time(elapsed_us)) return round;
   const std::vector<double> owed = runs_owed(elapsed_us);
+  set_leads();
   const std::uint64_t end = stage_end();
   for (std::size_t i = 0; i < lanes_.size(); ++i) {
     const Lane& lane = lanes_[i];
     // Under a time limit a lane at most doubles: its first runs are a poor estimate of its speed.
-    const std::uint64_t most = lasts_us_ ? std::max(lane.runs, jobs_) : end - lane.runs;
+    const std::uint64_t most = lasts_us_ ? std::max(lane.runs, jobs_) : end * lane.lead - lane.runs;
     add_runs(i, std::min(static_cast<std::uint64_t>(std::ceil(owed[i])), most), round);
   }
   return round;
@@ -119,16 +121,19 @@ std::vector<double> Schedule::runs_owed(std::int64_t elapsed_us) const {
   return owed;
 }
 
-void Schedule::played(const PlannedRun& run, std::int64_t took_us) {
+void Schedule::played(const PlannedRun& run, std::int64_t took_us, std::uint64_t events) {
   Lane& lane = lanes_[run.scenario];
+  if (lane.runs < kFirstStage) lane.first_events += events;
   ++lane.runs;
   --lane.left;
   lane.spent_us += static_cast<double>(std::max<std::int64_t>(took_us, 1));
   if (!lane.seeds.is_own(run.seed)) reached_ = std::max(reached_, run.seed);
 }
 
-void Schedule::skip(std::size_t scenario, std::uint64_t runs, double took_us) {
+void Schedule::skip(std::size_t scenario, std::uint64_t runs, double took_us,
+                    std::uint64_t events) {
   Lane& lane = lanes_[scenario];
+  lane.first_events = runs <= kFirstStage ? events : events / runs * kFirstStage;
   lane.runs = std::min(runs, lane.left);
   lane.left -= lane.runs;
   lane.spent_us = std::max(took_us, static_cast<double>(lane.runs));
@@ -136,14 +141,35 @@ void Schedule::skip(std::size_t scenario, std::uint64_t runs, double took_us) {
 
 void Schedule::wind_down(std::size_t scenario) {
   const std::uint64_t end = lasts_us_ ? kFirstStage : stage_end();
-  for (Lane& lane : lanes_) lane.left = std::min(lane.left, end - std::min(lane.runs, end));
+  for (Lane& lane : lanes_)
+    lane.left = std::min(lane.left, end * lane.lead - std::min(lane.runs, end * lane.lead));
   lanes_[scenario].left = 1;
+  are_leads_final_ = true;
+}
+
+// Once the first stage is over.
+void Schedule::set_leads() {
+  const auto is_measured = [](const Lane& lane) {
+    return lane.left == 0 || lane.runs >= kFirstStage;
+  };
+  if (lasts_us_ || are_leads_final_ || !std::ranges::all_of(lanes_, is_measured)) return;
+  are_leads_final_ = true;
+  const auto cost = [](const Lane& lane) {
+    return static_cast<double>(std::max(lane.first_events, kFirstStage)) / lane.shares;
+  };
+  double most = 0;
+  for (const Lane& lane : lanes_)
+    if (!lane.is_test) most = std::max(most, cost(lane));
+  for (Lane& lane : lanes_)
+    if (!lane.is_test)
+      lane.lead =
+          static_cast<std::uint64_t>(std::lround(std::min(most / cost(lane), kLongestLead)));
 }
 
 std::uint64_t Schedule::stage_end() const {
   std::uint64_t end = UINT64_MAX;
   for (const Lane& lane : lanes_)
-    if (lane.left > 0) end = std::min(end, std::bit_ceil(lane.runs + 1));
+    if (lane.left > 0) end = std::min(end, std::bit_ceil(lane.runs / lane.lead + 1));
   return std::max(end, kFirstStage);
 }
 

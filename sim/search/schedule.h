@@ -6,7 +6,9 @@
 // Each scenario has a fixed sequence of seeds, and a sweep runs a prefix of each. Time and the
 // number of jobs decide only how the sequences are cut into rounds and, under a time limit, how
 // long the prefixes get. The first round has one run of every scenario. Without a time limit they
-// then advance together, in stages that end after 16, 32, 64, ... runs of each.
+// then advance together, in stages that end after 16, 32, 64, ... runs of the most expensive swarm.
+// The others run ahead, so that each gets its share of the work. The work is counted in the events
+// of the first 16 runs: unlike time, that is the same on every machine.
 #pragma once
 
 #include <cstdint>
@@ -47,9 +49,9 @@ class Schedule {
 
   // The next runs; none when the sweep is over. Those that are not reported as played come again.
   std::vector<PlannedRun> next_round(std::int64_t elapsed_us);
-  void played(const PlannedRun& run, std::int64_t took_us);
+  void played(const PlannedRun& run, std::int64_t took_us, std::uint64_t events = 1);
   // An earlier process has made the first `runs` of this scenario. Call it before any round.
-  void skip(std::size_t scenario, std::uint64_t runs, double took_us);
+  void skip(std::size_t scenario, std::uint64_t runs, double took_us, std::uint64_t events);
   // The run that is about to be reported as played has failed, and the sweep should end soon. Its
   // scenario runs no further seed. The others finish their stage or, under a time limit, their
   // first one: so none is left out, and where they end does not depend on the jobs.
@@ -87,16 +89,21 @@ class Schedule {
     std::uint64_t left = 0;
     std::uint64_t runs = 0;
     double spent_us = 0;
+    std::uint64_t first_events = 0;  // of its first stage
+    std::uint64_t lead = 1;          // its stages are this many times as long
   };
 
   void add_runs(std::size_t scenario, std::uint64_t most, std::vector<PlannedRun>& round);
   std::vector<double> runs_owed(std::int64_t elapsed_us) const;
   bool is_in_first_round() const;
+  void set_leads();
+  // In runs of a lane whose lead is 1.
   std::uint64_t stage_end() const;
 
   std::optional<std::int64_t> lasts_us_;
   std::uint64_t jobs_;
   std::uint64_t reached_;
+  bool are_leads_final_ = false;
   std::vector<Lane> lanes_;  // by scenario
 };
 

@@ -95,6 +95,26 @@ TEST_CASE("after a violation the other scenarios finish their stage, whatever th
   }
 }
 
+TEST_CASE("without a time limit cheap swarms run ahead, by events and whatever the jobs") {
+  Scenario varied = swarm();
+  varied.variations.assign(10, {"any", 0, "", [](Scenario&) {}});
+  const std::uint64_t events[] = {8000, 1000, 8000};
+  for (const int jobs : {1, 64}) {
+    Schedule schedule({swarm(), swarm(), varied}, {0, 99'999}, jobs);
+    std::vector<int> runs(3);
+    for (auto round = schedule.next_round(0); !round.empty(); round = schedule.next_round(0)) {
+      for (const PlannedRun& run : round) {
+        const bool fails = run.scenario == 0 && run.seed == 50;
+        if (fails) schedule.wind_down(run.scenario);
+        schedule.played(run, jobs, events[run.scenario]);
+        ++runs[run.scenario];
+        if (fails) break;
+      }
+    }
+    CHECK(runs == std::vector{51, 8 * 64, 3 * 64});
+  }
+}
+
 TEST_CASE("any number of shards plays each run exactly once") {
   const std::vector<Scenario> scenarios{swarm(), test_with_seed(UINT64_MAX), test_with_seed(12)};
   for (const std::uint64_t first : Seeds{10, kLastSeed - 49}) {

@@ -25,7 +25,8 @@ std::string Sweeper::continue_from(reports::SweepResult earlier) {
     return "another build of the program has written it";
   if (!repeats(earlier)) return "its seeds are no longer the same runs";
   for (std::size_t i = 0; i < scenarios_.size(); ++i)
-    schedule_.skip(i, earlier.scenarios[i].runs, earlier.scenarios[i].seconds * 1e6);
+    schedule_.skip(i, earlier.scenarios[i].runs, earlier.scenarios[i].seconds * 1e6,
+                   earlier.scenarios[i].events);
   earlier.kept.clear();
   earlier.interrupted = false;
   earlier_ = std::move(earlier);
@@ -78,7 +79,7 @@ reports::SweepResult Sweeper::run() {
     const PlannedRun& planned = round[nth];
     const bool stops = (outcome.violated || outcome.is_given_up()) && !options_.keep_going;
     if (stops) schedule_.wind_down(planned.scenario);
-    schedule_.played(planned, outcome.took_us);
+    schedule_.played(planned, outcome.took_us, outcome.happenings);
     const bool is_news = tally_.add(planned, outcome);
     const bool is_over = schedule_.is_out_of_time(elapsed_us());
     if (options_.checkpoint && (is_news || checkpoints.is_due(took_us_)))
