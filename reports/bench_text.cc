@@ -38,6 +38,13 @@ void write_text(std::ostream& out, const BenchResult& bench, TextOptions /*no ve
   table.row("seeds per second", grouped(bench.elected_seeds_per_second_per_core, 0));
   table.row("faults per seed", measured(bench.elected_faults_per_seed));
   table.note("\n");
+  if (bench.replica_us_per_committed_write > 0) {
+    table.row(
+        {{"a write to three replicas"}, {measured(bench.replica_us_per_committed_write)}, {"us"}});
+    table.row(
+        {{"its lower bound"}, {measured(bench.replica_floor_us_per_committed_write)}, {"us"}});
+    table.note("\n");
+  }
   table.row({{"a copy of a running world"}, {measured(bench.snapshot_us)}, {"us"}});
   if (bench.record_bytes > 0)
     table.row({{"a CRC-32 of " + counted(bench.record_bytes, "byte")},

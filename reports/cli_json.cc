@@ -29,6 +29,8 @@ Json json_of(const BenchResult& bench) {
           {"forwarded_us_per_committed_write", bench.forwarded_us_per_committed_write},
           {"elected_seeds_per_second_per_core", bench.elected_seeds_per_second_per_core},
           {"elected_faults_per_seed", bench.elected_faults_per_seed},
+          {"replica_us_per_committed_write", bench.replica_us_per_committed_write},
+          {"replica_floor_us_per_committed_write", bench.replica_floor_us_per_committed_write},
           {"snapshot_us", bench.snapshot_us},
           {"writes", bench.writes},
           {"seeds", bench.seeds},

@@ -231,7 +231,7 @@ TEST_CASE("reports: mistakes in JSON after an interruption, those that were sear
 
 TEST_CASE("reports: a bench in JSON, every figure under its own name") {
   const BenchResult bench{1.5, 0.5, 3,    12000, 0,    11.5, 2.5, 14,
-                          100, 200, 18.5, 128,   2.25, 3.25, 9000, 2.75};
+                          100, 200, 18.5, 128,   2.25, 3.25, 9000, 2.75, 4.5, 0.75};
   CHECK(json_of(bench) == R"({
   "us_per_committed_write": 1.5,
   "floor_us_per_committed_write": 0.5,
@@ -244,6 +244,8 @@ TEST_CASE("reports: a bench in JSON, every figure under its own name") {
   "forwarded_us_per_committed_write": 3.25,
   "elected_seeds_per_second_per_core": 9000.0,
   "elected_faults_per_seed": 2.75,
+  "replica_us_per_committed_write": 4.5,
+  "replica_floor_us_per_committed_write": 0.75,
   "snapshot_us": 14.0,
   "writes": 100,
   "seeds": 200,

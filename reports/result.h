@@ -243,6 +243,8 @@ struct BenchResult {
   double elected_us_per_committed_write = 0;    // asked of the leader ...
   double forwarded_us_per_committed_write = 0;  // ... or of a follower, who passes it on
   double elected_seeds_per_second_per_core = 0, elected_faults_per_seed = 0;
+  // Of three Replicas that do as little as they can.
+  double replica_us_per_committed_write = 0, replica_floor_us_per_committed_write = 0;
 };
 
 // What the clients of a real cluster saw, or those of the bare floor.

@@ -14,6 +14,7 @@
 #include "core/base/check.h"
 #include "core/base/crc32.h"
 #include "core/log/record_codec.h"
+#include "sim/store/bench_replica.h"
 #include "sim/store/general_swarm.h"
 #include "sim/store/each_core.h"
 #include "sim/run/kept_memory.h"
@@ -172,11 +173,11 @@ struct WriteCost {
 };
 
 // What a run of that scenario takes at the least, and what came of it.
-std::pair<double, RunResult> timed(StoreRunner& runner, const Scenario& scenario, int rounds) {
+std::pair<double, RunResult> timed(Runner& runner, const Scenario& scenario, int rounds) {
   LeastTimes times;
   for (int round = 0; round < rounds; ++round) {
     times.begin_round();
-    for (bool goes_on = runner.begin(scenario, kSeed, sound_rules()); goes_on; times.end_piece())
+    for (bool goes_on = runner.begin(scenario, kSeed); goes_on; times.end_piece())
       goes_on = runner.advance(kPiece);
     runner.end();
     times.end_piece();
@@ -186,11 +187,12 @@ std::pair<double, RunResult> timed(StoreRunner& runner, const Scenario& scenario
   return {times.us(), outcome};
 }
 
-WriteCost cost_of_a_write(const Scenario& few, const Scenario& many, int rounds) {
-  StoreRunner runner;
+WriteCost cost_of_a_write(const NodeKind& kind, const Scenario& few, const Scenario& many,
+                          int rounds) {
+  Runner runner(kind);
   const auto allocated_by = [&runner](const Scenario& scenario) {
     const std::uint64_t before = allocations;
-    runner.run(scenario, kSeed, sound_rules());
+    runner.run(scenario, kSeed);
     return static_cast<double>(allocations - before);
   };
   const auto [long_us, long_run] = timed(runner, many, rounds);
@@ -206,13 +208,14 @@ void measure_writes(reports::BenchResult& result, const BenchEffort& effort) {
   const std::int64_t many = effort.writes + kFew;
   // Such a run is over in milliseconds, and what disturbs a machine lasts longer.
   const int rounds = effort.rounds * 10;
-  const WriteCost cost = cost_of_a_write(calm(kFew), calm(many), rounds);
+  const StoreKind store;
+  const WriteCost cost = cost_of_a_write(store, calm(kFew), calm(many), rounds);
   result.us_per_committed_write = cost.us;
   result.allocations_per_committed_write = cost.allocations;
   result.happenings_per_committed_write = cost.happenings;
   result.writes = static_cast<std::uint64_t>(effort.writes);
   const auto elected_cost = [&](Asks asks) {
-    return cost_of_a_write(elected(calm(kFew), asks), elected(calm(many), asks), rounds);
+    return cost_of_a_write(store, elected(calm(kFew), asks), elected(calm(many), asks), rounds);
   };
   const WriteCost direct = elected_cost(Asks::leader);
   const WriteCost forwarded = elected_cost(Asks::any);
@@ -220,6 +223,10 @@ void measure_writes(reports::BenchResult& result, const BenchEffort& effort) {
                 "with the bench's seed, the node that is asked by chance is a follower");
   result.elected_us_per_committed_write = direct.us;
   result.forwarded_us_per_committed_write = forwarded.us;
+  const WriteCost replica = cost_of_a_write(*bench_replica_kind(), elected(calm(kFew), Asks::any),
+                                            elected(calm(many), Asks::any), rounds);
+  result.replica_us_per_committed_write = replica.us;
+  result.replica_floor_us_per_committed_write = floor_us(replica.happenings, effort);
 }
 
 // Seeds a second, and faults a seed.

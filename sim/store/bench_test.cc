@@ -16,5 +16,7 @@ TEST_CASE("bench: every figure, is there and can be true") {
       (result.allocations_per_committed_write >= 0 && result.allocations_per_committed_write < 3));
   CHECK((result.seeds_per_second_per_core > 10 && result.faults_per_seed > 1));
   CHECK((result.snapshot_us > 0 && result.crc_ns_per_record > 0 && result.record_bytes == 128));
+  CHECK(result.replica_floor_us_per_committed_write > 0);
+  CHECK(result.replica_us_per_committed_write > result.replica_floor_us_per_committed_write);
   CHECK((result.writes == 2'000 && result.seeds == 200));
 }

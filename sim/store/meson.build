@@ -1,6 +1,7 @@
 # sim/store: the built-in store as a kind of node, and its bench.
 store_hot_sources = files(
   'bench.cc',
+  'bench_replica.cc',
   'store_cluster.cc',
 )
 # What is not needed at each step of a run.
