@@ -441,7 +441,8 @@ TEST_CASE("scenario_json: a probe that is not known, is refused") {
 TEST_CASE("scenario_json: a misspelt key or word, is told what was meant") {
   CHECK(refusal(R"("cluster": {"folowers": 2})") ==
         R"(/cluster/folowers: there is no such key; did you mean "followers"? (keys: followers,)"
-        " quorum, nodes, election, election_timeout_ms, eager_percent, stands_after_ms, names, "
+        " quorum, nodes, spares,"
+        " election, election_timeout_ms, eager_percent, stands_after_ms, names, "
         "snapshot_bytes, log_kept_bytes, max_sessions, max_waits, write_timeout_ms, heartbeat_ms, "
         "peer_silence_ms, ship_bytes, step_bytes, first_lsn, gathers_percent)");
   CHECK(refusal(R"("cluster": {"quorum": "Majority-of-all"})") ==
