@@ -43,6 +43,14 @@ class EventuallyAgrees : public Check {
   }
 
  private:
+  // Long states are cut, and must not be cut before they differ.
+  static std::string from_difference(const std::string& state, const std::string& other) {
+    constexpr std::ptrdiff_t kContext = 24;  // bytes
+    const std::ptrdiff_t same = std::ranges::mismatch(state, other).in1 - state.begin();
+    return same <= 2 * kContext ? shown(state)
+                                : "..." + shown({state.begin() + same - kContext, state.end()});
+  }
+
   void forget(NodeId node) {
     states_[node].reset();
     has_changed_ = true;
@@ -62,7 +70,8 @@ class EventuallyAgrees : public Check {
         first = &*state;
         whose = node;
       } else if (*state != *first) {
-        return format("{} has the state {}, and {} {}", node, shown(*state), whose, shown(*first));
+        return format("{} has the state {}, and {} {}", node, from_difference(*state, *first),
+                      whose, from_difference(*first, *state));
       }
     }
     return {};
