@@ -1,6 +1,8 @@
-// shrink FILE [--seed N]
+// shrink FILE [--seed N] [--for TIME]
 #include <iostream>
 
+#include "reports/utf8.h"
+#include "reports/words.h"
 #include "sim/commands/commands.h"
 #include "sim/scenario/scenario_json.h"
 #include "sim/search/shrink.h"
@@ -9,13 +11,23 @@ namespace quorate::cli {
 
 namespace {
 
+struct ShrinkArguments {
+  std::string lasts;
+  int jobs = 0;
+};
+
 // The scenario goes to standard output, for a file; what it shows to standard error, for a person.
-int run_shrink(const sim::NodeKind& sound, const RunArguments& options) {
+int run_shrink(const sim::NodeKind& sound, const RunArguments& options,
+               const ShrinkArguments& limits) {
+  constexpr std::uint64_t kUsualEffort = 6'000'000;
   const UnderTest tested(sound, {options.file}, options.mistake);
   const std::uint64_t seed = options.seed_of(tested.scenarios.front());
   catch_interrupts();
-  sim::ShrinkOptions how;
-  how.interrupted = &interrupted();
+  sim::ShrinkOptions how{.interrupted = &interrupted(),
+                         .effort = limits.lasts.empty() ? kUsualEffort : UINT64_MAX,
+                         .may_lower_patience = true,
+                         .jobs = limits.jobs};
+  if (!limits.lasts.empty()) how.lasts_us = parse_duration_us(limits.lasts);
   how.progress = [](const std::string& is, std::uint64_t runs) {
     show_progress(is + " left, after " + std::to_string(runs) + " runs");
   };
@@ -26,9 +38,16 @@ int run_shrink(const sim::NodeKind& sound, const RunArguments& options) {
     throw BadInput(options.file + ": with seed " + std::to_string(seed) +
                    " no check is violated, so there is nothing to shrink");
   if (!print(sim::write_scenario(sound.format(), shrunk->scenario))) return kNotWritten;
-  std::cerr << shrunk->violated.check << ": " << shrunk->violated.sentence << "\n  before  "
-            << shrunk->was << "\n  after   " << shrunk->is << " (" << shrunk->runs
+  std::cerr << shrunk->violated.check << ": " << reports::printable(shrunk->violated.sentence)
+            << "\n  before  " << shrunk->was << "; "
+            << reports::counted(shrunk->events_before, "event") << "\n  after   " << shrunk->is
+            << "; " << reports::counted(shrunk->events, "event") << " (" << shrunk->runs
             << " runs tried)\n";
+  if (const std::int64_t ms = tested.scenarios.front().recover_within_ms;
+      shrunk->scenario.recover_within_ms < ms)
+    std::cerr
+        << "recover_within_ms is lowered to end the run sooner. To keep it as a test, put back "
+        << ms << ".\n";
   return interrupted() ? kInterrupted : kFine;
 }
 
@@ -36,9 +55,15 @@ int run_shrink(const sim::NodeKind& sound, const RunArguments& options) {
 
 void add_shrink(Program& program, const sim::NodeKind& kind) {
   Command& command = program.add(
-      "shrink", "Reduce a failing run to the smallest scenario that fails the same check");
+      "shrink",
+      "Reduce a failing run to a small scenario and a short run that fail in the same way");
   const RunArguments& options = add_run_arguments(command, kind);
-  command.action = [&] { return run_shrink(kind, options); };
+  auto& limits = command.arguments<ShrinkArguments>();
+  command.add("--for", &limits.lasts,
+              "search for at most this time: 30s, 10m (default: a fixed amount of work, with the "
+              "same result everywhere)");
+  command.add("--jobs", &limits.jobs, "number of worker processes (default: 1)").within(1, 1024);
+  command.action = [&] { return run_shrink(kind, options, limits); };
 }
 
 }  // namespace quorate::cli
