@@ -16,5 +16,6 @@ inline void put_json(std::ostream& out, const sim::reading::JsonValue& json) {
 }
 
 sim::reading::JsonValue answers_json(const Answers& answers);
+sim::reading::JsonValue why_json(const Why& why);
 
 }  // namespace quorate::reports

@@ -33,6 +33,13 @@ void map_violation(const JsonMapping& json, Violation& violation) {
   json["at_us"].integer(violation.at_us);
   json["last_lines"].texts(violation.last_lines);
   if (json.has("tier")) json["tier"].text_or_null(violation.tier);
+  if (json.has("event", violation.event != 0)) json["event"].count(violation.event);
+  if (json.has("stalled_at_us", violation.stalled_at_us.has_value()))
+    json["stalled_at_us"].integer(json.reads() ? violation.stalled_at_us.emplace()
+                                               : *violation.stalled_at_us);
+  if (json.has("standings", !violation.standings.empty()))
+    json["standings"].texts(violation.standings);
+  if (json.has("stack", !violation.stack.empty())) json["stack"].texts(violation.stack);
 }
 
 void map_probe(const JsonMapping& json, Probe& probe) {
@@ -70,6 +77,9 @@ void map_replay(const JsonMapping& json, ReplayResult& run) {
   json["shrink"].text_or_null(run.shrink);
   json["history"].text_or_null(run.history);
   json.derived("shown_by", or_null(run.unshown.shown_by));
+  if (json.has("explain", !run.explain.empty())) json["explain"].text(run.explain);
+  if (json.has("page", !run.page.empty())) json["page"].text(run.page);
+  if (run.why) json.derived("why", why_json(*run.why));
 }
 
 void map_story(const JsonMapping& parent, std::string_view key,
@@ -224,6 +234,28 @@ void map_sweep(const JsonMapping& json, SweepResult& sweep) {
 }  // namespace
 
 JsonValue answers_json(const Answers& answers) { return mapped_json(answers, map_answers); }
+
+JsonValue why_json(const Why& why) {
+  JsonList chances, faults;
+  for (const Chance& chance : why.chances)
+    chances.emplace_back(JsonObject{{"at_us", chance.at_us},
+                                    {"failed", chance.failed},
+                                    {"event", chance.event},
+                                    {"words", chance.words},
+                                    {"rises", chance.is_rise},
+                                    {"sudden", chance.is_sudden}});
+  for (const FaultNeed& fault : why.faults)
+    faults.emplace_back(JsonObject{{"at_us", fault.at_us},
+                                   {"event", fault.event},
+                                   {"words", fault.words},
+                                   {"failed_with", fault.failed_with},
+                                   {"failed_without", fault.failed_without},
+                                   {"needed", fault.is_needed}});
+  return JsonObject{{"runs", why.runs},
+                    {"chances", chances},
+                    {"faults", faults},
+                    {"cut_short", why.is_cut_short}};
+}
 
 void write_json(std::ostream& out, const ReplayResult& run) {
   put_json(out, mapped_json(run, map_replay));

@@ -75,7 +75,7 @@ TEST_CASE("reports: JUnit of a stopped sweep, one case passed, one failed, one s
   breaks        S6 of the fault model: every wait ends
   virtual time  301.234 ms
 
-The last events before it:
+What led to it:
   leader -&gt; follower-1
 
 To see it again:

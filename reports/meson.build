@@ -9,6 +9,7 @@ reports_sources = files(
   'junit_report.cc',
   'mistakes_json.cc',
   'mistakes_text.cc',
+  'page.cc',
   'progress.cc',
   'sarif_report.cc',
   'source_line.cc',
@@ -22,6 +23,15 @@ reports_sources = files(
   'words.cc',
   'xml.cc',
 )
+
+# The page's files are compiled in. Each script stands on those before it.
+page_scripts = []
+foreach name : ['run', 'place', 'paths', 'timeline', 'painter', 'panels', 'main']
+  page_scripts += 'R"page(@0@)page",'.format(fs.read('page' / name + '.js'))
+endforeach
+configure_file(input: 'page_files.h.in', output: 'page_files.h',
+  configuration: {'markup': fs.read('page/page.html'), 'style': fs.read('page/page.css'),
+                  'scripts': '\n'.join(page_scripts)})
 
 # The writers that only the program `quorate` needs. Users' libraries do not contain them.
 cli_reports_sources = files(

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "reports/check_result.h"
+#include "reports/why_result.h"
 
 namespace quorate::reports {
 
@@ -20,12 +21,17 @@ struct Violation {
   std::string check;                    // always_..., eventually_..., expect_..., or invariant
   std::string sentence;                 // what was broken, for a person
   std::int64_t at_us = 0;               // when
-  std::vector<std::string> last_lines;  // the narrated trace up to there, its end
+  std::vector<std::string> last_lines;  // its story: the lines of the trace that matter most
   std::string clause = {};              // of the fault model, on which the check rests: "S1"
   std::string clause_says = {};         // its title; both empty where the check rests on none
   // "guarantee": the check uses only disks, wires and clients. "diagnostic": it looks into the
   // node. Empty: neither.
   std::string tier = {};
+  std::vector<std::uint64_t> story_events = {};    // the number of each of those lines
+  std::uint64_t event = 0;                         // where things went wrong; 0: it is not known
+  std::optional<std::int64_t> stalled_at_us = {};  // of a check of liveness: when progress stopped
+  std::vector<std::string> standings = {};         // of each node at `at_us`
+  std::vector<std::string> stack = {};             // of a crash
 };
 
 // How often something worth reaching was reached.
@@ -75,6 +81,9 @@ struct ReplayResult {
   // Where a mistake was switched on and no check caught it.
   UnshownMistake unshown = {};
   std::string not_judged = {};  // the check that had too much to look through; empty: none
+  std::string explain = {};     // the command that says why it fails
+  std::optional<Why> why = {};  // when asked for
+  std::string page = {};        // the file that shows it; empty: none does
 
   bool is_given_up() const { return violations.empty() && not_judged == kTooLong; }
 };

@@ -30,6 +30,7 @@ std::string figures_of(const ReplayResult& run) {
     table.row("not judged", run.not_judged + ": too many possible orders");
   table.row("digest", hex16(run.digest));
   if (!run.history.empty()) table.row("history", run.history);
+  if (!run.page.empty() && run.violations.empty()) table.row("page", run.page);
   return table.text(2);
 }
 

@@ -6,6 +6,47 @@
 
 namespace quorate::reports {
 
+namespace {
+
+std::string percent_text(std::uint64_t failed, const Why& why) {
+  return std::to_string((100 * failed + why.runs / 2) / why.runs) + " %";
+}
+
+std::string chances_text(const Why& why) {
+  if (why.chances.empty()) return {};
+  Table table({Align::right, Align::left, Align::right, Align::left}, false);
+  for (const Chance& chance : why.chances) {
+    const std::string percent = percent_text(chance.failed, why);
+    if (chance.at_us < 0)
+      table.row({percent, {"at"}, {"the start"}});
+    else if (chance.is_rise)
+      table.row(
+          {percent, {chance.is_sudden ? "at" : "by"}, virtual_time(chance.at_us), chance.words});
+  }
+  return "\nThe chance of this failure, in " + counted(why.runs, "run") +
+         " that go on from there with different dice:\n" + table.text(2);
+}
+
+std::string needs_text(const Why& why) {
+  if (why.faults.empty()) return why.is_cut_short ? "" : "\nIt needs no fault: none has struck.\n";
+  Table table({Align::left, Align::right, Align::right, Align::right, Align::left}, false);
+  table.row({{""}, {"with"}, {"without"}});
+  for (const FaultNeed& fault : why.faults)
+    table.row({{fault.is_needed ? "needed" : "not needed"},
+               percent_text(fault.failed_with, why),
+               percent_text(fault.failed_without, why),
+               virtual_time(fault.at_us),
+               fault.words});
+  return "\nThe faults, and the chance with and without each:\n" + table.text(2);
+}
+
+std::string why_text(const Why& why) {
+  return chances_text(why) + needs_text(why) +
+         (why.is_cut_short ? "\nThe search was cut short; `why --for` gives it more time.\n" : "");
+}
+
+}  // namespace
+
 std::string check_text(const Violation& violation) {
   if (violation.tier.empty()) return violation.check;
   return violation.check + " (" + violation.tier + ')';
@@ -21,9 +62,14 @@ std::string violation_text(const ReplayResult& run) {
   if (!first.clause.empty())
     facts.row("breaks", first.clause + " of the fault model: " + first.clause_says);
   facts.row("virtual time", virtual_time(first.at_us));
+  if (first.stalled_at_us) facts.row("progress stops", virtual_time(*first.stalled_at_us));
+  if (!run.page.empty()) facts.row("page", run.page);
   out += facts.text(2);
 
-  out += listed("The last events before it", first.last_lines);
+  out += listed("The stack", first.stack);
+  if (run.why) out += why_text(*run.why);
+  out += listed("What led to it", first.last_lines);
+  out += listed("Where the nodes stand then", first.standings);
   std::vector<std::string> others;
   for (std::size_t i = 1; i < run.violations.size(); ++i) {
     const Violation& also = run.violations[i];
@@ -33,6 +79,9 @@ std::string violation_text(const ReplayResult& run) {
                      virtual_time(also.at_us) + ": " + also.sentence);
   }
   out += listed("Also broken in this run", others);
+  if (!run.explain.empty() && !run.repro.empty() && !run.why)
+    out += "\nTo see when it became likely, and to get a page of it:\n  " + printable(run.explain) +
+           '\n';
   if (!run.repro.empty()) out += "\nTo see it again:\n  " + printable(run.repro) + '\n';
   if (!run.shrink.empty()) out += "\nTo make it smaller:\n  " + printable(run.shrink) + '\n';
   if (!run.history.empty())

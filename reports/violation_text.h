@@ -11,7 +11,7 @@ namespace quorate::reports {
 // "always_one_leader (guarantee)": the check, with its tier if it has one.
 std::string check_text(const Violation& violation);
 
-// The first violation of the run: its sentence, check and virtual time, the last narrated lines;
+// The first violation of the run: its sentence, check and virtual time, why it fails, its story;
 // then the further ones in a line each; last the command that plays the run again, on a line of its
 // own. Each line is printable and ends in a line feed. Nothing for a run without a violation.
 // Of a file's name with control characters the command is not exact: they become '?'.

@@ -20,7 +20,7 @@ TEST_CASE("reports: one violation, from what broke to the command that shows it"
         "  check         always_ok_is_durable\n"
         "  virtual time  1,301.234 ms\n"
         "\n"
-        "The last events before it:\n"
+        "What led to it:\n"
         "  first line\n"
         "  second line\n"
         "\n"
@@ -116,6 +116,6 @@ TEST_CASE("reports: an escape in a narrated line, the terminal never sees it") {
         "  check         always_a\n"
         "  virtual time  0.000 ms\n"
         "\n"
-        "The last events before it:\n"
+        "What led to it:\n"
         "  key ?[2J and ?\n");
 }

@@ -5,10 +5,12 @@
 #include "reports/words.h"
 #include "sim/cli/commands.h"
 #include "sim/commands/cli.h"
+#include "sim/commands/page_file.h"
 #include "sim/commands/print_result.h"
 #include "sim/history/check_history.h"
 #include "sim/history/history_file.h"
 #include "sim/history/history_line.h"
+#include "sim/history/history_page.h"
 
 namespace quorate::cli {
 
@@ -21,6 +23,7 @@ struct CheckArguments {
   std::string initial{kNoInitial};
   std::uint64_t memory_mib = 512;
   bool all_keys = false;
+  std::string page;
   bool json = false;
 };
 
@@ -42,12 +45,14 @@ auto progress_of_check(std::uint64_t keys) {
 int run(const CheckArguments& options) {
   std::optional<std::string> initial;
   if (options.initial != kNoInitial) initial = typed_value(options.initial, "--initial");
+  std::optional<OutFile> page = page_file(options.page, {options.file});
   const HistoryFile file = read_history_file(options.file, initial);
   const reports::CheckResult result = check_history(
       file, options.memory_mib,
       {.all_keys = options.all_keys, .on_progress = progress_of_check(file.keys.size())});
   end_progress();
-  const bool is_written = print_result(result, options.json);
+  const bool has_page = !page || write_page(*page, page_of(file, result));
+  const bool is_written = print_result(result, options.json) && has_page;
   if (!result.contradictions.empty()) return kViolated;
   return exit_code(result.is_decided() ? kFine : kUndecided, is_written);
 }
@@ -71,6 +76,8 @@ void add_check(Program& program) {
       .within(1, 1 << 20);
   command.add("--all-keys", &options.all_keys,
               "finish the hard keys even if another key has failed");
+  command.add("--page", &options.page,
+              "also write the history as an interactive page to this HTML file");
   command.add("--json", &options.json, "print one JSON object");
   command.footer =
       "One event per line, in the order in which they happened:\n"

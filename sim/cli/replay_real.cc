@@ -39,7 +39,8 @@ void add_replay_for_real(Program& program) {
   bool& real = command.arguments<bool>();
   Option& option =
       command.add("--real", &real, "also run it with real processes, and compare the results");
-  for (const char* other : {"--mistake", "--trace", "--go-on", "--history", "--picture"})
+  for (const char* other :
+       {"--mistake", "--trace", "--go-on", "--history", "--picture", "--page", "--gdb"})
     option.excludes(other);
   command.footer =
       "Exit codes: 0 passed; 1 a check was violated, or --real gave another result;\n"

@@ -20,8 +20,8 @@ int run(int argc, char** argv) {
           "  quorate sweep general_swarm           a thousand runs with random faults"};
   Program program = bare;
   const sim::StoreKind store;
-  for (const auto add :
-       {add_replay, add_sweep, add_merge, add_shrink, add_explore, add_scenarios, add_checks})
+  for (const auto add : {add_replay, add_sweep, add_merge, add_shrink, add_why, add_explore,
+                         add_scenarios, add_checks})
     add(program, store);
   add_system_options(program);
   for (const auto add : {add_replay_for_real, add_check, add_demo}) add(program);

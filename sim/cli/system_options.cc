@@ -12,8 +12,8 @@ namespace quorate::cli {
 
 namespace {
 
-constexpr std::array<std::string_view, 7> kCommandsForPrograms{
-    "replay", "sweep", "merge", "shrink", "explore", "scenarios", "checks"};
+constexpr std::array<std::string_view, 8> kCommandsForPrograms{
+    "replay", "sweep", "merge", "shrink", "why", "explore", "scenarios", "checks"};
 
 struct SystemArguments {
   std::string file, client, run, files;
@@ -99,13 +99,17 @@ int run_with_programs(Program program, int argc, char** argv) {
 #if QUORATE_RUNS_PROGRAMS
   sim::program::ProgramKind kind(program.name);
   program.default_command = "sweep";  // which then needs no scenario
-  for (const auto add :
-       {add_replay, add_sweep, add_merge, add_shrink, add_explore, add_scenarios, add_checks})
+  for (const auto add : {add_replay, add_sweep, add_merge, add_shrink, add_why, add_explore,
+                         add_scenarios, add_checks})
     add(program, kind);
   add_system_options(program);
   for (Command& command : program.commands)
     command.action = [&kind, &command, action = command.action] {
-      load(kind, command.arguments<SystemArguments>());
+      auto& given = command.arguments<SystemArguments>();
+      // gdb sees one process, and can't unwind a patched call.
+      if (command.name == "replay" && *std::get<bool*>(command.option("--gdb").target))
+        given.no_patch = true, given.isolate = false;
+      load(kind, given);
       if (command.name == "sweep" || command.name == "explore") kind.try_out();
       return action();
     };

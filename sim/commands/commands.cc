@@ -23,8 +23,8 @@ int run_test_program(const sim::NodeKind& kind, int argc, char** argv) {
           "Tests your nodes in many simulated runs, each with different delays, crashes\n"
           "and partitions, and checks what clients get.",
       .default_command = "sweep"};
-  for (const auto add :
-       {add_sweep, add_merge, add_replay, add_shrink, add_explore, add_scenarios, add_checks})
+  for (const auto add : {add_sweep, add_merge, add_replay, add_shrink, add_why, add_explore,
+                         add_scenarios, add_checks})
     add(program, kind);
   if (!kind.known_mistakes().empty()) add_mistakes(program, kind);
   return run_program(program, argc, argv);

@@ -19,6 +19,7 @@ void add_sweep(Program& program, const sim::NodeKind& kind);
 void add_merge(Program& program, const sim::NodeKind& kind);
 void add_replay(Program& program, const sim::NodeKind& kind);
 void add_shrink(Program& program, const sim::NodeKind& kind);
+void add_why(Program& program, const sim::NodeKind& kind);
 void add_explore(Program& program, const sim::NodeKind& kind);
 void add_scenarios(Program& program, const sim::NodeKind& kind);
 void add_checks(Program& program, const sim::NodeKind& kind);

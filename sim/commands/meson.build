@@ -5,12 +5,14 @@ commands_sources = files(
   'cli.cc',
   'command_line.cc',
   'commands.cc',
+  'debugger.cc',
   'explore_command.cc',
   'failure_folder.cc',
   'help_text.cc',
   'history_folder.cc',
   'mistakes_command.cc',
   'out_file.cc',
+  'page_file.cc',
   'replay_command.cc',
   'scenarios_command.cc',
   'shrink_command.cc',
@@ -18,6 +20,7 @@ commands_sources = files(
   'sweep_outputs.cc',
   'sweep_progress.cc',
   'trace_printer.cc',
+  'why_command.cc',
 )
 # The only code that sees CLI11.
 parser_sources = files('command_parser.cc')

@@ -1,11 +1,17 @@
-// replay FILE [--seed N] [--trace] [--history OUT] [--picture OUT] [--go-on] [--json]
+// replay FILE [--seed N] [--trace] [--history OUT] [--picture OUT] [--page OUT] [--gdb] [--json]
+#include <algorithm>
 #include <optional>
 
 #include "sim/commands/commands.h"
-#include "sim/commands/out_file.h"
+#include "sim/commands/debugger.h"
+#include "sim/commands/page_file.h"
 #include "sim/commands/print_result.h"
 #include "sim/commands/trace_printer.h"
+#include "sim/fault/plan.h"
+#include "sim/json/parse_number.h"
+#include "sim/json/wording.h"
 #include "sim/run/replay.h"
+#include "sim/run/run_page.h"
 #include "sim/run/runs.h"
 
 namespace quorate::cli {
@@ -18,7 +24,61 @@ struct ReplayArguments {
   bool json = false;
   std::string history;
   std::string picture;
+  std::string page;
+  std::vector<std::string> who;
+  sim::TraceFilter filter;
+  std::string from;
+  std::string to;
+  bool gdb = false;
+  std::uint64_t event = 0;
 };
+
+// "1204.5ms", "1.2s", "300us"
+Time parse_instant(const std::string& option, const std::string& text) {
+  const std::size_t end = std::min(text.find_first_not_of("0123456789."), text.size());
+  const std::string unit = text.substr(end);
+  const std::size_t places = unit == "s" ? 6 : unit == "ms" ? 3 : 0;
+  const std::size_t point = std::min(text.find('.'), end);
+  std::string fraction = text.substr(point, end - point).erase(0, 1);
+  const bool is_exact = fraction.size() <= places && (places > 0 || unit == "us") && point > 0;
+  fraction.resize(places, '0');
+  const auto us = sim::parse_number<std::int64_t>(text.substr(0, point) + fraction);
+  if (!is_exact || !us)
+    throw BadInput(option + ": " + sim::reading::in_quotes(text) +
+                   " is not a time of the run, like 1204.5ms, 1.2s or 300us");
+  return Time(*us);
+}
+
+sim::TimeWindow window_of(const ReplayArguments& options) {
+  sim::TimeWindow window;
+  if (!options.from.empty()) window.from = parse_instant("--from", options.from);
+  if (!options.to.empty()) window.to = parse_instant("--to", options.to);
+  if (window.from > window.to) throw BadInput("--from is later than --to");
+  const bool has_view = options.trace || !options.picture.empty() || !options.page.empty();
+  if (!has_view && !(options.from + options.to).empty())
+    throw BadInput("--from and --to narrow --trace, --picture or --page; add one of them");
+  return window;
+}
+
+sim::TraceFilter filter_of(const ReplayArguments& options, const sim::Scenario& scenario,
+                           std::uint64_t seed) {
+  sim::Plan plan;
+  sim::draw_plan(scenario, seed, plan);
+  std::vector<sim::Party> parties;
+  for (sim::Party n = 1; n <= plan.world.nodes; ++n) parties.push_back(n);
+  for (sim::Party n = 0; n < plan.clients; ++n) parties.push_back(sim::kFirstClient + n);
+  std::vector<std::string> names;
+  for (const sim::Party party : parties) names.push_back(sim::name_of(party, scenario));
+  sim::TraceFilter filter = options.filter;
+  for (const std::string& name : options.who) {
+    const auto found = std::ranges::find(names, name);
+    if (found == names.end())
+      throw BadInput("--who: this run has no " + sim::reading::in_quotes(name) + ", but " +
+                     sim::reading::joined(sim::reading::Words(names.begin(), names.end())));
+    filter.parties.push_back(parties.begin()[found - names.begin()]);
+  }
+  return filter;
+}
 
 int run_replay(const sim::NodeKind& sound, const RunArguments& run,
                const ReplayArguments& options) {
@@ -27,6 +87,9 @@ int run_replay(const sim::NodeKind& sound, const RunArguments& run,
   const UnderTest tested(sound, {run.file}, run.mistake);
   const sim::Scenario& scenario = tested.scenarios.front();
   const std::uint64_t seed = run.seed_of(scenario);
+  if (options.gdb) return debug(tested.kind, scenario, seed, options.event, options.goes_on);
+  std::optional<OutFile> page =
+      page_file(options.page, {run.file, options.history, options.picture});
   std::optional<OutFile> history, picture;
   if (!options.history.empty())
     history.emplace("--history", options.history, std::vector{run.file});
@@ -38,7 +101,9 @@ int run_replay(const sim::NodeKind& sound, const RunArguments& run,
   reports::Diagram diagram;
   sim::ReplayOptions how{.goes_on = options.goes_on,
                          .history = history.has_value(),
-                         .picture = picture ? &diagram : nullptr};
+                         .picture = picture ? &diagram : nullptr,
+                         .filter = filter_of(options, scenario, seed),
+                         .window = window_of(options)};
   if (options.trace) how.on_line = [&printer](const std::string& line) { printer.add(line); };
   reports::ReplayResult result = sim::replay(tested.kind, scenario, seed, how);
   if (tested.mistaken && result.violations.empty())
@@ -54,6 +119,13 @@ int run_replay(const sim::NodeKind& sound, const RunArguments& run,
     reports::write_svg(picture->text(), diagram);
     is_written = picture->close() && is_written;
   }
+  if (page) {
+    add_why_to(result, tested.kind, scenario);
+    if (write_page(*page, sim::page_of(tested.kind, scenario, result, how.goes_on, how.window)))
+      result.page = options.page;
+    else
+      is_written = false;
+  }
   is_written = printer.finish(result) && is_written;
   if (result.is_given_up()) return kUndecided;
   return exit_code(result.violations.empty() ? kFine : kViolated, is_written);
@@ -67,13 +139,35 @@ void add_replay(Program& program, const sim::NodeKind& kind) {
   const RunArguments& run = add_run_arguments(command, kind);
   auto& options = command.arguments<ReplayArguments>();
   command.add("--trace", &options.trace, "print each event on a line");
+  command.add("--who", &options.who, "in the trace, only these nodes and clients: node-1,client-2")
+      .comma_separated()
+      .needs("--trace");
+  command
+      .add("--show", &options.filter.kinds,
+           "in the trace, only these kinds of event (default: usual)")
+      .one_of(sim::TraceFilter::known_kinds())
+      .comma_separated()
+      .needs("--trace");
+  command.add("--numbers", &options.filter.has_numbers, "in the trace, the number of each event")
+      .needs("--trace");
+  command.add("--from", &options.from,
+              "trace, picture and page begin at this time: 1204.5ms, 1.2s");
+  command.add("--to", &options.to, "they end at this time");
+  command.add("--page", &options.page, "write the run as an interactive page to this HTML file");
   command.add("--history", &options.history,
               "write the clients' requests and answers to this file, for `quorate check`");
   command.add("--picture", &options.picture,
               "draw the run, with the messages between clients and nodes, as this SVG file");
   command.add("--go-on", &options.goes_on,
-              "continue after a violated check, to see what follows from it (with --trace "
-              "or --picture)");
+              "continue after a violated check, to see what follows from it (with --trace, "
+              "--picture or --page)");
+  Option& gdb = command.add("--gdb", &options.gdb,
+                            "run under gdb, and stop in the node's code at the violation");
+  for (const char* other : {"--trace", "--history", "--picture", "--page", "--json"})
+    gdb.excludes(other);
+  command.add("--event", &options.event, "stop at the event with this number instead")
+      .within(1, 1e15)
+      .needs("--gdb");
   command.add("--json", &options.json, "print one JSON object");
   command.footer = "Exit codes: 0 passed; 1 a check was violated; 2 bad input; 4 undecided.";
   command.action = [&] { return run_replay(kind, run, options); };

@@ -8,6 +8,7 @@
 #include "reports/words.h"
 #include "sim/commands/commands.h"
 #include "sim/commands/history_folder.h"
+#include "sim/commands/page_file.h"
 #include "sim/commands/sweep_outputs.h"
 #include "sim/commands/sweep_progress.h"
 #include "sim/json/scenario_error.h"
@@ -34,6 +35,7 @@ struct SweepArguments {
   std::string shard;
   std::string results;
   std::string history;
+  std::string pages;
   ReportArguments report;
 };
 
@@ -153,6 +155,7 @@ int run_sweep(const sim::NodeKind& sound, const SweepArguments& arguments) {
   const bool is_shard = !arguments.shard.empty();
   check_needed_probes(arguments.report, sound.probes_of(tested.scenarios), is_shard);
   const HistoryFolder histories(arguments.history);
+  if (!arguments.pages.empty()) make_folder("--pages", arguments.pages);
   if (!arguments.results.empty()) make_folder("--results", arguments.results);
   SweepOutputs outputs(arguments.report, arguments.scenarios, is_shard);
   const std::string result_file = result_file_of(arguments, options.plan.shard);
@@ -187,7 +190,8 @@ int run_sweep(const sim::NodeKind& sound, const SweepArguments& arguments) {
   end_progress();
   if (tested.mistaken && result.violations == 0 && !result.interrupted)
     result.unshown.shown_by = tested.kind.command_that_shows_mistake();
-  const bool is_written = histories.write(result);
+  const bool has_pages = write_pages(arguments.pages, tested.kind, result);
+  const bool is_written = histories.write(result) && has_pages;
   return exit_code(outputs.write(result, result_file), is_written);
 }
 
@@ -243,6 +247,8 @@ void add_sweep(Program& program, const sim::NodeKind& kind) {
   command.add("--history", &to.history,
               "write the clients' requests and answers to this folder, one file for each "
               "failure in the report: SCENARIO-SEED.jsonl, for `quorate check`");
+  command.add("--pages", &to.pages,
+              "write an HTML page for each failure, new or kept, to this folder");
   command.action = [&] { return run_sweep(kind, to); };
 }
 

@@ -39,7 +39,7 @@ struct PlannedFault {
   bool of_next_leader = false;
   Lsn lsn;  // of the record meant; none: any
   std::int64_t count = 1;
-  ByteCount room;  // disk_full: so much fits still
+  ByteCount room;                   // disk_full: so much fits still
   std::int64_t among_last = 0;      // damage_disk
   std::int64_t group = 1;           // of a partition: the size of the node's side ...
   NodeSet companions = 0;           // ... and, once it has struck, the others there

@@ -2,7 +2,9 @@
 
 #include <quorate/words.h>
 
+#include <algorithm>
 #include <array>
+#include <cstring>
 #include <exception>
 
 #include "core/base/crc32.h"
@@ -30,6 +32,19 @@ std::string broken_by(const std::function<std::string(std::span<const Node* cons
   std::array<const Node*, kMaxNodes> typed{};
   for (std::size_t i = 0; i < nodes.size(); ++i) typed[i] = static_cast<const Node*>(nodes[i]);
   return invariant(std::span(typed).first(nodes.size()));
+}
+
+// In the Itanium ABI a pointer to a virtual function begins with its offset in the object's table.
+template <class Node, class... Functions>
+std::string breakpoints_at(const Node& node, Functions Node::*... functions) {
+  const std::uintptr_t* table = nullptr;
+  std::memcpy(&table, static_cast<const void*>(&node), sizeof table);
+  const auto breakpoint = [table](auto function) {
+    std::size_t offset = 0;
+    std::memcpy(&offset, &function, sizeof offset);
+    return "break_in 0x" + reports::hex16(table[offset / sizeof *table]) + '\n';
+  };
+  return (breakpoint(functions) + ...);
 }
 
 }  // namespace
@@ -80,7 +95,6 @@ HeldServer GuestCluster::make(const ServerSettings& settings) {
   }
   leave();
   if (is_recorded()) run().recorder->note_output(node);
-  forget_description(node);
   return server;
 }
 
@@ -236,11 +250,26 @@ void GuestCluster::call_begins(NodeId node, const char* call, std::uint32_t from
   is_ending_ = name == "its destructor";
   is_exiting_ = name == "on_orderly_exit";
   if (is_recorded() && name == "start") note(node, "starts");
-  // In a picture the arrow says it.
-  if (is_recorded() && name == "on_message" && checker().verdict().sound())
-    run().recorder->note(
-        node, "gets from node-" + std::to_string(from) + ": " + shown(explain(node, text)), "");
+  if (!is_recorded() || name != "on_message" || !checker().verdict().sound())
+    return enter(node, call, from, text);
+  const std::string words = explain(node, text);
+  run().recorder->delivery(node, NodeId(from), words);
   enter(node, call, from, text);
+  call_site->enter(node.value(), now_.us(), call, words, from);
+}
+
+// All nodes are of one class, so any that is up has the addresses.
+std::string GuestCluster::breakpoints(NodeId /*node*/) const {
+  const auto code = std::ranges::find_if(code_, [](const auto* one) { return one != nullptr; });
+  if (code == code_.end()) return {};
+  if (testing_.make_server)
+    return breakpoints_at(static_cast<const Server&>(**code), &Server::start,
+                          &Server::accepted_peer, &Server::accepted_client, &Server::dialed,
+                          &Server::readable, &Server::writable, &Server::synced,
+                          &Server::time_passed, &Server::woken, &Server::on_action);
+  return breakpoints_at(static_cast<const Replica&>(**code), &Replica::start, &Replica::on_message,
+                        &Replica::on_request, &Replica::on_timer, &Replica::on_durable,
+                        &Replica::on_action);
 }
 
 void GuestCluster::call_ends(NodeId node) {

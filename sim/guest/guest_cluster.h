@@ -42,6 +42,7 @@ class GuestCluster final : public BlackBoxCluster, private Witness {
   std::size_t message_size(ByteSpan bytes) const override;
   MessageWords message_words(NodeId from, NodeId to, ByteSpan message) override;
   std::vector<ByteSpan> unframed(ByteSpan bytes) const override;
+  std::string breakpoints(NodeId node) const override;
 
  private:
   struct Member {

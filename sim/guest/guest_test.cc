@@ -278,6 +278,16 @@ TEST_CASE("guests: explore finds the one crash that matters, and outlives a repl
   CHECK(crashed.broken->scenario.faults[0].node == "node-1");
 }
 
+TEST_CASE("guests: the report of a crash has the replica's stack, and not the simulator's") {
+  const sim::Scenario quiet = scenario_of(R"({"about": "x"})", "quiet.json");
+  const reports::Violation crash =
+      sim::replay(kind_of(testing<Mistake::aborts>()), quiet, 1).violations.at(0);
+  REQUIRE(!crash.stack.empty());
+  CHECK(has(crash.stack.front(), "(anonymous namespace)::"));
+  CHECK(std::ranges::none_of(crash.stack, [](auto& frame) { return has(frame, "Runner"); }));
+  CHECK(has(crash.last_lines.back(), "gets from node-1: 2 "));
+}
+
 TEST_CASE("guests: the picture of a run whose process dies ends with that death") {
   const sim::Scenario quiet = scenario_of(R"({"about": "x"})", "quiet.json");
   reports::Diagram diagram;

@@ -7,6 +7,7 @@ history_sources = files(
   'gzip.cc',
   'history_file.cc',
   'history_line.cc',
+  'history_page.cc',
   'jepsen_text.cc',
   'json_events.cc',
   'why.cc',

@@ -37,3 +37,16 @@ TEST_CASE(
                      "PATH=/usr/bin $Q sweep --system hasty.json cut.json --seeds 20") == 1);
   CHECK(programs.says("always_keeps_writes"));
 }
+
+TEST_CASE("examples: gdb stops in the lesson's own code, with its lines" *
+          doctest::skip(std::system("command -v gdb >/dev/null") != 0)) {
+  Programs programs;
+  programs.compile("lesson", "examples/lesson.c", "-g");
+  programs.copy_example("lesson.json");
+  programs.run(
+      "run=\"$Q replay calm --system lesson.json\"; "
+      "event=$($run --trace --show all --numbers | grep -m1 'node-1: receives from client' | "
+      "cut -c2-7); echo 'bt 1' | $run --gdb --event $event");
+  CHECK(programs.says("The turn of node-1"));
+  CHECK(programs.out.find("lesson.c:", programs.out.find("(gdb) #0")) != std::string::npos);
+}

@@ -4,6 +4,7 @@ subdir('kernel')
 subdir('calls')
 program_sources = files(
   'asker.cc',
+  'breakpoints.cc',
   'launcher.cc',
   'program_clients.cc',
   'program_cluster.cc',

@@ -6,6 +6,7 @@
 #include <fstream>
 
 #include "sim/check/always_alive.h"
+#include "sim/program/breakpoints.h"
 #include "sim/program/kernel/fresh_disk.h"
 #include "sim/run/cannot_run.h"
 
@@ -171,6 +172,10 @@ void ProgramCluster::add_coverage(Coverage& to) const {
     if (!is_client(party))
       write_out(machine.disk, find_path(machine.disk, {}, kDataFolder, true).file.inode,
                 std::filesystem::path(options_.files_to) / host_name_of(party));
+}
+
+std::string ProgramCluster::breakpoints(NodeId node) const {
+  return breakpoints_in(around_->kernel().machines.at(node.value()));
 }
 
 std::string ProgramCluster::sent_words(const Request& request) const {

@@ -30,6 +30,7 @@ class ProgramCluster final : public BlackBoxCluster {
   void add_coverage(Coverage& to) const override;
   std::string caveat() const override { return around_->hearsay.caveat(); }
   std::string sent_words(const Request& request) const override;
+  std::string breakpoints(NodeId node) const override;
 
   HeldServer make(const ServerSettings& settings) override;
   void loses_power(NodeId node, std::int64_t survives_percent, bool is_torn,

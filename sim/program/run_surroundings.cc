@@ -90,15 +90,11 @@ std::uint64_t RunSurroundings::sends(Party from, Party to, std::string& bytes) {
     });
     bytes = as_text(stream.bytes.bytes());
   }
-  if (!is_traced) return 0;
-  const std::uint64_t ticket = run_.recorder->send(from, to, bytes, is_damaged);
-  under_way_[ticket] = {from, to};
-  return ticket;
+  return is_traced ? run_.recorder->send(from, to, bytes, is_damaged) : 0;
 }
 
 void RunSurroundings::carried(std::uint64_t ticket, bool has_arrived) {
-  const auto [from, to] = under_way_.extract(ticket).mapped();
-  run_.recorder->carry(ticket, from, to, has_arrived);
+  run_.recorder->carry(ticket, has_arrived);
 }
 
 // ---- disks
@@ -138,6 +134,7 @@ Time RunSurroundings::paused_until(Party machine) const {
 }
 
 void RunSurroundings::did(Party machine, Moment what) {
+  if (is_traced && !is_client(machine)) run_.recorder->used_disk(NodeId(machine), what);
   if (!is_client(machine) && world_.triggers().has_moments()) world_.moment(NodeId(machine), what);
 }
 

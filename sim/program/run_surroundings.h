@@ -61,7 +61,6 @@ class RunSurroundings final : public Listener {
   const Time origin_;
   Time armed_for_ = Time::never();
   std::map<Party, Party> homes_;
-  std::map<std::uint64_t, std::pair<Party, Party>> under_way_;  // by ticket
   PerNode<std::uint64_t> syncs_{};
 };
 

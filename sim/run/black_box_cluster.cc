@@ -18,7 +18,6 @@ std::string in_tenths_of_ms(Duration took) {
 
 Checker& BlackBoxCluster::begin(const RunContext& run) {
   run_ = run;
-  described_ = {};
   last_on_link_.clear();
   checker_.begin(*run.world, topology_of(*run.scenario), run.plan->clients, model_,
                  [this](NodeId node) { return state_of(node); });
@@ -58,9 +57,8 @@ void BlackBoxCluster::note(NodeId node, const std::string& what) {
 
 void BlackBoxCluster::note_description(NodeId node) {
   run_.recorder->note_output(node);
-  std::string described = inspect(node)->describe();
-  if (described != described_[node]) note(node, reading::shown(described, 2 * kLongestShown));
-  described_[node] = std::move(described);
+  run_.recorder->state(node, reading::shown(inspect(node)->describe(), 2 * kLongestShown),
+                       /*is_shown=*/checker_.verdict().sound());
 }
 
 void BlackBoxCluster::record_turn(NodeId node) { note_description(node); }

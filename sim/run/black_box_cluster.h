@@ -48,7 +48,6 @@ class BlackBoxCluster : public Cluster, public Servers {
   void note(NodeId node, const std::string& what);
   // What the node has printed, and its describe() if it has changed. Requires a recorder.
   void note_description(NodeId node);
-  void forget_description(NodeId node) { described_[node].clear(); }
   // A node's or client's text, cut to a length that suits a line of the trace.
   static std::string shown(std::string_view text);
 
@@ -56,7 +55,6 @@ class BlackBoxCluster : public Cluster, public Servers {
   const linear::Model* model_;
   RunContext run_;
   BlackBoxChecker checker_;
-  PerNode<std::string> described_;
   std::map<std::pair<NodeId, NodeId>, std::string> last_on_link_;
 };
 

@@ -72,6 +72,8 @@ class Cluster {
                                   Duration took) const = 0;
 
   // Lines for gdb, between two steps: they make it stop where that node's code runs next.
+  // `break_in ADDRESS` sets a breakpoint without a word; `arrive`, if they define it, runs at the
+  // stop.
   virtual std::string breakpoints(NodeId /*node*/) const { return {}; }
 };
 

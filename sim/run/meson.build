@@ -7,6 +7,7 @@ run_hot_sources = files(
 run_sources = files(
   'black_box_cluster.cc',
   'call_site.cc',
+  'crash_stack.cc',
   'death.cc',
   'expectations.cc',
   'kept_memory.cc',
@@ -16,8 +17,10 @@ run_sources = files(
   'recorder.cc',
   'repeats.cc',
   'replay.cc',
+  'run_page.cc',
   'runs.cc',
   'second_run.cc',
+  'storyteller.cc',
   'trace.cc',
   'worker.cc',
   'workers.cc',

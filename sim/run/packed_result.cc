@@ -17,7 +17,8 @@ void members(Packing& each, Coverage& of) {
 }
 void members(Packing& each, RunEvent& of) {
   each(of.type, of.at, of.party, of.peer, of.text, of.caption, of.is_damaged, of.is_routine,
-       of.number, of.cause, of.step, of.bytes);
+       of.detail, of.lesson, of.number, of.cause, of.step, of.bytes, of.fault, of.lasts, of.term,
+       of.request, of.is_write, of.outcome);
 }
 void members(Packing& each, RunResult& of) {
   each(of.violated, of.further_violations, of.not_judged, of.digest, of.happenings, of.ended_at,

@@ -13,7 +13,8 @@ namespace {
 using reports::Diagram;
 
 constexpr std::size_t kLongestCaption = 28;  // bytes of a message's words
-constexpr const char* kCutNote = "the run is too long to draw: --trace shows the earlier events";
+constexpr const char* kCutNote =
+    "the run is too long to draw: --to draws earlier events, --page all";
 
 bool is_of_message(const RunEvent& event) { return event.type >= RunEvent::Type::send; }
 

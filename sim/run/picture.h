@@ -17,8 +17,8 @@ namespace quorate::sim {
 
 class Painter {
  public:
-  // The scenario must outlive it. By default a picture has several hundred screens at most.
-  Painter(const Scenario& scenario, const Plan& plan, std::size_t most_moments = 10'000);
+  // The scenario must outlive it. By default a picture has about ten screens at most.
+  Painter(const Scenario& scenario, const Plan& plan, std::size_t most_moments = 300);
 
   // Requires the events of a run with RunOptions::explains_messages.
   void add(const RunEvent& event);

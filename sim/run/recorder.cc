@@ -5,6 +5,7 @@
 
 #include "reports/words.h"
 #include "sim/json/wording.h"
+#include "sim/run/trace.h"
 #include "sim/run/workers.h"
 #include "sim/world/node_names.h"
 
@@ -13,6 +14,18 @@ namespace quorate::sim {
 namespace {
 
 using Type = RunEvent::Type;
+
+constexpr std::size_t kLongestDetail = 80;  // bytes of a message or a record
+
+// The records themselves if they are text.
+std::string words_of_records(const std::vector<ByteSpan>& records, std::size_t bytes) {
+  std::string text;
+  for (const ByteSpan record : records)
+    text.append(text.empty() ? "" : " | ").append(as_text(record).substr(0, 2 * kLongestDetail));
+  const bool is_text = std::ranges::all_of(text, [](char c) { return c >= ' ' || c == '\n'; });
+  return is_text && !text.empty() ? reading::shown(text, kLongestDetail)
+                                  : reports::counted(bytes, "byte");
+}
 
 std::string words_of_request(ByteSpan bytes) {
   RespArguments arguments;
@@ -55,6 +68,10 @@ Recorder::Recorder(const Scenario& scenario, const World& world, Cluster& cluste
       sink_(std::move(sink)),
       traffic_([&cluster](ByteSpan bytes) { return cluster.message_size(bytes); }) {}
 
+RunEvent Recorder::new_event(Type type, Party party, std::string detail) const {
+  return {.type = type, .at = world_.now(), .party = party, .detail = std::move(detail)};
+}
+
 std::uint64_t Recorder::add(RunEvent event) {
   event.number = ++count_;
   event.step = world_.happenings();
@@ -67,19 +84,42 @@ std::uint64_t Recorder::add(RunEvent event) {
   return count_;
 }
 
-// What has arrived in this step comes first, as it is the cause.
 void Recorder::add_of_party(RunEvent event) {
-  if (event.text.empty() && event.caption.empty()) return;
-  add_messages(traffic_.arrivals(world_));
+  if (event.words().empty() && event.caption.empty()) return;
+  add_causes();
   const bool is_request = event.type == Type::request;
   const Party party = event.party;
   const std::uint64_t number = add(std::move(event));
   if (is_request) causes_[party] = number;
 }
 
-void Recorder::note(NodeId node, std::string text, std::string caption, NodeId peer) {
-  add_of_party(
-      {Type::note, world_.now(), node.value(), peer.value(), std::move(text), std::move(caption)});
+// What has set off this step comes before all that a party does in it.
+void Recorder::add_causes() {
+  for (Party n = 1; n <= world_.node_count(); ++n) {
+    Known& known = known_[NodeId(n)];
+    if (!world_.is_up(NodeId(n))) continue;
+    const SimDisk& disk = world_.disk(NodeId(n));
+    const bool has_synced = std::exchange(known.durable, disk.durable) < disk.durable;
+    if (!std::exchange(known.is_up, true)) {
+      known.state.clear();
+      add(new_event(Type::up, n, "is up"));
+    } else if (has_synced) {
+      add_sync(NodeId(n), disk.durable);
+    }
+  }
+  add_messages(traffic_.arrivals(world_));
+}
+
+// ---- nodes
+
+void Recorder::note(NodeId node, std::string text, std::string caption, NodeId peer,
+                    std::string_view lesson) {
+  RunEvent note = new_event(Type::note, node.value());
+  note.peer = peer.value();
+  note.text = std::move(text);
+  note.caption = std::move(caption);
+  note.lesson = lesson;
+  add_of_party(std::move(note));
 }
 
 void Recorder::note_output(NodeId node) {
@@ -87,9 +127,93 @@ void Recorder::note_output(NodeId node) {
     add_of_party(std::move(note));
 }
 
+void Recorder::state(NodeId node, std::string words, bool is_shown) {
+  add_causes();
+  if (std::exchange(known_[node].state, words) == words) return;
+  RunEvent state = new_event(Type::state, node.value());
+  if (is_shown) state.caption = words;
+  (is_shown ? state.text : state.detail) = std::move(words);
+  add_of_party(std::move(state));
+}
+
+void Recorder::delivery(NodeId node, NodeId from, const std::string& words) {
+  add_causes();
+  RunEvent delivery = new_event(Type::delivery, node.value());
+  delivery.peer = from.value();
+  delivery.text = "gets from node-" + std::to_string(from.value()) + ": " +
+                  reading::shown(words, kLongestDetail);
+  const auto message = std::ranges::find_if(arrived_, [&](const Message& one) {
+    return one.to == node.value() && one.from == from.value() && one.words.text == words;
+  });
+  if (message != arrived_.end()) {
+    causes_[node.value()] = message->received;
+    delivery.is_routine = message->words.is_routine;
+    arrived_.erase(message);
+  }
+  add(std::move(delivery));
+}
+
+void Recorder::add_role(NodeId node) {
+  Known& known = known_[node];
+  const Generation term = world_.leads(node);
+  const bool has_changed = std::exchange(known.term, term) != term;
+  if (!world_.is_up(node)) {
+    if (std::exchange(known.is_up, false)) add(new_event(Type::down, node.value(), "is down"));
+  } else if (has_changed) {
+    RunEvent lead = new_event(
+        Type::lead, node.value(),
+        term.is_none() ? "leads no longer" : "leads in term " + std::to_string(term.value()));
+    lead.term = term.value();
+    add(std::move(lead));
+  }
+}
+
+// ---- disks
+
+void Recorder::add_stores(NodeId node) {
+  Known& known = known_[node];
+  const SimDisk& disk = world_.disk(node);
+  const ByteCount before = std::exchange(known.size, disk.size());
+  if (disk.size() < before) {
+    std::erase_if(known.unsynced, [&](const auto& change) { return change.ends_at > disk.size(); });
+    const std::string bytes = reports::counted((before - disk.size()).value(), "byte");
+    add(new_event(Type::store, node.value(), "loses the last " + bytes + " of its file"));
+  }
+  if (disk.size() <= before) return;
+  const ByteSpan added = ByteSpan(disk.file).subspan(before.value());
+  const std::vector<ByteSpan> records = cluster_.unframed(added);
+  RunEvent store =
+      new_event(Type::store, node.value(), "appends " + words_of_records(records, added.size()));
+  if (!keeps_bytes_) return known.unsynced.push_back({disk.size(), add(std::move(store))});
+  for (const ByteSpan record : records) {
+    store.bytes = as_text(record);
+    add(store);
+  }
+}
+
+void Recorder::add_sync(NodeId node, ByteCount up_to) {
+  RunEvent sync = new_event(Type::sync, node.value(), "has synced");
+  std::deque<Known::Change>& unsynced = known_[node].unsynced;
+  for (; !unsynced.empty() && unsynced.front().ends_at <= up_to; unsynced.pop_front())
+    sync.cause = unsynced.front().event;
+  causes_[node.value()] = add(std::move(sync));
+}
+
+void Recorder::used_disk(NodeId node, Moment did) {
+  if (did == Moment::sync) return add_sync(node, ByteCount());
+  known_[node].unsynced = {{{}, add(new_event(Type::store, node.value(), "writes to its disk"))}};
+}
+
+// ---- the runner
+
 void Recorder::struck(const PlannedFault& fault) {
-  const std::string text = describe(fault, topology_of(scenario_));
-  causes_[0] = add({.type = Type::fault, .at = world_.now(), .text = text, .caption = text});
+  RunEvent event = new_event(Type::fault, 0);
+  event.text = event.caption = describe(fault, topology_of(scenario_));
+  event.fault = fault.index;
+  if (!fault.minority) event.lasts = fault.restart_after.value_or(fault.lasts);
+  if (fault.kind != FaultKind::churn && fault.node.value() <= kMaxNodes)
+    event.peer = fault.node.value();
+  causes_[0] = add(std::move(event));
 }
 
 void Recorder::violated(const Violated& what) {
@@ -97,43 +221,51 @@ void Recorder::violated(const Violated& what) {
   add({.type = Type::violation, .at = what.at, .text = text, .caption = text, .cause = count_});
 }
 
+void Recorder::step_ended(const Happening& last) {
+  add_causes();
+  for (Party n = 1; n <= world_.node_count(); ++n) {
+    add_role(NodeId(n));
+    add_stores(NodeId(n));
+  }
+  add_messages(traffic_.look(world_, last));
+  causes_.clear();
+  arrived_.clear();
+}
+
+// ---- clients
+
+RunEvent Recorder::event_of(Type type, const Request& request, std::string text) {
+  RunEvent event = new_event(type, kFirstClient + request.client);
+  event.text = std::move(text);
+  event.request = request.has_begun ? open_[{request.client, request.place}] : 0;
+  event.is_write = request.is_write();
+  return event;
+}
+
 void Recorder::began(const Request& request) {
-  add_of_party({Type::request, world_.now(), kFirstClient + request.client, 0,
-                cluster_.began_words(request)});
+  open_[{request.client, request.place}] = ++requests_;
+  RunEvent event = event_of(Type::request, request, cluster_.began_words(request));
+  event.detail = "begins " + reading::shown(text_of(request), kLongestDetail);
+  add_of_party(std::move(event));
 }
 
 void Recorder::sent(const Request& request) {
-  add_of_party({Type::request, world_.now(), kFirstClient + request.client, request.node.value(),
-                cluster_.sent_words(request)});
+  RunEvent event = event_of(Type::request, request, cluster_.sent_words(request));
+  event.peer = request.node.value();
+  event.detail = "asks " + name_of(event.peer, scenario_);
+  add_of_party(std::move(event));
 }
 
 void Recorder::ended(const Request& request, const Answer& answer) {
   const Duration took = world_.now() - request.began_at;
-  add_of_party({Type::answer, world_.now(), kFirstClient + request.client, 0,
-                cluster_.ended_words(request, answer, took),
-                (answer.outcome == Outcome::lost ? "no answer after " : "after ") +
-                    reports::virtual_time(took.us())});
+  RunEvent event = event_of(Type::answer, request, cluster_.ended_words(request, answer, took));
+  event.caption = (answer.outcome == Outcome::lost ? "no answer after " : "after ") +
+                  reports::virtual_time(took.us());
+  event.outcome = answer.outcome;
+  add_of_party(std::move(event));
 }
 
-void Recorder::step_ended(const Happening& last) {
-  add_messages(traffic_.arrivals(world_));
-  if (keeps_bytes_) add_stores();
-  add_messages(traffic_.look(world_, last));
-  causes_.clear();
-}
-
-void Recorder::add_stores() {
-  for (std::uint32_t n = 1; n <= world_.node_count(); ++n) {
-    const ByteSpan file = world_.disk(NodeId(n)).file;
-    const std::size_t before = std::exchange(file_sizes_[NodeId(n)], file.size());
-    if (file.size() <= before) continue;
-    for (const ByteSpan part : cluster_.unframed(file.subspan(before)))
-      add({.type = Type::store,
-           .at = world_.now(),
-           .party = n,
-           .bytes = std::string(as_text(part))});
-  }
-}
+// ---- messages
 
 std::string Recorder::bytes_of(const Carried& message) const {
   if (!keeps_bytes_) return {};
@@ -152,37 +284,54 @@ MessageWords Recorder::words_of(const Carried& message) {
 
 void Recorder::add_messages(const std::vector<Carried>& news) {
   for (const Carried& message : news) {
-    if (message.fate == Carried::Fate::said) {
-      MessageWords words = words_of(message);
-      RunEvent send{Type::send, world_.now(),          message.from,     message.to,
-                    "",         std::move(words.text), words.is_damaged, words.is_routine};
-      send.bytes = bytes_of(message);
-      sends_[message.number] = add(std::move(send));
-      continue;
-    }
-    carry(sends_.extract(message.number).mapped(), message.from, message.to,
-          message.fate == Carried::Fate::came);
+    if (message.fate == Carried::Fate::said)
+      tickets_[message.number] =
+          add_send({message.from, message.to, words_of(message)}, bytes_of(message));
+    else
+      carry(tickets_.extract(message.number).mapped(), message.fate == Carried::Fate::came);
   }
 }
 
+// As for a cluster's own words, a message that repeats the one before it counts as a heartbeat.
 std::uint64_t Recorder::send(Party from, Party to, std::string_view bytes, bool is_damaged) {
   constexpr std::size_t kMostCaptionBytes = 60;
-  return add({.type = Type::send,
-              .at = world_.now(),
-              .party = from,
-              .peer = to,
-              .caption = explains_messages_ ? reading::shown(bytes, kMostCaptionBytes) : "",
-              .is_damaged = is_damaged,
-              .bytes = std::string(keeps_bytes_ ? bytes : "")});
+  MessageWords words{.text = {}, .is_damaged = is_damaged};
+  if (explains_messages_) {
+    words.text = reading::shown(bytes, kMostCaptionBytes);
+    words.is_routine = !is_client(from) && !is_client(to) &&
+                       cluster_.message_words(NodeId(from), NodeId(to), as_bytes(bytes)).is_routine;
+  }
+  return add_send({from, to, std::move(words)}, std::string(keeps_bytes_ ? bytes : ""));
 }
 
-void Recorder::carry(std::uint64_t ticket, Party from, Party to, bool has_come) {
-  const std::uint64_t number = add({.type = has_come ? Type::receive : Type::loss,
-                                    .at = world_.now(),
-                                    .party = to,
-                                    .peer = from,
-                                    .cause = ticket});
-  if (has_come) causes_[to] = number;
+std::uint64_t Recorder::add_send(Message message, std::string bytes) {
+  RunEvent send = new_event(Type::send, message.from,
+                            "sends to " + name_of(message.to, scenario_) + ": " +
+                                reading::shown(message.words.text, kLongestDetail));
+  send.peer = message.to;
+  send.caption = message.words.text;
+  send.is_damaged = message.words.is_damaged;
+  send.is_routine = message.words.is_routine;
+  send.bytes = std::move(bytes);
+  const std::uint64_t ticket = add(std::move(send));
+  under_way_[ticket] = std::move(message);
+  return ticket;
+}
+
+void Recorder::carry(std::uint64_t ticket, bool has_come) {
+  Message message = std::move(under_way_.extract(ticket).mapped());
+  RunEvent end = new_event(has_come ? Type::receive : Type::loss, message.to,
+                           (has_come ? "receives from " : "never gets from ") +
+                               name_of(message.from, scenario_) + ": " +
+                               reading::shown(message.words.text, kLongestDetail));
+  end.peer = message.from;
+  end.is_damaged = message.words.is_damaged;
+  end.is_routine = message.words.is_routine;
+  end.cause = ticket;
+  message.received = add(std::move(end));
+  if (!has_come) return;
+  causes_[message.to] = message.received;
+  arrived_.push_back(std::move(message));
 }
 
 }  // namespace quorate::sim

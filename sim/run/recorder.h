@@ -3,8 +3,10 @@
 // It changes nothing in the run, and a run that is not recorded pays nothing for it.
 #pragma once
 
+#include <deque>
 #include <map>
 #include <string>
+#include <utility>
 
 #include "sim/run/cluster.h"
 #include "sim/run/run_event.h"
@@ -19,10 +21,17 @@ class Recorder final : public ClientListener {
            EventSink sink);
 
   // For the cluster; the arguments are those of RunEvent.
-  void note(NodeId node, std::string text, std::string caption, NodeId peer = {});
+  void note(NodeId node, std::string text, std::string caption, NodeId peer = {},
+            std::string_view lesson = {});
+  // Nothing is recorded unless it has changed. `is_shown`: in the usual trace and the picture.
+  void state(NodeId node, std::string words, bool is_shown);
+  // The node's code gets a message, whose words are those that its send had.
+  void delivery(NodeId node, NodeId from, const std::string& words);
   // For messages that do not go through the world's pipes. send() returns the ticket for carry().
   std::uint64_t send(Party from, Party to, std::string_view bytes, bool is_damaged);
-  void carry(std::uint64_t ticket, Party from, Party to, bool has_come);
+  void carry(std::uint64_t ticket, bool has_come);
+  // For files that are not on the world's disks. `did` is Moment::append or Moment::sync.
+  void used_disk(NodeId node, Moment did);
   // Notes what the process has printed since the last time as that node's output.
   void note_output(NodeId node);
 
@@ -37,10 +46,37 @@ class Recorder final : public ClientListener {
   void ended(const Request& request, const Answer& answer) override;
 
  private:
+  // What the events so far have said of a node.
+  struct Known {
+    struct Change {
+      ByteCount ends_at;
+      std::uint64_t event = 0;
+    };
+
+    bool is_up = false;
+    Generation term;
+    std::string state;
+    ByteCount size;
+    ByteCount durable;
+    std::deque<Change> unsynced;
+  };
+  struct Message {
+    Party from = 0;
+    Party to = 0;
+    MessageWords words;
+    std::uint64_t received = 0;  // the number of that event
+  };
+
+  RunEvent new_event(RunEvent::Type type, Party party, std::string detail = {}) const;
+  RunEvent event_of(RunEvent::Type type, const Request& request, std::string text);
   std::uint64_t add(RunEvent event);
   void add_of_party(RunEvent event);
+  void add_causes();
+  void add_sync(NodeId node, ByteCount up_to);
+  void add_role(NodeId node);
+  void add_stores(NodeId node);
   void add_messages(const std::vector<Carried>& news);
-  void add_stores();
+  std::uint64_t add_send(Message message, std::string bytes);
   MessageWords words_of(const Carried& message);
   std::string bytes_of(const Carried& message) const;
 
@@ -49,12 +85,17 @@ class Recorder final : public ClientListener {
   Cluster& cluster_;
   bool explains_messages_;
   bool keeps_bytes_ = false;
-  PerNode<std::size_t> file_sizes_{};  // after the last step
   EventSink sink_;
   Traffic traffic_;
   std::uint64_t count_ = 0;
-  std::map<std::size_t, std::uint64_t> sends_;  // of the messages under way, by Carried::number
-  // The cause of what a party does in this step: what it has received, or a fault (party 0).
+  PerNode<Known> known_;
+  std::uint32_t requests_ = 0;
+  std::map<std::pair<std::uint32_t, std::uint32_t>, std::uint32_t> open_;  // by client and place
+  std::map<std::size_t, std::uint64_t> tickets_;                           // by Carried::number
+  std::map<std::uint64_t, Message> under_way_;                             // by ticket
+  std::vector<Message> arrived_;  // in this step, and not delivered yet
+  // The cause of what a party does in this step: what it has received, a sync, or a fault (party
+  // 0).
   std::map<Party, std::uint64_t> causes_;
 };
 

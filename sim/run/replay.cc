@@ -1,54 +1,36 @@
 #include "sim/run/replay.h"
 
-#include <deque>
+#include <algorithm>
 
 #include "sim/fault/variations.h"
+#include "sim/run/crash_stack.h"
 #include "sim/run/picture.h"
 #include "sim/run/repeats.h"
 #include "sim/run/runs.h"
-#include "sim/run/trace.h"
+#include "sim/run/storyteller.h"
 #include "sim/scenario/scenario_names.h"
 
 namespace quorate::sim {
 
 namespace {
 
-// The lines of the trace that lead up to a violation, which a check may find much later.
-class LastLines {
- public:
-  explicit LastLines(Time until) : until_(until) {}
-
-  void add(const RunEvent& event) {
-    constexpr std::size_t kLines = 24;
-    is_over_ = is_over_ || event.type == RunEvent::Type::violation || event.at > until_;
-    if (is_over_ || event.text.empty()) return;
-    if (events_.size() == kLines) events_.pop_front();
-    events_.push_back(event);
-  }
-
-  std::vector<std::string> lines(const Scenario& scenario) const {
-    std::vector<std::string> lines;
-    for (const RunEvent& event : events_) lines.push_back(trace_line(event, scenario));
-    return lines;
-  }
-
- private:
-  Time until_;
-  bool is_over_ = false;
-  std::deque<RunEvent> events_;
-};
-
-// Makes the run again, now that the time of its violation is known.
+// Makes the run again, now that its violation is known.
 void add_violations(const NodeKind& kind, const Scenario& scenario, const RunResult& run,
                     bool goes_on, reports::ReplayResult& result) {
-  LastLines last(run.violated->at);
-  RunOptions options{.goes_on = goes_on, .records_events = true};
-  options.on_event = [&last](const RunEvent& event) { last.add(event); };
-  run_one(kind, scenario, result.seed, options);
-  result.violations.push_back(violation_of(kind, *run.violated));
+  Storyteller storyteller(scenario, *run.violated);
+  RunOptions options{.goes_on = goes_on, .records_events = true, .explains_messages = true};
+  options.on_event = [&storyteller](const RunEvent& event) { storyteller.add(event); };
+  const RunResult recorded = run_one(kind, scenario, result.seed, options);
+  reports::Violation first = violation_of(kind, *run.violated);
+  storyteller.tell(first);
+  if (run.happenings == 0 && recorded.happenings == 0 && recorded.violated) {  // both have died
+    first.sentence = recorded.violated->sentence;  // has the message in the words of explain()
+    if (kind.shares_process()) first.stack = crash_stack(kind, scenario, result.seed);
+  }
+  result.violations.push_back(std::move(first));
   for (const Violated& further : run.further_violations)
     result.violations.push_back(violation_of(kind, further));
-  result.violations.front().last_lines = last.lines(scenario);
+  result.explain = command_for(kind, "why", scenario.file, result.seed) + " --page why.html";
   // What is shrunk must not be what is written.
   const bool is_taken = ('/' + scenario.file).ends_with("/smaller.json");
   result.shrink = command_for(kind, "shrink", scenario.file, result.seed) +
@@ -77,19 +59,19 @@ void add_figures(const NodeKind& kind, const Scenario& scenario, const RunResult
   }
 }
 
-// A check may find a violation long after it happened; the picture ends at `until`.
+// A check may find a violation long after it happened; the window ends there.
 reports::Diagram draw(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed,
-                      const Plan& plan, bool goes_on, Time until) {
+                      const Plan& plan, bool goes_on, TimeWindow window) {
   Painter painter(scenario, plan);
   RunOptions options{.goes_on = goes_on, .records_events = true, .explains_messages = true};
   std::size_t drawn = 0;  // violations
   options.on_event = [&](const RunEvent& event) {
     drawn += event.type == RunEvent::Type::violation ? 1 : 0;
-    if (event.at <= until) painter.add(event);
+    if (window.has(event.at)) painter.add(event);
   };
   const RunResult run = run_one(kind, scenario, seed, options);
   std::optional<Violated> last;  // one that the run did not survive has no event
-  if (run.violated && drawn <= run.further_violations.size())
+  if (run.violated && window.has(run.violated->at) && drawn <= run.further_violations.size())
     last = drawn == 0 ? *run.violated : run.further_violations.back();
   reports::Diagram diagram = painter.finish(last);
   diagram.title = scenario.file + ", seed " + std::to_string(seed) +
@@ -122,11 +104,15 @@ std::string place_of_fault(const Scenario& scenario, std::size_t index, FaultKin
 reports::ReplayResult replay(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed,
                              const ReplayOptions& options) {
   const auto add_line = [&](const RunEvent& event) {
-    if (options.on_line && !event.text.empty()) options.on_line(trace_line(event, scenario));
+    if (!options.window.has(event.at) || !options.filter.lets_through(event)) return;
+    const std::string number = options.filter.has_numbers ? '#' + std::to_string(event.number) : "";
+    const std::size_t pad = number.empty() ? 0 : 7 - std::min<std::size_t>(number.size(), 7);
+    options.on_line(number + std::string(pad, ' ') + trace_line(event, scenario));
   };
   RunResult run = run_one(kind, scenario, seed,
                           {.goes_on = options.goes_on,
                            .records_events = static_cast<bool>(options.on_line),
+                           .explains_messages = true,
                            .on_event = add_line,
                            .records_history = options.history,
                            .checks_repeats = false});
@@ -148,9 +134,10 @@ reports::ReplayResult replay(const NodeKind& kind, const Scenario& scenario, std
   if (differs)
     (run.violated ? run.further_violations.emplace_back() : run.violated.emplace()) = *differs;
   if (run.violated) add_violations(kind, scenario, run, options.goes_on, result);
+  TimeWindow drawn = options.window;
+  if (run.violated && !options.goes_on) drawn.to = std::min(drawn.to, run.violated->at);
   if (options.picture != nullptr)
-    *options.picture = draw(kind, scenario, seed, plan, options.goes_on,
-                            run.violated && !options.goes_on ? run.violated->at : Time::never());
+    *options.picture = draw(kind, scenario, seed, plan, options.goes_on, drawn);
   return result;
 }
 

@@ -7,6 +7,7 @@
 #include "reports/diagram.h"
 #include "reports/result.h"
 #include "sim/run/node_kind.h"
+#include "sim/run/trace.h"
 
 namespace quorate::sim {
 
@@ -15,6 +16,8 @@ struct ReplayOptions {
   bool history = false;  // what the clients asked and were told, for `quorate check`
   std::function<void(const std::string&)> on_line = {};  // gets the trace during the run
   reports::Diagram* picture = nullptr;                   // is drawn there
+  TraceFilter filter = {};
+  TimeWindow window = {};  // of the trace and the picture
 };
 
 // Code that is not trusted runs several times: if the runs differ, that is a violation.

@@ -1,12 +1,13 @@
 // One event of a run: when, at whom, what, and because of which other event.
 //
-// A run yields them in the order of their times. Trace, story and picture are views of them.
+// A run yields them in the order of their times. Trace, story, picture and page are views of them.
 #pragma once
 
 #include <cstdint>
 #include <functional>
 #include <string>
 
+#include "sim/client/request.h"
 #include "sim/world/pipe.h"
 
 namespace quorate::sim {
@@ -22,9 +23,15 @@ struct RunEvent {
     fault,
     violation,  // after which the run goes on
     note,       // what a node has done or decided
-    store,      // a node appends to its file
-    request,    // a client begins one, or tries it again
-    answer,     // a client's request ends
+    state,      // what it says of itself has changed
+    up,         // its process begins
+    down,
+    lead,      // it begins or ceases to lead
+    store,     // it changes its file
+    sync,      // its cause is the last change that is durable now
+    delivery,  // its code gets a message
+    request,   // a client begins one, or tries it again
+    answer,    // a client's request ends
     send,
     receive,  // its cause is the send, as is that of a loss
     loss,
@@ -33,17 +40,30 @@ struct RunEvent {
   Type type = Type::note;
   Time at;
   Party party = 0;  // the node or client; 0 for a fault or a violation
-  // The other end of a message. Of a note: it only says that a message goes to this peer.
+  // The other end of a message, or the node of a fault. Of a note: it only says that a message goes
+  // to this peer.
   Party peer = 0;
-  std::string text = {};     // its line in the trace; empty: it has none
+  std::string text = {};     // its line in the usual trace; empty: it has none
   std::string caption = {};  // its words in the picture; empty: it has none
   bool is_damaged = false;   // these two as in MessageWords
   bool is_routine = false;
+  std::string detail = {};  // its words if it has no text
+  std::string lesson = {};  // what a student should learn from it; mostly empty
 
   std::uint64_t number = 0;  // from 1
-  std::uint64_t cause = 0;   // the number of an earlier event; 0: a timer, a disk, or the plan
+  std::uint64_t cause = 0;   // the number of an earlier event; 0: a timer, or the plan
   std::uint64_t step = 0;    // of the world; the events of one turn have the same
   std::string bytes = {};    // with RunOptions::records_bytes: what is sent or stored
+
+  std::uint32_t fault = 0;    // of a fault: its place in the plan ...
+  Duration lasts = {};        // ... and for how long it is in force
+  std::uint64_t term = 0;     // of a lead; 0: the node leads no longer
+  std::uint32_t request = 0;  // of a request or answer: from 1, in the order in which they began
+  bool is_write = false;
+  Outcome outcome = Outcome::ok;  // of an answer
+
+  const std::string& words() const { return text.empty() ? detail : text; }
+  bool is_of_node() const { return party != 0 && !is_client(party); }
 };
 
 using EventSink = std::function<void(const RunEvent&)>;

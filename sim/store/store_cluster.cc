@@ -4,6 +4,7 @@
 
 #include "reports/words.h"
 #include "sim/run/recorder.h"
+#include "sim/store/nodes/lesson.h"
 #include "sim/store/nodes/store_manners.h"
 #include "sim/store/nodes/store_words.h"
 #include "sim/store/store_kind.h"
@@ -52,6 +53,17 @@ std::string caption_of(const Fact& fact, const Facts& turn, const std::string& t
   if (fact.kind != FactKind::ack_counted) return text;
   // Its arrow shows whose ack it is.
   return reports::counted(fact.b, "ack") + " for LSN=" + std::to_string(fact.lsn.value());
+}
+
+std::string standing_of(const Node& node) {
+  const ReplicatedLog& log = node.log();
+  const bool knows_mark = node.config().elects() || node.leads();
+  return std::string(node.leads()    ? "leader"
+                     : node.stands() ? "candidate"
+                                     : "follower") +
+         " in generation " + std::to_string(log.generation().value()) + ", log up to " +
+         lsn_text(log.last()) + ", durable " + lsn_text(log.durable()) +
+         (knows_mark ? ", committed " + lsn_text(node.high_water_mark()) : "");
 }
 
 }  // namespace
@@ -103,8 +115,11 @@ void StoreCluster::record_turn(NodeId node) {
   for (const Fact& fact : turn) {
     const std::string text = narrate(fact, settings_.node.profile);
     run_.recorder->note(node, text, caption_of(fact, turn, text),
-                        is_shown_by_message(fact) ? fact.peer : NodeId());
+                        is_shown_by_message(fact) ? fact.peer : NodeId(), lesson_of(fact.kind));
   }
+  const Node* const core = running_node(*run_.world, node);
+  if (core != nullptr && !turn.empty() && !run_.world->is_cut_short(node))
+    run_.recorder->state(node, standing_of(*core), /*is_shown=*/false);
 }
 
 std::size_t StoreCluster::message_size(ByteSpan bytes) const { return frame_size(bytes); }

@@ -34,6 +34,12 @@ class StoreCluster final : public Cluster {
   std::string began_words(const Request& request) const override;
   std::string ended_words(const Request& request, const Answer& answer,
                           Duration took) const override;
+  // The functions that the driver calls are inlined into these.
+  std::string breakpoints(NodeId /*node*/) const override {
+    return "break quorate::Driver::start\nbreak quorate::Driver::readable\n"
+           "break quorate::Driver::synced\nbreak quorate::Driver::time_passed\n"
+           "break quorate::Driver::dialed\n";
+  }
 
  private:
   const StoreKind& kind_;

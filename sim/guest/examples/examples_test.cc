@@ -1,6 +1,7 @@
 // Each example, run as its user would.
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <string>
 
@@ -110,4 +111,18 @@ TEST_CASE("examples: C-Raft loses a write that it has confirmed") {
   Example craft("craft");
   CHECK(craft.run("./craft sweep short_reigns") == 1);
   CHECK(craft.says("always_applied_alike"));
+}
+
+TEST_CASE("examples: gdb stops in the replica at the violation, and one turn earlier" *
+          doctest::skip(std::system("command -v gdb >/dev/null") != 0)) {
+  Example first("first");
+  first.run(
+      "printf 'earlier\\n' | ./first replay small --seed 5 --gdb 2>&1 | grep '^The "
+      "turn\\|^Breakpoint'");
+  REQUIRE(std::ranges::count(first.out, '\n') == 4);
+  const std::size_t second = first.out.find("The turn", 1);
+  CHECK(first.out.substr(0, second).find("Primary::on_request") != std::string::npos);
+  CHECK(first.out.find("Primary::on_", second) != std::string::npos);
+  CHECK(first.out.substr(0, first.out.find('\n')) !=
+        first.out.substr(second, first.out.find('\n')));
 }

@@ -5,6 +5,7 @@ nodes_hot_sources = files(
 )
 # What is not needed at each step of a run.
 nodes_sources = files(
+  'lesson.cc',
   'store_words.cc',
   'store_faults.cc',
   'store_manners.cc',

@@ -1,0 +1,279 @@
+#!/usr/bin/env python3
+"""Opens pages in headless Chromium, uses them as a person would, and compares with the run's JSON.
+
+page_test.py QUORATE. Without chromium on the PATH the test is skipped.
+"""
+import json
+import os
+import pathlib
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+import time
+import unittest
+import urllib.parse
+from typing import Any
+
+SKIPPED = 77
+HOSTILE = '</script><script>document.title="x"</script><!--'
+
+
+class Browser:
+    """One tab, driven by the DevTools protocol over a pair of pipes."""
+
+    def __init__(self, profile: pathlib.Path) -> None:
+        flags = ["--headless", "--disable-gpu", "--disable-quic", "--no-first-run",
+                 "--disable-sync", "--disable-background-networking", "--disable-component-update",
+                 "--remote-debugging-pipe", f"--user-data-dir={profile}"]
+        if os.geteuid() == 0:
+            flags.append("--no-sandbox")
+        self.process = subprocess.Popen(
+            ["sh", "-c", 'exec chromium "$@" 3<&0 4>&1 </dev/null >/dev/null 2>&1', "sh", *flags],
+            stdin=subprocess.PIPE, stdout=subprocess.PIPE, bufsize=0)
+        self.unread = b""
+        self.calls = 0
+        self.errors: list[Any] = []
+        self.session: dict[str, str] = {}
+        target = self.call("Target.createTarget", url="about:blank")
+        self.session = self.call("Target.attachToTarget", flatten=True, **target)
+        self.call("Runtime.enable")
+        self.resize(1400, 900)
+
+    def close(self) -> None:
+        self.session = {}
+        self.call("Browser.close")
+        self.process.communicate()
+
+    def call(self, method: str, **params: Any) -> Any:
+        assert self.process.stdin and self.process.stdout
+        self.calls += 1
+        order = {"id": self.calls, "method": method, "params": params, **self.session}
+        self.process.stdin.write(json.dumps(order).encode() + b"\0")
+        while True:
+            while b"\0" not in self.unread:
+                more = self.process.stdout.read(1 << 20)
+                assert more, "chromium has ended"
+                self.unread += more
+            text, self.unread = self.unread.split(b"\0", 1)
+            message = json.loads(text)
+            if message.get("method") == "Runtime.exceptionThrown":
+                self.errors.append(message["params"])
+            if message.get("id") == self.calls:
+                assert "result" in message, message
+                return message["result"]
+
+    def value(self, expression: str) -> Any:
+        """As it is once the page has been drawn."""
+        drawn = "new Promise((go) => requestAnimationFrame(() => setTimeout(go)))"
+        answer = self.call("Runtime.evaluate", expression=f"{drawn}.then(() => {expression})",
+                           awaitPromise=True, returnByValue=True)
+        assert "exceptionDetails" not in answer, answer
+        return answer["result"].get("value")
+
+    def resize(self, width: int, height: int) -> None:
+        self.call("Emulation.setDeviceMetricsOverride", width=width, height=height,
+                  deviceScaleFactor=1, mobile=False)
+
+    def open(self, url: str) -> None:
+        self.call("Page.navigate", url="about:blank")
+        self.call("Page.navigate", url=url)
+        deadline = time.monotonic() + 60
+        is_ready = {"expression": "document.readyState === 'complete' && location.hash !== ''"}
+        while not self.call("Runtime.evaluate", **is_ready)["result"].get("value"):
+            assert time.monotonic() < deadline and not self.errors, self.errors
+            time.sleep(0.02)
+
+    def texts(self, selector: str) -> list[str]:
+        return list(self.value(
+            f"[...document.querySelectorAll({json.dumps(selector)})].map((e) => e.textContent)"))
+
+    def box(self, selector: str) -> dict[str, float]:
+        found = f"document.querySelector({json.dumps(selector)})"
+        return dict(self.value(f"({found}.scrollIntoView({{block: 'nearest'}}), "
+                               f"{found}.getBoundingClientRect().toJSON())"))
+
+    def drag(self, y: float, *xs: float) -> None:
+        """With one x it is a click."""
+        moves = [("mousePressed", xs[0]), *(("mouseMoved", x) for x in xs[1:]),
+                 ("mouseReleased", xs[-1])]
+        for kind, x in moves:
+            self.call("Input.dispatchMouseEvent", type=kind, x=x, y=y, button="left", clickCount=1)
+
+    def click(self, selector: str) -> None:
+        box = self.box(selector)
+        self.drag(box["y"] + box["height"] / 2, box["x"] + box["width"] / 2)
+
+    def press(self, key: str) -> None:
+        for kind in ("keyDown", "keyUp"):
+            self.call("Input.dispatchKeyEvent", type=kind, key=key)
+
+    def place(self) -> dict[str, str]:
+        """The keys of the address, which follows a moment after a change."""
+        address = self.value("new Promise((go) => setTimeout(() => go(location.hash), 200))")
+        return dict(urllib.parse.parse_qsl(address[1:]))
+
+
+class Line:
+    """Of `--trace --numbers`."""
+
+    def __init__(self, text: str) -> None:
+        parts = re.fullmatch(r"#(\d+) +(\d+)\.(\d+) ms  ([^:]+): (.*)", text)
+        assert parts, text
+        self.number, self.at_us = int(parts[1]), int(parts[2] + parts[3])
+        self.who, self.words = parts[4], parts[5]
+
+
+class Pages(unittest.TestCase):
+    quorate: str
+    folder: pathlib.Path
+    browser: Browser
+
+    @classmethod
+    def setUpClass(cls) -> None:
+        cls.folder = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
+        cls.browser = Browser(cls.folder / "profile")
+        cls.addClassCleanup(cls.browser.close)
+
+    def tearDown(self) -> None:
+        self.assertEqual(self.browser.errors, [])
+
+    def show(self, *words: str, address: str = "") -> Any:
+        """Opens the page of that command, and returns its JSON."""
+        page = self.folder / "page.html"
+        done = subprocess.run([self.quorate, *words, "--json", "--page", page], cwd=self.folder,
+                              stdout=subprocess.PIPE, check=False)
+        self.assertIn(done.returncode, (0, 1))
+        self.browser.open(page.as_uri() + address)
+        return json.loads(done.stdout)
+
+    def replay(self, *words: str, address: str = "") -> list[Line]:
+        run = self.show("replay", *words, "--trace", "--show", "all", "--numbers", address=address)
+        return [Line(text) for text in run["trace"]]
+
+    def x_of(self, at_us: float) -> float:
+        place, lanes = self.browser.place(), self.browser.box("#lanes")
+        share = (at_us - int(place["from"])) / (int(place["to"]) - int(place["from"]))
+        return lanes["x"] + share * lanes["width"]
+
+    def y_of(self, name: str) -> float:
+        box = self.browser.box(f'[data-lane="{self.browser.texts("[data-lane]").index(name)}"]')
+        return box["y"] + box["height"] / 2
+
+    def test_it_opens_at_the_violation_with_its_story(self) -> None:
+        run = self.show("why", "crc_failure_reship", "--mistake=counts_crc_failure", "--runs=8")
+        violation, browser = run["violations"][0], self.browser
+        self.assertEqual(browser.texts("#sentence"), [violation["sentence"]])
+        self.assertEqual(int(browser.place()["event"]), violation["event"])
+        story = browser.texts("#story .words")
+        self.assertEqual(len(story), len(violation["last_lines"]))
+        for words, line in zip(story, violation["last_lines"]):
+            self.assertIn(words, line)
+        told = [one for one in run["why"]["chances"] if one["rises"] or one["at_us"] < 0]
+        self.assertEqual(browser.texts("#why .chance"),
+                         [f"{int(100 * one['failed'] / 8 + 0.5)} %" for one in told])
+        standings = browser.texts("#standings dd")
+        for shown, standing in zip(standings, violation["standings"], strict=True):
+            self.assertTrue(shown.endswith(standing.split(": ")[1]), shown)
+        browser.click("#story .fault")
+        self.assertEqual(int(browser.place()["event"]), run["why"]["faults"][0]["event"])
+        browser.resize(400, 800)
+        self.assertEqual(browser.value("document.documentElement.scrollWidth <= innerWidth"), True)
+        browser.resize(1400, 900)
+
+    def test_a_message_leads_to_its_sending_and_a_write_is_followed(self) -> None:
+        trace = self.replay("five_records", address="#from=9900&to=12000")
+        browser = self.browser
+        sent = next(one for one in trace if one.words == "sends to follower-1: LSN=1")
+        came = next(one for one in trace if one.words == "receives from leader: LSN=1"
+                    and one.who == "follower-1")
+        browser.drag((self.y_of("leader") + self.y_of("follower-1")) / 2,
+                     self.x_of((sent.at_us + came.at_us) / 2))
+        self.assertEqual(int(browser.place()["event"]), sent.number)
+
+        asked = next(one for one in trace if one.words.startswith("asks to set record-1"))
+        answer = next(one for one in trace if one.words.startswith("gets OK"))
+        browser.drag(self.y_of("client-1"), self.x_of((asked.at_us + answer.at_us) / 2))
+        way = "\n".join(browser.texts("#selected .row"))
+        self.assertRegex(way, "(?s)asks to set.*appended LSN=1.*shipped.*has synced.*ack LSN=1.*"
+                              "quorum reached.*gets OK")
+        self.assertIn(f"+{(came.at_us - sent.at_us) / 1000:.3f}follower-1receives from leader", way)
+        self.assertNotIn("LSN=2", way)
+        quorum = next(one for one in trace if one.words.startswith("quorum reached for LSN=1"))
+        browser.click(f'#selected [data-event="{quorum.number}"]')
+        self.assertIn("committed", browser.texts(".lesson")[0])
+
+    def test_the_cursor_is_dragged_and_stepped_and_kept_in_the_address(self) -> None:
+        trace = self.replay("five_records", address="#from=0&to=60000")
+        browser = self.browser
+        ruler = browser.box("#ruler")
+        browser.drag(ruler["y"] + 10, self.x_of(5000), self.x_of(20000), self.x_of(35000))
+        cursor = int(browser.place()["cursor"])
+        self.assertAlmostEqual(cursor, 35000, delta=100)
+        state = [one for one in trace if one.who == "follower-2" and one.at_us <= cursor
+                 and "in generation" in one.words][-1]
+        self.assertEqual(browser.texts("#standings dd")[2], state.words)
+        browser.press("ArrowRight")
+        following = next(one for one in trace
+                         if one.at_us > cursor and "heartbeat" not in one.words)
+        self.assertEqual(int(browser.place()["event"]), following.number)
+
+        browser.press("+")
+        before = int(browser.place()["from"])
+        browser.drag(self.y_of("leader") + 20, self.x_of(25000), self.x_of(28000))
+        self.assertAlmostEqual(int(browser.place()["from"]), before - 3000, delta=100)
+        for _ in range(16):
+            browser.press("+")
+        place = browser.place()
+        self.assertLessEqual(int(place["to"]) - int(place["from"]), 5)
+        browser.open(browser.value("location.href"))
+        self.assertEqual(browser.place()["event"], place["event"])
+        self.assertEqual(browser.texts("#selected p")[0], following.words)
+
+    def test_filters_and_search_narrow_the_list(self) -> None:
+        trace = self.replay("slow_ack_500ms")
+        browser = self.browser
+
+        def listed() -> int:
+            return int(browser.texts("#count")[0].split()[0].replace(",", ""))
+
+        self.assertLess(listed(), len(trace))
+        browser.click('[value="folded"]')
+        self.assertEqual(listed(), len(trace))
+        browser.click('[data-lane="1"]')
+        self.assertEqual(listed(), sum(one.who != "follower-1" for one in trace))
+        browser.press("/")
+        browser.call("Input.insertText", text="Quorum reached")
+        self.assertEqual(browser.texts("#rows .words"),
+                         [one.words for one in trace if "quorum reached" in one.words])
+
+    def test_users_text_stays_text(self) -> None:
+        key = "<script>alert(1)</script>"
+        (self.folder / "hostile.json").write_text(json.dumps({
+            "about": HOSTILE,
+            "workload": {"operations": [{"op": "set", "key": key, "value": "<img src=x>"}]}}))
+        self.replay("hostile.json", address="#find=asks+to+set")
+        self.assertEqual(self.browser.texts("#sentence"), [HOSTILE])
+        self.assertEqual(self.browser.texts("#rows .words"), [f"asks to set {key} to <img src=x>"])
+        self.assertEqual(self.browser.value("document.title"), "passed: hostile.json, seed 1")
+        self.assertEqual(self.browser.texts("img"), [])
+
+    def test_a_history_has_the_same_page(self) -> None:
+        events = [(0, "invoke", "write", 1), (0, "ok", "write", 1),
+                  (1, "invoke", "read", None), (1, "ok", "read", None)]
+        (self.folder / "stale.jsonl").write_text("".join(
+            json.dumps(dict(zip(("process", "type", "f", "value"), event))) + "\n"
+            for event in events))
+        result = self.show("check", "stale.jsonl")
+        self.assertEqual(self.browser.texts("#sentence"), [result["contradictions"][0]["sentence"]])
+        self.assertEqual(self.browser.texts("[data-lane]"), ["process 0", "process 1"])
+        self.assertEqual(self.browser.texts("#selected p"), ["read: gets null (line 4)"])
+
+
+if __name__ == "__main__":
+    if shutil.which("chromium") is None:
+        print("chromium is not on the PATH")
+        sys.exit(SKIPPED)
+    Pages.quorate = os.path.abspath(sys.argv.pop(1))
+    unittest.main()

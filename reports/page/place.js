@@ -1,0 +1,173 @@
+// The reader's place in the run: window, cursor, selection and filters. It is kept in the address.
+/* exported Place */
+'use strict';
+
+/**
+ * The filter for each type of event that has one.
+ * @type {Record<string, string>}
+ */
+const filterOfType = {
+  send: 'messages', receive: 'messages', loss: 'messages', delivery: 'messages',
+  store: 'disks', sync: 'disks', note: 'notes', state: 'notes',
+};
+
+class Place {
+  /** @param {Run} run @param {() => void} changed */
+  constructor(run, changed) {
+    this.run = run;
+    this.changed = changed;
+    this.from = run.from;
+    this.to = run.to;
+    this.cursor = run.from;
+    /** @type {RunEvent | undefined} */
+    this.selected = undefined;
+    /**
+     * The way of the selected request.
+     * @type {{event: RunEvent, took: number}[]}
+     */
+    this.path = [];
+    /**
+     * Names of filters, and numbers of lanes.
+     * @type {Set<string>}
+     */
+    this.hidden = new Set(['folded']);
+    this.search = '';
+    /**
+     * The events that pass filters and search.
+     * @type {RunEvent[]}
+     */
+    this.listed = [];
+  }
+
+  /** @param {RunEvent} event */
+  shows(event) {
+    return !(event.isFolded && this.hidden.has('folded')) &&
+      !this.hidden.has(filterOfType[event.type]) && !this.hidden.has(String(event.lane));
+  }
+
+  /** @param {string} search */
+  find(search) {
+    this.search = search;
+    const wanted = search.toLowerCase();
+    this.listed = this.run.events.filter((event) => this.shows(event) && !isToldAgain(event) &&
+      (!wanted || `${whoOf(this.run, event)}: ${event.words}`.toLowerCase().includes(wanted)));
+    this.changed();
+  }
+
+  /** @param {string} filter */
+  toggle(filter) {
+    if (!this.hidden.delete(filter)) this.hidden.add(filter);
+    this.find(this.search);
+  }
+
+  /**
+   * The window may reach a little beyond the run.
+   * @param {number} from @param {number} to
+   */
+  show(from, to) {
+    const leastWidth = 4;
+    const margin = (this.run.to - this.run.from) / 40;
+    const least = this.run.from - margin;
+    const most = Math.max(this.run.to + margin, least + leastWidth);
+    const width = Math.min(Math.max(to - from, leastWidth), most - least);
+    this.from = Math.min(Math.max((from + to - width) / 2, least), most - width);
+    this.to = this.from + width;
+    this.changed();
+  }
+
+  /** @param {number} factor Of the window's width. @param {number} [at] Stays where it is. */
+  zoom(factor, at) {
+    const isInSight = this.cursor >= this.from && this.cursor <= this.to;
+    const fixed = at !== undefined ? at : isInSight ? this.cursor : (this.from + this.to) / 2;
+    this.show(fixed - (fixed - this.from) * factor, fixed + (this.to - fixed) * factor);
+  }
+
+  /** @param {number} by Microseconds. */
+  pan(by) {
+    this.show(this.from + by, this.to + by);
+  }
+
+  /** @param {number} at */
+  moveCursor(at) {
+    this.cursor = Math.round(Math.min(Math.max(at, this.run.from), this.run.to));
+    this.selected = undefined;
+    this.path = [];
+    this.changed();
+  }
+
+  /** The number of the last event up to the cursor. */
+  lastNumber() {
+    if (this.selected) return this.selected.number;
+    return this.run.head.first - 1 + countUpTo(this.run.events, 'at', this.cursor);
+  }
+
+  /**
+   * Within a request's path, the path stays.
+   * @param {RunEvent | undefined} event
+   */
+  select(event) {
+    if (!event) return;
+    const request = this.run.requests.get(event.request);
+    if (request) this.path = pathOf(this.run, request);
+    else if (!this.path.some((step) => step.event === event)) this.path = [];
+    this.selected = event;
+    this.cursor = event.at;
+    if (event.at < this.from || event.at > this.to) this.pan(event.at - (this.from + this.to) / 2);
+    this.changed();
+  }
+
+  /**
+   * To the next or the previous event of the list.
+   * @param {1 | -1} direction
+   */
+  step(direction) {
+    const upTo = countUpTo(this.listed, 'number', this.lastNumber());
+    const isOnListed = this.selected !== undefined && this.listed[upTo - 1] === this.selected;
+    this.select(this.listed[direction > 0 ? upTo : upTo - (isOnListed ? 2 : 1)]);
+  }
+
+  /** Where things went wrong, with the last part of the story. Of a sound run, its beginning. */
+  open() {
+    const storyEvents = 12;
+    const firstEvents = 1500;
+    const {head, event, events} = this.run;
+    const focus = event(head.focus);
+    if (!focus) {
+      const to = events.length > firstEvents ? events[firstEvents].at : this.run.to;
+      const margin = (to - this.run.from) / 40;
+      return this.show(this.run.from - margin, to + margin);
+    }
+    const nth = head.story.indexOf(head.focus);
+    const first = event(head.story[Math.max(nth - storyEvents, 0)]) || events[0];
+    const width = Math.max(focus.at - first.at, head.has_clock ? 1000 : 10);
+    this.show(focus.at - width * 1.05, focus.at + width * 0.2);
+    return this.select(focus);
+  }
+
+  /** "from=1000&to=2000&event=17&hide=folded" */
+  toAddress() {
+    return new URLSearchParams({
+      from: String(Math.floor(this.from)),
+      to: String(Math.ceil(this.to)),
+      ...(this.selected ? {event: String(this.selected.number)} : {cursor: String(this.cursor)}),
+      hide: [...this.hidden].join('.'),
+      ...(this.search ? {find: this.search} : {}),
+    }).toString();
+  }
+
+  /**
+   * What the address lacks or garbles is as when the page opens.
+   * @param {string} address
+   */
+  fromAddress(address) {
+    const keys = new URLSearchParams(address);
+    const number = (/** @type {string} */ key) => parseInt(keys.get(key) || '', 10);
+    const hidden = keys.has('hide') ? keys.get('hide') || '' : 'folded';
+    this.hidden = new Set(hidden.split('.').filter((filter) => filter !== ''));
+    this.find(keys.get('find') || '');
+    this.open();
+    if (Number.isFinite(number('cursor'))) this.moveCursor(number('cursor'));
+    this.select(this.run.event(number('event')));
+    if (Number.isFinite(number('to') - number('from'))) this.show(number('from'), number('to'));
+  }
+}

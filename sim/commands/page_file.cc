@@ -1,0 +1,63 @@
+#include "sim/commands/page_file.h"
+
+#include <filesystem>
+#include <set>
+
+#include "reports/words.h"
+#include "sim/commands/as_typed.h"
+#include "sim/commands/cli.h"
+#include "sim/run/replay.h"
+#include "sim/run/run_page.h"
+#include "sim/search/scenario_source.h"
+
+namespace quorate::cli {
+
+std::optional<OutFile> page_file(const std::string& path, const std::vector<std::string>& others) {
+  if (path.empty()) return {};
+  if (path == "-") throw BadInput("--page: a browser needs a file; name one, like run.html");
+  return OutFile("--page", path, others);
+}
+
+bool write_page(OutFile& file, reports::Page page) {
+  page.command = as_typed(page.command);
+  page.debugger = as_typed(page.debugger);
+  reports::write_html(file.text(), page);
+  return file.close();
+}
+
+void add_why_to(reports::ReplayResult& result, const sim::NodeKind& kind,
+                const sim::Scenario& scenario, sim::WhyOptions options) {
+  if (result.violations.empty()) return;
+  options.jobs.interrupted = &interrupted();
+  options.progress = [](std::uint64_t runs) {
+    show_progress("continuing the run with different dice: " + reports::counted(runs, "run"));
+  };
+  result.why = sim::why(kind, scenario, result.seed, options);
+  end_progress();
+}
+
+bool write_pages(const std::string& folder, const sim::NodeKind& kind,
+                 reports::SweepResult& result) {
+  if (folder.empty()) return true;
+  bool is_whole = true;
+  std::set<std::string> names;
+  const auto write_one = [&](std::optional<reports::ReplayResult>& run, const std::string& name) {
+    if (!run || run->repro.empty() || !names.insert(name).second) return;
+    const sim::Scenario scenario = sim::find_scenario(kind, run->scenario);
+    reports::ReplayResult shown = sim::replay(kind, scenario, run->seed);
+    add_why_to(shown, kind, scenario);
+    const std::string path = (std::filesystem::path(folder) / (name + ".html")).string();
+    OutFile file("--pages", path);
+    if (write_page(file, sim::page_of(kind, scenario, shown)))
+      run->page = path;
+    else
+      is_whole = false;
+  };
+  for (reports::KeptFailure& kept : result.kept)
+    write_one(kept.story, reports::failure_id(kept.check, kept.place));
+  for (reports::Failure& failure : result.failures)
+    write_one(failure.first, reports::failure_id(failure.check, failure.place));
+  return is_whole;
+}
+
+}  // namespace quorate::cli

@@ -1,0 +1,57 @@
+// why FILE [--seed N] [--runs N] [--for TIME] [--page OUT] [--json]
+#include "sim/commands/commands.h"
+#include "sim/commands/page_file.h"
+#include "sim/commands/print_result.h"
+#include "sim/run/replay.h"
+#include "sim/run/run_page.h"
+
+namespace quorate::cli {
+
+namespace {
+
+struct WhyArguments {
+  std::uint64_t runs = sim::WhyOptions().runs;
+  std::string lasts = "1m";
+  std::string page;
+  int jobs = default_jobs();
+  bool json = false;
+};
+
+int run_why(const sim::NodeKind& sound, const RunArguments& run, const WhyArguments& options) {
+  const std::int64_t lasts_us = parse_duration_us(options.lasts);
+  const UnderTest tested(sound, {run.file}, run.mistake);
+  const sim::Scenario& scenario = tested.scenarios.front();
+  const std::uint64_t seed = run.seed_of(scenario);
+  std::optional<OutFile> page = page_file(options.page, {run.file});
+  reports::ReplayResult result = sim::replay(tested.kind, scenario, seed);
+  if (result.violations.empty())
+    throw BadInput(run.file + ": with seed " + std::to_string(seed) +
+                   " no check is violated, so there is nothing to explain");
+  catch_interrupts();
+  add_why_to(result, tested.kind, scenario,
+             {.runs = options.runs, .jobs = {options.jobs}, .lasts_us = lasts_us});
+  result.explain.clear();
+  const bool has_page = page && write_page(*page, sim::page_of(tested.kind, scenario, result));
+  if (has_page) result.page = options.page;
+  const bool is_written = print_result(result, options.json) && (has_page || !page);
+  return exit_code(verdict_of(false, interrupted()), is_written);
+}
+
+}  // namespace
+
+void add_why(Program& program, const sim::NodeKind& kind) {
+  Command& command = program.add(
+      "why", "Tell when a run's failure became likely, and which of its faults it needs");
+  const RunArguments& run = add_run_arguments(command, kind);
+  auto& options = command.arguments<WhyArguments>();
+  command.add("--runs", &options.runs, "the runs that go on from each point (default: 48)")
+      .within(8, 10'000);
+  command.add("--for", &options.lasts, "end the search after this time: 30s, 10m (default: 1m)");
+  add_jobs_option(command, options.jobs);
+  command.add("--page", &options.page, "also write the run and the result to this HTML file");
+  command.add("--json", &options.json, "print one JSON object");
+  command.footer = "Exit codes: 0 explained; 2 bad input, or the run does not fail.";
+  command.action = [&] { return run_why(kind, run, options); };
+}
+
+}  // namespace quorate::cli

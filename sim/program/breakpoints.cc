@@ -1,0 +1,44 @@
+#include "sim/program/breakpoints.h"
+
+#include <sys/mman.h>
+
+#include <filesystem>
+
+#include "reports/words.h"
+
+namespace quorate::sim::program {
+
+std::string breakpoints_in(const Machine& machine) {
+  const auto hex = [](Address address) { return "0x" + reports::hex16(address); };
+  const auto quietly = [](const std::string& line) {
+    return "pipe " + line + " | cat >/dev/null\n";
+  };
+  std::string symbols, forgetting, stops, is_in_program = "0";
+  for (const auto& [pid, process] : machine.processes) {
+    if (!process.space || process.space->window().number == 0) continue;
+    for (const auto& [at, region] : process.space->regions()) {
+      // A name that gdb would take apart goes without symbols.
+      if (region.path.empty() || region.shared != 0 ||
+          region.path.find_first_of("\"\\|\n") != std::string::npos)
+        continue;
+      const bool is_moved = process.space->window().holds(at, 1);
+      if (region.offset == 0 && at < process.space->window().mappings()) {
+        symbols += quietly("add-symbol-file \"" + region.path + "\" -o " + hex(is_moved ? at : 0));
+        forgetting += quietly("remove-symbol-file \"" + region.path + '"');
+      }
+      const std::string name = std::filesystem::path(region.path).filename();
+      if ((region.protection & PROT_EXEC) != 0 && name.find(".so") == name.npos)
+        is_in_program += " || ($pc >= " + hex(at) + " && $pc < " + hex(region.end) + ')';
+    }
+    for (const auto& [id, thread] : machine.threads)
+      if (thread.pid == pid && thread.state != Thread::State::ended)
+        stops += "break_in " + hex(thread.registers.rip) + '\n';
+  }
+  if (stops.empty()) return {};
+  // The simulator emulates some instructions when they fault.
+  return quietly("handle SIGSEGV SIGILL nostop noprint pass") + symbols + stops +
+         "define arrive\ndelete\nwhile !(" + is_in_program + ")\n" + quietly("finish") +
+         "end\nframe\nend\n" + "define leave\n" + forgetting + "end\n";
+}
+
+}  // namespace quorate::sim::program

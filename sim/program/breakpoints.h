@@ -1,0 +1,14 @@
+// What gdb must be told to stop in the programs of one machine, which it has not loaded itself.
+#pragma once
+
+#include <string>
+
+#include "sim/program/kernel/kernel.h"
+
+namespace quorate::sim::program {
+
+// As Cluster::breakpoints(). It stops where the next thread goes on, and then leaves the libraries.
+// Requires that the processes share the simulator's, and that their calls are not patched.
+std::string breakpoints_in(const Machine& machine);
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,81 @@
+// The story of a violation: the few events of its run that a person should read first.
+//
+// It knows no protocol. An event counts for more if it is a fault or a change of role, belongs to a
+// request that contradicts others, has caused the last turn, is rare in this run, shares a rare
+// word with the violation's sentence, or is close to the moment at which things went wrong.
+// Repeated lines are folded into one. Its memory does not grow with the run.
+#pragma once
+
+#include <deque>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "reports/result.h"
+#include "sim/check/verdict.h"
+#include "sim/run/run_event.h"
+#include "sim/spec/scenario.h"
+#include "sim/world/per_node.h"
+
+namespace quorate::sim {
+
+class Storyteller {
+ public:
+  static constexpr std::size_t kMostLines = 30;  // of events and of the nodes' standings together
+
+  // The scenario must outlive it.
+  Storyteller(const Scenario& scenario, Violated violated);
+
+  // Requires the events of the violation's run, with RunOptions::explains_messages.
+  void add(const RunEvent& event);
+  // Fills in the story, the standings, and the event at which the story opens.
+  void tell(reports::Violation& violation);
+
+ private:
+  // An event that may be told, and those that only repeat it.
+  struct Line {
+    RunEvent event;
+    std::string shape;  // its words without their numbers
+    std::int64_t weight = 0;
+    std::uint64_t times = 1;
+    Time last_at;
+  };
+  struct Standing {
+    bool is_known = false;
+    bool is_up = false;
+    std::uint64_t term = 0;
+    std::string state;
+    std::string last_note;
+    std::uint64_t changed_in = 0;  // the event of that state
+  };
+
+  std::int64_t weight_of(const RunEvent& event) const;
+  void keep_standing(const RunEvent& event);
+  void offer(const RunEvent& event, std::int64_t weight);
+  Line& line_of(const RunEvent& event);
+  void forget_old_lines();
+  void follow_request(const RunEvent& event);
+  const RunEvent* recent(std::uint64_t number) const;
+  void stress_causes(const RunEvent& last, std::int64_t weight);
+  void stress_turn(const RunEvent& of, std::int64_t weight);
+  std::uint64_t last_progress() const;
+  void weigh_words();
+  void weigh_nearness(std::uint64_t focus);
+  std::vector<const Line*> choose(std::size_t count);
+  std::vector<std::string> standings() const;
+
+  const Scenario& scenario_;
+  Violated violated_;
+  bool is_over_ = false;
+  std::deque<RunEvent> recent_;
+  std::map<std::uint64_t, Line> lines_;          // by number
+  std::map<std::string, std::uint64_t> firsts_;  // by words: the line that repeats are folded into
+  std::map<std::uint32_t, RunEvent> tries_;      // the last of each involved request that is open
+  std::set<std::uint32_t> struck_;               // faults
+  PerNode<Standing> standings_;
+  std::uint64_t last_write_ = 0;  // the answer of the last one that succeeded
+  std::uint64_t last_involved_ = 0;
+};
+
+}  // namespace quorate::sim

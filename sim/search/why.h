@@ -1,0 +1,30 @@
+// Finds out when a failure became likely, and which of the run's faults it needs.
+//
+// A run can be repeated up to any instant and continued with different dice: different delays,
+// requests and random numbers, and each fault that is still to come only in half of the runs. The
+// share of them that fail in the same way is the chance of the failure at that instant. It is
+// measured around each fault, and then by bisection wherever it rises.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+
+#include "reports/why_result.h"
+#include "sim/run/runs.h"
+
+namespace quorate::sim {
+
+struct WhyOptions {
+  std::uint64_t runs = 48;  // from each point
+  Jobs jobs = {};
+  std::optional<std::int64_t> lasts_us = {};  // of this machine; then it ends with what it has
+  std::function<void(std::uint64_t runs)> progress = {};
+};
+
+// Nothing, if that run does not fail by itself. Unless it is cut short, the result depends only on
+// the kind, the scenario, the seed and `runs`.
+std::optional<reports::Why> why(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed,
+                                const WhyOptions& options = {});
+
+}  // namespace quorate::sim

@@ -1,0 +1,14 @@
+// What a student should learn from each step of the store's protocol. The page shows it beside the
+// step.
+#pragma once
+
+#include <string_view>
+
+#include "core/protocol/facts.h"
+
+namespace quorate::sim {
+
+// Empty if the fact is no part of the lesson or of the book chapter.
+std::string_view lesson_of(FactKind kind);
+
+}  // namespace quorate::sim
