@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "sim/fault/variations.h"
 #include "sim/guest/runs_fixture.h"
 #include "sim/search/explore.h"
 #include "sim/search/found_scenario.h"
@@ -103,6 +104,7 @@ TEST_CASE("operator: nodes without actions get none, and are all founders") {
   testing.actions.clear();
   CHECK(first_violation(testing, kSwarm) == "");
   CHECK((club.names.empty() && club.voters.size() == 5));
+  CHECK(random_fault_kinds(scenario_with(GuestKind(testing, "test"), kSwarm)) == 0);
   CHECK_THROWS_WITH(
       first_violation(
           testing_of(club),
