@@ -19,7 +19,7 @@ class RespAsker final : public Asker {
     const Endpoint to{Ip{ntohl(::inet_addr(node.resp_host.c_str()))}, node.resp_port};
     // A connection that has ended, or has bytes that nobody asked for, is of no more use.
     if (socket_ != 0 &&
-        (to_text(socket().remote) != to_text(to) || socket().is_read_shut || !socket().in.empty()))
+        (socket().remote != to || socket().is_read_shut || !socket().in.empty()))
       hang_up();
     request_ = &request;
     out_.clear();

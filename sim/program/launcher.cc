@@ -73,7 +73,9 @@ bool is_preparation(const Call& call) {
   };
   try {
     switch (number) {
-      case SYS_mmap: return (argument(3) & MAP_SHARED) == 0 || argument(2) == PROT_READ;
+      case SYS_mmap:
+        return (argument(3) & MAP_SHARED) == 0 ||
+               (argument(2) == PROT_READ && (argument(3) & MAP_ANONYMOUS) == 0);
       case SYS_futex: return (argument(1) & FUTEX_CMD_MASK) == FUTEX_WAKE;
       case SYS_openat:
         return (argument(2) & (O_ACCMODE | O_CREAT | O_TRUNC)) == 0 && is_constant(first, 1) &&

@@ -2,6 +2,7 @@
 subdir('cpu')
 subdir('kernel')
 subdir('calls')
+program_hot_sources = files('scheduler.cc')
 program_sources = files(
   'asker.cc',
   'breakpoints.cc',
@@ -10,7 +11,6 @@ program_sources = files(
   'program_cluster.cc',
   'program_kind.cc',
   'run_surroundings.cc',
-  'scheduler.cc',
   'snapshot.cc',
   'swarms.cc',
   'system.cc',
@@ -20,6 +20,8 @@ program_sources = files(
 # The interface of system calls mixes signed and unsigned numbers throughout.
 program_args = cpp.get_supported_arguments('-Wno-sign-conversion')
 program_dep = declare_dependency(dependencies: harness_dep, link_with: [
+  static_library('linux_hot', cpu_hot_sources, kernel_hot_sources, calls_hot_sources,
+    program_hot_sources, kwargs: hot, cpp_args: program_args, dependencies: base_dep),
   static_library('linux', cpu_sources, kernel_sources, calls_sources, kwargs: warm,
     cpp_args: program_args, dependencies: base_dep),
   static_library('program', program_sources, kwargs: warm, cpp_args: program_args,

@@ -5,7 +5,7 @@
 
 #include "reports/words.h"
 #include "sim/program/calls/table.h"
-#include "sim/program/calls/transfer.h"
+#include "sim/program/calls/timers.h"
 #include "sim/program/kernel/random_instructions.h"
 #include "sim/program/kernel/signals.h"
 #include "sim/run/cannot_run.h"

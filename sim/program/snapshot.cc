@@ -3,12 +3,9 @@
 namespace quorate::sim::program {
 
 std::optional<Snapshot> Snapshot::of(const Kernel& kernel) {
-  for (const auto& [party, machine] : kernel.machines) {
-    if (machine.disk.has_mirrors()) return {};
+  for (const auto& [party, machine] : kernel.machines)
     for (const auto& [pid, process] : machine.processes)
-      if (process.space && (process.space.use_count() > 1 || process.space->has_shared_regions()))
-        return {};
-  }
+      if (process.space.use_count() > 1) return {};
   Snapshot snapshot;
   snapshot.kernel_ = kernel;
   for (auto& [party, machine] : snapshot.kernel_.machines)
@@ -19,6 +16,7 @@ std::optional<Snapshot> Snapshot::of(const Kernel& kernel) {
 
 Kernel Snapshot::restore() const {
   Kernel kernel = kernel_;
+  for (const auto& [party, machine] : kernel.machines) machine.disk.reset_mirrors();
   for (const auto& [whose, image] : images_)
     kernel.machines.at(whose.first).processes.at(whose.second).space =
         std::make_shared<Space>(image, kernel.mechanics);

@@ -10,7 +10,7 @@ namespace quorate::sim::program {
 
 class Snapshot {
  public:
-  // Nothing if processes share memory, or have mapped a file that way. Throws CannotRun.
+  // Requires synced disks. Nothing while the child of a vfork() runs. Throws CannotRun.
   static std::optional<Snapshot> of(const Kernel& kernel);
   // The result needs Kernel::attach(). Requires that no other kernel has processes.
   Kernel restore() const;

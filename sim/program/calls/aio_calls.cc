@@ -8,7 +8,9 @@
 
 #include <algorithm>
 
+#include "sim/program/calls/disk_changes.h"
 #include "sim/program/calls/table.h"
+#include "sim/program/calls/timers.h"
 #include "sim/program/calls/transfer.h"
 
 namespace quorate::sim::program {
@@ -35,6 +37,7 @@ long sys_io_destroy(Call& call, Address id) {
     return call.wait(Until::news_despite_signal);
   call.process.aio.erase(id);
   call.space().unmap(id, kPage);
+  call.kernel.agenda.stir(call.machine.party);  // a thread that waits for its events gets EINVAL
   return 0;
 }
 

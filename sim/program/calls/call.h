@@ -130,6 +130,11 @@ class Call {
 
 timespec timespec_of(std::int64_t ns);
 
+template <class Value>
+std::string as_string(const Value& value) {
+  return {reinterpret_cast<const char*>(&value), sizeof value};
+}
+
 // The wall clock of a machine whose own clock shows 0: 2026-01-01, 00:00 UTC.
 inline constexpr std::int64_t kEpochSeconds = 1'767'225'600;
 

@@ -11,6 +11,7 @@
 #include <cstring>
 
 #include "reports/words.h"
+#include "sim/program/calls/interfaces.h"
 #include "sim/program/calls/table.h"
 
 namespace quorate::sim::program {
@@ -18,7 +19,7 @@ namespace quorate::sim::program {
 namespace {
 
 long sys_close(Call& call, int descriptor) {
-  call.file(descriptor);
+  if (call.find_file(descriptor) == nullptr) return -EBADF;  // daemons try thousands
   call.kernel.close(call.machine, call.process, descriptor);
   return 0;
 }
@@ -196,6 +197,8 @@ long sys_ioctl(Call& call, int descriptor, unsigned request, Address argument) {
     }
     default:
       if (_IOC_TYPE(request) == kOfTerminals || file.as<DiskFile>() != nullptr) return -ENOTTY;
+      if (const std::optional<long> result = ask_about_interface(call, request, argument))
+        return *result;
       call.lacks("ioctl(0x" + reports::hex16(request).substr(8) + ')', ENOTTY);
   }
 }

@@ -13,8 +13,8 @@
 #include <cstring>
 
 #include "reports/words.h"
+#include "sim/program/calls/disk_changes.h"
 #include "sim/program/calls/table.h"
-#include "sim/program/calls/transfer.h"
 #include "sim/program/kernel/fresh_disk.h"
 
 namespace quorate::sim::program {
@@ -186,7 +186,8 @@ long sys_fstatfs(Call& call, int descriptor, Address to) {
 // ---- position, size and entries
 
 long sys_lseek(Call& call, int descriptor, long offset, int whence) {
-  DiskFile& file = call.file_as<DiskFile>(descriptor, ESPIPE);
+  if (call.file(descriptor).as<DiskFile>() == nullptr) return -ESPIPE;  // stdio tries it often
+  DiskFile& file = *call.file(descriptor).as<DiskFile>();
   const auto size = static_cast<long>(size_of(call.disk, file.file));
   require(whence >= SEEK_SET && whence <= SEEK_HOLE, EINVAL);
   require(whence < SEEK_DATA || (offset >= 0 && offset < size), ENXIO);
@@ -290,40 +291,6 @@ long sys_sync_file_range(Call& call, int descriptor) {
 }
 
 }  // namespace
-
-void resize_on_disk(Call& call, InodeId file, std::uint64_t size) {
-  require(size < std::uint64_t{1} << 44, EFBIG);
-  call.disk.resize(file, size, call.now());
-  if (call.is_traced())
-    call.note("sets the size of " + call.disk.path_of(file) + " to " + reports::grouped(size));
-  call.did(Moment::append);
-}
-
-long sync_to_disk(Call& call, InodeId file, long result) {
-  Wait& wait = call.thread.wait;
-  Time done = wait.deadline;
-  if (!wait.has_begun) {
-    wait.mark = call.disk.mark(file, call.now());
-    done = call.now() + call.kernel.surroundings().sync_time(call.machine.party);
-  }
-  if (call.wait(Until::deadline, done) == kWaits) return kWaits;
-  return finish_sync(call.kernel, call.machine, file, wait.mark) ? result : -EIO;
-}
-
-bool finish_sync(Kernel& kernel, Machine& machine, InodeId file, FileSystem::Mark mark) {
-  Surroundings& around = kernel.surroundings();
-  const bool fails = around.fails_sync(machine.party);
-  if (around.is_traced)
-    around.note(machine.party,
-                (fails ? "fails to sync " : "has synced ") + machine.disk.path_of(file));
-  if (fails) {
-    machine.disk.fail_sync(file, mark);
-    return false;
-  }
-  machine.disk.sync(file, mark, kernel.syncs_names_with_files);
-  around.did(machine.party, Moment::sync);
-  return true;
-}
 
 CallRows file_calls() {
   return {row<sys_open>(SYS_open),

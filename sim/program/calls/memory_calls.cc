@@ -3,8 +3,9 @@
 #include <sys/mman.h>
 #include <sys/stat.h>
 
+#include "sim/program/calls/disk_changes.h"
+#include "sim/program/calls/mapping.h"
 #include "sim/program/calls/table.h"
-#include "sim/program/calls/transfer.h"
 #include "sim/program/kernel/loader.h"
 
 namespace quorate::sim::program {
@@ -13,7 +14,6 @@ namespace {
 
 constexpr int kAnyAccess = PROT_READ | PROT_WRITE | PROT_EXEC;
 constexpr std::uint64_t kLargestMapping = std::uint64_t{1} << 46;
-constexpr std::uint64_t kSharedFile = std::uint64_t{1} << 63;  // + its inode, in Region::shared
 
 // Returns the size in whole pages.
 std::uint64_t mapped_range(const Call& call, Address at, std::uint64_t size) {
@@ -30,10 +30,10 @@ Address place_of(const Call& call, Address wish, std::uint64_t size, int flags, 
     require((flags & MAP_FIXED_NOREPLACE) == 0 || space.is_free(wish, size), EEXIST);
     return wish;
   }
-  if ((flags & MAP_32BIT) != 0) call.lacks("mmap(MAP_32BIT)", ENOMEM);
   wish = page_down(wish);
   if (is_for_programs(wish, size) && space.is_free(wish, size)) return wish;
-  const Address found = space.find_room(size, is_library);
+  const Address found = (flags & MAP_32BIT) != 0 ? space.first_fit(kGiB, 2 * kGiB, size)
+                                                 : space.find_room(size, is_library);
   require(found != 0, ENOMEM);
   return found;
 }
@@ -57,17 +57,18 @@ long sys_mmap(Call& call, Address wish, std::uint64_t length, int protection, in
   require(!file || offset < kLargestMapping, EOVERFLOW);
   const std::uint64_t size = page_up(length);
   const Address at = place_of(call, wish, size, flags, (flags & MAP_DENYWRITE) != 0);
-  Region region{.end = at + size, .protection = protection & kAnyAccess};
-  if (file && (!is_shared || file.installed != nullptr)) {
-    map_privately(call.space(), call.disk, file, offset, at, size, region.protection);
-    return static_cast<long>(at);
+  protection &= kAnyAccess;
+  if (is_shared && !file) {
+    file.inode = call.disk.create(S_IFREG, call.now());
+    call.disk.resize(file.inode, size, call.now());
+    offset = 0;
   }
-  if (is_shared) region.shared = file ? kSharedFile + file.inode : ++call.machine.numbers_given;
-  if (file) {
-    region.path = call.disk.mirror(file.inode).path();
-    region.offset = offset;
-  }
-  call.space().map(at, std::move(region));
+  if (!file)
+    call.space().map(at, {.end = at + size, .protection = protection});
+  else if (is_shared && file.installed == nullptr)
+    map_shared(call, file.inode, offset, at, size, protection);
+  else
+    map_privately(call.space(), call.disk, file, offset, at, size, protection);
   return static_cast<long>(at);
 }
 
@@ -106,8 +107,6 @@ long sys_mremap(Call& call, Address at, std::uint64_t old_length, std::uint64_t 
   const auto& [last_at, last] = *space.region_at(at + old_size - 1);
   Region added = last;
   added.offset += at + old_size - last_at;
-  if (size > old_size && added.shared != 0 && added.path.empty())
-    call.lacks("mremap() of shared memory", ENOMEM);
   Address to = at;
   if ((flags & MREMAP_FIXED) != 0) {
     require(wish + size <= at || at + old_size <= wish, EINVAL);
@@ -141,8 +140,8 @@ long sys_msync(Call& call, Address at, std::uint64_t length, int flags) {
               (flags & (MS_SYNC | MS_ASYNC)) != (MS_SYNC | MS_ASYNC),
           EINVAL);
   if (mapped_range(call, at, length) == 0 || (flags & MS_SYNC) == 0) return 0;
-  const std::uint64_t shared = call.space().region_at(at)->second.shared;
-  return shared < kSharedFile ? 0 : sync_to_disk(call, static_cast<InodeId>(shared - kSharedFile));
+  const auto file = static_cast<InodeId>(call.space().region_at(at)->second.shared);
+  return file == 0 || call.disk.at(file).links == 0 ? 0 : sync_to_disk(call, file);
 }
 
 long sys_mincore(Call& call, Address at, std::uint64_t length, Address to) {
@@ -153,6 +152,15 @@ long sys_mincore(Call& call, Address at, std::uint64_t length, Address to) {
 }
 
 }  // namespace
+
+void map_shared(Call& call, InodeId file, std::uint64_t offset, Address at, std::uint64_t size,
+                int protection) {
+  call.space().map(at, {.end = at + size,
+                        .protection = protection,
+                        .path = call.disk.mirror(file).path(),
+                        .offset = offset,
+                        .shared = kSharedFile + file});
+}
 
 CallRows memory_calls() {
   return {row<sys_mmap>(SYS_mmap),

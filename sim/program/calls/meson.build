@@ -1,17 +1,22 @@
 # sim/program/calls: the system calls, one file for each family.
-calls_sources = files(
-  'aio_calls.cc',
+calls_hot_sources = files(
   'call.cc',
-  'descriptor_calls.cc',
-  'file_calls.cc',
-  'memory_calls.cc',
-  'name_calls.cc',
   'poll_calls.cc',
-  'process_calls.cc',
-  'signal_calls.cc',
-  'socket_calls.cc',
-  'system_calls.cc',
   'table.cc',
   'time_calls.cc',
   'transfer_calls.cc',
+)
+calls_sources = files(
+  'aio_calls.cc',
+  'descriptor_calls.cc',
+  'disk_changes.cc',
+  'file_calls.cc',
+  'interfaces.cc',
+  'memory_calls.cc',
+  'name_calls.cc',
+  'process_calls.cc',
+  'shared_memory_calls.cc',
+  'signal_calls.cc',
+  'socket_calls.cc',
+  'system_calls.cc',
 )

@@ -7,8 +7,8 @@
 
 #include <cstdio>
 
+#include "sim/program/calls/disk_changes.h"
 #include "sim/program/calls/table.h"
-#include "sim/program/calls/transfer.h"
 #include "sim/program/kernel/fresh_disk.h"
 
 namespace quorate::sim::program {
@@ -18,16 +18,6 @@ namespace {
 constexpr int kNoFollow = AT_SYMLINK_NOFOLLOW;
 
 bool is_dots(const Found& found) { return found.name == "." || found.name == ".."; }
-
-std::string path_in(const Call& call, const Found& found) {
-  const std::string directory = path_of(call.disk, found.directory);
-  return directory + (directory == "/" ? "" : "/") + found.name;
-}
-
-void require_changeable(const Call& call, const Found& found) {
-  require(found.directory.inode != 0 && found.file.installed == nullptr, EROFS);
-  require(call.disk.at(found.directory.inode).links > 0, ENOENT);
-}
 
 // ---- new names
 
@@ -226,16 +216,6 @@ long sys_utimensat(Call& call, int directory, Path path, Address times, int flag
 long sys_umask(Call& call, mode_t mask) { return std::exchange(call.process.umask, mask & 0777); }
 
 }  // namespace
-
-InodeId create_on_disk(Call& call, const Found& found, std::uint32_t mode) {
-  require(!found.file, EEXIST);
-  require_changeable(call, found);
-  const InodeId id = call.disk.create(mode & ~call.process.umask, call.now());
-  call.disk.link(found.directory.inode, found.name, id, call.now());
-  if (call.is_traced()) call.note("creates " + path_in(call, found) + (S_ISDIR(mode) ? "/" : ""));
-  call.did(Moment::append);
-  return id;
-}
 
 CallRows name_calls() {
   CallRows rows{row<sys_mkdir>(SYS_mkdir),

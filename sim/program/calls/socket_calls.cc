@@ -2,6 +2,7 @@
 //
 // There is no IPv6, as on a Linux that was started without it.
 #include <fcntl.h>
+#include <linux/netlink.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <sys/socket.h>
@@ -11,6 +12,9 @@
 #include <climits>
 #include <cstring>
 
+#include "reports/words.h"
+#include "sim/program/calls/disk_changes.h"
+#include "sim/program/calls/interfaces.h"
 #include "sim/program/calls/table.h"
 #include "sim/program/calls/transfer.h"
 #include "sim/program/kernel/fresh_disk.h"
@@ -26,11 +30,6 @@ constexpr std::size_t kPathAt = offsetof(sockaddr_un, sun_path);
 
 Socket& socket_of(const Call& call, int descriptor) {
   return call.kernel.network[call.file_as<SocketEnd>(descriptor, ENOTSOCK).socket];
-}
-
-template <class Value>
-std::string as_string(const Value& value) {
-  return {reinterpret_cast<const char*>(&value), sizeof value};
 }
 
 // `timeout` is SO_RCVTIMEO or SO_SNDTIMEO.
@@ -50,11 +49,13 @@ long wait_on(const Call& call, const OpenFile& file, const Socket& socket, int f
 // Of a path, it leaves the inode to the caller.
 Endpoint get_endpoint(const Call& call, const Socket& socket, Address at, unsigned size) {
   require(size >= sizeof(sa_family_t) && size <= sizeof(sockaddr_storage), EINVAL);
+  if (socket.is_netlink) return {};
   std::string bytes(size, '\0');
   call.read(at, bytes);
   if (socket.is_unix) {
     require(call.get<sa_family_t>(at) == AF_UNIX && size <= sizeof(sockaddr_un), EINVAL);
-    if (size == kPathAt) call.lacks("bind() of a Unix socket without a name", EINVAL);
+    if (size == kPathAt)  // bind() chooses an abstract name, of five digits
+      return {.path = '\0' + reports::hex16(socket.number).substr(11)};
     bytes.erase(0, kPathAt);
     return {.path = bytes.front() == '\0' ? bytes : bytes.substr(0, bytes.find('\0'))};
   }
@@ -89,6 +90,8 @@ long put_sized(const Call& call, Address to, Address size_at, std::string_view b
 }
 
 std::string bytes_of_endpoint(const Socket& socket, const Endpoint& endpoint) {
+  if (socket.is_netlink)
+    return as_string(sockaddr_nl{AF_NETLINK, 0, &endpoint == &socket.local ? kNetlinkPort : 0, 0});
   if (socket.is_unix)
     return as_string(sa_family_t{AF_UNIX}) + endpoint.path +
            std::string(has_file(endpoint) ? 1 : 0, '\0');
@@ -101,8 +104,12 @@ std::string bytes_of_endpoint(const Socket& socket, const Endpoint& endpoint) {
 Socket& open_socket(const Call& call, int family, int type, int protocol) {
   require((type & ~(kSocketFlags | 0xf)) == 0, EINVAL);
   type &= ~kSocketFlags;
-  // glibc asks for the interfaces by netlink whenever it looks up a name, and does without.
-  require(family != AF_INET6 && family != AF_NETLINK, EAFNOSUPPORT);
+  require(family != AF_INET6, EAFNOSUPPORT);
+  if (family == AF_NETLINK && protocol == NETLINK_ROUTE) {
+    Socket& socket = call.kernel.network.open(call.machine.party, true, false);
+    socket.is_netlink = true;
+    return socket;
+  }
   if (family != AF_INET && family != AF_UNIX)
     call.lacks("socket() of family " + std::to_string(family), EAFNOSUPPORT);
   if (type != SOCK_STREAM && type != SOCK_DGRAM)
@@ -205,6 +212,7 @@ long sys_getpeername(Call& call, int descriptor, Address to, Address size_at) {
 // ---- options. All are kept; those that change anything are read where they do.
 
 void require_level(const Socket& socket, int level, int error) {
+  if (level == SOL_NETLINK && socket.is_netlink) return;
   require(level == SOL_SOCKET || !socket.is_unix, EOPNOTSUPP);
   require(level == SOL_SOCKET || level == IPPROTO_IP ||
               level == (socket.is_stream ? +IPPROTO_TCP : +IPPROTO_UDP),
@@ -393,6 +401,12 @@ long send(Call& call, OpenFile& file, const Buffers& from, int flags, const Endp
   if ((flags & MSG_OOB) != 0) call.lacks("send(MSG_OOB)", EOPNOTSUPP);
   Socket& socket = call.kernel.network[file.as<SocketEnd>()->socket];
   if (socket.is_stream) return send_stream(call, file, socket, from, flags);
+  if (socket.is_netlink) {
+    socket.datagrams.push_back(
+        {{.path = "kernel"}, answer_to_netlink(call, from.gather(0, from.size()))});
+    ++socket.news;
+    return static_cast<long>(from.size());
+  }
   require(to.is_set() || socket.state == SocketState::open,
           socket.is_unix ? ENOTCONN : EDESTADDRREQ);
   if (socket.error != 0) return -std::exchange(socket.error, 0);

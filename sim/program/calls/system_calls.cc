@@ -101,7 +101,10 @@ long sys_prctl(Call& call, int what, Address value) {
     case PR_SET_TIMERSLACK:
     case PR_SET_THP_DISABLE:
     case PR_SET_NO_NEW_PRIVS:
-    case PR_SET_PTRACER: return 0;
+    case PR_SET_PTRACER:
+    case PR_GET_SECUREBITS:
+    case PR_GET_NO_NEW_PRIVS:
+    case PR_CAP_AMBIENT: return 0;
     case PR_GET_DUMPABLE: return 1;
     case PR_GET_NAME:
       call.process.name.copy(name.data(), name.size() - 1);

@@ -57,6 +57,7 @@ CallRows memory_calls();
 CallRows name_calls();
 CallRows poll_calls();
 CallRows process_calls();
+CallRows shared_memory_calls();
 CallRows signal_calls();
 CallRows socket_calls();
 CallRows system_calls();

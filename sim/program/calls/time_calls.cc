@@ -6,7 +6,7 @@
 #include <ctime>
 
 #include "sim/program/calls/table.h"
-#include "sim/program/calls/transfer.h"
+#include "sim/program/calls/timers.h"
 #include "sim/program/kernel/signals.h"
 
 namespace quorate::sim::program {

@@ -1,5 +1,4 @@
-// What the families of calls share to move bytes: scattered buffers, and the ways to files and
-// sockets.
+// What the families of calls share to move bytes: scattered buffers, and the way to sockets.
 #pragma once
 
 #include <optional>
@@ -44,20 +43,5 @@ long receive(Call& call, OpenFile& file, const Buffers& to, int flags, Endpoint*
 long send(Call& call, OpenFile& file, const Buffers& from, int flags, const Endpoint& to = {});
 // Sends SIGPIPE, and returns -EPIPE.
 long broken_pipe(Call& call);
-
-// Gives a new file the name that was not found. The umask is applied.
-InodeId create_on_disk(Call& call, const Found& found, std::uint32_t mode);
-// Into the page cache. Fails with ENOSPC.
-void write_to_disk(Call& call, InodeId file, std::uint64_t offset, std::string_view bytes);
-void resize_on_disk(Call& call, InodeId file, std::uint64_t size);
-// Takes the disk's time, and then returns `result` or -EIO.
-long sync_to_disk(Call& call, InodeId file, long result = 0);
-// The end of any sync. False: it has failed.
-bool finish_sync(Kernel& kernel, Machine& machine, InodeId file, FileSystem::Mark mark);
-
-// Completes the asynchronous requests that are due, and returns when the next one is.
-Time finish_due_aio(Kernel& kernel, Machine& machine, Process& process);
-// Sends the signals of its timers that are due, and returns when the next one is.
-Time fire_due_timers(Kernel& kernel, Machine& machine, Process& process);
 
 }  // namespace quorate::sim::program

@@ -7,7 +7,7 @@
 #include <climits>
 #include <cstring>
 
-#include "reports/words.h"
+#include "sim/program/calls/disk_changes.h"
 #include "sim/program/calls/table.h"
 #include "sim/program/calls/transfer.h"
 #include "sim/program/kernel/signals.h"
@@ -279,18 +279,6 @@ long broken_pipe(Call& call) {
   send_signal(call.kernel, call.machine, call.process, {SIGPIPE, SI_USER, call.process.pid},
               &call.thread);
   return -EPIPE;
-}
-
-void write_to_disk(Call& call, InodeId file, std::uint64_t offset, std::string_view bytes) {
-  require(offset < std::uint64_t{1} << 44, EFBIG);
-  const std::uint64_t size = call.disk.at(file).data.size(), end = offset + bytes.size();
-  require(end <= size || call.kernel.surroundings().takes_room(call.machine.party, end - size),
-          ENOSPC);
-  call.disk.write(file, offset, bytes, call.now());
-  if (call.is_traced())
-    call.note("writes " + reports::counted(bytes.size(), "byte") + " to " +
-              call.disk.path_of(file) + " at " + reports::grouped(offset));
-  call.did(Moment::append);
 }
 
 CallRows transfer_calls() {

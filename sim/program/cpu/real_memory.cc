@@ -10,6 +10,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <atomic>
 #include <bitset>
 #include <climits>
@@ -38,6 +39,9 @@ namespace {
 
 constexpr std::size_t kMostHelpers = 512;
 std::bitset<kMostHelpers> taken_orders;
+
+// From here on the heap holds nothing that a helper needs.
+const Address kOwnHeap = page_up(reinterpret_cast<Address>(::sbrk(0)));
 
 long word_of(const void* pointer) { return reinterpret_cast<long>(pointer); }
 
@@ -136,11 +140,14 @@ RealMemory RealMemory::fork(Window window) const {
   order->is_open = 0;
   long child = 0;
   if (is_here()) {
-    // Otherwise each page of all other programs would fault at its next write.
+    // Otherwise each page of all other programs, and of our heap, would fault at its next write.
+    const Address heap_end = std::max(kOwnHeap, reinterpret_cast<Address>(::sbrk(0)));
+    call(SYS_madvise, kOwnHeap, heap_end - kOwnHeap, MADV_DONTFORK);
     call(SYS_madvise, Window::kFirst, window.begin() - Window::kFirst, MADV_DONTFORK);
     call(SYS_madvise, window.begin(), Window::kSize, MADV_DOFORK);
     call(SYS_madvise, window.end(), Window::kEndOfAll - window.end(), MADV_DONTFORK);
     child = fork_helper(order, 0);
+    call(SYS_madvise, kOwnHeap, heap_end - kOwnHeap, MADV_DOFORK);
   } else {
     order_->kind = Order::Kind::fork;
     order_->arguments[0] = static_cast<long>(slot);

@@ -129,10 +129,6 @@ Regions::const_iterator Space::region_at(Address at) const {
                                                                       : regions_.end();
 }
 
-bool Space::has_shared_regions() const {
-  return std::ranges::any_of(regions_, [](const auto& one) { return one.second.shared != 0; });
-}
-
 bool Space::is_free(Address at, std::uint64_t size) const {
   const auto next = regions_.lower_bound(at + size);
   return next == regions_.begin() || std::prev(next)->second.end <= at;
@@ -164,16 +160,17 @@ Address Space::find_room(std::uint64_t size, bool is_library) const {
   if (is_library && size <= kGiB)
     for (Address slot = window_.begin(); slot < window_.mappings(); slot += Window::kSlot)
       if (is_free(slot, Window::kSlot)) return slot + Window::kSlot / 2;
-  const auto first_fit = [&](Address at, Address end) -> Address {
-    if (const auto there = region_at(at); there != regions_.end()) at = there->second.end;
-    for (auto next = regions_.lower_bound(at); next != regions_.end(); ++next) {
-      if (next->first - at >= size) break;
-      at = next->second.end;
-    }
-    return at <= end && size <= end - at ? at : 0;
-  };
-  const Address in_window = first_fit(window_.mappings(), window_.heap());
-  return in_window != 0 ? in_window : first_fit(0x1100'0000'0000, Window::kFirst);
+  const Address in_window = first_fit(window_.mappings(), window_.heap(), size);
+  return in_window != 0 ? in_window : first_fit(0x1100'0000'0000, Window::kFirst, size);
+}
+
+Address Space::first_fit(Address from, Address end, std::uint64_t size) const {
+  if (const auto there = region_at(from); there != regions_.end()) from = there->second.end;
+  for (auto next = regions_.lower_bound(from); next != regions_.end(); ++next) {
+    if (next->first - from >= size) break;
+    from = next->second.end;
+  }
+  return from <= end && size <= end - from ? from : 0;
 }
 
 void Space::map_really(Address at, const Region& region, int protection) {

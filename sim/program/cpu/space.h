@@ -31,7 +31,7 @@ struct Region {
 };
 using Regions = std::map<Address, Region>;
 
-// A space as it was at one moment. Requires that it had no shared region.
+// A space as it was at one moment. What its shared regions hold is not a part of it.
 struct Image {
   struct Pages {
     Address at = 0;
@@ -61,7 +61,6 @@ class Space {
   Window window() const { return window_; }
   const Regions& regions() const { return regions_; }
   Regions::const_iterator region_at(Address at) const;  // regions().end(): none
-  bool has_shared_regions() const;
   bool is_free(Address at, std::uint64_t size) const;
   // Whether all of it is mapped, with at least that protection.
   bool allows(Address at, std::uint64_t size, int protection) const;
@@ -72,6 +71,7 @@ class Space {
 
   // The lowest free address for a mapping of that size. 0: there is none.
   Address find_room(std::uint64_t size, bool is_library) const;
+  Address first_fit(Address from, Address end, std::uint64_t size) const;  // likewise
   // Replaces what is mapped there. Requires is_for_programs().
   void map(Address at, Region region);
   void unmap(Address at, std::uint64_t size);

@@ -89,10 +89,6 @@ std::string FileSystem::path_of(InodeId id) const {
   return path.empty() ? "/" : path;
 }
 
-bool FileSystem::has_mirrors() const {
-  return std::ranges::any_of(inodes_, [](const auto& inode) { return inode && inode->mirror; });
-}
-
 // ---- names
 
 InodeId FileSystem::create(std::uint32_t mode, Time now) {
@@ -163,9 +159,24 @@ void FileSystem::change_data(InodeId id, Inode::Change change) {
   file.unsynced.push_back(std::move(change));
 }
 
+// ---- mapped files
+
 const Mirror& FileSystem::mirror(InodeId id) {
   if (!at(id).mirror) edit(id).mirror = std::make_shared<Mirror>(at(id).data);
   return *at(id).mirror;
+}
+
+void FileSystem::drop_mirrors(Time now) {
+  for (InodeId id = kRoot; id < inodes_.size(); ++id) {
+    if (!at(id).mirror) continue;
+    if (at(id).links > 0) collect_mapped_writes(id, now);
+    edit(id).mirror.reset();
+  }
+}
+
+void FileSystem::reset_mirrors() const {
+  for (const auto& inode : inodes_)
+    if (inode && inode->mirror) inode->mirror->assign(inode->data);
 }
 
 void FileSystem::collect_mapped_writes(InodeId id, Time now) {
@@ -250,7 +261,7 @@ std::vector<std::string> FileSystem::lose_power(const PowerLoss& loss, Time now)
 
 void FileSystem::lose_data(InodeId id, const PowerLoss& loss, Time now,
                            std::vector<std::string>& lost) {
-  if (!S_ISREG(at(id).mode) || mark(id, now).changes + (at(id).mirror ? 1 : 0) == 0) return;
+  if (!S_ISREG(at(id).mode) || mark(id, now).changes == 0) return;
   Inode& file = edit(id);
   const auto is_old = [now](const Inode::Change& change) { return change.at + kWriteBack <= now; };
   settle(file, file.settled + std::ranges::count_if(file.unsynced, is_old));
@@ -262,7 +273,6 @@ void FileSystem::lose_data(InodeId id, const PowerLoss& loss, Time now,
   file.data = file.durable_data;
   file.unsynced.clear();
   file.settled = 0;
-  file.mirror.reset();
 }
 
 // Each directory keeps its changes up to some point.

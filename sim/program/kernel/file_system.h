@@ -2,8 +2,8 @@
 //
 // Each file and each directory has its own unsynced changes. A sync of a file makes its bytes and
 // size durable, and not its name; that takes a sync of the directory. sim/docs/programs.md says
-// what a power loss leaves of the rest. Copies of a file system are cheap, and independent unless
-// it has_mirrors().
+// what a power loss leaves of the rest. Copies of a file system are cheap, and share only the
+// mirrors of mapped files.
 #pragma once
 
 #include <quorate/units.h>
@@ -92,7 +92,6 @@ class FileSystem {
   // For what is durable at once: modes and times.
   Inode& edit(InodeId id);
   std::string path_of(InodeId id) const;
-  bool has_mirrors() const;
 
   // ---- names. These check nothing.
 
@@ -108,7 +107,15 @@ class FileSystem {
   // Throws CannotRun beyond kMostWritten.
   void write(InodeId id, std::uint64_t offset, std::string_view bytes, Time now);
   void resize(InodeId id, std::uint64_t size, Time now);
+
+  // ---- mapped files
+
   const Mirror& mirror(InodeId id);
+  // For when no process is left.
+  void drop_mirrors(Time now);
+  // Undoes what other copies have written to them. Requires that this one was copied right after
+  // sync_all().
+  void reset_mirrors() const;
 
   // ---- durability
 
@@ -118,7 +125,7 @@ class FileSystem {
   // Readers go on seeing these changes, but they never reach the disk.
   void fail_sync(InodeId id, Mark up_to);
   void sync_all(Time now);
-  // Returns a sentence for each thing that is lost.
+  // Requires drop_mirrors(). Returns a sentence for each thing that is lost.
   std::vector<std::string> lose_power(const PowerLoss& loss, Time now);
 
  private:

@@ -261,11 +261,13 @@ void Kernel::kill_all(Machine& machine) {
   for (auto& [pid, process] : machine.processes) end_process(machine, process, SIGKILL);
   bury(machine);
   machine.last_pid = kFirstPid - 1;
+  machine.disk.drop_mirrors(now());
 }
 
 void Kernel::lose_power(Machine& machine, const PowerLoss& loss) {
   network.lose_power(machine.party);
   kill_all(machine);
+  machine.segments.clear();
   for (const std::string& what : machine.disk.lose_power(loss, now()))
     if (surroundings_->is_traced) surroundings_->note(machine.party, "loses " + what);
 }

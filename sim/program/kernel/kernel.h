@@ -25,6 +25,13 @@ struct FileLock {
   static constexpr std::uint64_t kOfOpenFile = std::uint64_t{1} << 32;
 };
 
+// Of System V's shared memory.
+struct SharedSegment {
+  int key = 0;
+  int creator = 0;
+  bool is_removed = false;
+};
+
 struct Machine {
   Party party = 0;
   FileSystem disk;
@@ -33,6 +40,7 @@ struct Machine {
   std::map<FileNumber, OpenFile> files;
   std::map<std::uint64_t, Pipe> pipes;
   std::vector<FileLock> locks;
+  std::map<InodeId, SharedSegment> segments;
   std::uint64_t numbers_given = 0;
   int last_pid = 0;
 

@@ -1,13 +1,15 @@
 # sim/program/kernel: the state of simulated Linux machines: processes, files, sockets.
+kernel_hot_sources = files(
+  'kernel.cc',
+  'network.cc',
+)
 kernel_sources = files(
   'contents.cc',
   'file_system.cc',
   'fresh_disk.cc',
   'installed_files.cc',
-  'kernel.cc',
   'loader.cc',
   'mirror.cc',
-  'network.cc',
   'paths.cc',
   'random_instructions.cc',
   'signals.cc',

@@ -23,6 +23,11 @@ void need_mirror(bool has_worked) {
 Mirror::Mirror(const Contents& contents)
     : memory_(::memfd_create("quorate-mapped-file", MFD_CLOEXEC)),
       path_("/proc/" + std::to_string(::getpid()) + "/fd/" + std::to_string(memory_.get())) {
+  assign(contents);
+}
+
+void Mirror::assign(const Contents& contents) const {
+  resize(0);
   for (const auto& [offset, page] : contents.pages()) write(offset, {page->data(), page->size()});
   resize(contents.size());
 }

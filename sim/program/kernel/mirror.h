@@ -21,6 +21,7 @@ class Mirror {
   void read(std::uint64_t offset, std::span<char> to) const;
   void write(std::uint64_t offset, std::string_view bytes) const;
   void resize(std::uint64_t size) const;
+  void assign(const Contents& contents) const;
   // Calls `found` with the offset and the bytes of each page that differs. It may change `from`.
   void find_changes(const Contents& from,
                     const std::function<void(std::uint64_t, std::string_view)>& found) const;

@@ -30,6 +30,7 @@ struct Endpoint {
   std::uint32_t inode = 0;  // of that path
 
   bool is_set() const { return port != 0 || !path.empty(); }
+  friend bool operator==(const Endpoint&, const Endpoint&) = default;
 };
 std::string to_text(const Endpoint& endpoint);
 
@@ -55,6 +56,7 @@ struct Socket {
   SocketNumber number = 0;
   Party machine = 0;
   bool is_unix = false;
+  bool is_netlink = false;  // otherwise like a Unix socket for datagrams
   bool is_stream = true;
   State state = State::fresh;
   Endpoint local, remote;
