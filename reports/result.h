@@ -34,6 +34,9 @@ struct Violation {
   std::vector<std::string> stack = {};             // of a crash
 };
 
+// Begins the name of the probe that counts the runs in which programs missed a system call.
+inline constexpr std::string_view kMissingCall = "missing: ";
+
 // How often something worth reaching was reached.
 struct Probe {
   std::string name;  // sometimes_...

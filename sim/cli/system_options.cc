@@ -28,7 +28,7 @@ bool is_for_programs(std::string_view command) {
 [[maybe_unused]] void load(sim::program::ProgramKind& kind, const SystemArguments& given) {
   using namespace sim::reading;
   sim::program::ProgramOptions options{
-      {}, given.calls, !given.no_patch, !given.isolate, given.files};
+      {}, given.file, given.calls, !given.no_patch, !given.isolate, given.files};
   const auto repeat = [&](const std::string& option, const std::string& value) {
     options.arguments += ' ' + option + ' ' + reports::shell_word(value);
   };

@@ -186,7 +186,9 @@ Launcher::Prepared Launcher::prepare(const Kernel& kernel, const Machine& machin
 
 Started Launcher::start(Kernel& kernel, Machine& machine, const Command& command, int number) {
   Started started;
-  if (!command.path.starts_with('/') || file_at(machine, command.path).installed == nullptr) {
+  // An action starts with any pid, so its images would rarely be used twice.
+  if (number == Exit::kAction || !command.path.starts_with('/') ||
+      file_at(machine, command.path).installed == nullptr) {
     started = start_anew(kernel, machine, command);
   } else {
     const std::uint64_t dice =
@@ -214,6 +216,10 @@ Started Launcher::start(Kernel& kernel, Machine& machine, const Command& command
   process.is_main = true;
   kernel.agenda.stir(machine.party);
   return started;
+}
+
+void Launcher::list_code(std::set<std::string>& to) const {
+  for (const auto& [key, prepared] : prepared_) list_code_in(prepared.image.regions, to);
 }
 
 }  // namespace quorate::sim::program

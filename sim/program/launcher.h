@@ -7,6 +7,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <tuple>
 #include <vector>
@@ -26,6 +27,8 @@ class Launcher {
  public:
   // `number` comes back in the Exit. Throws CannotRun, also if the command can't be executed.
   Started start(Kernel& kernel, Machine& machine, const Command& command, int number);
+  // Adds the paths of the files that have code in one of its images.
+  void list_code(std::set<std::string>& to) const;
 
  private:
   struct Prepared {

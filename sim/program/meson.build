@@ -7,6 +7,7 @@ program_sources = files(
   'asker.cc',
   'breakpoints.cc',
   'launcher.cc',
+  'operator.cc',
   'program_clients.cc',
   'program_cluster.cc',
   'program_kind.cc',

@@ -152,6 +152,10 @@ void ProgramClients::move_on(Client& client) {
 void ProgramClients::hear(Client& client, const Reply& reply) {
   const bool is_answered = reply.kind <= Reply::Kind::no;
   if (!is_answered)
+    failing_since_ = std::min(failing_since_, client.tried_at);
+  else if (audit_ || client.request.is_write())
+    failing_since_ = Time::never();
+  if (!is_answered)
     around_->tell(
         kFirstClient + client.number,
         (reply.kind == Reply::Kind::fail ? "fail: " : "unknown: ") + reply.text.value_or(""));
@@ -222,7 +226,8 @@ bool ProgramClients::ask_at_end() {
   return true;
 }
 
-// Returns whether to ask again. A resp:// client takes the write for lost only if no node has it.
+// Returns whether to ask again. One node may lag, so the write is lost only if several tries miss
+// it: a resp:// client asks each node three times, and the user's own is started anew for each.
 bool ProgramClients::audit(Client& client, const Reply& reply) {
   const Confirmed& write = unread_.front();
   const bool is_answered = reply.kind == Reply::Kind::ok;
@@ -237,8 +242,8 @@ bool ProgramClients::audit(Client& client, const Reply& reply) {
   }
   audit_->is_denied = audit_->is_denied || is_answered;
   const bool is_overdue = world_->now() > audit_->overdue_at;
-  const bool has_asked_all =
-      !system().client.words.empty() || client.request.tries >= 3 * world_->node_count();
+  const bool has_asked_all = client.request.tries >= 3 * world_->node_count();
+  if (is_answered) client.asker->hang_up();
   if (audit_->is_denied && (has_asked_all || is_overdue))
     checker_->violate(kKeepsWrites, "the write of " + reading::in_quotes(write.key) +
                                         " was confirmed at " +

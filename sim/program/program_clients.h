@@ -29,6 +29,9 @@ class ProgramClients final : public ClientGroup {
   void happened(const Happening& event) override;
   // That client's machine has had a turn.
   void look(Party machine);
+  bool has_confirmed_write() const { return is_ready_; }
+  // Since when requests have failed, and none has succeeded. Time::never(): the last one has.
+  Time failing_since() const { return failing_since_; }
 
   bool all_done() const override;
   bool draw_writes() const override {
@@ -82,6 +85,7 @@ class ProgramClients final : public ClientGroup {
   std::vector<Client> clients_;
   bool is_ready_ = false;       // a write has been confirmed
   bool has_abandoned_ = false;  // a request, since the last such write: a node may be busy with it
+  Time failing_since_ = Time::never();
   std::uint64_t keys_written_ = 0;
   std::deque<Confirmed> unread_;
   std::optional<Audit> audit_;

@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "reports/result.h"
 #include "sim/check/always_alive.h"
 #include "sim/program/breakpoints.h"
 #include "sim/program/kernel/fresh_disk.h"
@@ -56,6 +57,7 @@ class ProgramCluster::Stand final : public Server {
 
 Checker& ProgramCluster::begin(const RunContext& run) {
   BlackBoxCluster::begin(run);
+  operator_ = {};
   around_.reset();
   around_.emplace(testbed_(), run, options_.traces_calls);
   const System& system = around_->testbed.system;
@@ -88,7 +90,7 @@ HeldServer ProgramCluster::make(const ServerSettings& settings) {
   }
   if (before != Life::up) {
     around_->tell(node.value(), "starts");
-    around_->has_had_disk_error[node] = false;
+    around_->disk_error_at[node].reset();
     around_->started_at[node] = run().world->now();
     around_->hearsay.last_lines.erase(node.value());
     around_->testbed.start_node(kernel, node.value());
@@ -118,6 +120,10 @@ void ProgramCluster::cut(NodeId a, NodeId b) {
   around_->arm();
 }
 
+void ProgramCluster::act(NodeId node, Server& /*server*/, Env& /*env*/, const Action& action) {
+  operator_.act(*around_, node, action);
+}
+
 // ---- turns
 
 void ProgramCluster::happened(const Happening& /*happening*/) {
@@ -127,7 +133,11 @@ void ProgramCluster::happened(const Happening& /*happening*/) {
 // False: the runner must see this before anything else happens.
 bool ProgramCluster::after_turn(Party machine) {
   World& world = *run().world;
-  if (is_client(machine)) clients_.look(machine);
+  if (machine == Operator::kMachine) operator_.look(*around_);
+  if (is_client(machine)) {
+    clients_.look(machine);
+    for (Party node = 1; node <= world.node_count(); ++node) restart_if_wedged(NodeId(node));
+  }
   for (const auto& [where, exit] : std::exchange(around_->exits, {}))
     if (!is_client(where)) judge_exit(NodeId(where), exit);
   const Hearsay& hearsay = around_->hearsay;
@@ -142,11 +152,28 @@ bool ProgramCluster::after_turn(Party machine) {
 // After an error of its disk, to stop is the right thing for a program to do.
 void ProgramCluster::judge_exit(NodeId node, const Exit& exit) {
   const std::string words = around_->hearsay.words_of(node.value(), exit);
-  if (around_->hearsay.missing.contains("io_uring_setup"))
+  if (exit.command == Exit::kAction) return around_->tell(node.value(), words);
+  // Some programs try io_uring, and do without it.
+  if (around_->hearsay.missing.contains("io_uring_setup") && !clients_.has_confirmed_write())
     throw CannotRun(words + around_->hearsay.caveat());
-  if (!around_->testbed.system.restarts && !around_->has_had_disk_error[node])
+  if (!around_->testbed.system.restarts && !around_->disk_error_at[node])
     checker().violate(AlwaysAlive::kAbout, words);
-  around_->tell(node.value(), words);
+  halt(node, words);
+}
+
+// It is just as right to refuse all work until an operator has seen to the disk.
+void ProgramCluster::restart_if_wedged(NodeId node) {
+  constexpr std::int64_t kFailovers = 10;
+  const std::optional<Time> error_at = around_->disk_error_at[node];
+  if (!error_at || lives_[node] != Life::up || clients_.failing_since() == Time::never()) return;
+  const Duration patience = std::min(milliseconds(kFailovers * around_->testbed.system.failover_ms),
+                                     milliseconds(run().scenario->recover_within_ms / 4));
+  if (run().world->now() > std::max(*error_at, clients_.failing_since()) + patience)
+    halt(node, "is stopped by an operator: requests fail, and its disk has had an error");
+}
+
+void ProgramCluster::halt(NodeId node, const std::string& why) {
+  around_->tell(node.value(), why);
   lives_[node] = Life::halted;
   run().world->wake(node, checker());
 }
@@ -163,10 +190,9 @@ void ProgramCluster::add_coverage(Coverage& to) const {
     to.not_looked_at.emplace_back("a change of leader: none was seen; is failover_ms long enough?");
   if (!system.survives_minority && system.nodes.size() > 2)
     to.not_looked_at.emplace_back("nodes that are gone for good: the system makes no such promise");
-  for (const std::string& call : around_->hearsay.missing) {
-    to.reached[std::string(kMissing) + call] = 1;
-    to.not_looked_at.push_back("what the programs do with " + call + ": the simulator lacks it");
-  }
+  for (const std::string& call : around_->hearsay.missing)
+    to.reached[std::string(reports::kMissingCall) + call] = 1;
+  if (!checker().verdict().sound()) to.build_ids = around_->testbed.build_ids(around_->kernel());
   if (options_.files_to.empty()) return;
   for (const auto& [party, machine] : around_->kernel().machines)
     if (!is_client(party))

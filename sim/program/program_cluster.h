@@ -7,14 +7,12 @@
 #include <functional>
 #include <optional>
 
+#include "sim/program/operator.h"
 #include "sim/program/program_clients.h"
 #include "sim/program/program_kind.h"
 #include "sim/run/black_box_cluster.h"
 
 namespace quorate::sim::program {
-
-// Begins the name of the probe that counts the runs in which a call was missing.
-inline constexpr std::string_view kMissing = "missing: ";
 
 class ProgramCluster final : public BlackBoxCluster {
  public:
@@ -27,6 +25,7 @@ class ProgramCluster final : public BlackBoxCluster {
   void equip(ClientsSettings& clients) override;
   void dice_changed() override { around_->kernel().choice = run().world->choice(); }
   void happened(const Happening& happening) override;
+  std::span<const Time> instants() const override { return around_->instants; }
   void add_coverage(Coverage& to) const override;
   std::string caveat() const override { return around_->hearsay.caveat(); }
   std::string sent_words(const Request& request) const override;
@@ -37,6 +36,7 @@ class ProgramCluster final : public BlackBoxCluster {
                    std::uint64_t noise) override;
   void stops(NodeId node) override;
   void cut(NodeId a, NodeId b) override;
+  void act(NodeId node, Server& server, Env& env, const Action& action) override;
 
  private:
   class Stand;
@@ -44,11 +44,14 @@ class ProgramCluster final : public BlackBoxCluster {
 
   bool after_turn(Party machine);
   void judge_exit(NodeId node, const Exit& exit);
+  void restart_if_wedged(NodeId node);
+  void halt(NodeId node, const std::string& why);
 
   const ProgramOptions& options_;
   std::function<Testbed&()> testbed_;
   mutable std::optional<RunSurroundings> around_;
   ProgramClients clients_;
+  Operator operator_;
   PerNode<Life> lives_{};
   std::uint64_t told_term_ = 0;
   bool has_leader_changed_ = false;

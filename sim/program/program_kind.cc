@@ -4,6 +4,7 @@
 #include <deque>
 
 #include "core/base/bad_input.h"
+#include "reports/result.h"
 #include "sim/program/cpu/processor.h"
 #include "sim/program/program_cluster.h"
 #include "sim/program/swarms.h"
@@ -19,9 +20,16 @@ namespace {
 
 class ProgramFormat final : public ScenarioFormat {
  public:
-  explicit ProgramFormat(std::int64_t nodes) : ScenarioFormat(0, true, {}), nodes_(nodes) {}
+  explicit ProgramFormat(const System& system)
+      : ScenarioFormat(kNamedFiles | kWallClock | kActions, true, {}),
+        nodes_(std::ssize(system.nodes)) {
+    if (system.nodes.empty()) return;
+    for (const auto& [name, commands] : system.nodes.front().actions)
+      offers_.actions.push_back(name);
+  }
 
   std::int64_t fixed_nodes() const override { return nodes_; }
+  Offers offers() const override { return offers_; }
   void check(const Scenario& scenario, const reading::Place& whole) const override {
     Scenario varied = scenario;
     bool is_changed = scenario.cluster.nodes != Range{nodes_, nodes_};
@@ -36,19 +44,20 @@ class ProgramFormat final : public ScenarioFormat {
 
  private:
   std::int64_t nodes_;
+  Offers offers_;
 };
 
 }  // namespace
 
 ProgramKind::ProgramKind(std::string program)
-    : NodeKind(std::move(program)), format_(std::make_unique<ProgramFormat>(0)) {}
+    : NodeKind(std::move(program)), format_(std::make_unique<ProgramFormat>(system_)) {}
 ProgramKind::~ProgramKind() = default;
 
 void ProgramKind::load(System system, ProgramOptions options) {
   if (const std::string missing = missing_mechanism(); !missing.empty()) throw CannotRun(missing);
   system_ = std::move(system);
   options_ = std::move(options);
-  format_ = std::make_unique<ProgramFormat>(std::ssize(system_.nodes));
+  format_ = std::make_unique<ProgramFormat>(system_);
   scenarios_ = swarms_for(system_);
 }
 
@@ -71,7 +80,9 @@ void ProgramKind::try_out() const {
     message += "\n\nA client must flush its standard output after each answer.";
   message +=
       "\n\nThe whole run:\n  " + command_for(*this, "replay", calm.file, calm.seed) + " --trace";
-  const auto is_missing_call = [](const auto& probe) { return probe.first.starts_with(kMissing); };
+  const auto is_missing_call = [](const auto& probe) {
+    return probe.first.starts_with(reports::kMissingCall);
+  };
   if (std::ranges::any_of(run.coverage.reached, is_missing_call)) throw CannotRun(message);
   throw BadInput(message);
 }

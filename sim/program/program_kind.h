@@ -11,6 +11,7 @@ namespace quorate::sim::program {
 
 struct ProgramOptions {
   std::string arguments;  // see NodeKind::arguments()
+  std::string file;       // the system file; empty: there is none
   bool traces_calls = false;
   bool patches_calls = true;
   bool shares_process = true;
@@ -29,6 +30,10 @@ class ProgramKind final : public NodeKind {
   // Makes a run without faults. Throws BadInput or CannotRun unless a write is confirmed.
   void try_out() const;
 
+  std::optional<reports::SourceLine> source() const override {
+    if (options_.file.empty()) return {};
+    return reports::SourceLine{options_.file, 1};
+  }
   std::string arguments() const override { return options_.arguments; }
   std::unique_ptr<Cluster> make_cluster() const override;
   bool shares_process() const override { return false; }

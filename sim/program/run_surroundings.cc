@@ -41,6 +41,7 @@ void RunSurroundings::catch_up(const std::function<bool(Party)>& after_turn) {
   const Time now = in_kernel(world_.now());
   if (armed_for_ <= now) armed_for_ = Time::never();
   call_site->at_us = world_.now().us();
+  instants.clear();
   while (kernel_.agenda.next_at() <= now && world_.fired().empty())
     if (const Party turned = step(kernel_); turned != 0 && !after_turn(turned)) break;
   world_.digest_decision(kernel_.digest.value());
@@ -79,7 +80,7 @@ std::size_t RunSurroundings::split(Party from, Party to, std::size_t size) {
 
 std::uint64_t RunSurroundings::sends(Party from, Party to, std::string& bytes) {
   bool is_damaged = false;
-  if (!is_client(from)) world_.moment(NodeId(from), is_client(to) ? Moment::reply : Moment::ship);
+  did(from, is_client(to) ? Moment::reply : Moment::ship);
   if (!is_client(from) && is_client(to)) last_to_answer = NodeId(from);
   if (!is_client(from) && !is_client(to) && world_.triggers().has_corruptions()) {
     Stream stream;
@@ -111,7 +112,8 @@ bool RunSurroundings::fails_sync(Party machine) {
   if (is_client(machine)) return false;
   SimDisk& disk = world_.disk(NodeId(machine));
   if (!std::exchange(disk.fails_next_sync, false)) return false;
-  return disk.lost = has_had_disk_error[NodeId(machine)] = true;
+  disk_error_at[NodeId(machine)] = world_.now();
+  return disk.lost = true;
 }
 
 bool RunSurroundings::takes_room(Party machine, std::uint64_t bytes) {
@@ -122,7 +124,7 @@ bool RunSurroundings::takes_room(Party machine, std::uint64_t bytes) {
     disk.full_at = disk.full_at - ByteCount(bytes);
     return true;
   }
-  has_had_disk_error[NodeId(machine)] = true;
+  disk_error_at[NodeId(machine)] = world_.now();
   tell(machine, "finds its disk full");
   return false;
 }
@@ -133,9 +135,16 @@ Time RunSurroundings::paused_until(Party machine) const {
   return is_client(machine) ? Time() : in_kernel(world_.paused_until(NodeId(machine)));
 }
 
+Duration RunSurroundings::wall_step(Party machine) const {
+  return is_client(machine) ? Duration() : world_.clock(NodeId(machine)).wall_step();
+}
+
 void RunSurroundings::did(Party machine, Moment what) {
-  if (is_traced && !is_client(machine)) run_.recorder->used_disk(NodeId(machine), what);
-  if (!is_client(machine) && world_.triggers().has_moments()) world_.moment(NodeId(machine), what);
+  if (is_client(machine)) return;
+  if (is_traced && (what == Moment::append || what == Moment::sync))
+    run_.recorder->used_disk(NodeId(machine), what);
+  instants.push_back(in_world(kernel_.now()) + microseconds(1));
+  if (world_.triggers().has_moments()) world_.moment(NodeId(machine), what);
 }
 
 bool RunSurroundings::interrupts(Time at) const {

@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <map>
+#include <optional>
 #include <vector>
 
 #include "sim/program/testbed.h"
@@ -38,6 +39,7 @@ class RunSurroundings final : public Listener {
   bool fails_sync(Party machine) override;
   bool takes_room(Party machine, std::uint64_t bytes) override;
   Time paused_until(Party machine) const override;
+  Duration wall_step(Party machine) const override;
   void did(Party machine, Moment what) override;
   bool interrupts(Time at) const override;
   void printed(Party machine, std::string_view process, std::string_view line) override;
@@ -45,10 +47,12 @@ class RunSurroundings final : public Listener {
   void note(Party machine, const std::string& text) override;
 
   Testbed& testbed;
-  std::vector<std::pair<Party, Exit>> exits;  // for the cluster to take
-  PerNode<bool> has_had_disk_error{};         // in its present life
+  std::vector<std::pair<Party, Exit>> exits;     // for the cluster to take
+  PerNode<std::optional<Time>> disk_error_at{};  // the last one of its present life
   PerNode<Time> started_at{};
   NodeId last_to_answer;  // a client
+  // In the last catch_up(): the ends of the calls by which nodes have changed a disk, or sent.
+  std::vector<Time> instants;
 
  private:
   Time in_kernel(Time of_world) const { return of_world + (origin_ - Time()); }

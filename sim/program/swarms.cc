@@ -25,39 +25,44 @@ class Swarms {
           {{"partition", fault(100, 3, 25, 300)},
            {"black_hole", fault(30, 2, 25, 300)},
            {"delay", with(fault(50, 4, 50, 300), "by_us", range(100, 1000, 1))},
-           {"cut", JsonObject{{"chance_percent", 30}, {"count", counts(4)}}}});
+           {"cut", instant(30, 4)}});
     add("crashes", "Kills and power losses of single nodes, many right after a write or a message.",
         {{"crash", fault(100, 4, 1, 200)}, {"pause", fault(30, 2, 25, 300)}}, 50);
     add("power_cuts", "All machines lose power at once.", {{"power_cut", fault(100, 2, 1, 100)}},
         50);
     add("early_crashes", "Crashes while the nodes start, and then again and again.",
         {{"crash", fault(100, 8, 0, 10)}}, 70, 20);
+    add("crashes_in_repairs",
+        "Leaders are cut off, and nodes crash as they rename, remove or shorten files.",
+        {{"churn", with(fault(100, 1, 600, 1200), "by_us", range(1000, 3000, 1))},
+         {"crash", after({"truncation"}, fault(100, 12, 0, 10))}},
+        0, 1200);
     add("bad_disks", "Slow and full disks, and failed syncs.",
         {{"slow_disk", with(fault(60, 2, 50, 300), "by_us", range(100, 2000, 1))},
          {"disk_full",
           with(fault(50, 1, 25, 200), "room_bytes", JsonObject{{"min", 0}, {"max", 200}})},
          {"fail_sync", fault(40, 1, 1, 100)},
          {"crash", fault(30, 1, 1, 100)}});
-    add("mixed", "Some of all the others, close together.",
+    add("mixed", "Each seed draws its own mix of all faults and actions, many close together.",
         {{"bunched_percent", 40},
          {"crash", fault(60, 4, 1, 200)},
          {"partition", fault(60, 3, 25, 300)},
          {"pause", fault(30, 2, 25, 300)},
          {"delay", with(fault(30, 4, 50, 300), "by_us", range(100, 1000, 1))},
          {"churn", with(fault(20, 1, 300, 800), "by_us", range(300, 2000, 1))},
-         {"power_cut", fault(15, 1, 1, 100)}},
-        30);
+         {"power_cut", fault(15, 1, 1, 100)},
+         {"clock_step", with(instant(20, 4), "by_us", range(100, 5000, 1))},
+         {"action", instant(60, 6)}},
+        30, 600, unusual_days());
     if (system_.survives_minority && system_.nodes.size() > 2)
       add("leader_gone", "The leader is cut off or slow, and then gone for good.",
           {{"bunched_percent", 60},
            {"crash", with(fault(100, 1, 1, 100), "leader_gone_percent", 100)},
            {"partition", fault(80, 3, 100, 300)},
-           {"corrupt",
-            JsonObject{{"chance_percent", system_.corrupts ? 50 : 0}, {"count", counts(6)}}}});
+           {"corrupt", instant(system_.corrupts ? 50 : 0, 6)}});
     if (system_.corrupts && system_.nodes.size() > 1)
       add("damaged_bytes", "Bits change on their way between the nodes.",
-          {{"corrupt", JsonObject{{"chance_percent", 100}, {"count", counts(8)}}},
-           {"crash", fault(30, 1, 1, 100)}});
+          {{"corrupt", instant(100, 8)}, {"crash", fault(30, 1, 1, 100)}});
     return std::move(swarms_);
   }
 
@@ -71,11 +76,35 @@ class Swarms {
     object.push_back({key, std::move(value)});
     return object;
   }
+  static JsonObject after(JsonList events, JsonObject fault) {
+    return with(std::move(fault), "after", std::move(events));
+  }
+  static JsonObject instant(int chance_percent, int most) {
+    return {{"chance_percent", chance_percent}, {"count", counts(most)}};
+  }
   // It lasts from `shortest` to `longest` percent of a failover.
   JsonObject fault(int chance_percent, int most, int shortest, int longest) const {
-    return {{"chance_percent", chance_percent},
-            {"count", counts(most)},
-            {"for_ms", range(shortest, longest)}};
+    return with(instant(chance_percent, most), "for_ms", range(shortest, longest));
+  }
+  static JsonObject variation(const char* name, int chance_percent, const char* key,
+                              JsonObject value) {
+    return {{"name", name}, {"chance_percent", chance_percent}, {key, std::move(value)}};
+  }
+
+  JsonList unusual_days() const {
+    const auto faults = [](const char* name, int chance_percent, const char* kind, JsonObject how) {
+      return variation(name, chance_percent, "random_faults", {{kind, std::move(how)}});
+    };
+    JsonObject alike = variation("identical_machines", 5, "network", {{"delay", 500}});
+    alike.push_back({"disk", JsonObject{{"sync", 500}}});
+    alike.push_back({"clock", JsonObject{{"drift_ppm", 0}}});
+    return {std::move(alike),
+            faults("slow_links", 25, "delay",
+                   after({"ship"}, with(fault(100, 12, 50, 300), "by_us", range(300, 2000, 1)))),
+            faults("stalled_disks", 20, "slow_disk",
+                   with(fault(100, 4, 50, 300), "by_us", range(500, 4000, 1))),
+            faults("quick_restarts", 15, "crash",
+                   after({"ship", "sync", "reply"}, fault(100, 10, 0, 1)))};
   }
 
   JsonObject scenario(const char* about) const {
@@ -87,18 +116,16 @@ class Swarms {
   }
 
   void add(const char* name, const char* about, JsonObject faults, int aimed_percent = 0,
-           int window_percent = 600) {
-    JsonList variations{JsonObject{{"name", "pages_in_any_order"},
-                                   {"chance_percent", 25},
-                                   {"disk", JsonObject{{"page_sectors", 8}}}}};
+           int window_percent = 600, JsonList variations = {}) {
+    variations.emplace_back(variation("pages_in_any_order", 25, "disk", {{"page_sectors", 8}}));
     JsonObject aimed;
     for (const auto& [kind, drawn] : faults)
       if (kind == "crash" || kind == "power_cut")
-        aimed.push_back({kind, with(*drawn.object(), "after",
-                                    JsonList{"append", "append", "sync", "ship", "reply"})});
+        aimed.push_back(
+            {kind, after({"append", "append", "sync", "ship", "reply"}, *drawn.object())});
     if (aimed_percent > 0)
-      variations.emplace_back(JsonObject{
-          {"name", "aimed_crashes"}, {"chance_percent", aimed_percent}, {"random_faults", aimed}});
+      variations.insert(variations.begin(),
+                        variation("aimed_crashes", aimed_percent, "random_faults", aimed));
     faults.push_back({"window_ms", range(window_percent / 3, window_percent)});
     JsonObject swarm = scenario(about);
     swarm.push_back({"workload", JsonObject{{"clients", counts(system_.max_clients)},

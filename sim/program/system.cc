@@ -11,6 +11,7 @@
 #include "sim/json/read_value.h"
 #include "sim/json/wording.h"
 #include "sim/program/line_pattern.h"
+#include "sim/scenario/scenario_keys.h"
 
 namespace quorate::sim::program {
 
@@ -85,10 +86,24 @@ class SystemReader {
       : whole_(whole), at_(name), folder_(fs::weakly_canonical(fs::absolute(folder))) {}
 
   System read() {
-    Words known{
-        "about",  "run",         "setup",      "files",    "client",           "nodes",
-        "env",    "restarts",    "cas",        "corrupts", "fsync_keeps_name", "max_clients",
-        "leader", "failover_ms", "warm_up_ms", "promises", "answers_within_ms"};
+    Words known{"about",
+                "run",
+                "setup",
+                "files",
+                "client",
+                "nodes",
+                "env",
+                "restarts",
+                "cas",
+                "corrupts",
+                "fsync_keeps_name",
+                "max_clients",
+                "leader",
+                "failover_ms",
+                "warm_up_ms",
+                "promises",
+                "answers_within_ms",
+                "actions"};
     std::int64_t count = 3;
     if (whole_.object() != nullptr) number("nodes", count, 1, kMostNodes);
     const Words nodes{"node-1", "node-2", "node-3", "node-4", "node-5", "node-6", "node-7"};
@@ -98,6 +113,7 @@ class SystemReader {
     system_.folders.push_back(folder_);
     for (int id = 1; id <= count; ++id) read_node(id);
     read_client();
+    read_actions();
     read_environment();
     read_promises();
     flag("restarts", system_.restarts);
@@ -153,6 +169,8 @@ class SystemReader {
     if (name == "id") return std::to_string(id);
     if (name == "data") return "/data";
     if (name == "address") return "127.0.1." + std::to_string(id);
+    if (subject_ != 0 && name == "subject") return value_of("id", subject_, at);
+    if (subject_ != 0 && name == "address:subject") return value_of("address", subject_, at);
     if (name == "addresses") return value_of("each:{address}", id, at);
     if (name.starts_with("address:")) {
       if (name.size() != 9 || name.back() < '1' || name.back() > '0' + count)
@@ -248,6 +266,35 @@ class SystemReader {
     }
   }
 
+  SystemCommand action_of(const JsonValue& value, int id, const Place& at) {
+    if (value.text() != nullptr) return command_of(*value.text(), id, at);
+    check_known(value, at, {"request"});
+    const JsonValue* const request = find(*value.object(), "request");
+    if (request == nullptr || request->text() == nullptr)
+      at.complain(R"(this must be a command, or {"request": TEXT})");
+    if (!system_.client.words.empty()) at.complain("a request needs a resp:// client");
+    return {{}, split_command(filled(*request->text(), id, at), at)};
+  }
+
+  void read_actions() {
+    const JsonValue* const all = given("actions");
+    if (all == nullptr) return;
+    if (all->object() == nullptr)
+      at_.key("actions").complain("this must be an object of names and commands");
+    const auto count = static_cast<int>(system_.nodes.size());
+    for (const auto& [name, value] : *all->object()) {
+      const Place at = at_.key("actions").key(name);
+      std::string checked;
+      read_value(name, at, reading::text(1, kLongestAction, TextForm::sentence), checked);
+      if (name == "add" || name == "promote" || name == "remove")
+        at.complain("the members of a system are fixed: quorate can't tell which programs vote");
+      for (int id = 1; id <= count; ++id)
+        for (subject_ = 1; subject_ <= count; ++subject_)
+          system_.nodes[id - 1].actions[name].push_back(action_of(value, id, at));
+    }
+    subject_ = 0;
+  }
+
   // LD_BIND_NOW moves the linker's work into the image from which each start begins.
   void read_environment() {
     std::map<std::string, std::string> all{
@@ -291,6 +338,7 @@ class SystemReader {
   const fs::path folder_;
   System system_;
   bool names_addresses_ = false;
+  int subject_ = 0;  // of the action that is being read
 };
 
 }  // namespace

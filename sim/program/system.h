@@ -21,7 +21,9 @@ struct System {
   struct Node {
     std::vector<SystemCommand> setup, run;
     std::map<std::string, std::string> files;  // by absolute path
-    std::string resp_host;                     // where resp:// clients reach it ...
+    // By name, one for each subject. One without a path is a request.
+    std::map<std::string, std::vector<SystemCommand>, std::less<>> actions;
+    std::string resp_host;  // where resp:// clients reach it ...
     std::uint16_t resp_port = 0;
   };
 

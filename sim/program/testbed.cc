@@ -3,9 +3,11 @@
 #include <sys/wait.h>
 
 #include <cstring>
+#include <deque>
 
 #include "sim/json/wording.h"
 #include "sim/program/cpu/processor.h"
+#include "sim/program/kernel/build_id.h"
 #include "sim/program/kernel/fresh_disk.h"
 #include "sim/program/scheduler.h"
 #include "sim/run/call_site.h"
@@ -20,8 +22,27 @@ constexpr Duration kLongestSetup = milliseconds(600'000);  // of one command
 struct SetupListener : Listener {
   using Listener::Listener;
   void exited(Party machine, const Exit& exit) override { ended.emplace(machine, exit); }
+  void printed(Party machine, std::string_view process, std::string_view line) override {
+    constexpr std::size_t kLines = 12;
+    Listener::printed(machine, process, line);
+    std::deque<std::string>& lines = output[machine];
+    lines.push_back(std::string(process) + "| " + reading::shown(line, 200));
+    if (lines.size() > kLines) lines.pop_front();
+  }
+
+  // There is no trace of a set-up, so its complaint has the machine's last lines.
+  CannotRun complaint(Party machine, const std::string& problem) {
+    std::string text = problem + hearsay.caveat() + '\n';
+    for (const std::string& line : output[machine]) text += "\n  " + line;
+    return CannotRun(text + '\n');
+  }
+  CannotRun complaint_of_exit(const char* when) {
+    hearsay.last_lines.clear();
+    return complaint(ended->first, when + hearsay.words_of(ended->first, ended->second));
+  }
 
   std::optional<std::pair<Party, Exit>> ended;
+  std::map<Party, std::deque<std::string>> output;
 };
 
 // Stops early when a command ends.
@@ -84,11 +105,6 @@ Kernel Testbed::warm_up(Hearsay& hearsay) {
   kernel.syncs_names_with_files = system.fsync_keeps_name;
   kernel.network.nodes = count;
   kernel.network.shares_localhost = system.shares_localhost;
-  const auto complain = [&](const char* when) {
-    return CannotRun(when +
-                     listener.hearsay.words_of(listener.ended->first, listener.ended->second) +
-                     listener.hearsay.caveat());
-  };
   for (Party node = 1; node <= count; ++node) {
     Machine& machine =
         kernel.add_machine(node, fresh_disk(host_name_of(node), count, system.folders));
@@ -98,8 +114,9 @@ Kernel Testbed::warm_up(Hearsay& hearsay) {
       launcher_.start(kernel, machine, {command.path, command.words, system.environment}, 0);
       run_until(kernel, listener, kernel.now() + kLongestSetup);
       if (!listener.ended)
-        throw CannotRun("the set-up of " + host_name_of(node) + " does not end: " + command.path);
-      if (listener.ended->second.status != 0) throw complain("in the set-up, ");
+        throw listener.complaint(
+            node, "the set-up of " + host_name_of(node) + " does not end: " + command.path);
+      if (listener.ended->second.status != 0) throw listener.complaint_of_exit("in the set-up, ");
       listener.ended.reset();
       kernel.kill_all(machine);
     }
@@ -108,7 +125,7 @@ Kernel Testbed::warm_up(Hearsay& hearsay) {
     const Time end = kernel.now() + milliseconds(system.warm_up_ms);
     for (Party node = 1; node <= count; ++node) start_node(kernel, node);
     run_until(kernel, listener, end);
-    if (listener.ended) throw complain("in the warm-up, ");
+    if (listener.ended) throw listener.complaint_of_exit("in the warm-up, ");
     kernel.agenda.now = end;
   }
   for (auto& [party, machine] : kernel.machines) machine.disk.sync_all(kernel.now());
@@ -131,6 +148,22 @@ Started Testbed::start_client(Kernel& kernel, Party client) {
   machine.pipes.clear();
   return launcher_.start(kernel, machine,
                          {system.client.path, system.client.words, system.environment}, 0);
+}
+
+void Testbed::start_action(Kernel& kernel, Party node, const SystemCommand& command) {
+  launcher_.start(kernel, kernel.machines.at(node),
+                  {command.path, command.words, system.environment}, Exit::kAction);
+}
+
+std::map<std::string, std::string> Testbed::build_ids(const Kernel& kernel) const {
+  std::set<std::string> paths;
+  launcher_.list_code(paths);
+  for (const auto& [party, machine] : kernel.machines)
+    for (const auto& [pid, process] : machine.processes)
+      if (process.space) list_code_in(process.space->regions(), paths);
+  std::map<std::string, std::string> ids;
+  for (const std::string& path : paths) ids[path] = build_id_of(*InstalledFile::at(path));
+  return ids;
 }
 
 }  // namespace quorate::sim::program

@@ -54,6 +54,9 @@ class Testbed {
   void start_node(Kernel& kernel, Party node);
   // On a machine that is new, or whose processes are gone.
   Started start_client(Kernel& kernel, Party client);
+  void start_action(Kernel& kernel, Party node, const SystemCommand& command);
+  // Of the programs that it has started or that run now, and of their libraries: by path.
+  std::map<std::string, std::string> build_ids(const Kernel& kernel) const;
 
   const System& system;
   const LinePattern leader_pattern;

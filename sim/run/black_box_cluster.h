@@ -42,6 +42,7 @@ class BlackBoxCluster : public Cluster, public Servers {
 
   const RunContext& run() const { return run_; }
   BlackBoxChecker& checker() { return checker_; }
+  const BlackBoxChecker& checker() const { return checker_; }
   // A message in the words of that node's code.
   std::string explain(NodeId node, std::string_view message) const;
   // A line of the trace and the picture. Requires a recorder.

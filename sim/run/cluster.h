@@ -4,6 +4,7 @@
 // then the clients, and calls clients_began().
 #pragma once
 
+#include <span>
 #include <string>
 #include <vector>
 
@@ -48,6 +49,8 @@ class Cluster {
   // For `explore`: adds what that node has done in its last turn, if a crash can follow right
   // after.
   virtual void add_moments(NodeId /*node*/, std::vector<After>& /*to*/) const {}
+  // For `explore`: times within the last step, if that has taken time, at which a fault may strike.
+  virtual std::span<const Time> instants() const { return {}; }
   // The run is over, and no check has objected. The nodes get no further turn.
   virtual void passed() {}
   // At the end.

@@ -251,8 +251,11 @@ void Runner::step_ended() {
 
 // One for each instant, and one for each thing that a node does for the first time.
 void Runner::list_openings() {
-  if (openings_.empty() || openings_.back().at != world_.now())
-    openings_.push_back({world_.now(), {}});
+  const auto add = [this](Time at) {
+    if (openings_.empty() || openings_.back().at < at) openings_.push_back({at, {}});
+  };
+  add(world_.now());
+  for (const Time at : cluster_->instants()) add(at);
   const NodeId node(last_.party);
   if (last_.kind != Happening::Kind::node_turn || !world_.is_up(node)) return;
   std::vector<After> moments;

@@ -139,9 +139,10 @@ void check_wake_ups(const std::vector<FaultEntry>& faults, const Place& at) {
 }
 
 // The other events show only to a reader of the protocol.
-void check_visible_events(const Scenario& scenario, const Place& at) {
-  const auto check = [](Moment did, const Place& place) {
-    const Words seen{"append", "sync", "ship", "reply", "election", "start", "action"};
+void check_visible_events(const Scenario& scenario, Features features, const Place& at) {
+  Words seen{"append", "sync", "ship", "reply", "election", "start", "action"};
+  if (has_all(features, kNamedFiles)) seen.emplace_back("truncation");
+  const auto check = [&](Moment did, const Place& place) {
     if (std::find(seen.begin(), seen.end(), to_text(did)) == seen.end())
       place.complain(in_quotes(to_text(did)) +
                      " can't be seen in these nodes (events: " + joined(seen) + ")");
@@ -155,7 +156,7 @@ void check_visible_events(const Scenario& scenario, const Place& at) {
   for (std::size_t i = 0; i < scenario.variations.size(); ++i) {
     Scenario alone;
     scenario.variations[i].apply(alone);
-    check_visible_events(alone, at.key("variations").item(i));
+    check_visible_events(alone, features, at.key("variations").item(i));
   }
 }
 
@@ -187,7 +188,7 @@ void check_sense(const ScenarioFormat& format, const Scenario& scenario, const P
   check_one_per_node(scenario.cluster.names.size(), scenario.cluster,
                      whole.key("cluster").key("names"));
   check_variations(scenario, whole.key("variations"));
-  if (!has_all(features, kRecords)) check_visible_events(scenario, whole);
+  if (!has_all(features, kRecords)) check_visible_events(scenario, features, whole);
 
   const NodeNames nodes(scenario);
   const Place operations = whole.key("workload").key("operations");

@@ -76,7 +76,9 @@ std::int64_t Call::clock_ns(int clock) const {
   switch (clock) {
     case CLOCK_REALTIME:
     case CLOCK_REALTIME_COARSE:
-    case CLOCK_TAI: return kEpochSeconds * kNsPerSecond + 1000 * shown.us();
+    case CLOCK_TAI:
+      return kEpochSeconds * kNsPerSecond +
+             1000 * (shown + kernel.surroundings().wall_step(machine.party)).us();
     case CLOCK_MONOTONIC:
     case CLOCK_MONOTONIC_RAW:
     case CLOCK_MONOTONIC_COARSE:

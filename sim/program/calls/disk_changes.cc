@@ -40,6 +40,7 @@ void write_to_disk(Call& call, InodeId file, std::uint64_t offset, std::string_v
 
 void resize_on_disk(Call& call, InodeId file, std::uint64_t size) {
   require(size < std::uint64_t{1} << 44, EFBIG);
+  if (size < call.disk.at(file).data.size()) call.did(Moment::truncation);
   call.disk.resize(file, size, call.now());
   if (call.is_traced())
     call.note("sets the size of " + call.disk.path_of(file) + " to " + reports::grouped(size));

@@ -123,8 +123,8 @@ long put_status(const Call& call, Address to, FileRef file) {
     status.st_ino = file.inode;
     status.st_nlink = inode.links;
     status.st_uid = status.st_gid = kUser;
-    status.st_mtim = timespec_of(1000 * call.machine.clock_at(inode.modified_at).us());
-    status.st_mtim.tv_sec += kEpochSeconds;
+    status.st_mtim = timespec_of(
+        1000 * (kEpochSeconds * 1'000'000 + call.machine.clock_at(inode.modified_at).us()));
   }
   status.st_atim = status.st_ctim = status.st_mtim;
   return call.put(to, status);

@@ -74,6 +74,7 @@ long sys_unlinkat(Call& call, int directory, Path path, int flags) {
   if (call.is_traced()) call.note("removes " + path_in(call, found));
   call.disk.unlink(found.directory.inode, found.name, call.now());
   call.did(Moment::append);
+  call.did(Moment::truncation);
   return 0;
 }
 long sys_unlink(Call& call, Path path) { return sys_unlinkat(call, AT_FDCWD, path, 0); }
@@ -102,6 +103,7 @@ long sys_renameat2(Call& call, int old_directory, Path old_path, int directory, 
   if (call.is_traced()) call.note("renames " + path_in(call, from) + " to " + path_in(call, to));
   call.disk.rename(from.directory.inode, from.name, to.directory.inode, to.name, call.now());
   call.did(Moment::append);
+  call.did(Moment::truncation);
   return 0;
 }
 long sys_renameat(Call& call, int old_directory, Path old_path, int directory, Path path) {

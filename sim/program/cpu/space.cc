@@ -69,6 +69,12 @@ void save_pages(Address begin, const Region& region, std::vector<Image::Pages>& 
 
 }  // namespace
 
+void list_code_in(const Regions& regions, std::set<std::string>& to) {
+  for (const auto& [at, region] : regions)
+    if ((region.protection & PROT_EXEC) != 0 && region.shared == 0 && !region.path.empty())
+      to.insert(region.path);
+}
+
 Space::Space(Window window, Mechanics mechanics)
     : heap_end(window.heap()), window_(window), mechanics_(mechanics) {
   if (mechanics.shares_process) {

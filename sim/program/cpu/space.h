@@ -7,6 +7,7 @@
 
 #include <map>
 #include <memory>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -30,6 +31,9 @@ struct Region {
   std::uint64_t version = 0;  // differs after each change that is not a write by the program
 };
 using Regions = std::map<Address, Region>;
+
+// Adds the paths of the real files whose code is mapped.
+void list_code_in(const Regions& regions, std::set<std::string>& to);
 
 // A space as it was at one moment. What its shared regions hold is not a part of it.
 struct Image {

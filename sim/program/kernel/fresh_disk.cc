@@ -73,16 +73,6 @@ Inode& make_directory(FileSystem& disk, std::string_view path) {
   return disk.edit(make_path(disk, path, S_IFDIR | 0755));
 }
 
-void show_folder(FileSystem& disk, const std::string& folder) {
-  const InstalledFile* real = &InstalledFile::root();
-  for (std::size_t at = 1; real != nullptr && at < folder.size();) {
-    const std::string name = folder.substr(at, folder.find('/', at) - at);
-    real = real->find(name);
-    at += name.size() + 1;
-  }
-  make_directory(disk, folder).under = real;
-}
-
 }  // namespace
 
 FileSystem fresh_disk(const std::string& host_name, std::uint32_t nodes,
@@ -105,7 +95,8 @@ FileSystem fresh_disk(const std::string& host_name, std::uint32_t nodes,
   for (const std::string& folder : folders) {
     const std::string top = folder.substr(1, folder.find('/', 1) - 1);
     const Inode::Entries& own = disk.at(FileSystem::kRoot).entries;
-    if (own.contains(top) && disk.at(own.at(top)).under == nullptr) show_folder(disk, folder);
+    if (own.contains(top) && disk.at(own.at(top)).under == nullptr)
+      make_directory(disk, folder).under = InstalledFile::at(folder);
   }
   disk.sync_all({});
   return disk;

@@ -4,6 +4,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <cstring>
 #include <filesystem>
 
 #include "core/base/fd.h"
@@ -39,6 +40,16 @@ const InstalledFile& InstalledFile::root() {
   return *kRoot;
 }
 
+const InstalledFile* InstalledFile::at(std::string_view path) {
+  const InstalledFile* file = &root();
+  while (file != nullptr && path.size() > 1) {
+    const std::string_view name = path.substr(1, path.find('/', 1) - 1);
+    file = file->find(name);
+    path.remove_prefix(name.size() + 1);
+  }
+  return file;
+}
+
 const InstalledFile* InstalledFile::find(std::string_view name) const {
   auto known = entries_.find(name);
   if (known == entries_.end())
@@ -60,6 +71,12 @@ std::size_t InstalledFile::read(std::uint64_t offset, std::span<char> to) const 
   const ssize_t count = ::pread(file.get(), to.data(), to.size(), offset);
   require(count >= 0, EIO);
   return count;
+}
+
+std::vector<Elf64_Phdr> InstalledFile::segments() const {
+  const auto header = items<Elf64_Ehdr>(0, 1);
+  if (header.empty() || std::memcmp(header[0].e_ident, ELFMAG, SELFMAG) != 0) return {};
+  return items<Elf64_Phdr>(header[0].e_phoff, header[0].e_phnum);
 }
 
 }  // namespace quorate::sim::program

@@ -3,12 +3,16 @@
 // Only regular files, directories and symbolic links are there. They stay until the process ends.
 #pragma once
 
+#include <elf.h>
+
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <memory>
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace quorate::sim::program {
 
@@ -17,12 +21,24 @@ class InstalledFile {
   using Entries = std::map<std::string, std::unique_ptr<InstalledFile>, std::less<>>;
 
   static const InstalledFile& root();
+  // By an absolute path without symbolic links. Null: there is none.
+  static const InstalledFile* at(std::string_view path);
   // Of a directory. Null: there is none of that name.
   const InstalledFile* find(std::string_view name) const;
   // Of a directory: all of them. Skip those that are null.
   const Entries& entries() const;
   // Of a regular file. Returns how many bytes there were. Throws CallFails.
   std::size_t read(std::uint64_t offset, std::span<char> to) const;
+  // As many of them as the file has. Throws CallFails.
+  template <class Item>
+  std::vector<Item> items(std::uint64_t offset, std::uint64_t count) const {
+    std::vector<Item> all(std::min(count, size / sizeof(Item)));
+    all.resize(read(offset, {reinterpret_cast<char*>(all.data()), all.size() * sizeof(Item)}) /
+               sizeof(Item));
+    return all;
+  }
+  // Empty unless it is an ELF file. Throws CallFails.
+  std::vector<Elf64_Phdr> segments() const;
 
   std::string path;  // without symbolic links; empty for the root
   std::uint32_t mode = 0;

@@ -4,6 +4,7 @@ kernel_hot_sources = files(
   'network.cc',
 )
 kernel_sources = files(
+  'build_id.cc',
   'contents.cc',
   'file_system.cc',
   'fresh_disk.cc',

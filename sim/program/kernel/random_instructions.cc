@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <csignal>
-#include <cstring>
 
 #include "sim/program/cpu/instruction_length.h"
 #include "sim/program/kernel/errors.h"
@@ -13,18 +12,10 @@ namespace quorate::sim::program {
 
 namespace {
 
-template <class Item>
-std::vector<Item> items_of(const InstalledFile& file, std::uint64_t offset, std::uint64_t count) {
-  std::vector<Item> items(std::min(count, file.size / sizeof(Item)));
-  const std::span bytes(reinterpret_cast<char*>(items.data()), items.size() * sizeof(Item));
-  items.resize(file.read(offset, bytes) / sizeof(Item));
-  return items;
-}
-
 // The addresses at which functions begin, in order, from the table in .eh_frame_hdr.
 std::vector<Address> function_starts(const InstalledFile& file, const Elf64_Phdr& table) {
   constexpr std::int32_t kUsualEncodings = 0x3b031b01;
-  const auto words = items_of<std::int32_t>(file, table.p_offset, table.p_filesz / 4);
+  const auto words = file.items<std::int32_t>(table.p_offset, table.p_filesz / 4);
   std::vector<Address> starts;
   for (std::size_t i = 3; i < words.size() && words[0] == kUsualEncodings; i += 2)
     starts.push_back(table.p_vaddr + words[i]);
@@ -35,7 +26,7 @@ std::vector<Address> function_starts(const InstalledFile& file, const Elf64_Phdr
 void find_in_segment(const InstalledFile& file, const Elf64_Phdr& segment,
                      const std::vector<Address>& starts, std::vector<std::uint64_t>& to) {
   constexpr std::size_t kLongestFunction = 1 << 16;
-  const auto code = items_of<std::uint8_t>(file, segment.p_offset, segment.p_filesz);
+  const auto code = file.items<std::uint8_t>(segment.p_offset, segment.p_filesz);
   const std::string_view text(reinterpret_cast<const char*>(code.data()), code.size());
   for (std::size_t at = 0; (at = text.find('\xc7', at + 1)) < text.size() - 1;) {
     if (code[at - 1] != 0x0f || code[at + 1] < 0xf0) continue;
@@ -53,9 +44,7 @@ void find_in_segment(const InstalledFile& file, const Elf64_Phdr& segment,
 }
 
 std::vector<std::uint64_t> find_in_file(const InstalledFile& file) {
-  const auto header = items_of<Elf64_Ehdr>(file, 0, 1);
-  if (header.empty() || std::memcmp(header[0].e_ident, ELFMAG, SELFMAG) != 0) return {};
-  const auto segments = items_of<Elf64_Phdr>(file, header[0].e_phoff, header[0].e_phnum);
+  const std::vector<Elf64_Phdr> segments = file.segments();
   const auto table =
       std::ranges::find(segments, std::uint32_t{PT_GNU_EH_FRAME}, &Elf64_Phdr::p_type);
   if (table == segments.end()) return {};
@@ -79,12 +68,7 @@ std::uint64_t& register_of(Registers& all, unsigned number) {
 bool is_replaced(const Space& space, Address opcode) {
   const auto region = space.region_at(opcode);
   if (region == space.regions().end()) return false;
-  const InstalledFile* file = &InstalledFile::root();
-  for (std::string_view rest = region->second.path; file != nullptr && !rest.empty();) {
-    const std::string_view name = rest.substr(1, rest.find('/', 1) - 1);
-    file = file->find(name);
-    rest.remove_prefix(name.size() + 1);
-  }
+  const InstalledFile* const file = InstalledFile::at(region->second.path);
   return file != nullptr && !file->path.empty() &&
          std::ranges::binary_search(random_instructions_in(*file),
                                     region->second.offset + (opcode - region->first));

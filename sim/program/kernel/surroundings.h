@@ -17,7 +17,9 @@ namespace quorate::sim::program {
 
 // How a command has ended by itself.
 struct Exit {
-  int command = 0;   // its place among those that the machine has started
+  static constexpr int kAction = -1;
+
+  int command = 0;   // its place among the machine's commands, or kAction
   int status = 0;    // as wait() gives it
   std::string name;  // of its process
 };
@@ -46,7 +48,10 @@ class Surroundings {
   // ---- processors
 
   virtual Time paused_until(Party /*machine*/) const { return {}; }
-  // Moment::append: it has changed a file or a name. Moment::sync: a sync is complete.
+  // How far its wall clock has been set.
+  virtual Duration wall_step(Party /*machine*/) const { return {}; }
+  // Moment::append: it has changed a file or a name. Moment::truncation, besides: it has renamed,
+  // removed or shortened a file. Moment::sync: a sync is complete.
   virtual void did(Party /*machine*/, Moment /*what*/) {}
   // Whether a machine whose time has run ahead to `at` must let others act before its next call.
   virtual bool interrupts(Time /*at*/) const { return false; }

@@ -1,0 +1,30 @@
+#include "sim/program/kernel/build_id.h"
+
+#include "reports/words.h"
+#include "sim/world/digest.h"
+
+namespace quorate::sim::program {
+
+std::string build_id_of(const InstalledFile& file) {
+  const auto padded = [](std::uint64_t size) { return (size + 3) / 4 * 4; };
+  for (const Elf64_Phdr& segment : file.segments()) {
+    if (segment.p_type != PT_NOTE) continue;
+    for (std::uint64_t at = segment.p_offset; at < segment.p_offset + segment.p_filesz;) {
+      const std::vector<Elf64_Nhdr> note = file.items<Elf64_Nhdr>(at, 1);
+      if (note.empty()) break;
+      const std::uint64_t text_at = at + sizeof note[0] + padded(note[0].n_namesz);
+      at = text_at + padded(note[0].n_descsz);
+      if (note[0].n_type != NT_GNU_BUILD_ID || note[0].n_namesz != sizeof ELF_NOTE_GNU) continue;
+      std::string id;
+      for (const std::uint8_t byte : file.items<std::uint8_t>(text_at, note[0].n_descsz))
+        id += reports::hex16(byte).substr(14);
+      return id;
+    }
+  }
+  const std::vector<char> bytes = file.items<char>(0, file.size);
+  Digest digest;
+  digest.add(as_bytes({bytes.data(), bytes.size()}));
+  return "digest " + reports::hex16(digest.value());
+}
+
+}  // namespace quorate::sim::program
