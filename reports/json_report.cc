@@ -72,6 +72,7 @@ void map_replay(const JsonMapping& json, ReplayResult& run) {
   json["not_judged"].text_or_null(run.not_judged);
   json["probes"].list(run.probes, map_probe);
   json["violations"].list(run.violations, map_violation);
+  if (json.has("build_ids", !run.build_ids.empty())) json["build_ids"].texts(run.build_ids);
   json.derived("trace", JsonList());
   json["repro"].text(run.repro);
   json["shrink"].text_or_null(run.shrink);

@@ -87,6 +87,7 @@ struct ReplayResult {
   std::string explain = {};     // the command that says why it fails
   std::optional<Why> why = {};  // when asked for
   std::string page = {};        // the file that shows it; empty: none does
+  std::vector<std::string> build_ids = {};  // as in sim/check/coverage.h
 
   bool is_given_up() const { return violations.empty() && not_judged == kTooLong; }
 };

@@ -23,8 +23,11 @@ std::string reached_of(std::size_t all, std::size_t missed) {
 class SweepText {
  public:
   SweepText(const SweepResult& sweep, TextOptions options) : sweep_(sweep), options_(options) {
-    for (const Probe& probe : sweep.probes)
+    for (const Probe& probe : sweep.probes) {
       if (probe.count == 0) unreached_probes_.push_back(probe.name);
+      if (probe.name.starts_with(kMissingCall))
+        missing_calls_.push_back(probe.name.substr(kMissingCall.size()));
+    }
     for (const FaultPair& pair : sweep.fault_pairs)
       if (pair.runs == 0) unmet_pairs_.push_back(pair.one + '+' + pair.other);
     for (const SweptScenario& scenario : sweep.scenarios)
@@ -35,6 +38,7 @@ class SweepText {
   std::string whole() const {
     return rows() + totals() + (options_.details ? details() : "") +
            untested_text(sweep_, options_.columns) + not_looked_at() +
+           listed("Calls that failed because the simulator lacks them", missing_calls_) +
            listed("Far more costly than the rest", costly_texts(sweep_)) + failures() +
            kept_stories() + kept() + objections() + '\n' + verdict();
   }
@@ -132,8 +136,8 @@ class SweepText {
     std::uint64_t not_run = 0;
     for (const SweptScenario& scenario : sweep_.scenarios) not_run += scenario.runs == 0;
     if (folds_rows() && not_run > 0) table.row("not run", counted(not_run, "scenario"));
-    if (!sweep_.probes.empty())
-      table.row("probes", reached_of(sweep_.probes.size(), unreached_probes_.size()) + " reached");
+    if (const std::size_t probes = sweep_.probes.size() - missing_calls_.size(); probes > 0)
+      table.row("probes", reached_of(probes, unreached_probes_.size()) + " reached");
     if (!sweep_.fault_pairs.empty())
       table.row("faults", reached_of(sweep_.fault_pairs.size(), unmet_pairs_.size()) +
                               " pairs of kinds met in one run");
@@ -241,6 +245,7 @@ class SweepText {
   const SweepResult& sweep_;
   TextOptions options_;
   std::vector<std::string> unreached_probes_, unmet_pairs_, idle_faults_;
+  std::vector<std::string> missing_calls_;
 };
 
 }  // namespace

@@ -49,7 +49,8 @@ void write_text(std::ostream& out, const ReplayResult& run, TextOptions options)
   if (run.is_given_up()) text = painted("INCONCLUSIVE", Paint::bad, options.colour);
   text += ": " + printable(run.scenario) + ", seed " + std::to_string(run.seed) + '\n';
   text += wrapped(printable(run.about), 2, options.columns) + '\n' + figures_of(run) +
-          reached_by(run) + untested_text(run, options.columns);
+          reached_by(run) + listed("Build ids", run.build_ids) +
+          untested_text(run, options.columns);
   if (!run.violations.empty()) text += '\n' + violation_text(run);
   put(out, text);
 }

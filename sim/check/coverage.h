@@ -19,8 +19,8 @@ struct Coverage {
   std::map<std::string, Requests> requests;      // by their first word
   // A sentence each. A sweep reports those that all its runs have in common.
   std::vector<std::string> not_looked_at;
-  // Of a failed run of programs: the code that has run, by path.
-  std::map<std::string, std::string> build_ids;
+  // Of a failed run of programs: "ID PATH" for each program and library.
+  std::vector<std::string> build_ids;
 };
 
 }  // namespace quorate::sim

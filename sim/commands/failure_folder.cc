@@ -32,7 +32,8 @@ FailureFile file_of(const reports::Failure& failure, const reports::SweepResult&
           .commit = result.commit,
           .version = result.version,
           .is_rare = was_rare(failure, result),
-          .shrunk = failure.shrunk};
+          .shrunk = failure.shrunk,
+          .build_ids = failure.first ? failure.first->build_ids : std::vector<std::string>()};
 }
 
 // What a file that is there already should hold after this sweep.

@@ -8,7 +8,7 @@ TEST_CASE("examples: the lesson's solution passes, and a sweep finds each of its
   programs.compile("lesson", "examples/lesson.c", "-O1");
   programs.copy_example("lesson.json");
   CHECK(programs.run("$Q sweep --system lesson.json --seeds 30") == 0);
-  CHECK(programs.says("passed: 270 runs"));
+  CHECK(programs.says("passed: 300 runs"));
   for (const auto& [mistake, scenario, check] :
        {std::array<const char*, 3>{"hasty", "leader_gone", "always_keeps_writes"},
         {"counts_crc", "leader_gone", "always_keeps_writes"},
@@ -18,6 +18,23 @@ TEST_CASE("examples: the lesson's solution passes, and a sweep finds each of its
                        "/' lesson.json >wrong.json && $Q sweep --system wrong.json " + scenario) ==
           1);
     CHECK(programs.says(check));
+  }
+}
+
+TEST_CASE("examples: libraft survives neither a crash in its bootstrap nor one in a truncation") {
+  Programs programs;
+  if (programs.run("test -f /usr/include/raft/uv.h && test -f /usr/include/uv.h") != 0) {
+    MESSAGE("skipped: libraft-dev or libuv1-dev is not installed");
+    return;
+  }
+  programs.compile("libraft", "examples/libraft.c", "-lraft -luv");
+  programs.copy_example("libraft.json");
+  REQUIRE(programs.run("sed 's/{addresses}/& careful/' libraft.json >careful.json") == 0);
+  for (const auto& [scenario, sentence] : {std::pair{"early_crashes", "no change succeeds"},
+                                           {"crashes_in_repairs", "unexpected closed segment"}}) {
+    CHECK(programs.run("$Q sweep --system libraft.json --seeds 300 " + std::string(scenario)) == 1);
+    CHECK(programs.says(sentence));
+    CHECK(programs.run("$Q sweep --system careful.json --seeds 20 " + std::string(scenario)) == 0);
   }
 }
 

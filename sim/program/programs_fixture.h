@@ -22,11 +22,36 @@ class Programs : public Shell {
     REQUIRE_MESSAGE(code == 0, err);
   }
   void compile_main(const std::string& body) {
-    write("node.c",
-          "#define _GNU_SOURCE\n#include <fcntl.h>\n#include <stdio.h>\n#include <stdlib.h>\n"
-          "#include <unistd.h>\nint main(int argc, char** argv) {" +
-              body + "}\n");
+    std::string text = "#define _GNU_SOURCE\n";
+    for (const std::string header :
+         {"arpa/inet", "fcntl", "stdio", "stdlib", "string", "sys/mman", "time", "unistd"})
+      text += "#include <" + header + ".h>\n";
+    write("node.c", text + "int main(int argc, char** argv) {" + body + "}\n");
     compile("node", "node.c");
+  }
+  // One node that stores nothing. `on_request` sees `in`, and may change `answer` from OK.
+  void make_server(const std::string& at_start, const std::string& on_request,
+                   const std::string& more_keys = "") {
+    compile_main(at_start + R"(
+      const int listener = socket(AF_INET, SOCK_STREAM, 0);
+      bind(listener, &(struct sockaddr_in){AF_INET, htons(6379)}, sizeof(struct sockaddr_in));
+      for (listen(listener, 9);;) {
+        const int client = accept(listener, 0, 0);
+        for (char in[99] = ""; recv(client, in, 98, 0) > 0; memset(in, 0, 99)) {
+          const char* answer = "+OK\r\n";)" +
+                 on_request + R"(;
+          send(client, answer, strlen(answer), MSG_NOSIGNAL);
+        }
+        close(client);
+      })");
+    write("system.json",
+          R"({"nodes": 1, "run": "./node", "client": "resp://{address}:6379")" + more_keys + '}');
+  }
+  // Writes s.json: a few writes that arrive in one piece.
+  void write_scenario(const std::string& faults) {
+    write("s.json", R"({"about": "A test.", "network": {"split_percent": 0},
+        "workload": {"writes": 5, "think_us": 10000}, "faults": [)" +
+                        faults + "]}");
   }
   void copy_example(const std::string& name) {
     REQUIRE(run("cp '" QUORATE_SOURCE_ROOT "/sim/program/examples/" + name + "' .") == 0);

@@ -70,6 +70,76 @@ TEST_CASE("programs: a crash is a violation, with the last line and the files") 
   CHECK(programs.text_of("kept/node-1/left") == "behind");
 }
 
+TEST_CASE(
+    "programs: a kept failure has the build ids, and a sweep names calls that few runs miss") {
+  Programs programs;
+  programs.make_server(R"(
+    if (access("began", F_OK) == 0) return syscall(101, 0);
+    creat("began", 0644);)",
+                       "");
+  programs.compile("node", "node.c", "-Wl,--build-id=0x0123abcd");
+  programs.write_scenario("");
+  REQUIRE(programs.run("mv s.json plain.json") == 0);
+  programs.write_scenario(
+      R"({"at_ms": 5, "fault": "crash", "kills": true, "node": "node-1", "restart_after_ms": 1})");
+  CHECK(programs.run("$Q sweep plain.json s.json --system system.json --seeds 2 --failures f "
+                     "--sarif f.sarif") == 1);
+  CHECK(programs.says("the simulator lacks them:\n  ptrace\n"));
+  CHECK(programs.text_of("f.sarif").find("system.json\"") != std::string::npos);
+  programs.run("cat f/*.json");
+  CHECK(programs.says("\"0123abcd /"));
+  CHECK(programs.says("/libc.so"));
+}
+
+TEST_CASE("programs: each run begins with the shared memory that the warm-up has left") {
+  Programs programs;
+  programs.make_server(R"(
+    volatile int* const shared = mmap(0, 4, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANON, -1, 0);
+    for (int own = 0, is_child = fork() == 0; is_child; usleep(1000))
+      if (++*shared != ++own) kill(getppid(), 9);)",
+                       "if (*shared == 0) abort()", R"(, "warm_up_ms": 10)");
+  programs.write_scenario("");
+  CHECK(programs.run("$Q sweep s.json --system system.json --seeds 4 --jobs 1") == 0);
+}
+
+TEST_CASE("programs: a node may refuse all work after an error of its disk, but not without one") {
+  Programs programs;
+  programs.write_scenario(R"({"at_ms": 5, "fault": "fail_sync", "node": "node-1"})");
+  for (const auto& [breaks, code] : {std::pair{"fsync(file) != 0", 0}, {"++count > 2", 1}}) {
+    programs.make_server(R"(int file = creat("log", 0644), count = 0, is_broken = 0;)",
+                         "if (is_broken |= " + std::string(breaks) + R"() answer = "-NO\r\n")");
+    CHECK(programs.run("$Q replay s.json --system system.json --trace") == code);
+    CHECK(programs.says(code == 0 ? "is stopped by an operator" : "eventually_serves"));
+  }
+}
+
+TEST_CASE("programs: an action is a command or a request, and a wall clock can step") {
+  Programs programs;
+  // It closes each connection after one request, so that the operator's gets its turn.
+  programs.make_server("", R"(
+    shutdown(client, SHUT_RD);
+    if (strstr(in, "SAVE")) printf("saves on day %ld\n", time(0) / 86400), answer = "-BUSY\r\n";)",
+                       R"(, "actions": {"greet": "echo {id} greets {address:subject}",
+                                        "snapshot": {"request": "SAVE now"}})");
+  programs.write_scenario(R"(
+      {"at_ms": 1, "fault": "clock_step", "node": "node-1", "by_us": 5000, "back": true},
+      {"at_ms": 2, "fault": "action", "name": "greet", "node": "node-1"},
+      {"at_ms": 3, "fault": "action", "name": "snapshot", "node": "node-1"})");
+  CHECK(programs.run("$Q replay s.json --system system.json --trace") == 0);
+  CHECK(programs.says("echo| 1 greets 127.0.1.1"));
+  CHECK(programs.says("saves on day 20453"));  // the last one of 2025
+  CHECK(programs.says("the operator's SAVE gets BUSY"));
+}
+
+TEST_CASE("programs: explore tries a crash between two calls of one turn") {
+  Programs programs;
+  programs.make_server(R"(if (access("half", F_OK) == 0) abort();)",
+                       R"(close(creat("half", 0644)); unlink("half"))");
+  programs.write_scenario("");
+  CHECK(programs.run("$Q explore s.json --system system.json --only crash") == 1);
+  CHECK(programs.says("always_alive"));
+}
+
 TEST_CASE("programs: nothing real can be written") {
   Programs programs;
   programs.compile_main(R"(
@@ -90,6 +160,14 @@ TEST_CASE("programs: one that can't run gets a sentence and exit code 4") {
   }
 }
 
+TEST_CASE("programs: a set-up that fails is shown with its last lines") {
+  Programs programs;
+  programs.make_server("", "", R"(, "setup": "sh -c 'echo the cause; echo giving up; exit 3'")");
+  CHECK(programs.run("$Q sweep --system system.json") == 4);
+  CHECK(programs.says("in the set-up, sh on node-1 has exited with code 3"));
+  CHECK(programs.says("sh| the cause\n"));
+}
+
 TEST_CASE("programs: a system that confirms no write, or is wrongly described, is bad input") {
   Programs programs;
   programs.compile_main("pause();");
@@ -100,6 +178,7 @@ TEST_CASE("programs: a system that confirms no write, or is wrongly described, i
         {R"("run": "./none", "client": "x")", "no executable file"},
         {R"("run": "./node {address:4}", "client": "x")", "the nodes are 1 to 3"},
         {R"("run": "./node", "client": "http://x")", "only resp://"},
+        {R"("run": "./node", "client": "./node", "actions": {"add": "./node"})", "are fixed"},
         {R"("run": "./node", "client": "./node", "leader": "(")", "regular expression"}}) {
     programs.write("system.json", '{' + std::string(keys) + '}');
     CHECK(programs.run("$Q sweep --system system.json") == 2);

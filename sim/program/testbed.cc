@@ -2,6 +2,7 @@
 
 #include <sys/wait.h>
 
+#include <algorithm>
 #include <cstring>
 #include <deque>
 
@@ -18,6 +19,9 @@ namespace quorate::sim::program {
 namespace {
 
 constexpr Duration kLongestSetup = milliseconds(600'000);  // of one command
+// As sanitizers and Go begin them.
+constexpr std::array kCauses{"SUMMARY: ", "panic: ", "fatal error: "};
+constexpr int kLongestDump = 2000;  // lines
 
 struct SetupListener : Listener {
   using Listener::Listener;
@@ -62,7 +66,7 @@ std::string Hearsay::words_of(Party machine, const Exit& exit) const {
               ? " has exited with code " + std::to_string(WEXITSTATUS(exit.status))
               : " was ended by signal " + std::to_string(exit.status) + " (" +
                     ::strsignal(exit.status) + ')') +
-         (last == last_lines.end() ? "" : "; its last line: " + reading::shown(last->second, 200));
+         (last == last_lines.end() ? "" : "; it has said: " + reading::shown(last->second.text, 200));
 }
 
 std::string Hearsay::caveat() const {
@@ -73,8 +77,15 @@ std::string Hearsay::caveat() const {
 
 void Listener::printed(Party machine, std::string_view /*process*/, std::string_view line) {
   if (line.find_first_not_of("= \t\r") == line.npos) return;
-  const std::string& kept = hearsay.last_lines[machine] = line;
-  if (!is_client(machine) && leader_.is_in(kept)) hearsay.leads(NodeId(machine));
+  if (!is_client(machine) && leader_.is_in(std::string(line))) hearsay.leads(NodeId(machine));
+  Hearsay::LastLine& last = hearsay.last_lines[machine];
+  const bool is_cause = std::ranges::any_of(kCauses, [&](auto one) { return line.starts_with(one); });
+  if (!is_cause && last.stays_for > 0) {
+    --last.stays_for;
+    return;
+  }
+  last.text = line;
+  last.stays_for = is_cause ? kLongestDump : 0;
 }
 
 Testbed::Testbed(const System& of, Mechanics mechanics)
@@ -155,14 +166,16 @@ void Testbed::start_action(Kernel& kernel, Party node, const SystemCommand& comm
                   {command.path, command.words, system.environment}, Exit::kAction);
 }
 
-std::map<std::string, std::string> Testbed::build_ids(const Kernel& kernel) const {
+std::vector<std::string> Testbed::build_ids(const Kernel& kernel) const {
   std::set<std::string> paths;
   launcher_.list_code(paths);
   for (const auto& [party, machine] : kernel.machines)
     for (const auto& [pid, process] : machine.processes)
       if (process.space) list_code_in(process.space->regions(), paths);
-  std::map<std::string, std::string> ids;
-  for (const std::string& path : paths) ids[path] = build_id_of(*InstalledFile::at(path));
+  std::vector<std::string> ids;
+  ids.reserve(paths.size());
+  for (const std::string& path : paths)
+    ids.push_back(build_id_of(*InstalledFile::at(path)) + ' ' + path);
   return ids;
 }
 

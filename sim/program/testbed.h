@@ -18,11 +18,16 @@ namespace quorate::sim::program {
 struct Hearsay {
   NodeId leader;           // the last to print the system's `leader`, or to confirm a write
   std::uint64_t term = 0;  // counts the changes of that
-  std::map<Party, std::string> last_lines;
+  // Of each machine. One that names the cause of a crash stays through the dump that follows it.
+  struct LastLine {
+    std::string text;
+    int stays_for = 0;  // further lines
+  };
+  std::map<Party, LastLine> last_lines;
   std::set<std::string> missing;  // calls
 
   void leads(NodeId node) { term += std::exchange(leader, node) != node ? 1 : 0; }
-  // "redis-server on node-1 has exited with code 1; its last line: ..."
+  // "redis-server on node-1 has exited with code 1; it has said: ..."
   std::string words_of(Party machine, const Exit& exit) const;
   // "; it has asked for ...", or empty.
   std::string caveat() const;
@@ -55,8 +60,8 @@ class Testbed {
   // On a machine that is new, or whose processes are gone.
   Started start_client(Kernel& kernel, Party client);
   void start_action(Kernel& kernel, Party node, const SystemCommand& command);
-  // Of the programs that it has started or that run now, and of their libraries: by path.
-  std::map<std::string, std::string> build_ids(const Kernel& kernel) const;
+  // Of the programs that it has started or that run now, and of their libraries: "ID PATH".
+  std::vector<std::string> build_ids(const Kernel& kernel) const;
 
   const System& system;
   const LinePattern leader_pattern;

@@ -47,6 +47,7 @@ void add_figures(const NodeKind& kind, const Scenario& scenario, const RunResult
   result.answers = {run.answers.ok, run.answers.timeout, run.answers.error, run.answers.lost};
   result.not_judged = run.not_judged;
   result.history_lines = run.history;
+  result.build_ids = run.coverage.build_ids;
   for (std::size_t i = 0; i < run.coverage.probe_counts.size(); ++i)
     if (const std::uint64_t count = run.coverage.probe_counts[i]; count > 0)
       result.probes.push_back({std::string(kind.counted_probes()[i]), count});

@@ -20,6 +20,7 @@ void map_failure_file(const JsonMapping& json, FailureFile& file) {
   if (json.has("mistake", !file.mistake.empty())) json["mistake"].text(file.mistake);
   if (json.has("commit", !file.commit.empty())) json["commit"].text(file.commit);
   if (json.has("version", !file.version.empty())) json["version"].text(file.version);
+  if (json.has("build_ids", !file.build_ids.empty())) json["build_ids"].texts(file.build_ids);
   if (json.has("mended")) json["mended"].flag(file.is_mended);
   if (json.has("rare", file.is_rare)) json["rare"].flag(file.is_rare);
   if (json.has("shrunk", !file.shrunk.empty()))
@@ -43,6 +44,7 @@ std::string failure_file_text(const FailureFile& file) {
   for (std::string* text :
        {&plain.check, &plain.place, &plain.scenario, &plain.mistake, &plain.commit, &plain.version})
     *text = reports::printable(*text);
+  for (std::string& id : plain.build_ids) id = reports::printable(id);
   return reading::json_text(mapped_json(plain, map_failure_file));
 }
 

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace quorate::sim {
 
@@ -18,6 +19,7 @@ struct FailureFile {
   bool is_mended = false;  // the last sweep could not make it fail
   bool is_rare = false;    // see nearby.h
   std::string shrunk;      // the text of a scenario; may be empty
+  std::vector<std::string> build_ids = {};  // of programs, when it was found
   friend bool operator==(const FailureFile&, const FailureFile&) = default;
 };
 

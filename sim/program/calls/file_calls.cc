@@ -284,6 +284,11 @@ long sys_sync(Call& call) {
   return 0;
 }
 
+long sys_syncfs(Call& call, int descriptor) {
+  call.file(descriptor);
+  return sys_sync(call);
+}
+
 // It makes nothing durable, as its manual says.
 long sys_sync_file_range(Call& call, int descriptor) {
   call.file_as<DiskFile>(descriptor, ESPIPE);
@@ -311,7 +316,7 @@ CallRows file_calls() {
           row<sys_fsync>(SYS_fsync),
           row<sys_fsync>(SYS_fdatasync),
           row<sys_sync>(SYS_sync),
-          row<sys_sync>(SYS_syncfs),
+          row<sys_syncfs>(SYS_syncfs),
           row<sys_sync_file_range>(SYS_sync_file_range),
           row<sys_sync_file_range>(SYS_fadvise64),
           row<sys_sync_file_range>(SYS_readahead),

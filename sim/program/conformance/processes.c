@@ -5,6 +5,7 @@
 #include <setjmp.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
+#include <sys/shm.h>
 #include <sys/signalfd.h>
 #include <sys/time.h>
 
@@ -75,6 +76,20 @@ static void processes(void) {
   SEE(fread(buffer, 1, 99, popen("cat out", "r")));
 }
 
+static void shared_memory(void) {
+  struct shmid_ds status;
+  SEE(shmget(IPC_PRIVATE, 0, 0600));
+  const int id = shmget(IPC_PRIVATE, 5000, 0600);
+  char* const bytes = shmat(id, NULL, 0);
+  SEE(shmctl(id, IPC_RMID, NULL));
+  const pid_t child = fork();
+  if (child == 0) _exit(shmctl(id, IPC_STAT, &status) + (bytes[4999] = (char)status.shm_nattch));
+  SEE(status_of(child) + bytes[4999]);
+  SEE(shmctl(id, IPC_STAT, &status) + status.shm_segsz + status.shm_nattch);
+  SEE(shmdt(bytes + 4096));
+  SEE(shmdt(bytes) + shmctl(id, IPC_STAT, &status));
+}
+
 static void* add(void* amount) {
   for (int i = 0; i < 100; ++i) {
     pthread_mutex_lock(&lock);
@@ -104,5 +119,6 @@ static void threads(void) {
 int main(void) {
   signals();
   processes();
+  shared_memory();
   threads();
 }

@@ -93,6 +93,34 @@ static void datagrams_and_unix(void) {
   SEE(read(near, buffer, 9) + read(near, buffer, 9));
 }
 
+static void messages(void) {
+  int ends[2];
+  struct iovec parts[] = {{"one", 3}, {"three", 5}}, room = {buffer, 4};
+  struct mmsghdr sent[] = {{{.msg_iov = parts, .msg_iovlen = 2}},
+                           {{.msg_iov = parts, .msg_iovlen = 1}}};
+  struct mmsghdr got[] = {{{.msg_iov = &room, .msg_iovlen = 1}},
+                          {{.msg_iov = &room, .msg_iovlen = 1}}};
+  SEE(socketpair(AF_INET, SOCK_DGRAM, 0, ends));
+  SEE(socketpair(AF_UNIX, SOCK_DGRAM, 0, ends) + sendmsg(ends[0], &sent[0].msg_hdr, 0));
+  SEE(recvmsg(ends[1], &got[0].msg_hdr, 0) + got[0].msg_hdr.msg_flags);
+  SEE(sendmmsg(ends[0], sent, 2, 0) + recvmmsg(ends[1], got, 2, 0, NULL) + got[1].msg_len);
+  SEE(recvmsg(ends[1], unmapped, 0));
+
+  struct sockaddr_un name = {AF_UNIX, ""};
+  socklen_t size = sizeof name;
+  const int listener = socket(AF_UNIX, SOCK_STREAM, 0), near = socket(AF_UNIX, SOCK_STREAM, 0);
+  SEE(bind(listener, (struct sockaddr*)&name, sizeof name.sun_family) + listen(listener, 1));
+  SEE(getsockname(listener, (struct sockaddr*)&name, &size) + size);
+  SEE(getpeername(near, (struct sockaddr*)&name, &size));
+  SEE(connect(near, (struct sockaddr*)&name, size) +
+      getpeername(near, (struct sockaddr*)&name, &size));
+  SEE(read(accept4(listener, NULL, NULL, SOCK_NONBLOCK), buffer, 1));
+  SEE(setsockopt(near, SOL_SOCKET, SO_RCVTIMEO, buffer, 1));
+  SEE(setsockopt(near, SOL_SOCKET, SO_RCVTIMEO, &(struct timeval){0, 1000},
+                 sizeof(struct timeval)) +
+      read(near, buffer, 1));
+}
+
 static void pipes_and_waits(void) {
   int ends[2];
   SEE(pipe2(ends, O_NONBLOCK) + read(ends[0], buffer, 1));
@@ -129,5 +157,6 @@ int main(void) {
   signal(SIGPIPE, SIG_IGN);
   tcp();
   datagrams_and_unix();
+  messages();
   pipes_and_waits();
 }

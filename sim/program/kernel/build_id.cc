@@ -24,7 +24,7 @@ std::string build_id_of(const InstalledFile& file) {
   const std::vector<char> bytes = file.items<char>(0, file.size);
   Digest digest;
   digest.add(as_bytes({bytes.data(), bytes.size()}));
-  return "digest " + reports::hex16(digest.value());
+  return "digest:" + reports::hex16(digest.value());
 }
 
 }  // namespace quorate::sim::program
