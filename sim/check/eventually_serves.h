@@ -1,5 +1,5 @@
 // Measures how long writes go without a success once the faults are over, while clients are still
-// at work and after that: a client writes on until one has succeeded since the last fault.
+// at work and after that: a client writes on until its last write, after the last fault, succeeds.
 //
 // Only a write that is tried after the deadline shows that the cluster has missed it. An earlier
 // one may have been lost just before the cluster recovered.
@@ -33,14 +33,15 @@ class EventuallyServes : public Check {
     if (!ended.request.is_write() || !ended.request.has_begun) return;
     count_time();
     --open_;
-    if (ended.answer.outcome == Outcome::ok)
+    has_last_failed_ = ended.answer.outcome != Outcome::ok;
+    if (!has_last_failed_)
       outage_ = {};
     else if (ended.request.began_at >= outage_.overdue_at)
       report();
   }
 
   void on(const event::Settling& settling) const {
-    if (settling.may_write && evidence().written_at < settling.faults_over_at)
+    if (settling.may_write && (has_last_failed_ || evidence().written_at < settling.faults_over_at))
       settling.next = event::Settling::Next::write;
   }
 
@@ -82,6 +83,7 @@ class EventuallyServes : public Check {
   Time deadline_ = Time::never();
   Time counted_to_;
   std::uint64_t open_ = 0;  // writes
+  bool has_last_failed_ = false;
 };
 
 }  // namespace quorate::sim
