@@ -17,8 +17,10 @@ constexpr double kVariationsPerShare = 5;
 constexpr std::uint64_t kFirstStage = 16;  // runs
 constexpr double kLongestLead = 32;
 
-// At the end of a round the jobs wait for its slowest run, so rounds should be long.
+// At the end of a round the jobs wait for its slowest run, and the workers of the next one must set
+// up their nodes again, which can take seconds. So rounds are long, and grow with the sweep.
 constexpr std::int64_t kRoundUs = 2'000'000;
+constexpr std::int64_t kLongestRoundUs = 30'000'000;
 constexpr std::uint64_t kRoundRunsPerJob = 16'384;
 
 }  // namespace
@@ -108,7 +110,8 @@ std::vector<double> Schedule::runs_owed(std::int64_t elapsed_us) const {
   std::vector<double> owed(lanes_.size(), lasts_us_ ? 0 : most / std::max(swarms + tests, 1.0));
   if (!lasts_us_ || swarms == 0) return owed;
 
-  const std::int64_t round_us = std::min(kRoundUs, (*lasts_us_ - elapsed_us) / 2 + 1000);
+  const std::int64_t round_us = std::min(std::clamp(elapsed_us / 2, kRoundUs, kLongestRoundUs),
+                                         (*lasts_us_ - elapsed_us) / 2 + 1000);
   total_us += static_cast<double>(round_us) * static_cast<double>(jobs_);
   const double tests_us = tests == 0 ? 0 : total_us / kTestsPart;
   for (std::size_t i = 0; i < lanes_.size(); ++i) {
