@@ -18,8 +18,7 @@ class RespAsker final : public Asker {
     const System::Node& node = around_.testbed.system.nodes[request.node.value() - 1];
     const Endpoint to{Ip{ntohl(::inet_addr(node.resp_host.c_str()))}, node.resp_port};
     // A connection that has ended, or has bytes that nobody asked for, is of no more use.
-    if (socket_ != 0 &&
-        (socket().remote != to || socket().is_read_shut || !socket().in.empty()))
+    if (socket_ != 0 && (socket().remote != to || socket().is_read_shut || !socket().in.empty()))
       hang_up();
     request_ = &request;
     out_.clear();

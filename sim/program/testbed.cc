@@ -66,7 +66,8 @@ std::string Hearsay::words_of(Party machine, const Exit& exit) const {
               ? " has exited with code " + std::to_string(WEXITSTATUS(exit.status))
               : " was ended by signal " + std::to_string(exit.status) + " (" +
                     ::strsignal(exit.status) + ')') +
-         (last == last_lines.end() ? "" : "; it has said: " + reading::shown(last->second.text, 200));
+         (last == last_lines.end() ? ""
+                                   : "; it has said: " + reading::shown(last->second.text, 200));
 }
 
 std::string Hearsay::caveat() const {
@@ -79,7 +80,8 @@ void Listener::printed(Party machine, std::string_view /*process*/, std::string_
   if (line.find_first_not_of("= \t\r") == line.npos) return;
   if (!is_client(machine) && leader_.is_in(std::string(line))) hearsay.leads(NodeId(machine));
   Hearsay::LastLine& last = hearsay.last_lines[machine];
-  const bool is_cause = std::ranges::any_of(kCauses, [&](auto one) { return line.starts_with(one); });
+  const bool is_cause =
+      std::ranges::any_of(kCauses, [&](auto one) { return line.starts_with(one); });
   if (!is_cause && last.stays_for > 0) {
     --last.stays_for;
     return;
