@@ -16,15 +16,16 @@ namespace quorate::sim {
 struct RepeatSample {
   enum class Check : std::uint8_t { none, quick, thorough };  // see RepeatOptions
 
-  // The first run of each scenario, so that the shortest sweep has one, and one seed in 251. Once a
-  // run has failed to repeat, also each with its scenario's own seed: `shrink` makes those.
+  // The first run of each scenario, so that the shortest sweep has one, and one seed in 251.
+  // Thorough are the very first, every fourth of those seeds, and a scenario's own seed, as in a
+  // kept failure. Once a run has failed to repeat, that seed is checked each time, for `shrink`.
   Check check_for(const Scenario& scenario, std::uint64_t seed) {
-    constexpr std::uint64_t kQuick = 251;
-    constexpr std::uint64_t kThorough = 4 * kQuick;
-    if (seen.insert({scenario.file, scenario.seed}).second || seed % kThorough == kThorough - 1 ||
-        (has_failed && seed == scenario.seed))
+    constexpr std::uint64_t kPeriod = 251;
+    const bool is_first = seen.insert({scenario.file, scenario.seed}).second;
+    if ((is_first && seen.size() == 1) || seed % (4 * kPeriod) == kPeriod - 1 ||
+        (seed == scenario.seed && (is_first || has_failed)))
       return Check::thorough;
-    return seed % kQuick == kQuick - 1 ? Check::quick : Check::none;
+    return is_first || seed % kPeriod == kPeriod - 1 ? Check::quick : Check::none;
   }
 
   std::set<std::pair<std::string, std::uint64_t>> seen;  // scenarios, each with its own seed
