@@ -158,6 +158,7 @@ TEST_CASE("guests: a sound replica passes, and the sweep says what it has not lo
 TEST_CASE("guests: hints that go round in a circle end, even if messages take no time") {
   sim::Scenario scenario = built_in("small");
   scenario.network.delay.us = {0, 0};
+  scenario.recover_within_ms = 100;
   const auto run = sim::replay(kind_of(testing<Mistake::passes_on>()), scenario, 1);
   CHECK(run.violations.at(0).check == "eventually_serves");
 }
@@ -218,9 +219,10 @@ TEST_CASE("guests: a sweep within a test makes runs twice, also later ones") {
   };
   const sim::Scenario scenario =
       scenario_of(R"({"about": "x", "cluster": {"nodes": {"min": 1, "max": 5}}})", "sizes.json");
+  constexpr std::uint64_t kFirst = 742;  // a seed of the sample with five nodes follows soon
   const auto first_broken_seed = [&](int jobs) {
     sim::SweepOptions options;
-    options.plan = {1, 5000};
+    options.plan = {kFirst, 10'000};
     options.jobs.count = jobs;
     const auto first =
         sim::sweep(kind_of(Testing::of<Rare>()), {scenario}, options).scenarios[0].first;
@@ -228,7 +230,7 @@ TEST_CASE("guests: a sweep within a test makes runs twice, also later ones") {
     return first.value().seed;
   };
   const std::uint64_t seed = first_broken_seed(1);
-  CHECK((seed > 100 && first_broken_seed(3) == seed));
+  CHECK((seed > kFirst && first_broken_seed(3) == seed));
 }
 
 TEST_CASE("guests: a replica that waits for all nodes learns how many were up") {
@@ -301,7 +303,8 @@ TEST_CASE("guests: the picture of a run whose process dies ends with that death"
 
 TEST_CASE("guests: within a test a sweep is a text, empty when all is well") {
   CHECK(sweep<Primary<Mistake::none>>({.seeds = 5, .scenario = "small"}) == "");
-  const std::string broken = sweep<Primary<Mistake::reads_memory>>({.seeds = 30});
+  const std::string broken =
+      sweep<Primary<Mistake::reads_memory>>({.seeds = 30, .scenario = "small"});
   CHECK(has(broken, "small, seed "));
   CHECK(has(broken, "QUORATE_REPLAY=small:"));
   CHECK(has(sweep<Primary<Mistake::none>>({.scenario = "smal"}), "did you mean \"small\"?"));

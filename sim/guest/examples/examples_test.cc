@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <string>
 
+#include "core/base/instrumented.h"
 #include "sim/commands/shell_fixture.h"
 
 namespace {
@@ -15,6 +16,9 @@ const std::string& folder() {
           .string();
   return path;
 }
+
+// Under a sanitizer each run takes a new process.
+std::string some_seeds(int all) { return " --seeds " + std::to_string(quorate::some_of(all)); }
 
 struct Example : Shell {
   explicit Example(const std::string& name) {
@@ -90,15 +94,16 @@ TEST_CASE("examples: a sweep can insist on the probes that its program lists") {
 
 TEST_CASE("examples: the replicated log is sound") {
   Example log("log");
-  CHECK(log.run("./log sweep --seeds 20") == 0);
+  CHECK(log.run("./log sweep" + some_seeds(20)) == 0);
   CHECK(log.says("no violation"));
   CHECK_FALSE(log.says("a change of leader"));
 }
 
 TEST_CASE("examples: the register is sound, and without its write back it is not") {
   Example one("register");
-  CHECK(one.run("./register sweep --seeds 50") == 0);
+  CHECK(one.run("./register sweep" + some_seeds(50)) == 0);
   CHECK(one.run("./register replay mixed --seed 704") == 0);  // an answer outlives a restart
+  if (quorate::kInstrumented) return;
   CHECK(one.run("NO_WRITE_BACK=1 ./register sweep --seeds 5000") == 1);
   CHECK(one.says("always_linearizable"));
 }
