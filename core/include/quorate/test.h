@@ -54,7 +54,7 @@ struct Testing {
   // Durable records of a Replica may be damaged, on one node of a run: see start_damaged().
   bool survives_damage = false;
   // How long your nodes wait, at least, before they replace a silent leader. Scenarios with a
-  // `time_scale_ms`, such as the built-in ones, are stretched to it. Zero: it is measured.
+  // `time_scale_ms` are stretched to it. Zero: it is measured.
   std::chrono::milliseconds election_timeout = {};
 
   // A bug that your code has only when asked to. With some of these the test program has the option
