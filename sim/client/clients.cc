@@ -12,6 +12,7 @@ namespace {
 
 constexpr Duration kAfterRefusal = milliseconds(15);  // the rest of a client that never retries
 constexpr Duration kBetweenLooks = milliseconds(30);  // the least rest of one that watches
+constexpr Duration kLeaderPoll = milliseconds(2);     // the rest of one that tests old leaders
 
 // The number that ends the text; 0: there is none.
 std::uint64_t last_number(std::string_view text) {
@@ -41,7 +42,10 @@ void Clients::begin(World& world, const ClientsSettings& settings,
     disconnect(client);
     const bool pipelines =
         choice.percent(settings.workload->pipelined_percent, Purpose::client_pipelines, n, 0);
-    client.places.resize(pipelines ? settings.pipeline : 1);
+    client.tests_old_leader = n == 1 && draw_writes() && settings.workload->reads_percent > 0 &&
+                              choice.percent(settings.workload->tests_old_leader_percent,
+                                             Purpose::client_tests_old_leader, n, 0);
+    client.places.resize(pipelines && !client.tests_old_leader ? settings.pipeline : 1);
     for (Place& place : client.places) place.is_open = false;
     if (manners.retry == Retry::with_session) client.session = ClientId(n + 1);
     client.pause = manners.pause;
@@ -49,7 +53,7 @@ void Clients::begin(World& world, const ClientsSettings& settings,
     client.stays = choice.percent(settings.workload->stays_percent, Purpose::client_stays, n, 0);
     client.follows_leader = !client.stays && choice.percent(settings.workload->asks_leader_percent,
                                                             Purpose::client_asks_leader, n, 0);
-    writers_ += client.script.only_reads() ? 0 : 1;
+    writers_ += client.is_writer() ? 1 : 0;
     wake(client, microseconds(choice.in(Range{0, 999}, Purpose::client_start, n, 0)));
     choose_node(client);
   }
@@ -116,11 +120,12 @@ void Clients::fill_pipeline(Client& client) {
   if (client.resting > 0 && retries()) return;
   client.is_done = true;
   ++done_;
-  writers_ -= client.script.only_reads() ? 0 : 1;
+  writers_ -= client.is_writer() ? 1 : 0;
 }
 
 // Whether there is something to ask now. Sets an alarm for a listed operation that is due later.
 bool Clients::has_next(Client& client) {
+  if (client.tests_old_leader) return sees_two_leaders(client);
   client.has_asked_all = client.script.is_over(writers_ > 0);
   const Operation* listed = client.script.listed();
   if (listed == nullptr) return !client.has_asked_all;
@@ -132,13 +137,41 @@ bool Clients::has_next(Client& client) {
   return false;
 }
 
+// A node that claims to lead although another does in a newer generation; none: there is none.
+NodeId Clients::old_leader() const {
+  NodeId first;
+  for (std::uint32_t n = 1; n <= world_->node_count(); ++n) {
+    const NodeId node(n);
+    if (world_->leads(node).is_none()) continue;
+    if (!first.is_none()) return world_->leads(node) < world_->leads(first) ? node : first;
+    first = node;
+  }
+  return {};
+}
+
+// If not, the client rests and looks again, until the writes and the faults are over.
+bool Clients::sees_two_leaders(Client& client) {
+  client.has_asked_all = writers_ == 0 && world_->now() >= patient_from_;
+  if (client.has_asked_all) return false;
+  if (!old_leader().is_none()) return true;
+  client.has_written_at_new_leader = false;
+  ++client.resting;
+  wake(client, kLeaderPoll);
+  return false;
+}
+
 void Clients::open(Client& client) {
   std::uint32_t place = 0;
   while (client.places[place].is_open) ++place;
   Place& request = *client.line.emplace_back(&client.places[place]);
   request.client = client.number;
   request.place = place;
-  client.script.take(world_->choice(), request);
+  if (!client.tests_old_leader)
+    client.script.take(world_->choice(), request);
+  else if (client.has_written_at_new_leader)
+    client.script.take_for_node(world_->choice(), request, old_leader(), /*is_read=*/true);
+  else
+    client.script.take_for_node(world_->choice(), request, world_->who_leads(), /*is_read=*/false);
   request.session = client.session;
   if (settings_.manners.has_session_per_place)
     request.session = ClientId(client.session.value() + place * settings_.clients);
@@ -302,6 +335,11 @@ void Clients::end(Client& client, Place& request, const Answer& answer) {
   client.line.erase(std::find(client.line.begin(), client.line.end(), &request));
   Duration rest = settings_.think;
   if (client.script.watches()) rest = std::max(rest, kBetweenLooks);
+  if (client.tests_old_leader) {
+    client.has_written_at_new_leader =
+        !client.has_written_at_new_leader && answer.outcome == Outcome::ok;
+    rest = client.has_written_at_new_leader ? Duration() : kLeaderPoll;
+  }
   if (answer.outcome != Outcome::ok && retries()) rest = std::max(rest, microseconds(1));
   if (answer.outcome == Outcome::error && !retries()) rest = kAfterRefusal;
   if (rest.us() == 0) return;

@@ -5,6 +5,9 @@
 // can't say what became of a request, the client ends what its manners don't let it retry and takes
 // the rest to another node, until its patience is over. A request that is pinned to a node is asked
 // there, once, with none beside it. A client that stays retries on the same connection.
+//
+// A stale read needs a write at a new leader and then a read at the old one, often within a few
+// milliseconds. Clients that ask at random seldom do that, so one of them may do nothing else.
 #pragma once
 
 #include <cstdint>
@@ -47,6 +50,8 @@ class Clients final : public ClientGroup {
     bool follows_leader = false;  // it knows who leads, and goes there between two requests
     bool is_leaving = false;      // as soon as all that was sent here is answered
     bool stays = false;
+    bool tests_old_leader = false;
+    bool has_written_at_new_leader = false;  // by its last request
     bool is_sent_away = false;  // by a node that does not serve, and so even if it stays
     bool is_shutting = false;   // it sends no more here, and shuts its side once `out` is flushed
     bool is_watched = false;    // an alarm is set for the end of its patience
@@ -72,6 +77,8 @@ class Clients final : public ClientGroup {
     Buffer out;  // what the pipe had no room for
     std::vector<Place> places;
     std::vector<Place*> line;  // the open ones, in the order of their answers
+
+    bool is_writer() const { return !script.only_reads() && !tests_old_leader; }
   };
 
   bool retries() const { return settings_.manners.retry != Retry::never; }
@@ -82,6 +89,8 @@ class Clients final : public ClientGroup {
 
   void fill_pipeline(Client& client);
   bool has_next(Client& client);
+  NodeId old_leader() const;
+  bool sees_two_leaders(Client& client);
   void open(Client& client);
   void announce(Request& request);
   void ask(Client& client);

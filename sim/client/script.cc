@@ -61,7 +61,19 @@ void Script::take(const Choice& choice, Request& request) {
   request.op = settings_->make_request ? OperationKind::set : draw_kind(choice, nth);
   if (request.is_write() || settings_->workload->reads_percent >= 100) --left_;
   if (settings_->make_request) return settings_->make_request(request, nth);
-  const std::uint64_t key = choice.below(settings_->keys, Purpose::client_key, client_, nth);
+  fill_in(choice, choice.below(settings_->keys, Purpose::client_key, client_, nth), nth, request);
+}
+
+void Script::take_for_node(const Choice& choice, Request& request, NodeId node, bool is_read) {
+  request.expects_absent = false;
+  request.pinned = node;
+  request.op = is_read && !settings_->make_request ? OperationKind::get : OperationKind::set;
+  if (settings_->make_request) return settings_->make_request(request, drawn_++);
+  fill_in(choice, 0, drawn_++, request);
+}
+
+// The key and the values of a request whose operation is known.
+void Script::fill_in(const Choice& choice, std::uint64_t key, std::uint64_t nth, Request& request) {
   char name[1 + kMostDigits];
   request.key = std::string_view(name, write_name(name, 'k', key));
   request.from.clear();

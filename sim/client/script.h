@@ -49,12 +49,16 @@ class Script {
 
   // Fills in what is asked next. Requires that the script is not over.
   void take(const Choice& choice, Request& request);
+  // Outside the script: a write or a read of the first key, for that node alone. With a workload
+  // of the user's own, either is just its next request.
+  void take_for_node(const Choice& choice, Request& request, NodeId node, bool is_read);
   // Remembers what a successful request has shown, for a later cas.
   void learn(const Request& request, const Answer& answer);
   void add_write() { ++left_; }
 
  private:
   void skip_to_own(std::span<const Operation> rest);
+  void fill_in(const Choice& choice, std::uint64_t key, std::uint64_t nth, Request& request);
   OperationKind draw_kind(const Choice& choice, std::uint64_t nth) const;
   void name_value(std::uint64_t nth, std::string& to);
 

@@ -11,8 +11,9 @@ std::uint64_t variations_on(const Scenario& scenario, std::uint64_t seed) {
     const Variation& variation = scenario.variations[n];
     std::uint64_t whom = 0;
     for (const char c : variation.name) whom = whom * 257 + static_cast<unsigned char>(c);
-    if (choice.percent(variation.chance_percent, Purpose::variation, whom, 0))
-      on |= std::uint64_t{1} << n;
+    if (!choice.percent(variation.chance_percent, Purpose::variation, whom, 0)) continue;
+    if (variation.alone) return std::uint64_t{1} << n;
+    on |= std::uint64_t{1} << n;
   }
   return on;
 }

@@ -249,6 +249,7 @@ void GuestCluster::call_begins(NodeId node, const char* call, std::uint32_t from
   const std::string_view name = call;
   is_ending_ = name == "its destructor";
   is_exiting_ = name == "on_orderly_exit";
+  called_ = is_ending_ || is_exiting_ ? NodeId() : node;
   if (is_recorded() && name == "start") note(node, "starts");
   if (!is_recorded() || name != "on_message" || !checker().verdict().sound())
     return enter(node, call, from, text);
@@ -273,6 +274,7 @@ std::string GuestCluster::breakpoints(NodeId /*node*/) const {
 }
 
 void GuestCluster::call_ends(NodeId node) {
+  called_ = NodeId();
   if (is_ending_) {
     code_[node.value() - 1] = nullptr;
     if (is_recorded()) take_output();  // or it would be shown as that of the next node
@@ -338,6 +340,13 @@ void GuestCluster::applied(NodeId node, std::uint64_t index, std::string_view co
   // The model of a workload knows its requests without their sessions.
   const bool strips = testing_.workload && testing_.has_sessions;
   checker().carried_out(node, index, strips ? split_once(command).command : command);
+}
+
+// A situation that comes often would draw all the faults that wait for a rare one.
+void GuestCluster::reached(std::string_view situation) {
+  constexpr std::uint64_t kRare = 8;
+  if (++reached_[std::string(situation)] <= kRare && !called_.is_none())
+    run().world->moment(called_, Moment::probe);
 }
 
 void GuestCluster::noted(NodeId node, std::string_view line) {

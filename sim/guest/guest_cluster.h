@@ -81,7 +81,7 @@ class GuestCluster final : public BlackBoxCluster, private Witness {
   void sends(std::size_t bytes) override;
   void applied(NodeId node, std::uint64_t index, std::string_view command) override;
   void noted(NodeId node, std::string_view line) override;
-  void reached(std::string_view situation) override { ++reached_[std::string(situation)]; }
+  void reached(std::string_view situation) override;
   void broken(NodeId node, std::string_view why) override;
   void threw(NodeId node, std::string_view what) override;
 
@@ -93,6 +93,7 @@ class GuestCluster final : public BlackBoxCluster, private Witness {
   std::vector<std::uint64_t> thrown_;     // by client: dice for the workload so far
   std::map<std::string, std::uint64_t> reached_;
   std::optional<Coverage> before_exit_;
+  NodeId called_;  // the node whose call is under way
   Reactions reactions_;
   std::uint64_t other_dice_ = 0;
   // Of the last call:

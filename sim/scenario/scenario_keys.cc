@@ -122,6 +122,10 @@ Fields<WorkloadSpec> connection_keys() {
             {"percentage of clients that stay with their node as long as they can connect; those "
              "of replicas also leave when it sends them elsewhere",
              kElectedClients}),
+      field("tests_old_leader_percent", &WorkloadSpec::tests_old_leader_percent, percent(),
+            {"percentage of seeds in which client 2 asks only while two nodes claim to lead: it "
+             "writes at the newer leader, and then reads at the older one",
+             kCalledCode}),
       field("half_close_percent", &WorkloadSpec::half_close_percent, percent(),
             {"how often a client shuts its sending side after it has sent; it reads the answers "
              "and then connects again",

@@ -142,6 +142,7 @@ void check_wake_ups(const std::vector<FaultEntry>& faults, const Place& at) {
 void check_visible_events(const Scenario& scenario, Features features, const Place& at) {
   Words seen{"append", "sync", "ship", "reply", "election", "start", "action"};
   if (has_all(features, kNamedFiles)) seen.emplace_back("truncation");
+  if (has_all(features, kCalledCode)) seen.emplace_back("probe");
   const auto check = [&](Moment did, const Place& place) {
     if (std::find(seen.begin(), seen.end(), to_text(did)) == seen.end())
       place.complain(in_quotes(to_text(did)) +

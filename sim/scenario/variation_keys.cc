@@ -14,6 +14,8 @@ const Fields<Variation>& own_keys() {
             {"what reports call it; no two are the same", Need::required}),
       field("chance_percent", &Variation::chance_percent, whole(0, 100),
             {"percentage of seeds in which it is on", Need::required}),
+      field("alone", &Variation::alone, of_kind(ShapeKind::flag),
+            "whether it turns all others off; of several such that a seed draws, the first counts"),
       unused_field<Variation>("about", text(1, 500, TextForm::sentence), "what it is good for"),
   }};
   return table;

@@ -138,8 +138,8 @@ void less_work(const NodeKind&, const Scenario& from, const Attempt& attempt) {
        {&WorkloadSpec::reads_percent, &WorkloadSpec::deletes_percent, &WorkloadSpec::cas_percent,
         &WorkloadSpec::incr_percent, &WorkloadSpec::append_percent,
         &WorkloadSpec::asks_leader_percent, &WorkloadSpec::stays_percent,
-        &WorkloadSpec::half_close_percent, &WorkloadSpec::setnx_percent,
-        &WorkloadSpec::hang_up_percent, &WorkloadSpec::visit_every_ms,
+        &WorkloadSpec::tests_old_leader_percent, &WorkloadSpec::half_close_percent,
+        &WorkloadSpec::setnx_percent, &WorkloadSpec::hang_up_percent, &WorkloadSpec::visit_every_ms,
         &WorkloadSpec::repeats_percent, &WorkloadSpec::varied_lengths_percent,
         &WorkloadSpec::records_percent, &WorkloadSpec::limits_percent})
     changed.with([member](Scenario& copy) { copy.workload.*member = 0; });

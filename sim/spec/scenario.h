@@ -103,6 +103,7 @@ struct WorkloadSpec {
   std::int64_t cas_percent = 0;
   std::int64_t asks_leader_percent = 0;
   std::int64_t stays_percent = 0;
+  std::int64_t tests_old_leader_percent = 0;
   std::int64_t half_close_percent = 0;
   Range key_bytes{0, 0};
   std::int64_t repeats_percent = 0;
@@ -137,6 +138,7 @@ enum class Moment {
   start,
   repair,
   action,
+  probe,
 };
 
 // Strikes right after `node` did that to that LSN, within the same turn: what the node still wanted
@@ -246,6 +248,7 @@ struct Variation {
   std::int64_t chance_percent = 0;
   std::string json;                      // the whole entry, as it was read
   std::function<void(Scenario&)> apply;  // overwrites the keys that the entry gives
+  bool alone = false;
   friend bool operator==(const Variation& a, const Variation& b) { return a.json == b.json; }
 };
 
