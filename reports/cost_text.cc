@@ -16,7 +16,7 @@ constexpr double kLeastRunShare = 0.001;
 
 struct Cost {
   double per_run = 0;
-  double times_median = 0;  // of the others of its sort; 0: there are none
+  double times_median = 0;  // of the others of its sort; 0: there are fewer than two
   double share = 0;         // of the sweep
 };
 
@@ -36,7 +36,7 @@ Cost cost_of(const SweptScenario& scenario, const SweepResult& sweep,
       others.push_back(per_run(other));
   }
   std::ranges::sort(others);
-  return {per_run(scenario), others.empty() ? 0 : per_run(scenario) / others[others.size() / 2],
+  return {per_run(scenario), others.size() < 2 ? 0 : per_run(scenario) / others[others.size() / 2],
           total > 0 ? static_cast<double>(scenario.*measure) / total : 0};
 }
 

@@ -56,7 +56,8 @@ std::string commit_of(const SweepArguments& arguments) {
   return is_unattended(arguments) || !arguments.lasts.empty() ? sim::current_commit() : "";
 }
 
-SeedRange seeds_of(const SweepArguments& arguments, const std::string& commit) {
+SeedRange seeds_of(const sim::NodeKind& kind, const SweepArguments& arguments,
+                   const std::string& commit) {
   const std::string& seeds = arguments.seeds;
   const bool is_timed = !arguments.lasts.empty();
   const bool is_open = seeds.ends_with("..");
@@ -71,16 +72,18 @@ SeedRange seeds_of(const SweepArguments& arguments, const std::string& commit) {
   std::uint64_t offset = is_timed ? sim::first_seed_of(commit) : 0;
   if (is_open) offset = parse_seed("--seeds", seeds.substr(0, seeds.size() - 2));
   if (!arguments.first_seed.empty()) offset = parse_seed("--first-seed", arguments.first_seed);
-  const SeedRange range = is_timed ? SeedRange{} : parse_seeds(seeds.empty() ? "1000" : seeds);
+  const std::string usual =
+      arguments.scenarios.empty() ? std::to_string(kind.default_seeds()) : "1000";
+  const SeedRange range = is_timed ? SeedRange{} : parse_seeds(seeds.empty() ? usual : seeds);
   if (offset > sim::kLastSeed - range.last)
     throw BadInput("the seeds from " + std::to_string(offset) + " on go beyond the last one, " +
                    std::to_string(sim::kLastSeed));
   return {offset + range.first, is_timed ? sim::kLastSeed : offset + range.last};
 }
 
-sim::SweepPlan plan_of(const SweepArguments& arguments, const std::string& commit,
-                       const std::vector<sim::Scenario>& scenarios) {
-  const SeedRange seeds = seeds_of(arguments, commit);
+sim::SweepPlan plan_of(const sim::NodeKind& kind, const SweepArguments& arguments,
+                       const std::string& commit, const std::vector<sim::Scenario>& scenarios) {
+  const SeedRange seeds = seeds_of(kind, arguments, commit);
   sim::SweepPlan plan{seeds.first, seeds.last};
   if (!arguments.lasts.empty()) plan.lasts_us = parse_duration_us(arguments.lasts);
   const bool has_swarms = std::any_of(scenarios.begin(), scenarios.end(), sim::is_swarm);
@@ -145,7 +148,7 @@ int run_sweep(const sim::NodeKind& sound, const SweepArguments& arguments) {
   if (!arguments.history.empty()) check_has_history(sound);
   const UnderTest tested(sound, arguments.scenarios, arguments.mistake);
   const std::string commit = commit_of(arguments);
-  sim::SweepOptions options{.plan = plan_of(arguments, commit, tested.scenarios),
+  sim::SweepOptions options{.plan = plan_of(sound, arguments, commit, tested.scenarios),
                             .jobs = {arguments.jobs, &interrupted()},
                             .keep_going = arguments.keep_going || is_unattended(arguments),
                             .history = !arguments.history.empty(),
@@ -221,7 +224,9 @@ void add_sweep(Program& program, const sim::NodeKind& kind) {
   Command& command = program.add("sweep", "Run scenarios with many seeds and report what fails");
   auto& to = command.arguments<SweepArguments>();
   if (program.default_command == command.name)
-    command.add("FILE", &to.scenarios, scenario_help(kind) + " (default: all of those)");
+    command.add("FILE", &to.scenarios,
+                scenario_help(kind) + " (default: the default ones, with " +
+                    std::to_string(kind.default_seeds()) + " seeds each)");
   else
     command.add("FILE", &to.scenarios, scenario_help(kind)).required();
   add_jobs_option(command, to.jobs);

@@ -26,6 +26,7 @@ class GuestKind final : public NodeKind {
   void pin(Scenario& scenario) const override;
   std::vector<ScenarioChange> simplifications() const override;
   std::vector<NamedScenario> scenarios() const override;
+  std::uint64_t default_seeds() const override { return 5000; }
   std::vector<std::string> probes_of(const std::vector<Scenario>& scenarios) const override;
   bool has_register_history() const override { return !model_; }
 

@@ -76,6 +76,8 @@ class NodeKind {
   virtual const ScenarioFormat& format() const;
   // In the order in which a sweep of all of them runs them.
   virtual std::vector<NamedScenario> scenarios() const = 0;
+  // Of each default scenario, in a sweep that is given neither scenarios nor seeds.
+  virtual std::uint64_t default_seeds() const { return 1000; }
   // Where a kind has several protocols: the name of this scenario's.
   virtual std::string profile_name(const Scenario& /*scenario*/) const { return {}; }
   // Completes a scenario that has been read with what only runs of these nodes can tell.

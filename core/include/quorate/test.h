@@ -80,7 +80,7 @@ struct Testing {
 struct Sweep {
   std::uint64_t first = 0;     // the first seed ...
   std::uint64_t seeds = 1000;  // ... of this many, for each scenario
-  std::string scenario = {};   // a file, or the name of a built-in one; empty: all built-in ones
+  std::string scenario = {};   // a file, or the name of a built-in one; empty: the default ones
   unsigned jobs = 0;           // processes; 0: one per core
 };
 
