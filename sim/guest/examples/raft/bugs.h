@@ -58,9 +58,8 @@ inline constexpr Bug kBugs[] = {
    "A follower commits up to the end of its log, beyond what the append has shown to match.",
    "scylladb/scylladb/issues/9965"},
   {"acks_unchecked_tail",
-   "The ack of a heartbeat names the end of the follower's log, which may differ from the "
-   "leader's.",
-   "apache/ratis/pull/1519"},
+   "An ack names the end of the follower's log, beyond what the append has shown to match.",
+   "cowsql/raft/commit/66ed6afd"},
   {"compacted_is_conflict",
    "A follower takes a previous entry that it has compacted for a conflict, and deletes its "
    "tail.",

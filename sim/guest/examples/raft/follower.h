@@ -14,11 +14,10 @@ class Follower {
   explicit Follower(Member& member) : me_(member), log_(member.log) {}
 
   void on(Node leader, const Append& append) {
-    const bool is_heartbeat = append.entries.empty();
     Index index = append.previous.index;
     if (bug("compacted_is_conflict") && index < log_.snapshot().last.index)
       log_.truncate_after(me_.commit);
-    if (!log_.has(append.previous) && !(bug("accepts_any_heartbeat") && is_heartbeat))
+    if (!log_.has(append.previous) && !(bug("accepts_any_heartbeat") && append.entries.empty()))
       return me_.send(leader, Ack{append.stamp, false, retry_after(index)});
     if (bug("truncates_matching_entries") && index >= me_.commit) log_.truncate_after(index);
 
@@ -34,7 +33,7 @@ class Follower {
     // What follows `index` in this log has not been compared with the leader's.
     const Index checked = bug("commits_unchecked_tail") ? log_.last_index() : index;
     me_.commit = std::max(me_.commit, std::min({append.commit, checked, log_.last_index()}));
-    if (bug("acks_unchecked_tail") && is_heartbeat) index = log_.last_index();
+    if (bug("acks_unchecked_tail")) index = log_.last_index();
     if (bug("acks_before_sync"))
       return me_.send_before_sync(leader, Ack{append.stamp, true, index});
     me_.send(leader, Ack{append.stamp, true, index});

@@ -19,6 +19,12 @@ int main(int argc, char** argv) {
   quorate::Testing testing{.make = maker(nullptr)};
   testing.actions = {"add", "promote", "remove", "transfer", "snapshot"};
   testing.has_sessions = true;
+  testing.probes = {"a conflicting tail is truncated",
+                    "a snapshot is installed",
+                    "a read is served under a lease",
+                    "a read is confirmed by a majority",
+                    "a transfer times out",
+                    "the members change"};
   testing.election_timeout =
       std::chrono::duration_cast<std::chrono::milliseconds>(raft::kElectionTimeout);
   for (const raft::Bug& bug : raft::kBugs)

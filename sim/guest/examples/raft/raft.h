@@ -72,7 +72,9 @@ class Raft final : public quorate::Replica {
   // ---- what the test may ask
 
   std::uint64_t leads() const override { return is_leader() ? me_->log.term() : 0; }
-  std::string state() const override { return me_ ? me_->registers.save() : ""; }
+  std::string state() const override {
+    return me_ ? me_->log.config().text() + ", " + me_->registers.save() : "";
+  }
   std::string explain(Text bytes) const override { return text(decoded<Message>(bytes)); }
 
   std::string describe() const override {

@@ -44,6 +44,7 @@ class Replication {
     } else if (ack.stamp.number > peer.rewound_at) {  // the others fail for the same reason
       peer.sent = std::max(peer.match, ack.index);
       peer.rewound_at = stamps_;
+      if (ack.index < peer.match) return;  // it denies what it has acknowledged: don't hurry
       return send_to(from);
     }
     if (peer.sent < log_.last_index() && is_peer(from)) send_to(from);

@@ -1,0 +1,117 @@
+// The example in raft/, and the table of its bugs in the manual.
+#include <doctest/doctest.h>
+
+#include <cstdlib>
+#include <filesystem>
+#include <fstream>
+#include <nlohmann/json.hpp>
+#include <string>
+
+#include "sim/commands/shell_fixture.h"
+
+namespace raft_test {
+
+constexpr const char* kPage = QUORATE_SOURCE_ROOT "/sim/docs/raft.md";
+
+struct Raft : Shell {
+  Raft() {
+    const auto sim = std::filesystem::path(QUORATE_BINARY).parent_path().parent_path();
+    std::filesystem::create_symlink(sim / "guest/examples/example_raft", path() / "raft");
+  }
+  nlohmann::json json(const std::string& arguments) {
+    run("./raft " + arguments + " --json");
+    return nlohmann::json::parse(out);
+  }
+  void write_table() {
+    run("./raft mistakes --find --max-seeds 20000 --markdown");
+    std::string page = text_of(kPage);
+    const std::size_t begin = page.find("| mistake |");
+    page.replace(begin, page.find("\n\n", begin) + 1 - begin, out);
+    std::ofstream(kPage) << page;
+  }
+};
+
+TEST_CASE("raft: the sound replica passes, and its runs reach all of its features") {
+  CHECK(Raft().run("./raft sweep --seeds 150 --need-probes") == 0);
+}
+
+TEST_CASE("raft: 19 of 20 bugs are found, each with the seed that the manual names") {
+  Raft raft;
+  if (std::getenv("QUORATE_WRITE_PAGES") != nullptr) raft.write_table();
+  const std::string page = raft.text_of(kPage);
+  const nlohmann::json bugs = raft.json("mistakes");
+  std::size_t missed = 0;
+  for (const nlohmann::json& bug : bugs) {
+    const std::string name = bug["name"];
+    INFO(name, ": if runs have changed on purpose, run this test with QUORATE_WRITE_PAGES=1");
+    const std::string row = "\n| `" + name + "` | ";
+    REQUIRE(page.find(row) != std::string::npos);
+    std::string seeds = page.substr(page.find(row) + row.size(), 8);
+    if (seeds.starts_with("- |")) {
+      ++missed;
+      continue;
+    }
+    std::erase(seeds, ',');
+    CHECK(raft.run("./raft mistakes --find --jobs 1 --max-seeds 1 --only " + name +
+                   " --first-seed " + std::to_string(std::stoi(seeds) - 1)) == 0);
+  }
+  CHECK(bugs.size() >= 40);
+  CHECK(missed <= bugs.size() / 20);
+}
+
+TEST_CASE("raft: one client waits for two leaders, and then finds a stale read at once") {
+  Raft raft;
+  const std::string clients = R"({"about": "Two clients.", "workload": {"clients": 2, "writes": 2,
+      "reads_percent": 1, "think_us": 900000, "tests_old_leader_percent": 100})";
+  raft.write("calm.json", clients + "}");
+  raft.write("cut.json", clients + R"(,
+      "faults": [{"fault": "partition", "node": "leader", "at_ms": 500, "for_ms": 600}]})");
+  CHECK(raft.run("./raft replay calm.json --trace") == 0);
+  CHECK(raft.out.find("client-1: asks") != std::string::npos);
+  CHECK(raft.out.find("client-2: asks") == std::string::npos);
+  CHECK(raft.json("sweep cut.json --seeds 10 --keep-going")["violations"] == 0);
+  CHECK(raft.json(
+            "sweep cut.json --seeds 10 --keep-going --mistake reads_unconfirmed")["violations"] >=
+        8);
+}
+
+TEST_CASE("raft: a fault can wait for a probe, unless that has become common") {
+  Raft raft;
+  const auto strikes_from = [&raft](const std::string& ms) {
+    raft.write("probe.json", R"({"about": "Each read is a probe.",
+        "workload": {"writes": 100, "reads_percent": 100, "think_us": 10000},
+        "faults": [{"fault": "pause", "node": "actor", "for_ms": 5,
+                    "after": {"did": "probe", "from_ms": )" +
+                                 ms + R"(}}], "sometimes_percent": 0})");
+    REQUIRE(raft.run("./raft replay probe.json --trace") == 0);
+    return raft.out.find("FAULT") != std::string::npos;
+  };
+  CHECK(strikes_from("0"));
+  CHECK_FALSE(strikes_from("800"));
+}
+
+TEST_CASE("raft: a variation that is alone turns the others off") {
+  Raft raft;
+  raft.write("two.json", R"({"about": "Three variations.", "variations": [
+      {"name": "usual", "chance_percent": 100},
+      {"name": "first", "chance_percent": 100, "alone": true},
+      {"name": "second", "chance_percent": 100, "alone": true}]})");
+  CHECK(raft.json("replay two.json")["variations"] == nlohmann::json::array({"first"}));
+}
+
+TEST_CASE("raft: a search names a command that fails with the mistake, and passes without it") {
+  Raft raft;
+  const nlohmann::json found = raft.json("mistakes --find --only snapshot_one_too_late").at(0);
+  CHECK(found["check"] == "always_alive");
+  const std::string repro = found["repro"];
+  CHECK(raft.run(repro) == 1);
+  CHECK(raft.run(repro.substr(0, repro.find(" --mistake"))) == 0);
+}
+
+TEST_CASE("raft: an unknown mistake is refused, with the name that is like it") {
+  Raft raft;
+  CHECK(raft.run("./raft sweep --mistake lease_from_acks") == 2);
+  CHECK(raft.err.find("did you mean \"lease_from_ack\"?") != std::string::npos);
+}
+
+}  // namespace raft_test
