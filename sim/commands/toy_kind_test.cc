@@ -137,7 +137,7 @@ TEST_CASE("toy kind: a replay has a trace, a history and a picture") {
 TEST_CASE("toy kind: shrink leaves the one crash that matters") {
   const Toy toy;
   CHECK(toy.run({"shrink", "crashes"}, "smaller.json") == 0);
-  CHECK(toy.has("err", ", 1 fault ("));
+  CHECK(toy.has("err", ", 1 fault; "));
   CHECK(toy.run({"replay", "smaller.json"}) == 1);
 }
 

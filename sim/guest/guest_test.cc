@@ -17,6 +17,7 @@
 #include "sim/run/replay.h"
 #include "sim/scenario/scenario_json.h"
 #include "sim/search/explore.h"
+#include "sim/search/found_scenario.h"
 #include "sim/search/scenario_source.h"
 #include "sim/search/shrink.h"
 #include "sim/search/sweep.h"
@@ -278,6 +279,17 @@ TEST_CASE("guests: explore finds the one crash that matters, and outlives a repl
   REQUIRE(crashed.broken.has_value());
   REQUIRE(crashed.broken->scenario.faults.size() == 1);
   CHECK(crashed.broken->scenario.faults[0].node == "node-1");
+}
+
+TEST_CASE("guests: what a seed of any swarm has drawn can be written down and read again") {
+  const auto subject = testing<Mistake::aborts>();
+  const auto& kind = kind_of(subject);
+  for (const sim::NamedScenario& swarm : kind.scenarios())
+    for (std::uint64_t seed = 0; seed < 8; ++seed) {
+      const sim::Scenario drawn = sim::pinned(kind, sim::find_scenario(kind, swarm.name), seed);
+      CHECK_NOTHROW(
+          sim::read_scenario(kind.format(), sim::write_scenario(kind.format(), drawn), swarm.name));
+    }
 }
 
 TEST_CASE("guests: the report of a crash has the replica's stack, and not the simulator's") {

@@ -8,6 +8,7 @@
 #include "sim/fault/pinned.h"
 #include "sim/json/wording.h"
 #include "sim/run/node_kind.h"
+#include "sim/scenario/scenario_format.h"
 
 namespace quorate::sim {
 
@@ -15,6 +16,9 @@ namespace quorate::sim {
 inline Scenario pinned(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed) {
   Scenario whole = pinned(scenario, seed);
   kind.pin(whole);
+  // Without a format, any byte of a message may change, and the key would be refused.
+  if (!has_all(kind.format().features(), kRecords))
+    for (FaultEntry& fault : whole.faults) fault.part = FaultEntry().part;
   return whole;
 }
 
