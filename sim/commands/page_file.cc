@@ -8,6 +8,7 @@
 #include "sim/commands/cli.h"
 #include "sim/run/replay.h"
 #include "sim/run/run_page.h"
+#include "sim/scenario/scenario_json.h"
 #include "sim/search/scenario_source.h"
 
 namespace quorate::cli {
@@ -40,23 +41,30 @@ bool write_pages(const std::string& folder, const sim::NodeKind& kind,
                  reports::SweepResult& result) {
   if (folder.empty()) return true;
   bool is_whole = true;
-  std::set<std::string> names;
-  const auto write_one = [&](std::optional<reports::ReplayResult>& run, const std::string& name) {
-    if (!run || run->repro.empty() || !names.insert(name).second) return;
-    const sim::Scenario scenario = sim::find_scenario(kind, run->scenario);
-    reports::ReplayResult shown = sim::replay(kind, scenario, run->seed);
-    add_why_to(shown, kind, scenario);
+  std::set<std::string> written;
+  // `unwritten`: the scenario that the run's file is about to get; empty: it has it.
+  const auto write_one = [&](std::optional<reports::ReplayResult>& run, const std::string& name,
+                             const std::string& unwritten) {
+    if (!run || run->repro.empty()) return;
     const std::string path = (std::filesystem::path(folder) / (name + ".html")).string();
-    OutFile file("--pages", path);
-    if (write_page(file, sim::page_of(kind, scenario, shown)))
-      run->page = path;
-    else
-      is_whole = false;
+    if (!written.contains(path)) {
+      const sim::Scenario scenario =
+          unwritten.empty() ? sim::find_scenario(kind, run->scenario)
+                            : sim::read_scenario(kind.format(), unwritten, run->scenario);
+      reports::ReplayResult shown = sim::replay(kind, scenario, run->seed);
+      add_why_to(shown, kind, scenario);
+      OutFile file("--pages", path);
+      if (write_page(file, sim::page_of(kind, scenario, shown)))
+        written.insert(path);
+      else
+        is_whole = false;
+    }
+    if (written.contains(path)) run->page = path;
   };
   for (reports::KeptFailure& kept : result.kept)
-    write_one(kept.story, reports::failure_id(kept.check, kept.place));
+    write_one(kept.story, reports::failure_id(kept.check, kept.place), kept.shrunk);
   for (reports::Failure& failure : result.failures)
-    write_one(failure.first, reports::failure_id(failure.check, failure.place));
+    write_one(failure.first, reports::failure_id(failure.check, failure.place), "");
   return is_whole;
 }
 

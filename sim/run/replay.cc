@@ -23,10 +23,12 @@ void add_violations(const NodeKind& kind, const Scenario& scenario, const RunRes
   const RunResult recorded = run_one(kind, scenario, result.seed, options);
   reports::Violation first = violation_of(kind, *run.violated);
   storyteller.tell(first);
-  if (run.happenings == 0 && recorded.happenings == 0 && recorded.violated) {  // both have died
-    first.sentence = recorded.violated->sentence;  // has the message in the words of explain()
-    if (kind.shares_process()) first.stack = crash_stack(kind, scenario, result.seed);
-  }
+  // A death in both runs. The second one has the message in the words of explain().
+  if (run.happenings == 0 && recorded.happenings == 0 && recorded.violated &&
+      recorded.violated->sentence.starts_with(first.sentence.substr(0, first.sentence.find('('))))
+    first.sentence = recorded.violated->sentence;
+  if (run.happenings == 0 && first.sentence.find("killed by signal") != std::string::npos)
+    first.stack = crash_stack(kind, scenario, result.seed);
   result.violations.push_back(std::move(first));
   for (const Violated& further : run.further_violations)
     result.violations.push_back(violation_of(kind, further));
@@ -113,7 +115,7 @@ reports::ReplayResult replay(const NodeKind& kind, const Scenario& scenario, std
   RunResult run = run_one(kind, scenario, seed,
                           {.goes_on = options.goes_on,
                            .records_events = static_cast<bool>(options.on_line),
-                           .explains_messages = true,
+                           .explains_messages = !options.filter.kinds.empty(),
                            .on_event = add_line,
                            .records_history = options.history,
                            .checks_repeats = false});

@@ -91,6 +91,7 @@ std::int64_t Storyteller::weight_of(const RunEvent& event) const {
     case state: {
       if (event.text.empty()) return 0;
       const std::string& before = standings_[NodeId(event.party)].state;
+      if (before.empty() && event.step > 0) return 70;  // what a restart has left
       return divided(before).shape == divided(event.text).shape ? 10 : 25;
     }
     case note: return event.step == 0 ? 0 : 20;

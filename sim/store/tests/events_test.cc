@@ -27,18 +27,22 @@ TEST_CASE("events: the causes of an answer lead back through the quorum to its r
       const RunEvent& event = events[number - 1];
       if (event.type != Type::receive)
         chain = name_of(event.party, scenario) + ": " +
-                (event.text.empty() ? event.caption : event.text).substr(0, 9) + "; " + chain;
+                (event.type == Type::send ? event.caption : event.words()).substr(0, 9) + "; " +
+                chain;
     }
     return chain;
   };
   CHECK(chain_from(*std::ranges::find(events, Type::answer, &RunEvent::type)) ==
-        "follower-1: ack LSN=1; leader: OK; client-1: gets OK a; ");
+        "client-1: asks to s; client-1: asks lead; client-1: SET a 1; leader: LSN=1; "
+        "follower-1: appends 4; follower-1: has synce; follower-1: ack LSN=1; leader: OK; "
+        "client-1: gets OK a; ");
   const auto appends = [](const RunEvent& event) {
     return event.party == 2 && event.text.starts_with("appended");
   };
   REQUIRE(std::ranges::any_of(events, appends));
   CHECK(chain_from(*std::ranges::find_if(events, appends)) ==
-        "client-1: asks to s; client-1: SET a 1; leader: LSN=1; follower-1: appended ; ");
+        "client-1: asks to s; client-1: asks lead; client-1: SET a 1; leader: LSN=1; "
+        "follower-1: appended ; ");
 }
 
 TEST_CASE("events: under faults they are in order, and each message ends after its send") {
