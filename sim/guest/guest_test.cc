@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include <chrono>
+#include <cstdio>
 #include <cstdlib>
 #include <map>
 #include <random>
@@ -70,7 +71,10 @@ class Primary final : public Replica {
   }
   void on_message(Host& host, Node from, Text message) override {
     const std::size_t at = std::stoul(std::string(message));
-    if (kMistake == Mistake::aborts && at == 2) std::abort();
+    if (kMistake == Mistake::aborts && at == 2) {
+      std::fputs("last words\n", stderr);
+      std::abort();
+    }
     if (kMistake == Mistake::throws && at == 2) throw std::runtime_error("no room for a third");
     if (host.self() != 1) {
       if (at == log_.size()) host.append(log_.emplace_back(message.substr(message.find(' ') + 1)));
@@ -299,7 +303,9 @@ TEST_CASE("guests: the report of a crash has the replica's stack, and not the si
   REQUIRE(!crash.stack.empty());
   CHECK(has(crash.stack.front(), "(anonymous namespace)::"));
   CHECK(std::ranges::none_of(crash.stack, [](auto& frame) { return has(frame, "Runner"); }));
-  CHECK(has(crash.last_lines.back(), "gets from node-1: 2 "));
+  CHECK(has(crash.last_lines.back(), "prints: last words"));
+  CHECK(crash.story_events.back() == crash.event);
+  CHECK(has(crash.last_lines.end()[-2], "gets from node-"));
 }
 
 TEST_CASE("guests: the picture of a run whose process dies ends with that death") {

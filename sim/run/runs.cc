@@ -104,7 +104,10 @@ RunResult run_one(const NodeKind& kind, const Scenario& scenario, std::uint64_t 
                   const RunOptions& options) {
   if (kind.is_trusted()) return Runner(kind).run(scenario, seed, options);
   std::vector<RunEvent> events;
+  std::uint64_t last_number = 0, last_step = 0;
   const auto add = [&](const RunEvent& event) {
+    last_number = event.number;
+    last_step = event.step;
     options.on_event ? options.on_event(event) : events.push_back(event);
   };
   WorkerSettings settings = worker_settings(kind, {});
@@ -120,9 +123,12 @@ RunResult run_one(const NodeKind& kind, const Scenario& scenario, std::uint64_t 
     tell_if_killed(job);
     result = result_with_verdict(kind, job, {scenario, seed});
     if (options.records_events && job.death && job.death->place.node != 0)
-      for (const RunEvent& note :
-           output_notes(job.death->place.node, result.ended_at, job.untaken_output))
+      for (RunEvent& note :
+           output_notes(job.death->place.node, result.ended_at, job.untaken_output)) {
+        note.number = last_number + 1;
+        note.step = last_step;
         add(note);
+      }
     return false;
   };
   run_in_workers(1, run, take, settings);
