@@ -126,6 +126,7 @@ void ProgramClients::take_next(Client& client) {
   }
   request.tries = 0;
   request.has_begun = true;
+  client.request_number = requests_begun_++;
   request.began_at = world_->now();
   for (ClientListener* listener : listeners_) listener->began(request);
   try_once(client);
@@ -184,7 +185,7 @@ void ProgramClients::end(Client& client, const Reply& reply) {
   } else if (!system().keeps_writes) {
     client.script.learn(request, answer);
   } else if (request.is_write()) {
-    unread_.push_back({request.key, request.value, world_->now()});
+    unread_.push_back({request.key, request.value, world_->now(), client.request_number});
   }
   if (answer.outcome == Outcome::ok && request.is_write()) {
     is_ready_ = true;
@@ -197,6 +198,12 @@ void ProgramClients::end(Client& client, const Reply& reply) {
 }
 
 // ---- the promises
+
+void ProgramClients::violate(const About& check, std::string sentence,
+                             std::vector<std::uint32_t> requests) {
+  checker_->verdict().violate(
+      {check.name, check.clause, std::move(sentence), world_->now(), std::move(requests)});
+}
 
 void ProgramClients::check_answer_time(const Client& client) {
   if (system().answers_within_ms == 0 || std::exchange(has_abandoned_, true)) return;
@@ -211,9 +218,10 @@ void ProgramClients::check_answer_time(const Client& client) {
                               asked.resp_host == to_text(address_of(n));
     if (may_be_asked && (!world_->is_up(node) || well_from > client.tried_at)) return;
   }
-  checker_->violate(kAnswersInTime, "no answer to " + reading::in_quotes(text_of(client.request)) +
-                                        " within " + std::to_string(system().answers_within_ms) +
-                                        " ms");
+  violate(kAnswersInTime,
+          "no answer to " + reading::in_quotes(text_of(client.request)) + " within " +
+              std::to_string(system().answers_within_ms) + " ms",
+          {client.request_number});
 }
 
 bool ProgramClients::ask_at_end() {
@@ -245,9 +253,10 @@ bool ProgramClients::audit(Client& client, const Reply& reply) {
   const bool has_asked_all = client.request.tries >= 3 * world_->node_count();
   if (is_answered) client.asker->hang_up();
   if (audit_->is_denied && (has_asked_all || is_overdue))
-    checker_->violate(kKeepsWrites, "the write of " + reading::in_quotes(write.key) +
-                                        " was confirmed at " +
-                                        reports::virtual_time(write.at.us()) + ", and is lost");
+    violate(kKeepsWrites,
+            "the write of " + reading::in_quotes(write.key) + " was confirmed at " +
+                reports::virtual_time(write.at.us()) + ", and is lost",
+            {write.request_number, client.request_number});
   else if (is_overdue)
     checker_->violate(EventuallyServes::kAbout, "no read succeeds for " +
                                                     std::to_string(recover_within_.us() / 1000) +

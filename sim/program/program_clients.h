@@ -47,6 +47,7 @@ class ProgramClients final : public ClientGroup {
     Script script;
     std::unique_ptr<Asker> asker;
     Request request;
+    std::uint32_t request_number = 0;  // among those of all clients
     Phase phase = Phase::resting;
     Time wakes_at = Time::never();  // other alarms are stale
     Time tried_at;
@@ -57,6 +58,7 @@ class ProgramClients final : public ClientGroup {
   struct Confirmed {
     std::string key, value;
     Time at;
+    std::uint32_t request_number = 0;
   };
   // The reading of the confirmed writes at the end, by the first client.
   struct Audit {
@@ -75,6 +77,8 @@ class ProgramClients final : public ClientGroup {
   void move_on(Client& client);
   void check_answer_time(const Client& client);
   bool audit(Client& client, const Reply& reply);
+  // `requests`: their numbers, for the story.
+  void violate(const About& check, std::string sentence, std::vector<std::uint32_t> requests);
 
   RunSurroundings* around_ = nullptr;
   Checker* checker_ = nullptr;
@@ -86,6 +90,7 @@ class ProgramClients final : public ClientGroup {
   bool is_ready_ = false;       // a write has been confirmed
   bool has_abandoned_ = false;  // a request, since the last such write: a node may be busy with it
   Time failing_since_ = Time::never();
+  std::uint32_t requests_begun_ = 0;
   std::uint64_t keys_written_ = 0;
   std::deque<Confirmed> unread_;
   std::optional<Audit> audit_;
