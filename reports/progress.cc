@@ -35,7 +35,7 @@ std::string progress_line(std::uint64_t runs, std::uint64_t total, double second
                                          : grouped(runs) + " of " + counted(total, "run") + " (" +
                                                std::to_string(percent(runs, total)) + "%)";
   const bool timed = speed > 0 && std::isfinite(speed);
-  const std::string rate = timed ? ", " + grouped(speed, 0) + " seeds/s" : "";
+  const std::string rate = timed ? ", " + grouped(speed, speed < 1 ? 2 : 0) + " seeds/s" : "";
   const std::string found = violations == 0 ? "no violation" : counted(violations, "violation");
   const std::string left = timed ? time_left(runs, total, speed) : "";
 

@@ -121,9 +121,11 @@ class SweepText {
                           counted(static_cast<std::uint64_t>(std::max(sweep_.jobs, 0)), "job") +
                           (is_merged ? ", all shards added up" : "") +
                           (slowest.empty() ? "" : "; " + slowest));
-    if (sweep_.runs > 0 && sweep_.seconds > 0)
-      table.row("speed", grouped(per_second(sweep_.runs, sweep_.seconds), 0) + " seeds per second" +
+    if (sweep_.runs > 0 && sweep_.seconds > 0) {
+      const double speed = per_second(sweep_.runs, sweep_.seconds);
+      table.row("speed", grouped(speed, speed < 1 ? 2 : 0) + " seeds per second" +
                              (is_merged ? " and shard" : ""));
+    }
     if (sweep_.not_judged > 0)
       table.row("not judged", counted(sweep_.not_judged, "run") +
                                   ": too many possible orders, or too long a run");

@@ -7,8 +7,8 @@
 
 namespace quorate::sim::program {
 
-// As Cluster::breakpoints(). It stops where the next thread goes on, and then leaves the libraries.
-// Requires that the processes share the simulator's, and that their calls are not patched.
+// As Cluster::breakpoints(). It stops where the next thread goes on, leaves libc, and stops at a
+// crash. Requires that the processes share the simulator's, and that their calls are not patched.
 std::string breakpoints_in(const Machine& machine);
 
 }  // namespace quorate::sim::program

@@ -13,12 +13,12 @@ struct FailureFile {
   std::string place;
   std::string scenario;  // as the sweep named it
   std::uint64_t seed = 0;
-  std::string mistake;     // that was switched on
-  std::string commit;      // at which it was found
-  std::string version;     // of quorate; empty: before 0.2.0
-  bool is_mended = false;  // the last sweep could not make it fail
-  bool is_rare = false;    // see nearby.h
-  std::string shrunk;      // the text of a scenario; may be empty
+  std::string mistake;                      // that was switched on
+  std::string commit;                       // at which it was found
+  std::string version;                      // of quorate; empty: before 0.2.0
+  bool is_mended = false;                   // the last sweep could not make it fail
+  bool is_rare = false;                     // see nearby.h
+  std::string shrunk;                       // the text of a scenario; may be empty
   std::vector<std::string> build_ids = {};  // of programs, when it was found
   friend bool operator==(const FailureFile&, const FailureFile&) = default;
 };
