@@ -78,7 +78,8 @@ function loadRun(json) {
       (first) => ({first, last: undefined, to: first.at + first.lasts, level: 0}))),
     requests: requestSpans(events, to),
     ofNode: head.lanes.slice(0, head.nodes).map(
-      (_, lane) => events.filter((event) => event.lane === lane && telling.has(event.type))),
+      (_, lane) => events.filter(
+        (event) => event.lane === lane && telling.has(event.type) && !event.isFolded)),
   };
 }
 

@@ -141,8 +141,6 @@ Duration RunSurroundings::wall_step(Party machine) const {
 
 void RunSurroundings::did(Party machine, Moment what) {
   if (is_client(machine)) return;
-  if (is_traced && (what == Moment::append || what == Moment::sync))
-    run_.recorder->used_disk(NodeId(machine), what);
   instants.push_back(in_world(kernel_.now()) + microseconds(1));
   if (world_.triggers().has_moments()) world_.moment(NodeId(machine), what);
 }
@@ -153,12 +151,20 @@ bool RunSurroundings::interrupts(Time at) const {
 
 void RunSurroundings::printed(Party machine, std::string_view process, std::string_view line) {
   Listener::printed(machine, process, line);
-  if (is_traced && !line.empty()) note(machine, std::string(process) + "| " + std::string(line));
+  if (is_traced && !line.empty())
+    note(machine, std::string(process) + "| " + std::string(line), Topic::other);
 }
 
-void RunSurroundings::note(Party machine, const std::string& text) {
+void RunSurroundings::note(Party machine, const std::string& text, Topic topic) {
   constexpr std::size_t kLongest = 1000;
-  run_.recorder->note(NodeId(machine), reading::shown(text, kLongest), "");
+  std::string line = reading::shown(text, kLongest);
+  const NodeId node(machine);
+  if (topic == Topic::connection)
+    run_.recorder->note_routine(node, std::move(line));
+  else if (topic == Topic::other || is_client(machine))
+    run_.recorder->note(node, std::move(line), "");
+  else
+    run_.recorder->used_disk(node, topic == Topic::sync, std::move(line));
 }
 
 }  // namespace quorate::sim::program

@@ -27,7 +27,7 @@ class RunSurroundings final : public Listener {
   void place_client(Party client, Party node) { homes_[client] = node; }
   // A line of the trace, if there is one.
   void tell(Party machine, const std::string& text) {
-    if (is_traced) note(machine, text);
+    if (is_traced) note(machine, text, Topic::other);
   }
 
   Duration delay(Party from, Party to) override;
@@ -44,7 +44,7 @@ class RunSurroundings final : public Listener {
   bool interrupts(Time at) const override;
   void printed(Party machine, std::string_view process, std::string_view line) override;
   void exited(Party machine, const Exit& exit) override { exits.emplace_back(machine, exit); }
-  void note(Party machine, const std::string& text) override;
+  void note(Party machine, const std::string& text, Topic topic) override;
 
   Testbed& testbed;
   std::vector<std::pair<Party, Exit>> exits;     // for the cluster to take

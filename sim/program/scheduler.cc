@@ -114,8 +114,10 @@ class Turn {
     spend_time(true);
     if (emulate_instruction(kernel_, machine_, thread, stop)) return;
     if (around_.is_traced)
-      around_.note(machine_.party, process.name + " faults at " + place_of(process, thread) + ": " +
-                                       ::strsignal(stop.signal));
+      around_.note(machine_.party,
+                   process.name + " faults at " + place_of(process, thread) + ": " +
+                       ::strsignal(stop.signal),
+                   Topic::other);
     send_fault(kernel_, machine_, thread, {stop.signal, stop.code, 0, stop.address});
   }
 
@@ -161,7 +163,8 @@ class Turn {
                      (result == kSetsRegisters ? ""
                       : name != nullptr        ? std::string(" = ") + name
                       : result >= 1L << 32     ? " = 0x" + reports::hex16(result).substr(4)
-                                               : " = " + std::to_string(result)));
+                                               : " = " + std::to_string(result)),
+                 Topic::other);
   }
 
   Kernel& kernel_;

@@ -122,6 +122,13 @@ void Recorder::note(NodeId node, std::string text, std::string caption, NodeId p
   add_of_party(std::move(note));
 }
 
+void Recorder::note_routine(NodeId node, std::string text) {
+  RunEvent note = new_event(Type::note, node.value());
+  note.text = std::move(text);
+  note.is_routine = true;
+  add_of_party(std::move(note));
+}
+
 void Recorder::note_output(NodeId node) {
   for (RunEvent& note : output_notes(node.value(), world_.now(), take_output()))
     add_of_party(std::move(note));
@@ -191,17 +198,21 @@ void Recorder::add_stores(NodeId node) {
   }
 }
 
-void Recorder::add_sync(NodeId node, ByteCount up_to) {
+void Recorder::add_sync(NodeId node, ByteCount up_to, std::string text) {
   RunEvent sync = new_event(Type::sync, node.value(), "has synced");
+  sync.text = std::move(text);
   std::deque<Known::Change>& unsynced = known_[node].unsynced;
   for (; !unsynced.empty() && unsynced.front().ends_at <= up_to; unsynced.pop_front())
     sync.cause = unsynced.front().event;
   causes_[node.value()] = add(std::move(sync));
 }
 
-void Recorder::used_disk(NodeId node, Moment did) {
-  if (did == Moment::sync) return add_sync(node, ByteCount());
-  known_[node].unsynced = {{{}, add(new_event(Type::store, node.value(), "writes to its disk"))}};
+void Recorder::used_disk(NodeId node, bool is_sync, std::string text) {
+  add_causes();
+  if (is_sync) return add_sync(node, ByteCount(), std::move(text));
+  RunEvent store = new_event(Type::store, node.value());
+  store.text = std::move(text);
+  known_[node].unsynced = {{{}, add(std::move(store))}};
 }
 
 // ---- the runner

@@ -30,8 +30,10 @@ class Recorder final : public ClientListener {
   // For messages that do not go through the world's pipes. send() returns the ticket for carry().
   std::uint64_t send(Party from, Party to, std::string_view bytes, bool is_damaged);
   void carry(std::uint64_t ticket, bool has_come);
-  // For files that are not on the world's disks. `did` is Moment::append or Moment::sync.
-  void used_disk(NodeId node, Moment did);
+  // For files that are not on the world's disks: a change, or else a sync.
+  void used_disk(NodeId node, bool is_sync, std::string text);
+  // One that is in the trace, and says little about where the node stands.
+  void note_routine(NodeId node, std::string text);
   // Notes what the process has printed since the last time as that node's output.
   void note_output(NodeId node);
 
@@ -72,7 +74,7 @@ class Recorder final : public ClientListener {
   std::uint64_t add(RunEvent event);
   void add_of_party(RunEvent event);
   void add_causes();
-  void add_sync(NodeId node, ByteCount up_to);
+  void add_sync(NodeId node, ByteCount up_to, std::string text = {});
   void add_role(NodeId node);
   void add_stores(NodeId node);
   void add_messages(const std::vector<Carried>& news);

@@ -94,7 +94,8 @@ std::int64_t Storyteller::weight_of(const RunEvent& event) const {
       if (before.empty() && event.step > 0) return 70;  // what a restart has left
       return divided(before).shape == divided(event.text).shape ? 10 : 25;
     }
-    case note: return event.step == 0 ? 0 : 20;
+    case note: return event.step == 0 || event.is_routine ? 0 : 20;
+    case store: return event.text.empty() ? 0 : 5;
     case answer: return event.is_write && event.outcome != Outcome::ok ? 30 : 15;
     case delivery: return event.is_routine ? 1 : 10;
     case request: return event.text.empty() ? 0 : 1;
@@ -109,7 +110,7 @@ void Storyteller::keep_standing(const RunEvent& event) {
   if (event.type == up) standing = {true, true, 0, {}, {}, 0};
   if (event.type == down) standing.is_up = false;
   if (event.type == lead) standing.term = event.term;
-  if (event.type == note) standing.last_note = event.text;
+  if (event.type == note && !event.is_routine) standing.last_note = event.text;
   if (event.type != state) return;
   standing.state = event.words();
   standing.changed_in = event.number;
@@ -188,7 +189,9 @@ void Storyteller::stress_turn(const RunEvent& of, std::int64_t weight) {
   std::vector<const RunEvent*> told, silent;
   for (const RunEvent& event : recent_)
     if (event.step == of.step && event.party == of.party)
-      (event.text.empty() ? silent : told).push_back(&event);
+      (event.text.empty() || (event.is_routine && event.type == RunEvent::Type::note) ? silent
+                                                                                      : told)
+          .push_back(&event);
   if (told.empty())
     for (const RunEvent* event : silent)
       if (event->type == RunEvent::Type::receive || event == &of) told.push_back(event);

@@ -144,6 +144,8 @@ void Call::lacks(const std::string& what, int error) const {
   fail(error);
 }
 
-void Call::note(const std::string& what) const { kernel.surroundings().note(machine.party, what); }
+void Call::note(const std::string& what, Topic topic) const {
+  kernel.surroundings().note(machine.party, what, topic);
+}
 
 }  // namespace quorate::sim::program

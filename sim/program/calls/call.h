@@ -116,7 +116,7 @@ class Call {
   // For what the simulator does not have: has it named, and fails.
   [[noreturn]] void lacks(const std::string& what, int error) const;
   bool is_traced() const { return kernel.surroundings().is_traced; }
-  void note(const std::string& what) const;
+  void note(const std::string& what, Topic topic = Topic::change) const;
   void did(Moment what) const { kernel.surroundings().did(machine.party, what); }
 
   Kernel& kernel;

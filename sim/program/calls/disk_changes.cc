@@ -63,7 +63,8 @@ bool finish_sync(Kernel& kernel, Machine& machine, InodeId file, FileSystem::Mar
   const bool fails = around.fails_sync(machine.party);
   if (around.is_traced)
     around.note(machine.party,
-                (fails ? "fails to sync " : "has synced ") + machine.disk.path_of(file));
+                (fails ? "fails to sync " : "has synced ") + machine.disk.path_of(file),
+                fails ? Topic::other : Topic::sync);
   if (fails) {
     machine.disk.fail_sync(file, mark);
     return false;

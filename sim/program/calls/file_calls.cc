@@ -279,7 +279,7 @@ long sys_sync(Call& call) {
   const Time done = call.now() + call.kernel.surroundings().sync_time(call.machine.party);
   if (call.wait(Until::deadline, done) == kWaits) return kWaits;
   call.disk.sync_all(call.now());
-  if (call.is_traced()) call.note("has synced its whole disk");
+  if (call.is_traced()) call.note("has synced its whole disk", Topic::sync);
   call.did(Moment::sync);
   return 0;
 }

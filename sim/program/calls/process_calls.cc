@@ -98,7 +98,7 @@ long sys_execve(Call& call, Path path, Address words, Address environment) {
   Process& process = call.process;
   load(call.kernel, call.machine, process, call.thread,
        {call.text(path), get_words(call, words), get_words(call, environment)});
-  if (call.is_traced()) call.note("runs " + process.program);
+  if (call.is_traced()) call.note("runs " + process.program, Topic::other);
   for (auto& [id, thread] : call.machine.threads)
     if (thread.pid == process.pid && id != call.thread.id) {
       thread.state = Thread::State::ended;

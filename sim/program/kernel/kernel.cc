@@ -269,7 +269,7 @@ void Kernel::lose_power(Machine& machine, const PowerLoss& loss) {
   kill_all(machine);
   machine.segments.clear();
   for (const std::string& what : machine.disk.lose_power(loss, now()))
-    if (surroundings_->is_traced) surroundings_->note(machine.party, "loses " + what);
+    if (surroundings_->is_traced) surroundings_->note(machine.party, "loses " + what, Topic::other);
 }
 
 }  // namespace quorate::sim::program

@@ -91,9 +91,11 @@ void Network::tell(Socket& socket) {
 
 void Network::note(const Socket& socket, const char* what) const {
   if (!surroundings_->is_traced || socket.machine == socket.remote_machine) return;
-  surroundings_->note(socket.machine, "connection " + std::to_string(socket.local.port) + " - " +
-                                          host_name_of(socket.remote_machine) + ':' +
-                                          std::to_string(socket.remote.port) + ' ' + what);
+  surroundings_->note(socket.machine,
+                      "connection " + std::to_string(socket.local.port) + " - " +
+                          host_name_of(socket.remote_machine) + ':' +
+                          std::to_string(socket.remote.port) + ' ' + what,
+                      Topic::connection);
 }
 
 // ---- addresses
@@ -179,7 +181,7 @@ void Network::listen(Socket& socket, int backlog) {
   socket.state = State::listening;
   socket.most_backlog = std::min(static_cast<unsigned>(backlog), 4096U) + 1;
   if (surroundings_->is_traced)
-    surroundings_->note(socket.machine, "listens on " + to_text(socket.local));
+    surroundings_->note(socket.machine, "listens on " + to_text(socket.local), Topic::connection);
 }
 
 bool Network::connect(Socket& socket, const Endpoint& to) {

@@ -24,6 +24,9 @@ struct Exit {
   std::string name;  // of its process
 };
 
+// What a line of the trace is about.
+enum class Topic : std::uint8_t { other, change, sync, connection };
+
 class Surroundings {
  public:
   virtual ~Surroundings() = default;
@@ -64,7 +67,7 @@ class Surroundings {
   // A call, or a use of one, that the simulator does not have. The program gets an error.
   virtual void misses(const std::string& /*call*/) {}
   // A line of the trace. Required only if `is_traced`.
-  virtual void note(Party /*machine*/, const std::string& /*text*/) {}
+  virtual void note(Party /*machine*/, const std::string& /*text*/, Topic /*topic*/) {}
 
   bool is_traced = false;
   bool traces_calls = false;
