@@ -13,7 +13,7 @@ struct Bug {
   std::string_view report;  // after https://github.com/
 };
 
-// The swarms were tuned on rows 1, 3, 5, ... alone, so new rows go at the end.
+// sim/docs/figures.md speaks of odd and even rows, so new rows go at the end.
 // clang-format off
 inline constexpr Bug kBugs[] = {
   // elections
