@@ -332,7 +332,9 @@ std::uint64_t Recorder::add_send(Message message, std::string bytes) {
 void Recorder::carry(std::uint64_t ticket, bool has_come) {
   Message message = std::move(under_way_.extract(ticket).mapped());
   RunEvent end = new_event(has_come ? Type::receive : Type::loss, message.to,
-                           (has_come ? "receives from " : "never gets from ") +
+                           (!has_come                  ? "never gets from "
+                            : message.words.is_damaged ? "receives, damaged, from "
+                                                       : "receives from ") +
                                name_of(message.from, scenario_) + ": " +
                                reading::shown(message.words.text, kLongestDetail));
   end.peer = message.from;

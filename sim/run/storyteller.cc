@@ -97,6 +97,7 @@ std::int64_t Storyteller::weight_of(const RunEvent& event) const {
     case note: return event.step == 0 || event.is_routine ? 0 : 20;
     case store: return event.text.empty() ? 0 : 5;
     case answer: return event.is_write && event.outcome != Outcome::ok ? 30 : 15;
+    case receive: return event.is_damaged ? 80 : 0;
     case delivery: return event.is_routine ? 1 : 10;
     case request: return event.text.empty() ? 0 : 1;
     default: return 0;
