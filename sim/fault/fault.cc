@@ -368,7 +368,11 @@ void Faults::crash(World& world, std::uint32_t index, Observer& observer) {
 
 void Faults::halted(World& world, NodeId node, Observer& observer) {
   std::optional<Duration> pause = restart_pause_;
-  if (membership_.leaves(world, node)) {
+  // A node that its disk has halted is not leaving: its removal may not be committed yet.
+  const SimDisk& disk = world.disk(node);
+  const bool is_disk_error =
+      disk.lost || disk.failed_at == world.now() || world.now() < disk.full_until;
+  if (!is_disk_error && membership_.leaves(world, node)) {
     pause.reset();
   } else if (const PlannedFault* failed = failed_sync(world, node)) {
     pause = failed->restart_after;

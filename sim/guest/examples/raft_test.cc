@@ -99,6 +99,21 @@ TEST_CASE("raft: a variation that is alone turns the others off") {
   CHECK(raft.json("replay two.json")["variations"] == nlohmann::json::array({"first"}));
 }
 
+TEST_CASE("raft: a leader that a disk error halts while it removes itself comes back") {
+  Raft raft;
+  raft.write("halt.json", R"({"about": "Its removal is not yet committed.", "cluster": {"nodes": 2},
+      "workload": {"writes": 1}, "sometimes_percent": 0, "faults": [
+      {"fault": "black_hole", "node": "leader", "at_ms": 600, "for_ms": 100},
+      {"fault": "fail_sync", "node": "leader", "at_ms": 601, "restart_after_ms": 200},
+      {"fault": "action", "name": "remove", "node": "leader", "subject": "leader",
+       "at_ms": 602}]})");
+  CHECK(raft.run("./raft replay halt.json --trace") == 0);
+  std::size_t starts = 0;
+  for (std::size_t at = 0; (at = raft.out.find(": starts\n", at)) != std::string::npos; ++at)
+    ++starts;
+  CHECK(starts == 3);
+}
+
 TEST_CASE("raft: a search names a command that fails with the mistake, and passes without it") {
   Raft raft;
   const nlohmann::json found = raft.json("mistakes --find --only snapshot_one_too_late").at(0);
