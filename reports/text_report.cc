@@ -29,6 +29,8 @@ std::string figures_of(const ReplayResult& run) {
   else if (!run.not_judged.empty())
     table.row("not judged", run.not_judged + ": too many possible orders");
   table.row("digest", hex16(run.digest));
+  if (!run.build_ids.empty())
+    table.row("build ids", "of " + counted(run.build_ids.size(), "file") + "; --json lists them");
   if (!run.history.empty()) table.row("history", run.history);
   if (!run.page.empty() && run.violations.empty()) table.row("page", run.page);
   return table.text(2);
@@ -49,8 +51,7 @@ void write_text(std::ostream& out, const ReplayResult& run, TextOptions options)
   if (run.is_given_up()) text = painted("INCONCLUSIVE", Paint::bad, options.colour);
   text += ": " + printable(run.scenario) + ", seed " + std::to_string(run.seed) + '\n';
   text += wrapped(printable(run.about), 2, options.columns) + '\n' + figures_of(run) +
-          reached_by(run) + listed("Build ids", run.build_ids) +
-          untested_text(run, options.columns);
+          reached_by(run) + untested_text(run, options.columns);
   if (!run.violations.empty()) text += '\n' + violation_text(run);
   put(out, text);
 }

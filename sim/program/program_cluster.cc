@@ -66,6 +66,7 @@ Checker& ProgramCluster::begin(const RunContext& run) {
   for (Party node = 1; node <= run.world->node_count(); ++node)
     lives_[NodeId(node)] = system.warm_up_ms > 0 ? Life::up : Life::down;
   told_term_ = around_->hearsay.term;
+  first_leader_ = around_->hearsay.leader;
   has_leader_changed_ = false;
   return checker();
 }
@@ -92,7 +93,8 @@ HeldServer ProgramCluster::make(const ServerSettings& settings) {
     around_->tell(node.value(), "starts");
     around_->disk_error_at[node].reset();
     around_->started_at[node] = run().world->now();
-    around_->hearsay.last_lines.erase(node.value());
+    std::erase_if(around_->hearsay.last_lines,
+                  [&](const auto& entry) { return entry.first.first == node.value(); });
     around_->testbed.start_node(kernel, node.value());
   }
   around_->arm();
@@ -112,6 +114,7 @@ void ProgramCluster::stops(NodeId node) {
   Kernel& kernel = around_->kernel();
   kernel.kill_all(kernel.machines.at(node.value()));
   if (lives_[node] != Life::unpowered) lives_[node] = Life::down;
+  if (around_->hearsay.leader == node) around_->hearsay.leader = {};
   around_->arm();
 }
 
@@ -141,9 +144,9 @@ bool ProgramCluster::after_turn(Party machine) {
   for (const auto& [where, exit] : std::exchange(around_->exits, {}))
     if (!is_client(where)) judge_exit(NodeId(where), exit);
   const Hearsay& hearsay = around_->hearsay;
-  if (const std::uint64_t before = std::exchange(told_term_, hearsay.term);
-      before != hearsay.term && !hearsay.leader.is_none()) {
-    has_leader_changed_ = has_leader_changed_ || before > 0;
+  if (std::exchange(told_term_, hearsay.term) != hearsay.term && !hearsay.leader.is_none()) {
+    if (first_leader_.is_none()) first_leader_ = hearsay.leader;
+    has_leader_changed_ = has_leader_changed_ || hearsay.leader != first_leader_;
     world.wake(hearsay.leader, checker());
   }
   return checker().verdict().sound() && world.turned().empty();

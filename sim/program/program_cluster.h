@@ -54,6 +54,7 @@ class ProgramCluster final : public BlackBoxCluster {
   Operator operator_;
   PerNode<Life> lives_{};
   std::uint64_t told_term_ = 0;
+  NodeId first_leader_;
   bool has_leader_changed_ = false;
 };
 

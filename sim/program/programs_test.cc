@@ -70,6 +70,27 @@ TEST_CASE("programs: a crash is a violation, with the last line and the files") 
   CHECK(programs.text_of("kept/node-1/left") == "behind");
 }
 
+TEST_CASE("programs: the last line of a command that ends is its own") {
+  Programs programs;
+  programs.write("system.json", R"({"nodes": 1, "client": "resp://{address}:1",
+      "run": ["sh -c 'echo mine; sleep 0.1; exit 3'", "sh -c 'sleep 0.05; echo other; sleep 9'"]})");
+  CHECK(programs.run("$Q replay calm --system system.json") == 1);
+  CHECK(programs.says("exited with code 3; it has said: mine"));
+}
+
+TEST_CASE("programs: a node that starts again does not lead until it shows that it does") {
+  Programs programs;
+  programs.make_server(R"(if (open("began", O_CREAT | O_EXCL, 0644) >= 0) puts("I lead");
+                          fflush(stdout);)",
+                       "", R"(, "leader": "I lead")");
+  programs.write_scenario(
+      R"({"at_ms": 5, "fault": "crash", "kills": true, "node": "node-1", "restart_after_ms": 1})");
+  CHECK(programs.run(
+            "$Q replay s.json --system system.json --trace --show roles | grep -c 'leads in'") ==
+        0);
+  CHECK(programs.out == "1\n");
+}
+
 TEST_CASE(
     "programs: a kept failure has the build ids, and a sweep names calls that few runs miss") {
   Programs programs;

@@ -149,8 +149,9 @@ bool RunSurroundings::interrupts(Time at) const {
   return !world_.fired().empty() || in_world(at) >= world_.next_at();
 }
 
-void RunSurroundings::printed(Party machine, std::string_view process, std::string_view line) {
-  Listener::printed(machine, process, line);
+void RunSurroundings::printed(Party machine, int command, std::string_view process,
+                              std::string_view line) {
+  Listener::printed(machine, command, process, line);
   if (is_traced && !line.empty())
     note(machine, std::string(process) + "| " + std::string(line), Topic::other);
 }

@@ -42,7 +42,8 @@ class RunSurroundings final : public Listener {
   Duration wall_step(Party machine) const override;
   void did(Party machine, Moment what) override;
   bool interrupts(Time at) const override;
-  void printed(Party machine, std::string_view process, std::string_view line) override;
+  void printed(Party machine, int command, std::string_view process,
+               std::string_view line) override;
   void exited(Party machine, const Exit& exit) override { exits.emplace_back(machine, exit); }
   void note(Party machine, const std::string& text, Topic topic) override;
 

@@ -26,9 +26,10 @@ constexpr int kLongestDump = 2000;  // lines
 struct SetupListener : Listener {
   using Listener::Listener;
   void exited(Party machine, const Exit& exit) override { ended.emplace(machine, exit); }
-  void printed(Party machine, std::string_view process, std::string_view line) override {
+  void printed(Party machine, int command, std::string_view process,
+               std::string_view line) override {
     constexpr std::size_t kLines = 12;
-    Listener::printed(machine, process, line);
+    Listener::printed(machine, command, process, line);
     std::deque<std::string>& lines = output[machine];
     lines.push_back(std::string(process) + "| " + reading::shown(line, 200));
     if (lines.size() > kLines) lines.pop_front();
@@ -60,7 +61,7 @@ void run_until(Kernel& kernel, const SetupListener& listener, Time end) {
 }  // namespace
 
 std::string Hearsay::words_of(Party machine, const Exit& exit) const {
-  const auto last = last_lines.find(machine);
+  const auto last = last_lines.find({machine, exit.command});
   return reading::shown(exit.name, 16) + " on " + host_name_of(machine) +
          (WIFEXITED(exit.status)
               ? " has exited with code " + std::to_string(WEXITSTATUS(exit.status))
@@ -76,10 +77,11 @@ std::string Hearsay::caveat() const {
          reading::joined(reading::Words(missing.begin(), missing.end()));
 }
 
-void Listener::printed(Party machine, std::string_view /*process*/, std::string_view line) {
+void Listener::printed(Party machine, int command, std::string_view /*process*/,
+                       std::string_view line) {
   if (line.find_first_not_of("= \t\r") == line.npos) return;
   if (!is_client(machine) && leader_.is_in(std::string(line))) hearsay.leads(NodeId(machine));
-  Hearsay::LastLine& last = hearsay.last_lines[machine];
+  Hearsay::LastLine& last = hearsay.last_lines[{machine, command}];
   const bool is_cause =
       std::ranges::any_of(kCauses, [&](auto one) { return line.starts_with(one); });
   if (!is_cause && last.stays_for > 0) {

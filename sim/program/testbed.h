@@ -16,14 +16,15 @@ namespace quorate::sim::program {
 
 // What is known of the programs from their output and their calls.
 struct Hearsay {
-  NodeId leader;           // the last to print the system's `leader`, or to confirm a write
+  NodeId leader;           // the last to print `leader` or confirm a write, until it stops
   std::uint64_t term = 0;  // counts the changes of that
-  // Of each machine. One that names the cause of a crash stays through the dump that follows it.
+  // Of each machine and command. One that names the cause of a crash stays through the dump that
+  // follows it.
   struct LastLine {
     std::string text;
     int stays_for = 0;  // further lines
   };
-  std::map<Party, LastLine> last_lines;
+  std::map<std::pair<Party, int>, LastLine> last_lines;
   std::set<std::string> missing;  // calls
 
   void leads(NodeId node) { term += std::exchange(leader, node) != node ? 1 : 0; }
@@ -38,7 +39,8 @@ class Listener : public Surroundings {
  public:
   explicit Listener(const LinePattern& leader) : leader_(leader) {}
 
-  void printed(Party machine, std::string_view process, std::string_view line) override;
+  void printed(Party machine, int command, std::string_view process,
+               std::string_view line) override;
   void misses(const std::string& call) override { hearsay.missing.insert(call); }
 
   Hearsay hearsay;

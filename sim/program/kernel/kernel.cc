@@ -159,7 +159,7 @@ void Kernel::print(Machine& machine, const Process& process, Log& log, std::stri
     const std::size_t end = bytes.find('\n');
     line += bytes.substr(0, std::min(end, kLongestLine - line.size()));
     if (end == bytes.npos) return;
-    surroundings_->printed(machine.party, process.name, line);
+    surroundings_->printed(machine.party, process.command, process.name, line);
     line.clear();
     bytes.remove_prefix(end + 1);
   }

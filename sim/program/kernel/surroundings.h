@@ -61,8 +61,9 @@ class Surroundings {
 
   // ---- what the programs do
 
-  virtual void printed(Party /*machine*/, std::string_view /*process*/, std::string_view /*line*/) {
-  }
+  // `command`: as in Exit.
+  virtual void printed(Party /*machine*/, int /*command*/, std::string_view /*process*/,
+                       std::string_view /*line*/) {}
   virtual void exited(Party /*machine*/, const Exit& /*exit*/) {}
   // A call, or a use of one, that the simulator does not have. The program gets an error.
   virtual void misses(const std::string& /*call*/) {}
