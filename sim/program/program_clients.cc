@@ -190,7 +190,8 @@ void ProgramClients::end(Client& client, const Reply& reply) {
   if (answer.outcome == Outcome::ok && request.is_write()) {
     is_ready_ = true;
     has_abandoned_ = false;
-    if (system().leader.empty()) around_->hearsay.leads(around_->last_to_answer);
+    if (system().leader.empty() && !around_->last_to_answer.is_none())
+      around_->hearsay.leads(around_->last_to_answer);
   }
   if (client.idles && !audit_ && draw(client, 8) == 0)
     rest = times(failover(), 1 + static_cast<std::int64_t>(draw(client, 4)));

@@ -115,6 +115,7 @@ void ProgramCluster::stops(NodeId node) {
   kernel.kill_all(kernel.machines.at(node.value()));
   if (lives_[node] != Life::unpowered) lives_[node] = Life::down;
   if (around_->hearsay.leader == node) around_->hearsay.leader = {};
+  if (around_->last_to_answer == node) around_->last_to_answer = {};
   around_->arm();
 }
 
