@@ -18,10 +18,10 @@
 #include "sim/run/runner.h"
 #include "sim/run/runs.h"
 
-// gdb has a breakpoint here.
-extern "C" [[gnu::noinline, gnu::used]] void quorate_turn_is_next() { asm volatile(""); }
-
 namespace quorate::cli {
+
+// gdb has a breakpoint here.
+[[gnu::noinline, gnu::used]] void turn_is_next() { asm volatile(""); }
 
 namespace {
 
@@ -47,7 +47,7 @@ define go_to_turn
   leave
   eval "set environment QUORATE_DEBUG_TURN=%d %ld %ld", $file, $event, $turns_later
   pipe handle all nostop noprint pass | cat >/dev/null
-  pipe break quorate_turn_is_next | cat >/dev/null
+  pipe break quorate::cli::turn_is_next | cat >/dev/null
   commands
     silent
   end
@@ -154,7 +154,7 @@ int run_up_to(const sim::NodeKind& kind, const sim::Scenario& scenario, std::uin
       << "define leave\nend\n"
       << (breakpoints.empty() ? "echo Its code is not loaded yet; try `later`.\\n\n"
                               : breakpoints + "continue\narrive\n");
-  quorate_turn_is_next();
+  turn_is_next();
   while (is_running) is_running = runner.advance();
   runner.end();
   const sim::RunResult result = runner.result();
