@@ -20,7 +20,8 @@ std::string figures_of(const ReplayResult& run) {
   table.row("virtual time", virtual_time(run.virtual_us));
   table.row("events", grouped(run.happenings));
   table.row("faults", grouped(run.faults));
-  table.row("committed", counted(run.committed, "record"));
+  if (run.committed > 0 || run.answers.ok == 0)  // programs do not say what they have committed
+    table.row("committed", counted(run.committed, "record"));
   table.row("answers", grouped(run.answers.ok) + " ok, " + grouped(run.answers.timeout) +
                            " timeout, " + grouped(run.answers.error) + " error, " +
                            grouped(run.answers.lost) + " lost");

@@ -1,5 +1,7 @@
 #include "reports/violation_text.h"
 
+#include <algorithm>
+
 #include "reports/table.h"
 #include "reports/utf8.h"
 #include "reports/words.h"
@@ -37,7 +39,11 @@ std::string needs_text(const Why& why) {
                percent_text(fault.failed_without, why),
                virtual_time(fault.at_us),
                fault.words});
-  return "\nThe faults, and the chance with and without each:\n" + table.text(2);
+  const bool is_rare = std::ranges::any_of(
+      why.faults, [](const FaultNeed& fault) { return fault.is_needed && fault.failed_with == 0; });
+  return "\nThe faults, and the chance with and without each:\n" + table.text(2) +
+         (is_rare ? "  At 0 %, a fault is needed if this very run does not fail without it.\n"
+                  : "");
 }
 
 std::string why_text(const Why& why) {

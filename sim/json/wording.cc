@@ -63,6 +63,29 @@ std::string shown(std::string_view text, std::size_t at_most) {
   return result;
 }
 
+std::string spelled_out(std::string_view bytes) {
+  constexpr std::size_t kShortestText = 3;
+  constexpr std::string_view kDigits = "0123456789abcdef";
+  if (bytes.find('\0') == std::string_view::npos) return std::string(bytes);
+  std::string result;
+  while (!bytes.empty()) {
+    const auto count = [bytes](auto is_such) {
+      return static_cast<std::size_t>(std::ranges::find_if_not(bytes, is_such) - bytes.begin());
+    };
+    const std::size_t zeros = count([](char c) { return c == '\0'; });
+    const std::size_t text = count([](char c) { return c >= ' ' && c <= '~' && c != '"'; });
+    const auto first = static_cast<unsigned char>(bytes.front());
+    if (!result.empty()) result += ' ';
+    if (text >= kShortestText)
+      result.append("\"").append(bytes.substr(0, text)).append("\"");
+    else
+      result += {kDigits[first / 16], kDigits[first % 16]};
+    if (zeros > 1) result.append("*").append(std::to_string(zeros));
+    bytes.remove_prefix(text >= kShortestText ? text : std::max<std::size_t>(zeros, 1));
+  }
+  return result;
+}
+
 std::string in_quotes(std::string_view text) { return '"' + shown(text, kLongestTextShown) + '"'; }
 
 std::string joined(std::span<const std::string_view> words) {
@@ -108,15 +131,16 @@ std::string did_you_mean_one_of(std::string_view word, std::span<const std::stri
       near.push_back(name);
   std::string text;
   for (const std::string_view name : near)
-    text += std::string(text.empty() ? "" : name == near.back() ? " or " : ", ") + '"' +
-            std::string(name) + '"';
+    text += std::string(text.empty()          ? ""
+                        : name == near.back() ? " or "
+                                              : ", ") +
+            '"' + std::string(name) + '"';
   return text.empty() ? text : "; did you mean " + text + "?";
 }
 
 bool has_part(std::string_view text, std::string_view part) {
-  return std::search(text.begin(), text.end(), part.begin(), part.end(), [](char a, char b) {
-           return lower(a) == lower(b);
-         }) != text.end() ||
+  return std::search(text.begin(), text.end(), part.begin(), part.end(),
+                     [](char a, char b) { return lower(a) == lower(b); }) != text.end() ||
          part.empty();
 }
 

@@ -16,6 +16,10 @@ using Words = std::vector<std::string_view>;
 // within a character, with "..." at the cut.
 std::string shown(std::string_view text, std::size_t at_most);
 
+// Bytes with a zero byte among them in hexadecimal, with zeros counted and text kept:
+// `01 00*7 "SET k" 00`. Other bytes stay as they are.
+std::string spelled_out(std::string_view bytes);
+
 // "text", in quotes, at most about 40 bytes of it.
 std::string in_quotes(std::string_view text);
 

@@ -31,6 +31,12 @@ TEST_CASE("wording: only the beginning of a word, is completed") {
   CHECK(meant("cor") == "corrupt");
 }
 
+TEST_CASE("wording: binary bytes are spelled out, and text is not") {
+  using namespace std::string_view_literals;
+  CHECK(spelled_out("\x01\0\0\0SET k\0ab\"\xff"sv) == R"(01 00*3 "SET k" 00 61 62 22 ff)");
+  CHECK(spelled_out("+OK\r\n") == "+OK\r\n");
+}
+
 TEST_CASE("wording: nothing near, nothing is meant") {
   CHECK(meant("partition").empty());
   CHECK(meant("").empty());

@@ -29,6 +29,7 @@ class ProgramCluster final : public BlackBoxCluster {
   void add_coverage(Coverage& to) const override;
   std::string caveat() const override { return around_->hearsay.caveat(); }
   std::string sent_words(const Request& request) const override;
+  std::string lead_words(Generation /*term*/) const override { return "seems to lead now"; }
   std::string breakpoints(NodeId node) const override;
 
   HeldServer make(const ServerSettings& settings) override;

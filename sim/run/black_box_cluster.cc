@@ -45,7 +45,7 @@ std::string BlackBoxCluster::shown(std::string_view text) {
 
 std::string BlackBoxCluster::explain(NodeId node, std::string_view message) const {
   const Inspectable* const code = inspect(node);
-  return code == nullptr ? std::string(message) : code->explain(message);
+  return reading::spelled_out(code == nullptr ? std::string(message) : code->explain(message));
 }
 
 void BlackBoxCluster::note(NodeId node, const std::string& what) {

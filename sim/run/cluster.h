@@ -71,6 +71,10 @@ class Cluster {
   // What a client does when a request begins, at each try, and at its end. Empty: not worth a line.
   virtual std::string began_words(const Request& /*request*/) const { return {}; }
   virtual std::string sent_words(const Request& /*request*/) const { return {}; }
+  // Of a node that has begun to lead.
+  virtual std::string lead_words(Generation term) const {
+    return "leads in term " + std::to_string(term.value());
+  }
   virtual std::string ended_words(const Request& request, const Answer& answer,
                                   Duration took) const = 0;
 

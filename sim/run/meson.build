@@ -29,5 +29,6 @@ run_sources = files(
 tests += {'sim/run': ['harness', [
   'death',
   'kept_memory',
+  'storyteller',
   'workers',
 ]]}

@@ -15,7 +15,8 @@ namespace {
 
 using Type = RunEvent::Type;
 
-constexpr std::size_t kLongestDetail = 80;  // bytes of a message or a record
+constexpr std::size_t kLongestDetail = 80;  // bytes of a request or a record
+constexpr std::size_t kLongestMessage = 120;
 
 // The records themselves if they are text.
 std::string words_of_records(const std::vector<ByteSpan>& records, std::size_t bytes) {
@@ -167,9 +168,8 @@ void Recorder::add_role(NodeId node) {
   if (!world_.is_up(node)) {
     if (std::exchange(known.is_up, false)) add(new_event(Type::down, node.value(), "is down"));
   } else if (has_changed) {
-    RunEvent lead = new_event(
-        Type::lead, node.value(),
-        term.is_none() ? "leads no longer" : "leads in term " + std::to_string(term.value()));
+    RunEvent lead = new_event(Type::lead, node.value(),
+                              term.is_none() ? "leads no longer" : cluster_.lead_words(term));
     lead.term = term.value();
     add(std::move(lead));
   }
@@ -305,10 +305,10 @@ void Recorder::add_messages(const std::vector<Carried>& news) {
 
 // As for a cluster's own words, a message that repeats the one before it counts as a heartbeat.
 std::uint64_t Recorder::send(Party from, Party to, std::string_view bytes, bool is_damaged) {
-  constexpr std::size_t kMostCaptionBytes = 60;
   MessageWords words{.text = {}, .is_damaged = is_damaged};
   if (explains_messages_) {
-    words.text = reading::shown(bytes, kMostCaptionBytes);
+    words.text = reading::shown(reading::spelled_out(bytes.substr(0, 10 * kLongestMessage)),
+                                kLongestMessage);
     words.is_routine = !is_client(from) && !is_client(to) &&
                        cluster_.message_words(NodeId(from), NodeId(to), as_bytes(bytes)).is_routine;
   }
@@ -318,7 +318,7 @@ std::uint64_t Recorder::send(Party from, Party to, std::string_view bytes, bool 
 std::uint64_t Recorder::add_send(Message message, std::string bytes) {
   RunEvent send = new_event(Type::send, message.from,
                             "sends to " + name_of(message.to, scenario_) + ": " +
-                                reading::shown(message.words.text, kLongestDetail));
+                                reading::shown(message.words.text, kLongestMessage));
   send.peer = message.to;
   send.caption = message.words.text;
   send.is_damaged = message.words.is_damaged;
@@ -336,7 +336,7 @@ void Recorder::carry(std::uint64_t ticket, bool has_come) {
                             : message.words.is_damaged ? "receives, damaged, from "
                                                        : "receives from ") +
                                name_of(message.from, scenario_) + ": " +
-                               reading::shown(message.words.text, kLongestDetail));
+                               reading::shown(message.words.text, kLongestMessage));
   end.peer = message.from;
   end.is_damaged = message.words.is_damaged;
   end.is_routine = message.words.is_routine;

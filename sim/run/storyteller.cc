@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <charconv>
 #include <set>
 #include <utility>
 
@@ -24,6 +25,8 @@ constexpr std::int64_t kLandmark = 70;  // and above: such a line is never forgo
 constexpr std::int64_t kPerTurnBack = 18;
 constexpr std::int64_t kRarest = 40;
 constexpr std::int64_t kMentioned = 70;
+constexpr std::int64_t kFallen = 90;
+constexpr std::int64_t kReachesDisputed = 45;
 constexpr std::int64_t kNearest = 40;
 constexpr std::int64_t kStillRepeats = 45;
 constexpr std::int64_t kLikeAChosenLine = 9;
@@ -56,12 +59,31 @@ Divided divided(std::string_view text) {
   return parts;
 }
 
+// By the word before them: "term 3", "LSN=7".
+std::map<std::string_view, std::uint64_t> named_numbers(std::string_view text) {
+  std::map<std::string_view, std::uint64_t> numbers;
+  const auto is_letter = [](char c) { return std::isalpha(static_cast<unsigned char>(c)) != 0; };
+  for (auto name = text.begin();
+       (name = std::find_if(name, text.end(), is_letter)) != text.end();) {
+    const auto end = std::find_if_not(name, text.end(), is_letter);
+    std::uint64_t number = 0;
+    if (end != text.end() && (*end == ' ' || *end == '=') &&
+        std::from_chars(end + 1, text.end(), number).ec == std::errc())
+      numbers.try_emplace({name, end}, number);
+    name = end;
+  }
+  return numbers;
+}
+
 bool is_liveness(const Violated& violated) { return violated.check.starts_with("eventually_"); }
 
 }  // namespace
 
 Storyteller::Storyteller(const Scenario& scenario, Violated violated)
-    : scenario_(scenario), violated_(std::move(violated)) {}
+    : scenario_(scenario), violated_(std::move(violated)) {
+  if (!is_liveness(violated_))
+    for (const auto& [name, number] : named_numbers(violated_.sentence)) disputed_.insert(number);
+}
 
 // ---- while the run goes on
 
@@ -72,6 +94,7 @@ void Storyteller::add(const RunEvent& event) {
   recent_.push_back(event);
   if (const std::int64_t weight = weight_of(event); weight > 0) offer(event, weight);
   if (event.type == RunEvent::Type::fault) struck_.insert(event.fault);
+  if (event.type == RunEvent::Type::state && !event.text.empty()) compare_states(event);
   if (event.is_of_node()) keep_standing(event);
   if (event.request != 0) follow_request(event);
   if (lines_.size() > kMostCandidates) forget_old_lines();
@@ -80,14 +103,13 @@ void Storyteller::add(const RunEvent& event) {
 // What its type alone is worth. 0: it is told only as the cause of something else.
 std::int64_t Storyteller::weight_of(const RunEvent& event) const {
   using enum RunEvent::Type;
+  const RunEvent* const cause = recent(event.cause);
+  const bool is_by_fault = cause != nullptr && cause->type == fault;
   switch (event.type) {
     case fault: return struck_.contains(event.fault) ? 50 : 130;  // one may have many events
     case lead: return event.term != 0 ? 90 : 30;
     case up: return event.step == 0 ? 0 : 35;
-    case down: {
-      const RunEvent* const cause = recent(event.cause);
-      return cause != nullptr && cause->type == fault ? 0 : 60;
-    }
+    case down: return is_by_fault ? 0 : 60;
     case state: {
       if (event.text.empty()) return 0;
       const std::string& before = standings_[NodeId(event.party)].state;
@@ -95,7 +117,7 @@ std::int64_t Storyteller::weight_of(const RunEvent& event) const {
       return divided(before).shape == divided(event.text).shape ? 10 : 25;
     }
     case note: return event.step == 0 || event.is_routine ? 0 : 20;
-    case store: return event.text.empty() ? 0 : 5;
+    case store: return is_by_fault ? 90 : event.text.empty() ? 0 : 5;  // what a crash has lost
     case answer: return event.is_write && event.outcome != Outcome::ok ? 30 : 15;
     case receive: return event.is_damaged ? 80 : 0;
     case delivery: return event.is_routine ? 1 : 10;
@@ -104,11 +126,31 @@ std::int64_t Storyteller::weight_of(const RunEvent& event) const {
   }
 }
 
+void Storyteller::compare_states(const RunEvent& event) {
+  Standing& standing = standings_[NodeId(event.party)];
+  const std::optional<RunEvent> before = std::exchange(standing.described, event);
+  if (!before) return;
+  const bool has_restarted = standing.state.empty();
+  const auto old_numbers = named_numbers(before->text);
+  if (has_restarted && before->text != event.text) line_of(*before).weight += kReachesDisputed;
+  for (const auto& [name, number] : named_numbers(event.text)) {
+    const auto old = old_numbers.find(name);
+    if (old == old_numbers.end()) continue;
+    if (number < old->second && !has_restarted) {
+      ++falls_[std::string(name)];
+      line_of(*before).fallen = line_of(event).fallen = name;
+    }
+    if (const auto next = disputed_.upper_bound(old->second);
+        next != disputed_.end() && *next <= number)
+      line_of(event).weight += kReachesDisputed;
+  }
+}
+
 void Storyteller::keep_standing(const RunEvent& event) {
   using enum RunEvent::Type;
   Standing& standing = standings_[NodeId(event.party)];
   standing.is_known = true;
-  if (event.type == up) standing = {true, true, 0, {}, {}, 0};
+  if (event.type == up) standing = {true, true, 0, {}, {}, 0, std::move(standing.described)};
   if (event.type == down) standing.is_up = false;
   if (event.type == lead) standing.term = event.term;
   if (event.type == note && !event.is_routine) standing.last_note = event.text;
@@ -226,6 +268,7 @@ void Storyteller::weigh_words() {
   }
   for (auto& [number, line] : lines_) {
     line.weight += 3 * kRarest / (2 + shapes[line.shape]);
+    if (!line.fallen.empty()) line.weight += 4 * kFallen / (3 + falls_[line.fallen]);
     if (line.event.party != 0 && mentioned.contains(name_of(line.event.party, scenario_)))
       line.weight += kLikeAChosenLine;
   }

@@ -2,12 +2,14 @@
 //
 // It knows no protocol. An event counts for more if it is a fault or a change of role, belongs to a
 // request that contradicts others, has caused the last turn, is rare in this run, shares a rare
-// word with the violation's sentence, or is close to the moment at which things went wrong.
-// Repeated lines are folded into one. Its memory does not grow with the run.
+// word with the violation's sentence, or is close to the moment at which things went wrong. A state
+// does if one of its numbers falls, or reaches one that the sentence has. Repeated lines are folded
+// into one. Its memory does not grow with the run.
 #pragma once
 
 #include <deque>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -40,6 +42,7 @@ class Storyteller {
     std::int64_t weight = 0;
     std::uint64_t times = 1;
     Time last_at;
+    std::string fallen = {};  // the name of a number that is lower after it, or in it
   };
   struct Standing {
     bool is_known = false;
@@ -47,10 +50,12 @@ class Storyteller {
     std::uint64_t term = 0;
     std::string state;
     std::string last_note;
-    std::uint64_t changed_in = 0;  // the event of that state
+    std::uint64_t changed_in = 0;            // the event of that state
+    std::optional<RunEvent> described = {};  // the last state, also from before a restart
   };
 
   std::int64_t weight_of(const RunEvent& event) const;
+  void compare_states(const RunEvent& event);
   void keep_standing(const RunEvent& event);
   void offer(const RunEvent& event, std::int64_t weight);
   Line& line_of(const RunEvent& event);
@@ -73,6 +78,8 @@ class Storyteller {
   std::map<std::string, std::uint64_t> firsts_;  // by words: the line that repeats are folded into
   std::map<std::uint32_t, RunEvent> tries_;      // the last of each involved request that is open
   std::set<std::uint32_t> struck_;               // faults
+  std::set<std::uint64_t> disputed_;             // the numbers in the violation's sentence
+  std::map<std::string, std::int64_t> falls_;    // by the name of the number
   PerNode<Standing> standings_;
   std::uint64_t last_write_ = 0;  // the answer of the last one that succeeded
   std::uint64_t last_involved_ = 0;
