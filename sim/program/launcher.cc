@@ -10,7 +10,7 @@
 
 #include "sim/program/calls/table.h"
 #include "sim/program/kernel/fresh_disk.h"
-#include "sim/program/kernel/random_instructions.h"
+#include "sim/program/kernel/trapped_instructions.h"
 #include "sim/program/scheduler.h"
 #include "sim/run/cannot_run.h"
 

@@ -35,6 +35,22 @@ TEST_CASE("programs: chance comes from the seed, also that of rdrand and rdtsc")
   CHECK(printed("--seed 2") != first);
 }
 
+TEST_CASE("programs: a thread that spins on a lock lets its holder go on") {
+  Programs programs;
+  programs.write("node.c", R"(
+    #include <pthread.h>
+    pthread_spinlock_t lock;
+    void* wait(void* unused) { return pthread_spin_lock(&lock), (void*)(long)puts("has it"); }
+    int main(void) {
+      pthread_t other;
+      pthread_spin_init(&lock, 0), pthread_spin_lock(&lock), pthread_create(&other, 0, wait, 0);
+      usleep(100000), pthread_spin_unlock(&lock), pthread_join(other, 0);
+    })");
+  programs.compile("node", "node.c", "-include stdio.h -include unistd.h");
+  programs.run(Programs::kAlone + std::string("-- ./node"));
+  CHECK(programs.says("node| has it"));
+}
+
 TEST_CASE("programs: a power loss keeps a file only if it and its directory were synced") {
   Programs programs;
   programs.compile_main(R"(
@@ -73,7 +89,7 @@ TEST_CASE("programs: a crash is a violation, with the last line and the files") 
 TEST_CASE("programs: the last line of a command that ends is its own") {
   Programs programs;
   programs.write("system.json", R"({"nodes": 1, "client": "resp://{address}:1",
-      "run": ["sh -c 'echo mine; sleep 0.1; exit 3'", "sh -c 'sleep 0.05; echo other; sleep 9'"]})");
+      "run": ["sh -c 'echo mine; sleep 0.1; exit 3'", "sh -c 'sleep 0.05; echo no; sleep 9'"]})");
   CHECK(programs.run("$Q replay calm --system system.json") == 1);
   CHECK(programs.says("exited with code 3; it has said: mine"));
 }
@@ -85,9 +101,10 @@ TEST_CASE("programs: a node that starts again does not lead until it shows that 
                        "", R"(, "leader": "I lead")");
   programs.write_scenario(
       R"({"at_ms": 5, "fault": "crash", "kills": true, "node": "node-1", "restart_after_ms": 1})");
-  CHECK(programs.run(
-            "$Q replay s.json --system system.json --trace --show roles | grep -c 'leads in'") ==
-        0);
+  CHECK(
+      programs.run(
+          "$Q replay s.json --system system.json --trace --show roles | grep -c 'seems to lead'") ==
+      0);
   CHECK(programs.out == "1\n");
 }
 

@@ -6,8 +6,8 @@
 #include "reports/words.h"
 #include "sim/program/calls/table.h"
 #include "sim/program/calls/timers.h"
-#include "sim/program/kernel/random_instructions.h"
 #include "sim/program/kernel/signals.h"
+#include "sim/program/kernel/trapped_instructions.h"
 #include "sim/run/cannot_run.h"
 
 namespace quorate::sim::program {
@@ -177,11 +177,12 @@ class Turn {
 }  // namespace
 
 void throw_spins(const Machine& machine, const Process& process, const Thread& thread) {
-  throw CannotRun(process.name + " on " + host_name_of(machine.party) + " computes for " +
-                  std::to_string(kSpinSeconds) + " seconds without a system call, at " +
-                  place_of(process, thread) +
-                  "; threads are switched only at calls, so a loop that waits for another thread "
-                  "never ends here");
+  throw CannotRun(
+      process.name + " on " + host_name_of(machine.party) + " computes for " +
+      std::to_string(kSpinSeconds) + " seconds without a system call, at " +
+      place_of(process, thread) +
+      "; threads are switched only at calls and at PAUSE, so a loop that waits for another thread "
+      "never ends here");
 }
 
 Party step(Kernel& kernel) {

@@ -60,7 +60,37 @@ std::string text_of_special(Call& call, Special special) {
   }
 }
 
+// An end of a named pipe has its descriptor while it waits for the other end to be opened.
+long wait_for_other_end(Call& call, int descriptor) {
+  const PipeEnd& end = call.file_as<PipeEnd>(descriptor, EBADF);
+  const Pipe& pipe = call.machine.pipes.at(end.pipe);
+  const int flags = call.file(descriptor).flags;
+  if ((flags & O_NONBLOCK) != 0 ||
+      end.lonely_after != ((flags & O_ACCMODE) == O_RDONLY ? pipe.writers_ever : pipe.readers_ever))
+    return descriptor;
+  call.thread.wait.progress = descriptor;
+  const long waits = call.wait(Until::news);
+  if (waits != kWaits) call.kernel.close(call.machine, call.process, descriptor);
+  return waits;
+}
+
+long open_named_pipe(Call& call, InodeId inode, int flags) {
+  const bool reads = (flags & O_ACCMODE) != O_WRONLY, writes = (flags & O_ACCMODE) != O_RDONLY;
+  PipeEnd end{Pipe::kNamed + inode};
+  Pipe& pipe = call.machine.pipes[end.pipe];
+  require(reads || pipe.readers > 0 || (flags & O_NONBLOCK) == 0, ENXIO);
+  if (reads) ++pipe.readers, ++pipe.readers_ever;
+  if (writes) ++pipe.writers, ++pipe.writers_ever;
+  if (pipe.readers == 0) end.lonely_after = pipe.readers_ever;
+  if (pipe.writers == 0) end.lonely_after = pipe.writers_ever;
+  call.kernel.agenda.stir(call.machine.party);
+  return wait_for_other_end(call, call.install(end, flags));
+}
+
 long sys_openat(Call& call, int directory, Path path, int flags, mode_t mode) {
+  constexpr int kOnlyForOpening = O_CREAT | O_EXCL | O_TRUNC | O_NOCTTY;
+  if (call.thread.wait.has_begun)
+    return wait_for_other_end(call, static_cast<int>(call.thread.wait.progress));
   const bool is_exclusive = (flags & O_CREAT) != 0 && (flags & O_EXCL) != 0;
   const bool writes = (flags & O_ACCMODE) != O_RDONLY;
   const Found found = call.find(
@@ -78,6 +108,8 @@ long sys_openat(Call& call, int directory, Path path, int flags, mode_t mode) {
     require(type != S_IFSOCK, ENXIO);
     require(type != S_IFDIR || !(writes || (flags & O_CREAT) != 0), EISDIR);
     require(opened.file.inode != 0 || !(writes || (flags & O_TRUNC) != 0), EROFS);
+    if (type == S_IFIFO && opened.file.inode != 0)
+      return open_named_pipe(call, opened.file.inode, flags & ~kOnlyForOpening);
   }
   if (const InodeId inode = opened.file.inode; inode != 0) {
     const Special special = call.disk.at(inode).special;
@@ -90,7 +122,7 @@ long sys_openat(Call& call, int directory, Path path, int flags, mode_t mode) {
     if ((flags & O_TRUNC) != 0 && call.disk.at(inode).data.size() > 0)
       resize_on_disk(call, inode, 0);
   }
-  return call.install(std::move(opened), flags & ~(O_CREAT | O_EXCL | O_TRUNC | O_NOCTTY));
+  return call.install(std::move(opened), flags & ~kOnlyForOpening);
 }
 long sys_open(Call& call, Path path, int flags, mode_t mode) {
   return sys_openat(call, AT_FDCWD, path, flags, mode);
@@ -134,6 +166,8 @@ long sys_fstat(Call& call, int descriptor, Address to) {
   OpenFile& file = call.file(descriptor);
   if (const DiskFile* const on_disk = file.as<DiskFile>())
     return put_status(call, to, on_disk->file);
+  if (const PipeEnd* const end = file.as<PipeEnd>(); end != nullptr && end->pipe >= Pipe::kNamed)
+    return put_status(call, to, {static_cast<InodeId>(end->pipe)});
   struct stat status {};
   status.st_mode = file.as<SocketEnd>() != nullptr ? S_IFSOCK | 0777
                    : file.as<PipeEnd>() != nullptr ? S_IFIFO | 0600

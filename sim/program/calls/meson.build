@@ -1,6 +1,7 @@
 # sim/program/calls: the system calls, one file for each family.
 calls_hot_sources = files(
   'call.cc',
+  'message_calls.cc',
   'poll_calls.cc',
   'table.cc',
   'time_calls.cc',
@@ -8,6 +9,7 @@ calls_hot_sources = files(
 )
 calls_sources = files(
   'aio_calls.cc',
+  'control_messages.cc',
   'descriptor_calls.cc',
   'disk_changes.cc',
   'file_calls.cc',
@@ -18,5 +20,6 @@ calls_sources = files(
   'shared_memory_calls.cc',
   'signal_calls.cc',
   'socket_calls.cc',
+  'sockets.cc',
   'system_calls.cc',
 )

@@ -29,6 +29,16 @@ long sys_mkdir(Call& call, Path path, mode_t mode) {
   return sys_mkdirat(call, AT_FDCWD, path, mode);
 }
 
+long sys_mknodat(Call& call, int directory, Path path, mode_t mode) {
+  const mode_t type = (mode & S_IFMT) == 0 ? S_IFREG : mode & S_IFMT;
+  require(type == S_IFREG || type == S_IFIFO || type == S_IFSOCK, EPERM);
+  create_on_disk(call, call.find(directory, path, kNoFollow), type | (mode & 07777));
+  return 0;
+}
+long sys_mknod(Call& call, Path path, mode_t mode) {
+  return sys_mknodat(call, AT_FDCWD, path, mode);
+}
+
 long sys_symlinkat(Call& call, Path target, int directory, Path path) {
   std::string text = call.text(target);
   require(!text.empty(), ENOENT);
@@ -222,6 +232,8 @@ long sys_umask(Call& call, mode_t mask) { return std::exchange(call.process.umas
 CallRows name_calls() {
   CallRows rows{row<sys_mkdir>(SYS_mkdir),
                 row<sys_mkdirat>(SYS_mkdirat),
+                row<sys_mknod>(SYS_mknod),
+                row<sys_mknodat>(SYS_mknodat),
                 row<sys_symlink>(SYS_symlink),
                 row<sys_symlinkat>(SYS_symlinkat),
                 row<sys_link>(SYS_link),

@@ -54,6 +54,7 @@ CallRows aio_calls();
 CallRows descriptor_calls();
 CallRows file_calls();
 CallRows memory_calls();
+CallRows message_calls();
 CallRows name_calls();
 CallRows poll_calls();
 CallRows process_calls();

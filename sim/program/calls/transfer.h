@@ -37,10 +37,19 @@ class Buffers {
   std::size_t size_;
 };
 
-// `flags` are MSG_... For a datagram, `from` gets its sender and `whole_size` its size.
-long receive(Call& call, OpenFile& file, const Buffers& to, int flags, Endpoint* from = nullptr,
-             std::size_t* whole_size = nullptr);
-long send(Call& call, OpenFile& file, const Buffers& from, int flags, const Endpoint& to = {});
+// What is known of received bytes besides.
+struct Receipt {
+  Endpoint from;                  // of a datagram
+  std::size_t whole_size = 0;     // of a datagram or a record
+  int sender = 0;                 // on a Unix socket: its pid,
+  std::vector<FileNumber> files;  // and what it has passed, which the caller must release
+};
+
+// `flags` are MSG_... Without a receipt, files that were passed are closed.
+long receive(Call& call, OpenFile& file, const Buffers& to, int flags, Receipt& receipt);
+long receive(Call& call, OpenFile& file, const Buffers& to, int flags, Endpoint* from = nullptr);
+long send(Call& call, OpenFile& file, const Buffers& from, int flags, const Endpoint& to = {},
+          const std::vector<FileNumber>& files = {});
 // Sends SIGPIPE, and returns -EPIPE.
 long broken_pipe(Call& call);
 

@@ -153,10 +153,69 @@ static void pipes_and_waits(void) {
   SEE(read(timer, buffer, 8) + buffer[0] + events_of(timer));
 }
 
+static long pass(int to, int descriptor) {
+  _Alignas(struct cmsghdr) char control[CMSG_SPACE(sizeof descriptor)] = {0};
+  *(struct cmsghdr*)control = (struct cmsghdr){CMSG_LEN(sizeof descriptor), SOL_SOCKET, SCM_RIGHTS};
+  memcpy(CMSG_DATA((struct cmsghdr*)control), &descriptor, sizeof descriptor);
+  return sendmsg(to, &(struct msghdr){0, 0, &(struct iovec){"fd", 2}, 1, control, sizeof control},
+                 0);
+}
+
+// Shows a message, and returns the first number of its first control message.
+static int take(int from, size_t room) {
+  _Alignas(struct cmsghdr) char control[64] = {0};
+  struct msghdr message = {0, 0, &(struct iovec){buffer, 9}, 1, control, room};
+  SEE(recvmsg(from, &message, MSG_DONTWAIT));
+  SEE(message.msg_flags * 1000 + message.msg_controllen);
+  return *(int*)CMSG_DATA((struct cmsghdr*)control);
+}
+
+static void passing(int type) {
+  int pair[2], ends[2];
+  SEE(socketpair(AF_UNIX, type, 0, pair) + pipe(ends));
+  SEE(pass(pair[0], -1));
+  SEE(write(pair[0], "plain", 5) + pass(pair[0], ends[1]) + write(pair[0], "a long tail", 11));
+  SEE(close(ends[1]) + events_of(ends[0]));
+  if (type != SOCK_STREAM) take(pair[1], 64);
+  ends[1] = take(pair[1], 64);
+  take(pair[1], 64);
+  SEE(recv(pair[1], buffer, 9, MSG_DONTWAIT));
+  SEE(write(ends[1], "x", 1) + read(ends[0], buffer, 9));
+  SEE(pass(pair[0], ends[1]) + pass(pair[0], ends[1]) + pass(pair[0], ends[1]) + close(ends[1]));
+  take(pair[1], 0);
+  SEE(read(pair[1], buffer, 9));
+  SEE(events_of(ends[0]));
+  SEE(setsockopt(pair[0], SOL_SOCKET, SO_PASSCRED, &(int){1}, sizeof(int)));
+  SEE(write(pair[1], "who", 3));
+  SEE(take(pair[0], 64) == getpid());
+  SEE(close(pair[1]) + events_of(ends[0]));
+}
+
+static void named_pipes(void) {
+  SEE(mkfifo("named", 0600));
+  SEE(syscall(SYS_mknod, "named", S_IFIFO, 0));
+  SEE(open("named", O_WRONLY | O_NONBLOCK));
+  const int reader = open("named", O_RDONLY | O_NONBLOCK);
+  SEE(events_of(reader) + read(reader, buffer, 9));
+  const int writer = open("named", O_WRONLY);
+  SEE(read(reader, buffer, 9));
+  SEE(write(writer, "abc", 3) + close(writer) + events_of(reader));
+  SEE(close(reader));
+  const int both = open("named", O_RDWR);
+  SEE(events_of(both) + write(both, "x", 1) + read(both, buffer, 9) + close(both));
+  fflush(stdout);
+  if (fork() == 0) _exit(usleep(10000) + write(open("named", O_WRONLY), "late", 4));
+  SEE(read(open("named", O_RDONLY), buffer, 9));
+}
+
 int main(void) {
   signal(SIGPIPE, SIG_IGN);
   tcp();
   datagrams_and_unix();
   messages();
   pipes_and_waits();
+  passing(SOCK_STREAM);
+  passing(SOCK_SEQPACKET);
+  passing(SOCK_DGRAM);
+  named_pipes();
 }

@@ -19,10 +19,12 @@ namespace {
 
 constexpr unsigned kReadable = POLLIN | POLLRDNORM, kWritable = POLLOUT | POLLWRNORM;
 
-unsigned poll_pipe(const Pipe& pipe, bool is_reader) {
-  if (is_reader) return (pipe.bytes.empty() ? 0 : kReadable) | (pipe.writers == 0 ? POLLHUP : 0);
-  return (pipe.bytes.size() + PIPE_BUF <= Pipe::kSize ? kWritable : 0) |
-         (pipe.readers == 0 ? POLLERR : 0);
+unsigned poll_pipe(const Pipe& pipe, const PipeEnd& end, int access) {
+  const bool hangs_up = pipe.writers == 0 && end.lonely_after != pipe.writers_ever;
+  const unsigned for_reader = (pipe.bytes.empty() ? 0 : kReadable) | (hangs_up ? POLLHUP : 0);
+  const unsigned for_writer = (pipe.bytes.size() + PIPE_BUF <= Pipe::kSize ? kWritable : 0) |
+                              (pipe.readers == 0 ? POLLERR : 0);
+  return (access != O_WRONLY ? for_reader : 0) | (access != O_RDONLY ? for_writer : 0);
 }
 
 }  // namespace
@@ -72,7 +74,7 @@ int Kernel::install(Machine& machine, Process& process, OpenFile& file, bool clo
   std::size_t number = least;
   while (number < table.size() && table[number].file != 0) ++number;
   if (number >= limit_of(process, RLIMIT_NOFILE).soft) {
-    if (file.descriptors == 0) close_file(machine, process, file);
+    if (file.descriptors == 0) close_file(machine, file);
     fail(EMFILE);
   }
   if (number >= table.size()) table.resize(number + 1);
@@ -92,27 +94,36 @@ void Kernel::close(Machine& machine, Process& process, int descriptor) {
     };
     if (std::erase_if(machine.locks, is_released) > 0) agenda.stir(machine.party);
   }
-  if (is_last) close_file(machine, process, file);
-}
-
-void Kernel::close_file(Machine& machine, const Process& process, OpenFile& file) {
-  if (const SocketEnd* const end = file.as<SocketEnd>()) network.close(network[end->socket]);
+  if (!is_last) return;
   if (Log* const log = file.as<Log>(); log != nullptr && !log->unfinished_line.empty())
     print(machine, process, *log, "\n");
+  close_file(machine, file);
+}
+
+void Kernel::release(Machine& machine, FileNumber file) {
+  const auto found = machine.files.find(file);  // kill_all() may have closed it
+  if (found != machine.files.end() && --found->second.descriptors == 0)
+    close_file(machine, found->second);
+}
+
+void Kernel::close_file(Machine& machine, OpenFile& file) {
+  if (const SocketEnd* const end = file.as<SocketEnd>()) network.close(network[end->socket]);
   if (const PipeEnd* const end = file.as<PipeEnd>()) {
     Pipe& pipe = machine.pipes.at(end->pipe);
-    --((file.flags & O_ACCMODE) == O_RDONLY ? pipe.readers : pipe.writers);
+    if ((file.flags & O_ACCMODE) != O_WRONLY) --pipe.readers;
+    if ((file.flags & O_ACCMODE) != O_RDONLY) --pipe.writers;
     ++pipe.news;
     if (pipe.readers + pipe.writers == 0) machine.pipes.erase(end->pipe);
     agenda.stir(machine.party);
   }
   machine.files.erase(file.number);
+  for (const FileNumber unreceived : network.take_unreceived()) release(machine, unreceived);
 }
 
 unsigned Kernel::poll(Machine& machine, const Thread& asking, OpenFile& file) {
   if (const SocketEnd* const end = file.as<SocketEnd>()) return network.poll(network[end->socket]);
   if (const PipeEnd* const end = file.as<PipeEnd>())
-    return poll_pipe(machine.pipes.at(end->pipe), (file.flags & O_ACCMODE) == O_RDONLY);
+    return poll_pipe(machine.pipes.at(end->pipe), *end, file.flags & O_ACCMODE);
   if (const EventCounter* const counter = file.as<EventCounter>())
     return (counter->count > 0 ? POLLIN : 0) | (counter->count < UINT64_MAX - 1 ? POLLOUT : 0);
   if (const Timer* const timer = file.as<Timer>()) return timer->expires_at <= now() ? POLLIN : 0;
@@ -260,6 +271,8 @@ void Kernel::kill_all(Machine& machine) {
   }
   for (auto& [pid, process] : machine.processes) end_process(machine, process, SIGKILL);
   bury(machine);
+  // Sockets that were passed through each other keep each other open.
+  while (!machine.files.empty()) close_file(machine, machine.files.begin()->second);
   machine.last_pid = kFirstPid - 1;
   machine.disk.drop_mirrors(now());
 }

@@ -89,6 +89,8 @@ class Kernel {
   int install(Machine& machine, Process& process, OpenFile& file, bool closes_at_exec,
               int least = 0);
   void close(Machine& machine, Process& process, int descriptor);
+  // For a file that a message has passed, and holds no longer.
+  void release(Machine& machine, FileNumber file);
   // The poll() events that hold.
   unsigned poll(Machine& machine, const Thread& asking, OpenFile& file);
   // Changes whenever epoll has an edge to report.
@@ -122,7 +124,7 @@ class Kernel {
   std::uint64_t calls = 0;
 
  private:
-  void close_file(Machine& machine, const Process& process, OpenFile& file);
+  void close_file(Machine& machine, OpenFile& file);
   void tell_parent(Machine& machine, Process& process);
   void end_command(Machine& machine, const Process& process);
 

@@ -11,7 +11,7 @@
 
 #include "sim/program/kernel/errors.h"
 #include "sim/program/kernel/fresh_disk.h"
-#include "sim/program/kernel/random_instructions.h"
+#include "sim/program/kernel/trapped_instructions.h"
 
 namespace quorate::sim::program {
 
@@ -175,7 +175,7 @@ void map_privately(Space& space, const FileSystem& disk, FileRef file, std::uint
                    Address at, std::uint64_t size, int protection) {
   const bool is_installed = file.installed != nullptr;
   const std::span<const std::uint64_t> replaced = is_installed && (protection & PROT_EXEC) != 0
-                                                      ? random_instructions_in(*file.installed)
+                                                      ? replaced_instructions_in(*file.installed)
                                                       : std::span<const std::uint64_t>();
   const bool is_changed = !is_installed || !replaced.empty();
   space.map(at, {.end = at + size,
@@ -185,8 +185,7 @@ void map_privately(Space& space, const FileSystem& disk, FileRef file, std::uint
   if (!is_installed)
     space.write(at, head_of(disk, file, offset, std::min(size, size_of(disk, file))));
   for (const std::uint64_t place : replaced)
-    if (place >= offset && place + 2 <= offset + size)
-      space.write(at + place - offset, kRandomTrap);
+    if (place >= offset && place + 2 <= offset + size) space.write(at + place - offset, kTrap);
   if (is_changed) space.protect(at, size, protection);
 }
 

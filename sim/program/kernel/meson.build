@@ -12,6 +12,6 @@ kernel_sources = files(
   'loader.cc',
   'mirror.cc',
   'paths.cc',
-  'random_instructions.cc',
   'signals.cc',
+  'trapped_instructions.cc',
 )

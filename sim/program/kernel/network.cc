@@ -252,12 +252,17 @@ void Network::close(Socket& socket) {
       transmit(socket, Kind::end);
   }
   socket.in.clear();
+  for (const Socket::Parcel& parcel : std::exchange(socket.parcels, {}))
+    unreceived_.insert(unreceived_.end(), parcel.files.begin(), parcel.files.end());
+  for (const Datagram& datagram : std::exchange(socket.datagrams, {}))
+    unreceived_.insert(unreceived_.end(), datagram.files.begin(), datagram.files.end());
   forget_if_done(socket.number);
 }
 
 Socket& Network::renew(Socket& socket) {
   Socket& made = open(socket.machine, socket.is_unix, socket.is_stream);
   made.options = socket.options;
+  made.keeps_records = socket.keeps_records;
   made.news = socket.news + 1;
   close(socket);
   return made;
@@ -297,7 +302,11 @@ unsigned Network::poll(const Socket& socket) const {
   return events;
 }
 
-void Network::send(Socket& socket, std::string bytes) {
+void Network::send(Socket& socket, std::string bytes, std::vector<FileNumber> files) {
+  if (socket.keeps_records || !files.empty()) {
+    Socket& peer = sockets_.at(socket.peer);
+    peer.parcels.push_back({peer.in.size(), bytes.size(), std::move(files)});
+  }
   if (socket.machine != socket.remote_machine) {
     const std::size_t ahead =
         surroundings_->split(socket.machine, socket.remote_machine, bytes.size());
@@ -307,7 +316,8 @@ void Network::send(Socket& socket, std::string bytes) {
   transmit(socket, Kind::data, std::move(bytes));
 }
 
-bool Network::send_datagram(Socket& socket, const Endpoint& to, std::string bytes) {
+bool Network::send_datagram(Socket& socket, const Endpoint& to, std::string bytes,
+                            std::vector<FileNumber> files) {
   constexpr std::size_t kLargestUdp = 65507;
   require(bytes.size() <= (socket.is_unix ? 2 * kDefaultBuffer : kLargestUdp), EMSGSIZE);
   if (socket.is_unix) {
@@ -317,14 +327,20 @@ bool Network::send_datagram(Socket& socket, const Endpoint& to, std::string byte
                                                    : nullptr;
     require(there != nullptr && !there->is_closed, ECONNREFUSED);
     if (there->datagrams.size() >= kMostDatagrams) return false;
-    there->datagrams.push_back({socket.local, std::move(bytes)});
+    Datagram& datagram = there->datagrams.emplace_back();
+    datagram.from = socket.local;
+    datagram.bytes = std::move(bytes);
+    datagram.sender = socket.pid;
+    datagram.files = std::move(files);
     tell(*there);
     return true;
   }
   const Party machine = route(socket, to);
   const Ip bound = socket.local.ip;
   bind_for(socket, to);
-  Flying flying{socket.number, socket.machine, machine, to, {socket.local, std::move(bytes)}};
+  Flying flying{socket.number, socket.machine, machine, to};
+  flying.datagram.from = socket.local;
+  flying.datagram.bytes = std::move(bytes);
   if (socket.state != State::open) socket.local.ip = bound;
   if (machine == socket.machine) {
     receive_datagram(flying);
@@ -368,6 +384,8 @@ void Network::consume(Socket& socket, std::size_t count) {
   Socket& writer = sockets_.at(socket.peer);
   const bool was_full = room(writer) == 0;
   socket.in.consume(count);
+  std::erase_if(socket.parcels, [count](const auto& parcel) { return parcel.offset < count; });
+  for (Socket::Parcel& parcel : socket.parcels) parcel.offset -= count;
   if (was_full) tell(writer);
 }
 
@@ -482,6 +500,8 @@ void Network::receive_dial(Socket& from) {
   from.peer = made.number;
   made.is_closed = listener == nullptr;
   if (listener != nullptr) {
+    made.pid = listener->pid;
+    made.keeps_records = listener->keeps_records;
     made.options = listener->options;
     options_changed(made);
     listener->backlog.push_back(made.number);

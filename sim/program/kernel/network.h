@@ -8,6 +8,7 @@
 #include <map>
 #include <string>
 #include <tuple>
+#include <utility>
 #include <vector>
 
 #include "core/base/buffer.h"
@@ -34,9 +35,13 @@ struct Endpoint {
 };
 std::string to_text(const Endpoint& endpoint);
 
+using FileNumber = std::uint64_t;  // of an OpenFile; never used twice on a machine; 0: none
+
 struct Datagram {
   Endpoint from;
   std::string bytes;
+  int sender = 0;                      // on a Unix socket: its pid,
+  std::vector<FileNumber> files = {};  // and what it passes
 };
 
 using SocketNumber = std::uint64_t;  // 0: none
@@ -53,11 +58,19 @@ struct Socket {
     std::uint64_t ticket = 0;
   };
 
+  // Bytes of `in` that one call has sent on a Unix socket, as a record or with files.
+  struct Parcel {
+    std::size_t offset = 0, size = 0;
+    std::vector<FileNumber> files;
+  };
+
   SocketNumber number = 0;
   Party machine = 0;
+  int pid = 0;  // that has made it, or last let it listen or connect
   bool is_unix = false;
   bool is_netlink = false;  // otherwise like a Unix socket for datagrams
   bool is_stream = true;
+  bool keeps_records = false;  // SOCK_SEQPACKET; otherwise like a Unix stream
   State state = State::fresh;
   Endpoint local, remote;
   Party remote_machine = 0;
@@ -65,6 +78,7 @@ struct Socket {
   std::map<std::pair<int, int>, std::string> options;  // by level and name, as they were set
 
   Buffer in;
+  std::vector<Parcel> parcels;
   std::vector<Datagram> datagrams;
   std::vector<SocketNumber> backlog;
   std::size_t most_backlog = 0;
@@ -113,15 +127,18 @@ class Network {
   unsigned poll(const Socket& socket) const;
   std::size_t room(const Socket& socket) const;
   // Requires an open stream that has room for it.
-  void send(Socket& socket, std::string bytes);
+  void send(Socket& socket, std::string bytes, std::vector<FileNumber> files = {});
   // False: a Unix receiver has no room.
-  bool send_datagram(Socket& socket, const Endpoint& to, std::string bytes);
+  bool send_datagram(Socket& socket, const Endpoint& to, std::string bytes,
+                     std::vector<FileNumber> files);
   // The reader has taken that many bytes of a stream, or a datagram.
   void consume(Socket& socket, std::size_t count);
 
   // ---- for the kernel
 
   void happen(const Due& due);
+  // The files that were passed to sockets which have been closed since the last call.
+  std::vector<FileNumber> take_unreceived() { return std::exchange(unreceived_, {}); }
   void cut(Party a, Party b);
   // Before its processes end.
   void lose_power(Party machine);
@@ -134,7 +151,7 @@ class Network {
     SocketNumber sender = 0;
     Party from = 0, to = 0;
     Endpoint destination;
-    Datagram datagram;
+    Datagram datagram = {};
     std::uint64_t ticket = 0;
   };
 
@@ -163,6 +180,7 @@ class Network {
   std::map<SocketNumber, Socket> sockets_;
   std::map<std::uint64_t, Flying> flying_;
   std::map<std::tuple<bool, std::uint16_t, Ip>, Party> owners_;  // of the shared localhost's ports
+  std::vector<FileNumber> unreceived_;
   std::uint64_t made_ = 0;
   std::uint32_t ports_given_ = 0;
   std::uint32_t unpowered_ = 0;  // a bit for each node

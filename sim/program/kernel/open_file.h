@@ -3,6 +3,7 @@
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <variant>
 
@@ -10,8 +11,6 @@
 #include "sim/program/kernel/paths.h"
 
 namespace quorate::sim::program {
-
-using FileNumber = std::uint64_t;  // never used twice on a machine; 0: none
 
 // A regular file, a directory or a device.
 struct DiskFile {
@@ -28,13 +27,17 @@ struct Log {
 
 struct Pipe {
   static constexpr std::size_t kSize = 64 << 10;
+  static constexpr std::uint64_t kNamed = std::uint64_t{1} << 63;  // + its inode: its number
 
   Buffer bytes;
   int readers = 0, writers = 0;
+  std::uint64_t readers_ever = 0, writers_ever = 0;  // of a named one
   std::uint64_t news = 0;
 };
 struct PipeEnd {
   std::uint64_t pipe = 0;
+  // Of a named pipe whose other end was not open: how often that had been opened before.
+  std::optional<std::uint64_t> lonely_after = {};
 };
 
 struct SocketEnd {
@@ -85,7 +88,7 @@ struct OpenFile {
   What what;
   int flags = 0;  // as F_GETFL gives them
   FileNumber number = 0;
-  int descriptors = 0;
+  int descriptors = 0;  // and messages that pass it
 
   // Null if it is something else.
   template <class Kind>

@@ -1,0 +1,24 @@
+// The instructions that the simulator carries out itself. RDTSC, RDRAND and RDSEED give a program
+// chance without a system call. PAUSE is how it waits for another thread without one.
+//
+// The processor can trap the first. The others are found in a file when it is mapped, and their
+// opcode is replaced by that of UD2. They are looked for only in functions that have unwind tables,
+// and not in code that a program writes itself.
+#pragma once
+
+#include <span>
+#include <string_view>
+
+#include "sim/program/kernel/kernel.h"
+
+namespace quorate::sim::program {
+
+inline constexpr std::string_view kTrap = "\x0f\x0b";
+
+// The offsets of those two bytes in an ELF file. Empty for any other file.
+std::span<const std::uint64_t> replaced_instructions_in(const InstalledFile& file);
+
+// If the thread has faulted at one of them, carries it out and returns true.
+bool emulate_instruction(Kernel& kernel, Machine& machine, Thread& thread, const Stop& fault);
+
+}  // namespace quorate::sim::program
