@@ -154,9 +154,10 @@ void Worker::live(const std::function<void(Worker&)>& body, pid_t parent) noexce
   if (::getppid() != parent) ::_exit(0);  // it died before that was set
   const rlimit none{0, 0};
   ::setrlimit(RLIMIT_CORE, &none);
-  // A test framework's handlers would tell of a crashed test case.
+  // A test framework's handlers would tell of a crashed test case. A sanitizer's are welcome.
+  ::signal(SIGABRT, SIG_DFL);
   if (__sanitizer_set_death_callback == nullptr)
-    for (const int signal : {SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGSEGV}) ::signal(signal, SIG_DFL);
+    for (const int signal : {SIGBUS, SIGFPE, SIGILL, SIGSEGV}) ::signal(signal, SIG_DFL);
   // The parent's handlers would leave it running, or make its end look like a call of exit().
   for (const int signal : {SIGTERM, SIGHUP})
     if (::signal(signal, SIG_DFL) == SIG_IGN) ::signal(signal, SIG_IGN);

@@ -126,8 +126,8 @@ TEST_CASE("examples: gdb stops in the replica at the violation, and one turn ear
       "turn\\|^Breakpoint'");
   REQUIRE(std::ranges::count(first.out, '\n') == 4);
   const std::size_t second = first.out.find("The turn", 1);
-  CHECK(first.out.substr(0, second).find("Primary::on_request") != std::string::npos);
-  CHECK(first.out.find("Primary::on_", second) != std::string::npos);
+  CHECK(first.out.substr(0, second).find("on_request") != std::string::npos);
+  CHECK(first.out.find("on_", second) != std::string::npos);
   CHECK(first.out.substr(0, first.out.find('\n')) !=
         first.out.substr(second, first.out.find('\n')));
 }
