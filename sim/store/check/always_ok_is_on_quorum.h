@@ -24,7 +24,8 @@ class AlwaysOkIsOnQuorum : public Guarantee {
     if (lsn.is_none()) return violate("a write was answered OK, but the leader never wrote it");
     const int holders = evidence().followers_holding(lsn, answered.exchange.chain);
     if (1 + holders < evidence().quorum)
-      violate("the write of {} was answered OK when {}", lsn, too_few(holders));
+      violate("the write of {} was answered OK when {}", lsn,
+              too_few(lsn, answered.exchange.chain));
     if (lsn > log(kLeader).durable_lsn())
       violate("the write of {} was answered OK before the leader's own copy was durable", lsn);
   }
@@ -36,15 +37,21 @@ class AlwaysOkIsOnQuorum : public Guarantee {
       violate("the leader no longer has {}, which was answered OK", lsn);
     const int holders = evidence().followers_holding(lsn, evidence().ok_chain);
     if (1 + holders < evidence().quorum)
-      violate("{} was answered OK, then {} lost it and {}", lsn, shrank.node, too_few(holders));
+      violate("{} was answered OK, then {} lost it and {}", lsn, shrank.node,
+              too_few(lsn, evidence().ok_chain));
   }
 
  private:
-  [[gnu::cold]] std::string too_few(int holders) const {
+  [[gnu::cold]] std::string too_few(Lsn lsn, std::uint64_t chain) const {
+    const int holders = evidence().followers_holding(lsn, chain);
+    std::string lacking;
+    for (const NodeId node : std::span(evidence().nodes).subspan(1))
+      if (holders > 0 && !log(node).holds(lsn, chain))
+        lacking += format(lacking.empty() ? "; it is missing on {}" : " and {}", node);
     const std::string some = reports::counted(static_cast<unsigned>(holders), "follower");
-    return format("{} had it on disk: a quorum is the leader and {}",
+    return format("{} had it on disk: a quorum is the leader and {}{}",
                   holders == 0 ? "no follower" : "only " + some,
-                  reports::counted(static_cast<unsigned>(evidence().quorum - 1), "ack"));
+                  reports::counted(static_cast<unsigned>(evidence().quorum - 1), "ack"), lacking);
   }
 };
 

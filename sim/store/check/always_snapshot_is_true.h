@@ -19,9 +19,9 @@ struct AlwaysSnapshotIsTrue : Guarantee {
       violate("{} {} a snapshot up to {} that is incomplete", node, took, lsn);
     else if (lsn.is_none() || lsn > ledger().committed())
       violate("{} {} a snapshot up to {}, which is not committed", node, took, lsn);
-    else if (added.snapshot != ledger().snapshot_at(lsn, log(node)))
-      violate("{} {} a snapshot up to {} that differs from what the committed records yield", node,
-              took, lsn);
+    else if (const SnapshotId right = ledger().snapshot_at(lsn, log(node)); added.snapshot != right)
+      violate("{} {} a snapshot up to {} that differs from what the committed records yield: {}",
+              node, took, lsn, difference(added.snapshot, right));
   }
 
   void on(const event::DropsHead& drop) const {
@@ -31,6 +31,14 @@ struct AlwaysSnapshotIsTrue : Guarantee {
           "{} dropped the first {} bytes of its log, but everything from byte {} on is still "
           "needed",
           drop.node, drop.before.value(), needed.value());
+  }
+
+ private:
+  [[gnu::cold]] std::string difference(const SnapshotId& found, const SnapshotId& right) const {
+    if (found.generation != right.generation)
+      return format("it ends in {}, not {}", found.generation, right.generation);
+    if (found.size != right.size) return format("it has {} bytes, not {}", found.size, right.size);
+    return format("its {} bytes have another checksum", found.size);
   }
 };
 

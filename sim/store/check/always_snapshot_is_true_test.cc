@@ -126,7 +126,10 @@ TEST_CASE("snapshots: one of something else, violates always_snapshot_is_true") 
   trial.take(2, 3, Cutting::state(3, "x@1"), 3);
   CHECK(trial.verdict() == "always_snapshot_is_true");
   CHECK(trial.sentence() ==
-        "node-2 took a snapshot up to LSN=3 that differs from what the committed records yield");
+        "node-2 took a snapshot up to LSN=3 that differs from what the committed records yield: "
+        "its 24 bytes have another checksum");
+  CHECK(Cutting().take(2, 3, Cutting::state(1), 3).sentence().find(" bytes, not 24") !=
+        std::string::npos);
   CHECK(Cutting().take(2, 3, Cutting::state(2), 3).verdict() == "always_snapshot_is_true");
   CHECK(Cutting().take(2, 2, Cutting::state(3), 2).verdict() == "always_snapshot_is_true");
 }
@@ -138,9 +141,9 @@ TEST_CASE("snapshots: an installed one, is judged like one's own") {
     return trial.install(3, 4, bytes).sentence();
   };
   CHECK(behind(Cutting::state(4)) == "");
-  CHECK(
-      behind(Cutting::state(3)) ==
-      "node-3 installed a snapshot up to LSN=4 that differs from what the committed records yield");
+  CHECK(behind(Cutting::state(3)) ==
+        "node-3 installed a snapshot up to LSN=4 that differs from what the committed records "
+        "yield: its 24 bytes have another checksum");
 }
 
 TEST_CASE("snapshots: installed over what is committed, violates always_committed_stays") {

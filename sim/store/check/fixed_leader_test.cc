@@ -53,7 +53,7 @@ TEST_CASE("checks: an OK with one follower too few, violates always_ok_is_on_quo
   trial.ask(1).hold(kLeader, 1).hold(kFirst, 1).tell("+OK");
   CHECK(trial.sentence() ==
         "the write of LSN=1 was answered OK when only 1 follower had it on disk: a quorum is the "
-        "leader and 2 acks");
+        "leader and 2 acks; it is missing on follower-2");
 }
 
 TEST_CASE("checks: an OK that is wrong in several ways is told with the worst one") {
