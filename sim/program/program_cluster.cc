@@ -68,6 +68,7 @@ Checker& ProgramCluster::begin(const RunContext& run) {
   told_term_ = around_->hearsay.term;
   first_leader_ = around_->hearsay.leader;
   has_leader_changed_ = false;
+  crash_stack_.clear();
   return checker();
 }
 
@@ -160,8 +161,10 @@ void ProgramCluster::judge_exit(NodeId node, const Exit& exit) {
   // Some programs try io_uring, and do without it.
   if (around_->hearsay.missing.contains("io_uring_setup") && !clients_.has_confirmed_write())
     throw CannotRun(words + around_->hearsay.caveat());
-  if (!around_->testbed.system.restarts && !around_->disk_error_at[node])
+  if (!around_->testbed.system.restarts && !around_->disk_error_at[node]) {
+    if (checker().verdict().sound() && crash_stack_.empty()) crash_stack_ = exit.crash_stack;
     checker().violate(AlwaysAlive::kAbout, words);
+  }
   halt(node, words);
 }
 
@@ -197,6 +200,7 @@ void ProgramCluster::add_coverage(Coverage& to) const {
   for (const std::string& call : around_->hearsay.missing)
     to.reached[std::string(reports::kMissingCall) + call] = 1;
   if (!checker().verdict().sound()) to.build_ids = around_->testbed.build_ids(around_->kernel());
+  to.crash_stack = crash_stack_;
   if (options_.files_to.empty()) return;
   for (const auto& [party, machine] : around_->kernel().machines)
     if (!is_client(party))

@@ -57,6 +57,7 @@ class ProgramCluster final : public BlackBoxCluster {
   std::uint64_t told_term_ = 0;
   NodeId first_leader_;
   bool has_leader_changed_ = false;
+  std::vector<CodeAddress> crash_stack_;
 };
 
 }  // namespace quorate::sim::program

@@ -65,19 +65,34 @@ std::vector<std::string> lines_printed_by(const std::string& command) {
   return lines;
 }
 
-// More than one where calls are inlined. None in the libraries of C and C++.
-std::vector<StackFrame> frames_at(const char* address) {
-  Dl_info symbol{};
-  link_map* object = nullptr;
-  if (::dladdr1(address, &symbol, reinterpret_cast<void**>(&object), RTLD_DL_LINKMAP) == 0)
-    return {};
-  std::error_code none;
-  const std::filesystem::path file = *object->l_name != '\0'
-                                         ? object->l_name
-                                         : std::filesystem::read_symlink("/proc/self/exe", none);
+std::vector<CodeAddress> in_files(const ReturnAddresses& addresses) {
+  constexpr int kOfTheHandler = 2;  // itself, and the kernel's way back from it
+  std::vector<CodeAddress> stack;
+  for (int i = kOfTheHandler; i < addresses.count; ++i) {
+    // All but the first are where a call returns to, which may be in the next line.
+    const char* const address =
+        static_cast<const char*>(addresses.innermost_first[static_cast<std::size_t>(i)]) -
+        (i == kOfTheHandler ? 0 : 1);
+    Dl_info symbol{};
+    link_map* object = nullptr;
+    if (::dladdr1(address, &symbol, reinterpret_cast<void**>(&object), RTLD_DL_LINKMAP) == 0)
+      continue;
+    std::error_code none;
+    stack.push_back({*object->l_name != '\0'
+                         ? object->l_name
+                         : std::filesystem::read_symlink("/proc/self/exe", none).string(),
+                     reinterpret_cast<std::uintptr_t>(address) - object->l_addr});
+  }
+  return stack;
+}
+
+// More than one where calls are inlined. None in the libraries of C and C++, or outside of files.
+std::vector<StackFrame> frames_at(const CodeAddress& code) {
+  const std::filesystem::path file = code.file;
+  if (file.empty()) return {};
   for (const char* system : {"libc.", "libstdc++.", "libc++", "libgcc_s."})
     if (file.filename().string().starts_with(system)) return {};
-  std::string offset = reports::hex16(reinterpret_cast<std::uintptr_t>(address) - object->l_addr);
+  std::string offset = reports::hex16(code.address);
   offset = "0x" + offset.substr(std::min(offset.find_first_not_of('0'), offset.size() - 1));
   const std::vector<std::string> said = lines_printed_by(
       "addr2line -Cfise " + reports::shell_word(file.string()) + ' ' + offset + " 2>/dev/null");
@@ -96,20 +111,19 @@ bool is_in_namespace(const StackFrame& frame, std::string_view name) {
   return head.substr(head.rfind(' ') + 1).starts_with(name);
 }
 
-std::vector<std::string> stack_lines(const ReturnAddresses& addresses) {
+}  // namespace
+
+std::vector<std::string> stack_lines(std::span<const CodeAddress> innermost_first) {
   constexpr std::size_t kMostFrames = 10, kLongestName = 90;
-  constexpr int kOfTheHandler = 2;  // itself, and the kernel's way back from it
   std::vector<std::string> lines;
   bool has_places = false;
-  for (int i = kOfTheHandler; i < addresses.count && lines.size() < kMostFrames; ++i) {
-    // All but the first are where a call returns to, which may be in the next line.
-    const char* const address =
-        static_cast<const char*>(addresses.innermost_first[static_cast<std::size_t>(i)]);
-    const std::vector<StackFrame> frames = frames_at(i == kOfTheHandler ? address : address - 1);
+  for (const CodeAddress& code : innermost_first) {
+    if (lines.size() >= kMostFrames) break;
+    const std::vector<StackFrame> frames = frames_at(code);
     const bool is_simulator = !frames.empty() && is_in_namespace(frames.back(), "quorate::");
     if (is_simulator && !lines.empty()) break;
     for (const StackFrame& frame : frames) {
-      if (is_simulator || is_in_namespace(frame, "std::")) continue;
+      if (is_simulator || is_in_namespace(frame, "std::") || frame.function == "_start") continue;
       has_places = has_places || !frame.place.empty();
       lines.push_back(reading::shown(frame.function, kLongestName) +
                       (frame.place.empty() ? "" : " at " + frame.place));
@@ -118,8 +132,6 @@ std::vector<std::string> stack_lines(const ReturnAddresses& addresses) {
   if (!lines.empty() && !has_places) lines.emplace_back("(compile with -g for files and lines)");
   return lines;
 }
-
-}  // namespace
 
 std::vector<std::string> crash_stack(const NodeKind& kind, const Scenario& scenario,
                                      std::uint64_t seed) {
@@ -133,7 +145,7 @@ std::vector<std::string> crash_stack(const NodeKind& kind, const Scenario& scena
   settings.restores_image = false;
   run_in_workers(
       1, run, [](JobResult&&) { return false; }, settings);
-  return stack_lines(*addresses);
+  return stack_lines(in_files(*addresses));
 }
 
 }  // namespace quorate::sim

@@ -2,16 +2,21 @@
 #pragma once
 
 #include <cstdint>
+#include <span>
 #include <string>
 #include <vector>
 
+#include "sim/check/code_address.h"
 #include "sim/run/node_kind.h"
 
 namespace quorate::sim {
 
-// Makes the run again. A line for each frame of the node's code, the innermost first:
-// "Log::at(unsigned long) at log.cc:12". Empty if the run does not end with a signal. Names and
-// lines come from addr2line; without it a line has the file and the offset that it would take.
+// A line for each frame of the node's own code: "Log::at(unsigned long) at log.cc:12". Names and
+// lines come from addr2line; without it a line has the file and the address that it would take.
+std::vector<std::string> stack_lines(std::span<const CodeAddress> innermost_first);
+
+// Those lines for a node in the simulator's own process. Makes the run again. Empty if the run does
+// not end with a signal.
 std::vector<std::string> crash_stack(const NodeKind& kind, const Scenario& scenario,
                                      std::uint64_t seed);
 

@@ -12,8 +12,10 @@ void members(Packing& each, Violated& of) {
 }
 void members(Packing& each, After& of) { each(of.node, of.did, of.lsn, of.from_ms, of.wait_us); }
 void members(Packing& each, Opening& of) { each(of.at, of.after); }
+void members(Packing& each, CodeAddress& of) { each(of.file, of.address); }
+
 void members(Packing& each, Coverage& of) {
-  each(of.probe_counts, of.reached, of.requests, of.not_looked_at, of.build_ids);
+  each(of.probe_counts, of.reached, of.requests, of.not_looked_at, of.build_ids, of.crash_stack);
 }
 void members(Packing& each, RunEvent& of) {
   each(of.type, of.at, of.party, of.peer, of.text, of.caption, of.is_damaged, of.is_routine,

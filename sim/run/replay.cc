@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/check/always_alive.h"
 #include "sim/fault/variations.h"
 #include "sim/run/crash_stack.h"
 #include "sim/run/picture.h"
@@ -29,6 +30,8 @@ void add_violations(const NodeKind& kind, const Scenario& scenario, const RunRes
     first.sentence = recorded.violated->sentence;
   if (run.happenings == 0 && first.sentence.find("killed by signal") != std::string::npos)
     first.stack = crash_stack(kind, scenario, result.seed);
+  else if (first.check == AlwaysAlive::kAbout.name)
+    first.stack = stack_lines(recorded.coverage.crash_stack);
   result.violations.push_back(std::move(first));
   for (const Violated& further : run.further_violations)
     result.violations.push_back(violation_of(kind, further));

@@ -79,4 +79,16 @@ std::vector<Elf64_Phdr> InstalledFile::segments() const {
   return items<Elf64_Phdr>(header[0].e_phoff, header[0].e_phnum);
 }
 
+Elf64_Shdr InstalledFile::section(std::string_view name) const {
+  if (segments().empty()) return {};
+  const Elf64_Ehdr header = items<Elf64_Ehdr>(0, 1).front();
+  const auto all = items<Elf64_Shdr>(header.e_shoff, header.e_shnum);
+  if (header.e_shstrndx >= all.size()) return {};
+  for (const Elf64_Shdr& one : all) {
+    const auto text = items<char>(all[header.e_shstrndx].sh_offset + one.sh_name, name.size() + 1);
+    if (std::ranges::equal(text, std::string(name) + '\0')) return one;
+  }
+  return {};
+}
+
 }  // namespace quorate::sim::program

@@ -39,6 +39,8 @@ class InstalledFile {
   }
   // Empty unless it is an ELF file. Throws CallFails.
   std::vector<Elf64_Phdr> segments() const;
+  // Of size 0 if there is none of that name. Throws CallFails.
+  Elf64_Shdr section(std::string_view name) const;
 
   std::string path;  // without symbolic links; empty for the root
   std::uint32_t mode = 0;

@@ -253,7 +253,8 @@ void Kernel::end_command(Machine& machine, const Process& process) {
     other.is_main = true;
     return;
   }
-  surroundings_->exited(machine.party, {process.command, *process.status, process.name});
+  surroundings_->exited(machine.party,
+                        {process.command, *process.status, process.name, process.crash_stack});
 }
 
 void Kernel::bury(Machine& machine) {

@@ -14,4 +14,5 @@ kernel_sources = files(
   'paths.cc',
   'signals.cc',
   'trapped_instructions.cc',
+  'unwinder.cc',
 )

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/check/code_address.h"
 #include "sim/program/cpu/space.h"
 #include "sim/program/kernel/open_file.h"
 
@@ -116,6 +117,7 @@ struct Process {
   int command = 0;            // among those of its machine: the one that it descends from
   bool is_main = false;       // its end is the end of that command
   std::optional<int> status;  // as wait() gives it, once it has ended
+  std::vector<CodeAddress> crash_stack;  // only in a run that is traced
   int exit_signal = 0;
   int parent_death_signal = 0;
   bool is_stopped = false;

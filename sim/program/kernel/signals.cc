@@ -6,6 +6,7 @@
 #include <cstring>
 
 #include "sim/program/kernel/fresh_disk.h"
+#include "sim/program/kernel/unwinder.h"
 
 namespace quorate::sim::program {
 
@@ -14,6 +15,7 @@ namespace {
 constexpr SignalSet kHarmless = only(SIGCHLD) | only(SIGURG) | only(SIGWINCH) | only(SIGCONT);
 constexpr SignalSet kStopping = only(SIGSTOP) | only(SIGTSTP) | only(SIGTTIN) | only(SIGTTOU);
 constexpr SignalSet kOfFaults = only(SIGSEGV) | only(SIGBUS) | only(SIGILL) | only(SIGFPE);
+constexpr SignalSet kOfCrashes = kOfFaults | only(SIGABRT) | only(SIGTRAP);
 constexpr int kFirstQueued = 32;  // lower ones are pending at most once
 constexpr std::size_t kMostQueued = 4096;
 
@@ -73,6 +75,13 @@ bool enter_handler(Process& process, Thread& thread, const Signal& signal) {
   return true;
 }
 
+void crash(Kernel& kernel, Machine& machine, const Thread& thread, int signal) {
+  Process& process = machine.processes.at(thread.pid);
+  if (kernel.surroundings().is_traced && (only(signal) & kOfCrashes) != 0)
+    process.crash_stack = stack_of(process, thread);
+  kernel.end_process(machine, process, signal);
+}
+
 }  // namespace
 
 bool is_ignored(const Process& process, int signal) {
@@ -104,7 +113,7 @@ void send_fault(Kernel& kernel, Machine& machine, Thread& thread, const Signal& 
   Process& process = machine.processes.at(thread.pid);
   if ((thread.blocked & only(signal.number)) != 0 ||
       process.actions[signal.number].handler <= kIgnored)
-    return kernel.end_process(machine, process, signal.number);
+    return crash(kernel, machine, thread, signal.number);
   thread.pending.push_back(signal);
   deliver_signals(kernel, machine, thread);
 }
@@ -162,17 +171,26 @@ void deliver_signals(Kernel& kernel, Machine& machine, Thread& thread,
     if (is_ignored(process, signal->number)) continue;
     if (action.handler == kByDefault) {
       if ((only(signal->number) & kStopping) == 0)
-        return kernel.end_process(machine, process, signal->number);
+        return crash(kernel, machine, thread, signal->number);
       process.is_stopped = true;
       continue;
     }
     if (restarts && (action.flags & SA_RESTART) != 0) restart();
     restarts.reset();
-    if (!enter_handler(process, thread, *signal))
-      return kernel.end_process(machine, process, SIGSEGV);
+    if (!enter_handler(process, thread, *signal)) return crash(kernel, machine, thread, SIGSEGV);
   }
   if (restarts) restart();  // no handler has seen the interruption
   thread.blocked = std::exchange(thread.blocked_after_call, {}).value_or(thread.blocked);
+}
+
+std::optional<GeneralRegisters> interrupted_by(const Space& space, const Thread& thread,
+                                               Address stack_pointer) {
+  const Address at = stack_pointer - 8;
+  Frame frame;
+  if (std::ranges::count(thread.interruptions, at, &Thread::Interruption::frame) == 0 ||
+      !space.read(at, bytes_of(frame)))
+    return {};
+  return frame.registers;
 }
 
 bool return_from_handler(Machine& machine, Thread& thread) {

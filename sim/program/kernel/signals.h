@@ -33,5 +33,8 @@ void deliver_signals(Kernel& kernel, Machine& machine, Thread& thread,
                      std::optional<long> restarts = {});
 // rt_sigreturn(). False: the frame can't be read.
 bool return_from_handler(Machine& machine, Thread& thread);
+// The registers of the code that a handler has interrupted, if one returns with that stack pointer.
+std::optional<GeneralRegisters> interrupted_by(const Space& space, const Thread& thread,
+                                               Address stack_pointer);
 
 }  // namespace quorate::sim::program

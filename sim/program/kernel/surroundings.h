@@ -9,7 +9,9 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <vector>
 
+#include "sim/check/code_address.h"
 #include "sim/spec/scenario.h"
 #include "sim/world/pipe.h"
 
@@ -22,6 +24,7 @@ struct Exit {
   int command = 0;   // its place among the machine's commands, or kAction
   int status = 0;    // as wait() gives it
   std::string name;  // of its process
+  std::vector<CodeAddress> crash_stack;
 };
 
 // What a line of the trace is about.

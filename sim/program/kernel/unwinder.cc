@@ -1,0 +1,200 @@
+#include "sim/program/kernel/unwinder.h"
+
+#include <algorithm>
+#include <optional>
+
+#include "sim/program/kernel/errors.h"
+#include "sim/program/kernel/installed_files.h"
+#include "sim/program/kernel/signals.h"
+
+namespace quorate::sim::program {
+
+namespace {
+
+// By DWARF's numbers.
+constexpr std::size_t kStackPointer = 7, kReturnAddress = 16;
+using Columns = std::array<std::uint64_t, kReturnAddress + 1>;
+
+Columns columns_of(const GeneralRegisters& of) {
+  return {of.rax, of.rdx, of.rcx, of.rbx, of.rsi, of.rdi, of.rbp, of.rsp, of.r8,
+          of.r9,  of.r10, of.r11, of.r12, of.r13, of.r14, of.r15, of.rip};
+}
+
+// Reads a program's memory. Throws CallFails.
+struct Cursor {
+  const Space& space;
+  Address at = 0;
+
+  template <class Number>
+  Number take() {
+    Number number{};
+    require(space.read(at, {reinterpret_cast<char*>(&number), sizeof number}), EFAULT);
+    at += sizeof number;
+    return number;
+  }
+  std::uint64_t leb128(bool is_signed = false) {
+    std::uint64_t number = 0;
+    for (unsigned shift = 7; shift < 64; shift += 7) {
+      const std::uint64_t byte = take<std::uint8_t>();
+      number |= (byte & 0x7f) << (shift - 7);
+      if (byte < 0x80) return is_signed && byte >= 0x40 ? number | UINT64_MAX << shift : number;
+    }
+    fail(EINVAL);
+  }
+  void skip_block() {
+    const std::uint64_t size = leb128();
+    at += size;
+  }
+};
+
+// The file whose code is at an address.
+struct Object {
+  std::string path;
+  Address moved_by = 0;
+  Address frames = 0, frames_end = 0;  // .eh_frame
+};
+
+std::optional<Object> object_at(const Space& space, Address at) {
+  const auto region = space.region_at(at);
+  if (region == space.regions().end() || region->second.path.empty() || region->second.shared != 0)
+    return {};
+  const std::uint64_t in_file = region->second.offset + (at - region->first);
+  Object object{region->second.path};
+  const InstalledFile& file = *InstalledFile::at(object.path);
+  for (const Elf64_Phdr& segment : file.segments())
+    if (segment.p_type == PT_LOAD && in_file - segment.p_offset < segment.p_filesz)
+      object.moved_by = at - (segment.p_vaddr + in_file - segment.p_offset);
+  const Elf64_Shdr frames = file.section(".eh_frame");
+  object.frames = object.moved_by + frames.sh_addr;
+  object.frames_end = object.frames + frames.sh_size;
+  return object;
+}
+
+// The entry for the function that has this code. Static programs have no index of them.
+Address entry_for(const Space& space, const Object& object, Address code) {
+  struct Head {
+    std::uint32_t size, to_common;  // 0: it is a common entry itself
+    std::int32_t to_code;
+    std::uint32_t code_size;
+  };
+  for (Address entry = object.frames; entry < object.frames_end;) {
+    const Head head = Cursor{space, entry}.take<Head>();
+    if (head.to_common != 0 && code - (entry + 8 + head.to_code) < head.code_size) return entry;
+    entry += 4 + std::uint64_t{head.size};
+  }
+  fail(ENOENT);
+}
+
+// How to find the caller's registers at one instruction of a function.
+class Row {
+ public:
+  Row(const Space& space, Address entry, Address code) : code_(code) {
+    Cursor own{space, entry};
+    const Address own_end = entry + 4 + own.take<std::uint32_t>();
+    const Address common_at = entry + 4 - own.take<std::uint32_t>();
+    location_ = entry + 8 + own.take<std::int32_t>();
+    own.at += 4;
+    own.skip_block();
+
+    Cursor common{space, common_at};
+    const Address common_end = common_at + 4 + common.take<std::uint32_t>();
+    common.at += 5;
+    require(common.take<char>() == 'z', EINVAL);
+    while (common.take<char>() != '\0') {
+    }
+    code_unit_ = common.leb128();
+    data_unit_ = common.leb128(true);
+    common.leb128();
+    common.skip_block();
+
+    while (common.at < common_end) follow(common);
+    initial_ = rules_.saved_at;
+    while (own.at < own_end && location_ <= code_) follow(own);
+  }
+
+  Columns caller_of(const Space& space, Columns columns) const {
+    require(rules_.base < columns.size() && rules_.saved_at[kReturnAddress] != 0, EINVAL);
+    const Address frame = columns[rules_.base] + rules_.offset;
+    for (std::size_t i = 0; i < columns.size(); ++i)
+      if (rules_.saved_at[i] != 0)
+        columns[i] = Cursor{space, frame + rules_.saved_at[i]}.take<std::uint64_t>();
+    columns[kStackPointer] = frame;
+    return columns;
+  }
+
+ private:
+  struct Rules {
+    std::uint64_t base = 0, offset = 0;  // the frame's address: a register plus that
+    Columns saved_at{};                  // from there; 0: the register is not saved
+  };
+
+  void save(std::uint64_t column, std::uint64_t at) {
+    if (column <= kReturnAddress) rules_.saved_at[column] = at;
+  }
+
+  // The operations that compilers use for ordinary functions. Any other ends the walk.
+  void follow(Cursor& in) {
+    const std::uint64_t operation = in.take<std::uint8_t>(), low = operation & 0x3f;
+    switch (operation < 0x40 ? operation : operation & 0xc0) {
+      case 0x00: break;                                 // DW_CFA_nop
+      case 0x40: location_ += low * code_unit_; break;  // advance_loc
+      case 0x02: location_ += in.take<std::uint8_t>() * code_unit_; break;
+      case 0x03: location_ += in.take<std::uint16_t>() * code_unit_; break;
+      case 0x04: location_ += in.take<std::uint32_t>() * code_unit_; break;
+      case 0x80: save(low, in.leb128() * data_unit_); break;                   // offset
+      case 0xc0: save(low, low <= kReturnAddress ? initial_[low] : 0); break;  // restore
+      case 0x07: save(in.leb128(), 0); break;                                  // undefined
+      case 0x0a: remembered_.push_back(rules_); break;                         // remember_state
+      case 0x0b:                                                               // restore_state
+        require(!remembered_.empty(), EINVAL);
+        rules_ = remembered_.back();
+        remembered_.pop_back();
+        break;
+      case 0x0c: rules_.base = in.leb128(); [[fallthrough]];  // def_cfa
+      case 0x0e: rules_.offset = in.leb128(); break;          // def_cfa_offset
+      case 0x0d: rules_.base = in.leb128(); break;            // def_cfa_register
+      case 0x2e: in.leb128(); break;                          // GNU_args_size
+      default: fail(EINVAL);
+    }
+  }
+
+  const Address code_;
+  Address location_ = 0;
+  std::uint64_t code_unit_ = 0, data_unit_ = 0;
+  Rules rules_;
+  Columns initial_{};
+  std::vector<Rules> remembered_;
+};
+
+}  // namespace
+
+std::vector<CodeAddress> stack_of(const Process& process, const Thread& thread) {
+  constexpr int kMostFrames = 48;
+  const Space& space = *process.space;
+  std::vector<CodeAddress> stack;
+  Columns columns = columns_of(thread.registers);
+  try {
+    for (int frames = 0; frames < kMostFrames; ++frames) {
+      // All but the first are where a call returns to, which may be in the next line.
+      const Address code = columns[kReturnAddress] - (stack.empty() ? 0 : 1);
+      const std::optional<Object> object = object_at(space, code);
+      if (object) {
+        stack.push_back({object->path, code - object->moved_by});
+        columns = Row(space, entry_for(space, *object, code), code).caller_of(space, columns);
+      } else {  // a call through a bad pointer has pushed nothing but the way back
+        require(stack.empty(), EINVAL);
+        stack.push_back({"", code});
+        columns[kReturnAddress] = Cursor{space, columns[kStackPointer]}.take<Address>();
+        columns[kStackPointer] += sizeof(Address);
+      }
+      if (const auto interrupted = interrupted_by(space, thread, columns[kStackPointer])) {
+        stack.clear();
+        columns = columns_of(*interrupted);
+      }
+    }
+  } catch (const CallFails&) {  // the outermost frame, or a damaged one
+  }
+  return stack;
+}
+
+}  // namespace quorate::sim::program
