@@ -4,6 +4,7 @@
 #include <linux/futex.h>
 #include <sys/ioctl.h>
 #include <sys/mman.h>
+#include <sys/socket.h>
 
 #include <algorithm>
 #include <cstring>
@@ -91,6 +92,9 @@ bool is_preparation(const Call& call) {
       case SYS_close: return first > STDERR_FILENO;
       case SYS_fstat:
       case SYS_lseek: return true;
+      // Python's modules `selectors` and `urllib3` try what the system has.
+      case SYS_epoll_create1: return of_client;
+      case SYS_socket: return of_client && first == AF_INET6;
       case SYS_fcntl: return argument(1) == F_GETFD || argument(1) == F_GETFL;
       case SYS_ioctl:
         return argument(1) == TCGETS || (argument(1) == FIOCLEX && first > STDERR_FILENO);

@@ -86,12 +86,66 @@ TEST_CASE("programs: a crash is a violation, with the last line and the files") 
   CHECK(programs.text_of("kept/node-1/left") == "behind");
 }
 
+TEST_CASE("programs: the report of a crash has its stack, with lines") {
+  Programs programs;
+  programs.write("node.c", R"(#define APART __attribute__((noipa))
+    void (*volatile nowhere)(void);
+    APART void inner(char how) { how == 'a' ? abort() : how == 'n' ? nowhere() : (void)(*(volatile char*)8 = 0); puts(""); }
+    APART void outer(char how) { char room[how]; inner(how), puts(room); }
+    void pass_on(int number) { signal(number, SIG_DFL), raise(number); }
+    int main(int argc, char** argv) { if (*argv[1] == 'h') sysv_signal(SIGSEGV, pass_on); outer(*argv[1]); return 0; })");
+  for (const std::string flags : {"-O0", "-O2", "-O2 -static"}) {
+    programs.compile(
+        "node", "node.c",
+        flags + " -g -D_GNU_SOURCE -include signal.h -include stdio.h -include stdlib.h");
+    for (const char* how : {"fault", "abort", "null", "handled"}) {
+      INFO(flags, std::string(how));
+      programs.run(Programs::kAlone + std::string("-- ./node ") + how +
+                   " | grep -o '[a-z_]* at node.c:.' | xargs");
+      CHECK(programs.out == "inner at node.c:3 outer at node.c:4 main at node.c:6\n");
+    }
+  }
+}
+
 TEST_CASE("programs: the last line of a command that ends is its own") {
   Programs programs;
   programs.write("system.json", R"({"nodes": 1, "client": "resp://{address}:1",
       "run": ["sh -c 'echo mine; sleep 0.1; exit 3'", "sh -c 'sleep 0.05; echo no; sleep 9'"]})");
   CHECK(programs.run("$Q replay calm --system system.json") == 1);
   CHECK(programs.says("exited with code 3; it has said: mine"));
+}
+
+TEST_CASE("programs: a node that starts again has another pid, also if it is executed by others") {
+  Programs programs;
+  programs.make_server(R"(
+    int before = 0, own = getpid(), file = open("pid", O_RDWR | O_CREAT, 0644);
+    if (read(file, &before, 4) == 4 && before == own) abort();
+    pwrite(file, &own, 4, 0);)",
+                       "");
+  std::string faults;
+  for (const std::string at : {"5", "10", "15"})
+    faults +=
+        R"(,{"fault": "crash", "kills": true, "node": "node-1", "restart_after_ms": 1, "at_ms": )" +
+        at + '}';
+  programs.write_scenario(faults.substr(1));
+  for (const std::string command : {"./node", "env env $PWD/node"}) {
+    CHECK(programs.run(
+              "$Q sweep s.json --seeds 3 --jobs 1 --nodes 1 --client resp://{address}:6379 -- " +
+              command) == 0);
+  }
+}
+
+TEST_CASE("programs: a client in Python imports its modules before the run" *
+          doctest::skip(std::system("test -x /usr/bin/python3") != 0)) {
+  Programs programs;
+  programs.make_server("", "");
+  programs.write("client.py", "import socket, json\nwhile input(): print('ok', flush=True)\n");
+  programs.write_scenario("");
+  programs.run(
+      "$Q replay s.json --nodes 1 --trace --calls --client '/usr/bin/python3 ./client.py' -- "
+      "./node");
+  CHECK(programs.says("client-1: [100] read(0"));
+  CHECK(programs.out.find("__pycache__") == std::string::npos);
 }
 
 TEST_CASE("programs: a node that starts again does not lead until it shows that it does") {

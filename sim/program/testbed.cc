@@ -150,10 +150,14 @@ Kernel Testbed::warm_up(Hearsay& hearsay) {
 }
 
 void Testbed::start_node(Kernel& kernel, Party node) {
+  // Knot DNS takes its own pid in a stale pid file for another instance. Each pid costs an image,
+  // so two take turns.
+  constexpr int kPidsApart = 1000;
+  Machine& machine = kernel.machines.at(node);
+  machine.last_pid = Kernel::kFirstPid - 1 + machine.starts++ % 2 * kPidsApart;
   int number = 0;
   for (const SystemCommand& command : system.nodes[node - 1].run)
-    launcher_.start(kernel, kernel.machines.at(node),
-                    {command.path, command.words, system.environment}, number++);
+    launcher_.start(kernel, machine, {command.path, command.words, system.environment}, number++);
 }
 
 Started Testbed::start_client(Kernel& kernel, Party client) {

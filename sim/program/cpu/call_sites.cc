@@ -72,6 +72,16 @@ Address CallSites::place_stub(Address lowest, Address site) {
   return 0;
 }
 
+void CallSites::undo(Address at, std::string& copy) const {
+  for (const auto& [stub, site] : stubs_) {
+    if (site < at || site + 2 > at + copy.size()) continue;
+    std::int32_t distance = 0;
+    std::memcpy(&distance, pointer_to(site + 1), sizeof distance);
+    if (copy[site - at] == '\xe9' && site + kJumpSize + distance == stub)
+      copy.replace(site - at, 2, "\x0f\x05");
+  }
+}
+
 void CallSites::forget(Address from, Address to) {
   stubs_.erase(stubs_.lower_bound(from), stubs_.lower_bound(to));
   pages_.erase(pages_.lower_bound(from), pages_.lower_bound(to));

@@ -9,6 +9,7 @@
 
 #include <map>
 #include <set>
+#include <string>
 
 #include "sim/program/cpu/layout.h"
 
@@ -18,6 +19,8 @@ class CallSites {
  public:
   // Requires a `syscall` at `site`, in a slot, and five bytes there that are mapped r-x.
   void patch(Address site);
+  // Puts the instructions back into a copy of the code at that address.
+  void undo(Address at, std::string& copy) const;
   // These addresses are about to be mapped for the program.
   void forget(Address from, Address to);
 

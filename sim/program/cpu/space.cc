@@ -12,6 +12,7 @@
 #include "core/base/fd.h"
 #include "sim/program/cpu/call_sites.h"
 #include "sim/run/cannot_run.h"
+#include "sim/world/digest.h"
 
 namespace quorate::sim::program {
 
@@ -32,6 +33,20 @@ Leftover& leftover_in(Window window) {
 std::uint64_t next_version() {
   static std::uint64_t last = 0;
   return ++last;
+}
+
+// Two images of one program then find each other's code and relocations in their window.
+constexpr std::uint64_t kByContents = std::uint64_t{1} << 63;
+std::uint64_t version_by_contents(const Region& region, std::span<const Image::Pages> saved) {
+  Digest digest;
+  for (const std::uint64_t number : {region.end, region.offset, std::uint64_t(region.protection)})
+    digest.add(number);
+  digest.add(as_bytes(region.path));
+  for (const Image::Pages& pages : (region.protection & PROT_WRITE) == 0 ? saved : saved.first(0)) {
+    digest.add(pages.at);
+    digest.add(as_bytes(pages.bytes));
+  }
+  return digest.value() | kByContents;
 }
 
 void need(long result, const char* what) {
@@ -263,10 +278,20 @@ void Space::move(Address from, std::uint64_t size, Address to) {
 
 Image Space::image() const {
   Image image{window_, regions_, heap_end, {}, {}};
-  if (!memory_.is_here())
+  if (!memory_.is_here()) {
     image.parked = memory_.fork(window_);
-  else
-    for (const auto& [at, region] : regions_) save_pages(at, region, image.saved);
+    return image;
+  }
+  for (auto& [at, region] : image.regions) {
+    const std::size_t before = image.saved.size();
+    save_pages(at, region, image.saved);
+    const std::span saved = std::span(image.saved).subspan(before);
+    // The stubs may be gone when the image is used.
+    if ((region.protection & PROT_EXEC) != 0)
+      for (Image::Pages& pages : saved) leftover_in(window_).call_sites.undo(pages.at, pages.bytes);
+    if (region.shared == 0 && region.version < kByContents)
+      region.version = version_by_contents(region, saved);
+  }
   return image;
 }
 

@@ -1,4 +1,5 @@
 """quorate's client of Redis: asks a Sentinel for the master, and stays there until it fails."""
+import encodings.idna  # noqa: F401 (or each start's first connection would import it)
 import random
 import socket
 import sys

@@ -43,6 +43,7 @@ struct Machine {
   std::map<InodeId, SharedSegment> segments;
   std::uint64_t numbers_given = 0;
   int last_pid = 0;
+  int starts = 0;  // of its node
 
   // Its clock shows the kernel's time until `drifts_from`.
   Time drifts_from;
