@@ -19,9 +19,11 @@ struct RepeatSample {
   // The first run of each scenario, so that the shortest sweep has one, and one seed in 251.
   // Thorough are the very first, every fourth of those seeds, and a scenario's own seed, as in a
   // kept failure. Once a run has failed to repeat, that seed is checked each time, for `shrink`.
-  Check check_for(const Scenario& scenario, std::uint64_t seed) {
+  // `starts_slowly`: a second run must set its nodes up again, so one first run has to do for all.
+  Check check_for(const Scenario& scenario, std::uint64_t seed, bool starts_slowly) {
     constexpr std::uint64_t kPeriod = 251;
-    const bool is_first = seen.insert({scenario.file, scenario.seed}).second;
+    const bool is_first =
+        (seen.empty() || !starts_slowly) && seen.insert({scenario.file, scenario.seed}).second;
     if ((is_first && seen.size() == 1) || seed % (4 * kPeriod) == kPeriod - 1 ||
         (seed == scenario.seed && (is_first || has_failed)))
       return Check::thorough;

@@ -86,7 +86,8 @@ int run_all(const NodeKind& kind, std::size_t count,
         kind.is_trusted() ? result_of(job) : result_with_verdict(kind, job, order(job.item));
     if (!kind.is_trusted() && !result.violated && order(job.item).options.checks_repeats) {
       const RunOrder made = order(job.item);
-      const RepeatSample::Check check = kind.repeat_sample().check_for(made.scenario, made.seed);
+      const RepeatSample::Check check =
+          kind.repeat_sample().check_for(made.scenario, made.seed, !kind.shares_process());
       if (check != RepeatSample::Check::none)
         result.violated = check_repeats(kind, made.scenario, made.seed, result,
                                         {.is_thorough = check == RepeatSample::Check::thorough});

@@ -77,7 +77,21 @@ void Schedule::add_runs(std::size_t scenario, std::uint64_t most, std::vector<Pl
     round.push_back({scenario, lane.seeds[lane.runs + n]});
 }
 
+// Without a time limit a round has all the stages that can be foreseen.
 std::vector<PlannedRun> Schedule::next_round(std::int64_t elapsed_us) {
+  std::vector<PlannedRun> round = next_stage(elapsed_us);
+  if (lasts_us_) return round;
+  Schedule ahead = *this;
+  for (std::size_t played = 0; played < round.size() && round.size() < kRoundRunsPerJob * jobs_;) {
+    while (played < round.size()) ahead.played(round[played++], 1);
+    const std::vector<PlannedRun> stage = ahead.next_stage(elapsed_us);
+    if (ahead.are_leads_final_ != are_leads_final_) break;  // they depend on the runs' events
+    round.insert(round.end(), stage.begin(), stage.end());
+  }
+  return round;
+}
+
+std::vector<PlannedRun> Schedule::next_stage(std::int64_t elapsed_us) {
   std::vector<PlannedRun> round;
   if (is_in_first_round()) {
     for (std::size_t i = 0; i < lanes_.size(); ++i)

@@ -93,6 +93,7 @@ class Schedule {
     std::uint64_t lead = 1;          // its stages are this many times as long
   };
 
+  std::vector<PlannedRun> next_stage(std::int64_t elapsed_us);
   void add_runs(std::size_t scenario, std::uint64_t most, std::vector<PlannedRun>& round);
   std::vector<double> runs_owed(std::int64_t elapsed_us) const;
   bool is_in_first_round() const;

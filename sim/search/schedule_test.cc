@@ -115,6 +115,15 @@ TEST_CASE("without a time limit cheap swarms run ahead, by events and whatever t
   }
 }
 
+TEST_CASE("without a time limit the workers start only twice") {
+  Schedule schedule({swarm(), swarm()}, {0, 999}, 1);
+  for (const std::size_t runs : {2 * 16U, 2 * 984U, 0U}) {
+    const std::vector<PlannedRun> round = schedule.next_round(0);
+    CHECK(round.size() == runs);
+    for (const PlannedRun& run : round) schedule.played(run, 1);
+  }
+}
+
 TEST_CASE("any number of shards plays each run exactly once") {
   const std::vector<Scenario> scenarios{swarm(), test_with_seed(UINT64_MAX), test_with_seed(12)};
   for (const std::uint64_t first : Seeds{10, kLastSeed - 49}) {
