@@ -51,6 +51,36 @@ TEST_CASE("programs: a thread that spins on a lock lets its holder go on") {
   CHECK(programs.says("node| has it"));
 }
 
+TEST_CASE("programs: each thread keeps its vector and x87 registers over a call") {
+  Programs programs;
+  programs.write("node.c", R"C(
+    #define ACROSS_YIELD(load, store) \
+      __asm__ volatile(load "; mov $24, %%eax; syscall;" store : "+m"(got) : "m"(own) \
+                       : "rax", "rcx", "r11", "xmm9")
+    void* work(void* whose) {
+      for (long round = 0; round < 200; ++round) {
+        long own[4], got[4] = {0}, way = (round / 9 + (long)whose) % 4;
+        for (int i = 0; i < 4; ++i) own[i] = round * 100 + (long)whose * 10 + i;
+        if (way == 0) ACROSS_YIELD("movups %1, %%xmm9", "vmovups %%ymm9, %0; vzeroupper");
+        if (way == 1) ACROSS_YIELD("vmovups %1, %%ymm9", "vmovups %%ymm9, %0; vzeroupper");
+        if (way == 2 && round > 100) ACROSS_YIELD("fildq %1", "fistpq %0");
+        for (int i = 0; i < 4; ++i)
+          if (got[i] != (i < (way == 0 ? 2 : way == 1 ? 4 : way == 2 && round > 100) ? own[i] : 0))
+            abort();
+      }
+      return 0;
+    }
+    int main(void) {
+      pthread_t other;
+      pthread_create(&other, 0, work, (void*)1), work(0), pthread_join(other, 0), puts("kept");
+    })C");
+  programs.compile("node", "node.c", "-include pthread.h -include stdio.h -include stdlib.h");
+  for (const char* how : {"-- ./node", "--no-patch -- ./node"}) {
+    programs.run(Programs::kAlone + std::string(how));
+    CHECK(programs.says("node| kept"));
+  }
+}
+
 TEST_CASE("programs: a power loss keeps a file only if it and its directory were synced") {
   Programs programs;
   programs.compile_main(R"(

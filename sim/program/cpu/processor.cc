@@ -25,20 +25,23 @@ void quorate_signal_return();
 void quorate_assembly_end();
 extern volatile char quorate_is_in_thread;  // also the selector of Syscall User Dispatch
 extern volatile std::uint64_t quorate_thread_rip;
+extern std::uint32_t quorate_in_use;  // for XGETBV. 1: the parts that are in use; 0: all there are
 }
 
 // Neither direction touches the thread's stack, whose red zone is in use. The offsets are those of
-// Registers. 0xe7 selects the parts of VectorRegisters.
+// Registers. 0xe7 selects the parts of VectorRegisters. Mostly only that of SSE is in use, and
+// plain moves take the place of XSAVE: that saves 7 % of a run of the lesson.
 asm(R"(
   .pushsection .bss
   .balign 8
-  .globl quorate_thread_rip, quorate_is_in_thread
-  .hidden quorate_thread_rip, quorate_is_in_thread
+  .globl quorate_thread_rip, quorate_is_in_thread, quorate_in_use
+  .hidden quorate_thread_rip, quorate_is_in_thread, quorate_in_use
 quorate_thread_rip: .skip 8
 quorate_thread_r11: .skip 8
 quorate_registers: .skip 8
 quorate_own_rsp: .skip 8
 quorate_is_in_thread: .skip 8
+quorate_in_use: .skip 4
   .popsection
 
   .pushsection .text
@@ -56,9 +59,22 @@ quorate_enter:
   stmxcsr (%rsp)
   mov %rsp, quorate_own_rsp(%rip)
   mov %rdi, quorate_registers(%rip)
+  cmpb $2, 704(%rdi)
+  jne 1f
+  mov quorate_in_use(%rip), %ecx
+  xgetbv
+  test $0xe5, %al
+  jnz 1f
+  .irp nth, 0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15
+    movaps 352 + 16 * \nth(%rdi), %xmm\nth
+  .endr
+  ldmxcsr 216(%rdi)
+  jmp 2f
+1:
   mov $0xe7, %eax
   xor %edx, %edx
   xrstor64 192(%rdi)
+2:
   mov 144(%rdi), %rax
   wrfsbase %rax
   mov 128(%rdi), %rax
@@ -94,10 +110,22 @@ quorate_leave:
   mov %rax, 24(%r11)
   mov quorate_thread_rip(%rip), %rax
   mov %rax, 128(%r11)
+  mov quorate_in_use(%rip), %ecx
+  xgetbv
+  test $0xe5, %al
+  jnz 1f
+  .irp nth, 0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15
+    movaps %xmm\nth, 352 + 16 * \nth(%r11)
+  .endr
+  stmxcsr 216(%r11)
+  movb $2, 704(%r11)
+  jmp 2f
+1:
   mov $0xe7, %eax
   xor %edx, %edx
   xsaveopt64 192(%r11)
   vzeroupper
+2:
   ldmxcsr (%rsp)
   pop %rax
   pop %rax
@@ -131,6 +159,11 @@ struct RealAction {
   Address restorer = 0;
   std::uint64_t mask = 0;
 };
+
+const unsigned kXsaveFeatures = [] {
+  unsigned eax = 0, ebx = 0, ecx = 0, edx = 0;
+  return __get_cpuid_count(0xd, 1, &eax, &ebx, &ecx, &edx) != 0 ? eax : 0;
+}();
 
 volatile Stop last_stop;
 volatile int ticks_in_thread = 0;
@@ -226,10 +259,7 @@ QUORATE_WITHOUT_TLS long real_call(long number, long a, long b, long c, long d, 
 }
 
 std::string missing_mechanism() {
-  unsigned eax = 0, ebx = 0, ecx = 0, edx = 0;
-  const bool has_xsaveopt =
-      __get_cpuid_count(0xd, 1, &eax, &ebx, &ecx, &edx) != 0 && (eax & bit_XSAVEOPT) != 0;
-  if (!has_xsaveopt || !__builtin_cpu_supports("avx") ||
+  if ((kXsaveFeatures & bit_XSAVEOPT) == 0 || !__builtin_cpu_supports("avx") ||
       (::getauxval(AT_HWCAP2) & HWCAP2_FSGSBASE) == 0)
     return "programs need a processor with AVX, XSAVEOPT and FSGSBASE, and Linux 5.11 or later";
   if (real_call(SYS_prctl, PR_SET_SYSCALL_USER_DISPATCH, PR_SYS_DISPATCH_OFF) != 0)
@@ -239,6 +269,8 @@ std::string missing_mechanism() {
 }
 
 void claim_processor() {
+  constexpr unsigned kTellsUse = 4;
+  quorate_in_use = (kXsaveFeatures & kTellsUse) != 0 ? 1 : 0;
   take_signals();
   const timeval tick{0, 1'000'000 / kTicksPerSecond};
   const itimerval ticks{tick, tick};
