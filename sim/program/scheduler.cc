@@ -17,6 +17,7 @@ namespace {
 using ThreadState = Thread::State;
 
 constexpr Duration kLongestTurn = microseconds(200);
+constexpr Wait kNoWait;
 constexpr std::uint64_t kCallsPerSwitch = 8;  // on average
 
 // As addr2line takes it, if code is at the same offset in the file as in memory.
@@ -136,7 +137,7 @@ class Turn {
     spend_time(result <= 0 || call.is_idle);
     if (thread.state == ThreadState::ended) return false;
     thread.state = ThreadState::runs;
-    thread.wait = {};
+    thread.wait = kNoWait;
     if (result != kSetsRegisters) thread.registers.rax = result == kRestarts ? -EINTR : result;
     if (!thread.pending.empty() || !process.pending.empty() || thread.blocked_after_call)
       deliver_signals(kernel_, machine_, thread,
@@ -191,7 +192,7 @@ Party step(Kernel& kernel) {
   const auto party = static_cast<Party>(due.whose);
   if (due.kind == Due::Kind::news) agenda.stir(party);
   if (due.kind > Due::Kind::news) kernel.network.happen(due);
-  if (due.kind != Due::Kind::turn || !agenda.is_turn(due)) return 0;
+  if (due.kind != Due::Kind::turn) return 0;
   Time next = kernel.surroundings().paused_until(party);
   const auto machine = kernel.machines.find(party);
   if (next <= due.at)

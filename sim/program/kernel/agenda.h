@@ -3,6 +3,7 @@
 
 #include <quorate/units.h>
 
+#include <algorithm>
 #include <cstdint>
 #include <queue>
 #include <vector>
@@ -20,7 +21,7 @@ struct Due {
     datagram,
   };
 
-  Time at;
+  Time at = Time::never();
   std::uint64_t order = 0;
   Kind kind = Kind::turn;
   std::uint64_t whose = 0;
@@ -38,23 +39,26 @@ class Agenda {
   void add(Time at, Due::Kind kind, std::uint64_t whose) {
     if (at != Time::never()) queue_.push({at, ++added_, kind, whose});
   }
-  Time next_at() const { return queue_.empty() ? Time::never() : queue_.top().at; }
+  Time next_at() const { return next().at; }
+  // A turn stays due until end_turn().
   Due take() {
-    const Due due = queue_.top();
-    queue_.pop();
+    const Due due = next();
+    if (due.kind != Due::Kind::turn) queue_.pop();
     now = due.at;
     return due;
   }
 
   // Does nothing if the machine has a turn by then, or has one now.
   void give_turn(Party machine, Time at) {
-    if (at >= slot(machine).turn_at) return;
-    slot(machine).turn_at = at;
-    add(at, Due::Kind::turn, machine);
+    Due& turn = slot(machine).turn;
+    if (at >= turn.at) return;
+    turn = {at, ++added_, Due::Kind::turn, machine};
+    first_turn_ = std::max(first_turn_, turn);
   }
-  // False: an earlier turn has taken the place of this one.
-  bool is_turn(const Due& due) { return slot(static_cast<Party>(due.whose)).turn_at == due.at; }
-  void end_turn(Party machine) { slot(machine).turn_at = Time::never(); }
+  void end_turn(Party machine) {
+    first_turn_ = slot(machine).turn = {};
+    for (const Slot& one : slots_) first_turn_ = std::max(first_turn_, one.turn);
+  }
 
   // Something has changed that a thread of that machine may be waiting for.
   void stir(Party machine) {
@@ -65,16 +69,21 @@ class Agenda {
 
  private:
   struct Slot {
-    Time turn_at = Time::never();
+    Due turn;
     bool has_news = false;
   };
 
+  const Due& next() const {
+    return queue_.empty() ? first_turn_ : std::max(first_turn_, queue_.top());
+  }
   Slot& slot(Party machine) {
     if (machine >= slots_.size()) slots_.resize(machine + 1);
     return slots_[machine];
   }
 
+  // Turns are not in it: most are timeouts, which an earlier turn replaces.
   std::priority_queue<Due> queue_;
+  Due first_turn_;
   std::uint64_t added_ = 0;
   std::vector<Slot> slots_;
 };
