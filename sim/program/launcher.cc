@@ -166,6 +166,8 @@ Launcher::Prepared Launcher::prepare(const Kernel& kernel, const Machine& machin
   scratch.choice = Choice(dice);
   Machine& copy = scratch.add_machine(std::min(machine.party, kFirstClient), machine.disk);
   copy.processes = machine.processes;  // for the windows that they take
+  copy.first_window = machine.first_window;
+  copy.end_of_windows = machine.end_of_windows;
   copy.last_pid = machine.last_pid;
   const int pid = start_anew(scratch, copy, command).pid;
   Process& process = copy.processes.at(pid);
@@ -197,10 +199,16 @@ Started Launcher::start(Kernel& kernel, Machine& machine, const Command& command
   } else {
     const std::uint64_t dice =
         is_client(machine.party) ? kernel.throw_dice(machine) % kClientImages : 0;
-    Key key{command.words, machine.last_pid, free_window(machine).number, dice};
-    auto found = prepared_.find(key);
-    if (found == prepared_.end())
-      found = prepared_.emplace(std::move(key), prepare(kernel, machine, command, dice)).first;
+    const unsigned window =
+        is_client(machine.party) && clients_share_window_ ? 0 : free_window(machine).number;
+    auto found = prepared_.find({command.words, machine.last_pid, window, dice});
+    if (found == prepared_.end()) {
+      Prepared made = prepare(kernel, machine, command, dice);
+      const unsigned taken = made.image.window.number;
+      clients_share_window_ = clients_share_window_ || taken != window;
+      found = prepared_.emplace(Key{command.words, machine.last_pid, taken, dice}, std::move(made))
+                  .first;
+    }
     const Prepared& prepared = found->second;
     const int pid = ++machine.last_pid;
     machine.threads[pid] = prepared.thread;

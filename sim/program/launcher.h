@@ -44,6 +44,7 @@ class Launcher {
                           std::uint64_t dice);
 
   std::map<Key, Prepared> prepared_;
+  bool clients_share_window_ = false;  // their program has turned out to have fixed addresses
 };
 
 }  // namespace quorate::sim::program

@@ -17,6 +17,30 @@ TEST_CASE("programs: a seed is the same run with any jobs, patches and processes
   }
 }
 
+TEST_CASE("programs: so it is with clients of the user's own, also static ones") {
+  Programs programs;
+  programs.make_server("", "");
+  programs.write("client.c", R"(
+    int main(void) {
+      for (char line[99]; fgets(line, sizeof line, stdin); fflush(stdout))
+        usleep(((long)malloc(1) >> 38) + arc4random() % 99), puts(*line == 'w' ? "ok" : "fail");
+    })");
+  programs.write("s.json", R"({"about": "A test.", "recover_within_ms": 20,
+      "workload": {"clients": {"min": 1, "max": 4}, "writes": 8}})");
+  for (const std::string flags : {"", "-static"}) {
+    programs.compile("client", "client.c",
+                     flags + " -include stdio.h -include stdlib.h -include unistd.h");
+    const auto digest = [&](const std::string& how) {
+      programs.run("$Q sweep s.json --seeds 12 --keep-going --nodes 1 --client ./client " + how +
+                   " -- ./node | grep '^digest'");
+      return programs.out;
+    };
+    const std::string first = digest("--jobs 1");
+    CHECK(first.size() > 16);
+    for (const char* how : {"--jobs 3", "--isolate"}) CHECK(digest(how) == first);
+  }
+}
+
 TEST_CASE("programs: chance comes from the seed, also that of rdrand and rdtsc") {
   Programs programs;
   programs.compile_main(R"(

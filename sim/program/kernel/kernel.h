@@ -42,6 +42,7 @@ struct Machine {
   std::vector<FileLock> locks;
   std::map<InodeId, SharedSegment> segments;
   std::uint64_t numbers_given = 0;
+  unsigned first_window = 0, end_of_windows = 0;  // those for its processes
   int last_pid = 0;
   int starts = 0;  // of its node
 

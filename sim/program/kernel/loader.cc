@@ -17,7 +17,6 @@ namespace quorate::sim::program {
 
 namespace {
 
-constexpr unsigned kWindowsOfMachine = 24;
 constexpr int kMostInterpreters = 4;
 constexpr std::size_t kMostArgumentBytes = 2 << 20;
 
@@ -165,9 +164,8 @@ Window free_window(const Machine& machine) {
   std::set<unsigned> taken;
   for (const auto& [pid, process] : machine.processes)
     if (process.space) taken.insert(process.space->window().number);
-  for (unsigned i = 0; i < kWindowsOfMachine && !is_client(machine.party); ++i)
-    if (const Window window{machine.party * kWindowsOfMachine + i}; !taken.contains(window.number))
-      return window;
+  for (unsigned number = machine.first_window; number < machine.end_of_windows; ++number)
+    if (!taken.contains(number)) return {number};
   return {0};
 }
 
@@ -207,7 +205,9 @@ void load(Kernel& kernel, Machine& machine, Process& process, Thread& thread, Co
               kMostArgumentBytes,
           E2BIG);
 
-  const Window window = free_window(machine);
+  // One with fixed addresses needs a helper anyway. Without a window, all clients share its images.
+  const bool is_fixed_client = is_client(machine.party) && program.header.e_type == ET_EXEC;
+  const Window window = is_fixed_client ? Window() : free_window(machine);
   process.space = std::make_shared<Space>(
       window, window.number == 0 ? Mechanics{.shares_process = false} : kernel.mechanics);
   process.memory = ++machine.numbers_given;

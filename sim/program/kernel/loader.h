@@ -21,7 +21,7 @@ struct Command {
 void load(Kernel& kernel, Machine& machine, Process& process, Thread& thread, Command command);
 
 // The window that the machine's next program gets. Window 0 is only for helper processes: it is
-// for all clients, and for a node's processes when it has no other left.
+// for a machine that has no other left, and for clients with fixed addresses.
 Window free_window(const Machine& machine);
 
 // A mapping of a file that is not shared: its bytes from `offset` on.
