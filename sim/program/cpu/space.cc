@@ -82,6 +82,16 @@ void save_pages(Address begin, const Region& region, std::vector<Image::Pages>& 
          end - from, from);
 }
 
+// Writes only the pages that differ: after a fork, and in a new mapping, each write is a fault.
+void put_back(const Image::Pages& pages, bool finds_zeros) {
+  static constexpr std::array<char, kPage> kZeros{};
+  for (std::size_t done = 0; done < pages.bytes.size(); done += kPage) {
+    char* const page = pointer_to(pages.at + done);
+    if (std::memcmp(finds_zeros ? kZeros.data() : page, &pages.bytes[done], kPage) != 0)
+      std::memcpy(page, &pages.bytes[done], kPage);
+  }
+}
+
 }  // namespace
 
 void list_code_in(const Regions& regions, std::set<std::string>& to) {
@@ -323,7 +333,7 @@ void Space::restore_region(Address at, const Region& region, std::span<const Ima
   };
   for (const Image::Pages& pages : saved) {
     discard_up_to(pages.at);
-    memory_.write(pages.at, pages.bytes);
+    put_back(pages, !is_there && region.path.empty());
     done = pages.at + pages.bytes.size();
   }
   discard_up_to(region.end);
