@@ -5,19 +5,18 @@
 
 #include <quorate/units.h>
 
-#include <algorithm>
 #include <cstdint>
+#include <map>
 #include <string>
 #include <utility>
-#include <vector>
 
 #include "core/base/mix.h"
 
 namespace quorate {
 
-struct LatePost {
+class LatePost {
+ public:
   struct Message {
-    Time due;
     std::uint32_t from = 0;
     std::string text;
   };
@@ -26,11 +25,13 @@ struct LatePost {
   std::uint32_t twice_percent = 0;  // ... and these at once and once more
   Duration latest = milliseconds(300);
   std::uint64_t seed = 0;
-  std::uint64_t drawn = 0;
-  std::vector<Message> under_way;
-  Time first_due = Time::never();  // of those
 
   bool is_on() const { return late_percent + twice_percent > 0; }
+  Time first_due() const {
+    return !due_.empty()      ? Time()
+           : waiting_.empty() ? Time::never()
+                              : waiting_.begin()->first.first;
+  }
 
   // A message has arrived. Returns whether it is to be delivered at once.
   bool takes(Time now, std::uint32_t from, std::string_view text) {
@@ -39,27 +40,30 @@ struct LatePost {
     // Mostly soon, now and then much later.
     const std::uint64_t most = static_cast<std::uint64_t>(latest.us()) >> draw(10);
     const auto delay = static_cast<std::int64_t>(draw(most + 1));
-    under_way.push_back({now + microseconds(delay), from, std::string(text)});
-    first_due = std::min(first_due, under_way.back().due);
+    waiting_.try_emplace({now + microseconds(delay), drawn_}, Message{from, std::string(text)});
     return lot >= late_percent;
   }
 
-  // Takes out one that is due. False: there is none.
+  // Takes out the oldest of those that are due. False: there is none.
   bool take_due(Time now, Message& due) {
-    if (now < first_due) return false;
-    const auto found = std::find_if(under_way.begin(), under_way.end(),
-                                    [now](const Message& message) { return message.due <= now; });
-    due = std::move(*found);
-    under_way.erase(found);
-    first_due = Time::never();
-    for (const Message& message : under_way) first_due = std::min(first_due, message.due);
+    while (!waiting_.empty() && waiting_.begin()->first.first <= now) {
+      auto next = waiting_.extract(waiting_.begin());
+      due_[next.key().second] = std::move(next.mapped());
+    }
+    if (due_.empty()) return false;
+    due = std::move(due_.extract(due_.begin()).mapped());
     return true;
   }
 
  private:
   std::uint64_t draw(std::uint64_t bound) {
-    return mix(seed + ++drawn * 0x9E3779B97F4A7C15u) % bound;
+    return mix(seed + ++drawn_ * 0x9E3779B97F4A7C15u) % bound;
   }
+
+  std::uint64_t drawn_ = 0;  // also numbers the messages
+  // A storm puts very many here.
+  std::map<std::pair<Time, std::uint64_t>, Message> waiting_;
+  std::map<std::uint64_t, Message> due_;
 };
 
 }  // namespace quorate

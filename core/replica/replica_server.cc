@@ -222,7 +222,7 @@ void ReplicaServer::on_action(Env& env, const Action& action) {
 
 Time ReplicaServer::next_deadline() const {
   const Time next = std::min(wake_at_, next_dial_);
-  return late_post_ == nullptr ? next : std::min(next, late_post_->first_due);
+  return late_post_ == nullptr ? next : std::min(next, late_post_->first_due());
 }
 
 void ReplicaServer::deliver(std::uint32_t from, std::string_view message) {

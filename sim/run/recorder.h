@@ -95,7 +95,7 @@ class Recorder final : public ClientListener {
   std::map<std::pair<std::uint32_t, std::uint32_t>, std::uint32_t> open_;  // by client and place
   std::map<std::size_t, std::uint64_t> tickets_;                           // by Carried::number
   std::map<std::uint64_t, Message> under_way_;                             // by ticket
-  std::vector<Message> arrived_;  // in this step, and not delivered yet
+  std::deque<Message> arrived_;  // in this step, and not delivered yet
   // The cause of what a party does in this step: what it has received, a sync, or a fault (party
   // 0).
   std::map<Party, std::uint64_t> causes_;
