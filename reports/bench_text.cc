@@ -38,13 +38,16 @@ void write_text(std::ostream& out, const BenchResult& bench, TextOptions /*no ve
   table.row("seeds per second", grouped(bench.elected_seeds_per_second_per_core, 0));
   table.row("faults per seed", measured(bench.elected_faults_per_seed));
   table.note("\n");
-  if (bench.replica_us_per_committed_write > 0) {
-    table.row(
-        {{"a write to three replicas"}, {measured(bench.replica_us_per_committed_write)}, {"us"}});
-    table.row(
-        {{"its lower bound"}, {measured(bench.replica_floor_us_per_committed_write)}, {"us"}});
+  const auto add_kind = [&table](const char* name, double us, double floor_us) {
+    if (us <= 0) return;
+    table.row({{name}, {measured(us)}, {"us"}});
+    table.row({{"its lower bound"}, {measured(floor_us)}, {"us"}});
     table.note("\n");
-  }
+  };
+  add_kind("a write to three replicas", bench.replica_us_per_committed_write,
+           bench.replica_floor_us_per_committed_write);
+  add_kind("a write to three programs", bench.program_us_per_committed_write,
+           bench.program_floor_us_per_committed_write);
   table.row({{"a copy of a running world"}, {measured(bench.snapshot_us)}, {"us"}});
   if (bench.record_bytes > 0)
     table.row({{"a CRC-32 of " + counted(bench.record_bytes, "byte")},

@@ -31,6 +31,8 @@ Json json_of(const BenchResult& bench) {
           {"elected_faults_per_seed", bench.elected_faults_per_seed},
           {"replica_us_per_committed_write", bench.replica_us_per_committed_write},
           {"replica_floor_us_per_committed_write", bench.replica_floor_us_per_committed_write},
+          {"program_us_per_committed_write", bench.program_us_per_committed_write},
+          {"program_floor_us_per_committed_write", bench.program_floor_us_per_committed_write},
           {"snapshot_us", bench.snapshot_us},
           {"writes", bench.writes},
           {"seeds", bench.seeds},

@@ -246,6 +246,8 @@ TEST_CASE("reports: a bench in JSON, every figure under its own name") {
   "elected_faults_per_seed": 2.75,
   "replica_us_per_committed_write": 4.5,
   "replica_floor_us_per_committed_write": 0.75,
+  "program_us_per_committed_write": 0.0,
+  "program_floor_us_per_committed_write": 0.0,
   "snapshot_us": 14.0,
   "writes": 100,
   "seeds": 200,

@@ -258,6 +258,8 @@ struct BenchResult {
   double elected_seeds_per_second_per_core = 0, elected_faults_per_seed = 0;
   // Of three Replicas that do as little as they can.
   double replica_us_per_committed_write = 0, replica_floor_us_per_committed_write = 0;
+  // Of three `quorate node` as ordinary programs. 0: this machine can't run those.
+  double program_us_per_committed_write = 0, program_floor_us_per_committed_write = 0;
 };
 
 // What the clients of a real cluster saw, or those of the bare floor.

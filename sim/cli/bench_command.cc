@@ -3,9 +3,12 @@
 #include <filesystem>
 
 #include "core/posix/posix_error.h"
+#include "reports/words.h"
 #include "sim/cli/commands.h"
 #include "sim/commands/cli.h"
 #include "sim/commands/print_result.h"
+#include "sim/program/bench.h"
+#include "sim/run/cannot_run.h"
 #include "sim/store/bench.h"
 #include "sim/store/real/bench.h"
 #include "sim/store/real/own_folder.h"
@@ -25,6 +28,38 @@ struct BenchArguments {
 template <class Result>
 int show(const BenchArguments& options, const Result& result, bool is_interrupted = false) {
   return exit_code(verdict_of(false, is_interrupted), print_result(result, options.json));
+}
+
+// The programs are this one, with the store's real back end.
+void add_programs([[maybe_unused]] reports::BenchResult& result) {
+#if QUORATE_RUNS_PROGRAMS
+  constexpr const char* kCluster = R"({"members": [
+      {"name": "leader", "peers": "{address:1}:7101", "clients": "{address:1}:7001"},
+      {"name": "follower-1", "peers": "{address:2}:7101", "clients": "{address:2}:7001"},
+      {"name": "follower-2", "peers": "{address:3}:7101", "clients": "{address:3}:7001"}]})";
+  using sim::reading::JsonObject;
+  const std::string node = reports::shell_word(std::filesystem::read_symlink("/proc/self/exe")) +
+                           " node --config cluster.json --id ";
+  const JsonObject keys{{"run", node + "leader"},
+                        {"node-2", JsonObject{{"run", node + "follower-1"}}},
+                        {"node-3", JsonObject{{"run", node + "follower-2"}}},
+                        {"files", JsonObject{{"cluster.json", kCluster}}},
+                        {"client", "resp://{address:1}:7001"},
+                        {"warm_up_ms", 500}};
+  try {
+    const auto cost = sim::program::cost_of_write(sim::program::read_system(keys, "bench", "."), 1000);
+    result.program_us_per_committed_write = cost.us;
+    result.program_floor_us_per_committed_write = cost.floor_us;
+  } catch (const sim::CannotRun& why) {
+    complain(std::string("programs are left out: ") + why.what());
+  }
+#endif
+}
+
+int bench_simulated(const BenchArguments& options) {
+  reports::BenchResult result = sim::bench();
+  add_programs(result);
+  return show(options, result);
 }
 
 int bench_real(const BenchArguments& options) {
@@ -73,7 +108,7 @@ void add_bench(Program& program) {
            "where the logs are written, to choose the disk (default: $TMPDIR or /tmp)")
       .needs("--real");
   command.action = [&options] {
-    return options.real ? bench_real(options) : show(options, sim::bench());
+    return options.real ? bench_real(options) : bench_simulated(options);
   };
 }
 

@@ -5,6 +5,7 @@ subdir('calls')
 program_hot_sources = files('scheduler.cc')
 program_sources = files(
   'asker.cc',
+  'bench.cc',
   'breakpoints.cc',
   'launcher.cc',
   'operator.cc',
@@ -28,7 +29,8 @@ program_dep = declare_dependency(dependencies: harness_dep, link_with: [
   static_library('program', program_sources, kwargs: warm, cpp_args: program_args,
     dependencies: base_dep)])
 
-tests += {'sim/program': ['base', [
+tests += {'sim/program': ['program', [
+  'bench',
   'conformance',
   'examples',
   'programs',

@@ -20,6 +20,9 @@ class ProgramCluster final : public BlackBoxCluster {
   ProgramCluster(const ProgramOptions& options, std::function<Testbed&()> testbed)
       : options_(options), testbed_(std::move(testbed)) {}
 
+  // The system calls of the last run.
+  std::uint64_t calls() const { return around_->kernel().calls; }
+
   Checker& begin(const RunContext& run) override;
   ClientGroup* own_clients() override { return &clients_; }
   void equip(ClientsSettings& clients) override;
