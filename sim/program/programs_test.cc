@@ -286,6 +286,18 @@ TEST_CASE("programs: explore tries a crash between two calls of one turn") {
   CHECK(programs.says("always_alive"));
 }
 
+TEST_CASE("programs: one that is installed below /tmp finds its libraries") {
+  Programs programs;
+  programs.write("lib.c", "int seven(void) { return 7; }");
+  programs.write("node.c", R"(int main(void) { printf("finds %d\n", seven()); })");
+  REQUIRE(programs.run("mkdir -p own/bin own/lib system") == 0);
+  programs.compile("own/lib/libseven.so", "lib.c", "-shared");
+  programs.compile("own/bin/node", "node.c",
+                   "-Lown/lib -lseven '-Wl,-rpath,$ORIGIN/../lib' -include stdio.h -std=gnu89");
+  programs.run("cd system && " + std::string(Programs::kAlone) + "-- \"$PWD/../own/bin/node\"");
+  CHECK(programs.says("node| finds 7"));
+}
+
 TEST_CASE("programs: nothing real can be written") {
   Programs programs;
   programs.compile_main(R"(

@@ -197,8 +197,7 @@ class SystemReader {
           system_.nodes[id - 1].files.contains((fs::path("/data") / word).lexically_normal()))
         continue;
       word = real;
-      for (const fs::path& file : {real, fs::canonical(real, none)})
-        system_.folders.push_back(fs::weakly_canonical(file.parent_path(), none));
+      show_folder_of(real);
     }
     const std::string& name = command.words.front();
     command.path = name.find('/') == name.npos ? find_on_path(name) : name;
@@ -208,9 +207,19 @@ class SystemReader {
                   (name.find('/') == name.npos ? " on the PATH; ./NAME is one in " : " in ") +
                   folder_.string());
     if (command.path.empty()) command.path = name;
-    if (command.path.starts_with('/'))
-      system_.folders.push_back(fs::weakly_canonical(fs::path(command.path).parent_path(), none));
+    if (command.path.starts_with('/')) show_folder_of(command.path);
     return command;
+  }
+
+  // A program in `bin` has its libraries beside that, as in a venv or a conda environment.
+  void show_folder_of(const fs::path& file) {
+    std::error_code none;
+    for (const fs::path& one : {file, fs::weakly_canonical(file, none)}) {
+      const fs::path folder = fs::weakly_canonical(one.parent_path(), none);
+      const bool is_in_prefix = (folder.filename() == "bin" || folder.filename() == "sbin") &&
+                                std::distance(folder.begin(), folder.end()) > 3;
+      system_.folders.push_back(is_in_prefix ? folder.parent_path() : folder);
+    }
   }
 
   void read_files(const JsonValue& files, int id, const Place& at) {

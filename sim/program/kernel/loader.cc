@@ -172,9 +172,10 @@ Window free_window(const Machine& machine) {
 void map_privately(Space& space, const FileSystem& disk, FileRef file, std::uint64_t offset,
                    Address at, std::uint64_t size, int protection) {
   const bool is_installed = file.installed != nullptr;
-  const std::span<const std::uint64_t> replaced = is_installed && (protection & PROT_EXEC) != 0
-                                                      ? replaced_instructions_in(*file.installed)
-                                                      : std::span<const std::uint64_t>();
+  const Opcodes none;
+  const Opcodes& replaced = is_installed && (protection & PROT_EXEC) != 0
+                                ? replaced_instructions_in(*file.installed)
+                                : none;
   const bool is_changed = !is_installed || !replaced.empty();
   space.map(at, {.end = at + size,
                  .protection = is_changed ? PROT_READ | PROT_WRITE : protection,
@@ -182,7 +183,7 @@ void map_privately(Space& space, const FileSystem& disk, FileRef file, std::uint
                  .offset = offset});
   if (!is_installed)
     space.write(at, head_of(disk, file, offset, std::min(size, size_of(disk, file))));
-  for (const std::uint64_t place : replaced)
+  for (const auto& [place, opcode] : replaced)
     if (place >= offset && place + 2 <= offset + size) space.write(at + place - offset, kTrap);
   if (is_changed) space.protect(at, size, protection);
 }

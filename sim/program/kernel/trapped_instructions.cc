@@ -49,7 +49,7 @@ bool is_trapped(std::span<const std::uint8_t> instruction, const std::uint8_t* o
 
 // The same bytes occur within other instructions and in data, so functions are decoded up to them.
 void find_in_segment(const InstalledFile& file, const Elf64_Phdr& segment,
-                     const std::vector<Function>& functions, std::vector<std::uint64_t>& to) {
+                     const std::vector<Function>& functions, Opcodes& to) {
   constexpr std::size_t kLongestFunction = 1 << 16, kSizeInEntry = 12;
   const auto code = file.items<std::uint8_t>(segment.p_offset, segment.p_filesz);
   const std::string_view text(reinterpret_cast<const char*>(code.data()), code.size());
@@ -65,22 +65,21 @@ void find_in_segment(const InstalledFile& file, const Elf64_Phdr& segment,
       if (size.empty() || size[0] > std::min(kLongestFunction, code.size() - begin)) continue;
       if (is_trapped(instruction_around(std::span(code).subspan(begin, size[0]), at - begin),
                      &code[at]))
-        to.push_back(segment.p_offset + at);
+        to[segment.p_offset + at] = opcode;
     }
   }
 }
 
-std::vector<std::uint64_t> find_in_file(const InstalledFile& file) {
+Opcodes find_in_file(const InstalledFile& file) {
   const std::vector<Elf64_Phdr> segments = file.segments();
   const auto table =
       std::ranges::find(segments, std::uint32_t{PT_GNU_EH_FRAME}, &Elf64_Phdr::p_type);
   if (table == segments.end()) return {};
   const std::vector<Function> functions = functions_of(file, *table);
-  std::vector<std::uint64_t> found;
+  Opcodes found;
   for (const Elf64_Phdr& segment : segments)
     if (segment.p_type == PT_LOAD && (segment.p_flags & PF_X) != 0 && segment.p_filesz > 0)
       find_in_segment(file, segment, functions, found);
-  std::ranges::sort(found);
   return found;
 }
 
@@ -94,21 +93,20 @@ std::uint64_t& register_of(Registers& all, unsigned number) {
 }
 
 // The two bytes that the trap there has replaced. Empty: it is the program's own.
-std::string replaced_opcode(const Space& space, Address trap) {
+std::string_view replaced_opcode(const Space& space, Address trap) {
   const auto region = space.region_at(trap);
   if (region == space.regions().end() || region->second.path.empty()) return {};
   const InstalledFile* const file = InstalledFile::at(region->second.path);
-  const std::uint64_t offset = region->second.offset + (trap - region->first);
-  if (file == nullptr || !std::ranges::binary_search(replaced_instructions_in(*file), offset))
-    return {};
-  const std::vector<char> bytes = file->items<char>(offset, kTrap.size());
-  return {bytes.begin(), bytes.end()};
+  if (file == nullptr) return {};
+  const Opcodes& all = replaced_instructions_in(*file);
+  const auto found = all.find(region->second.offset + (trap - region->first));
+  return found == all.end() ? std::string_view() : found->second;
 }
 
 }  // namespace
 
-std::span<const std::uint64_t> replaced_instructions_in(const InstalledFile& file) {
-  static std::map<std::string, std::vector<std::uint64_t>> known;
+const Opcodes& replaced_instructions_in(const InstalledFile& file) {
+  static std::map<std::string, Opcodes> known;
   if (const auto found = known.find(file.path); found != known.end()) return found->second;
   return known[file.path] = find_in_file(file);
 }
@@ -132,7 +130,7 @@ bool emulate_instruction(Kernel& kernel, Machine& machine, Thread& thread, const
   }
   const std::size_t prefixes = code.find(kTrap);
   if (fault.signal != SIGILL || prefixes > 2) return false;
-  const std::string opcode = replaced_opcode(space, registers.rip + prefixes);
+  const std::string_view opcode = replaced_opcode(space, registers.rip + prefixes);
   if (opcode == kPause) registers.rip += kPause.size();
   if (opcode != kRandom) return opcode == kPause;
   const int rex = prefixes > 0 && code[prefixes - 1] >> 4 == 4 ? code[prefixes - 1] : 0;

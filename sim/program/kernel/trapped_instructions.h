@@ -6,7 +6,7 @@
 // and not in code that a program writes itself.
 #pragma once
 
-#include <span>
+#include <map>
 #include <string_view>
 
 #include "sim/program/kernel/kernel.h"
@@ -15,8 +15,9 @@ namespace quorate::sim::program {
 
 inline constexpr std::string_view kTrap = "\x0f\x0b";
 
-// The offsets of those two bytes in an ELF file. Empty for any other file.
-std::span<const std::uint64_t> replaced_instructions_in(const InstalledFile& file);
+// Those two bytes in an ELF file, by their offset. Empty for any other file.
+using Opcodes = std::map<std::uint64_t, std::string_view>;
+const Opcodes& replaced_instructions_in(const InstalledFile& file);
 
 // If the thread has faulted at one of them, carries it out and returns true.
 bool emulate_instruction(Kernel& kernel, Machine& machine, Thread& thread, const Stop& fault);
