@@ -159,6 +159,11 @@ TEST_CASE("programs: the report of a crash has its stack, with lines") {
       CHECK(programs.out == "inner at node.c:3 outer at node.c:4 main at node.c:6\n");
     }
   }
+  programs.compile(
+      "node", "node.c",
+      "-s -rdynamic -D_GNU_SOURCE -include signal.h -include stdio.h -include stdlib.h");
+  programs.run(Programs::kAlone + std::string("-- ./node fault"));
+  CHECK(programs.says("The stack:\n  node+0x"));
 }
 
 TEST_CASE("programs: the last line of a command that ends is its own") {

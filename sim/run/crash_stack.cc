@@ -94,14 +94,18 @@ std::vector<StackFrame> frames_at(const CodeAddress& code) {
     if (file.filename().string().starts_with(system)) return {};
   std::string offset = reports::hex16(code.address);
   offset = "0x" + offset.substr(std::min(offset.find_first_not_of('0'), offset.size() - 1));
-  const std::vector<std::string> said = lines_printed_by(
-      "addr2line -Cfise " + reports::shell_word(file.string()) + ' ' + offset + " 2>/dev/null");
+  const std::string word = reports::shell_word(file.string());
+  const std::vector<std::string> said =
+      lines_printed_by("addr2line -Cfise " + word + ' ' + offset + " 2>/dev/null");
   std::vector<StackFrame> frames;
   for (std::size_t i = 0; i + 1 < said.size() && said[i] != "??"; i += 2) {
     const std::string place = said[i + 1].substr(0, said[i + 1].find(" (discriminator"));
     frames.push_back({said[i], place.ends_with('?') || place.ends_with(":0") ? "" : place});
   }
-  if (frames.empty()) frames.push_back({file.filename().string() + '+' + offset, ""});
+  // In a stripped file addr2line names the nearest exported function, which is mostly another.
+  if (frames.empty() || (frames.front().place.empty() &&
+                         lines_printed_by("nm -p " + word + " 2>/dev/null | head -1").empty()))
+    return {{file.filename().string() + '+' + offset, ""}};
   return frames;
 }
 
