@@ -22,9 +22,10 @@ struct Opening {
   std::optional<After> after;
 };
 
-// What became of one fault of the plan.
+// What became of one fault of the plan. Without padding, which Valgrind would report when it is
+// sent.
 struct FaultFate {
-  enum class Struck : std::uint8_t { never, late, in_time };  // late: the clients were done
+  enum class Struck { never, late, in_time };  // late: the clients were done
 
   FaultKind kind = FaultKind::crash;
   Struck struck = Struck::never;
