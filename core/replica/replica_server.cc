@@ -463,6 +463,7 @@ void ReplicaServer::store(const auto& write, const char* function) {
 }
 
 std::uint64_t ReplicaServer::append(Text record) {
+  if (witness_ != nullptr) witness_->appends(record.size());
   store([&] { return log_.append(env_->disk, record); }, "append()");
   return log_.appends() + refused_appends_;
 }

@@ -30,8 +30,9 @@ class Witness {
                            std::string_view text) = 0;
   virtual void call_ends(NodeId node) = 0;
 
-  // A replica has sent a message of that size in the call under way.
+  // A replica has sent a message, or appended a record, of that size in the call under way.
   virtual void sends(std::size_t /*bytes*/) {}
+  virtual void appends(std::size_t /*bytes*/) {}
   // The index-th command was carried out, and all that was appended before is durable.
   virtual void applied(NodeId node, std::uint64_t index, std::string_view command) = 0;
   // False: nobody reads what is noted.

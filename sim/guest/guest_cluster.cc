@@ -24,6 +24,10 @@ namespace quorate::sim {
 
 namespace {
 
+// In one call of a replica.
+constexpr std::uint64_t kMostWrites = 1'000'000;
+constexpr std::uint64_t kMostBytes = std::uint64_t{1} << 30;
+
 // `nodes` are all of the class that the invariant takes.
 template <class Node>
 std::string broken_by(const std::function<std::string(std::span<const Node* const>)>& invariant,
@@ -212,7 +216,7 @@ void GuestCluster::enter(NodeId node, const char* call, std::uint32_t from, std:
              speed_.for_node(members_[node].wall_step.us()));
   from_ = from;
   message_ = text;
-  sends_ = sent_bytes_ = 0;
+  sends_ = sent_bytes_ = appends_ = appended_bytes_ = 0;
 }
 
 void GuestCluster::leave() {
@@ -289,11 +293,15 @@ void GuestCluster::call_ends(NodeId node) {
 }
 
 void GuestCluster::sends(std::size_t bytes) {
-  constexpr std::uint64_t kMostSends = 1'000'000;
-  constexpr std::uint64_t kMostBytes = std::uint64_t{1} << 30;
   sent_bytes_ += bytes;
-  if (++sends_ > kMostSends || sent_bytes_ > kMostBytes)
+  if (++sends_ > kMostWrites || sent_bytes_ > kMostBytes)
     refuse("has sent more than a million messages, or a gigabyte, in one call");
+}
+
+void GuestCluster::appends(std::size_t bytes) {
+  appended_bytes_ += bytes;
+  if (++appends_ > kMostWrites || appended_bytes_ > kMostBytes)
+    refuse("has appended more than a million records, or a gigabyte, in one call");
 }
 
 // A backlog brings forth one answer for each message. In a storm each brings forth more than one.

@@ -79,6 +79,7 @@ class GuestCluster final : public BlackBoxCluster, private Witness {
   bool sometimes(NodeId node, std::string_view name) override;
   void call_ends(NodeId node) override;
   void sends(std::size_t bytes) override;
+  void appends(std::size_t bytes) override;
   void applied(NodeId node, std::uint64_t index, std::string_view command) override;
   void noted(NodeId node, std::string_view line) override;
   void reached(std::string_view situation) override;
@@ -102,6 +103,8 @@ class GuestCluster final : public BlackBoxCluster, private Witness {
   std::string_view message_;
   std::uint64_t sends_ = 0;
   std::uint64_t sent_bytes_ = 0;
+  std::uint64_t appends_ = 0;
+  std::uint64_t appended_bytes_ = 0;
   bool is_exiting_ = false;
   bool is_ending_ = false;  // the replica under way is being destroyed
 };

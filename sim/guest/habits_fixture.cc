@@ -96,6 +96,7 @@ struct Ticker final : Replica {
     host.send_others(has("sends_unset_byte") && host.self() == 2 ? with_unset_byte("tick")
                                                                  : "tick");
     while (has("sends_for_ever")) host.send_others("tick");
+    while (has("appends_for_ever")) host.append("tick");
     const bool spins = (has("timer_of_zero") && host.self() == 2) ||
                        (has("yields") && ++yields % 1000 != 0 && yields < 3000);
     host.wake_after(spins ? 0us : 20ms + Duration((host.random() + jitter(this)) % 20'000));

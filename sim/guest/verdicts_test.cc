@@ -157,6 +157,8 @@ TEST_CASE("verdicts: nodes that would keep a run from ending are named") {
   CHECK(programs.says("a storm of messages: node-"));
   CHECK(programs.habit("sends_for_ever", "replay calm.json") == 1);
   CHECK(programs.says("node-1 in start() at 0.000 ms: has sent more than a million messages"));
+  CHECK(programs.habit("appends_for_ever", "replay calm.json") == 1);
+  CHECK(programs.says("has appended more than a million records"));
   CHECK(programs.habit("stops_at_start", "replay calm.json") == 1);
   CHECK(programs.says("stops itself again and again"));
   if (quorate::kInstrumented) return;  // this storm is the longest
