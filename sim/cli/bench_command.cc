@@ -47,7 +47,8 @@ void add_programs([[maybe_unused]] reports::BenchResult& result) {
                         {"client", "resp://{address:1}:7001"},
                         {"warm_up_ms", 500}};
   try {
-    const auto cost = sim::program::cost_of_write(sim::program::read_system(keys, "bench", "."), 1000);
+    const auto cost =
+        sim::program::cost_of_write(sim::program::read_system(keys, "bench", "."), 1000);
     result.program_us_per_committed_write = cost.us;
     result.program_floor_us_per_committed_write = cost.floor_us;
   } catch (const sim::CannotRun& why) {

@@ -31,10 +31,10 @@ double us_per_switch() {
   constexpr int kSwitches = 20'000;
   Registers registers;
   registers.rip = registers.rcx = call_entry();
-  return least_us([&] {
-           for (int i = 0; i < kSwitches; ++i) run_thread(registers);
-         }) /
-         kSwitches;
+  const auto switch_often = [&] {
+    for (int i = 0; i < kSwitches; ++i) run_thread(registers);
+  };
+  return least_us(switch_often) / kSwitches;
 }
 
 // Of a whole run. Nothing if a write fails.

@@ -144,10 +144,14 @@ TEST_CASE("programs: the report of a crash has its stack, with lines") {
   Programs programs;
   programs.write("node.c", R"(#define APART __attribute__((noipa))
     void (*volatile nowhere)(void);
-    APART void inner(char how) { how == 'a' ? abort() : how == 'n' ? nowhere() : (void)(*(volatile char*)8 = 0); puts(""); }
+    #define FAIL how == 'a' ? abort() : how == 'n' ? nowhere() : (void)(*(volatile char*)8 = 0)
+    APART void inner(char how) { FAIL, puts(""); }
     APART void outer(char how) { char room[how]; inner(how), puts(room); }
     void pass_on(int number) { signal(number, SIG_DFL), raise(number); }
-    int main(int argc, char** argv) { if (*argv[1] == 'h') sysv_signal(SIGSEGV, pass_on); outer(*argv[1]); return 0; })");
+    int main(int argc, char** argv) {
+      if (*argv[1] == 'h') sysv_signal(SIGSEGV, pass_on);
+      return outer(*argv[1]), 0;
+    })");
   for (const std::string flags : {"-O0", "-O2", "-O2 -static"}) {
     programs.compile(
         "node", "node.c",
@@ -156,7 +160,7 @@ TEST_CASE("programs: the report of a crash has its stack, with lines") {
       INFO(flags, std::string(how));
       programs.run(Programs::kAlone + std::string("-- ./node ") + how +
                    " | grep -o '[a-z_]* at node.c:.' | xargs");
-      CHECK(programs.out == "inner at node.c:3 outer at node.c:4 main at node.c:6\n");
+      CHECK(programs.out == "inner at node.c:4 outer at node.c:5 main at node.c:9\n");
     }
   }
   programs.compile(

@@ -58,6 +58,7 @@ const std::vector<Ban>& bans() {
                            "sim/history/",
                            "sim/store/real/",
                            "sim/store/bench",
+                           "sim/program/bench",
                            replaced.front(),
                            "sim/search/schedule",
                            "sim/search/sweep.cc",
