@@ -118,7 +118,7 @@ bool is_in_namespace(const StackFrame& frame, std::string_view name) {
 }  // namespace
 
 std::vector<std::string> stack_lines(std::span<const CodeAddress> innermost_first) {
-  constexpr std::size_t kMostFrames = 10, kLongestName = 90;
+  constexpr std::size_t kMostFrames = 10, kLongestFunction = 90;
   std::vector<std::string> lines;
   bool has_places = false;
   for (const CodeAddress& code : innermost_first) {
@@ -129,7 +129,7 @@ std::vector<std::string> stack_lines(std::span<const CodeAddress> innermost_firs
     for (const StackFrame& frame : frames) {
       if (is_simulator || is_in_namespace(frame, "std::") || frame.function == "_start") continue;
       has_places = has_places || !frame.place.empty();
-      lines.push_back(reading::shown(frame.function, kLongestName) +
+      lines.push_back(reading::shown(frame.function, kLongestFunction) +
                       (frame.place.empty() ? "" : " at " + frame.place));
     }
   }
