@@ -29,6 +29,7 @@ run_sources = files(
 tests += {'sim/run': ['harness', [
   'death',
   'kept_memory',
+  'repeat_sample',
   'storyteller',
   'workers',
 ]]}

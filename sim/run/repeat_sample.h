@@ -22,12 +22,12 @@ struct RepeatSample {
   // `starts_slowly`: a second run must set its nodes up again, so one first run has to do for all.
   Check check_for(const Scenario& scenario, std::uint64_t seed, bool starts_slowly) {
     constexpr std::uint64_t kPeriod = 251;
-    const bool is_first =
-        (seen.empty() || !starts_slowly) && seen.insert({scenario.file, scenario.seed}).second;
+    const bool is_first = seen.insert({scenario.file, scenario.seed}).second;
     if ((is_first && seen.size() == 1) || seed % (4 * kPeriod) == kPeriod - 1 ||
         (seed == scenario.seed && (is_first || has_failed)))
       return Check::thorough;
-    return is_first || seed % kPeriod == kPeriod - 1 ? Check::quick : Check::none;
+    const bool is_due = (is_first && !starts_slowly) || seed % kPeriod == kPeriod - 1;
+    return is_due ? Check::quick : Check::none;
   }
 
   std::set<std::pair<std::string, std::uint64_t>> seen;  // scenarios, each with its own seed
