@@ -130,23 +130,14 @@ void ReplicaServer::leave(const Said& said, std::string_view text) {
   if (witness_ != nullptr) witness_->applied(settings_.id, said.number, text);
 }
 
-// A client gets its answers in the order of its requests.
 void ReplicaServer::leave_answer(const RequestId& to, std::string_view bytes) {
   Line* const line = find(SocketId(to.client));
   if (line == nullptr) return;
-  if (line->modes.waits() && to.number == line->asked) {
+  if (line->modes.waits() && to.number == line->requests.last()) {
     line->modes.answered(bytes);
     resumed_.push_back(line->socket);
   }
-  std::deque<Asked>& waiting = line->waiting;
-  if (to.number != waiting.front().number) {
-    waiting[to.number - waiting.front().number].answer = bytes;
-  } else {
-    line->out.append(as_bytes(bytes));
-    for (waiting.pop_front(); !waiting.empty() && !waiting.front().answer.empty();
-         waiting.pop_front())
-      line->out.append(as_bytes(waiting.front().answer));
-  }
+  line->requests.leave(to.number, bytes, line->out);
   flush(*line);
 }
 
@@ -238,8 +229,7 @@ void ReplicaServer::note_message(const char* which, std::uint32_t from, const ch
 }
 
 void ReplicaServer::ask(Line& line, const RespArguments& words) {
-  const RequestId id{line.socket.value(), ++line.asked};
-  line.waiting.push_back({id.number, false, {}});
+  const RequestId id{line.socket.value(), line.requests.add()};
   std::string own_answer(line.modes.refusal(words));
   if (own_answer.empty() && ModeGuard::is(words[0], "QUORATE.ACTION"))
     own_answer = act_for_client(words);
@@ -285,9 +275,8 @@ ReplicaServer::Line& ReplicaServer::open(SocketId socket, Kind kind) {
   line.kind = kind;
   line.is_up = kind != Kind::to_peer;
   line.peer = 0;
-  line.asked = 0;
   line.modes = {};
-  line.waiting.clear();
+  line.requests.clear();
   for (Buffer* buffer : {&line.in, &line.out}) {
     buffer->clear();
     if (buffer->room(0).size() > kUsualBuffer) buffer->release();
@@ -485,9 +474,7 @@ void ReplicaServer::answer(const RequestId& to, std::string_view bytes) {
   if (to == RequestId{} || !may_act("an answer")) return;
   Line* line = find(SocketId(to.client));
   if (line == nullptr) return;  // the client has gone
-  // The numbers of those that wait have no gaps.
-  const std::uint64_t nth = line->waiting.size() - 1 - (line->asked - to.number);
-  if (nth >= line->waiting.size() || std::exchange(line->waiting[nth].is_answered, true))
+  if (!line->requests.answer(to.number))
     return broken("a request is answered twice: number " + std::to_string(to.number) +
                   " of its connection");
   outbox_.push({Said::Kind::answer, 0, to}, bytes);

@@ -6,7 +6,6 @@
 #pragma once
 
 #include <cstdint>
-#include <deque>
 #include <memory>
 #include <optional>
 #include <string>
@@ -22,6 +21,7 @@
 #include "core/base/bytes.h"
 #include "core/replica/late_post.h"
 #include "core/replica/mode_guard.h"
+#include "core/replica/open_requests.h"
 #include "core/replica/outbox.h"
 #include "core/replica/replica_log.h"
 #include "core/replica/witness.h"
@@ -65,18 +65,12 @@ class ReplicaServer final : public Server, private Host {
 
  private:
   enum class Kind : std::uint8_t { none, client, from_peer, to_peer };
-  struct Asked {
-    std::uint64_t number = 0;
-    bool is_answered = false;
-    std::string answer;  // once it may leave, but for those before it
-  };
   struct Line {  // a connection
     SocketId socket;
     Kind kind = Kind::none;
     bool is_up = false;
-    std::uint32_t peer = 0;     // 0: it has not said hello
-    std::uint64_t asked = 0;    // requests so far
-    std::deque<Asked> waiting;  // those without an answer on its way, in their order
+    std::uint32_t peer = 0;  // 0: it has not said hello
+    OpenRequests requests;
     ModeGuard modes;
     Buffer in, out;
   };

@@ -123,7 +123,9 @@ void each_number(auto& message, const auto& visit) {
 }
 
 void put(std::string& bytes, const raft_message& message) {
-  each_number(message, [&bytes](auto number) { put(bytes, static_cast<std::uint64_t>(number)); });
+  std::uint64_t head[8], *end = head;
+  each_number(message, [&end](auto number) { *end++ = static_cast<std::uint64_t>(number); });
+  bytes.append(reinterpret_cast<char*>(head), reinterpret_cast<char*>(end));
   if (message.type == RAFT_IO_APPEND_ENTRIES)
     for (const raft_entry& entry :
          std::span(message.append_entries.entries, message.append_entries.n_entries))
