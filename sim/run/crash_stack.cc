@@ -103,8 +103,11 @@ std::vector<StackFrame> frames_at(const CodeAddress& code) {
     frames.push_back({said[i], place.ends_with('?') || place.ends_with(":0") ? "" : place});
   }
   // In a stripped file addr2line names the nearest exported function, which is mostly another.
-  if (frames.empty() || (frames.front().place.empty() &&
-                         lines_printed_by("nm -p " + word + " 2>/dev/null | head -1").empty()))
+  // nm would tell that, too, but takes 40 ms where it loads the linker's plugins.
+  const auto is_stripped = [&word] {
+    return lines_printed_by("readelf -SW " + word + " 2>/dev/null | grep SYMTAB").empty();
+  };
+  if (frames.empty() || (frames.front().place.empty() && is_stripped()))
     return {{file.filename().string() + '+' + offset, ""}};
   return frames;
 }
