@@ -42,7 +42,10 @@ class Election {
   // A learner votes, too: the candidate may know of a promotion that has not arrived here.
   void on(Node candidate, Term term, const AskVote& ask) {
     if (bug("learner_never_votes") && !me_.log.config().voters.has(me_.self)) return;
-    if (ask.last < me_.log.last()) return;
+    if (bug("refuses_unknown_candidate") && !me_.log.config().voters.has(candidate)) return;
+    Position own = me_.log.last();
+    if (bug("compacted_log_has_no_term") && own == me_.log.snapshot().last) own.term = 0;
+    if (ask.last < own) return;
     if (bug("needs_longer_log_too") && ask.last.index < me_.log.last_index()) return;
     if (ask.ballot == Ballot::pre_vote)  // in the candidate's term, which may be ahead of ours
       return me_.host.send(candidate, encoded(Message{term, Vote{ask.ballot}}));

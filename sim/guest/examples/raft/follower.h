@@ -17,10 +17,16 @@ class Follower {
     Index index = append.previous.index;
     if (bug("compacted_is_conflict") && index < log_.snapshot().last.index)
       log_.truncate_after(me_.commit);
+    if (bug("refuses_compacted_previous") && index < log_.snapshot().last.index)
+      return me_.send(leader, Ack{append.stamp, false, index});
+    if (bug("conflict_truncates_to_commit") && index <= log_.last_index() &&
+        !log_.has(append.previous))
+      log_.truncate_after(me_.commit);
     if (!log_.has(append.previous) && !(bug("accepts_any_heartbeat") && append.entries.empty()))
       return me_.send(leader, Ack{append.stamp, false, retry_after(index)});
     if (bug("truncates_matching_entries") && index >= me_.commit) log_.truncate_after(index);
 
+    const Index was_durable = log_.durable_index();
     for (const Entry& entry : append.entries) {
       if (log_.has({entry.term, ++index})) continue;
       if (index <= log_.last_index()) {
@@ -36,6 +42,9 @@ class Follower {
     if (bug("acks_unchecked_tail")) index = log_.last_index();
     if (bug("acks_before_sync"))
       return me_.send_before_sync(leader, Ack{append.stamp, true, index});
+    if (bug("truncation_keeps_durable_index") && log_.durable_index() < index &&
+        index <= was_durable)
+      return me_.send_before_sync(leader, Ack{append.stamp, true, index});
     me_.send(leader, Ack{append.stamp, true, index});
   }
 
@@ -45,6 +54,9 @@ class Follower {
       if (bug("installs_old_snapshot")) me_.registers.load(install.snapshot.state);
     } else if (log_.has(last) && !bug("snapshot_drops_matching_tail")) {
       me_.commit = last.index;  // the entries after it may have been acknowledged
+    } else if (bug("install_keeps_conflict") && last.index <= log_.last_index()) {
+      log_.compact(last.index, install.snapshot.state);
+      me_.load_snapshot();
     } else {
       me_.host.reached("a snapshot is installed");
       log_.install(install.snapshot);

@@ -19,8 +19,11 @@ class Log {
  public:
   Log(quorate::Host& host, std::span<const std::string_view> records) : host_(host) {
     snapshot_.config = Config::of_founders(host);
+    if (bug("new_node_founds_cluster") && host.self() > host.founders())
+      snapshot_.config.voters = NodeSet::where([&](Node node) { return node == host.self(); });
     for (const std::string_view record : records)
       std::visit([this](auto&& change) { recover(change); }, decoded<Record>(record));
+    if (bug("restart_takes_term_from_log")) standing_ = {last().term, 0};
     find_config(bug("restart_skips_new_config") ? snapshot_.last.index : last_index());
   }
 

@@ -20,14 +20,22 @@ inline constexpr Duration kElectionTimeout = 100ms;
 // Shorter than that promise, so that clocks may run up to 10 % fast or slow.
 inline constexpr Duration kLease = 80ms;
 
+// Only for bugs: saved registers without their sessions, which follow the first line.
+inline std::string values_only(const std::string& state) {
+  return state.substr(0, state.find('\n'));
+}
+
 struct Member {
   Member(quorate::Host& its_host, std::span<const std::string_view> records)
       : host(its_host), self(host.self()), log(host, records) {
     load_snapshot();
+    if (bug("restart_commits_whole_log")) commit = log.last_index();
   }
 
   void load_snapshot() {
-    registers.load(log.snapshot().state);
+    std::string state = log.snapshot().state;
+    if (bug("snapshot_merges_state")) state = values_only(registers.save()) + ' ' + state;
+    registers.load(state);
     commit = applied = log.snapshot().last.index;
   }
 

@@ -25,6 +25,7 @@ class Raft final : public quorate::Replica {
   }
 
   void on_request(Host&, const quorate::RequestId& id, Text command) override {
+    if (bug("request_delays_election")) election_->restart_timer();
     service_->on_request(id, command);
     finish_call();
   }
@@ -65,6 +66,13 @@ class Raft final : public quorate::Replica {
 
   // The process ends, since others may hold entries of its term that its own disk has lost.
   bool on_disk_error(Host&, std::uint64_t appends) override {
+    const Log& log = me_->log;
+    if (bug("ignores_failed_append") && !is_leader() && log.is_vote_durable()) return true;
+    if (bug("votes_despite_failed_write") && !log.is_vote_durable() && log.vote() != 0 &&
+        log.vote() != me_->self) {
+      me_->send(log.vote(), Vote{Ballot::election});
+      return true;
+    }
     if (!bug("erases_failed_entry") || !is_leader()) return false;
     return leader_->erase_entries_after(appends);
   }
@@ -111,6 +119,12 @@ class Raft final : public quorate::Replica {
     if (message.term < me_->log.term()) {
       if (is<AskVote>(message) || (is_from_leader && !bug("ignores_old_leader")))
         me_->send(from, NewerTerm{});
+      if (bug("counts_pre_vote") && is<Vote>(message) && message.term + 1 == me_->log.term() &&
+          std::get<Vote>(message.body).ballot == Ballot::pre_vote)
+        lead_if(election_->count(from, Vote{Ballot::election}));
+      if (bug("deposed_leader_appends") && is<Write>(message) && !is_leader())
+        me_->log.append({me_->log.term(), std::get<Write>(message.body)});
+      if (bug("obeys_old_transfer") && is<TakeOver>(message)) return !is_leader();
       return bug("counts_old_vote") && is<Vote>(message);
     }
     if (const auto* const ask = std::get_if<AskVote>(&message.body)) {
@@ -124,7 +138,7 @@ class Raft final : public quorate::Replica {
 
   void handle(Node from, const Message& message) {
     if (const auto* const append = std::get_if<Append>(&message.body)) {
-      election_->follow(from);
+      if (!bug("refusal_is_no_contact") || me_->log.has(append->previous)) election_->follow(from);
       Follower(*me_).on(from, *append);
     } else if (const auto* const install = std::get_if<Install>(&message.body)) {
       election_->follow(from);
@@ -154,14 +168,17 @@ class Raft final : public quorate::Replica {
   }
 
   void step_down() {
+    if (bug("step_down_refuses_writes") && is_leader()) service_->refuse_all();
     if (is_leader()) election_->restart_timer();
     election_->give_up();
     me_->leader = 0;
   }
 
   void take_snapshot() {
-    if (me_->applied > me_->log.snapshot().last.index)
-      me_->log.compact(me_->applied, me_->registers.save());
+    if (me_->applied <= me_->log.snapshot().last.index) return;
+    std::string state = me_->registers.save();
+    if (bug("snapshot_loses_sessions")) state = values_only(state);
+    me_->log.compact(me_->applied, std::move(state));
   }
 
   void finish_call() {

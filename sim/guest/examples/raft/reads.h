@@ -68,8 +68,9 @@ class Reads {
     if (!may_use_lease_ || me_.host.sometimes("do without the lease")) return false;
     if (bug("lease_until_step_down")) return true;
     const Duration now = replication_.lease_clock();
+    const Duration lease = bug("lease_ignores_drift") ? kElectionTimeout : kLease;
     const NodeSet bound = NodeSet::where([&](Node node) {
-      return node == me_.self || (acked_[node].number > 0 && now < acked_[node].sent_at + kLease);
+      return node == me_.self || (acked_[node].number > 0 && now < acked_[node].sent_at + lease);
     });
     if (bug("learners_extend_lease")) return bound.size() >= config().majority();
     return config().is_majority(bound);

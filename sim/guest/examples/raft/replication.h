@@ -37,6 +37,7 @@ class Replication {
 
   void on(Node from, const Ack& ack) {
     Peer& peer = peers_[from];
+    if (bug("waits_for_lost_snapshot") && !ack.matches && peer.match < peer.snapshot_sent) return;
     if (ack.matches) {
       peer.match = std::max(peer.match, ack.index);
       peer.sent = std::max(peer.sent, peer.match);
@@ -84,6 +85,7 @@ class Replication {
   struct Peer {
     Index match = 0;
     Index sent = 0;
+    Index snapshot_sent = 0;       // only for a bug
     std::uint64_t rewound_at = 0;  // the last stamp before `sent` went back
     Index awaited = 0;
     Index told_commit = 0;
@@ -94,6 +96,8 @@ class Replication {
   // An entry of an earlier term may be overwritten although a majority holds it.
   bool may_commit(Index index) const {
     if (log_.position(index).term != log_.term() && !bug("commits_old_term")) return false;
+    if (bug("commit_stops_at_old_term") && log_.position(me_.commit + 1).term != log_.term())
+      return false;
     const Config& config = log_.config();
     int holders = config.voters_in(NodeSet::where([&](Node node) { return match(node) >= index; }));
     if (bug("removed_leader_counts_itself") && !config.voters.has(me_.self)) ++holders;
@@ -108,7 +112,7 @@ class Replication {
     const Stamp stamp{++stamps_, lease_clock()};
     const Index compacted = log_.snapshot().last.index;
     if (peer.sent + (bug("snapshot_one_too_late") ? 1 : 0) < compacted) {
-      peer.sent = compacted;
+      peer.sent = peer.snapshot_sent = compacted;
       return transmit(to, Install{stamp, log_.snapshot()});
     }
     Append append{stamp, log_.position(peer.sent), {}, me_.commit};

@@ -10,6 +10,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "member.h"
 
@@ -39,12 +40,21 @@ class Service {
     const auto request = requests_.find(read.ticket);
     if (request != requests_.end() && !request->second.read.empty())
       request->second.read_index = read.index;
+    if (bug("reads_share_index") && request != requests_.end())
+      for (auto& [ticket, other] : requests_)
+        if (!other.read.empty() && !other.read_index) other.read_index = read.index;
   }
 
   // Applies what is committed, and answers whom it can.
   void catch_up() {
     while (me_.applied < me_.commit) apply(me_.log.at(++me_.applied));
     std::erase_if(requests_, [this](const auto& one) { return try_to_answer(one.second); });
+  }
+
+  // Only for a bug: tells the clients that wait that nothing has happened.
+  void refuse_all() {
+    for (const auto& [ticket, request] : std::exchange(requests_, {}))
+      me_.host.answer_elsewhere(request.id);
   }
 
  private:
@@ -69,7 +79,7 @@ class Service {
   }
 
   bool try_to_answer(const Request& request) {
-    if (request.read_index && *request.read_index <= me_.applied)
+    if (request.read_index && (*request.read_index <= me_.applied || bug("reads_before_applied")))
       me_.registers.read(me_.host, request.read, request.id);
     else if (me_.host.now() >= request.deadline)
       me_.host.answer_unknown(request.id);
