@@ -52,12 +52,16 @@ void BlackBoxChecker::begin(const World& world, const Topology& topology, std::u
   lines_.assign(clients, {});
   requests_.clear();
   last_index_ = 0;
-  has_carried_out_ = false;
+  has_carried_out_ = may_compare_states_ = false;
   newest_term_ = Generation();
   has_leader_changed_ = false;
 }
 
-void BlackBoxChecker::on_settling(const event::Settling& settling) { tell(settling); }
+void BlackBoxChecker::on_settling(const event::Settling& settling) {
+  may_compare_states_ = settling.may_write;
+  tell(settling);
+}
+
 void BlackBoxChecker::on_end(NodeSet gone) { tell(event::RunEnded{gone}); }
 
 void BlackBoxChecker::turn_ended(NodeId node) {
@@ -133,6 +137,9 @@ void BlackBoxChecker::add_coverage(Coverage& to) const {
         "whether all nodes carry out the same commands: no replica calls Host::applied()");
   if (std::ranges::none_of(evidence_.nodes, has_state))
     missing.emplace_back("whether all nodes come to the same state: no replica has a state()");
+  else if (!may_compare_states_)
+    missing.emplace_back(
+        "whether all nodes come to the same state: that takes drawn writes, and a majority");
   if (!has_leader_changed_)
     missing.emplace_back("a change of leader: no replica has leads(), or the first leader stayed");
 }

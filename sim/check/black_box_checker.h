@@ -58,6 +58,7 @@ class BlackBoxChecker final : public Checker {
   std::map<std::string, Coverage::Requests> requests_;
   std::uint64_t last_index_ = 0;  // of the commands that were carried out
   bool has_carried_out_ = false;
+  bool may_compare_states_ = false;
   Generation newest_term_;
   NodeId leader_;  // of that term
   bool has_leader_changed_ = false;

@@ -19,6 +19,10 @@ class EventuallyAgrees : public Check {
 
   void on(const event::TurnOver& turn) { forget(turn.node); }
   void on(const event::NodeDown& down) { forget(down.node); }
+  void on(const event::CarriedOut& done) {
+    if (!contains(have_values_, done.node) && done.command.find("SET ") != std::string_view::npos)
+      have_values_ |= bit(done.node);
+  }
 
   void on(const event::Settling& settling) {
     using Next = event::Settling::Next;
@@ -45,6 +49,7 @@ class EventuallyAgrees : public Check {
  private:
   // Long states are cut, and must not be cut before they differ.
   static std::string from_difference(const std::string& state, const std::string& other) {
+    if (state.empty()) return "(empty)";
     constexpr std::ptrdiff_t kContext = 24;  // bytes
     const std::ptrdiff_t same = std::ranges::mismatch(state, other).in1 - state.begin();
     return same <= 2 * kContext ? shown(state)
@@ -65,7 +70,7 @@ class EventuallyAgrees : public Check {
       if (!world().is_up(node)) return format("{} is down", node);
       std::optional<std::string>& state = states_[node];
       if (!state) state = evidence().state(node);
-      if (state->empty()) continue;
+      if (state->empty() && !contains(have_values_, node)) continue;
       if (first == nullptr) {
         first = &*state;
         whose = node;
@@ -78,6 +83,8 @@ class EventuallyAgrees : public Check {
   }
 
   PerNode<std::optional<std::string>> states_;  // since the node's last turn
+  // The nodes that have applied a write. They are no witnesses, so an empty state counts, too.
+  NodeSet have_values_ = 0;
   bool has_changed_ = true;
   std::string difference_;            // when it last looked
   Duration rest_ = milliseconds(50);  // before the next write

@@ -22,9 +22,11 @@ class ClientGroup {
   virtual void happened(const Happening& event) = 0;
 
   // For Manners::grows_patient: when the faults are over, and how long a try may take from then on.
-  void be_patient(Time from, Duration longest) {
+  // `must_recover`: enough nodes are left for the cluster to serve again.
+  void be_patient(Time from, Duration longest, bool must_recover) {
     patient_from_ = from;
     longest_try_ = longest;
+    must_recover_ = must_recover;
   }
 
   virtual bool all_done() const = 0;
@@ -37,6 +39,7 @@ class ClientGroup {
  protected:
   Time patient_from_ = Time::never();
   Duration longest_try_;
+  bool must_recover_ = false;
 };
 
 }  // namespace quorate::sim

@@ -180,6 +180,7 @@ void Clients::open(Client& client) {
   request.is_open = true;
   request.stays = client.stays;
   request.has_begun = request.is_excused = request.is_sent = request.may_have_happened = false;
+  request.is_unknown_to_node = false;
   request.began_at = client.tried_at = world_->now();
   request.gives_up_at = world_->now() + client.timeout + settings_.manners.patience;
   watch(client);
@@ -210,6 +211,7 @@ void Clients::send(Client& client) {
     const std::size_t before = client.out.size();
     encode(*request, client.out);
     ++request->tries;
+    request->is_unknown_to_node = false;
     request->node = client.node;
     request->pipe = client.pipe;
     request->nth = ++client.sent;
@@ -283,10 +285,18 @@ bool Clients::may_retry(const Place& request) const {
   return !request.session.is_none() || !request.is_write() || !request.may_have_happened;
 }
 
+// A session's write that is never answered must not be hidden by the success of the next one. But a
+// node may say for good that it can't tell, as when it has dropped the session.
+bool Clients::insists(const Place& request) const {
+  return must_recover_ && settings_.manners.grows_patient && request.is_write() &&
+         !request.session.is_none() && !request.is_unknown_to_node;
+}
+
 void Clients::hear(Client& client, Place& request, const RespReply& reply) {
   Answer answer{outcome_of(reply, request), reply};
   request.is_sent = false;
-  if (answer.outcome == Outcome::timeout) request.may_have_happened = true;
+  if (answer.outcome == Outcome::timeout)
+    request.may_have_happened = request.is_unknown_to_node = true;
   const ValueFormat* const values = settings_.manners.values;
   if (answer.outcome == Outcome::error &&
       (is_overload(reply) || (values != nullptr && values->is_too_long(request))))
@@ -400,6 +410,8 @@ void Clients::retry(Client& client) {
   if (client.line.empty()) return;
   for (std::size_t i = 0; i < client.line.size();) {
     Place& request = *client.line[i];
+    if (insists(request))
+      request.gives_up_at = std::max(request.gives_up_at, world_->now() + client.timeout);
     const bool is_lost = request.may_have_happened && (request.is_write() || !retries());
     if (may_retry(request) && request.pinned.is_none() && world_->now() < request.gives_up_at)
       ++i;

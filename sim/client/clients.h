@@ -36,6 +36,7 @@ class Clients final : public ClientGroup {
     bool is_open = false;
     bool is_sent = false;  // on the present connection, and not answered there
     bool may_have_happened = false;
+    bool is_unknown_to_node = false;  // its last try was answered with TIMEOUT
     Time gives_up_at;
   };
   // What begins anew with each run.
@@ -83,6 +84,7 @@ class Clients final : public ClientGroup {
 
   bool retries() const { return settings_.manners.retry != Retry::never; }
   bool may_retry(const Place& request) const;
+  bool insists(const Place& request) const;
   void wake(const Client& client, Duration after);
   void react(Client& client, const Happening& event);
   void woken(Client& client);

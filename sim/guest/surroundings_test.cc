@@ -143,6 +143,52 @@ TEST_CASE("surroundings: clients with sessions repeat a write, which must take e
   CHECK(first_violation(forgetful, keys, 10).starts_with("always_linearizable"));
 }
 
+TEST_CASE("surroundings: a session's write must get an answer, which may be that nobody knows") {
+  static bool is_silent;
+  struct Stuck final : Single {
+    void on_request(Host& host, const RequestId& id, Text command) override {
+      if (split_once(command).serial != 2) return Single::on_request(host, id, command);
+      if (!is_silent) host.answer_unknown(id);
+    }
+  };
+  Testing stuck = Testing::of<Stuck>();
+  stuck.has_sessions = true;
+  const std::string keys = R"("cluster": {"nodes": 1}, "workload": {"writes": 5})";
+  is_silent = true;
+  CHECK(first_violation(stuck, keys).starts_with("eventually_serves"));
+  is_silent = false;
+  CHECK(first_violation(stuck, keys) == "");
+}
+
+TEST_CASE("surroundings: a node that has lost its state differs, but a witness does not") {
+  static bool is_witness;
+  struct Forgets final : Single {
+    void on_request(Host& host, const RequestId& id, Text command) override {
+      Single::on_request(host, id, command);
+      if (self == 1) host.send(2, command);
+    }
+    void on_message(Host& host, Node /*from*/, Text command) override {
+      if (!is_witness) host.applied(++done, command);
+    }
+    std::string state() const override { return registers.save(); }
+    std::uint64_t done = 0;
+  };
+  const std::string keys = R"("cluster": {"nodes": 2}, "workload": {"writes": 5})";
+  is_witness = true;
+  CHECK(first_violation(Testing::of<Forgets>(), keys) == "");
+  is_witness = false;
+  CHECK(first_violation(Testing::of<Forgets>(), keys)
+            .find("node-2 has the state (empty), and node-1 k0 ") != std::string::npos);
+
+  const GuestKind kind(Testing::of<Forgets>(), "test");
+  const Scenario listed = scenario_with(kind, R"("cluster": {"nodes": 2},
+      "workload": {"operations": [{"at_ms": 0, "op": "set", "key": "k", "value": "v"}]})");
+  CHECK(std::ranges::count(
+            Runner(kind).run(listed, 0).coverage.not_looked_at,
+            "whether all nodes come to the same state: that takes drawn writes, and a majority") ==
+        1);
+}
+
 TEST_CASE("surroundings: clients that stay leave a node that sends them elsewhere") {
   CHECK(first_violation(Testing::of<Single>(), R"("recover_within_ms": 100,
     "workload": {"clients": 4, "writes": 20, "stays_percent": 100})",

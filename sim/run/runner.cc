@@ -231,7 +231,7 @@ void Runner::require_writes() {
   const bool must = can_recover();
   const Duration within = milliseconds(scenario_->recover_within_ms);
   checker_->writes_must_succeed_from(must ? faults_.over_at() + within : Time::never(), within);
-  clients_.be_patient(faults_.over_at(), microseconds(within.us() / 2));
+  clients_.be_patient(faults_.over_at(), microseconds(within.us() / 2), must);
 }
 
 void Runner::strike(std::uint32_t alarm) {
