@@ -42,6 +42,7 @@ void ReplicaServer::start(Env& env) {
     halted_ = true;
     return;
   }
+  release_stale();
   if (log_.damaged_at()) {
     start_damaged(records);
   } else {
@@ -78,7 +79,8 @@ void ReplicaServer::call(const char* name, std::uint32_t from, std::string_view 
     is_in_call_ = true;
     call();
     is_in_call_ = false;
-    leads_ = replica_->leads();
+    const std::uint64_t led = std::exchange(leads_, replica_->leads());
+    if (leads_ > led) release_stale();
   };
   if (witness_ == nullptr)
     whole_call();
@@ -217,10 +219,16 @@ Time ReplicaServer::next_deadline() const {
 }
 
 void ReplicaServer::deliver(std::uint32_t from, std::string_view message) {
+  if (witness_ != nullptr && witness_->loses(settings_.id, from))
+    return note_message("a message", from, "is lost");
   if (late_post_ != nullptr && late_post_->is_on() &&
       !late_post_->takes(env_->clock.now(), from, message))
     return note_message("a message", from, "is held back");
   call("on_message", from, message, [&] { replica_->on_message(*this, from, message); });
+}
+
+void ReplicaServer::release_stale() {
+  if (late_post_ != nullptr) late_post_->release_stale(env_->clock.now());
 }
 
 void ReplicaServer::note_message(const char* which, std::uint32_t from, const char* fate) {
@@ -459,6 +467,7 @@ std::uint64_t ReplicaServer::append(Text record) {
 
 std::uint64_t ReplicaServer::replace_log(std::span<const Text> records) {
   store([&] { return log_.replace(env_->disk, records); }, "replace_log()");
+  if (witness_ != nullptr) witness_->replaced_log();
   return log_.appends() + refused_appends_;
 }
 

@@ -125,6 +125,7 @@ class ReplicaServer final : public Server, private Host {
   void leave(const Said& said, std::string_view text);
   void leave_answer(const RequestId& to, std::string_view bytes);
   void deliver(std::uint32_t from, std::string_view message);
+  void release_stale();
   void note_message(const char* which, std::uint32_t from, const char* fate);
   void ask(Line& line, const RespArguments& words);
   void act(const Action& action);

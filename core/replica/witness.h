@@ -33,6 +33,7 @@ class Witness {
   // A replica has sent a message, or appended a record, of that size in the call under way.
   virtual void sends(std::size_t /*bytes*/) {}
   virtual void appends(std::size_t /*bytes*/) {}
+  virtual void replaced_log() {}
   // The index-th command was carried out, and all that was appended before is durable.
   virtual void applied(NodeId node, std::uint64_t index, std::string_view command) = 0;
   // False: nobody reads what is noted.
@@ -40,6 +41,8 @@ class Witness {
   virtual void noted(NodeId node, std::string_view line) = 0;
   virtual void reached(std::string_view situation) = 0;
   virtual bool sometimes(NodeId /*node*/, std::string_view /*name*/) { return false; }
+  // Whether the message that has just arrived at that node is to be lost.
+  virtual bool loses(NodeId /*node*/, std::uint32_t /*from*/) { return false; }
   // The replica's own assertion, or its Host used as nobody may: the run is over.
   virtual void broken(NodeId node, std::string_view why) = 0;
   // The call under way has thrown an exception.

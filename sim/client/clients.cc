@@ -341,6 +341,8 @@ bool Clients::renumber(Client& client, Place& request, std::string_view refusal)
 // The request's place is free again: at once, or after a rest.
 void Clients::end(Client& client, Place& request, const Answer& answer) {
   for (ClientListener* listener : listeners_) listener->ended(request, answer);
+  if (answer.outcome == Outcome::ok && request.has_value())
+    world_->triggers().confirm(request.value);
   request.is_open = false;
   client.line.erase(std::find(client.line.begin(), client.line.end(), &request));
   Duration rest = settings_.think;

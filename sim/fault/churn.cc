@@ -1,20 +1,13 @@
 #include "sim/fault/churn.h"
 
-#include <algorithm>
 #include <utility>
 
 namespace quorate::sim {
 
 namespace {
 
-// A link's partition can't be called off, so it is imposed for this long and renewed.
-constexpr Duration kLease = milliseconds(15);
 // How long it waits for an election before it picks another victim.
 constexpr Duration kNoElection = milliseconds(600);
-
-bool separates(NodeSet minority, Party a, Party b) {
-  return contains(minority, NodeId(a)) != contains(minority, NodeId(b));
-}
 
 }  // namespace
 
@@ -44,28 +37,18 @@ void Churn::leads(World& world, NodeId node, Generation generation) {
 
 bool Churn::wake(World& world) {
   const Time now = world.now();
-  const NodeSet before = minority_;
+  const NodeSet before = minority();
   if (now >= until_ || now >= heal_at_) {
     heal_at_ = Time::never();
     regroup(world, 0);
   }
-  if (now >= until_) return minority_ != before;
+  if (now >= until_) return minority() != before;
   if (now >= strike_at_) {
     strike_at_ = now + kNoElection;
     regroup(world, draw_minority(world));
   }
-  if (now >= renew_at_) {
-    renew_at_ = std::min(until_, now + kLease);
-    world.set_alarm(renew_at_, alarm_);
-  }
-  for (Party from = 1; from <= world.node_count(); ++from)
-    for (Party to = 1; to <= world.node_count(); ++to) {
-      Time& blocked_until = world.link(from, to).blocked_until;
-      // Beyond the renewal, which may come after an arrival of the same instant.
-      if (separates(minority_, from, to))
-        blocked_until = std::max(blocked_until, renew_at_ + microseconds(1));
-    }
-  return minority_ != before;
+  barrier_.hold(world, until_, alarm_);
+  return minority() != before;
 }
 
 // The victim, and up to half of the nodes with it.
@@ -78,13 +61,9 @@ NodeSet Churn::draw_minority(const World& world) {
   return minority;
 }
 
-// Where two nodes can reach each other again, what was held up is mostly lost, and sometimes late.
+// What was held up is mostly lost, and sometimes late.
 void Churn::regroup(World& world, NodeSet minority) {
-  for (Party a = 1; a <= world.node_count(); ++a)
-    for (Party b = a + 1; b <= world.node_count(); ++b)
-      if (separates(minority_, a, b) && !separates(minority, a, b) && draw(world, 3) != 0)
-        world.cut(NodeId(a), NodeId(b));
-  minority_ = minority;
+  barrier_.move(world, {minority, ~minority}, [&] { return draw(world, 3) != 0; });
 }
 
 }  // namespace quorate::sim

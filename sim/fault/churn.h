@@ -9,8 +9,7 @@
 
 #include <cstdint>
 
-#include "sim/world/per_node.h"
-#include "sim/world/world.h"
+#include "sim/fault/barrier.h"
 
 namespace quorate::sim {
 
@@ -22,7 +21,7 @@ class Churn {
 
   std::uint32_t alarm() const { return alarm_; }
   // The nodes that are cut off from the rest.
-  NodeSet minority() const { return minority_; }
+  NodeSet minority() const { return barrier_.sides().one; }
 
   // That node leads after its turn.
   void leads(World& world, NodeId node, Generation generation);
@@ -40,9 +39,8 @@ class Churn {
   NodeId victim_;  // none: any
   Generation newest_;
   Time strike_at_;
-  Time renew_at_;
   Time heal_at_ = Time::never();
-  NodeSet minority_ = 0;
+  Barrier barrier_;
   std::uint64_t drawn_ = 0;
 };
 

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "sim/fault/minority.h"
+
 namespace quorate::sim {
 
 namespace {
@@ -9,9 +11,10 @@ namespace {
 constexpr std::uint32_t kNodeRestart = Faults::kAlarms - 64;  // + the node
 constexpr std::int64_t kSurvivesPowerCut = 33;                // percent
 constexpr Duration kNeededAfterAll = milliseconds(1000);
+constexpr Duration kBriefOutage = milliseconds(1);
 
 // One machine's part in a power cut.
-void lose_power(World& world, NodeId node, Duration lasts, std::uint32_t index,
+void lose_power(World& world, NodeId node, Duration lasts, std::uint64_t index,
                 Observer& observer) {
   if (!world.is_up(node)) return;
   const auto draw = [&](Range range, Purpose purpose) {
@@ -67,6 +70,13 @@ void each_link(World& world, const PlannedFault& fault, Direction direction, Act
   });
 }
 
+void block(World& world, const PlannedFault& fault, bool is_lossy) {
+  const Time until = world.now() + fault.lasts;
+  if (is_lossy) world.set_alarm(until, Faults::alarm_of(fault.index, Faults::kEnd));
+  each_link(world, fault, fault.direction,
+            [&](Link& link) { link.blocked_until = std::max(link.blocked_until, until); });
+}
+
 }  // namespace
 
 void Faults::begin(World& world, const std::vector<PlannedFault>& faults, Duration restart_pause,
@@ -77,6 +87,7 @@ void Faults::begin(World& world, const std::vector<PlannedFault>& faults, Durati
   of_format_ = of_format;
   await_leader_.clear();
   churns_.clear();
+  seesaws_.clear();
   restart_pause_ = restart_pause;
   over_at_ = Time();
   struck_ = 0;
@@ -90,7 +101,7 @@ void Faults::begin(World& world, const std::vector<PlannedFault>& faults, Durati
       await_event(world, i);
     else
       world.set_alarm(fault.at, alarm_of(i, kStrike));
-    if (!fault.after) lasts_until(fault.at + fault.lasts);
+    if (!fault.after && !row_of(fault.kind).needs_cause) lasts_until(fault.at + fault.lasts);
   }
 }
 
@@ -105,6 +116,10 @@ void Faults::await_event(World& world, std::uint32_t index) {
 
 const PlannedFault* Faults::fired(World& world, std::uint32_t what, Observer& observer) {
   Tracked& fault = faults_[what];
+  if (fault.has_struck && fault.kind == FaultKind::seesaw) {
+    seesaw_of(what).saw_cue(world);
+    return nullptr;
+  }
   if (fault.has_struck) {  // and has damaged one more message
     lasts_until(world.now());
     return nullptr;
@@ -142,9 +157,10 @@ const PlannedFault* Faults::alarm(World& world, std::uint32_t what, Observer& ob
       if (fault.kind == FaultKind::churn) {
         Churn& churn = *std::ranges::find(churns_, what, &Churn::alarm);
         if (!churn.wake(world)) return nullptr;
-        fault.minority = churn.minority();
+        fault.sides = {churn.minority(), ~churn.minority()};
         return &fault;
       }
+      if (fault.kind == FaultKind::seesaw) return tip(world, fault, observer);
       if (fault.kind == FaultKind::action) {
         world.act(fault.node, {fault.action, fault.peer.value()}, observer);
         return nullptr;
@@ -177,6 +193,9 @@ bool Faults::waits_for_moment(World& world, std::uint32_t index) {
       world.triggers().arm(ArmedHold{fault.node, peer, fault.lsn, fault.by.us(), index});
     });
     return fault.is_armed = true;
+  } else if (fault.kind == FaultKind::strand) {
+    world.triggers().arm(ArmedWatch{index});
+    return fault.is_armed = true;
   } else {
     return false;
   }
@@ -191,6 +210,7 @@ bool Faults::strike(World& world, std::uint32_t index, Observer& observer) {
   find_leader(world, fault);
   if (waits_for_moment(world, index)) return false;
   if (fault.kind == FaultKind::action && !prepare_action(world, index)) return false;
+  if (fault.kind == FaultKind::strand && !prepare_strand(world, fault)) return false;
   if (fault.group > 1) fault.companions = draw_companions(world, fault);
   fault.at = world.now();
   fault.has_struck = true;
@@ -204,6 +224,10 @@ bool Faults::strike(World& world, std::uint32_t index, Observer& observer) {
         link.slow_us = fault.by.us();
       });
       break;
+    case FaultKind::drop:
+      each_link(world, fault, Direction::to_peer,
+                [&](Link& link) { link.lossy_until = std::max(link.lossy_until, until); });
+      break;
     case FaultKind::hold:
       if (fault.lsn.is_none())  // else the world has done it
         each_link(world, fault, Direction::to_peer,
@@ -213,11 +237,8 @@ bool Faults::strike(World& world, std::uint32_t index, Observer& observer) {
     case FaultKind::cut:
       each_peer(world, fault, [&](NodeId peer) { world.cut(fault.node, peer); });
       break;
-    case FaultKind::black_hole: world.set_alarm(until, alarm_of(index, kEnd)); [[fallthrough]];
-    case FaultKind::partition:
-      each_link(world, fault, fault.direction,
-                [&](Link& link) { link.blocked_until = std::max(link.blocked_until, until); });
-      break;
+    case FaultKind::black_hole: block(world, fault, /*is_lossy=*/true); break;
+    case FaultKind::partition: block(world, fault, /*is_lossy=*/false); break;
     case FaultKind::corrupt:
       world.triggers().arm(
           ArmedCorruption{fault.node, fault.peer, fault.part, fault.lsn, fault.count, index});
@@ -259,8 +280,55 @@ bool Faults::strike(World& world, std::uint32_t index, Observer& observer) {
       world.slow_down(fault.node, until, fault.by);
       lasts_until(until + fault.by);
       break;
+    case FaultKind::seesaw:
+      seesaws_.emplace_back(world, fault.node, until, fault.by, alarm_of(index, kRepeat), index);
+      break;
+    case FaultKind::strand: strand(world, fault, observer); break;
   }
   return true;
+}
+
+Seesaw& Faults::seesaw_of(std::uint32_t index) {
+  return *std::ranges::find(seesaws_, alarm_of(index, kRepeat), &Seesaw::alarm);
+}
+
+const PlannedFault* Faults::tip(World& world, PlannedFault& fault, Observer& observer) {
+  Seesaw& seesaw = seesaw_of(fault.index);
+  const Seesaw::Tip tip = seesaw.wake(world);
+  for (NodeSet rest = tip.crashing; rest != 0; rest &= rest - 1) {
+    lose_power(world, first_of(rest), kBriefOutage, tip.number, observer);
+    lasts_until(world.now() + kBriefOutage);
+  }
+  fault.sides = seesaw.sides();
+  fault.restarted = tip.crashing;
+  return tip.has_moved ? &fault : nullptr;
+}
+
+// ---- writes that are confirmed too early
+
+bool Faults::prepare_strand(World& world, PlannedFault& fault) {
+  std::vector<std::string>& confirmed = world.triggers().confirmed();
+  std::optional<NodeSet> holders;
+  for (auto value = confirmed.begin(); value != confirmed.end() && !holders; ++value)
+    if ((holders = minority_that_holds(world, *value))) fault.stranded = stranded_ = *value;
+  confirmed.clear();
+  if (!holders) return false;
+  world.triggers().disarm_watch();
+  fault.node = *holders == 0 ? NodeId() : first_of(*holders);
+  fault.companions = *holders & (*holders - 1);
+  return true;
+}
+
+// The others may have the write in their memory, or on its way to them.
+void Faults::strand(World& world, const PlannedFault& fault, Observer& observer) {
+  if (!fault.node.is_none()) block(world, fault, /*is_lossy=*/true);
+  for (std::uint32_t n = 1; n <= world.node_count(); ++n) {
+    const NodeId node(n);
+    if (node == fault.node || contains(fault.companions, node) || !world.is_up(node)) continue;
+    world.servers().loses_power(node, 0, false, 0);
+    world.lose_power(node, ByteCount(), 0, 0, observer);
+    world.set_alarm(world.now() + kBriefOutage, kNodeRestart + n);
+  }
 }
 
 // ---- actions

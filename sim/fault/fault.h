@@ -11,6 +11,7 @@
 
 #include "sim/fault/churn.h"
 #include "sim/fault/membership.h"
+#include "sim/fault/seesaw.h"
 #include "sim/spec/scenario.h"
 #include "sim/spec/topology.h"
 #include "sim/world/per_node.h"
@@ -43,8 +44,10 @@ struct PlannedFault {
   std::int64_t among_last = 0;      // damage_disk
   std::int64_t group = 1;           // of a partition: the size of the node's side ...
   NodeSet companions = 0;           // ... and, once it has struck, the others there
-  std::optional<NodeSet> minority;  // churn, once it has begun: the nodes that are cut off
+  std::optional<Sides> sides;       // churn and seesaw, once they have begun: `one` is cut off
+  NodeSet restarted = 0;            // seesaw: the nodes that lose power as it tips
   std::string_view action;          // its name, which lives in the scenario
+  std::string_view stranded;        // a value, which only `node` and `companions` have
   bool is_shutdown = false;         // a removal, once its subject is shut down
   bool is_back = false;             // clock_step
   bool is_spared = false;           // it keeps its place in the plan, and never strikes
@@ -125,6 +128,11 @@ class Faults {
   void find_leader(const World& world, PlannedFault& fault) const;
   // Chooses its subject. False: there is none.
   bool prepare_action(World& world, std::uint32_t index);
+  // Looks at the writes that have just been confirmed. False: none of them can be stranded.
+  bool prepare_strand(World& world, PlannedFault& fault);
+  void strand(World& world, const PlannedFault& fault, Observer& observer);
+  Seesaw& seesaw_of(std::uint32_t index);
+  const PlannedFault* tip(World& world, PlannedFault& fault, Observer& observer);
   const PlannedFault* retire(World& world, PlannedFault& removal, Observer& observer);
   // Gives the node a time for its restart, if the cluster can't do without it.
   void keep_budget(const World& world, NodeId node, std::optional<Duration>& restart_after);
@@ -136,9 +144,11 @@ class Faults {
   std::vector<Tracked> faults_;
   std::vector<AwaitsLeader> await_leader_;
   std::vector<Churn> churns_;
+  std::vector<Seesaw> seesaws_;
   std::vector<std::uint32_t> damages_;  // faults that damage a record at their node's next start
   NodeId leader_;                       // what the topology means by that word
   FormatFaults* of_format_ = nullptr;
+  std::string stranded_;                // the value of the last such fault
   Duration restart_pause_;
   Time over_at_;
   std::uint64_t struck_ = 0;

@@ -1,6 +1,7 @@
 // A fault in words, for the trace: the `trace` of its row, filled in.
 #include "core/base/check.h"
 #include "sim/fault/fault.h"
+#include "sim/json/wording.h"
 #include "sim/spec/topology.h"
 
 namespace quorate::sim {
@@ -28,10 +29,16 @@ std::string part_text(CorruptPart part) {
 
 std::string filled_in(std::string_view blank, const PlannedFault& fault, const Topology& topology) {
   const auto in_ms = [](Duration time) { return std::to_string(time.us() / 1000) + " ms"; };
+  if (blank == "value") return "the write of " + reading::in_quotes(fault.stranded);
+  if (blank == "is stranded" && fault.node.is_none())
+    return "no node has synced it: all lose power";
   std::string node = fault.node == kWhoActed ? "that node" : topology.name_of(fault.node);
   if (fault.companions != 0) node += " and " + names_of(fault.companions, topology);
   const std::string peer = fault.peer.is_none() ? "all others" : topology.name_of(fault.peer);
   if (blank == "node") return node;
+  if (blank == "is stranded")
+    return "is durable only on " + node + ": cut off for " + in_ms(fault.lasts) +
+           ", while the others lose power";
   if (blank == "peer") return peer;
   if (blank == "for") return in_ms(fault.lasts);
   if (blank == "by")
@@ -55,15 +62,20 @@ std::string filled_in(std::string_view blank, const PlannedFault& fault, const T
   return "has room for only " + std::to_string(fault.room.value()) + " bytes";
 }
 
-std::string groups_text(NodeSet minority, const Topology& topology) {
-  const std::string nodes = names_of(minority, topology);
-  return nodes.empty() ? "no node is cut off now" : "cut off from the others now: " + nodes;
+std::string sides_text(const Sides& sides, const Topology& topology) {
+  const std::string nodes = names_of(sides.one, topology);
+  if (nodes.empty()) return "no node is cut off now";
+  if (sides.other == ~sides.one) return "cut off from the others now: " + nodes;
+  return "cut off now only from " + names_of(sides.other, topology) + ": " + nodes;
 }
 
 }  // namespace
 
 std::string describe(const PlannedFault& fault, const Topology& topology) {
-  if (fault.minority) return groups_text(*fault.minority, topology);
+  if (fault.restarted != 0)
+    return sides_text(*fault.sides, topology) + "; a brief loss of power for " +
+           names_of(fault.restarted, topology);
+  if (fault.sides) return sides_text(*fault.sides, topology);
   if (fault.is_shutdown)
     return topology.name_of(fault.peer) + " has left, and is shut down for good";
   std::string text(row_of(fault.kind).trace);

@@ -25,7 +25,7 @@ constexpr std::array kActionMoments{Moment::election, Moment::election, Moment::
 // A node that is alone has no links, and nobody to repair its log from.
 bool needs_others(FaultKind kind) {
   return (row_of(kind).takes("peer") && kind != FaultKind::power_cut) || kind == FaultKind::churn ||
-         kind == FaultKind::damage_disk;
+         kind == FaultKind::seesaw || kind == FaultKind::damage_disk;
 }
 
 // Draws faults of one kind. `whom` makes each kind's draws its own.
@@ -55,6 +55,10 @@ class Drawer {
     fault.kind = spec_.fault;
     fault.at = draw_time(nth);
     fault.lasts = milliseconds(choice_.in(spec_.for_ms, Purpose::fault_for, whom_, nth));
+    if (row_of(fault.kind).needs_cause) {  // which is rare, so it waits from the beginning
+      fault.at = Time();
+      return to.push_back(fault);
+    }
     fault.by = microseconds(choice_.in(spec_.by_us, Purpose::fault_by, whom_, nth));
     fault.node = NodeId(1 + below(nodes_, Purpose::fault_node, nth));
     const NodeId some_follower(2 + below(nodes_ - 1, Purpose::fault_peer, nth));
@@ -93,6 +97,9 @@ class Drawer {
       case FaultKind::damage_disk:
       case FaultKind::fail_read: return with_restart(fault, nth, to);
       case FaultKind::action: return action(fault, nth, to);
+      case FaultKind::drop:
+        if (below(2, Purpose::fault_detail, nth) == 0) fault.peer = NodeId();
+        break;
       case FaultKind::clock_step: fault.is_back = below(2, Purpose::fault_detail, nth) == 0; break;
       default: break;
     }
@@ -250,6 +257,9 @@ class Drawer {
     fault.at_next_append = fault.torn && !fault.after;
     fault.survives_percent =
         kind == 2 ? 0 : static_cast<std::int64_t>(below(101, Purpose::survives, nth));
+    if (elects_ &&
+        choice_.percent(spec_.minority_gone_percent, Purpose::fault_restart, whom_, 2000))
+      return take_for_good(fault, nth);
     // Now and then one node never comes back, if the others can still be a quorum without it.
     const bool can_do_without = nodes_ > (elects_ ? 2 : 3);
     if (nth != 0 || !can_do_without) return;
@@ -260,6 +270,16 @@ class Drawer {
                below(4, Purpose::fault_restart, nth) == 0) {
       fault.restart_after.reset();
     }
+  }
+
+  // If the crash waits for an event, that is one of its victim, which is then likely to lead.
+  void take_for_good(PlannedFault& crash, std::uint64_t nth) const {
+    if (nth >= (nodes_ - 1) / 2) return;
+    crash.node =
+        NodeId(2 + (below(nodes_ - 1, Purpose::fault_node, 0) + static_cast<std::uint32_t>(nth)) %
+                       (nodes_ - 1));
+    if (crash.after) crash.after->node = crash.node;
+    crash.restart_after.reset();
   }
 
   std::uint32_t below(std::uint64_t bound, Purpose purpose, std::uint64_t nth) const {

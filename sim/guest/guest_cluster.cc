@@ -65,6 +65,7 @@ Checker& GuestCluster::begin(const RunContext& run) {
     LatePost& post = members_[NodeId(n + 1)].post;
     post.late_percent = static_cast<std::uint32_t>(network.late_percent);
     post.twice_percent = static_cast<std::uint32_t>(network.twice_percent);
+    post.stale_percent = static_cast<std::uint32_t>(network.stale_percent);
     post.seed = run.world->choice().draw(Purpose::late_messages, n, 0);
   }
   code_.assign(run.world->node_count(), nullptr);
@@ -209,6 +210,13 @@ bool GuestCluster::sometimes(NodeId node, std::string_view name) {
   return true;
 }
 
+bool GuestCluster::loses(NodeId node, std::uint32_t from) {
+  const World& world = *run().world;
+  return world.now() < world.link(from, node.value()).lossy_until &&
+         world.choice().below(3, Purpose::message_lost, node.value(),
+                              members_[node].came_by_lossy_links++) == 0;
+}
+
 void GuestCluster::enter(NodeId node, const char* call, std::uint32_t from, std::string_view text) {
   const Time clock = clock_of(node, {});
   call_site->enter(node.value(), now_.us(), call, text, from);
@@ -304,6 +312,10 @@ void GuestCluster::appends(std::size_t bytes) {
     refuse("has appended more than a million records, or a gigabyte, in one call");
 }
 
+void GuestCluster::replaced_log() {
+  if (!called_.is_none()) run().world->moment(called_, Moment::snapshot);
+}
+
 // A backlog brings forth one answer for each message. In a storm each brings forth more than one.
 void GuestCluster::check_storm(NodeId node) {
   constexpr std::uint64_t kMostUnderWay = 50'000;
@@ -345,9 +357,13 @@ void GuestCluster::check_invariant() {
 void GuestCluster::applied(NodeId node, std::uint64_t index, std::string_view command) {
   if (is_recorded() && !is_ending_)
     note(node, "has carried out command " + std::to_string(index) + ": " + shown(command));
+  const std::string_view request = split_once(command).command;
+  if (index > checker().committed().value() && !is_ending_ &&
+      (request.starts_with("SET ") || request.starts_with("CAS ")))
+    run().world->triggers().confirm(request.substr(request.rfind(' ') + 1));
   // The model of a workload knows its requests without their sessions.
   const bool strips = testing_.workload && testing_.has_sessions;
-  checker().carried_out(node, index, strips ? split_once(command).command : command);
+  checker().carried_out(node, index, strips ? request : command);
 }
 
 // A situation that comes often would draw all the faults that wait for a rare one.

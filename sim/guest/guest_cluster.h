@@ -51,6 +51,7 @@ class GuestCluster final : public BlackBoxCluster, private Witness {
     Time clock;              // what it showed last ...
     Duration wall_step;      // ... and how far its wall clock had been set
     std::uint64_t asked_sometimes = 0;
+    std::uint64_t came_by_lossy_links = 0;
     ReplicaServer* server = nullptr;  // of a Replica; stale while it is down
   };
 
@@ -77,9 +78,11 @@ class GuestCluster final : public BlackBoxCluster, private Witness {
   Time clock_of(NodeId node, Time last) override;
   Duration wall_clock_of(NodeId node) override;
   bool sometimes(NodeId node, std::string_view name) override;
+  bool loses(NodeId node, std::uint32_t from) override;
   void call_ends(NodeId node) override;
   void sends(std::size_t bytes) override;
   void appends(std::size_t bytes) override;
+  void replaced_log() override;
   void applied(NodeId node, std::uint64_t index, std::string_view command) override;
   void noted(NodeId node, std::string_view line) override;
   void reached(std::string_view situation) override;

@@ -8,7 +8,7 @@ TEST_CASE("examples: the lesson's solution passes, and a sweep finds each of its
   programs.compile("lesson", "examples/lesson.c", "-O1");
   programs.copy_example("lesson.json");
   CHECK(programs.run("$Q sweep --system lesson.json --seeds 30") == 0);
-  CHECK(programs.says("passed: 300 runs"));
+  CHECK(programs.says("passed: 330 runs"));
   for (const auto& [mistake, scenario, check] :
        {std::array<const char*, 3>{"hasty", "leader_gone", "always_keeps_writes"},
         {"counts_crc", "leader_gone", "always_keeps_writes"},

@@ -188,6 +188,7 @@ void ProgramClients::end(Client& client, const Reply& reply) {
     unread_.push_back({request.key, request.value, world_->now(), client.request_number});
   }
   if (answer.outcome == Outcome::ok && request.is_write()) {
+    world_->triggers().confirm(request.value);
     is_ready_ = true;
     has_abandoned_ = false;
     if (system().leader.empty() && !around_->last_to_answer.is_none())

@@ -125,6 +125,18 @@ void ProgramCluster::cut(NodeId a, NodeId b) {
   around_->arm();
 }
 
+Servers::Copy ProgramCluster::holds(const World& /*world*/, NodeId node,
+                                    std::string_view bytes) const {
+  const FileSystem& disk = around_->kernel().machines.at(node.value()).disk;
+  Copy best = Copy::none;
+  for (InodeId id = disk.end(); id-- > FileSystem::kRoot;) {
+    const Inode& file = disk.at(id);
+    if (file.durable_data.has_in_a_page(bytes)) return Copy::durable;
+    if (!file.unsynced.empty() && file.data.has_in_a_page(bytes)) best = Copy::unsynced;
+  }
+  return best;
+}
+
 void ProgramCluster::act(NodeId node, Server& /*server*/, Env& /*env*/, const Action& action) {
   operator_.act(*around_, node, action);
 }

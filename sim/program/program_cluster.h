@@ -40,6 +40,7 @@ class ProgramCluster final : public BlackBoxCluster {
                    std::uint64_t noise) override;
   void stops(NodeId node) override;
   void cut(NodeId a, NodeId b) override;
+  Copy holds(const World& world, NodeId node, std::string_view bytes) const override;
   void act(NodeId node, Server& server, Env& env, const Action& action) override;
 
  private:

@@ -21,7 +21,7 @@ namespace {
 class ProgramFormat final : public ScenarioFormat {
  public:
   explicit ProgramFormat(const System& system)
-      : ScenarioFormat(kNamedFiles | kWallClock | kActions, true, {}),
+      : ScenarioFormat(kNamedFiles | kWallClock | kActions | kWatchedDisks, true, {}),
         nodes_(std::ssize(system.nodes)) {
     if (system.nodes.empty()) return;
     for (const auto& [name, commands] : system.nodes.front().actions)

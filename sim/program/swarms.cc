@@ -54,6 +54,12 @@ class Swarms {
          {"clock_step", with(instant(20, 4), "by_us", range(100, 5000, 1))},
          {"action", instant(60, 6)}},
         30, 600, unusual_days());
+    if (system_.nodes.size() > 2)
+      add("quorums",
+          "Two majorities take turns, and a write that is confirmed too early is stranded.",
+          {{"seesaw", with(fault(60, 1, 600, 1200), "by_us", range(1000, 4000, 1))},
+           {"strand", fault(100, 2, 300, 600)}},
+          0, 300);
     if (system_.survives_minority && system_.nodes.size() > 2)
       add("leader_gone", "The leader is cut off or slow, and then gone for good.",
           {{"bunched_percent", 60},

@@ -221,8 +221,9 @@ void Recorder::struck(const PlannedFault& fault) {
   RunEvent event = new_event(Type::fault, 0);
   event.text = event.caption = describe(fault, topology_of(scenario_));
   event.fault = fault.index;
-  if (!fault.minority) event.lasts = fault.restart_after.value_or(fault.lasts);
-  if (fault.kind != FaultKind::churn && fault.node.value() <= kMaxNodes)
+  if (!fault.sides) event.lasts = fault.restart_after.value_or(fault.lasts);
+  if (fault.kind != FaultKind::churn && fault.kind != FaultKind::seesaw &&
+      fault.node.value() <= kMaxNodes)
     event.peer = fault.node.value();
   causes_[0] = add(std::move(event));
 }

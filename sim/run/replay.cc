@@ -59,7 +59,8 @@ void add_figures(const NodeKind& kind, const Scenario& scenario, const RunResult
   for (const auto& [probe, count] : run.coverage.reached) result.probes.push_back({probe, count});
   for (std::size_t i = 0; i < run.fault_fates.size() && !run.violated; ++i) {
     const auto [fault, struck] = run.fault_fates[i];
-    if (struck == FaultFate::Struck::in_time) continue;
+    const bool is_drawn = i >= scenario.faults.size();
+    if (struck == FaultFate::Struck::in_time || (is_drawn && row_of(fault).needs_cause)) continue;
     (struck == FaultFate::Struck::never ? result.never_struck : result.struck_late)
         .push_back(place_of_fault(scenario, i, fault));
   }

@@ -110,8 +110,8 @@ Fields<FaultEntry> keys_of(const FaultRow& kind) {
             "when it strikes, to the microsecond"),
       part("after", &FaultEntry::after, after_keys(),
            "strike right after this event, in the same turn: a crash loses the rest of that turn"),
-      key_named("node", Need::required),
   }};
+  if (!kind.needs_cause) table.add(key_named("node", Need::required));
   for (const std::string_view key : kind.required)
     if (!key.empty()) table.add(key_named(key, Need::required));
   for (const std::string_view key : kind.optional)
@@ -160,7 +160,12 @@ Fields<RandomFault> random_keys_of(const FaultRow& kind) {
         field("leader_gone_percent", &RandomFault::leader_gone_percent, whole(0, 100),
               {"how often one of the crashes takes the leader down for good, if a majority is left",
                kElectedLeader}));
-  if (kind.kind != FaultKind::inject_ack)
+  if (kind.kind == FaultKind::crash)
+    table.add(field("minority_gone_percent", &RandomFault::minority_gone_percent, whole(0, 100),
+                    {"how often the first crashes take as many nodes down for good as leaves a "
+                     "majority; never node-1, which may be a fixed leader",
+                     kElectedLeader}));
+  if (kind.kind != FaultKind::inject_ack && !kind.needs_cause)
     table.add(field("after", &RandomFault::after, some_of<Moment>(),
                     "each fault draws one of these events, and from its time on waits for it"));
   return table;

@@ -21,7 +21,8 @@ std::string ScenarioFormat::refusal(Features missing) const {
       {kFullClients, "clients of these nodes send only plain requests: SET, GET, DEL or CAS"},
       {kCommonClients, "clients of these nodes send one drawn request at a time"},
       {kActions, "these nodes have no actions"},
-      {kRawSockets | kOneFile | kCalledCode | kWallClock, "this is not simulated for these nodes"},
+      {kRawSockets | kOneFile | kCalledCode | kWallClock | kWatchedDisks,
+       "this is not simulated for these nodes"},
       {kLooseMessages, "these nodes speak TCP, which keeps the order of messages"},
       {kListedProbes, "the probes of these nodes are not known in advance; use sweep --need-probe"},
       {kFixedLeader, "this is for a cluster with a fixed leader, but here any node may lead"}};

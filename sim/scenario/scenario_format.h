@@ -9,8 +9,8 @@
 namespace quorate::sim {
 
 // Of users' code that is linked with the harness. The page of all keys needs them, too.
-inline constexpr Features kLinkedCodeFeatures =
-    kLooseMessages | kOneFile | kCommonClients | kCalledCode | kWallClock | kActions;
+inline constexpr Features kLinkedCodeFeatures = kLooseMessages | kOneFile | kCommonClients |
+                                                kCalledCode | kWallClock | kActions | kWatchedDisks;
 
 class ScenarioFormat {
  public:

@@ -46,6 +46,10 @@ Fields<NetworkSpec> network_keys() {
             {"how often a message comes late, after others", kLooseMessages}),
       field("twice_percent", &NetworkSpec::twice_percent, percent(),
             {"how often a message comes once more, later", kLooseMessages}),
+      field("stale_percent", &NetworkSpec::stale_percent, percent(),
+            {"how often a message is kept, and comes once more just after its receiver has next "
+             "won an election or restarted; a node keeps up to 16",
+             kLooseMessages}),
   }};
 }
 

@@ -95,6 +95,7 @@ void check_after(const After& after, const Place& at, const NodeNames& nodes) {
 
 void check_fault(const FaultEntry& fault, const Place& at, const NodeNames& nodes, bool elects) {
   if (fault.after) check_after(*fault.after, at.key("after"), nodes);
+  if (row_of(fault.fault).needs_cause) return;
   if (fault.node != "actor")
     nodes.check(fault.node, at.key("node"));
   else if (!fault.after)
@@ -142,7 +143,7 @@ void check_wake_ups(const std::vector<FaultEntry>& faults, const Place& at) {
 void check_visible_events(const Scenario& scenario, Features features, const Place& at) {
   Words seen{"append", "sync", "ship", "reply", "election", "start", "action"};
   if (has_all(features, kNamedFiles)) seen.emplace_back("truncation");
-  if (has_all(features, kCalledCode)) seen.emplace_back("probe");
+  if (has_all(features, kCalledCode)) seen.insert(seen.end(), {"probe", "snapshot"});
   const auto check = [&](Moment did, const Place& place) {
     if (std::find(seen.begin(), seen.end(), to_text(did)) == seen.end())
       place.complain(in_quotes(to_text(did)) +

@@ -101,7 +101,7 @@ class Explorer {
 std::vector<FaultKind> fault_kinds_of(const NodeKind& kind) {
   std::vector<FaultKind> kinds;
   for (const FaultRow& row : kFaultRows)
-    if (has_all(features_of(kind.format()), row.features) &&
+    if (has_all(features_of(kind.format()), row.features) && !row.needs_cause &&
         kind.format().offers().has_fault(row.kind))
       kinds.push_back(row.kind);
   return kinds;

@@ -127,7 +127,7 @@ void Tally::add_coverage(const Coverage& coverage) {
 void Tally::count_fault_pairs(reports::SweepResult& sum) const {
   for (const FaultRow& one : kFaultRows) {
     for (const FaultRow& other : kFaultRows) {
-      if (one.word >= other.word) continue;
+      if (one.word >= other.word || one.needs_cause || other.needs_cause) continue;
       const std::uint32_t both = bit_of(one.kind) | bit_of(other.kind);
       std::optional<std::uint64_t> met;  // nothing: they could not
       for (const auto& [struck, count] : runs_by_kinds_)

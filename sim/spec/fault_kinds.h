@@ -37,6 +37,9 @@ enum class FaultKind {
   action,
   clock_step,
   slow_node,
+  strand,
+  seesaw,
+  drop,
 };
 
 struct FaultRow {
@@ -53,6 +56,8 @@ struct FaultRow {
   std::string_view not_real = {};
   Features features = 0;        // that it needs
   bool shows_at_start = false;  // so a drawn one also takes its node down
+  // It names no node, and waits for the nodes to give it a cause, which sound ones may never do.
+  bool needs_cause = false;
 
   constexpr bool needs(std::string_view key) const {
     return std::find(required.begin(), required.end(), key) != required.end();
@@ -207,6 +212,31 @@ inline constexpr auto kFaultRows = std::to_array<FaultRow>({
      .trace = "each call of {node} takes up to {by} for {for}",
      .not_real = "the calls of a real process are not seen",
      .features = kCalledCode},
+    {.kind = FaultKind::strand,
+     .word = "strand",
+     .about = "once a write is confirmed that only a minority has on disk, that minority is cut "
+              "off, and the other nodes lose power",
+     .required = {"for_ms"},
+     .trace = "{value} is confirmed, but {is stranded}",
+     .not_real = "what a real disk has synced is not seen",
+     .features = kWatchedDisks,
+     .needs_cause = true},
+    {.kind = FaultKind::seesaw,
+     .word = "seesaw",
+     .about = "two majorities take turns, each for up to `by_us`, and the node in which they "
+              "overlap often loses power in between",
+     .required = {"for_ms", "by_us"},
+     .trace = "for {for} two majorities take turns, each for up to {by}",
+     .not_real = "real appends and syncs are not seen in time to strike right after them",
+     .features = kWatchedDisks},
+    {.kind = FaultKind::drop,
+     .word = "drop",
+     .about = "one in three messages of a link is lost for a while, and the others get through",
+     .required = {"for_ms"},
+     .optional = {"peer"},
+     .trace = "one in three messages from {node} to {peer} is lost for {for}",
+     .not_real = "TCP loses no single message",
+     .features = kLooseMessages},
 });
 
 inline constexpr int kFaultKinds = static_cast<int>(kFaultRows.size());

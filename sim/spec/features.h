@@ -33,6 +33,8 @@ inline constexpr Features kCalledCode = 1024;
 inline constexpr Features kWallClock = 2048;
 // Servers::act() gives actions to the nodes.
 inline constexpr Features kActions = 4096;
+// Faults may aim by watching the disks, without a reading of the records: see Servers::holds().
+inline constexpr Features kWatchedDisks = 8192;
 // A node has files with names, so the harness sees it rename, remove and shorten them.
 inline constexpr Features kNamedFiles = 1U << 16;
 

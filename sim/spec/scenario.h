@@ -60,6 +60,7 @@ struct NetworkSpec {
   std::int64_t twice_percent = 0;
   std::int64_t batch_us = 0;
   std::int64_t early_error_percent = 0;
+  std::int64_t stale_percent = 0;
   friend bool operator==(const NetworkSpec&, const NetworkSpec&) = default;
 };
 
@@ -202,6 +203,7 @@ struct RandomFault {
   std::vector<CorruptPart> parts = {};
   std::vector<Moment> after = {};
   std::vector<std::string> names = {};
+  std::int64_t minority_gone_percent = 0;
   friend bool operator==(const RandomFault&, const RandomFault&) = default;
 };
 

@@ -123,6 +123,7 @@ struct Link {
   Time blocked_until;          // a partition
   Time slow_until;
   std::int64_t slow_us = 0;
+  Time lossy_until;  // for nodes that are given whole messages
   // Since then all has arrived within longest_hop(), partitions aside: nothing was delayed, held,
   // forged, cut off or stuck in a backlog.
   Time late_until;

@@ -1,5 +1,6 @@
 #include "sim/world/servers.h"
 
+#include <cstring>
 #include <utility>
 
 #include "sim/world/world.h"
@@ -32,6 +33,16 @@ void Servers::sent(World& world, NodeId from, NodeId to, Stream& stream, ByteSpa
 
 void Servers::stored(World& world, NodeId node, Moment did, ByteSpan /*bytes*/) {
   world.moment(node, did);
+}
+
+Servers::Copy Servers::holds(const World& world, NodeId node, std::string_view bytes) const {
+  const SimDisk& disk = world.disk(node);
+  if (disk.file.empty()) return Copy::none;
+  const auto* const found = static_cast<const Byte*>(
+      ::memmem(disk.file.data(), disk.file.size(), bytes.data(), bytes.size()));
+  if (found == nullptr) return Copy::none;
+  return found + bytes.size() <= disk.file.data() + disk.durable.value() ? Copy::durable
+                                                                         : Copy::unsynced;
 }
 
 void Servers::answered(World& world, NodeId node, SocketId /*client*/) {

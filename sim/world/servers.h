@@ -8,6 +8,7 @@
 #include <quorate/server.h>
 
 #include <array>
+#include <string_view>
 
 #include "sim/spec/scenario.h"
 #include "sim/world/held_server.h"
@@ -24,6 +25,8 @@ class Servers {
     bool has_halted = false;
     Time deadline;
   };
+
+  enum class Copy : std::uint8_t { none, unsynced, durable };
 
   virtual ~Servers() = default;
 
@@ -53,6 +56,10 @@ class Servers {
                            std::uint64_t /*noise*/) {}
   virtual void stops(NodeId /*node*/) {}
   virtual void cut(NodeId /*a*/, NodeId /*b*/) {}
+
+  // For a kind with kWatchedDisks: whether these bytes are anywhere on the node's disk. What it
+  // has dropped counts, too, since a snapshot may stand for it.
+  virtual Copy holds(const World& world, NodeId node, std::string_view bytes) const;
 
   // For a kind with kActions. The node is up and not paused, and this is a turn of it.
   virtual void act(NodeId /*node*/, Server& server, Env& env, const Action& action) {

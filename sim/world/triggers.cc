@@ -8,6 +8,8 @@ void Triggers::reset(const Choice& choice) {
   moments_.clear();
   corruptions_.clear();
   holds_.clear();
+  watches_.clear();
+  confirmed_.clear();
   fired_.clear();
 }
 

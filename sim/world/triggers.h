@@ -6,6 +6,8 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <string>
+#include <string_view>
 #include <vector>
 
 #include "core/base/ids.h"
@@ -43,6 +45,11 @@ struct ArmedHold {
   std::uint32_t what = 0;
 };
 
+// Goes off in each step in which a write is confirmed, until it is disarmed.
+struct ArmedWatch {
+  std::uint32_t what = 0;
+};
+
 struct ByteRange {
   std::size_t begin = 0;
   std::size_t size = 0;
@@ -56,6 +63,12 @@ class Triggers {
   void arm(const ArmedMoment& moment) { moments_.push_back(moment); }
   void arm(const ArmedCorruption& corruption) { corruptions_.push_back(corruption); }
   void arm(const ArmedHold& hold) { holds_.push_back(hold); }
+  void disarm(std::uint32_t what) {
+    std::erase_if(moments_, [what](const ArmedMoment& armed) { return armed.what == what; });
+  }
+  // Of several, only the first goes off.
+  void arm(ArmedWatch watch) { watches_.push_back(watch); }
+  void disarm_watch() { watches_.erase(watches_.begin()); }
   bool has_moments() const { return !moments_.empty(); }
   bool has_corruptions() const { return !corruptions_.empty(); }
   bool has_holds() const { return !holds_.empty(); }
@@ -66,6 +79,14 @@ class Triggers {
 
   // The node has done that to the records `first` to `last`. Returns whether its turn is doomed.
   [[gnu::cold, gnu::noinline]] bool moment(NodeId node, Moment did, Lsn first, Lsn last);
+  // A node has applied a write of that value, or a client has heard of its success.
+  void confirm(std::string_view value) {
+    if (watches_.empty()) return;
+    if (confirmed_.empty()) fired_.push_back(watches_.front().what);
+    confirmed_.emplace_back(value);
+  }
+  // The values for which a watch has gone off. The caller clears it.
+  std::vector<std::string>& confirmed() { return confirmed_; }
   // A message has been written, and its arrival is not scheduled yet. Holds up the link if a hold
   // waits for an LSN that the message `carries`.
   [[gnu::cold, gnu::noinline]] void hold(NodeId from, NodeId to, Link& link,
@@ -82,6 +103,8 @@ class Triggers {
   std::vector<ArmedMoment> moments_;
   std::vector<ArmedCorruption> corruptions_;
   std::vector<ArmedHold> holds_;
+  std::vector<ArmedWatch> watches_;
+  std::vector<std::string> confirmed_;
   std::vector<std::uint32_t> fired_;
   std::vector<NodeId> actors_;  // by `what`
 };

@@ -90,6 +90,27 @@ TEST_CASE("raft: a fault can wait for a probe, unless that has become common") {
   CHECK_FALSE(strikes_from("800"));
 }
 
+TEST_CASE("raft: a write that is confirmed too early is stranded, and no other") {
+  Raft raft;
+  raft.write("strand.json", R"({"about": "No other fault.", "disk": {"sync": 5000},
+      "faults": [{"fault": "strand", "at_ms": 0, "for_ms": 500}]})");
+  CHECK(raft.json(
+            "sweep strand.json --seeds 10 --keep-going --mistake acks_before_sync")["violations"] >=
+        8);
+  CHECK(raft.run("./raft replay strand.json --trace --mistake acks_before_sync") == 1);
+  CHECK(raft.out.find(" is confirmed, but is durable only on node-") != std::string::npos);
+  CHECK(raft.json("replay strand.json")["never_struck"].size() == 1);
+}
+
+TEST_CASE("raft: a seesaw finds a vote that its voter forgets") {
+  Raft raft;
+  raft.write("seesaw.json", R"({"about": "No other fault.", "disk": {"sync": 10000},
+      "faults": [{"fault": "seesaw", "at_ms": 0, "node": "node-1", "for_ms": 3000,
+                  "by_us": 300000}]})");
+  CHECK(raft.run("./raft sweep seesaw.json --seeds 100") == 0);
+  CHECK(raft.run("./raft sweep seesaw.json --seeds 100 --mistake votes_before_sync") == 1);
+}
+
 TEST_CASE("raft: a variation that is alone turns the others off") {
   Raft raft;
   raft.write("two.json", R"({"about": "Three variations.", "variations": [

@@ -1,6 +1,7 @@
 #include "sim/program/kernel/contents.h"
 
 #include <algorithm>
+#include <cstring>
 
 namespace quorate::sim::program {
 
@@ -14,6 +15,12 @@ void Contents::read(std::uint64_t offset, std::span<char> to) const {
     offset += count;
     to = to.subspan(count);
   }
+}
+
+bool Contents::has_in_a_page(std::string_view bytes) const {
+  return std::any_of(pages_.rbegin(), pages_.rend(), [bytes](const auto& page) {
+    return ::memmem(page.second->data(), kPage, bytes.data(), bytes.size()) != nullptr;
+  });
 }
 
 Contents::Page& Contents::own_page(std::uint64_t start) {

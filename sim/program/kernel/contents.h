@@ -20,6 +20,8 @@ class Contents {
 
   // Requires that all of it lies within the file.
   void read(std::uint64_t offset, std::span<char> to) const;
+  // Does not find bytes that lie across two pages.
+  bool has_in_a_page(std::string_view bytes) const;
   // Makes the file longer if necessary.
   void write(std::uint64_t offset, std::string_view bytes);
   void resize(std::uint64_t size);

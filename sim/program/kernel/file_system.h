@@ -89,6 +89,8 @@ class FileSystem {
   FileSystem();
 
   const Inode& at(InodeId id) const { return *inodes_[id]; }
+  // The ids run from kRoot to below this. An inode stays when its last name is gone.
+  InodeId end() const { return static_cast<InodeId>(inodes_.size()); }
   // For what is durable at once: modes and times.
   Inode& edit(InodeId id);
   std::string path_of(InodeId id) const;

@@ -1,0 +1,140 @@
+// The faults that lose or repeat single messages, and those that follow what the nodes do.
+#include <doctest/doctest.h>
+
+#include <map>
+#include <set>
+
+#include "sim/fault/pinned.h"
+#include "sim/guest/runs_fixture.h"
+
+namespace aimed_faults_test {
+namespace {
+
+using namespace quorate;
+using namespace quorate::sim;
+using namespace std::chrono_literals;
+
+struct Heard {
+  Host::Node from = 0, to = 0;
+  std::int64_t sent_ms = 0, at_ms = 0;
+};
+std::vector<Heard> heard;
+
+// Tells all others the time, every millisecond. Node 2 leads from 300 ms on.
+struct Chatter final : Single {
+  void start(Host& host, std::span<const Text> records) override {
+    Single::start(host, records);
+    on_timer(host);
+  }
+  void on_timer(Host& host) override {
+    now_ms = host.now() / 1ms;
+    host.send_others(std::to_string(now_ms));
+    host.wake_after(1ms);
+  }
+  void on_message(Host& host, Node from, Text message) override {
+    heard.push_back({from, self, std::stoll(std::string(message)), host.now() / 1ms});
+  }
+  std::uint64_t leads() const override { return self == 2 && now_ms >= 300 ? 1 : 0; }
+
+  std::int64_t now_ms = 0;
+};
+
+// The run lasts at least a second.
+RunResult chat(const std::string& keys, std::uint64_t seed = 0) {
+  heard.clear();
+  const GuestKind kind(Testing::of<Chatter>(), "test");
+  const Scenario scenario = scenario_with(
+      kind, keys + R"(, "clock": {"skew_us": 0}, "workload": {"writes": 2, "think_us": 1000000})");
+  const RunResult run = Runner(kind).run(scenario, seed, {.records_events = true});
+  REQUIRE(!run.violated);
+  const std::vector<Heard> of_run = heard;
+  CHECK(Runner(kind).run(pinned(scenario, seed), seed).digest == run.digest);
+  heard = of_run;
+  return run;
+}
+
+std::ptrdiff_t count(Host::Node from, Host::Node to, std::int64_t begin_ms, std::int64_t end_ms) {
+  return std::ranges::count_if(heard, [&](const Heard& one) {
+    return one.from == from && one.to == to && one.at_ms >= begin_ms && one.at_ms < end_ms;
+  });
+}
+
+}  // namespace
+
+TEST_CASE("aimed faults: a lossy link loses a third of its messages, one way and for a while") {
+  chat(R"("faults": [{"fault": "drop", "at_ms": 100, "node": "node-1", "peer": "node-3",
+                      "for_ms": 600}])");
+  CHECK(count(1, 3, 100, 700) > 360);
+  CHECK(count(1, 3, 100, 700) < 440);
+  CHECK(count(1, 3, 700, 1000) >= 299);
+  CHECK(count(3, 1, 100, 700) >= 599);
+  CHECK(count(1, 2, 100, 700) >= 599);
+}
+
+TEST_CASE("aimed faults: old messages come again when their receiver leads or restarts") {
+  chat(R"("network": {"stale_percent": 100},
+      "faults": [{"fault": "crash", "at_ms": 600, "node": "node-3", "restart_after_ms": 100}])");
+  std::set<std::tuple<Host::Node, Host::Node, std::int64_t>> seen;
+  std::map<Host::Node, int> again;
+  for (const Heard& one : heard) {
+    if (seen.emplace(one.from, one.to, one.sent_ms).second) continue;
+    ++again[one.to];
+    const std::int64_t since_ms = one.at_ms - (one.to == 2 ? 300 : 700);
+    CHECK(since_ms >= 0);
+    CHECK(since_ms <= 50);
+  }
+  CHECK(again == std::map<Host::Node, int>{{2, 16}, {3, 16}});
+}
+
+TEST_CASE("aimed faults: a seesaw keeps some nodes apart, restarts others, and ends on time") {
+  for (const Host::Node nodes : {2u, 3u, 4u, 5u}) {
+    const RunResult run = chat(R"("cluster": {"nodes": )" + std::to_string(nodes) + R"(},
+        "faults": [{"fault": "seesaw", "at_ms": 100, "node": "node-1", "for_ms": 700,
+                    "by_us": 50000}])");
+    CHECK(std::ranges::count(run.events, RunEvent::Type::down, &RunEvent::type) >= 5);
+    for (std::int64_t ms = 101; ms < 800 && nodes > 2; ++ms) {
+      std::set<std::pair<Host::Node, Host::Node>> linked;
+      for (const Heard& one : heard)
+        if (one.sent_ms == ms && one.at_ms <= ms + 1) linked.emplace(one.from, one.to);
+      CHECK(linked.size() < nodes * (nodes - 1));
+    }
+    for (Host::Node to = 2; to <= nodes; ++to) CHECK(count(1, to, 900, 1000) >= 99);
+  }
+}
+
+TEST_CASE("aimed faults: a minority goes for good, but never with node 1") {
+  for (const int nodes : {2, 3, 4, 5}) {
+    const GuestKind kind(Testing::of<Single>(), "test");
+    const Scenario swarm = scenario_with(kind, R"("cluster": {"nodes": )" + std::to_string(nodes) +
+                                                   R"(}, "random_faults": {"window_ms": 100,
+        "crash": {"chance_percent": 100, "count": 4, "minority_gone_percent": 100}})");
+    for (std::uint64_t seed = 0; seed < 20; ++seed) {
+      std::set<std::string> gone;
+      for (const FaultEntry& crash : pinned(swarm, seed).faults)
+        if (!crash.restart_after_ms) gone.insert(crash.node);
+      CHECK(std::ssize(gone) == (nodes - 1) / 2);
+      CHECK(!gone.contains("node-1"));
+    }
+  }
+}
+
+TEST_CASE("aimed faults: a crash can wait for a snapshot") {
+  struct Compacts final : Single {
+    void on_request(Host& host, const RequestId& id, Text command) override {
+      if (++requests == 3) host.replace_log(std::vector<Text>{});
+      Single::on_request(host, id, command);
+    }
+    int requests = 0;
+  };
+  const GuestKind kind(Testing::of<Compacts>(), "test");
+  const auto faults_with = [&kind](const std::string& writes) {
+    const Scenario scenario = scenario_with(kind, R"("cluster": {"nodes": 1}, "faults": [
+        {"fault": "crash", "after": {"did": "snapshot"}, "node": "actor", "restart_after_ms": 1}],
+        "workload": {"writes": )" + writes + "}");
+    return Runner(kind).run(scenario, 0).faults;
+  };
+  CHECK(faults_with("2") == 0);
+  CHECK(faults_with("3") == 1);
+}
+
+}  // namespace aimed_faults_test
