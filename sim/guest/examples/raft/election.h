@@ -26,6 +26,9 @@ class Election {
   // ---- the voter
 
   void follow(Node leader) {
+    if (bug("following_clears_vote") && me_.log.vote() != 0)
+      me_.log.set_term_and_vote(me_.log.term(), 0);
+    if (bug("candidate_drops_tail") && ballot_) me_.log.truncate_after(me_.commit);
     me_.leader = leader;
     promised_until_ = me_.host.now() + kElectionTimeout;
     give_up();
@@ -49,7 +52,8 @@ class Election {
     if (bug("needs_longer_log_too") && ask.last.index < me_.log.last_index()) return;
     if (ask.ballot == Ballot::pre_vote)  // in the candidate's term, which may be ahead of ours
       return me_.host.send(candidate, encoded(Message{term, Vote{ask.ballot}}));
-    if (me_.log.vote() != 0 && me_.log.vote() != candidate) return;
+    const bool has_voted = me_.log.vote() > (bug("misses_vote_for_first_node") ? 1 : 0);
+    if (has_voted && me_.log.vote() != candidate) return;
     me_.log.set_term_and_vote(term, candidate);
     give_up();
     restart_timer();

@@ -31,7 +31,7 @@ class Follower {
       if (log_.has({entry.term, ++index})) continue;
       if (index <= log_.last_index()) {
         me_.host.reached("a conflicting tail is truncated");
-        log_.truncate_after(index - 1);
+        log_.truncate_after(bug("appends_behind_conflict") ? index : index - 1);
       }
       log_.append(entry);
     }
@@ -39,8 +39,9 @@ class Follower {
     // What follows `index` in this log has not been compared with the leader's.
     const Index checked = bug("commits_unchecked_tail") ? log_.last_index() : index;
     me_.commit = std::max(me_.commit, std::min({append.commit, checked, log_.last_index()}));
+    if (bug("commit_goes_back")) me_.commit = std::min(append.commit, me_.commit);
     if (bug("acks_unchecked_tail")) index = log_.last_index();
-    if (bug("acks_before_sync"))
+    if (bug("acks_before_sync") || (bug("acks_heartbeat_before_sync") && append.entries.empty()))
       return me_.send_before_sync(leader, Ack{append.stamp, true, index});
     if (bug("truncation_keeps_durable_index") && log_.durable_index() < index &&
         index <= was_durable)

@@ -23,6 +23,7 @@ class Log {
       snapshot_.config.voters = NodeSet::where([&](Node node) { return node == host.self(); });
     for (const std::string_view record : records)
       std::visit([this](auto&& change) { recover(change); }, decoded<Record>(record));
+    if (bug("restart_forgets_compaction")) snapshot_.last = {};
     if (bug("restart_takes_term_from_log")) standing_ = {last().term, 0};
     find_config(bug("restart_skips_new_config") ? snapshot_.last.index : last_index());
   }
@@ -87,7 +88,8 @@ class Log {
     Config config = bug("snapshot_has_newest_config") ? config_ : config_at(index);
     if (bug("snapshot_loses_config") && config_index_at(index) == 0)
       config = Config::of_founders(host_);
-    const Position last = position(index);
+    Position last = position(index);
+    if (bug("snapshot_takes_current_term")) last.term = term();
     slots_.erase(slots_.begin(), slots_.end() - static_cast<std::ptrdiff_t>(last_index() - index));
     rewrite({last, config, std::move(state)});
   }
@@ -95,6 +97,7 @@ class Log {
   // The leader's snapshot replaces the whole log.
   void install(Snapshot snapshot) {
     if (bug("install_keeps_config")) snapshot.config = config_;
+    if (bug("install_reverts_term")) standing_ = {snapshot.last.term, 0};
     slots_.clear();
     rewrite(std::move(snapshot));
     find_config(last_index());

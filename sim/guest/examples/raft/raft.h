@@ -73,6 +73,10 @@ class Raft final : public quorate::Replica {
       me_->send(log.vote(), Vote{Ballot::election});
       return true;
     }
+    if (bug("steps_down_after_failed_sync") && is_leader()) {
+      step_down();
+      return true;
+    }
     if (!bug("erases_failed_entry") || !is_leader()) return false;
     return leader_->erase_entries_after(appends);
   }
@@ -132,12 +136,14 @@ class Raft final : public quorate::Replica {
       if (ask->ballot == Ballot::pre_vote) return true;
     }
     if (bug("ignores_refused_pre_vote") && is<NewerTerm>(message) && !is_leader()) return false;
+    if (bug("leader_ignores_newer_term") && is<NewerTerm>(message) && is_leader()) return false;
     if (message.term > me_->log.term()) enter(message.term);
     return true;
   }
 
   void handle(Node from, const Message& message) {
     if (const auto* const append = std::get_if<Append>(&message.body)) {
+      if (bug("follows_only_its_vote") && me_->log.vote() != 0 && me_->log.vote() != from) return;
       if (!bug("refusal_is_no_contact") || me_->log.has(append->previous)) election_->follow(from);
       Follower(*me_).on(from, *append);
     } else if (const auto* const install = std::get_if<Install>(&message.body)) {

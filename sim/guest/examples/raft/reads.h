@@ -24,6 +24,9 @@ class Reads {
   void on(Node from, const AskReadIndex& ask) {
     if (bug("sole_voter_reads_at_once") && config().is_sole_voter(me_.self))
       return grant(from, ask.ticket);
+    if (bug("removed_leader_reads_alone") && !config().voters.has(me_.self) &&
+        config().voters.size() == 1)
+      return grant(from, ask.ticket);
     if (knows_commit() && (bug("reads_unconfirmed") || has_lease())) {
       me_.host.reached("a read is served under a lease");
       return grant(from, ask.ticket);
@@ -85,7 +88,7 @@ class Reads {
   }
 
   void grant(Node to, Ticket ticket) {
-    me_.send(to, ReadIndex{ticket, me_.commit});
+    me_.send(to, ReadIndex{ticket, bug("read_index_lags_commit") ? me_.applied : me_.commit});
     replication_.tell_when_committed(to, me_.commit);
   }
 

@@ -22,6 +22,8 @@ class Replication {
       peer = {.match = match, .sent = log_.last_index()};
     }
     propose({log_.term(), NewLeader{}});
+    if (bug("new_leader_reverts_config") && log_.config_index() > me_.commit)
+      propose({log_.term(), log_.config_at(me_.commit)});
   }
 
   void propose(const Entry& entry) {
@@ -38,6 +40,7 @@ class Replication {
   void on(Node from, const Ack& ack) {
     Peer& peer = peers_[from];
     if (bug("waits_for_lost_snapshot") && !ack.matches && peer.match < peer.snapshot_sent) return;
+    if (bug("ignores_refusal_at_zero") && ack.index == 0) return;
     if (ack.matches) {
       peer.match = std::max(peer.match, ack.index);
       peer.sent = std::max(peer.sent, peer.match);
@@ -99,7 +102,9 @@ class Replication {
     if (bug("commit_stops_at_old_term") && log_.position(me_.commit + 1).term != log_.term())
       return false;
     const Config& config = log_.config();
-    int holders = config.voters_in(NodeSet::where([&](Node node) { return match(node) >= index; }));
+    const NodeSet holding = NodeSet::where([&](Node node) { return match(node) >= index; });
+    int holders = config.voters_in(holding);
+    if (bug("learners_commit")) holders += (holding & config.learners).size();
     if (bug("removed_leader_counts_itself") && !config.voters.has(me_.self)) ++holders;
     if (bug("commits_with_half")) return 2 * holders >= config.voters.size();
     if (bug("learners_raise_quorum")) return 2 * holders > config.members().size();
@@ -113,6 +118,7 @@ class Replication {
     const Index compacted = log_.snapshot().last.index;
     if (peer.sent + (bug("snapshot_one_too_late") ? 1 : 0) < compacted) {
       peer.sent = peer.snapshot_sent = compacted;
+      if (bug("sent_snapshot_matches")) peer.match = compacted;
       return transmit(to, Install{stamp, log_.snapshot()});
     }
     Append append{stamp, log_.position(peer.sent), {}, me_.commit};

@@ -7,6 +7,7 @@
 
 #include <quorate/words.h>
 
+#include <algorithm>
 #include <map>
 #include <optional>
 #include <string>
@@ -37,6 +38,8 @@ class Service {
   }
 
   void on(const ReadIndex& read) {
+    if (bug("read_advances_commit"))
+      me_.commit = std::max(me_.commit, std::min(read.index, me_.log.last_index()));
     const auto request = requests_.find(read.ticket);
     if (request != requests_.end() && !request->second.read.empty())
       request->second.read_index = read.index;
@@ -81,6 +84,8 @@ class Service {
   bool try_to_answer(const Request& request) {
     if (request.read_index && (*request.read_index <= me_.applied || bug("reads_before_applied")))
       me_.registers.read(me_.host, request.read, request.id);
+    else if (bug("timeout_refuses_write") && me_.host.now() >= request.deadline)
+      me_.host.answer_elsewhere(request.id);
     else if (me_.host.now() >= request.deadline)
       me_.host.answer_unknown(request.id);
     else
