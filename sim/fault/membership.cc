@@ -15,9 +15,14 @@ std::optional<NodeId> one_of(NodeSet nodes, std::uint64_t bits) {
 
 }  // namespace
 
+// A voter that is down reports nothing, and one that restarts may have an older configuration.
+NodeSet Membership::possible_voters(const Voters& voters) const {
+  return voters.of_all | voters.of_any | ((added_ | removed_) & ~retired_);
+}
+
 bool Membership::has_majority(const Voters& voters, NodeSet lost, NodeSet removed) const {
   const NodeSet live = voters.of_all & ~(lost_ | lost | removed_ | removed);
-  const NodeSet dead = ((voters.of_all | voters.of_any | (added_ & ~retired_)) & lost_) | lost;
+  const NodeSet dead = (possible_voters(voters) & lost_) | lost;
   return std::popcount(live) > std::popcount(dead);
 }
 
@@ -48,7 +53,7 @@ void Membership::asked(const World& world, std::string_view action, NodeId subje
 bool Membership::lose(const World& world, NodeId node, bool is_damaged) {
   const Voters voters(world);
   const bool is_fixed = voters.of_any == 0 && world.settings().spares == 0 && removed_ == 0;
-  const bool may_vote = contains(voters.of_all | voters.of_any | added_, node);
+  const bool may_vote = contains(possible_voters(voters), node);
   if ((!is_fixed || is_damaged || has_damage_) && may_vote && !has_majority(voters, bit(node), 0))
     return false;
   lost_ |= bit(node);

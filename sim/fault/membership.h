@@ -2,8 +2,8 @@
 // and how many nodes the cluster can lose.
 //
 // It never learns whether an action has succeeded, so it assumes the worst: that every node it has
-// tried to remove is out if alive, and that every node it has tried to add is in if dead. The
-// budget is that the live voters are a majority even then.
+// tried to remove is out if alive, and that every node it has tried to add or remove is in if dead.
+// The budget is that the live voters are a majority even then.
 #pragma once
 
 #include <cstdint>
@@ -35,6 +35,7 @@ class Membership {
   bool is_within_budget() const { return is_within_budget_; }
 
  private:
+  NodeSet possible_voters(const Voters& voters) const;
   // If the nodes `lost` were lost as well, and the nodes `removed` removed.
   bool has_majority(const Voters& voters, NodeSet lost, NodeSet removed) const;
 

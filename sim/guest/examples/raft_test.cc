@@ -135,6 +135,18 @@ TEST_CASE("raft: a leader that a disk error halts while it removes itself comes 
   CHECK(starts == 3);
 }
 
+TEST_CASE("raft: a node is not lost for good while a voter may not know of its removal") {
+  Raft raft;
+  raft.write("gone.json", R"({"about": "Only the leader knows.", "cluster": {"nodes": 2},
+      "workload": {"writes": 1}, "faults": [
+      {"fault": "action", "name": "transfer", "node": "node-1", "subject": "node-2", "at_ms": 400},
+      {"fault": "crash", "node": "node-1", "at_ms": 600, "restart_after_ms": 100},
+      {"fault": "action", "name": "remove", "node": "node-2", "subject": "node-2", "at_ms": 601},
+      {"fault": "crash", "node": "node-2", "at_ms": 650}]})");
+  CHECK(raft.run("./raft replay gone.json --trace") == 0);
+  CHECK(raft.out.find("node-2 loses power, back in 1000 ms") != std::string::npos);
+}
+
 TEST_CASE("raft: a search names a command that fails with the mistake, and passes without it") {
   Raft raft;
   const nlohmann::json found = raft.json("mistakes --find --only snapshot_one_too_late").at(0);
