@@ -15,7 +15,7 @@ class AlwaysUnderstood : public Check {
   void on(const event::StrayAnswer& stray) const { violate("{}: {}", stray.node, stray.fault); }
 
   void on(const event::RequestEnded& ended) const {
-    if (!ended.answer.reply) return;
+    if (!ended.answer.reply || is_worth_retrying(*ended.answer.reply)) return;
     const std::string_view why = objection(ended.request, *ended.answer.reply);
     if (!why.empty())
       violate("{} does not understand {}: {}", ended.request.node, shown(text_of(ended.request)),

@@ -292,6 +292,15 @@ bool Clients::insists(const Place& request) const {
          !request.session.is_none() && !request.is_unknown_to_node;
 }
 
+// A refusal that comes at once is hardly ever false, and giving up then would waste the workload.
+bool Clients::gives_up(const Client& client, const Place& refused) const {
+  const Duration hop = longest_hop(world_->settings().network.delay);
+  return world_->choice().percent(settings_.workload->gives_up_percent, Purpose::client_gives_up,
+                                  client.number, 0) &&
+         refused.is_write() && !refused.may_have_happened && !client.writes_once_more &&
+         !is_cooperative() && world_->now() > client.tried_at + hop + hop;
+}
+
 void Clients::hear(Client& client, Place& request, const RespReply& reply) {
   Answer answer{outcome_of(reply, request), reply};
   request.is_sent = false;
@@ -304,7 +313,7 @@ void Clients::hear(Client& client, Place& request, const RespReply& reply) {
   if (answer.outcome == Outcome::ok) {
     client.script.learn(request, answer);
     client.pause = settings_.manners.pause;
-  } else if (is_worth_retrying(reply) && may_retry(request)) {
+  } else if (is_worth_retrying(reply) && may_retry(request) && !gives_up(client, request)) {
     client.is_leaving = true;
     client.is_sent_away = settings_.manners.follows_hints && answer.outcome == Outcome::error;
     // After more tries than there are nodes, the hints may go round in a circle.

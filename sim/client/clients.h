@@ -85,6 +85,7 @@ class Clients final : public ClientGroup {
   bool retries() const { return settings_.manners.retry != Retry::never; }
   bool may_retry(const Place& request) const;
   bool insists(const Place& request) const;
+  bool gives_up(const Client& client, const Place& refused) const;
   void wake(const Client& client, Duration after);
   void react(Client& client, const Happening& event);
   void woken(Client& client);

@@ -160,6 +160,29 @@ TEST_CASE("surroundings: a session's write must get an answer, which may be that
   CHECK(first_violation(stuck, keys) == "");
 }
 
+TEST_CASE("surroundings: a client that gives up shows that a refused write has happened") {
+  // It carries out each first try of a write, but says after 5 ms that it has not.
+  struct Denies final : Single {
+    void on_request(Host& host, const RequestId& id, Text command) override {
+      const std::uint64_t serial = split_once(command).serial;
+      if (serial == 0 || std::exchange(last, serial) == serial)
+        return Single::on_request(host, id, command);
+      registers.apply(command);
+      held = id;
+      host.wake_after(5ms);
+    }
+    void on_timer(Host& host) override { host.answer_elsewhere(held); }
+    std::uint64_t last = 0;
+    RequestId held;
+  };
+  Testing denies = Testing::of<Denies>();
+  denies.has_sessions = true;
+  const std::string keys = R"("cluster": {"nodes": 1},
+      "workload": {"writes": 10, "reads_percent": 50, "gives_up_percent": )";
+  CHECK(first_violation(denies, keys + "0}") == "");
+  CHECK(first_violation(denies, keys + "100}").starts_with("always_linearizable"));
+}
+
 TEST_CASE("surroundings: a node that has lost its state differs, but a witness does not") {
   static bool is_witness;
   struct Forgets final : Single {

@@ -130,6 +130,10 @@ Fields<WorkloadSpec> connection_keys() {
             {"percentage of seeds in which client 2 asks only while two nodes claim to lead: it "
              "writes at the newer leader, and then reads at the older one",
              kCalledCode}),
+      field("gives_up_percent", &WorkloadSpec::gives_up_percent, percent(),
+            {"percentage of clients that do not retry a write which a node has held for a while "
+             "and then sent elsewhere; a retry would hide that it has happened after all",
+             kCalledCode}),
       field("half_close_percent", &WorkloadSpec::half_close_percent, percent(),
             {"how often a client shuts its sending side after it has sent; it reads the answers "
              "and then connects again",

@@ -116,6 +116,7 @@ struct WorkloadSpec {
   std::int64_t setnx_percent = 0;
   std::int64_t hang_up_percent = 0;
   std::int64_t visit_every_ms = 0;
+  std::int64_t gives_up_percent = 0;
   friend bool operator==(const WorkloadSpec&, const WorkloadSpec&) = default;
 };
 
