@@ -15,7 +15,6 @@ namespace quorate::sim {
 // The nodes on which `value` is durable, if they are less than half of the voters. Nothing if no
 // disk has it even unsynced: then it may be stored in another form.
 inline std::optional<NodeSet> minority_that_holds(const World& world, std::string_view value) {
-  if (value.empty()) return {};
   NodeSet durable = 0;
   bool is_stored = false;
   for (std::uint32_t n = 1; n <= world.node_count(); ++n) {

@@ -118,6 +118,44 @@ TEST_CASE("aimed faults: a minority goes for good, but never with node 1") {
   }
 }
 
+TEST_CASE("aimed faults: a write is stranded when the snapshots of a majority leave it out") {
+  static bool forgets;
+  // All store the write at once, apply it after 5 ms, and followers take a snapshot after 10.
+  struct Compacts final : Single {
+    void on_request(Host& host, const RequestId& id, Text command) override {
+      if (self != 1) return Single::on_request(host, id, command);
+      asker = id;
+      host.send_others(command);
+      on_message(host, self, command);
+    }
+    void on_message(Host& host, Node /*from*/, Text command) override {
+      host.append(write = command);
+      host.wake_after(5ms);
+    }
+    void on_timer(Host& host) override {
+      if (write.empty()) {
+        const std::string snapshot = forgets ? "nothing" : registers.save();
+        if (self != 1) host.replace_log(std::vector<Text>{snapshot});
+        return;
+      }
+      registers.apply(host, ++done, std::exchange(write, {}), std::exchange(asker, {}));
+      host.wake_after(5ms);
+    }
+    std::string write;
+    RequestId asker;
+    std::uint64_t done = 0;
+  };
+  const GuestKind kind(Testing::of<Compacts>(), "test");
+  const Scenario scenario = scenario_with(kind, R"("workload": {"operations": [
+      {"at_ms": 50, "op": "set", "key": "k", "value": "precious", "node": "node-1"}]},
+      "faults": [{"fault": "strand", "at_ms": 0, "for_ms": 10},
+                 {"fault": "clock_step", "at_ms": 100, "node": "node-1", "by_us": 1}])");
+  forgets = false;
+  CHECK(Runner(kind).run(scenario, 0).faults == 1);
+  forgets = true;
+  CHECK(Runner(kind).run(scenario, 0).faults == 2);
+}
+
 TEST_CASE("aimed faults: a crash can wait for a snapshot") {
   struct Compacts final : Single {
     void on_request(Host& host, const RequestId& id, Text command) override {

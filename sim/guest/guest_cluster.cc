@@ -70,6 +70,7 @@ Checker& GuestCluster::begin(const RunContext& run) {
   }
   code_.assign(run.world->node_count(), nullptr);
   thrown_.assign(run.plan->clients, 0);
+  serials_.clear();
   reached_.clear();
   before_exit_.reset();
   reactions_ = {};
@@ -357,13 +358,25 @@ void GuestCluster::check_invariant() {
 void GuestCluster::applied(NodeId node, std::uint64_t index, std::string_view command) {
   if (is_recorded() && !is_ending_)
     note(node, "has carried out command " + std::to_string(index) + ": " + shown(command));
-  const std::string_view request = split_once(command).command;
-  if (index > checker().committed().value() && !is_ending_ &&
-      (request.starts_with("SET ") || request.starts_with("CAS ")))
-    run().world->triggers().confirm(request.substr(request.rfind(' ') + 1));
+  if (index > checker().committed().value() && !is_ending_) confirm(command);
   // The model of a workload knows its requests without their sessions.
   const bool strips = testing_.workload && testing_.has_sessions;
-  checker().carried_out(node, index, strips ? request : command);
+  checker().carried_out(node, index, strips ? split_once(command).command : command);
+}
+
+// For the fault `strand`. The command has been applied for the first time with its index.
+void GuestCluster::confirm(std::string_view command) {
+  const OnceRequest once = split_once(command);
+  if (once.client != 0) {
+    if (once.serial <= serials_[once.client]) return;  // a retry, which has no effect
+    serials_[once.client] = once.serial;
+  }
+  const std::string_view verb = once.command.substr(0, once.command.find(' '));
+  const std::string_view value = once.command.substr(once.command.rfind(' ') + 1);
+  Triggers& triggers = run().world->triggers();
+  if (verb == "SET" || verb == "CAS") triggers.confirm(value);
+  if (verb == "SET") triggers.set_newest(value);
+  if (verb == "CAS" || verb == "DEL") triggers.set_newest({});
 }
 
 // A situation that comes often would draw all the faults that wait for a rare one.

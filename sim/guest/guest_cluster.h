@@ -69,6 +69,7 @@ class GuestCluster final : public BlackBoxCluster, private Witness {
   void leave();
   void check_invariant();
   void check_storm(NodeId node);
+  void confirm(std::string_view command);
 
   // Witness
   void call_begins(NodeId node, const char* call, std::uint32_t from,
@@ -93,8 +94,9 @@ class GuestCluster final : public BlackBoxCluster, private Witness {
   ClockSpeed speed_;
   ReplicaDamage damage_;
   PerNode<Member> members_;
-  std::vector<const Inspectable*> code_;  // by node - 1; null: down
-  std::vector<std::uint64_t> thrown_;     // by client: dice for the workload so far
+  std::vector<const Inspectable*> code_;            // by node - 1; null: down
+  std::vector<std::uint64_t> thrown_;               // by client: dice for the workload so far
+  std::map<std::uint64_t, std::uint64_t> serials_;  // by session: the last that was applied
   std::map<std::string, std::uint64_t> reached_;
   std::optional<Coverage> before_exit_;
   NodeId called_;  // the node whose call is under way

@@ -1,5 +1,6 @@
 #include "sim/world/servers.h"
 
+#include <algorithm>
 #include <cstring>
 #include <utility>
 
@@ -37,9 +38,11 @@ void Servers::stored(World& world, NodeId node, Moment did, ByteSpan /*bytes*/) 
 
 Servers::Copy Servers::holds(const World& world, NodeId node, std::string_view bytes) const {
   const SimDisk& disk = world.disk(node);
-  if (disk.file.empty()) return Copy::none;
+  const ByteCount from = bytes == world.triggers().newest() ? disk.dropped : ByteCount();
+  const ByteSpan searched = ByteSpan(disk.file).subspan(std::min(from, disk.size()).value());
+  if (searched.empty()) return Copy::none;
   const auto* const found = static_cast<const Byte*>(
-      ::memmem(disk.file.data(), disk.file.size(), bytes.data(), bytes.size()));
+      ::memmem(searched.data(), searched.size(), bytes.data(), bytes.size()));
   if (found == nullptr) return Copy::none;
   return found + bytes.size() <= disk.file.data() + disk.durable.value() ? Copy::durable
                                                                          : Copy::unsynced;

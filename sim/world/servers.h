@@ -58,7 +58,7 @@ class Servers {
   virtual void cut(NodeId /*a*/, NodeId /*b*/) {}
 
   // For a kind with kWatchedDisks: whether these bytes are anywhere on the node's disk. What it
-  // has dropped counts, too, since a snapshot may stand for it.
+  // has dropped counts, too, since a snapshot may stand for it; but not for Triggers::newest().
   virtual Copy holds(const World& world, NodeId node, std::string_view bytes) const;
 
   // For a kind with kActions. The node is up and not paused, and this is a turn of it.

@@ -97,6 +97,7 @@ Status SimEnv::cut(ByteCount size) {
 void SimEnv::drop(ByteCount before) {
   observer_.dropped(id_, std::max(before, node_.disk.dropped));
   node_.disk.drop(before);
+  world_.triggers_.confirm(world_.triggers_.newest());
 }
 
 void SimEnv::start_sync() {

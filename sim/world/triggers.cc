@@ -10,6 +10,7 @@ void Triggers::reset(const Choice& choice) {
   holds_.clear();
   watches_.clear();
   confirmed_.clear();
+  newest_.clear();
   fired_.clear();
 }
 

@@ -81,10 +81,14 @@ class Triggers {
   [[gnu::cold, gnu::noinline]] bool moment(NodeId node, Moment did, Lsn first, Lsn last);
   // A node has applied a write of that value, or a client has heard of its success.
   void confirm(std::string_view value) {
-    if (watches_.empty()) return;
+    if (watches_.empty() || value.empty()) return;
     if (confirmed_.empty()) fired_.push_back(watches_.front().what);
     confirmed_.emplace_back(value);
   }
+  // The value that the state machine holds last, and which every later snapshot must therefore
+  // have; empty: it is not known. It is confirmed again whenever a node drops a part of its file.
+  void set_newest(std::string_view value) { newest_ = value; }
+  const std::string& newest() const { return newest_; }
   // The values for which a watch has gone off. The caller clears it.
   std::vector<std::string>& confirmed() { return confirmed_; }
   // A message has been written, and its arrival is not scheduled yet. Holds up the link if a hold
@@ -105,6 +109,7 @@ class Triggers {
   std::vector<ArmedHold> holds_;
   std::vector<ArmedWatch> watches_;
   std::vector<std::string> confirmed_;
+  std::string newest_;
   std::vector<std::uint32_t> fired_;
   std::vector<NodeId> actors_;  // by `what`
 };

@@ -13,7 +13,7 @@ struct Bug {
   std::string_view report;  // after https://github.com/
 };
 
-// sim/docs/figures.md speaks of odd and even rows, so new rows go at the end.
+// sim/docs/figures.md speaks of the last 20 rows, so new rows go elsewhere.
 // clang-format off
 inline constexpr Bug kBugs[] = {
   // elections
@@ -273,7 +273,7 @@ inline constexpr Bug kBugs[] = {
   {"ignores_failed_append",
    "A follower goes on after its disk has refused entries, which leaves a gap in its stored log.",
    "canonical/raft/pull/466"},
-  // held out: the swarm has not been tuned on these
+  // the last batch that was written without a look at the swarm
   {"following_clears_vote",
    "A node forgets its vote when it hears from the leader of the same term.",
    "camunda/camunda/issues/5356"},
