@@ -3,6 +3,7 @@
 #include <sys/resource.h>
 
 #include <algorithm>
+#include <memory>
 #include <span>
 #include <utility>
 
@@ -26,10 +27,11 @@ reports::MistakeResult described(const KnownMistake& mistake) {
   return result;
 }
 
+// It stays small, and so holds no kind: a large heap is not restored between runs, and each run
+// would then cost a new process.
 struct Wanted {
   KnownMistake mistake;
-  std::unique_ptr<NodeKind> kind;  // with that mistake
-  std::vector<Scenario> scenarios;
+  std::shared_ptr<const std::vector<Scenario>> scenarios;
 };
 
 // What came of one search: one mistake, from one starting seed.
@@ -59,12 +61,13 @@ std::uint64_t processor_us_with_workers() {
   return static_cast<std::uint64_t>(us);
 }
 
-Search search(const Wanted& wanted, std::uint64_t first_seed, std::uint64_t max_seeds,
-              const Jobs& jobs) {
+Search search(const NodeKind& sound, const Wanted& wanted, std::uint64_t first_seed,
+              std::uint64_t max_seeds, const Jobs& jobs) {
+  const std::unique_ptr<NodeKind> kind = sound.with_mistake(wanted.mistake.name);
   const std::uint64_t began_us = processor_us_with_workers();
-  const std::size_t runs_per_seed = wanted.scenarios.size();
+  const std::size_t runs_per_seed = wanted.scenarios->size();
   const auto order = [&](std::size_t nth) {
-    return RunOrder{wanted.scenarios[nth % runs_per_seed], first_seed + nth / runs_per_seed};
+    return RunOrder{(*wanted.scenarios)[nth % runs_per_seed], first_seed + nth / runs_per_seed};
   };
   Search result;
   const auto take = [&](std::size_t nth, const RunResult& outcome) {
@@ -76,7 +79,7 @@ Search search(const Wanted& wanted, std::uint64_t first_seed, std::uint64_t max_
     result.sentence = outcome.violated->sentence;
     return false;
   };
-  run_all(*wanted.kind, max_seeds * runs_per_seed, order, jobs, take);
+  run_all(*kind, max_seeds * runs_per_seed, order, jobs, take);
   result.is_done = result.seeds || !jobs.is_interrupted();
   result.us = processor_us_with_workers() - began_us;
   return result;
@@ -113,15 +116,18 @@ void gather(std::span<const Search> searches, const NodeKind& kind,
 
 std::vector<Wanted> wanted_in(const NodeKind& kind, const std::optional<Scenario>& given,
                               const FindOptions& options) {
+  using Scenarios = const std::vector<Scenario>;
+  std::shared_ptr<Scenarios> usual = given ? std::make_shared<Scenarios>(1, *given) : nullptr;
   std::vector<Wanted> wanted;
   for (const KnownMistake& mistake : kind.known_mistakes()) {
     const bool can_show = !given || mistake.profile == kind.profile_name(*given);
     const bool is_asked_for = std::ranges::count(options.only, mistake.name) > 0;
     if (!(options.only.empty() ? can_show : is_asked_for)) continue;
-    std::unique_ptr<NodeKind> mistaken = kind.with_mistake(mistake.name);
-    const std::optional<Scenario> scenario = given ? given : mistaken->swarm_for_mistake();
-    wanted.push_back({mistake, std::move(mistaken),
-                      scenario ? std::vector{*scenario} : default_scenarios(kind)});
+    const std::unique_ptr<NodeKind> mistaken = kind.with_mistake(mistake.name);
+    const std::optional<Scenario> own = given ? std::nullopt : mistaken->swarm_for_mistake();
+    if (!own && !usual) usual = std::make_shared<Scenarios>(default_scenarios(kind));
+    wanted.push_back(
+        {mistake, own ? std::make_shared<Scenarios>(1, *own) : usual});
   }
   return wanted;
 }
@@ -134,7 +140,7 @@ std::vector<Search> search_all(const NodeKind& kind, const std::vector<Wanted>& 
   const Jobs jobs{options.jobs, options.interrupted};
   std::vector<Search> searches(wanted.size() * options.starts);
   const auto search_nth = [&](std::uint64_t nth) {
-    return search(wanted[nth / options.starts],
+    return search(kind, wanted[nth / options.starts],
                   start_seed(options.first_seed, nth % options.starts), options.max_seeds,
                   kind.is_trusted() ? Jobs() : jobs);
   };
@@ -195,9 +201,9 @@ reports::MistakesResult find_mistakes(const NodeKind& kind, const std::optional<
   result.seconds = static_cast<decltype(result.seconds)>(wall_us() - began) / 1'000'000;
   std::vector<std::string> named;
   for (std::size_t m = 0; m < wanted.size(); ++m) {
-    gather(std::span(searches).subspan(m * options.starts, options.starts), *wanted[m].kind,
+    gather(std::span(searches).subspan(m * options.starts, options.starts), *kind.with_mistake(wanted[m].mistake.name),
            result.mistakes.emplace_back(described(wanted[m].mistake)));
-    for (const Scenario& scenario : wanted[m].scenarios)
+    for (const Scenario& scenario : *wanted[m].scenarios)
       if (std::ranges::count(named, scenario.file) == 0) named.push_back(scenario.file);
   }
   for (const std::string& file : named)
