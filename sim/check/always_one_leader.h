@@ -16,6 +16,7 @@ class AlwaysOneLeader : public Check {
                                 "no two nodes lead in one generation (term)"};
 
   void on(const event::TurnOver& turn) {
+    synced_[turn.node] = world().disk(turn.node).durable;
     const Generation term = world().leads(turn.node);
     if (term.is_none() || std::exchange(claimed_[turn.node], term) == term) return;
     const Claim claim{turn.node, world().disk(turn.node).size()};
@@ -26,9 +27,8 @@ class AlwaysOneLeader : public Check {
 
   void on(const event::NodeDown& down) {
     claimed_ = {};
-    const ByteCount durable = world().disk(down.node).durable;
     std::erase_if(claims_, [&](const auto& of) {
-      return of.second.node == down.node && of.second.written > durable;
+      return of.second.node == down.node && of.second.written > synced_[down.node];
     });
   }
 
@@ -38,6 +38,8 @@ class AlwaysOneLeader : public Check {
     ByteCount written;  // the size of its file
   };
   std::map<Generation, Claim> claims_;
+  // At its last turn. What is left of the file after a crash may be longer, but have holes.
+  PerNode<ByteCount> synced_{};
   PerNode<Generation> claimed_{};  // its last claim, which need not be looked up again
 };
 

@@ -212,6 +212,31 @@ TEST_CASE("surroundings: a node that has lost its state differs, but a witness d
         1);
 }
 
+TEST_CASE("surroundings: a claim to lead is forgotten if it was not synced, whatever is left") {
+  // Node 1 leads until its first crash, which comes before its sync. Node 2 leads from 20 ms on.
+  static bool has_led;
+  struct Claims final : Single {
+    void start(Host& host, std::span<const Text> /*records*/) override {
+      self = host.self();
+      is_leader = self == 1 && !std::exchange(has_led, true);
+      if (is_leader) host.append("term 1");
+      if (self == 2) host.wake_after(20ms);
+    }
+    void on_timer(Host& /*host*/) override { is_leader = true; }
+    std::uint64_t leads() const override { return is_leader ? 1 : 0; }
+    bool is_leader = false;
+  };
+  const auto with_crash_at = [](const std::string& ms) {
+    has_led = false;
+    return first_violation(Testing::of<Claims>(), R"("disk": {"sync": 5000}, "faults": [
+        {"fault": "cut", "node": "node-1", "at_ms": 30},
+        {"fault": "crash", "node": "node-1", "survives_percent": 100, "restart_after_ms": 1,
+         "at_ms": )" + ms + "}]");
+  };
+  CHECK(with_crash_at("2") == "");
+  CHECK(with_crash_at("9").starts_with("always_one_leader"));
+}
+
 TEST_CASE("surroundings: clients that stay leave a node that sends them elsewhere") {
   CHECK(first_violation(Testing::of<Single>(), R"("recover_within_ms": 100,
     "workload": {"clients": 4, "writes": 20, "stays_percent": 100})",
