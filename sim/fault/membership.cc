@@ -54,7 +54,10 @@ bool Membership::lose(const World& world, NodeId node, bool is_damaged) {
   const Voters voters(world);
   const bool is_fixed = voters.of_any == 0 && world.settings().spares == 0 && removed_ == 0;
   const bool may_vote = contains(possible_voters(voters), node);
-  if ((!is_fixed || is_damaged || has_damage_) && may_vote && !has_majority(voters, bit(node), 0))
+  // If its promotion was abandoned, a learner can refuse the vote that a candidate with that entry
+  // needs, and yet not stand itself.
+  const NodeSet lost = bit(node) | (added_ & ~retired_ & ~removed_ & ~voters.current());
+  if ((!is_fixed || is_damaged || has_damage_) && may_vote && !has_majority(voters, lost, 0))
     return false;
   lost_ |= bit(node);
   has_damage_ = has_damage_ || is_damaged;

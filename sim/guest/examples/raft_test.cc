@@ -147,6 +147,16 @@ TEST_CASE("raft: a node is not lost for good while a voter may not know of its r
   CHECK(raft.out.find("node-2 loses power, back in 1000 ms") != std::string::npos);
 }
 
+TEST_CASE("raft: a voter is not lost for good while a promotion may have been abandoned") {
+  Raft raft;
+  raft.write("add.json", R"({"about": "A learner.", "cluster": {"nodes": 4, "spares": 1},
+      "workload": {"writes": 1}, "faults": [
+      {"fault": "action", "name": "add", "node": "leader", "subject": "node-4", "at_ms": 500},
+      {"fault": "crash", "node": "node-2", "at_ms": 600}]})");
+  CHECK(raft.run("./raft replay add.json --trace") == 0);
+  CHECK(raft.out.find("node-2 loses power, back in 1000 ms") != std::string::npos);
+}
+
 TEST_CASE("raft: a search names a command that fails with the mistake, and passes without it") {
   Raft raft;
   const nlohmann::json found = raft.json("mistakes --find --only snapshot_one_too_late").at(0);
