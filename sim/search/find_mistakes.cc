@@ -201,7 +201,8 @@ reports::MistakesResult find_mistakes(const NodeKind& kind, const std::optional<
   result.seconds = static_cast<decltype(result.seconds)>(wall_us() - began) / 1'000'000;
   std::vector<std::string> named;
   for (std::size_t m = 0; m < wanted.size(); ++m) {
-    gather(std::span(searches).subspan(m * options.starts, options.starts), *kind.with_mistake(wanted[m].mistake.name),
+    gather(std::span(searches).subspan(m * options.starts, options.starts),
+           *kind.with_mistake(wanted[m].mistake.name),
            result.mistakes.emplace_back(described(wanted[m].mistake)));
     for (const Scenario& scenario : *wanted[m].scenarios)
       if (std::ranges::count(named, scenario.file) == 0) named.push_back(scenario.file);

@@ -141,7 +141,8 @@ void less_work(const NodeKind&, const Scenario& from, const Attempt& attempt) {
         &WorkloadSpec::tests_old_leader_percent, &WorkloadSpec::half_close_percent,
         &WorkloadSpec::setnx_percent, &WorkloadSpec::hang_up_percent, &WorkloadSpec::visit_every_ms,
         &WorkloadSpec::repeats_percent, &WorkloadSpec::varied_lengths_percent,
-        &WorkloadSpec::records_percent, &WorkloadSpec::limits_percent, &WorkloadSpec::gives_up_percent})
+        &WorkloadSpec::records_percent, &WorkloadSpec::limits_percent,
+        &WorkloadSpec::gives_up_percent})
     changed.with([member](Scenario& copy) { copy.workload.*member = 0; });
   for (const std::int64_t bytes : lower(work.key_bytes.max, 0))
     changed.with([bytes](Scenario& copy) { copy.workload.key_bytes = {bytes, bytes}; });
