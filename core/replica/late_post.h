@@ -68,7 +68,7 @@ class LatePost {
   }
 
   // Mostly soon, now and then much later.
-  void post(Time now, Duration longest, Message message) {
+  void post(Time now, Duration longest, Message&& message) {
     const std::uint64_t most = static_cast<std::uint64_t>(longest.us()) >> draw(10);
     const auto delay = static_cast<std::int64_t>(draw(most + 1));
     waiting_.try_emplace({now + microseconds(delay), drawn_}, std::move(message));
