@@ -286,7 +286,7 @@ bool Clients::may_retry(const Place& request) const {
 }
 
 // A session's write that is never answered must not be hidden by the success of the next one. But a
-// node may say for good that it can't tell, as when it has dropped the session.
+// node that has dropped the session may answer every retry with TIMEOUT.
 bool Clients::insists(const Place& request) const {
   return must_recover_ && settings_.manners.grows_patient && request.is_write() &&
          !request.session.is_none() && !request.is_unknown_to_node;

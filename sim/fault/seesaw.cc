@@ -41,7 +41,7 @@ std::uint32_t Seesaw::draw(const World& world, std::uint64_t bound) {
 
 void Seesaw::saw_cue(World& world) {
   if (--cues_left_ > 0) return world.triggers().arm(cue_);
-  // Each order of magnitude alike, up to an eighth of the longest stay.
+  // Each order of magnitude is equally likely, up to an eighth of the longest stay.
   const auto longest = static_cast<std::uint64_t>(longest_stay_.us()) >> (3 + draw(world, 7));
   const Duration wait = microseconds(happens(world, kAtOnce) ? 0 : draw(world, longest + 1));
   tip_by(world, world.now() + wait);

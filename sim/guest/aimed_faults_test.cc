@@ -102,7 +102,7 @@ TEST_CASE("aimed faults: a seesaw keeps some nodes apart, restarts others, and e
   }
 }
 
-TEST_CASE("aimed faults: a minority goes for good, but never with node 1") {
+TEST_CASE("aimed faults: a minority crashes permanently, but never node 1") {
   for (const int nodes : {2, 3, 4, 5}) {
     const GuestKind kind(Testing::of<Single>(), "test");
     const Scenario swarm = scenario_with(kind, R"("cluster": {"nodes": )" + std::to_string(nodes) +

@@ -162,8 +162,8 @@ Fields<RandomFault> random_keys_of(const FaultRow& kind) {
                kElectedLeader}));
   if (kind.kind == FaultKind::crash)
     table.add(field("minority_gone_percent", &RandomFault::minority_gone_percent, whole(0, 100),
-                    {"how often the first crashes take as many nodes down for good as leaves a "
-                     "majority; never node-1, which may be a fixed leader",
+                    {"how often the first (nodes - 1) / 2 crashes are permanent, so that only a "
+                     "majority is left; they spare node-1, which may be a fixed leader",
                      kElectedLeader}));
   if (kind.kind != FaultKind::inject_ack && !kind.needs_cause)
     table.add(field("after", &RandomFault::after, some_of<Moment>(),

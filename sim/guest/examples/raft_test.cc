@@ -135,7 +135,7 @@ TEST_CASE("raft: a leader that a disk error halts while it removes itself comes 
   CHECK(starts == 3);
 }
 
-TEST_CASE("raft: a node is not lost for good while a voter may not know of its removal") {
+TEST_CASE("raft: a crashed node restarts while a voter may not know of its removal") {
   Raft raft;
   raft.write("gone.json", R"({"about": "Only the leader knows.", "cluster": {"nodes": 2},
       "workload": {"writes": 1}, "faults": [
@@ -147,7 +147,7 @@ TEST_CASE("raft: a node is not lost for good while a voter may not know of its r
   CHECK(raft.out.find("node-2 loses power, back in 1000 ms") != std::string::npos);
 }
 
-TEST_CASE("raft: a voter is not lost for good while a promotion may have been abandoned") {
+TEST_CASE("raft: a crashed voter restarts while a promotion may have been abandoned") {
   Raft raft;
   raft.write("add.json", R"({"about": "A learner.", "cluster": {"nodes": 4, "spares": 1},
       "workload": {"writes": 1}, "faults": [

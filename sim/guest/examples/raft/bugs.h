@@ -271,7 +271,7 @@ inline constexpr Bug kBugs[] = {
    "A node grants a vote although its disk has refused to store it.",
    "sofastack/sofa-jraft/commit/9f6f5dc2"},
   {"ignores_failed_append",
-   "A follower goes on after its disk has refused entries, which leaves a gap in its stored log.",
+   "A follower continues after its disk has refused entries, so its stored log has a gap.",
    "canonical/raft/pull/466"},
   // the last batch that was written without a look at the swarm
   {"following_clears_vote",
