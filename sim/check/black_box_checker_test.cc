@@ -46,10 +46,10 @@ struct Trial : SilentNodes {
     return *this;
   }
   // The faults were over at 10 ms, and the cluster has a second to recover.
-  Next settle(std::int64_t ms) {
+  Next settle(std::int64_t ms, bool may_read = false) {
     at(milliseconds(ms));
     return checker.settle(
-        {0, true, true, Time() + milliseconds(10), world.now(), milliseconds(1000)});
+        {0, true, true, may_read, Time() + milliseconds(10), world.now(), milliseconds(1000)});
   }
   std::string verdict() const { return checker.verdict().violated().value_or(Violated()).check; }
   std::string sentence() const { return checker.verdict().violated().value().sentence; }
@@ -91,6 +91,20 @@ TEST_CASE("black box: a write that fails shows an outage only if it began after 
   };
   CHECK(verdict_after(1010) == "");
   CHECK(verdict_after(1011) == "eventually_serves");
+}
+
+TEST_CASE("black box: reads must succeed again, too, and without the help of a write") {
+  Trial served;
+  CHECK(served.settle(10, true) == Next::read);
+  served.ask(OperationKind::get).end(Outcome::ok, RespReply{RespKind::nil});
+  CHECK(served.settle(20, true) == Next::write);
+
+  Trial stuck;
+  stuck.ask(OperationKind::get).at(milliseconds(1011)).end(Outcome::lost, {});
+  stuck.ask(OperationKind::set, "a").end(Outcome::ok, RespReply{RespKind::simple, "OK"});
+  CHECK(stuck.settle(1020, true) == Next::read);
+  stuck.ask(OperationKind::get).end(Outcome::lost, {});
+  CHECK(stuck.sentence().starts_with("no read succeeds for 1000 ms after the last fault"));
 }
 
 TEST_CASE("black box: nodes that differ get writes ever more rarely, then rest, then a verdict") {

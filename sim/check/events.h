@@ -44,11 +44,12 @@ struct RequestEnded {  // at its client
 // Told after each step once the clients are done and the faults are over. The run ends unless a
 // check asks for more.
 struct Settling {
-  enum class Next : std::uint8_t { end, wait, write };
+  enum class Next : std::uint8_t { end, wait, write, read };
 
   NodeSet gone;  // down for good
   bool had_faults;
-  bool may_write;  // clients can be asked for another write, and it is owed success
+  bool may_write;         // clients can be asked for another write, and it is owed success
+  bool may_read = false;  // likewise
   Time faults_over_at;
   Time since;  // that, or when the clients were done, whichever is later
   Duration within;

@@ -1,7 +1,9 @@
-// Measures how long writes go without a success once the faults are over, while clients are still
-// at work and after that: a client writes on until its last write, after the last fault, succeeds.
+// Measures how long writes go without a success once the faults are over, and likewise reads. That
+// is while clients are still at work, and after that: a client reads until a read that began after
+// the last fault succeeds, and then does the same with writes. The read comes first, since a write
+// may repair what holds up reads, and hides a value that was lost.
 //
-// Only a write that is tried after the deadline shows that the cluster has missed it. An earlier
+// Only a request that is tried after the deadline shows that the cluster has missed it. An earlier
 // one may have been lost just before the cluster recovered.
 #pragma once
 
@@ -15,33 +17,35 @@ namespace quorate::sim {
 class EventuallyServes : public Check {
  public:
   static constexpr About kAbout{"eventually_serves", "L2", kAnyLeader,
-                                "a change succeeds again when the faults are over"};
+                                "changes and reads succeed again when the faults are over"};
 
   void on(const event::RequestBegan& began) {
-    if (!began.request.is_write()) return;
-    count_time();
-    ++open_;
+    if (Service* const service = service_of(began.request)) ++service->open;
   }
 
   void on(const event::RequestSent& sent) {
-    if (!sent.request.is_write()) return;
-    count_time();
-    if (now() >= outage_.overdue_at && ++outage_.late_tries > kMostLateTries) report();
+    Service* const service = service_of(sent.request);
+    if (service == nullptr || now() < service->outage.overdue_at) return;
+    if (++service->outage.late_tries > kMostLateTries) report(*service);
   }
 
   void on(const event::RequestEnded& ended) {
-    if (!ended.request.is_write() || !ended.request.has_begun) return;
-    count_time();
-    --open_;
-    has_last_failed_ = ended.answer.outcome != Outcome::ok;
-    if (!has_last_failed_)
-      outage_ = {};
-    else if (ended.request.began_at >= outage_.overdue_at)
-      report();
+    Service* const service = ended.request.has_begun ? service_of(ended.request) : nullptr;
+    if (service == nullptr) return;
+    --service->open;
+    service->has_last_failed = ended.answer.outcome != Outcome::ok;
+    if (!service->has_last_failed) {
+      service->outage = {};
+      service->served_at = std::max(service->served_at, ended.request.began_at);
+    } else if (ended.request.began_at >= service->outage.overdue_at) {
+      report(*service);
+    }
   }
 
   void on(const event::Settling& settling) const {
-    if (settling.may_write && (has_last_failed_ || evidence().written_at < settling.faults_over_at))
+    if (settling.may_read && !reads_.works_since(settling.faults_over_at))
+      settling.next = event::Settling::Next::read;
+    else if (settling.may_write && !writes_.works_since(settling.faults_over_at))
       settling.next = event::Settling::Next::write;
   }
 
@@ -54,36 +58,54 @@ class EventuallyServes : public Check {
     Time overdue_at = Time::never();
     std::uint64_t late_tries = 0;
   };
+  // One kind of request.
+  struct Service {
+    const char* noun = "";
+    Outage outage = {};  // since the last fault or the last success, whichever is later
+    Time deadline = Time::never();
+    Time counted_to = {};
+    Time served_at{-1};  // when the newest request began that has succeeded
+    std::uint64_t open = 0;
+    bool has_last_failed = false;
 
-  // A pause between two writes counts in full only if it is short: rare writes say little about it.
-  void count_time() {
-    const Time deadline = evidence().must_succeed_from;
-    const Duration within = evidence().recover_within;
-    if (std::exchange(deadline_, deadline) != deadline) outage_ = {};  // there was another fault
-    const Time counted_to = std::exchange(counted_to_, now());
-    if (deadline == Time::never() || now() + within <= deadline) return;
-    const Duration passed = std::min(now() - counted_to, now() + within - deadline);
-    const Duration most = open_ > 0 ? passed : microseconds(within.us() / 4);
-    outage_.length = outage_.length + std::min(passed, most);
-    if (outage_.length > within) outage_.overdue_at = std::min(outage_.overdue_at, now());
+    bool works_since(Time time) const { return !has_last_failed && served_at >= time; }
+  };
+
+  // With its outage brought up to date. Null for a read at one given node, which need not serve it.
+  Service* service_of(const Request& request) {
+    if (!request.is_write() && !request.pinned.is_none()) return nullptr;
+    Service& service = request.is_write() ? writes_ : reads_;
+    count_time(service);
+    return &service;
   }
 
-  void report() const {
+  // A pause between two requests counts in full only if it is short: rare ones say little about it.
+  void count_time(Service& service) const {
+    const Time deadline = evidence().must_succeed_from;
+    const Duration within = evidence().recover_within;
+    Outage& outage = service.outage;
+    if (std::exchange(service.deadline, deadline) != deadline) outage = {};  // another fault
+    const Time counted_to = std::exchange(service.counted_to, now());
+    if (deadline == Time::never() || now() + within <= deadline) return;
+    const Duration passed = std::min(now() - counted_to, now() + within - deadline);
+    const Duration most = service.open > 0 ? passed : microseconds(within.us() / 4);
+    outage.length = outage.length + std::min(passed, most);
+    if (outage.length > within) outage.overdue_at = std::min(outage.overdue_at, now());
+  }
+
+  void report(const Service& service) const {
     const std::vector<NodeId>& all = evidence().nodes;
     const auto up = std::ranges::count_if(all, [this](NodeId node) { return world().is_up(node); });
     const std::string hint = format(
         ", with {} of {} nodes up: a majority has to be enough, unless the scenario has "
         "restart_all_after_ms",
         up, all.size());
-    violate("no change succeeds for {} ms after the last fault{}",
+    violate("no {} succeeds for {} ms after the last fault{}", service.noun,
             evidence().recover_within.us() / 1000, up == std::ssize(all) ? "" : hint);
   }
 
-  Outage outage_;  // since the last fault or the last success, whichever is later
-  Time deadline_ = Time::never();
-  Time counted_to_;
-  std::uint64_t open_ = 0;  // writes
-  bool has_last_failed_ = false;
+  Service writes_{"change"};
+  Service reads_{"read"};
 };
 
 }  // namespace quorate::sim

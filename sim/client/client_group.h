@@ -33,6 +33,9 @@ class ClientGroup {
   virtual bool draw_writes() const = 0;
   // One more write, by the first client. Requires all_done() and draw_writes().
   virtual void write_once_more() = 0;
+  // One more read, likewise. Requires all_done() and draw_reads().
+  virtual bool draw_reads() const { return false; }
+  virtual void read_once_more() {}
   // The run would end now. True: they have begun to ask something more.
   virtual bool ask_at_end() { return false; }
 

@@ -12,7 +12,10 @@ namespace {
 
 constexpr Duration kAfterRefusal = milliseconds(15);  // the rest of a client that never retries
 constexpr Duration kBetweenLooks = milliseconds(30);  // the least rest of one that watches
-constexpr Duration kLeaderPoll = milliseconds(2);     // the rest of one that tests old leaders
+// One that tests old leaders rests after each test, and looks again when nobody is elected for
+// long.
+constexpr Duration kBetweenTests = milliseconds(2);
+constexpr Duration kLongestWait = milliseconds(50);
 
 // The number that ends the text; 0: there is none.
 std::uint64_t last_number(std::string_view text) {
@@ -82,10 +85,22 @@ bool Clients::draw_writes() const {
          (settings_.make_request || settings_.workload->reads_percent < 100);
 }
 
+bool Clients::draw_reads() const {
+  return draw_writes() && !settings_.make_request && settings_.workload->reads_percent > 0;
+}
+
 void Clients::write_once_more() {
-  Client& client = clients_.front();
-  client.script.add_write();
-  client.writes_once_more = true;
+  clients_.front().script.add_write();
+  ask_once_more(clients_.front());
+}
+
+void Clients::read_once_more() {
+  clients_.front().script.add_read();
+  ask_once_more(clients_.front());
+}
+
+void Clients::ask_once_more(Client& client) {
+  client.asks_once_more = true;
   client.is_done = client.has_asked_all = false;
   --done_;
   ++writers_;
@@ -149,14 +164,16 @@ NodeId Clients::old_leader() const {
   return {};
 }
 
-// If not, the client rests and looks again, until the writes and the faults are over.
+// If not, the client looks again after the next election, until the writes and the faults are over.
 bool Clients::sees_two_leaders(Client& client) {
   client.has_asked_all = writers_ == 0 && world_->now() >= patient_from_;
   if (client.has_asked_all) return false;
   if (!old_leader().is_none()) return true;
   client.has_written_at_new_leader = false;
-  ++client.resting;
-  wake(client, kLeaderPoll);
+  world_->set_alarm_at_election(kAlarms + 2 * client.number);
+  if (world_->now() < client.called_at) return false;
+  client.called_at = world_->now() + kLongestWait;
+  wake(client, kLongestWait);
   return false;
 }
 
@@ -297,7 +314,7 @@ bool Clients::gives_up(const Client& client, const Place& refused) const {
   const Duration hop = longest_hop(world_->settings().network.delay);
   return world_->choice().percent(settings_.workload->gives_up_percent, Purpose::client_gives_up,
                                   client.number, 0) &&
-         refused.is_write() && !refused.may_have_happened && !client.writes_once_more &&
+         refused.is_write() && !refused.may_have_happened && !client.asks_once_more &&
          !is_cooperative() && world_->now() > client.tried_at + hop + hop;
 }
 
@@ -359,7 +376,7 @@ void Clients::end(Client& client, Place& request, const Answer& answer) {
   if (client.tests_old_leader) {
     client.has_written_at_new_leader =
         !client.has_written_at_new_leader && answer.outcome == Outcome::ok;
-    rest = client.has_written_at_new_leader ? Duration() : kLeaderPoll;
+    rest = client.has_written_at_new_leader ? Duration() : kBetweenTests;
   }
   if (answer.outcome != Outcome::ok && retries()) rest = std::max(rest, microseconds(1));
   if (answer.outcome == Outcome::error && !retries()) rest = kAfterRefusal;
@@ -398,9 +415,9 @@ bool Clients::is_cooperative() const {
          world_->now() >= patient_from_ + microseconds(longest_try_.us() / 2);
 }
 
-// Not on the last write, which shows that the cluster has recovered.
+// Not on the last requests, which show that the cluster has recovered.
 void Clients::maybe_hang_up(Client& client) {
-  if (first_sent(client) == nullptr || client.writes_once_more || is_cooperative() ||
+  if (first_sent(client) == nullptr || client.asks_once_more || is_cooperative() ||
       !world_->choice().percent(settings_.workload->hang_up_percent, Purpose::client_hangs_up,
                                 client.number, client.waits++))
     return;

@@ -28,6 +28,8 @@ class Clients final : public ClientGroup {
   bool all_done() const override { return done_ == clients_.size(); }
   bool draw_writes() const override;
   void write_once_more() override;
+  bool draw_reads() const override;
+  void read_once_more() override;
 
  private:
   enum class Link : std::uint8_t { none, pausing, dialing, connected, pausing_connected };
@@ -58,7 +60,7 @@ class Clients final : public ClientGroup {
     bool is_watched = false;    // an alarm is set for the end of its patience
     bool has_asked_all = false;
     bool is_done = false;
-    bool writes_once_more = false;
+    bool asks_once_more = false;
     std::uint32_t resting = 0;  // places that stay free until an alarm
     ClientId session;
     std::uint64_t writes = 0;
@@ -68,7 +70,7 @@ class Clients final : public ClientGroup {
     Duration pause;           // the next one
     Duration timeout;         // of a try
     Time tried_at;            // when it last began, dialed or sent something
-    Time called_at;           // of the alarm for the next listed operation
+    Time called_at;           // of the alarm for the next listed operation, or look at leaders
 
     bool has_pipe() const { return link >= Link::dialing; }
   };
@@ -86,6 +88,7 @@ class Clients final : public ClientGroup {
   bool may_retry(const Place& request) const;
   bool insists(const Place& request) const;
   bool gives_up(const Client& client, const Place& refused) const;
+  void ask_once_more(Client& client);
   void wake(const Client& client, Duration after);
   void react(Client& client, const Happening& event);
   void woken(Client& client);

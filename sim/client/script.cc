@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <utility>
 
 #include "sim/spec/topology.h"
 
@@ -31,6 +32,7 @@ void Script::begin(const ClientsSettings& settings, std::uint32_t client) {
   skip_to_own(workload.operations);
   left_ = (settings.writes + settings.clients - 1 - client) / settings.clients;
   drawn_ = short_values_ = 0;
+  must_read_ = false;
   const bool swaps =
       workload.cas_percent > 0 && workload.operations.empty() && !settings.make_request;
   seen_.assign(swaps ? settings.keys : 0, {});
@@ -43,7 +45,7 @@ void Script::skip_to_own(std::span<const Operation> rest) {
 
 bool Script::is_over(bool others_write) const {
   if (!settings_->workload->operations.empty()) return listed_.empty();
-  return watches() ? !others_write : left_ == 0;
+  return watches() ? !others_write : left_ == 0 && !must_read_;
 }
 
 void Script::take(const Choice& choice, Request& request) {
@@ -59,6 +61,7 @@ void Script::take(const Choice& choice, Request& request) {
   const std::uint64_t nth = drawn_++;
   request.pinned = NodeId();
   request.op = settings_->make_request ? OperationKind::set : draw_kind(choice, nth);
+  if (std::exchange(must_read_, false)) request.op = OperationKind::get;
   if (request.is_write() || settings_->workload->reads_percent >= 100) --left_;
   if (settings_->make_request) return settings_->make_request(request, nth);
   fill_in(choice, choice.below(settings_->keys, Purpose::client_key, client_, nth), nth, request);

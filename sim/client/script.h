@@ -55,6 +55,7 @@ class Script {
   // Remembers what a successful request has shown, for a later cas.
   void learn(const Request& request, const Answer& answer);
   void add_write() { ++left_; }
+  void add_read() { must_read_ = true; }
 
  private:
   void skip_to_own(std::span<const Operation> rest);
@@ -68,6 +69,7 @@ class Script {
   bool only_reads_ = false;
   std::span<const Operation> listed_;  // from its own next one on
   std::uint32_t left_ = 0;
+  bool must_read_ = false;
   std::uint64_t drawn_ = 0;
   std::uint64_t short_values_ = 0;
   std::vector<std::string> seen_;  // by key: its last known value; empty where no cas is drawn

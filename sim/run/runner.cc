@@ -271,15 +271,17 @@ void Runner::list_openings() {
 bool Runner::is_over() {
   using Next = event::Settling::Next;
   if (world_.now() < faults_.over_at()) return false;
+  const bool may_write = clients_.draw_writes() && can_recover();
   const Next next = checker_->settle({.gone = faults_.down_for_good(),
                                       .had_faults = faults_.struck() > 0,
-                                      .may_write = clients_.draw_writes() && can_recover(),
+                                      .may_write = may_write,
+                                      .may_read = may_write && clients_.draw_reads(),
                                       .faults_over_at = faults_.over_at(),
                                       .since = std::max(faults_.over_at(), clients_done_at_),
                                       .within = milliseconds(scenario_->recover_within_ms)});
-  clients_done_ = next != Next::write;
-  if (next == Next::write) {
-    clients_.write_once_more();
+  if (next == Next::write || next == Next::read) {
+    clients_done_ = false;
+    next == Next::write ? clients_.write_once_more() : clients_.read_once_more();
     if (recorder_) recorder_->step_ended({});  // the next step may already consume the request
   }
   if (next != Next::end) return false;

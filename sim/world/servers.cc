@@ -33,7 +33,7 @@ Servers::TurnEnd Servers::end_turn(World& world, NodeId node, Server& server, Ob
   if (world.is_cut_short(node)) return {};
   if (server.halted()) return {true, {}};
   if (const Generation led(server.leads()); std::exchange(led_[node.value() - 1], led) < led)
-    world.triggers().moment(node, Moment::election, Lsn(), Lsn());
+    world.elected(node);
   return {false, server.next_deadline()};
 }
 
