@@ -12,14 +12,12 @@ constexpr Duration kNoElection = milliseconds(600);
 }  // namespace
 
 Churn::Churn(World& world, NodeId first, Time until, Duration longest_reign, std::uint32_t alarm)
-    : until_(until), longest_reign_(longest_reign), alarm_(alarm), victim_(first) {
+    : until_(until),
+      longest_reign_(longest_reign),
+      alarm_(alarm),
+      victim_(first),
+      draws_(Purpose::churn, longest_reign) {
   world.set_alarm(world.now(), alarm_);
-}
-
-std::uint32_t Churn::draw(const World& world, std::uint64_t bound) {
-  // Not keyed by its place in the plan, so that `shrink` can drop other faults.
-  const auto whom = static_cast<std::uint64_t>(longest_reign_.us());
-  return static_cast<std::uint32_t>(world.choice().below(bound, Purpose::churn, whom, drawn_++));
 }
 
 void Churn::leads(World& world, NodeId node, Generation generation) {
@@ -27,10 +25,10 @@ void Churn::leads(World& world, NodeId node, Generation generation) {
   newest_ = generation;
   victim_ = node;
   // Each order of magnitude alike: before its first message arrives, after one round trip, later.
-  const auto longest = static_cast<std::uint64_t>(longest_reign_.us()) >> draw(world, 6);
-  strike_at_ = world.now() + microseconds(draw(world, longest + 1));
+  const auto longest = static_cast<std::uint64_t>(longest_reign_.us()) >> draws_.below(world, 6);
+  strike_at_ = world.now() + microseconds(draws_.below(world, longest + 1));
   world.set_alarm(strike_at_, alarm_);
-  if (draw(world, 2) == 0) return;
+  if (draws_.below(world, 2) == 0) return;
   heal_at_ = world.now();  // the last leader meets the new one in its first moments
   world.set_alarm(heal_at_, alarm_);
 }
@@ -55,15 +53,15 @@ bool Churn::wake(World& world) {
 NodeSet Churn::draw_minority(const World& world) {
   const std::uint32_t nodes = world.node_count();
   const NodeId victim = std::exchange(victim_, NodeId());
-  NodeSet minority = 1u << (victim.is_none() ? draw(world, nodes) : victim.value() - 1);
+  NodeSet minority = 1u << (victim.is_none() ? draws_.below(world, nodes) : victim.value() - 1);
   for (std::uint32_t more = nodes / 2; more > 1; --more)
-    if (draw(world, 3) != 0) minority |= 1u << draw(world, nodes);
+    if (draws_.below(world, 3) != 0) minority |= 1u << draws_.below(world, nodes);
   return minority;
 }
 
 // What was held up is mostly lost, and sometimes late.
 void Churn::regroup(World& world, NodeSet minority) {
-  barrier_.move(world, {minority, ~minority}, [&] { return draw(world, 3) != 0; });
+  barrier_.move(world, {minority, ~minority}, [&] { return draws_.below(world, 3) != 0; });
 }
 
 }  // namespace quorate::sim

@@ -10,6 +10,7 @@
 #include <cstdint>
 
 #include "sim/fault/barrier.h"
+#include "sim/fault/draws.h"
 
 namespace quorate::sim {
 
@@ -29,7 +30,6 @@ class Churn {
   bool wake(World& world);
 
  private:
-  std::uint32_t draw(const World& world, std::uint64_t bound);
   NodeSet draw_minority(const World& world);
   void regroup(World& world, NodeSet minority);
 
@@ -41,7 +41,7 @@ class Churn {
   Time strike_at_;
   Time heal_at_ = Time::never();
   Barrier barrier_;
-  std::uint64_t drawn_ = 0;
+  Draws draws_;
 };
 
 }  // namespace quorate::sim

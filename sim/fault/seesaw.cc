@@ -28,28 +28,28 @@ constexpr std::uint32_t kHeldIsLost = 66;
 
 Seesaw::Seesaw(World& world, NodeId first, Time until, Duration longest_stay, std::uint32_t alarm,
                std::uint32_t what)
-    : until_(until), longest_stay_(longest_stay), alarm_(alarm), first_(first) {
+    : until_(until),
+      longest_stay_(longest_stay),
+      alarm_(alarm),
+      first_(first),
+      draws_(Purpose::seesaw, longest_stay) {
   cue_.what = what;
   world.set_alarm(world.now(), alarm_);
-}
-
-std::uint32_t Seesaw::draw(const World& world, std::uint64_t bound) {
-  // Not keyed by its place in the plan, so that `shrink` can drop other faults.
-  const auto whom = static_cast<std::uint64_t>(longest_stay_.us());
-  return static_cast<std::uint32_t>(world.choice().below(bound, Purpose::seesaw, whom, drawn_++));
 }
 
 void Seesaw::saw_cue(World& world) {
   if (--cues_left_ > 0) return world.triggers().arm(cue_);
   // Each order of magnitude is equally likely, up to an eighth of the longest stay.
-  const auto longest = static_cast<std::uint64_t>(longest_stay_.us()) >> (3 + draw(world, 7));
-  const Duration wait = microseconds(happens(world, kAtOnce) ? 0 : draw(world, longest + 1));
+  const auto longest =
+      static_cast<std::uint64_t>(longest_stay_.us()) >> (3 + draws_.below(world, 7));
+  const Duration wait =
+      microseconds(draws_.percent(world, kAtOnce) ? 0 : draws_.below(world, longest + 1));
   tip_by(world, world.now() + wait);
 }
 
 Seesaw::Tip Seesaw::wake(World& world) {
-  const auto is_lost = [&] { return happens(world, kHeldIsLost); };
-  Tip tip{.number = drawn_};
+  const auto is_lost = [&] { return draws_.percent(world, kHeldIsLost); };
+  Tip tip{.number = draws_.count()};
   if (world.now() >= until_) {
     tip.has_moved = sides().one != 0;
     world.triggers().disarm(cue_.what);
@@ -58,10 +58,10 @@ Seesaw::Tip Seesaw::wake(World& world) {
   }
   if (world.now() >= tip_at_) {
     tip.has_moved = true;
-    if (happens(world, kPivotCrashes)) tip.crashing = pivot_;
+    if (draws_.percent(world, kPivotCrashes)) tip.crashing = pivot_;
     std::swap(near_, far_);
-    if (pivot_ == 0 || happens(world, kNewRoles)) deal_roles(world);
-    barrier_.move(world, {far_, happens(world, kFacesBoth) ? near_ : ~far_}, is_lost);
+    if (pivot_ == 0 || draws_.percent(world, kNewRoles)) deal_roles(world);
+    barrier_.move(world, {far_, draws_.percent(world, kFacesBoth) ? near_ : ~far_}, is_lost);
     await_cue(world);
   }
   barrier_.hold(world, until_, alarm_);
@@ -73,7 +73,7 @@ void Seesaw::deal_roles(const World& world) {
   const std::uint32_t count = world.node_count();
   for (std::uint32_t n = 0; n < count; ++n) {
     order[n] = NodeId(n + 1);
-    std::swap(order[n], order[draw(world, n + 1)]);
+    std::swap(order[n], order[draws_.below(world, n + 1)]);
   }
   if (const NodeId first = std::exchange(first_, NodeId()); !first.is_none())
     std::swap(order[0], *std::ranges::find(order, first));
@@ -86,14 +86,15 @@ void Seesaw::deal_roles(const World& world) {
 void Seesaw::await_cue(World& world) {
   world.triggers().disarm(cue_.what);
   tip_at_ = Time::never();
-  const std::optional<Moment> cue = kCues[draw(world, std::size(kCues))];
+  const std::optional<Moment> cue = kCues[draws_.below(world, std::size(kCues))];
   const auto longest = static_cast<std::uint64_t>(longest_stay_.us());
-  tip_by(world, world.now() + microseconds(cue ? longest_stay_.us() : 1 + draw(world, longest)));
+  tip_by(world,
+         world.now() + microseconds(cue ? longest_stay_.us() : 1 + draws_.below(world, longest)));
   if (!cue) return;
   cue_.did = *cue;
   cue_.node = cue == Moment::election ? NodeId() : first_of(pivot_);
   // The first steps with the new side: a vote, a new term, a repaired log.
-  cues_left_ = cue == Moment::append || cue == Moment::sync ? 1 + draw(world, 3) : 1;
+  cues_left_ = cue == Moment::append || cue == Moment::sync ? 1 + draws_.below(world, 3) : 1;
   world.triggers().arm(cue_);
 }
 

@@ -9,6 +9,7 @@
 #include <cstdint>
 
 #include "sim/fault/barrier.h"
+#include "sim/fault/draws.h"
 
 namespace quorate::sim {
 
@@ -34,8 +35,6 @@ class Seesaw {
   Tip wake(World& world);
 
  private:
-  std::uint32_t draw(const World& world, std::uint64_t bound);
-  bool happens(const World& world, std::uint32_t percent) { return draw(world, 100) < percent; }
   void deal_roles(const World& world);
   void await_cue(World& world);
   void tip_by(World& world, Time at);
@@ -51,7 +50,7 @@ class Seesaw {
   Time tip_at_;
   ArmedMoment cue_;
   std::uint32_t cues_left_ = 0;
-  std::uint64_t drawn_ = 0;
+  Draws draws_;
 };
 
 }  // namespace quorate::sim
