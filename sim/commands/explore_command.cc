@@ -35,7 +35,11 @@ std::vector<sim::FaultKind> kinds_of(const std::vector<sim::FaultKind>& all,
                      " (faults: " + sim::reading::joined(words) + ")");
     kinds.push_back(*sim::from_text<sim::FaultKind>(word));
   }
-  return only.empty() ? all : kinds;
+  // A replica may rely on messages that come once and in order, unless it is asked not to.
+  for (const sim::FaultKind kind : all)
+    if (only.empty() && !sim::has_all(sim::row_of(kind).features, sim::kLooseMessages))
+      kinds.push_back(kind);
+  return kinds;
 }
 
 std::string counted_faults(std::size_t count) { return reports::counted(count, "fault"); }
