@@ -49,7 +49,7 @@ struct Trial : SilentNodes {
   Next settle(std::int64_t ms, bool may_read = false) {
     at(milliseconds(ms));
     return checker.settle(
-        {0, true, true, may_read, Time() + milliseconds(10), world.now(), milliseconds(1000)});
+        {0, true, true, Time() + milliseconds(10), world.now(), milliseconds(1000), may_read});
   }
   std::string verdict() const { return checker.verdict().violated().value_or(Violated()).check; }
   std::string sentence() const { return checker.verdict().violated().value().sentence; }
@@ -96,7 +96,7 @@ TEST_CASE("black box: a write that fails shows an outage only if it began after 
 TEST_CASE("black box: reads must succeed again, too, and without the help of a write") {
   Trial served;
   CHECK(served.settle(10, true) == Next::read);
-  served.ask(OperationKind::get).end(Outcome::ok, RespReply{RespKind::nil});
+  served.ask(OperationKind::get).end(Outcome::ok, RespReply());
   CHECK(served.settle(20, true) == Next::write);
 
   Trial stuck;

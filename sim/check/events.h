@@ -48,11 +48,11 @@ struct Settling {
 
   NodeSet gone;  // down for good
   bool had_faults;
-  bool may_write;         // clients can be asked for another write, and it is owed success
-  bool may_read = false;  // likewise
+  bool may_write;  // clients can be asked for another write, and it is owed success
   Time faults_over_at;
   Time since;  // that, or when the clients were done, whichever is later
   Duration within;
+  bool may_read = false;  // like may_write
   mutable Next next = Next::end;
 
   // The end of `within`, counted from when the clients were done for the first time.

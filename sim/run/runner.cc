@@ -275,10 +275,10 @@ bool Runner::is_over() {
   const Next next = checker_->settle({.gone = faults_.down_for_good(),
                                       .had_faults = faults_.struck() > 0,
                                       .may_write = may_write,
-                                      .may_read = may_write && clients_.draw_reads(),
                                       .faults_over_at = faults_.over_at(),
                                       .since = std::max(faults_.over_at(), clients_done_at_),
-                                      .within = milliseconds(scenario_->recover_within_ms)});
+                                      .within = milliseconds(scenario_->recover_within_ms),
+                                      .may_read = may_write && clients_.draw_reads()});
   if (next == Next::write || next == Next::read) {
     clients_done_ = false;
     next == Next::write ? clients_.write_once_more() : clients_.read_once_more();
