@@ -44,6 +44,11 @@ class LatePost {
     return lot >= late_percent;
   }
 
+  // `at` is on the node's own clock, like all times here.
+  void post_at(Time at, Message&& message) {
+    waiting_.try_emplace({at, ++posted_}, std::move(message));
+  }
+
   // The node begins a term or a life. An answer from an earlier one can do harm only in the first
   // moments of it, which a delay of random length rarely hits.
   void release_stale(Time now) {
@@ -71,7 +76,7 @@ class LatePost {
   void post(Time now, Duration longest, Message&& message) {
     const std::uint64_t most = static_cast<std::uint64_t>(longest.us()) >> draw(10);
     const auto delay = static_cast<std::int64_t>(draw(most + 1));
-    waiting_.try_emplace({now + microseconds(delay), drawn_}, std::move(message));
+    post_at(now + microseconds(delay), std::move(message));
   }
 
   // Newer messages push older ones out, and so are likelier to be among them.
@@ -82,7 +87,8 @@ class LatePost {
     place.text = text;
   }
 
-  std::uint64_t drawn_ = 0;  // also numbers the messages
+  std::uint64_t drawn_ = 0;
+  std::uint64_t posted_ = 0;
   // A storm puts very many here.
   std::map<std::pair<Time, std::uint64_t>, Message> waiting_;
   std::map<std::uint64_t, Message> due_;

@@ -197,8 +197,10 @@ void ReplicaServer::time_passed(Env& env) {
   if (late_post_ != nullptr)
     for (LatePost::Message due; late_post_->take_due(env.clock.now(), due);) {
       note_message("an older message", due.from, "arrives");
+      const std::uint64_t led = leads_;
       call("on_message", due.from, due.text,
            [&] { replica_->on_message(*this, due.from, due.text); });
+      if (leads_ > led) return end_turn();  // or the next one might depose it before anybody sees
     }
   if (env.clock.now() >= wake_at_) {
     wake_at_ = Time::never();
@@ -219,8 +221,9 @@ Time ReplicaServer::next_deadline() const {
 }
 
 void ReplicaServer::deliver(std::uint32_t from, std::string_view message) {
-  if (witness_ != nullptr && witness_->loses(settings_.id, from))
-    return note_message("a message", from, "is lost");
+  if (witness_ != nullptr)
+    if (const char* const fate = witness_->withholds(NodeId(from), settings_.id, message))
+      return note_message("a message", from, fate);
   if (late_post_ != nullptr && late_post_->is_on() &&
       !late_post_->takes(env_->clock.now(), from, message))
     return note_message("a message", from, "is held back");
@@ -447,6 +450,7 @@ void ReplicaServer::send_now(Node to, Text message) {
 
 void ReplicaServer::transmit(Node to, Text message) {
   if (halted_) return;
+  if (witness_ != nullptr && witness_->diverts(settings_.id, NodeId(to), message)) return;
   if (to_peers_[to] == 0) return;  // lost: there is no connection
   Line& line = lines_[to_peers_[to] - 1];
   if (line.out.size() > kMostUnsent) return close(line);

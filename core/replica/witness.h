@@ -41,8 +41,14 @@ class Witness {
   virtual void noted(NodeId node, std::string_view line) = 0;
   virtual void reached(std::string_view situation) = 0;
   virtual bool sometimes(NodeId /*node*/, std::string_view /*name*/) { return false; }
-  // Whether the message that has just arrived at that node is to be lost.
-  virtual bool loses(NodeId /*node*/, std::uint32_t /*from*/) { return false; }
+  // A message is about to be sent. True: the witness has taken it.
+  virtual bool diverts(NodeId /*from*/, NodeId /*to*/, std::string_view /*message*/) {
+    return false;
+  }
+  // A message has arrived. Returns why it is not to be delivered, as in "is lost"; null: it is.
+  virtual const char* withholds(NodeId /*from*/, NodeId /*to*/, std::string_view /*message*/) {
+    return nullptr;
+  }
   // The replica's own assertion, or its Host used as nobody may: the run is over.
   virtual void broken(NodeId node, std::string_view why) = 0;
   // The call under way has thrown an exception.

@@ -162,7 +162,8 @@ const PlannedFault* Faults::alarm(World& world, std::uint32_t what, Observer& ob
       }
       if (fault.kind == FaultKind::seesaw) return tip(world, fault, observer);
       if (fault.kind == FaultKind::action) {
-        world.act(fault.node, {fault.action, fault.peer.value()}, observer);
+        for (NodeSet rest = bit(fault.node) | fault.companions; rest != 0; rest &= rest - 1)
+          world.act(first_of(rest), {fault.action, fault.peer.value()}, observer);
         return nullptr;
       }
       if (world.now() >= fault.at + fault.lasts) return nullptr;
@@ -207,9 +208,10 @@ bool Faults::waits_for_moment(World& world, std::uint32_t index) {
 bool Faults::strike(World& world, std::uint32_t index, Observer& observer) {
   Tracked& fault = faults_[index];
   if (fault.is_spared || waits_for_next_leader(world, index)) return false;
+  const bool is_for_leader = fault.node == kWhoLeads;
   find_leader(world, fault);
   if (waits_for_moment(world, index)) return false;
-  if (fault.kind == FaultKind::action && !prepare_action(world, index)) return false;
+  if (fault.kind == FaultKind::action && !prepare_action(world, index, is_for_leader)) return false;
   if (fault.kind == FaultKind::strand && !prepare_strand(world, fault)) return false;
   if (fault.group > 1) fault.companions = draw_companions(world, fault);
   fault.at = world.now();
@@ -247,6 +249,11 @@ bool Faults::strike(World& world, std::uint32_t index, Observer& observer) {
     case FaultKind::crash: crash(world, index, observer); break;
     case FaultKind::pause:
       if (world.is_up(fault.node)) world.pause(fault.node, until);
+      break;
+    case FaultKind::freeze:
+      if (!world.is_up(fault.node)) break;
+      world.pause(fault.node, until);
+      world.servers().freeze(fault.node, fault.lasts);
       break;
     case FaultKind::slow_disk:
       world.disk(fault.node).slow_until = until;
@@ -333,7 +340,7 @@ void Faults::strand(World& world, const PlannedFault& fault, Observer& observer)
 
 // ---- actions
 
-bool Faults::prepare_action(World& world, std::uint32_t index) {
+bool Faults::prepare_action(World& world, std::uint32_t index, bool is_for_leader) {
   PlannedFault& fault = faults_[index];
   if (!world.is_up(fault.node)) return false;
   if (fault.peer.is_none()) {
@@ -345,6 +352,12 @@ bool Faults::prepare_action(World& world, std::uint32_t index) {
     fault.peer = *subject;
   }
   membership_.asked(world, fault.action, fault.peer);
+  // An operator can't tell a deposed leader from the present one.
+  for (std::uint32_t n = 1; is_for_leader && n <= world.node_count(); ++n) {
+    const NodeId other(n);
+    if (other == fault.node || world.leads(other).is_none()) continue;
+    if (other != fault.peer || fault.action != "transfer") fault.companions |= bit(other);
+  }
   return true;
 }
 

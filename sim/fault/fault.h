@@ -43,7 +43,7 @@ struct PlannedFault {
   ByteCount room;                   // disk_full: so much fits still
   std::int64_t among_last = 0;      // damage_disk
   std::int64_t group = 1;           // of a partition: the size of the node's side ...
-  NodeSet companions = 0;           // ... and, once it has struck, the others there
+  NodeSet companions = 0;           // ... and, once it has struck, the others that it strikes
   std::optional<Sides> sides;       // churn and seesaw, once they have begun: `one` is cut off
   NodeSet restarted = 0;            // seesaw: the nodes that lose power as it tips
   std::string_view action;          // its name, which lives in the scenario
@@ -126,8 +126,8 @@ class Faults {
   // Likewise for somebody else to lead, in a newer generation than at first.
   bool waits_for_next_leader(const World& world, std::uint32_t index);
   void find_leader(const World& world, PlannedFault& fault) const;
-  // Chooses its subject. False: there is none.
-  bool prepare_action(World& world, std::uint32_t index);
+  // Chooses its subject and its receivers. False: there is no subject.
+  bool prepare_action(World& world, std::uint32_t index, bool is_for_leader);
   // Looks at the writes that have just been confirmed. False: none of them can be stranded.
   bool prepare_strand(World& world, PlannedFault& fault);
   void strand(World& world, const PlannedFault& fault, Observer& observer);

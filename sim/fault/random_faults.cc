@@ -1,5 +1,6 @@
 #include "sim/fault/random_faults.h"
 
+#include <algorithm>
 #include <array>
 #include <span>
 
@@ -21,11 +22,12 @@ constexpr std::size_t kFixedLeaderMoments = 9;
 // another action under way, a node that is just back.
 constexpr std::array kActionMoments{Moment::election, Moment::election, Moment::append,
                                     Moment::action, Moment::start};
+constexpr std::string_view kLeadersActions[] = {"add", "promote", "remove", "transfer"};
 
 // A node that is alone has no links, and nobody to repair its log from.
 bool needs_others(FaultKind kind) {
   return (row_of(kind).takes("peer") && kind != FaultKind::power_cut) || kind == FaultKind::churn ||
-         kind == FaultKind::seesaw || kind == FaultKind::damage_disk;
+         kind == FaultKind::seesaw || kind == FaultKind::freeze || kind == FaultKind::damage_disk;
 }
 
 // Draws faults of one kind. `whom` makes each kind's draws its own.
@@ -128,8 +130,10 @@ class Drawer {
     };
     fault.after.emplace().did = moments[detail(1, moments.size())];
     fault.at = Time() + milliseconds(fault.at.us() / 1000);
-    if (detail(2, 2) == 0) fault.wait = microseconds(detail(3, 100'000u >> detail(4, 11)));
-    if (detail(5, 3) == 0) return;
+    if (fault.kind != FaultKind::freeze) {  // which needs the messages that are still under way
+      if (detail(2, 2) == 0) fault.wait = microseconds(detail(3, 100'000u >> detail(4, 11)));
+      if (detail(5, 3) == 0) return;
+    }
     fault.node = kWhoActed;
     fault.peer = NodeId();
   }
@@ -146,10 +150,11 @@ class Drawer {
     const auto soon = [&] { return milliseconds(1 + detail(3, 512u >> detail(4, 8))); };
     fault.action = names[detail(0, names.size())];
     fault.peer = NodeId();
-    if (elects_ && detail(1, fault.action == "snapshot" ? 2 : 8) != 0) fault.node = kWhoLeads;
+    const bool is_for_leader = std::ranges::count(kLeadersActions, fault.action) > 0;
+    if (elects_ && detail(1, is_for_leader ? 8 : 2) != 0) fault.node = kWhoLeads;
     if (fault.action == "remove" && detail(2, 2) == 0) fault.lasts = soon();
     to.push_back(fault);
-    if (fault.action != "add" || !offers_.has_action("promote")) return;
+    if (fault.action != "add" || std::ranges::count(names, "promote") == 0) return;
     fault.action = "promote";
     if (fault.after)
       fault.wait = fault.wait + soon();
@@ -191,6 +196,7 @@ class Drawer {
   }
 
   void partition(PlannedFault fault, std::uint64_t nth, std::vector<PlannedFault>& to) const {
+    if (fault.after && fault.after->did == Moment::candidacy) return keep_leader_unaware(fault, to);
     if (elects_ && nodes_ > 3 && below(4, Purpose::fault_split, nth) == 0)
       return split(fault, nth, to);
     const std::uint32_t detail = below(8, Purpose::fault_detail, nth);
@@ -199,6 +205,15 @@ class Drawer {
                                         : Direction::both;
     if (detail >= 5) fault.peer = NodeId();  // the node from all others
     if (detail >= 5) next_leader(fault, nth, to);
+    to.push_back(fault);
+  }
+
+  // The request for votes would depose the leader at once. This way it still holds its lease when
+  // the next one takes writes.
+  static void keep_leader_unaware(PlannedFault fault, std::vector<PlannedFault>& to) {
+    fault.node = kWhoLeads;
+    fault.peer = NodeId();
+    fault.wait = Duration();
     to.push_back(fault);
   }
 

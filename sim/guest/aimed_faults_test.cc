@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 
+#include "core/base/instrumented.h"
 #include "sim/fault/pinned.h"
 #include "sim/guest/runs_fixture.h"
 
@@ -69,6 +70,107 @@ TEST_CASE("aimed faults: a lossy link loses a third of its messages, one way and
   CHECK(count(1, 3, 700, 1000) >= 299);
   CHECK(count(3, 1, 100, 700) >= 599);
   CHECK(count(1, 2, 100, 700) >= 599);
+}
+
+TEST_CASE("aimed faults: a frozen node's last message is repeated, and it hears no leader") {
+  chat(R"("network": {"delay": 500, "split_percent": 0, "short_write_percent": 0},
+      "faults": [{"fault": "freeze", "at_us": 360100, "node": "node-1", "for_ms": 600}])");
+  CHECK(count(1, 3, 361, 460) == 0);
+  CHECK(count(1, 3, 460, 960) >= 8);
+  for (const Heard& one : heard) {
+    if (one.from == 1 && one.at_ms >= 460 && one.at_ms < 960) CHECK(one.sent_ms == 360);
+    if (one.to != 1 || one.sent_ms <= 360 || one.sent_ms >= 960) continue;
+    CHECK((one.from == 3 && one.sent_ms >= 460 && one.at_ms == 960));
+  }
+  CHECK(count(3, 1, 960, 961) >= 499);
+}
+
+TEST_CASE("aimed faults: a Server can't suffer the faults of single messages") {
+  Testing testing;
+  testing.make_server = [](const ServerSettings&) { return std::unique_ptr<Server>(); };
+  CHECK_THROWS_WITH(first_violation(testing, R"("faults": [
+                        {"fault": "freeze", "at_ms": 1, "node": "node-1", "for_ms": 1}])"),
+                    doctest::Contains("this needs a Replica"));
+}
+
+TEST_CASE("aimed faults: a promote follows an add only if it is among the names") {
+  Testing testing = Testing::of<Single>();
+  testing.actions = {"add", "promote"};
+  const GuestKind kind(testing, "test");
+  const auto promotions_with = [&kind](const std::string& names) {
+    const Scenario swarm = scenario_with(kind, R"("random_faults": {"window_ms": 100,
+        "action": {"chance_percent": 100, "count": 20)" +
+                                                   names + "}}");
+    return std::ranges::count(pinned(swarm, 0).faults, "promote", &FaultEntry::name);
+  };
+  CHECK(promotions_with("") == 20);
+  CHECK(promotions_with(R"(, "names": ["add"])") == 0);
+}
+
+TEST_CASE("aimed faults: a candidacy is a record and then a message to all, by no leader") {
+  static bool stores, tells_all;
+  struct Stands final : Single {
+    void start(Host& host, std::span<const Text> records) override {
+      Single::start(host, records);
+      host.wake_after(50ms);
+    }
+    void on_timer(Host& host) override {
+      if (stores) host.append("term");
+      tells_all ? host.send_others("vote?") : host.send(self % 3 + 1, "ack");
+    }
+  };
+  const auto faults_after = [](const std::string& node, bool store, bool tell_all) {
+    stores = store;
+    tells_all = tell_all;
+    const GuestKind kind(Testing::of<Stands>(), "test");
+    const Scenario scenario = scenario_with(kind, R"("workload": {"writes": 2, "think_us": 99000},
+        "faults": [{"fault": "pause", "node": "actor", "for_ms": 1,
+                    "after": {"did": "candidacy", "node": ")" +
+                                                      node + R"("}}])");
+    return Runner(kind).run(scenario, 0).faults;
+  };
+  CHECK(faults_after("node-2", true, true) == 1);
+  CHECK(faults_after("node-2", false, true) == 0);
+  CHECK(faults_after("node-2", true, false) == 0);
+  CHECK(faults_after("node-1", true, true) == 0);
+}
+
+TEST_CASE("aimed faults: answering each copy of a message is a storm, if copies are common") {
+  struct Answers final : Single {
+    void start(Host& host, std::span<const Text> records) override {
+      Single::start(host, records);
+      if (self == 1) host.wake_after(10ms);
+    }
+    void on_timer(Host& host) override { host.send(2, "ping"); }
+    void on_message(Host& host, Node from, Text message) override { host.send(from, message); }
+  };
+  const std::string slow = R"("workload": {"writes": 2, "think_us": 1000000})";
+  CHECK(first_violation(Testing::of<Answers>(), slow) == "");
+  if (kInstrumented) return;  // a storm takes long
+  CHECK(first_violation(Testing::of<Answers>(), slow + R"(, "network": {"twice_percent": 50})")
+            .ends_with("reacts with 1 more each time it comes"));
+}
+
+TEST_CASE("aimed faults: reads that wait for a write after a restart are an outage") {
+  struct Waits final : Single {
+    void start(Host& host, std::span<const Text> records) override {
+      Single::start(host, records);
+      knows_commit = records.empty();
+    }
+    void on_request(Host& host, const RequestId& id, Text command) override {
+      knows_commit = knows_commit || !command.starts_with("GET");
+      if (knows_commit) Single::on_request(host, id, command);
+    }
+    bool knows_commit = false;
+  };
+  const auto verdict_with = [](const std::string& reads_percent) {
+    return first_violation(Testing::of<Waits>(), R"("cluster": {"nodes": 1},
+        "faults": [{"fault": "crash", "node": "node-1", "at_ms": 500, "restart_after_ms": 1}],
+        "workload": {"reads_percent": )" + reads_percent +
+                                                     "}");
+  };
+  CHECK(verdict_with("0") == "");
+  CHECK(verdict_with("20").starts_with("eventually_serves: no read succeeds"));
 }
 
 TEST_CASE("aimed faults: old messages come again when their receiver leads or restarts") {

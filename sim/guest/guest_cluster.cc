@@ -59,15 +59,8 @@ Servers& GuestCluster::prepare(const Scenario& scenario, WorldSettings& settings
 }
 
 Checker& GuestCluster::begin(const RunContext& run) {
-  const NetworkSpec& network = run.plan->world.network;
   members_ = {};
-  for (std::uint32_t n = 0; n < run.world->node_count(); ++n) {
-    LatePost& post = members_[NodeId(n + 1)].post;
-    post.late_percent = static_cast<std::uint32_t>(network.late_percent);
-    post.twice_percent = static_cast<std::uint32_t>(network.twice_percent);
-    post.stale_percent = static_cast<std::uint32_t>(network.stale_percent);
-    post.seed = run.world->choice().draw(Purpose::late_messages, n, 0);
-  }
+  messages_.begin(*run.world);
   code_.assign(run.world->node_count(), nullptr);
   thrown_.assign(run.plan->clients, 0);
   serials_.clear();
@@ -93,8 +86,8 @@ HeldServer GuestCluster::make(const ServerSettings& settings) {
     code_[node.value() - 1] = &made->server();
     server = std::move(made);
   } else {
-    auto made =
-        std::make_unique<ReplicaServer>(testing_.make(), settings, &witness, &members_[node].post);
+    auto made = std::make_unique<ReplicaServer>(testing_.make(), settings, &witness,
+                                                &messages_.post_of(node));
     code_[node.value() - 1] = &made->replica();
     members_[node].server = made.get();
     server = std::move(made);
@@ -129,10 +122,9 @@ void GuestCluster::passed() {
 
 void GuestCluster::dice_changed() {
   other_dice_ = run().world->choice().draw(Purpose::server_seed, 0, 0);
-  for (std::uint32_t n = 1; n <= run().world->node_count(); ++n) {
+  for (std::uint32_t n = 1; n <= run().world->node_count(); ++n)
     members_[NodeId(n)].dice += other_dice_;
-    members_[NodeId(n)].post.seed += other_dice_;
-  }
+  messages_.change_dice(other_dice_);
 }
 
 void GuestCluster::add_coverage(Coverage& to) const {
@@ -211,11 +203,15 @@ bool GuestCluster::sometimes(NodeId node, std::string_view name) {
   return true;
 }
 
-bool GuestCluster::loses(NodeId node, std::uint32_t from) {
-  const World& world = *run().world;
-  return world.now() < world.link(from, node.value()).lossy_until &&
-         world.choice().below(3, Purpose::message_lost, node.value(),
-                              members_[node].came_by_lossy_links++) == 0;
+// A turn that a crash has cut short sends nothing.
+bool GuestCluster::diverts(NodeId from, NodeId to, std::string_view message) {
+  return !run().world->is_cut_short(from) && messages_.diverts(from, to, message);
+}
+
+const char* GuestCluster::withholds(NodeId from, NodeId to, std::string_view message) {
+  reactions_.surplus -= std::min<std::uint64_t>(reactions_.surplus, 1);
+  reactions_.has_arrived = true;
+  return messages_.withholds(from, to, message);
 }
 
 void GuestCluster::enter(NodeId node, const char* call, std::uint32_t from, std::string_view text) {
@@ -317,13 +313,15 @@ void GuestCluster::replaced_log() {
   if (!called_.is_none()) run().world->moment(called_, Moment::snapshot);
 }
 
-// A backlog brings forth one answer for each message. In a storm each brings forth more than one.
+// A backlog brings forth one answer for each message. In a storm each brings forth more than one,
+// if only because the network repeats it.
 void GuestCluster::check_storm(NodeId node) {
   constexpr std::uint64_t kMostUnderWay = 50'000;
   reactions_.count += sends_;
   reactions_.bytes += sent_bytes_ + sends_ * ReplicaFrame::kHead;
-  reactions_.surplus = std::max<std::uint64_t>(reactions_.surplus + sends_, 1) - 1;
-  if (reactions_.surplus <= 2 * kMostUnderWay || sends_ < 2) return;
+  reactions_.surplus += sends_;
+  const bool is_copy = !std::exchange(reactions_.has_arrived, false);
+  if (reactions_.surplus <= 2 * kMostUnderWay || sends_ < (is_copy ? 1U : 2U)) return;
   const World& world = *run().world;
   std::uint64_t bytes = 0;
   for (const Pipe& pipe : world.pipes())
@@ -338,7 +336,7 @@ void GuestCluster::check_storm(NodeId node) {
                         " are under way, such as \"" + shown(explain(node, message_)) +
                         "\" from node-" + std::to_string(from_) + ", to which node-" +
                         std::to_string(node.value()) + " reacts with " + std::to_string(sends_) +
-                        " more");
+                        " more" + (is_copy ? " each time it comes" : ""));
   checker().verdict().is_final = true;
 }
 

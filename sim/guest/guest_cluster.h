@@ -11,8 +11,8 @@
 #include <string>
 #include <vector>
 
-#include "core/replica/late_post.h"
 #include "core/replica/witness.h"
+#include "sim/guest/message_faults.h"
 #include "sim/guest/replica_damage.h"
 #include "sim/run/black_box_cluster.h"
 
@@ -34,6 +34,7 @@ class GuestCluster final : public BlackBoxCluster, private Witness {
   void equip(ClientsSettings& clients) override;
   FormatFaults* format_faults() override { return &damage_; }
   NodeSet voters(NodeId node) override;
+  void freeze(NodeId node, Duration lasts) override { messages_.freeze(node, lasts); }
   void passed() override;
   void dice_changed() override;
   void add_coverage(Coverage& to) const override;
@@ -46,12 +47,10 @@ class GuestCluster final : public BlackBoxCluster, private Witness {
 
  private:
   struct Member {
-    LatePost post;
     std::uint64_t dice = 0;  // of what its code draws from the system
     Time clock;              // what it showed last ...
     Duration wall_step;      // ... and how far its wall clock had been set
     std::uint64_t asked_sometimes = 0;
-    std::uint64_t came_by_lossy_links = 0;
     ReplicaServer* server = nullptr;  // of a Replica; stale while it is down
   };
 
@@ -60,6 +59,7 @@ class GuestCluster final : public BlackBoxCluster, private Witness {
     std::uint64_t count = 0;
     std::uint64_t bytes = 0;
     std::uint64_t surplus = 0;  // over those that have arrived; lost ones make it too high
+    bool has_arrived = false;   // the message of this call has, just now; else it is a late copy
   };
 
   std::string state_of(NodeId node) override;
@@ -79,7 +79,8 @@ class GuestCluster final : public BlackBoxCluster, private Witness {
   Time clock_of(NodeId node, Time last) override;
   Duration wall_clock_of(NodeId node) override;
   bool sometimes(NodeId node, std::string_view name) override;
-  bool loses(NodeId node, std::uint32_t from) override;
+  bool diverts(NodeId from, NodeId to, std::string_view message) override;
+  const char* withholds(NodeId from, NodeId to, std::string_view message) override;
   void call_ends(NodeId node) override;
   void sends(std::size_t bytes) override;
   void appends(std::size_t bytes) override;
@@ -93,6 +94,7 @@ class GuestCluster final : public BlackBoxCluster, private Witness {
   const Testing& testing_;
   ClockSpeed speed_;
   ReplicaDamage damage_;
+  MessageFaults messages_;
   PerNode<Member> members_;
   std::vector<const Inspectable*> code_;            // by node - 1; null: down
   std::vector<std::uint64_t> thrown_;               // by client: dice for the workload so far

@@ -59,7 +59,8 @@ ScenarioFormat::Keys guest_keys() {
 
 GuestFormat::GuestFormat(const Testing& testing)
     : ScenarioFormat(kLinkedCodeFeatures, true, guest_keys()),
-      offers_{testing.actions, testing.survives_damage && !testing.make_server},
+      offers_{testing.actions, testing.survives_damage && !testing.make_server,
+              !testing.make_server},
       has_own_workload_(testing.workload != nullptr) {}
 
 void GuestFormat::check(const Scenario& scenario, const Place& whole) const {

@@ -32,7 +32,7 @@ std::string_view to_text(InjectedAck ack) {
 std::string_view to_text(Moment moment) {
   return word_of(moment, {"append", "sync", "ship", "ack", "reply", "commit", "vote", "election",
                           "truncation", "snapshot", "transfer", "install", "start", "repair",
-                          "action", "probe"});
+                          "action", "probe", "candidacy"});
 }
 
 }  // namespace quorate::sim

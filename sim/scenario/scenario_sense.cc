@@ -116,6 +116,8 @@ void check_fault(const FaultEntry& fault, const Place& at, const NodeNames& node
 void check_offered(const FaultEntry& fault, const Place& at, const Offers& offers) {
   if (fault.fault == FaultKind::damage_disk && !offers.survives_damage)
     at.key("fault").complain("this needs a Replica, and Testing::survives_damage");
+  if (has_all(row_of(fault.fault).features, kLooseMessages) && !offers.has_messages)
+    at.key("fault").complain("this needs a Replica: a Server reads its sockets itself");
   if (fault.fault != FaultKind::action) return;
   const Words known(offers.actions.begin(), offers.actions.end());
   if (!offers.has_action(fault.name))
@@ -143,7 +145,7 @@ void check_wake_ups(const std::vector<FaultEntry>& faults, const Place& at) {
 void check_visible_events(const Scenario& scenario, Features features, const Place& at) {
   Words seen{"append", "sync", "ship", "reply", "election", "start", "action"};
   if (has_all(features, kNamedFiles)) seen.emplace_back("truncation");
-  if (has_all(features, kCalledCode)) seen.insert(seen.end(), {"probe", "snapshot"});
+  if (has_all(features, kCalledCode)) seen.insert(seen.end(), {"probe", "snapshot", "candidacy"});
   const auto check = [&](Moment did, const Place& place) {
     if (std::find(seen.begin(), seen.end(), to_text(did)) == seen.end())
       place.complain(in_quotes(to_text(did)) +

@@ -40,6 +40,7 @@ enum class FaultKind {
   strand,
   seesaw,
   drop,
+  freeze,
 };
 
 struct FaultRow {
@@ -236,6 +237,15 @@ inline constexpr auto kFaultRows = std::to_array<FaultRow>({
      .optional = {"peer"},
      .trace = "one in three messages from {node} to {peer} is lost for {for}",
      .not_real = "TCP loses no single message",
+     .features = kLooseMessages},
+    {.kind = FaultKind::freeze,
+     .word = "freeze",
+     .about = "a node stands still, its last messages come late and repeatedly, and of what is "
+              "sent to it only the answers of followers arrive",
+     .required = {"for_ms"},
+     .trace = "{node} is frozen for {for}: its last messages are held back and repeated, and "
+              "those to it from a leader are lost",
+     .not_real = "TCP repeats no message",
      .features = kLooseMessages},
 });
 

@@ -141,6 +141,7 @@ enum class Moment {
   repair,
   action,
   probe,
+  candidacy,
 };
 
 // Strikes right after `node` did that to that LSN, within the same turn: what the node still wanted
@@ -234,10 +235,12 @@ struct ExpectSpec {
 struct Offers {
   std::vector<std::string> actions = {};
   bool survives_damage = true;
+  bool has_messages = true;  // they are given single messages, not the bytes of a socket
 
   bool has_action(std::string_view name) const { return std::ranges::count(actions, name) > 0; }
   bool has_fault(FaultKind kind) const {
     if (kind == FaultKind::action) return !actions.empty();
+    if (has_all(row_of(kind).features, kLooseMessages)) return has_messages;
     return kind != FaultKind::damage_disk || survives_damage;
   }
   friend bool operator==(const Offers&, const Offers&) = default;

@@ -1,6 +1,7 @@
 #include "sim/world/servers.h"
 
 #include <algorithm>
+#include <bit>
 #include <cstring>
 #include <utility>
 
@@ -24,7 +25,7 @@ bool has_near_end(std::string_view text, std::string_view bytes) {
 }  // namespace
 
 void Servers::started(World& world, NodeId node) {
-  led_[node.value() - 1] = Generation();
+  past_[node] = {.led = {}, .had_told = world.disk(node).size()};
   world.triggers().moment(node, Moment::start, Lsn(), Lsn());
 }
 
@@ -32,13 +33,21 @@ Servers::TurnEnd Servers::end_turn(World& world, NodeId node, Server& server, Ob
   observer.turn_ended(node);
   if (world.is_cut_short(node)) return {};
   if (server.halted()) return {true, {}};
-  if (const Generation led(server.leads()); std::exchange(led_[node.value() - 1], led) < led)
-    world.elected(node);
+  Past& past = past_[node];
+  const Generation led(server.leads());
+  if (std::exchange(past.led, led) < led) world.elected(node);
+  if (const NodeSet told = std::exchange(past.told, 0); told != 0) {
+    // A follower answers one node, and a pre-vote stores nothing.
+    const ByteCount size = world.disk(node).size();
+    if (std::exchange(past.had_told, size) != size && led.is_none() && !std::has_single_bit(told))
+      world.triggers().moment(node, Moment::candidacy, Lsn(), Lsn());
+  }
   return {false, server.next_deadline()};
 }
 
 void Servers::sent(World& world, NodeId from, NodeId to, Stream& stream, ByteSpan bytes) {
   world.digest_bytes(bytes);
+  past_[from].told |= bit(to);
   if (world.triggers().has_moments()) world.moment(from, Moment::ship);
   if (!world.triggers().has_corruptions()) return;
   world.triggers().corrupt(from, to, stream, stream.written - bytes.size(),

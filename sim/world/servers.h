@@ -7,7 +7,6 @@
 
 #include <quorate/server.h>
 
-#include <array>
 #include <string_view>
 
 #include "sim/spec/scenario.h"
@@ -61,6 +60,9 @@ class Servers {
   // has dropped counts, too, since a snapshot may stand for it; but not for Triggers::newest().
   virtual Copy holds(const World& world, NodeId node, std::string_view bytes) const;
 
+  // For a kind with kLooseMessages: the fault `freeze` has just paused the node for that long.
+  virtual void freeze(NodeId /*node*/, Duration /*lasts*/) {}
+
   // For a kind with kActions. The node is up and not paused, and this is a turn of it.
   virtual void act(NodeId /*node*/, Server& server, Env& env, const Action& action) {
     server.on_action(env, action);
@@ -73,7 +75,13 @@ class Servers {
   virtual void end_gathering(Server& /*server*/, Env& /*env*/) {}
 
  private:
-  std::array<Generation, kMaxNodes> led_{};  // by node - 1: its leads() after its last turn
+  // What a node did in its turns so far, from which its elections are told.
+  struct Past {
+    Generation led;      // its leads() after the last turn
+    NodeSet told = 0;    // the peers that it has written to in this turn
+    ByteCount had_told;  // the size of its file after the last turn in which it wrote to any
+  };
+  PerNode<Past> past_;
 };
 
 }  // namespace quorate::sim

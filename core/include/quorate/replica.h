@@ -59,8 +59,8 @@ class Host : public TestHooks {
 
   // ---- messages
   // A message arrives whole or not at all; in order with the others to that node, unless the
-  // scenario lets some come late or twice. When a connection breaks, the last ones may be lost.
-  // Requires another member.
+  // scenario loses some or lets them come late or twice, as the default sweep does. When a
+  // connection breaks, the last ones may be lost. Requires another member.
   virtual void send(Node to, Text message) = 0;
   // The same, without waiting for the disk.
   virtual void send_now(Node to, Text message) = 0;

@@ -111,6 +111,30 @@ TEST_CASE("raft: a seesaw finds a vote that its voter forgets") {
   CHECK(raft.run("./raft sweep seesaw.json --seeds 100 --mistake votes_before_sync") == 1);
 }
 
+TEST_CASE("raft: a frozen candidate gets a second vote, and leads even if only for one call") {
+  Raft raft;
+  raft.write("freeze.json", R"({"about": "No other fault.", "workload": {"writes": 1}, "faults": [
+      {"fault": "freeze", "node": "actor", "after": {"did": "candidacy"}, "for_ms": 800}]})");
+  const std::string sweep = "sweep freeze.json --seeds 100 --keep-going";
+  CHECK(raft.json(sweep)["violations"] == 0);
+  CHECK(raft.json(sweep + " --mistake misses_vote_for_first_node")["violations"] >= 10);
+}
+
+TEST_CASE("raft: a leader that is cut off from its rival still serves reads, and gets actions") {
+  Raft raft;
+  raft.write("rival.json", R"({"about": "A transfer.", "sometimes_percent": 0,
+      "workload": {"clients": 2, "writes": 1, "reads_percent": 1, "tests_old_leader_percent": 100},
+      "faults": [
+      {"fault": "action", "name": "transfer", "node": "leader", "at_ms": 500},
+      {"fault": "action", "name": "snapshot", "node": "leader", "at_ms": 550}],
+      "random_faults": {"window_ms": 450, "bunched_percent": 100, "partition":
+          {"chance_percent": 100, "for_ms": 100, "after": ["candidacy"]}}})");
+  const std::string sweep = "sweep rival.json --seeds 20 --keep-going";
+  CHECK(raft.json(sweep)["violations"] == 0);
+  CHECK(raft.json(sweep + " --mistake lease_during_transfer")["violations"] >= 10);
+  CHECK(raft.run("./raft replay rival.json --trace | grep 'tells node-. and node-.: snap'") == 0);
+}
+
 TEST_CASE("raft: a variation that is alone turns the others off") {
   Raft raft;
   raft.write("two.json", R"({"about": "Three variations.", "variations": [
