@@ -166,7 +166,7 @@ NodeId Clients::old_leader() const {
 
 // If not, the client looks again after the next election, until the writes and the faults are over.
 bool Clients::sees_two_leaders(Client& client) {
-  client.has_asked_all = writers_ == 0 && world_->now() >= patient_from_;
+  client.has_asked_all = client.is_done || (writers_ == 0 && world_->now() >= patient_from_);
   if (client.has_asked_all) return false;
   if (!old_leader().is_none()) return true;
   client.has_written_at_new_leader = false;

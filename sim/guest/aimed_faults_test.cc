@@ -85,6 +85,12 @@ TEST_CASE("aimed faults: a frozen node's last message is repeated, and it hears 
   CHECK(count(3, 1, 960, 961) >= 499);
 }
 
+TEST_CASE("aimed faults: a crash ends a freeze") {
+  chat(R"("faults": [{"fault": "freeze", "at_ms": 100, "node": "node-1", "for_ms": 800},
+      {"fault": "crash", "at_ms": 200, "node": "node-1", "restart_after_ms": 1}])");
+  CHECK(count(3, 1, 300, 800) >= 499);
+}
+
 TEST_CASE("aimed faults: a Server can't suffer the faults of single messages") {
   Testing testing;
   testing.make_server = [](const ServerSettings&) { return std::unique_ptr<Server>(); };

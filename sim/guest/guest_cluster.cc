@@ -205,7 +205,9 @@ bool GuestCluster::sometimes(NodeId node, std::string_view name) {
 
 // A turn that a crash has cut short sends nothing.
 bool GuestCluster::diverts(NodeId from, NodeId to, std::string_view message) {
-  return !run().world->is_cut_short(from) && messages_.diverts(from, to, message);
+  if (run().world->is_cut_short(from) || !messages_.diverts(from, to, message)) return false;
+  run().world->digest_bytes(as_bytes(message));
+  return true;
 }
 
 const char* GuestCluster::withholds(NodeId from, NodeId to, std::string_view message) {

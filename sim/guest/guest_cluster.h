@@ -35,6 +35,7 @@ class GuestCluster final : public BlackBoxCluster, private Witness {
   FormatFaults* format_faults() override { return &damage_; }
   NodeSet voters(NodeId node) override;
   void freeze(NodeId node, Duration lasts) override { messages_.freeze(node, lasts); }
+  void stops(NodeId node) override { messages_.thaw(node); }
   void passed() override;
   void dice_changed() override;
   void add_coverage(Coverage& to) const override;

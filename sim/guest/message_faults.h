@@ -24,6 +24,8 @@ class MessageFaults {
 
   // The node has just been paused for that long.
   void freeze(NodeId node, Duration lasts);
+  // Its process has ended, and so has its pause.
+  void thaw(NodeId node) { nodes_[node].frozen_until = Time(); }
 
   // The message is about to be sent. True: it is not to go by the network.
   bool diverts(NodeId from, NodeId to, std::string_view message);
