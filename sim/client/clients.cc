@@ -12,10 +12,8 @@ namespace {
 
 constexpr Duration kAfterRefusal = milliseconds(15);  // the rest of a client that never retries
 constexpr Duration kBetweenLooks = milliseconds(30);  // the least rest of one that watches
-// One that tests old leaders rests after each test, and looks again when nobody is elected for
-// long.
-constexpr Duration kBetweenTests = milliseconds(2);
-constexpr Duration kLongestWait = milliseconds(50);
+constexpr Duration kBetweenTests = milliseconds(2);   // the rest of one that tests old leaders
+constexpr Duration kLongestWait = milliseconds(50);   // of that one, for an election
 
 // The number that ends the text; 0: there is none.
 std::uint64_t last_number(std::string_view text) {

@@ -70,7 +70,7 @@ class Clients final : public ClientGroup {
     Duration pause;           // the next one
     Duration timeout;         // of a try
     Time tried_at;            // when it last began, dialed or sent something
-    Time called_at;           // of the alarm for the next listed operation, or look at leaders
+    Time called_at;           // of the alarm for the next listed operation, or for an old leader
 
     bool has_pipe() const { return link >= Link::dialing; }
   };

@@ -25,7 +25,7 @@ bool has_near_end(std::string_view text, std::string_view bytes) {
 }  // namespace
 
 void Servers::started(World& world, NodeId node) {
-  past_[node] = {.led = {}, .had_told = world.disk(node).size()};
+  past_[node] = {.led = {}, .file_size = world.disk(node).size()};
   world.triggers().moment(node, Moment::start, Lsn(), Lsn());
 }
 
@@ -39,7 +39,7 @@ Servers::TurnEnd Servers::end_turn(World& world, NodeId node, Server& server, Ob
   if (const NodeSet told = std::exchange(past.told, 0); told != 0) {
     // A follower answers one node, and a pre-vote stores nothing.
     const ByteCount size = world.disk(node).size();
-    if (std::exchange(past.had_told, size) != size && led.is_none() && !std::has_single_bit(told))
+    if (std::exchange(past.file_size, size) != size && led.is_none() && !std::has_single_bit(told))
       world.triggers().moment(node, Moment::candidacy, Lsn(), Lsn());
   }
   return {false, server.next_deadline()};

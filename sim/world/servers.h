@@ -75,11 +75,11 @@ class Servers {
   virtual void end_gathering(Server& /*server*/, Env& /*env*/) {}
 
  private:
-  // What a node did in its turns so far, from which its elections are told.
+  // What a node did in its turns so far, which shows when it stands for election, and wins.
   struct Past {
-    Generation led;      // its leads() after the last turn
-    NodeSet told = 0;    // the peers that it has written to in this turn
-    ByteCount had_told;  // the size of its file after the last turn in which it wrote to any
+    Generation led;       // its leads() after the last turn
+    NodeSet told = 0;     // the peers that it has written to in this turn
+    ByteCount file_size;  // after the last turn in which it wrote to any
   };
   PerNode<Past> past_;
 };
