@@ -85,6 +85,26 @@ TEST_CASE("aimed faults: a frozen node's last message is repeated, and it hears 
   CHECK(count(3, 1, 960, 961) >= 499);
 }
 
+TEST_CASE("aimed faults: a leader is seen although the next late message deposes it") {
+  struct Brief final : Single {
+    void start(Host& host, std::span<const Text> records) override {
+      Single::start(host, records);
+      host.wake_after(300ms);
+    }
+    void on_timer(Host& host) override {
+      if (self != 3) return;
+      host.send(2, "win");
+      host.send(2, "lose");
+    }
+    void on_message(Host& /*host*/, Node /*from*/, Text text) override { has_won = text == "win"; }
+    std::uint64_t leads() const override { return self == 1 || has_won ? 1 : 0; }
+    bool has_won = false;
+  };
+  CHECK(first_violation(Testing::of<Brief>(), R"("workload": {"writes": 2, "think_us": 1000000},
+      "faults": [{"fault": "freeze", "at_ms": 100, "node": "node-2", "for_ms": 600}])")
+            .starts_with("always_one_leader"));
+}
+
 TEST_CASE("aimed faults: a crash ends a freeze") {
   chat(R"("faults": [{"fault": "freeze", "at_ms": 100, "node": "node-1", "for_ms": 800},
       {"fault": "crash", "at_ms": 200, "node": "node-1", "restart_after_ms": 1}])");

@@ -1,5 +1,5 @@
-// What happens to the single messages of Replicas, beside what the network does to their bytes:
-// they come late or twice, or are lost (`drop`), or belong to a node that stands still (`freeze`).
+// The faults of a Replica's single messages: late, repeated and lost ones (`drop`), and those from
+// and to a frozen node (`freeze`). Faults of bytes and connections are in sim/world.
 //
 // A second vote in one term does harm only if a rival of that term still asks for it, and has heard
 // nothing of the winner. `freeze` keeps such a rival. Its request is repeated to the others through

@@ -240,8 +240,8 @@ inline constexpr auto kFaultRows = std::to_array<FaultRow>({
      .features = kLooseMessages},
     {.kind = FaultKind::freeze,
      .word = "freeze",
-     .about = "a node stands still, its last messages come late and repeatedly, and of what is "
-              "sent to it only the answers of followers arrive",
+     .about = "a node is paused, and its last messages arrive late and repeatedly; it receives "
+              "only what non-leaders send, after the pause",
      .required = {"for_ms"},
      .trace = "{node} is frozen for {for}: its last messages are held back and repeated, and "
               "those to it from a leader are lost",

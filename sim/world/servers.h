@@ -75,7 +75,7 @@ class Servers {
   virtual void end_gathering(Server& /*server*/, Env& /*env*/) {}
 
  private:
-  // What a node did in its turns so far, which shows when it stands for election, and wins.
+  // Kept between a node's turns, to detect the moments `candidacy` and `election`.
   struct Past {
     Generation led;       // its leads() after the last turn
     NodeSet told = 0;     // the peers that it has written to in this turn

@@ -111,7 +111,7 @@ TEST_CASE("raft: a seesaw finds a vote that its voter forgets") {
   CHECK(raft.run("./raft sweep seesaw.json --seeds 100 --mistake votes_before_sync") == 1);
 }
 
-TEST_CASE("raft: a frozen candidate gets a second vote, and leads even if only for one call") {
+TEST_CASE("raft: a frozen candidate gets a second vote") {
   Raft raft;
   raft.write("freeze.json", R"({"about": "No other fault.", "workload": {"writes": 1}, "faults": [
       {"fault": "freeze", "node": "actor", "after": {"did": "candidacy"}, "for_ms": 800}]})");
