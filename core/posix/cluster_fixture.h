@@ -7,6 +7,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <thread>
 
 #include "core/posix/member.h"
@@ -18,8 +19,8 @@ class Cluster {
  public:
   explicit Cluster(std::uint32_t members = 3) {
     config_.node.members = members;
-    config_.node.write_timeout = milliseconds(5000);  // the machine may be busy with other things
-    config_.node.peer_silence = milliseconds(3000);
+    // A pipelined request's timeout includes the syncs of all before it, so no shorter one is safe.
+    config_.node.write_timeout = config_.node.peer_silence = kPatience;
     for (std::uint32_t n = 1; n <= members; ++n) {
       config_.places.push_back({local(free_port()), local(free_port())});
       folders_.push_back(std::make_unique<TempFolder>());
@@ -68,11 +69,13 @@ class Cluster {
   std::string log(std::uint32_t n) const { return folders_[n - 1]->path() + "/log"; }
 
   // Does that node, since it was started or forgotten, decide that about `peer` and at least `lsn`?
-  bool decides(std::uint32_t n, FactKind kind, NodeId peer = NodeId(), Lsn lsn = Lsn()) {
+  // With std::nullopt any peer will do.
+  bool decides(std::uint32_t n, FactKind kind, std::optional<NodeId> peer = NodeId(),
+               Lsn lsn = Lsn()) {
     std::unique_lock lock(mutex_);
     return noted_.wait_for(lock, std::chrono::microseconds(kPatience.us()), [&] {
       for (const Fact& fact : facts_[n])
-        if (fact.kind == kind && fact.peer == peer && fact.lsn >= lsn) return true;
+        if (fact.kind == kind && (!peer || fact.peer == *peer) && fact.lsn >= lsn) return true;
       return false;
     });
   }

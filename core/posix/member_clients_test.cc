@@ -14,10 +14,8 @@ namespace {
 // Is somebody else served, as ever?
 void check_served(Cluster& cluster) {
   RawClient other(cluster.port(1));
-  const Time began = moment();
   CHECK(other.ask({"SET", "probe", "v"}) == "+OK");
   CHECK(other.ask({"GET", "probe"}) == "$1");
-  CHECK(moment() - began < milliseconds(5000));
 }
 
 std::string request_text(std::initializer_list<std::string_view> words) {

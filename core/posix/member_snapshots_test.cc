@@ -21,13 +21,14 @@ struct Snapshooters : Cluster {
   // Writes "key-0" to "key-<count - 1>" with values of 500 bytes that end in `mark`, to that node.
   void write(std::uint32_t n, int count, char mark) {
     RawClient client(port(n));
+    const std::string value(500, mark);
     for (int i = 0; i < count; ++i)
-      REQUIRE(client.ask({"SET", "key-" + std::to_string(i), std::string(500, mark)}) == "+OK");
+      REQUIRE(client.ask_until_served({"SET", "key-" + std::to_string(i), value}) == "+OK");
   }
   bool has(std::uint32_t n, int count, char mark) {
     RawClient client(port(n));
     for (int i = 0; i < count; ++i) {
-      if (client.ask({"GET", "key-" + std::to_string(i)}) != "$500") return false;
+      if (client.ask_until_served({"GET", "key-" + std::to_string(i)}) != "$500") return false;
       if (client.line() != std::string(500, mark)) return false;
     }
     return true;
@@ -72,19 +73,11 @@ TEST_CASE("member: who was away for longer than the log reaches back, is given a
   Snapshooters cluster(3);
   cluster.start(1);
   cluster.start(2);
-  const auto serves = [&cluster] {
-    for (const Time end = from_now(kPatience); moment() < end;)
-      if (RawClient(cluster.port(1)).ask({"SET", "k", "v"}) == "+OK") return true;
-    return false;
-  };
-  REQUIRE(serves());
   for (const char mark : {'a', 'b', 'c', 'd'}) cluster.write(1, 40, mark);
-  const NodeId given_by(static_cast<std::uint32_t>(told(cluster.port(1), "leader")));
   cluster.start(3);
-  CHECK((cluster.decides(3, FactKind::snapshot_installed, given_by, Lsn(40))));
+  CHECK((cluster.decides(3, FactKind::snapshot_installed, std::nullopt, Lsn(40))));
   cluster.stop(1);  // the others go on, and the one that has it from a snapshot answers
-  for (const Time end = from_now(kPatience); moment() < end;)
-    if (RawClient(cluster.port(3)).ask({"SET", "k", "w"}) == "+OK") break;
+  CHECK(RawClient(cluster.port(3)).ask_until_served({"SET", "k", "w"}) == "+OK");
   CHECK(cluster.has(3, 40, 'd'));
   CHECK(told(cluster.port(3), "low_water_mark") > 0);
 }

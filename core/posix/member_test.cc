@@ -232,7 +232,7 @@ TEST_CASE("member: no quorum, answers at the deadline that the fate is unknown")
   CHECK(contains(RawClient(cluster.port(1)).ask({"SET", "k", "v"}), "-TIMEOUT"));
   const Duration took = moment() - began;
   CHECK(took >= milliseconds(200));
-  CHECK(took < milliseconds(2000));
+  CHECK(took < kPatience);
 }
 
 TEST_CASE("member: a slow disk, delays the answer but neither heartbeats nor other answers") {

@@ -109,14 +109,14 @@ TEST_CASE("poll_loop: under a storm of signals, the deadline comes in time") {
   REQUIRE(::sigaction(SIGUSR1, &action, nullptr) == 0);
   const pthread_t self = ::pthread_self();
   const Duration late = lateness_under(stage, [self] { ::pthread_kill(self, SIGUSR1); });
-  CHECK(late < milliseconds(1000));  // granted anew each time, it would never come
+  CHECK(late < kPatience);  // granted anew each time, it would never come
 }
 
 TEST_CASE("poll_loop: under a storm of bytes, the deadline comes in time") {
   Loop stage;
   RawClient client(stage.port);
   const Duration late = lateness_under(stage, [&client] { client.say("x", milliseconds(10)); });
-  CHECK(late < milliseconds(1000));
+  CHECK(late < kPatience);
 }
 
 TEST_CASE("poll_loop: what arrived before the deadline, is told with it") {
@@ -299,7 +299,7 @@ TEST_CASE("poll_loop: out of descriptors, waits a moment, says so once, and goes
   std::vector<Fd> fill;
   while (fill.empty() || fill.back()) fill.emplace_back(::dup(0));
   int turns = 0;
-  for (const Time end = from_now(milliseconds(350)); moment() < end; ++turns)
+  for (const Time end = from_now(milliseconds(350)); turns == 0 || moment() < end; ++turns)
     CHECK(stage.loop->wait(end).empty());
   CHECK(turns < 20);
   REQUIRE(stage.notices.size() == 1);

@@ -23,7 +23,8 @@
 
 namespace quorate {
 
-inline constexpr Duration kPatience = milliseconds(20'000);
+// Only a hang is to take this long, never a busy machine.
+inline constexpr Duration kPatience = milliseconds(120'000);
 
 inline Time from_now(Duration span) { return moment() + span; }
 
@@ -104,6 +105,13 @@ class RawClient {
     encode_request(request, words);
     say(as_text(request));
     return line();
+  }
+  // Asks again after each error, as while a leader is being elected.
+  std::string ask_until_served(std::initializer_list<std::string_view> words) {
+    for (const Time end = from_now(kPatience);; ::poll(nullptr, 0, 10)) {
+      std::string head = ask(words);
+      if (!head.starts_with('-') || moment() >= end) return head;
+    }
   }
   // Does the other side hang up, whatever it says before?
   bool ends(Duration span = kPatience) {

@@ -18,12 +18,9 @@ namespace {
 
 // Asks until there is a leader that serves.
 std::string served(RawClient& client, std::initializer_list<std::string_view> words) {
-  for (const Time end = from_now(kPatience);; ::poll(nullptr, 0, 10)) {
-    std::string head = client.ask(words);
-    if (head == "$-1") return "";
-    if (head.starts_with('$')) return client.line() + (head == "$0" ? "[]" : "");
-    if (!head.starts_with('-') || moment() >= end) return head;
-  }
+  std::string head = client.ask_until_served(words);
+  if (head == "$-1") return "";
+  return head.starts_with('$') ? client.line() + (head == "$0" ? "[]" : "") : head;
 }
 
 }  // namespace

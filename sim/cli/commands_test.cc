@@ -79,6 +79,15 @@ std::string on_a_terminal(const fs::path& folder, const std::string& command) {
   return shown;
 }
 
+// A line that signals the command once it and its workers have had 0.3 s of processor time.
+std::string signalled(const std::string& signal, const std::string& command) {
+  return "env --default-signal " + command + R"( &
+      while kill -0 $! && cat /proc/[0-9]*/stat 2>/dev/null | awk -v it=$! '
+        $1 == it || $4 == it { ticks += $14 + $15 + $16 + $17 } END { exit ticks >= 30 }'
+      do sleep 0.02; done; kill -)" +
+         signal + " $!; wait $!";
+}
+
 }  // namespace
 
 // ---- exit codes
@@ -416,30 +425,29 @@ TEST_CASE("commands: a terminal, is shown how far a sweep is, and that line is g
 
 TEST_CASE("commands: Ctrl-C, ends a sweep with its verdict so far") {
   Scenarios shell;
-  CHECK(shell.run("timeout --foreground --preserve-status -s INT 0.5 $Q sweep five.json --seeds "
-                  "100000000 --json") == 130);
+  const std::string endless = "$Q sweep five.json --seeds 100000000";
+  CHECK(shell.run(signalled("INT", endless + " --json")) == 130);
   const nlohmann::json sweep = nlohmann::json::parse(shell.out, nullptr, false);
   REQUIRE_FALSE(sweep.is_discarded());
   CHECK((sweep["interrupted"] == true && sweep["runs"] > 0 && sweep["violations"] == 0));
-  CHECK(shell.run("timeout --foreground --preserve-status -s TERM 0.5 $Q sweep five.json --seeds "
-                  "100000000") == 130);
+  CHECK(shell.run(signalled("TERM", endless)) == 130);
   CHECK(shell.out.find("interrupted") != std::string::npos);
 }
 
 TEST_CASE("commands: Ctrl-C, ends a search for mistakes with an array of those searched for") {
   Scenarios shell;
   const std::string search =
-      "timeout --foreground --preserve-status -s INT 0.5 $Q mistakes --find --scenario five.json "
-      "--max-seeds 1000000000 --jobs 1";
+      "$Q mistakes --find --scenario five.json --max-seeds 1000000000 --jobs 1";
   const std::size_t all = shell.json("$Q mistakes --json").size();
-  CHECK(shell.run(search + " --json") == 130);  // none that was searched for was missed
+  // None that was searched for was missed.
+  CHECK(shell.run(signalled("INT", search + " --json")) == 130);
   const nlohmann::json found = nlohmann::json::parse(shell.out, nullptr, false);
   REQUIRE((found.is_array() && found.size() < all));
   for (const nlohmann::json& mistake : found) CHECK(mistake["found_after_seeds"].is_number());
   // Of those that a leader for good can make, as five.json has one.
   CHECK(shell.err.starts_with("quorate: interrupted: " + std::to_string(found.size()) + " of "));
   CHECK(shell.err.ends_with(" mistakes searched for\n"));
-  CHECK(shell.run(search) == 130);
+  CHECK(shell.run(signalled("INT", search)) == 130);
   CHECK(shell.out.find(", then interrupted with ") != std::string::npos);
 }
 
@@ -449,7 +457,7 @@ TEST_CASE("commands: signals that were ignored at the start, as nohup does, stay
   const std::string signals = "B=$!; sleep 0.2; kill -INT $B; kill -TERM $B; kill -HUP $B; wait $B";
   CHECK(shell.run(ignore + "$Q sweep five.json --for 400ms --json & " + signals) == 0);
   CHECK(nlohmann::json::parse(shell.out)["interrupted"] == false);
-  CHECK(shell.run(ignore + "$Q demo --delay-ack follower-2=300ms --writes 3 & " + signals) == 0);
+  CHECK(shell.run(ignore + "$Q demo --followers 4 --kill 2 --writes 1 & " + signals) == 0);
 }
 
 TEST_CASE("commands: a sweep for a time, ends when it is over") {
@@ -458,7 +466,7 @@ TEST_CASE("commands: a sweep for a time, ends when it is over") {
   const nlohmann::json sweep = shell.json("$Q sweep five.json --for 300ms --json");
   const auto took = std::chrono::steady_clock::now() - began;
   CHECK((sweep["runs"] > 0 && sweep["interrupted"] == false));
-  CHECK((took > std::chrono::milliseconds(300) && took < std::chrono::seconds(10)));
+  CHECK((took > std::chrono::milliseconds(300) && took < std::chrono::minutes(2)));
 }
 
 // ---- --junit

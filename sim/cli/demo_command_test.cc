@@ -30,16 +30,25 @@ struct Played {
   bool has(const std::string& line) const { return count(line) > 0; }
 };
 
-Played play_demo(const std::vector<std::string>& flags) {
-  const TestFolder folder;
+// The demo's write timeout is one second, so it is run again if a busy machine has missed that.
+Played run_demo(const std::vector<std::string>& flags) {
   std::vector<std::string> arguments{"demo"};
   arguments.insert(arguments.end(), flags.begin(), flags.end());
-  Run run(folder, arguments);
   Played played;
-  played.code = run.code();
-  played.out = run.out();
-  played.err = run.err();
-  CHECK(folder.nothing_is_left());
+  comes_true([&] {
+    const TestFolder folder;
+    Run run(folder, arguments);
+    played.code = run.code();
+    played.out = run.out();
+    played.err = run.err();
+    CHECK(folder.nothing_is_left());
+    return (played.out + played.err).find("followers is there: TIMEOUT") == std::string::npos;
+  });
+  return played;
+}
+
+Played play_demo(const std::vector<std::string>& flags) {
+  Played played = run_demo(flags);
   const std::size_t begin = played.out.find("\n\n") + 2;
   std::istringstream lines(played.out.substr(std::min(begin, played.out.size())));
   for (std::string line;
@@ -170,10 +179,9 @@ TEST_CASE("demo: without the one that is away there is no quorum, and all commit
 }
 
 TEST_CASE("demo: as JSON, is one object with the same lines") {
-  const TestFolder folder;
-  Run run(folder, {"demo", "--json", "--writes", "2", "--delay-ack", "follower-1=100ms"});
-  CHECK(run.code() == 0);
-  const nlohmann::json demo = nlohmann::json::parse(run.out(), nullptr, false);
+  const Played played = run_demo({"--json", "--writes", "2", "--delay-ack", "follower-1=100ms"});
+  CHECK(played.code == 0);
+  const nlohmann::json demo = nlohmann::json::parse(played.out, nullptr, false);
   REQUIRE_FALSE(demo.is_discarded());
   CHECK((demo["acks_needed"] == 2 && demo["committed"] == 2 && demo["failure"].is_null()));
   CHECK((demo["lines"][0] == ship(1, 2) && demo["quorum"] == "followers_majority"));

@@ -21,9 +21,10 @@ static void leave(int signal, siginfo_t* info, void* context) {
   siglongjmp(escape, signal + (info->si_addr == unmapped && context != NULL));
 }
 
+// It repeats, since on a busy machine the first may come before the call that it is to interrupt.
 static void catch_alarm(void (*handler)(int), int flags) {
   sigaction(SIGALRM, &(struct sigaction){.sa_handler = handler, .sa_flags = flags}, NULL);
-  setitimer(ITIMER_REAL, &(struct itimerval){.it_value = {0, 200000}}, NULL);
+  setitimer(ITIMER_REAL, &(struct itimerval){{0, 200000}, {0, 200000}}, NULL);
 }
 
 static void signals(void) {
@@ -46,6 +47,7 @@ static void signals(void) {
   SEE(read(ends[0], buffer, 1));
   catch_alarm(count, SA_RESTART);
   SEE(sleep(100) > 50);
+  alarm(0);
   sigaltstack(&(stack_t){buffer, 0, sizeof buffer}, NULL);
   sigaction(SIGSEGV,
             &(struct sigaction){.sa_sigaction = leave, .sa_flags = SA_SIGINFO | SA_ONSTACK}, NULL);

@@ -21,8 +21,7 @@ constexpr NodeId kLeader(1), kFirst(2), kSecond(3);
 ClusterSettings settings() {
   ClusterSettings settings;
   settings.program = QUORATE_BINARY;
-  settings.node.write_timeout = milliseconds(5000);  // the machine may be busy with other things
-  settings.node.peer_silence = milliseconds(3000);
+  settings.patience = settings.node.write_timeout = settings.node.peer_silence = kTestPatience;
   return settings;
 }
 

@@ -21,7 +21,8 @@
 
 namespace quorate::cli {
 
-inline constexpr Duration kTestPatience = milliseconds(30'000);
+// Only a hang is to take this long, never a busy machine.
+inline constexpr Duration kTestPatience = milliseconds(120'000);
 
 inline Time test_deadline() { return moment() + kTestPatience; }
 

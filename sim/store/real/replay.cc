@@ -12,8 +12,6 @@ namespace quorate::cli {
 
 namespace {
 
-// A machine that is later than this is not fit to say that the worlds differ.
-constexpr Duration kTooLate = milliseconds(30);
 constexpr std::uint64_t kMostPlays = 3;
 
 // Fills in what keeps it from being played. False: it can be played.

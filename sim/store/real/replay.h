@@ -13,6 +13,9 @@
 
 namespace quorate::cli {
 
+// A machine that is later than this is not fit to say that the worlds differ.
+inline constexpr Duration kTooLate = milliseconds(30);
+
 // Throws what play_course throws, but not for a member that ends by itself: that is a difference.
 reports::RealReplayResult replay_for_real(const sim::Scenario& scenario, std::uint64_t seed,
                                           const PlayOptions& options);

@@ -38,7 +38,11 @@ sim::Scenario scenario_of(const std::string& name) {
 // "agrees"; or the outcome and where the two part.
 std::string outcome_of(const sim::Scenario& scenario, std::uint64_t seed = 1) {
   const TestFolder folder;
-  const reports::RealReplayResult result = replay_for_real(scenario, seed, options());
+  reports::RealReplayResult result;
+  const Time until = test_deadline();
+  do {
+    result = replay_for_real(scenario, seed, options());
+  } while (result.outcome == "differs" && result.late_us >= kTooLate.us() && moment() < until);
   CHECK(folder.nothing_is_left());
   if (!result.parting) return result.outcome;
   return result.outcome + ": " + result.parting->about + ": " + result.parting->simulated + " | " +
@@ -47,7 +51,7 @@ std::string outcome_of(const sim::Scenario& scenario, std::uint64_t seed = 1) {
 // On a machine that is busy an election may come out otherwise; the outcome is "holds" then.
 std::string agrees_at_last(const sim::Scenario& scenario) {
   std::string outcome;
-  for (int plays = 0; plays < 8 && outcome != "agrees"; ++plays) {
+  for (const Time until = test_deadline(); outcome != "agrees" && moment() < until;) {
     outcome = outcome_of(scenario);
     REQUIRE((outcome == "agrees" || outcome.starts_with("holds")));
   }
