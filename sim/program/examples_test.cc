@@ -1,7 +1,58 @@
 // The examples show what sim/docs/programs.md says of them.
 #include <array>
+#include <nlohmann/json.hpp>
 
 #include "sim/program/programs_fixture.h"
+
+namespace {
+
+// Stale reads and races between requests show in most runs of this.
+constexpr const char* kCrowd = R"({"about": "Four clients share a key, and one node is far away.",
+    "workload": {"clients": 4, "keys": 1, "writes": 40, "value_bytes": 1, "think_us": 5000,
+                 "reads_percent": 60},
+    "faults": [{"at_ms": 0, "for_ms": 500, "fault": "delay", "by_us": 10000, "node": "node-3"},
+               {"at_ms": 0, "for_ms": 500, "fault": "delay", "by_us": 10000, "node": "node-1",
+                "peer": "node-3"},
+               {"at_ms": 0, "for_ms": 500, "fault": "delay", "by_us": 10000, "node": "node-2",
+                "peer": "node-3"}]})";
+
+struct Example {
+  std::string needs;  // programs, with blanks between them
+  std::string source, system, build;
+  std::string mistake, found_in, found_by;
+};
+
+void check_example(const Example& example) {
+  Programs programs;
+  // The system's own programs go before a version manager's scripts, such as pyenv's python3.
+  const std::string path = "export PATH=/usr/bin:$PATH; ";
+  if (programs.run("for name in " + example.needs + "; do command -v $name || exit; done") != 0) {
+    MESSAGE("skipped: one of these is not installed: ", example.needs);
+    return;
+  }
+  programs.copy_example(example.source);
+  programs.copy_example(example.system);
+  programs.write("crowd.json", kCrowd);
+  REQUIRE_MESSAGE(programs.run(path + example.build) == 0, programs.err);
+
+  const auto digest = [&](const std::string& jobs) {
+    const int code =
+        programs.run(path + "$Q sweep crashes partitions mixed --seeds 1 --json --system " +
+                     example.system + " --jobs " + jobs);
+    REQUIRE_MESSAGE(code == 0, programs.out, programs.err);
+    const nlohmann::json sweep = nlohmann::json::parse(programs.out);
+    CHECK(sweep.at("runs") == 3);
+    return sweep.at("digest").get<std::string>();
+  };
+  CHECK(digest("1") == digest("2"));
+
+  CHECK(programs.run(path + "sed 's/{addresses}/& " + example.mistake + "/' " + example.system +
+                     " >wrong.json && $Q sweep --system wrong.json --seeds 100 --jobs 1 " +
+                     example.found_in) == 1);
+  CHECK(programs.says(example.found_by));
+}
+
+}  // namespace
 
 TEST_CASE("examples: the lesson's solution passes, and a sweep finds each of its mistakes") {
   Programs programs;
@@ -53,6 +104,46 @@ TEST_CASE(
   CHECK(programs.run("sed 's/appendfsync always/appendfsync everysec/' redis.json >hasty.json && "
                      "PATH=/usr/bin $Q sweep --system hasty.json cut.json --seeds 20") == 1);
   CHECK(programs.says("always_keeps_writes"));
+}
+
+TEST_CASE("examples: etcd and its client in Go pass, but not with serializable reads") {
+  check_example({.needs = "etcd go",
+                 .source = "etcd_client.go",
+                 .system = "etcd.json",
+                 .build = "GOCACHE=$PWD/cache go build etcd_client.go",
+                 .mistake = "serializable",
+                 .found_in = "crowd.json",
+                 .found_by = "always_linearizable"});
+}
+
+TEST_CASE("examples: the chain in Java passes, but not without the sync of its folder") {
+  check_example({.needs = "java javac jar",
+                 .source = "Chain.java",
+                 .system = "chain.json",
+                 .build = "javac -d classes Chain.java && jar cfe chain.jar Chain -C classes .",
+                 .mistake = "no_folder_sync",
+                 .found_in = "power_cuts",
+                 .found_by = "always_keeps_writes"});
+}
+
+TEST_CASE("examples: the register in Python passes, but not with local reads") {
+  check_example({.needs = "python3",
+                 .source = "majority.py",
+                 .system = "majority.json",
+                 .build = "true",
+                 .mistake = "local_reads",
+                 .found_in = "crowd.json",
+                 .found_by = "always_linearizable"});
+}
+
+TEST_CASE("examples: Paxos in Node.js passes, but not if it breaks its promises") {
+  check_example({.needs = "node",
+                 .source = "paxos.js",
+                 .system = "paxos.json",
+                 .build = "true",
+                 .mistake = "breaks_promises",
+                 .found_in = "crowd.json",
+                 .found_by = "always_linearizable"});
 }
 
 TEST_CASE("examples: gdb stops in the lesson's own code, with its lines" *

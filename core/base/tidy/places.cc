@@ -42,7 +42,8 @@ Findings name_findings(std::string_view path) {
   const bool sound = std::all_of(path.begin(), path.end(), [](char c) {
     return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '_' || c == '.' || c == '/';
   });
-  if (sound || name == "README.md") return {};
+  const bool is_fixed = name == "README.md" || name == ".clang-tidy" || name.ends_with(".java");
+  if (sound || is_fixed) return {};
   return {place(path, 1) + "name it in snake_case: small letters, digits and `_`"};
 }
 

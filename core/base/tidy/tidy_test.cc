@@ -175,6 +175,7 @@ TEST_CASE("tidy: names that are not snake_case, not built or not foreseen, are f
   CHECK(says(name_findings("core/log/waL.h"), "snake_case"));
   CHECK(says(name_findings("sim/my-check/a.h"), "snake_case"));
   CHECK(name_findings("scenarios/README.md").empty());
+  CHECK(name_findings("sim/program/examples/Chain.java").empty());
   CHECK(name_findings("scenarios/schema/scenario.schema.json").empty());
   CHECK(says(build_findings("core/log/wal.cc", "'wal_x.cc', 'wal'"), "list 'wal.cc'"));
   CHECK(says(build_findings("core/log/wal_test.cc", "'wal.cc'"), "list 'wal'"));
