@@ -282,7 +282,7 @@ TEST_CASE("the picture in README.md is the one that its command draws") {
 
 TEST_CASE("the packages that README.md installs are among those that CI installs") {
   const std::string text = text_of(kRoot / "README.md");
-  std::string ci = " " + after(text_of(kRoot / ".ci/run"), "packages=(", ")") + " ";
+  std::string ci = " " + after(text_of(kRoot / ".ci/common.sh"), "packages=(", ")") + " ";
   std::replace(ci.begin(), ci.end(), '\n', ' ');
   std::istringstream words(after(text, "--no-install-recommends ", "&&"));
   int count = 0;

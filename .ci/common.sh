@@ -1,0 +1,103 @@
+# shellcheck shell=bash
+# What .ci/run and .ci/nightly share. Each stops at the first step that fails; what each step printed
+# is in build-ci/log/. Packages that are missing are installed (as root or by sudo); all else stays
+# within build-ci/, and a second run builds only what has changed.
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/.."
+
+out='build-ci'
+log=$out/log
+mkdir -p "$log"
+passed=0
+# Each run of a replica is a new process. A small stack for use-after-return spares it page faults.
+export ASAN_OPTIONS=detect_stack_use_after_return=1:max_uar_stack_size_log=16:strict_string_checks=1
+export UBSAN_OPTIONS=print_stacktrace=1
+# Large pages for the compilers: clang takes a sixth less time.
+large_pages='glibc.malloc.hugetlb=1:glibc.malloc.top_pad=64000000'
+
+# What both tiers need: for the build, the sanitizers (llvm has their symbolizer), the linters, and
+# the tests, each of which is skipped without its program.
+packages=(g++ meson ninja-build pkgconf doctest-dev nlohmann-json3-dev libcli11-dev libdeflate-dev
+  clang llvm libclang-rt-14-dev
+  git clang-format clang-tidy flake8 mypy eslint node-typescript shellcheck golang-go
+  default-jdk-headless python3 nodejs etcd-server redis-server redis-tools libraft-dev libuv1-dev gdb)
+
+# step NAME COMMAND...: one line for the step, and all that it printed if it fails.
+step() {
+  local name=$1 start=$SECONDS status=0
+  local file=$log/${name//[^a-z0-9]/-}.txt
+  shift
+  set +e
+  (set -euo pipefail; "$@") >"$file" 2>&1
+  status=$?
+  set -e
+  if ((status != 0)); then
+    tail -n 80 "$file"
+    echo "FAILED: $name ($((SECONDS - start)) s, exit code $status); the whole of it: $file"
+    echo "$passed passed, 1 failed"
+    exit 1
+  fi
+  passed=$((passed + 1))
+  echo "$name ($((SECONDS - start)) s)"
+}
+
+# meanwhile NAME COMMAND...: a step that takes only the processor time which the next steps leave,
+# as when tests wait or one compiler is the last. `finish` waits for it, and prints its line.
+background=
+meanwhile() {
+  set -m  # a process group of its own, so that all of it can be ended
+  (renice -n 19 "$BASHPID" >/dev/null; step "$@") >"$log/meanwhile" </dev/null &
+  background=$!
+  set +m
+}
+trap '[[ -z $background ]] || kill -- "-$background" 2>/dev/null' EXIT
+
+finish() {
+  local status=0
+  wait "$background" || status=$?
+  background=
+  cat "$log/meanwhile"
+  ((status == 0)) || exit 1
+  passed=$((passed + 1))
+}
+
+# install_missing [PACKAGE...]: these, and those of both tiers.
+install_missing() {
+  local missing=() package root=()
+  for package in "${packages[@]}" "$@"; do
+    dpkg-query -W -f='${db:Status-Status}\n' "$package" 2>/dev/null | grep -qx installed ||
+      missing+=("$package")
+  done
+  ((${#missing[@]} == 0)) && return
+  echo "missing: ${missing[*]}"
+  ((EUID == 0)) || root=(sudo)
+  "${root[@]}" apt-get update
+  "${root[@]}" env DEBIAN_FRONTEND=noninteractive \
+    apt-get install -y --no-install-recommends "${missing[@]}"
+}
+
+# build DIR COMPILER [MESON-OPTION...] [-- TARGET...]: a folder that is set up already is kept. A
+# warning is an error here alone: a newer compiler's must not end a user's build.
+build() {
+  local dir=$out/$1 compiler=$2 options=()
+  shift 2
+  while (($# > 0)) && [[ $1 != -- ]]; do options+=("$1"); shift; done
+  (($# == 0)) || shift
+  command -v ccache >/dev/null && compiler="ccache $compiler"
+  [[ -f $dir/build.ninja ]] || CXX=$compiler meson setup "$dir" -Dwerror=true "${options[@]}"
+  GLIBC_TUNABLES=$large_pages meson compile -C "$dir" "$@"
+}
+
+# tests DIR [MESON-OPTION...]
+tests() { meson test -C "$out/$1" --print-errorlogs "${@:2}"; }
+
+# sanitized_build [TARGET...]: of the debug information, what a sanitizer's report needs.
+sanitized_build() {
+  build sanitize clang++ --buildtype=debug -Doptimization=1 \
+    -Dcpp_args="['-gline-tables-only', '-fno-sanitize-recover=all', '-D_GLIBCXX_ASSERTIONS']" \
+    -Ddebug=false -Db_sanitize=address,undefined -Db_lundef=false -- "$@"
+}
+
+# sanitized_tests [MESON-OPTION...]: a sanitizer's finding ends the test that made it. One process
+# more than there are cores: some tests mostly wait.
+sanitized_tests() { tests sanitize --timeout-multiplier 2 --num-processes $(($(nproc) + 1)) "$@"; }
