@@ -24,6 +24,7 @@ struct RunContext {
   const Plan* plan = nullptr;
   World* world = nullptr;
   Recorder* recorder = nullptr;  // null: nobody wants the run's events
+  std::uint32_t attempt = 0;     // how often this run has been ended by RunAgain (run_again.h)
 };
 
 class Cluster {
@@ -57,6 +58,13 @@ class Cluster {
   virtual void add_coverage(Coverage& to) const = 0;
   // Ends the sentence of a violation: what its reader should know of the simulator in this run.
   virtual std::string caveat() const { return {}; }
+
+  // ---- copies of a run, which fork() makes between two steps
+
+  // False: a run that would continue in a copy is made from its start.
+  virtual bool can_be_forked() const { return true; }
+  // In the copy, before its first step.
+  virtual void forked() {}
 
   // ---- its words, asked for only while a run is recorded
 

@@ -30,6 +30,7 @@ tests += {'sim/run': ['harness', [
   'death',
   'kept_memory',
   'repeat_sample',
+  'runner',
   'storyteller',
   'workers',
 ]]}

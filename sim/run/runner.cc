@@ -7,6 +7,7 @@
 #include "sim/run/call_site.h"
 #include "sim/run/cannot_run.h"
 #include "sim/run/expectations.h"
+#include "sim/run/run_again.h"
 #include "sim/world/node_names.h"
 
 namespace quorate::sim {
@@ -31,9 +32,26 @@ void Runner::guarded(Act act) {
 }
 
 bool Runner::begin(const Scenario& scenario, std::uint64_t seed, RunOptions options) {
+  given_ = &scenario;
   seed_ = seed;
   options_ = std::move(options);
-  scenario_ = &draw_plan(scenario, seed, plan_);
+  attempt_ = 0;
+  events_told_ = 0;
+  return begin_attempt();
+}
+
+bool Runner::begin_attempt() {
+  for (;;) {
+    try {
+      return set_up();
+    } catch (const RunAgain&) {
+      ++attempt_;
+    }
+  }
+}
+
+bool Runner::set_up() {
+  scenario_ = &draw_plan(*given_, seed_, plan_);
   plan_restarts();
   if (options_.branch)
     for (const std::size_t fault : options_.branch->spared) plan_.faults.at(fault).is_spared = true;
@@ -45,16 +63,23 @@ bool Runner::begin(const Scenario& scenario, std::uint64_t seed, RunOptions opti
   moments_seen_.clear();
   if (options_.records_events) {
     const EventSink keep = [this](const RunEvent& event) { events_.push_back(event); };
+    const EventSink tell = [this](const RunEvent& event) {
+      if (event.number <= events_told_) return;
+      events_told_ = event.number;
+      options_.on_event(event);
+    };
     recorder_.emplace(*scenario_, world_, *cluster_, options_.explains_messages,
-                      options_.on_event ? options_.on_event : keep);
+                      options_.on_event ? tell : keep);
     if (options_.records_bytes) recorder_->keep_bytes();
   }
   if (options_.records_history) history_.emplace(world_);
   is_watched_ = options_.records_events || options_.lists_openings;
-  checker_ = &cluster_->begin({scenario_, &plan_, &world_, recorder_ ? &*recorder_ : nullptr});
+  checker_ =
+      &cluster_->begin({scenario_, &plan_, &world_, recorder_ ? &*recorder_ : nullptr, attempt_});
   clients_done_ = is_given_up_ = false;
   broken_.clear();
-  if (options_.branch && options_.branch->after < Time()) change_dice();
+  is_before_branch_ = options_.branch.has_value();
+  if (is_before_branch_ && options_.branch->after < Time()) change_dice();
   guarded([this] { start_all(); });
   return checker_->verdict().sound() || goes_on_after_violation();
 }
@@ -119,8 +144,8 @@ void Runner::begin_clients() {
 RunResult Runner::run(const Scenario& scenario, std::uint64_t seed, RunOptions options) {
   constexpr std::uint64_t kStepsPerSignOfLife = 256;
   try {
-    if (begin(scenario, seed, std::move(options)) && reach_branch())
-      while (!is_given_up_ && advance(kStepsPerSignOfLife)) {
+    if (begin(scenario, seed, std::move(options)))
+      while (!is_given_up_ && reach_branch() && advance(kStepsPerSignOfLife)) {
         call_site->at_us = world_.now().us();
         is_given_up_ = world_.happenings() > options_.most_happenings;
       }
@@ -134,7 +159,7 @@ RunResult Runner::run(const Scenario& scenario, std::uint64_t seed, RunOptions o
 }
 
 bool Runner::reach_branch() {
-  if (!options_.branch || options_.branch->after < Time()) return true;
+  if (!is_before_branch_) return true;
   while (world_.next_at() <= options_.branch->after)
     if (!advance()) return false;
   change_dice();
@@ -142,6 +167,7 @@ bool Runner::reach_branch() {
 }
 
 void Runner::change_dice() {
+  is_before_branch_ = false;
   if (!options_.branch->dice) return;
   world_.change_dice(Choice(*options_.branch->dice));
   cluster_->dice_changed();
@@ -149,7 +175,12 @@ void Runner::change_dice() {
 
 bool Runner::advance(std::uint64_t happenings) {
   bool goes_on = false;
-  guarded([&] { goes_on = take_steps(happenings); });
+  try {
+    guarded([&] { goes_on = take_steps(happenings); });
+  } catch (const RunAgain&) {
+    ++attempt_;
+    return begin_attempt();
+  }
   return goes_on;
 }
 

@@ -33,7 +33,7 @@ class Runner {
   RunResult run(const Scenario& scenario, std::uint64_t seed, RunOptions options = {});
 
   // To stop in the middle: run() is begin(), advance() for as long as each says that the run goes
-  // on, end() and result().
+  // on, end() and result(). After a RunAgain, advance() returns with the run at its start.
   bool begin(const Scenario& scenario, std::uint64_t seed, RunOptions options = {});
   bool advance(std::uint64_t happenings = 1);
   void end();  // makes the checks of a whole run, unless one is violated already
@@ -51,6 +51,8 @@ class Runner {
   // An invariant that breaks in what `act` does is a violation like others.
   template <class Act>
   void guarded(Act act);
+  bool begin_attempt();
+  bool set_up();
   void plan_restarts();
   bool reach_branch();  // false: the run is over
   void change_dice();
@@ -77,9 +79,13 @@ class Runner {
       cluster_;  // these outlive the world, whose nodes may report when they end
   std::optional<Recorder> recorder_;
   std::vector<RunEvent> events_;
-  const Scenario* scenario_ = nullptr;
+  const Scenario* given_ = nullptr;
+  const Scenario* scenario_ = nullptr;  // with its variations applied
   std::uint64_t seed_ = 0;
   RunOptions options_;
+  std::uint32_t attempt_ = 0;
+  std::uint64_t events_told_ = 0;  // to on_event, by all attempts
+  bool is_before_branch_ = false;
   Plan plan_;
   Checker* checker_ = nullptr;
   World world_;
