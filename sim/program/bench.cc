@@ -32,7 +32,8 @@ double us_per_switch() {
   Registers registers;
   registers.rip = registers.rcx = call_entry();
   const auto switch_often = [&] {
-    for (int i = 0; i < kSwitches; ++i) run_thread(registers);
+    ClockReadings clock;
+    for (int i = 0; i < kSwitches; ++i) run_thread(registers, clock, kTicksPerSecond);
   };
   return least_us(switch_often) / kSwitches;
 }

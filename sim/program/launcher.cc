@@ -107,11 +107,45 @@ bool is_preparation(const Call& call) {
   }
 }
 
-// The dynamic linker measures itself with `rdtsc`.
-bool may_emulate(const Machine& machine, const Process& process, const Thread& thread) {
+bool is_in_linker(const Process& process, const Thread& thread) {
   const auto code = process.space->region_at(thread.registers.rip);
-  return is_client(machine.party) || (code != process.space->regions().end() &&
-                                      code->second.path.find("/ld-") != std::string::npos);
+  return code != process.space->regions().end() &&
+         code->second.path.find("/ld-") != std::string::npos;
+}
+
+// The dynamic linker measures itself with `rdtsc`, and takes the canary of the stack from
+// AT_RANDOM. Any other look at those bytes ends the preparation, so they are kept unreadable.
+void run_preparation(Kernel& kernel, Machine& machine, Process& process, Thread& thread) {
+  Space& space = *process.space;
+  const Address random = space.window().random();
+  const auto show_random = [&](bool shows) {
+    if (space.allows(random, kPage, PROT_READ) != shows)
+      space.protect(random, kPage, shows ? PROT_READ | PROT_WRITE : PROT_NONE);
+  };
+  show_random(false);
+  for (int calls = 0; calls < kMostPreparingCalls; ++calls) {
+    ClockReadings none;
+    const Stop stop = space.run(thread.registers, none);
+    if (stop.kind == Stop::Kind::fault) {
+      const bool is_linker = is_in_linker(process, thread);
+      if (is_linker && page_down(stop.address) == random) {
+        show_random(true);
+      } else if (!(is_linker || is_client(machine.party)) ||
+                 !emulate_instruction(kernel, machine, thread, stop)) {
+        break;  // the run repeats the instruction
+      }
+      continue;
+    }
+    if (stop.kind != Stop::Kind::call) throw_spins(machine, process, thread);
+    show_random(false);
+    Call call(kernel, machine, process, thread);
+    if (!is_preparation(call)) {
+      thread.state = Thread::State::calls;
+      break;
+    }
+    thread.registers.rax = perform(call);
+  }
+  show_random(true);
 }
 
 Started open_standard_files(Kernel& kernel, Machine& machine, Process& process) {
@@ -158,35 +192,22 @@ Started start_anew(Kernel& kernel, Machine& machine, const Command& command) {
 }  // namespace
 
 Launcher::Prepared Launcher::prepare(const Kernel& kernel, const Machine& machine,
-                                     const Command& command, std::uint64_t dice) {
+                                     const Command& command, Window window, std::uint64_t dice) {
   Surroundings calm;
   Kernel scratch;
   scratch.attach(calm);
   scratch.mechanics = kernel.mechanics;
   scratch.choice = Choice(dice);
   Machine& copy = scratch.add_machine(std::min(machine.party, kFirstClient), machine.disk);
-  copy.processes = machine.processes;  // for the windows that they take
-  copy.first_window = machine.first_window;
-  copy.end_of_windows = machine.end_of_windows;
+  copy.first_window = window.number;
+  copy.end_of_windows = window.number + 1;
   copy.last_pid = machine.last_pid;
   const int pid = start_anew(scratch, copy, command).pid;
   Process& process = copy.processes.at(pid);
   Thread& thread = copy.threads.at(pid);
-  for (int calls = 0; calls < kMostPreparingCalls; ++calls) {
-    const Stop stop = process.space->run(thread.registers);
-    if (stop.kind == Stop::Kind::fault && may_emulate(copy, process, thread) &&
-        emulate_instruction(scratch, copy, thread, stop))
-      continue;
-    if (stop.kind == Stop::Kind::spins) throw_spins(machine, process, thread);
-    if (stop.kind != Stop::Kind::call) break;  // it faults again in the run
-    Call call(scratch, copy, process, thread);
-    if (!is_preparation(call)) {
-      thread.state = Thread::State::calls;
-      break;
-    }
-    thread.registers.rax = perform(call);
-  }
-  Image image = std::exchange(process.space, {})->image();
+  run_preparation(scratch, copy, process, thread);
+  // The warm-up's snapshot makes an image of each node in turn.
+  Image image = std::exchange(process.space, {})->image(is_client(machine.party));
   return {std::move(process), std::move(thread), std::move(copy.files), std::move(image)};
 }
 
@@ -197,24 +218,23 @@ Started Launcher::start(Kernel& kernel, Machine& machine, const Command& command
       file_at(machine, command.path).installed == nullptr) {
     started = start_anew(kernel, machine, command);
   } else {
-    const std::uint64_t dice =
+    // A client's dice go with its window, which then keeps the memory of that image.
+    const std::vector<unsigned> windows = free_windows(kernel, machine);
+    const std::uint64_t drawn =
         is_client(machine.party) ? kernel.throw_dice(machine) % kClientImages : 0;
-    const unsigned window =
-        is_client(machine.party) && clients_share_window_ ? 0 : free_window(machine).number;
-    auto found = prepared_.find({command.words, machine.last_pid, window, dice});
-    if (found == prepared_.end()) {
-      Prepared made = prepare(kernel, machine, command, dice);
-      const unsigned taken = made.image.window.number;
-      clients_share_window_ = clients_share_window_ || taken != window;
-      found = prepared_.emplace(Key{command.words, machine.last_pid, taken, dice}, std::move(made))
-                  .first;
-    }
+    const Window window{windows[drawn % windows.size()]};
+    const std::uint64_t dice = window.number == 0 ? drawn : window.number;
+    const Key key{command.words, machine.last_pid, window.number, dice};
+    auto found = prepared_.find(key);
+    if (found == prepared_.end())
+      found = prepared_.emplace(key, prepare(kernel, machine, command, window, dice)).first;
     const Prepared& prepared = found->second;
     const int pid = ++machine.last_pid;
     machine.threads[pid] = prepared.thread;
     Process& process = machine.processes[pid] = prepared.process;
     process.space = std::make_shared<Space>(prepared.image, kernel.mechanics);
     process.memory = ++machine.numbers_given;
+    draw_random_bytes(kernel, machine, *process.space);
     const std::vector<Descriptor> were = std::exchange(process.descriptors, {});
     started = open_standard_files(kernel, machine, process);
     for (int one = STDERR_FILENO + 1; one < std::ssize(were); ++one)

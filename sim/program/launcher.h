@@ -3,7 +3,8 @@
 // The beginning of a program is the same at each start: it is loaded, its libraries are linked, a
 // Python client imports its modules. That part runs once, takes no virtual time and is in no trace.
 // For a node it ends at the first call that has to do with time, chance, its disk or other
-// machines. A client may do all but the last, so it has several images, with different dice.
+// machines, or where it reads the bytes of AT_RANDOM. A client may use time, chance and its disk,
+// so it has several images, with different dice.
 #pragma once
 
 #include <map>
@@ -41,10 +42,9 @@ class Launcher {
   using Key = std::tuple<std::vector<std::string>, int, unsigned, std::uint64_t>;
 
   static Prepared prepare(const Kernel& kernel, const Machine& machine, const Command& command,
-                          std::uint64_t dice);
+                          Window window, std::uint64_t dice);
 
   std::map<Key, Prepared> prepared_;
-  bool clients_share_window_ = false;  // their program has turned out to have fixed addresses
 };
 
 }  // namespace quorate::sim::program

@@ -34,4 +34,5 @@ tests += {'sim/program': ['program', [
   'conformance',
   'examples',
   'programs',
+  'runtimes',
 ]]}

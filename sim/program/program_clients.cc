@@ -32,6 +32,7 @@ Answer answer_of(const Request& request, const Reply& reply) {
 void ProgramClients::join(RunSurroundings& around, Checker& checker, const Scenario& scenario) {
   *this = {};
   around_ = &around;
+  around.is_timed = [this] { return is_timed(); };
   checker_ = &checker;
   recover_within_ = milliseconds(scenario.recover_within_ms);
 }
@@ -205,6 +206,22 @@ void ProgramClients::violate(const About& check, std::string sentence,
                              std::vector<std::uint32_t> requests) {
   checker_->verdict().violate(
       {check.name, check.clause, std::move(sentence), world_->now(), std::move(requests)});
+}
+
+// To skip nothing for all of `recover_within_ms` would take too long. A stretch in its middle lets
+// a loop that only seems to wait come to its end.
+bool ProgramClients::is_timed() const {
+  constexpr Duration kStretch = milliseconds(2000);
+  if (system().answers_within_ms > 0 &&
+      std::ranges::count(clients_, Phase::asking, &Client::phase) > 0)
+    return true;
+  if (!must_recover_) return false;
+  Time since = failing_since_;
+  for (const Client& client : clients_)
+    if (client.phase == Phase::asking) since = std::min(since, client.tried_at);
+  if (since == Time::never()) return false;
+  const Time middle = std::max(since, patient_from_) + times(recover_within_, 1, 2);
+  return world_->now() >= middle && world_->now() < middle + kStretch;
 }
 
 void ProgramClients::check_answer_time(const Client& client) {

@@ -29,6 +29,8 @@ class ProgramClients final : public ClientGroup {
   void happened(const Happening& event) override;
   // That client's machine has had a turn.
   void look(Party machine);
+  // Whether the nodes are working against a limit of time, so that none must be skipped.
+  bool is_timed() const;
   bool has_confirmed_write() const { return is_ready_; }
   // Since when requests have failed, and none has succeeded. Time::never(): the last one has.
   Time failing_since() const { return failing_since_; }

@@ -8,8 +8,11 @@
 #include "reports/result.h"
 #include "sim/check/always_alive.h"
 #include "sim/program/breakpoints.h"
+#include "sim/program/cpu/processor.h"
 #include "sim/program/kernel/fresh_disk.h"
+#include "sim/program/scheduler.h"
 #include "sim/run/cannot_run.h"
+#include "sim/run/run_again.h"
 
 namespace quorate::sim::program {
 
@@ -60,6 +63,8 @@ Checker& ProgramCluster::begin(const RunContext& run) {
   operator_ = {};
   around_.reset();
   around_.emplace(testbed_(), run, options_.traces_calls);
+  if (run.attempt == 0) counting_loops_.clear();
+  around_->kernel().counting_loops.insert(counting_loops_.begin(), counting_loops_.end());
   const System& system = around_->testbed.system;
   if (!system.serves_without_minority) checker().need_all_nodes();
   clients_.join(*around_, checker(), *run.scenario);
@@ -144,7 +149,20 @@ void ProgramCluster::act(NodeId node, Server& /*server*/, Env& /*env*/, const Ac
 // ---- turns
 
 void ProgramCluster::happened(const Happening& /*happening*/) {
-  around_->catch_up([this](Party machine) { return after_turn(machine); });
+  try {
+    around_->catch_up([this](Party machine) { return after_turn(machine); });
+  } catch (const CountingLoop& loop) {
+    counting_loops_[loop.slice] = loop.address;
+    throw RunAgain();
+  }
+}
+
+void ProgramCluster::forked() {
+  claim_processor();
+  Mirror::unshare_all();
+  for (auto& [party, machine] : around_->kernel().machines)
+    for (auto& [pid, process] : machine.processes)
+      if (process.space) process.space->map_shared_again();
 }
 
 // False: the runner must see this before anything else happens.

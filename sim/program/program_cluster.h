@@ -28,6 +28,8 @@ class ProgramCluster final : public BlackBoxCluster {
   void equip(ClientsSettings& clients) override;
   void dice_changed() override { around_->kernel().choice = run().world->choice(); }
   void happened(const Happening& happening) override;
+  bool can_be_forked() const override { return !RealMemory::has_helpers(); }
+  void forked() override;
   std::span<const Time> instants() const override { return around_->instants; }
   void add_coverage(Coverage& to) const override;
   std::string caveat() const override { return around_->hearsay.caveat(); }
@@ -62,6 +64,7 @@ class ProgramCluster final : public BlackBoxCluster {
   NodeId first_leader_;
   bool has_leader_changed_ = false;
   std::vector<CodeAddress> crash_stack_;
+  std::map<std::uint64_t, Address> counting_loops_;  // that earlier attempts at this run have met
 };
 
 }  // namespace quorate::sim::program

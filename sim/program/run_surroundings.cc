@@ -160,7 +160,7 @@ void RunSurroundings::note(Party machine, const std::string& text, Topic topic) 
   constexpr std::size_t kLongest = 1000;
   std::string line = reading::shown(text, kLongest);
   const NodeId node(machine);
-  if (topic == Topic::connection)
+  if (topic == Topic::routine)
     run_.recorder->note_routine(node, std::move(line));
   else if (topic == Topic::other || is_client(machine))
     run_.recorder->note(node, std::move(line), "");

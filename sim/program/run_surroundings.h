@@ -42,6 +42,7 @@ class RunSurroundings final : public Listener {
   Duration wall_step(Party machine) const override;
   void did(Party machine, Moment what) override;
   bool interrupts(Time at) const override;
+  bool may_skip_time() const override { return !is_timed(); }
   void printed(Party machine, int command, std::string_view process,
                std::string_view line) override;
   void exited(Party machine, const Exit& exit) override { exits.emplace_back(machine, exit); }
@@ -51,7 +52,8 @@ class RunSurroundings final : public Listener {
   std::vector<std::pair<Party, Exit>> exits;     // for the cluster to take
   PerNode<std::optional<Time>> disk_error_at{};  // the last one of its present life
   PerNode<Time> started_at{};
-  NodeId last_to_answer;  // a client
+  NodeId last_to_answer;                                  // a client
+  std::function<bool()> is_timed = [] { return false; };  // see may_skip_time()
   // In the last catch_up(): the ends of the calls by which nodes have changed a disk, or sent.
   std::vector<Time> instants;
 

@@ -17,8 +17,12 @@ namespace {
 using ThreadState = Thread::State;
 
 constexpr Duration kLongestTurn = microseconds(200);
+constexpr Duration kLongestDoze = milliseconds(1);
 constexpr Wait kNoWait;
 constexpr std::uint64_t kCallsPerSwitch = 8;  // on average
+constexpr std::uint64_t kMostReadings = 64;   // of the clock, between two chances of a switch
+constexpr std::size_t kMostCountingLoops = 8;
+constexpr std::uint64_t kMostCountedPasses = 50'000;
 
 // As addr2line takes it, if code is at the same offset in the file as in memory.
 std::string place_of(const Process& process, const Thread& thread) {
@@ -29,6 +33,15 @@ std::string place_of(const Process& process, const Thread& thread) {
       reports::hex16(is_in_file ? rip - region->first + region->second.offset : rip);
   digits.erase(0, std::min<std::size_t>(digits.find_first_not_of('0'), 15));
   return (is_in_file ? region->second.path + "+0x" : "0x") + digits;
+}
+
+bool is_nanosleep(const Thread& thread) {
+  return thread.registers.rax == SYS_nanosleep || thread.registers.rax == SYS_clock_nanosleep;
+}
+
+// It sleeps again and again, and makes no other call.
+bool dozes(const Thread& thread) {
+  return thread.has_slept && thread.state == ThreadState::waits && is_nanosleep(thread);
 }
 
 class Turn {
@@ -42,23 +55,55 @@ class Turn {
 
   // Returns when the machine wants its next turn.
   Time take() {
-    now_ = std::max(now_, machine_.busy_until);
+    catch_up_on_dozing();
     bool may_go_on = now_ < ends_at_;
     Time next = now_;
     while (may_go_on) {
       if (machine_.next_timer_at <= now_) fire_timers();
-      Thread* const thread = choose_thread(next);
-      if (thread == nullptr) break;
-      may_go_on = run_for_a_while(*thread);
-      next = now_;
+      const Choosing chosen = choose_thread();
+      next = chosen.next;
+      if (chosen.thread != nullptr) {
+        may_go_on = run_for_a_while(*chosen.thread);
+        next = now_;
+      } else if (next == chosen.next_sleeper && next < ends_at_ && !around_.interrupts(next)) {
+        now_ = next;  // a short sleep is not worth another turn
+      } else {
+        break;
+      }
     }
-    if (may_go_on) machine_.idle_calls = 0;
     Kernel::bury(machine_);
     machine_.busy_until = now_;
     return next;
   }
 
  private:
+  struct Choosing {
+    Thread* thread = nullptr;  // null: all wait,
+    Time next;                 // the first of them until then
+    Time next_sleeper = Time::never();
+  };
+
+  // A thread that dozes gets no turn for each sleep: nobody can tell that it has woken up, so it
+  // may do that later, with its clock set back. Only its first other call is late, by up to
+  // kLongestDoze. Go's sysmon would otherwise take half of all turns.
+  void catch_up_on_dozing() {
+    const Time until = std::max(now_, machine_.busy_until);
+    now_ = std::max(Time(until.us() - kLongestDoze.us()), machine_.busy_until);
+    while (machine_.has_dozers) {
+      Thread* first = nullptr;
+      for (auto& [id, thread] : machine_.threads)
+        if (dozes(thread) && !machine_.processes.at(thread.pid).is_stopped &&
+            thread.wait.deadline < (first == nullptr ? until : first->wait.deadline))
+          first = &thread;
+      if (first == nullptr || now_ >= until) break;
+      now_ = std::max(now_, first->wait.deadline);
+      Process& process = machine_.processes.at(first->pid);
+      if (try_call(process, *first)) run(process, *first, kMostReadings);
+      if (first->state == ThreadState::calls && is_nanosleep(*first)) try_call(process, *first);
+    }
+    now_ = std::max(now_, until);
+  }
+
   void fire_timers() {
     machine_.next_timer_at = Time::never();
     for (auto& [pid, process] : machine_.processes)
@@ -72,54 +117,105 @@ class Turn {
                                 machine_.switches_drawn++);
   }
 
-  // Null: all wait, the first of them until `next`.
-  Thread* choose_thread(Time& next) {
+  Choosing choose_thread() {
     const bool has_news = std::exchange(kernel_.agenda.has_news(machine_.party), false);
-    next = machine_.next_timer_at;
-    Thread* chosen = nullptr;
+    Choosing chosen{.next = machine_.next_timer_at};
+    machine_.has_dozers = false;
     std::uint64_t ready = 0;
     for (auto& [id, thread] : machine_.threads) {
-      if (thread.state == ThreadState::waits) {
-        if ((has_news && thread.wait.wants_news) || thread.wait.deadline <= now_)
+      if (thread.state == ThreadState::waits || thread.state == ThreadState::naps) {
+        const Wait& wait = thread.wait;
+        if (!(has_news && wait.wants_news) && wait.deadline > now_) {
+          const bool can_wait = wait.is_sleep && dozes(thread) && around_.may_skip_time();
+          machine_.has_dozers = machine_.has_dozers || can_wait;
+          chosen.next =
+              std::min(chosen.next, can_wait ? wait.deadline + kLongestDoze : wait.deadline);
+          if (wait.is_sleep) chosen.next_sleeper = std::min(chosen.next_sleeper, wait.deadline);
+          continue;
+        }
+        if (thread.state == ThreadState::naps)
+          end_nap(thread);
+        else
           thread.state = ThreadState::calls;
-        next = std::min(next, thread.wait.deadline);
       }
-      if (thread.state == ThreadState::waits || thread.state == ThreadState::ended ||
-          machine_.processes.at(thread.pid).is_stopped)
+      if (thread.state == ThreadState::ended || machine_.processes.at(thread.pid).is_stopped)
         continue;
-      if (++ready == 1 || draw(ready) == 0) chosen = &thread;
+      if (++ready == 1 || draw(ready) == 0) chosen.thread = &thread;
     }
     return chosen;
   }
+
+  bool must_end() const { return now_ >= ends_at_ || around_.interrupts(now_); }
 
   // False: the turn must end.
   bool run_for_a_while(Thread& thread) {
     Process& process = machine_.processes.at(thread.pid);
     for (;;) {
-      if (thread.state == ThreadState::runs) run(process, thread);
+      constexpr std::uint64_t kOutcomes = kCallsPerSwitch * kMostReadings;
+      const std::uint64_t drawn = machine_.threads.size() > 1 ? draw(kOutcomes) : kOutcomes - 1;
+      if (thread.state == ThreadState::runs) {
+        const Time before = now_;
+        run(process, thread, 1 + drawn / kCallsPerSwitch);
+        // A pause may strike between a reading of the clock and the call that relies on it.
+        if (now_ != before && must_end()) return false;
+      }
       const bool stays = thread.state == ThreadState::calls && try_call(process, thread);
-      if (now_ >= ends_at_ || around_.interrupts(now_)) return false;
-      if (!stays || machine_.next_timer_at <= now_ ||
-          (machine_.threads.size() > 1 && draw(kCallsPerSwitch) == 0))
-        return true;
+      if (must_end()) return false;
+      if (!stays || machine_.next_timer_at <= now_ || drawn % kCallsPerSwitch == 0) return true;
     }
   }
 
-  void run(Process& process, Thread& thread) {
-    const Stop stop = process.space->run(thread.registers);
+  void run(Process& process, Thread& thread, std::uint64_t readings) {
+    if (const auto met = kernel_.counting_loops.find(++kernel_.slices);
+        met != kernel_.counting_loops.end())
+      process.counting_loops.push_back(met->second);
+    std::vector<Address> loops = process.counting_loops;
+    if (thread.loop != 0) loops.push_back(thread.loop);
+    ClockReadings clock = clock_readings(kernel_, machine_, static_cast<std::int64_t>(readings));
+    const std::int64_t first_ns = clock.next_ns;
+    const Stop stop = process.space->run(thread.registers, clock, loops);
+    if (const std::int64_t read = (clock.next_ns - first_ns) / ClockReadings::kStepNs; read > 0) {
+      thread.idleness.has_read_clock(read, now_);
+      now_ = machine_.when(machine_.clock_at(now_) + microseconds(read));
+    }
     if (stop.kind == Stop::Kind::call) {
       thread.state = ThreadState::calls;
-      return;
+      thread.loop = 0;
+    } else if (stop.kind == Stop::Kind::fault) {
+      take_fault(process, thread, stop);
+    } else {
+      take_loop(process, thread, stop);
     }
-    if (stop.kind == Stop::Kind::spins) throw_spins(machine_, process, thread);
-    spend_time(true);
-    if (emulate_instruction(kernel_, machine_, thread, stop)) return;
-    if (around_.is_traced)
-      around_.note(machine_.party,
-                   process.name + " faults at " + place_of(process, thread) + ": " +
-                       ::strsignal(stop.signal),
-                   Topic::other);
-    send_fault(kernel_, machine_, thread, {stop.signal, stop.code, 0, stop.address});
+  }
+
+  void take_fault(Process& process, Thread& thread, const Stop& fault) {
+    if (!emulate_instruction(kernel_, machine_, thread, fault)) {
+      if (around_.is_traced)
+        around_.note(machine_.party,
+                     process.name + " faults at " + place_of(process, thread) + ": " +
+                         ::strsignal(fault.signal),
+                     Topic::other);
+      send_fault(kernel_, machine_, thread, {fault.signal, fault.code, 0, fault.address});
+    }
+    nap(thread, spend_microsecond(thread, Activity::poll));
+  }
+
+  void take_loop(Process& process, Thread& thread, const Stop& stop) {
+    const auto is_alive = [](const auto& one) { return one.second.state != ThreadState::ended; };
+    const bool is_counting = std::ranges::count(process.counting_loops, thread.registers.rip) > 0;
+    if ((std::ranges::count_if(machine_.threads, is_alive) == 1 && process.pending.empty() &&
+         machine_.next_timer_at == Time::never() && thread.loop == 0 && !is_counting) ||
+        (is_counting && ++kernel_.counted_passes > kMostCountedPasses))
+      throw_spins(machine_, process, thread);
+    if (stop.kind == Stop::Kind::spins) {
+      if (stop.address == 0 || kernel_.counting_loops.size() >= kMostCountingLoops)
+        throw_spins(machine_, process, thread);
+      throw CountingLoop{kernel_.slices, stop.address};
+    }
+    if (!is_counting) thread.loop = thread.registers.rip;
+    const Duration length = spend_microsecond(thread, Activity::loop);
+    deliver_signals(kernel_, machine_, thread);
+    nap(thread, length, !is_counting);
   }
 
   // Returns whether the thread wants to go on at once.
@@ -134,26 +230,59 @@ class Turn {
     }
     if (around_.traces_calls) trace(thread, words, result);
     kernel_.digest.add(now_.us() ^ number << 48 ^ (result < 0 ? result << 36 : 0));
-    spend_time(result <= 0 || call.is_idle);
+    Activity activity = result <= 0 || call.is_idle ? Activity::idle : Activity::progress;
+    if (thread.wait.has_begun && now_ > thread.wait.began_at)
+      thread.idleness.has_waited(thread.wait.began_at, now_);
+    else if (call.polls || result == -EAGAIN || thread.wait.has_begun)
+      activity = Activity::poll;
+    const Duration length = spend_microsecond(thread, activity);
     if (thread.state == ThreadState::ended) return false;
     thread.state = ThreadState::runs;
     thread.wait = kNoWait;
+    if (number != SYS_clock_gettime) thread.has_slept = is_nanosleep(thread);
     if (result != kSetsRegisters) thread.registers.rax = result == kRestarts ? -EINTR : result;
     if (!thread.pending.empty() || !process.pending.empty() || thread.blocked_after_call)
       deliver_signals(kernel_, machine_, thread,
                       result == kRestarts ? std::optional(number) : std::nullopt);
+    nap(thread, length);
     return thread.state == ThreadState::runs && !call.yields && !process.is_stopped;
   }
 
-  // A busy wait would take a million calls for each second, so its calls take ever longer.
-  void spend_time(bool is_idle) {
-    constexpr std::uint64_t kUsual = 200, kLongestUs = 1000;
-    machine_.idle_calls = is_idle ? machine_.idle_calls + 1 : 0;
-    const std::uint64_t beyond = machine_.idle_calls - std::min(machine_.idle_calls, kUsual);
-    now_ = now_ + microseconds(static_cast<std::int64_t>(std::min(1 + beyond / 8, kLongestUs)));
+  // Returns how long the thread may nap.
+  Duration spend_microsecond(Thread& thread, Activity activity) {
     if (++kernel_.calls > kMostCalls)
       throw CannotRun("the programs make more than " + reports::grouped(kMostCalls) +
                       " system calls in one run, which is the simulator's limit");
+    if (activity == Activity::progress && thread.skipped > Duration()) tell_skipped(thread);
+    now_ = now_ + microseconds(1);
+    return thread.idleness.nap_after(activity, now_);
+  }
+
+  // `loses_nothing`: each pass of its loop is known to be like the one before.
+  void nap(Thread& thread, Duration length, bool loses_nothing = false) {
+    if (length == Duration() || thread.state != ThreadState::runs ||
+        !(loses_nothing || around_.may_skip_time()))
+      return;
+    thread.state = ThreadState::naps;
+    thread.wait = {.wants_news = true, .deadline = now_ + length, .began_at = now_};
+  }
+
+  void end_nap(Thread& thread) {
+    constexpr Duration kMostUntold = milliseconds(100);
+    if (around_.is_traced)
+      thread.skipped =
+          thread.skipped + (std::min(now_, thread.wait.deadline) - thread.wait.began_at);
+    if (thread.skipped >= kMostUntold) tell_skipped(thread);
+    thread.state = ThreadState::runs;
+    thread.wait = kNoWait;
+  }
+
+  void tell_skipped(Thread& thread) {
+    around_.note(machine_.party,
+                 machine_.processes.at(thread.pid).name + " [" + std::to_string(thread.id) +
+                     "] waits busily: the simulator has skipped " +
+                     reports::virtual_time(std::exchange(thread.skipped, {}).us()),
+                 Topic::routine);
   }
 
   void trace(const Thread& thread, const std::string& words, long result) const {
@@ -178,12 +307,10 @@ class Turn {
 }  // namespace
 
 void throw_spins(const Machine& machine, const Process& process, const Thread& thread) {
-  throw CannotRun(
-      process.name + " on " + host_name_of(machine.party) + " computes for " +
-      std::to_string(kSpinSeconds) + " seconds without a system call, at " +
-      place_of(process, thread) +
-      "; threads are switched only at calls and at PAUSE, so a loop that waits for another thread "
-      "never ends here");
+  throw CannotRun(process.name + " on " + host_name_of(machine.party) +
+                  " loops or computes for more than " + std::to_string(kSpinSeconds) +
+                  " seconds without a system call, at " + place_of(process, thread) +
+                  ", which is the simulator's limit");
 }
 
 Party step(Kernel& kernel) {

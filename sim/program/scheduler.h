@@ -1,8 +1,9 @@
 // Lets the next thing of a kernel's agenda happen: a packet arrives, or a machine has a turn.
 //
 // In a turn the machine's threads run one at a time, and the seed may switch to another at any
-// system call. Computing takes no time, and a call takes a microsecond. The turn ends when all
-// threads wait, or the machine has run too far ahead of the others.
+// system call, and at some readings of the clock. Computing takes no time, and a call or a reading
+// takes a microsecond. The turn ends when all threads wait, or the machine has run too far ahead of
+// the others.
 #pragma once
 
 #include "sim/program/kernel/kernel.h"
@@ -11,10 +12,18 @@ namespace quorate::sim::program {
 
 inline constexpr std::uint64_t kMostCalls = 20'000'000;  // of one run
 
-// Requires that something is due. Returns the machine that has had a turn, or 0. Throws CannotRun.
+// A thread is in a loop that counts its passes (cpu/loops.h), and the kernel is of no more use.
+// Begin again, with this among Kernel::counting_loops.
+struct CountingLoop {
+  std::uint64_t slice = 0;
+  Address address = 0;
+};
+
+// Requires that something is due. Returns the machine that has had a turn, or 0. Throws CannotRun
+// and CountingLoop.
 Party step(Kernel& kernel);
 
-// The CannotRun for a thread that has stopped with Stop::Kind::spins.
+// The CannotRun for a thread that makes no more calls, and that no other thread will stop.
 [[noreturn]] void throw_spins(const Machine& machine, const Process& process, const Thread& thread);
 
 }  // namespace quorate::sim::program

@@ -10,7 +10,8 @@ std::optional<Snapshot> Snapshot::of(const Kernel& kernel) {
   snapshot.kernel_ = kernel;
   for (auto& [party, machine] : snapshot.kernel_.machines)
     for (auto& [pid, process] : machine.processes)
-      if (process.space) snapshot.images_[{party, pid}] = std::exchange(process.space, {})->image();
+      if (process.space)
+        snapshot.images_[{party, pid}] = std::exchange(process.space, {})->image(true);
   return snapshot;
 }
 

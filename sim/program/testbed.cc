@@ -112,9 +112,22 @@ Kernel Testbed::begin_run(Hearsay& hearsay) {
 }
 
 Kernel Testbed::warm_up(Hearsay& hearsay) {
+  for (std::map<std::uint64_t, Address> loops;;) {
+    try {
+      Kernel kernel;
+      kernel.counting_loops = loops;
+      set_up(kernel, hearsay);
+      kernel.calls = kernel.counted_passes = 0;
+      return kernel;
+    } catch (const CountingLoop& loop) {
+      loops[loop.slice] = loop.address;
+    }
+  }
+}
+
+void Testbed::set_up(Kernel& kernel, Hearsay& hearsay) {
   SetupListener listener(leader_pattern);
   const auto count = static_cast<Party>(system.nodes.size());
-  Kernel kernel;
   kernel.attach(listener);
   kernel.mechanics = mechanics_;
   kernel.syncs_names_with_files = system.fsync_keeps_name;
@@ -144,9 +157,7 @@ Kernel Testbed::warm_up(Hearsay& hearsay) {
     kernel.agenda.now = end;
   }
   for (auto& [party, machine] : kernel.machines) machine.disk.sync_all(kernel.now());
-  kernel.calls = 0;
   hearsay = listener.hearsay;
-  return kernel;
 }
 
 void Testbed::start_node(Kernel& kernel, Party node) {

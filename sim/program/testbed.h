@@ -70,6 +70,7 @@ class Testbed {
 
  private:
   Kernel warm_up(Hearsay& hearsay);
+  void set_up(Kernel& kernel, Hearsay& hearsay);
 
   Mechanics mechanics_;
   FileSystem client_disk_;

@@ -70,15 +70,20 @@ FileRef Call::find_existing(int directory, Path path, int flags) const {
 
 // ---- time
 
+ClockReadings clock_readings(const Kernel& kernel, const Machine& machine, std::int64_t count) {
+  const std::int64_t up_ns =
+      kNsPerSecond + 1000 * (machine.clock_at(kernel.now()) - machine.booted_at).us();
+  const Time wall_at_boot = machine.booted_at + kernel.surroundings().wall_step(machine.party);
+  return {up_ns, up_ns + count * ClockReadings::kStepNs,
+          (kEpochSeconds - 1) * kNsPerSecond + 1000 * wall_at_boot.us()};
+}
+
 std::int64_t Call::clock_ns(int clock) const {
-  const Time shown = machine.clock_at(now());
-  const std::int64_t up_ns = kNsPerSecond + 1000 * (shown - machine.booted_at).us();
+  const auto [up_ns, end_ns, wall_ahead_ns] = clock_readings(kernel, machine, 0);
   switch (clock) {
     case CLOCK_REALTIME:
     case CLOCK_REALTIME_COARSE:
-    case CLOCK_TAI:
-      return kEpochSeconds * kNsPerSecond +
-             1000 * (shown + kernel.surroundings().wall_step(machine.party)).us();
+    case CLOCK_TAI: return up_ns + wall_ahead_ns;
     case CLOCK_MONOTONIC:
     case CLOCK_MONOTONIC_RAW:
     case CLOCK_MONOTONIC_COARSE:
@@ -121,7 +126,12 @@ Duration Call::left_until(Time deadline) const {
 
 long Call::wait(Until until, Time deadline, long expired) const {
   Wait& state = thread.wait;
-  if (!std::exchange(state.has_begun, true)) state.deadline = deadline;
+  if (!std::exchange(state.has_begun, true)) {
+    constexpr Duration kTimerSlack = microseconds(50);  // Linux's default
+    state.began_at = now();
+    state.is_sleep = until == Until::signal && deadline > now() && deadline != Time::never();
+    state.deadline = state.is_sleep ? deadline + kTimerSlack : deadline;
+  }
   if (now() >= state.deadline) return expired;
   const bool hears_signals = until != Until::deadline && until != Until::news_despite_signal;
   if (hears_signals && !(thread.pending.empty() && process.pending.empty()) &&

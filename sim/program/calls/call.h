@@ -124,7 +124,8 @@ class Call {
   Process& process;
   Thread& thread;
   FileSystem& disk;
-  bool is_idle = false;  // a positive result is no progress: a loop of such calls is a busy wait
+  bool is_idle = false;  // a positive result is no progress
+  bool polls = false;    // it only asks whether something has happened
   bool yields = false;
 };
 
@@ -134,6 +135,9 @@ template <class Value>
 std::string as_string(const Value& value) {
   return {reinterpret_cast<const char*>(&value), sizeof value};
 }
+
+// For the thread that runs next on that machine.
+ClockReadings clock_readings(const Kernel& kernel, const Machine& machine, std::int64_t count);
 
 // The wall clock of a machine whose own clock shows 0: 2026-01-01, 00:00 UTC.
 inline constexpr std::int64_t kEpochSeconds = 1'767'225'600;

@@ -25,7 +25,13 @@ namespace {
 
 std::string text_of_mappings(const Space& space) {
   std::string text;
-  for (const auto& [at, region] : space.regions()) {
+  for (auto next = space.regions().begin(); next != space.regions().end();) {
+    auto [at, region] = *next++;
+    // As Linux does. Where anonymous regions are split also depends on the Mechanics.
+    for (; next != space.regions().end() && next->first == region.end && region.path.empty() &&
+           next->second.path.empty() && next->second.protection == region.protection;
+         ++next)
+      region.end = next->second.end;
     std::array<char, 100> line{};
     std::snprintf(line.data(), line.size(), "%08lx-%08lx %c%c%c%c %08lx 00:00 %d ", at, region.end,
                   (region.protection & PROT_READ) != 0 ? 'r' : '-',

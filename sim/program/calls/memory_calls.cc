@@ -22,6 +22,18 @@ std::uint64_t mapped_range(const Call& call, Address at, std::uint64_t size) {
   return page_up(size);
 }
 
+// A hint is no promise. Those of Go and the JVM would take them out of their windows, and so out of
+// this process. But a sanitizer, which has strayed already, relies on its hints, and so does a JIT
+// that wants a few pages near the program's code.
+bool takes_hint(const Space& space, Address wish, std::uint64_t size) {
+  const Window window = space.window();
+  const bool is_near_code =
+      is_low(wish, size) || (window.holds(wish, size) && wish < window.mappings());
+  return is_near_code
+             ? size <= 16 << 20
+             : window.holds(wish, size) || (space.has_strayed() && is_for_programs(wish, size));
+}
+
 Address place_of(const Call& call, Address wish, std::uint64_t size, int flags, bool is_library) {
   const Space& space = call.space();
   if ((flags & (MAP_FIXED | MAP_FIXED_NOREPLACE)) != 0) {
@@ -31,8 +43,8 @@ Address place_of(const Call& call, Address wish, std::uint64_t size, int flags, 
     return wish;
   }
   wish = page_down(wish);
-  if (is_for_programs(wish, size) && space.is_free(wish, size)) return wish;
-  const Address found = (flags & MAP_32BIT) != 0 ? space.first_fit(kGiB, 2 * kGiB, size)
+  if (takes_hint(space, wish, size) && space.is_free(wish, size)) return wish;
+  const Address found = (flags & MAP_32BIT) != 0 ? space.first_fit(kGiB, kLowEnd, size)
                                                  : space.find_room(size, is_library);
   require(found != 0, ENOMEM);
   return found;
@@ -82,6 +94,8 @@ long sys_munmap(Call& call, Address at, std::uint64_t size) {
 long sys_mprotect(Call& call, Address at, std::uint64_t length, int protection) {
   const std::uint64_t size = mapped_range(call, at, length);
   require((protection & ~(kAnyAccess | PROT_GROWSDOWN)) == 0, EINVAL);
+  // That would split the program's data into two regions, and double the cost of its turns.
+  if (at == call.process.relocations && protection == PROT_READ) return 0;
   if (size > 0) call.space().protect(at, size, protection & kAnyAccess);
   return 0;
 }

@@ -187,7 +187,7 @@ long send(Call& call, OpenFile& file, const Buffers& from, int flags, const Endp
     Datagram& datagram = socket.datagrams.emplace_back();
     datagram.from.path = "kernel";
     datagram.bytes = std::move(answer);
-    ++socket.news;
+    call.kernel.network.tell(socket);
     return static_cast<long>(from.size());
   }
   require(to.is_set() || socket.state == SocketState::open,

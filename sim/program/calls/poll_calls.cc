@@ -33,7 +33,7 @@ long poll_until(Call& call, Address at, unsigned count, Time deadline) {
   const long result = ready > 0 ? ready : call.wait(Until::news_or_signal, deadline);
   if (result != kWaits)
     call.write(at, {reinterpret_cast<char*>(all.data()), count * sizeof(pollfd)});
-  call.is_idle = true;
+  call.polls = true;
   return result;
 }
 
@@ -81,7 +81,7 @@ long select_until(Call& call, int count, const std::array<Address, 3>& sets, Tim
   const long result = ready > 0 ? ready : call.wait(Until::news_or_signal, deadline);
   for (std::size_t set = 0; set < sets.size() && result >= 0; ++set)
     call.write(sets[set], {reinterpret_cast<char*>(bits[set].data()), 8 * bits[set].size()});
-  call.is_idle = true;
+  call.polls = true;
   return result;
 }
 
@@ -152,18 +152,32 @@ long epoll_until(Call& call, int descriptor, Address to, int most, Time deadline
     FileNumber file;
     unsigned events;
   };
+  const Network& network = call.kernel.network;
   std::vector<Ready> ready;
   for (auto entry = epoll.interests.begin(); entry != epoll.interests.end();) {
+    Epoll::Interest& interest = entry->second;
     const FileNumber file = entry->first.second;
-    if (!call.machine.files.contains(file)) {
+    if (interest.quiet_socket != 0 &&
+        network.changes_of(interest.quiet_socket) == interest.quiet_at) {
+      ++entry;
+      continue;
+    }
+    const auto watched = call.machine.files.find(file);
+    if (watched == call.machine.files.end()) {
       entry = epoll.interests.erase(entry);
       continue;
     }
-    const unsigned events = call.kernel.due_events(call.machine, call.thread, file, entry->second);
-    if (events != 0) ready.push_back({&entry->second, file, events});
+    const unsigned events = call.kernel.due_events(call.machine, call.thread, file, interest);
+    if (events != 0) ready.push_back({&interest, file, events});
+    // A socket can get room without news, as by setsockopt().
+    const SocketEnd* const end = watched->second.as<SocketEnd>();
+    if (end != nullptr && events == 0 && (interest.events & (EPOLLET | EPOLLOUT)) != EPOLLOUT) {
+      interest.quiet_socket = end->socket;
+      interest.quiet_at = network.changes_of(end->socket);
+    }
     ++entry;
   }
-  call.is_idle = true;
+  call.polls = true;
   if (ready.empty()) return call.wait(Until::news_or_signal, deadline);
   if (std::ssize(ready) > most) {
     std::ranges::stable_sort(ready, {}, [](const Ready& one) { return one.interest->told_as; });

@@ -155,6 +155,7 @@ Process* ended_child(Call& call, int pid) {
     has_child = true;
   }
   require(has_child, ECHILD);
+  call.polls = true;
   return nullptr;
 }
 
@@ -257,7 +258,7 @@ long sys_futex(Call& call, Address at, int operation, int value, Address timeout
 }
 
 long sys_sched_yield(Call& call) {
-  call.yields = true;
+  call.polls = call.yields = true;
   return 0;
 }
 

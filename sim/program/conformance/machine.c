@@ -27,6 +27,7 @@ static void clocks(void) {
   clock_gettime(CLOCK_MONOTONIC, &after);
   SEE((after.tv_sec - before.tv_sec) * 1000000000 + after.tv_nsec - before.tv_nsec >= 2000000);
   SEE(gettimeofday(&wall, NULL) + (labs(time(NULL) - wall.tv_sec) < 5));
+  SEE(syscall(SYS_gettimeofday, &wall, NULL) + (labs(syscall(SYS_time, NULL) - wall.tv_sec) < 5));
   SEE(times(&(struct tms){0}) != -1);
 }
 

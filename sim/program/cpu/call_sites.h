@@ -1,31 +1,33 @@
-// Turns `syscall` instructions of this process into jumps to call_entry(), which cost a tenth of
-// the signal.
+// Turns `syscall` instructions into jumps to call_entry(), which cost a tenth of the signal.
 //
-// Only the two bytes of the instruction change: they become the opcode and the lowest byte of a
-// five-byte jump, whose other three bytes are whatever follows. So no other instruction is touched,
-// and a stub has to be placed within the 256 bytes that such a jump can reach. If there is no room,
-// the site stays as it is.
+// In a slot only the two bytes of the instruction change: they become the opcode and the lowest
+// byte of a five-byte jump, whose other three bytes are whatever follows. So no other instruction
+// is touched, and a stub has to be placed within the 256 bytes that such a jump can reach.
+//
+// In low memory that place may be another program's. There the jump replaces the instruction before
+// the `syscall`, if it is one that a stub at kLowStubs can repeat.
+//
+// A site for which neither works stays as it is.
 #pragma once
 
 #include <map>
 #include <set>
-#include <string>
 
-#include "sim/program/cpu/layout.h"
+#include "sim/program/cpu/real_memory.h"
 
 namespace quorate::sim::program {
 
+// Those of one address space.
 class CallSites {
  public:
-  // Requires a `syscall` at `site`, in a slot, and five bytes there that are mapped r-x.
-  void patch(Address site);
-  // Puts the instructions back into a copy of the code at that address.
-  void undo(Address at, std::string& copy) const;
+  // Requires a `syscall` at `site`, which has just made the call `number`, in private code that is
+  // in a slot or in low memory.
+  void patch(const RealMemory& memory, PageRange code, Address site, std::uint64_t number);
   // These addresses are about to be mapped for the program.
   void forget(Address from, Address to);
 
  private:
-  Address place_stub(Address lowest, Address site);
+  Address place_stub(const RealMemory& memory, Address lowest, Address site);
 
   std::map<Address, Address> stubs_;  // the site of each
   std::set<Address> pages_;           // that hold stubs

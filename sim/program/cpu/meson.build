@@ -1,5 +1,6 @@
 # sim/program/cpu: runs a program's threads on the real processor, in memory of their own.
 cpu_hot_sources = files(
+  'low_memory.cc',
   'processor.cc',
   'real_memory.cc',
   'space.cc',
@@ -7,4 +8,8 @@ cpu_hot_sources = files(
 cpu_sources = files(
   'call_sites.cc',
   'instruction_length.cc',
+  'loops.cc',
+  'process_files.cc',
+  'saved_pages.cc',
+  'vdso.cc',
 )

@@ -3,6 +3,8 @@
 #include <asm/hwcap2.h>
 #include <cpuid.h>
 #include <linux/audit.h>
+#include <linux/filter.h>
+#include <linux/seccomp.h>
 #include <sys/auxv.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
@@ -10,7 +12,9 @@
 #include <ucontext.h>
 
 #include <csignal>
+#include <utility>
 
+#include "sim/program/cpu/vdso.h"
 #include "sim/run/cannot_run.h"
 
 // For code that may run with a program's thread pointer: it must not touch thread-local storage.
@@ -21,6 +25,7 @@ extern "C" {
 void quorate_enter(quorate::sim::program::Registers* registers);
 void quorate_leave_call();
 void quorate_leave();  // the thread continues at quorate_thread_rip
+void quorate_step();   // pops an InterruptFrame
 void quorate_signal_return();
 void quorate_assembly_end();
 extern volatile char quorate_is_in_thread;  // also the selector of Syscall User Dispatch
@@ -47,8 +52,8 @@ quorate_in_use: .skip 4
   .pushsection .text
   .globl quorate_enter, quorate_leave_call, quorate_leave, quorate_signal_return
   .hidden quorate_enter, quorate_leave_call, quorate_leave, quorate_signal_return
-  .globl quorate_assembly_end
-  .hidden quorate_assembly_end
+  .globl quorate_step, quorate_assembly_end
+  .hidden quorate_step, quorate_assembly_end
 quorate_enter:
   .irp register, rbx, rbp, r12, r13, r14, r15
     push %\register
@@ -135,6 +140,9 @@ quorate_leave:
   .endr
   ret
 
+quorate_step:
+  iretq
+
 quorate_signal_return:
   mov $15, %eax
   syscall
@@ -149,7 +157,9 @@ namespace {
 
 static_assert(sizeof(GeneralRegisters) == 144 && sizeof(Registers) == 192 + 2688);
 
-constexpr int kTicksPerSecond = 4;
+constexpr std::uint64_t kTrapFlag = 0x100;
+constexpr Address kVsyscallPage = 0xffff'ffff'ff60'0000;
+constexpr std::array kVsyscalls{SYS_gettimeofday, SYS_time, SYS_getcpu};  // 1 KiB apart
 constexpr std::array kTrappedSignals{SIGSYS, SIGSEGV, SIGBUS, SIGILL, SIGFPE, SIGTRAP, SIGVTALRM};
 
 // The real kernel's `struct sigaction`. That of libc would replace the restorer.
@@ -160,13 +170,17 @@ struct RealAction {
   std::uint64_t mask = 0;
 };
 
+struct InterruptFrame {
+  std::uint64_t rip = 0, cs = 0, flags = 0, rsp = 0, ss = 0;
+};
+
 const unsigned kXsaveFeatures = [] {
   unsigned eax = 0, ebx = 0, ecx = 0, edx = 0;
   return __get_cpuid_count(0xd, 1, &eax, &ebx, &ecx, &edx) != 0 ? eax : 0;
 }();
 
 volatile Stop last_stop;
-volatile int ticks_in_thread = 0;
+volatile int ticks_left = 0;
 
 template <class Function>
 QUORATE_WITHOUT_TLS Address address_of(Function* function) {
@@ -188,22 +202,44 @@ QUORATE_WITHOUT_TLS bool read_own_counter(greg_t* registers) {
   return true;
 }
 
+// Makes a system call of it. A kernel that has the page has returned to the caller already; on
+// others the jump to it has faulted.
+QUORATE_WITHOUT_TLS bool take_vsyscall(int signal, const siginfo_t& info, greg_t* registers) {
+  constexpr int kBySeccomp = 1;
+  if (signal == SIGSYS && info.si_code == kBySeccomp) {
+    registers[REG_RAX] = info.si_syscall;
+    return true;
+  }
+  const Address offset = registers[REG_RIP] - kVsyscallPage;
+  if (signal != SIGSEGV || offset % 1024 != 0 || offset / 1024 >= kVsyscalls.size()) return false;
+  registers[REG_RAX] = kVsyscalls[offset / 1024];
+  registers[REG_RIP] = *reinterpret_cast<const greg_t*>(registers[REG_RSP]);  // NOLINT
+  registers[REG_RSP] += 8;
+  return true;
+}
+
 QUORATE_WITHOUT_TLS void on_trap(int signal, siginfo_t* info, void* context) {
   greg_t* const registers = static_cast<ucontext_t*>(context)->uc_mcontext.gregs;
   const auto rip = static_cast<Address>(registers[REG_RIP]);
   const bool is_in_thread = quorate_is_in_thread != 0 && (rip < address_of(quorate_enter) ||
                                                           rip >= address_of(quorate_assembly_end));
   if (signal == SIGVTALRM) {
-    if (!is_in_thread) return;
-    ticks_in_thread = ticks_in_thread + 1;
-    if (ticks_in_thread <= kSpinSeconds * kTicksPerSecond) return;
-    last_stop.kind = Stop::Kind::spins;
+    if (!is_in_thread || ticks_left == kOneInstruction) return;
+    ticks_left = ticks_left - 1;
+    if (ticks_left > 0) return;
+  }
+  registers[REG_EFL] &= ~static_cast<greg_t>(kTrapFlag);
+  if (signal == SIGVTALRM || (signal == SIGTRAP && info->si_code == TRAP_TRACE)) {
+    if (!is_in_thread) return;  // its one instruction has led to call_entry()
+    last_stop.kind = Stop::Kind::interrupted;
   } else if (!is_in_thread) {
     if (signal == SIGSEGV && info->si_code == SI_KERNEL && read_own_counter(registers)) return;
     static const RealAction kDefault;
     real_call(SYS_rt_sigaction, signal, static_cast<long>(address_of(&kDefault)), 0, 8);
     real_call(SYS_kill, real_call(SYS_getpid), signal);
     return;
+  } else if (take_vsyscall(signal, *info, registers)) {
+    last_stop.kind = Stop::Kind::call;
   } else if (signal == SIGSYS && info->si_arch == AUDIT_ARCH_X86_64) {
     last_stop.was_trapped = true;
   } else {
@@ -212,8 +248,26 @@ QUORATE_WITHOUT_TLS void on_trap(int signal, siginfo_t* info, void* context) {
     last_stop.code = info->si_code;
     last_stop.address = signal == SIGSYS ? 0 : reinterpret_cast<Address>(info->si_addr);
   }
-  quorate_thread_rip = rip;
+  quorate_thread_rip = registers[REG_RIP];
   registers[REG_RIP] = static_cast<greg_t>(address_of(quorate_leave));
+}
+
+// Only seccomp sees calls of the vsyscall page. Linux does not even run this filter for the calls
+// that it allows by their number alone.
+void trap_vsyscalls() {
+  constexpr std::uint32_t kHighAddress = offsetof(seccomp_data, instruction_pointer) + 4;
+  std::array<sock_filter, 8> filter{{BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(seccomp_data, nr)),
+                                     BPF_JUMP(BPF_JMP | BPF_JEQ, kVsyscalls[0], 2, 0),
+                                     BPF_JUMP(BPF_JMP | BPF_JEQ, kVsyscalls[1], 1, 0),
+                                     BPF_JUMP(BPF_JMP | BPF_JEQ, kVsyscalls[2], 0, 3),
+                                     BPF_STMT(BPF_LD | BPF_W | BPF_ABS, kHighAddress),
+                                     BPF_JUMP(BPF_JMP | BPF_JEQ, kVsyscallPage >> 32, 0, 1),
+                                     BPF_STMT(BPF_RET, SECCOMP_RET_TRAP),
+                                     BPF_STMT(BPF_RET, SECCOMP_RET_ALLOW)}};
+  const sock_fprog program{filter.size(), filter.data()};
+  real_call(SYS_prctl, PR_SET_NO_NEW_PRIVS, 1);
+  real_call(SYS_seccomp, SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_SPEC_ALLOW,
+            static_cast<long>(address_of(&program)));
 }
 
 // Only the return from on_trap() is exempt.
@@ -271,6 +325,11 @@ std::string missing_mechanism() {
 void claim_processor() {
   constexpr unsigned kTellsUse = 4;
   quorate_in_use = (kXsaveFeatures & kTellsUse) != 0 ? 1 : 0;
+  static bool is_first = true;  // a fork inherits these two
+  if (std::exchange(is_first, false)) {
+    map_vdso();
+    trap_vsyscalls();
+  }
   take_signals();
   const timeval tick{0, 1'000'000 / kTicksPerSecond};
   const itimerval ticks{tick, tick};
@@ -279,11 +338,20 @@ void claim_processor() {
     throw CannotRun("this kernel refuses to trap a program's system calls and `rdtsc`");
 }
 
-Stop run_thread(Registers& registers) {
+Stop run_thread(Registers& registers, ClockReadings& clock, int ticks) {
   last_stop.kind = Stop::Kind::call;
   last_stop.was_trapped = false;
-  ticks_in_thread = 0;
+  ticks_left = ticks;
+  if (ticks == kOneInstruction) {  // only IRETQ sets the trap flag and jumps in one instruction
+    static InterruptFrame frame;
+    asm("mov %%cs, %0; mov %%ss, %1" : "=r"(frame.cs), "=r"(frame.ss));
+    frame.rip = std::exchange(registers.rip, address_of(quorate_step));
+    frame.rsp = std::exchange(registers.rsp, address_of(&frame));
+    frame.flags = registers.flags | kTrapFlag;
+  }
+  vdso_clock() = clock;
   quorate_enter(&registers);
+  clock.next_ns = vdso_clock().next_ns;
   if (last_stop.kind == Stop::Kind::call) registers.r11 = registers.flags;  // as `syscall` does
   return {last_stop.kind, last_stop.was_trapped, last_stop.signal, last_stop.code,
           last_stop.address};

@@ -1,8 +1,7 @@
 // Runs a program's thread on the real processor, in this process, up to its next system call.
 //
 // No call of the thread reaches the real kernel: Syscall User Dispatch turns it into a signal. The
-// same goes for faults and for reads of the time-stamp counter. All of the assembly is in
-// processor.cc.
+// same goes for faults, for reads of the time-stamp counter, and for calls of the vsyscall page.
 #pragma once
 
 #include <string>
@@ -18,7 +17,11 @@ std::string missing_mechanism();
 // a fork. The process must have a single thread. Throws CannotRun.
 void claim_processor();
 
-Stop run_thread(Registers& registers);
+inline constexpr int kTicksPerSecond = 100;  // of processor time
+inline constexpr int kOneInstruction = 0;
+
+// The thread is interrupted after that many ticks, or after kOneInstruction.
+Stop run_thread(Registers& registers, ClockReadings& clock, int ticks);
 
 // Code that jumps here, with the address at which it continues in rcx, stops as after a `syscall`.
 Address call_entry();

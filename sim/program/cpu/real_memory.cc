@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <linux/futex.h>
+#include <pthread.h>
 #include <sched.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
@@ -31,6 +32,7 @@ struct RealMemory::Order {
   std::array<long, 6> arguments;
   long result;
   Stop stop;
+  ClockReadings clock;
   Registers registers;
   std::array<char, PATH_MAX> path;
 };
@@ -56,18 +58,62 @@ long map_here(const std::array<long, 6>& arguments, const char* path) {
   return result;
 }
 
+void advise(Address from, Address to, bool is_inherited) {
+  real_call(SYS_madvise, static_cast<long>(from), static_cast<long>(to - from),
+            is_inherited ? MADV_DOFORK : MADV_DONTFORK);
+}
+
+// The simulator and its helpers take turns, which costs a third as much on one core as on two. Now
+// and then the simulator is set free for one turn, so that Linux can move it to an idle core.
+class Cores {
+ public:
+  static void bind(pid_t process, int core) {
+    cpu_set_t one{};
+    CPU_SET(core, &one);
+    ::sched_setaffinity(process, sizeof one, &one);
+  }
+
+  int for_next_turn() {
+    constexpr int kTurnsPerChoice = 4096;
+    if (own_ < 0) {
+      ::sched_getaffinity(0, sizeof allowed_, &allowed_);
+      own_ = std::max(::sched_getcpu(), 0);
+      bind(0, own_);
+    }
+    const int core = own_;
+    if (++turns_ % kTurnsPerChoice == 0) set_free();
+    return core;
+  }
+  void set_free() {
+    if (std::exchange(own_, -1) >= 0) ::sched_setaffinity(0, sizeof allowed_, &allowed_);
+  }
+
+ private:
+  cpu_set_t allowed_{};
+  int own_ = -1;
+  std::uint64_t turns_ = 0;
+} cores;
+
+// Before a fork() of the simulator itself.
+void pass_on_all() {
+  cores.set_free();
+  advise(kLowBegin, kLowEnd, true);
+  advise(Window::kFirst, Window::kEndOfAll, true);
+}
+
 }  // namespace
 
-// One mapping for all, made before the first fork: a helper's child needs an order, too.
-RealMemory::Order* RealMemory::orders() {
-  static void* const kAll = ::mmap(nullptr, kMostHelpers * sizeof(Order), PROT_READ | PROT_WRITE,
-                                   MAP_SHARED | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
-  if (kAll == MAP_FAILED) throw std::bad_alloc();  // NOLINT(performance-no-int-to-ptr)
-  return static_cast<Order*>(kAll);
+void need(long result, const char* what) {
+  if (result < 0)
+    throw CannotRun(std::string("this machine refuses to ") + what +
+                    " a program's memory: " + std::strerror(static_cast<int>(-result)));
 }
+
+bool RealMemory::has_helpers() { return taken_orders.any(); }
 
 RealMemory& RealMemory::operator=(RealMemory&& other) noexcept {
   std::swap(helper_, other.helper_);
+  std::swap(core_, other.core_);
   std::swap(order_, other.order_);
   return *this;
 }
@@ -77,7 +123,8 @@ RealMemory::~RealMemory() {
   ::kill(helper_, SIGKILL);
   while (real_call(SYS_wait4, helper_) == -EINTR) {
   }
-  taken_orders.reset(order_ - orders());
+  taken_orders.reset(order_ - orders_);
+  if (!has_helpers()) cores.set_free();
 }
 
 // ---- in a helper
@@ -105,16 +152,20 @@ void RealMemory::serve(Order* order) {
 void RealMemory::carry_out(Order& order) {
   const auto [a, b, c, d, e, f] = order.arguments;
   switch (order.kind) {
-    case Order::Kind::run: order.stop = run_thread(order.registers); break;
+    case Order::Kind::run:
+      order.stop = run_thread(order.registers, order.clock, static_cast<int>(a));
+      break;
     case Order::Kind::call: order.result = real_call(a, b, c, d, e, f); break;
     case Order::Kind::map: order.result = map_here(order.arguments, order.path.data()); break;
-    case Order::Kind::fork: order.result = fork_helper(orders() + a, CLONE_PARENT); break;
+    case Order::Kind::fork: order.result = fork_helper(orders_ + a, CLONE_PARENT); break;
   }
 }
 
 // ---- in the simulator
 
 long RealMemory::ask(Order& order) const {
+  if (const int core = cores.for_next_turn(); std::exchange(core_, core) != core)
+    Cores::bind(helper_, core);
   order.is_open = 1;
   real_call(SYS_futex, word_of(&order.is_open), FUTEX_WAKE, 1);
   const timespec patience{0, 200'000'000};
@@ -131,23 +182,34 @@ long RealMemory::ask(Order& order) const {
   return order.result;
 }
 
-RealMemory RealMemory::fork(Window window) const {
+RealMemory RealMemory::fork(Window window, bool with_low_memory) const {
+  // One mapping for all, made before the first helper: its child needs an order, too. A copy of the
+  // simulator makes its own.
+  static pid_t orders_are_of = 0;
+  if (const pid_t simulator = ::getpid(); orders_are_of != simulator) {
+    if (std::exchange(orders_are_of, simulator) == 0) ::pthread_atfork(pass_on_all, {}, {});
+    void* const all = ::mmap(nullptr, kMostHelpers * sizeof(Order), PROT_READ | PROT_WRITE,
+                             MAP_SHARED | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
+    if (all == MAP_FAILED) throw std::bad_alloc();  // NOLINT(performance-no-int-to-ptr)
+    orders_ = static_cast<Order*>(all);
+  }
   std::size_t slot = 0;
   while (slot < kMostHelpers && taken_orders[slot]) ++slot;
   if (slot == kMostHelpers)
     throw CannotRun("more than " + std::to_string(kMostHelpers) + " processes run at once");
-  Order* const order = orders() + slot;
+  Order* const order = orders_ + slot;
   order->is_open = 0;
   long child = 0;
   if (is_here()) {
     // Otherwise each page of all other programs, and of our heap, would fault at its next write.
     const Address heap_end = std::max(kOwnHeap, reinterpret_cast<Address>(::sbrk(0)));
-    call(SYS_madvise, kOwnHeap, heap_end - kOwnHeap, MADV_DONTFORK);
-    call(SYS_madvise, Window::kFirst, window.begin() - Window::kFirst, MADV_DONTFORK);
-    call(SYS_madvise, window.begin(), Window::kSize, MADV_DOFORK);
-    call(SYS_madvise, window.end(), Window::kEndOfAll - window.end(), MADV_DONTFORK);
+    advise(kOwnHeap, heap_end, false);
+    advise(kLowBegin, kLowEnd, with_low_memory);
+    advise(Window::kFirst, window.begin(), false);
+    advise(window.begin(), window.end(), true);
+    advise(window.end(), Window::kEndOfAll, false);
     child = fork_helper(order, 0);
-    call(SYS_madvise, kOwnHeap, heap_end - kOwnHeap, MADV_DOFORK);
+    advise(kOwnHeap, heap_end, true);
   } else {
     order_->kind = Order::Kind::fork;
     order_->arguments[0] = static_cast<long>(slot);
@@ -163,11 +225,14 @@ RealMemory RealMemory::fork(Window window) const {
   return copy;
 }
 
-Stop RealMemory::run(Registers& registers) const {
-  if (is_here()) return run_thread(registers);
+Stop RealMemory::run(Registers& registers, ClockReadings& clock, int ticks) const {
+  if (is_here()) return run_thread(registers, clock, ticks);
   order_->kind = Order::Kind::run;
+  order_->arguments[0] = ticks;
+  order_->clock = clock;
   order_->registers = registers;
   ask(*order_);
+  clock = order_->clock;
   registers = order_->registers;
   return order_->stop;
 }
@@ -180,6 +245,12 @@ long RealMemory::call(long number, Address at, std::uint64_t size, long c, long 
   return ask(*order_);
 }
 
+void RealMemory::move(Address from, std::uint64_t size, Address to) const {
+  need(call(SYS_mremap, from, size, static_cast<long>(size), MREMAP_MAYMOVE | MREMAP_FIXED,
+            static_cast<long>(to)),
+       "move");
+}
+
 long RealMemory::map(Address at, std::uint64_t size, int protection, int flags,
                      const std::string& path, std::uint64_t offset) const {
   const std::array<long, 6> arguments{static_cast<long>(at), static_cast<long>(size), protection,
@@ -187,7 +258,11 @@ long RealMemory::map(Address at, std::uint64_t size, int protection, int flags,
   if (is_here()) return map_here(arguments, path.c_str());
   order_->kind = Order::Kind::map;
   order_->arguments = arguments;
-  order_->path[path.copy(order_->path.data(), PATH_MAX - 1)] = '\0';
+  constexpr std::string_view kOwn = "/proc/self/";
+  const std::string there =
+      path.starts_with(kOwn) ? "/proc/" + std::to_string(::getpid()) + path.substr(kOwn.size() - 1)
+                             : path;
+  order_->path[there.copy(order_->path.data(), PATH_MAX - 1)] = '\0';
   return ask(*order_);
 }
 

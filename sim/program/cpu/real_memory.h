@@ -2,7 +2,7 @@
 //
 // A helper is a fork of this process that only does what it is asked, and never runs at the same
 // time. It is for programs that can't share an address space: the child of a fork(), and one that
-// needs addresses outside its window. A call costs about ten times as much there.
+// needs addresses outside its window and low memory. A call costs about ten times as much there.
 #pragma once
 
 #include <sys/types.h>
@@ -13,12 +13,12 @@
 #include <string>
 
 #include "sim/program/cpu/layout.h"
+#include "sim/program/cpu/process_files.h"
 
 namespace quorate::sim::program {
 
-inline char* pointer_to(Address address) {
-  return reinterpret_cast<char*>(address);  // NOLINT(performance-no-int-to-ptr)
-}
+// Throws CannotRun if `result` is an error: "this machine refuses to WHAT a program's memory".
+void need(long result, const char* what);
 
 // Each function throws CannotRun if the helper has died.
 class RealMemory {
@@ -29,13 +29,17 @@ class RealMemory {
   ~RealMemory();
 
   bool is_here() const { return helper_ == 0; }
+  static bool has_helpers();
   // A helper with a copy of this memory. Of this process's windows it gets only that one.
-  RealMemory fork(Window window) const;
+  RealMemory fork(Window window, bool with_low_memory) const;
+  ProcessFiles files() const { return ProcessFiles(helper_); }
 
-  Stop run(Registers& registers) const;
-  // A call of the real kernel on this memory: munmap, mprotect, madvise, mremap.
+  Stop run(Registers& registers, ClockReadings& clock, int ticks) const;  // see run_thread()
+  // A call of the real kernel on this memory: munmap, mprotect, madvise.
   long call(long number, Address at, std::uint64_t size, long c = 0, long d = 0, long e = 0) const;
-  // As mmap(). `path` is empty for anonymous memory.
+  // Replaces what is at `to`. Requires that those pages are of one real mapping.
+  void move(Address from, std::uint64_t size, Address to) const;
+  // As mmap(). `path` is empty for anonymous memory, and /proc/self is the simulator.
   long map(Address at, std::uint64_t size, int protection, int flags, const std::string& path,
            std::uint64_t offset) const;
   // These require that the memory is mapped, and may be read or written.
@@ -48,10 +52,11 @@ class RealMemory {
   static void carry_out(Order& order);
   [[noreturn]] static void serve(Order* order);
   static long fork_helper(Order* order, long flags);
-  static Order* orders();
   long ask(Order& order) const;
 
+  static inline Order* orders_ = nullptr;  // of all helpers
   pid_t helper_ = 0;
+  mutable int core_ = -1;   // to which the helper is bound
   Order* order_ = nullptr;  // shared with the helper
 };
 

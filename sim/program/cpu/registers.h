@@ -32,11 +32,26 @@ struct Registers : GeneralRegisters {
   VectorRegisters vectors;
 };
 
+inline char* pointer_to(Address address) {
+  return reinterpret_cast<char*>(address);  // NOLINT(performance-no-int-to-ptr)
+}
+
+// What a thread reads from the vDSO without a call. Each reading adds kStepNs to `next_ns`.
+struct ClockReadings {
+  static constexpr std::int64_t kStepNs = 1000;
+
+  std::int64_t next_ns = 0;        // of the monotonic clock
+  std::int64_t end_ns = 0;         // from there on a reading is a system call
+  std::int64_t wall_ahead_ns = 0;  // of the monotonic clock
+};
+
 struct Stop {
   enum class Kind : std::uint8_t {
-    call,   // its number is in rax, and rip is behind the instruction
-    fault,  // rip is at the instruction
-    spins,  // it has made no call for kSpinSeconds of processor time
+    call,         // its number is in rax, and rip is behind the instruction
+    fault,        // rip is at the instruction
+    interrupted,  // at a point that depends on real time; it never leaves Space::run()
+    loops,        // at a point of a loop without a call, which is the same in every run
+    spins,        // it has made no call for kSpinSeconds; `address` is in its loop, or 0
   };
 
   Kind kind = Kind::call;

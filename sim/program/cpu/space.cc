@@ -1,17 +1,14 @@
 #include "sim/program/cpu/space.h"
 
-#include <fcntl.h>
 #include <sys/mman.h>
 #include <sys/syscall.h>
-#include <unistd.h>
 
 #include <algorithm>
-#include <cstring>
+#include <csignal>
 #include <utility>
 
-#include "core/base/fd.h"
-#include "sim/program/cpu/call_sites.h"
-#include "sim/run/cannot_run.h"
+#include "sim/program/cpu/loops.h"
+#include "sim/program/cpu/low_memory.h"
 #include "sim/world/digest.h"
 
 namespace quorate::sim::program {
@@ -23,12 +20,15 @@ namespace {
 struct Leftover {
   Regions regions;
   CallSites call_sites;
+  unsigned restores = 0;
 };
 
 Leftover& leftover_in(Window window) {
   static std::vector<Leftover> all(Window::kCount);
   return all[window.number];
 }
+
+LowMemory low_memory;
 
 std::uint64_t next_version() {
   static std::uint64_t last = 0;
@@ -37,60 +37,21 @@ std::uint64_t next_version() {
 
 // Two images of one program then find each other's code and relocations in their window.
 constexpr std::uint64_t kByContents = std::uint64_t{1} << 63;
-std::uint64_t version_by_contents(const Region& region, std::span<const Image::Pages> saved) {
+std::uint64_t version_by_contents(const Region& region, std::uint64_t digest_of_changes) {
   Digest digest;
-  for (const std::uint64_t number : {region.end, region.offset, std::uint64_t(region.protection)})
+  for (const std::uint64_t number :
+       {region.end, region.offset, std::uint64_t(region.protection), digest_of_changes,
+        std::uint64_t{region.is_pristine}, std::uint64_t{region.traps != nullptr}})
     digest.add(number);
   digest.add(as_bytes(region.path));
-  for (const Image::Pages& pages : (region.protection & PROT_WRITE) == 0 ? saved : saved.first(0)) {
-    digest.add(pages.at);
-    digest.add(as_bytes(pages.bytes));
-  }
   return digest.value() | kByContents;
 }
 
-void need(long result, const char* what) {
-  if (result < 0)
-    throw CannotRun(std::string("this machine refuses to ") + what +
-                    " a program's memory: " + std::strerror(static_cast<int>(-result)));
+void renew_version(Address at, Region& region) {
+  region.version = region.is_pristine ? version_by_contents(region, at) : next_version();
 }
 
-// Adds the pages of this process that differ from their file, or from zero. Short gaps are saved,
-// too: to copy a page costs a twentieth of the fault that would bring it back.
-void save_pages(Address begin, const Region& region, std::vector<Image::Pages>& to) {
-  constexpr std::uint64_t kPresent = 1ULL << 63, kSwapped = 1ULL << 62, kOfFile = 1ULL << 61;
-  constexpr std::uint64_t kMargin = 4 * kPage;
-  const Fd map(::open("/proc/self/pagemap", O_RDONLY | O_CLOEXEC));
-  const Fd memory(::open("/proc/self/mem", O_RDONLY | O_CLOEXEC));  // reads PROT_NONE, too
-  const auto read = [](const Fd& file, void* into, std::uint64_t size, std::uint64_t at) {
-    if (::pread(file.get(), into, size, static_cast<off_t>(at)) != static_cast<ssize_t>(size))
-      throw CannotRun("programs need /proc/self/pagemap and /proc/self/mem, which can't be read");
-  };
-  std::vector<std::uint64_t> states((region.end - begin) / kPage);
-  read(map, states.data(), states.size() * 8, begin / kPage * 8);
-  const std::uint64_t margin = region.path.empty() ? kMargin : 0;  // a file may end before that
-  std::vector<std::pair<Address, Address>> runs;
-  for (Address page = begin; page < region.end; page += kPage) {
-    const std::uint64_t state = states[(page - begin) / kPage];
-    if ((state & (kPresent | kSwapped)) == 0 || (state & kOfFile) != 0) continue;
-    if (runs.empty() || runs.back().second + 2 * kMargin < page)
-      runs.emplace_back(std::max(begin, page - margin), 0);
-    runs.back().second = std::min(region.end, page + kPage + margin);
-  }
-  for (const auto& [from, end] : runs)
-    read(memory, to.emplace_back(Image::Pages{from, std::string(end - from, '\0')}).bytes.data(),
-         end - from, from);
-}
-
-// Writes only the pages that differ: after a fork, and in a new mapping, each write is a fault.
-void put_back(const Image::Pages& pages, bool finds_zeros) {
-  static constexpr std::array<char, kPage> kZeros{};
-  for (std::size_t done = 0; done < pages.bytes.size(); done += kPage) {
-    char* const page = pointer_to(pages.at + done);
-    if (std::memcmp(finds_zeros ? kZeros.data() : page, &pages.bytes[done], kPage) != 0)
-      std::memcpy(page, &pages.bytes[done], kPage);
-  }
-}
+bool is_writable(const Region& region) { return (region.protection & PROT_WRITE) != 0; }
 
 }  // namespace
 
@@ -103,12 +64,12 @@ void list_code_in(const Regions& regions, std::set<std::string>& to) {
 Space::Space(Window window, Mechanics mechanics)
     : heap_end(window.heap()), window_(window), mechanics_(mechanics) {
   if (mechanics.shares_process) {
-    memory_.call(SYS_munmap, window.begin(), Window::kSize);
+    low_memory.send_home(window);
     leftover_in(window) = {};
   } else {
-    memory_ = memory_.fork(window);
-    memory_.call(SYS_munmap, window.begin(), Window::kSize);
+    memory_ = fork_memory();
   }
+  memory_.call(SYS_munmap, window.begin(), Window::kSize);
 }
 
 Space::Space(const Image& image, Mechanics mechanics)
@@ -116,7 +77,7 @@ Space::Space(const Image& image, Mechanics mechanics)
   if (image.parked.is_here()) {
     restore(image);
   } else {
-    memory_ = image.parked.fork(window_);
+    memory_ = image.parked.fork(window_, true);
     regions_ = image.regions;
   }
 }
@@ -126,30 +87,45 @@ Space::Space(const Space& other, RealMemory memory)
       window_(other.window_),
       mechanics_(other.mechanics_),
       memory_(std::move(memory)),
-      regions_(other.regions_) {}
+      regions_(other.regions_),
+      call_sites_(other.call_sites_) {}
 
 Space::~Space() {
-  if (memory_.is_here()) leftover_in(window_).regions = std::move(regions_);
+  if (!memory_.is_here()) return;
+  leftover_in(window_).regions = std::move(regions_);
+  leftover_in(window_).call_sites = std::move(call_sites_);
+}
+
+RealMemory Space::fork_memory() const {
+  if (has_low() && memory_.is_here()) low_memory.bring(window_, regions_);
+  return memory_.fork(window_, has_low());
 }
 
 std::unique_ptr<Space> Space::fork() const {
-  return std::unique_ptr<Space>(new Space(*this, memory_.fork(window_)));
+  return std::unique_ptr<Space>(new Space(*this, fork_memory()));
 }
 
-void Space::leave_process() {
-  memory_ = memory_.fork(window_);
-  leftover_in(window_).regions = regions_;
+Stop Space::run(Registers& registers, ClockReadings& clock, std::span<const Address> loops) {
+  if (has_low() && memory_.is_here()) low_memory.bring(window_, regions_);
+  Stop stop;
+  if (loops.empty()) stop = memory_.run(registers, clock, kTicksBeforeLoops);
+  if (!loops.empty() || stop.kind == Stop::Kind::interrupted)
+    stop = run_watching_loops(memory_, regions_, registers, clock, loops, loops.empty());
+  if (stop.was_trapped && mechanics_.patches_calls) patch_call(registers);
+  if (stop.kind == Stop::Kind::fault && stop.signal == SIGSEGV && stop.code == SEGV_ACCERR &&
+      region_at(stop.address) == regions_.end())
+    stop.code = SEGV_MAPERR;  // it has hit a page of the simulator's
+  return stop;
 }
 
-Stop Space::run(Registers& registers) {
-  const Stop stop = memory_.run(registers);
-  if (!stop.was_trapped || !mechanics_.patches_calls || !memory_.is_here()) return stop;
+void Space::patch_call(const Registers& registers) {
+  constexpr int kTrapsOfShortLife = 100;  // a patch in a helper costs as much as ten
+  if (!memory_.is_here() && traps_ < kTrapsOfShortLife && ++traps_ > 0) return;
   const Address site = registers.rip - 2;
   const auto code = region_at(site);
-  if (code != regions_.end() && site < window_.mappings() && site + 5 <= code->second.end &&
-      code->second.protection == (PROT_READ | PROT_EXEC) && !code->second.path.empty())
-    leftover_in(window_).call_sites.patch(site);
-  return stop;
+  if (code != regions_.end() && code->second.is_pristine &&
+      (site < kLowEnd || is_within(site, 2, window_.begin(), window_.mappings())))
+    call_sites_.patch(memory_, {code->first, code->second.end}, site, registers.rax);
 }
 
 // ---- access
@@ -165,11 +141,19 @@ bool Space::is_free(Address at, std::uint64_t size) const {
   return next == regions_.begin() || std::prev(next)->second.end <= at;
 }
 
+bool Space::has_strayed() const {
+  return !is_free(kLowEnd, window_.begin() - kLowEnd) || !is_free(window_.end(), ~window_.end());
+}
+
 bool Space::allows(Address at, std::uint64_t size, int protection) const {
   if (size == 0) return true;
   if (at + size < at) return false;
   const Address end = at + size;
+  Recent& recent = recent_[(at >> 20) * 0x9e37'79b9'7f4a'7c15 >> 60];
+  if (is_within(at, size, recent.at, recent.end))
+    return (recent.protection & protection) == protection;
   for (auto one = region_at(at); one != regions_.end() && one->first <= at; ++one) {
+    recent = {one->first, one->second.end, one->second.protection};
     if ((one->second.protection & protection) != protection) return false;
     at = one->second.end;
     if (at >= end) return true;
@@ -177,12 +161,25 @@ bool Space::allows(Address at, std::uint64_t size, int protection) const {
   return false;
 }
 
+Address Space::to_change(Address at) const {
+  recent_ = {};
+  if (at >= kLowEnd || !memory_.is_here()) return at;
+  low_memory.send_home(window_);
+  return window_.home_of(at);
+}
+
+Address Space::to_copy(Address at, std::uint64_t size) const {
+  return at >= kLowEnd || !memory_.is_here() ? at : low_memory.reach(window_, at, size);
+}
+
 bool Space::read(Address from, std::span<char> to) const {
-  return to.empty() || (allows(from, to.size(), PROT_READ) && memory_.read(from, to));
+  return to.empty() ||
+         (allows(from, to.size(), PROT_READ) && memory_.read(to_copy(from, to.size()), to));
 }
 
 bool Space::write(Address to, std::span<const char> from) const {
-  return from.empty() || (allows(to, from.size(), PROT_WRITE) && memory_.write(to, from));
+  return from.empty() ||
+         (allows(to, from.size(), PROT_WRITE) && memory_.write(to_copy(to, from.size()), from));
 }
 
 // ---- changes
@@ -205,37 +202,54 @@ Address Space::first_fit(Address from, Address end, std::uint64_t size) const {
 }
 
 void Space::map_really(Address at, const Region& region, int protection) {
-  const bool is_in_window = window_.holds(at, region.end - at);
-  if (memory_.is_here()) leftover_in(window_).call_sites.forget(at, region.end);
+  const std::uint64_t size = region.end - at;
+  const Address real = to_change(at);
+  call_sites_.forget(at, region.end);
   const int flags = (region.shared != 0 ? MAP_SHARED : MAP_PRIVATE) |
-                    (is_in_window ? MAP_FIXED : MAP_FIXED_NOREPLACE);
-  need(memory_.map(at, region.end - at, protection, flags, region.path, region.offset), "map");
+                    (window_.holds(at, size) || at < kLowEnd ? MAP_FIXED : MAP_FIXED_NOREPLACE);
+  need(memory_.map(real, size, protection, flags, region.path, region.offset), "map");
+  if (region.traps == nullptr) return;
+  ProcessFiles files = memory_.files();
+  for (auto trap = region.traps->lower_bound(region.offset);
+       trap != region.traps->end() && trap->first + kTrap.size() <= region.offset + size; ++trap)
+    files.write(real + (trap->first - region.offset), kTrap);
 }
 
 void Space::map(Address at, Region region) {
-  if (window_.holds(at, region.end - at)) {
+  if (window_.holds(at, region.end - at) || at < kLowEnd) {
     split_at(at);
     split_at(region.end);
     regions_.erase(regions_.lower_bound(at), regions_.lower_bound(region.end));
   } else {
-    if (memory_.is_here()) leave_process();
+    if (memory_.is_here()) {
+      memory_ = fork_memory();
+      leftover_in(window_) = {regions_, call_sites_};
+    }
     unmap(at, region.end - at);
   }
-  if ((region.protection & PROT_WRITE) != 0) region.protection |= PROT_READ;  // as on x86
+  if (is_writable(region)) region.protection |= PROT_READ;  // as on x86
+  region.is_pristine = !region.path.empty() && region.shared == 0 && !is_writable(region);
+  region.is_borrowed = false;
   map_really(at, region, region.protection);
-  region.version = next_version();
+  renew_version(at, region);
   regions_[at] = std::move(region);
+}
+
+void Space::map_shared_again() {
+  for (const auto& [at, region] : regions_)
+    if (region.shared != 0) map_really(at, region, region.protection);
 }
 
 void Space::split_at(Address at) {
   const auto found = region_at(at);
   if (found == regions_.end() || found->first == at) return;
+  to_change(at);
   Region& lower = regions_[found->first];
   Region upper = lower;
   upper.offset += at - found->first;
-  upper.version = next_version();
   lower.end = at;
-  lower.version = next_version();
+  renew_version(at, upper);
+  renew_version(found->first, lower);
   regions_[at] = std::move(upper);
 }
 
@@ -243,27 +257,44 @@ void Space::unmap(Address at, std::uint64_t size) {
   split_at(at);
   split_at(at + size);
   for (auto one = regions_.lower_bound(at); one != regions_.end() && one->first < at + size;) {
-    need(memory_.call(SYS_munmap, one->first, one->second.end - one->first), "unmap");
+    need(memory_.call(SYS_munmap, to_change(one->first), one->second.end - one->first), "unmap");
     one = regions_.erase(one);
   }
+}
+
+// Their stubs are in no image, and their jumps do not work at another address.
+void Space::give_up_patches(Address at, Region& region) {
+  if (!region.is_pristine) return;
+  if (at < window_.mappings() && (at < kLowEnd || at >= window_.begin()))
+    map_really(at, region, region.protection);
+  region.is_pristine = false;
 }
 
 void Space::protect(Address at, std::uint64_t size, int protection) {
   if ((protection & PROT_WRITE) != 0) protection |= PROT_READ;
   split_at(at);
   split_at(at + size);
-  need(memory_.call(SYS_mprotect, at, size, protection), "protect");
   for (auto one = regions_.find(at); one != regions_.end() && one->first < at + size; ++one) {
+    if ((protection & PROT_WRITE) != 0) give_up_patches(one->first, one->second);
     one->second.protection = protection;
-    one->second.version = next_version();
+    renew_version(one->first, one->second);
   }
+  need(memory_.call(SYS_mprotect, to_change(at), size, protection), "protect");
 }
 
 void Space::discard(Address at, std::uint64_t size) {
-  need(memory_.call(SYS_madvise, at, size, MADV_DONTNEED), "discard");
-  for (auto one = regions_.find(region_at(at)->first);
-       one != regions_.end() && one->first < at + size; ++one)
-    if ((one->second.protection & PROT_WRITE) == 0) one->second.version = next_version();
+  for (const Address end = at + size; at < end;) {
+    const auto found = regions_.find(region_at(at)->first);
+    Region& region = found->second;
+    const Address to = std::min(end, region.end);
+    if (region.is_borrowed) {
+      map(at, {.end = to, .protection = region.protection});
+    } else if (!region.is_pristine) {
+      need(memory_.call(SYS_madvise, to_change(at), to - at, MADV_DONTNEED), "discard");
+      if (!is_writable(region)) renew_version(found->first, region);
+    }
+    at = to;
+  }
 }
 
 void Space::move(Address from, std::uint64_t size, Address to) {
@@ -275,70 +306,73 @@ void Space::move(Address from, std::uint64_t size, Address to) {
     Region region = std::move(regions_.extract(at).mapped());
     const std::uint64_t length = region.end - at;
     const Address place = to + (at - from);
-    need(memory_.call(SYS_mremap, at, length, static_cast<long>(length),
-                      MREMAP_MAYMOVE | MREMAP_FIXED, static_cast<long>(place)),
-         "move");
+    give_up_patches(at, region);
+    memory_.move(to_change(at), length, to_change(place));
     at = std::exchange(region.end, place + length);
-    region.version = next_version();
+    renew_version(place, region);
     regions_[place] = std::move(region);
   }
 }
 
 // ---- images
 
-Image Space::image() const {
+Image Space::image(bool lends) const {
+  constexpr std::uint64_t kLeastLent = 32 * kPage;
   Image image{window_, regions_, heap_end, {}, {}};
   if (!memory_.is_here()) {
-    image.parked = memory_.fork(window_);
+    image.parked = fork_memory();
     return image;
   }
+  image.saved = SavedPages(regions_, [this](Address at) { return to_change(at); });
   for (auto& [at, region] : image.regions) {
-    const std::size_t before = image.saved.size();
-    save_pages(at, region, image.saved);
-    const std::span saved = std::span(image.saved).subspan(before);
-    // The stubs may be gone when the image is used.
-    if ((region.protection & PROT_EXEC) != 0)
-      for (Image::Pages& pages : saved) leftover_in(window_).call_sites.undo(pages.at, pages.bytes);
-    if (region.shared == 0 && region.version < kByContents)
-      region.version = version_by_contents(region, saved);
+    region.is_borrowed = lends && at >= kLowEnd && region.path.empty() && is_writable(region) &&
+                         image.saved.size_of(at) >= kLeastLent;
+    if (region.is_borrowed)
+      region.version = next_version();
+    else if (region.shared == 0 && region.version < kByContents)
+      region.version =
+          version_by_contents(region, is_writable(region) ? 0 : image.saved.digest_of(at));
   }
   return image;
 }
 
 void Space::restore(const Image& image) {
-  regions_ = std::move(leftover_in(window_).regions);
+  constexpr unsigned kRestoresPerTrim = 32;  // or what one run has written would cost all others
+  Leftover& leftover = leftover_in(window_);
+  const bool trims = ++leftover.restores % kRestoresPerTrim == 0;
+  low_memory.send_home(window_);
+  regions_ = std::move(leftover.regions);
+  call_sites_ = std::move(leftover.call_sites);
   std::erase_if(regions_, [&](const auto& one) {
-    const auto wanted = image.regions.find(one.first);
-    if (wanted != image.regions.end() && wanted->second.version == one.second.version) return false;
-    memory_.call(SYS_munmap, one.first, one.second.end - one.first);
-    return true;
+    const auto& [at, region] = one;
+    const auto wanted = image.regions.find(at);
+    const bool stays = wanted != image.regions.end() && wanted->second.version == region.version &&
+                       region.shared == 0 && !(region.is_borrowed && trims);
+    if (!stays) memory_.call(SYS_munmap, to_change(at), region.end - at);
+    return !stays;
   });
-  auto first = image.saved.begin();
+  ProcessFiles files = memory_.files();
   for (const auto& [at, region] : image.regions) {
-    const auto last = std::find_if(first, image.saved.end(), [end = region.end](const auto& pages) {
-      return pages.at >= end;
-    });
-    restore_region(at, region, {std::exchange(first, last), last});
+    const Address real = to_change(at), end = real + (region.end - at);
+    if (regions_.try_emplace(at, region).second)
+      restore_region(at, region, image.saved);
+    else if (region.is_borrowed)
+      image.saved.put_back(at, {real, end}, files);
+    else if (is_writable(region))
+      image.saved.refill(at, {real, end});
   }
 }
 
-void Space::restore_region(Address at, const Region& region, std::span<const Image::Pages> saved) {
-  const bool is_there = !regions_.try_emplace(at, region).second;
-  if (is_there && (region.protection & PROT_WRITE) == 0) return;
-  const int filling = saved.empty() ? region.protection : PROT_READ | PROT_WRITE;
-  if (!is_there) map_really(at, region, filling);
-  Address done = at;
-  const auto discard_up_to = [&](Address end) {
-    if (is_there && done < end) memory_.call(SYS_madvise, done, end - done, MADV_DONTNEED);
-  };
-  for (const Image::Pages& pages : saved) {
-    discard_up_to(pages.at);
-    put_back(pages, !is_there && region.path.empty());
-    done = pages.at + pages.bytes.size();
-  }
-  discard_up_to(region.end);
-  if (!is_there && filling != region.protection)
-    need(memory_.call(SYS_mprotect, at, region.end - at, region.protection), "protect");
+// Of one that is not mapped.
+void Space::restore_region(Address at, const Region& region, const SavedPages& saved) {
+  if (region.is_borrowed)
+    return map_really(at, {.end = region.end, .path = saved.path(), .offset = saved.offset_of(at)},
+                      region.protection);
+  const int filling = saved.size_of(at) == 0 ? region.protection : PROT_READ | PROT_WRITE;
+  map_really(at, region, filling);
+  saved.fill(at, to_change(at), region.path.empty());
+  if (filling != region.protection)
+    need(memory_.call(SYS_mprotect, to_change(at), region.end - at, region.protection), "protect");
 }
 
 }  // namespace quorate::sim::program

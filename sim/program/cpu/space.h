@@ -12,7 +12,9 @@
 #include <string>
 #include <vector>
 
+#include "sim/program/cpu/call_sites.h"
 #include "sim/program/cpu/real_memory.h"
+#include "sim/program/cpu/saved_pages.h"
 
 namespace quorate::sim::program {
 
@@ -22,31 +24,16 @@ struct Mechanics {
   bool shares_process = true;  // false: each space has a helper process
 };
 
-struct Region {
-  Address end = 0;
-  int protection = 0;
-  std::string path = {};      // of a real file; empty: anonymous
-  std::uint64_t offset = 0;   // in the file or the shared object
-  std::uint64_t shared = 0;   // names the object whose memory all its mappings share; 0: private
-  std::uint64_t version = 0;  // differs after each change that is not a write by the program
-};
-using Regions = std::map<Address, Region>;
-
 // Adds the paths of the real files whose code is mapped.
 void list_code_in(const Regions& regions, std::set<std::string>& to);
 
 // A space as it was at one moment. What its shared regions hold is not a part of it.
 struct Image {
-  struct Pages {
-    Address at = 0;
-    std::string bytes;
-  };
-
   Window window;
   Regions regions;
   Address heap_end = 0;
-  std::vector<Pages> saved;  // by address; all other pages are as they were mapped
-  RealMemory parked;         // in place of `saved`, for a space with a helper
+  SavedPages saved;
+  RealMemory parked;  // in place of `saved`, for a space with a helper
 };
 
 class Space {
@@ -59,13 +46,18 @@ class Space {
   ~Space();
 
   std::unique_ptr<Space> fork() const;
-  Image image() const;
-  Stop run(Registers& registers);
+  // `lends`: spaces from the image borrow its large regions (saved_pages.h), so no image can be
+  // made of them in turn.
+  Image image(bool lends) const;
+  // See loops.h for `loops`.
+  Stop run(Registers& registers, ClockReadings& clock, std::span<const Address> loops = {});
 
   Window window() const { return window_; }
   const Regions& regions() const { return regions_; }
   Regions::const_iterator region_at(Address at) const;  // regions().end(): none
   bool is_free(Address at, std::uint64_t size) const;
+  // Whether it has a region that is neither in its window nor in low memory.
+  bool has_strayed() const;
   // Whether all of it is mapped, with at least that protection.
   bool allows(Address at, std::uint64_t size, int protection) const;
 
@@ -83,22 +75,38 @@ class Space {
   void protect(Address at, std::uint64_t size, int protection);
   void discard(Address at, std::uint64_t size);  // MADV_DONTNEED
   void move(Address from, std::uint64_t size, Address to);
+  // After the files of its shared regions have been replaced by copies.
+  void map_shared_again();
 
   Address heap_end = 0;  // the program break
 
  private:
   Space(const Space& other, RealMemory memory);
 
-  void leave_process();
+  bool has_low() const { return !regions_.empty() && regions_.begin()->first < kLowEnd; }
+  // The real address, in order to change the mapping or to copy those bytes.
+  Address to_change(Address at) const;
+  Address to_copy(Address at, std::uint64_t size) const;
+  RealMemory fork_memory() const;
+  void patch_call(const Registers& registers);
   void map_really(Address at, const Region& region, int protection);
+  void give_up_patches(Address at, Region& region);
   void split_at(Address at);
   void restore(const Image& image);
-  void restore_region(Address at, const Region& region, std::span<const Image::Pages> saved);
+  void restore_region(Address at, const Region& region, const SavedPages& saved);
 
   Window window_;
   Mechanics mechanics_;
   RealMemory memory_;
   Regions regions_;
+  // Some regions that allows() has found. Until the next change they spare it the search.
+  struct Recent {
+    Address at = 0, end = 0;
+    int protection = 0;
+  };
+  mutable std::array<Recent, 16> recent_{};
+  CallSites call_sites_;
+  int traps_ = 0;  // of calls, in a helper
 };
 
 }  // namespace quorate::sim::program

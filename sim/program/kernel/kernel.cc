@@ -50,11 +50,9 @@ Machine& Kernel::add_machine(Party party, FileSystem disk) {
   machine.party = party;
   machine.disk = std::move(disk);
   machine.last_pid = kFirstPid - 1;
-  // There is no node 0, and the first clients get one each of its windows.
   constexpr unsigned kOfNode = Window::kCount / kFirstClient;
-  machine.first_window = is_client(party) ? 1 + party - kFirstClient : party * kOfNode;
-  machine.end_of_windows = is_client(party) ? std::min(machine.first_window + 1, kOfNode)
-                                            : machine.first_window + kOfNode;
+  machine.first_window = is_client(party) ? 1 : party * kOfNode;  // there is no node 0
+  machine.end_of_windows = is_client(party) ? kOfNode : machine.first_window + kOfNode;
   return machine;
 }
 

@@ -52,7 +52,7 @@ struct Machine {
   Time booted_at;                      // by its clock
   Time busy_until;                     // with its last turn
   Time next_timer_at = Time::never();  // of its processes' signal timers and AIO, at the earliest
-  std::uint64_t idle_calls = 0;        // in a row, without a wait
+  bool has_dozers = false;             // see the scheduler
   std::uint64_t dice_thrown = 0;
   std::uint64_t switches_drawn = 0;
 
@@ -124,6 +124,9 @@ class Kernel {
   Mechanics mechanics;
   bool syncs_names_with_files = false;
   std::uint64_t calls = 0;
+  std::uint64_t slices = 0;                         // the times that a thread has run
+  std::map<std::uint64_t, Address> counting_loops;  // by the slice that gets into each
+  std::uint64_t counted_passes = 0;                 // of those
 
  private:
   void close_file(Machine& machine, OpenFile& file);

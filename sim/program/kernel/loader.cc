@@ -7,7 +7,7 @@
 
 #include <algorithm>
 #include <cstring>
-#include <set>
+#include <numeric>
 
 #include "sim/program/kernel/errors.h"
 #include "sim/program/kernel/fresh_disk.h"
@@ -96,6 +96,12 @@ void map_elf(Space& space, const FileSystem& disk, Elf& elf) {
     const Address end = page_up(elf.base + segment.p_vaddr + segment.p_memsz);
     const int protection = PROT_READ | ((segment.p_flags & PF_W) != 0 ? PROT_WRITE : 0) |
                            ((segment.p_flags & PF_X) != 0 ? PROT_EXEC : 0);
+    // As one region, the data of a program with fixed addresses moves at once (cpu/low_memory.h).
+    if (elf.header.e_type == ET_EXEC && (protection & ~PROT_READ) == PROT_WRITE) {
+      space.map(begin, {.end = end, .protection = protection});
+      space.write(begin, head_of(disk, elf.file, page_down(segment.p_offset), filled - begin));
+      continue;
+    }
     const Address zeros = segment.p_filesz == 0 ? begin : page_up(filled);
     if (zeros > begin)
       map_privately(space, disk, elf.file, page_down(segment.p_offset), begin, zeros - begin,
@@ -116,11 +122,12 @@ Address fill_stack(Space& space, const Process& process, const Command& command,
                    const Elf& linker) {
   const Address top = space.window().stack() + Window::kStackSize;
   space.map(space.window().stack(), {.end = top, .protection = PROT_READ | PROT_WRITE});
-  const std::string random = "sixteen constant", platform("x86_64", sizeof "x86_64");
+  space.map(top, {.end = space.window().random() + kPage, .protection = PROT_READ | PROT_WRITE});
+  const std::string platform("x86_64", sizeof "x86_64");
   const std::string text =
-      random + platform + process.command_line + process.environment + command.path + '\0';
+      platform + process.command_line + process.environment + command.path + '\0';
   const Address text_at = top - 8 - text.size();
-  Address next = text_at + random.size() + platform.size();
+  Address next = text_at + platform.size();
   std::vector<std::uint64_t> table{command.words.size()};
   for (const auto* list : {&command.words, &command.environment}) {
     for (const std::string& word : *list)
@@ -141,8 +148,9 @@ Address fill_stack(Space& space, const Process& process, const Command& command,
       {AT_EGID, kUser},
       {AT_SECURE, 0},
       {AT_MINSIGSTKSZ, 2048},
-      {AT_RANDOM, text_at},
-      {AT_PLATFORM, text_at + random.size()},
+      {AT_SYSINFO_EHDR, kVdso},
+      {AT_RANDOM, space.window().random()},
+      {AT_PLATFORM, text_at},
       {AT_EXECFN, next},
       {AT_NULL, 0}};
   for (const auto& [key, value] : auxiliary) table.insert(table.end(), {key, value});
@@ -160,32 +168,36 @@ std::string joined_by_zeros(const std::vector<std::string>& words) {
 
 }  // namespace
 
-Window free_window(const Machine& machine) {
-  std::set<unsigned> taken;
-  for (const auto& [pid, process] : machine.processes)
-    if (process.space) taken.insert(process.space->window().number);
-  for (unsigned number = machine.first_window; number < machine.end_of_windows; ++number)
-    if (!taken.contains(number)) return {number};
-  return {0};
+void draw_random_bytes(Kernel& kernel, Machine& machine, const Space& space) {
+  std::array<char, 16> bytes{};
+  kernel.fill_by_dice(machine, bytes);
+  space.write(space.window().random(), bytes);
+}
+
+std::vector<unsigned> free_windows(const Kernel& kernel, const Machine& machine) {
+  std::vector<unsigned> all(machine.end_of_windows - machine.first_window);
+  std::iota(all.begin(), all.end(), machine.first_window);
+  // The next run then finds the memory of the node's first life still mapped.
+  if (machine.starts > 1) std::ranges::reverse(all);
+  for (const auto& [party, other] : kernel.machines)
+    for (const auto& [pid, process] : other.processes)
+      if (process.space) std::erase(all, process.space->window().number);
+  return all.empty() ? std::vector{0U} : all;
 }
 
 void map_privately(Space& space, const FileSystem& disk, FileRef file, std::uint64_t offset,
                    Address at, std::uint64_t size, int protection) {
-  const bool is_installed = file.installed != nullptr;
-  const Opcodes none;
-  const Opcodes& replaced = is_installed && (protection & PROT_EXEC) != 0
-                                ? replaced_instructions_in(*file.installed)
-                                : none;
-  const bool is_changed = !is_installed || !replaced.empty();
-  space.map(at, {.end = at + size,
-                 .protection = is_changed ? PROT_READ | PROT_WRITE : protection,
-                 .path = is_installed ? file.installed->path : "",
-                 .offset = offset});
-  if (!is_installed)
-    space.write(at, head_of(disk, file, offset, std::min(size, size_of(disk, file))));
-  for (const auto& [place, opcode] : replaced)
-    if (place >= offset && place + 2 <= offset + size) space.write(at + place - offset, kTrap);
-  if (is_changed) space.protect(at, size, protection);
+  if (file.installed != nullptr) {
+    const bool is_code = (protection & PROT_EXEC) != 0;
+    return space.map(at, {.end = at + size,
+                          .protection = protection,
+                          .path = file.installed->path,
+                          .offset = offset,
+                          .traps = is_code ? &replaced_instructions_in(*file.installed) : nullptr});
+  }
+  space.map(at, {.end = at + size, .protection = PROT_READ | PROT_WRITE});
+  space.write(at, head_of(disk, file, offset, std::min(size, size_of(disk, file))));
+  space.protect(at, size, protection);
 }
 
 void load(Kernel& kernel, Machine& machine, Process& process, Thread& thread, Command command) {
@@ -206,12 +218,15 @@ void load(Kernel& kernel, Machine& machine, Process& process, Thread& thread, Co
               kMostArgumentBytes,
           E2BIG);
 
-  // One with fixed addresses needs a helper anyway. Without a window, all clients share its images.
-  const bool is_fixed_client = is_client(machine.party) && program.header.e_type == ET_EXEC;
-  const Window window = is_fixed_client ? Window() : free_window(machine);
+  const Window window{free_windows(kernel, machine).front()};
   process.space = std::make_shared<Space>(
       window, window.number == 0 ? Mechanics{.shares_process = false} : kernel.mechanics);
   process.memory = ++machine.numbers_given;
+  process.counting_loops.clear();
+  process.relocations = 0;
+  for (const Elf64_Phdr& segment : program.segments)
+    if (segment.p_type == PT_GNU_RELRO && program.header.e_type == ET_EXEC)
+      process.relocations = page_down(segment.p_vaddr);
   process.program = path_of(machine.disk, file);
   process.name = name;
   process.command_line = std::move(command_line);
@@ -222,6 +237,7 @@ void load(Kernel& kernel, Machine& machine, Process& process, Thread& thread, Co
   thread.registers = {};
   thread.registers.rip = first.base + first.header.e_entry;
   thread.registers.rsp = fill_stack(*process.space, process, command, program, linker);
+  draw_random_bytes(kernel, machine, *process.space);
 }
 
 }  // namespace quorate::sim::program

@@ -1,7 +1,6 @@
 // What execve() does: gives a process a new address space with a program in it.
 //
-// Nothing is left to chance: the addresses are fixed, the kernel's random bytes are constants, and
-// there is no vDSO, so that a look at the clock is a system call.
+// Nothing is left to chance: the addresses are fixed, and the random bytes come from the seed.
 #pragma once
 
 #include <string>
@@ -20,9 +19,12 @@ struct Command {
 // Sets the thread's registers. Throws CallFails before it has changed anything.
 void load(Kernel& kernel, Machine& machine, Process& process, Thread& thread, Command command);
 
-// The window that the machine's next program gets. Window 0 is only for helper processes: it is
-// for a machine that has no other left, and for clients with fixed addresses.
-Window free_window(const Machine& machine);
+// Those of AT_RANDOM.
+void draw_random_bytes(Kernel& kernel, Machine& machine, const Space& space);
+
+// The windows that the machine's next program can get; load() takes the first. If there is no
+// other, that is window 0, which is only for helper processes.
+std::vector<unsigned> free_windows(const Kernel& kernel, const Machine& machine);
 
 // A mapping of a file that is not shared: its bytes from `offset` on.
 void map_privately(Space& space, const FileSystem& disk, FileRef file, std::uint64_t offset,

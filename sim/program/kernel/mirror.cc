@@ -1,11 +1,13 @@
 #include "sim/program/kernel/mirror.h"
 
+#include <fcntl.h>
 #include <sys/mman.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
+#include <set>
 
 #include "sim/run/cannot_run.h"
 
@@ -18,12 +20,30 @@ void need_mirror(bool has_worked) {
     throw CannotRun(std::string("this machine can't hold a mapped file: ") + std::strerror(errno));
 }
 
+std::set<int> mirrors;  // their descriptors
+
+Fd new_memory() { return Fd(::memfd_create("quorate-mapped-file", MFD_CLOEXEC)); }
+
 }  // namespace
 
-Mirror::Mirror(const Contents& contents)
-    : memory_(::memfd_create("quorate-mapped-file", MFD_CLOEXEC)),
-      path_("/proc/" + std::to_string(::getpid()) + "/fd/" + std::to_string(memory_.get())) {
+Mirror::Mirror(const Contents& contents) : memory_(new_memory()) {
   assign(contents);
+  mirrors.insert(memory_.get());
+}
+
+Mirror::~Mirror() { mirrors.erase(memory_.get()); }
+
+void Mirror::unshare_all() {
+  for (const int number : mirrors) {
+    const Fd copy = new_memory();
+    need_mirror(::ftruncate(copy.get(), ::lseek(number, 0, SEEK_END)) == 0);
+    for (off_t from = 0; (from = ::lseek(number, from, SEEK_DATA)) >= 0;) {
+      off_t to = from;
+      const off_t size = ::lseek(number, from, SEEK_HOLE) - from;
+      need_mirror(::copy_file_range(number, &from, copy.get(), &to, size, 0) > 0);
+    }
+    need_mirror(::dup3(copy.get(), number, O_CLOEXEC) == number);
+  }
 }
 
 void Mirror::assign(const Contents& contents) const {

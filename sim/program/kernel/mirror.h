@@ -15,9 +15,14 @@ namespace quorate::sim::program {
 class Mirror {
  public:
   explicit Mirror(const Contents& contents);
+  Mirror(const Mirror&) = delete;
+  Mirror& operator=(const Mirror&) = delete;
+  ~Mirror();
 
-  // Under which this process and its helpers can open it.
-  const std::string& path() const { return path_; }
+  // After a fork: each mirror gets a copy of its memory, under the same path.
+  static void unshare_all();
+
+  std::string path() const { return "/proc/self/fd/" + std::to_string(memory_.get()); }
   void read(std::uint64_t offset, std::span<char> to) const;
   void write(std::uint64_t offset, std::string_view bytes) const;
   void resize(std::uint64_t size) const;
@@ -28,7 +33,6 @@ class Mirror {
 
  private:
   Fd memory_;
-  std::string path_;
 };
 
 }  // namespace quorate::sim::program

@@ -86,6 +86,7 @@ void Network::attach(Agenda& agenda, Surroundings& surroundings) {
 
 void Network::tell(Socket& socket) {
   ++socket.news;
+  ++changes_[socket.number];
   if (!socket.is_closed) agenda_->stir(socket.machine);
 }
 
@@ -95,13 +96,14 @@ void Network::note(const Socket& socket, const char* what) const {
                       "connection " + std::to_string(socket.local.port) + " - " +
                           host_name_of(socket.remote_machine) + ':' +
                           std::to_string(socket.remote.port) + ' ' + what,
-                      Topic::connection);
+                      Topic::routine);
 }
 
 // ---- addresses
 
 Socket& Network::open(Party machine, bool is_unix, bool is_stream) {
   Socket& socket = sockets_[++made_];
+  changes_.resize(made_ + 1);
   socket.number = made_;
   socket.machine = socket.remote_machine = machine;
   socket.is_unix = is_unix;
@@ -181,7 +183,7 @@ void Network::listen(Socket& socket, int backlog) {
   socket.state = State::listening;
   socket.most_backlog = std::min(static_cast<unsigned>(backlog), 4096U) + 1;
   if (surroundings_->is_traced)
-    surroundings_->note(socket.machine, "listens on " + to_text(socket.local), Topic::connection);
+    surroundings_->note(socket.machine, "listens on " + to_text(socket.local), Topic::routine);
 }
 
 bool Network::connect(Socket& socket, const Endpoint& to) {
@@ -232,6 +234,7 @@ void Network::shut_down(Socket& socket, bool reading, bool writing) {
 void Network::close(Socket& socket) {
   if (socket.state == State::listening) shut_down(socket, true, true);
   socket.is_closed = true;
+  ++changes_[socket.number];
   linger lingers{};
   if (const auto set = socket.options.find({SOL_SOCKET, SO_LINGER}); set != socket.options.end())
     std::memcpy(&lingers, set->second.data(), sizeof lingers);

@@ -125,6 +125,9 @@ class Network {
   void options_changed(Socket& socket);
 
   unsigned poll(const Socket& socket) const;
+  // Counts the socket's news, and its close. It is quicker to look up than the socket.
+  std::uint32_t changes_of(SocketNumber number) const { return changes_[number]; }
+  void tell(Socket& socket);  // that it has news
   std::size_t room(const Socket& socket) const;
   // Requires an open stream that has room for it.
   void send(Socket& socket, std::string bytes, std::vector<FileNumber> files = {});
@@ -161,7 +164,6 @@ class Network {
   bool is_unpowered(Party machine) const {
     return machine <= kMaxNodes && (unpowered_ >> machine & 1) != 0;
   }
-  void tell(Socket& socket);
   void note(const Socket& socket, const char* what) const;
 
   void transmit(Socket& from, Kind kind, std::string bytes = {});
@@ -178,6 +180,7 @@ class Network {
   Agenda* agenda_ = nullptr;
   Surroundings* surroundings_ = nullptr;
   std::map<SocketNumber, Socket> sockets_;
+  std::vector<std::uint32_t> changes_;
   std::map<std::uint64_t, Flying> flying_;
   std::map<std::tuple<bool, std::uint16_t, Ip>, Party> owners_;  // of the shared localhost's ports
   std::vector<FileNumber> unreceived_;

@@ -75,6 +75,10 @@ struct Epoll {
     std::uint64_t data = 0;
     std::uint64_t news_told = 0;  // + 1; for EPOLLET
     std::uint64_t told_as = 0;    // the files that were told longest ago go first
+    // A socket that had nothing to report, and Network::changes_of() it then. That spares most
+    // lookups, a tenth of a run of etcd.
+    SocketNumber quiet_socket = 0;
+    std::uint32_t quiet_at = 0;
   };
 
   std::map<std::pair<int, FileNumber>, Interest> interests;

@@ -10,6 +10,7 @@
 
 #include "sim/check/code_address.h"
 #include "sim/program/cpu/space.h"
+#include "sim/program/kernel/idleness.h"
 #include "sim/program/kernel/open_file.h"
 
 namespace quorate::sim::program {
@@ -44,10 +45,12 @@ struct FutexKey {
 struct Wait {
   bool has_begun = false;
   bool wants_news = false;  // otherwise only its deadline, a signal or a futex wakes it
+  bool is_sleep = false;    // its deadline is a timer of the program's, and nothing else is awaited
   Time deadline = Time::never();
+  Time began_at = {};
   std::uint64_t progress = 0;  // bytes, or a child's pid
-  FileSystem::Mark mark;
-  FutexKey futex;
+  FileSystem::Mark mark = {};
+  FutexKey futex = {};
   std::uint32_t futex_bits = 0;
 };
 
@@ -56,6 +59,7 @@ struct Thread {
     runs,   // from its registers
     calls,  // its call is to be tried
     waits,  // to try it again
+    naps,   // and runs at the deadline of its wait, or at any news
     ended,
   };
   // A signal's handler runs.
@@ -64,11 +68,16 @@ struct Thread {
     VectorRegisters vectors;
   };
 
-  Registers registers;
+  // What the scheduler looks through comes first.
+  State state = State::runs;
+  bool has_slept = false;  // its last call was a nanosleep()
   int id = 0;
   int pid = 0;
-  State state = State::runs;
   Wait wait;
+  Registers registers;
+  Idleness idleness;
+  Duration skipped;  // by its naps, and not in the trace yet
+  Address loop = 0;  // in which it has waited since its last call (cpu/loops.h)
   Address cleared_at_exit = 0;
 
   SignalSet blocked = 0;
@@ -125,7 +134,9 @@ struct Process {
 
   std::shared_ptr<Space> space;
   std::uint64_t memory = 0;  // names that space
-  std::string program;       // its path
+  std::vector<Address> counting_loops;
+  Address relocations = 0;  // the beginning of the RELRO segment, if its addresses are fixed
+  std::string program;      // its path
   std::string name;
   std::string command_line, environment;  // each word ends with a zero byte
 

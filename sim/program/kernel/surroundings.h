@@ -28,7 +28,7 @@ struct Exit {
 };
 
 // What a line of the trace is about.
-enum class Topic : std::uint8_t { other, change, sync, connection };
+enum class Topic : std::uint8_t { other, change, sync, routine };
 
 class Surroundings {
  public:
@@ -61,6 +61,8 @@ class Surroundings {
   virtual void did(Party /*machine*/, Moment /*what*/) {}
   // Whether a machine whose time has run ahead to `at` must let others act before its next call.
   virtual bool interrupts(Time /*at*/) const { return false; }
+  // False: a limit of time is running, which the naps of a busy wait (idleness.h) must not use up.
+  virtual bool may_skip_time() const { return true; }
 
   // ---- what the programs do
 

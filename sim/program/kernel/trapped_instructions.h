@@ -6,17 +6,11 @@
 // and not in code that a program writes itself.
 #pragma once
 
-#include <map>
-#include <string_view>
-
 #include "sim/program/kernel/kernel.h"
 
 namespace quorate::sim::program {
 
-inline constexpr std::string_view kTrap = "\x0f\x0b";
-
-// Those two bytes in an ELF file, by their offset. Empty for any other file.
-using Opcodes = std::map<std::uint64_t, std::string_view>;
+// Of an ELF file. Empty for any other file.
 const Opcodes& replaced_instructions_in(const InstalledFile& file);
 
 // If the thread has faulted at one of them, carries it out and returns true.

@@ -1,0 +1,28 @@
+// Stops a thread that loops without a call, at a point that does not depend on real time.
+//
+// A thread that has run for a while is followed instruction by instruction. If its registers and
+// all of its memory return to a former state, it can only be waiting for another thread, and every
+// pass is the same as the first. It then stops with Stop::Kind::loops, at the least of those
+// states.
+//
+// Where they never return, as in a loop that counts its passes, no point is like another. After
+// kSpinSeconds the thread stops with Stop::Kind::spins and an address in the loop, and the run has
+// to be made again with that among its known loops.
+#pragma once
+
+#include <span>
+
+#include "sim/program/cpu/real_memory.h"
+#include "sim/program/cpu/region.h"
+
+namespace quorate::sim::program {
+
+// A thread that stops sooner costs nothing here.
+inline constexpr int kTicksBeforeLoops = 2;
+
+// The thread also stops with Stop::Kind::loops when it arrives at one of the `known` addresses.
+// `has_run`: for kTicksBeforeLoops. Requires that the regions are in place.
+Stop run_watching_loops(const RealMemory& memory, const Regions& regions, Registers& registers,
+                        ClockReadings& clock, std::span<const Address> known, bool has_run);
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,35 @@
+// The mappings of an address space.
+#pragma once
+
+#include <map>
+#include <string>
+#include <string_view>
+
+#include "sim/program/cpu/registers.h"
+
+namespace quorate::sim::program {
+
+inline constexpr std::string_view kTrap = "\x0f\x0b";  // UD2
+
+// The two bytes of a file that kTrap replaces, by their offset.
+using Opcodes = std::map<std::uint64_t, std::string_view>;
+
+struct Region {
+  Address end = 0;
+  int protection = 0;
+  std::string path = {};           // of a real file; empty: anonymous
+  std::uint64_t offset = 0;        // in the file or the shared object
+  std::uint64_t shared = 0;        // names the object whose memory its mappings share; 0: private
+  const Opcodes* traps = nullptr;  // of that file
+
+  // Space keeps the rest up to date.
+
+  // It differs after each change that is not a write by the program. Two pristine regions that are
+  // interchangeable have the same.
+  std::uint64_t version = 0;
+  bool is_pristine = false;  // a part of a file that the program could never write to
+  bool is_borrowed = false;  // anonymous to the program, but really a private mapping of an image
+};
+using Regions = std::map<Address, Region>;
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,53 @@
+// Tells a thread that waits busily from one that merely makes many calls, and how long it may nap.
+//
+// A busy wait would take a million calls for each second. So the simulator skips time for such a
+// thread: it naps between its calls, for ever longer, while the other threads run as usual.
+#pragma once
+
+#include <quorate/units.h>
+
+#include <algorithm>
+#include <cstdint>
+
+namespace quorate::sim::program {
+
+// What a thread has done with its last microsecond.
+enum class Activity : std::uint8_t {
+  progress,  // it has moved bytes, or got something new
+  idle,      // it has read the clock, looked at a file, printed a line
+  poll,      // it has asked whether something has happened, or has yielded
+  loop,      // it has made a pass of a loop without a call
+};
+
+class Idleness {
+ public:
+  static constexpr std::int64_t kFreeCalls = 100'000;  // in a row, without progress
+  static constexpr std::int64_t kFreePolls = 30'000;   // beyond the microseconds that it has waited
+  static constexpr Duration kLongestNap = milliseconds(1);
+
+  void has_waited(Time from, Time to) {
+    polls_ -= std::min(polls_, (to - from).us());
+    in_a_row_ = 0;
+  }
+  void has_read_clock(std::int64_t times, Time from) {
+    if (in_a_row_ == 0) since_ = from;
+    in_a_row_ += times;
+  }
+  // A wait ends at most a sixteenth later than it would have without the naps.
+  Duration nap_after(Activity activity, Time now) {
+    if (in_a_row_ == 0) since_ = now;
+    in_a_row_ = activity == Activity::progress ? 0 : in_a_row_ + 1;
+    if (activity == Activity::poll) polls_ = std::min(polls_ + 1, 2 * kFreePolls);
+    const bool waits =
+        activity == Activity::loop || (activity == Activity::poll && polls_ > kFreePolls);
+    const std::int64_t us = waits ? (now - since_).us() / 16 : (in_a_row_ - kFreeCalls) / 1024;
+    return std::clamp(microseconds(us), Duration(), kLongestNap);
+  }
+
+ private:
+  std::int64_t in_a_row_ = 0;
+  Time since_;  // the first of those
+  std::int64_t polls_ = 0;
+};
+
+}  // namespace quorate::sim::program
