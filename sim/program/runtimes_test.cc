@@ -83,7 +83,8 @@ TEST_CASE("runtimes: each run finds large memory as the warm-up has left it") {
   Programs programs;
   programs.make_server(R"(
     enum { kPages = 600 };
-    char(*pages)[4096] = mmap(0, kPages * 4096, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANON, -1, 0);
+    char(*pages)[4096] =
+        mmap(0, kPages * 4096, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANON, -1, 0);
     char wanted[kPages] = {0};
     for (int i = 0; i < kPages / 2; ++i) pages[i][9] = wanted[i] = 1 + i % 99;)",
                        R"(
@@ -135,7 +136,8 @@ TEST_CASE("runtimes: many calls in a row take a microsecond each") {
       for (int kind = 0; kind < 4; ++kind) {
         const long began = now_us();
         for (int i = 0; i < 24000; ++i)
-          kind == 0 ? now_us() : kind == 1 ? stat(".", &status) : kind == 2 ? write(2, "\n", 1) : poll(0, 0, 0);
+          kind == 0 ? now_us() : kind == 1 ? stat(".", &status)
+          : kind == 2 ? write(2, "\n", 1) : poll(0, 0, 0);
         printf("%ld\n", (now_us() - began) / 1000);
       }
     })") == "24\n24\n24\n24\n");

@@ -216,7 +216,11 @@ void Space::map_really(Address at, const Region& region, int protection) {
 }
 
 void Space::map(Address at, Region region) {
-  if (window_.holds(at, region.end - at) || at < kLowEnd) {
+  constexpr std::uint64_t kLeastHeap = 4 << 20;
+  const std::uint64_t size = region.end - at;
+  const bool commits_heap = size >= kLeastHeap && region.path.empty() && is_writable(region) &&
+                            !is_free(at, size) && !allows(at, size, PROT_READ);
+  if (window_.holds(at, size) || at < kLowEnd) {
     split_at(at);
     split_at(region.end);
     regions_.erase(regions_.lower_bound(at), regions_.lower_bound(region.end));
@@ -225,12 +229,14 @@ void Space::map(Address at, Region region) {
       memory_ = fork_memory();
       leftover_in(window_) = {regions_, call_sites_};
     }
-    unmap(at, region.end - at);
+    unmap(at, size);
   }
   if (is_writable(region)) region.protection |= PROT_READ;  // as on x86
   region.is_pristine = !region.path.empty() && region.shared == 0 && !is_writable(region);
   region.is_borrowed = false;
   map_really(at, region, region.protection);
+  // As Go and the JVM do in what they have reserved. Large pages spare them most of their faults.
+  if (commits_heap) memory_.call(SYS_madvise, to_change(at), size, MADV_HUGEPAGE);
   renew_version(at, region);
   regions_[at] = std::move(region);
 }
