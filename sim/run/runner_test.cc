@@ -58,9 +58,10 @@ struct StumblingKind final : NodeKind {
 
 TEST_CASE("runner: a run that is made again is the same run, and tells each event once") {
   const StumblingKind kind;
-  const Scenario scenario = read_scenario(kind.format(), R"({"cluster": {"nodes": 1},
-      "faults": [{"at_ms": 10, "fault": "crash", "node": 1, "restart_after_ms": 5},
-                 {"at_ms": 40, "fault": "crash", "node": 1, "restart_after_ms": 5}]})",
+  const Scenario scenario = read_scenario(kind.format(), R"({"about": "Two crashes.",
+      "cluster": {"nodes": 1},
+      "faults": [{"at_ms": 10, "fault": "crash", "node": "node-1", "restart_after_ms": 5},
+                 {"at_ms": 40, "fault": "crash", "node": "node-1", "restart_after_ms": 5}]})",
                                           "twice.json");
   RunOptions options{.records_events = true};
   SUBCASE("from the start") {}
