@@ -52,6 +52,7 @@ void BlackBoxChecker::begin(const World& world, const Topology& topology, std::u
   lines_.assign(clients, {});
   requests_.clear();
   last_index_ = 0;
+  judges_at_ = SIZE_MAX;
   has_carried_out_ = may_compare_states_ = false;
   newest_term_ = Generation();
   has_leader_changed_ = false;
@@ -124,6 +125,22 @@ void BlackBoxChecker::ended(const Request& request, const Answer& answer) {
   ++requests.asked;
   requests.answered += answer.outcome == Outcome::ok ? 1 : 0;
   tell(event::RequestEnded{request, answer});
+  if (judges_at_ != SIZE_MAX && answer.outcome == Outcome::ok && request.op != OperationKind::set)
+    judge_so_far();
+}
+
+// Requests that are open may have happened or not, so no later answer can undo a contradiction.
+void BlackBoxChecker::judge_so_far() {
+  constexpr std::size_t kGrowth = 16;  // all of it then costs as much as judging the end this often
+  const std::size_t requests = evidence_.history.history().operations.size();
+  if (requests < judges_at_) return;
+  const ClientHistory::Finding finding = evidence_.history.judge();
+  const bool is_fine = !finding.is_undecided && finding.contradiction.empty();
+  judges_at_ = is_fine ? requests + requests / kGrowth : SIZE_MAX;
+  const About& about = AlwaysLinearizable::kAbout;
+  if (!finding.contradiction.empty())
+    verdict_.violate(
+        {about.name, about.clause, finding.contradiction, finding.at, finding.operations});
 }
 
 void BlackBoxChecker::add_coverage(Coverage& to) const {

@@ -25,6 +25,9 @@ class BlackBoxChecker final : public Checker {
              const linear::Model* model, std::function<std::string(NodeId)> state);
   // Writes must succeed again only if no node is down for good.
   void need_all_nodes() { evidence_.quorum = static_cast<int>(evidence_.nodes.size()); }
+  // For costly runs: the history is also judged as it grows, so that they end soon after a
+  // violation.
+  void judge_early() { judges_at_ = 0; }
   void carried_out(NodeId node, std::uint64_t index, std::string_view command);
   void wrote(NodeId from, NodeId to, std::size_t bytes);
   // At the end of a run.
@@ -49,6 +52,7 @@ class BlackBoxChecker final : public Checker {
 
   template <class Event>
   void tell(const Event& event);
+  void judge_so_far();
   void on_settling(const event::Settling& settling) override;
   void on_end(NodeSet gone) override;
 
@@ -56,7 +60,8 @@ class BlackBoxChecker final : public Checker {
   std::unique_ptr<List> list_;
   std::vector<Line> lines_;  // by client
   std::map<std::string, Coverage::Requests> requests_;
-  std::uint64_t last_index_ = 0;  // of the commands that were carried out
+  std::uint64_t last_index_ = 0;      // of the commands that were carried out
+  std::size_t judges_at_ = SIZE_MAX;  // the number of requests at which the history is judged next
   bool has_carried_out_ = false;
   bool may_compare_states_ = false;
   Generation newest_term_;

@@ -67,6 +67,7 @@ Checker& ProgramCluster::begin(const RunContext& run) {
   around_->kernel().counting_loops.insert(counting_loops_.begin(), counting_loops_.end());
   const System& system = around_->testbed.system;
   if (!system.serves_without_minority) checker().need_all_nodes();
+  checker().judge_early();
   clients_.join(*around_, checker(), *run.scenario);
   for (Party node = 1; node <= run.world->node_count(); ++node)
     lives_[NodeId(node)] = system.warm_up_ms > 0 ? Life::up : Life::down;
