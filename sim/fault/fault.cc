@@ -89,7 +89,7 @@ void Faults::begin(World& world, const std::vector<PlannedFault>& faults, Durati
   churns_.clear();
   seesaws_.clear();
   restart_pause_ = restart_pause;
-  over_at_ = Time();
+  over_at_ = struck_over_at_ = Time();
   struck_ = 0;
   down_for_good_ = 0;
   membership_ = {};
@@ -101,16 +101,38 @@ void Faults::begin(World& world, const std::vector<PlannedFault>& faults, Durati
       await_event(world, i);
     else
       world.set_alarm(fault.at, alarm_of(i, kStrike));
-    if (!fault.after && !row_of(fault.kind).needs_cause) lasts_until(fault.at + fault.lasts);
+    if (fault.is_timed()) over_at_ = std::max(over_at_, fault.at + fault.lasts);
   }
 }
 
+void Faults::replace_later(World& world, const std::vector<PlannedFault>& faults, Time after) {
+  for (const Tracked& fault : faults_)
+    if (fault.at > after) world.clear_alarm(alarm_of(fault.index, kStrike));
+  faults_.resize(faults.size());
+  over_at_ = struck_over_at_;
+  // begin() sets these alarms before all other events, in the order of the plan.
+  for (auto i = static_cast<std::uint32_t>(faults.size()); i-- > 0;) {
+    const PlannedFault& fault = faults[i];
+    if (fault.is_timed()) over_at_ = std::max(over_at_, fault.at + fault.lasts);
+    if (fault.at <= after) continue;
+    faults_[i] = {fault, fault.after.has_value()};
+    faults_[i].index = i;
+    world.set_first_alarm(fault.at, alarm_of(i, kStrike));
+  }
+}
+
+bool Faults::spare(std::size_t index) {
+  faults_.at(index).is_spared = true;
+  return !faults_[index].has_acted;
+}
+
 void Faults::await_event(World& world, std::uint32_t index) {
-  const PlannedFault& fault = faults_[index];
+  Tracked& fault = faults_[index];
   ArmedMoment moment = *fault.after;
   moment.what = index;
   moment.dooms = fault.kind == FaultKind::crash && fault.wait == Duration() &&
                  (fault.node == moment.node || fault.node == kWhoActed) && !fault.is_spared;
+  fault.has_acted = moment.dooms;
   world.triggers().arm(moment);
 }
 
@@ -207,6 +229,7 @@ bool Faults::waits_for_moment(World& world, std::uint32_t index) {
 
 bool Faults::strike(World& world, std::uint32_t index, Observer& observer) {
   Tracked& fault = faults_[index];
+  fault.has_acted = true;
   if (fault.is_spared || waits_for_next_leader(world, index)) return false;
   const bool is_for_leader = fault.node == kWhoLeads;
   find_leader(world, fault);

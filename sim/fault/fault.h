@@ -52,6 +52,9 @@ struct PlannedFault {
   bool is_back = false;             // clock_step
   bool is_spared = false;           // it keeps its place in the plan, and never strikes
   std::uint32_t index = 0;          // that place; Faults::begin() sets it
+
+  // It is known from the start when it is over, at the earliest.
+  bool is_timed() const { return !after && !row_of(kind).needs_cause; }
 };
 
 // One line about it, for the trace.
@@ -86,6 +89,12 @@ class Faults {
   void begin(World& world, const std::vector<PlannedFault>& faults, Duration restart_pause,
              const Topology& topology, FormatFaults* of_format);
 
+  // In the middle of a run, when all steps up to `after` are made and no later one: the faults that
+  // begin after that time are those of `faults` now. Requires that the others are the same.
+  void replace_later(World& world, const std::vector<PlannedFault>& faults, Time after);
+  // In the middle of a run. False: the run would have been another if it had always been spared.
+  bool spare(std::size_t index);
+
   // An alarm has gone off, or a moment has come. Returns a fault that has just struck, or null.
   const PlannedFault* alarm(World& world, std::uint32_t what, Observer& observer);
   const PlannedFault* fired(World& world, std::uint32_t what, Observer& observer);
@@ -112,6 +121,7 @@ class Faults {
     bool awaits_event = false;  // its `after` has not happened yet
     bool is_armed = false;      // it waits for its moment, or has done so
     bool has_struck = false;
+    bool has_acted = false;  // it has done something that a spared one would not
   };
   struct AwaitsLeader {
     std::uint32_t index = 0;  // of the fault
@@ -139,7 +149,10 @@ class Faults {
   void crash(World& world, std::uint32_t index, Observer& observer);
   const PlannedFault* failed_sync(World& world, NodeId node) const;
   void restart(World& world, NodeId node, Observer& observer);
-  void lasts_until(Time at) { over_at_ = std::max(over_at_, at); }
+  void lasts_until(Time at) {
+    over_at_ = std::max(over_at_, at);
+    struck_over_at_ = std::max(struck_over_at_, at);
+  }
 
   std::vector<Tracked> faults_;
   std::vector<AwaitsLeader> await_leader_;
@@ -151,6 +164,7 @@ class Faults {
   std::string stranded_;                // the value of the last such fault
   Duration restart_pause_;
   Time over_at_;
+  Time struck_over_at_;  // the same without what the plan has foretold
   std::uint64_t struck_ = 0;
   NodeSet down_for_good_ = 0;
   Membership membership_;

@@ -9,6 +9,7 @@
 
 #include <quorate/units.h>
 
+#include <algorithm>
 #include <cstdint>
 #include <vector>
 
@@ -44,6 +45,16 @@ class EventQueue {
     for (; place != places_.data() && place[-1].at <= at; --place) *place = place[-1];
     *place = {at, a, b, kind, side};
   }
+  // Before all that comes at that time.
+  void push_first_alarm(Time at, std::uint32_t a) {
+    push(Time(at.us() - 1), EventKind::alarm, a);
+    find_alarm(a)->at = at;
+  }
+  // Requires that there is one such alarm.
+  void erase_alarm(std::uint32_t a) {
+    Event* const place = find_alarm(a);
+    std::copy(place + 1, places_.data() + count_--, place);
+  }
   bool empty() const { return count_ == 0; }
   // Requires !empty().
   const Event& top() const { return places_[count_ - 1]; }
@@ -57,6 +68,11 @@ class EventQueue {
   void clear() { count_ = 0; }
 
  private:
+  Event* find_alarm(std::uint32_t a) {
+    return std::find_if(places_.data(), places_.data() + count_, [a](const Event& event) {
+      return event.kind == EventKind::alarm && event.a == a;
+    });
+  }
   [[gnu::noinline]] void make_room() {
     constexpr std::size_t kFirst = 16;
     room_ = room_ * 2 + kFirst;
