@@ -5,6 +5,38 @@
 
 namespace quorate::reports {
 
+namespace {
+
+std::vector<std::string> named_runs(const SweepResult& sweep, GivenUp SweptScenario::*which,
+                                    const std::string& before_reason) {
+  std::vector<std::string> texts;
+  for (const SweptScenario& scenario : sweep.scenarios) {
+    const GivenUp& runs = scenario.*which;
+    for (const GivenUp::Run& run : runs.named)
+      texts.push_back(printable(scenario.file + ", seed " + std::to_string(run.seed) + ": " +
+                                before_reason + run.reason) +
+                      "\n    " + printable(run.repro));
+    if (!runs.named.empty() && runs.runs > runs.named.size())
+      texts.push_back(printable(scenario.file) + ": and " + grouped(runs.runs - runs.named.size()) +
+                      " more");
+  }
+  return texts;
+}
+
+}  // namespace
+
+std::vector<std::string> given_up_runs(const SweepResult& sweep) {
+  std::vector<std::string> texts = named_runs(sweep, &SweptScenario::given_up, "");
+  for (const KeptFailure& kept : sweep.kept)
+    if (kept.is_given_up && !kept.reason.empty())
+      texts.push_back(printable(kept.file + ": " + kept.reason));
+  return texts;
+}
+
+std::vector<std::string> unrepeated_runs(const SweepResult& sweep) {
+  return named_runs(sweep, &SweptScenario::unrepeated, "its second run could not be made: ");
+}
+
 std::string seeds_text(const BrokenSeeds& broken, std::size_t most) {
   const std::vector<std::uint64_t>& seeds = broken.seeds;
   std::string text;

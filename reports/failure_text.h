@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <string>
+#include <vector>
 
 #include "reports/sweep_result.h"
 
@@ -13,6 +14,11 @@ std::string seeds_text(const BrokenSeeds& broken, std::size_t most = BrokenSeeds
 
 // "no longer the same run; found again near it". Empty unless the file's own runs have passed.
 std::string nearby_text(const KeptFailure& kept, const SweepResult& sweep);
+
+// For each run without a verdict, and each whose second run could not be made: a line with its
+// scenario, its seed and the reason, and then an indented one with the command that replays it.
+std::vector<std::string> given_up_runs(const SweepResult& sweep);
+std::vector<std::string> unrepeated_runs(const SweepResult& sweep);
 
 // "shards 3,7 of 16 did not finish"; the list is as sbatch --array takes it. Empty if all did.
 std::string missing_shards_text(const Shards& shards);

@@ -70,6 +70,7 @@ void map_replay(const JsonMapping& json, ReplayResult& run) {
   json["never_struck"].texts(run.never_struck);
   json["struck_late"].texts(run.struck_late);
   json["not_judged"].text_or_null(run.not_judged);
+  if (json.has("reason", !run.reason.empty())) json["reason"].text(run.reason);
   json["probes"].list(run.probes, map_probe);
   json["violations"].list(run.violations, map_violation);
   if (json.has("build_ids", !run.build_ids.empty())) json["build_ids"].texts(run.build_ids);
@@ -91,6 +92,17 @@ void map_story(const JsonMapping& parent, std::string_view key,
     parent.derived(key, JsonValue());
 }
 
+void map_given_up(const JsonMapping& json, GivenUp& given_up) {
+  json["runs"].count(given_up.runs);
+  json["seed"].count(given_up.seed);
+  if (!json.has("named", !given_up.named.empty())) return;
+  json["named"].list(given_up.named, [](const JsonMapping& item, GivenUp::Run& run) {
+    item["seed"].count(run.seed);
+    item["reason"].text(run.reason);
+    item["repro"].text(run.repro);
+  });
+}
+
 void map_swept(const JsonMapping& json, SweptScenario& scenario) {
   json["file"].text(scenario.file);
   json["about"].text(scenario.about);
@@ -103,11 +115,10 @@ void map_swept(const JsonMapping& json, SweptScenario& scenario) {
   json["path"].text(scenario.path);
   json["fingerprint"].digest(scenario.fingerprint);
   json["swarm"].flag(scenario.is_swarm);
-  if (json.has("given_up", scenario.given_up.runs > 0)) {
-    const JsonMapping given_up = json["given_up"];
-    given_up["runs"].count(scenario.given_up.runs);
-    given_up["seed"].count(scenario.given_up.seed);
-  }
+  if (json.has("given_up", scenario.given_up.runs > 0))
+    map_given_up(json["given_up"], scenario.given_up);
+  if (json.has("unrepeated", scenario.unrepeated.runs > 0))
+    map_given_up(json["unrepeated"], scenario.unrepeated);
   if (!json.has("events", scenario.events > 0)) return;
   json["events"].count(scenario.events);
   const JsonMapping longest = json["longest"];
@@ -157,6 +168,7 @@ void map_kept(const JsonMapping& json, KeptFailure& kept, const SweepResult& swe
   if (json.has("rare")) json["rare"].flag(kept.is_rare);
   if (json.has("shrunk")) json["shrunk"].text_or_null(kept.shrunk);
   if (json.has("given_up", kept.is_given_up)) json["given_up"].flag(kept.is_given_up);
+  if (json.has("reason", !kept.reason.empty())) json["reason"].text(kept.reason);
 }
 
 void map_source(const JsonMapping& json, SourceLine& source) {
@@ -255,7 +267,8 @@ JsonValue why_json(const Why& why) {
   return JsonObject{{"runs", why.runs},
                     {"chances", chances},
                     {"faults", faults},
-                    {"cut_short", why.is_cut_short}};
+                    {"cut_short", why.is_cut_short},
+                    {"without_verdict", why.without_verdict}};
 }
 
 void write_json(std::ostream& out, const ReplayResult& run) {

@@ -172,6 +172,11 @@ std::vector<TestCase> cases_of(const SweepResult& sweep) {
     object("the sweep finishes", "error", "the sweep was interrupted");
   object("requests are answered", "failure", never_answered(sweep));
   object("all runs end", "error", given_up_text(sweep));
+  for (const std::string& run : given_up_runs(sweep)) tests.back().details += run + '\n';
+  for (const std::string& run : unrepeated_runs(sweep)) {
+    const std::string line = run.substr(0, run.find('\n'));
+    tests.push_back({.name = line, .outcome = "skipped", .message = line, .details = run});
+  }
   object("needed probes are reached", "failure", missed_probes_text(sweep));
   return tests;
 }

@@ -57,8 +57,9 @@ struct UnshownMistake {
   std::string shown_by;          // the command of a run that a check catches; empty: none is known
 };
 
-// In `not_judged`: the run was given up at the simulator's limit of events or processor time.
+// In `not_judged`: the run has no verdict. Unless another reason is given, it is kAtLimit.
 inline constexpr std::string_view kTooLong = "the whole run";
+inline constexpr const char* kAtLimit = "the simulator's limit of events or processor time";
 
 struct ReplayResult {
   std::string scenario;  // the file
@@ -88,6 +89,7 @@ struct ReplayResult {
   std::optional<Why> why = {};  // when asked for
   std::string page = {};        // the file that shows it; empty: none does
   std::vector<std::string> build_ids = {};  // as in sim/check/coverage.h
+  std::string reason = {};                  // for `not_judged`, where that is not a limit
 
   bool is_given_up() const { return violations.empty() && not_judged == kTooLong; }
 };

@@ -129,7 +129,11 @@ class SarifRun {
           given_up_text(sweep_), missed_probes_text(sweep_)})
       if (!note.empty())
         notes.emplace_back(Json{{"level", "error"}, {"message", sarif_message(note)}});
-    return {{"executionSuccessful", notes.empty()}, {"toolExecutionNotifications", notes}};
+    const bool is_successful = notes.empty();
+    for (const auto& runs : {given_up_runs(sweep_), unrepeated_runs(sweep_)})
+      for (const std::string& run : runs)
+        notes.emplace_back(Json{{"level", "warning"}, {"message", sarif_message(run)}});
+    return {{"executionSuccessful", is_successful}, {"toolExecutionNotifications", notes}};
   }
 
   const SweepResult& sweep_;

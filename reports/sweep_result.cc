@@ -105,16 +105,22 @@ std::string never_answered(const SweepResult& sweep) {
 std::string given_up_text(const SweepResult& sweep) {
   std::uint64_t runs = 0;
   std::string first;
-  for (const KeptFailure& kept : sweep.kept)
+  bool are_at_limit = true;
+  for (const KeptFailure& kept : sweep.kept) {
     if (kept.is_given_up && ++runs == 1) first = kept.file;
+    are_at_limit = are_at_limit && kept.reason.empty();
+  }
   for (const SweptScenario& scenario : sweep.scenarios) {
     if (runs == 0) first = scenario.file + ", seed " + std::to_string(scenario.given_up.seed);
     runs += scenario.given_up.runs;
+    for (const GivenUp::Run& run : scenario.given_up.named)
+      are_at_limit = are_at_limit && run.reason == kAtLimit;
   }
   if (runs == 0) return {};
-  return counted(runs, "run") + " reached the simulator's limit of events or processor time (" +
-         (runs > 1 ? "the first: " : "") + printable(first) +
-         "); the nodes may loop, or the scenario is too large";
+  const std::string which = (runs > 1 ? " (the first: " : " (") + printable(first) + ')';
+  if (!are_at_limit) return counted(runs, "run") + " without a verdict" + which;
+  return counted(runs, "run") + " reached " + kAtLimit + which +
+         "; the nodes may loop, or the scenario is too large";
 }
 
 std::optional<double> failure_rate_bound(const SweepResult& sweep) {

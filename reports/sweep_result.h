@@ -22,10 +22,19 @@ struct LongestRun {
   std::uint64_t seed = 0;
 };
 
-// The runs of a scenario that reached the simulator's limit of events or processor time.
+// The runs of a scenario that could not be made to their end.
 struct GivenUp {
+  static constexpr std::size_t kMostNamed = 10;
+
+  struct Run {
+    std::uint64_t seed = 0;
+    std::string reason;
+    std::string repro;  // the command that makes it again
+  };
+
   std::uint64_t runs = 0;
-  std::uint64_t seed = 0;  // the lowest
+  std::uint64_t seed = 0;       // the lowest
+  std::vector<Run> named = {};  // ascending; the lowest kMostNamed. None in results of 0.2.0
 };
 
 struct SweptScenario {
@@ -43,7 +52,8 @@ struct SweptScenario {
   bool is_swarm = false;          // it draws its faults from the seed
   std::uint64_t events = 0;       // of all its runs
   LongestRun longest = {};
-  GivenUp given_up = {};
+  GivenUp given_up = {};    // they have no verdict
+  GivenUp unrepeated = {};  // they have passed, but the second run of always_repeats has not ended
 };
 
 // The runs of one scenario that failed in the same way.
@@ -92,6 +102,7 @@ struct KeptFailure {
   bool is_rare = false;      // as of a Failure
   std::string shrunk = {};   // a minimal scenario that fails, where the file had none
   bool is_given_up = false;  // its own run has no verdict; then it is not played
+  std::string reason = {};   // for that, where it is not a limit
 };
 
 // In how many runs two kinds of fault both struck while clients were at work.

@@ -39,13 +39,21 @@ class SweepText {
     return rows() + totals() + (options_.details ? details() : "") +
            untested_text(sweep_, options_.columns) + not_looked_at() +
            listed("Calls that failed because the simulator lacks them", missing_calls_) +
-           listed("Far more costly than the rest", costly_texts(sweep_)) + failures() +
-           kept_stories() + kept() + objections() + '\n' + verdict();
+           listed("Far more costly than the rest", costly_texts(sweep_)) +
+           named("Not checked whether they repeat", unrepeated_runs(sweep_)) +
+           named("Runs without a verdict", given_up_runs(sweep_)) + failures() + kept_stories() +
+           kept() + objections() + '\n' + verdict();
   }
 
  private:
   std::string alarm(std::string_view word) const {
     return painted(word, Paint::bad, options_.colour) + ": ";
+  }
+
+  static std::string named(const std::string& title, const std::vector<std::string>& runs) {
+    std::string text;
+    for (const std::string& run : runs) text += "  " + run + '\n';
+    return text.empty() ? text : '\n' + title + ":\n" + text;
   }
 
   Cell verdict_on(const SweptScenario& scenario) const {
@@ -128,7 +136,9 @@ class SweepText {
     }
     if (sweep_.not_judged > 0)
       table.row("not judged", counted(sweep_.not_judged, "run") +
-                                  ": too many possible orders, or too long a run");
+                                  (given_up_runs(sweep_).empty() && unrepeated_runs(sweep_).empty()
+                                       ? ": too many possible orders, or too long a run"
+                                       : ": see below"));
     if (sweep_.runs > 0) table.row("digest", hex16(sweep_.digest));
     add_coverage(table);
     return table.text(0);

@@ -25,8 +25,10 @@ std::string figures_of(const ReplayResult& run) {
   table.row("answers", grouped(run.answers.ok) + " ok, " + grouped(run.answers.timeout) +
                            " timeout, " + grouped(run.answers.error) + " error, " +
                            grouped(run.answers.lost) + " lost");
-  if (run.not_judged == kTooLong)
-    table.row("given up", "at the simulator's limit of events or processor time");
+  if (!run.reason.empty())
+    table.row(run.not_judged == kTooLong ? "no verdict" : "no second run", run.reason);
+  else if (run.not_judged == kTooLong)
+    table.row("given up", std::string("at ") + kAtLimit);
   else if (!run.not_judged.empty())
     table.row("not judged", run.not_judged + ": too many possible orders");
   table.row("digest", hex16(run.digest));

@@ -48,6 +48,9 @@ std::string needs_text(const Why& why) {
 
 std::string why_text(const Why& why) {
   return chances_text(why) + needs_text(why) +
+         (why.without_verdict == 0 ? ""
+                                   : '\n' + counted(why.without_verdict, "run") +
+                                         " had no verdict, and counted as not failing.\n") +
          (why.is_cut_short ? "\nThe search was cut short; `why --for` gives it more time.\n" : "");
 }
 

@@ -33,6 +33,7 @@ struct Why {
   std::vector<Chance> chances;  // in the order of their times
   std::vector<FaultNeed> faults;
   bool is_cut_short = false;  // by the time limit or an interrupt: points or faults are missing
+  std::uint64_t without_verdict = 0;  // runs
 };
 
 }  // namespace quorate::reports

@@ -110,7 +110,6 @@ int run_with_programs(Program program, int argc, char** argv) {
       if (command.name == "replay" && *std::get<bool*>(command.option("--gdb").target))
         given.no_patch = true, given.isolate = false;
       load(kind, given);
-      if (command.name == "sweep" || command.name == "explore") kind.try_out();
       return action();
     };
   return run_program(program, argc, argv);

@@ -26,9 +26,10 @@ std::atomic<std::int64_t> interrupted_at_us{0};
 bool closed_flag = false;  // standard output
 std::string name_in_messages = "quorate";
 
-// `timeout` signals its child and then its whole group, so one request may arrive twice.
+// `timeout` signals its child and then its whole group, so one request may arrive twice. And a
+// sweep has two seconds for its report.
 void on_interrupt(int) {
-  constexpr std::int64_t kSameRequestUs = 1'000'000;
+  constexpr std::int64_t kSameRequestUs = 2'000'000;
   const std::int64_t now_us = sim::wall_us();
   std::int64_t first_us = 0;
   if (!interrupted_at_us.compare_exchange_strong(first_us, now_us) &&

@@ -26,7 +26,7 @@ inline constexpr int kProbesMissed = 5;   // --need-probes
 inline constexpr int kInterrupted = 130;  // as a shell says it of SIGINT
 
 // Set by Ctrl-C, SIGTERM and SIGHUP, for commands that look; they end all the others, as any
-// process. Another one, more than a second later, ends the process at once or is nothing more. A
+// process. Another one, more than two seconds later, ends the process at once or is nothing more. A
 // signal that was ignored when the process began stays so.
 const std::atomic<bool>& interrupted();
 enum class SecondInterrupt { ends_at_once, is_nothing };

@@ -14,6 +14,7 @@
 
 #include "reports/utf8.h"
 #include "sim/commands/cli.h"
+#include "sim/run/cannot_run.h"
 #include "sim/run/replay.h"
 #include "sim/run/runner.h"
 #include "sim/run/runs.h"
@@ -175,6 +176,7 @@ int debug(const sim::NodeKind& kind, const sim::Scenario& scenario, std::uint64_
       order != nullptr && std::sscanf(order, "%d %" SCNu64 " %ld", &file, &event, &later) == 3;
   if (event == 0) {
     const reports::ReplayResult result = sim::replay(kind, scenario, seed, {.goes_on = goes_on});
+    if (result.is_given_up() && !result.reason.empty()) throw sim::CannotRun(result.reason);
     if (result.violations.empty())
       throw BadInput("--gdb: no check is violated in this run; say with --event where to stop");
     event = result.violations.front().event;

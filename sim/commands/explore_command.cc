@@ -73,6 +73,7 @@ int run_explore(const sim::NodeKind& sound, const RunArguments& run,
   sim::ExploreOptions how;
   how.kinds = kinds_of(sim::fault_kinds_of(sound), options.only);
   const UnderTest tested(sound, {run.file}, run.mistake);
+  tested.kind.try_out();
   const sim::Scenario& scenario = tested.scenarios.front();
   const std::uint64_t seed = run.seed_of(scenario);
   catch_interrupts();

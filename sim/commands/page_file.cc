@@ -6,8 +6,10 @@
 #include "reports/words.h"
 #include "sim/commands/as_typed.h"
 #include "sim/commands/cli.h"
+#include "sim/commands/sweep_progress.h"
 #include "sim/run/replay.h"
 #include "sim/run/run_page.h"
+#include "sim/run/supervisor.h"
 #include "sim/scenario/scenario_json.h"
 #include "sim/search/scenario_source.h"
 
@@ -27,18 +29,19 @@ bool write_page(OutFile& file, reports::Page page) {
 }
 
 void add_why_to(reports::ReplayResult& result, const sim::NodeKind& kind,
-                const sim::Scenario& scenario, sim::WhyOptions options) {
+                const sim::Scenario& scenario, bool is_reticent, sim::WhyOptions options) {
   if (result.violations.empty()) return;
   options.jobs.interrupted = &interrupted();
-  options.progress = [](std::uint64_t runs) {
-    show_progress("continuing the run with different dice: " + reports::counted(runs, "run"));
+  SweepProgress progress(is_reticent);
+  options.progress = [&progress](std::uint64_t runs) {
+    progress.doing("continuing the run with different dice: " + reports::counted(runs, "run"));
   };
   result.why = sim::why(kind, scenario, result.seed, options);
   end_progress();
 }
 
-bool write_pages(const std::string& folder, const sim::NodeKind& kind,
-                 reports::SweepResult& result) {
+bool write_pages(const std::string& folder, const sim::NodeKind& kind, reports::SweepResult& result,
+                 bool is_reticent) {
   if (folder.empty()) return true;
   bool is_whole = true;
   std::set<std::string> written;
@@ -52,9 +55,11 @@ bool write_pages(const std::string& folder, const sim::NodeKind& kind,
           unwritten.empty() ? sim::find_scenario(kind, run->scenario)
                             : sim::read_scenario(kind.format(), unwritten, run->scenario);
       reports::ReplayResult shown = sim::replay(kind, scenario, run->seed);
-      add_why_to(shown, kind, scenario);
+      add_why_to(shown, kind, scenario, is_reticent);
+      reports::Page page = sim::page_of(kind, scenario, shown);
+      if (sim::Supervisor::calls_off()) return;
       OutFile file("--pages", path);
-      if (write_page(file, sim::page_of(kind, scenario, shown)))
+      if (write_page(file, std::move(page)))
         written.insert(path);
       else
         is_whole = false;

@@ -120,7 +120,7 @@ int run_replay(const sim::NodeKind& sound, const RunArguments& run,
     is_written = picture->close() && is_written;
   }
   if (page) {
-    add_why_to(result, tested.kind, scenario);
+    add_why_to(result, tested.kind, scenario, /*is_reticent=*/options.json);
     if (write_page(*page, sim::page_of(tested.kind, scenario, result, how.goes_on, how.window)))
       result.page = options.page;
     else

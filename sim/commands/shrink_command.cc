@@ -4,6 +4,10 @@
 #include "reports/utf8.h"
 #include "reports/words.h"
 #include "sim/commands/commands.h"
+#include "sim/commands/sweep_progress.h"
+#include "sim/run/cannot_run.h"
+#include "sim/run/runs.h"
+#include "sim/run/supervisor.h"
 #include "sim/scenario/scenario_json.h"
 #include "sim/search/shrink.h"
 
@@ -19,24 +23,32 @@ struct ShrinkArguments {
 // The scenario goes to standard output, for a file; what it shows to standard error, for a person.
 int run_shrink(const sim::NodeKind& sound, const RunArguments& options,
                const ShrinkArguments& limits) {
-  constexpr std::uint64_t kUsualEffort = 6'000'000;
+  constexpr std::uint64_t kUsualEffort = 6'000'000, kUsualCostlyRuns = 500;
   const UnderTest tested(sound, {options.file}, options.mistake);
   const std::uint64_t seed = options.seed_of(tested.scenarios.front());
   catch_interrupts();
   sim::ShrinkOptions how{.interrupted = &interrupted(),
                          .effort = limits.lasts.empty() ? kUsualEffort : UINT64_MAX,
                          .may_lower_patience = true,
-                         .jobs = limits.jobs};
+                         .jobs = limits.jobs,
+                         .costly_runs = kUsualCostlyRuns};
   if (!limits.lasts.empty()) how.lasts_us = parse_duration_us(limits.lasts);
-  how.progress = [](const std::string& is, std::uint64_t runs) {
-    show_progress(is + " left, after " + std::to_string(runs) + " runs");
+  SweepProgress progress(/*is_reticent=*/false);
+  const sim::Supervisor supervisor([] { return false; },
+                                   std::bind_front(&SweepProgress::doing, &progress));
+  how.progress = [&progress](const std::string& is, std::uint64_t runs) {
+    progress.doing(is + " left, after " + std::to_string(runs) + " runs");
   };
   const std::optional<sim::Shrunk> shrunk =
       sim::shrink(tested.kind, tested.scenarios.front(), seed, how);
   end_progress();
-  if (!shrunk)
+  if (!shrunk) {
+    const sim::RunResult run =
+        sim::run_one(tested.kind, tested.scenarios.front(), seed, {.checks_repeats = false});
+    if (!run.cannot_run.empty()) throw sim::CannotRun(run.cannot_run);
     throw BadInput(options.file + ": with seed " + std::to_string(seed) +
                    " no check is violated, so there is nothing to shrink");
+  }
   if (!print(sim::write_scenario(sound.format(), shrunk->scenario))) return kNotWritten;
   std::cerr << shrunk->violated.check << ": " << reports::printable(shrunk->violated.sentence)
             << "\n  before  " << shrunk->was << "; "
@@ -60,7 +72,8 @@ void add_shrink(Program& program, const sim::NodeKind& kind) {
   const RunArguments& options = add_run_arguments(command, kind);
   auto& limits = command.arguments<ShrinkArguments>();
   command.add("--for", &limits.lasts,
-              "search for at most this time: 30s, 10m (default: a fixed amount of work, with the "
+              "search for this processor time in each job: 30s, 10m (default: a fixed amount of "
+              "work, with the "
               "same result everywhere)");
   command.add("--jobs", &limits.jobs, "number of worker processes (default: 1)").within(1, 1024);
   command.action = [&] { return run_shrink(kind, options, limits); };

@@ -13,6 +13,7 @@
 #include "sim/commands/sweep_progress.h"
 #include "sim/json/scenario_error.h"
 #include "sim/json/wording.h"
+#include "sim/run/supervisor.h"
 #include "sim/search/commit.h"
 #include "sim/search/kept_runs.h"
 #include "sim/search/result_file.h"
@@ -44,6 +45,14 @@ struct MergeArguments {
   ReportArguments report;
 };
 
+constexpr std::int64_t kFittedUs = 120'000'000;
+constexpr std::uint64_t kMostFittedSeeds = 1'000'000;
+
+// A sweep of costly runs that is not told when to stop takes about two minutes.
+bool is_fitted(const sim::NodeKind& kind, const SweepArguments& arguments) {
+  return !kind.shares_process() && arguments.seeds.empty() && arguments.lasts.empty();
+}
+
 // Its result will be merged or kept, and nobody waits for the first violation.
 bool is_unattended(const SweepArguments& arguments) {
   return !arguments.shard.empty() || !arguments.results.empty() ||
@@ -72,8 +81,9 @@ SeedRange seeds_of(const sim::NodeKind& kind, const SweepArguments& arguments,
   std::uint64_t offset = is_timed ? sim::first_seed_of(commit) : 0;
   if (is_open) offset = parse_seed("--seeds", seeds.substr(0, seeds.size() - 2));
   if (!arguments.first_seed.empty()) offset = parse_seed("--first-seed", arguments.first_seed);
-  const std::string usual =
-      arguments.scenarios.empty() ? std::to_string(kind.default_seeds()) : "1000";
+  const std::string usual = std::to_string(is_fitted(kind, arguments)    ? kMostFittedSeeds
+                                           : arguments.scenarios.empty() ? kind.default_seeds()
+                                                                         : 1000);
   const SeedRange range = is_timed ? SeedRange{} : parse_seeds(seeds.empty() ? usual : seeds);
   if (offset > sim::kLastSeed - range.last)
     throw BadInput("the seeds from " + std::to_string(offset) + " on go beyond the last one, " +
@@ -87,7 +97,8 @@ sim::SweepPlan plan_of(const sim::NodeKind& kind, const SweepArguments& argument
   sim::SweepPlan plan{seeds.first, seeds.last};
   if (!arguments.lasts.empty()) plan.lasts_us = parse_duration_us(arguments.lasts);
   const bool has_swarms = std::any_of(scenarios.begin(), scenarios.end(), sim::is_swarm);
-  plan.favours_swarms = plan.lasts_us || (arguments.seeds.empty() && has_swarms);
+  plan.favours_swarms =
+      plan.lasts_us || (arguments.seeds.empty() && has_swarms && !is_fitted(kind, arguments));
   if (!arguments.shard.empty()) plan.shard = sim::parse_shard(arguments.shard, std::getenv);
   return plan;
 }
@@ -143,8 +154,34 @@ void continue_or_clear(const sim::NodeKind& kind, sim::Sweeper& sweeper, const s
   if (error) throw BadInput("--results: can't replace " + file + ": " + error.message());
 }
 
-int run_sweep(const sim::NodeKind& sound, const SweepArguments& arguments) {
+// Half a second after an interrupt, no run is waited for any more: not even a story's.
+bool calls_off_runs(std::optional<std::int64_t>& seen_us) {
+  constexpr std::int64_t kGraceUs = 500'000;
+  if (!interrupted()) return false;
+  if (!seen_us) seen_us = sim::wall_us();
+  return sim::wall_us() - *seen_us >= kGraceUs;
+}
+
+void tell_fitted(std::uint64_t first_seed, std::uint64_t last_seed) {
+  end_progress();
+  complain(
+      "without --seeds or --for, this sweep chooses its seeds for about two minutes; --seeds " +
+      (first_seed == 0 ? std::to_string(last_seed + 1)
+                       : std::to_string(first_seed) + ".." + std::to_string(last_seed)) +
+      " repeats it");
+}
+
+int run_sweep(const sim::NodeKind& sound, SweepArguments arguments) {
   catch_interrupts();
+  const bool is_reticent = arguments.report.json && arguments.lasts.empty();
+  // Each shard, and each start of an interrupted sweep, would measure another number of seeds.
+  if (is_fitted(sound, arguments) && !(arguments.shard + arguments.results).empty()) {
+    arguments.lasts = "2m";
+    if (arguments.first_seed.empty()) arguments.first_seed = "0";
+    if (!is_reticent)
+      complain("without --seeds or --for, this is --for 2m --first-seed " + arguments.first_seed +
+               "; with --seeds N it makes the same runs each time");
+  }
   if (!arguments.history.empty()) check_has_history(sound);
   const UnderTest tested(sound, arguments.scenarios, arguments.mistake);
   const std::string commit = commit_of(arguments);
@@ -165,8 +202,13 @@ int run_sweep(const sim::NodeKind& sound, const SweepArguments& arguments) {
   if (!arguments.strategy.empty() && arguments.strategy != "uniform")
     tell_strategies_are_gone("--strategy");
 
-  SweepProgress progress(/*is_reticent=*/arguments.report.json && arguments.lasts.empty());
+  SweepProgress progress(is_reticent);
   const auto doing = [&progress](const std::string& what) { progress.doing(what); };
+  std::optional<std::int64_t> seen_us;
+  const sim::Supervisor supervisor([&] { return calls_off_runs(seen_us); }, doing);
+  if (is_fitted(sound, arguments)) options.fits_us = kFittedUs;
+  if (!is_reticent) options.fitted = std::bind_front(tell_fitted, options.plan.first_seed);
+  tested.kind.try_out();
   std::vector<reports::KeptFailure> kept;
   options.progress = std::bind_front(&SweepProgress::ran, &progress);
   options.checkpoint = [&](reports::SweepResult so_far) {
@@ -193,7 +235,7 @@ int run_sweep(const sim::NodeKind& sound, const SweepArguments& arguments) {
   end_progress();
   if (tested.mistaken && result.violations == 0 && !result.interrupted)
     result.unshown.shown_by = tested.kind.command_that_shows_mistake();
-  const bool has_pages = write_pages(arguments.pages, tested.kind, result);
+  const bool has_pages = write_pages(arguments.pages, tested.kind, result, is_reticent);
   const bool is_written = histories.write(result) && has_pages;
   return exit_code(outputs.write(result, result_file), is_written);
 }
@@ -223,7 +265,9 @@ void add_report_options(Command& command, ReportArguments& to) {
 void add_sweep(Program& program, const sim::NodeKind& kind) {
   Command& command = program.add("sweep", "Run scenarios with many seeds and report what fails");
   auto& to = command.arguments<SweepArguments>();
-  if (program.default_command == command.name)
+  if (!kind.shares_process())
+    command.add("FILE", &to.scenarios, scenario_help(kind) + " (default: all of them)");
+  else if (program.default_command == command.name)
     command.add("FILE", &to.scenarios,
                 scenario_help(kind) + " (default: the default ones, with " +
                     std::to_string(kind.default_seeds()) + " seeds each)");
@@ -233,7 +277,8 @@ void add_sweep(Program& program, const sim::NodeKind& kind) {
   add_mistake_option(command, kind, to.mistake);
   command.add("--seeds", &to.seeds,
               "the seeds of each scenario: a range like 0..9999, a count, or 500.. with "
-              "--for (default: 1000; beside swarms, other scenarios get their own and 100)");
+              "--for (default: 1000; beside swarms, other scenarios get their own and 100; of "
+              "programs, as many as take two minutes)");
   command.add("--for", &to.lasts, "run for this time, nine tenths of it in swarms: 30s, 10m, 2h");
   command.add("--first-seed", &to.first_seed,
               "where seeds begin (default: 0; with --for, derived from the commit)");

@@ -1,4 +1,4 @@
-// What a sweep says on standard error while it runs.
+// What a sweep, or another long search, says on standard error while it runs.
 //
 // A terminal gets one live line. Anything else is a log, which may be all that is left of a job: it
 // gets each failure when it is found, and a line of progress now and then.

@@ -2,6 +2,7 @@
 #include "sim/commands/commands.h"
 #include "sim/commands/page_file.h"
 #include "sim/commands/print_result.h"
+#include "sim/run/cannot_run.h"
 #include "sim/run/replay.h"
 #include "sim/run/run_page.h"
 
@@ -24,11 +25,12 @@ int run_why(const sim::NodeKind& sound, const RunArguments& run, const WhyArgume
   const std::uint64_t seed = run.seed_of(scenario);
   std::optional<OutFile> page = page_file(options.page, {run.file});
   reports::ReplayResult result = sim::replay(tested.kind, scenario, seed);
+  if (result.is_given_up() && !result.reason.empty()) throw sim::CannotRun(result.reason);
   if (result.violations.empty())
     throw BadInput(run.file + ": with seed " + std::to_string(seed) +
                    " no check is violated, so there is nothing to explain");
   catch_interrupts();
-  add_why_to(result, tested.kind, scenario,
+  add_why_to(result, tested.kind, scenario, /*is_reticent=*/options.json,
              {.runs = options.runs, .jobs = {options.jobs}, .lasts_us = lasts_us});
   result.explain.clear();
   const bool has_page = page && write_page(*page, sim::page_of(tested.kind, scenario, result));
@@ -46,7 +48,8 @@ void add_why(Program& program, const sim::NodeKind& kind) {
   auto& options = command.arguments<WhyArguments>();
   command.add("--runs", &options.runs, "the runs that go on from each point (default: 48)")
       .within(8, 10'000);
-  command.add("--for", &options.lasts, "end the search after this time: 30s, 10m (default: 1m)");
+  command.add("--for", &options.lasts,
+              "search for this processor time in each job: 30s, 10m (default: 1m)");
   add_jobs_option(command, options.jobs);
   command.add("--page", &options.page, "also write the run and the result to this HTML file");
   command.add("--json", &options.json, "print one JSON object");

@@ -35,4 +35,5 @@ tests += {'sim/program': ['program', [
   'examples',
   'programs',
   'runtimes',
+  'searches',
 ]]}

@@ -10,6 +10,7 @@
 #include "sim/program/swarms.h"
 #include "sim/run/cannot_run.h"
 #include "sim/run/runs.h"
+#include "sim/run/supervisor.h"
 #include "sim/run/trace.h"
 #include "sim/scenario/scenario_format.h"
 #include "sim/scenario/scenario_json.h"
@@ -66,13 +67,18 @@ void ProgramKind::try_out() const {
   const Scenario calm =
       read_scenario(format(), scenarios_.front().second, scenarios_.front().first);
   std::deque<std::string> last;
+  bool is_confirmed = false;
   const auto keep = [&](const RunEvent& event) {
+    is_confirmed = is_confirmed || (event.type == RunEvent::Type::answer && event.is_write &&
+                                    event.outcome == Outcome::ok);
     if (!event.text.empty()) last.push_back(trace_line(event, calm));
     if (last.size() > kLines) last.pop_front();
   };
   const RunResult run = run_one(*this, calm, calm.seed, {.records_events = true, .on_event = keep});
-  const auto writes = run.coverage.requests.find("SET");
-  if (writes != run.coverage.requests.end() && writes->second.answered > 0) return;
+  if (is_confirmed || Supervisor::calls_off()) return;
+  if (!run.cannot_run.empty())
+    throw CannotRun(run.cannot_run + " (" + calm.file + ", seed " + std::to_string(calm.seed) +
+                    ')');
   std::string message = "even without faults no write is confirmed" +
                         (run.violated ? ": " + run.violated->sentence : "") + '\n';
   for (const std::string& line : last) message += '\n' + line;

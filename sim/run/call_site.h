@@ -22,6 +22,7 @@ struct CallSite {
   std::int64_t at_us = 0;         // virtual time
   const char* call = "";          // "on_message"
   const char* refused = nullptr;  // what it did and must not (simulated_system.h)
+  bool is_in_set_up = false;      // in Cluster::begin(), which is the same for every run
   std::uint64_t message_bytes = 0;
   char message[kMostMessage] = {};  // the beginning of the message or request
 

@@ -6,6 +6,7 @@ run_hot_sources = files(
 # What is not needed at each step of a run.
 run_sources = files(
   'black_box_cluster.cc',
+  'brancher.cc',
   'call_site.cc',
   'crash_stack.cc',
   'death.cc',
@@ -22,6 +23,7 @@ run_sources = files(
   'second_run.cc',
   'storyteller.cc',
   'trace.cc',
+  'warm_workers.cc',
   'worker.cc',
   'workers.cc',
 )

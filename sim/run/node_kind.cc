@@ -6,12 +6,18 @@
 #include "reports/words.h"
 #include "sim/check/black_box_checker.h"
 #include "sim/json/wording.h"
+#include "sim/run/warm_workers.h"
 #include "sim/scenario/scenario_json.h"
 
 namespace quorate::sim {
 
 std::string NodeKind::describe(const Scenario& /*scenario*/, std::uint32_t nodes) const {
   return reports::counted(nodes, "node");
+}
+
+WarmWorkers& NodeKind::warm_workers() const {
+  if (!warm_workers_) warm_workers_ = std::make_shared<WarmWorkers>(*this);
+  return *warm_workers_;
 }
 
 const ScenarioFormat& NodeKind::format() const { return plain_format(); }

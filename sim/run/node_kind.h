@@ -19,6 +19,7 @@
 namespace quorate::sim {
 
 class Cluster;         // cluster.h
+class WarmWorkers;     // warm_workers.h
 class ScenarioFormat;  // sim/scenario/scenario_format.h
 
 // A scenario that commands find by its name.
@@ -62,11 +63,16 @@ class NodeKind {
   // So it never runs in the process that reports. In trusted code they are bugs of quorate.
   virtual bool is_trusted() const { return false; }
   // Whether the nodes' code is a part of the worker's own program, whose memory is then put back
-  // after each run (process_image.h). Otherwise the death of a worker is no verdict on the nodes.
+  // after each run (process_image.h). Otherwise the death of a worker is no verdict on the nodes,
+  // and runs are costly: workers stay warm, searches branch, and sweeps fit their seeds to the
+  // time.
   virtual bool shares_process() const { return true; }
   // False: no fault leaves a node down for good.
   virtual bool any_majority_suffices() const { return true; }
   RepeatSample& repeat_sample() const { return repeat_sample_; }
+  WarmWorkers& warm_workers() const;
+  // Before a sweep or an exploration. Throws BadInput or CannotRun if those would be in vain.
+  virtual void try_out() const {}
   // "3 nodes"
   virtual std::string describe(const Scenario& scenario, std::uint32_t nodes) const;
 
@@ -124,6 +130,7 @@ class NodeKind {
  private:
   std::string program_;
   mutable RepeatSample repeat_sample_;
+  mutable std::shared_ptr<WarmWorkers> warm_workers_;
 };
 
 // The same nodes with the mistake of that name. Throws BadInput, which begins with `option`, if

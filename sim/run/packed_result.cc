@@ -25,7 +25,13 @@ void members(Packing& each, RunEvent& of) {
 void members(Packing& each, RunResult& of) {
   each(of.violated, of.further_violations, of.not_judged, of.digest, of.happenings, of.ended_at,
        of.took_us, of.nodes, of.faults, of.fault_fates, of.committed, of.answers, of.coverage,
-       of.events, of.history, of.openings, of.cannot_run);
+       of.events, of.history, of.openings, of.cannot_run, of.cpu_us, of.is_of_copy,
+       of.fails_in_set_up);
+}
+void members(Packing& each, Branch& of) { each(of.after, of.dice, of.spared); }
+void members(Packing& each, RunOptions& of) {
+  each(of.goes_on, of.records_events, of.explains_messages, of.records_history, of.lists_openings,
+       of.records_bytes, of.branch, of.most_happenings);
 }
 
 RunResult result_of(const JobResult& job) {
@@ -44,6 +50,15 @@ RunResult result_of(const JobResult& job) {
   const About& alive = AlwaysAlive::kAbout;
   if (!sentence.empty() && !result.violated)
     result.violated = {alive.name, alive.clause, std::move(sentence), result.ended_at};
+  return result;
+}
+
+RunResult result_or_no_verdict(const JobResult& job) {
+  RunResult result = result_of(job);
+  if (!job.death || !result.violated) return result;
+  result = without_verdict("the simulator has failed, perhaps by a node's wild write: " +
+                           result.violated->sentence);
+  result.fails_in_set_up = job.death->place.is_in_set_up;
   return result;
 }
 

@@ -19,7 +19,7 @@ struct RepeatSample {
   // The first run of each scenario, so that the shortest sweep has one, and one seed in 251.
   // Thorough are the very first, every fourth of those seeds, and a scenario's own seed, as in a
   // kept failure. Once a run has failed to repeat, that seed is checked each time, for `shrink`.
-  // `starts_slowly`: a second run must set its nodes up again, so one first run has to do for all.
+  // `starts_slowly`: runs are costly, so one first run has to do for all.
   Check check_for(const Scenario& scenario, std::uint64_t seed, bool starts_slowly) {
     constexpr std::uint64_t kPeriod = 251;
     const bool is_first = seen.insert({scenario.file, scenario.seed}).second;

@@ -76,10 +76,12 @@ Parting find_parting(const NodeKind& kind, const Scenario& scenario, SecondRun r
   run.records_bytes = true;
   const RunResult one =
       make_second_run(kind, scenario, {run.seed, kOtherLayout, false, run.goes_on, true});
-  for (run.layout = 1; run.layout < kOtherLayout; ++run.layout)
-    if (Parting parting = parting_of(one, make_second_run(kind, scenario, run), scenario);
-        !parting.words.empty())
-      return parting;
+  run.avoids_worker = one.worker;
+  for (run.layout = 1; run.layout < kOtherLayout && !one.is_given_up(); ++run.layout) {
+    const RunResult other = make_second_run(kind, scenario, run);
+    if (other.is_given_up()) break;
+    if (Parting parting = parting_of(one, other, scenario); !parting.words.empty()) return parting;
+  }
   return {
       "further runs do not show where. It may depend on a file, or on memory that nobody has set",
       first.ended_at};
@@ -88,18 +90,26 @@ Parting find_parting(const NodeKind& kind, const Scenario& scenario, SecondRun r
 }  // namespace
 
 std::optional<Violated> check_repeats(const NodeKind& kind, const Scenario& scenario,
-                                      std::uint64_t seed, const RunResult& first,
+                                      std::uint64_t seed, RunResult& first,
                                       const RepeatOptions& options) {
   if (first.not_judged == kTooLong) return {};
   for (int layout = 1; layout <= options.times; ++layout) {
-    const SecondRun run{seed, layout, options.is_thorough, options.goes_on};
+    const SecondRun run{seed,
+                        layout,
+                        options.is_thorough,
+                        options.goes_on,
+                        false,
+                        options.is_thorough ? first.worker : 0};
     const RunResult second = make_second_run(kind, scenario, run);
-    if (second.not_judged == kTooLong || !second.cannot_run.empty() ||
-        second.digest == first.digest)
-      continue;
+    const About& about = AlwaysRepeats::kAbout;
+    if (second.not_judged == kTooLong) {
+      first.not_judged = about.name;
+      first.cannot_run = second.cannot_run.empty() ? reports::kAtLimit : second.cannot_run;
+      return {};
+    }
+    if (second.digest == first.digest) continue;
     kind.repeat_sample().has_failed = true;
     const Parting parting = find_parting(kind, scenario, run, first, second);
-    const About& about = AlwaysRepeats::kAbout;
     return Violated{about.name, about.clause, "two runs of this seed differ: " + parting.words,
                     parting.at};
   }

@@ -23,7 +23,7 @@ void add_violations(const NodeKind& kind, const Scenario& scenario, const RunRes
   options.on_event = [&storyteller](const RunEvent& event) { storyteller.add(event); };
   const RunResult recorded = run_one(kind, scenario, result.seed, options);
   reports::Violation first = violation_of(kind, *run.violated);
-  storyteller.tell(first);
+  if (recorded.cannot_run.empty()) storyteller.tell(first);
   // A death in both runs. The second one has the message in the words of explain().
   if (run.happenings == 0 && recorded.happenings == 0 && recorded.violated &&
       recorded.violated->sentence.starts_with(first.sentence.substr(0, first.sentence.find('('))))
@@ -51,6 +51,7 @@ void add_figures(const NodeKind& kind, const Scenario& scenario, const RunResult
   result.committed = run.committed.value();
   result.answers = {run.answers.ok, run.answers.timeout, run.answers.error, run.answers.lost};
   result.not_judged = run.not_judged;
+  result.reason = run.cannot_run;
   result.history_lines = run.history;
   result.build_ids = run.coverage.build_ids;
   for (std::size_t i = 0; i < run.coverage.probe_counts.size(); ++i)
@@ -125,8 +126,11 @@ reports::ReplayResult replay(const NodeKind& kind, const Scenario& scenario, std
                            .checks_repeats = false});
   std::optional<Violated> differs;
   if (!kind.is_trusted() && run.happenings > 0)  // a run that has died has no digest
-    differs = check_repeats(kind, scenario, seed, run,
-                            {.times = run.violated ? 1 : 4, .goes_on = options.goes_on});
+    differs =
+        check_repeats(kind, scenario, seed, run,
+                      {.is_thorough = kind.shares_process() || kind.repeat_sample().has_failed,
+                       .times = run.violated || !kind.shares_process() ? 1 : 4,
+                       .goes_on = options.goes_on});
   Plan plan;
   reports::ReplayResult result;
   result.scenario = scenario.file;

@@ -1,10 +1,12 @@
 // The result of one run, of any kind of node, and what can be asked for beside its verdict.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "reports/result.h"
@@ -31,7 +33,8 @@ struct FaultFate {
   Struck struck = Struck::never;
 };
 
-// Makes a run part from the one that its seed gives.
+// Makes a run part from the one that its seed gives. Without dice and spared faults it changes
+// nothing, and only says where runs that follow each other may part (brancher.h).
 struct Branch {
   Time after;                         // the last instant that is the same; before 0: none is
   std::optional<std::uint64_t> dice;  // the seed of all later draws
@@ -52,6 +55,9 @@ struct RunOptions {
   bool checks_repeats = true;  // see run_one()
   std::optional<Branch> branch = {};
   std::uint64_t most_happenings = UINT64_MAX;  // soon after that the run is given up as too long
+  const std::atomic<bool>* is_abandoned = nullptr;  // likewise soon after this is true
+  bool measures_cpu = false;
+  std::uint32_t avoids_worker = 0;  // another warm worker than this one makes the run
 };
 
 struct RunResult {
@@ -59,12 +65,15 @@ struct RunResult {
   // With RunOptions::goes_on: those after it, but none twice that differs in its numbers alone.
   std::vector<Violated> further_violations;
   std::string not_judged;  // the check that had too much to search, or kTooLong; empty: none
-  std::string cannot_run;  // what a CannotRun says; then nothing else is set
+  // With kTooLong: what a CannotRun says; then nothing else of the run is set. With the check
+  // always_repeats: why the second run could not be made.
+  std::string cannot_run;
 
   std::uint64_t digest = 0;
   std::uint64_t happenings = 0;  // steps of the world
   Time ended_at;
   std::int64_t took_us = 0;  // on this machine; only run_all() measures it
+  std::int64_t cpu_us = 0;   // likewise, with RunOptions::measures_cpu
   std::uint32_t nodes = 0;
   std::uint64_t faults = 0;            // that struck
   std::vector<FaultFate> fault_fates;  // those of the scenario's `faults` first
@@ -77,7 +86,21 @@ struct RunResult {
   std::string history;  // for `quorate check`
   std::vector<Opening> openings;
 
+  // These three only of warm workers.
+  std::uint32_t worker = 0;  // which has made the run, from 1
+  bool is_of_copy = false;   // a forked copy of it has
+  bool fails_in_set_up = false;
+
+  // It has no verdict, for whatever reason.
   bool is_given_up() const { return !violated && not_judged == kTooLong; }
 };
+
+// `reason`: empty for a limit of events or time.
+inline RunResult without_verdict(std::string reason) {
+  RunResult result;
+  result.not_judged = kTooLong;
+  result.cannot_run = std::move(reason);
+  return result;
+}
 
 }  // namespace quorate::sim

@@ -43,7 +43,7 @@ bool Runner::begin(const Scenario& scenario, std::uint64_t seed, RunOptions opti
 bool Runner::begin_attempt() {
   for (;;) {
     try {
-      return set_up();
+      return goes_on_ = set_up();
     } catch (const RunAgain&) {
       ++attempt_;
     }
@@ -52,7 +52,7 @@ bool Runner::begin_attempt() {
 
 bool Runner::set_up() {
   scenario_ = &draw_plan(*given_, seed_, plan_);
-  plan_restarts();
+  plan_restarts(plan_);
   if (options_.branch)
     for (const std::size_t fault : options_.branch->spared) plan_.faults.at(fault).is_spared = true;
   world_.reset(plan_.world, cluster_->prepare(*scenario_, plan_.world), plan_.clients);
@@ -74,8 +74,10 @@ bool Runner::set_up() {
   }
   if (options_.records_history) history_.emplace(world_);
   is_watched_ = options_.records_events || options_.lists_openings;
+  call_site->is_in_set_up = true;
   checker_ =
       &cluster_->begin({scenario_, &plan_, &world_, recorder_ ? &*recorder_ : nullptr, attempt_});
+  call_site->is_in_set_up = false;
   clients_done_ = is_given_up_ = false;
   broken_.clear();
   is_before_branch_ = options_.branch.has_value();
@@ -84,10 +86,10 @@ bool Runner::set_up() {
   return checker_->verdict().sound() || goes_on_after_violation();
 }
 
-void Runner::plan_restarts() {
+void Runner::plan_restarts(Plan& plan) const {
   constexpr std::int64_t kUsualMs = 1000;
   if (!scenario_->restart_all_after_ms && kind_.any_majority_suffices()) return;
-  for (PlannedFault& fault : plan_.faults)
+  for (PlannedFault& fault : plan.faults)
     if (!fault.restart_after && row_of(fault.kind).takes("restart_after_ms"))
       fault.restart_after = milliseconds(scenario_->restart_all_after_ms.value_or(kUsualMs));
 }
@@ -142,26 +144,75 @@ void Runner::begin_clients() {
 }
 
 RunResult Runner::run(const Scenario& scenario, std::uint64_t seed, RunOptions options) {
+  try {
+    begin(scenario, seed, std::move(options));
+  } catch (const CannotRun& why) {
+    return without_verdict(why.what());
+  }
+  return finish();
+}
+
+RunResult Runner::finish() {
   constexpr std::uint64_t kStepsPerSignOfLife = 256;
   try {
-    if (begin(scenario, seed, std::move(options)))
-      while (!is_given_up_ && reach_branch() && advance(kStepsPerSignOfLife)) {
-        call_site->at_us = world_.now().us();
-        is_given_up_ = world_.happenings() > options_.most_happenings;
-      }
+    while (goes_on_ && !is_given_up_ && reach_branch() && advance(kStepsPerSignOfLife)) {
+      call_site->at_us = world_.now().us();
+      is_given_up_ = world_.happenings() > options_.most_happenings || is_abandoned();
+    }
     end();
+    return result();
   } catch (const CannotRun& why) {
-    RunResult none;
-    none.cannot_run = why.what();
+    RunResult none = without_verdict(why.what());
+    none.ended_at = world_.now();
     return none;
   }
-  return result();
+}
+
+bool Runner::is_abandoned() const {
+  return options_.is_abandoned != nullptr && *options_.is_abandoned;
+}
+
+// ---- branches
+
+bool Runner::pause_at(Time last) {
+  while (goes_on_ && world_.next_at() <= last && !is_abandoned()) {
+    advance();
+    call_site->at_us = world_.now().us();
+  }
+  return !is_abandoned();
+}
+
+RunResult Runner::finish_as(const Scenario& scenario, RunOptions options) {
+  options_ = std::move(options);
+  try {
+    if (is_forked_) cluster_->forked();
+    if (!turn_into(scenario)) begin(scenario, seed_, options_);
+  } catch (const CannotRun& why) {
+    return without_verdict(why.what());
+  }
+  return finish();
+}
+
+// False: it is not certain that the run has been the same so far.
+bool Runner::turn_into(const Scenario& scenario) {
+  if (scenario.faults != given_->faults) {
+    Plan plan;
+    draw_plan(scenario, seed_, plan);
+    plan_restarts(plan);
+    plan_.faults = std::move(plan.faults);
+    faults_.replace_later(world_, plan_.faults, options_.branch->after);
+    tell_end_of_faults();
+  }
+  given_ = &scenario;
+  is_before_branch_ = true;
+  return std::ranges::all_of(options_.branch->spared,
+                             [this](std::size_t fault) { return faults_.spare(fault); });
 }
 
 bool Runner::reach_branch() {
   if (!is_before_branch_) return true;
-  while (world_.next_at() <= options_.branch->after)
-    if (!advance()) return false;
+  is_given_up_ = !pause_at(options_.branch->after) || is_given_up_;
+  if (!goes_on_ || is_given_up_) return false;
   change_dice();
   return true;
 }
@@ -173,6 +224,8 @@ void Runner::change_dice() {
   cluster_->dice_changed();
 }
 
+// ---- steps
+
 bool Runner::advance(std::uint64_t happenings) {
   bool goes_on = false;
   try {
@@ -181,7 +234,7 @@ bool Runner::advance(std::uint64_t happenings) {
     ++attempt_;
     return begin_attempt();
   }
-  return goes_on;
+  return goes_on_ = goes_on;
 }
 
 bool Runner::take_steps(std::uint64_t happenings) {
@@ -259,7 +312,12 @@ bool Runner::can_recover() const {
 }
 
 void Runner::require_writes() {
-  const bool must = can_recover();
+  must_recover_ = can_recover();
+  tell_end_of_faults();
+}
+
+void Runner::tell_end_of_faults() {
+  const bool must = must_recover_;
   const Duration within = milliseconds(scenario_->recover_within_ms);
   checker_->writes_must_succeed_from(must ? faults_.over_at() + within : Time::never(), within);
   clients_.be_patient(faults_.over_at(), microseconds(within.us() / 2), must);

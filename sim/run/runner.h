@@ -39,6 +39,17 @@ class Runner {
   void end();  // makes the checks of a whole run, unless one is violated already
   RunResult result();
 
+  // In place of advance(), end() and result().
+  RunResult finish();
+
+  // For a trunk (brancher.h): a run that has begun without a branch, and records nothing.
+  // Makes all steps up to that time. False: the run is abandoned. Throws CannotRun.
+  bool pause_at(Time last);
+  void forked() { is_forked_ = true; }
+  // The same result as run() with this scenario, which has the same run so far (shared_prefix.h),
+  // and with these options, whose branch is at the time of the pause.
+  RunResult finish_as(const Scenario& scenario, RunOptions options);
+
   // These are good after begin().
   const World& world() const { return world_; }
   const Cluster& cluster() const { return *cluster_; }
@@ -53,7 +64,9 @@ class Runner {
   void guarded(Act act);
   bool begin_attempt();
   bool set_up();
-  void plan_restarts();
+  void plan_restarts(Plan& plan) const;
+  bool turn_into(const Scenario& scenario);
+  bool is_abandoned() const;
   bool reach_branch();  // false: the run is over
   void change_dice();
   void start_all();
@@ -67,6 +80,7 @@ class Runner {
   void record(const PlannedFault* fault);
   bool can_recover() const;
   void require_writes();
+  void tell_end_of_faults();
   [[gnu::noinline]] void step_ended();
   void list_openings();
   bool goes_on_after_violation();
@@ -86,6 +100,9 @@ class Runner {
   std::uint32_t attempt_ = 0;
   std::uint64_t events_told_ = 0;  // to on_event, by all attempts
   bool is_before_branch_ = false;
+  bool goes_on_ = false;  // what begin() or advance() has said last
+  bool is_forked_ = false;
+  bool must_recover_ = false;
   Plan plan_;
   Checker* checker_ = nullptr;
   World world_;

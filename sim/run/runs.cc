@@ -7,12 +7,13 @@
 #include <stdexcept>
 #include <utility>
 
-#include "sim/run/cannot_run.h"
 #include "sim/run/kept_memory.h"
 #include "sim/run/packed_result.h"
 #include "sim/run/repeats.h"
 #include "sim/run/runner.h"
+#include "sim/run/supervisor.h"
 #include "sim/run/wall_clock.h"
+#include "sim/run/warm_workers.h"
 
 namespace quorate::sim {
 
@@ -24,25 +25,71 @@ namespace {
                            std::to_string(run.seed) + "; replay that seed under a debugger");
 }
 
-// Nodes that have memory of their own can only crash themselves: the worker is the simulator.
-RunResult result_with_verdict(const NodeKind& kind, const JobResult& job, const RunOrder& run) {
-  RunResult result = result_of(job);
-  if (job.death && !kind.shares_process() && result.violated)
-    result.cannot_run =
-        "the simulator has failed, perhaps by a node's wild write: " + result.violated->sentence;
-  if (result.cannot_run.empty()) return result;
-  throw CannotRun(result.cannot_run + " (" + run.scenario.file + ", seed " +
-                  std::to_string(run.seed) + ")");
+RunResult result_told(const JobResult& job) {
+  if (job.killed_by != 0 && !job.death) tell_of_kill(job.killed_by);
+  return result_of(job);
 }
 
-void tell_if_killed(const JobResult& job) {
-  if (job.killed_by == 0 || job.death) return;
-  std::fprintf(stderr,
-               "note: a worker process was killed from outside (%s); its run was made again\n",
-               ::strsignal(job.killed_by));
+// Makes the second run, if the sample has it.
+void check_sample(const NodeKind& kind, const RunOrder& run, RunResult& result) {
+  if (result.violated || !run.options.checks_repeats) return;
+  const RepeatSample::Check check =
+      kind.repeat_sample().check_for(run.scenario, run.seed, !kind.shares_process());
+  if (check != RepeatSample::Check::none)
+    result.violated = check_repeats(kind, run.scenario, run.seed, result,
+                                    {.is_thorough = check == RepeatSample::Check::thorough});
+}
+
+// Requires that the options have an on_event.
+RunResult run_in_new_worker(const NodeKind& kind, const RunOrder& order) {
+  std::uint64_t last_number = 0, last_step = 0;
+  const auto add = [&](const RunEvent& event) {
+    last_number = event.number;
+    last_step = event.step;
+    order.options.on_event(event);
+  };
+  WorkerSettings settings = worker_settings(kind, {});
+  settings.restores_image = false;
+  settings.on_part = [&](std::string_view part) { add(unpacked<RunEvent>(part)); };
+  const auto run = [&](std::uint64_t) {
+    RunOptions sending = order.options;
+    sending.on_event = [](const RunEvent& event) { send_part(packed(event)); };
+    return packed(Runner(kind).run(order.scenario, order.seed, sending));
+  };
+  RunResult result = without_verdict(kCalledOff);
+  const auto take = [&](JobResult&& job) {
+    result = result_told(job);
+    if (order.options.records_events && job.death && job.death->place.node != 0)
+      for (RunEvent& note :
+           output_notes(job.death->place.node, result.ended_at, job.untaken_output)) {
+        note.number = last_number + 1;
+        note.step = last_step;
+        add(note);
+      }
+    return false;
+  };
+  run_in_workers(1, run, take, settings);
+  return result;
+}
+
+RunResult run_in_warm_worker(const NodeKind& kind, const RunOrder& order) {
+  RunResult result = without_verdict(kCalledOff);
+  const auto take = [&result](std::size_t, RunResult& made) {
+    result = std::move(made);
+    return false;
+  };
+  kind.warm_workers().run(
+      1, [&order](std::size_t) { return order; }, {}, take);
+  return result;
 }
 
 }  // namespace
+
+void tell_of_kill(int signal) {
+  std::fprintf(stderr,
+               "note: a worker process was killed from outside (%s); its run was made again\n",
+               ::strsignal(signal));
+}
 
 WorkerSettings worker_settings(const NodeKind& kind, const Jobs& jobs) {
   WorkerSettings settings;
@@ -62,15 +109,22 @@ int run_all(const NodeKind& kind, std::size_t count,
             const std::function<RunOrder(std::size_t)>& order, const Jobs& jobs,
             const std::function<bool(std::size_t, RunResult&)>& take) {
   if (count == 0) return 0;
+  if (!kind.shares_process())
+    return kind.warm_workers().run(count, order, jobs, [&](std::size_t nth, RunResult& result) {
+      check_sample(kind, order(nth), result);
+      return !Supervisor::calls_off() && take(nth, result);
+    });
   keep_freed_memory();
   std::optional<Runner> runner;
   const auto run = [&](std::size_t nth) {
     const std::int64_t began_us = wall_us();
     const RunOrder next = order(nth);
+    const std::int64_t cpu_before_us = next.options.measures_cpu ? cpu_us() : 0;
     RunResult result =
         (runner ? *runner : runner.emplace(kind)).run(next.scenario, next.seed, next.options);
     if (!kind.is_trusted()) runner.reset();  // its nodes may crash when they end
     result.took_us = wall_us() - began_us;
+    if (next.options.measures_cpu) result.cpu_us = cpu_us() - cpu_before_us;
     return result;
   };
   if (jobs.count == 0 && kind.is_trusted()) {
@@ -81,20 +135,12 @@ int run_all(const NodeKind& kind, std::size_t count,
   std::int64_t taken_at_us = wall_us();
   const auto take_result = [&](JobResult&& job) {
     if (job.death && kind.is_trusted()) report_own_death(*job.death, order(job.item));
-    tell_if_killed(job);
-    RunResult result =
-        kind.is_trusted() ? result_of(job) : result_with_verdict(kind, job, order(job.item));
-    if (!kind.is_trusted() && !result.violated && order(job.item).options.checks_repeats) {
-      const RunOrder made = order(job.item);
-      const RepeatSample::Check check =
-          kind.repeat_sample().check_for(made.scenario, made.seed, !kind.shares_process());
-      if (check != RepeatSample::Check::none)
-        result.violated = check_repeats(kind, made.scenario, made.seed, result,
-                                        {.is_thorough = check == RepeatSample::Check::thorough});
-    }
+    RunResult result = result_told(job);
+    if (!kind.is_trusted()) check_sample(kind, order(job.item), result);
     const std::int64_t before_us = std::exchange(taken_at_us, wall_us());
-    if (job.death) result.took_us = taken_at_us - before_us;  // it could not time itself
-    return take(job.item, result);
+    if (job.death)
+      result.took_us = result.cpu_us = taken_at_us - before_us;  // it could not time itself
+    return !Supervisor::calls_off() && take(job.item, result);
   };
   return static_cast<int>(run_in_workers(
       count, [&](std::uint64_t nth) { return packed(run(nth)); }, take_result,
@@ -105,36 +151,15 @@ RunResult run_one(const NodeKind& kind, const Scenario& scenario, std::uint64_t 
                   const RunOptions& options) {
   if (kind.is_trusted()) return Runner(kind).run(scenario, seed, options);
   std::vector<RunEvent> events;
-  std::uint64_t last_number = 0, last_step = 0;
-  const auto add = [&](const RunEvent& event) {
-    last_number = event.number;
-    last_step = event.step;
-    options.on_event ? options.on_event(event) : events.push_back(event);
-  };
-  WorkerSettings settings = worker_settings(kind, {});
-  settings.restores_image = false;
-  settings.on_part = [&](std::string_view part) { add(unpacked<RunEvent>(part)); };
-  const auto run = [&](std::uint64_t) {
-    RunOptions sending = options;
-    sending.on_event = [](const RunEvent& event) { send_part(packed(event)); };
-    return packed(Runner(kind).run(scenario, seed, sending));
-  };
-  RunResult result;
-  const auto take = [&](JobResult&& job) {
-    tell_if_killed(job);
-    result = result_with_verdict(kind, job, {scenario, seed});
-    if (options.records_events && job.death && job.death->place.node != 0)
-      for (RunEvent& note :
-           output_notes(job.death->place.node, result.ended_at, job.untaken_output)) {
-        note.number = last_number + 1;
-        note.step = last_step;
-        add(note);
-      }
-    return false;
-  };
-  run_in_workers(1, run, take, settings);
+  RunOrder order{scenario, seed, options};
+  if (!options.on_event)
+    order.options.on_event = [&events](const RunEvent& event) { events.push_back(event); };
+  RunResult result =
+      kind.shares_process() ? run_in_new_worker(kind, order) : run_in_warm_worker(kind, order);
   if (!result.violated && options.checks_repeats && !options.records_events)
-    result.violated = check_repeats(kind, scenario, seed, result, {.goes_on = options.goes_on});
+    result.violated =
+        check_repeats(kind, scenario, seed, result,
+                      {.is_thorough = kind.shares_process(), .goes_on = options.goes_on});
   result.events = std::move(events);
   return result;
 }

@@ -3,8 +3,12 @@
 // If a worker dies of a run, or a test framework or sanitizer complains in it, that is the run's
 // violation. For a trusted kind it is a bug of quorate, and these functions throw.
 //
-// Of a kind that is not trusted, each run starts from the same image of the process, and a sample
-// of the runs (repeat_sample.h) is made a second time. If the two differ, that is a violation, too.
+// Nodes that have memory of their own run in warm workers (warm_workers.h), where such a death
+// leaves the run without a verdict. If their set-up fails, these functions throw CannotRun.
+//
+// Of any other kind that is not trusted, each run starts from the same image of the process. Of
+// both, a sample of the runs (repeat_sample.h) is made a second time. If the two differ, that is a
+// violation, too.
 #pragma once
 
 #include <atomic>
@@ -49,6 +53,9 @@ int run_all(const NodeKind& kind, std::size_t count,
 // its events are asked for, or `checks_repeats` is off.
 RunResult run_one(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed,
                   const RunOptions& options = {});
+
+// On standard error: a run is made again because of this signal.
+void tell_of_kill(int signal);
 
 // For other work that is made of runs of that kind.
 WorkerSettings worker_settings(const NodeKind& kind, const Jobs& jobs);

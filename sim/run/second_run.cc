@@ -18,6 +18,8 @@
 #include "sim/run/kept_memory.h"
 #include "sim/run/packed_result.h"
 #include "sim/run/runner.h"
+#include "sim/run/runs.h"
+#include "sim/run/supervisor.h"
 #include "sim/scenario/scenario_json.h"
 
 namespace quorate::sim {
@@ -38,6 +40,19 @@ struct Order {
 
 void members(Packing& each, Order& of) { each(of.run, of.file, of.scenario); }
 
+// `events` gets those that have bytes.
+RunOptions options_of(const SecondRun& run, std::vector<RunEvent>& events) {
+  const auto keep = [&events](const RunEvent& event) {
+    if (!event.bytes.empty()) events.push_back(event);
+  };
+  return {.goes_on = run.goes_on,
+          .records_events = run.records_bytes,
+          .on_event = keep,
+          .records_bytes = run.records_bytes,
+          .checks_repeats = false,
+          .avoids_worker = run.avoids_worker};
+}
+
 // Sends an empty part, which says that the run has begun, and then the result.
 [[noreturn, gnu::noinline]] void run_and_send(const NodeKind& kind, const Scenario& scenario,
                                               const SecondRun& run) {
@@ -45,14 +60,7 @@ void members(Packing& each, Order& of) { each(of.run, of.file, of.scenario); }
   disturb_heap(run.layout);
   *static_cast<volatile char*>(alloca(static_cast<std::size_t>(run.layout) * 4400)) = 0;
   std::vector<RunEvent> events;
-  const auto keep = [&events](const RunEvent& event) {
-    if (!event.bytes.empty()) events.push_back(event);
-  };
-  RunResult result = Runner(kind).run(scenario, run.seed,
-                                      {.goes_on = run.goes_on,
-                                       .records_events = run.records_bytes,
-                                       .on_event = keep,
-                                       .records_bytes = run.records_bytes});
+  RunResult result = Runner(kind).run(scenario, run.seed, options_of(run, events));
   result.events = std::move(events);
   send_part(packed(std::move(result)));
   ::_exit(0);
@@ -98,7 +106,7 @@ std::optional<RunResult> result_in_worker(const Job& job, const WorkerSettings& 
   const auto take = [&](JobResult&& ended) {
     if (!has_begun || result) return false;
     if (ended.death && ended.death->is_timeout())
-      result.emplace().not_judged = kTooLong;
+      result = without_verdict(words(*ended.death));
     else
       result = result_of(ended);
     return false;
@@ -110,6 +118,12 @@ std::optional<RunResult> result_in_worker(const Job& job, const WorkerSettings& 
 }  // namespace
 
 RunResult make_second_run(const NodeKind& kind, const Scenario& scenario, const SecondRun& run) {
+  if (!kind.shares_process()) {
+    std::vector<RunEvent> events;
+    RunResult result = run_one(kind, scenario, run.seed, options_of(run, events));
+    result.events = std::move(events);
+    return result;
+  }
   is_program_new = false;
   if (run.starts_program && kind.repeat_sample().can_start_program) {
     const std::string order =
@@ -120,7 +134,7 @@ RunResult make_second_run(const NodeKind& kind, const Scenario& scenario, const 
     if (std::optional<RunResult> result = result_in_worker(job, limits)) return *result;
   }
   const auto job = [&](std::uint64_t) -> std::string { run_and_send(kind, scenario, run); };
-  return result_in_worker(job, {}).value();
+  return result_in_worker(job, {}).value_or(without_verdict(kCalledOff));
 }
 
 void serve_second_runs(const NodeKind& kind, int argc, char** argv) {

@@ -14,6 +14,7 @@
 
 #include "sim/run/kept_memory.h"
 #include "sim/run/process_image.h"
+#include "sim/run/supervisor.h"
 #include "sim/run/wall_clock.h"
 #include "sim/run/worker.h"
 
@@ -40,7 +41,8 @@ class Pool {
   unsigned size() const { return static_cast<unsigned>(workers_.size()); }
 
   void run(const std::function<bool(JobResult&&)>& take) {
-    while (settings_.interrupted == nullptr || !*settings_.interrupted) {
+    while ((settings_.interrupted == nullptr || !*settings_.interrupted) &&
+           !Supervisor::calls_off()) {
       restart_dead();
       for (JobResult& result : wait()) {
         if (result.killed_by != 0 && is_run_again(result)) continue;

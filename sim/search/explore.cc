@@ -37,8 +37,9 @@ class Explorer {
   // An exploration that has left a run out proves nothing.
   void require_verdict(const RunResult& result, const Scenario& scenario) const {
     if (!result.is_given_up()) return;
-    throw CannotRun("this run reaches the simulator's limit of events or processor time:\n" +
-                    write_scenario(kind_.format(), scenario));
+    const std::string limit = std::string("this run reaches ") + reports::kAtLimit;
+    throw CannotRun((result.cannot_run.empty() ? limit : result.cannot_run + ", in this run") +
+                    ":\n" + write_scenario(kind_.format(), scenario));
   }
   bool is_over() const { return explored_.broken || options_.jobs.is_interrupted(); }
 
@@ -64,7 +65,9 @@ class Explorer {
 
   void try_after(const FaultEntry& fault, Time at, int faults) {
     scenario_.faults.push_back(fault);
-    std::vector<Opening> openings = look().openings;
+    RunResult run = look();
+    if (!run.cannot_run.empty()) require_verdict(run, scenario_);
+    std::vector<Opening> openings = std::move(run.openings);
     std::erase_if(openings, [at](const Opening& opening) { return opening.at < at; });
     try_faults(openings, faults, false);
     scenario_.faults.pop_back();

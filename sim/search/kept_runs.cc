@@ -28,12 +28,13 @@ KnownFailure known_from(const NodeKind& kind, const std::string& path, const Fai
 }
 
 std::optional<FailingRun> run_again(const NodeKind& kind, const std::optional<Scenario>& scenario,
-                                    const Jobs& jobs, bool& is_given_up) {
+                                    const Jobs& jobs, reports::KeptFailure& kept) {
   std::optional<FailingRun> failing;
   const auto order = [&](std::size_t) { return RunOrder{*scenario, scenario->seed}; };
   run_all(kind, scenario ? 1 : 0, order, jobs, [&](std::size_t, const RunResult& result) {
     if (result.violated) failing = {*scenario, *result.violated};
-    is_given_up = is_given_up || result.is_given_up();
+    kept.is_given_up = kept.is_given_up || result.is_given_up();
+    if (result.is_given_up()) kept.reason = result.cannot_run;
     return false;
   });
   return failing;
@@ -81,12 +82,12 @@ reports::KeptFailure run_kept(const NodeKind& kind, const std::string& path,
   if ((!known.shrunk && !known.original) || jobs.is_interrupted()) return kept;
 
   doing("running " + path);
-  bool is_given_up = false;
-  std::optional<FailingRun> failing = run_again(kind, known.shrunk, jobs, is_given_up);
+  std::optional<FailingRun> failing = run_again(kind, known.shrunk, jobs, kept);
   const bool has_failing_shrunk = failing.has_value();
-  if (!failing) failing = run_again(kind, known.original, jobs, is_given_up);
-  kept.is_given_up = is_given_up && !failing;
-  if (kept.is_given_up) return kept;
+  if (!failing) failing = run_again(kind, known.original, jobs, kept);
+  if (kept.is_given_up && !failing) return kept;
+  kept.is_given_up = false;
+  kept.reason.clear();
   if (!failing && !is_expectation(file.check)) {
     NearbySearch search =
         search_nearby(kind, known, file.is_mended ? kRunsNearMended : kNearbyRuns, jobs, doing);

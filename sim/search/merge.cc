@@ -46,6 +46,7 @@ void add_scenario(reports::SweptScenario& sum, const reports::SweptScenario& par
   sum.seconds += part.seconds;
   sum.events += part.events;
   add_given_up(sum.given_up, part.given_up);
+  add_given_up(sum.unrepeated, part.unrepeated);
   add_longest(sum.longest, part.longest);
   if (part.first && (!sum.first || part.first->seed < sum.first->seed)) sum.first = part.first;
 }

@@ -58,7 +58,10 @@ std::uint64_t Schedule::Seeds::operator[](std::uint64_t nth) const {
 }
 
 Schedule::Schedule(const std::vector<Scenario>& scenarios, const SweepPlan& plan, int jobs)
-    : lasts_us_(plan.lasts_us), jobs_(static_cast<std::uint64_t>(jobs)), reached_(plan.first_seed) {
+    : lasts_us_(plan.lasts_us),
+      takes_turns_(plan.takes_turns),
+      jobs_(static_cast<std::uint64_t>(jobs)),
+      reached_(plan.first_seed) {
   const bool has_swarms = std::any_of(scenarios.begin(), scenarios.end(), is_swarm);
   for (const Scenario& scenario : scenarios) {
     std::optional<std::uint64_t> own;
@@ -93,9 +96,12 @@ std::vector<PlannedRun> Schedule::next_round(std::int64_t elapsed_us) {
 
 std::vector<PlannedRun> Schedule::next_stage(std::int64_t elapsed_us) {
   std::vector<PlannedRun> round;
-  if (is_in_first_round()) {
+  if (is_in_first_round() || (takes_turns_ && !lasts_us_)) {
+    std::uint64_t fewest = UINT64_MAX;
+    for (const Lane& lane : lanes_)
+      if (lane.left > 0) fewest = std::min(fewest, lane.runs);
     for (std::size_t i = 0; i < lanes_.size(); ++i)
-      if (lanes_[i].runs == 0) add_runs(i, 1, round);
+      if (lanes_[i].runs == fewest) add_runs(i, 1, round);
     return round;
   }
   if (is_out_of_time(elapsed_us)) return round;
@@ -162,6 +168,10 @@ void Schedule::wind_down(std::size_t scenario) {
     lane.left = std::min(lane.left, end * lane.lead - std::min(lane.runs, end * lane.lead));
   lanes_[scenario].left = 1;
   are_leads_final_ = true;
+}
+
+void Schedule::limit(std::uint64_t runs) {
+  for (Lane& lane : lanes_) lane.left = std::min(lane.left, runs - std::min(runs, lane.runs));
 }
 
 // Once the first stage is over.

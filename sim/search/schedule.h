@@ -8,7 +8,8 @@
 // long the prefixes get. The first round has one run of every scenario. Without a time limit they
 // then advance together, in stages that end after 16, 32, 64, ... runs of the most expensive swarm.
 // The others run ahead, so that each gets its share of the work. The work is counted in the events
-// of the first 16 runs: unlike time, that is the same on every machine.
+// of the first 16 runs: unlike time, that is the same on every machine. Costly runs take
+// turns instead, one of each scenario: a whole sweep of them may be shorter than a stage.
 #pragma once
 
 #include <cstdint>
@@ -36,6 +37,7 @@ struct SweepPlan {
   // time limit, all together of the time. Otherwise they are run like swarms.
   bool favours_swarms = false;
   Shard shard = {};
+  bool takes_turns = false;  // in place of stages
 };
 
 // All that the shards of one sweep must agree on.
@@ -56,6 +58,8 @@ class Schedule {
   // scenario runs no further seed. The others finish their stage or, under a time limit, their
   // first one: so none is left out, and where they end does not depend on the jobs.
   void wind_down(std::size_t scenario);
+  // No scenario gets more runs than these, unless it has had them.
+  void limit(std::uint64_t runs);
 
   // Never before each scenario has had a run.
   bool is_out_of_time(std::int64_t elapsed_us) const;
@@ -102,6 +106,7 @@ class Schedule {
   std::uint64_t stage_end() const;
 
   std::optional<std::int64_t> lasts_us_;
+  bool takes_turns_;
   std::uint64_t jobs_;
   std::uint64_t reached_;
   bool are_leads_final_ = false;

@@ -71,6 +71,9 @@ void add_longest(reports::LongestRun& sum, const reports::LongestRun& part) {
 void add_given_up(reports::GivenUp& sum, const reports::GivenUp& part) {
   if (part.runs > 0 && (sum.runs == 0 || part.seed < sum.seed)) sum.seed = part.seed;
   sum.runs += part.runs;
+  sum.named.insert(sum.named.end(), part.named.begin(), part.named.end());
+  std::ranges::stable_sort(sum.named, {}, &reports::GivenUp::Run::seed);
+  sum.named.resize(std::min(sum.named.size(), reports::GivenUp::kMostNamed));
 }
 
 void add_fault_pair(reports::SweepResult& sum, const reports::FaultPair& part) {
@@ -90,6 +93,7 @@ void add_kept(reports::SweepResult& sum, const reports::KeptFailure& part) {
     const bool brings_shrunk = to.shrunk.empty() && !from.shrunk.empty();
     if ((!to.story && from.is_played) || brings_shrunk) to = from;
     to.is_given_up = !to.is_played && (to.is_given_up || from.is_given_up);
+    if (to.is_given_up && to.reason.empty()) to.reason = from.reason;
   });
 }
 

@@ -4,17 +4,29 @@
 #include <utility>
 
 #include "sim/run/replay.h"
+#include "sim/run/supervisor.h"
 #include "sim/search/merge.h"
 #include "sim/search/pace.h"
 
 namespace quorate::sim {
+
+namespace {
+
+SweepPlan plan_for(const NodeKind& kind, SweepPlan plan) {
+  plan.takes_turns = !kind.shares_process();
+  return plan;
+}
+
+}  // namespace
 
 Sweeper::Sweeper(const NodeKind& kind, const std::vector<Scenario>& scenarios,
                  const SweepOptions& options)
     : kind_(kind),
       scenarios_(scenarios),
       options_(options),
-      schedule_(scenarios, options.plan, std::max(options.jobs.count, 1)),
+      plan_(plan_for(kind, options.plan)),
+      is_fitted_(!options.fits_us),
+      schedule_(scenarios, plan_, std::max(options.jobs.count, 1)),
       tally_(kind, scenarios, options.history) {}
 
 std::string Sweeper::continue_from(reports::SweepResult earlier) {
@@ -40,7 +52,7 @@ bool Sweeper::repeats(reports::SweepResult& earlier) const {
   const auto order = [&](std::size_t nth) {
     return RunOrder{scenarios_[samples[nth].scenario], samples[nth].seed};
   };
-  // Not to be interrupted: the earlier result would be dropped.
+  // An interrupt must not drop the earlier result. It is checked again when it is next continued.
   run_all(kind_, samples.size(), order, {options_.jobs.count},
           [&](std::size_t nth, const RunResult& run) {
             is_same = run.digest == samples[nth].digest;
@@ -50,6 +62,9 @@ bool Sweeper::repeats(reports::SweepResult& earlier) const {
     if (!story || !is_same) return;
     reports::ReplayResult again =
         replay(kind_, scenarios_[scenario], story->seed, {.history = options_.history});
+    if (Supervisor::calls_off()) return;
+    if (story->not_judged == kTooLong && !again.violations.empty())
+      story = again;  // it was cut short
     is_same = again.digest == story->digest;
     story->history_lines = std::move(again.history_lines);
   };
@@ -77,11 +92,19 @@ reports::SweepResult Sweeper::run() {
   };
   const auto take = [&](std::size_t nth, const RunResult& outcome) {
     const PlannedRun& planned = round[nth];
-    const bool stops = (outcome.violated || outcome.is_given_up()) && !options_.keep_going;
-    if (stops) schedule_.wind_down(planned.scenario);
+    const bool is_costly = plan_.takes_turns;
+    const bool stops =
+        (outcome.violated || (outcome.is_given_up() && !is_costly)) && !options_.keep_going;
+    if (stops && !is_costly) schedule_.wind_down(planned.scenario);
     schedule_.played(planned, outcome.took_us, outcome.happenings);
+    if (stops && is_costly) schedule_.limit(0);
     const bool is_news = tally_.add(planned, outcome);
-    const bool is_over = schedule_.is_out_of_time(elapsed_us());
+    bool is_over = schedule_.is_out_of_time(elapsed_us());
+    if (options_.fits_us) {
+      if (!is_fitted_ && !stops) fit_seeds(outcome);
+      total = is_fitted_ ? tally_.runs() + schedule_.runs_left() : 0;
+      is_over = schedule_.runs_left() == 0;
+    }
     if (options_.checkpoint && (is_news || checkpoints.is_due(took_us_)))
       options_.checkpoint(so_far());
     if (options_.progress)
@@ -97,14 +120,37 @@ reports::SweepResult Sweeper::run() {
     jobs_ = std::max(jobs_, run_all(kind_, round.size(), order, options_.jobs, take));
   }
   elapsed_us();
+  if (!is_fitted_) end_after(schedule_.reached() - plan_.first_seed + 1);
   return result(options_.jobs.is_interrupted());
 }
 
+// By the first whole turns, once they have taken a twelfth of the time.
+void Sweeper::fit_seeds(const RunResult& last) {
+  runs_us_ += std::max<std::int64_t>(last.took_us, 1);
+  if (tally_.runs() % scenarios_.size() != 0 || took_us_ < *options_.fits_us / 12) return;
+  const std::uint64_t turns = tally_.runs() / scenarios_.size();
+  const std::int64_t left_us =
+      std::max<std::int64_t>(*options_.fits_us - took_us_, 0) * std::max(options_.jobs.count, 1);
+  const std::uint64_t seeds =
+      turns + turns * static_cast<std::uint64_t>(left_us) / static_cast<std::uint64_t>(runs_us_);
+  std::uint64_t unit = 1;  // two digits are all that is known
+  while (seeds / unit >= 100) unit *= 10;
+  end_after(std::clamp(seeds / unit * unit, turns, plan_.last_seed - plan_.first_seed + 1));
+}
+
+void Sweeper::end_after(std::uint64_t seeds) {
+  is_fitted_ = true;
+  plan_.last_seed = plan_.first_seed + seeds - 1;
+  schedule_.limit(seeds);
+  if (options_.fitted) options_.fitted(plan_.last_seed);
+}
+
 reports::SweepResult Sweeper::result(bool is_interrupted) {
-  const SweepPlan& plan = options_.plan;
+  const SweepPlan& plan = plan_;
   reports::SweepResult sum = tally_.sum();
   sum.interrupted = is_interrupted;
-  sum.stopped_early = (sum.violations > 0 || !given_up_text(sum).empty()) && !options_.keep_going;
+  const bool stops_undecided = !plan.takes_turns && !given_up_text(sum).empty();
+  sum.stopped_early = (sum.violations > 0 || stops_undecided) && !options_.keep_going;
   sum.first_seed = plan.first_seed;
   sum.last_seed = plan.lasts_us || is_interrupted ? schedule_.reached() : plan.last_seed;
   sum.jobs = jobs_;

@@ -21,8 +21,10 @@ namespace quorate::sim {
 struct SweepOptions {
   SweepPlan plan;
   Jobs jobs;
-  bool keep_going = false;  // otherwise it ends soon after a run is violated or given up
-  bool history = false;     // the stories of failures have their clients' history
+  // Otherwise it ends soon after a run is violated or given up; one of costly runs ends at its
+  // first violation, and only there.
+  bool keep_going = false;
+  bool history = false;  // the stories of failures have their clients' history
   std::function<std::int64_t()> wall_us = sim::wall_us;
   // Called after each run. `total` is 0 where it is not known.
   std::function<void(std::uint64_t runs, std::uint64_t total, std::uint64_t violations)> progress;
@@ -31,6 +33,10 @@ struct SweepOptions {
   std::function<void(reports::SweepResult)> checkpoint = {};
   std::string commit = {};
   std::uint64_t build = 0;  // see reports::Resume
+  // For costly runs and a plan of plain seeds that is not split: the sweep lowers the last seed so
+  // that it takes about this long, and tells it once. It is then the sweep of that plan.
+  std::optional<std::int64_t> fits_us = {};
+  std::function<void(std::uint64_t last_seed)> fitted = {};
 };
 
 // One sweep. All three arguments must outlive it.
@@ -51,11 +57,16 @@ class Sweeper {
 
  private:
   bool repeats(reports::SweepResult& earlier) const;
+  void fit_seeds(const RunResult& last);
+  void end_after(std::uint64_t seeds);
   reports::SweepResult result(bool is_interrupted);
 
   const NodeKind& kind_;
   const std::vector<Scenario>& scenarios_;
   const SweepOptions& options_;
+  SweepPlan plan_;
+  bool is_fitted_;            // or needs no fitting
+  std::int64_t runs_us_ = 0;  // until then
   Schedule schedule_;
   Tally tally_;
   std::optional<reports::SweepResult> earlier_;

@@ -32,6 +32,7 @@ reports::ReplayResult story_of(const NodeKind& kind, const Scenario& scenario, s
   reports::ReplayResult story = replay(kind, scenario, seed, {.history = history});
   if (!story.violations.empty()) return story;
   reports::Violation& violation = story.violations.emplace_back(violation_of(kind, seen));
+  if (story.not_judged == kTooLong) return story;  // it was interrupted, or its worker has died
   if (!seen.sentence.ends_with(kNotAlone)) violation.sentence += kNotAlone;
   story.repro.clear();
   return story;
@@ -72,11 +73,16 @@ bool Tally::add(const PlannedRun& run, const RunResult& result) {
   if (++swept.runs == 1) samples_.push_back({run.scenario, run.seed, result.digest});
   ++result_.runs;
   if (!result.not_judged.empty()) ++result_.not_judged;
-  if (result.is_given_up()) add_given_up(swept.given_up, {1, run.seed});
+  if (result.is_given_up() || !result.cannot_run.empty()) {
+    const reports::GivenUp::Run named{
+        run.seed, result.cannot_run.empty() ? reports::kAtLimit : result.cannot_run,
+        command_for(kind_, "replay", swept.file, run.seed) + " --trace"};
+    add_given_up(result.is_given_up() ? swept.given_up : swept.unrepeated, {1, run.seed, {named}});
+  }
   spent_us_[run.scenario] += result.took_us;
 
   add_faults(run, result);
-  add_coverage(result.coverage);
+  if (!result.is_given_up() || result.happenings > 0) add_coverage(result.coverage);
   return result.violated && add_broken(run, result);
 }
 
@@ -120,7 +126,7 @@ void Tally::add_coverage(const Coverage& coverage) {
   for (const auto& [probe, count] : coverage.reached) add_probe(result_, {probe, count});
   for (const auto& [verb, requests] : coverage.requests)
     add_requests(result_, {verb, requests.asked, requests.answered});
-  if (result_.runs == 1) result_.not_looked_at = coverage.not_looked_at;
+  if (!std::exchange(has_coverage_, true)) result_.not_looked_at = coverage.not_looked_at;
   keep_common(result_.not_looked_at, coverage.not_looked_at);
 }
 

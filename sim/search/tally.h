@@ -14,7 +14,7 @@
 namespace quorate::sim {
 
 // Makes the run again, for its story. If it passes this time, the story has the violation that was
-// `seen`, with kNotAlone.
+// `seen`, with kNotAlone. If it has no verdict this time, the story has nothing but that violation.
 reports::ReplayResult story_of(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed,
                                const Violated& seen, bool history);
 
@@ -56,6 +56,7 @@ class Tally {
   const std::vector<Scenario>& scenarios_;
   reports::SweepResult result_;
   bool history_;
+  bool has_coverage_ = false;
   std::vector<std::uint64_t> probe_counts_;               // as in Coverage
   std::vector<std::int64_t> spent_us_;                    // by scenario
   std::vector<Struck> struck_;                            // by scenario

@@ -6,7 +6,7 @@
 
 #include "sim/fault/plan.h"
 #include "sim/run/trace.h"
-#include "sim/run/wall_clock.h"
+#include "sim/search/processor_budget.h"
 #include "sim/search/same_failure.h"
 
 namespace quorate::sim {
@@ -77,6 +77,7 @@ class WhySearch {
         break;
     why.chances = chances();
     why.is_cut_short = is_cut_short_;
+    why.without_verdict = without_verdict_;
     return why;
   }
 
@@ -111,18 +112,21 @@ class WhySearch {
                       seed_,
                       {.checks_repeats = false,
                        .branch = branch(nth),
-                       .most_happenings = 4 * steps_ + kLeeway}};
+                       .most_happenings = 4 * steps_ + kLeeway,
+                       .measures_cpu = budget_.is_limited()}};
     };
     std::uint64_t made = 0, failed = 0;
     run_all(kind_, is_cut_short_ ? 0 : runs, order, options_.jobs,
             [&](std::size_t, const RunResult& result) {
               ++made;
+              budget_.add(result);
+              if (!result.cannot_run.empty()) ++without_verdict_;
+              if (options_.progress) options_.progress(made_ + made);
               if (result.violated && is_same_failure(kind_, scenario_, *result.violated, violated_))
                 ++failed;
-              return !options_.lasts_us || wall_us() - began_us_ < *options_.lasts_us;
+              return !budget_.is_spent();
             });
     made_ += made;
-    if (options_.progress) options_.progress(made_);
     is_cut_short_ = made < runs;
     return is_cut_short_ ? std::nullopt : std::optional(failed);
   }
@@ -204,7 +208,7 @@ class WhySearch {
   const Scenario& scenario_;
   std::uint64_t seed_;
   const WhyOptions& options_;
-  const std::int64_t began_us_ = wall_us();
+  ProcessorBudget budget_{options_.lasts_us, options_.jobs.count};
 
   // Of the run itself:
   Violated violated_;
@@ -216,6 +220,7 @@ class WhySearch {
 
   std::map<std::size_t, std::uint64_t> failed_;  // by instant
   std::uint64_t made_ = 0;                       // runs
+  std::uint64_t without_verdict_ = 0;
   bool is_cut_short_ = false;
 };
 

@@ -1,0 +1,74 @@
+#include "sim/run/brancher.h"
+
+#include <utility>
+
+#include "sim/fault/shared_prefix.h"
+#include "sim/run/call_site.h"
+#include "sim/run/cannot_run.h"
+#include "sim/run/packed_result.h"
+#include "sim/run/wall_clock.h"
+
+namespace quorate::sim {
+
+RunResult Brancher::run(const RunOrder& order) {
+  const RunOptions& options = order.options;
+  const bool is_observed = options.goes_on || options.records_events || options.records_history ||
+                           options.lists_openings;
+  began_us_ = wall_us();
+  cpu_before_us_ = cpu_us();
+  RunResult result;
+  try {
+    if (options.branch && options.branch->after >= Time() && !is_observed) {
+      result = run_branch(order);
+    } else {
+      begin(order, options);
+      result = runner_->finish();
+    }
+  } catch (const CannotRun& why) {
+    result = without_verdict(why.what());
+    result.fails_in_set_up = call_site->is_in_set_up;
+  }
+  if (!result.is_of_copy) runner_.reset();
+  result.took_us = wall_us() - began_us_;
+  result.cpu_us = cpu_us() - cpu_before_us_;
+  return result;
+}
+
+void Brancher::begin(const RunOrder& order, const RunOptions& options) {
+  runner_.reset();
+  scenario_ = order.scenario;
+  seed_ = order.seed;
+  prefix_us_ = 0;
+  runner_.emplace(kind_).begin(scenario_, seed_, options);
+  if (std::exchange(is_warm_, true)) return;
+  began_us_ = wall_us();
+  cpu_before_us_ = cpu_us();
+}
+
+RunResult Brancher::run_branch(const RunOrder& order) {
+  const Time after = order.options.branch->after;
+  if (!runner_ || seed_ != order.seed || after < paused_at_ ||
+      after > shared_prefix_end(scenario_, order.scenario))
+    begin(order, {.is_abandoned = order.options.is_abandoned});
+  paused_at_ = after;
+  if (!runner_->pause_at(after)) return without_verdict({});
+  const auto finish = [&] { return runner_->finish_as(order.scenario, order.options); };
+  prefix_us_ += cpu_us() - cpu_before_us_;
+  if (prefix_us_ < least_prefix_us_ || !runner_->cluster().can_be_forked()) return finish();
+
+  const auto in_copy = [&](std::uint64_t) {
+    runner_->forked();
+    return packed(finish());
+  };
+  RunResult result = without_verdict({});
+  const auto take = [&result](JobResult&& job) {
+    result = result_or_no_verdict(job);
+    return false;
+  };
+  run_in_workers(1, in_copy, take, worker_settings(kind_, {}));
+  result.is_of_copy = true;
+  result.fails_in_set_up = false;  // the trunk's has not
+  return result;
+}
+
+}  // namespace quorate::sim

@@ -1,0 +1,259 @@
+#include "sim/run/warm_workers.h"
+
+#include <poll.h>
+#include <sys/socket.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <csignal>
+#include <deque>
+#include <map>
+#include <system_error>
+#include <utility>
+
+#include "sim/run/brancher.h"
+#include "sim/run/cannot_run.h"
+#include "sim/run/kept_memory.h"
+#include "sim/run/packed_result.h"
+#include "sim/run/supervisor.h"
+#include "sim/run/wall_clock.h"
+#include "sim/run/worker.h"
+#include "sim/scenario/scenario_json.h"
+
+namespace quorate::sim {
+
+struct WarmOrder {
+  std::string file;
+  std::string scenario;  // as JSON; empty: the one with which the process was forked
+  std::uint64_t seed = 0;
+  RunOptions options;
+};
+
+void members(Packing& each, WarmOrder& of) { each(of.file, of.scenario, of.seed, of.options); }
+
+namespace {
+
+constexpr std::size_t kMostScenarios = 32;  // whose text is remembered, at either end
+
+// Empty if the text would not be read as the same scenario: a search may leave the limits of a key.
+std::string faithful_text(const ScenarioFormat& format, const Scenario& scenario) {
+  try {
+    std::string text = write_scenario(format, scenario);
+    return read_scenario(format, text, scenario.file) == scenario ? text : "";
+  } catch (const ScenarioError&) {
+    return {};
+  }
+}
+
+// False: the other end has gone.
+template <class Transfer>
+bool transfer_all(Transfer transfer, int socket, char* bytes, std::size_t size) {
+  while (size > 0) {
+    const ssize_t count = transfer(socket, bytes, size, MSG_NOSIGNAL);
+    if (count < 0 && errno == EINTR) continue;
+    if (count <= 0) return false;
+    bytes += count;
+    size -= static_cast<std::size_t>(count);
+  }
+  return true;
+}
+
+// The life of a worker.
+void serve(Worker& self, int socket, const NodeKind& kind, const Scenario& inherited,
+           const std::atomic<bool>& is_abandoned) {
+  keep_freed_memory();
+  std::signal(SIGINT, SIG_IGN);  // the parent decides what becomes of the run
+  Brancher brancher(kind);
+  std::map<std::pair<std::string, std::string>, Scenario> known;
+  std::string bytes(sizeof(std::size_t), '\0');
+  const auto run = [&](std::uint64_t) {
+    auto order = unpacked<WarmOrder>(bytes);
+    if (known.size() > kMostScenarios) known.clear();
+    const auto [entry, is_new] = known.try_emplace({order.file, order.scenario}, inherited);
+    if (is_new && !order.scenario.empty())
+      entry->second = read_scenario(kind.format(), order.scenario, order.file);
+    order.options.on_event = [](const RunEvent& event) { send_part(packed(event)); };
+    order.options.is_abandoned = &is_abandoned;
+    return packed(brancher.run({entry->second, order.seed, order.options}));
+  };
+  while (transfer_all(::recv, socket, bytes.data(), bytes.size())) {
+    bytes.resize(unpacked<std::size_t>(bytes));
+    if (!transfer_all(::recv, socket, bytes.data(), bytes.size())) return;
+    self.run(0, run);
+    bytes.resize(sizeof(std::size_t));
+  }
+}
+
+}  // namespace
+
+struct WarmWorkers::Task {
+  Scenario scenario;
+  WarmOrder order;
+  std::int64_t began_us = wall_us();
+  int attempts = 0;
+  int killed_by = 0;  // the signal that has ended an earlier one
+  std::uint64_t events_told = 0;
+  std::optional<RunResult> result = {};
+};
+
+struct WarmWorkers::Place {
+  std::uint32_t number = 0;        // as in RunResult::worker
+  std::unique_ptr<Worker> worker;  // null: none is alive
+  Fd orders;
+  SharedMemory<std::atomic<bool>> is_abandoned;
+  bool is_busy = false;
+  std::weak_ptr<Task> task;  // expired: nobody waits for its result
+};
+
+WarmWorkers::WarmWorkers(const NodeKind& kind) : kind_(kind) {}
+WarmWorkers::~WarmWorkers() = default;
+
+int WarmWorkers::run(std::size_t count, const std::function<RunOrder(std::size_t)>& order,
+                     const Jobs& jobs, const std::function<bool(std::size_t, RunResult&)>& take) {
+  constexpr std::size_t kWindowPerJob = 64;  // how far others may be ahead of a run that takes long
+  const std::size_t at_once = std::min(static_cast<std::size_t>(std::max(jobs.count, 1)), count);
+  most_places_ = std::max(most_places_, at_once);
+  std::deque<std::shared_ptr<Task>> open;
+  const auto is_running = [](const auto& task) { return !task->result; };
+  for (std::size_t taken = 0; taken < count && !jobs.is_interrupted();) {
+    if (Supervisor::calls_off()) break;
+    if (!open.empty() && open.front()->result) {
+      RunResult result = std::move(*open.front()->result);
+      open.pop_front();
+      if (!take(taken++, result)) break;
+      continue;
+    }
+    while (taken + open.size() < count && open.size() < kWindowPerJob * at_once &&
+           std::cmp_less(std::ranges::count_if(open, is_running), at_once)) {
+      const RunOrder next = order(taken + open.size());
+      Place* const place = free_place(next.options.avoids_worker);
+      if (place == nullptr) break;
+      place->task = open.emplace_back(task_for(next));
+      try {
+        send(*place);
+      } catch (const std::system_error&) {  // no more processes or descriptors
+        if (places_.size() <= 2 || place != places_.back().get()) throw;
+        open.pop_back();
+        places_.pop_back();
+        most_places_ = places_.size();
+      }
+    }
+    wait();
+  }
+  return static_cast<int>(std::min(at_once, most_places_));
+}
+
+std::shared_ptr<WarmWorkers::Task> WarmWorkers::task_for(const RunOrder& order) {
+  if (texts_.size() > kMostScenarios) texts_.clear();
+  auto known = std::ranges::find(
+      texts_, order.scenario, [](const auto& one) -> auto& { return one.first; });
+  if (known == texts_.end())
+    known = texts_.emplace(known, order.scenario, faithful_text(kind_.format(), order.scenario));
+  return std::make_shared<Task>(
+      Task{order.scenario, {order.scenario.file, known->second, order.seed, order.options}});
+}
+
+// A worker that is warm already, if one is idle. Null: all are busy.
+WarmWorkers::Place* WarmWorkers::free_place(std::uint32_t avoided) {
+  Place* cold = nullptr;
+  for (const auto& place : places_) {
+    if (place->is_busy || place->number == avoided) continue;
+    if (place->worker) return place.get();
+    cold = place.get();
+  }
+  if (cold != nullptr ||
+      places_.size() >= std::max<std::size_t>(most_places_, avoided != 0 ? 2 : 1))
+    return cold;
+  places_.push_back(std::make_unique<Place>());
+  places_.back()->number = static_cast<std::uint32_t>(places_.size());
+  return places_.back().get();
+}
+
+void WarmWorkers::start(Place& place, const Task& task) {
+  std::array<int, 2> ends{};
+  if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0)
+    throw std::system_error(errno, std::generic_category(), "no socket to a process");
+  place.orders = Fd(ends[0]);
+  const Fd theirs(ends[1]);
+  WorkerSettings settings = worker_settings(kind_, {});
+  settings.on_part = [&place](std::string_view part) {
+    const auto event = unpacked<RunEvent>(part);
+    const std::shared_ptr<Task> waiting = place.task.lock();
+    if (!waiting || event.number <= waiting->events_told) return;
+    waiting->events_told = event.number;
+    waiting->order.options.on_event(event);
+  };
+  place.worker = std::make_unique<Worker>(settings);
+  place.worker->start(
+      [&](Worker& self) { serve(self, theirs.get(), kind_, task.scenario, *place.is_abandoned); });
+}
+
+void WarmWorkers::send(Place& place) {
+  const std::shared_ptr<Task> task = place.task.lock();
+  if (!place.worker || task->order.scenario.empty()) start(place, *task);
+  ++task->attempts;
+  place.is_busy = true;
+  *place.is_abandoned = false;
+  std::string bytes = packed(packed(task->order));  // with its size before it
+  // If the worker has died, wait() learns of it.
+  transfer_all(::send, place.orders.get(), bytes.data(), bytes.size());
+}
+
+// Returns when something has come, or after a while. Ends runs that hang.
+void WarmWorkers::wait() {
+  constexpr std::int64_t kEveryMs = 100, kLongRunS = 5;
+  std::vector<pollfd> polled;
+  for (const auto& place : places_) {
+    if (place->task.expired()) *place->is_abandoned = true;
+    polled.push_back({place->worker ? place->worker->answers() : -1, POLLIN, 0});
+  }
+  ::poll(polled.data(), polled.size(), kEveryMs);
+  const bool looks = wall_us() - looked_at_us_ >= kEveryMs * 1000;
+  if (looks) looked_at_us_ = wall_us();
+  for (const auto& place : places_) {
+    if (!place->worker) continue;
+    std::vector<JobResult> jobs;
+    if (polled[place->number - 1].revents != 0) place->worker->read(jobs);
+    if (!jobs.empty()) {
+      receive(*place, std::move(jobs.front()));
+    } else if (!place->worker->is_alive()) {
+      receive(*place, {});
+    } else if (looks) {
+      place->worker->look(kEveryMs);
+      const std::shared_ptr<Task> task = place->task.lock();
+      const std::int64_t seconds = task ? (looked_at_us_ - task->began_us) / 1'000'000 : 0;
+      if (seconds >= kLongRunS)
+        Supervisor::tell("still running " + task->order.file + ", seed " +
+                         std::to_string(task->order.seed) + ", after " + std::to_string(seconds) +
+                         " s");
+    }
+  }
+}
+
+// Without a job: the worker has ended between two runs.
+void WarmWorkers::receive(Place& place, std::optional<JobResult> job) {
+  constexpr int kMostAttempts = 3;
+  if (!place.worker->is_alive()) place.worker.reset();
+  place.is_busy = false;
+  const std::shared_ptr<Task> task = place.task.lock();
+  // What earlier runs or other processes have done to the worker is not this run's result.
+  const bool is_innocent =
+      !job || job->killed_by != 0 || (job->died_after_others && !job->death->is_timeout());
+  if (task && is_innocent && task->attempts < kMostAttempts) {
+    if (job) task->killed_by = job->killed_by;
+    return send(place);
+  }
+  place.task.reset();
+  RunResult result = job ? result_or_no_verdict(*job) : without_verdict("its worker has ended");
+  // An exception may have left the simulator in any state.
+  if (!result.cannot_run.empty() && !result.is_of_copy) place.worker.reset();
+  if (!task) return;
+  if (result.fails_in_set_up) throw CannotRun(result.cannot_run);
+  if (task->killed_by != 0 && job && !job->death) tell_of_kill(task->killed_by);
+  result.worker = place.number;
+  if (job && job->death) result.took_us = result.cpu_us = wall_us() - task->began_us;
+  task->result = std::move(result);
+}
+
+}  // namespace quorate::sim

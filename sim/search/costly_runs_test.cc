@@ -1,0 +1,261 @@
+// Sweeps and searches of nodes whose set-up is costly: what is done once, and what a run may cost.
+#include <doctest/doctest.h>
+#include <unistd.h>
+
+#include <csignal>
+#include <sstream>
+
+#include "reports/json_report.h"
+#include "reports/junit_report.h"
+#include "reports/sarif_report.h"
+#include "reports/text_report.h"
+#include "sim/run/brancher.h"
+#include "sim/run/cannot_run.h"
+#include "sim/run/replay.h"
+#include "sim/run/run_again.h"
+#include "sim/run/scripted_fixture.h"
+#include "sim/run/supervisor.h"
+#include "sim/search/merge.h"
+#include "sim/search/result_file.h"
+#include "sim/search/shrink.h"
+#include "sim/search/sweep.h"
+#include "sim/search/why.h"
+
+namespace quorate::sim::costly_runs_test {
+
+reports::SweepResult swept(const ScriptedKind& kind, std::uint64_t seeds, int jobs = 1,
+                           Shard shard = {}) {
+  return sweep(kind, {kind.two_crashes},
+               {.plan = {.last_seed = seeds - 1, .shard = shard}, .jobs = {jobs}, .progress = {}});
+}
+
+std::string text_of(const reports::SweepResult& result) {
+  std::ostringstream out;
+  reports::write_text(out, result, {});
+  return out.str();
+}
+
+bool has(const std::string& text, const std::string& part) { return text.find(part) != text.npos; }
+
+// Makes the prefix of a run worth a copy.
+void compute_a_while() {
+  for (const std::int64_t before_us = cpu_us(); cpu_us() - before_us <= Brancher::kLeastPrefixUs;) {
+  }
+}
+
+// Of branches at 20 ms, with the dice 0, 1, ...
+std::vector<RunResult> branches(const ScriptedKind& kind, std::size_t count) {
+  std::vector<RunResult> results;
+  const auto order = [&kind](std::size_t nth) {
+    return RunOrder{
+        kind.two_crashes, 1, {.checks_repeats = false, .branch = Branch{Time(20'000), nth, {}}}};
+  };
+  run_all(kind, count, order, {}, [&results](std::size_t, RunResult& result) {
+    results.push_back(result);
+    return true;
+  });
+  return results;
+}
+
+TEST_CASE("costly runs: a replay that passes has one set-up and two runs") {
+  const ScriptedKind kind;
+  CHECK(replay(kind, kind.two_crashes, 1).violations.empty());
+  CHECK(kind.counts->set_ups == 1);
+  CHECK(kind.counts->runs == 2);
+}
+
+TEST_CASE("costly runs: a sweep, its story, why and shrink share the set-ups") {
+  ScriptedKind kind;
+  kind.on_start = [](const Start& start) {
+    QUORATE_CHECK(start.seed != 5 || start.nth < 2, "the node starts at most twice");
+  };
+  const int jobs = 2;
+  const reports::SweepResult result = swept(kind, 100, jobs);
+  CHECK(result.runs == 6);
+  CHECK(result.violations == 1);
+  CHECK(why(kind, kind.two_crashes, 5, {.runs = 8, .jobs = {jobs}}));
+  CHECK(shrink(kind, kind.two_crashes, 5, {.effort = 1000}));
+  CHECK(kind.counts->set_ups == jobs);
+}
+
+TEST_CASE("costly runs: a sweep ends at its first violation, with any number of jobs") {
+  for (const int jobs : {1, 3}) {
+    ScriptedKind kind;
+    kind.on_start = [](const Start& start) { QUORATE_CHECK(start.seed != 2, "it is not seed 2"); };
+    const std::vector<Scenario> scenarios(3, kind.two_crashes);
+    const reports::SweepResult result =
+        sweep(kind, scenarios, {.plan = {}, .jobs = {jobs}, .progress = {}});
+    CHECK(result.runs == 7);
+    CHECK(result.stopped_early);
+  }
+}
+
+TEST_CASE("costly runs: a sweep finds chance in a run, and in the set-up") {
+  ScriptedKind kind;
+  std::uint64_t drawn = 0;
+  kind.on_start = [&drawn](const Start& start) { start.world.digest_decision(drawn); };
+  SUBCASE("in the set-up") {
+    kind.on_set_up = [&drawn] { drawn = static_cast<std::uint64_t>(::getpid()); };
+  }
+  SUBCASE("in a run") {
+    kind.on_start = [&kind](const Start& start) {
+      start.world.digest_decision(static_cast<std::uint64_t>(kind.counts->runs));
+    };
+    CHECK(replay(kind, kind.two_crashes, 1).violations.at(0).check == "always_repeats");
+  }
+  const reports::SweepResult result = swept(kind, 3);
+  REQUIRE(result.failures.size() == 1);
+  CHECK(result.failures[0].check == "always_repeats");
+  CHECK_FALSE(has(text_of(result), kNotAlone));
+}
+
+TEST_CASE("costly runs: runs without a verdict are named in every report, and the sweep goes on") {
+  ScriptedKind kind;
+  kind.on_start = [](const Start& start) {
+    if (start.seed == 2 && start.nth == 1) throw CannotRun("it needs <a tape drive>");
+    if (start.seed == 5 && start.nth == 1) std::abort();
+    QUORATE_CHECK(start.seed != 9, "it is not seed 9");
+  };
+  std::vector<ShardResult> shards;
+  for (const std::uint64_t number : {1, 2}) {
+    std::ostringstream json;
+    reports::write_json(json, swept(kind, 8, 2, {number, 2}));
+    shards.push_back({"shard", parse_result(kind, json.str(), "shard")});
+  }
+  const reports::SweepResult merged = merge(shards);
+  CHECK(merged.runs == 8);
+  CHECK(merged.digest == swept(kind, 8).digest);
+  CHECK(reports::verdict_of(merged) == reports::SweepVerdict::undecided);
+  std::ostringstream junit, sarif;
+  reports::write_junit(junit, merged);
+  reports::write_sarif(sarif, merged, [](const std::string& path) { return path; });
+  for (const std::string& report : {text_of(merged), junit.str(), sarif.str()}) {
+    CHECK(has(report, "2 runs without a verdict"));
+    CHECK(has(report, "two_crashes.json, seed 2: it needs "));
+    CHECK(has(report, "two_crashes.json, seed 5: the simulator has failed"));
+    CHECK(has(report, "scripted replay two_crashes.json --seed 5 --trace"));
+  }
+  CHECK(reports::verdict_of(swept(kind, 20)) == reports::SweepVerdict::violated);
+}
+
+TEST_CASE("costly runs: a set-up that fails ends the sweep at once") {
+  ScriptedKind kind;
+  SUBCASE("with a complaint") {
+    kind.on_set_up = [] { throw CannotRun("no"); };
+  }
+  SUBCASE("with the worker's death") { kind.on_set_up = std::abort; }
+  CHECK_THROWS_AS(swept(kind, 10), CannotRun);
+  CHECK(kind.counts->set_ups == 1);
+}
+
+TEST_CASE("costly runs: one that is killed is replaced, and each event is told once") {
+  ScriptedKind kind;
+  kind.on_start = [&kind](const Start& start) {
+    if (kind.counts->set_ups == 1 && start.nth == 2) std::raise(SIGKILL);
+  };
+  const RunResult first = run_one(kind, kind.two_crashes, 1, {.records_events = true});
+  const RunResult second = run_one(kind, kind.two_crashes, 1, {.records_events = true});
+  CHECK(kind.counts->set_ups == 2);
+  CHECK(first.digest == second.digest);
+  CHECK(first.events.size() == second.events.size());
+}
+
+TEST_CASE("costly runs: a second run that can't be made is reported") {
+  ScriptedKind kind;
+  kind.on_start = [&kind](const Start&) {
+    if (kind.counts->runs == 2) throw CannotRun("no memory");
+  };
+  CHECK(has(text_of(swept(kind, 2)), "seed 0: its second run could not be made: no memory"));
+}
+
+TEST_CASE("costly runs: a scenario that no file could hold is run all the same") {
+  const ScriptedKind kind;
+  Scenario unwritten = kind.two_crashes;
+  unwritten.about.clear();
+  unwritten.workload.writes = {3, 3};
+  const RunResult result = run_one(kind, unwritten, 1);
+  CHECK(result.digest == Runner(kind).run(unwritten, 1).digest);
+}
+
+TEST_CASE("costly runs: a sweep that is called off in an endless story has its violation") {
+  ScriptedKind kind;
+  const SharedMemory<std::atomic<bool>> hangs;
+  kind.on_start = [&](const Start&) {
+    QUORATE_CHECK(kind.counts->runs > 1, "it is not the first run");
+    *hangs = true;
+    ::pause();
+  };
+  const Supervisor supervisor([&] { return hangs->load(); }, [](const auto&) {});
+  const reports::SweepResult result = swept(kind, 5);
+  REQUIRE(result.failures.size() == 1);
+  CHECK(has(text_of(result), "it is not the first run"));
+  CHECK_FALSE(has(text_of(result), kNotAlone));
+}
+
+TEST_CASE("costly runs: a sweep that chooses its seeds is the sweep of those seeds") {
+  const ScriptedKind kind;
+  const std::vector<Scenario> scenarios(2, kind.two_crashes);
+  std::int64_t now_us = 0;
+  std::vector<std::uint64_t> told;
+  SweepOptions options{.plan = {.last_seed = 999'999}, .jobs = {2}, .progress = {}};
+  options.wall_us = [&now_us] { return now_us; };
+  options.progress = [&now_us](std::uint64_t runs, auto, auto) { now_us = runs < 6 ? 0 : 500; };
+  options.fits_us = 120;
+  options.fitted = [&told](std::uint64_t last_seed) { told.push_back(last_seed); };
+  const reports::SweepResult fitted = sweep(kind, scenarios, options);
+  CHECK(told == std::vector<std::uint64_t>{3});  // the time is up in its fourth turn
+  const reports::SweepResult plain =
+      sweep(kind, scenarios, {.plan = {.last_seed = 3}, .jobs = {1}, .progress = {}});
+  CHECK(fitted.runs == 8);
+  CHECK(fitted.digest == plain.digest);
+  CHECK(fitted.plan == plain.plan);
+}
+
+TEST_CASE("costly runs: branches share their prefix, and are the runs from the start") {
+  ScriptedKind kind;
+  bool asks_again = false;
+  kind.on_start = [&asks_again](const Start& start) {
+    if (start.nth == 1) compute_a_while();
+    if (asks_again && start.nth == 2 && start.attempt == 0) throw RunAgain();
+  };
+  int runs = 1, copies = 3;
+  SUBCASE("in copies") {}
+  SUBCASE("in copies that begin again") { asks_again = true, runs = 4; }
+  SUBCASE("without copies") { kind.can_be_forked = false, runs = 3, copies = 0; }
+  const std::vector<RunResult> results = branches(kind, 3);
+  CHECK(kind.counts->runs == runs);
+  CHECK(kind.counts->copies == copies);
+  CHECK(results[0].digest != results[1].digest);
+  for (std::uint64_t dice = 0; dice < 3; ++dice)
+    CHECK(results[dice].digest ==
+          Runner(kind).run(kind.two_crashes, 1, {.branch = Branch{Time(20'000), dice, {}}}).digest);
+}
+
+TEST_CASE("costly runs: a copy that crashes or hangs costs only its own run") {
+  ScriptedKind kind;
+  kind.on_start = [&kind](const Start& start) {
+    if (start.nth == 1) compute_a_while();
+    if (start.nth == 2 && kind.counts->copies == 1) std::abort();
+    while (start.nth == 2 && kind.counts->copies == 2 && !kInstrumented) compute_a_while();
+  };
+  const std::vector<RunResult> results = branches(kind, 3);
+  CHECK(has(results[0].cannot_run, "killed by signal 6"));
+  CHECK(has(results[1].cannot_run, "no end after") == !kInstrumented);
+  CHECK(results[2].not_judged.empty());
+  CHECK(kind.counts->runs == 1);
+}
+
+TEST_CASE("costly runs: why and shrink survive runs without a verdict") {
+  ScriptedKind kind;
+  kind.on_start = [&kind](const Start& start) {
+    if (kind.counts->runs % 5 == 4) throw CannotRun("not today");
+    QUORATE_CHECK(start.nth < 2, "the node starts at most twice");
+  };
+  CHECK(why(kind, kind.two_crashes, 1, {.runs = 8}).value().without_verdict > 0);
+  kind.counts->runs = 0;
+  const Shrunk shrunk = shrink(kind, kind.two_crashes, 1, {.effort = 1, .costly_runs = 12}).value();
+  CHECK(shrunk.scenario.faults.size() == 2);
+  CHECK(shrunk.runs <= 13);
+}
+
+}  // namespace quorate::sim::costly_runs_test
