@@ -56,6 +56,20 @@ void write_text(std::ostream& out, const BenchResult& bench, TextOptions /*no ve
   put(out, table.text(0));
 }
 
+void write_text(std::ostream& out, const SystemBenchResult& bench, TextOptions /*no verdict*/) {
+  Table table({Align::left, Align::right, Align::left}, false);
+  table.row("virtual seconds per processor second", grouped(bench.virtual_seconds_per_second, 1));
+  table.row(
+      {{"a run"}, {grouped(bench.ms_per_run, 1)}, {"ms, mean of " + counted(bench.runs, "run")}});
+  table.row("system calls per run", grouped(bench.calls_per_run, 0));
+  table.row("other clock readings per run", grouped(bench.clock_readings_per_run, 0));
+  table.row({{"the programs' own code"}, {grouped(bench.own_code_percent, 0)}, {"% of the time"}});
+  table.row({{"set-up, warm-up and a first run"},
+             {measured(bench.set_up_seconds)},
+             {"s, once in each job"}});
+  put(out, table.text(0));
+}
+
 void write_text(std::ostream& out, const RealBenchResult& bench, TextOptions options) {
   if (bench.cases.empty())
     return put(out, std::string("Interrupted before anything was measured.\n"));

@@ -205,6 +205,15 @@ Json json_of(const CheckResult& check) {
 }  // namespace
 
 void write_json(std::ostream& out, const BenchResult& bench) { put_json(out, json_of(bench)); }
+void write_json(std::ostream& out, const SystemBenchResult& bench) {
+  put_json(out, Json{{"runs", bench.runs},
+                     {"set_up_seconds", bench.set_up_seconds},
+                     {"ms_per_run", bench.ms_per_run},
+                     {"virtual_seconds_per_second", bench.virtual_seconds_per_second},
+                     {"calls_per_run", bench.calls_per_run},
+                     {"clock_readings_per_run", bench.clock_readings_per_run},
+                     {"own_code_percent", bench.own_code_percent}});
+}
 void write_json(std::ostream& out, const RealBenchResult& bench) { put_json(out, json_of(bench)); }
 void write_json(std::ostream& out, const DemoResult& demo) { put_json(out, json_of(demo)); }
 void write_json(std::ostream& out, const StressResult& stress) { put_json(out, json_of(stress)); }

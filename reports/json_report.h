@@ -46,6 +46,7 @@ void write_json_of_one_strategy(std::ostream& out, const MistakesResult& mistake
 
 // An object.
 void write_json(std::ostream& out, const BenchResult& bench);
+void write_json(std::ostream& out, const SystemBenchResult& bench);
 
 // An object, with an array of `cases`.
 void write_json(std::ostream& out, const RealBenchResult& bench);

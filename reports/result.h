@@ -264,6 +264,17 @@ struct BenchResult {
   double program_us_per_committed_write = 0, program_floor_us_per_committed_write = 0;
 };
 
+// Of runs of a system of programs. Times are processor times.
+struct SystemBenchResult {
+  std::uint64_t runs = 0;
+  double set_up_seconds = 0;  // with the warm-up and a first run, which is not among the others
+  double ms_per_run = 0;
+  double virtual_seconds_per_second = 0;
+  double calls_per_run = 0;
+  double clock_readings_per_run = 0;  // those that are no calls
+  double own_code_percent = 0;
+};
+
 // What the clients of a real cluster saw, or those of the bare floor.
 struct RealBenchFigures {
   double commits_per_second = 0;

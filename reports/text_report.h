@@ -36,6 +36,7 @@ void write_text(std::ostream& out, const ScenariosResult& listed, TextOptions op
 void write_text(std::ostream& out, const MistakesResult& mistakes, TextOptions options = {});
 
 void write_text(std::ostream& out, const BenchResult& bench, TextOptions options = {});
+void write_text(std::ostream& out, const SystemBenchResult& bench, TextOptions options = {});
 
 // A row a case: ours, the floor, and which share of it ours is.
 void write_text(std::ostream& out, const RealBenchResult& bench, TextOptions options = {});

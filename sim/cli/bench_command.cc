@@ -66,7 +66,7 @@ int bench_simulated(const BenchArguments& options) {
 int bench_real(const BenchArguments& options) {
   if (std::isnan(options.seconds))
     throw BadInput("--seconds: must be a number");  // Range lets it by
-  catch_interrupts(SecondInterrupt::is_nothing);  // the first one cleans up
+  catch_interrupts(SecondInterrupt::is_nothing);    // the first one cleans up
   BenchPlan bench = options.plan;
   bench.round = Duration(static_cast<std::int64_t>(options.seconds * 1e6));
   namespace fs = std::filesystem;
@@ -112,5 +112,17 @@ void add_bench(Program& program) {
     return options.real ? bench_real(options) : bench_simulated(options);
   };
 }
+
+#if QUORATE_RUNS_PROGRAMS
+void add_system_bench(Program& program, const sim::NodeKind& programs) {
+  Command& command = program.add("bench", "Measure how fast a system of programs runs, and why");
+  auto& options = command.arguments<BenchArguments>();
+  command.add("--json", &options.json, "print one JSON object");
+  command.action = [&] {
+    programs.try_out();
+    return show(options, sim::program::bench_system(programs));
+  };
+}
+#endif
 
 }  // namespace quorate::cli

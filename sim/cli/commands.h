@@ -8,6 +8,7 @@
 namespace quorate::cli {
 
 void add_bench(Program& program);
+void add_system_bench(Program& program, const sim::NodeKind& programs);
 void add_node(Program& program);
 void add_demo(Program& program);
 void add_stress(Program& program);

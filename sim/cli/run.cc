@@ -23,10 +23,10 @@ int run(int argc, char** argv) {
   for (const auto add : {add_replay, add_sweep, add_merge, add_shrink, add_why, add_explore,
                          add_scenarios, add_checks})
     add(program, store);
-  add_system_options(program);
   for (const auto add : {add_replay_for_real, add_check, add_demo}) add(program);
   add_mistakes(program, store);
   for (const auto add : {add_bench, add_node, add_stress, add_manual}) add(program);
+  add_system_options(program);
   std::vector<std::string> names;
   for (const Command& command : program.commands) names.push_back(command.name);
   if (argc > 0) set_program(argv[0], names);

@@ -4,7 +4,7 @@
 #include <filesystem>
 
 #include "reports/words.h"
-#include "sim/commands/commands.h"
+#include "sim/cli/commands.h"
 #include "sim/json/json_text.h"
 #include "sim/program/program_kind.h"
 
@@ -12,8 +12,8 @@ namespace quorate::cli {
 
 namespace {
 
-constexpr std::array<std::string_view, 8> kCommandsForPrograms{
-    "replay", "sweep", "merge", "shrink", "why", "explore", "scenarios", "checks"};
+constexpr std::array<std::string_view, 9> kCommandsForPrograms{
+    "replay", "sweep", "merge", "shrink", "why", "explore", "scenarios", "checks", "bench"};
 
 struct SystemArguments {
   std::string file, client, run, files;
@@ -100,7 +100,7 @@ int run_with_programs(Program program, int argc, char** argv) {
   sim::program::ProgramKind kind(program.name);
   program.default_command = "sweep";  // which then needs no scenario
   for (const auto add : {add_replay, add_sweep, add_merge, add_shrink, add_why, add_explore,
-                         add_scenarios, add_checks})
+                         add_scenarios, add_checks, add_system_bench})
     add(program, kind);
   add_system_options(program);
   for (Command& command : program.commands)

@@ -1,9 +1,11 @@
-// What a write to a system of programs costs in the simulator, and what it would cost at the least.
+// What a system of programs costs in the simulator.
 #pragma once
 
 #include <cstdint>
 
+#include "reports/result.h"
 #include "sim/program/system.h"
+#include "sim/run/node_kind.h"
 
 namespace quorate::sim::program {
 
@@ -15,5 +17,9 @@ struct WriteCost {
 
 // One client writes without faults. Of several rounds the fastest counts. Throws CannotRun.
 WriteCost cost_of_write(const System& system, std::int64_t writes);
+
+// Runs the default swarms in turn, for five processor seconds. Requires a ProgramKind. Throws
+// CannotRun if a run has no verdict.
+reports::SystemBenchResult bench_system(const NodeKind& kind);
 
 }  // namespace quorate::sim::program

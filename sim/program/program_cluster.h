@@ -20,8 +20,8 @@ class ProgramCluster final : public BlackBoxCluster {
   ProgramCluster(const ProgramOptions& options, std::function<Testbed&()> testbed)
       : options_(options), testbed_(std::move(testbed)) {}
 
-  // The system calls of the last run.
-  std::uint64_t calls() const { return around_->kernel().calls; }
+  // As the last run has left it.
+  const Kernel& last_kernel() const { return around_->kernel(); }
 
   Checker& begin(const RunContext& run) override;
   ClientGroup* own_clients() override { return &clients_; }

@@ -175,6 +175,7 @@ class Turn {
     const std::int64_t first_ns = clock.next_ns;
     const Stop stop = process.space->run(thread.registers, clock, loops);
     if (const std::int64_t read = (clock.next_ns - first_ns) / ClockReadings::kStepNs; read > 0) {
+      kernel_.clock_readings += read;
       thread.idleness.has_read_clock(read, now_);
       now_ = machine_.when(machine_.clock_at(now_) + microseconds(read));
     }

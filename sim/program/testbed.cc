@@ -117,7 +117,7 @@ Kernel Testbed::warm_up(Hearsay& hearsay) {
       Kernel kernel;
       kernel.counting_loops = loops;
       set_up(kernel, hearsay);
-      kernel.calls = kernel.counted_passes = 0;
+      kernel.calls = kernel.clock_readings = kernel.counted_passes = 0;
       return kernel;
     } catch (const CountingLoop& loop) {
       loops[loop.slice] = loop.address;

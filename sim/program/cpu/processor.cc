@@ -331,8 +331,9 @@ void claim_processor() {
     trap_vsyscalls();
   }
   take_signals();
-  const timeval tick{0, 1'000'000 / kTicksPerSecond};
-  const itimerval ticks{tick, tick};
+  // The first tick comes at any point of its period, so that short lives have their share.
+  constexpr long kTickUs = 1'000'000 / kTicksPerSecond;
+  const itimerval ticks{{0, kTickUs}, {0, 1 + real_call(SYS_getpid) * 6180 % kTickUs}};
   real_call(SYS_setitimer, ITIMER_VIRTUAL, static_cast<long>(address_of(&ticks)));
   if (start_dispatch() != 0 || real_call(SYS_prctl, PR_SET_TSC, PR_TSC_SIGSEGV) != 0)
     throw CannotRun("this kernel refuses to trap a program's system calls and `rdtsc`");
@@ -353,8 +354,8 @@ Stop run_thread(Registers& registers, ClockReadings& clock, int ticks) {
   quorate_enter(&registers);
   clock.next_ns = vdso_clock().next_ns;
   if (last_stop.kind == Stop::Kind::call) registers.r11 = registers.flags;  // as `syscall` does
-  return {last_stop.kind, last_stop.was_trapped, last_stop.signal, last_stop.code,
-          last_stop.address};
+  return {last_stop.kind, last_stop.was_trapped, last_stop.signal,
+          last_stop.code, last_stop.address,     ticks - ticks_left};
 }
 
 Address call_entry() { return address_of(quorate_leave_call); }

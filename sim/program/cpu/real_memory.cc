@@ -41,6 +41,7 @@ namespace {
 
 constexpr std::size_t kMostHelpers = 512;
 std::bitset<kMostHelpers> taken_orders;
+std::int64_t ticks_in_programs = 0;
 
 // From here on the heap holds nothing that a helper needs.
 const Address kOwnHeap = page_up(reinterpret_cast<Address>(::sbrk(0)));
@@ -107,6 +108,10 @@ void need(long result, const char* what) {
   if (result < 0)
     throw CannotRun(std::string("this machine refuses to ") + what +
                     " a program's memory: " + std::strerror(static_cast<int>(-result)));
+}
+
+std::int64_t RealMemory::us_in_programs() {
+  return ticks_in_programs * 1'000'000 / kTicksPerSecond;
 }
 
 bool RealMemory::has_helpers() { return taken_orders.any(); }
@@ -226,7 +231,13 @@ RealMemory RealMemory::fork(Window window, bool with_low_memory) const {
 }
 
 Stop RealMemory::run(Registers& registers, ClockReadings& clock, int ticks) const {
-  if (is_here()) return run_thread(registers, clock, ticks);
+  const Stop stop =
+      is_here() ? run_thread(registers, clock, ticks) : run_there(registers, clock, ticks);
+  ticks_in_programs += stop.ticks;
+  return stop;
+}
+
+Stop RealMemory::run_there(Registers& registers, ClockReadings& clock, int ticks) const {
   order_->kind = Order::Kind::run;
   order_->arguments[0] = ticks;
   order_->clock = clock;

@@ -30,6 +30,8 @@ class RealMemory {
 
   bool is_here() const { return helper_ == 0; }
   static bool has_helpers();
+  // The processor time that threads have taken here and in all helpers, by samples.
+  static std::int64_t us_in_programs();
   // A helper with a copy of this memory. Of this process's windows it gets only that one.
   RealMemory fork(Window window, bool with_low_memory) const;
   ProcessFiles files() const { return ProcessFiles(helper_); }
@@ -53,6 +55,7 @@ class RealMemory {
   [[noreturn]] static void serve(Order* order);
   static long fork_helper(Order* order, long flags);
   long ask(Order& order) const;
+  Stop run_there(Registers& registers, ClockReadings& clock, int ticks) const;
 
   static inline Order* orders_ = nullptr;  // of all helpers
   pid_t helper_ = 0;

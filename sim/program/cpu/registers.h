@@ -59,6 +59,7 @@ struct Stop {
   int signal = 0;            // these three: of a fault, as in siginfo_t
   int code = 0;
   Address address = 0;
+  int ticks = 0;  // of processor time, that have struck while it ran
 };
 
 inline constexpr int kSpinSeconds = 2;

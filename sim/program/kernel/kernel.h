@@ -124,6 +124,7 @@ class Kernel {
   Mechanics mechanics;
   bool syncs_names_with_files = false;
   std::uint64_t calls = 0;
+  std::uint64_t clock_readings = 0;                 // from the vDSO
   std::uint64_t slices = 0;                         // the times that a thread has run
   std::map<std::uint64_t, Address> counting_loops;  // by the slice that gets into each
   std::uint64_t counted_passes = 0;                 // of those
