@@ -75,7 +75,10 @@ class Swarms {
  private:
   // From `least` to `most` times the failover's milliseconds, divided by `per`.
   JsonObject range(std::int64_t least, std::int64_t most, std::int64_t per = 100) const {
-    return {{"min", system_.failover_ms * least / per}, {"max", system_.failover_ms * most / per}};
+    const auto part = [&](std::int64_t of) {
+      return std::max(std::min<std::int64_t>(of, 1), system_.failover_ms * of / per);
+    };
+    return {{"min", part(least)}, {"max", part(most)}};
   }
   static JsonObject counts(std::int64_t most) { return {{"min", 1}, {"max", most}}; }
   static JsonObject with(JsonObject object, const char* key, reading::JsonValue value) {
