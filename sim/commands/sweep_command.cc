@@ -97,8 +97,9 @@ sim::SweepPlan plan_of(const sim::NodeKind& kind, const SweepArguments& argument
   sim::SweepPlan plan{seeds.first, seeds.last};
   if (!arguments.lasts.empty()) plan.lasts_us = parse_duration_us(arguments.lasts);
   const bool has_swarms = std::any_of(scenarios.begin(), scenarios.end(), sim::is_swarm);
-  plan.favours_swarms =
-      plan.lasts_us || (arguments.seeds.empty() && has_swarms && !is_fitted(kind, arguments));
+  // The built-in scenarios of programs have no seed of their own that must come first.
+  const bool is_plain = is_fitted(kind, arguments) && arguments.scenarios.empty();
+  plan.favours_swarms = plan.lasts_us || (arguments.seeds.empty() && has_swarms && !is_plain);
   if (!arguments.shard.empty()) plan.shard = sim::parse_shard(arguments.shard, std::getenv);
   return plan;
 }

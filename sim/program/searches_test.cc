@@ -18,15 +18,35 @@ struct Compared {
 
 using Orders = std::vector<std::pair<Scenario, Branch>>;
 
-// Makes the orders that `orders_for` gives for seeds of all swarms of the lesson, as branches and
-// from their start.
-Compared compare(const std::function<Orders(const NodeKind&, const Scenario&)>& orders_for) {
-  Programs programs;
+void make_lesson(Programs& programs) {
   programs.compile("lesson", "examples/lesson.c", "-O1");
   programs.copy_example("lesson.json");
+  REQUIRE(programs.run("mv lesson.json system.json") == 0);
+}
+
+// A fork() does not copy shared memory by itself, and does copy what is in low memory for the
+// moment.
+void make_server_with_mapped_file(Programs& programs) {
+  programs.make_server(R"(
+    static long own;
+    const int file = open("count", O_RDWR | O_CREAT, 0644);
+    ftruncate(file, 8);
+    long* const shared = mmap(0, 8, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);)",
+                       R"(if (shared != MAP_FAILED) dprintf(1, "%ld %ld\n", ++*shared, ++own);
+                          if (strstr(in, "GET")) answer = "-BUSY\r\n")",
+                       R"(, "warm_up_ms": 1)");
+  programs.compile("node", "node.c", "-no-pie");
+}
+
+// Makes the orders that `orders_for` gives for seeds of all swarms of a system, as branches and
+// from their start.
+Compared compare(void (*make_system)(Programs&),
+                 const std::function<Orders(const NodeKind&, const Scenario&)>& orders_for) {
+  Programs programs;
+  make_system(programs);
   ProgramKind kind("quorate");
-  kind.load(read_system(reading::parse_json(programs.text_of("lesson.json"), "lesson.json"),
-                        "lesson.json", programs.path()),
+  kind.load(read_system(reading::parse_json(programs.text_of("system.json"), "system.json"),
+                        "system.json", programs.path()),
             {});
   const std::vector<NamedScenario> swarms = kind.scenarios();
   const auto job = [&](std::uint64_t nth) {
@@ -64,7 +84,10 @@ Compared compare(const std::function<Orders(const NodeKind&, const Scenario&)>& 
 }
 
 TEST_CASE("searches: a branch of `why` has the digest of the run from the start") {
-  const Compared compared = compare([](const NodeKind&, const Scenario& whole) {
+  auto* make_system = make_lesson;
+  SUBCASE("the lesson") {}
+  SUBCASE("fixed addresses and a mapped file") { make_system = make_server_with_mapped_file; }
+  const Compared compared = compare(make_system, [](const NodeKind&, const Scenario& whole) {
     Orders orders;
     for (const std::int64_t ms : {0, 60, 250, 30})
       for (std::uint64_t dice = 0; dice < 3; ++dice) {
@@ -75,12 +98,12 @@ TEST_CASE("searches: a branch of `why` has the digest of the run from the start"
       }
     return orders;
   });
-  CHECK(compared.copies > 200);
+  CHECK(compared.copies > 100);
   CHECK(compared.different == 0);
 }
 
 TEST_CASE("searches: a candidate of `shrink` has the digest of the run from the start") {
-  const Compared compared = compare([](const NodeKind& kind, const Scenario& whole) {
+  const Compared compared = compare(make_lesson, [](const NodeKind& kind, const Scenario& whole) {
     Orders orders;
     for (const auto* changes : {&kSimplifications, &kShortenings})
       for (const Simplification& change : *changes) {
