@@ -33,6 +33,7 @@ tests += {'sim/program': ['program', [
   'bench',
   'conformance',
   'examples',
+  'file_system',
   'programs',
   'runtimes',
   'searches',

@@ -1,0 +1,154 @@
+// What a power loss leaves of a FileSystem, over many draws.
+#include "sim/program/kernel/file_system.h"
+
+#include <doctest/doctest.h>
+#include <sys/stat.h>
+
+#include <set>
+#include <string>
+
+namespace {
+
+using namespace quorate;
+using namespace quorate::sim::program;
+using Outcomes = std::set<std::string>;
+
+constexpr InodeId kRoot = FileSystem::kRoot;
+constexpr std::uint64_t kSector = 512;
+
+struct TestDisk : FileSystem {
+  InodeId add(const std::string& name, std::uint32_t type = S_IFREG, InodeId directory = kRoot) {
+    const InodeId id = create(type, now);
+    link(directory, name, id, now);
+    return id;
+  }
+  // Each letter fills a sector.
+  void put(InodeId file, std::uint64_t sector, std::string_view letters) {
+    std::string bytes;
+    for (const char letter : letters) bytes.append(kSector, letter);
+    write(file, sector * kSector, bytes, now);
+  }
+  void fsync(InodeId id) { sync(id, mark(id, now), false); }
+
+  // "d/ d/f=ab.": each name, and a letter for each sector. A dot stands for zeros.
+  std::string listing(InodeId directory = kRoot, const std::string& above = "") const {
+    std::string text;
+    for (const auto& [name, id] : at(directory).entries) {
+      const std::string path = above + name;
+      text += ' ' + path + (S_ISDIR(at(id).mode) ? '/' + listing(id, path + '/') : "=");
+      char letter = 0;
+      for (std::uint64_t offset = 0; read(id, offset, {&letter, 1}) == 1; offset += kSector)
+        text += letter == 0 ? '.' : letter;
+    }
+    return above.empty() ? text.erase(0, 1) : text;
+  }
+  Outcomes outcomes(PowerLoss loss = {.survives_percent = 30}) const {
+    Outcomes all;
+    for (loss.noise = 0; loss.noise < 500; ++loss.noise) {
+      TestDisk copy = *this;
+      copy.lose_power(loss, now);
+      all.insert(copy.listing());
+    }
+    return all;
+  }
+
+  Time now;
+};
+
+}  // namespace
+
+TEST_CASE("file system: a file keeps what was synced, and a prefix of its later changes") {
+  TestDisk disk;
+  const InodeId file = disk.add("f");
+  disk.put(file, 0, "a");
+  disk.sync_all(disk.now);
+  disk.put(file, 1, "b");
+  disk.put(file, 0, "c");
+  disk.resize(file, 0, disk.now);
+  CHECK(disk.outcomes() == Outcomes{"f=a", "f=ab", "f=cb", "f="});
+  CHECK(disk.outcomes({.survives_percent = 0}) == Outcomes{"f=a"});
+  CHECK(disk.outcomes({.survives_percent = 100}) == Outcomes{"f="});
+}
+
+TEST_CASE("file system: a write ends at a page, or at any sector if it is torn") {
+  TestDisk disk;
+  const InodeId file = disk.add("f");
+  disk.put(file, 0, "......");
+  disk.sync_all(disk.now);
+  disk.put(file, 6, "abcd");
+  CHECK(disk.outcomes() == Outcomes{"f=......", "f=......ab", "f=......abcd"});
+  CHECK(disk.outcomes({.survives_percent = 30, .is_torn = true}) ==
+        Outcomes{"f=......", "f=......a", "f=......ab", "f=......abc", "f=......abcd"});
+}
+
+TEST_CASE("file system: unordered blocks are lost one by one, and apart from the size") {
+  const PowerLoss unordered{.survives_percent = 50, .unordered_bytes = kSector};
+  TestDisk disk;
+  const InodeId file = disk.add("f");
+  disk.put(file, 0, "a");
+  disk.sync_all(disk.now);
+  disk.put(file, 0, "bc");
+  CHECK(disk.outcomes(unordered) == Outcomes{"f=a", "f=b", "f=a.", "f=b.", "f=ac", "f=bc"});
+  disk.sync_all(disk.now);
+  disk.resize(file, 0, disk.now);
+  disk.put(file, 0, "d");
+  CHECK(disk.outcomes(unordered) == Outcomes{"f=bc", "f=", "f=.", "f=d"});
+}
+
+TEST_CASE("file system: a sync covers what was written before it began") {
+  TestDisk disk;
+  const InodeId file = disk.add("f");
+  disk.fsync(kRoot);
+  disk.put(file, 0, "a");
+  const FileSystem::Mark begun = disk.mark(file, disk.now);
+  disk.put(file, 1, "b");
+  disk.sync(file, begun, false);
+  CHECK(disk.outcomes() == Outcomes{"f=a", "f=ab"});
+}
+
+TEST_CASE("file system: a failed sync leaves zeros, which readers see only after a power loss") {
+  TestDisk disk;
+  const InodeId file = disk.add("f");
+  disk.fsync(kRoot);
+  disk.put(file, 0, "a");
+  disk.fail_sync(file, disk.mark(file, disk.now));
+  disk.put(file, 1, "b");
+  disk.fsync(file);
+  CHECK(disk.listing() == "f=ab");
+  CHECK(disk.outcomes() == Outcomes{"f=.b"});
+}
+
+TEST_CASE("file system: changes are written back after 35 seconds") {
+  TestDisk disk;
+  const InodeId file = disk.add("f");
+  disk.put(file, 0, "a");
+  disk.now = Time(FileSystem::kWriteBack.us() - 1);
+  CHECK(disk.outcomes() == Outcomes{"", "f=", "f=a"});
+  disk.put(file, 1, "b");
+  disk.now = disk.now + microseconds(1);
+  CHECK(disk.outcomes() == Outcomes{"f=a", "f=ab"});
+}
+
+TEST_CASE("file system: on the strict disk a name needs a sync of its own directory") {
+  TestDisk disk;
+  const InodeId directory = disk.add("d", S_IFDIR), file = disk.add("f", S_IFREG, directory);
+  disk.put(file, 0, "a");
+  disk.fsync(file);
+  CHECK(disk.outcomes() == Outcomes{"", "d/", "d/ d/f=a"});
+  disk.fsync(directory);
+  CHECK(disk.outcomes() == Outcomes{"", "d/ d/f=a"});
+  disk.fsync(kRoot);
+  CHECK(disk.outcomes() == Outcomes{"d/ d/f=a"});
+}
+
+TEST_CASE("file system: a rename is atomic, also between two directories") {
+  TestDisk disk;
+  const InodeId directory = disk.add("d", S_IFDIR);
+  disk.put(disk.add("f", S_IFREG, directory), 0, "a");
+  disk.put(disk.add("g"), 0, "b");
+  disk.sync_all(disk.now);
+  disk.rename(kRoot, "g", directory, "f", disk.now);
+  CHECK(disk.outcomes() == Outcomes{"d/ d/f=a g=b", "d/ d/f=b"});
+  disk.fsync(directory);
+  CHECK(disk.outcomes() == Outcomes{"d/ d/f=b"});
+}
