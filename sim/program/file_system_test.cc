@@ -6,6 +6,7 @@
 
 #include <set>
 #include <string>
+#include <tuple>
 
 namespace {
 
@@ -17,6 +18,8 @@ constexpr InodeId kRoot = FileSystem::kRoot;
 constexpr std::uint64_t kSector = 512;
 
 struct TestDisk : FileSystem {
+  explicit TestDisk(bool strictly = false) { is_strict = strictly; }
+
   InodeId add(const std::string& name, std::uint32_t type = S_IFREG, InodeId directory = kRoot) {
     const InodeId id = create(type, now);
     link(directory, name, id, now);
@@ -28,7 +31,7 @@ struct TestDisk : FileSystem {
     for (const char letter : letters) bytes.append(kSector, letter);
     write(file, sector * kSector, bytes, now);
   }
-  void fsync(InodeId id) { sync(id, mark(id, now), false); }
+  void fsync(InodeId id, Scope scope = {}) { sync(mark(id, scope, now)); }
 
   // "d/ d/f=ab.": each name, and a letter for each sector. A dot stands for zeros.
   std::string listing(InodeId directory = kRoot, const std::string& above = "") const {
@@ -100,9 +103,9 @@ TEST_CASE("file system: a sync covers what was written before it began") {
   const InodeId file = disk.add("f");
   disk.fsync(kRoot);
   disk.put(file, 0, "a");
-  const FileSystem::Mark begun = disk.mark(file, disk.now);
+  const FileSystem::Mark begun = disk.mark(file, {}, disk.now);
   disk.put(file, 1, "b");
-  disk.sync(file, begun, false);
+  disk.sync(begun);
   CHECK(disk.outcomes() == Outcomes{"f=a", "f=ab"});
 }
 
@@ -111,7 +114,7 @@ TEST_CASE("file system: a failed sync leaves zeros, which readers see only after
   const InodeId file = disk.add("f");
   disk.fsync(kRoot);
   disk.put(file, 0, "a");
-  disk.fail_sync(file, disk.mark(file, disk.now));
+  disk.fail_sync(disk.mark(file, {}, disk.now));
   disk.put(file, 1, "b");
   disk.fsync(file);
   CHECK(disk.listing() == "f=ab");
@@ -130,7 +133,7 @@ TEST_CASE("file system: changes are written back after 35 seconds") {
 }
 
 TEST_CASE("file system: on the strict disk a name needs a sync of its own directory") {
-  TestDisk disk;
+  TestDisk disk(true);
   const InodeId directory = disk.add("d", S_IFDIR), file = disk.add("f", S_IFREG, directory);
   disk.put(file, 0, "a");
   disk.fsync(file);
@@ -142,7 +145,7 @@ TEST_CASE("file system: on the strict disk a name needs a sync of its own direct
 }
 
 TEST_CASE("file system: a rename is atomic, also between two directories") {
-  TestDisk disk;
+  TestDisk disk(true);
   const InodeId directory = disk.add("d", S_IFDIR);
   disk.put(disk.add("f", S_IFREG, directory), 0, "a");
   disk.put(disk.add("g"), 0, "b");
@@ -151,4 +154,52 @@ TEST_CASE("file system: a rename is atomic, also between two directories") {
   CHECK(disk.outcomes() == Outcomes{"d/ d/f=a g=b", "d/ d/f=b"});
   disk.fsync(directory);
   CHECK(disk.outcomes() == Outcomes{"d/ d/f=b"});
+}
+
+TEST_CASE("file system: on ext4 a file's sync keeps its name, and all names that came before") {
+  TestDisk disk;
+  disk.add("e");
+  const InodeId file = disk.add("f", S_IFREG, disk.add("d", S_IFDIR));
+  disk.add("g");
+  CHECK(disk.outcomes() == Outcomes{"", "e=", "d/ e=", "d/ d/f= e=", "d/ d/f= e= g="});
+  disk.fsync(file);
+  CHECK(disk.outcomes() == Outcomes{"d/ d/f= e=", "d/ d/f= e= g="});
+}
+
+TEST_CASE("file system: on ext4 fdatasync commits other names only if it needs the journal") {
+  for (const auto& [is_data_only, sector, commits] :
+       {std::tuple{true, 0U, false}, {true, 1U, true}, {false, 0U, true}}) {
+    TestDisk disk;
+    const InodeId file = disk.add("f");
+    disk.put(file, 0, "a");
+    disk.sync_all(disk.now);
+    disk.add("g");
+    disk.put(file, sector, "b");
+    disk.fsync(file, {is_data_only});
+    CHECK(disk.outcomes().size() == (commits ? 1 : 2));
+  }
+}
+
+TEST_CASE("file system: on ext4 a file that replaces another has its bytes") {
+  for (const bool is_strict : {false, true}) {
+    TestDisk disk(is_strict);
+    disk.put(disk.add("f"), 0, "a");
+    disk.sync_all(disk.now);
+    disk.put(disk.add("new"), 0, "b");
+    disk.rename(kRoot, "new", kRoot, "f", disk.now);
+    CHECK(disk.outcomes().contains("f=") == is_strict);
+    CHECK(disk.outcomes().contains("f=a"));
+  }
+}
+
+TEST_CASE("file system: on ext4 a truncation is in order with the names") {
+  TestDisk disk;
+  const InodeId log = disk.add("log");
+  disk.put(log, 0, "a");
+  disk.sync_all(disk.now);
+  disk.add("before");
+  disk.resize(log, 0, disk.now);
+  disk.add("then");
+  CHECK(disk.outcomes() ==
+        Outcomes{"log=a", "before= log=a", "before= log=", "before= log= then="});
 }

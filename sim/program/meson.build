@@ -32,6 +32,7 @@ program_dep = declare_dependency(dependencies: harness_dep, link_with: [
 tests += {'sim/program': ['program', [
   'bench',
   'conformance',
+  'disks',
   'examples',
   'file_system',
   'programs',

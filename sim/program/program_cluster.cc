@@ -228,6 +228,9 @@ void ProgramCluster::add_coverage(Coverage& to) const {
     to.not_looked_at.emplace_back("a change of leader: none was seen; is failover_ms long enough?");
   if (!system.survives_minority && system.nodes.size() > 2)
     to.not_looked_at.emplace_back("nodes that are gone for good: the system makes no such promise");
+  if (!system.has_strict_disk(run().scenario->disk.is_strict))
+    to.not_looked_at.emplace_back(
+        R"(a disk that is stricter than ext4: "fsync_keeps_name": false)");
   for (const std::string& call : around_->hearsay.missing)
     to.reached[std::string(reports::kMissingCall) + call] = 1;
   if (!checker().verdict().sound()) to.build_ids = around_->testbed.build_ids(around_->kernel());

@@ -102,6 +102,21 @@ std::unique_ptr<Cluster> ProgramKind::make_cluster() const {
   });
 }
 
+std::string ProgramKind::remark_on(const Scenario& scenario, std::uint64_t seed) const {
+  if (!system_.has_strict_disk(scenario.disk.is_strict)) return {};
+  ProgramKind on_ext4(program());
+  on_ext4.load(system_, options_);
+  on_ext4.system_.fsync_keeps_name = true;
+  on_ext4.options_.files_to.clear();
+  try {
+    return run_one(on_ext4, scenario, seed, {.checks_repeats = false}).violated
+               ? "; the same run fails on ext4, too"
+               : "; this needs the strict disk: the same run passes on ext4";
+  } catch (const CannotRun&) {
+    return "; the same run has no verdict on ext4";
+  }
+}
+
 std::vector<NamedScenario> ProgramKind::scenarios() const {
   std::vector<NamedScenario> all;
   for (const auto& [name, text] : scenarios_) all.push_back({name, text});

@@ -38,6 +38,7 @@ class ProgramKind final : public NodeKind {
   std::unique_ptr<Cluster> make_cluster() const override;
   bool shares_process() const override { return false; }
   bool any_majority_suffices() const override { return system_.survives_minority; }
+  std::string remark_on(const Scenario& scenario, std::uint64_t seed) const override;
   const ScenarioFormat& format() const override { return *format_; }
   std::vector<NamedScenario> scenarios() const override;
   std::vector<ScenarioChange> simplifications() const override { return {}; }

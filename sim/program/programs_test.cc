@@ -105,7 +105,7 @@ TEST_CASE("programs: each thread keeps its vector and x87 registers over a call"
   }
 }
 
-TEST_CASE("programs: a power loss keeps a file only if it and its directory were synced") {
+TEST_CASE("programs: a power loss keeps a new name only if file and directory were synced") {
   Programs programs;
   programs.compile_main(R"(
     char text[9] = "";

@@ -19,6 +19,7 @@ RunSurroundings::RunSurroundings(Testbed& bed, const RunContext& run, bool shows
   kernel_.attach(*this);
   kernel_.choice = world_.choice();
   for (auto& [node, machine] : kernel_.machines) {
+    machine.disk.is_strict = bed.system.has_strict_disk(run.scenario->disk.is_strict);
     machine.drifts_from = origin_;
     machine.drift = SimClock(0, world_.choice().in(world_.settings().clock.drift_ppm,
                                                    Purpose::clock_drift, node - 1, 0));

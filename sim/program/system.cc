@@ -119,7 +119,8 @@ class SystemReader {
     flag("restarts", system_.restarts);
     flag("cas", system_.has_cas);
     flag("corrupts", system_.corrupts);
-    flag("fsync_keeps_name", system_.fsync_keeps_name);
+    if (given("fsync_keeps_name") != nullptr)
+      flag("fsync_keeps_name", system_.fsync_keeps_name.emplace());
     number("max_clients", system_.max_clients, 1, 64);
     number("failover_ms", system_.failover_ms, 10, 60'000);
     number("warm_up_ms", system_.warm_up_ms, 0, kLongestSystemMs);

@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -36,7 +37,7 @@ struct System {
   bool restarts = false;
   bool has_cas = false;
   bool corrupts = false;
-  bool fsync_keeps_name = false;
+  std::optional<bool> fsync_keeps_name;
   std::int64_t max_clients = 4;
   std::int64_t failover_ms = 300;
   std::int64_t warm_up_ms = 0;
@@ -45,6 +46,9 @@ struct System {
   bool survives_minority = false;
   bool serves_without_minority = false;
   std::int64_t answers_within_ms = 0;  // 0: no promise
+
+  // `by_default`: what the scenario asks for.
+  bool has_strict_disk(bool by_default) const { return !fsync_keeps_name.value_or(!by_default); }
 };
 
 // `name` begins each message, and "./x" is looked for in `folder`. Throws ScenarioError.

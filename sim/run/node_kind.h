@@ -73,6 +73,10 @@ class NodeKind {
   WarmWorkers& warm_workers() const;
   // Before a sweep or an exploration. Throws BadInput or CannotRun if those would be in vain.
   virtual void try_out() const {}
+  // Ends the sentence of a violation that is reported in full: what further runs tell about it.
+  virtual std::string remark_on(const Scenario& /*scenario*/, std::uint64_t /*seed*/) const {
+    return {};
+  }
   // "3 nodes"
   virtual std::string describe(const Scenario& scenario, std::uint32_t nodes) const;
 

@@ -32,6 +32,7 @@ void add_violations(const NodeKind& kind, const Scenario& scenario, const RunRes
     first.stack = crash_stack(kind, scenario, result.seed);
   else if (first.check == AlwaysAlive::kAbout.name)
     first.stack = stack_lines(recorded.coverage.crash_stack);
+  first.sentence += kind.remark_on(scenario, result.seed);
   result.violations.push_back(std::move(first));
   for (const Violated& further : run.further_violations)
     result.violations.push_back(violation_of(kind, further));

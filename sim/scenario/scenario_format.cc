@@ -21,6 +21,7 @@ std::string ScenarioFormat::refusal(Features missing) const {
       {kFullClients, "clients of these nodes send only plain requests: SET, GET, DEL or CAS"},
       {kCommonClients, "clients of these nodes send one drawn request at a time"},
       {kActions, "these nodes have no actions"},
+      {kNamedFiles, "these nodes have no files with names"},
       {kRawSockets | kOneFile | kCalledCode | kWallClock | kWatchedDisks,
        "this is not simulated for these nodes"},
       {kLooseMessages, "these nodes speak TCP, which keeps the order of messages"},

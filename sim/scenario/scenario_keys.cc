@@ -60,6 +60,10 @@ Fields<DiskSpec> disk_keys() {
       field("page_sectors", &DiskSpec::page_sectors, whole(0, 128),
             "the size of a page in sectors of 512 bytes: after a power loss each unsynced page is "
             "there or reads as zeros, in any order; 0: bytes reach the disk in order"),
+      field("strict", &DiskSpec::is_strict, of_kind(ShapeKind::flag),
+            {"whether a file's fsync leaves its name unsynced, unless the system file has the key "
+             "fsync_keeps_name",
+             kNamedFiles}),
   }};
 }
 

@@ -20,6 +20,9 @@ struct FailureFile {
   bool is_rare = false;                     // see nearby.h
   std::string shrunk;                       // the text of a scenario; may be empty
   std::vector<std::string> build_ids = {};  // of programs, when it was found
+
+  // Before 0.3.0 that disk was the default for programs.
+  bool had_strict_disk() const { return version == "0.2.0" && !build_ids.empty(); }
   friend bool operator==(const FailureFile&, const FailureFile&) = default;
 };
 

@@ -24,6 +24,8 @@ KnownFailure known_from(const NodeKind& kind, const std::string& path, const Fai
   } catch (const ScenarioError&) {
     known.original.reset();  // renamed or removed since then
   }
+  for (std::optional<Scenario>* const run : {&known.shrunk, &known.original})
+    if (*run && file.had_strict_disk()) (*run)->disk.is_strict = true;
   return known;
 }
 

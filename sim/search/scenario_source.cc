@@ -59,13 +59,17 @@ Scenario scenario_called(const NodeKind& kind, const std::string& word, int dept
   if (fs::status(word, none).type() == fs::file_type::not_found) complain_of_unknown(kind, word);
   const std::optional<FailureFile> kept = read_if_failure_file(word);
   if (!kept) return read_scenario(kind.format(), reading::bytes_of_json_file(word), word);
-  if (!kept->shrunk.empty()) return read_scenario(kind.format(), kept->shrunk, word);
+  const auto on_its_disk = [&](Scenario scenario) {
+    scenario.disk.is_strict = scenario.disk.is_strict || kept->had_strict_disk();
+    return scenario;
+  };
+  if (!kept->shrunk.empty()) return on_its_disk(read_scenario(kind.format(), kept->shrunk, word));
   constexpr int kDeepest = 4;
   if (depth == kDeepest) throw ScenarioError(word + ": kept failures name each other in a circle");
   try {
     Scenario original = with_seed(scenario_called(kind, kept->scenario, depth + 1), kept->seed);
     original.file = word;
-    return original;
+    return on_its_disk(original);
   } catch (const ScenarioError& error) {
     if (depth > 0) throw;
     throw ScenarioError(word + ": this failure is not shrunk, so it needs its scenario: " +

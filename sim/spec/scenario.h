@@ -67,6 +67,7 @@ struct NetworkSpec {
 struct DiskSpec {
   Delay sync{{50, 300}, Distribution::uniform};
   std::int64_t page_sectors = 0;
+  bool is_strict = false;
   friend bool operator==(const DiskSpec&, const DiskSpec&) = default;
 };
 

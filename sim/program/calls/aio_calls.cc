@@ -83,10 +83,8 @@ AioContext::Request start_request(Call& call, Address at) {
   request.event = {block.aio_data, at, static_cast<std::uint64_t>(result), 0};
   const bool is_durable =
       (flags & O_DSYNC) != 0 || (block.aio_rw_flags & (RWF_DSYNC | RWF_SYNC)) != 0;
-  if (file.inode != 0 && result >= 0 && (syncs || (writes && is_durable))) {
-    request.synced = file.inode;
-    request.mark = call.disk.mark(file.inode, call.now());
-  }
+  if (file.inode != 0 && result >= 0 && (syncs || (writes && is_durable)))
+    request.mark = call.disk.mark(file.inode, {}, call.now());
   request.ends_at = call.now() + call.kernel.surroundings().sync_time(call.machine.party);
   call.machine.next_timer_at = std::min(call.machine.next_timer_at, request.ends_at);
   return request;
@@ -128,7 +126,7 @@ Time finish_due_aio(Kernel& kernel, Machine& machine, Process& process) {
     for (AioContext::Request& request : context.requests) {
       if (request.ends_at > kernel.now()) next = std::min(next, request.ends_at);
       if (request.ends_at > kernel.now() || std::exchange(request.has_ended, true)) continue;
-      if (request.synced != 0 && !finish_sync(kernel, machine, request.synced, request.mark))
+      if (request.mark.file != 0 && !finish_sync(kernel, machine, request.mark))
         request.event[2] = static_cast<std::uint64_t>(-EIO);
       if (const auto file = machine.files.find(request.counter); file != machine.files.end()) {
         ++file->second.as<EventCounter>()->count;

@@ -47,29 +47,29 @@ void resize_on_disk(Call& call, InodeId file, std::uint64_t size) {
   call.did(Moment::append);
 }
 
-long sync_to_disk(Call& call, InodeId file, long result) {
+long sync_to_disk(Call& call, InodeId file, FileSystem::Scope scope, long result) {
   Wait& wait = call.thread.wait;
   Time done = wait.deadline;
   if (!wait.has_begun) {
-    wait.mark = call.disk.mark(file, call.now());
+    wait.mark = call.disk.mark(file, scope, call.now());
     done = call.now() + call.kernel.surroundings().sync_time(call.machine.party);
   }
   if (call.wait(Until::deadline, done) == kWaits) return kWaits;
-  return finish_sync(call.kernel, call.machine, file, wait.mark) ? result : -EIO;
+  return finish_sync(call.kernel, call.machine, wait.mark) ? result : -EIO;
 }
 
-bool finish_sync(Kernel& kernel, Machine& machine, InodeId file, FileSystem::Mark mark) {
+bool finish_sync(Kernel& kernel, Machine& machine, const FileSystem::Mark& mark) {
   Surroundings& around = kernel.surroundings();
   const bool fails = around.fails_sync(machine.party);
   if (around.is_traced)
     around.note(machine.party,
-                (fails ? "fails to sync " : "has synced ") + machine.disk.path_of(file),
+                (fails ? "fails to sync " : "has synced ") + machine.disk.path_of(mark.file),
                 fails ? Topic::other : Topic::sync);
   if (fails) {
-    machine.disk.fail_sync(file, mark);
+    machine.disk.fail_sync(mark);
     return false;
   }
-  machine.disk.sync(file, mark, kernel.syncs_names_with_files);
+  machine.disk.sync(mark);
   around.did(machine.party, Moment::sync);
   return true;
 }

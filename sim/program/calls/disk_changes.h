@@ -11,9 +11,9 @@ InodeId create_on_disk(Call& call, const Found& found, std::uint32_t mode);
 void write_to_disk(Call& call, InodeId file, std::uint64_t offset, std::string_view bytes);
 void resize_on_disk(Call& call, InodeId file, std::uint64_t size);
 // Takes the disk's time, and then returns `result` or -EIO.
-long sync_to_disk(Call& call, InodeId file, long result = 0);
+long sync_to_disk(Call& call, InodeId file, FileSystem::Scope scope, long result = 0);
 // The end of any sync. False: it has failed.
-bool finish_sync(Kernel& kernel, Machine& machine, InodeId file, FileSystem::Mark mark);
+bool finish_sync(Kernel& kernel, Machine& machine, const FileSystem::Mark& mark);
 
 // Fails unless a name can be made or removed there.
 void require_changeable(const Call& call, const Found& found);

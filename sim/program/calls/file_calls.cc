@@ -308,11 +308,12 @@ long sys_getdents64(Call& call, int descriptor, Address to, unsigned size) {
 
 // ---- syncs
 
+template <bool kIsDataOnly>
 long sys_fsync(Call& call, int descriptor) {
   require((call.file(descriptor).flags & O_PATH) == 0, EBADF);
   const FileRef file = call.file_as<DiskFile>(descriptor, EINVAL).file;
   require(!S_ISCHR(mode_of(call.disk, file)), EINVAL);
-  return file.inode == 0 ? 0 : sync_to_disk(call, file.inode);
+  return file.inode == 0 ? 0 : sync_to_disk(call, file.inode, {kIsDataOnly});
 }
 
 long sys_sync(Call& call) {
@@ -353,8 +354,8 @@ CallRows file_calls() {
           row<sys_ftruncate>(SYS_ftruncate),
           row<sys_fallocate>(SYS_fallocate),
           row<sys_getdents64>(SYS_getdents64),
-          row<sys_fsync>(SYS_fsync),
-          row<sys_fsync>(SYS_fdatasync),
+          row<sys_fsync<false>>(SYS_fsync),
+          row<sys_fsync<true>>(SYS_fdatasync),
           row<sys_sync>(SYS_sync),
           row<sys_syncfs>(SYS_syncfs),
           row<sys_sync_file_range>(SYS_sync_file_range),

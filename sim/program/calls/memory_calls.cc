@@ -155,7 +155,7 @@ long sys_msync(Call& call, Address at, std::uint64_t length, int flags) {
           EINVAL);
   if (mapped_range(call, at, length) == 0 || (flags & MS_SYNC) == 0) return 0;
   const auto file = static_cast<InodeId>(call.space().region_at(at)->second.shared);
-  return file == 0 || call.disk.at(file).links == 0 ? 0 : sync_to_disk(call, file);
+  return file == 0 || call.disk.at(file).links == 0 ? 0 : sync_to_disk(call, file, {});
 }
 
 long sys_mincore(Call& call, Address at, std::uint64_t length, Address to) {

@@ -119,7 +119,7 @@ long write_file(Call& call, OpenFile& file, const Buffers& from, Offset offset, 
     write_to_disk(call, inode, at, from.gather(0, from.size()));
     if (!offset) on_disk.position = at + size;
   }
-  return syncs || (file.flags & O_DSYNC) != 0 ? sync_to_disk(call, inode, size) : size;
+  return syncs || (file.flags & O_DSYNC) != 0 ? sync_to_disk(call, inode, {}, size) : size;
 }
 
 long write_pipe(Call& call, const OpenFile& file, Pipe& pipe, const Buffers& from) {

@@ -108,26 +108,28 @@ void FileSystem::unlink(InodeId directory, const std::string& name, Time now) {
 
 void FileSystem::rename(InodeId from, const std::string& old_name, InodeId to,
                         const std::string& new_name, Time now) {
-  change_name({0, now, at(from).entries.at(old_name), from, to, old_name, new_name});
+  // ext4 writes a file out before a rename that replaces another: its option auto_da_alloc.
+  const bool takes_data = !is_strict && at(to).entries.contains(new_name);
+  change_name({0, now, at(from).entries.at(old_name), from, to, old_name, new_name, takes_data});
 }
 
-void FileSystem::change_name(Rename rename) {
-  if (rename.from != 0) {
-    edit(rename.from).entries.erase(rename.old_name);
-    edit(rename.from).modified_at = rename.at;
-    --edit(rename.id).links;
+void FileSystem::change_name(Record record) {
+  Inode& inode = edit(record.id);
+  if (record.from != 0) {
+    edit(record.from).entries.erase(record.old_name);
+    edit(record.from).modified_at = record.at;
+    --inode.links;
   }
-  if (rename.to != 0) {
-    const InodeId replaced = std::exchange(edit(rename.to).entries[rename.new_name], rename.id);
+  if (record.to != 0) {
+    const InodeId replaced = std::exchange(edit(record.to).entries[record.new_name], record.id);
     if (replaced != 0) --edit(replaced).links;
-    edit(rename.to).modified_at = rename.at;
-    Inode& inode = edit(rename.id);
+    edit(record.to).modified_at = record.at;
     ++inode.links;
-    inode.parent = rename.to;
-    inode.name = rename.new_name;
+    inode.parent = record.to;
+    inode.name = record.new_name;
   }
-  rename.number = ++renames_made_;
-  renames_.push_back(std::move(rename));
+  inode.named_by = record.number = ++changes_made_;
+  journal_.push_back(std::move(record));
 }
 
 // ---- bytes
@@ -147,13 +149,17 @@ void FileSystem::write(InodeId id, std::uint64_t offset, std::string_view bytes,
 
 void FileSystem::resize(InodeId id, std::uint64_t size, Time now) {
   if (at(id).mirror) at(id).mirror->resize(size);
+  const bool is_truncation = size < at(id).data.size();
   change_data(id, {now, true, size, {}});
+  if (is_truncation && !is_strict) journal_.push_back({changes_made_, now, id, 0, 0, {}, {}, true});
 }
 
 void FileSystem::change_data(InodeId id, Inode::Change change) {
   if ((written_ += change.bytes.size()) > kMostWritten)
     throw CannotRun("a node writes more than 1 GiB in one run, which is the simulator's limit");
   Inode& file = edit(id);
+  change.number = ++changes_made_;
+  change.is_journaled = change.is_resize || change.offset + change.bytes.size() > file.data.size();
   apply(change, file.data);
   file.modified_at = change.at;
   file.unsynced.push_back(std::move(change));
@@ -189,82 +195,135 @@ void FileSystem::collect_mapped_writes(InodeId id, Time now) {
 
 // ---- syncs
 
-FileSystem::Mark FileSystem::mark(InodeId id, Time now) {
+// ext4 commits its journal as far as the file is in it. Any write changes the file's time, but
+// fdatasync() does not wait for that.
+FileSystem::Mark FileSystem::mark(InodeId id, Scope scope, Time now) {
   collect_mapped_writes(id, now);
-  return {at(id).settled + at(id).unsynced.size(), renames_made_};
+  const Inode& file = at(id);
+  const auto commits = [&](const auto& change) {
+    return change.is_journaled || !scope.is_data_only;
+  };
+  const bool commits_all = S_ISDIR(file.mode) || std::ranges::any_of(file.unsynced, commits);
+  return {id, changes_made_, commits_all ? changes_made_ : file.named_by};
 }
 
-void FileSystem::settle(Inode& file, std::uint64_t changes) {
-  if (changes <= file.settled) return;
-  const auto end = file.unsynced.begin() + (changes - std::exchange(file.settled, changes));
-  std::for_each(file.unsynced.begin(), end, [&](auto& one) { apply(one, file.durable_data); });
-  file.unsynced.erase(file.unsynced.begin(), end);
+void FileSystem::settle(const Mark& up_to) {
+  if (at(up_to.file).unsynced.empty()) return;
+  Inode& file = edit(up_to.file);
+  auto one = file.unsynced.begin();
+  for (; one != file.unsynced.end() && one->number <= up_to.changes; ++one)
+    apply(*one, file.durable_data);
+  file.unsynced.erase(file.unsynced.begin(), one);
 }
 
-void FileSystem::settle(const Rename& rename) {
-  if (rename.from != 0) edit(rename.from).durable_entries.erase(rename.old_name);
-  if (rename.to != 0) edit(rename.to).durable_entries[rename.new_name] = rename.id;
+void FileSystem::settle(const Record& record) {
+  if (record.from != 0) edit(record.from).durable_entries.erase(record.old_name);
+  if (record.to != 0) edit(record.to).durable_entries[record.new_name] = record.id;
+  if (record.takes_data) settle(Mark{record.id, record.number});
+}
+
+void FileSystem::commit(std::uint64_t up_to) {
+  auto one = journal_.begin();
+  for (; one != journal_.end() && one->number <= up_to; ++one) settle(*one);
+  journal_.erase(journal_.begin(), one);
 }
 
 // A rename between two directories is atomic, so it takes along what came before it in the other.
 void FileSystem::sync_directory(InodeId id, std::uint64_t up_to) {
   std::set<InodeId> synced{id};
   std::set<std::uint64_t> numbers;
-  for (auto one = renames_.rbegin(); one != renames_.rend(); ++one) {
+  for (auto one = journal_.rbegin(); one != journal_.rend(); ++one) {
     if (one->number > up_to || !(synced.contains(one->from) || synced.contains(one->to))) continue;
     numbers.insert(one->number);
     if (one->from != 0 && one->to != 0) synced.insert({one->from, one->to});
   }
-  for (const Rename& rename : renames_)
-    if (numbers.contains(rename.number)) settle(rename);
-  std::erase_if(renames_, [&](const Rename& rename) { return numbers.contains(rename.number); });
+  for (const Record& record : journal_)
+    if (numbers.contains(record.number)) settle(record);
+  std::erase_if(journal_, [&](const Record& record) { return numbers.contains(record.number); });
 }
 
-void FileSystem::sync(InodeId id, Mark up_to, bool with_name) {
-  if (S_ISDIR(at(id).mode))
-    sync_directory(id, up_to.renames);
-  else
-    settle(edit(id), up_to.changes);
-  for (; with_name && id > kRoot && at(id).links > 0; id = at(id).parent)
-    sync_directory(at(id).parent, up_to.renames);
+void FileSystem::sync(const Mark& up_to) {
+  settle(up_to);
+  if (!is_strict)
+    commit(up_to.journal);
+  else if (S_ISDIR(at(up_to.file).mode))
+    sync_directory(up_to.file, up_to.journal);
 }
 
 // The size is in the file system's journal, which has not failed.
-void FileSystem::fail_sync(InodeId id, Mark up_to) {
-  Inode& file = edit(id);
+void FileSystem::fail_sync(const Mark& up_to) {
+  Inode& file = edit(up_to.file);
   std::uint64_t size = file.durable_data.size();
-  for (std::uint64_t i = 0; file.settled + i < up_to.changes; ++i) {
-    Inode::Change& change = file.unsynced[i];
+  for (Inode::Change& change : file.unsynced) {
+    if (change.number > up_to.changes) break;
     size = change.is_resize ? change.offset : std::max(size, change.offset + change.bytes.size());
-    change = {change.at, true, size, {}};
+    change = {change.at, true, size, {}, change.number};
   }
-  settle(file, up_to.changes);
+  settle(up_to);
 }
 
 void FileSystem::sync_all(Time now) {
-  for (const Rename& rename : renames_) settle(rename);
-  renames_.clear();
-  for (InodeId id = kRoot; id < inodes_.size(); ++id)
-    if (const Mark all = mark(id, now); all.changes > at(id).settled) settle(edit(id), all.changes);
+  commit(changes_made_);
+  for (InodeId id = kRoot; id < inodes_.size(); ++id) settle(mark(id, {}, now));
 }
 
 // ---- power loss
 
 std::vector<std::string> FileSystem::lose_power(const PowerLoss& loss, Time now) {
+  std::uint64_t written_back = 0;
+  for (const Record& record : journal_)
+    if (record.at + kWriteBack <= now) written_back = record.number;
+  commit(written_back);
+  if (is_strict)
+    keep_names_by_directory(loss);
+  else if (const std::size_t kept = survivors(loss, 0, journal_.size()); kept > 0)
+    commit(journal_[kept - 1].number);
   std::vector<std::string> lost;
   for (InodeId id = kRoot; id < inodes_.size(); ++id) lose_data(id, loss, now, lost);
-  lose_names(loss, now, lost);
-  for (InodeId id = kRoot + 1; id < inodes_.size(); ++id) edit(id).links = 0;
+  for (const Record& record : std::exchange(journal_, {})) {
+    if (record.from == 0 && record.to == 0) continue;
+    const std::string from = path_of(record.from) + '/' + record.old_name;
+    const std::string to = path_of(record.to) + '/' + record.new_name;
+    lost.push_back((record.from == 0 ? "the name " + to
+                    : record.to == 0 ? "the removal of " + from
+                                     : "the rename of " + from + " to " + to) +
+                   ", as its directory was not synced");
+  }
+  for (InodeId id = kRoot + 1; id < inodes_.size(); ++id)
+    if (at(id).links > 0) edit(id).links = 0;
   reopen(kRoot);
   return lost;
 }
 
+// Each directory keeps its changes up to a point of its own. Those that are lost stay in the list.
+void FileSystem::keep_names_by_directory(const PowerLoss& loss) {
+  std::map<InodeId, std::size_t> left;
+  for (const Record& record : journal_)
+    for (const InodeId directory : std::set{record.from, record.to}) ++left[directory];
+  for (auto& [directory, count] : left) count = survivors(loss, directory, count);
+  for (Record& record : std::exchange(journal_, {})) {
+    std::set directories{record.from, record.to};
+    directories.erase(0);
+    const bool survives =
+        std::ranges::all_of(directories, [&](InodeId one) { return left[one] > 0; });
+    for (const InodeId one : directories) left[one] = survives ? left[one] - 1 : 0;
+    survives ? settle(record) : journal_.push_back(std::move(record));
+  }
+}
+
 void FileSystem::lose_data(InodeId id, const PowerLoss& loss, Time now,
                            std::vector<std::string>& lost) {
-  if (!S_ISREG(at(id).mode) || mark(id, now).changes == 0) return;
+  if (at(id).data.size() + at(id).unsynced.size() == 0) return;
   Inode& file = edit(id);
-  const auto is_old = [now](const Inode::Change& change) { return change.at + kWriteBack <= now; };
-  settle(file, file.settled + std::ranges::count_if(file.unsynced, is_old));
+  std::uint64_t written_back = 0;
+  for (const Inode::Change& change : file.unsynced)
+    if (change.at + kWriteBack <= now) written_back = change.number;
+  settle(Mark{id, written_back});
+  const auto is_uncommitted = [&](const Inode::Change& change) {
+    return change.is_journaled && change.number >= journal_.front().number;
+  };
+  if (!is_strict && !journal_.empty())
+    file.unsynced.erase(std::ranges::find_if(file.unsynced, is_uncommitted), file.unsynced.end());
   loss.unordered_bytes == 0 ? keep_in_order(file, id, loss) : keep_in_any_order(file, id, loss);
   if (file.links > 0 && !are_equal(file.data, file.durable_data))
     lost.push_back("unsynced changes of " + path_of(id) + ", which had " +
@@ -272,36 +331,6 @@ void FileSystem::lose_data(InodeId id, const PowerLoss& loss, Time now,
                    reports::grouped(file.durable_data.size()));
   file.data = file.durable_data;
   file.unsynced.clear();
-  file.settled = 0;
-}
-
-// Each directory keeps its changes up to some point.
-void FileSystem::lose_names(const PowerLoss& loss, Time now, std::vector<std::string>& lost) {
-  std::map<InodeId, std::size_t> left;
-  for (const Rename& rename : renames_)
-    for (const InodeId directory : std::set{rename.from, rename.to})
-      left[directory] += rename.at + kWriteBack > now ? 1 : 0;
-  for (auto& [directory, count] : left) count = survivors(loss, directory, count);
-  for (const Rename& rename : renames_) {
-    std::set directories{rename.from, rename.to};
-    directories.erase(0);
-    const bool is_old = rename.at + kWriteBack <= now;
-    const bool survives =
-        is_old || std::ranges::all_of(directories, [&](InodeId one) { return left[one] > 0; });
-    if (!is_old)
-      for (const InodeId one : directories) left[one] = survives ? left[one] - 1 : 0;
-    if (survives) {
-      settle(rename);
-      continue;
-    }
-    const std::string from = path_of(rename.from) + '/' + rename.old_name;
-    const std::string to = path_of(rename.to) + '/' + rename.new_name;
-    lost.push_back((rename.from == 0 ? "the name " + to
-                    : rename.to == 0 ? "the removal of " + from
-                                     : "the rename of " + from + " to " + to) +
-                   ", as its directory was not synced");
-  }
-  renames_.clear();
 }
 
 void FileSystem::reopen(InodeId directory) {

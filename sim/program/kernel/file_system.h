@@ -1,9 +1,10 @@
 // A machine's disk: its files as readers see them, as they are durable, and the changes in between.
 //
-// Each file and each directory has its own unsynced changes. A sync of a file makes its bytes and
-// size durable, and not its name; that takes a sync of the directory. sim/docs/programs.md says
-// what a power loss leaves of the rest. Copies of a file system are cheap, and share only the
-// mirrors of mapped files.
+// A sync of a file makes its bytes and size durable. As on ext4, changes of names and sizes reach
+// the disk in the order of one journal, which syncs commit. The strict disk has no journal: each
+// file and each directory needs a sync of its own. sim/docs/programs.md says what a power loss
+// leaves of the rest. Copies of a file system are cheap, and share only the mirrors of mapped
+// files.
 #pragma once
 
 #include <quorate/units.h>
@@ -45,6 +46,8 @@ struct Inode {
     bool is_resize = false;
     std::uint64_t offset = 0;  // or the new size
     std::string bytes;
+    std::uint64_t number = 0;   // among all changes of the file system
+    bool is_journaled = false;  // it changes more than the bytes
   };
   using Entries = std::map<std::string, InodeId, std::less<>>;
 
@@ -52,13 +55,13 @@ struct Inode {
   std::uint32_t links = 0;
   InodeId parent = 0;  // these two: of its latest name
   std::string name;
+  std::uint64_t named_by = 0;  // the number of the last change to one of its names
   Time modified_at;
   Special special = Special::none;
   std::string target;  // of a symbolic link
 
   Contents data, durable_data;
   std::vector<Change> unsynced;
-  std::uint64_t settled = 0;  // changes before those
   std::shared_ptr<Mirror> mirror;
 
   Entries entries, durable_entries;
@@ -80,10 +83,14 @@ class FileSystem {
   static constexpr Duration kWriteBack = milliseconds(35'000);
   static constexpr std::uint64_t kMostWritten = std::uint64_t{1} << 30;  // in one run
 
-  // What has been changed so far, to be made durable when a sync is complete.
+  // What a sync is to make durable when it is complete: the changes up to these numbers.
   struct Mark {
+    InodeId file = 0;
     std::uint64_t changes = 0;
-    std::uint64_t renames = 0;
+    std::uint64_t journal = 0;
+  };
+  struct Scope {
+    bool is_data_only = false;  // as for fdatasync()
   };
 
   FileSystem();
@@ -121,38 +128,41 @@ class FileSystem {
 
   // ---- durability
 
-  Mark mark(InodeId id, Time now);
-  // `with_name`: a file's sync also syncs its directories, as on ext4.
-  void sync(InodeId id, Mark up_to, bool with_name);
+  Mark mark(InodeId id, Scope scope, Time now);
+  void sync(const Mark& up_to);
   // Readers go on seeing these changes, but they never reach the disk.
-  void fail_sync(InodeId id, Mark up_to);
+  void fail_sync(const Mark& up_to);
   void sync_all(Time now);
   // Requires drop_mirrors(). Returns a sentence for each thing that is lost.
   std::vector<std::string> lose_power(const PowerLoss& loss, Time now);
 
+  bool is_strict = false;  // change it only while all is synced
+
  private:
-  // Takes a name away, gives one, or both at once.
-  struct Rename {
+  // Takes a name away, gives one, or both at once. Or neither: then it is a truncation.
+  struct Record {
     std::uint64_t number = 0;
     Time at;
     InodeId id = 0;
     InodeId from = 0, to = 0;  // directories
     std::string old_name, new_name;
+    bool takes_data = false;  // the file's changes up to it are durable when it is
   };
 
-  void change_name(Rename rename);
+  void change_name(Record record);
   void change_data(InodeId id, Inode::Change change);
   void collect_mapped_writes(InodeId id, Time now);
-  void settle(Inode& file, std::uint64_t changes);
-  void settle(const Rename& rename);
+  void settle(const Mark& up_to);
+  void settle(const Record& record);
+  void commit(std::uint64_t up_to);
   void sync_directory(InodeId id, std::uint64_t up_to);
-  void lose_names(const PowerLoss& loss, Time now, std::vector<std::string>& lost);
+  void keep_names_by_directory(const PowerLoss& loss);
   void lose_data(InodeId id, const PowerLoss& loss, Time now, std::vector<std::string>& lost);
   void reopen(InodeId directory);
 
   std::vector<std::shared_ptr<Inode>> inodes_;
-  std::vector<Rename> renames_;  // unsynced
-  std::uint64_t renames_made_ = 0;
+  std::vector<Record> journal_;  // unsynced
+  std::uint64_t changes_made_ = 0;
   std::uint64_t written_ = 0;
 };
 

@@ -122,7 +122,6 @@ class Kernel {
   Choice choice;
   Digest digest;
   Mechanics mechanics;
-  bool syncs_names_with_files = false;
   std::uint64_t calls = 0;
   std::uint64_t clock_readings = 0;                 // from the vDSO
   std::uint64_t slices = 0;                         // the times that a thread has run

@@ -102,9 +102,8 @@ struct AioContext {
   struct Request {
     Time ends_at;
     std::array<std::uint64_t, 4> event{};  // struct io_event
-    InodeId synced = 0;                    // 0: it syncs nothing
-    FileSystem::Mark mark;
-    FileNumber counter = 0;  // an eventfd
+    FileSystem::Mark mark;                 // without a file: it syncs nothing
+    FileNumber counter = 0;                // an eventfd
     bool has_ended = false;
   };
 

@@ -38,6 +38,7 @@ inline std::string meaning_of(const reading::KeyShape& key) {
   if (fixed_leader) kinds.push_back("ack_quorum");
   if (elected_leader) kinds.push_back("replicated_log");
   if (replicas) kinds.push_back("replicas under test");
+  if (kinds.empty()) kinds.push_back("programs");
   return about + " (only " + reading::joined(kinds) + ")";
 }
 
