@@ -18,6 +18,46 @@ void make_file_server(Programs& programs, const std::string& syncs, const std::s
                        R"(, "promises": "keeps_writes", "max_clients": 1)" + more_keys);
 }
 
+// What a node prints under those faults. `first` runs on a new disk, and `again` after a restart.
+std::string printed_under(const std::string& faults, const std::string& first,
+                          const std::string& again = "") {
+  Programs programs;
+  programs.write("node.c", R"(
+    #define SAY(call) ((call) < 0 ? printf("%s ", strerrorname_np(errno)) : printf("ok "))
+    char big[1 << 16];
+    int make(const char* name, long size) {
+      const int file = open(name, O_RDWR | O_CREAT, 0644);
+      return ftruncate(file, size), sync(), file;
+    }
+    char* map(int file) { return mmap(0, 1 << 14, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0); }
+    void show(const char* name, long at) {
+      char letter = 0;
+      pread(open(name, O_RDONLY), &letter, 1, at), printf("%c ", letter ? letter : '-');
+    }
+    int main(void) {
+      if (access("began", F_OK) != 0) {make("began", 0);)" +
+                               first + ";} else {" + again + R"(;}
+      puts(""), pause();
+    })");
+  std::string headers = "-D_GNU_SOURCE";
+  for (const std::string header : {"errno", "fcntl", "pthread", "stdio", "string", "sys/mman",
+                                   "sys/stat", "sys/statfs", "sys/uio", "time", "unistd"})
+    headers += " -include " + header + ".h";
+  programs.compile("node", "node.c", headers);
+  programs.write("s.json",
+                 R"({"about": "A test.", "recover_within_ms": 3000, "faults": [)" + faults + "]}");
+  programs.run(
+      "$Q replay s.json --nodes 1 --client resp://{address}:1 --trace -- ./node | "
+      "sed -n '/^$/q; s/.*node| //p' | xargs echo -n");
+  return programs.out;
+}
+
+std::string fault_at(int at_ms, const std::string& word, const std::string& more_keys = "") {
+  return R"({"node": "node-1", "at_ms": )" + std::to_string(at_ms) + R"(, "fault": ")" + word +
+         '"' + more_keys + '}';
+}
+std::string crash_at(int at_ms) { return fault_at(at_ms, "crash", R"(, "restart_after_ms": 1)"); }
+
 }  // namespace
 
 TEST_CASE("disks: the default is ext4, and a violation on the strict disk says if it needs that") {
@@ -54,4 +94,55 @@ TEST_CASE("disks: a failure that release 0.2.0 kept is replayed on the disk that
   CHECK(programs.run("$Q sweep crashes --system system.json --jobs 1 --failures new") == 1);
   make_file_server(programs, "1", "");
   CHECK(programs.run("$Q replay new/*.json --system system.json") == 0);
+}
+
+TEST_CASE("disks: each file that is open hears of a failed sync once") {
+  CHECK(printed_under(fault_at(500, "fail_sync"), R"(
+    const int writer = make("f", 0), copy = dup(writer), other = open("f", O_RDONLY);
+    sleep(1), write(writer, "x", 1);
+    SAY(fsync(other)), SAY(fsync(other)), SAY(fsync(open("f", O_RDONLY)));
+    SAY(fdatasync(writer)), SAY(fsync(copy)))") == "EIO ok ok EIO ok");
+}
+
+TEST_CASE("disks: a store to a mapping is written back, also one that follows a failed sync") {
+  CHECK(printed_under(crash_at(60'000), R"(
+    char* const at = map(make("f", 1 << 14));
+    at[0] = 'a', sleep(59), at[8192] = 'b')",
+                      R"(show("f", 0), show("f", 8192))") == "a -");
+  CHECK(printed_under(crash_at(60'000), R"(*map(make("f", 9)) = 'a')", R"(show("f", 0))") == "a");
+  CHECK(printed_under(fault_at(500, "fail_sync") + ',' + crash_at(2000), R"(
+    const int file = make("f", 9);
+    char* const at = map(file);
+    sleep(1);
+    for (int i = 0; i < 2; ++i) *at = 'a', SAY(msync(at, 1, MS_SYNC));
+    SAY(fsync(file)))",
+                      R"(show("f", 0))") == "EIO ok ok a");
+}
+
+TEST_CASE("disks: msync and a write with O_DSYNC or RWF_DSYNC make only their range durable") {
+  CHECK(printed_under(crash_at(1000), R"(
+    char* const at = map(make("m", 1 << 14));
+    const int plain = make("d", 1 << 14);
+    at[0] = at[4096] = at[8192] = 'm', msync(at + 4096, 1, MS_SYNC);
+    pwrite(plain, "p", 1, 4096), pwrite(open("d", O_WRONLY | O_DSYNC), "d", 1, 0);
+    pwritev2(plain, &(struct iovec){"r", 1}, 1, 8192, RWF_DSYNC))",
+                      R"(for (int i = 0; i < 6; ++i) show(i < 3 ? "m" : "d", i % 3 * 4096))") ==
+        "- m - d - r");
+}
+
+TEST_CASE("disks: a sync goes on when another thread closes its descriptor") {
+  CHECK(printed_under(crash_at(1000), R"(
+    const long file = make("f", 0);
+    pthread_t other;
+    void* result;
+    write(file, "x", 1), pthread_create(&other, 0, (void*)fsync, (void*)file);
+    usleep(30), close(file), creat("g", 0644), pthread_join(other, &result), SAY((int)result))",
+                      R"(show("f", 0))") == "ok x");
+}
+
+TEST_CASE("disks: a file's time is that of the wall clock") {
+  CHECK(printed_under(fault_at(500, "clock_step", R"(, "by_us": 9000000, "back": true)"), R"(
+    struct stat before, after;
+    fstat(make("f", 0), &before), sleep(1), fstat(make("g", 0), &after);
+    printf("%ld %ld", time(0) - before.st_mtime, time(0) - after.st_mtime))") == "-8 0");
 }

@@ -21,7 +21,7 @@ struct TestDisk : FileSystem {
   explicit TestDisk(bool strictly = false) { is_strict = strictly; }
 
   InodeId add(const std::string& name, std::uint32_t type = S_IFREG, InodeId directory = kRoot) {
-    const InodeId id = create(type, now);
+    const InodeId id = create(type);
     link(directory, name, id, now);
     return id;
   }
@@ -202,4 +202,16 @@ TEST_CASE("file system: on ext4 a truncation is in order with the names") {
   disk.add("then");
   CHECK(disk.outcomes() ==
         Outcomes{"log=a", "before= log=a", "before= log=", "before= log= then="});
+}
+
+TEST_CASE("file system: the sync of a range keeps its pages, and the others may be lost") {
+  const std::string page(kPage / kSector, 'a'), lost(kPage / kSector, '.');
+  TestDisk disk(true);
+  const InodeId file = disk.add("f");
+  disk.fsync(kRoot);
+  disk.put(file, 0, page + page + page + page);
+  disk.resize(file, 3 * kPage, disk.now);
+  disk.fsync(file, {true, kPage + 1, kPage + 2});
+  CHECK(disk.outcomes() ==
+        Outcomes{"f=" + lost + page + lost, "f=" + page + page + lost, "f=" + page + page + page});
 }

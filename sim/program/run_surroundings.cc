@@ -43,6 +43,11 @@ void RunSurroundings::catch_up(const std::function<bool(Party)>& after_turn) {
   if (armed_for_ <= now) armed_for_ = Time::never();
   call_site->at_us = world_.now().us();
   instants.clear();
+  if (now >= collects_stores_at_) {
+    collects_stores_at_ = now + FileSystem::kWriteBackPeriod;
+    for (auto& [party, machine] : kernel_.machines)
+      machine.disk.collect_stores(std::min(now, machine.busy_until));
+  }
   while (kernel_.agenda.next_at() <= now && world_.fired().empty())
     if (const Party turned = step(kernel_); turned != 0 && !after_turn(turned)) break;
   world_.digest_decision(kernel_.digest.value());

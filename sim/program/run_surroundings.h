@@ -67,6 +67,7 @@ class RunSurroundings final : public Listener {
   Kernel kernel_;
   const Time origin_;
   Time armed_for_ = Time::never();
+  Time collects_stores_at_;
   std::map<Party, Party> homes_;
   PerNode<std::uint64_t> syncs_{};
 };

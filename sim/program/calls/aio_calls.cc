@@ -81,10 +81,12 @@ AioContext::Request start_request(Call& call, Address at) {
   }
   const long result = transfer_now(call, block, file);
   request.event = {block.aio_data, at, static_cast<std::uint64_t>(result), 0};
-  const bool is_durable =
-      (flags & O_DSYNC) != 0 || (block.aio_rw_flags & (RWF_DSYNC | RWF_SYNC)) != 0;
-  if (file.inode != 0 && result >= 0 && (syncs || (writes && is_durable)))
-    request.mark = call.disk.mark(file.inode, {}, call.now());
+  std::optional<FileSystem::Scope> scope;
+  if (syncs) scope = {code == IOCB_CMD_FDSYNC};
+  if (writes && result > 0)
+    scope = scope_of_write(flags, block.aio_rw_flags, block.aio_offset, result);
+  if (file.inode != 0 && scope) request.mark = call.disk.mark(file.inode, *scope, call.now());
+  request.mark.opened_as = call.file(descriptor).number;
   request.ends_at = call.now() + call.kernel.surroundings().sync_time(call.machine.party);
   call.machine.next_timer_at = std::min(call.machine.next_timer_at, request.ends_at);
   return request;

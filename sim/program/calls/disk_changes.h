@@ -10,9 +10,18 @@ InodeId create_on_disk(Call& call, const Found& found, std::uint32_t mode);
 // Into the page cache. Fails with ENOSPC.
 void write_to_disk(Call& call, InodeId file, std::uint64_t offset, std::string_view bytes);
 void resize_on_disk(Call& call, InodeId file, std::uint64_t size);
-// Takes the disk's time, and then returns `result` or -EIO.
-long sync_to_disk(Call& call, InodeId file, FileSystem::Scope scope, long result = 0);
-// The end of any sync. False: it has failed.
+// Sets its time to that of the wall clock.
+void touch(Call& call, InodeId file);
+
+// What a write of those bytes must sync, by the flags of its file (O_) and its own (RWF_).
+std::optional<FileSystem::Scope> scope_of_write(int flags, int own_flags, std::uint64_t offset,
+                                                std::uint64_t size);
+// Takes the disk's time, and then returns `result` or -EIO. The descriptor may be closed meanwhile,
+// so each further try of the call must go straight to await_sync().
+long sync_to_disk(Call& call, const FileSystem::Mark& mark, FileNumber opened_as, long result = 0);
+inline bool is_syncing(const Call& call) { return call.thread.wait.mark.file != 0; }
+long await_sync(Call& call);
+// The end of any sync. False: it has failed, or another one has since this open file last asked.
 bool finish_sync(Kernel& kernel, Machine& machine, const FileSystem::Mark& mark);
 
 // Fails unless a name can be made or removed there.

@@ -138,7 +138,7 @@ long sys_creat(Call& call, Path path, mode_t mode) {
 }
 
 long sys_memfd_create(Call& call, Address /*name*/, unsigned flags) {
-  const FileRef file{call.disk.create(S_IFREG | 0777, call.now())};
+  const FileRef file{call.disk.create(S_IFREG | 0777)};
   return call.install(DiskFile{file}, O_RDWR | ((flags & MFD_CLOEXEC) != 0 ? O_CLOEXEC : 0));
 }
 
@@ -161,8 +161,7 @@ long put_status(const Call& call, Address to, FileRef file) {
     status.st_ino = file.inode;
     status.st_nlink = inode.links;
     status.st_uid = status.st_gid = kUser;
-    status.st_mtim = timespec_of(
-        1000 * (kEpochSeconds * 1'000'000 + call.machine.clock_at(inode.modified_at).us()));
+    status.st_mtim = timespec_of(kEpochSeconds * 1'000'000'000 + inode.modified_ns);
   }
   status.st_atim = status.st_ctim = status.st_mtim;
   return call.put(to, status);
@@ -310,10 +309,13 @@ long sys_getdents64(Call& call, int descriptor, Address to, unsigned size) {
 
 template <bool kIsDataOnly>
 long sys_fsync(Call& call, int descriptor) {
-  require((call.file(descriptor).flags & O_PATH) == 0, EBADF);
+  if (is_syncing(call)) return await_sync(call);
+  const OpenFile& opened = call.file(descriptor);
+  require((opened.flags & O_PATH) == 0, EBADF);
   const FileRef file = call.file_as<DiskFile>(descriptor, EINVAL).file;
   require(!S_ISCHR(mode_of(call.disk, file)), EINVAL);
-  return file.inode == 0 ? 0 : sync_to_disk(call, file.inode, {kIsDataOnly});
+  if (file.inode == 0) return 0;
+  return sync_to_disk(call, call.disk.mark(file.inode, {kIsDataOnly}, call.now()), opened.number);
 }
 
 long sys_sync(Call& call) {
@@ -326,7 +328,7 @@ long sys_sync(Call& call) {
 }
 
 long sys_syncfs(Call& call, int descriptor) {
-  call.file(descriptor);
+  if (!call.thread.wait.has_begun) call.file(descriptor);
   return sys_sync(call);
 }
 

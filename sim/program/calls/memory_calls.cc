@@ -63,6 +63,8 @@ long sys_mmap(Call& call, Address wish, std::uint64_t length, int protection, in
         EACCES);
     if (file.inode != 0 && call.disk.at(file.inode).special == Special::zero) file = {};
     require(!file || S_ISREG(mode_of(call.disk, file)), ENODEV);
+    if (is_shared && file.inode != 0)
+      call.disk.edit(file.inode).mapped_by = call.file(descriptor).number;
   }
   require(length > 0 && (flags & (MAP_SHARED | MAP_PRIVATE)) != 0, EINVAL);
   require(length <= kLargestMapping && (flags & MAP_HUGETLB) == 0, ENOMEM);
@@ -71,7 +73,7 @@ long sys_mmap(Call& call, Address wish, std::uint64_t length, int protection, in
   const Address at = place_of(call, wish, size, flags, (flags & MAP_DENYWRITE) != 0);
   protection &= kAnyAccess;
   if (is_shared && !file) {
-    file.inode = call.disk.create(S_IFREG, call.now());
+    file.inode = call.disk.create(S_IFREG);
     call.disk.resize(file.inode, size, call.now());
     offset = 0;
   }
@@ -148,14 +150,25 @@ long sys_brk(Call& call, Address wanted) {
   return static_cast<long>(space.heap_end = wanted);
 }
 
-// It syncs the whole file of the first page.
+// Of several mappings in the range, only the last takes time and can fail.
 long sys_msync(Call& call, Address at, std::uint64_t length, int flags) {
   require((flags & ~(MS_SYNC | MS_ASYNC | MS_INVALIDATE)) == 0 &&
               (flags & (MS_SYNC | MS_ASYNC)) != (MS_SYNC | MS_ASYNC),
           EINVAL);
-  if (mapped_range(call, at, length) == 0 || (flags & MS_SYNC) == 0) return 0;
-  const auto file = static_cast<InodeId>(call.space().region_at(at)->second.shared);
-  return file == 0 || call.disk.at(file).links == 0 ? 0 : sync_to_disk(call, file, {});
+  if (is_syncing(call)) return await_sync(call);
+  const Address end = at + mapped_range(call, at, length);
+  FileSystem::Mark last;
+  while (at < end && (flags & MS_SYNC) != 0) {
+    const auto& [begin, region] = *call.space().region_at(at);
+    const auto file = static_cast<InodeId>(region.shared);
+    const FileSystem::Scope scope{true, region.offset + (at - begin),
+                                  region.offset + (std::min(end, region.end) - begin)};
+    at = region.end;
+    if (file == 0 || call.disk.at(file).links == 0) continue;
+    if (last.file != 0) call.disk.sync(last);
+    last = call.disk.mark(file, scope, call.now());
+  }
+  return last.file == 0 ? 0 : sync_to_disk(call, last, call.disk.at(last.file).mapped_by);
 }
 
 long sys_mincore(Call& call, Address at, std::uint64_t length, Address to) {

@@ -63,6 +63,7 @@ long sys_linkat(Call& call, int old_directory, Path old_path, int directory, Pat
   if (call.is_traced())
     call.note("links " + path_of(call.disk, file) + " to " + path_in(call, place));
   call.disk.link(place.directory.inode, place.name, file.inode, call.now());
+  touch(call, place.directory.inode);
   call.did(Moment::append);
   return 0;
 }
@@ -83,6 +84,7 @@ long sys_unlinkat(Call& call, int directory, Path path, int flags) {
   require(!is_directory || list_directory(call.disk, found.file).empty(), ENOTEMPTY);
   if (call.is_traced()) call.note("removes " + path_in(call, found));
   call.disk.unlink(found.directory.inode, found.name, call.now());
+  touch(call, found.directory.inode);
   call.did(Moment::append);
   call.did(Moment::truncation);
   return 0;
@@ -112,6 +114,8 @@ long sys_renameat2(Call& call, int old_directory, Path old_path, int directory, 
   }
   if (call.is_traced()) call.note("renames " + path_in(call, from) + " to " + path_in(call, to));
   call.disk.rename(from.directory.inode, from.name, to.directory.inode, to.name, call.now());
+  touch(call, from.directory.inode);
+  touch(call, to.directory.inode);
   call.did(Moment::append);
   call.did(Moment::truncation);
   return 0;
@@ -218,10 +222,13 @@ long sys_utimensat(Call& call, int directory, Path path, Address times, int flag
   require(file.inode != 0, EROFS);
   timespec given = times == 0 ? timespec{0, UTIME_NOW} : call.get<timespec>(times + sizeof given);
   if (given.tv_nsec == UTIME_OMIT) return 0;
-  call.disk.edit(file.inode).modified_at =
-      given.tv_nsec == UTIME_NOW
-          ? call.now()
-          : call.machine.when(Time(call.duration_of(given).us() - kEpochSeconds * 1'000'000));
+  constexpr std::int64_t kLatestSeconds = std::int64_t{1} << 33;  // nanoseconds would overflow
+  if (given.tv_nsec == UTIME_NOW) {
+    touch(call, file.inode);
+  } else {
+    const std::int64_t us = std::min(call.duration_of(given).us(), kLatestSeconds * 1'000'000);
+    call.disk.edit(file.inode).modified_ns = (us - kEpochSeconds * 1'000'000) * 1000;
+  }
   return 0;
 }
 

@@ -42,7 +42,7 @@ long sys_shmget(Call& call, int key, std::uint64_t size, int flags) {
   require(key == IPC_PRIVATE || (flags & IPC_CREAT) != 0, ENOENT);
   require(size > 0 && size <= 64 * kGiB, EINVAL);
   require((flags & SHM_HUGETLB) == 0, ENOMEM);
-  const InodeId id = call.disk.create(S_IFREG | (flags & 0777), call.now());
+  const InodeId id = call.disk.create(S_IFREG | (flags & 0777));
   call.disk.resize(id, size, call.now());
   call.disk.edit(id).links = 1;  // it outlasts the processes
   call.machine.segments[id] = {key, call.process.pid};

@@ -108,18 +108,19 @@ long read_from(Call& call, int descriptor, const Buffers& to, Offset offset) {
 
 // ---- writing
 
-long write_file(Call& call, OpenFile& file, const Buffers& from, Offset offset, bool syncs) {
+// `own_flags`: RWF_...
+long write_file(Call& call, OpenFile& file, const Buffers& from, Offset offset, int own_flags) {
   DiskFile& on_disk = *file.as<DiskFile>();
   const InodeId inode = on_disk.file.inode;
   const auto size = static_cast<long>(from.size());
   if (call.disk.at(inode).special != Special::none || size == 0) return size;
-  if (!call.thread.wait.has_begun) {
-    const std::uint64_t at = (file.flags & O_APPEND) != 0 ? call.disk.at(inode).data.size()
-                                                          : offset.value_or(on_disk.position);
-    write_to_disk(call, inode, at, from.gather(0, from.size()));
-    if (!offset) on_disk.position = at + size;
-  }
-  return syncs || (file.flags & O_DSYNC) != 0 ? sync_to_disk(call, inode, {}, size) : size;
+  const std::uint64_t at = (file.flags & O_APPEND) != 0 ? call.disk.at(inode).data.size()
+                                                        : offset.value_or(on_disk.position);
+  write_to_disk(call, inode, at, from.gather(0, from.size()));
+  if (!offset) on_disk.position = at + size;
+  const auto scope = scope_of_write(file.flags, own_flags, at, size);
+  return scope ? sync_to_disk(call, call.disk.mark(inode, *scope, call.now()), file.number, size)
+               : size;
 }
 
 long write_pipe(Call& call, const OpenFile& file, Pipe& pipe, const Buffers& from) {
@@ -150,10 +151,11 @@ long write_counter(Call& call, const OpenFile& file, EventCounter& counter, cons
   return sizeof amount;
 }
 
-long write_to(Call& call, int descriptor, const Buffers& from, Offset offset, bool syncs = false) {
+long write_to(Call& call, int descriptor, const Buffers& from, Offset offset, int own_flags = 0) {
+  if (is_syncing(call)) return await_sync(call);
   OpenFile& file = call.file(descriptor);
   require((file.flags & O_ACCMODE) != O_RDONLY, EBADF);
-  if (file.as<DiskFile>() != nullptr) return write_file(call, file, from, offset, syncs);
+  if (file.as<DiskFile>() != nullptr) return write_file(call, file, from, offset, own_flags);
   require(!offset, ESPIPE);
   if (file.as<SocketEnd>() != nullptr) return send(call, file, from, 0);
   if (const PipeEnd* const end = file.as<PipeEnd>())
@@ -208,8 +210,7 @@ long sys_pwritev2(Call& call, int descriptor, Address from, long count, long off
                   long /*high_offset*/, int flags) {
   require((flags & ~(RWF_HIPRI | RWF_DSYNC | RWF_SYNC | RWF_NOWAIT)) == 0, EOPNOTSUPP);
   return write_to(call, descriptor, Buffers::of_vector(call, from, count),
-                  offset == -1 ? Offset() : offset_of(offset),
-                  (flags & (RWF_DSYNC | RWF_SYNC)) != 0);
+                  offset == -1 ? Offset() : offset_of(offset), flags);
 }
 
 long sys_sendfile(Call& call, int to, int from, Address offset, std::size_t size) {

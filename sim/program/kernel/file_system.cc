@@ -71,7 +71,7 @@ bool are_equal(const Contents& a, const Contents& b) {
 }  // namespace
 
 FileSystem::FileSystem() : inodes_(1) {
-  Inode& root = edit(create(S_IFDIR | 0755, {}));
+  Inode& root = edit(create(S_IFDIR | 0755));
   root.parent = kRoot;
   root.links = 1;
 }
@@ -91,10 +91,9 @@ std::string FileSystem::path_of(InodeId id) const {
 
 // ---- names
 
-InodeId FileSystem::create(std::uint32_t mode, Time now) {
+InodeId FileSystem::create(std::uint32_t mode) {
   Inode& inode = *inodes_.emplace_back(std::make_shared<Inode>());
   inode.mode = mode;
-  inode.modified_at = now;
   return static_cast<InodeId>(inodes_.size() - 1);
 }
 
@@ -110,20 +109,20 @@ void FileSystem::rename(InodeId from, const std::string& old_name, InodeId to,
                         const std::string& new_name, Time now) {
   // ext4 writes a file out before a rename that replaces another: its option auto_da_alloc.
   const bool takes_data = !is_strict && at(to).entries.contains(new_name);
-  change_name({0, now, at(from).entries.at(old_name), from, to, old_name, new_name, takes_data});
+  const InodeId id = at(from).entries.at(old_name);
+  if (takes_data) collect_mapped_writes(id, now);
+  change_name({0, now, id, from, to, old_name, new_name, takes_data});
 }
 
 void FileSystem::change_name(Record record) {
   Inode& inode = edit(record.id);
   if (record.from != 0) {
     edit(record.from).entries.erase(record.old_name);
-    edit(record.from).modified_at = record.at;
     --inode.links;
   }
   if (record.to != 0) {
     const InodeId replaced = std::exchange(edit(record.to).entries[record.new_name], record.id);
     if (replaced != 0) --edit(replaced).links;
-    edit(record.to).modified_at = record.at;
     ++inode.links;
     inode.parent = record.to;
     inode.name = record.new_name;
@@ -159,9 +158,10 @@ void FileSystem::change_data(InodeId id, Inode::Change change) {
     throw CannotRun("a node writes more than 1 GiB in one run, which is the simulator's limit");
   Inode& file = edit(id);
   change.number = ++changes_made_;
-  change.is_journaled = change.is_resize || change.offset + change.bytes.size() > file.data.size();
+  const auto shape = [&] { return std::pair(file.data.size(), file.data.pages().size()); };
+  const auto before = shape();
   apply(change, file.data);
-  file.modified_at = change.at;
+  change.is_journaled = change.is_resize || shape() != before;
   file.unsynced.push_back(std::move(change));
 }
 
@@ -172,10 +172,16 @@ const Mirror& FileSystem::mirror(InodeId id) {
   return *at(id).mirror;
 }
 
-void FileSystem::drop_mirrors(Time now) {
+void FileSystem::collect_stores(Time stored_at) {
+  for (InodeId id = kRoot; id < inodes_.size(); ++id)
+    if (at(id).mirror && at(id).links > 0 && !at(id).is_in_memory)
+      collect_mapped_writes(id, stored_at);
+}
+
+void FileSystem::drop_mirrors(Time stored_at) {
   for (InodeId id = kRoot; id < inodes_.size(); ++id) {
     if (!at(id).mirror) continue;
-    if (at(id).links > 0) collect_mapped_writes(id, now);
+    if (at(id).links > 0) collect_mapped_writes(id, stored_at);
     edit(id).mirror.reset();
   }
 }
@@ -204,16 +210,44 @@ FileSystem::Mark FileSystem::mark(InodeId id, Scope scope, Time now) {
     return change.is_journaled || !scope.is_data_only;
   };
   const bool commits_all = S_ISDIR(file.mode) || std::ranges::any_of(file.unsynced, commits);
-  return {id, changes_made_, commits_all ? changes_made_ : file.named_by};
+  scope.begin = page_down(scope.begin);
+  if (scope.end != UINT64_MAX) scope.end = page_up(scope.end);
+  return {id, changes_made_, commits_all ? changes_made_ : file.named_by, scope};
 }
 
-void FileSystem::settle(const Mark& up_to) {
+// If it fails, the size still changes: that is in the journal, which has not failed.
+void FileSystem::settle(const Mark& up_to, bool fails) {
   if (at(up_to.file).unsynced.empty()) return;
   Inode& file = edit(up_to.file);
+  Contents& durable = file.durable_data;
+  std::vector<Inode::Change> left;  // outside of the scope
   auto one = file.unsynced.begin();
-  for (; one != file.unsynced.end() && one->number <= up_to.changes; ++one)
-    apply(*one, file.durable_data);
-  file.unsynced.erase(file.unsynced.begin(), one);
+  for (; one != file.unsynced.end() && one->number <= up_to.changes; ++one) {
+    if (one->is_resize) {
+      durable.resize(one->offset);
+      std::erase_if(left, [&](const auto& earlier) { return earlier.offset >= one->offset; });
+      for (Inode::Change& earlier : left)
+        earlier.bytes.resize(std::min(earlier.bytes.size(), one->offset - earlier.offset));
+      continue;
+    }
+    const std::uint64_t end = one->offset + one->bytes.size();
+    const std::uint64_t from = std::clamp(up_to.scope.begin, one->offset, end);
+    const std::uint64_t to = std::clamp(up_to.scope.end, one->offset, end);
+    if (from == to) {
+      left.push_back(std::move(*one));
+      continue;
+    }
+    if (fails)
+      durable.resize(std::max(durable.size(), to));
+    else
+      durable.write(from, std::string_view(one->bytes).substr(from - one->offset, to - from));
+    for (const auto& [first, size] : {std::pair{one->offset, from - one->offset}, {to, end - to}})
+      if (size > 0)
+        left.push_back({one->at, false, first, one->bytes.substr(first - one->offset, size),
+                        one->number, one->is_journaled});
+  }
+  file.unsynced.insert(file.unsynced.erase(file.unsynced.begin(), one),
+                       std::make_move_iterator(left.begin()), std::make_move_iterator(left.end()));
 }
 
 void FileSystem::settle(const Record& record) {
@@ -250,17 +284,7 @@ void FileSystem::sync(const Mark& up_to) {
     sync_directory(up_to.file, up_to.journal);
 }
 
-// The size is in the file system's journal, which has not failed.
-void FileSystem::fail_sync(const Mark& up_to) {
-  Inode& file = edit(up_to.file);
-  std::uint64_t size = file.durable_data.size();
-  for (Inode::Change& change : file.unsynced) {
-    if (change.number > up_to.changes) break;
-    size = change.is_resize ? change.offset : std::max(size, change.offset + change.bytes.size());
-    change = {change.at, true, size, {}, change.number};
-  }
-  settle(up_to);
-}
+void FileSystem::fail_sync(const Mark& up_to) { settle(up_to, true); }
 
 void FileSystem::sync_all(Time now) {
   commit(changes_made_);

@@ -11,6 +11,7 @@
 
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -55,14 +56,17 @@ struct Inode {
   std::uint32_t links = 0;
   InodeId parent = 0;  // these two: of its latest name
   std::string name;
-  std::uint64_t named_by = 0;  // the number of the last change to one of its names
-  Time modified_at;
+  std::uint64_t named_by = 0;    // the number of the last change to one of its names
+  std::int64_t modified_ns = 0;  // by the wall clock, since the simulated epoch
   Special special = Special::none;
   std::string target;  // of a symbolic link
 
   Contents data, durable_data;
   std::vector<Change> unsynced;
   std::shared_ptr<Mirror> mirror;
+  // Open files, by their numbers: the last to map it, and those not yet told of a failed sync.
+  std::uint64_t mapped_by = 0;
+  std::set<std::uint64_t> untold;
 
   Entries entries, durable_entries;
   const InstalledFile* under = nullptr;  // a real directory, whose names show where it has none
@@ -81,16 +85,20 @@ class FileSystem {
   static constexpr InodeId kRoot = 1;
   // Linux writes dirty pages back after 30 seconds, and looks for them every 5.
   static constexpr Duration kWriteBack = milliseconds(35'000);
+  static constexpr Duration kWriteBackPeriod = milliseconds(5'000);
   static constexpr std::uint64_t kMostWritten = std::uint64_t{1} << 30;  // in one run
 
+  struct Scope {
+    bool is_data_only = false;                  // as for fdatasync()
+    std::uint64_t begin = 0, end = UINT64_MAX;  // the pages that hold these bytes
+  };
   // What a sync is to make durable when it is complete: the changes up to these numbers.
   struct Mark {
     InodeId file = 0;
     std::uint64_t changes = 0;
     std::uint64_t journal = 0;
-  };
-  struct Scope {
-    bool is_data_only = false;  // as for fdatasync()
+    Scope scope = {};
+    std::uint64_t opened_as = 0;  // the number of the open file that asks for it
   };
 
   FileSystem();
@@ -104,7 +112,7 @@ class FileSystem {
 
   // ---- names. These check nothing.
 
-  InodeId create(std::uint32_t mode, Time now);  // without a name
+  InodeId create(std::uint32_t mode);  // without a name
   void link(InodeId directory, const std::string& name, InodeId id, Time now);
   void unlink(InodeId directory, const std::string& name, Time now);
   void rename(InodeId from, const std::string& old_name, InodeId to, const std::string& new_name,
@@ -120,8 +128,10 @@ class FileSystem {
   // ---- mapped files
 
   const Mirror& mirror(InodeId id);
-  // For when no process is left.
-  void drop_mirrors(Time now);
+  // Turns the stores to mappings into changes, which are then written back in time.
+  void collect_stores(Time stored_at);
+  // Likewise, for when no process is left.
+  void drop_mirrors(Time stored_at);
   // Undoes what other copies have written to them. Requires that this one was copied right after
   // sync_all().
   void reset_mirrors() const;
@@ -152,7 +162,7 @@ class FileSystem {
   void change_name(Record record);
   void change_data(InodeId id, Inode::Change change);
   void collect_mapped_writes(InodeId id, Time now);
-  void settle(const Mark& up_to);
+  void settle(const Mark& up_to, bool fails = false);
   void settle(const Record& record);
   void commit(std::uint64_t up_to);
   void sync_directory(InodeId id, std::uint64_t up_to);

@@ -62,7 +62,7 @@ InodeId make_path(FileSystem& disk, std::string_view path, std::uint32_t mode) {
   if (const auto there = disk.at(directory).entries.find(name);
       there != disk.at(directory).entries.end())
     return there->second;
-  const InodeId id = disk.create(mode, {});
+  const InodeId id = disk.create(mode);
   if (const InstalledFile* const above = disk.at(directory).under; above && S_ISDIR(mode))
     disk.edit(id).under = above->find(name);
   disk.link(directory, name, id, {});

@@ -278,7 +278,7 @@ void Kernel::kill_all(Machine& machine) {
   // Sockets that were passed through each other keep each other open.
   while (!machine.files.empty()) close_file(machine, machine.files.begin()->second);
   machine.last_pid = kFirstPid - 1;
-  machine.disk.drop_mirrors(now());
+  machine.disk.drop_mirrors(std::min(now(), machine.busy_until));
 }
 
 void Kernel::lose_power(Machine& machine, const PowerLoss& loss) {
