@@ -146,3 +146,45 @@ TEST_CASE("disks: a file's time is that of the wall clock") {
     fstat(make("f", 0), &before), sleep(1), fstat(make("g", 0), &after);
     printf("%ld %ld", time(0) - before.st_mtime, time(0) - after.st_mtime))") == "-8 0");
 }
+
+TEST_CASE(
+    "disks: a full one takes a part of a write, and has the room that was reserved or freed") {
+  const auto with_room = [](const std::string& bytes, const std::string& calls) {
+    return printed_under(fault_at(500, "disk_full", R"(, "for_ms": 2000, "room_bytes": )" + bytes),
+                         R"(
+      const int log = make("log", 0), kept = make("kept", 0), sparse = make("sparse", 1 << 20);
+      const int old = make("old", 0);
+      struct statfs disk;
+      write(log, big, 64), write(old, big, sizeof big), fallocate(kept, FALLOC_FL_KEEP_SIZE, 0, 9000);
+      sleep(1);)" + calls);
+  };
+  CHECK(with_room("5000", R"(printf("%ld", write(log, big, 9000)))") == "4032");
+  CHECK(with_room("20", R"(printf("%ld ", write(log, big, 31)), SAY(write(log, big, 1)))") ==
+        "20 ENOSPC");
+  // No page ends within these two.
+  CHECK(with_room("20", "SAY(write(log, big, 32)), SAY(write(old, big, 31))") == "ENOSPC ENOSPC");
+  CHECK(with_room("1", R"(
+    SAY(write(kept, big, 9000) - 9000), SAY(pwrite(old, big, 99, 0)), SAY(write(sparse, big, 1));
+    SAY(fallocate(sparse, 0, 0, 1)), SAY(mkdir("d", 0755)), SAY(creat("f", 0644));
+    SAY(link("old", "f")), SAY(rename("old", "f")), SAY(write(creat("/dev/shm/f", 0644), big, 9)))") ==
+        "ok ok ENOSPC ENOSPC ENOSPC ENOSPC ENOSPC ENOSPC ok");
+  const std::string frees = R"(
+    ftruncate(old, 3 * 4096), statfs(".", &disk), printf("%ld ", disk.f_bavail);
+    unlink("old"), statfs(".", &disk), printf("%ld ", disk.f_bavail);
+    close(old), statfs(".", &disk), printf("%ld ", disk.f_bavail), SAY(write(log, big, 9)))";
+  CHECK(with_room("1", frees) == "13 13 16 ok");
+  CHECK(with_room("0", frees) == "0 0 0 ENOSPC");
+}
+
+TEST_CASE("disks: the seed draws the order of a directory") {
+  Programs programs;
+  const auto listed = [&](const std::string& seed) {
+    programs.run(Programs::kAlone + seed +
+                 " -- sh -c 'touch a b c d e f g h; ls -U | xargs' | grep -m1 -o 'echo|.*'");
+    return programs.out;
+  };
+  const std::string first = listed("--seed 1");
+  CHECK(first.size() == sizeof "echo| a b c d e f g h");
+  CHECK(listed("--seed 1") == first);
+  CHECK(listed("--seed 2") != first);
+}

@@ -4,9 +4,12 @@
 #include <doctest/doctest.h>
 #include <sys/stat.h>
 
+#include <bitset>
 #include <set>
 #include <string>
 #include <tuple>
+
+#include "core/base/mix.h"
 
 namespace {
 
@@ -214,4 +217,19 @@ TEST_CASE("file system: the sync of a range keeps its pages, and the others may 
   disk.fsync(file, {true, kPage + 1, kPage + 2});
   CHECK(disk.outcomes() ==
         Outcomes{"f=" + lost + page + lost, "f=" + page + page + lost, "f=" + page + page + page});
+}
+
+TEST_CASE("file system: extents count as a set of bytes does") {
+  constexpr std::uint64_t kSize = 24;
+  Extents extents;
+  std::bitset<kSize> model;
+  for (std::uint64_t step = 1; step < 3000; ++step) {
+    const std::uint64_t bits = mix(step), begin = bits % kSize;
+    const std::uint64_t end = std::min(kSize, begin + (bits >> 16) % 9),
+                        from = (bits >> 32) % kSize;
+    step % 2 == 0 ? extents.add(begin, end) : extents.remove(begin, end);
+    for (std::uint64_t at = begin; at < end; ++at) model[at] = step % 2 == 0;
+    REQUIRE(extents.bytes_within(from) == (model >> from).count());
+    REQUIRE(extents.bytes_within(0, from) == (model << (kSize - from)).count());
+  }
 }

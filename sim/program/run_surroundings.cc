@@ -122,12 +122,26 @@ bool RunSurroundings::fails_sync(Party machine) {
   return disk.lost = true;
 }
 
+std::optional<std::uint64_t> RunSurroundings::room(Party machine) {
+  if (is_client(machine)) return {};
+  const SimDisk& disk = world_.disk(NodeId(machine));
+  if (world_.now() >= disk.full_until) return {};
+  Room& left = rooms_[NodeId(machine)];
+  if (left.until != disk.full_until) left = {disk.full_until, disk.full_at.value()};
+  return left.bytes;
+}
+
+// Where the fault has left no room at all, somebody else takes what is freed.
+void RunSurroundings::gives_room(Party machine, std::uint64_t bytes) {
+  if (room(machine) && !world_.disk(NodeId(machine)).full_at.is_none())
+    rooms_[NodeId(machine)].bytes += bytes;
+}
+
 bool RunSurroundings::takes_room(Party machine, std::uint64_t bytes) {
-  if (is_client(machine)) return true;
-  SimDisk& disk = world_.disk(NodeId(machine));
-  if (world_.now() >= disk.full_until) return true;
-  if (disk.full_at >= ByteCount(bytes)) {
-    disk.full_at = disk.full_at - ByteCount(bytes);
+  const std::optional<std::uint64_t> left = room(machine);
+  if (!left) return true;
+  if (bytes <= *left) {
+    rooms_[NodeId(machine)].bytes -= bytes;
     return true;
   }
   disk_error_at[NodeId(machine)] = world_.now();

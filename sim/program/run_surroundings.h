@@ -37,7 +37,9 @@ class RunSurroundings final : public Listener {
   void carried(std::uint64_t ticket, bool has_arrived) override;
   Duration sync_time(Party machine) override;
   bool fails_sync(Party machine) override;
+  std::optional<std::uint64_t> room(Party machine) override;
   bool takes_room(Party machine, std::uint64_t bytes) override;
+  void gives_room(Party machine, std::uint64_t bytes) override;
   Time paused_until(Party machine) const override;
   Duration wall_step(Party machine) const override;
   void did(Party machine, Moment what) override;
@@ -70,6 +72,11 @@ class RunSurroundings final : public Listener {
   Time collects_stores_at_;
   std::map<Party, Party> homes_;
   PerNode<std::uint64_t> syncs_{};
+  struct Room {
+    Time until;  // of the fault that has left it
+    std::uint64_t bytes = 0;
+  };
+  PerNode<Room> rooms_{};
 };
 
 }  // namespace quorate::sim::program

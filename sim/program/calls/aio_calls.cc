@@ -50,10 +50,8 @@ long transfer_now(Call& call, const iocb& block, FileRef file) {
           ? Buffers::of_vector(call, block.aio_buf, static_cast<long>(block.aio_nbytes))
           : Buffers(call, block.aio_buf, block.aio_nbytes);
   try {
-    if (code == IOCB_CMD_PWRITE || code == IOCB_CMD_PWRITEV) {
-      write_to_disk(call, file.inode, block.aio_offset, buffers.gather(0, buffers.size()));
-      return static_cast<long>(buffers.size());
-    }
+    if (code == IOCB_CMD_PWRITE || code == IOCB_CMD_PWRITEV)
+      return write_to_disk(call, file.inode, block.aio_offset, buffers.gather(0, buffers.size()));
     std::string bytes(std::min<std::uint64_t>(buffers.size(), size_of(call.disk, file)), '\0');
     bytes.resize(read_file(call.disk, file, block.aio_offset, bytes));
     buffers.scatter(0, bytes);

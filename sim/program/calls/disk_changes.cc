@@ -6,6 +6,7 @@
 #include <sys/uio.h>
 
 #include <algorithm>
+#include <bit>
 
 #include "reports/words.h"
 #include "sim/program/calls/mapping.h"
@@ -13,6 +14,8 @@
 namespace quorate::sim::program {
 
 namespace {
+
+constexpr std::uint64_t kLargestFile = std::uint64_t{1} << 44;
 
 bool is_mapped_for_stores(const Machine& machine, InodeId file) {
   const auto takes_stores = [file](const auto& entry) {
@@ -29,10 +32,40 @@ void fail_sync(Machine& machine, const FileSystem::Mark& mark) {
   if (!is_mapped_for_stores(machine, mark.file)) machine.disk.fail_sync(mark);
   Inode& inode = machine.disk.edit(mark.file);
   inode.untold.insert({mark.opened_as, inode.mapped_by});
-  for (auto& [number, file] : machine.files)
-    if (const DiskFile* const on_disk = file.as<DiskFile>();
-        on_disk != nullptr && on_disk->file.inode == mark.file)
-      inode.untold.insert(number);
+  for (const auto& [number, file] : machine.files)
+    if (file.is_on(mark.file)) inode.untold.insert(number);
+}
+
+void take_room(const Call& call, InodeId in, std::uint64_t bytes) {
+  require(call.disk.at(in).is_in_memory ||
+              call.kernel.surroundings().takes_room(call.machine.party, bytes),
+          ENOSPC);
+}
+
+std::uint64_t room_for_name(const Found& place) { return place.file ? 0 : 8 + place.name.size(); }
+
+// Linux cuts a write at the end of a page. The files of a run are short, so here a page may also
+// end within the last one, but only where a record of that size and alignment could cross it.
+std::size_t part_that_fits(const Call& call, InodeId file, std::uint64_t offset, std::size_t size) {
+  Surroundings& around = call.kernel.surroundings();
+  const Inode& inode = call.disk.at(file);
+  const auto needed = [&](std::size_t count) {
+    const auto [begin, end] = inode.extent_of(offset, count);
+    return end - begin - inode.extents.bytes_within(begin, end);
+  };
+  const std::optional<std::uint64_t> room = around.room(call.machine.party);
+  if (!room || inode.is_in_memory || around.takes_room(call.machine.party, needed(size)))
+    return size;
+  std::size_t fits = 0;
+  for (std::size_t step = std::bit_floor(size); step > 0; step /= 2)
+    if (fits + step < size && needed(fits + step) <= *room) fits += step;
+  if (page_down(offset + fits) >= offset)
+    fits = page_down(offset + fits) - offset;
+  else
+    fits -= fits % (std::size_t{1} << std::countr_zero(offset | size));
+  require(fits > 0, ENOSPC);
+  take_room(call, file, needed(fits));
+  return fits;
 }
 
 }  // namespace
@@ -54,36 +87,77 @@ void require_changeable(const Call& call, const Found& found) {
 InodeId create_on_disk(Call& call, const Found& found, std::uint32_t mode) {
   require(!found.file, EEXIST);
   require_changeable(call, found);
+  const InodeId directory = found.directory.inode;
+  take_room(call, directory, room_for_name(found) + (S_ISDIR(mode) ? kPage : 0));
   const InodeId id = call.disk.create(mode & ~call.process.umask);
-  call.disk.link(found.directory.inode, found.name, id, call.now());
+  call.disk.edit(id).is_in_memory = call.disk.at(directory).is_in_memory;
+  if (S_ISDIR(mode)) call.disk.edit(id).extents.add(0, kPage);
+  call.disk.link(directory, found.name, id, call.now());
   touch(call, id);
-  touch(call, found.directory.inode);
+  touch(call, directory);
   if (call.is_traced()) call.note("creates " + path_in(call, found) + (S_ISDIR(mode) ? "/" : ""));
   call.did(Moment::append);
   return id;
 }
 
-void write_to_disk(Call& call, InodeId file, std::uint64_t offset, std::string_view bytes) {
-  require(offset < std::uint64_t{1} << 44, EFBIG);
-  const std::uint64_t size = call.disk.at(file).data.size(), end = offset + bytes.size();
-  require(end <= size || call.kernel.surroundings().takes_room(call.machine.party, end - size),
-          ENOSPC);
+void link_on_disk(Call& call, const Found& place, InodeId file) {
+  take_room(call, place.directory.inode, room_for_name(place));
+  if (call.is_traced())
+    call.note("links " + call.disk.path_of(file) + " to " + path_in(call, place));
+  call.disk.link(place.directory.inode, place.name, file, call.now());
+  touch(call, place.directory.inode);
+  call.did(Moment::append);
+}
+
+void unlink_on_disk(Call& call, const Found& found) {
+  if (call.is_traced()) call.note("removes " + path_in(call, found));
+  call.disk.unlink(found.directory.inode, found.name, call.now());
+  call.kernel.release_if_unused(call.machine, found.file.inode);
+  touch(call, found.directory.inode);
+  call.did(Moment::append);
+  call.did(Moment::truncation);
+}
+
+void rename_on_disk(Call& call, const Found& from, const Found& to) {
+  take_room(call, to.directory.inode, room_for_name(to));
+  if (call.is_traced()) call.note("renames " + path_in(call, from) + " to " + path_in(call, to));
+  call.disk.rename(from.directory.inode, from.name, to.directory.inode, to.name, call.now());
+  if (to.file) call.kernel.release_if_unused(call.machine, to.file.inode);
+  touch(call, from.directory.inode);
+  touch(call, to.directory.inode);
+  call.did(Moment::append);
+  call.did(Moment::truncation);
+}
+
+long write_to_disk(Call& call, InodeId file, std::uint64_t offset, std::string_view bytes) {
+  require(offset < kLargestFile, EFBIG);
+  if (bytes.empty()) return 0;
+  bytes = bytes.substr(0, part_that_fits(call, file, offset, bytes.size()));
   call.disk.write(file, offset, bytes, call.now());
   touch(call, file);
   if (call.is_traced())
     call.note("writes " + reports::counted(bytes.size(), "byte") + " to " +
               call.disk.path_of(file) + " at " + reports::grouped(offset));
   call.did(Moment::append);
+  return std::ssize(bytes);
 }
 
 void resize_on_disk(Call& call, InodeId file, std::uint64_t size) {
-  require(size < std::uint64_t{1} << 44, EFBIG);
+  require(size < kLargestFile, EFBIG);
+  if (const Inode& inode = call.disk.at(file); size <= inode.data.size() && !inode.is_in_memory)
+    call.kernel.surroundings().gives_room(call.machine.party, inode.extents.bytes_within(size));
   if (size < call.disk.at(file).data.size()) call.did(Moment::truncation);
   call.disk.resize(file, size, call.now());
   touch(call, file);
   if (call.is_traced())
     call.note("sets the size of " + call.disk.path_of(file) + " to " + reports::grouped(size));
   call.did(Moment::append);
+}
+
+void reserve_on_disk(Call& call, InodeId file, std::uint64_t begin, std::uint64_t end) {
+  require(end < kLargestFile, EFBIG);
+  take_room(call, file, end - begin - call.disk.at(file).extents.bytes_within(begin, end));
+  call.disk.edit(file).extents.add(begin, end);
 }
 
 std::optional<FileSystem::Scope> scope_of_write(int flags, int own_flags, std::uint64_t offset,

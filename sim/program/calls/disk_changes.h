@@ -1,4 +1,6 @@
 // The changes that calls make to a machine's disk, with their faults and their lines in the trace.
+//
+// Those that need room fail with ENOSPC.
 #pragma once
 
 #include "sim/program/calls/call.h"
@@ -7,9 +9,14 @@ namespace quorate::sim::program {
 
 // Gives a new file the name that was not found. The umask is applied.
 InodeId create_on_disk(Call& call, const Found& found, std::uint32_t mode);
-// Into the page cache. Fails with ENOSPC.
-void write_to_disk(Call& call, InodeId file, std::uint64_t offset, std::string_view bytes);
+void link_on_disk(Call& call, const Found& place, InodeId file);
+void unlink_on_disk(Call& call, const Found& found);
+void rename_on_disk(Call& call, const Found& from, const Found& to);
+// Into the page cache. Returns how many bytes a full disk has taken.
+long write_to_disk(Call& call, InodeId file, std::uint64_t offset, std::string_view bytes);
 void resize_on_disk(Call& call, InodeId file, std::uint64_t size);
+// Gives that range room on the disk.
+void reserve_on_disk(Call& call, InodeId file, std::uint64_t begin, std::uint64_t end);
 // Sets its time to that of the wall clock.
 void touch(Call& call, InodeId file);
 

@@ -9,6 +9,7 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cstdio>
 #include <cstring>
 
@@ -139,6 +140,7 @@ long sys_creat(Call& call, Path path, mode_t mode) {
 
 long sys_memfd_create(Call& call, Address /*name*/, unsigned flags) {
   const FileRef file{call.disk.create(S_IFREG | 0777)};
+  call.disk.edit(file.inode).is_in_memory = true;
   return call.install(DiskFile{file}, O_RDWR | ((flags & MFD_CLOEXEC) != 0 ? O_CLOEXEC : 0));
 }
 
@@ -158,7 +160,9 @@ long put_status(const Call& call, Address to, FileRef file) {
   } else {
     const Inode& inode = call.disk.at(file.inode);
     status.st_dev = 2;
-    status.st_ino = file.inode;
+    status.st_ino = inode.number;
+    if (S_ISREG(inode.mode) && !inode.mirror)
+      status.st_blocks = static_cast<blkcnt_t>(page_up(inode.extents.bytes_within()) / 512);
     status.st_nlink = inode.links;
     status.st_uid = status.st_gid = kUser;
     status.st_mtim = timespec_of(kEpochSeconds * 1'000'000'000 + inode.modified_ns);
@@ -208,7 +212,10 @@ long put_file_system(const Call& call, Address to) {
   status.f_type = EXT4_SUPER_MAGIC;
   status.f_bsize = status.f_frsize = kPage;
   status.f_blocks = 64 * kGiB / kPage;
-  status.f_bfree = status.f_bavail = 60 * kGiB / kPage;
+  Surroundings& around = call.kernel.surroundings();
+  const std::optional<std::uint64_t> room = around.room(call.machine.party);
+  if (room) around.takes_room(call.machine.party, *room + 1);  // it may give up over what it sees
+  status.f_bfree = status.f_bavail = room.value_or(60 * kGiB) / kPage;
   status.f_files = status.f_ffree = 1 << 20;
   status.f_namelen = NAME_MAX;
   return call.put(to, status);
@@ -270,20 +277,31 @@ long sys_fallocate(Call& call, int descriptor, int mode, long offset, long lengt
   require((mode & ~FALLOC_FL_KEEP_SIZE) == 0, EOPNOTSUPP);  // as on file systems without holes
   const std::uint64_t size = call.disk.at(file).data.size();
   const std::uint64_t end = static_cast<std::uint64_t>(offset) + length;
-  if (end <= size) return 0;
-  require(call.kernel.surroundings().takes_room(call.machine.party, end - size), ENOSPC);
-  if (mode == 0) resize_on_disk(call, file, end);
+  reserve_on_disk(call, file, page_down(offset), page_up(end));
+  if (mode == 0 && end > size) resize_on_disk(call, file, end);
   return 0;
+}
+
+// ext4 orders names by a hash, with a secret of the file system's own.
+Listing listing_of(const Call& call, FileRef directory) {
+  Listing all = list_directory(call.disk, directory);
+  const auto hash = [&](const Listing::value_type& entry) {
+    Digest digest;
+    digest.add(as_bytes(entry.first));
+    return call.kernel.choice.draw(Purpose::program_listing, call.machine.party, digest.value());
+  };
+  if (directory.inode != 0 && call.disk.at(directory.inode).under == nullptr)
+    std::ranges::stable_sort(all, {}, hash);
+  const InodeId parent = directory.inode == 0 ? 0 : call.disk.at(directory.inode).parent;
+  all.insert(all.begin(), {{".", directory}, {"..", {parent, directory.installed}}});
+  return all;
 }
 
 long sys_getdents64(Call& call, int descriptor, Address to, unsigned size) {
   DiskFile& directory = call.file_as<DiskFile>(descriptor, ENOTDIR);
   require(S_ISDIR(mode_of(call.disk, directory.file)), ENOTDIR);
-  if (!directory.listing) {
-    std::map<std::string, FileRef> all = list_directory(call.disk, directory.file);
-    all["."] = all[".."] = directory.file;
-    directory.listing = std::make_shared<const std::map<std::string, FileRef>>(std::move(all));
-  }
+  if (!directory.listing)
+    directory.listing = std::make_shared<const Listing>(listing_of(call, directory.file));
   if (directory.position >= directory.listing->size()) return 0;
   std::string records;
   for (auto entry = std::next(directory.listing->begin(), static_cast<long>(directory.position));
@@ -294,7 +312,8 @@ long sys_getdents64(Call& call, int descriptor, Address to, unsigned size) {
     record.d_reclen =
         static_cast<unsigned short>((offsetof(dirent64, d_name) + name.size() + 8) & ~7U);
     if (records.size() + record.d_reclen > size) break;
-    record.d_ino = file.installed != nullptr ? file.installed->number : file.inode;
+    record.d_ino =
+        file.installed != nullptr ? file.installed->number : call.disk.at(file.inode).number;
     record.d_off = static_cast<off_t>(++directory.position);
     record.d_type = static_cast<unsigned char>(IFTODT(mode_of(call.disk, file)));
     name.copy(record.d_name, NAME_MAX);

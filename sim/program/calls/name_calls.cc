@@ -60,11 +60,7 @@ long sys_linkat(Call& call, int old_directory, Path old_path, int directory, Pat
   require_changeable(call, place);
   require(file.inode != 0, EXDEV);
   require(!S_ISDIR(mode_of(call.disk, file)), EPERM);
-  if (call.is_traced())
-    call.note("links " + path_of(call.disk, file) + " to " + path_in(call, place));
-  call.disk.link(place.directory.inode, place.name, file.inode, call.now());
-  touch(call, place.directory.inode);
-  call.did(Moment::append);
+  link_on_disk(call, place, file.inode);
   return 0;
 }
 long sys_link(Call& call, Path old_path, Path path) {
@@ -82,11 +78,7 @@ long sys_unlinkat(Call& call, int directory, Path path, int flags) {
   require(!is_dots(found), found.name == "." ? EINVAL : ENOTEMPTY);
   require_changeable(call, found);
   require(!is_directory || list_directory(call.disk, found.file).empty(), ENOTEMPTY);
-  if (call.is_traced()) call.note("removes " + path_in(call, found));
-  call.disk.unlink(found.directory.inode, found.name, call.now());
-  touch(call, found.directory.inode);
-  call.did(Moment::append);
-  call.did(Moment::truncation);
+  unlink_on_disk(call, found);
   return 0;
 }
 long sys_unlink(Call& call, Path path) { return sys_unlinkat(call, AT_FDCWD, path, 0); }
@@ -112,12 +104,7 @@ long sys_renameat2(Call& call, int old_directory, Path old_path, int directory, 
     require(is_directory == S_ISDIR(mode_of(call.disk, to.file)), is_directory ? ENOTDIR : EISDIR);
     require(!is_directory || list_directory(call.disk, to.file).empty(), ENOTEMPTY);
   }
-  if (call.is_traced()) call.note("renames " + path_in(call, from) + " to " + path_in(call, to));
-  call.disk.rename(from.directory.inode, from.name, to.directory.inode, to.name, call.now());
-  touch(call, from.directory.inode);
-  touch(call, to.directory.inode);
-  call.did(Moment::append);
-  call.did(Moment::truncation);
+  rename_on_disk(call, from, to);
   return 0;
 }
 long sys_renameat(Call& call, int old_directory, Path old_path, int directory, Path path) {

@@ -112,11 +112,11 @@ long read_from(Call& call, int descriptor, const Buffers& to, Offset offset) {
 long write_file(Call& call, OpenFile& file, const Buffers& from, Offset offset, int own_flags) {
   DiskFile& on_disk = *file.as<DiskFile>();
   const InodeId inode = on_disk.file.inode;
-  const auto size = static_cast<long>(from.size());
-  if (call.disk.at(inode).special != Special::none || size == 0) return size;
+  if (call.disk.at(inode).special != Special::none || from.size() == 0)
+    return static_cast<long>(from.size());
   const std::uint64_t at = (file.flags & O_APPEND) != 0 ? call.disk.at(inode).data.size()
                                                         : offset.value_or(on_disk.position);
-  write_to_disk(call, inode, at, from.gather(0, from.size()));
+  const long size = write_to_disk(call, inode, at, from.gather(0, from.size()));
   if (!offset) on_disk.position = at + size;
   const auto scope = scope_of_write(file.flags, own_flags, at, size);
   return scope ? sync_to_disk(call, call.disk.mark(inode, *scope, call.now()), file.number, size)

@@ -94,7 +94,15 @@ std::string FileSystem::path_of(InodeId id) const {
 InodeId FileSystem::create(std::uint32_t mode) {
   Inode& inode = *inodes_.emplace_back(std::make_shared<Inode>());
   inode.mode = mode;
-  return static_cast<InodeId>(inodes_.size() - 1);
+  inode.number =
+      free_numbers_.empty() ? end() - 1 : free_numbers_.extract(free_numbers_.begin()).value();
+  return end() - 1;
+}
+
+// On the strict disk its name may come back beside the next file with that number.
+void FileSystem::release(InodeId id) {
+  edit(id).extents = {};
+  if (!is_strict && !at(id).mirror) free_numbers_.insert(at(id).number);
 }
 
 void FileSystem::link(InodeId directory, const std::string& name, InodeId id, Time now) {
@@ -160,6 +168,10 @@ void FileSystem::change_data(InodeId id, Inode::Change change) {
   change.number = ++changes_made_;
   const auto shape = [&] { return std::pair(file.data.size(), file.data.pages().size()); };
   const auto before = shape();
+  const auto [begin, end] = file.extent_of(change.offset, change.bytes.size());
+  if (!change.is_resize) file.extents.add(begin, end);
+  if (change.is_resize && change.offset <= file.data.size())
+    file.extents.remove(change.offset, UINT64_MAX);
   apply(change, file.data);
   change.is_journaled = change.is_resize || shape() != before;
   file.unsynced.push_back(std::move(change));
@@ -315,6 +327,7 @@ std::vector<std::string> FileSystem::lose_power(const PowerLoss& loss, Time now)
   }
   for (InodeId id = kRoot + 1; id < inodes_.size(); ++id)
     if (at(id).links > 0) edit(id).links = 0;
+  free_numbers_.clear();
   reopen(kRoot);
   return lost;
 }
@@ -355,6 +368,8 @@ void FileSystem::lose_data(InodeId id, const PowerLoss& loss, Time now,
                    reports::grouped(file.durable_data.size()));
   file.data = file.durable_data;
   file.unsynced.clear();
+  for (const auto& [offset, page] : file.data.pages())  // a removal or truncation may be undone
+    file.extents.add(offset, std::min(offset + kPage, file.data.size()));
 }
 
 void FileSystem::reopen(InodeId directory) {

@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "sim/program/kernel/contents.h"
+#include "sim/program/kernel/extents.h"
 #include "sim/program/kernel/installed_files.h"
 #include "sim/program/kernel/mirror.h"
 
@@ -54,6 +55,7 @@ struct Inode {
 
   std::uint32_t mode = 0;
   std::uint32_t links = 0;
+  InodeId number = 0;  // that programs see; unlike an id it is used again
   InodeId parent = 0;  // these two: of its latest name
   std::string name;
   std::uint64_t named_by = 0;    // the number of the last change to one of its names
@@ -63,6 +65,7 @@ struct Inode {
 
   Contents data, durable_data;
   std::vector<Change> unsynced;
+  Extents extents;
   std::shared_ptr<Mirror> mirror;
   // Open files, by their numbers: the last to map it, and those not yet told of a failed sync.
   std::uint64_t mapped_by = 0;
@@ -70,7 +73,13 @@ struct Inode {
 
   Entries entries, durable_entries;
   const InstalledFile* under = nullptr;  // a real directory, whose names show where it has none
-  bool is_in_memory = false;             // a directory that is empty after a power loss
+  bool is_in_memory = false;             // as in /run: takes no room, and goes with the power
+
+  // What a write of those bytes needs room for: whole pages, except at the end of the file.
+  std::pair<std::uint64_t, std::uint64_t> extent_of(std::uint64_t offset, std::size_t size) const {
+    return {page_down(offset),
+            std::min(page_up(offset + size), std::max(data.size(), offset + size))};
+  }
 };
 
 struct PowerLoss {
@@ -113,6 +122,8 @@ class FileSystem {
   // ---- names. These check nothing.
 
   InodeId create(std::uint32_t mode);  // without a name
+  // For one that has lost its last name, and is not open. Its room and its number are free again.
+  void release(InodeId id);
   void link(InodeId directory, const std::string& name, InodeId id, Time now);
   void unlink(InodeId directory, const std::string& name, Time now);
   void rename(InodeId from, const std::string& old_name, InodeId to, const std::string& new_name,
@@ -172,6 +183,7 @@ class FileSystem {
 
   std::vector<std::shared_ptr<Inode>> inodes_;
   std::vector<Record> journal_;  // unsynced
+  std::set<InodeId> free_numbers_;
   std::uint64_t changes_made_ = 0;
   std::uint64_t written_ = 0;
 };

@@ -119,8 +119,18 @@ void Kernel::close_file(Machine& machine, OpenFile& file) {
     if (pipe.readers + pipe.writers == 0) machine.pipes.erase(end->pipe);
     agenda.stir(machine.party);
   }
+  const InodeId inode = file.as<DiskFile>() == nullptr ? 0 : file.as<DiskFile>()->file.inode;
   machine.files.erase(file.number);
+  if (inode != 0) release_if_unused(machine, inode);
   for (const FileNumber unreceived : network.take_unreceived()) release(machine, unreceived);
+}
+
+void Kernel::release_if_unused(Machine& machine, InodeId id) {
+  const Inode& inode = machine.disk.at(id);
+  const auto has_it_open = [id](auto& entry) { return entry.second.is_on(id); };
+  if (inode.links > 0 || std::ranges::any_of(machine.files, has_it_open)) return;
+  if (!inode.is_in_memory) surroundings_->gives_room(machine.party, inode.extents.bytes_within());
+  machine.disk.release(id);
 }
 
 unsigned Kernel::poll(Machine& machine, const Thread& asking, OpenFile& file) {

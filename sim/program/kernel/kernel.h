@@ -93,6 +93,8 @@ class Kernel {
   void close(Machine& machine, Process& process, int descriptor);
   // For a file that a message has passed, and holds no longer.
   void release(Machine& machine, FileNumber file);
+  // Gives its room back if it has no name, and is not open.
+  void release_if_unused(Machine& machine, InodeId id);
   // The poll() events that hold.
   unsigned poll(Machine& machine, const Thread& asking, OpenFile& file);
   // Changes whenever epoll has an edge to report.

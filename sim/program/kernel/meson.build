@@ -6,6 +6,7 @@ kernel_hot_sources = files(
 kernel_sources = files(
   'build_id.cc',
   'contents.cc',
+  'extents.cc',
   'file_system.cc',
   'fresh_disk.cc',
   'installed_files.cc',

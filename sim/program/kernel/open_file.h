@@ -17,7 +17,7 @@ struct DiskFile {
   FileRef file;
   std::uint64_t position = 0;
   std::string text = {};  // of a special file in /proc, as it was when it was opened
-  std::shared_ptr<const std::map<std::string, FileRef>> listing = {};  // of a directory, likewise
+  std::shared_ptr<const Listing> listing = {};  // of a directory, likewise
 };
 
 // The standard output and error of a node.
@@ -98,6 +98,10 @@ struct OpenFile {
   template <class Kind>
   Kind* as() {
     return std::get_if<Kind>(&what);
+  }
+  bool is_on(InodeId inode) const {
+    const DiskFile* const on_disk = std::get_if<DiskFile>(&what);
+    return on_disk != nullptr && on_disk->file.inode == inode;
   }
 };
 

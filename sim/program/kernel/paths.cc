@@ -87,7 +87,7 @@ std::size_t read_file(const FileSystem& disk, FileRef file, std::uint64_t offset
                                    : disk.read(file.inode, offset, to);
 }
 
-std::map<std::string, FileRef> list_directory(const FileSystem& disk, FileRef directory) {
+Listing list_directory(const FileSystem& disk, FileRef directory) {
   std::map<std::string, FileRef> all;
   const InstalledFile* real = directory.installed;
   if (real == nullptr) {
@@ -97,7 +97,7 @@ std::map<std::string, FileRef> list_directory(const FileSystem& disk, FileRef di
   if (real != nullptr)
     for (const auto& [name, file] : real->entries())
       if (file) all.try_emplace(name, FileRef{0, file.get()});
-  return all;
+  return {all.begin(), all.end()};
 }
 
 }  // namespace quorate::sim::program

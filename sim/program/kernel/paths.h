@@ -3,6 +3,7 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "sim/program/kernel/file_system.h"
 
@@ -24,6 +25,8 @@ struct Found {
   bool must_be_directory = false;  // the path ends with a slash
 };
 
+using Listing = std::vector<std::pair<std::string, FileRef>>;
+
 // What a process brings to a look-up.
 struct Viewpoint {
   FileRef directory;  // where a relative path begins
@@ -42,7 +45,7 @@ std::string_view target_of(const FileSystem& disk, FileRef link, const Viewpoint
 // Returns how many bytes there were.
 std::size_t read_file(const FileSystem& disk, FileRef file, std::uint64_t offset,
                       std::span<char> to);
-// Without "." and "..".
-std::map<std::string, FileRef> list_directory(const FileSystem& disk, FileRef directory);
+// Without "." and "..". Sorted.
+Listing list_directory(const FileSystem& disk, FileRef directory);
 
 }  // namespace quorate::sim::program

@@ -7,6 +7,7 @@
 #include <quorate/units.h>
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -49,7 +50,11 @@ class Surroundings {
 
   virtual Duration sync_time(Party /*machine*/) { return microseconds(200); }
   virtual bool fails_sync(Party /*machine*/) { return false; }
+  // The free bytes of a disk that is nearly full.
+  virtual std::optional<std::uint64_t> room(Party /*machine*/) { return {}; }
+  // False: they do not fit, and the machine has now seen that its disk is full.
   virtual bool takes_room(Party /*machine*/, std::uint64_t /*bytes*/) { return true; }
+  virtual void gives_room(Party /*machine*/, std::uint64_t /*bytes*/) {}
 
   // ---- processors
 
