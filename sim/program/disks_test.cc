@@ -188,3 +188,53 @@ TEST_CASE("disks: the seed draws the order of a directory") {
   CHECK(listed("--seed 1") == first);
   CHECK(listed("--seed 2") != first);
 }
+
+TEST_CASE("disks: a run is the same in folders of different depth, and for any user") {
+  Programs programs;
+  programs.write_scenario(R"({"at_ms": 20, "fault": "crash", "node": "node-1",
+                              "survives_percent": 50, "restart_after_ms": 1})");
+  programs.write("system.json", R"({"nodes": 1, "client": "resp://{address}:1",
+      "run": "sh -c 'ls -is; for f in a b c d e f; do echo $f >>$f; done; sleep 0.1'"})");
+  REQUIRE(programs.run("chmod 755 . && mkdir -p x/y/z && cp *.json x/y/z") == 0);
+  const auto trace = [&](const std::string& command) {
+    programs.run(command + " replay s.json --system system.json --trace | sed '/^$/q'");
+    return programs.out;
+  };
+  const std::string first = trace("$Q");
+  CHECK(programs.says("ls| total"));
+  CHECK(trace("cd x/y/z && $Q") == first);
+  const std::string as_nobody = "setpriv --reuid 65534 --regid 65534 --clear-groups ";
+  if (programs.run(as_nobody + "$Q --version") == 0)
+    CHECK(trace(as_nobody + "$Q") == first);
+  else
+    MESSAGE("skipped: can't run quorate as another user");
+}
+
+TEST_CASE("disks: files beside a Python script do not change its run" *
+          doctest::skip(std::system("test -x /usr/bin/python3") != 0)) {
+  Programs programs;
+  REQUIRE(programs.run("mkdir -p own/outer/inner && echo 'x = 7' >own/outer/inner/part.py") == 0);
+  programs.write("own/node.py", R"(import os, sys, outer.inner.part as part
+print(part.x, id(bytes(999)), os.stat(sys.path[0]).st_mtime_ns)
+print('lists', 'notes' in os.listdir(sys.path[0])))");
+  const auto printed = [&] {
+    programs.run("cd own && " + std::string(Programs::kAlone) +
+                 "-- /usr/bin/python3 ./node.py | grep -m2 -o 'python3| .*'");
+    return programs.out;
+  };
+  const std::string first = printed();
+  REQUIRE(first.ends_with(" False\n"));
+  REQUIRE(programs.run("cd own && mkdir kept && touch -d 2001-01-01 notes kept/a $(seq 200) .") ==
+          0);
+  CHECK(printed() == first.substr(0, first.rfind(' ')) + " True\n");
+}
+
+TEST_CASE("disks: there is no verdict if an installed file changes during a sweep") {
+  Programs programs;
+  programs.make_server("", "");
+  // Only the change ends this sweep, unless it is overlooked.
+  CHECK(programs.run("$Q sweep calm --system system.json --seeds 100000 --jobs 1 & sweep=$!; "
+                     "while kill -0 $sweep 2>/dev/null; do cp node new; mv new node; sleep 0.1; "
+                     "done; wait $sweep") == 4);
+  CHECK(programs.says("/node: this file has changed"));
+}

@@ -219,6 +219,7 @@ void ProgramCluster::halt(NodeId node, const std::string& why) {
 // ---- reports
 
 void ProgramCluster::add_coverage(Coverage& to) const {
+  InstalledFile::require_unchanged(options_.loaded_at_ns);
   BlackBoxCluster::add_coverage(to);
   const System& system = around_->testbed.system;
   to.not_looked_at.clear();

@@ -12,6 +12,7 @@
 #include "sim/run/runs.h"
 #include "sim/run/supervisor.h"
 #include "sim/run/trace.h"
+#include "sim/run/wall_clock.h"
 #include "sim/scenario/scenario_format.h"
 #include "sim/scenario/scenario_json.h"
 
@@ -58,6 +59,7 @@ void ProgramKind::load(System system, ProgramOptions options) {
   if (const std::string missing = missing_mechanism(); !missing.empty()) throw CannotRun(missing);
   system_ = std::move(system);
   options_ = std::move(options);
+  options_.loaded_at_ns = date_ns();
   format_ = std::make_unique<ProgramFormat>(system_);
   scenarios_ = swarms_for(system_);
 }

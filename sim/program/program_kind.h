@@ -15,7 +15,8 @@ struct ProgramOptions {
   bool traces_calls = false;
   bool patches_calls = true;
   bool shares_process = true;
-  std::string files_to;  // a real folder that gets the nodes' files at the end of each run
+  std::string files_to;           // a real folder that gets the nodes' files at the end of each run
+  std::int64_t loaded_at_ns = 0;  // set by load(): no installed file may change after that
 };
 
 class Testbed;

@@ -129,6 +129,7 @@ long sys_openat(Call& call, int directory, Path path, int flags, mode_t mode) {
     if ((flags & O_TRUNC) != 0 && call.disk.at(inode).data.size() > 0)
       resize_on_disk(call, inode, 0);
   }
+  if (opened.file.installed != nullptr) opened.file.installed->use();
   return call.install(std::move(opened), flags & ~kOnlyForOpening);
 }
 long sys_open(Call& call, Path path, int flags, mode_t mode) {
@@ -282,9 +283,41 @@ long sys_fallocate(Call& call, int descriptor, int mode, long offset, long lengt
   return 0;
 }
 
+// In doubt it can.
+bool can_be_imported(const std::string& name, const InstalledFile& file, int depth = 0) {
+  constexpr int kDeepest = 3;
+  if (S_ISREG(file.mode) || name.find('.') != name.npos)
+    return name.ends_with(".py") || name.ends_with(".pyc") || name.ends_with(".so");
+  if (name == "__pycache__") return false;
+  return !S_ISDIR(file.mode) || depth == kDeepest ||
+         std::ranges::any_of(file.entries(), [depth](const auto& entry) {
+           return entry.second && can_be_imported(entry.first, *entry.second, depth + 1);
+         });
+}
+
+// Python lists the folder of its script at its first import. Each further name there, such as that
+// of a report, would move its heap and so change the run.
+void hide_unrelated_files(Process& process, Listing& all) {
+  const auto is_script = [&](const Listing::value_type& entry) {
+    return entry.second.installed != nullptr && S_ISREG(entry.second.installed->mode) &&
+           process.command_line.find('\0' + entry.second.installed->path + '\0') !=
+               std::string::npos;
+  };
+  if (process.has_listed_its_folder ||
+      process.program.find("/python", process.program.rfind('/')) == std::string::npos ||
+      std::ranges::none_of(all, is_script))
+    return;
+  process.has_listed_its_folder = true;
+  std::erase_if(all, [](const Listing::value_type& entry) {
+    return entry.second.installed != nullptr &&
+           !can_be_imported(entry.first, *entry.second.installed);
+  });
+}
+
 // ext4 orders names by a hash, with a secret of the file system's own.
 Listing listing_of(const Call& call, FileRef directory) {
   Listing all = list_directory(call.disk, directory);
+  hide_unrelated_files(call.process, all);
   const auto hash = [&](const Listing::value_type& entry) {
     Digest digest;
     digest.add(as_bytes(entry.first));

@@ -8,6 +8,8 @@ namespace quorate::sim::program {
 
 namespace {
 
+constexpr InodeId kIdsForFolders = 48;
+
 constexpr std::pair<std::string_view, std::string_view> kPlainFiles[] = {
     {"/etc/passwd", "root:x:0:0::/root:/bin/sh\nquorate:x:1000:1000::/data:/bin/sh\n"},
     {"/etc/group", "root:x:0:\nquorate:x:1000:\n"},
@@ -92,12 +94,15 @@ FileSystem fresh_disk(const std::string& host_name, std::uint32_t nodes,
     hosts += to_text(address_of(node)) + ' ' + host_name_of(node) + '\n';
   put_file(disk, "/etc/hosts", hosts);
   put_file(disk, "/etc/hostname", host_name + '\n');
+  // Ids show, and draws depend on them, so those of later files must not tell the folders' depth.
+  const InodeId first_free = disk.end() + kIdsForFolders;
   for (const std::string& folder : folders) {
     const std::string top = folder.substr(1, folder.find('/', 1) - 1);
     const Inode::Entries& own = disk.at(FileSystem::kRoot).entries;
     if (own.contains(top) && disk.at(own.at(top)).under == nullptr)
       make_directory(disk, folder).under = InstalledFile::at(folder);
   }
+  while (disk.end() < first_free) disk.create(0);
   disk.sync_all({});
   return disk;
 }

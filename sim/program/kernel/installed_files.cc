@@ -9,11 +9,22 @@
 
 #include "core/base/fd.h"
 #include "sim/program/kernel/errors.h"
+#include "sim/run/cannot_run.h"
+#include "sim/run/wall_clock.h"
 #include "sim/world/digest.h"
 
 namespace quorate::sim::program {
 
 namespace {
+
+std::vector<const InstalledFile*>& used_files() {
+  static std::vector<const InstalledFile*> all;
+  return all;
+}
+
+std::int64_t changed_ns_of(const struct stat& status) {
+  return status.st_ctim.tv_sec * 1'000'000'000 + status.st_ctim.tv_nsec;
+}
 
 std::unique_ptr<InstalledFile> look_at(const std::string& path) {
   struct stat status {};
@@ -24,7 +35,8 @@ std::unique_ptr<InstalledFile> look_at(const std::string& path) {
   file->path = path;
   file->mode = status.st_mode & ~static_cast<mode_t>(S_ISUID | S_ISGID);
   file->size = S_ISDIR(status.st_mode) ? 4096 : status.st_size;
-  file->modified_s = status.st_mtime;
+  file->modified_s = S_ISDIR(status.st_mode) ? 0 : status.st_mtime;
+  file->changed_ns = changed_ns_of(status);
   Digest digest;
   digest.add(as_bytes(path));
   file->number = digest.value() >> 1;
@@ -50,6 +62,23 @@ const InstalledFile* InstalledFile::at(std::string_view path) {
   return file;
 }
 
+// Each worker sees a file anew, so only the date tells that they have seen different ones. A time
+// in the future is that of a file server's clock.
+void InstalledFile::require_unchanged(std::int64_t since_ns) {
+  for (const InstalledFile* const file : used_files()) {
+    struct stat status {};
+    if (::lstat(file->path.c_str(), &status) != 0 || changed_ns_of(status) != file->changed_ns ||
+        (file->changed_ns > since_ns && file->changed_ns <= date_ns()))
+      throw CannotRun(file->path +
+                      ": this file has changed while the programs were using it, so "
+                      "their runs can't be compared; start again");
+  }
+}
+
+void InstalledFile::use() const {
+  if (S_ISREG(mode) && !std::exchange(is_used_, true)) used_files().push_back(this);
+}
+
 const InstalledFile* InstalledFile::find(std::string_view name) const {
   auto known = entries_.find(name);
   if (known == entries_.end())
@@ -66,6 +95,7 @@ const InstalledFile::Entries& InstalledFile::entries() const {
 }
 
 std::size_t InstalledFile::read(std::uint64_t offset, std::span<char> to) const {
+  use();
   const Fd file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK));
   require(static_cast<bool>(file), EACCES);
   const ssize_t count = ::pread(file.get(), to.data(), to.size(), offset);

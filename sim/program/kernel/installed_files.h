@@ -23,6 +23,10 @@ class InstalledFile {
   static const InstalledFile& root();
   // By an absolute path without symbolic links. Null: there is none.
   static const InstalledFile* at(std::string_view path);
+  // Throws CannotRun if one that was used has changed since that date, or since it was first seen.
+  static void require_unchanged(std::int64_t since_ns);
+  // From now on it is an input of the runs.
+  void use() const;
   // Of a directory. Null: there is none of that name.
   const InstalledFile* find(std::string_view name) const;
   // Of a directory: all of them. Skip those that are null.
@@ -47,11 +51,13 @@ class InstalledFile {
   std::uint64_t size = 0;
   std::uint64_t number = 0;     // in place of its inode's
   std::int64_t modified_s = 0;  // Python compares it with what its compiled files say
+  std::int64_t changed_ns = 0;  // the real time of its last change of any kind
   std::string target;           // of a link
 
  private:
   mutable Entries entries_;
   mutable bool is_listed_ = false;
+  mutable bool is_used_ = false;
 };
 
 }  // namespace quorate::sim::program

@@ -140,6 +140,7 @@ struct Process {
   std::string command_line, environment;  // each word ends with a zero byte
 
   FileRef directory;
+  bool has_listed_its_folder = false;  // that of its Python script
   std::uint32_t umask = 022;
   std::vector<Descriptor> descriptors;
   std::map<int, Limit> limits;  // that it has changed
