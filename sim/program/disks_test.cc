@@ -238,3 +238,37 @@ TEST_CASE("disks: there is no verdict if an installed file changes during a swee
                      "done; wait $sweep") == 4);
   CHECK(programs.says("/node: this file has changed"));
 }
+
+TEST_CASE("disks: O_DIRECT needs whole sectors, and an inode's number is used again") {
+  CHECK(printed_under("", R"(
+    const int file = open("f", O_RDWR | O_CREAT | O_DIRECT, 0644);
+    struct stat one, other, third;
+    SAY(pwrite(file, big, 512, 512)), SAY(pwrite(file, big, 512, 7)), SAY(pread(file, big, 9, 0));
+    fstat(file, &one), unlink("f"), fstat(make("g", 0), &other), close(file);
+    fstat(make("h", 0), &third), printf("%d %d", one.st_ino == other.st_ino, one.st_ino == third.st_ino))") ==
+        "ok EINVAL EINVAL 0 1");
+}
+
+TEST_CASE("disks: --files keeps holes, and has the stores to mappings") {
+  Programs programs;
+  programs.compile_main(R"(
+    const int file = open("sparse", O_RDWR | O_CREAT, 0644);
+    ftruncate(file, 200 << 20), pwrite(file, "written", 7, 100 << 20);
+    strcpy(mmap(0, 9, PROT_WRITE, MAP_SHARED, file, 0), "stored"), pause();)");
+  programs.write("s.json", R"({"about": "A test.", "recover_within_ms": 10})");
+  programs.run("$Q replay s.json --nodes 1 --client resp://{address}:1 --files kept -- ./node");
+  programs.run(
+      "f=kept/node-1/sparse; echo $(stat -c %s $f) $(($(stat -c %b $f) < 9999)) "
+      "$(head -c 6 $f) $(tail -c +104857601 $f | head -c 7)");
+  CHECK(programs.out == "209715200 1 stored written\n");
+}
+
+TEST_CASE("disks: ps lists a node's processes, and bash finds a pipe in /dev/fd" *
+          doctest::skip(std::system("test -x /bin/ps && test -x /bin/bash") != 0)) {
+  Programs programs;
+  programs.run(
+      Programs::kAlone +
+      std::string(
+          "-- /bin/bash -c 'sleep 5 & sleep 1; cat <(/bin/ps -e -o pid,ppid,user,stat,args)'"));
+  CHECK(programs.says("101     100 quorate  S    sleep 5"));
+}

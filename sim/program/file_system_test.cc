@@ -10,6 +10,9 @@
 #include <tuple>
 
 #include "core/base/mix.h"
+#include "sim/program/kernel/errors.h"
+#include "sim/program/kernel/fresh_disk.h"
+#include "sim/program/kernel/kernel.h"
 
 namespace {
 
@@ -232,4 +235,29 @@ TEST_CASE("file system: extents count as a set of bytes does") {
     REQUIRE(extents.bytes_within(from) == (model >> from).count());
     REQUIRE(extents.bytes_within(0, from) == (model << (kSize - from)).count());
   }
+}
+
+TEST_CASE("file system: an exchange of two names is atomic") {
+  TestDisk disk;
+  disk.put(disk.add("f"), 0, "a");
+  disk.put(disk.add("g"), 0, "b");
+  disk.sync_all(disk.now);
+  disk.exchange(kRoot, "f", kRoot, "g", disk.now);
+  CHECK(disk.outcomes() == Outcomes{"f=a g=b", "f=b g=a"});
+}
+
+TEST_CASE("file system: the surroundings hear of the paths that /proc and /sys lack") {
+  struct : sim::program::Surroundings {
+    void misses_path(const std::string& path) override { paths.insert(path); }
+    std::set<std::string> paths;
+  } around;
+  Machine machine;
+  machine.disk = fresh_disk("node-1", 1, {});
+  machine.processes[7].pid = 7;
+  for (const char* path : {"/proc/self/io", "/proc/7/io", "/proc/8", "/proc/7/fd/3", "/data/none",
+                           "/sys/fs/cgroup/cpu.max"})
+    CHECK_FALSE(find_path(machine.disk, {{}, 7, &machine, &around}, path, true).file);
+  CHECK_THROWS_AS(find_path(machine.disk, {{}, 7, &machine, &around}, "/sys/kernel/mm", true),
+                  CallFails);
+  CHECK(around.paths == Outcomes{"/proc/PID/io", "/sys/fs/cgroup/cpu.max", "/sys/kernel/mm"});
 }

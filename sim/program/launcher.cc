@@ -22,28 +22,12 @@ namespace {
 constexpr std::uint64_t kClientImages = 8;
 constexpr int kMostPreparingCalls = 100'000;
 
-constexpr std::array<long, 22> kOwnAffairs{SYS_munmap,
-                                           SYS_mprotect,
-                                           SYS_brk,
-                                           SYS_madvise,
-                                           SYS_mremap,
-                                           SYS_arch_prctl,
-                                           SYS_rseq,
-                                           SYS_prlimit64,
-                                           SYS_set_tid_address,
-                                           SYS_set_robust_list,
-                                           SYS_getpid,
-                                           SYS_gettid,
-                                           SYS_getuid,
-                                           SYS_geteuid,
-                                           SYS_getgid,
-                                           SYS_getegid,
-                                           SYS_getcwd,
-                                           SYS_rt_sigaction,
-                                           SYS_rt_sigprocmask,
-                                           SYS_sigaltstack,
-                                           SYS_sched_getaffinity,
-                                           SYS_statx};
+constexpr std::array<long, 21> kOwnAffairs{
+    SYS_munmap,           SYS_mprotect, SYS_brk,          SYS_madvise,         SYS_mremap,
+    SYS_arch_prctl,       SYS_rseq,     SYS_prlimit64,    SYS_set_tid_address, SYS_set_robust_list,
+    SYS_getpid,           SYS_gettid,   SYS_getuid,       SYS_geteuid,         SYS_getgid,
+    SYS_getegid,          SYS_getcwd,   SYS_rt_sigaction, SYS_rt_sigprocmask,  SYS_sigaltstack,
+    SYS_sched_getaffinity};
 constexpr std::array<long, 5> kTimeAndChance{SYS_getrandom, SYS_clock_gettime, SYS_gettimeofday,
                                              SYS_time, SYS_sysinfo};
 
@@ -80,7 +64,9 @@ bool is_preparation(const Call& call) {
       case SYS_futex: return (argument(1) & FUTEX_CMD_MASK) == FUTEX_WAKE;
       case SYS_openat:
         return (argument(2) & (O_ACCMODE | O_CREAT | O_TRUNC)) == 0 && is_constant(first, 1) &&
-               !call.text(Path{argument(1)}).starts_with("/dev/std");
+               !call.text(Path{argument(1)}).starts_with("/dev/std") &&
+               call.text(Path{argument(1)}).find("/fd/") == std::string::npos;
+      case SYS_statx:
       case SYS_newfstatat: return is_constant(first, 1);
       case SYS_access:
       case SYS_stat:

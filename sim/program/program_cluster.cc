@@ -27,10 +27,10 @@ void write_out(const FileSystem& disk, InodeId id, const std::filesystem::path& 
     for (const auto& [name, entry] : inode.entries) write_out(disk, entry, to / name);
   } else if (S_ISREG(inode.mode)) {
     std::ofstream file(to, std::ios::binary);
-    Contents::Page page{};
-    for (std::uint64_t at = 0; file && at < inode.data.size(); at += page.size())
-      file.write(page.data(), static_cast<std::streamsize>(disk.read(id, at, page)));
-    if (!file.flush()) throw CannotRun("--files: can't write " + to.string());
+    for (const auto& [at, page] : inode.data.pages())
+      file.seekp(static_cast<std::streamoff>(at)).write(page->data(), kPage);
+    if (file.flush()) std::filesystem::resize_file(to, inode.data.size(), error);
+    if (!file || error) throw CannotRun("--files: can't write " + to.string());
   }
 }
 
@@ -237,10 +237,13 @@ void ProgramCluster::add_coverage(Coverage& to) const {
   if (!checker().verdict().sound()) to.build_ids = around_->testbed.build_ids(around_->kernel());
   to.crash_stack = crash_stack_;
   if (options_.files_to.empty()) return;
-  for (const auto& [party, machine] : around_->kernel().machines)
-    if (!is_client(party))
-      write_out(machine.disk, find_path(machine.disk, {}, kDataFolder, true).file.inode,
-                std::filesystem::path(options_.files_to) / host_name_of(party));
+  for (const auto& [party, machine] : around_->kernel().machines) {
+    if (is_client(party)) continue;
+    FileSystem disk = machine.disk;
+    disk.collect_stores({});
+    write_out(disk, find_path(disk, {}, kDataFolder, true).file.inode,
+              std::filesystem::path(options_.files_to) / host_name_of(party));
+  }
 }
 
 std::string ProgramCluster::breakpoints(NodeId node) const {

@@ -92,6 +92,11 @@ void Listener::printed(Party machine, int command, std::string_view /*process*/,
   last.stays_for = is_cause ? kLongestDump : 0;
 }
 
+void Listener::misses_path(const std::string& path) {
+  constexpr std::size_t kMostPaths = 100;
+  if (hearsay.missing_paths.size() < kMostPaths) hearsay.missing_paths.insert(path);
+}
+
 Testbed::Testbed(const System& of, Mechanics mechanics)
     : system(of),
       leader_pattern(of.leader),

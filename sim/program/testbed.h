@@ -25,7 +25,8 @@ struct Hearsay {
     int stays_for = 0;  // further lines
   };
   std::map<std::pair<Party, int>, LastLine> last_lines;
-  std::set<std::string> missing;  // calls
+  std::set<std::string> missing;        // calls
+  std::set<std::string> missing_paths;  // of /proc and /sys, as the programs have spelled them
 
   void leads(NodeId node) { term += std::exchange(leader, node) != node ? 1 : 0; }
   // "redis-server on node-1 has exited with code 1; it has said: ..."
@@ -42,6 +43,7 @@ class Listener : public Surroundings {
   void printed(Party machine, int command, std::string_view process,
                std::string_view line) override;
   void misses(const std::string& call) override { hearsay.missing.insert(call); }
+  void misses_path(const std::string& path) override;
 
   Hearsay hearsay;
 

@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <sys/stat.h>
 
+#include <algorithm>
 #include <climits>
 #include <ctime>
 
@@ -17,6 +18,18 @@ constexpr std::int64_t kNsPerSecond = 1'000'000'000;
 }  // namespace
 
 timespec timespec_of(std::int64_t ns) { return {ns / kNsPerSecond, ns % kNsPerSecond}; }
+
+void Call::require_within_files(Address at, std::size_t size) const {
+  const Address end = at + size;
+  for (auto one = space().region_at(at);
+       size > 0 && one != space().regions().end() && one->first < end; ++one) {
+    const auto& [begin, region] = *one;
+    if (const auto file = static_cast<InodeId>(region.shared); file != 0)
+      require(
+          region.offset + (std::min(end, region.end) - begin) <= page_up(disk.at(file).data.size()),
+          EFAULT);
+  }
+}
 
 std::string Call::text(Address from, std::size_t longest, int if_longer) const {
   std::string all;

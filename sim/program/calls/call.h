@@ -42,8 +42,12 @@ class Call {
 
   // ---- memory. These fail with EFAULT.
 
-  void read(Address from, std::span<char> to) const { require(space().read(from, to), EFAULT); }
+  void read(Address from, std::span<char> to) const {
+    if (disk.has_mirrors()) require_within_files(from, to.size());
+    require(space().read(from, to), EFAULT);
+  }
   void write(Address to, std::span<const char> from) const {
+    if (disk.has_mirrors()) require_within_files(to, from.size());
     require(space().write(to, from), EFAULT);
   }
   template <class Value>
@@ -71,6 +75,8 @@ class Call {
   long offer(Address to, const Value& value) const {
     return to == 0 ? 0 : put(to, value);
   }
+  // A mapping may reach beyond the end of its file, where an access would end the simulator.
+  void require_within_files(Address at, std::size_t size) const;
   // Up to a zero byte.
   std::string text(Address from, std::size_t longest, int if_longer) const;
   std::string text(Path path) const;
@@ -90,7 +96,9 @@ class Call {
   // `directory` is a descriptor or AT_FDCWD. `flags`: AT_SYMLINK_NOFOLLOW, AT_EMPTY_PATH.
   Found find(int directory, Path path, int flags) const;
   FileRef find_existing(int directory, Path path, int flags) const;
-  Viewpoint viewpoint() const { return {process.directory, process.pid, process.program}; }
+  Viewpoint viewpoint() const {
+    return {process.directory, process.pid, &machine, &kernel.surroundings()};
+  }
 
   // ---- time
 

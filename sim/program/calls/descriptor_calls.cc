@@ -69,10 +69,31 @@ const FileLock* lock_in_the_way(const Machine& machine, const FileLock& wanted) 
   return found == machine.locks.end() ? nullptr : &*found;
 }
 
+// Whether the holder of that lock waits, through others, for one of the caller's. As on Linux, only
+// the record locks of processes count, and only short circles are found.
+bool closes_circle(const Call& call, const FileLock* held) {
+  constexpr int kLongestCircle = 10;
+  for (int step = 0; held != nullptr && step <= kLongestCircle; ++step) {
+    const std::uint64_t holder = std::exchange(held, nullptr)->owner;
+    if (holder == static_cast<std::uint64_t>(call.process.pid)) return true;
+    for (const auto& [id, thread] : call.machine.threads) {
+      const auto wanted = call.machine.wanted_locks.find(id);
+      if (held == nullptr && thread.wait.has_begun && thread.registers.rax == SYS_fcntl &&
+          wanted != call.machine.wanted_locks.end() && wanted->second.owner == holder)
+        held = lock_in_the_way(call.machine, wanted->second);
+    }
+  }
+  return false;
+}
+
 // What the owner holds of that range is given up first.
 long set_lock(Call& call, const FileLock& wanted, bool unlocks, bool waits) {
-  if (!unlocks && lock_in_the_way(call.machine, wanted) != nullptr)
-    return waits ? call.wait(Until::news) : -EAGAIN;
+  if (const FileLock* const held = unlocks ? nullptr : lock_in_the_way(call.machine, wanted)) {
+    if (!waits) return -EAGAIN;
+    require(wanted.owner >= FileLock::kOfOpenFile || !closes_circle(call, held), EDEADLK);
+    call.machine.wanted_locks[call.thread.id] = wanted;
+    return call.wait(Until::news);
+  }
   std::vector<FileLock> locks;
   for (FileLock held : call.machine.locks) {
     const bool is_own =
@@ -174,6 +195,11 @@ std::size_t readable_bytes(const Call& call, OpenFile& file) {
     return call.machine.pipes.at(end->pipe).bytes.size();
   if (const DiskFile* const on_disk = file.as<DiskFile>())
     return size_of(call.disk, on_disk->file) - on_disk->position;
+  if (const Watcher* const watcher = file.as<Watcher>()) {
+    std::size_t sum = 0;
+    for (const std::string& event : watcher->events) sum += event.size();
+    return sum;
+  }
   require(file.as<SocketEnd>() != nullptr, ENOTTY);
   const Socket& socket = call.kernel.network[file.as<SocketEnd>()->socket];
   require(socket.state != Socket::State::listening, EINVAL);

@@ -10,6 +10,7 @@
 
 #include "reports/words.h"
 #include "sim/program/calls/mapping.h"
+#include "sim/program/kernel/watches.h"
 
 namespace quorate::sim::program {
 
@@ -68,6 +69,25 @@ std::size_t part_that_fits(const Call& call, InodeId file, std::uint64_t offset,
   return fits;
 }
 
+// `event`: of inotify.
+void name_changed(Call& call, const Found& place, InodeId file, std::uint32_t event,
+                  std::uint32_t cookie = 0) {
+  touch(call, place.directory.inode);
+  notify(call.kernel, call.machine, place.directory.inode,
+         event | (S_ISDIR(call.disk.at(file).mode) ? IN_ISDIR : 0), place.name, cookie);
+}
+
+void has_lost_name(Call& call, InodeId file) {
+  if (!S_ISDIR(call.disk.at(file).mode)) notify(call.kernel, call.machine, file, IN_ATTRIB);
+  call.kernel.release_if_unused(call.machine, file);
+}
+
+void bytes_changed(Call& call, InodeId file) {
+  touch(call, file);
+  notify_of_file(call.kernel, call.machine, file, IN_MODIFY);
+  call.did(Moment::append);
+}
+
 }  // namespace
 
 void touch(Call& call, InodeId file) {
@@ -81,7 +101,15 @@ std::string path_in(const Call& call, const Found& found) {
 
 void require_changeable(const Call& call, const Found& found) {
   require(found.directory.inode != 0 && found.file.installed == nullptr, EROFS);
-  require(call.disk.at(found.directory.inode).links > 0, ENOENT);
+  const Inode& directory = call.disk.at(found.directory.inode);
+  require(directory.links > 0 && directory.special == Special::none, ENOENT);
+}
+
+InodeId create_unnamed(Call& call, InodeId directory, std::uint32_t mode) {
+  const InodeId id = call.disk.create(mode & ~call.process.umask);
+  call.disk.edit(id).is_in_memory = call.disk.at(directory).is_in_memory;
+  touch(call, id);
+  return id;
 }
 
 InodeId create_on_disk(Call& call, const Found& found, std::uint32_t mode) {
@@ -89,12 +117,10 @@ InodeId create_on_disk(Call& call, const Found& found, std::uint32_t mode) {
   require_changeable(call, found);
   const InodeId directory = found.directory.inode;
   take_room(call, directory, room_for_name(found) + (S_ISDIR(mode) ? kPage : 0));
-  const InodeId id = call.disk.create(mode & ~call.process.umask);
-  call.disk.edit(id).is_in_memory = call.disk.at(directory).is_in_memory;
+  const InodeId id = create_unnamed(call, directory, mode);
   if (S_ISDIR(mode)) call.disk.edit(id).extents.add(0, kPage);
   call.disk.link(directory, found.name, id, call.now());
-  touch(call, id);
-  touch(call, directory);
+  name_changed(call, found, id, IN_CREATE);
   if (call.is_traced()) call.note("creates " + path_in(call, found) + (S_ISDIR(mode) ? "/" : ""));
   call.did(Moment::append);
   return id;
@@ -105,26 +131,35 @@ void link_on_disk(Call& call, const Found& place, InodeId file) {
   if (call.is_traced())
     call.note("links " + call.disk.path_of(file) + " to " + path_in(call, place));
   call.disk.link(place.directory.inode, place.name, file, call.now());
-  touch(call, place.directory.inode);
+  notify(call.kernel, call.machine, file, IN_ATTRIB);
+  name_changed(call, place, file, IN_CREATE);
   call.did(Moment::append);
 }
 
 void unlink_on_disk(Call& call, const Found& found) {
   if (call.is_traced()) call.note("removes " + path_in(call, found));
   call.disk.unlink(found.directory.inode, found.name, call.now());
-  call.kernel.release_if_unused(call.machine, found.file.inode);
-  touch(call, found.directory.inode);
+  has_lost_name(call, found.file.inode);
+  name_changed(call, found, found.file.inode, IN_DELETE);
   call.did(Moment::append);
   call.did(Moment::truncation);
 }
 
-void rename_on_disk(Call& call, const Found& from, const Found& to) {
+void rename_on_disk(Call& call, const Found& from, const Found& to, bool exchanges) {
   take_room(call, to.directory.inode, room_for_name(to));
-  if (call.is_traced()) call.note("renames " + path_in(call, from) + " to " + path_in(call, to));
-  call.disk.rename(from.directory.inode, from.name, to.directory.inode, to.name, call.now());
-  if (to.file) call.kernel.release_if_unused(call.machine, to.file.inode);
-  touch(call, from.directory.inode);
-  touch(call, to.directory.inode);
+  if (call.is_traced())
+    call.note((exchanges ? "exchanges " : "renames ") + path_in(call, from) +
+              (exchanges ? " and " : " to ") + path_in(call, to));
+  (call.disk.*(exchanges ? &FileSystem::exchange : &FileSystem::rename))(
+      from.directory.inode, from.name, to.directory.inode, to.name, call.now());
+  const auto has_moved = [&](const Found& old_place, const Found& place) {
+    const auto cookie = static_cast<std::uint32_t>(++call.machine.numbers_given);
+    name_changed(call, old_place, old_place.file.inode, IN_MOVED_FROM, cookie);
+    name_changed(call, place, old_place.file.inode, IN_MOVED_TO, cookie);
+    notify(call.kernel, call.machine, old_place.file.inode, IN_MOVE_SELF);
+  };
+  has_moved(from, to);
+  if (to.file) exchanges ? has_moved(to, from) : has_lost_name(call, to.file.inode);
   call.did(Moment::append);
   call.did(Moment::truncation);
 }
@@ -134,11 +169,10 @@ long write_to_disk(Call& call, InodeId file, std::uint64_t offset, std::string_v
   if (bytes.empty()) return 0;
   bytes = bytes.substr(0, part_that_fits(call, file, offset, bytes.size()));
   call.disk.write(file, offset, bytes, call.now());
-  touch(call, file);
   if (call.is_traced())
     call.note("writes " + reports::counted(bytes.size(), "byte") + " to " +
               call.disk.path_of(file) + " at " + reports::grouped(offset));
-  call.did(Moment::append);
+  bytes_changed(call, file);
   return std::ssize(bytes);
 }
 
@@ -148,16 +182,29 @@ void resize_on_disk(Call& call, InodeId file, std::uint64_t size) {
     call.kernel.surroundings().gives_room(call.machine.party, inode.extents.bytes_within(size));
   if (size < call.disk.at(file).data.size()) call.did(Moment::truncation);
   call.disk.resize(file, size, call.now());
-  touch(call, file);
   if (call.is_traced())
     call.note("sets the size of " + call.disk.path_of(file) + " to " + reports::grouped(size));
-  call.did(Moment::append);
+  bytes_changed(call, file);
 }
 
 void reserve_on_disk(Call& call, InodeId file, std::uint64_t begin, std::uint64_t end) {
   require(end < kLargestFile, EFBIG);
   take_room(call, file, end - begin - call.disk.at(file).extents.bytes_within(begin, end));
   call.disk.edit(file).extents.add(begin, end);
+}
+
+void zero_on_disk(Call& call, InodeId file, std::uint64_t begin, std::uint64_t end, bool frees) {
+  call.disk.fill_with_zeros(file, begin, end, call.now());
+  if (Inode& inode = call.disk.edit(file); frees && page_up(begin) < page_down(end)) {
+    if (!inode.is_in_memory)
+      call.kernel.surroundings().gives_room(
+          call.machine.party, inode.extents.bytes_within(page_up(begin), page_down(end)));
+    inode.extents.remove(page_up(begin), page_down(end));
+  }
+  if (call.is_traced())
+    call.note("erases " + reports::counted(end - begin, "byte") + " of " + call.disk.path_of(file) +
+              " at " + reports::grouped(begin));
+  bytes_changed(call, file);
 }
 
 std::optional<FileSystem::Scope> scope_of_write(int flags, int own_flags, std::uint64_t offset,

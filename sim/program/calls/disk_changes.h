@@ -9,14 +9,18 @@ namespace quorate::sim::program {
 
 // Gives a new file the name that was not found. The umask is applied.
 InodeId create_on_disk(Call& call, const Found& found, std::uint32_t mode);
+// Without a name. It would get one in that directory.
+InodeId create_unnamed(Call& call, InodeId directory, std::uint32_t mode);
 void link_on_disk(Call& call, const Found& place, InodeId file);
 void unlink_on_disk(Call& call, const Found& found);
-void rename_on_disk(Call& call, const Found& from, const Found& to);
+void rename_on_disk(Call& call, const Found& from, const Found& to, bool exchanges);
 // Into the page cache. Returns how many bytes a full disk has taken.
 long write_to_disk(Call& call, InodeId file, std::uint64_t offset, std::string_view bytes);
 void resize_on_disk(Call& call, InodeId file, std::uint64_t size);
 // Gives that range room on the disk.
 void reserve_on_disk(Call& call, InodeId file, std::uint64_t begin, std::uint64_t end);
+// With `frees`, the whole pages of that range become a hole.
+void zero_on_disk(Call& call, InodeId file, std::uint64_t begin, std::uint64_t end, bool frees);
 // Sets its time to that of the wall clock.
 void touch(Call& call, InodeId file);
 

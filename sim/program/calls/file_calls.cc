@@ -10,62 +10,19 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <cstdio>
 #include <cstring>
 
-#include "reports/words.h"
 #include "sim/program/calls/disk_changes.h"
+#include "sim/program/calls/generated_files.h"
 #include "sim/program/calls/table.h"
 #include "sim/program/kernel/fresh_disk.h"
+#include "sim/program/kernel/watches.h"
 
 namespace quorate::sim::program {
 
 namespace {
 
 // ---- opening
-
-std::string text_of_mappings(const Space& space) {
-  std::string text;
-  for (auto next = space.regions().begin(); next != space.regions().end();) {
-    auto [at, region] = *next++;
-    // As Linux does. Where anonymous regions are split also depends on the Mechanics.
-    for (; next != space.regions().end() && next->first == region.end && region.path.empty() &&
-           next->second.path.empty() && next->second.protection == region.protection;
-         ++next)
-      region.end = next->second.end;
-    std::array<char, 100> line{};
-    std::snprintf(line.data(), line.size(), "%08lx-%08lx %c%c%c%c %08lx 00:00 %d ", at, region.end,
-                  (region.protection & PROT_READ) != 0 ? 'r' : '-',
-                  (region.protection & PROT_WRITE) != 0 ? 'w' : '-',
-                  (region.protection & PROT_EXEC) != 0 ? 'x' : '-', region.shared != 0 ? 's' : 'p',
-                  region.path.empty() ? 0 : region.offset, region.path.empty() ? 0 : 1);
-    const bool is_stack = at == space.window().stack();
-    text += line.data() + (is_stack ? "[stack]" : region.shared != 0 ? "" : region.path) + '\n';
-  }
-  return text;
-}
-
-std::string text_of_special(Call& call, Special special) {
-  const Process& process = call.process;
-  std::string text;
-  switch (special) {
-    case Special::own_mappings: return text_of_mappings(call.space());
-    case Special::own_command_line: return process.command_line;
-    case Special::own_environment: return process.environment;
-    case Special::own_status:
-      text = std::to_string(process.pid) + " (" + process.name + ") R " +
-             std::to_string(process.parent);
-      for (int field = 5; field <= 52; ++field) text += field == 20 || field == 24 ? " 1" : " 0";
-      return text + '\n';
-    case Special::uptime:
-      return std::to_string(timespec_of(call.clock_ns(CLOCK_BOOTTIME)).tv_sec) + ".00 0.00\n";
-    case Special::uuid:
-      text = reports::hex16(call.kernel.throw_dice(call.machine));
-      text += reports::hex16(call.kernel.throw_dice(call.machine));
-      return text.insert(20, "-").insert(16, "-").insert(12, "-").insert(8, "-") + '\n';
-    default: return {};
-  }
-}
 
 // An end of a named pipe has its descriptor while it waits for the other end to be opened.
 long wait_for_other_end(Call& call, int descriptor) {
@@ -81,17 +38,36 @@ long wait_for_other_end(Call& call, int descriptor) {
   return waits;
 }
 
-long open_named_pipe(Call& call, InodeId inode, int flags) {
+long open_pipe(Call& call, std::uint64_t number, int flags) {
   const bool reads = (flags & O_ACCMODE) != O_WRONLY, writes = (flags & O_ACCMODE) != O_RDONLY;
-  PipeEnd end{Pipe::kNamed + inode};
+  PipeEnd end{number};
+  const bool is_named = number >= Pipe::kNamed;
   Pipe& pipe = call.machine.pipes[end.pipe];
-  require(reads || pipe.readers > 0 || (flags & O_NONBLOCK) == 0, ENXIO);
+  require(reads || !is_named || pipe.readers > 0 || (flags & O_NONBLOCK) == 0, ENXIO);
   if (reads) ++pipe.readers, ++pipe.readers_ever;
   if (writes) ++pipe.writers, ++pipe.writers_ever;
-  if (pipe.readers == 0) end.lonely_after = pipe.readers_ever;
-  if (pipe.writers == 0) end.lonely_after = pipe.writers_ever;
+  if (is_named && pipe.readers == 0) end.lonely_after = pipe.readers_ever;
+  if (is_named && pipe.writers == 0) end.lonely_after = pipe.writers_ever;
   call.kernel.agenda.stir(call.machine.party);
   return wait_for_other_end(call, call.install(end, flags));
+}
+
+// By its link in /proc/PID/fd.
+long open_again(Call& call, const OpenFile& file, int flags) {
+  if (const auto* const end = std::get_if<PipeEnd>(&file.what))
+    return open_pipe(call, end->pipe, flags);
+  require(std::holds_alternative<Log>(file.what), ENXIO);
+  return call.install(Log(), (flags & ~O_ACCMODE) | O_WRONLY);
+}
+
+long open_temporary(Call& call, FileRef directory, int flags, mode_t mode) {
+  require((flags & O_ACCMODE) != O_RDONLY && (flags & O_CREAT) == 0, EINVAL);
+  require(static_cast<bool>(directory), ENOENT);
+  require(S_ISDIR(mode_of(call.disk, directory)), ENOTDIR);
+  require_changeable(call, {directory, {}, {}});
+  const InodeId id = create_unnamed(call, directory.inode, S_IFREG | (mode & 07777));
+  if ((flags & O_EXCL) == 0) call.disk.edit(id).parent = directory.inode;
+  return call.install(DiskFile{{id}}, flags & ~(O_EXCL | O_TRUNC));
 }
 
 long sys_openat(Call& call, int directory, Path path, int flags, mode_t mode) {
@@ -102,7 +78,7 @@ long sys_openat(Call& call, int directory, Path path, int flags, mode_t mode) {
   const bool writes = (flags & O_ACCMODE) != O_RDONLY;
   const Found found = call.find(
       directory, path, is_exclusive || (flags & O_NOFOLLOW) != 0 ? AT_SYMLINK_NOFOLLOW : 0);
-  require((flags & O_TMPFILE) != O_TMPFILE, EOPNOTSUPP);
+  if ((flags & O_TMPFILE) == O_TMPFILE) return open_temporary(call, found.file, flags, mode);
   require(!found.file || !is_exclusive, EEXIST);
   if (!found.file && (flags & O_CREAT) == 0) return -ENOENT;  // too frequent to be thrown
   require(found.file || !found.must_be_directory, EISDIR);
@@ -111,21 +87,20 @@ long sys_openat(Call& call, int directory, Path path, int flags, mode_t mode) {
   const std::uint32_t type = mode_of(call.disk, opened.file) & S_IFMT;
   require(type == S_IFDIR || (flags & O_DIRECTORY) == 0, ENOTDIR);
   if ((flags & O_PATH) == 0) {
+    if (type == S_IFLNK && (flags & O_NOFOLLOW) == 0)
+      return open_again(call, *opened_as(call.disk, opened.file, call.viewpoint()),
+                        flags & ~kOnlyForOpening);
     require(type != S_IFLNK, ELOOP);
     require(type != S_IFSOCK, ENXIO);
     require(type != S_IFDIR || !(writes || (flags & O_CREAT) != 0), EISDIR);
     require(opened.file.inode != 0 || !(writes || (flags & O_TRUNC) != 0), EROFS);
     if (type == S_IFIFO && opened.file.inode != 0)
-      return open_named_pipe(call, opened.file.inode, flags & ~kOnlyForOpening);
+      return open_pipe(call, Pipe::kNamed + opened.file.inode, flags & ~kOnlyForOpening);
   }
   if (const InodeId inode = opened.file.inode; inode != 0) {
-    const Special special = call.disk.at(inode).special;
-    if (special >= Special::standard_input && special <= Special::standard_error) {
-      const int standard = static_cast<int>(special) - static_cast<int>(Special::standard_input);
-      return call.kernel.install(call.machine, call.process, call.file(standard),
-                                 (flags & O_CLOEXEC) != 0);
-    }
-    opened.text = text_of_special(call, special);
+    if (type == S_IFREG && call.disk.at(inode).special == Special::generated)
+      opened.text = generated_text(call, opened.file);
+    notify_of_file(call.kernel, call.machine, inode, IN_OPEN);
     if ((flags & O_TRUNC) != 0 && call.disk.at(inode).data.size() > 0)
       resize_on_disk(call, inode, 0);
   }
@@ -147,21 +122,25 @@ long sys_memfd_create(Call& call, Address /*name*/, unsigned flags) {
 
 // ---- status
 
-long put_status(const Call& call, Address to, FileRef file) {
+std::uint64_t number_of(const FileSystem& disk, FileRef file) {
+  if (file.installed != nullptr) return file.installed->number;
+  return disk.at(file.inode).number + (std::uint64_t{1} << 32) * file.pid;
+}
+
+struct stat status_of(const Call& call, FileRef file) {
   struct stat status {};
+  status.st_ino = number_of(call.disk, file);
   status.st_mode = mode_of(call.disk, file);
   status.st_size = static_cast<off_t>(size_of(call.disk, file));
   status.st_blksize = kPage;
   status.st_blocks = static_cast<blkcnt_t>(page_up(status.st_size) / 512);
   if (file.installed != nullptr) {
     status.st_dev = 1;
-    status.st_ino = file.installed->number;
     status.st_nlink = 1;
     status.st_mtim.tv_sec = file.installed->modified_s;
   } else {
     const Inode& inode = call.disk.at(file.inode);
     status.st_dev = 2;
-    status.st_ino = inode.number;
     if (S_ISREG(inode.mode) && !inode.mirror)
       status.st_blocks = static_cast<blkcnt_t>(page_up(inode.extents.bytes_within()) / 512);
     status.st_nlink = inode.links;
@@ -169,15 +148,14 @@ long put_status(const Call& call, Address to, FileRef file) {
     status.st_mtim = timespec_of(kEpochSeconds * 1'000'000'000 + inode.modified_ns);
   }
   status.st_atim = status.st_ctim = status.st_mtim;
-  return call.put(to, status);
+  return status;
 }
 
-long sys_fstat(Call& call, int descriptor, Address to) {
-  OpenFile& file = call.file(descriptor);
-  if (const DiskFile* const on_disk = file.as<DiskFile>())
-    return put_status(call, to, on_disk->file);
-  if (const PipeEnd* const end = file.as<PipeEnd>(); end != nullptr && end->pipe >= Pipe::kNamed)
-    return put_status(call, to, {static_cast<InodeId>(end->pipe)});
+struct stat status_of(const Call& call, OpenFile& file) {
+  if (const DiskFile* const on_disk = file.as<DiskFile>()) return status_of(call, on_disk->file);
+  const PipeEnd* const end = file.as<PipeEnd>();
+  if (end != nullptr && end->pipe >= Pipe::kNamed)
+    return status_of(call, FileRef{static_cast<InodeId>(end->pipe)});
   struct stat status {};
   status.st_mode = file.as<SocketEnd>() != nullptr ? S_IFSOCK | 0777
                    : file.as<PipeEnd>() != nullptr ? S_IFIFO | 0600
@@ -187,25 +165,62 @@ long sys_fstat(Call& call, int descriptor, Address to) {
   // isatty() says no, so there are no colours.
   if (file.as<Log>() != nullptr) status.st_rdev = makedev(136, 0);
   status.st_dev = 3;
-  status.st_ino = file.number;
+  status.st_ino = end != nullptr ? end->pipe : file.number;
   status.st_nlink = 1;
   status.st_uid = status.st_gid = kUser;
   status.st_blksize = kPage;
-  return call.put(to, status);
+  return status;
 }
 
-long sys_fstatat(Call& call, int directory, Path path, Address to, int flags) {
+// Nothing: it is not there.
+std::optional<struct stat> status_at(const Call& call, int directory, Path path, int flags) {
   require((flags & ~(AT_SYMLINK_NOFOLLOW | AT_EMPTY_PATH | AT_NO_AUTOMOUNT)) == 0, EINVAL);
   if ((flags & AT_EMPTY_PATH) != 0 && directory != AT_FDCWD && call.text(path).empty())
-    return sys_fstat(call, directory, to);
+    return status_of(call, call.file(directory));
   const FileRef file = call.find(directory, path, flags).file;
-  return file ? put_status(call, to, file) : -ENOENT;
+  if (!file) return {};
+  const OpenFile* const opened = file.pid == 0 || (flags & AT_SYMLINK_NOFOLLOW) != 0
+                                     ? nullptr
+                                     : opened_as(call.disk, file, call.viewpoint());
+  return opened == nullptr ? status_of(call, file)
+                           : status_of(call, call.machine.files.at(opened->number));
+}
+
+long sys_fstat(Call& call, int descriptor, Address to) {
+  return call.put(to, status_of(call, call.file(descriptor)));
+}
+long sys_fstatat(Call& call, int directory, Path path, Address to, int flags) {
+  const std::optional<struct stat> status = status_at(call, directory, path, flags);
+  return status ? call.put(to, *status) : -ENOENT;
 }
 long sys_stat(Call& call, Path path, Address to) {
   return sys_fstatat(call, AT_FDCWD, path, to, 0);
 }
 long sys_lstat(Call& call, Path path, Address to) {
   return sys_fstatat(call, AT_FDCWD, path, to, AT_SYMLINK_NOFOLLOW);
+}
+
+long sys_statx(Call& call, int directory, Path path, int flags, unsigned wanted, Address to) {
+  require((wanted & STATX__RESERVED) == 0 && (flags & AT_STATX_SYNC_TYPE) != AT_STATX_SYNC_TYPE,
+          EINVAL);
+  const std::optional<struct stat> old =
+      status_at(call, directory, path, flags & ~AT_STATX_SYNC_TYPE);
+  if (!old) return -ENOENT;
+  struct statx status {};
+  status.stx_mask = STATX_BASIC_STATS;
+  status.stx_blksize = kPage;
+  status.stx_nlink = static_cast<std::uint32_t>(old->st_nlink);
+  status.stx_uid = status.stx_gid = old->st_uid;
+  status.stx_mode = static_cast<std::uint16_t>(old->st_mode);
+  status.stx_ino = old->st_ino;
+  status.stx_size = old->st_size;
+  status.stx_blocks = old->st_blocks;
+  status.stx_mtime.tv_sec = old->st_mtim.tv_sec;
+  status.stx_mtime.tv_nsec = static_cast<std::uint32_t>(old->st_mtim.tv_nsec);
+  status.stx_atime = status.stx_ctime = status.stx_mtime;
+  status.stx_rdev_major = major(old->st_rdev);
+  status.stx_dev_minor = minor(old->st_dev);
+  return call.put(to, status);
 }
 
 long put_file_system(const Call& call, Address to) {
@@ -275,11 +290,13 @@ long sys_fallocate(Call& call, int descriptor, int mode, long offset, long lengt
   call.file(descriptor);
   require(offset >= 0 && length > 0, EINVAL);
   const InodeId file = writable_file(call, descriptor, EBADF);
-  require((mode & ~FALLOC_FL_KEEP_SIZE) == 0, EOPNOTSUPP);  // as on file systems without holes
-  const std::uint64_t size = call.disk.at(file).data.size();
+  const bool punches = mode == (FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE);
+  require(punches || (mode & ~(FALLOC_FL_KEEP_SIZE | FALLOC_FL_ZERO_RANGE)) == 0, EOPNOTSUPP);
   const std::uint64_t end = static_cast<std::uint64_t>(offset) + length;
-  reserve_on_disk(call, file, page_down(offset), page_up(end));
-  if (mode == 0 && end > size) resize_on_disk(call, file, end);
+  if (!punches) reserve_on_disk(call, file, page_down(offset), page_up(end));
+  if (punches || (mode & FALLOC_FL_ZERO_RANGE) != 0) zero_on_disk(call, file, offset, end, punches);
+  if ((mode & FALLOC_FL_KEEP_SIZE) == 0 && end > call.disk.at(file).data.size())
+    resize_on_disk(call, file, end);
   return 0;
 }
 
@@ -316,14 +333,15 @@ void hide_unrelated_files(Process& process, Listing& all) {
 
 // ext4 orders names by a hash, with a secret of the file system's own.
 Listing listing_of(const Call& call, FileRef directory) {
-  Listing all = list_directory(call.disk, directory);
+  Listing all = list_directory(call.disk, directory, call.viewpoint());
   hide_unrelated_files(call.process, all);
   const auto hash = [&](const Listing::value_type& entry) {
     Digest digest;
     digest.add(as_bytes(entry.first));
     return call.kernel.choice.draw(Purpose::program_listing, call.machine.party, digest.value());
   };
-  if (directory.inode != 0 && call.disk.at(directory.inode).under == nullptr)
+  if (directory.inode != 0 && call.disk.at(directory.inode).under == nullptr &&
+      call.disk.at(directory.inode).special == Special::none)
     std::ranges::stable_sort(all, {}, hash);
   const InodeId parent = directory.inode == 0 ? 0 : call.disk.at(directory.inode).parent;
   all.insert(all.begin(), {{".", directory}, {"..", {parent, directory.installed}}});
@@ -345,8 +363,7 @@ long sys_getdents64(Call& call, int descriptor, Address to, unsigned size) {
     record.d_reclen =
         static_cast<unsigned short>((offsetof(dirent64, d_name) + name.size() + 8) & ~7U);
     if (records.size() + record.d_reclen > size) break;
-    record.d_ino =
-        file.installed != nullptr ? file.installed->number : call.disk.at(file.inode).number;
+    record.d_ino = number_of(call.disk, file);
     record.d_off = static_cast<off_t>(++directory.position);
     record.d_type = static_cast<unsigned char>(IFTODT(mode_of(call.disk, file)));
     name.copy(record.d_name, NAME_MAX);
@@ -415,7 +432,7 @@ CallRows file_calls() {
           row<sys_sync_file_range>(SYS_sync_file_range),
           row<sys_sync_file_range>(SYS_fadvise64),
           row<sys_sync_file_range>(SYS_readahead),
-          row<returns<-ENOSYS>>(SYS_statx),
+          row<sys_statx>(SYS_statx),
           row<returns<-ENOSYS>>(SYS_openat2)};
 }
 

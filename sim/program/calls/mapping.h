@@ -8,6 +8,6 @@ namespace quorate::sim::program {
 inline constexpr std::uint64_t kSharedFile = std::uint64_t{1} << 63;  // + its inode: Region::shared
 
 void map_shared(Call& call, InodeId file, std::uint64_t offset, Address at, std::uint64_t size,
-                int protection);
+                int protection, bool stays_read_only = false);
 
 }  // namespace quorate::sim::program

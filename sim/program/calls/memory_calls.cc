@@ -55,8 +55,10 @@ long sys_mmap(Call& call, Address wish, std::uint64_t length, int protection, in
   require(offset % kPage == 0, EINVAL);
   FileRef file;
   const bool is_shared = (flags & MAP_SHARED) != 0;
+  bool is_read_only = false;
   if ((flags & MAP_ANONYMOUS) == 0) {
     const int access = call.file(descriptor).flags & O_ACCMODE;
+    is_read_only = access == O_RDONLY;
     file = call.file_as<DiskFile>(descriptor, ENODEV).file;
     require(
         access == O_RDWR || (access == O_RDONLY && !(is_shared && (protection & PROT_WRITE) != 0)),
@@ -80,7 +82,7 @@ long sys_mmap(Call& call, Address wish, std::uint64_t length, int protection, in
   if (!file)
     call.space().map(at, {.end = at + size, .protection = protection});
   else if (is_shared && file.installed == nullptr)
-    map_shared(call, file.inode, offset, at, size, protection);
+    map_shared(call, file.inode, offset, at, size, protection, is_read_only);
   else
     map_privately(call.space(), call.disk, file, offset, at, size, protection);
   return static_cast<long>(at);
@@ -98,6 +100,9 @@ long sys_mprotect(Call& call, Address at, std::uint64_t length, int protection) 
   require((protection & ~(kAnyAccess | PROT_GROWSDOWN)) == 0, EINVAL);
   // That would split the program's data into two regions, and double the cost of its turns.
   if (at == call.process.relocations && protection == PROT_READ) return 0;
+  if (call.disk.has_mirrors() && (protection & PROT_WRITE) != 0)
+    for (Address next = at; next < at + size; next = call.space().region_at(next)->second.end)
+      require(!call.space().region_at(next)->second.stays_read_only, EACCES);
   if (size > 0) call.space().protect(at, size, protection & kAnyAccess);
   return 0;
 }
@@ -181,12 +186,13 @@ long sys_mincore(Call& call, Address at, std::uint64_t length, Address to) {
 }  // namespace
 
 void map_shared(Call& call, InodeId file, std::uint64_t offset, Address at, std::uint64_t size,
-                int protection) {
+                int protection, bool stays_read_only) {
   call.space().map(at, {.end = at + size,
                         .protection = protection,
                         .path = call.disk.mirror(file).path(),
                         .offset = offset,
-                        .shared = kSharedFile + file});
+                        .shared = kSharedFile + file,
+                        .stays_read_only = stays_read_only});
 }
 
 CallRows memory_calls() {

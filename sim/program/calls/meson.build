@@ -13,6 +13,7 @@ calls_sources = files(
   'descriptor_calls.cc',
   'disk_changes.cc',
   'file_calls.cc',
+  'generated_files.cc',
   'interfaces.cc',
   'memory_calls.cc',
   'name_calls.cc',
@@ -22,4 +23,5 @@ calls_sources = files(
   'socket_calls.cc',
   'sockets.cc',
   'system_calls.cc',
+  'watch_calls.cc',
 )

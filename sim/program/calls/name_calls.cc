@@ -10,6 +10,7 @@
 #include "sim/program/calls/disk_changes.h"
 #include "sim/program/calls/table.h"
 #include "sim/program/kernel/fresh_disk.h"
+#include "sim/program/kernel/watches.h"
 
 namespace quorate::sim::program {
 
@@ -53,13 +54,17 @@ long sys_symlink(Call& call, Path target, Path path) {
 }
 
 long sys_linkat(Call& call, int old_directory, Path old_path, int directory, Path path, int flags) {
-  const FileRef file =
-      call.find_existing(old_directory, old_path, (flags & AT_SYMLINK_FOLLOW) != 0 ? 0 : kNoFollow);
+  const FileRef file = call.find_existing(
+      old_directory, old_path,
+      (flags & AT_EMPTY_PATH) | ((flags & AT_SYMLINK_FOLLOW) != 0 ? 0 : kNoFollow));
   const Found place = call.find(directory, path, kNoFollow);
   require(!place.file, EEXIST);
   require_changeable(call, place);
-  require(file.inode != 0, EXDEV);
-  require(!S_ISDIR(mode_of(call.disk, file)), EPERM);
+  require(file.inode != 0 && file.pid == 0, EXDEV);
+  const Inode& inode = call.disk.at(file.inode);
+  require(!S_ISDIR(inode.mode), EPERM);
+  const bool is_temporary = inode.parent != 0 && inode.name.empty();  // by O_TMPFILE
+  require(inode.links > 0 || is_temporary, ENOENT);
   link_on_disk(call, place, file.inode);
   return 0;
 }
@@ -84,27 +89,33 @@ long sys_unlinkat(Call& call, int directory, Path path, int flags) {
 long sys_unlink(Call& call, Path path) { return sys_unlinkat(call, AT_FDCWD, path, 0); }
 long sys_rmdir(Call& call, Path path) { return sys_unlinkat(call, AT_FDCWD, path, AT_REMOVEDIR); }
 
+bool is_within(const FileSystem& disk, InodeId directory, InodeId above) {
+  while (directory != above && directory != FileSystem::kRoot)
+    directory = disk.at(directory).parent;
+  return directory == above;
+}
+
 long sys_renameat2(Call& call, int old_directory, Path old_path, int directory, Path path,
                    unsigned flags) {
-  if ((flags & ~RENAME_NOREPLACE) != 0) call.lacks("renameat2(RENAME_EXCHANGE)", EINVAL);
+  const bool exchanges = flags == RENAME_EXCHANGE;
+  require(exchanges || (flags & ~RENAME_NOREPLACE) == 0, EINVAL);
   const Found from = call.find(old_directory, old_path, kNoFollow);
   const Found to = call.find(directory, path, kNoFollow);
   require(!is_dots(from) && !is_dots(to), EBUSY);
-  require(static_cast<bool>(from.file), ENOENT);
-  require(!to.file || flags == 0, EEXIST);
+  require(from.file && (to.file || !exchanges), ENOENT);
+  require(!to.file || flags != RENAME_NOREPLACE, EEXIST);
   require_changeable(call, from);
   require_changeable(call, to);
   if (from.file == to.file) return 0;
   const bool is_directory = S_ISDIR(mode_of(call.disk, from.file));
-  require(is_directory || !to.must_be_directory, ENOTDIR);
-  for (InodeId above = to.directory.inode; above != FileSystem::kRoot;
-       above = call.disk.at(above).parent)
-    require(above != from.file.inode, EINVAL);
-  if (to.file) {
+  require(is_directory || exchanges || !to.must_be_directory, ENOTDIR);
+  require(!is_within(call.disk, to.directory.inode, from.file.inode), EINVAL);
+  require(!exchanges || !is_within(call.disk, from.directory.inode, to.file.inode), EINVAL);
+  if (to.file && !exchanges) {
     require(is_directory == S_ISDIR(mode_of(call.disk, to.file)), is_directory ? ENOTDIR : EISDIR);
     require(!is_directory || list_directory(call.disk, to.file).empty(), ENOTEMPTY);
   }
-  rename_on_disk(call, from, to);
+  rename_on_disk(call, from, to, exchanges);
   return 0;
 }
 long sys_renameat(Call& call, int old_directory, Path old_path, int directory, Path path) {
@@ -135,7 +146,7 @@ long sys_readlinkat(Call& call, int directory, Path path, Address to, int size) 
   require(size > 0, EINVAL);
   const FileRef link = call.find_existing(directory, path, kNoFollow);
   require(S_ISLNK(mode_of(call.disk, link)), EINVAL);
-  const std::string_view target = target_of(call.disk, link, call.viewpoint()).substr(0, size);
+  const std::string target = target_of(call.disk, link, call.viewpoint()).substr(0, size);
   call.write(to, target);
   return std::ssize(target);
 }
@@ -171,6 +182,7 @@ long sys_getcwd(Call& call, Address to, std::size_t size) {
 long set_mode(Call& call, FileRef file, mode_t mode) {
   require(file.inode != 0, EROFS);
   call.disk.edit(file.inode).mode = (mode_of(call.disk, file) & S_IFMT) | (mode & 07777);
+  notify_of_file(call.kernel, call.machine, file.inode, IN_ATTRIB);
   return 0;
 }
 long sys_fchmodat(Call& call, int directory, Path path, mode_t mode) {
@@ -209,6 +221,7 @@ long sys_utimensat(Call& call, int directory, Path path, Address times, int flag
   require(file.inode != 0, EROFS);
   timespec given = times == 0 ? timespec{0, UTIME_NOW} : call.get<timespec>(times + sizeof given);
   if (given.tv_nsec == UTIME_OMIT) return 0;
+  notify_of_file(call.kernel, call.machine, file.inode, IN_ATTRIB);
   constexpr std::int64_t kLatestSeconds = std::int64_t{1} << 33;  // nanoseconds would overflow
   if (given.tv_nsec == UTIME_NOW) {
     touch(call, file.inode);

@@ -62,9 +62,10 @@ constexpr std::string_view kLaterCallNames =
 const CallRow* row_of_call(long number) {
   static const auto kTable = [] {
     std::array<CallRow, kCallNumbers> table;
-    for (const auto family : {aio_calls, descriptor_calls, file_calls, memory_calls, message_calls,
-                              name_calls, poll_calls, process_calls, shared_memory_calls,
-                              signal_calls, socket_calls, system_calls, time_calls, transfer_calls})
+    for (const auto family :
+         {aio_calls, descriptor_calls, file_calls, memory_calls, message_calls, name_calls,
+          poll_calls, process_calls, shared_memory_calls, signal_calls, socket_calls, system_calls,
+          time_calls, transfer_calls, watch_calls})
       for (const CallRow& one : family()) table.at(one.number) = one;
     return table;
   }();

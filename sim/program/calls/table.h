@@ -64,6 +64,7 @@ CallRows socket_calls();
 CallRows system_calls();
 CallRows time_calls();
 CallRows transfer_calls();
+CallRows watch_calls();
 
 // Tries the call whose number is in the thread's rax. Returns its result or -errno, or one of the
 // constants of call.h. No call reaches the real kernel: one without a row is named, and fails.

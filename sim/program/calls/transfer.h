@@ -14,6 +14,7 @@ class Buffers {
  public:
   Buffers(const Call& call, Address at, std::size_t size);
   Buffers(const Call& call, std::string_view own);  // bytes of the kernel's, to gather from
+  static Buffers into(const Call& call, std::span<char> own);  // likewise, to scatter to
   static Buffers of_vector(const Call& call, Address iovecs, long count);
 
   std::size_t size() const { return size_; }
@@ -34,6 +35,7 @@ class Buffers {
   Part first_;
   std::vector<Part> others_;
   std::string_view own_;
+  char* own_room_ = nullptr;
   std::size_t size_;
 };
 

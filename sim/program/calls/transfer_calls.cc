@@ -11,6 +11,7 @@
 #include "sim/program/calls/table.h"
 #include "sim/program/calls/transfer.h"
 #include "sim/program/kernel/signals.h"
+#include "sim/program/kernel/watches.h"
 
 namespace quorate::sim::program {
 
@@ -23,6 +24,11 @@ constexpr std::size_t kLargestFromDevice = 1 << 20;
 
 long would_wait(const Call& call, const OpenFile& file) {
   return (file.flags & O_NONBLOCK) != 0 ? -EAGAIN : call.wait(Until::news);
+}
+
+void require_aligned(const OpenFile& file, std::uint64_t offset, std::size_t size) {
+  constexpr std::uint64_t kDirectUnit = 512;
+  require((file.flags & O_DIRECT) == 0 || (offset | size) % kDirectUnit == 0, EINVAL);
 }
 
 template <class Value>
@@ -42,7 +48,7 @@ std::string bytes_of_file(Call& call, const DiskFile& file, std::uint64_t at, st
     const std::uint64_t size = size_of(call.disk, file.file);
     bytes.resize(std::min<std::uint64_t>(most, size - std::min(size, at)));
     bytes.resize(read_file(call.disk, file.file, at, bytes));
-  } else if (special == Special::zero || special == Special::random) {
+  } else if (special == Special::zero || special == Special::full || special == Special::random) {
     bytes.resize(std::min(most, kLargestFromDevice));
     if (special == Special::random) call.kernel.fill_by_dice(call.machine, bytes);
   } else if (at < file.text.size()) {
@@ -51,15 +57,19 @@ std::string bytes_of_file(Call& call, const DiskFile& file, std::uint64_t at, st
   return bytes;
 }
 
-long read_pipe(Call& call, const OpenFile& file, Pipe& pipe, const Buffers& to) {
-  if (pipe.bytes.empty() && to.size() > 0) return pipe.writers == 0 ? 0 : would_wait(call, file);
-  const std::size_t count = std::min(to.size(), pipe.bytes.size());
-  to.scatter(0, as_text(pipe.bytes.bytes().first(count)));
+void consume(Call& call, Pipe& pipe, std::size_t count) {
   if (pipe.bytes.size() + PIPE_BUF > Pipe::kSize) {
     ++pipe.news;
     call.kernel.agenda.stir(call.machine.party);
   }
   pipe.bytes.consume(count);
+}
+
+long read_pipe(Call& call, const OpenFile& file, Pipe& pipe, const Buffers& to) {
+  if (pipe.bytes.empty() && to.size() > 0) return pipe.writers == 0 ? 0 : would_wait(call, file);
+  const std::size_t count = std::min(to.size(), pipe.bytes.size());
+  to.scatter(0, as_text(pipe.bytes.bytes().first(count)));
+  consume(call, pipe, count);
   return static_cast<long>(count);
 }
 
@@ -77,13 +87,28 @@ long read_signal(Call& call, const OpenFile& file, const SignalReader& reader, c
   return give(to, info);
 }
 
+long read_events(Call& call, const OpenFile& file, Watcher& watcher, const Buffers& to) {
+  if (watcher.events.empty()) return would_wait(call, file);
+  std::string bytes;
+  auto event = watcher.events.begin();
+  for (; event != watcher.events.end() && bytes.size() + event->size() <= to.size(); ++event)
+    bytes += *event;
+  require(!bytes.empty(), EINVAL);
+  to.scatter(0, bytes);
+  watcher.events.erase(watcher.events.begin(), event);
+  return std::ssize(bytes);
+}
+
 long read_from(Call& call, int descriptor, const Buffers& to, Offset offset) {
   OpenFile& file = call.file(descriptor);
   require((file.flags & O_ACCMODE) != O_WRONLY && (file.flags & O_PATH) == 0, EBADF);
   if (DiskFile* const on_disk = file.as<DiskFile>()) {
-    const std::string bytes =
-        bytes_of_file(call, *on_disk, offset.value_or(on_disk->position), to.size());
+    const std::uint64_t at = offset.value_or(on_disk->position);
+    const std::string bytes = bytes_of_file(call, *on_disk, at, to.size());
+    if (bytes.empty()) return 0;
+    require_aligned(file, at, to.size());
     to.scatter(0, bytes);
+    notify_of_file(call.kernel, call.machine, on_disk->file.inode, IN_ACCESS);
     if (!offset) on_disk->position += bytes.size();
     return std::ssize(bytes);
   }
@@ -93,6 +118,7 @@ long read_from(Call& call, int descriptor, const Buffers& to, Offset offset) {
     return read_pipe(call, file, call.machine.pipes.at(end->pipe), to);
   if (const SignalReader* const reader = file.as<SignalReader>())
     return read_signal(call, file, *reader, to);
+  if (Watcher* const watcher = file.as<Watcher>()) return read_events(call, file, *watcher, to);
   require(to.size() >= sizeof(std::uint64_t) && file.as<Epoll>() == nullptr, EINVAL);
   std::uint64_t count = 0;
   if (EventCounter* const counter = file.as<EventCounter>()) {
@@ -112,10 +138,12 @@ long read_from(Call& call, int descriptor, const Buffers& to, Offset offset) {
 long write_file(Call& call, OpenFile& file, const Buffers& from, Offset offset, int own_flags) {
   DiskFile& on_disk = *file.as<DiskFile>();
   const InodeId inode = on_disk.file.inode;
+  require(call.disk.at(inode).special != Special::full, ENOSPC);
   if (call.disk.at(inode).special != Special::none || from.size() == 0)
     return static_cast<long>(from.size());
   const std::uint64_t at = (file.flags & O_APPEND) != 0 ? call.disk.at(inode).data.size()
                                                         : offset.value_or(on_disk.position);
+  require_aligned(file, at, from.size());
   const long size = write_to_disk(call, inode, at, from.gather(0, from.size()));
   if (!offset) on_disk.position = at + size;
   const auto scope = scope_of_write(file.flags, own_flags, at, size);
@@ -213,15 +241,105 @@ long sys_pwritev2(Call& call, int descriptor, Address from, long count, long off
                   offset == -1 ? Offset() : offset_of(offset), flags);
 }
 
-long sys_sendfile(Call& call, int to, int from, Address offset, std::size_t size) {
-  require((call.file(from).flags & O_ACCMODE) != O_WRONLY, EBADF);
-  DiskFile& source = call.file_as<DiskFile>(from, EINVAL);
-  const std::uint64_t at = offset == 0 ? source.position : *offset_of(call.get<long>(offset));
-  const std::string bytes = bytes_of_file(call, source, at, std::min(size, Pipe::kSize));
-  const long count = write_to(call, to, {call, bytes}, {});
-  if (count > 0 && offset == 0) source.position += count;
-  if (count > 0) call.offer(offset, at + count);
+// ---- from one descriptor to another
+
+// A descriptor, and where the program keeps the offset to be used in place of its position.
+struct Side {
+  int descriptor;
+  Address offset_at;
+
+  Offset offset(const Call& call) const {
+    return offset_at == 0 ? Offset() : offset_of(call.get<long>(offset_at));
+  }
+  void advance(const Call& call, long count) const {
+    if (offset_at != 0) call.put(offset_at, call.get<long>(offset_at) + count);
+  }
+};
+
+long copy_from_file(Call& call, Side from, Side to, std::size_t size) {
+  require((call.file(from.descriptor).flags & O_ACCMODE) != O_WRONLY, EBADF);
+  DiskFile& source = call.file_as<DiskFile>(from.descriptor, EINVAL);
+  const std::string bytes =
+      bytes_of_file(call, source, from.offset(call).value_or(source.position), size);
+  const long count = write_to(call, to.descriptor, {call, bytes}, to.offset(call));
+  if (count <= 0) return count;
+  if (from.offset_at == 0) source.position += count;
+  from.advance(call, count);
+  to.advance(call, count);
   return count;
+}
+
+long sys_sendfile(Call& call, int to, int from, Address offset, std::size_t size) {
+  return copy_from_file(call, {from, offset}, {to, 0}, std::min(size, Pipe::kSize));
+}
+
+long sys_copy_file_range(Call& call, int from, Address from_offset, int to, Address to_offset,
+                         std::size_t size, unsigned flags) {
+  const Side in{from, from_offset}, out{to, to_offset};
+  const DiskFile &source = call.file_as<DiskFile>(from, EINVAL),
+                 &target = call.file_as<DiskFile>(to, EINVAL);
+  require(flags == 0, EINVAL);
+  for (const FileRef file : {source.file, target.file})
+    require(S_ISREG(mode_of(call.disk, file)), S_ISDIR(mode_of(call.disk, file)) ? EISDIR : EINVAL);
+  require((call.file(to).flags & O_APPEND) == 0, EBADF);
+  const std::uint64_t begin = in.offset(call).value_or(source.position);
+  const std::uint64_t place = out.offset(call).value_or(target.position);
+  const std::uint64_t left = std::max(size_of(call.disk, source.file), begin) - begin;
+  require(source.file != target.file || is_syncing(call) ||
+              std::max(begin, place) - std::min(begin, place) >= std::min(size, left),
+          EINVAL);
+  return copy_from_file(call, in, out, std::min(size, kLargestTransfer));
+}
+
+Pipe* pipe_of(const Call& call, OpenFile& file) {
+  const PipeEnd* const end = file.as<PipeEnd>();
+  return end == nullptr ? nullptr : &call.machine.pipes.at(end->pipe);
+}
+
+// At least one side is a pipe. With `keeps` both are, and the bytes also stay in the first.
+long splice_bytes(Call& call, Side from, Side to, std::size_t size, unsigned flags, bool keeps) {
+  if (size == 0) return 0;
+  OpenFile &in = call.file(from.descriptor), &out = call.file(to.descriptor);
+  Pipe *const source = pipe_of(call, in), *const target = pipe_of(call, out);
+  require((source == nullptr || from.offset_at == 0) && (target == nullptr || to.offset_at == 0),
+          ESPIPE);
+  require((in.flags & O_ACCMODE) != O_WRONLY && (out.flags & O_ACCMODE) != O_RDONLY, EBADF);
+  require(source != target && (!keeps || (source != nullptr && target != nullptr)), EINVAL);
+  require(target != nullptr || (out.flags & O_APPEND) == 0, EINVAL);
+  const auto wait_for = [&](const OpenFile& file) {
+    return (flags & SPLICE_F_NONBLOCK) != 0 ? -EAGAIN : would_wait(call, file);
+  };
+  if (source != nullptr && source->bytes.empty()) return source->writers == 0 ? 0 : wait_for(in);
+  if (target != nullptr && target->readers == 0) return broken_pipe(call);
+  if (target != nullptr && target->bytes.size() + PIPE_BUF > Pipe::kSize) return wait_for(out);
+  size = std::min(size, Pipe::kSize - (target == nullptr ? 0 : target->bytes.size()));
+  if (in.as<DiskFile>() != nullptr) return copy_from_file(call, from, to, size);
+  std::string bytes(source == nullptr ? "" : as_text(source->bytes.bytes()).substr(0, size));
+  if (source == nullptr) {
+    bytes.resize(size);
+    const long got =
+        read_from(call, from.descriptor, Buffers::into(call, bytes), from.offset(call));
+    if (got <= 0) return got;
+    bytes.resize(got);
+    call.thread.wait.progress = 0;
+  }
+  long count = write_to(call, to.descriptor, {call, bytes}, to.offset(call));
+  // What a socket has taken must leave the pipe before another reader comes.
+  if (count == kWaits && !is_syncing(call) && call.thread.wait.progress > 0)
+    count = static_cast<long>(call.thread.wait.progress);
+  if (count <= 0) return count;
+  if (source != nullptr && !keeps)
+    consume(call, *source, std::min<std::size_t>(count, bytes.size()));
+  to.advance(call, count);
+  return count;
+}
+
+long sys_splice(Call& call, int from, Address from_offset, int to, Address to_offset,
+                std::size_t size, unsigned flags) {
+  return splice_bytes(call, {from, from_offset}, {to, to_offset}, size, flags, false);
+}
+long sys_tee(Call& call, int from, int to, std::size_t size, unsigned flags) {
+  return splice_bytes(call, {from, 0}, {to, 0}, size, flags, true);
 }
 
 }  // namespace
@@ -233,6 +351,12 @@ Buffers::Buffers(const Call& call, Address at, std::size_t size)
 
 Buffers::Buffers(const Call& call, std::string_view own)
     : call_(call), first_{}, own_(own), size_(own.size()) {}
+
+Buffers Buffers::into(const Call& call, std::span<char> own) {
+  Buffers all(call, 0, own.size());
+  all.own_room_ = own.data();
+  return all;
+}
 
 Buffers Buffers::of_vector(const Call& call, Address iovecs, long count) {
   require(count >= 0 && count <= IOV_MAX, EINVAL);
@@ -271,6 +395,7 @@ std::string Buffers::gather(std::size_t from, std::size_t count) const {
 }
 
 void Buffers::scatter(std::size_t from, std::string_view bytes) const {
+  if (own_room_ != nullptr) return void(bytes.copy(own_room_ + from, bytes.size()));
   each_part(from, bytes.size(), [&](Address at, std::size_t place, std::size_t size) {
     call_.write(at, bytes.substr(place, size));
   });
@@ -288,7 +413,8 @@ CallRows transfer_calls() {
           row<sys_preadv2>(SYS_preadv2),   row<sys_write>(SYS_write),
           row<sys_pwrite>(SYS_pwrite64),   row<sys_writev>(SYS_writev),
           row<sys_pwritev>(SYS_pwritev),   row<sys_pwritev2>(SYS_pwritev2),
-          row<sys_sendfile>(SYS_sendfile), row<returns<-ENOSYS>>(SYS_copy_file_range)};
+          row<sys_sendfile>(SYS_sendfile), row<sys_copy_file_range>(SYS_copy_file_range),
+          row<sys_splice>(SYS_splice),     row<sys_tee>(SYS_tee)};
 }
 
 }  // namespace quorate::sim::program

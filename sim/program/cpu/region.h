@@ -21,6 +21,7 @@ struct Region {
   std::uint64_t offset = 0;        // in the file or the shared object
   std::uint64_t shared = 0;        // names the object whose memory its mappings share; 0: private
   const Opcodes* traps = nullptr;  // of that file
+  bool stays_read_only = false;    // shared, and its file was opened only for reading
 
   // Space keeps the rest up to date.
 

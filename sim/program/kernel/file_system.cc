@@ -99,10 +99,11 @@ InodeId FileSystem::create(std::uint32_t mode) {
   return end() - 1;
 }
 
-// On the strict disk its name may come back beside the next file with that number.
+// On the strict disk its name may come back beside the next file with that number. A mapped file
+// and a working directory may still be in use.
 void FileSystem::release(InodeId id) {
   edit(id).extents = {};
-  if (!is_strict && !at(id).mirror) free_numbers_.insert(at(id).number);
+  if (!is_strict && !at(id).mirror && !S_ISDIR(at(id).mode)) free_numbers_.insert(at(id).number);
 }
 
 void FileSystem::link(InodeId directory, const std::string& name, InodeId id, Time now) {
@@ -122,20 +123,29 @@ void FileSystem::rename(InodeId from, const std::string& old_name, InodeId to,
   change_name({0, now, id, from, to, old_name, new_name, takes_data});
 }
 
+void FileSystem::exchange(InodeId from, const std::string& old_name, InodeId to,
+                          const std::string& new_name, Time now) {
+  change_name({0, now, at(from).entries.at(old_name), from, to, old_name, new_name, false,
+               at(to).entries.at(new_name)});
+}
+
 void FileSystem::change_name(Record record) {
-  Inode& inode = edit(record.id);
+  edit(record.id).named_by = record.number = ++changes_made_;
+  const auto give = [&](InodeId directory, const std::string& name, InodeId id) {
+    if (const InodeId replaced = std::exchange(edit(directory).entries[name], id); replaced != 0)
+      --edit(replaced).links;
+    Inode& inode = edit(id);
+    ++inode.links;
+    inode.parent = directory;
+    inode.name = name;
+    inode.named_by = record.number;
+  };
   if (record.from != 0) {
     edit(record.from).entries.erase(record.old_name);
-    --inode.links;
+    --edit(record.id).links;
   }
-  if (record.to != 0) {
-    const InodeId replaced = std::exchange(edit(record.to).entries[record.new_name], record.id);
-    if (replaced != 0) --edit(replaced).links;
-    ++inode.links;
-    inode.parent = record.to;
-    inode.name = record.new_name;
-  }
-  inode.named_by = record.number = ++changes_made_;
+  if (record.to != 0) give(record.to, record.new_name, record.id);
+  if (record.exchanged != 0) give(record.from, record.old_name, record.exchanged);
   journal_.push_back(std::move(record));
 }
 
@@ -161,6 +171,17 @@ void FileSystem::resize(InodeId id, std::uint64_t size, Time now) {
   if (is_truncation && !is_strict) journal_.push_back({changes_made_, now, id, 0, 0, {}, {}, true});
 }
 
+void FileSystem::fill_with_zeros(InodeId id, std::uint64_t begin, std::uint64_t end, Time now) {
+  collect_mapped_writes(id, now);
+  const Contents& data = edit(id).data;
+  end = std::min(end, data.size());
+  for (auto page = data.pages().lower_bound(page_down(begin));
+       begin < end && page != data.pages().end() && page->first < end; ++page) {
+    const std::uint64_t from = std::max(begin, page->first);
+    write(id, from, std::string(std::min(end, page->first + kPage) - from, '\0'), now);
+  }
+}
+
 void FileSystem::change_data(InodeId id, Inode::Change change) {
   if ((written_ += change.bytes.size()) > kMostWritten)
     throw CannotRun("a node writes more than 1 GiB in one run, which is the simulator's limit");
@@ -181,6 +202,7 @@ void FileSystem::change_data(InodeId id, Inode::Change change) {
 
 const Mirror& FileSystem::mirror(InodeId id) {
   if (!at(id).mirror) edit(id).mirror = std::make_shared<Mirror>(at(id).data);
+  has_mirrors_ = true;
   return *at(id).mirror;
 }
 
@@ -196,6 +218,7 @@ void FileSystem::drop_mirrors(Time stored_at) {
     if (at(id).links > 0) collect_mapped_writes(id, stored_at);
     edit(id).mirror.reset();
   }
+  has_mirrors_ = false;
 }
 
 void FileSystem::reset_mirrors() const {
@@ -265,6 +288,7 @@ void FileSystem::settle(const Mark& up_to, bool fails) {
 void FileSystem::settle(const Record& record) {
   if (record.from != 0) edit(record.from).durable_entries.erase(record.old_name);
   if (record.to != 0) edit(record.to).durable_entries[record.new_name] = record.id;
+  if (record.exchanged != 0) edit(record.from).durable_entries[record.old_name] = record.exchanged;
   if (record.takes_data) settle(Mark{record.id, record.number});
 }
 

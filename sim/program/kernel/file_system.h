@@ -24,22 +24,18 @@ namespace quorate::sim::program {
 
 using InodeId = std::uint32_t;  // 0: none
 
-// The files of /dev and /proc that are not plain text.
+// The files of /dev, /proc and /sys that are not plain text.
 enum class Special : std::uint8_t {
   none,
   null,
   zero,
+  full,
   random,
-  standard_input,
-  standard_output,
-  standard_error,
-  own_program,
-  own_mappings,
-  own_command_line,
-  own_environment,
-  own_status,
-  uptime,
-  uuid,
+  generated,  // a file or link whose name says what it holds, or a directory that never changes
+  // Directories with a name for each number.
+  processes,
+  threads,
+  descriptors,
 };
 
 struct Inode {
@@ -128,6 +124,8 @@ class FileSystem {
   void unlink(InodeId directory, const std::string& name, Time now);
   void rename(InodeId from, const std::string& old_name, InodeId to, const std::string& new_name,
               Time now);
+  void exchange(InodeId from, const std::string& old_name, InodeId to, const std::string& new_name,
+                Time now);
 
   // ---- bytes
 
@@ -135,10 +133,13 @@ class FileSystem {
   // Throws CannotRun beyond kMostWritten.
   void write(InodeId id, std::uint64_t offset, std::string_view bytes, Time now);
   void resize(InodeId id, std::uint64_t size, Time now);
+  // Does not change the size.
+  void fill_with_zeros(InodeId id, std::uint64_t begin, std::uint64_t end, Time now);
 
   // ---- mapped files
 
   const Mirror& mirror(InodeId id);
+  bool has_mirrors() const { return has_mirrors_; }
   // Turns the stores to mappings into changes, which are then written back in time.
   void collect_stores(Time stored_at);
   // Likewise, for when no process is left.
@@ -168,6 +169,7 @@ class FileSystem {
     InodeId from = 0, to = 0;  // directories
     std::string old_name, new_name;
     bool takes_data = false;  // the file's changes up to it are durable when it is
+    InodeId exchanged = 0;    // gets the old name
   };
 
   void change_name(Record record);
@@ -186,6 +188,7 @@ class FileSystem {
   std::set<InodeId> free_numbers_;
   std::uint64_t changes_made_ = 0;
   std::uint64_t written_ = 0;
+  bool has_mirrors_ = false;
 };
 
 }  // namespace quorate::sim::program

@@ -23,35 +23,74 @@ constexpr std::pair<std::string_view, std::string_view> kPlainFiles[] = {
     {"/proc/cpuinfo",
      "processor\t: 0\ncpu MHz\t\t: 1000.000\n\nprocessor\t: 1\n"
      "cpu MHz\t\t: 1000.000\n\n"},
-    {"/proc/meminfo", "MemTotal: 4194304 kB\nMemFree: 2097152 kB\nMemAvailable: 2097152 kB\n"},
+    {"/proc/meminfo",
+     "MemTotal: 4194304 kB\nMemFree: 2097152 kB\nMemAvailable: 2097152 kB\n"
+     "Buffers: 0 kB\nCached: 0 kB\nSwapTotal: 0 kB\nSwapFree: 0 kB\n"},
     {"/proc/loadavg", "0.00 0.00 0.00 1/1 1\n"},
+    {"/proc/diskstats", " 0 2 vda 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0\n"},
+    {"/proc/0/cgroup", "0::/\n"},
+    {"/proc/0/mounts",
+     "/dev/vda / ext4 rw 0 0\nproc /proc proc rw 0 0\nsysfs /sys sysfs rw 0 0\n"
+     "tmpfs /run tmpfs rw 0 0\ntmpfs /dev/shm tmpfs rw 0 0\n"},
+    {"/proc/0/mountinfo",
+     "1 1 0:2 / / rw - ext4 /dev/vda rw\n2 1 0:3 / /proc rw - proc proc rw\n"
+     "3 1 0:4 / /sys rw - sysfs sysfs rw\n4 1 0:5 / /run rw - tmpfs tmpfs rw\n"
+     "5 1 0:6 / /dev/shm rw - tmpfs tmpfs rw\n"},
+    {"/proc/sys/fs/file-max", "1048576\n"},
+    {"/proc/sys/kernel/osrelease", "6.1.0\n"},
+    {"/proc/sys/kernel/pid_max", "4194304\n"},
+    {"/proc/sys/vm/max_map_count", "1048576\n"},
     {"/proc/sys/net/core/somaxconn", "4096\n"},
     {"/proc/sys/vm/overcommit_memory", "1\n"},
     {"/sys/devices/system/cpu/online", "0-1\n"},
     {"/sys/devices/system/cpu/possible", "0-1\n"},
 };
 
+constexpr std::pair<std::string_view, std::string_view> kLinks[] = {
+    {"/var/run", "/run"},
+    {"/dev/fd", "/proc/self/fd"},
+    {"/dev/stdin", "/proc/self/fd/0"},
+    {"/dev/stdout", "/proc/self/fd/1"},
+    {"/dev/stderr", "/proc/self/fd/2"},
+    {"/proc/mounts", "self/mounts"},
+};
+
 struct SpecialFile {
   std::string_view path;
   std::uint32_t type;
-  Special special;
+  Special special = Special::generated;
 };
 constexpr SpecialFile kSpecialFiles[] = {
     {"/dev/null", S_IFCHR, Special::null},
     {"/dev/zero", S_IFCHR, Special::zero},
     {"/dev/random", S_IFCHR, Special::random},
     {"/dev/urandom", S_IFCHR, Special::random},
-    {"/dev/stdin", S_IFCHR, Special::standard_input},
-    {"/dev/stdout", S_IFCHR, Special::standard_output},
-    {"/dev/stderr", S_IFCHR, Special::standard_error},
-    {"/proc/self/exe", S_IFLNK, Special::own_program},
-    {"/proc/self/maps", S_IFREG, Special::own_mappings},
-    {"/proc/self/cmdline", S_IFREG, Special::own_command_line},
-    {"/proc/self/environ", S_IFREG, Special::own_environment},
-    {"/proc/self/stat", S_IFREG, Special::own_status},
-    {"/proc/uptime", S_IFREG, Special::uptime},
-    {"/proc/sys/kernel/random/uuid", S_IFREG, Special::uuid},
+    {"/dev/full", S_IFCHR, Special::full},
+    {"/proc", S_IFDIR, Special::processes},
+    {"/proc/0/task", S_IFDIR, Special::threads},
+    {"/proc/0/fd", S_IFDIR, Special::descriptors},
+    {"/proc/0/fd/0", S_IFLNK},
+    {"/proc/0/cwd", S_IFLNK},
+    {"/proc/0/exe", S_IFLNK},
+    {"/proc/self", S_IFLNK},
+    {"/sys", S_IFDIR},
+    {"/sys/block", S_IFDIR},
+    {"/sys/fs/cgroup", S_IFDIR},
 };
+// sim/program/calls/generated_files.cc has their texts.
+constexpr std::string_view kGeneratedFiles[] = {"/proc/0/cmdline",
+                                                "/proc/0/comm",
+                                                "/proc/0/environ",
+                                                "/proc/0/limits",
+                                                "/proc/0/maps",
+                                                "/proc/0/stat",
+                                                "/proc/0/statm",
+                                                "/proc/0/status",
+                                                "/proc/net/tcp",
+                                                "/proc/stat",
+                                                "/proc/uptime",
+                                                "/proc/sys/kernel/random/boot_id",
+                                                "/proc/sys/kernel/random/uuid"};
 
 // Finds or makes it, and the directories above it. A new directory that hides a real one shows its
 // files.
@@ -67,6 +106,8 @@ InodeId make_path(FileSystem& disk, std::string_view path, std::uint32_t mode) {
   const InodeId id = disk.create(mode);
   if (const InstalledFile* const above = disk.at(directory).under; above && S_ISDIR(mode))
     disk.edit(id).under = above->find(name);
+  if (disk.at(directory).special != Special::none && S_ISDIR(mode))
+    disk.edit(id).special = Special::generated;
   disk.link(directory, name, id, {});
   return id;
 }
@@ -80,15 +121,19 @@ Inode& make_directory(FileSystem& disk, std::string_view path) {
 FileSystem fresh_disk(const std::string& host_name, std::uint32_t nodes,
                       const std::vector<std::string>& folders) {
   FileSystem disk;
-  for (const char* own : {"/data", "/tmp", "/var/lib", "/var/log", "/var/tmp", "/sys", "/proc"})
+  for (const char* own : {"/data", "/tmp", "/var/lib", "/var/log", "/var/tmp"})
     make_directory(disk, own);
   for (const char* in_memory : {"/run", "/dev/shm"})
     make_directory(disk, in_memory).is_in_memory = true;
-  disk.edit(make_path(disk, "/var/run", S_IFLNK | 0777)).target = "/run";
+  for (const SpecialFile& file : kSpecialFiles)
+    disk.edit(make_path(disk, file.path, file.type | (S_ISCHR(file.type) ? 0666 : 0555))).special =
+        file.special;
+  for (const std::string_view path : kGeneratedFiles)
+    disk.edit(make_path(disk, path, S_IFREG | 0444)).special = Special::generated;
+  for (const auto& [path, target] : kLinks)
+    disk.edit(make_path(disk, path, S_IFLNK | 0777)).target = target;
   disk.edit(FileSystem::kRoot).under = &InstalledFile::root();
   for (const auto& [path, text] : kPlainFiles) put_file(disk, path, text);
-  for (const SpecialFile& file : kSpecialFiles)
-    disk.edit(make_path(disk, file.path, file.type | 0666)).special = file.special;
   std::string hosts = "127.0.0.1 localhost\n";
   for (Party node = 1; node <= nodes; ++node)
     hosts += to_text(address_of(node)) + ' ' + host_name_of(node) + '\n';

@@ -12,6 +12,7 @@
 
 #include "sim/program/kernel/errors.h"
 #include "sim/program/kernel/signals.h"
+#include "sim/program/kernel/watches.h"
 
 namespace quorate::sim::program {
 
@@ -120,6 +121,8 @@ void Kernel::close_file(Machine& machine, OpenFile& file) {
     agenda.stir(machine.party);
   }
   const InodeId inode = file.as<DiskFile>() == nullptr ? 0 : file.as<DiskFile>()->file.inode;
+  notify_of_file(*this, machine, inode,
+                 (file.flags & O_ACCMODE) == O_RDONLY ? IN_CLOSE_NOWRITE : IN_CLOSE_WRITE);
   machine.files.erase(file.number);
   if (inode != 0) release_if_unused(machine, inode);
   for (const FileNumber unreceived : network.take_unreceived()) release(machine, unreceived);
@@ -131,6 +134,7 @@ void Kernel::release_if_unused(Machine& machine, InodeId id) {
   if (inode.links > 0 || std::ranges::any_of(machine.files, has_it_open)) return;
   if (!inode.is_in_memory) surroundings_->gives_room(machine.party, inode.extents.bytes_within());
   machine.disk.release(id);
+  notify(*this, machine, id, IN_DELETE_SELF);
 }
 
 unsigned Kernel::poll(Machine& machine, const Thread& asking, OpenFile& file) {
@@ -150,6 +154,8 @@ unsigned Kernel::poll(Machine& machine, const Thread& asking, OpenFile& file) {
     };
     return std::ranges::any_of(epoll->interests, is_due) ? kReadable : 0;
   }
+  if (const Watcher* const watcher = file.as<Watcher>())
+    return watcher->events.empty() ? 0 : kReadable;
   return file.as<Log>() != nullptr ? kWritable : kReadable | kWritable;
 }
 
@@ -159,6 +165,7 @@ std::uint64_t Kernel::news_of(Machine& machine, const Thread& asking, OpenFile& 
   if (const EventCounter* const counter = file.as<EventCounter>()) return counter->news;
   if (const Timer* const timer = file.as<Timer>()) return timer->expires_at.us();
   if (file.as<SignalReader>() != nullptr) return machine.numbers_given;  // each signal takes one
+  if (const Watcher* const watcher = file.as<Watcher>()) return watcher->news;
   std::uint64_t sum = 0;
   if (const Epoll* const epoll = file.as<Epoll>())
     for (const auto& [key, interest] : epoll->interests)

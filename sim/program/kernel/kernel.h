@@ -40,6 +40,8 @@ struct Machine {
   std::map<FileNumber, OpenFile> files;
   std::map<std::uint64_t, Pipe> pipes;
   std::vector<FileLock> locks;
+  std::map<int, FileLock> wanted_locks;  // by thread: the last one that it has waited for
+  bool has_watches = false;              // of inotify, ever
   std::map<InodeId, SharedSegment> segments;
   std::uint64_t numbers_given = 0;
   unsigned first_window = 0, end_of_windows = 0;  // those for its processes

@@ -37,7 +37,7 @@ std::string head_of(const FileSystem& disk, FileRef file, std::uint64_t offset, 
 
 FileRef find_executable(const Machine& machine, const Process& process, const std::string& path) {
   const FileRef file =
-      find_path(machine.disk, {process.directory, process.pid, process.program}, path, true).file;
+      find_path(machine.disk, {process.directory, process.pid, &machine}, path, true).file;
   require(static_cast<bool>(file), ENOENT);
   const std::uint32_t mode = mode_of(machine.disk, file);
   require(S_ISREG(mode) && (mode & 0111) != 0, EACCES);

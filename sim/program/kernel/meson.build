@@ -16,4 +16,5 @@ kernel_sources = files(
   'signals.cc',
   'trapped_instructions.cc',
   'unwinder.cc',
+  'watches.cc',
 )

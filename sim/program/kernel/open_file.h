@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 #include <variant>
+#include <vector>
 
 #include "sim/program/kernel/network.h"
 #include "sim/program/kernel/paths.h"
@@ -85,9 +86,22 @@ struct Epoll {
   std::uint64_t told = 0;
 };
 
+// Of inotify.
+struct Watcher {
+  struct Watch {
+    FileRef file;
+    std::uint32_t mask = 0;
+  };
+
+  std::map<int, Watch> watches;
+  int last_watch = 0;
+  std::vector<std::string> events;  // as read() gives them
+  std::uint64_t news = 0;
+};
+
 struct OpenFile {
-  using What =
-      std::variant<DiskFile, Log, PipeEnd, SocketEnd, EventCounter, Timer, SignalReader, Epoll>;
+  using What = std::variant<DiskFile, Log, PipeEnd, SocketEnd, EventCounter, Timer, SignalReader,
+                            Epoll, Watcher>;
 
   What what;
   int flags = 0;  // as F_GETFL gives them

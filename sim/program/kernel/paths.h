@@ -9,10 +9,19 @@
 
 namespace quorate::sim::program {
 
-// At most one of the two.
+struct Machine;
+struct OpenFile;
+class Surroundings;
+
+// The name in the file system that stands for every number: /proc/0/fd/0.
+inline constexpr std::string_view kAnyNumber = "0";
+
+// An inode, an installed file, or neither.
 struct FileRef {
   InodeId inode = 0;
   const InstalledFile* installed = nullptr;
+  // In /proc all processes share their inodes: whose it is, and of which thread or descriptor.
+  int pid = 0, item = 0;
 
   explicit operator bool() const { return inode != 0 || installed != nullptr; }
   friend bool operator==(const FileRef&, const FileRef&) = default;
@@ -31,21 +40,24 @@ using Listing = std::vector<std::pair<std::string, FileRef>>;
 struct Viewpoint {
   FileRef directory;  // where a relative path begins
   int pid = 0;
-  std::string_view program;  // for /proc/self/exe
+  const Machine* machine = nullptr;  // null: /proc shows no processes
+  Surroundings* around = nullptr;    // hears of the paths that /proc and /sys lack
 };
 
 // `follows`: whether a symbolic link at the end is followed. Throws CallFails for what is wrong
-// before the last part.
+// before the last part. A link of /proc/PID/fd to something without a path leads to itself.
 Found find_path(const FileSystem& disk, const Viewpoint& from, std::string_view path, bool follows);
 
 std::uint32_t mode_of(const FileSystem& disk, FileRef file);
 std::uint64_t size_of(const FileSystem& disk, FileRef file);
 std::string path_of(const FileSystem& disk, FileRef file);
-std::string_view target_of(const FileSystem& disk, FileRef link, const Viewpoint& from);
+std::string target_of(const FileSystem& disk, FileRef link, const Viewpoint& from);
+// What a link of /proc/PID/fd stands for. Null: it is no such link.
+const OpenFile* opened_as(const FileSystem& disk, FileRef link, const Viewpoint& from);
 // Returns how many bytes there were.
 std::size_t read_file(const FileSystem& disk, FileRef file, std::uint64_t offset,
                       std::span<char> to);
 // Without "." and "..". Sorted.
-Listing list_directory(const FileSystem& disk, FileRef directory);
+Listing list_directory(const FileSystem& disk, FileRef directory, const Viewpoint& from = {});
 
 }  // namespace quorate::sim::program

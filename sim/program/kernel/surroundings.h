@@ -77,6 +77,8 @@ class Surroundings {
   virtual void exited(Party /*machine*/, const Exit& /*exit*/) {}
   // A call, or a use of one, that the simulator does not have. The program gets an error.
   virtual void misses(const std::string& /*call*/) {}
+  // Likewise, a path below /proc or /sys. PID stands for the number of a process.
+  virtual void misses_path(const std::string& /*path*/) {}
   // A line of the trace. Required only if `is_traced`.
   virtual void note(Party /*machine*/, const std::string& /*text*/, Topic /*topic*/) {}
 
