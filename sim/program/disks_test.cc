@@ -272,3 +272,12 @@ TEST_CASE("disks: ps lists a node's processes, and bash finds a pipe in /dev/fd"
           "-- /bin/bash -c 'sleep 5 & sleep 1; cat <(/bin/ps -e -o pid,ppid,user,stat,args)'"));
   CHECK(programs.says("101     100 quorate  S    sleep 5"));
 }
+
+TEST_CASE("disks: a kill does not stop a write with O_DSYNC halfway, but a power loss does") {
+  const std::string slow = fault_at(100, "slow_disk", R"(, "for_ms": 1000, "by_us": 9000000)");
+  const std::string kill = fault_at(700, "crash", R"(, "restart_after_ms": 1, "kills": true)");
+  const std::string writes =
+      R"(make("f", 1), usleep(500000), write(open("f", O_WRONLY | O_DSYNC), "x", 1))";
+  CHECK(printed_under(slow + ',' + kill + ',' + crash_at(900), writes, R"(show("f", 0))") == "x x");
+  CHECK(printed_under(slow + ',' + crash_at(900), writes, R"(show("f", 0))") == "-");
+}

@@ -236,6 +236,8 @@ void Kernel::end_process(Machine& machine, Process& process, int status) {
   process.status = status;
   for (auto& [id, thread] : machine.threads) {
     if (thread.pid != process.pid) continue;
+    // Linux finishes a write with O_DSYNC. An fsync(), whose result is 0, may not have begun.
+    if (thread.wait.mark.file != 0 && thread.wait.progress > 0) machine.disk.sync(thread.wait.mark);
     thread.state = Thread::State::ended;
     thread.wait = {};
   }
@@ -243,7 +245,9 @@ void Kernel::end_process(Machine& machine, Process& process, int status) {
     if (process.descriptors[descriptor].file != 0) close(machine, process, descriptor);
   process.space.reset();
   process.timers.clear();
-  process.aio.clear();
+  for (const auto& [id, context] : std::exchange(process.aio, {}))
+    for (const AioContext::Request& request : context.requests)
+      if (request.mark.file != 0 && !request.has_ended) machine.disk.sync(request.mark);
   process.holds_parent = false;
   for (auto& [pid, child] : machine.processes) {
     if (child.parent != process.pid) continue;
@@ -300,6 +304,8 @@ void Kernel::kill_all(Machine& machine) {
 
 void Kernel::lose_power(Machine& machine, const PowerLoss& loss) {
   network.lose_power(machine.party);
+  for (auto& [id, thread] : machine.threads) thread.wait.mark = {};
+  for (auto& [pid, process] : machine.processes) process.aio.clear();
   kill_all(machine);
   machine.segments.clear();
   for (const std::string& what : machine.disk.lose_power(loss, now()))
