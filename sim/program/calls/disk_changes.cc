@@ -164,16 +164,17 @@ void rename_on_disk(Call& call, const Found& from, const Found& to, bool exchang
   call.did(Moment::truncation);
 }
 
-long write_to_disk(Call& call, InodeId file, std::uint64_t offset, std::string_view bytes) {
+long write_to_disk(Call& call, InodeId file, std::uint64_t offset, std::string bytes) {
   require(offset < kLargestFile, EFBIG);
   if (bytes.empty()) return 0;
-  bytes = bytes.substr(0, part_that_fits(call, file, offset, bytes.size()));
-  call.disk.write(file, offset, bytes, call.now());
+  const std::size_t size = part_that_fits(call, file, offset, bytes.size());
+  bytes.resize(size);
+  call.disk.write(file, offset, std::move(bytes), call.now());
   if (call.is_traced())
-    call.note("writes " + reports::counted(bytes.size(), "byte") + " to " +
-              call.disk.path_of(file) + " at " + reports::grouped(offset));
+    call.note("writes " + reports::counted(size, "byte") + " to " + call.disk.path_of(file) +
+              " at " + reports::grouped(offset));
   bytes_changed(call, file);
-  return std::ssize(bytes);
+  return static_cast<long>(size);
 }
 
 void resize_on_disk(Call& call, InodeId file, std::uint64_t size) {

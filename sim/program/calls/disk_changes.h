@@ -15,7 +15,7 @@ void link_on_disk(Call& call, const Found& place, InodeId file);
 void unlink_on_disk(Call& call, const Found& found);
 void rename_on_disk(Call& call, const Found& from, const Found& to, bool exchanges);
 // Into the page cache. Returns how many bytes a full disk has taken.
-long write_to_disk(Call& call, InodeId file, std::uint64_t offset, std::string_view bytes);
+long write_to_disk(Call& call, InodeId file, std::uint64_t offset, std::string bytes);
 void resize_on_disk(Call& call, InodeId file, std::uint64_t size);
 // Gives that range room on the disk.
 void reserve_on_disk(Call& call, InodeId file, std::uint64_t begin, std::uint64_t end);

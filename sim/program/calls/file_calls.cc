@@ -87,9 +87,9 @@ long sys_openat(Call& call, int directory, Path path, int flags, mode_t mode) {
   const std::uint32_t type = mode_of(call.disk, opened.file) & S_IFMT;
   require(type == S_IFDIR || (flags & O_DIRECTORY) == 0, ENOTDIR);
   if ((flags & O_PATH) == 0) {
-    if (type == S_IFLNK && (flags & O_NOFOLLOW) == 0)
-      return open_again(call, *opened_as(call.disk, opened.file, call.viewpoint()),
-                        flags & ~kOnlyForOpening);
+    if (const OpenFile* const other = opened_as(call.disk, opened.file, call.viewpoint());
+        other != nullptr && (flags & O_NOFOLLOW) == 0)
+      return open_again(call, *other, flags & ~kOnlyForOpening);
     require(type != S_IFLNK, ELOOP);
     require(type != S_IFSOCK, ENXIO);
     require(type != S_IFDIR || !(writes || (flags & O_CREAT) != 0), EISDIR);

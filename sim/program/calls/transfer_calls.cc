@@ -108,7 +108,8 @@ long read_from(Call& call, int descriptor, const Buffers& to, Offset offset) {
     if (bytes.empty()) return 0;
     require_aligned(file, at, to.size());
     to.scatter(0, bytes);
-    notify_of_file(call.kernel, call.machine, on_disk->file.inode, IN_ACCESS);
+    if (call.machine.has_watches)
+      notify_of_file(call.kernel, call.machine, on_disk->file.inode, IN_ACCESS);
     if (!offset) on_disk->position += bytes.size();
     return std::ssize(bytes);
   }

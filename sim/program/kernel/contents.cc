@@ -23,17 +23,19 @@ bool Contents::has_in_a_page(std::string_view bytes) const {
   });
 }
 
-Contents::Page& Contents::own_page(std::uint64_t start) {
-  std::shared_ptr<Page>& page = pages_[start];
-  if (page.use_count() != 1) page = page ? std::make_shared<Page>(*page) : std::make_shared<Page>();
-  return *page;
+Contents::Page* Contents::own_page(std::uint64_t start, bool makes) {
+  auto found = pages_.find(start);
+  if (found == pages_.end() && !makes) return nullptr;
+  if (found == pages_.end()) found = pages_.emplace_hint(found, start, std::make_shared<Page>());
+  if (found->second.use_count() > 1) found->second = std::make_shared<Page>(*found->second);
+  return found->second.get();
 }
 
 void Contents::write(std::uint64_t offset, std::string_view bytes) {
   while (!bytes.empty()) {
     const std::string_view part = bytes.substr(0, kPage - offset % kPage);
-    if (pages_.contains(page_down(offset)) || part.find_first_not_of('\0') != part.npos)
-      std::ranges::copy(part, own_page(page_down(offset)).begin() + offset % kPage);
+    if (Page* const page = own_page(page_down(offset), part.find_first_not_of('\0') != part.npos))
+      std::memcpy(page->data() + offset % kPage, part.data(), part.size());
     offset += part.size();
     size_ = std::max(size_, offset);
     bytes.remove_prefix(part.size());
@@ -42,10 +44,8 @@ void Contents::write(std::uint64_t offset, std::string_view bytes) {
 
 void Contents::resize(std::uint64_t size) {
   pages_.erase(pages_.lower_bound(size), pages_.end());
-  if (size < size_ && pages_.contains(page_down(size))) {
-    Page& last = own_page(page_down(size));
-    std::fill(last.begin() + size % kPage, last.end(), '\0');
-  }
+  if (Page* const last = size < size_ ? own_page(page_down(size), false) : nullptr)
+    std::fill(last->begin() + size % kPage, last->end(), '\0');
   size_ = size;
 }
 

@@ -27,7 +27,8 @@ class Contents {
   void resize(std::uint64_t size);
 
  private:
-  Page& own_page(std::uint64_t start);
+  // One that no copy shares. Null: it is a hole, and `makes` is false.
+  Page* own_page(std::uint64_t start, bool makes);
 
   std::uint64_t size_ = 0;
   std::map<std::uint64_t, std::shared_ptr<Page>> pages_;  // by offset; zero beyond the size

@@ -4,29 +4,36 @@
 
 namespace quorate::sim::program {
 
+Extents::Ranges::const_iterator Extents::first_reaching(std::uint64_t offset) const {
+  const auto next = ends_.upper_bound(offset);
+  return next != ends_.begin() && std::prev(next)->second >= offset ? std::prev(next) : next;
+}
+
 std::uint64_t Extents::bytes_within(std::uint64_t begin, std::uint64_t end) const {
   std::uint64_t sum = 0;
-  for (auto one = begins_.upper_bound(begin); one != begins_.end() && one->second < end; ++one)
-    sum += std::min(one->first, end) - std::max(one->second, begin);
+  for (auto one = first_reaching(begin); one != ends_.end() && one->first < end; ++one)
+    sum += std::min(one->second, end) - std::max(one->first, begin);
   return sum;
 }
 
 void Extents::add(std::uint64_t begin, std::uint64_t end) {
-  auto one = begins_.lower_bound(begin);
-  for (; one != begins_.end() && one->first < end; one = begins_.erase(one))
-    begin = std::min(begin, one->second);
-  if (one != begins_.end() && one->second <= end)
-    one->second = std::min(begin, one->second);
-  else if (begin < end)
-    begins_.emplace_hint(one, end, begin);
+  if (begin >= end) return;
+  const auto first = first_reaching(begin);
+  const auto joined =
+      ends_.try_emplace(first, first == ends_.end() ? begin : std::min(begin, first->first), end);
+  for (auto one = std::next(joined); one != ends_.end() && one->first <= end;
+       one = ends_.erase(one))
+    end = std::max(end, one->second);
+  joined->second = std::max(joined->second, end);
 }
 
 void Extents::remove(std::uint64_t begin, std::uint64_t end) {
-  auto one = begins_.upper_bound(begin);
-  if (one == begins_.end() || begin >= end) return;
-  if (one->second < begin) begins_.emplace_hint(one, begin, one->second);
-  while (one != begins_.end() && one->first <= end) one = begins_.erase(one);
-  if (one != begins_.end()) one->second = std::max(one->second, end);
+  for (auto one = first_reaching(begin); begin < end && one != ends_.end() && one->first < end;) {
+    const auto [from, to] = *one;
+    one = ends_.erase(one);
+    if (from < begin) ends_[from] = begin;
+    if (to > end) ends_[end] = to;
+  }
 }
 
 }  // namespace quorate::sim::program

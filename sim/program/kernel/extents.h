@@ -13,7 +13,12 @@ class Extents {
   void remove(std::uint64_t begin, std::uint64_t end);
 
  private:
-  std::map<std::uint64_t, std::uint64_t> begins_;  // by end; no two ranges touch
+  using Ranges = std::map<std::uint64_t, std::uint64_t>;
+
+  // The first range that ends after that byte, or just before it.
+  Ranges::const_iterator first_reaching(std::uint64_t offset) const;
+
+  Ranges ends_;  // by begin; no two ranges touch
 };
 
 }  // namespace quorate::sim::program

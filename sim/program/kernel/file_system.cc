@@ -159,15 +159,15 @@ std::size_t FileSystem::read(InodeId id, std::uint64_t offset, std::span<char> t
   return to.size();
 }
 
-void FileSystem::write(InodeId id, std::uint64_t offset, std::string_view bytes, Time now) {
+void FileSystem::write(InodeId id, std::uint64_t offset, std::string bytes, Time now) {
   if (at(id).mirror) at(id).mirror->write(offset, bytes);
-  change_data(id, {now, false, offset, std::string(bytes)});
+  change_data(id, {now, offset, std::move(bytes)});
 }
 
 void FileSystem::resize(InodeId id, std::uint64_t size, Time now) {
   if (at(id).mirror) at(id).mirror->resize(size);
   const bool is_truncation = size < at(id).data.size();
-  change_data(id, {now, true, size, {}});
+  change_data(id, {now, size, {}, true});
   if (is_truncation && !is_strict) journal_.push_back({changes_made_, now, id, 0, 0, {}, {}, true});
 }
 
@@ -230,7 +230,7 @@ void FileSystem::collect_mapped_writes(InodeId id, Time now) {
   if (!at(id).mirror) return;
   const Inode& file = edit(id);
   file.mirror->find_changes(file.data, [&](std::uint64_t offset, std::string_view bytes) {
-    change_data(id, {now, false, offset, std::string(bytes)});
+    change_data(id, {now, offset, std::string(bytes)});
   });
 }
 
@@ -278,8 +278,8 @@ void FileSystem::settle(const Mark& up_to, bool fails) {
       durable.write(from, std::string_view(one->bytes).substr(from - one->offset, to - from));
     for (const auto& [first, size] : {std::pair{one->offset, from - one->offset}, {to, end - to}})
       if (size > 0)
-        left.push_back({one->at, false, first, one->bytes.substr(first - one->offset, size),
-                        one->number, one->is_journaled});
+        left.push_back({one->at, first, one->bytes.substr(first - one->offset, size), false,
+                        one->is_journaled, one->number});
   }
   file.unsynced.insert(file.unsynced.erase(file.unsynced.begin(), one),
                        std::make_move_iterator(left.begin()), std::make_move_iterator(left.end()));

@@ -41,11 +41,11 @@ enum class Special : std::uint8_t {
 struct Inode {
   struct Change {
     Time at;
-    bool is_resize = false;
     std::uint64_t offset = 0;  // or the new size
     std::string bytes;
-    std::uint64_t number = 0;   // among all changes of the file system
+    bool is_resize = false;
     bool is_journaled = false;  // it changes more than the bytes
+    std::uint64_t number = 0;   // among all changes of the file system
   };
   using Entries = std::map<std::string, InodeId, std::less<>>;
 
@@ -131,7 +131,7 @@ class FileSystem {
 
   std::size_t read(InodeId id, std::uint64_t offset, std::span<char> to) const;
   // Throws CannotRun beyond kMostWritten.
-  void write(InodeId id, std::uint64_t offset, std::string_view bytes, Time now);
+  void write(InodeId id, std::uint64_t offset, std::string bytes, Time now);
   void resize(InodeId id, std::uint64_t size, Time now);
   // Does not change the size.
   void fill_with_zeros(InodeId id, std::uint64_t begin, std::uint64_t end, Time now);

@@ -156,7 +156,7 @@ void put_file(FileSystem& disk, std::string_view absolute_path, std::string_view
   const InodeId id =
       make_path(disk, absolute_path, S_IFREG | (text.starts_with("#!") ? 0755 : 0644));
   disk.resize(id, 0, {});
-  disk.write(id, 0, text, {});
+  disk.write(id, 0, std::string(text), {});
 }
 
 }  // namespace quorate::sim::program

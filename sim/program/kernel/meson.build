@@ -2,6 +2,7 @@
 kernel_hot_sources = files(
   'kernel.cc',
   'network.cc',
+  'paths.cc',
 )
 kernel_sources = files(
   'build_id.cc',
@@ -12,7 +13,6 @@ kernel_sources = files(
   'installed_files.cc',
   'loader.cc',
   'mirror.cc',
-  'paths.cc',
   'signals.cc',
   'trapped_instructions.cc',
   'unwinder.cc',

@@ -94,7 +94,9 @@ Found walk(const FileSystem& disk, const Viewpoint& from, FileRef start, std::st
     require(static_cast<bool>(found.file), ENOENT);
     require(S_ISDIR(mode_of(disk, found.file)), ENOTDIR);
     require(name.size() <= NAME_MAX, ENAMETOOLONG);
-    found = {found.file, std::string(name), entry_of(disk, found.file, name, from)};
+    found.directory = std::exchange(found.file, entry_of(disk, found.file, name, from));
+    if (!found.file || path.find_first_not_of('/', at) == path.npos) found.name = name;
+    found.must_be_directory = false;
     if (!found.file) tell_if_missing(disk, from, found, path.substr(at));
     if (!found.file || !S_ISLNK(mode_of(disk, found.file)) || (at == path.size() && !follows))
       continue;
