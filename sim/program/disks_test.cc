@@ -155,8 +155,9 @@ TEST_CASE(
       const int log = make("log", 0), kept = make("kept", 0), sparse = make("sparse", 1 << 20);
       const int old = make("old", 0);
       struct statfs disk;
-      write(log, big, 64), write(old, big, sizeof big), fallocate(kept, FALLOC_FL_KEEP_SIZE, 0, 9000);
-      sleep(1);)" + calls);
+      write(log, big, 64), write(old, big, sizeof big);
+      fallocate(kept, FALLOC_FL_KEEP_SIZE, 0, 9000), sleep(1);)" +
+                             calls);
   };
   CHECK(with_room("5000", R"(printf("%ld", write(log, big, 9000)))") == "4032");
   CHECK(with_room("20", R"(printf("%ld ", write(log, big, 31)), SAY(write(log, big, 1)))") ==
@@ -166,7 +167,8 @@ TEST_CASE(
   CHECK(with_room("1", R"(
     SAY(write(kept, big, 9000) - 9000), SAY(pwrite(old, big, 99, 0)), SAY(write(sparse, big, 1));
     SAY(fallocate(sparse, 0, 0, 1)), SAY(mkdir("d", 0755)), SAY(creat("f", 0644));
-    SAY(link("old", "f")), SAY(rename("old", "f")), SAY(write(creat("/dev/shm/f", 0644), big, 9)))") ==
+    SAY(link("old", "f")), SAY(rename("old", "f"));
+    SAY(write(creat("/dev/shm/f", 0644), big, 9)))") ==
         "ok ok ENOSPC ENOSPC ENOSPC ENOSPC ENOSPC ENOSPC ok");
   const std::string frees = R"(
     ftruncate(old, 3 * 4096), statfs(".", &disk), printf("%ld ", disk.f_bavail);
@@ -245,7 +247,8 @@ TEST_CASE("disks: O_DIRECT needs whole sectors, and an inode's number is used ag
     struct stat one, other, third;
     SAY(pwrite(file, big, 512, 512)), SAY(pwrite(file, big, 512, 7)), SAY(pread(file, big, 9, 0));
     fstat(file, &one), unlink("f"), fstat(make("g", 0), &other), close(file);
-    fstat(make("h", 0), &third), printf("%d %d", one.st_ino == other.st_ino, one.st_ino == third.st_ino))") ==
+    fstat(make("h", 0), &third);
+    printf("%d %d", one.st_ino == other.st_ino, one.st_ino == third.st_ino))") ==
         "ok EINVAL EINVAL 0 1");
 }
 
