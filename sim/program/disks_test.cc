@@ -91,7 +91,7 @@ TEST_CASE("disks: a failure that release 0.2.0 kept is replayed on the disk that
   CHECK(programs.run("$Q replay kept/old.json --system ext4.json") == 0);
   // One that is kept today has had ext4.
   make_file_server(programs, "0", "");
-  CHECK(programs.run("$Q sweep crashes --system system.json --jobs 1 --failures new") == 1);
+  CHECK(programs.run("$Q sweep crashes --system system.json --seeds 9 --failures new") == 1);
   make_file_server(programs, "1", "");
   CHECK(programs.run("$Q replay new/*.json --system system.json") == 0);
 }
@@ -235,10 +235,10 @@ TEST_CASE("disks: there is no verdict if an installed file changes during a swee
   Programs programs;
   programs.make_server("", "");
   // Only the change ends this sweep, unless it is overlooked.
-  CHECK(programs.run("$Q sweep calm --system system.json --seeds 100000 --jobs 1 & sweep=$!; "
+  CHECK(programs.run("$Q sweep calm --system system.json --seeds 50000 --jobs 1 & sweep=$!; "
                      "while kill -0 $sweep 2>/dev/null; do cp node new; mv new node; sleep 0.1; "
                      "done; wait $sweep") == 4);
-  CHECK(programs.says("/node: this file has changed"));
+  CHECK(programs.err.find("/node: this file has changed") != std::string::npos);
 }
 
 TEST_CASE("disks: O_DIRECT needs whole sectors, and an inode's number is used again") {

@@ -110,13 +110,10 @@ std::string ProgramKind::remark_on(const Scenario& scenario, std::uint64_t seed)
   on_ext4.load(system_, options_);
   on_ext4.system_.fsync_keeps_name = true;
   on_ext4.options_.files_to.clear();
-  try {
-    return run_one(on_ext4, scenario, seed, {.checks_repeats = false}).violated
-               ? "; the same run fails on ext4, too"
-               : "; this needs the strict disk: the same run passes on ext4";
-  } catch (const CannotRun&) {
-    return "; the same run has no verdict on ext4";
-  }
+  const RunResult run = run_one(on_ext4, scenario, seed, {.checks_repeats = false});
+  if (!run.cannot_run.empty()) return "; the same run has no verdict on ext4";
+  return run.violated ? "; the same run fails on ext4, too"
+                      : "; this needs the strict disk: the same run passes on ext4";
 }
 
 std::vector<NamedScenario> ProgramKind::scenarios() const {

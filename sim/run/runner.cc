@@ -164,6 +164,7 @@ RunResult Runner::finish() {
   } catch (const CannotRun& why) {
     RunResult none = without_verdict(why.what());
     none.ended_at = world_.now();
+    none.fails_in_set_up = call_site->is_in_set_up;
     return none;
   }
 }
