@@ -11,7 +11,6 @@
 #include "sim/program/cpu/processor.h"
 #include "sim/program/kernel/fresh_disk.h"
 #include "sim/program/scheduler.h"
-#include "sim/run/call_site.h"
 #include "sim/run/cannot_run.h"
 #include "sim/run/run_again.h"
 
@@ -220,10 +219,7 @@ void ProgramCluster::halt(NodeId node, const std::string& why) {
 // ---- reports
 
 void ProgramCluster::add_coverage(Coverage& to) const {
-  call_site->is_in_set_up =
-      true;  // a changed file spoils every further run, so it ends the command
   InstalledFile::require_unchanged(options_.loaded_at_ns);
-  call_site->is_in_set_up = false;
   BlackBoxCluster::add_coverage(to);
   const System& system = around_->testbed.system;
   to.not_looked_at.clear();

@@ -26,7 +26,7 @@ RunResult Brancher::run(const RunOrder& order) {
     }
   } catch (const CannotRun& why) {
     result = without_verdict(why.what());
-    result.fails_in_set_up = call_site->is_in_set_up;
+    result.spoils_all_runs = call_site->is_in_set_up;
   }
   if (!result.is_of_copy) runner_.reset();
   result.took_us = wall_us() - began_us_;
@@ -67,7 +67,7 @@ RunResult Brancher::run_branch(const RunOrder& order) {
   };
   run_in_workers(1, in_copy, take, worker_settings(kind_, {}));
   result.is_of_copy = true;
-  result.fails_in_set_up = false;  // the trunk's has not
+  result.spoils_all_runs = false;  // the trunk's set-up has not failed
   return result;
 }
 

@@ -12,4 +12,9 @@ struct CannotRun : std::runtime_error {
   using runtime_error::runtime_error;
 };
 
+// Its cause spoils every further run, so it ends the command from anywhere in a run.
+struct CannotRunAny : CannotRun {
+  using CannotRun::CannotRun;
+};
+
 }  // namespace quorate::sim

@@ -26,7 +26,7 @@ void members(Packing& each, RunResult& of) {
   each(of.violated, of.further_violations, of.not_judged, of.digest, of.happenings, of.ended_at,
        of.took_us, of.nodes, of.faults, of.fault_fates, of.committed, of.answers, of.coverage,
        of.events, of.history, of.openings, of.cannot_run, of.cpu_us, of.is_of_copy,
-       of.fails_in_set_up);
+       of.spoils_all_runs);
 }
 void members(Packing& each, Branch& of) { each(of.after, of.dice, of.spared); }
 void members(Packing& each, RunOptions& of) {
@@ -58,7 +58,7 @@ RunResult result_or_no_verdict(const JobResult& job) {
   if (!job.death || !result.violated) return result;
   result = without_verdict("the simulator has failed, perhaps by a node's wild write: " +
                            result.violated->sentence);
-  result.fails_in_set_up = job.death->place.is_in_set_up;
+  result.spoils_all_runs = job.death->place.is_in_set_up;
   return result;
 }
 

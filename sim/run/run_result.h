@@ -89,7 +89,7 @@ struct RunResult {
   // These three only of warm workers.
   std::uint32_t worker = 0;  // which has made the run, from 1
   bool is_of_copy = false;   // a forked copy of it has
-  bool fails_in_set_up = false;
+  bool spoils_all_runs = false;
 
   // It has no verdict, for whatever reason.
   bool is_given_up() const { return !violated && not_judged == kTooLong; }

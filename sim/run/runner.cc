@@ -164,7 +164,8 @@ RunResult Runner::finish() {
   } catch (const CannotRun& why) {
     RunResult none = without_verdict(why.what());
     none.ended_at = world_.now();
-    none.fails_in_set_up = call_site->is_in_set_up;
+    none.spoils_all_runs =
+        call_site->is_in_set_up || dynamic_cast<const CannotRunAny*>(&why) != nullptr;
     return none;
   }
 }

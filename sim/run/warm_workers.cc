@@ -249,7 +249,7 @@ void WarmWorkers::receive(Place& place, std::optional<JobResult> job) {
   // An exception may have left the simulator in any state.
   if (!result.cannot_run.empty() && !result.is_of_copy) place.worker.reset();
   if (!task) return;
-  if (result.fails_in_set_up) throw CannotRun(result.cannot_run);
+  if (result.spoils_all_runs) throw CannotRun(result.cannot_run);
   if (task->killed_by != 0 && job && !job->death) tell_of_kill(task->killed_by);
   result.worker = place.number;
   if (job && job->death) result.took_us = result.cpu_us = wall_us() - task->began_us;

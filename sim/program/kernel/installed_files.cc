@@ -69,9 +69,9 @@ void InstalledFile::require_unchanged(std::int64_t since_ns) {
     struct stat status {};
     if (::lstat(file->path.c_str(), &status) != 0 || changed_ns_of(status) != file->changed_ns ||
         (file->changed_ns > since_ns && file->changed_ns <= date_ns()))
-      throw CannotRun(file->path +
-                      ": this file has changed while the programs were using it, so "
-                      "their runs can't be compared; start again");
+      throw CannotRunAny(file->path +
+                         ": this file has changed while the programs were using it, so "
+                         "their runs can't be compared; start again");
   }
 }
 

@@ -23,7 +23,7 @@ class InstalledFile {
   static const InstalledFile& root();
   // By an absolute path without symbolic links. Null: there is none.
   static const InstalledFile* at(std::string_view path);
-  // Throws CannotRun if one that was used has changed since that date, or since it was first seen.
+  // Throws CannotRunAny if a used one has changed since that date, or since it was first seen.
   static void require_unchanged(std::int64_t since_ns);
   // From now on it is an input of the runs.
   void use() const;
