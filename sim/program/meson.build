@@ -35,6 +35,8 @@ tests += {'sim/program': ['program', [
   'disks',
   'examples',
   'file_system',
+  'instruction_length',
+  'network',
   'programs',
   'runtimes',
   'searches',

@@ -1,0 +1,163 @@
+// The simulated sockets, without programs.
+#include "sim/program/kernel/network.h"
+
+#include <doctest/doctest.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <poll.h>
+
+#include "sim/program/calls/call.h"
+
+namespace quorate::sim::program {
+
+namespace {
+
+// Two machines. Each way takes 200 us, and machine 2 listens.
+struct TwoMachines : Surroundings {
+  using State = Socket::State;
+
+  TwoMachines() {
+    network.attach(agenda, *this);
+    network.nodes = 2;
+    listener = &listen();
+  }
+
+  Time blocked_until(Party from, Party /*to*/) const override { return silent_until.at(from); }
+
+  Socket& listen() {
+    Socket& socket = network.open(2, false, true);
+    network.bind(socket, {Ip::any, place.port});
+    network.listen(socket, 1);
+    return socket;
+  }
+  Socket& dial() {
+    Socket& socket = network.open(1, false, true);
+    network.connect(socket, place);
+    return socket;
+  }
+  std::pair<Socket&, Socket&> connection() {
+    Socket& near = dial();
+    pass(1);
+    Socket* const far = network.accept(*listener);
+    REQUIRE(far != nullptr);
+    return {near, *far};
+  }
+  void pass(std::int64_t ms) {
+    const Time end = agenda.now + milliseconds(ms);
+    while (agenda.next_at() <= end) {
+      if (const Due due = agenda.take(); due.kind == Due::Kind::turn)
+        agenda.end_turn(static_cast<Party>(due.whose));
+      else
+        network.happen(due);
+    }
+    agenda.now = end;
+  }
+  void silence(Party machine, std::int64_t ms) {
+    silent_until.at(machine) = agenda.now + milliseconds(ms);
+  }
+  void reboot_listener(std::initializer_list<Socket*> accepted = {}) {
+    network.lose_power(2);
+    for (Socket* const socket : accepted) network.close(*socket);
+    network.close(*listener);
+    network.power_on(2);
+    listener = &listen();
+  }
+  void set(Socket& socket, int level, int name, int value) {
+    socket.options[{level, name}] = as_string(value);
+    network.options_changed(socket);
+  }
+  static std::string received(const Socket& socket) {
+    return std::string(as_text(socket.in.bytes()));
+  }
+
+  const Endpoint place{address_of(2), 80};
+  Agenda agenda;
+  Network network;
+  std::array<Time, 3> silent_until{};
+  Socket* listener = nullptr;
+};
+
+}  // namespace
+
+TEST_CASE_FIXTURE(TwoMachines, "network: a partition holds bytes up, and keeps their order") {
+  const auto [near, far] = connection();
+  silence(1, 50);
+  network.send(near, "one ");
+  pass(49);
+  network.send(near, "two");
+  network.close(near);
+  CHECK(network.poll(far) == (POLLOUT | POLLWRNORM));
+  pass(2);
+  CHECK(received(far) == "one two");
+  CHECK(far.is_read_shut);
+  CHECK(far.error == 0);
+}
+
+TEST_CASE_FIXTURE(TwoMachines, "network: a reader makes room, and that is news for the writer") {
+  const auto [near, far] = connection();
+  network.send(near, std::string(network.room(near), 'x'));
+  pass(1);
+  CHECK((network.poll(near) & POLLOUT) == 0);
+  const std::uint32_t before = network.changes_of(near.number);
+  network.consume(far, 10);
+  CHECK(network.room(near) == 10);
+  CHECK(network.changes_of(near.number) != before);
+}
+
+TEST_CASE_FIXTURE(TwoMachines, "network: a closed port refuses, and a full backlog delays") {
+  const Socket &first = dial(), &second = dial();
+  pass(1);
+  const Socket& third = dial();
+  pass(100);
+  CHECK((first.state == State::open && second.state == State::open));
+  CHECK(third.state == State::connecting);
+  network.accept(*listener);
+  pass(200);
+  CHECK(third.state == State::open);
+  network.close(*listener);
+  const Socket& late = dial();
+  pass(1);
+  CHECK(second.error == ECONNRESET);
+  CHECK(late.error == ECONNREFUSED);
+}
+
+TEST_CASE_FIXTURE(TwoMachines, "network: only bytes or a keepalive show that a peer lost power") {
+  const auto [writer, one] = connection();
+  const auto [prober, other] = connection();
+  set(prober, IPPROTO_TCP, TCP_KEEPIDLE, 10);
+  set(prober, SOL_SOCKET, SO_KEEPALIVE, 1);
+  reboot_listener({&one, &other});
+  pass(9000);
+  CHECK((writer.error == 0 && prober.error == 0 && !writer.is_read_shut));
+  network.send(writer, "x");
+  pass(1001);
+  CHECK(writer.error == ECONNRESET);
+  CHECK(prober.error == ECONNRESET);
+}
+
+TEST_CASE_FIXTURE(TwoMachines, "network: bytes that can't get through time out") {
+  const auto [near, far] = connection();
+  set(near, IPPROTO_TCP, TCP_USER_TIMEOUT, 3000);
+  silence(1, 10'000);
+  network.send(near, "x");
+  pass(2999);
+  CHECK(near.error == 0);
+  pass(10'000);
+  CHECK(near.error == ETIMEDOUT);
+  CHECK(far.in.empty());
+}
+
+TEST_CASE_FIXTURE(TwoMachines, "network: a partition loses datagrams") {
+  Socket &sender = network.open(1, false, false), &receiver = network.open(2, false, false);
+  network.bind(receiver, place);
+  silence(1, 5);
+  network.send_datagram(sender, place, "lost", {});
+  pass(5);
+  network.send_datagram(sender, place, "kept", {});
+  pass(5);
+  REQUIRE(receiver.datagrams.size() == 1);
+  CHECK(receiver.datagrams[0].bytes == "kept");
+  CHECK(receiver.datagrams[0].from.ip == address_of(1));
+}
+
+}  // namespace quorate::sim::program
