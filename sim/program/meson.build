@@ -36,6 +36,7 @@ tests += {'sim/program': ['program', [
   'examples',
   'file_system',
   'instruction_length',
+  'machines',
   'network',
   'programs',
   'runtimes',

@@ -147,6 +147,32 @@ TEST_CASE_FIXTURE(TwoMachines, "network: bytes that can't get through time out")
   CHECK(far.in.empty());
 }
 
+TEST_CASE_FIXTURE(TwoMachines, "network: a handshake whose answer is lost is repeated") {
+  silence(2, 300);
+  const Socket& near = dial();
+  pass(100);
+  CHECK(network.accept(*listener) == nullptr);
+  reboot_listener();
+  pass(899);
+  CHECK(near.state == State::connecting);
+  pass(2);
+  CHECK(near.state == State::open);
+  CHECK(network.accept(*listener) != nullptr);
+}
+
+TEST_CASE_FIXTURE(TwoMachines, "network: a dial gives up after 127 s, whichever way is blocked") {
+  for (const Party silent : {1U, 2U}) {
+    silence(silent, 200'000);
+    const Socket& near = dial();
+    pass(126'999);
+    CHECK(near.state == State::connecting);
+    pass(2);
+    CHECK(near.error == ETIMEDOUT);
+    pass(100'000);
+    CHECK(network.accept(*listener) == nullptr);
+  }
+}
+
 TEST_CASE_FIXTURE(TwoMachines, "network: a partition loses datagrams") {
   Socket &sender = network.open(1, false, false), &receiver = network.open(2, false, false);
   network.bind(receiver, place);

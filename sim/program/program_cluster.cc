@@ -131,6 +131,12 @@ void ProgramCluster::cut(NodeId a, NodeId b) {
   around_->arm();
 }
 
+void ProgramCluster::clock_stepped(NodeId node, Duration by) {
+  Kernel& kernel = around_->kernel();
+  kernel.follow_wall_clock(kernel.machines.at(node.value()), by);
+  around_->arm();
+}
+
 Servers::Copy ProgramCluster::holds(const World& /*world*/, NodeId node,
                                     std::string_view bytes) const {
   const FileSystem& disk = around_->kernel().machines.at(node.value()).disk;

@@ -32,7 +32,6 @@ class ProgramCluster final : public BlackBoxCluster {
   void forked() override;
   std::span<const Time> instants() const override { return around_->instants; }
   void add_coverage(Coverage& to) const override;
-  std::string caveat() const override { return around_->hearsay.caveat(); }
   std::string sent_words(const Request& request) const override;
   std::string lead_words(Generation /*term*/) const override { return "seems to lead now"; }
   std::string breakpoints(NodeId node) const override;
@@ -42,6 +41,7 @@ class ProgramCluster final : public BlackBoxCluster {
                    std::uint64_t noise) override;
   void stops(NodeId node) override;
   void cut(NodeId a, NodeId b) override;
+  void clock_stepped(NodeId node, Duration by) override;
   Copy holds(const World& world, NodeId node, std::string_view bytes) const override;
   void act(NodeId node, Server& server, Env& env, const Action& action) override;
 

@@ -55,6 +55,8 @@ class Servers {
                            std::uint64_t /*noise*/) {}
   virtual void stops(NodeId /*node*/) {}
   virtual void cut(NodeId /*a*/, NodeId /*b*/) {}
+  virtual void paused(NodeId /*node*/) {}
+  virtual void clock_stepped(NodeId /*node*/, Duration /*by*/) {}
 
   // For a kind with kWatchedDisks: whether these bytes are anywhere on the node's disk. What it
   // has dropped counts, too, since a snapshot may stand for it; but not for Triggers::newest().

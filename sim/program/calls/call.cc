@@ -56,8 +56,12 @@ OpenFile* Call::find_file(int descriptor) const {
 }
 
 OpenFile& Call::file(int descriptor) const {
+  if (thread.wait.has_begun)
+    for (const HeldFile& held : thread.wait.held)
+      if (held.descriptor == descriptor && held.file != 0) return machine.files.at(held.file);
   OpenFile* const found = find_file(descriptor);
   if (found == nullptr) fail(EBADF);
+  if (used_[0].descriptor != descriptor) used_ = {{{descriptor, found->number}, used_[0]}};
   return *found;
 }
 
@@ -82,6 +86,8 @@ FileRef Call::find_existing(int directory, Path path, int flags) const {
 }
 
 // ---- time
+
+bool is_wall_clock(int clock) { return clock == CLOCK_REALTIME || clock == CLOCK_TAI; }
 
 ClockReadings clock_readings(const Kernel& kernel, const Machine& machine, std::int64_t count) {
   const std::int64_t up_ns =
@@ -121,6 +127,7 @@ Time Call::after(Address timeout) const {
 
 Time Call::when(int clock, Address shown) const {
   if (shown == 0) return Time::never();
+  thread.wait.follows_wall_clock = is_wall_clock(clock);
   const std::int64_t left_us = duration_of(get<timespec>(shown)).us() - clock_ns(clock) / 1000;
   return after(microseconds(std::max<std::int64_t>(left_us, 0)));
 }
@@ -151,6 +158,9 @@ long Call::wait(Until until, Time deadline, long expired) const {
       (pending_signals(machine, thread) & ~thread.blocked) != 0)
     return until == Until::news || until == Until::wake ? kRestarts : -EINTR;
   state.wants_news = until != Until::wake && until != Until::signal && until != Until::deadline;
+  if (state.held[0].file == 0)
+    for (const HeldFile& held : state.held = used_)
+      if (held.file != 0) ++machine.files.at(held.file).descriptors;
   return kWaits;
 }
 

@@ -84,7 +84,8 @@ class Call {
   // ---- descriptors and paths
 
   OpenFile* find_file(int descriptor) const;
-  OpenFile& file(int descriptor) const;  // EBADF
+  // EBADF. A call that waits holds the last two files that it has got here, and gets them again.
+  OpenFile& file(int descriptor) const;
   template <class Kind>
   Kind& file_as(int descriptor, int otherwise) const {
     Kind* const kind = file(descriptor).as<Kind>();
@@ -109,6 +110,7 @@ class Call {
   Time after_ms(int timeout) const;  // negative: never
   // `timeout` points to a timespec, or is null for never.
   Time after(Address timeout) const;
+  // Likewise, for a wait until that clock shows the timespec.
   Time when(int clock, Address shown) const;
   Duration duration_of(const timespec& time) const;  // EINVAL
   Duration left_until(Time deadline) const;
@@ -135,7 +137,12 @@ class Call {
   bool is_idle = false;  // a positive result is no progress
   bool polls = false;    // it only asks whether something has happened
   bool yields = false;
+
+ private:
+  mutable HeldFiles used_;
 };
+
+bool is_wall_clock(int clock);
 
 timespec timespec_of(std::int64_t ns);
 

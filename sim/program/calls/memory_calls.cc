@@ -103,7 +103,10 @@ long sys_mprotect(Call& call, Address at, std::uint64_t length, int protection) 
   if (call.disk.has_mirrors() && (protection & PROT_WRITE) != 0)
     for (Address next = at; next < at + size; next = call.space().region_at(next)->second.end)
       require(!call.space().region_at(next)->second.stays_read_only, EACCES);
-  if (size > 0) call.space().protect(at, size, protection & kAnyAccess);
+  if (size == 0) return 0;
+  // That is how ld.so makes the stack executable for a library.
+  const Address from = (protection & PROT_GROWSDOWN) != 0 ? call.space().region_at(at)->first : at;
+  call.space().protect(from, at + size - from, protection & kAnyAccess);
   return 0;
 }
 

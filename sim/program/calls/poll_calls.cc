@@ -71,8 +71,12 @@ long select_until(Call& call, int count, const std::array<Address, 3>& sets, Tim
     for (int descriptor = 0; descriptor < 64 * std::ssize(bits[set]); ++descriptor) {
       const std::uint64_t bit = std::uint64_t{1} << descriptor % 64;
       if ((bits[set][descriptor / 64] & bit) == 0) continue;
+      // One that is closed during the wait counts as ready.
+      OpenFile* const file = call.find_file(descriptor);
+      require(file != nullptr || descriptor >= count || call.thread.wait.has_begun, EBADF);
       if (descriptor < count &&
-          (call.kernel.poll(call.machine, call.thread, call.file(descriptor)) & kEvents[set]) != 0)
+          (file == nullptr ||
+           (call.kernel.poll(call.machine, call.thread, *file) & kEvents[set]) != 0))
         ++ready;
       else
         bits[set][descriptor / 64] &= ~bit;

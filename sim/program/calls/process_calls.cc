@@ -95,15 +95,17 @@ std::vector<std::string> get_words(const Call& call, Address list) {
 }
 
 long sys_execve(Call& call, Path path, Address words, Address environment) {
-  Process& process = call.process;
+  Process &process = call.process, before;
+  before.space = process.space;
+  before.memory = process.memory;
   load(call.kernel, call.machine, process, call.thread,
        {call.text(path), get_words(call, words), get_words(call, environment)});
   if (call.is_traced()) call.note("runs " + process.program, Topic::other);
-  for (auto& [id, thread] : call.machine.threads)
-    if (thread.pid == process.pid && id != call.thread.id) {
-      thread.state = Thread::State::ended;
-      thread.wait = {};
-    }
+  for (auto& [id, thread] : call.machine.threads) {
+    if (thread.pid != process.pid) continue;
+    call.kernel.abandon(call.machine, before, thread);
+    if (id != call.thread.id) thread.state = Thread::State::ended;
+  }
   for (int descriptor = 0; descriptor < std::ssize(process.descriptors); ++descriptor)
     if (process.descriptors[descriptor].closes_at_exec)
       call.kernel.close(call.machine, process, descriptor);
@@ -121,6 +123,12 @@ long sys_execve(Call& call, Path path, Address words, Address environment) {
 long sys_set_tid_address(Call& call, Address at) {
   call.thread.cleared_at_exit = at;
   return call.thread.id;
+}
+
+long sys_set_robust_list(Call& call, Address head, std::size_t size) {
+  require(size == sizeof(robust_list_head), EINVAL);
+  call.thread.robust_mutexes = head;
+  return 0;
 }
 
 long sys_arch_prctl(Call& call, int what, Address value) {
@@ -235,6 +243,28 @@ long requeue(Call& call, FutexKey from, int most_woken, int most_moved, FutexKey
   return count;
 }
 
+// Threads have no priorities here, so there are none to inherit.
+long lock_futex(Call& call, Address at, Time deadline, bool waits) {
+  const auto word = call.get<std::uint32_t>(at);
+  const auto owner = static_cast<int>(word & FUTEX_TID_MASK);
+  Wait& wait = call.thread.wait;
+  require(owner != call.thread.id, EDEADLK);
+  if (owner == 0)
+    return call.put<std::uint32_t>(at,
+                                   word | call.thread.id | (wait.has_begun ? FUTEX_WAITERS : 0));
+  if (!waits) return -EAGAIN;
+  call.put(at, word | FUTEX_WAITERS);
+  wait.futex = call.kernel.futex_key(call.process, at);
+  wait.futex_bits = UINT32_MAX;
+  return call.wait(Until::deadline, deadline, -ETIMEDOUT);
+}
+
+long unlock_futex(Call& call, Address at) {
+  require((call.get<int>(at) & FUTEX_TID_MASK) == call.thread.id, EPERM);
+  call.kernel.wake(call.machine, call.kernel.futex_key(call.process, at), UINT32_MAX, INT_MAX);
+  return call.put(at, 0);
+}
+
 long sys_futex(Call& call, Address at, int operation, int value, Address timeout, Address other,
                std::uint32_t bits) {
   require(at % sizeof(int) == 0, EINVAL);
@@ -253,6 +283,9 @@ long sys_futex(Call& call, Address at, int operation, int value, Address timeout
       if (call.get<std::uint32_t>(at) != bits) return -EAGAIN;
       [[fallthrough]];
     case FUTEX_REQUEUE: return requeue(call, key(at), value, static_cast<int>(timeout), key(other));
+    case FUTEX_LOCK_PI: return lock_futex(call, at, call.when(CLOCK_REALTIME, timeout), true);
+    case FUTEX_TRYLOCK_PI: return lock_futex(call, at, {}, false);
+    case FUTEX_UNLOCK_PI: return unlock_futex(call, at);
     default: call.lacks("futex(" + std::to_string(operation & FUTEX_CMD_MASK) + ')', ENOSYS);
   }
 }
@@ -282,7 +315,7 @@ CallRows process_calls() {
           row<sys_setsid>(SYS_setsid),
           row<sys_futex>(SYS_futex),
           row<sys_sched_yield>(SYS_sched_yield),
-          row<returns<0>>(SYS_set_robust_list),
+          row<sys_set_robust_list>(SYS_set_robust_list),
           row<returns<-ENOSYS>>(SYS_clone3),
           row<returns<-ENOSYS>>(SYS_rseq),
           row<returns<-ENOSYS>>(SYS_pidfd_open)};

@@ -91,13 +91,17 @@ std::string words_of_argument(const Call& call, std::uint64_t value, bool is_pat
 
 long perform(Call& call) {
   const auto number = static_cast<long>(call.thread.registers.rax);
+  long result = 0;
   try {
     const CallRow* const found = row_of_call(number);
     if (found == nullptr) call.lacks(name_of_call(number), ENOSYS);
-    return found->perform(call);
+    result = found->perform(call);
   } catch (const CallFails& failure) {
-    return -failure.error;
+    result = -failure.error;
   }
+  if (result != kWaits && call.thread.wait.held[0].file != 0)
+    call.kernel.release_held_files(call.machine, call.thread);
+  return result;
 }
 
 std::string name_of_call(long number) {

@@ -65,6 +65,7 @@ void set_timer(Call& call, Timer& timer, const itimerspec& wanted, bool is_absol
   const Duration value = call.duration_of(wanted.it_value);
   const std::int64_t from_us = is_absolute ? call.clock_ns(timer.clock) / 1000 : 0;
   timer.interval = call.duration_of(wanted.it_interval);
+  timer.follows_wall_clock = is_absolute && is_wall_clock(timer.clock);
   timer.expires_at =
       value == Duration()
           ? Time::never()
@@ -85,6 +86,8 @@ long sys_timerfd_gettime(Call& call, int descriptor, Address to) {
 long sys_timerfd_settime(Call& call, int descriptor, int flags, Address from, Address old) {
   const auto wanted = call.get<itimerspec>(from);
   Timer& timer = call.file_as<Timer>(descriptor, EINVAL);
+  if ((flags & TFD_TIMER_CANCEL_ON_SET) != 0)
+    call.kernel.surroundings().misses("TFD_TIMER_CANCEL_ON_SET");
   call.offer(old, state_of(call, timer));
   set_timer(call, timer, wanted, (flags & TFD_TIMER_ABSTIME) != 0);
   call.kernel.agenda.add(timer.expires_at, Due::Kind::news, call.machine.party);

@@ -118,9 +118,47 @@ static void threads(void) {
   }
 }
 
+static void* take(void* mutex) {
+  pthread_mutex_lock(mutex);
+  return mutex;
+}
+
+static void robust_mutexes(int protocol) {
+  pthread_mutex_t* const mutex =
+      mmap(NULL, 4096, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+  pthread_mutexattr_t how;
+  pthread_mutexattr_init(&how);
+  pthread_mutexattr_setpshared(&how, PTHREAD_PROCESS_SHARED);
+  pthread_mutexattr_setrobust(&how, PTHREAD_MUTEX_ROBUST);
+  pthread_mutexattr_setprotocol(&how, protocol);
+  SEE(pthread_mutex_init(mutex, &how));
+  pthread_t owner;
+  SEE(pthread_create(&owner, NULL, take, mutex) + pthread_join(owner, NULL));
+  SEE(pthread_mutex_trylock(mutex));
+  SEE(pthread_mutex_consistent(mutex) + pthread_mutex_unlock(mutex));
+  enum { kUnlocks, kDies, kExecutes };
+  for (int end = kUnlocks; end <= kExecutes; ++end) {
+    const pid_t child = fork();
+    if (child == 0) {
+      pthread_mutex_lock(mutex);
+      write(ends[1], "x", 1);
+      usleep(20000);
+      if (end == kUnlocks) pthread_mutex_unlock(mutex);
+      if (end == kExecutes) execl("/bin/true", "true", NULL);
+      raise(SIGKILL);
+    }
+    SEE(read(ends[0], buffer, 1) + pthread_mutex_lock(mutex));
+    pthread_mutex_consistent(mutex);
+    SEE(pthread_mutex_unlock(mutex) + status_of(child));
+  }
+}
+
 int main(void) {
   signals();
   processes();
   shared_memory();
   threads();
+  pipe((int*)ends);
+  robust_mutexes(PTHREAD_PRIO_NONE);
+  robust_mutexes(PTHREAD_PRIO_INHERIT);
 }

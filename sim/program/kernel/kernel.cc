@@ -1,6 +1,7 @@
 #include "sim/program/kernel/kernel.h"
 
 #include <fcntl.h>
+#include <linux/futex.h>
 #include <poll.h>
 #include <sys/epoll.h>
 #include <sys/resource.h>
@@ -106,8 +107,14 @@ void Kernel::close(Machine& machine, Process& process, int descriptor) {
 
 void Kernel::release(Machine& machine, FileNumber file) {
   const auto found = machine.files.find(file);  // kill_all() may have closed it
-  if (found != machine.files.end() && --found->second.descriptors == 0)
-    close_file(machine, found->second);
+  if (found == machine.files.end() || --found->second.descriptors > 0) return;
+  unlock(machine, FileLock::kOfOpenFile + file);
+  close_file(machine, found->second);
+}
+
+void Kernel::unlock(Machine& machine, std::uint64_t owner) {
+  if (std::erase_if(machine.locks, [&](const FileLock& lock) { return lock.owner == owner; }) > 0)
+    agenda.stir(machine.party);
 }
 
 void Kernel::close_file(Machine& machine, OpenFile& file) {
@@ -218,10 +225,43 @@ int Kernel::wake(Machine& machine, FutexKey key, std::uint32_t bits, int most) {
   }
 }
 
+void Kernel::release_held_files(Machine& machine, Thread& thread) {
+  for (const HeldFile& held : std::exchange(thread.wait.held, {}))
+    if (held.file != 0) release(machine, held.file);
+}
+
+void Kernel::abandon(Machine& machine, const Process& process, Thread& thread) {
+  release_held_files(machine, thread);
+  thread.wait = {};
+  const auto get = [&](Address from, auto& to) {
+    return process.space->read(from, {reinterpret_cast<char*>(&to), sizeof to});
+  };
+  struct {
+    Address next, to_futex, pending;  // the lowest bit of a link marks priority inheritance
+  } list{};
+  const Address head = std::exchange(thread.robust_mutexes, 0);
+  if (head == 0 || !get(head, list)) return;
+  const auto give_up = [&](Address link) {
+    const Address at = (link & ~1ULL) + list.to_futex;
+    std::uint32_t word = 0;
+    if (link == 0 || !get(at, word)) return;
+    if (std::cmp_equal(word & FUTEX_TID_MASK, thread.id)) {
+      word = (word & FUTEX_WAITERS) | FUTEX_OWNER_DIED;
+      process.space->write(at, {reinterpret_cast<char*>(&word), sizeof word});
+    }
+    wake(machine, futex_key(process, at), UINT32_MAX, INT_MAX);  // the first may be about to end
+  };
+  for (int left = ROBUST_LIST_LIMIT; list.next != head && left > 0; --left) {
+    give_up(list.next);
+    if (!get(list.next & ~1ULL, list.next)) break;
+  }
+  give_up(list.pending);
+}
+
 void Kernel::end_thread(Machine& machine, Thread& thread, int status) {
   Process& process = machine.processes.at(thread.pid);
+  abandon(machine, process, thread);
   thread.state = Thread::State::ended;
-  thread.wait = {};
   constexpr std::array<char, sizeof(int)> kZero{};
   if (thread.cleared_at_exit != 0 && process.space->write(thread.cleared_at_exit, kZero))
     wake(machine, futex_key(process, thread.cleared_at_exit), UINT32_MAX, 1);
@@ -239,8 +279,9 @@ void Kernel::end_process(Machine& machine, Process& process, int status) {
     // Linux finishes a write with O_DSYNC. An fsync(), whose result is 0, may not have begun.
     if (thread.wait.mark.file != 0 && thread.wait.progress > 0) machine.disk.sync(thread.wait.mark);
     thread.state = Thread::State::ended;
-    thread.wait = {};
+    abandon(machine, process, thread);
   }
+  unlock(machine, process.pid);  // a call may have got a lock after the close of its descriptor
   for (int descriptor = 0; descriptor < std::ssize(process.descriptors); ++descriptor)
     if (process.descriptors[descriptor].file != 0) close(machine, process, descriptor);
   process.space.reset();
@@ -302,7 +343,26 @@ void Kernel::kill_all(Machine& machine) {
   machine.disk.drop_mirrors(std::min(now(), machine.busy_until));
 }
 
+void Kernel::follow_wall_clock(Machine& machine, Duration step) {
+  const auto move = [&](Time& deadline) {
+    if (deadline <= now() || deadline == Time::never()) return;
+    deadline = std::max(now(), machine.when(Time(machine.clock_at(deadline).us() - step.us())));
+    agenda.add(deadline, Due::Kind::news, machine.party);
+  };
+  for (auto& [id, thread] : machine.threads)
+    if (thread.wait.follows_wall_clock) move(thread.wait.deadline);
+  for (auto& [number, file] : machine.files)
+    if (Timer* const timer = file.as<Timer>(); timer != nullptr && timer->follows_wall_clock)
+      move(timer->expires_at);
+  for (auto& [pid, process] : machine.processes)
+    for (auto& [id, timer] : process.timers) {
+      if (timer.follows_wall_clock) move(timer.expires_at);
+      machine.next_timer_at = std::min(machine.next_timer_at, timer.expires_at);
+    }
+}
+
 void Kernel::lose_power(Machine& machine, const PowerLoss& loss) {
+  for (auto& [id, thread] : machine.threads) thread.robust_mutexes = 0;
   network.lose_power(machine.party);
   for (auto& [id, thread] : machine.threads) thread.wait.mark = {};
   for (auto& [pid, process] : machine.processes) process.aio.clear();

@@ -93,7 +93,7 @@ class Kernel {
   int install(Machine& machine, Process& process, OpenFile& file, bool closes_at_exec,
               int least = 0);
   void close(Machine& machine, Process& process, int descriptor);
-  // For a file that a message has passed, and holds no longer.
+  // For a file that a message or a call holds no longer.
   void release(Machine& machine, FileNumber file);
   // Gives its room back if it has no name, and is not open.
   void release_if_unused(Machine& machine, InodeId id);
@@ -112,6 +112,9 @@ class Kernel {
   // Wakes at most that many, those first that have waited longest. Returns how many.
   int wake(Machine& machine, FutexKey key, std::uint32_t bits, int most);
   FutexKey futex_key(const Process& process, Address at) const;
+  void release_held_files(Machine& machine, Thread& thread);
+  // Gives up the thread's call and its robust mutexes, which are in the memory of `process`.
+  void abandon(Machine& machine, const Process& process, Thread& thread);
   void end_thread(Machine& machine, Thread& thread, int status);
   // `status`: as wait() gives it.
   void end_process(Machine& machine, Process& process, int status);
@@ -119,6 +122,8 @@ class Kernel {
   // Ends all its processes at once; none of them is reported to the surroundings.
   void kill_all(Machine& machine);
   void lose_power(Machine& machine, const PowerLoss& loss);
+  // Its wall clock has been set: moves the deadlines that refer to that clock.
+  void follow_wall_clock(Machine& machine, Duration step);
 
   Agenda agenda;
   Network network;
@@ -134,6 +139,7 @@ class Kernel {
 
  private:
   void close_file(Machine& machine, OpenFile& file);
+  void unlock(Machine& machine, std::uint64_t owner);
   void tell_parent(Machine& machine, Process& process);
   void end_command(Machine& machine, const Process& process);
 

@@ -121,7 +121,11 @@ Address headers_of(const Elf& elf) {
 Address fill_stack(Space& space, const Process& process, const Command& command, const Elf& program,
                    const Elf& linker) {
   const Address top = space.window().stack() + Window::kStackSize;
-  space.map(space.window().stack(), {.end = top, .protection = PROT_READ | PROT_WRITE});
+  const bool runs_code = std::ranges::any_of(program.segments, [](const Elf64_Phdr& segment) {
+    return segment.p_type == PT_GNU_STACK && (segment.p_flags & PF_X) != 0;
+  });
+  space.map(space.window().stack(),
+            {.end = top, .protection = PROT_READ | PROT_WRITE | (runs_code ? PROT_EXEC : 0)});
   space.map(top, {.end = space.window().random() + kPage, .protection = PROT_READ | PROT_WRITE});
   const std::string platform("x86_64", sizeof "x86_64");
   const std::string text =

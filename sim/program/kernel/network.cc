@@ -39,6 +39,14 @@ Duration keepalive_option(const Socket& socket, int name) {
   return milliseconds(1000L * socket.tcp_option(name));
 }
 
+// With a segment that does not get through.
+Duration patience_of(const Socket& socket) {
+  const int user_timeout_ms = socket.tcp_option(TCP_USER_TIMEOUT);
+  return user_timeout_ms > 0                 ? milliseconds(user_timeout_ms)
+         : socket.state == State::connecting ? kDialTimeout
+                                             : milliseconds(kSendTimeoutMs);
+}
+
 }  // namespace
 
 Ip address_of(Party machine) {
@@ -197,8 +205,23 @@ bool Network::connect(Socket& socket, const Endpoint& to) {
   bind_for(socket, to);
   socket.remote = to;
   socket.state = socket.is_stream ? State::connecting : State::open;
-  if (socket.is_stream) transmit(socket, Kind::dial);
+  if (!socket.is_stream) return true;
+  socket.heard_at = agenda_->now;
+  transmit(socket, Kind::dial);
+  if (socket.machine != socket.remote_machine) await_answer(socket);
   return true;
+}
+
+// Dials again if the answer is lost, after 1, 3, 7, ... seconds.
+void Network::await_answer(Socket& socket) {
+  const Time now = agenda_->now, gives_up_at = socket.heard_at + patience_of(socket);
+  if (now >= gives_up_at) return break_off(socket, ETIMEDOUT);
+  if (socket.peer != 0 && sockets_.at(socket.peer).sent.empty()) {
+    sockets_.erase(std::exchange(socket.peer, 0));
+    transmit(socket, Kind::dial);
+  }
+  socket.keepalive_at = std::min(now + (now - socket.heard_at) + milliseconds(1000), gives_up_at);
+  agenda_->add(socket.keepalive_at, Due::Kind::keepalive, socket.number);
 }
 
 Socket* Network::accept(Socket& listener) {
@@ -439,16 +462,14 @@ void Network::deliver_due(Socket& from) {
 bool Network::hold(Socket& from) {
   const Time now = agenda_->now;
   const Party to = from.remote_machine;
-  const bool is_dial = from.sent.front().kind == Kind::dial;
+  const bool knocks =
+      from.sent.front().kind == Kind::dial || from.sent.front().kind == Kind::confirm;
   const Time blocked = to == from.machine ? Time() : surroundings_->blocked_until(from.machine, to);
-  const Socket* const listener = is_dial ? bound_to(to, true, from.remote) : nullptr;
+  const Socket* const listener = knocks ? bound_to(to, true, from.remote) : nullptr;
   const bool is_full = listener != nullptr && listener->backlog.size() >= listener->most_backlog;
   if (blocked <= now && !is_unpowered(to) && !is_full) return false;
   from.held_since = std::min(from.held_since, now);
-  const int user_timeout_ms = from.tcp_option(TCP_USER_TIMEOUT);
-  const Time gives_up_at = from.held_since + (user_timeout_ms > 0 ? milliseconds(user_timeout_ms)
-                                              : is_dial           ? kDialTimeout
-                                                                  : milliseconds(kSendTimeoutMs));
+  const Time gives_up_at = from.held_since + patience_of(from);
   if (from.has_lost_power || now >= gives_up_at) {
     break_off(from, ETIMEDOUT);
     return true;
@@ -463,21 +484,24 @@ bool Network::hold(Socket& from) {
 void Network::receive(Socket& from, const Socket::Segment& segment) {
   if (segment.kind == Kind::dial) return receive_dial(from);
   Socket& to = sockets_.at(from.peer);
+  if (segment.kind == Kind::confirm && !to.has_lost_power) admit(to);
   const bool is_gone = to.is_closed || to.state == State::broken || to.has_lost_power;
   if (segment.ticket != 0) surroundings_->carried(segment.ticket, !is_gone);
   if (is_gone) {
-    const bool resets = segment.kind == Kind::data || segment.kind == Kind::answer;
+    const bool resets = segment.kind != Kind::end && segment.kind != Kind::reset;
     if (resets && (to.sent.empty() || to.sent.back().kind != Kind::reset))
       transmit(to, Kind::reset);
     return;
   }
   to.heard_at = from.heard_at = agenda_->now;
   switch (segment.kind) {
-    case Kind::dial: break;
+    case Kind::dial:
+    case Kind::confirm: break;
     case Kind::answer:
       to.state = State::open;
       note(to, "is made");
       options_changed(to);
+      transmit(to, Kind::confirm);
       break;
     case Kind::data: to.in.append(as_bytes(segment.bytes)); break;
     case Kind::end: to.is_read_shut = true; break;
@@ -491,26 +515,30 @@ void Network::receive(Socket& from, const Socket::Segment& segment) {
 
 // A socket is made even to refuse, as the reset has to travel.
 void Network::receive_dial(Socket& from) {
-  Socket* const listener = bound_to(from.remote_machine, true, from.remote);
+  const bool is_heard = bound_to(from.remote_machine, true, from.remote) != nullptr;
   Socket& made = open(from.remote_machine, from.is_unix, true);
   made.local = from.remote;
   made.remote = from.local;
   made.remote_machine = from.machine;
   made.state = State::open;
   made.has_told_connection = true;
-  made.heard_at = agenda_->now;
   made.peer = from.number;
   from.peer = made.number;
-  made.is_closed = listener == nullptr;
-  if (listener != nullptr) {
-    made.pid = listener->pid;
-    made.keeps_records = listener->keeps_records;
-    made.options = listener->options;
-    options_changed(made);
-    listener->backlog.push_back(made.number);
-    tell(*listener);
-  }
-  transmit(made, listener == nullptr ? Kind::reset : Kind::answer);
+  made.is_closed = true;
+  transmit(made, is_heard ? Kind::answer : Kind::reset);
+}
+
+// Its handshake is complete.
+void Network::admit(Socket& made) {
+  Socket* const listener = bound_to(made.machine, true, made.local);
+  if (listener == nullptr) return;
+  made.is_closed = false;
+  made.pid = listener->pid;
+  made.keeps_records = listener->keeps_records;
+  made.options = listener->options;
+  options_changed(made);
+  listener->backlog.push_back(made.number);
+  tell(*listener);
 }
 
 void Network::drop_sent(Socket& socket) {
@@ -535,6 +563,7 @@ void Network::break_off(Socket& socket, int error) {
 // ---- keepalives
 
 void Network::options_changed(Socket& socket) {
+  if (socket.state == State::connecting) return;
   const bool probes = socket.is_stream && socket.state == State::open &&
                       socket.machine != socket.remote_machine &&
                       socket.option(SOL_SOCKET, SO_KEEPALIVE) != 0;
@@ -544,7 +573,8 @@ void Network::options_changed(Socket& socket) {
 }
 
 void Network::probe(Socket& socket) {
-  if (socket.is_closed || socket.state != State::open) return;
+  if (socket.is_closed || socket.state == State::broken) return;
+  if (socket.state == State::connecting) return await_answer(socket);
   const Time now = agenda_->now;
   const Duration idle = keepalive_option(socket, TCP_KEEPIDLE);
   const Party there = socket.remote_machine;

@@ -50,7 +50,7 @@ struct Socket {
   enum class State : std::uint8_t { fresh, listening, connecting, open, broken };
 
   struct Segment {
-    enum class Kind : std::uint8_t { dial, answer, data, end, reset };
+    enum class Kind : std::uint8_t { dial, answer, confirm, data, end, reset };
 
     Kind kind = Kind::data;
     Time arrives_at;
@@ -90,11 +90,12 @@ struct Socket {
 
   std::vector<Segment> sent;  // and not arrived
   std::size_t sent_bytes = 0;
-  Time held_since = Time::never();  // the first of those can't get through
-  Time heard_at;
-  Time keepalive_at = Time::never();
+  Time held_since = Time::never();    // the first of those can't get through
+  Time heard_at;                      // while it connects: when it began to
+  Time keepalive_at = Time::never();  // while it connects: when it looks for the answer
   int unanswered_probes = 0;
-  bool is_closed = false;  // it only finishes sending, and resets what arrives
+  // It only finishes sending, and resets what arrives. So does one whose handshake is incomplete.
+  bool is_closed = false;
   bool has_lost_power = false;
 
   int option(int level, int name, int otherwise = 0) const;
@@ -171,6 +172,8 @@ class Network {
   bool hold(Socket& from);
   void receive(Socket& from, const Socket::Segment& segment);
   void receive_dial(Socket& from);
+  void admit(Socket& made);
+  void await_answer(Socket& socket);
   void receive_datagram(const Flying& flying);
   void break_off(Socket& socket, int error);
   void drop_sent(Socket& socket);

@@ -56,6 +56,7 @@ struct Timer {
   int clock = 0;
   Time expires_at = Time::never();
   Duration interval = {};
+  bool follows_wall_clock = false;
 
   // Returns how often it has expired, and sets it for the next time.
   std::uint64_t take_expirations(Time now) {
@@ -106,7 +107,7 @@ struct OpenFile {
   What what;
   int flags = 0;  // as F_GETFL gives them
   FileNumber number = 0;
-  int descriptors = 0;  // and messages that pass it
+  int descriptors = 0;  // and messages that pass it, and calls that wait for it
 
   // Null if it is something else.
   template <class Kind>

@@ -41,17 +41,26 @@ struct FutexKey {
   friend bool operator==(const FutexKey&, const FutexKey&) = default;
 };
 
+// A file that stays open for a waiting call, whatever becomes of its descriptor.
+struct HeldFile {
+  int descriptor = -1;
+  FileNumber file = 0;  // 0: none
+};
+using HeldFiles = std::array<HeldFile, 2>;
+
 // What a call keeps from one try to the next.
 struct Wait {
   bool has_begun = false;
-  bool wants_news = false;  // otherwise only its deadline, a signal or a futex wakes it
-  bool is_sleep = false;    // its deadline is a timer of the program's, and nothing else is awaited
+  bool follows_wall_clock = false;  // its deadline does
+  bool wants_news = false;          // otherwise only its deadline, a signal or a futex wakes it
+  bool is_sleep = false;  // its deadline is a timer of the program's, and nothing else is awaited
   Time deadline = Time::never();
   Time began_at = {};
   std::uint64_t progress = 0;  // bytes, or a child's pid
   FileSystem::Mark mark = {};
   FutexKey futex = {};
   std::uint32_t futex_bits = 0;
+  HeldFiles held = {};
 };
 
 struct Thread {
@@ -79,6 +88,7 @@ struct Thread {
   Duration skipped;  // by its naps, and not in the trace yet
   Address loop = 0;  // in which it has waited since its last call (cpu/loops.h)
   Address cleared_at_exit = 0;
+  Address robust_mutexes = 0;  // the list of those that it holds
 
   SignalSet blocked = 0;
   std::optional<SignalSet> blocked_after_call;  // during ppoll() and its kin
