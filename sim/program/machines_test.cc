@@ -1,5 +1,8 @@
 // What simulated machines do where a comparison with the real kernel can't show it: under faults,
 // in a certain order of threads, and where the seed decides.
+#include <set>
+#include <sstream>
+
 #include "sim/program/programs_fixture.h"
 
 namespace {
@@ -79,4 +82,68 @@ TEST_CASE_FIXTURE(Machines, "machines: the stack is executable if a program or i
           flags);
     CHECK(lines() == (flags.empty() ? "" : "ran\n"));
   }
+}
+
+TEST_CASE_FIXTURE(Machines, "machines: a send may be short only if it must not wait") {
+  build(R"(
+    #include <arpa/inet.h>
+    #include <sys/epoll.h>
+    int main(int argc, char** argv) {
+      const struct sockaddr_in second = {AF_INET, htons(80), inet_addr("127.0.1.2")};
+      const int fd = socket(AF_INET, SOCK_STREAM, 0), epoll = epoll_create1(0);
+      struct epoll_event edge = {EPOLLOUT | EPOLLET};
+      if (*argv[1] == '2') bind(fd, &second, sizeof second), listen(fd, 1), pause();
+      usleep(1000), connect(fd, &second, sizeof second);
+      epoll_ctl(epoll, EPOLL_CTL_ADD, fd, &edge), epoll_wait(epoll, &edge, 1, 0);
+      printf("%ld ", send(fd, buffer, 100, 0));
+      printf("%d ", send(fd, buffer, 100, MSG_DONTWAIT) < 100);
+      printf("%d\n", epoll_wait(epoll, &edge, 1, 0));
+    })");
+  CHECK(lines(R"(, "network": {"short_write_percent": 100})", "--nodes 2") == "100 1 1\n");
+  CHECK(lines(R"(, "network": {"short_write_percent": 0})", "--nodes 2") == "100 0 0\n");
+}
+
+TEST_CASE_FIXTURE(Machines, "machines: a pause may interrupt epoll_wait(), but never poll()") {
+  build(R"(
+    #include <sys/epoll.h>
+    int main(void) {
+      const int polls = fork() == 0;
+      const int result = polls ? poll(0, 0, 60) : epoll_wait(epoll_create1(0), buffer, 1, 50);
+      printf("%d %s\n", polls, result < 0 ? strerrorname_np(errno) : "ends"), fflush(0), pause();
+    })");
+  std::set<std::string> seen;
+  for (int seed = 1; seed <= 8; ++seed)
+    seen.insert(
+        lines(R"(, "faults": [{"fault": "pause", "node": "node-1", "at_ms": 9, "for_ms": 9}])",
+              "--nodes 1 --seed " + std::to_string(seed)));
+  CHECK(seen == std::set<std::string>{"0 EINTR\n1 ends\n", "0 ends\n1 ends\n"});
+}
+
+TEST_CASE_FIXTURE(Machines, "machines: a wait on a futex now and then ends without a cause") {
+  build(R"(
+    int main(void) {
+      int word = 0, woken = 0;
+      for (int i = 0; i < 5000; ++i) woken += !syscall(SYS_futex, &word, 0, 0, &(long[]){0, 1});
+      printf("%d\n", woken > 0 && woken < 100);
+    })");
+  CHECK(lines() == "1\n");
+}
+
+TEST_CASE_FIXTURE(Machines, "machines: clocks start milliseconds apart, or as the scenario says") {
+  build(R"(
+    int main(void) {
+      struct timespec now;
+      clock_gettime(CLOCK_REALTIME, &now);
+      printf("%ld\n", now.tv_sec * 1000000 + now.tv_nsec / 1000), fflush(0), pause();
+    })");
+  const auto apart_us = [&](const std::string& keys) {
+    std::int64_t one = 0, other = 0;
+    std::istringstream(lines(keys, "--nodes 2")) >> one >> other;
+    REQUIRE(other > 0);
+    return std::abs(one - other);
+  };
+  const std::int64_t usual = apart_us("");
+  CHECK((usual > 0 && usual < 5000));
+  CHECK(apart_us(R"(, "clock": {"skew_us": 0})") == 0);
+  CHECK(apart_us(R"(, "clock": {"skew_us": 1000000000})") > 1'000'000);
 }

@@ -10,6 +10,7 @@
 #include "sim/program/breakpoints.h"
 #include "sim/program/cpu/processor.h"
 #include "sim/program/kernel/fresh_disk.h"
+#include "sim/program/kernel/signals.h"
 #include "sim/program/scheduler.h"
 #include "sim/run/cannot_run.h"
 #include "sim/run/run_again.h"
@@ -128,6 +129,16 @@ void ProgramCluster::stops(NodeId node) {
 
 void ProgramCluster::cut(NodeId a, NodeId b) {
   around_->kernel().network.cut(a.value(), b.value());
+  around_->arm();
+}
+
+// Half of the pauses are a SIGSTOP, the others a stall of the whole machine.
+void ProgramCluster::paused(NodeId node) {
+  Kernel& kernel = around_->kernel();
+  Machine& machine = kernel.machines.at(node.value());
+  if (kernel.throw_dice(machine) % 2 == 0) return;
+  for (auto& [id, thread] : machine.threads) interrupt_by_stop(thread);
+  kernel.agenda.stir(node.value());
   around_->arm();
 }
 

@@ -41,6 +41,7 @@ class ProgramCluster final : public BlackBoxCluster {
                    std::uint64_t noise) override;
   void stops(NodeId node) override;
   void cut(NodeId a, NodeId b) override;
+  void paused(NodeId node) override;
   void clock_stepped(NodeId node, Duration by) override;
   Copy holds(const World& world, NodeId node, std::string_view bytes) const override;
   void act(NodeId node, Server& server, Env& env, const Action& action) override;

@@ -290,7 +290,7 @@ TEST_CASE("programs: an action is a command or a request, and a wall clock can s
                        R"(, "actions": {"greet": "echo {id} greets {address:subject}",
                                         "snapshot": {"request": "SAVE now"}})");
   programs.write_scenario(R"(
-      {"at_ms": 1, "fault": "clock_step", "node": "node-1", "by_us": 5000, "back": true},
+      {"at_ms": 1, "fault": "clock_step", "node": "node-1", "by_us": 50000, "back": true},
       {"at_ms": 2, "fault": "action", "name": "greet", "node": "node-1"},
       {"at_ms": 3, "fault": "action", "name": "snapshot", "node": "node-1"})");
   CHECK(programs.run("$Q replay s.json --system system.json --trace") == 0);

@@ -24,6 +24,21 @@ RunSurroundings::RunSurroundings(Testbed& bed, const RunContext& run, bool shows
     machine.drift = SimClock(0, world_.choice().in(world_.settings().clock.drift_ppm,
                                                    Purpose::clock_drift, node - 1, 0));
   }
+  set_clocks_apart();
+}
+
+// Programs that the warm-up has started see a step of the wall clock, and none of the other clocks.
+void RunSurroundings::set_clocks_apart() {
+  constexpr std::int64_t kUsualSkewUs = 5000;
+  const ClockSpec& spec = world_.settings().clock;
+  const bool is_stated = spec.states_default_skew || spec.skew_us != ClockSpec().skew_us;
+  const Range range{0, (is_stated ? spec.skew_us : kUsualSkewUs) - 1};
+  for (auto& [node, machine] : kernel_.machines) {
+    const Duration skew = skews_[NodeId(node)] =
+        microseconds(world_.choice().in(range, Purpose::clock_offset, node - 1, 0));
+    if (machine.processes.empty()) machine.booted_at = Time(machine.booted_at.us() - skew.us());
+    kernel_.follow_wall_clock(machine, skew);
+  }
 }
 
 Kernel& RunSurroundings::kernel() {
@@ -82,6 +97,20 @@ std::size_t RunSurroundings::split(Party from, Party to, std::size_t size) {
   if (!choice.percent(world_.settings().network.split_percent, Purpose::message_fate, whom, nth))
     return 0;
   return choice.below(size, Purpose::split_at, whom, nth);
+}
+
+std::size_t RunSurroundings::takes(Party from, Party to, std::size_t size) {
+  const std::uint64_t whom = from << 16 | to, nth = draw_for(from, to);
+  const Choice& choice = world_.choice();
+  if (size < 2 || !choice.percent(world_.settings().network.short_write_percent,
+                                  Purpose::program_sends, whom, nth))
+    return size;
+  const std::size_t taken = 1 + choice.below(size - 1, Purpose::split_at, whom, nth);
+  if (is_traced)
+    note(from,
+         "a socket takes only " + std::to_string(taken) + " of " + std::to_string(size) + " bytes",
+         Topic::other);
+  return taken;
 }
 
 std::uint64_t RunSurroundings::sends(Party from, Party to, std::string& bytes) {
@@ -156,7 +185,8 @@ Time RunSurroundings::paused_until(Party machine) const {
 }
 
 Duration RunSurroundings::wall_step(Party machine) const {
-  return is_client(machine) ? Duration() : world_.clock(NodeId(machine)).wall_step();
+  const NodeId node(machine);
+  return is_client(machine) ? Duration() : skews_[node] + world_.clock(node).wall_step();
 }
 
 void RunSurroundings::did(Party machine, Moment what) {

@@ -33,6 +33,7 @@ class RunSurroundings final : public Listener {
   Duration delay(Party from, Party to) override;
   Time blocked_until(Party from, Party to) const override;
   std::size_t split(Party from, Party to, std::size_t size) override;
+  std::size_t takes(Party from, Party to, std::size_t size) override;
   std::uint64_t sends(Party from, Party to, std::string& bytes) override;
   void carried(std::uint64_t ticket, bool has_arrived) override;
   Duration sync_time(Party machine) override;
@@ -63,6 +64,7 @@ class RunSurroundings final : public Listener {
   Time in_kernel(Time of_world) const { return of_world + (origin_ - Time()); }
   Time in_world(Time of_kernel) const { return Time() + (of_kernel - origin_); }
   std::uint64_t draw_for(Party from, Party to);
+  void set_clocks_apart();
 
   const RunContext run_;
   World& world_;
@@ -70,6 +72,7 @@ class RunSurroundings final : public Listener {
   const Time origin_;
   Time armed_for_ = Time::never();
   Time collects_stores_at_;
+  PerNode<Duration> skews_{};
   std::map<Party, Party> homes_;
   PerNode<std::uint64_t> syncs_{};
   struct Room {

@@ -67,11 +67,30 @@ Fields<DiskSpec> disk_keys() {
   }};
 }
 
+// A default that a file states is written back, too.
+Field<ClockSpec> skew_key() {
+  const Field<ClockSpec> plain =
+      field("skew_us", &ClockSpec::skew_us, whole(0, ClockSpec().skew_us),
+            "how far apart the nodes' clocks are at the beginning, at most; for programs the "
+            "default is 5000");
+  return {plain.key,
+          [plain](const JsonValue& value, const Place& at, ClockSpec& into) {
+            plain.read(value, at, &into);
+            into.states_default_skew = into.skew_us == ClockSpec().skew_us;
+          },
+          [plain](const ClockSpec& from, bool always) {
+            return plain.write(&from, always || from.states_default_skew);
+          },
+          [](const JsonValue& /*given*/, const ClockSpec& from, ClockSpec& into) {
+            into.skew_us = from.skew_us;
+            into.states_default_skew = from.states_default_skew;
+          }};
+}
+
 Fields<ClockSpec> clock_keys() {
   return {{field("drift_ppm", &ClockSpec::drift_ppm, range(-kFastestDriftPpm, kFastestDriftPpm),
                  "how many millionths each node's clock runs too fast, or too slow if negative"),
-           field("skew_us", &ClockSpec::skew_us, whole(0, ClockSpec().skew_us),
-                 "how far apart the nodes' clocks are at the beginning, at most")}};
+           skew_key()}};
 }
 
 Fields<Operation> operation_keys(OperationKind kind, std::string_view about, Scope scope = 0) {

@@ -74,6 +74,7 @@ struct DiskSpec {
 struct ClockSpec {
   Range drift_ppm{0, 0};
   std::int64_t skew_us = 1'000'000'000;
+  bool states_default_skew = false;  // programs have another default
   friend bool operator==(const ClockSpec&, const ClockSpec&) = default;
 };
 

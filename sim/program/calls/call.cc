@@ -149,6 +149,7 @@ long Call::wait(Until until, Time deadline, long expired) const {
   if (!std::exchange(state.has_begun, true)) {
     constexpr Duration kTimerSlack = microseconds(50);  // Linux's default
     state.began_at = now();
+    state.fails_at_stop = until == Until::news_or_stop;
     state.is_sleep = until == Until::signal && deadline > now() && deadline != Time::never();
     state.deadline = state.is_sleep ? deadline + kTimerSlack : deadline;
   }

@@ -26,6 +26,7 @@ enum class Path : Address {};
 enum class Until : std::uint8_t {
   news,            // anything on its machine changes; a signal restarts the call
   news_or_signal,  // likewise, but a signal always gives EINTR
+  news_or_stop,    // likewise, and so does a stop of its process
   wake,            // a futex; a signal restarts the call
   signal,          // which gives EINTR
   deadline,        // not even a signal

@@ -71,9 +71,14 @@ long send_stream(Call& call, const OpenFile& file, Socket& socket, const Buffers
   }
   require(!socket.keeps_records || from.size() <= socket.buffer_size(SO_SNDBUF), EMSGSIZE);
   const std::size_t room = call.kernel.network.room(socket);
-  const std::size_t count =
+  std::size_t count =
       socket.keeps_records && room > 0 ? from.size() : std::min(from.size() - done, room);
   if (is_open && count > 0) {
+    if (socket.machine != socket.remote_machine && !may_wait(file, flags) &&
+        (flags & MSG_BATCH) == 0) {
+      count = call.kernel.surroundings().takes(socket.machine, socket.remote_machine, count);
+      if (count < from.size()) call.kernel.network.tell(socket);  // the edge that its writer awaits
+    }
     call.kernel.network.send(socket, from.gather(done, count),
                              done == 0 ? files : std::vector<FileNumber>());
     if (done == 0) hold(call, files);
@@ -140,7 +145,7 @@ template <long (*kOne)(Call&, int, Address, int)>
 long each_message(Call& call, int descriptor, Address at, unsigned count, int flags) {
   unsigned done = 0;
   for (; done < std::min<unsigned>(count, IOV_MAX); ++done, at += sizeof(mmsghdr)) {
-    const long size = kOne(call, descriptor, at, flags | (done > 0 ? MSG_DONTWAIT : 0));
+    const long size = kOne(call, descriptor, at, flags | MSG_BATCH | (done > 0 ? MSG_DONTWAIT : 0));
     if (size < 0) return done > 0 ? done : size;
     call.put(at + offsetof(mmsghdr, msg_len), static_cast<unsigned>(size));
     call.thread.wait.progress = 0;

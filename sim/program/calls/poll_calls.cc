@@ -182,7 +182,7 @@ long epoll_until(Call& call, int descriptor, Address to, int most, Time deadline
     ++entry;
   }
   call.polls = true;
-  if (ready.empty()) return call.wait(Until::news_or_signal, deadline);
+  if (ready.empty()) return call.wait(Until::news_or_stop, deadline);
   if (std::ssize(ready) > most) {
     std::ranges::stable_sort(ready, {}, [](const Ready& one) { return one.interest->told_as; });
     ready.resize(most);

@@ -16,6 +16,7 @@ namespace quorate::sim::program {
 namespace {
 
 constexpr std::size_t kMostThreads = 2048;  // of a machine
+constexpr std::uint64_t kWaitsPerStrayWake = 256;
 
 // ---- beginnings
 
@@ -31,6 +32,7 @@ Process& copy_process(Call& call, int pid, std::uint64_t flags) {
   copy.exit_signal = static_cast<int>(flags & CSIGNAL);
   copy.parent_death_signal = 0;
   copy.holds_parent = (flags & CLONE_VFORK) != 0;
+  copy.change.reset();
   copy.pending.clear();
   copy.timers.clear();
   copy.aio.clear();
@@ -152,44 +154,47 @@ long sys_exit_group(Call& call, int code) {
   return kSetsRegisters;
 }
 
-// `pid` as for waitpid(). Null: there are such children, and none has ended.
-Process* ended_child(Call& call, int pid) {
+// `pid` as for waitpid(), `options` as for waitid(). Nothing: there are such children, and none has
+// anything to tell.
+std::optional<std::pair<int, int>> take_status(Call& call, int pid, int options) {
   bool has_child = false;
   for (auto& [id, child] : call.machine.processes) {
     if (child.parent != call.process.pid || (pid > 0 && id != pid) ||
         (pid <= 0 && pid != -1 && child.group != (pid == 0 ? call.process.group : -pid)))
       continue;
-    if (child.status) return &child;
     has_child = true;
+    const std::optional<int> status = child.status ? child.status : child.change;
+    const int asked_by = child.status ? WEXITED : child.is_stopped ? WSTOPPED : WCONTINUED;
+    if (!status || (options & asked_by) == 0) continue;
+    const std::pair told(int{id}, *status);
+    if ((options & WNOWAIT) != 0) return told;
+    child.change.reset();
+    if (child.status) call.machine.processes.erase(told.first);
+    return told;
   }
   require(has_child, ECHILD);
   call.polls = true;
-  return nullptr;
+  return {};
 }
 
 long sys_wait4(Call& call, int pid, Address status, int options, Address usage) {
   require((options & ~(WNOHANG | WUNTRACED | WCONTINUED | __WALL | __WCLONE | __WNOTHREAD)) == 0,
           EINVAL);
-  const Process* const child = ended_child(call, pid);
-  if (child == nullptr) return (options & WNOHANG) != 0 ? 0 : call.wait(Until::news);
-  call.offer(status, *child->status);
+  const auto told = take_status(call, pid, options | WEXITED);
+  if (!told) return (options & WNOHANG) != 0 ? 0 : call.wait(Until::news);
+  call.offer(status, told->second);
   call.offer(usage, rusage{});
-  pid = child->pid;
-  call.machine.processes.erase(pid);
-  return pid;
+  return told->first;
 }
 
 long sys_waitid(Call& call, int type, int id, Address to, int options, Address usage) {
-  require(
-      (type == P_ALL || type == P_PGID || (type == P_PID && id > 0)) && (options & WEXITED) != 0,
-      EINVAL);
-  const Process* const child = ended_child(call, type == P_ALL ? -1 : type == P_PID ? id : -id);
-  if (child == nullptr)
-    return (options & WNOHANG) != 0 ? call.offer(to, siginfo_t{}) : call.wait(Until::news);
-  call.offer(to, info_of(signal_of_end(*child, SIGCHLD)));
-  call.offer(usage, rusage{});
-  if ((options & WNOWAIT) == 0) call.machine.processes.erase(int{child->pid});
-  return 0;
+  require((type == P_ALL || type == P_PGID || (type == P_PID && id > 0)) &&
+              (options & (WEXITED | WSTOPPED | WCONTINUED)) != 0,
+          EINVAL);
+  const auto told = take_status(call, type == P_ALL ? -1 : type == P_PID ? id : -id, options);
+  if (!told) return (options & WNOHANG) != 0 ? call.offer(to, siginfo_t{}) : call.wait(Until::news);
+  call.offer(to, info_of(signal_of_child(told->first, told->second, SIGCHLD)));
+  return call.offer(usage, rusage{});
 }
 
 // ---- groups and sessions
@@ -228,6 +233,10 @@ long wait_on_futex(Call& call, Address at, int expected, std::uint32_t bits, Tim
     wait.futex = call.kernel.futex_key(call.process, at);
     wait.futex_bits = bits;
     wait.progress = ++call.machine.numbers_given;  // its place in the queue
+    // On Linux that is a late wake-up for an earlier user of the address, which futex(2) warns of.
+    if (call.kernel.choice.below(kWaitsPerStrayWake, Purpose::program_wakes, call.machine.party,
+                                 wait.progress) == 0)
+      return 0;
   }
   return call.wait(deadline == Time::never() ? Until::wake : Until::signal, deadline, -ETIMEDOUT);
 }

@@ -22,15 +22,19 @@ int peer_pid(const Call& call, const Socket& socket) {
   return has_peer ? call.kernel.network[socket.peer].pid : socket.pid;
 }
 
+bool may_wait(const OpenFile& file, int flags) {
+  return (file.flags & O_NONBLOCK) == 0 && (flags & MSG_DONTWAIT) == 0;
+}
+
 long wait_on(const Call& call, const OpenFile& file, const Socket& socket, int flags, int timeout,
              long would_wait) {
-  if ((file.flags & O_NONBLOCK) != 0 || (flags & MSG_DONTWAIT) != 0) return would_wait;
+  if (!may_wait(file, flags)) return would_wait;
   timeval limit{};
   if (const auto set = socket.options.find({SOL_SOCKET, timeout}); set != socket.options.end())
     std::memcpy(&limit, set->second.data(), sizeof limit);
   if (limit.tv_sec <= 0 && limit.tv_usec == 0) return call.wait(Until::news);
   const Duration duration = call.duration_of({limit.tv_sec, 1000 * limit.tv_usec});
-  return call.wait(Until::news_or_signal, call.after(duration), would_wait);
+  return call.wait(Until::news_or_stop, call.after(duration), would_wait);
 }
 
 // ---- addresses

@@ -95,7 +95,7 @@ long perform(Call& call) {
   try {
     const CallRow* const found = row_of_call(number);
     if (found == nullptr) call.lacks(name_of_call(number), ENOSYS);
-    result = found->perform(call);
+    result = call.thread.wait.has_failed ? -EINTR : found->perform(call);
   } catch (const CallFails& failure) {
     result = -failure.error;
   }

@@ -118,6 +118,20 @@ static void threads(void) {
   }
 }
 
+static void stops(void) {
+  int status = 0;
+  siginfo_t info;
+  const pid_t child = fork();
+  if (child == 0) _exit(raise(SIGSTOP) + poll(NULL, 0, 100000));
+  SEE(waitpid(child, &status, WUNTRACED) - child + status);
+  SEE(waitpid(child, &status, WUNTRACED | WCONTINUED | WNOHANG));
+  SEE(kill(child, SIGCONT) + waitpid(child, &status, WCONTINUED) - child + status);
+  SEE(usleep(10000) + kill(child, SIGSTOP) + waitid(P_PID, child, &info, WSTOPPED | WNOWAIT));
+  SEE(info.si_code * 100 + info.si_status);
+  SEE(kill(child, SIGCONT) + usleep(10000) + waitpid(child, &status, WNOHANG));
+  SEE(kill(child, SIGKILL) + status_of(child));
+}
+
 static void* take(void* mutex) {
   pthread_mutex_lock(mutex);
   return mutex;
@@ -158,6 +172,7 @@ int main(void) {
   processes();
   shared_memory();
   threads();
+  stops();
   pipe((int*)ends);
   robust_mutexes(PTHREAD_PRIO_NONE);
   robust_mutexes(PTHREAD_PRIO_INHERIT);

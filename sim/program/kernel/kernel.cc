@@ -308,7 +308,8 @@ void Kernel::tell_parent(Machine& machine, Process& process) {
   if (action.handler == kIgnored || (action.flags & SA_NOCLDWAIT) != 0)
     process.parent = Process::kInit;
   if (process.exit_signal != 0)
-    send_signal(*this, machine, parent->second, signal_of_end(process, process.exit_signal));
+    send_signal(*this, machine, parent->second,
+                signal_of_child(process.pid, *process.status, process.exit_signal));
 }
 
 // A process that ends well and leaves a descendant has started a daemon.

@@ -52,6 +52,8 @@ using HeldFiles = std::array<HeldFile, 2>;
 struct Wait {
   bool has_begun = false;
   bool follows_wall_clock = false;  // its deadline does
+  bool fails_at_stop = false;       // with EINTR, as epoll_wait() does after SIGSTOP and SIGCONT
+  bool has_failed = false;          // in that way
   bool wants_news = false;          // otherwise only its deadline, a signal or a futex wakes it
   bool is_sleep = false;  // its deadline is a timer of the program's, and nothing else is awaited
   Time deadline = Time::never();
@@ -139,6 +141,7 @@ struct Process {
   int exit_signal = 0;
   int parent_death_signal = 0;
   bool is_stopped = false;
+  std::optional<int> change;  // its last stop or continuation as wait() gives it, until that has
   bool holds_parent = false;  // the child of a vfork()
 
   std::shared_ptr<Space> space;

@@ -82,6 +82,22 @@ void crash(Kernel& kernel, Machine& machine, const Thread& thread, int signal) {
   kernel.end_process(machine, process, signal);
 }
 
+// `signal`: one that stops it, or SIGCONT.
+void stop_or_continue(Kernel& kernel, Machine& machine, Process& process, int signal) {
+  constexpr int kContinued = 0xffff;
+  const bool stops = signal != SIGCONT;
+  if (std::exchange(process.is_stopped, stops) == stops) return;
+  process.change = stops ? W_STOPCODE(signal) : kContinued;
+  for (auto& [id, thread] : machine.threads)
+    if (thread.pid == process.pid) interrupt_by_stop(thread);
+  kernel.agenda.stir(machine.party);
+  const auto parent = machine.processes.find(process.parent);
+  if (parent != machine.processes.end() &&
+      (parent->second.actions[SIGCHLD].flags & SA_NOCLDSTOP) == 0)
+    send_signal(kernel, machine, parent->second,
+                signal_of_child(process.pid, *process.change, SIGCHLD));
+}
+
 }  // namespace
 
 bool is_ignored(const Process& process, int signal) {
@@ -93,7 +109,7 @@ void send_signal(Kernel& kernel, Machine& machine, Process& process, const Signa
                  Thread* thread) {
   if (process.status) return;
   if (signal.number == SIGKILL) return kernel.end_process(machine, process, SIGKILL);
-  if (signal.number == SIGCONT) process.is_stopped = false;
+  if (signal.number == SIGCONT) stop_or_continue(kernel, machine, process, SIGCONT);
   Thread* taker = nullptr;
   for (auto& [id, one] : machine.threads)
     if (taker == nullptr && one.pid == process.pid && one.state != Thread::State::ended &&
@@ -101,6 +117,9 @@ void send_signal(Kernel& kernel, Machine& machine, Process& process, const Signa
       taker = &one;
   kernel.agenda.stir(machine.party);
   if (taker != nullptr && is_ignored(process, signal.number)) return;
+  if (taker != nullptr && (only(signal.number) & kStopping) != 0 &&
+      process.actions[signal.number].handler == kByDefault)
+    return stop_or_continue(kernel, machine, process, signal.number);
   std::vector<Signal>& pending = thread != nullptr ? thread->pending : process.pending;
   const auto count =
       static_cast<std::size_t>(std::ranges::count(pending, signal.number, &Signal::number));
@@ -138,10 +157,18 @@ std::optional<Signal> take_signal(Machine& machine, Thread& thread, SignalSet am
   return {};
 }
 
-Signal signal_of_end(const Process& process, int number) {
-  const int status = *process.status;
-  return {number, WIFEXITED(status) ? CLD_EXITED : CLD_KILLED, process.pid,
-          static_cast<std::uint64_t>(WIFEXITED(status) ? WEXITSTATUS(status) : status)};
+Signal signal_of_child(int pid, int status, int number) {
+  const auto [code, value] = WIFEXITED(status)      ? std::pair(CLD_EXITED, WEXITSTATUS(status))
+                             : WIFCONTINUED(status) ? std::pair(CLD_CONTINUED, SIGCONT)
+                             : WIFSTOPPED(status)   ? std::pair(CLD_STOPPED, WSTOPSIG(status))
+                                                    : std::pair(CLD_KILLED, status);
+  return {number, code, pid, static_cast<std::uint64_t>(value)};
+}
+
+void interrupt_by_stop(Thread& thread) {
+  if (!thread.wait.fails_at_stop || thread.wait.progress > 0) return;
+  thread.wait.has_failed = true;
+  thread.state = Thread::State::calls;
 }
 
 siginfo_t info_of(const Signal& signal) {
@@ -172,7 +199,7 @@ void deliver_signals(Kernel& kernel, Machine& machine, Thread& thread,
     if (action.handler == kByDefault) {
       if ((only(signal->number) & kStopping) == 0)
         return crash(kernel, machine, thread, signal->number);
-      process.is_stopped = true;
+      stop_or_continue(kernel, machine, process, signal->number);
       continue;
     }
     if (restarts && (action.flags & SA_RESTART) != 0) restart();

@@ -23,8 +23,10 @@ bool is_ignored(const Process& process, int signal);
 SignalSet pending_signals(const Machine& machine, const Thread& thread);
 // Removes the lowest pending one of these.
 std::optional<Signal> take_signal(Machine& machine, Thread& thread, SignalSet among);
-// What the parent of a process that has ended is told.
-Signal signal_of_end(const Process& process, int number);
+// What the parent of a process is told. `status`: as wait() gives it.
+Signal signal_of_child(int pid, int status, int number);
+// What a stop of its process does to the thread's call.
+void interrupt_by_stop(Thread& thread);
 siginfo_t info_of(const Signal& signal);
 
 // Acts on all that are pending and not blocked. `restarts`: the number of the call that they have

@@ -42,6 +42,8 @@ class Surroundings {
   virtual Time blocked_until(Party /*from*/, Party /*to*/) const { return {}; }
   // How many bytes of a write arrive ahead of the rest. 0: all arrive together.
   virtual std::size_t split(Party /*from*/, Party /*to*/, std::size_t /*size*/) { return 0; }
+  // How many bytes a socket that has room for all takes from a write that must not wait.
+  virtual std::size_t takes(Party /*from*/, Party /*to*/, std::size_t size) { return size; }
   // May damage the bytes. Returns a ticket for carried(), or 0.
   virtual std::uint64_t sends(Party /*from*/, Party /*to*/, std::string& /*bytes*/) { return 0; }
   virtual void carried(std::uint64_t /*ticket*/, bool /*has_arrived*/) {}
@@ -59,7 +61,7 @@ class Surroundings {
   // ---- processors
 
   virtual Time paused_until(Party /*machine*/) const { return {}; }
-  // How far its wall clock has been set.
+  // How far its wall clock is ahead, by its steps and from the start.
   virtual Duration wall_step(Party /*machine*/) const { return {}; }
   // Moment::append: it has changed a file or a name. Moment::truncation, besides: it has renamed,
   // removed or shortened a file. Moment::sync: a sync is complete.
