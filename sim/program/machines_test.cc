@@ -147,3 +147,45 @@ TEST_CASE_FIXTURE(Machines, "machines: clocks start milliseconds apart, or as th
   CHECK(apart_us(R"(, "clock": {"skew_us": 0})") == 0);
   CHECK(apart_us(R"(, "clock": {"skew_us": 1000000000})") > 1'000'000);
 }
+
+TEST_CASE_FIXTURE(Machines,
+                  "machines: the real processor does not show, however a program is built") {
+  for (const std::string flags : {"-s", "-static -s", "-fno-asynchronous-unwind-tables"}) {
+    CAPTURE(flags);
+    build(R"(
+      #include <cpuid.h>
+      // Its constant, and its table, have the bytes of CPUID.
+      long constant(void), table(void);
+      __asm__(".type constant, @function; constant: mov $0xa20f, %eax; ret; .size constant, 6;"
+              ".type table, @function; table: movzwl 1f(%rip), %eax; ret; 1: .byte 15, 0xa2, 6;"
+              ".size table, 11");
+      int main(void) {
+        unsigned name[4], model, core, unused;
+        unsigned long drawn, number = 9;
+        __cpuid(0x80000002, name[0], name[1], name[2], name[3]);
+        __cpuid(1, model, core, unused, unused);
+        __asm__ volatile("rdrand %0; rdpid %1" : "=r"(drawn), "+r"(number));
+        printf("%s %x %d %ld %ld %lx %lx\n%lx\n", name, model, core >> 24, number,
+               sysconf(_SC_LEVEL2_CACHE_SIZE), constant(), table(), drawn);
+      })",
+          flags);
+    const std::string first = lines();
+    CHECK_MESSAGE(first.starts_with("quorate 306d4 0 0 262144 a20f a20f\n"), first);
+    CHECK(lines() == first);
+  }
+}
+
+TEST_CASE_FIXTURE(Machines, "machines: nor does it show in a stripped Go program" *
+                                doctest::skip(std::system("command -v go >/dev/null") != 0)) {
+  write("go.mod", "module node\n");
+  write("node.go", "package main\nfunc model() int32\nfunc main() { println(model()) }\n");
+  write("node.s", "TEXT ·model(SB),$0-4\nMOVL $1, AX\nCPUID\nMOVL AX, ret+0(FP)\nRET\n");
+  REQUIRE_MESSAGE(run("go build -buildvcs=false -ldflags=-s -o node") == 0, err);
+  CHECK(lines() == std::to_string(0x306d4) + '\n');
+}
+
+TEST_CASE_FIXTURE(Machines, "machines: a build with ThreadSanitizer is refused by name") {
+  build("void __tsan_init(void) {} int main(void) { pause(); }", "-rdynamic");
+  CHECK(run("$Q sweep --client resp://{address}:1 -- ./node") == 4);
+  CHECK(says("node is built with ThreadSanitizer"));
+}

@@ -69,6 +69,8 @@ class NodeKind {
   virtual bool shares_process() const { return true; }
   // False: no fault leaves a node down for good.
   virtual bool any_majority_suffices() const { return true; }
+  // A sentence for the report of always_repeats: what else may make two runs of these nodes differ.
+  virtual std::string why_runs_may_differ() const { return {}; }
   RepeatSample& repeat_sample() const { return repeat_sample_; }
   WarmWorkers& warm_workers() const;
   // Before a sweep or an exploration. Throws BadInput or CannotRun if those would be in vain.

@@ -11,7 +11,7 @@ namespace quorate::sim::program {
 
 inline constexpr std::string_view kTrap = "\x0f\x0b";  // UD2
 
-// The two bytes of a file that kTrap replaces, by their offset.
+// The opcodes in a file whose first two bytes kTrap replaces, by their offset.
 using Opcodes = std::map<std::uint64_t, std::string_view>;
 
 struct Region {

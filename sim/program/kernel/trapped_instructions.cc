@@ -7,79 +7,87 @@
 
 #include "sim/program/cpu/instruction_length.h"
 #include "sim/program/kernel/errors.h"
+#include "sim/program/kernel/functions.h"
+#include "sim/program/kernel/processor_model.h"
+#include "sim/run/cannot_run.h"
 
 namespace quorate::sim::program {
 
 namespace {
 
-constexpr std::string_view kPause = "\xf3\x90", kRandom = "\x0f\xc7";
+constexpr std::string_view kPause = "\xf3\x90", kIdentify = "\x0f\xa2", kGetState = "\x0f\x01\xd0";
+constexpr std::string_view kRandom = "\x0f\xc7";  // and RDPID, after 0xf3
+// Go's loop that counts its pauses ends by itself, and a trap for each would be slow.
+constexpr std::string_view kCountedPause = "\xf3\x90\x83\xe8\x01\x75\xf9";
 
-struct Function {
-  Address begin = 0;
-  std::uint64_t entry = 0;  // the offset of its entry in .eh_frame
-};
-
-// In order, from the table in .eh_frame_hdr.
-std::vector<Function> functions_of(const InstalledFile& file, const Elf64_Phdr& table) {
-  constexpr std::int32_t kUsualEncodings = 0x3b031b01;
-  const auto words = file.items<std::int32_t>(table.p_offset, table.p_filesz / 4);
-  std::vector<Function> functions;
-  for (std::size_t i = 3; i + 1 < words.size() && words[0] == kUsualEncodings; i += 2)
-    functions.push_back({table.p_vaddr + words[i], table.p_offset + words[i + 1]});
-  return functions;
+// Given that the opcode is in it at that place.
+bool is_trapped(std::string_view instruction, std::size_t place, std::string_view opcode) {
+  if (opcode != kRandom) return instruction == opcode;
+  const std::string_view prefixes = instruction.substr(0, place);
+  const auto last = static_cast<std::uint8_t>(instruction.back());
+  return instruction.size() == place + 3 && place <= 2 && last >= 0xf0 &&
+         std::ranges::all_of(prefixes, [last](std::uint8_t byte) {
+           return byte == 0x66 || byte >> 4 == 4 || (byte == 0xf3 && last >= 0xf8);
+         });
 }
 
-// The instruction that has the byte at `at`. Empty if that is data, or can't be decoded.
-std::span<const std::uint8_t> instruction_around(std::span<const std::uint8_t> function,
-                                                 std::size_t at) {
-  for (std::size_t next = 0, length = 1; length > 0 && at < function.size(); next += length) {
-    length = instruction_length(function.subspan(next));
-    if (next + length > at) return function.subspan(next, length);
+// Where the instructions of a function begin, and where the last one ends. Empty if they do not
+// fill it exactly: then it has data, too.
+std::vector<std::size_t> borders_in(std::string_view function) {
+  const std::span code(reinterpret_cast<const std::uint8_t*>(function.data()), function.size());
+  std::vector<std::size_t> borders{0};
+  while (borders.back() < code.size()) {
+    const std::size_t length = instruction_length(code.subspan(borders.back()));
+    if (length == 0) return {};
+    borders.push_back(borders.back() + length);
   }
-  return {};
+  return borders;
 }
 
-// Given that two of its bytes are one of the opcodes.
-bool is_trapped(std::span<const std::uint8_t> instruction, const std::uint8_t* opcode) {
-  if (instruction.empty()) return false;
-  if (*opcode == 0xf3) return instruction.data() == opcode && instruction.size() == 2;
-  return &instruction.back() == opcode + 2 && opcode[2] >= 0xf0 &&
-         std::all_of(instruction.data(), opcode, [](auto b) { return b == 0x66 || b >> 4 == 4; });
-}
-
-// The same bytes occur within other instructions and in data, so functions are decoded up to them.
-void find_in_segment(const InstalledFile& file, const Elf64_Phdr& segment,
-                     const std::vector<Function>& functions, Opcodes& to) {
-  constexpr std::size_t kLongestFunction = 1 << 16, kSizeInEntry = 12;
-  const auto code = file.items<std::uint8_t>(segment.p_offset, segment.p_filesz);
-  const std::string_view text(reinterpret_cast<const char*>(code.data()), code.size());
-  for (const std::string_view opcode : {kPause, kRandom}) {
-    for (std::size_t second = 0; (second = text.find(opcode[1], second + 1)) != text.npos;) {
-      const std::size_t at = second - 1;
-      if (text[at] != opcode[0]) continue;
-      const auto after =
-          std::ranges::upper_bound(functions, segment.p_vaddr + at, {}, &Function::begin);
-      if (after == functions.begin() || after[-1].begin < segment.p_vaddr) continue;
-      const std::size_t begin = after[-1].begin - segment.p_vaddr;
-      const auto size = file.items<std::uint32_t>(after[-1].entry + kSizeInEntry, 1);
-      if (size.empty() || size[0] > std::min(kLongestFunction, code.size() - begin)) continue;
-      if (is_trapped(instruction_around(std::span(code).subspan(begin, size[0]), at - begin),
-                     &code[at]))
+// The same bytes occur within other instructions and in data, so their functions are decoded.
+void find_in_segment(const InstalledFile& file, const Elf64_Phdr& segment, Opcodes& to) {
+  const auto bytes = file.items<char>(segment.p_offset, segment.p_filesz);
+  const std::string_view code(bytes.data(), bytes.size());
+  Opcodes suspects;
+  for (const std::string_view opcode : {kPause, kIdentify, kGetState, kRandom})
+    for (std::size_t end = opcode.size() - 1; (end = code.find(opcode.back(), end)) != code.npos;)
+      if (code.substr(0, ++end).ends_with(opcode) &&
+          !code.substr(end - opcode.size()).starts_with(kCountedPause))
+        suspects[end - opcode.size()] = opcode;
+  if (suspects.empty()) return;
+  for (const auto [address, size] : functions_of(file)) {
+    const std::size_t begin = address - segment.p_vaddr;
+    if (!is_within(begin, size, 0, code.size())) continue;
+    const auto first = suspects.lower_bound(begin), end = suspects.lower_bound(begin + size);
+    if (first == end) continue;
+    const std::vector<std::size_t> borders = borders_in(code.substr(begin, size));
+    if (borders.empty()) continue;
+    for (auto one = first; one != end; one = suspects.erase(one)) {
+      const auto [at, opcode] = *one;
+      const auto after = std::ranges::upper_bound(borders, at - begin);
+      if (is_trapped(code.substr(begin + after[-1], *after - after[-1]), at - begin - after[-1],
+                     opcode))
         to[segment.p_offset + at] = opcode;
     }
   }
 }
 
+// It needs its program at addresses where the simulator is.
+void refuse_thread_sanitizer(const InstalledFile& file) {
+  const Elf64_Shdr table = file.section(".dynstr");
+  const auto names = file.items<char>(table.sh_offset, table.sh_size);
+  if (std::string_view(names.data(), names.size()).find("__tsan_init") != std::string_view::npos)
+    throw CannotRun(file.path +
+                    " is built with ThreadSanitizer, which can't run in the simulator; "
+                    "build it without -fsanitize=thread");
+}
+
 Opcodes find_in_file(const InstalledFile& file) {
-  const std::vector<Elf64_Phdr> segments = file.segments();
-  const auto table =
-      std::ranges::find(segments, std::uint32_t{PT_GNU_EH_FRAME}, &Elf64_Phdr::p_type);
-  if (table == segments.end()) return {};
-  const std::vector<Function> functions = functions_of(file, *table);
+  refuse_thread_sanitizer(file);
   Opcodes found;
-  for (const Elf64_Phdr& segment : segments)
+  for (const Elf64_Phdr& segment : file.segments())
     if (segment.p_type == PT_LOAD && (segment.p_flags & PF_X) != 0 && segment.p_filesz > 0)
-      find_in_segment(file, segment, functions, found);
+      find_in_segment(file, segment, found);
   return found;
 }
 
@@ -92,7 +100,7 @@ std::uint64_t& register_of(Registers& all, unsigned number) {
   return all.*kInOrder[number];
 }
 
-// The two bytes that the trap there has replaced. Empty: it is the program's own.
+// The opcode that the trap there has replaced. Empty: it is the program's own.
 std::string_view replaced_opcode(const Space& space, Address trap) {
   const auto region = space.region_at(trap);
   if (region == space.regions().end() || region->second.path.empty()) return {};
@@ -131,16 +139,28 @@ bool emulate_instruction(Kernel& kernel, Machine& machine, Thread& thread, const
   const std::size_t prefixes = code.find(kTrap);
   if (fault.signal != SIGILL || prefixes > 2) return false;
   const std::string_view opcode = replaced_opcode(space, registers.rip + prefixes);
-  if (opcode == kPause) registers.rip += kPause.size();
-  if (opcode != kRandom) return opcode == kPause;
+  if (opcode == kIdentify) {
+    const auto words = identify_processor(static_cast<std::uint32_t>(registers.rax),
+                                          static_cast<std::uint32_t>(registers.rcx));
+    std::tie(registers.rax, registers.rbx, registers.rcx, registers.rdx) = std::tuple_cat(words);
+  } else if (opcode == kGetState) {
+    registers.rax = identify_processor(0xd, 0)[0];
+    registers.rdx = 0;
+  }
+  registers.rip += opcode.size();
+  if (opcode != kRandom) return !opcode.empty();
+  registers.rip += prefixes + 1;
   const int rex = prefixes > 0 && code[prefixes - 1] >> 4 == 4 ? code[prefixes - 1] : 0;
   std::uint64_t& to = register_of(registers, (code[prefixes + 2] & 7) | (rex & 1) << 3);
+  if (code[0] == '\xf3') {
+    to = 0;
+    return true;
+  }
   const std::uint64_t drawn = kernel.throw_dice(machine);
   to = (rex & 8) != 0    ? drawn
        : code[0] == 0x66 ? (to & ~0xffffULL) | (drawn & 0xffff)
                          : drawn & UINT32_MAX;
   registers.flags = (registers.flags & ~kArithmeticFlags) | kCarry;
-  registers.rip += prefixes + 3;
   return true;
 }
 

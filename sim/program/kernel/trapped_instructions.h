@@ -1,9 +1,10 @@
 // The instructions that the simulator carries out itself. RDTSC, RDRAND and RDSEED give a program
-// chance without a system call. PAUSE is how it waits for another thread without one.
+// chance without a system call, and CPUID, XGETBV and RDPID show it the real processor. PAUSE is
+// how it waits for another thread without a call.
 //
 // The processor can trap the first. The others are found in a file when it is mapped, and their
-// opcode is replaced by that of UD2. They are looked for only in functions that have unwind tables,
-// and not in code that a program writes itself.
+// opcode is replaced by that of UD2. They are looked for only in the functions that the file lists
+// (functions.h), and not in code that a program writes itself.
 #pragma once
 
 #include "sim/program/kernel/kernel.h"
