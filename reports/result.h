@@ -36,6 +36,8 @@ struct Violation {
 
 // Begins the name of the probe that counts the runs in which programs missed a system call.
 inline constexpr std::string_view kMissingCall = "missing: ";
+// Likewise, for what they met of the simulator's known limits, such as a partial call.
+inline constexpr std::string_view kKnownLimit = "limited: ";
 
 // How often something worth reaching was reached.
 struct Probe {

@@ -27,6 +27,8 @@ class SweepText {
       if (probe.count == 0) unreached_probes_.push_back(probe.name);
       if (probe.name.starts_with(kMissingCall))
         missing_calls_.push_back(probe.name.substr(kMissingCall.size()));
+      if (probe.name.starts_with(kKnownLimit))
+        known_limits_.push_back(probe.name.substr(kKnownLimit.size()));
     }
     for (const FaultPair& pair : sweep.fault_pairs)
       if (pair.runs == 0) unmet_pairs_.push_back(pair.one + '+' + pair.other);
@@ -39,6 +41,8 @@ class SweepText {
     return rows() + totals() + (options_.details ? details() : "") +
            untested_text(sweep_, options_.columns) + not_looked_at() +
            listed("Calls that failed because the simulator lacks them", missing_calls_) +
+           listed("Not checked, because the simulator has it only in part or not at all",
+                  known_limits_) +
            listed("Far more costly than the rest", costly_texts(sweep_)) +
            named("Not checked whether they repeat", unrepeated_runs(sweep_)) +
            named("Runs without a verdict", given_up_runs(sweep_)) + failures() + kept_stories() +
@@ -148,7 +152,8 @@ class SweepText {
     std::uint64_t not_run = 0;
     for (const SweptScenario& scenario : sweep_.scenarios) not_run += scenario.runs == 0;
     if (folds_rows() && not_run > 0) table.row("not run", counted(not_run, "scenario"));
-    if (const std::size_t probes = sweep_.probes.size() - missing_calls_.size(); probes > 0)
+    const std::size_t probes = sweep_.probes.size() - missing_calls_.size() - known_limits_.size();
+    if (probes > 0)
       table.row("probes", reached_of(probes, unreached_probes_.size()) + " reached");
     if (!sweep_.fault_pairs.empty())
       table.row("faults", reached_of(sweep_.fault_pairs.size(), unmet_pairs_.size()) +
@@ -257,7 +262,7 @@ class SweepText {
   const SweepResult& sweep_;
   TextOptions options_;
   std::vector<std::string> unreached_probes_, unmet_pairs_, idle_faults_;
-  std::vector<std::string> missing_calls_;
+  std::vector<std::string> missing_calls_, known_limits_;
 };
 
 }  // namespace

@@ -31,6 +31,7 @@ program_dep = declare_dependency(dependencies: harness_dep, link_with: [
 
 tests += {'sim/program': ['program', [
   'bench',
+  'calls',
   'conformance',
   'disks',
   'examples',

@@ -251,6 +251,8 @@ void ProgramCluster::add_coverage(Coverage& to) const {
         R"(a disk that is stricter than ext4: "fsync_keeps_name": false)");
   for (const std::string& call : around_->hearsay.missing)
     to.reached[std::string(reports::kMissingCall) + call] = 1;
+  for (const std::string& limit : around_->hearsay.limits())
+    to.reached[std::string(reports::kKnownLimit) + limit] = 1;
   if (!checker().verdict().sound()) to.build_ids = around_->testbed.build_ids(around_->kernel());
   to.crash_stack = crash_stack_;
   if (options_.files_to.empty()) return;

@@ -5,6 +5,7 @@
 
 #include "core/base/bad_input.h"
 #include "reports/result.h"
+#include "reports/words.h"
 #include "sim/program/cpu/processor.h"
 #include "sim/program/program_cluster.h"
 #include "sim/program/swarms.h"
@@ -88,10 +89,13 @@ void ProgramKind::try_out() const {
     message += "\n\nA client must flush its standard output after each answer.";
   message +=
       "\n\nThe whole run:\n  " + command_for(*this, "replay", calm.file, calm.seed) + " --trace";
-  const auto is_missing_call = [](const auto& probe) {
-    return probe.first.starts_with(reports::kMissingCall);
-  };
-  if (std::ranges::any_of(run.coverage.reached, is_missing_call)) throw CannotRun(message);
+  std::vector<std::string> missing;
+  for (const auto& [probe, count] : run.coverage.reached)
+    if (probe.starts_with(reports::kMissingCall))
+      missing.push_back(probe.substr(reports::kMissingCall.size()));
+  if (!missing.empty())
+    throw CannotRun(message + '\n' +
+                    reports::listed("The simulator lacks what the programs asked for", missing));
   throw BadInput(message);
 }
 

@@ -7,6 +7,7 @@
 #include <deque>
 
 #include "sim/json/wording.h"
+#include "sim/program/calls/table.h"
 #include "sim/program/cpu/processor.h"
 #include "sim/program/kernel/build_id.h"
 #include "sim/program/kernel/fresh_disk.h"
@@ -75,6 +76,16 @@ std::string Hearsay::caveat() const {
   if (missing.empty()) return {};
   return "; the programs have asked for what the simulator lacks: " +
          reading::joined(reading::Words(missing.begin(), missing.end()));
+}
+
+std::vector<std::string> Hearsay::limits() const {
+  std::vector<std::string> all;
+  all.reserve(limited_calls.size() + missing_paths.size());
+  for (const long call : limited_calls)
+    all.push_back(name_of_call(call) + ": " + row_of_call(call)->note);
+  for (const std::string& path : missing_paths)
+    all.push_back(reading::shown(path, 100) + ": is not there");
+  return all;
 }
 
 void Listener::printed(Party machine, int command, std::string_view /*process*/,

@@ -16,8 +16,9 @@ namespace quorate::sim::program {
 
 // What is known of the programs from their output and their calls.
 struct Hearsay {
-  NodeId leader;           // the last to print `leader` or confirm a write, until it stops
-  std::uint64_t term = 0;  // counts the changes of that
+  NodeId leader;                 // the last to print `leader` or confirm a write, until it stops
+  std::uint64_t term = 0;        // counts the changes of that
+  std::set<long> limited_calls;  // partial or refused
   // Of each machine and command. One that names the cause of a crash stays through the dump that
   // follows it.
   struct LastLine {
@@ -33,6 +34,8 @@ struct Hearsay {
   std::string words_of(Party machine, const Exit& exit) const;
   // "; it has asked for ...", or empty.
   std::string caveat() const;
+  // The known limits of the simulator that the programs have met, each as "what: how it differs".
+  std::vector<std::string> limits() const;
 };
 
 // A calm world that keeps the hearsay up to date.
@@ -40,6 +43,7 @@ class Listener : public Surroundings {
  public:
   explicit Listener(const LinePattern& leader) : leader_(leader) {}
 
+  void meets_limit(long call) override { hearsay.limited_calls.insert(call); }
   void printed(Party machine, int command, std::string_view process,
                std::string_view line) override;
   void misses(const std::string& call) override { hearsay.missing.insert(call); }

@@ -56,8 +56,6 @@ class Cluster {
   virtual void passed() {}
   // At the end.
   virtual void add_coverage(Coverage& to) const = 0;
-  // Ends the sentence of a violation: what its reader should know of the simulator in this run.
-  virtual std::string caveat() const { return {}; }
 
   // ---- copies of a run, which fork() makes between two steps
 

@@ -428,7 +428,6 @@ RunResult Runner::result() {
   result.committed = checker_->committed();
   result.answers = checker_->evidence().answers;
   result.coverage = coverage();
-  if (result.violated) result.violated->sentence += cluster_->caveat();
   if (result.faults == 0 && !kind_.is_trusted())
     result.coverage.not_looked_at.emplace_back("faults: none has struck");
   result.events = std::move(events_);

@@ -210,7 +210,7 @@ long send(Call& call, OpenFile& file, const Buffers& from, int flags, const Endp
 CallRows message_calls() {
   return {row<sys_recvfrom>(SYS_recvfrom),
           row<sys_recvmsg>(SYS_recvmsg),
-          row<each_message<sys_recvmsg>>(SYS_recvmmsg),
+          partial(row<each_message<sys_recvmsg>>(SYS_recvmmsg), "waits only for the first message"),
           row<sys_sendto>(SYS_sendto),
           row<sys_sendmsg>(SYS_sendmsg),
           row<each_message<sys_sendmsg>>(SYS_sendmmsg)};

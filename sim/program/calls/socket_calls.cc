@@ -220,7 +220,8 @@ CallRows socket_calls() {
           row<sys_shutdown>(SYS_shutdown),
           row<sys_getsockname>(SYS_getsockname),
           row<sys_getpeername>(SYS_getpeername),
-          row<sys_setsockopt>(SYS_setsockopt),
+          partial(row<sys_setsockopt>(SYS_setsockopt),
+                  "only options for addresses, buffers, timeouts, keepalives and lingering act"),
           row<sys_getsockopt>(SYS_getsockopt)};
 }
 

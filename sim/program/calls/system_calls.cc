@@ -136,6 +136,7 @@ long sys_getcpu(Call& call, Address processor, Address node) {
 }  // namespace
 
 CallRows system_calls() {
+  constexpr const char* kNoEffect = "succeeds, and has no effect";
   return {row<sys_getpid>(SYS_getpid),
           row<sys_getppid>(SYS_getppid),
           row<sys_gettid>(SYS_gettid),
@@ -156,27 +157,27 @@ CallRows system_calls() {
           row<returns<-EPERM>>(SYS_chroot),
           row<sys_capget>(SYS_capget),
           row<sys_uname>(SYS_uname),
-          row<sys_sysinfo>(SYS_sysinfo),
-          row<sys_getrusage>(SYS_getrusage),
-          row<sys_times>(SYS_times),
+          partial(row<sys_sysinfo>(SYS_sysinfo), "the free memory is constant"),
+          partial(row<sys_getrusage>(SYS_getrusage), "all figures are 0"),
+          partial(row<sys_times>(SYS_times), "no processor time is used"),
           row<sys_prlimit>(SYS_prlimit64),
           row<sys_getrlimit>(SYS_getrlimit),
           row<sys_setrlimit>(SYS_setrlimit),
           row<sys_getrandom>(SYS_getrandom),
           row<sys_prctl>(SYS_prctl),
-          row<returns<0>>(SYS_personality),
+          partial(row<returns<0>>(SYS_personality), kNoEffect),
           row<sys_getcpu>(SYS_getcpu),
           row<sys_sched_getaffinity>(SYS_sched_getaffinity),
-          row<returns<0>>(SYS_sched_setaffinity),
+          partial(row<returns<0>>(SYS_sched_setaffinity), kNoEffect),
           row<sys_sched_getparam>(SYS_sched_getparam),
-          row<returns<0>>(SYS_sched_setparam),
+          partial(row<returns<0>>(SYS_sched_setparam), kNoEffect),
           row<returns<0>>(SYS_sched_getscheduler),
-          row<returns<0>>(SYS_sched_setscheduler),
-          row<returns<0>>(SYS_sched_get_priority_min),
-          row<returns<0>>(SYS_sched_get_priority_max),
+          partial(row<returns<0>>(SYS_sched_setscheduler), kNoEffect),
+          partial(row<returns<0>>(SYS_sched_get_priority_min), "always 0"),
+          partial(row<returns<0>>(SYS_sched_get_priority_max), "always 0"),
           row<returns<20>>(SYS_getpriority),
-          row<returns<0>>(SYS_setpriority),
-          row<returns<0>>(SYS_ioprio_set),
+          partial(row<returns<0>>(SYS_setpriority), kNoEffect),
+          partial(row<returns<0>>(SYS_ioprio_set), kNoEffect),
           row<returns<-ENOSYS>>(SYS_perf_event_open)};
 }
 

@@ -9,8 +9,6 @@ namespace quorate::sim::program {
 
 namespace {
 
-constexpr long kCallNumbers = 512;
-
 // Linux's calls on x86-64, from number 0 and from kLaterCalls.
 constexpr std::string_view kCallNames =
     "read write open close stat fstat lstat poll lseek mmap mprotect munmap brk rt_sigaction "
@@ -59,6 +57,8 @@ constexpr std::string_view kLaterCallNames =
     "landlock_add_rule landlock_restrict_self memfd_secret process_mrelease futex_waitv "
     "set_mempolicy_home_node ";
 
+}  // namespace
+
 const CallRow* row_of_call(long number) {
   static const auto kTable = [] {
     std::array<CallRow, kCallNumbers> table;
@@ -72,6 +72,8 @@ const CallRow* row_of_call(long number) {
   const bool is_there = number >= 0 && number < kCallNumbers && kTable[number].perform != nullptr;
   return is_there ? &kTable[number] : nullptr;
 }
+
+namespace {
 
 std::string words_of_argument(const Call& call, std::uint64_t value, bool is_path) {
   constexpr int kLargestNumber = 1 << 20;  // the others are addresses or flags
@@ -95,6 +97,8 @@ long perform(Call& call) {
   try {
     const CallRow* const found = row_of_call(number);
     if (found == nullptr) call.lacks(name_of_call(number), ENOSYS);
+    if (found->support != CallRow::Support::complete)
+      call.kernel.surroundings().meets_limit(number);
     result = call.thread.wait.has_failed ? -EINTR : found->perform(call);
   } catch (const CallFails& failure) {
     result = -failure.error;

@@ -3,7 +3,8 @@
 //   long sys_dup(Call& call, int descriptor);
 //   row<sys_dup>(SYS_dup)
 //
-// A row passes the registers as the arguments that its function declares.
+// A row passes the registers as the arguments that its function declares. It is complete unless it
+// is wrapped in partial(), or only returns ENOSYS. sim/docs/calls.md is generated from the rows.
 #pragma once
 
 #include <sys/syscall.h>
@@ -17,11 +18,16 @@
 namespace quorate::sim::program {
 
 struct CallRow {
+  enum class Support : std::uint8_t { complete, partial, refused };
+
   long number = 0;
   long (*perform)(Call&) = nullptr;
   std::size_t arguments = 0;
   unsigned paths = 0;  // a bit for each argument that is one
+  Support support = Support::complete;
+  const char* note = "";  // unless it is complete: how it differs from Linux's call
 };
+inline constexpr long kCallNumbers = 512;
 using CallRows = std::vector<CallRow>;
 
 inline std::uint64_t argument_of(const Registers& registers, std::size_t nth) {
@@ -43,11 +49,22 @@ CallRow row(long number) {
   }(number, kFunction);
 }
 
+inline CallRow partial(CallRow of, const char* note) {
+  of.support = CallRow::Support::partial;
+  of.note = note;
+  return of;
+}
+
 // For a call that has nothing to do here, and one that Linux may lack: programs do without it.
 template <long kResult>
 long returns(Call& call) {
   call.is_idle = true;
   return kResult;
+}
+
+template <>
+inline CallRow row<returns<-ENOSYS>>(long number) {
+  return {number, returns<-ENOSYS>, 0, 0, CallRow::Support::refused, "fails with ENOSYS"};
 }
 
 CallRows aio_calls();
@@ -66,6 +83,7 @@ CallRows time_calls();
 CallRows transfer_calls();
 CallRows watch_calls();
 
+const CallRow* row_of_call(long number);  // null: it has none
 // Tries the call whose number is in the thread's rax. Returns its result or -errno, or one of the
 // constants of call.h. No call reaches the real kernel: one without a row is named, and fails.
 long perform(Call& call);

@@ -214,11 +214,11 @@ CallRows time_calls() {
           row<sys_timerfd_settime>(SYS_timerfd_settime),
           row<sys_alarm>(SYS_alarm),
           row<sys_getitimer>(SYS_getitimer),
-          row<sys_setitimer>(SYS_setitimer),
+          partial(row<sys_setitimer>(SYS_setitimer), "timers of processor time never expire"),
           row<sys_timer_create>(SYS_timer_create),
           row<sys_timer_settime>(SYS_timer_settime),
           row<sys_timer_gettime>(SYS_timer_gettime),
-          row<sys_timer_getoverrun>(SYS_timer_getoverrun),
+          partial(row<sys_timer_getoverrun>(SYS_timer_getoverrun), "always 0"),
           row<sys_timer_delete>(SYS_timer_delete),
           row<returns<-EPERM>>(SYS_clock_settime),
           row<returns<-EPERM>>(SYS_settimeofday)};

@@ -77,6 +77,8 @@ class Surroundings {
   virtual void printed(Party /*machine*/, int /*command*/, std::string_view /*process*/,
                        std::string_view /*line*/) {}
   virtual void exited(Party /*machine*/, const Exit& /*exit*/) {}
+  // A call whose row is partial or refused.
+  virtual void meets_limit(long /*call*/) {}
   // A call, or a use of one, that the simulator does not have. The program gets an error.
   virtual void misses(const std::string& /*call*/) {}
   // Likewise, a path below /proc or /sys. PID stands for the number of a process.
