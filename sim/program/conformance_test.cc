@@ -3,11 +3,16 @@
 
 TEST_CASE("conformance: calls give the results that Linux gives, and each call is tried") {
   Programs programs;
-  for (const std::string name : {"files", "sockets", "processes", "variants", "machine", "proc"}) {
+  for (const std::string name :
+       {"files", "sockets", "processes", "variants", "machine", "proc", "ipv6"}) {
     programs.compile("node", "conformance/" + name + ".c");
     programs.compile("fixed", "conformance/" + name + ".c", "-static");
     REQUIRE(programs.run("mkdir " + name + " && cd " + name + " && ../node </dev/null") == 0);
     const std::string real = programs.out;
+    if (name == "ipv6" && real.empty()) {
+      MESSAGE("skipped: this machine has no IPv6");
+      continue;
+    }
     CHECK(real.size() > 500);
     for (const char* how : {"-- ./node", "--isolate --no-patch -- ./node", "-- ./fixed"}) {
       CAPTURE(name);

@@ -36,7 +36,7 @@ FileRef file_at(const Machine& machine, std::string_view path) {
 }
 
 // Whether the call finds the same, and changes only its own process, whenever the command starts.
-bool is_preparation(const Call& call) {
+bool is_preparation(const Call& call, bool with_sockets) {
   const bool of_client = is_client(call.machine.party);
   const auto argument = [&](std::size_t nth) { return argument_of(call.thread.registers, nth); };
   const auto number = static_cast<long>(call.thread.registers.rax);
@@ -80,7 +80,8 @@ bool is_preparation(const Call& call) {
       case SYS_lseek: return true;
       // Python's modules `selectors` and `urllib3` try what the system has.
       case SYS_epoll_create1: return of_client;
-      case SYS_socket: return of_client && first == AF_INET6;
+      case SYS_socket: return of_client && first == AF_INET6 && with_sockets;
+      case SYS_bind: return of_client;
       case SYS_fcntl: return argument(1) == F_GETFD || argument(1) == F_GETFL;
       case SYS_ioctl:
         return argument(1) == TCGETS || (argument(1) == FIOCLEX && first > STDERR_FILENO);
@@ -101,7 +102,8 @@ bool is_in_linker(const Process& process, const Thread& thread) {
 
 // The dynamic linker measures itself with `rdtsc`, and takes the canary of the stack from
 // AT_RANDOM. Any other look at those bytes ends the preparation, so they are kept unreadable.
-void run_preparation(Kernel& kernel, Machine& machine, Process& process, Thread& thread) {
+void run_preparation(Kernel& kernel, Machine& machine, Process& process, Thread& thread,
+                     bool with_sockets) {
   Space& space = *process.space;
   const Address random = space.window().random();
   const auto show_random = [&](bool shows) {
@@ -125,7 +127,7 @@ void run_preparation(Kernel& kernel, Machine& machine, Process& process, Thread&
     if (stop.kind != Stop::Kind::call) throw_spins(machine, process, thread);
     show_random(false);
     Call call(kernel, machine, process, thread);
-    if (!is_preparation(call)) {
+    if (!is_preparation(call, with_sockets)) {
       thread.state = Thread::State::calls;
       break;
     }
@@ -178,7 +180,8 @@ Started start_anew(Kernel& kernel, Machine& machine, const Command& command) {
 }  // namespace
 
 Launcher::Prepared Launcher::prepare(const Kernel& kernel, const Machine& machine,
-                                     const Command& command, Window window, std::uint64_t dice) {
+                                     const Command& command, Window window, std::uint64_t dice,
+                                     bool with_sockets) {
   Surroundings calm;
   Kernel scratch;
   scratch.attach(calm);
@@ -191,7 +194,13 @@ Launcher::Prepared Launcher::prepare(const Kernel& kernel, const Machine& machin
   const int pid = start_anew(scratch, copy, command).pid;
   Process& process = copy.processes.at(pid);
   Thread& thread = copy.threads.at(pid);
-  run_preparation(scratch, copy, process, thread);
+  run_preparation(scratch, copy, process, thread, with_sockets);
+  // A socket that stays open belongs into the network of the run.
+  for (auto& [number, file] : copy.files)
+    if (file.as<SocketEnd>() != nullptr) {
+      process.space.reset();
+      return prepare(kernel, machine, command, window, dice, false);
+    }
   // The warm-up's snapshot makes an image of each node in turn.
   Image image = std::exchange(process.space, {})->image(is_client(machine.party));
   return {std::move(process), std::move(thread), std::move(copy.files), std::move(image)};

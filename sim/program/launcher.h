@@ -42,7 +42,7 @@ class Launcher {
   using Key = std::tuple<std::vector<std::string>, int, unsigned, std::uint64_t>;
 
   static Prepared prepare(const Kernel& kernel, const Machine& machine, const Command& command,
-                          Window window, std::uint64_t dice);
+                          Window window, std::uint64_t dice, bool with_sockets = true);
 
   std::map<Key, Prepared> prepared_;
 };

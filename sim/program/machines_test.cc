@@ -189,3 +189,55 @@ TEST_CASE_FIXTURE(Machines, "machines: a build with ThreadSanitizer is refused b
   CHECK(run("$Q sweep --client resp://{address}:1 -- ./node") == 4);
   CHECK(says("node is built with ThreadSanitizer"));
 }
+
+TEST_CASE_FIXTURE(Machines, "machines: nodes reach each other over both versions of IP") {
+  build(R"(
+    #include <netdb.h>
+    int open_at(const char* host, const char* port, int only) {
+      struct addrinfo* at;
+      getaddrinfo(host, port, &(struct addrinfo){.ai_socktype = SOCK_STREAM}, &at);
+      const int fd = socket(at->ai_family, SOCK_STREAM, 0);
+      if (only < 0) return connect(fd, at->ai_addr, at->ai_addrlen);
+      setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &only, sizeof only);
+      return bind(fd, at->ai_addr, at->ai_addrlen), listen(fd, 9), fd;
+    }
+    int main(int argc, char** argv) {
+      if (*argv[1] == '1') {
+        usleep(1000), open_at("fd00::1:2", "80", -1), open_at("127.0.1.2", "80", -1);
+        usleep(9000), open_at("127.0.1.2", "81", -1), puts(strerrorname_np(errno));
+        open_at("2001:db8::1", "80", -1), puts(strerrorname_np(errno)), fflush(0), pause();
+      }
+      open_at("::", "81", 1);
+      for (const int both = open_at("::", "80", 0);; puts(buffer), fflush(0)) {
+        struct sockaddr_in6 from;
+        accept(both, &from, &(socklen_t){sizeof from});
+        getnameinfo(&from, sizeof from, buffer, 99, 0, 0, NI_NUMERICHOST);
+      }
+    })");
+  CHECK(lines("", "--nodes 2") == "fd00::1:1\n::ffff:127.0.1.1\nECONNREFUSED\nENETUNREACH\n");
+}
+
+TEST_CASE_FIXTURE(Machines, "machines: a client may begin by opening a socket of IPv6") {
+  make_server("", "");
+  write("client.c", R"(
+    int main(void) {
+      struct sockaddr_in6 node = {AF_INET6, htons(6379)};
+      inet_pton(AF_INET6, "::ffff:127.0.1.1", &node.sin6_addr);
+      const int fd = socket(AF_INET6, SOCK_STREAM, 0);
+      if (connect(fd, &node, sizeof node) == 0) fputs("connected\n", stderr);
+    })");
+  compile("client", "client.c", "-include arpa/inet.h -include stdio.h");
+  write_scenario("");
+  run("$Q replay s.json --nodes 1 --trace --client './client {address}' -- ./node | head -99");
+  CHECK(says("client| connected"));
+}
+
+TEST_CASE_FIXTURE(Machines, "machines: ss lists sockets, and ip lists routes" *
+                                doctest::skip(std::system("test -x /bin/ss") != 0)) {
+  make_server(
+      R"(if (fork() == 0) usleep(1000), system("/bin/ss -Hltn | xargs; /bin/ip route"), pause();)",
+      "");
+  run(kAlone + std::string("-- ./node"));
+  CHECK(says("LISTEN 0 0 0.0.0.0:6379 0.0.0.0:*"));
+  CHECK(says("127.0.1.0/24 dev eth0 proto kernel scope link src 127.0.1.1"));
+}

@@ -70,7 +70,11 @@ std::string text_of_process(const Call& call, const Process& process, int id,
   constexpr std::uint64_t kMostResident = 2048;  // pages; the real number depends on the host
   if (name == "cmdline") return process.space ? process.command_line : "";
   if (name == "environ") return process.environment;
-  if (name == "comm") return process.name + '\n';
+  const auto thread = call.machine.threads.find(id);
+  const std::string title = thread == call.machine.threads.end()
+                                ? process.name
+                                : thread->second.name.value_or(process.name);
+  if (name == "comm") return title + '\n';
   if (name == "limits") return text_of_limits(process);
   if (name == "maps") return process.space ? text_of_mappings(*process.space) : "";
   std::uint64_t pages = 0;
@@ -89,7 +93,7 @@ std::string text_of_process(const Call& call, const Process& process, int id,
     return formatted(
                "Name:\t%s\nUmask:\t%04o\nState:\t%s\nTgid:\t%d\nPid:\t%d\nPPid:\t%d\nTracerPid:"
                "\t0\n",
-               process.name.c_str(), process.umask, state, process.pid, id, process.parent) +
+               title.c_str(), process.umask, state, process.pid, id, process.parent) +
            formatted("Uid:\t%1$d\t%1$d\t%1$d\t%1$d\nGid:\t%1$d\t%1$d\t%1$d\t%1$d\nGroups:\t\n",
                      kUser) +
            formatted(
@@ -97,7 +101,7 @@ std::string text_of_process(const Call& call, const Process& process, int id,
                "VmSwap:\t       0 kB\nThreads:\t%3$ld\nCpus_allowed_list:\t0-1\n",
                4 * pages, 4 * resident, threads);
   std::string text = formatted("%d (%s) %c %d %d %d 0 -1 0 0 0 0 0 0 0 0 0 20 0 %ld 0 0 %lu %lu",
-                               id, process.name.c_str(), *state, process.parent, process.group,
+                               id, title.c_str(), *state, process.parent, process.group,
                                process.session, threads, pages * kPage, resident);
   for (int field = 25; field <= 52; ++field) text += " 0";
   return text + '\n';

@@ -1,13 +1,19 @@
 #include "sim/program/calls/interfaces.h"
 
+#include <linux/inet_diag.h>
 #include <linux/rtnetlink.h>
+#include <linux/sock_diag.h>
 #include <net/if.h>
 #include <net/if_arp.h>
 #include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <sys/ioctl.h>
 
 #include <algorithm>
 #include <cstring>
+
+#include "sim/program/calls/sockets.h"
+#include "sim/program/kernel/fresh_disk.h"
 
 namespace quorate::sim::program {
 
@@ -54,11 +60,58 @@ std::string link_of(const Interface& one) {
          attribute(IFLA_MTU, as_string(one.mtu)) + attribute(IFLA_ADDRESS, as_string(one.hardware));
 }
 
-std::string addresses_of(const Interface& one) {
-  return as_string(ifaddrmsg{AF_INET, kPrefixBits, IFA_F_PERMANENT, RT_SCOPE_UNIVERSE,
+std::string address_message(const Interface& one, std::uint8_t family) {
+  const std::uint8_t bits = family == AF_INET ? kPrefixBits : one.index == 1 ? 128 : 112;
+  const std::string ip =
+      family == AF_INET ? as_string(one.ip) : as_string(ipv6_of(Ip{ntohl(one.ip)}));
+  return as_string(ifaddrmsg{family, bits, IFA_F_PERMANENT, RT_SCOPE_UNIVERSE,
                              static_cast<unsigned>(one.index)}) +
-         attribute(IFA_ADDRESS, as_string(one.ip)) + attribute(IFA_LOCAL, as_string(one.ip)) +
+         attribute(IFA_ADDRESS, ip) + attribute(IFA_LOCAL, ip) +
          attribute(IFA_LABEL, std::string(one.name) + '\0');
+}
+
+// To the network of that interface. There is no default route.
+std::string route_of(const Interface& one) {
+  return as_string(rtmsg{AF_INET, kPrefixBits, 0, 0, RT_TABLE_MAIN, RTPROT_KERNEL, RT_SCOPE_LINK,
+                         RTN_UNICAST, 0}) +
+         attribute(RTA_DST, as_string(one.ip & htonl(~0U << (32 - kPrefixBits)))) +
+         attribute(RTA_PREFSRC, as_string(one.ip)) + attribute(RTA_OIF, as_string(one.index));
+}
+
+// The machine's open sockets of that family, protocol and states, as `ss` asks for them.
+std::vector<std::string> diagnoses(const Call& call, std::string_view request) {
+  inet_diag_req_v2 asked{};
+  request.copy(reinterpret_cast<char*>(&asked), sizeof asked);
+  if (asked.sdiag_family != AF_INET && asked.sdiag_family != AF_INET6)
+    call.lacks("sock_diag for family " + std::to_string(asked.sdiag_family), EOPNOTSUPP);
+  std::vector<std::string> all;
+  for (auto& [number, file] : call.machine.files) {
+    if (file.as<SocketEnd>() == nullptr) continue;
+    const Socket& socket = call.kernel.network[file.as<SocketEnd>()->socket];
+    inet_diag_msg told{};
+    told.idiag_family = socket.is_ipv6 ? AF_INET6 : AF_INET;
+    told.idiag_state = tcp_state_of(socket);
+    if (socket.local.port == 0 || asked.sdiag_family != told.idiag_family ||
+        asked.sdiag_protocol != (socket.is_stream ? +IPPROTO_TCP : +IPPROTO_UDP) ||
+        (asked.idiag_states >> told.idiag_state & 1) == 0)
+      continue;
+    const auto fill = [&](const Endpoint& endpoint, __be16& port, void* ip) {
+      port = htons(endpoint.port);
+      if (endpoint.port != 0)
+        bytes_of_endpoint(socket, endpoint)
+            .copy(static_cast<char*>(ip), sizeof(Ipv6),
+                  socket.is_ipv6 ? offsetof(sockaddr_in6, sin6_addr)
+                                 : offsetof(sockaddr_in, sin_addr));
+    };
+    fill(socket.local, told.id.idiag_sport, told.id.idiag_src);
+    fill(socket.remote, told.id.idiag_dport, told.id.idiag_dst);
+    told.idiag_rqueue = static_cast<unsigned>(socket.in.size() + socket.backlog.size());
+    told.idiag_wqueue = static_cast<unsigned>(socket.sent_bytes);
+    told.idiag_uid = kUser;
+    told.idiag_inode = static_cast<unsigned>(number);
+    all.push_back(as_string(told));
+  }
+  return all;
 }
 
 // A `struct ifreq`.
@@ -103,20 +156,27 @@ std::string answer_to_netlink(const Call& call, std::string_view request) {
   nlmsghdr asked{};
   require(request.size() > sizeof asked, EINVAL);
   std::memcpy(&asked, request.data(), sizeof asked);
-  const bool asks_links = asked.nlmsg_type == RTM_GETLINK;
-  if ((!asks_links && asked.nlmsg_type != RTM_GETADDR) || (asked.nlmsg_flags & NLM_F_DUMP) == 0)
-    call.lacks("netlink request " + std::to_string(asked.nlmsg_type), EOPNOTSUPP);
+  const unsigned asks = asked.nlmsg_type;
+  if ((asks != RTM_GETLINK && asks != RTM_GETADDR && asks != RTM_GETROUTE &&
+       asks != SOCK_DIAG_BY_FAMILY) ||
+      (asked.nlmsg_flags & NLM_F_DUMP) == 0)
+    call.lacks("netlink request " + std::to_string(asks), EOPNOTSUPP);
+  request.remove_prefix(sizeof asked);
   std::string answer;
   const auto add = [&](unsigned short type, const std::string& body) {
     answer += as_string(nlmsghdr{static_cast<unsigned>(NLMSG_LENGTH(body.size())), type,
                                  NLM_F_MULTI, asked.nlmsg_seq, kNetlinkPort}) +
               body;
   };
-  for (const Interface& one : interfaces_of(call.machine.party))
-    if (asks_links)
-      add(RTM_NEWLINK, link_of(one));
-    else if (request[sizeof asked] != AF_INET6)
-      add(RTM_NEWADDR, addresses_of(one));
+  const bool wants_ipv4 = request[0] != AF_INET6, wants_ipv6 = request[0] != AF_INET;
+  for (const Interface& one : interfaces_of(call.machine.party)) {
+    if (asks == RTM_GETLINK) add(RTM_NEWLINK, link_of(one));
+    if (asks == RTM_GETADDR && wants_ipv4) add(RTM_NEWADDR, address_message(one, AF_INET));
+    if (asks == RTM_GETADDR && wants_ipv6) add(RTM_NEWADDR, address_message(one, AF_INET6));
+    if (asks == RTM_GETROUTE && wants_ipv4) add(RTM_NEWROUTE, route_of(one));
+  }
+  if (asks == SOCK_DIAG_BY_FAMILY)
+    for (const std::string& one : diagnoses(call, request)) add(SOCK_DIAG_BY_FAMILY, one);
   add(NLMSG_DONE, as_string(0));
   return answer;
 }

@@ -212,7 +212,6 @@ CallRows memory_calls() {
           row<returns<0>>(SYS_munlock),
           row<returns<0>>(SYS_mlockall),
           row<returns<0>>(SYS_munlockall),
-          row<returns<-ENOSYS>>(SYS_membarrier),
           row<returns<-ENOSYS>>(SYS_mbind),
           row<returns<-ENOSYS>>(SYS_get_mempolicy),
           row<returns<-ENOSYS>>(SYS_set_mempolicy),

@@ -1,6 +1,7 @@
 // The lives of threads and processes, and futexes.
 #include <asm/prctl.h>
 #include <linux/futex.h>
+#include <linux/membarrier.h>
 #include <sched.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
@@ -66,6 +67,7 @@ long sys_clone(Call& call, std::uint64_t flags, Address stack, Address parent_id
   Thread& thread = call.machine.threads[id];
   thread.id = id;
   thread.pid = process.pid;
+  thread.name = call.thread.name;
   thread.blocked = call.thread.blocked;
   thread.registers = call.thread.registers;
   thread.registers.rax = 0;
@@ -118,6 +120,8 @@ long sys_execve(Call& call, Path path, Address words, Address environment) {
   process.holds_parent = false;
   call.thread.cleared_at_exit = call.thread.signal_stack = call.thread.signal_stack_size = 0;
   call.thread.interruptions.clear();
+  call.thread.name.reset();
+  process.barriers = 0;
   call.kernel.agenda.stir(call.machine.party);
   return kSetsRegisters;
 }
@@ -299,6 +303,18 @@ long sys_futex(Call& call, Address at, int operation, int value, Address timeout
   }
 }
 
+// One thread runs at a time, so its stores are in order already.
+long sys_membarrier(Call& call, int command, unsigned flags) {
+  constexpr int kOffered = 0x7f;  // up to those that also synchronize the cores
+  constexpr int kPrivate =
+      MEMBARRIER_CMD_PRIVATE_EXPEDITED | MEMBARRIER_CMD_PRIVATE_EXPEDITED_SYNC_CORE;
+  require(flags == 0 && (command & ~kOffered) == 0 && (command & (command - 1)) == 0, EINVAL);
+  // The next bit is the command that registers for it.
+  require((command & kPrivate) == 0 || (call.process.barriers & command << 1) != 0, EPERM);
+  call.process.barriers |= command;
+  return command == MEMBARRIER_CMD_QUERY ? kOffered : 0;
+}
+
 long sys_sched_yield(Call& call) {
   call.polls = call.yields = true;
   return 0;
@@ -323,6 +339,7 @@ CallRows process_calls() {
           row<sys_setpgid>(SYS_setpgid),
           row<sys_setsid>(SYS_setsid),
           row<sys_futex>(SYS_futex),
+          row<sys_membarrier>(SYS_membarrier),
           row<sys_sched_yield>(SYS_sched_yield),
           row<sys_set_robust_list>(SYS_set_robust_list),
           row<returns<-ENOSYS>>(SYS_clone3),

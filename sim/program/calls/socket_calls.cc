@@ -1,7 +1,5 @@
 // The calls that make, connect and set up sockets. sim/program/kernel/network.h has what happens
 // between sockets.
-//
-// There is no IPv6, as on a Linux that was started without it.
 #include <fcntl.h>
 #include <linux/netlink.h>
 #include <netinet/in.h>
@@ -27,13 +25,12 @@ constexpr int kSocketFlags = SOCK_NONBLOCK | SOCK_CLOEXEC;
 Socket& open_socket(const Call& call, int family, int type, int protocol) {
   require((type & ~(kSocketFlags | 0xf)) == 0, EINVAL);
   type &= ~kSocketFlags;
-  require(family != AF_INET6, EAFNOSUPPORT);
-  if (family == AF_NETLINK && protocol == NETLINK_ROUTE) {
+  if (family == AF_NETLINK && (protocol == NETLINK_ROUTE || protocol == NETLINK_SOCK_DIAG)) {
     Socket& socket = call.kernel.network.open(call.machine.party, true, false);
     socket.is_netlink = true;
     return socket;
   }
-  if (family != AF_INET && family != AF_UNIX)
+  if (family != AF_INET && family != AF_INET6 && family != AF_UNIX)
     call.lacks("socket() of family " + std::to_string(family), EAFNOSUPPORT);
   if (type != SOCK_STREAM && type != SOCK_DGRAM && (type != SOCK_SEQPACKET || family != AF_UNIX))
     call.lacks("socket() of type " + std::to_string(type), ESOCKTNOSUPPORT);
@@ -43,6 +40,7 @@ Socket& open_socket(const Call& call, int family, int type, int protocol) {
       call.kernel.network.open(call.machine.party, family == AF_UNIX, type != SOCK_DGRAM);
   socket.pid = call.process.pid;
   socket.keeps_records = type == SOCK_SEQPACKET;
+  if (family == AF_INET6) socket.use_ipv6();
   return socket;
 }
 
@@ -144,7 +142,7 @@ long sys_getpeername(Call& call, int descriptor, Address to, Address size_at) {
 void require_level(const Socket& socket, int level, int error) {
   if (level == SOL_NETLINK && socket.is_netlink) return;
   require(level == SOL_SOCKET || !socket.is_unix, EOPNOTSUPP);
-  require(level == SOL_SOCKET || level == IPPROTO_IP ||
+  require(level == SOL_SOCKET || level == IPPROTO_IP || (level == IPPROTO_IPV6 && socket.is_ipv6) ||
               level == (socket.is_stream ? +IPPROTO_TCP : +IPPROTO_UDP),
           error);
 }
@@ -158,7 +156,10 @@ std::size_t size_of_option(int level, int name) {
 long sys_setsockopt(Call& call, int descriptor, int level, int name, Address from, int size) {
   Socket& socket = socket_of(call, descriptor);
   require_level(socket, level, ENOPROTOOPT);
-  if (level == IPPROTO_IP && name == IP_ADD_MEMBERSHIP) call.lacks("multicast", ENODEV);
+  if ((level == IPPROTO_IP && name == IP_ADD_MEMBERSHIP) ||
+      (level == IPPROTO_IPV6 && name == IPV6_JOIN_GROUP))
+    call.lacks("multicast", ENODEV);
+  require(level != IPPROTO_IPV6 || name != IPV6_V6ONLY || !socket.local.is_set(), EINVAL);
   std::string value(size_of_option(level, name), '\0');
   require(size >= (level == IPPROTO_IP ? 1 : std::ssize(value)), EINVAL);
   call.read(from, std::span(value).first(std::min<std::size_t>(size, value.size())));
@@ -179,7 +180,8 @@ std::string value_of_option(const Call& call, Socket& socket, int level, int nam
         return as_string<int>(socket.keeps_records ? SOCK_SEQPACKET
                               : socket.is_stream   ? SOCK_STREAM
                                                    : SOCK_DGRAM);
-      case SO_DOMAIN: return as_string(socket.is_unix ? AF_UNIX : AF_INET);
+      case SO_DOMAIN:
+        return as_string(socket.is_unix ? AF_UNIX : socket.is_ipv6 ? AF_INET6 : AF_INET);
       case SO_PROTOCOL:
         return as_string<int>(socket.is_unix ? 0 : socket.is_stream ? +IPPROTO_TCP : +IPPROTO_UDP);
       case SO_ACCEPTCONN: return as_string(socket.state == SocketState::listening ? 1 : 0);
@@ -192,11 +194,7 @@ std::string value_of_option(const Call& call, Socket& socket, int level, int nam
   if (const auto set = socket.options.find({level, name}); set != socket.options.end())
     return set->second;
   std::string value(size_of_option(level, name), '\0');
-  if (level == IPPROTO_TCP && name == TCP_INFO)
-    value[0] = socket.state == SocketState::listening ? TCP_LISTEN
-               : socket.state != SocketState::open    ? TCP_CLOSE
-               : socket.is_read_shut                  ? TCP_CLOSE_WAIT
-                                                      : TCP_ESTABLISHED;
+  if (level == IPPROTO_TCP && name == TCP_INFO) value[0] = static_cast<char>(tcp_state_of(socket));
   return level == IPPROTO_TCP && name != TCP_INFO ? as_string(socket.tcp_option(name)) : value;
 }
 

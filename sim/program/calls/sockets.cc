@@ -3,15 +3,38 @@
 #include <fcntl.h>
 #include <linux/netlink.h>
 #include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <sys/stat.h>
 #include <sys/un.h>
 
+#include <bit>
 #include <cstring>
 
 #include "reports/words.h"
 #include "sim/program/calls/interfaces.h"
 
 namespace quorate::sim::program {
+
+namespace {
+
+// Of IPv4, as a socket of IPv6 shows it: ::ffff:127.0.0.1.
+Ipv6 mapped(Ip ip) {
+  return std::bit_cast<Ipv6>(
+      std::array{0U, 0U, htonl(0xffff), htonl(static_cast<std::uint32_t>(ip))});
+}
+
+Endpoint endpoint_of(const Ipv6& bytes, std::uint16_t port) {
+  const auto words = std::bit_cast<std::array<std::uint32_t, 4>>(bytes);
+  const Ip last{ntohl(words[3])};
+  if (bytes == mapped(last)) return {last, port};
+  if (bytes == ipv6_of(Ip::any)) return {.port = port, .versions = IpVersions::both};
+  const Ip own{0x7f00'0000U | bytes[13] << 8 | bytes[15]};
+  return {.ip = bytes == ipv6_of(own) ? own : Ip{INADDR_NONE},
+          .port = port,
+          .versions = IpVersions::six};
+}
+
+}  // namespace
 
 Socket& socket_of(const Call& call, int descriptor) {
   return call.kernel.network[call.file_as<SocketEnd>(descriptor, ENOTSOCK).socket];
@@ -20,6 +43,14 @@ Socket& socket_of(const Call& call, int descriptor) {
 int peer_pid(const Call& call, const Socket& socket) {
   const bool has_peer = socket.is_unix && socket.is_stream && socket.peer != 0;
   return has_peer ? call.kernel.network[socket.peer].pid : socket.pid;
+}
+
+std::uint8_t tcp_state_of(const Socket& socket) {
+  return socket.state == SocketState::listening    ? TCP_LISTEN
+         : socket.state == SocketState::connecting ? TCP_SYN_SENT
+         : socket.state != SocketState::open       ? TCP_CLOSE
+         : socket.is_read_shut                     ? TCP_CLOSE_WAIT
+                                                   : TCP_ESTABLISHED;
 }
 
 bool may_wait(const OpenFile& file, int flags) {
@@ -52,6 +83,13 @@ Endpoint get_endpoint(const Call& call, const Socket& socket, Address at, unsign
     bytes.erase(0, kPathAt);
     return {.path = bytes.front() == '\0' ? bytes : bytes.substr(0, bytes.find('\0'))};
   }
+  // A socket of IPv6 takes addresses of IPv4 only for datagrams.
+  if (socket.is_ipv6 && (socket.is_stream || call.get<sa_family_t>(at) != AF_INET)) {
+    require(size >= offsetof(sockaddr_in6, sin6_scope_id), EINVAL);
+    require(call.get<sa_family_t>(at) == AF_INET6, EAFNOSUPPORT);
+    return endpoint_of(call.get<Ipv6>(at + offsetof(sockaddr_in6, sin6_addr)),
+                       ntohs(call.get<in_port_t>(at + offsetof(sockaddr_in6, sin6_port))));
+  }
   require(size >= sizeof(sockaddr_in), EINVAL);
   const auto address = call.get<sockaddr_in>(at);
   require(address.sin_family == AF_INET, EAFNOSUPPORT);
@@ -65,6 +103,7 @@ bool has_file(const Endpoint& endpoint) {
 Endpoint get_destination(const Call& call, const Socket& socket, Address at, unsigned size) {
   Endpoint to = get_endpoint(call, socket, at, size);
   if (!socket.is_unix && to.ip == Ip::any) to.ip = Ip::localhost;
+  if (to.versions == IpVersions::both) to.versions = IpVersions::six;
   if (!has_file(to)) return to;
   const FileRef file = find_path(call.disk, call.viewpoint(), to.path, true).file;
   require(static_cast<bool>(file), ENOENT);
@@ -87,6 +126,12 @@ std::string bytes_of_endpoint(const Socket& socket, const Endpoint& endpoint) {
   if (socket.is_unix)
     return as_string(sa_family_t{AF_UNIX}) + endpoint.path +
            std::string(has_file(endpoint) ? 1 : 0, '\0');
+  if (socket.is_ipv6) {
+    const Ipv6 ip =
+        endpoint.versions == IpVersions::four ? mapped(endpoint.ip) : ipv6_of(endpoint.ip);
+    return as_string(
+        sockaddr_in6{AF_INET6, htons(endpoint.port), 0, std::bit_cast<in6_addr>(ip), 0});
+  }
   return as_string(sockaddr_in{
       AF_INET, htons(endpoint.port), {htonl(static_cast<std::uint32_t>(endpoint.ip))}, {}});
 }

@@ -10,6 +10,7 @@ using SocketState = Socket::State;
 Socket& socket_of(const Call& call, int descriptor);
 // Its own, unless it is a connected Unix stream.
 int peer_pid(const Call& call, const Socket& socket);
+std::uint8_t tcp_state_of(const Socket& socket);
 bool may_wait(const OpenFile& file, int flags);
 // `flags` are MSG_..., and `timeout` is SO_RCVTIMEO or SO_SNDTIMEO.
 long wait_on(const Call& call, const OpenFile& file, const Socket& socket, int flags, int timeout,

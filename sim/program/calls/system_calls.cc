@@ -38,6 +38,12 @@ long sys_capget(Call& call, Address /*header*/, Address to) {
   return call.offer(to, std::array<std::uint32_t, 6>{});
 }
 
+// It has no capabilities, and can get none.
+long sys_capset(Call& call, Address /*header*/, Address from) {
+  return call.get<std::array<std::uint32_t, 3>>(from) == std::array<std::uint32_t, 3>{} ? 0
+                                                                                        : -EPERM;
+}
+
 long sys_uname(Call& call, Address to) {
   utsname names{"Linux", "", "6.1.0", "#1 SMP quorate", "x86_64", "(none)"};
   host_name_of(call.machine.party).copy(names.nodename, sizeof names.nodename - 1);
@@ -96,6 +102,10 @@ long sys_prctl(Call& call, int what, Address value) {
   std::array<char, 16> name{};
   switch (what) {
     case PR_SET_NAME:  // the trace keeps the name of the program
+      for (call.thread.name = "";
+           call.thread.name->size() < name.size() - 1 && call.get<char>(value) != 0;)
+        *call.thread.name += call.get<char>(value++);
+      return 0;
     case PR_SET_DUMPABLE:
     case PR_SET_KEEPCAPS:
     case PR_SET_TIMERSLACK:
@@ -107,7 +117,7 @@ long sys_prctl(Call& call, int what, Address value) {
     case PR_CAP_AMBIENT: return 0;
     case PR_GET_DUMPABLE: return 1;
     case PR_GET_NAME:
-      call.process.name.copy(name.data(), name.size() - 1);
+      call.thread.name.value_or(call.process.name).copy(name.data(), name.size() - 1);
       return call.put(value, name);
     case PR_SET_PDEATHSIG:
       require(value <= kSignals, EINVAL);
@@ -156,6 +166,7 @@ CallRows system_calls() {
           row<returns<-EPERM>>(SYS_setgroups),
           row<returns<-EPERM>>(SYS_chroot),
           row<sys_capget>(SYS_capget),
+          row<sys_capset>(SYS_capset),
           row<sys_uname>(SYS_uname),
           partial(row<sys_sysinfo>(SYS_sysinfo), "the free memory is constant"),
           partial(row<sys_getrusage>(SYS_getrusage), "all figures are 0"),

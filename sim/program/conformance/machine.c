@@ -2,8 +2,11 @@
 #include "see.c"
 
 #include <ifaddrs.h>
+#include <linux/capability.h>
+#include <linux/membarrier.h>
 #include <net/if.h>
 #include <netinet/in.h>
+#include <pthread.h>
 #include <sched.h>
 #include <sys/prctl.h>
 #include <sys/random.h>
@@ -67,6 +70,7 @@ static void ids(void) {
   SEE(setresuid(-1, -1, -1) + setresgid(-1, -1, -1) + (getgroups(0, NULL) >= 0));
   SEE((getpgid(0) == getpgrp()) + (getsid(0) >= 0));
   SEE(getpgid(1 << 30));
+  SEE(syscall(SYS_capset, (unsigned[]){_LINUX_CAPABILITY_VERSION_3, 0}, (unsigned[6]){0}));
   const pid_t parent = getpid();
   pid_t child = syscall(SYS_fork);
   if (child == 0) _exit((getppid() == parent) + setpgid(0, 0) + 2 * (getpgrp() == getpid()));
@@ -118,10 +122,32 @@ static void interfaces(void) {
   SEE(ioctl(fd, SIOCGIFADDR, &(struct ifreq){.ifr_name = "none"}));
 }
 
+static void* rename_thread(void* name) {
+  SEE(prctl(PR_GET_NAME, buffer) + strcmp(buffer, "first"));
+  SEE(prctl(PR_SET_NAME, name) + prctl(PR_GET_NAME, buffer) + strlen(buffer));
+  return name;
+}
+
+static void threads(void) {
+  pthread_t other;
+  SEE(prctl(PR_SET_NAME, unmapped));
+  SEE(prctl(PR_SET_NAME, "first"));
+  pthread_create(&other, NULL, rename_thread, "a name that is too long");
+  pthread_join(other, NULL);
+  SEE(prctl(PR_GET_NAME, buffer) + strcmp(buffer, "first"));
+  SEE(read(open("/proc/self/comm", O_RDONLY), buffer, 99));
+  SEE(syscall(SYS_membarrier, MEMBARRIER_CMD_QUERY, 0, 0) & MEMBARRIER_CMD_PRIVATE_EXPEDITED);
+  SEE(syscall(SYS_membarrier, MEMBARRIER_CMD_PRIVATE_EXPEDITED, 0, 0));
+  SEE(syscall(SYS_membarrier, MEMBARRIER_CMD_REGISTER_PRIVATE_EXPEDITED, 0, 0));
+  SEE(syscall(SYS_membarrier, MEMBARRIER_CMD_PRIVATE_EXPEDITED, 0, 0));
+  SEE(syscall(SYS_membarrier, 3, 0, 0));
+}
+
 int main(void) {
   clocks();
   timers();
   ids();
   interfaces();
   resources();
+  threads();
 }

@@ -71,6 +71,32 @@ static void tcp(void) {
   SEE(listen(0, 1));
 }
 
+static int with_option(int fd, int level, int name, int value) {
+  setsockopt(fd, level, name, &value, sizeof value);
+  return fd;
+}
+
+static void shared_port(void) {
+  int listeners[2];
+  place.sin_port = 0;
+  for (int i = 0; i < 2; ++i) {
+    listeners[i] = with_option(socket(AF_INET, SOCK_STREAM, 0), SOL_SOCKET, SO_REUSEPORT, 1);
+    SEE(bind(listeners[i], PLACE) + listen(listeners[i], 64));
+    getsockname(listeners[i], (struct sockaddr*)&place, &(socklen_t){sizeof place});
+  }
+  for (int i = 0; i < 40; ++i) connect(socket(AF_INET, SOCK_STREAM, 0), PLACE);
+  SEE(settled_events_of(listeners[0]) + events_of(listeners[1]));
+}
+
+static void reset_with_unsent_bytes(void) {
+  const int listener = bound(SOCK_STREAM);
+  const int near = with_option(socket(AF_INET, SOCK_STREAM, 0), SOL_SOCKET, SO_RCVBUF, 4096);
+  SEE(listen(listener, 1) + connect(near, PLACE) + write(near, "unread", 6));
+  const int far = with_option(accept(listener, NULL, NULL), SOL_SOCKET, SO_SNDBUF, 100000);
+  SEE(settled_events_of(far) + write(far, buffer, 50000) + close(far));
+  SEE(settled_events_of(near) + (recv(near, buffer, 50000, MSG_WAITALL) < 20000));
+}
+
 static void datagrams_and_unix(void) {
   const int receiver = bound(SOCK_DGRAM), sender = socket(AF_INET, SOCK_DGRAM, 0);
   SEE(write(sender, "x", 1));
@@ -211,6 +237,8 @@ static void named_pipes(void) {
 int main(void) {
   signal(SIGPIPE, SIG_IGN);
   tcp();
+  shared_port();
+  reset_with_unsent_bytes();
   datagrams_and_unix();
   messages();
   pipes_and_waits();

@@ -36,6 +36,7 @@ constexpr std::pair<std::string_view, std::string_view> kPlainFiles[] = {
      "1 1 0:2 / / rw - ext4 /dev/vda rw\n2 1 0:3 / /proc rw - proc proc rw\n"
      "3 1 0:4 / /sys rw - sysfs sysfs rw\n4 1 0:5 / /run rw - tmpfs tmpfs rw\n"
      "5 1 0:6 / /dev/shm rw - tmpfs tmpfs rw\n"},
+    {"/proc/net/if_inet6", "00000000000000000000000000000001 01 80 10 80       lo\n"},
     {"/proc/sys/fs/file-max", "1048576\n"},
     {"/proc/sys/kernel/osrelease", "6.1.0\n"},
     {"/proc/sys/kernel/pid_max", "4194304\n"},

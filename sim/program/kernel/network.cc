@@ -1,5 +1,6 @@
 #include "sim/program/kernel/network.h"
 
+#include <arpa/inet.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <poll.h>
@@ -7,6 +8,7 @@
 #include <algorithm>
 #include <cstring>
 
+#include "core/base/mix.h"
 #include "sim/program/kernel/errors.h"
 
 namespace quorate::sim::program {
@@ -30,9 +32,14 @@ Party machine_at(Ip ip, std::uint32_t nodes) {
   return net == kClientNet && number > 0 ? kFirstClient + number - 1 : 0;
 }
 
+bool meet(IpVersions a, IpVersions b) {
+  return a == b || a == IpVersions::both || b == IpVersions::both;
+}
+
 bool overlap(const Endpoint& a, const Endpoint& b) {
   if (!a.path.empty()) return a.inode != 0 ? a.inode == b.inode : a.path == b.path;
-  return a.port == b.port && (a.ip == b.ip || a.ip == Ip::any || b.ip == Ip::any);
+  return a.port == b.port && meet(a.versions, b.versions) &&
+         (a.ip == b.ip || a.ip == Ip::any || b.ip == Ip::any);
 }
 
 Duration keepalive_option(const Socket& socket, int name) {
@@ -65,9 +72,22 @@ std::string to_text(Ip ip) {
   return text;
 }
 
+Ipv6 ipv6_of(Ip ip) {
+  const auto bits = static_cast<std::uint32_t>(ip);
+  Ipv6 bytes{};
+  bytes[0] = ip == Ip::any || ip == Ip::localhost ? 0 : 0xfd;
+  bytes[13] = static_cast<std::uint8_t>(bits >> 8);
+  bytes[15] = static_cast<std::uint8_t>(bits);
+  return bytes;
+}
+
 std::string to_text(const Endpoint& endpoint) {
-  return endpoint.port != 0 ? to_text(endpoint.ip) + ':' + std::to_string(endpoint.port)
-                            : endpoint.path;
+  if (endpoint.port == 0) return endpoint.path;
+  std::array<char, INET6_ADDRSTRLEN> text{};
+  ::inet_ntop(AF_INET6, ipv6_of(endpoint.ip).data(), text.data(), text.size());
+  return (endpoint.versions == IpVersions::four ? to_text(endpoint.ip)
+                                                : '[' + std::string(text.data()) + ']') +
+         ':' + std::to_string(endpoint.port);
 }
 
 int Socket::option(int level, int name, int otherwise) const {
@@ -119,19 +139,32 @@ Socket& Network::open(Party machine, bool is_unix, bool is_stream) {
   return socket;
 }
 
-Socket* Network::bound_to(Party machine, bool is_stream, const Endpoint& endpoint) {
+Socket* Network::bound_to(Party machine, bool is_stream, const Endpoint& endpoint,
+                          const Endpoint& from) {
+  const auto rank = [&from](const Socket& socket) {
+    const std::uint64_t source =
+        std::uint64_t{static_cast<std::uint32_t>(from.ip)} << 16 | from.port;
+    const bool shares = socket.option(SOL_SOCKET, SO_REUSEPORT) != 0;
+    return std::tuple(socket.state == State::open, socket.local.ip != Ip::any,
+                      shares ? mix(source << 16 ^ socket.number) : socket.number);
+  };
   Socket* found = nullptr;
   for (auto& [number, socket] : sockets_) {
     if (socket.machine != machine || socket.is_closed || socket.is_stream != is_stream ||
-        !overlap(endpoint, socket.local) || (is_stream && socket.state != State::listening))
+        !overlap(endpoint, socket.local) || (is_stream && socket.state != State::listening) ||
+        (socket.state == State::open && !socket.is_unix && !overlap(socket.remote, from)))
       continue;
-    if (found == nullptr || socket.local.ip != Ip::any) found = &socket;
+    if (found == nullptr || rank(socket) > rank(*found)) found = &socket;
   }
   return found;
 }
 
 void Network::bind(Socket& socket, Endpoint to) {
   require(!socket.local.is_set(), EINVAL);
+  if (socket.is_ipv6 && socket.option(IPPROTO_IPV6, IPV6_V6ONLY) != 0) {
+    require(to.versions != IpVersions::four, EINVAL);
+    to.versions = IpVersions::six;
+  }
   const Party owner = machine_at(to.ip, nodes);
   require(to.ip == Ip::any || (is_loopback(to.ip) && (owner == 0 || owner == socket.machine)),
           EADDRNOTAVAIL);
@@ -169,7 +202,9 @@ Party Network::route(const Socket& socket, const Endpoint& to) const {
 // Gives the socket the address from which it reaches `to`.
 void Network::bind_for(Socket& socket, const Endpoint& to) {
   if (socket.is_unix) return;
-  if (socket.local.port == 0) bind(socket, {});
+  if (socket.local.port == 0) bind(socket, socket.local);
+  require(meet(socket.local.versions, to.versions), ENETUNREACH);
+  socket.local.versions = to.versions;
   if (socket.local.ip == Ip::any)
     socket.local.ip = machine_at(to.ip, nodes) != 0 ? address_of(socket.machine) : Ip::localhost;
 }
@@ -187,7 +222,7 @@ void Network::listen(Socket& socket, int backlog) {
   require(socket.is_stream, EOPNOTSUPP);
   require(socket.state == State::fresh || socket.state == State::listening, EINVAL);
   require(!socket.is_unix || socket.local.is_set(), EINVAL);
-  if (!socket.local.is_set()) bind(socket, {});
+  if (!socket.local.is_set()) bind(socket, socket.local);
   socket.state = State::listening;
   socket.most_backlog = std::min(static_cast<unsigned>(backlog), 4096U) + 1;
   if (surroundings_->is_traced)
@@ -289,6 +324,7 @@ Socket& Network::renew(Socket& socket) {
   Socket& made = open(socket.machine, socket.is_unix, socket.is_stream);
   made.options = socket.options;
   made.keeps_records = socket.keeps_records;
+  if (socket.is_ipv6) made.use_ipv6();
   made.news = socket.news + 1;
   close(socket);
   return made;
@@ -362,12 +398,13 @@ bool Network::send_datagram(Socket& socket, const Endpoint& to, std::string byte
     return true;
   }
   const Party machine = route(socket, to);
-  const Ip bound = socket.local.ip;
+  if (socket.local.port == 0) bind(socket, socket.local);
+  const Endpoint bound = socket.local;
   bind_for(socket, to);
   Flying flying{socket.number, socket.machine, machine, to};
   flying.datagram.from = socket.local;
   flying.datagram.bytes = std::move(bytes);
-  if (socket.state != State::open) socket.local.ip = bound;
+  if (socket.state != State::open) socket.local = bound;
   if (machine == socket.machine) {
     receive_datagram(flying);
     return true;
@@ -383,10 +420,8 @@ bool Network::send_datagram(Socket& socket, const Endpoint& to, std::string byte
 void Network::receive_datagram(const Flying& flying) {
   const bool is_reached = !is_unpowered(flying.to) &&
                           surroundings_->blocked_until(flying.from, flying.to) <= agenda_->now;
-  Socket* there = is_reached ? bound_to(flying.to, false, flying.destination) : nullptr;
-  if (there != nullptr && there->state == State::open &&
-      !overlap(there->remote, flying.datagram.from))
-    there = nullptr;
+  Socket* const there =
+      is_reached ? bound_to(flying.to, false, flying.destination, flying.datagram.from) : nullptr;
   const bool is_taken = there != nullptr && there->datagrams.size() < kMostDatagrams;
   if (flying.ticket != 0) surroundings_->carried(flying.ticket, is_taken);
   if (is_taken) {
@@ -465,7 +500,7 @@ bool Network::hold(Socket& from) {
   const bool knocks =
       from.sent.front().kind == Kind::dial || from.sent.front().kind == Kind::confirm;
   const Time blocked = to == from.machine ? Time() : surroundings_->blocked_until(from.machine, to);
-  const Socket* const listener = knocks ? bound_to(to, true, from.remote) : nullptr;
+  const Socket* const listener = knocks ? bound_to(to, true, from.remote, from.local) : nullptr;
   const bool is_full = listener != nullptr && listener->backlog.size() >= listener->most_backlog;
   if (blocked <= now && !is_unpowered(to) && !is_full) return false;
   from.held_since = std::min(from.held_since, now);
@@ -506,6 +541,11 @@ void Network::receive(Socket& from, const Socket::Segment& segment) {
     case Kind::data: to.in.append(as_bytes(segment.bytes)); break;
     case Kind::end: to.is_read_shut = true; break;
     case Kind::reset:
+      // What its own buffer has no room for has never left the other machine.
+      if (const std::size_t most = to.buffer_size(SO_RCVBUF); to.in.size() > most && !to.is_unix) {
+        const Buffer all = std::exchange(to.in, {});
+        to.in.append(all.bytes().first(most));
+      }
       return break_off(to, to.state == State::connecting ? ECONNREFUSED
                            : to.is_read_shut             ? EPIPE
                                                          : ECONNRESET);
@@ -530,11 +570,12 @@ void Network::receive_dial(Socket& from) {
 
 // Its handshake is complete.
 void Network::admit(Socket& made) {
-  Socket* const listener = bound_to(made.machine, true, made.local);
+  Socket* const listener = bound_to(made.machine, true, made.local, made.remote);
   if (listener == nullptr) return;
   made.is_closed = false;
   made.pid = listener->pid;
   made.keeps_records = listener->keeps_records;
+  made.is_ipv6 = listener->is_ipv6;
   made.options = listener->options;
   options_changed(made);
   listener->backlog.push_back(made.number);

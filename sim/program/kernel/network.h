@@ -1,10 +1,11 @@
-// The sockets of all machines: TCP and UDP over IPv4, and Unix sockets.
+// The sockets of all machines: TCP and UDP over IPv4 and IPv6, and Unix sockets.
 //
 // Within a machine everything arrives at once. Between machines a stream's bytes stay with their
 // sender until they arrive, so a partition holds them up, and a power loss may lose them. The
 // functions are the system calls of the same names: they throw CallFails, and never wait.
 #pragma once
 
+#include <array>
 #include <map>
 #include <string>
 #include <tuple>
@@ -19,16 +20,22 @@ namespace quorate::sim::program {
 
 enum class Ip : std::uint32_t { any = 0, localhost = 0x7f00'0001 };
 
+// An address of IPv6 stands for one of IPv4: ::1 for 127.0.0.1, and fd00::x:y for 127.0.x.y.
+enum class IpVersions : std::uint8_t { four = 1, six, both };
+
 // Node n is 127.0.1.n and node-n; client n is 127.0.2.n and client-n.
 Ip address_of(Party machine);
 std::string host_name_of(Party machine);
 std::string to_text(Ip ip);
+using Ipv6 = std::array<std::uint8_t, 16>;
+Ipv6 ipv6_of(Ip ip);
 
 struct Endpoint {
   Ip ip = Ip::any;
   std::uint16_t port = 0;
   std::string path = {};    // of a Unix socket; an abstract one begins with a zero byte
   std::uint32_t inode = 0;  // of that path
+  IpVersions versions = IpVersions::four;  // both: only with Ip::any
 
   bool is_set() const { return port != 0 || !path.empty(); }
   friend bool operator==(const Endpoint&, const Endpoint&) = default;
@@ -69,6 +76,7 @@ struct Socket {
   int pid = 0;  // that has made it, or last let it listen or connect
   bool is_unix = false;
   bool is_netlink = false;  // otherwise like a Unix socket for datagrams
+  bool is_ipv6 = false;     // its family; it may speak IPv4 all the same
   bool is_stream = true;
   bool keeps_records = false;  // SOCK_SEQPACKET; otherwise like a Unix stream
   State state = State::fresh;
@@ -98,6 +106,10 @@ struct Socket {
   bool is_closed = false;
   bool has_lost_power = false;
 
+  void use_ipv6() {
+    is_ipv6 = true;
+    local.versions = IpVersions::both;
+  }
   int option(int level, int name, int otherwise = 0) const;
   int tcp_option(int name) const;           // with Linux's default
   std::size_t buffer_size(int name) const;  // SO_SNDBUF or SO_RCVBUF
@@ -160,7 +172,9 @@ class Network {
   };
 
   Party route(const Socket& socket, const Endpoint& to) const;
-  Socket* bound_to(Party machine, bool is_stream, const Endpoint& endpoint);
+  // Of those that share a port, `from` chooses one.
+  Socket* bound_to(Party machine, bool is_stream, const Endpoint& endpoint,
+                   const Endpoint& from = {});
   void bind_for(Socket& socket, const Endpoint& to);
   bool is_unpowered(Party machine) const {
     return machine <= kMaxNodes && (unpowered_ >> machine & 1) != 0;

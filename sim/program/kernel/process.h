@@ -87,8 +87,9 @@ struct Thread {
   Wait wait;
   Registers registers;
   Idleness idleness;
-  Duration skipped;  // by its naps, and not in the trace yet
-  Address loop = 0;  // in which it has waited since its last call (cpu/loops.h)
+  Duration skipped;                 // by its naps, and not in the trace yet
+  Address loop = 0;                 // in which it has waited since its last call (cpu/loops.h)
+  std::optional<std::string> name;  // nothing: that of its process
   Address cleared_at_exit = 0;
   Address robust_mutexes = 0;  // the list of those that it holds
 
@@ -142,6 +143,7 @@ struct Process {
   int parent_death_signal = 0;
   bool is_stopped = false;
   std::optional<int> change;  // its last stop or continuation as wait() gives it, until that has
+  int barriers = 0;           // the commands of membarrier() that it has used
   bool holds_parent = false;  // the child of a vfork()
 
   std::shared_ptr<Space> space;
