@@ -81,11 +81,14 @@ TEST_CASE("examples: libraft survives neither a crash in its bootstrap nor one i
   programs.compile("libraft", "examples/libraft.c", "-lraft -luv");
   programs.copy_example("libraft.json");
   REQUIRE(programs.run("sed 's/{addresses}/& careful/' libraft.json >careful.json") == 0);
+  // The library has rarer bugs, too, which any seed may meet.
   for (const auto& [scenario, sentence] : {std::pair{"early_crashes", "no change succeeds"},
                                            {"crashes_in_repairs", "unexpected closed segment"}}) {
-    CHECK(programs.run("$Q sweep --system libraft.json --seeds 300 " + std::string(scenario)) == 1);
+    const std::string sweep = "$Q sweep --keep-going --seeds 150 " + std::string(scenario);
+    CHECK(programs.run(sweep + " --system libraft.json") == 1);
     CHECK(programs.says(sentence));
-    CHECK(programs.run("$Q sweep --system careful.json --seeds 20 " + std::string(scenario)) == 0);
+    CHECK(programs.run(sweep + " --system careful.json") <= 1);
+    CHECK(programs.out.find(sentence) == std::string::npos);
   }
 }
 

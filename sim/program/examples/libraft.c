@@ -91,8 +91,10 @@ static void closed(uv_handle_t* socket) {
 }
 
 static void answer(struct client* client, char* text) {
-  if (!uv_is_closing((uv_handle_t*)client))
-    uv_try_write((uv_stream_t*)client, &(uv_buf_t){text, strlen(text)}, 1);
+  const uv_buf_t whole = {text, strlen(text)};
+  if (!uv_is_closing((uv_handle_t*)client) &&
+      uv_try_write((uv_stream_t*)client, &whole, 1) != (int)whole.len)
+    uv_close((uv_handle_t*)client, closed);
 }
 
 static void applied(struct raft_apply* request, int error, void* result) {
