@@ -31,7 +31,7 @@ int run(int argc, char** argv) {
   for (const Command& command : program.commands) names.push_back(command.name);
   if (argc > 0) set_program(argv[0], names);
   std::vector<std::string> words(argv, argv + argc);
-  if (take_programs(words)) {
+  if (take_programs(program, words)) {
     std::vector<char*> changed;
     for (std::string& word : words) changed.push_back(word.data());
     return run_with_programs(bare, static_cast<int>(changed.size()), changed.data());

@@ -5,6 +5,7 @@
 
 #include "reports/words.h"
 #include "sim/cli/commands.h"
+#include "sim/commands/cli.h"
 #include "sim/json/json_text.h"
 #include "sim/program/program_kind.h"
 
@@ -25,6 +26,33 @@ bool is_for_programs(std::string_view command) {
   return std::ranges::count(kCommandsForPrograms, command) > 0;
 }
 
+// A system file has the key "client", which no other file of quorate has.
+bool is_system_file(const std::string& word) {
+  using namespace sim::reading;
+  std::error_code none;
+  if (!std::filesystem::is_regular_file(word, none)) return false;
+  try {
+    const std::string bytes = bytes_of_json_file(word);
+    if (bytes.find("\"run\"") == bytes.npos) return false;
+    const JsonValue whole = parse_json(bytes, word);
+    return whole.object() != nullptr && find(*whole.object(), "client") != nullptr;
+  } catch (const sim::ScenarioError&) {
+    return false;  // the reader of scenarios says why
+  }
+}
+
+sim::program::System read_system_file(const std::string& file) {
+  using namespace sim::reading;
+  const std::string bytes = bytes_of_json_file(file);
+  const std::size_t first = bytes.find_first_of("{:");
+  if (first != bytes.npos && bytes[first] == ':' && bytes.find_first_of("/\"") > first)
+    throw BadInput(file +
+                   ": this looks like YAML, but a system file is JSON, and names programs rather "
+                   R"(than containers: {"run": "./node {id}", "client": "./client {addresses}"})");
+  return sim::program::read_system(parse_json(bytes, file), file,
+                                   std::filesystem::absolute(file).parent_path());
+}
+
 [[maybe_unused]] void load(sim::program::ProgramKind& kind, const SystemArguments& given) {
   using namespace sim::reading;
   sim::program::ProgramOptions options{
@@ -32,14 +60,13 @@ bool is_for_programs(std::string_view command) {
   const auto repeat = [&](const std::string& option, const std::string& value) {
     options.arguments += ' ' + option + ' ' + reports::shell_word(value);
   };
+  options.warn = [](const std::string& sentence) { complain("warning: " + sentence); };
   std::error_code none;
   if (std::filesystem::exists(given.files, none) && !std::filesystem::is_empty(given.files, none))
     throw BadInput("--files: " + given.files + " is there already, and is not empty");
   if (!given.file.empty()) {
     repeat("--system", given.file);
-    const JsonValue whole = parse_json(bytes_of_json_file(given.file), given.file);
-    const std::string folder = std::filesystem::absolute(given.file).parent_path();
-    return kind.load(sim::program::read_system(whole, given.file, folder), options);
+    return kind.load(read_system_file(given.file), options);
   }
   if (given.client.empty() || given.run.empty())
     throw BadInput("programs need --system FILE, or both --client and a command after --");
@@ -53,18 +80,25 @@ bool is_for_programs(std::string_view command) {
 
 }  // namespace
 
-bool take_programs(std::vector<std::string>& words) {
+bool take_programs(Program& program, std::vector<std::string>& words) {
   if (words.size() < 2 || !is_for_programs(words[1])) return false;
   const auto rest = std::ranges::find(words, "--");
   const bool names_programs = std::any_of(words.begin(), rest, [](const std::string& word) {
     const std::string option = word.substr(0, word.find('='));
     return option == "--system" || option == "--client" || option == "--run";
   });
+  for (auto word = words.begin() + 2; !names_programs && word < rest; ++word) {
+    const std::deque<Option>& options = program.command(words[1]).options;
+    const auto before = std::ranges::find(options, word[-1], &Option::name);
+    if ((before != options.end() && !before->is_flag()) || !is_system_file(*word)) continue;
+    words.insert(word, "--system");
+    return true;
+  }
   if (!names_programs || rest == words.end()) return names_programs;
   std::string command;
   for (auto word = rest + 1; word != words.end(); ++word)
     command += (command.empty() ? "" : " ") +
-               (word->empty() || word->find_first_of(" \t\n'\"\\") != word->npos
+               (word->empty() || word->find_first_of(" \t\n'\"\\<>|&;") != word->npos
                     ? reports::shell_word(*word)
                     : *word);
   words.erase(rest, words.end());

@@ -8,8 +8,9 @@
 
 namespace quorate::cli {
 
-// Whether the command line names programs. Turns "-- ./node {id}" into the option --run.
-bool take_programs(std::vector<std::string>& words);
+// Whether the command line names programs. Turns "-- ./node {id}" into the option --run, and
+// puts --system before a system file that is given in the place of a scenario.
+bool take_programs(Program& program, std::vector<std::string>& words);
 
 // Declares the options, so that the help and the completions have them.
 void add_system_options(Program& program);

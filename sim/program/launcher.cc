@@ -219,7 +219,7 @@ Started Launcher::start(Kernel& kernel, Machine& machine, const Command& command
         is_client(machine.party) ? kernel.throw_dice(machine) % kClientImages : 0;
     const Window window{windows[drawn % windows.size()]};
     const std::uint64_t dice = window.number == 0 ? drawn : window.number;
-    const Key key{command.words, machine.last_pid, window.number, dice};
+    const Key key{command.words, command.environment, machine.last_pid, window.number, dice};
     auto found = prepared_.find(key);
     if (found == prepared_.end())
       found = prepared_.emplace(key, prepare(kernel, machine, command, window, dice)).first;

@@ -38,8 +38,9 @@ class Launcher {
     std::map<FileNumber, OpenFile> files;
     Image image;
   };
-  // Words, pid, window, and a client's dice.
-  using Key = std::tuple<std::vector<std::string>, int, unsigned, std::uint64_t>;
+  // Words, environment, pid, window, and a client's dice.
+  using Key =
+      std::tuple<std::vector<std::string>, std::vector<std::string>, int, unsigned, std::uint64_t>;
 
   static Prepared prepare(const Kernel& kernel, const Machine& machine, const Command& command,
                           Window window, std::uint64_t dice, bool with_sockets = true);

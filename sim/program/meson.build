@@ -9,6 +9,7 @@ program_sources = files(
   'breakpoints.cc',
   'launcher.cc',
   'operator.cc',
+  'placeholders.cc',
   'program_clients.cc',
   'program_cluster.cc',
   'program_kind.cc',
@@ -16,6 +17,7 @@ program_sources = files(
   'snapshot.cc',
   'swarms.cc',
   'system.cc',
+  'system_command.cc',
   'testbed.cc',
 )
 
@@ -42,4 +44,5 @@ tests += {'sim/program': ['program', [
   'programs',
   'runtimes',
   'searches',
+  'system_file',
 ]]}

@@ -71,7 +71,7 @@ Checker& ProgramCluster::begin(const RunContext& run) {
   checker().judge_early();
   clients_.join(*around_, checker(), *run.scenario);
   for (Party node = 1; node <= run.world->node_count(); ++node)
-    lives_[NodeId(node)] = system.warm_up_ms > 0 ? Life::up : Life::down;
+    lives_[NodeId(node)] = system.starts_early ? Life::up : Life::down;
   told_term_ = around_->hearsay.term;
   first_leader_ = around_->hearsay.leader;
   has_leader_changed_ = false;

@@ -61,6 +61,7 @@ void ProgramKind::load(System system, ProgramOptions options) {
   system_ = std::move(system);
   options_ = std::move(options);
   options_.loaded_at_ns = date_ns();
+  for (const std::string& warning : std::exchange(system_.warnings, {})) options_.warn(warning);
   format_ = std::make_unique<ProgramFormat>(system_);
   scenarios_ = swarms_for(system_);
 }
@@ -87,6 +88,7 @@ void ProgramKind::try_out() const {
   for (const std::string& line : last) message += '\n' + line;
   if (!system_.client.words.empty())
     message += "\n\nA client must flush its standard output after each answer.";
+  for (const std::string& hint : system_.hints) message += "\n\n" + hint;
   message +=
       "\n\nThe whole run:\n  " + command_for(*this, "replay", calm.file, calm.seed) + " --trace";
   std::vector<std::string> missing;

@@ -1,6 +1,7 @@
 // Ordinary Linux programs as a kind of node (sim/docs/programs.md).
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -17,6 +18,8 @@ struct ProgramOptions {
   bool shares_process = true;
   std::string files_to;           // a real folder that gets the nodes' files at the end of each run
   std::int64_t loaded_at_ns = 0;  // set by load(): no installed file may change after that
+  // Gets a sentence on what is doubtful in the user's files, but can't be refused.
+  std::function<void(const std::string&)> warn = [](const std::string&) {};
 };
 
 class Testbed;

@@ -1,16 +1,15 @@
 #include "sim/program/system.h"
 
-#include <unistd.h>
-
 #include <algorithm>
 #include <cstdlib>
 #include <filesystem>
-#include <sstream>
+#include <span>
 
 #include "sim/json/place.h"
 #include "sim/json/read_value.h"
 #include "sim/json/wording.h"
 #include "sim/program/line_pattern.h"
+#include "sim/program/placeholders.h"
 #include "sim/scenario/scenario_keys.h"
 
 namespace quorate::sim::program {
@@ -39,73 +38,21 @@ std::vector<std::string> texts_of(const JsonValue& value, const Place& at) {
   return texts;
 }
 
-// Split at blanks; quotes of either kind keep a word together.
-std::vector<std::string> split_command(const std::string& line, const Place& at) {
-  std::vector<std::string> words;
-  char quote = 0;
-  bool is_in_word = false;
-  for (std::size_t i = 0; i < line.size(); ++i) {
-    const char letter = line[i];
-    const bool is_blank = quote == 0 && (letter == ' ' || letter == '\t' || letter == '\n');
-    if (!std::exchange(is_in_word, !is_blank) && !is_blank) words.emplace_back();
-    if (is_blank) continue;
-    if (quote == 0 && letter == '\\' && i + 1 < line.size())
-      words.back() += line[++i];
-    else if (letter == quote || (quote == 0 && (letter == '"' || letter == '\'')))
-      quote = quote == 0 ? letter : '\0';
-    else
-      words.back() += letter;
-  }
-  if (quote != 0) at.complain("a quote is not closed in " + in_quotes(line));
-  if (words.empty()) at.complain("the command is empty");
-  return words;
-}
-
-bool is_executable(const fs::path& path) {
-  std::error_code none;
-  return fs::is_regular_file(path, none) && ::access(path.c_str(), X_OK) == 0;
-}
-
-// The shims of version managers such as pyenv are shell scripts, which are slow to start here.
-std::string find_on_path(const std::string& name) {
-  const char* const variable = std::getenv("PATH");
-  std::istringstream folders(std::string(variable == nullptr ? "" : variable) +
-                             ":/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin");
-  std::string shim;
-  for (std::string folder; std::getline(folders, folder, ':');) {
-    if (!folder.starts_with('/') || !is_executable(fs::path(folder) / name)) continue;
-    if (!folder.ends_with("/shims")) return fs::path(folder) / name;
-    if (shim.empty()) shim = fs::path(folder) / name;
-  }
-  return shim;
-}
-
 class SystemReader {
  public:
   SystemReader(const JsonValue& whole, const std::string& name, const std::string& folder)
-      : whole_(whole), at_(name), folder_(fs::weakly_canonical(fs::absolute(folder))) {}
+      : whole_(whole),
+        at_(name),
+        folder_(fs::weakly_canonical(fs::absolute(folder))),
+        placeholders_(count_nodes(), folder_) {}
 
   System read() {
-    Words known{"about",
-                "run",
-                "setup",
-                "files",
-                "client",
-                "nodes",
-                "env",
-                "restarts",
-                "cas",
-                "corrupts",
-                "fsync_keeps_name",
-                "max_clients",
-                "leader",
-                "failover_ms",
-                "warm_up_ms",
-                "promises",
-                "answers_within_ms",
-                "actions"};
-    std::int64_t count = 3;
-    if (whole_.object() != nullptr) number("nodes", count, 1, kMostNodes);
+    Words known{
+        "about",       "run",    "setup",       "init",       "files",    "client",
+        "nodes",       "env",    "restarts",    "cas",        "corrupts", "fsync_keeps_name",
+        "max_clients", "leader", "failover_ms", "warm_up_ms", "promises", "answers_within_ms",
+        "actions"};
+    const int count = count_nodes();
     const Words nodes{"node-1", "node-2", "node-3", "node-4", "node-5", "node-6", "node-7"};
     known.insert(known.end(), nodes.begin(), nodes.begin() + count);
     check_known(whole_, at_, known);
@@ -114,7 +61,6 @@ class SystemReader {
     for (int id = 1; id <= count; ++id) read_node(id);
     read_client();
     read_actions();
-    read_environment();
     read_promises();
     flag("restarts", system_.restarts);
     flag("cas", system_.has_cas);
@@ -129,6 +75,8 @@ class SystemReader {
     if (const std::string problem = LinePattern(system_.leader).problem(); !problem.empty())
       at_.key("leader").complain("this is no POSIX extended regular expression: " + problem);
     system_.shares_localhost = !names_addresses_;
+    system_.starts_early = system_.starts_early || system_.warm_up_ms > 0;
+    system_.warnings = placeholders_.near_misses;
     return system_;
   }
 
@@ -146,81 +94,81 @@ class SystemReader {
     return *given(key)->text();
   }
 
-  // Other braces stay as they are.
-  std::string filled(std::string_view text, int id, const Place& at) {
-    std::string result;
-    for (std::size_t open = 0; (open = text.find('{')) != text.npos;) {
-      std::size_t close = open + 1;
-      for (int depth = 1; close < text.size() && depth > 0; ++close)
-        depth += text[close] == '{' ? 1 : text[close] == '}' ? -1 : 0;
-      const std::optional<std::string> value =
-          text[close - 1] == '}' ? value_of(text.substr(open + 1, close - open - 2), id, at)
-                                 : std::nullopt;
-      result.append(text.substr(0, open)).append(value.value_or("{"));
-      text.remove_prefix(value ? close : open + 1);
-    }
-    result += text;
+  int count_nodes() const {
+    std::int64_t count = 3;
+    if (whole_.object() != nullptr) number("nodes", count, 1, kMostNodes);
+    return static_cast<int>(count);
+  }
+
+  // Without Placeholders::with_folder().
+  std::string marked(std::string_view text, int id, const Place& at) {
+    std::string result = placeholders_.filled(text, id, at);
     for (const char* address : {"127.0.1.", "node-"})
       names_addresses_ = names_addresses_ || result.find(address) != result.npos;
     return result;
   }
-
-  std::optional<std::string> value_of(std::string_view name, int id, const Place& at) {
-    const auto count = static_cast<int>(system_.nodes.size());
-    if (name == "id") return std::to_string(id);
-    if (name == "data") return "/data";
-    if (name == "address") return "127.0.1." + std::to_string(id);
-    if (subject_ != 0 && name == "subject") return value_of("id", subject_, at);
-    if (subject_ != 0 && name == "address:subject") return value_of("address", subject_, at);
-    if (name == "addresses") return value_of("each:{address}", id, at);
-    if (name.starts_with("address:")) {
-      if (name.size() != 9 || name.back() < '1' || name.back() > '0' + count)
-        at.complain(in_quotes('{' + std::string(name) + '}') + ": the nodes are 1 to " +
-                    std::to_string(count));
-      return value_of("address", name.back() - '0', at);
-    }
-    if (!name.starts_with("each:")) return {};
-    std::string all;
-    for (int one = 1; one <= count; ++one)
-      all += (one > 1 ? "," : "") + filled(name.substr(5), one, at);
-    return all;
+  std::string filled(std::string_view text, int id, const Place& at) {
+    return placeholders_.with_folder(marked(text, id, at));
+  }
+  std::vector<std::string> words_of(const std::string& line, int id, const Place& at,
+                                    bool is_request) {
+    std::vector<std::string> words = split_command(marked(line, id, at), at, is_request);
+    for (std::string& word : words) word = placeholders_.with_folder(word);
+    return words;
   }
 
-  SystemCommand command_of(const std::string& line, int id, const Place& at) {
-    SystemCommand command{{}, split_command(filled(line, id, at), at)};
+  SystemCommand command_of(const std::string& line, int id, const Place& at,
+                           const TextsByName& variables) {
+    const TextsByName& files = system_.nodes[id - 1].files;
+    SystemCommand command =
+        find_command(words_of(line, id, at, false), variables, files, folder_, at);
+    if (command.path.starts_with('/')) add_folders_of(command.path, system_.folders);
     std::error_code none;
-    for (std::string& word : command.words) {
-      const bool is_program = &word == &command.words.front();
-      const bool is_near = word.starts_with("./") || word.starts_with("../") ||
-                           (is_program && word.find('/') != word.npos);
+    for (std::string& word : std::span(command.words).subspan(1)) {
+      if (files.contains((fs::path("/data") / word).lexically_normal())) continue;
       const fs::path real = (folder_ / word).lexically_normal();
-      if ((!is_near && !word.starts_with('/')) || !fs::is_regular_file(real, none) ||
-          system_.nodes[id - 1].files.contains((fs::path("/data") / word).lexically_normal()))
-        continue;
-      word = real;
-      show_folder_of(real);
+      if ((word.starts_with("./") || word.starts_with("../") || word.starts_with('/')) &&
+          fs::is_regular_file(real, none))
+        add_folders_of(word = real, system_.folders);
+      else
+        hint_at(word);
     }
-    const std::string& name = command.words.front();
-    command.path = name.find('/') == name.npos ? find_on_path(name) : name;
-    if (!is_executable(command.path) &&
-        !system_.nodes[id - 1].files.contains((fs::path("/data") / name).lexically_normal()))
-      at.complain("there is no executable file " + in_quotes(name) +
-                  (name.find('/') == name.npos ? " on the PATH; ./NAME is one in " : " in ") +
-                  folder_.string());
-    if (command.path.empty()) command.path = name;
-    if (command.path.starts_with('/')) show_folder_of(command.path);
     return command;
   }
 
-  // A program in `bin` has its libraries beside that, as in a venv or a conda environment.
-  void show_folder_of(const fs::path& file) {
+  // An argument that may not mean what its author thinks, such as --conf=./x or $HOME/x.
+  void hint_at(const std::string& word) {
+    const std::string value = word.substr(word.find('=') + 1);
+    const fs::path path = fs::path(value.substr(0, value.find(':'))).lexically_normal();
     std::error_code none;
-    for (const fs::path& one : {file, fs::weakly_canonical(file, none)}) {
-      const fs::path folder = fs::weakly_canonical(one.parent_path(), none);
-      const bool is_in_prefix = (folder.filename() == "bin" || folder.filename() == "sbin") &&
-                                std::distance(folder.begin(), folder.end()) > 3;
-      system_.folders.push_back(is_in_prefix ? folder.parent_path() : folder);
+    if ((value.starts_with('$') || value.starts_with("~/")) && value.find(' ') == value.npos)
+      system_.hints.insert("No shell is involved, so " + in_quotes(word) + " is passed as it is.");
+    else if (!path.empty() && path.is_relative() && fs::exists(folder_ / path, none))
+      system_.hints.insert("Commands start in /data, so " + in_quotes(word) +
+                           " does not name what is beside the system file. That is {here}" +
+                           (path == "." ? "" : '/' + shown(path.string(), 200)));
+  }
+
+  void read_variables(const JsonValue* all, int id, const Place& at, TextsByName& to) {
+    if (all == nullptr) return;
+    if (all->object() == nullptr) at.complain("this must be an object of texts");
+    for (const auto& [name, value] : *all->object()) {
+      if (value.text() == nullptr) at.key(name).complain("this must be one text");
+      // A value without placeholders, such as /opt/node-20/bin, names no node's address.
+      const std::string& text = *value.text();
+      to[name] = text.find('{') == text.npos ? text : filled(text, id, at.key(name));
     }
+  }
+
+  void read_commands(const JsonValue& value, int id, const Place& at,
+                     std::vector<SystemCommand>& to) {
+    const std::vector<std::string> lines = texts_of(value, at);
+    if (lines.size() > 1 && lines.front().find(' ') == std::string::npos)
+      for (const std::string& line : lines)
+        if (line.starts_with('-') || line.starts_with("{a") || line == "{id}")
+          at.complain("a list is several commands, and " + in_quotes(line) +
+                      " is none; write a command with its arguments as one text");
+    for (const std::string& line : lines) to.push_back(command_of(line, id, at, variables_[id]));
   }
 
   void read_files(const JsonValue& files, int id, const Place& at) {
@@ -237,19 +185,26 @@ class SystemReader {
   void read_node(int id) {
     const std::string key = "node-" + std::to_string(id);
     const JsonValue* const own = given(key);
-    if (own != nullptr) check_known(*own, at_.key(key), {"run", "setup", "files"});
+    if (own != nullptr) check_known(*own, at_.key(key), {"run", "setup", "init", "files", "env"});
     const auto of_node = [&](const char* part) {
       return own == nullptr ? nullptr : find(*own->object(), part);
     };
     if (given("files") != nullptr) read_files(*given("files"), id, at_.key("files"));
     if (of_node("files") != nullptr) read_files(*of_node("files"), id, at_.key(key).key("files"));
+    read_variables(given("env"), id, at_.key("env"), variables_[id]);
+    if (id == 1) variables_[0] = variables_[id];
+    read_variables(of_node("env"), id, at_.key(key).key("env"), variables_[id]);
     System::Node& node = system_.nodes[id - 1];
     for (const auto& [part, to] : {std::pair{"setup", &node.setup}, {"run", &node.run}}) {
       const JsonValue* const value = of_node(part) != nullptr ? of_node(part) : given(part);
       const Place at = of_node(part) != nullptr ? at_.key(key).key(part) : at_.key(part);
-      if (value == nullptr) continue;
-      for (const std::string& line : texts_of(*value, at)) to->push_back(command_of(line, id, at));
+      if (value != nullptr) read_commands(*value, id, at, *to);
     }
+    if (id == 1 && given("init") != nullptr)
+      read_commands(*given("init"), id, at_.key("init"), node.init);
+    if (of_node("init") != nullptr)
+      read_commands(*of_node("init"), id, at_.key(key).key("init"), node.init);
+    system_.starts_early = system_.starts_early || !node.init.empty();
     if (node.run.empty()) at_.complain(key + " has nothing to run: the key \"run\" is missing");
   }
 
@@ -259,7 +214,7 @@ class SystemReader {
     if (!client.starts_with("resp://")) {
       if (client.substr(0, client.find(' ')).find("://") != client.npos)
         at.complain("only resp:// is built in; other protocols need a client program");
-      system_.client = command_of(client, 1, at);
+      system_.client = command_of(client, 1, at, variables_[0]);
       return;
     }
     for (int id = 1; id <= std::ssize(system_.nodes); ++id) {
@@ -277,13 +232,13 @@ class SystemReader {
   }
 
   SystemCommand action_of(const JsonValue& value, int id, const Place& at) {
-    if (value.text() != nullptr) return command_of(*value.text(), id, at);
+    if (value.text() != nullptr) return command_of(*value.text(), id, at, variables_[id]);
     check_known(value, at, {"request"});
     const JsonValue* const request = find(*value.object(), "request");
     if (request == nullptr || request->text() == nullptr)
       at.complain(R"(this must be a command, or {"request": TEXT})");
     if (!system_.client.words.empty()) at.complain("a request needs a resp:// client");
-    return {{}, split_command(filled(*request->text(), id, at), at)};
+    return {{}, words_of(*request->text(), id, at, true)};
   }
 
   void read_actions() {
@@ -299,31 +254,10 @@ class SystemReader {
       if (name == "add" || name == "promote" || name == "remove")
         at.complain("the members of a system are fixed: quorate can't tell which programs vote");
       for (int id = 1; id <= count; ++id)
-        for (subject_ = 1; subject_ <= count; ++subject_)
+        for (int& subject = placeholders_.subject = 1; subject <= count; ++subject)
           system_.nodes[id - 1].actions[name].push_back(action_of(value, id, at));
     }
-    subject_ = 0;
-  }
-
-  // LD_BIND_NOW moves the linker's work into the image from which each start begins.
-  void read_environment() {
-    std::map<std::string, std::string> all{
-        {"PATH", "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"},
-        {"HOME", "/data"},
-        {"USER", "quorate"},
-        {"TZ", "UTC0"},
-        {"LD_BIND_NOW", "1"},
-        {"PYTHONUNBUFFERED", "1"},
-        {"PYTHONDONTWRITEBYTECODE", "1"},
-        {"ASAN_OPTIONS", "detect_leaks=0"}};
-    if (const JsonValue* const more = given("env")) {
-      if (more->object() == nullptr) at_.key("env").complain("this must be an object of texts");
-      for (const auto& [name, value] : *more->object()) {
-        if (value.text() == nullptr) at_.key("env").key(name).complain("this must be one text");
-        all[name] = *value.text();
-      }
-    }
-    for (const auto& [name, value] : all) system_.environment.push_back(name + '=' + value);
+    placeholders_.subject = 0;
   }
 
   void read_promises() {
@@ -346,9 +280,10 @@ class SystemReader {
   const JsonValue& whole_;
   const Place at_;
   const fs::path folder_;
+  Placeholders placeholders_;
   System system_;
+  std::map<int, TextsByName> variables_;  // by node; 0: those of the client
   bool names_addresses_ = false;
-  int subject_ = 0;  // of the action that is being read
 };
 
 }  // namespace

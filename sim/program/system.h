@@ -6,22 +6,19 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "sim/json/json_value.h"
+#include "sim/program/system_command.h"
 
 namespace quorate::sim::program {
 
-struct SystemCommand {
-  std::string path;
-  std::vector<std::string> words;
-};
-
 struct System {
   struct Node {
-    std::vector<SystemCommand> setup, run;
-    std::map<std::string, std::string> files;  // by absolute path
+    std::vector<SystemCommand> setup, run, init;
+    TextsByName files;  // by absolute path
     // By name, one for each subject. One without a path is a request.
     std::map<std::string, std::vector<SystemCommand>, std::less<>> actions;
     std::string resp_host;  // where resp:// clients reach it ...
@@ -29,8 +26,7 @@ struct System {
   };
 
   std::vector<Node> nodes;
-  SystemCommand client;  // without words: resp://
-  std::vector<std::string> environment;
+  SystemCommand client;              // without words: resp://
   std::vector<std::string> folders;  // real ones that its programs are in
   bool shares_localhost = false;     // it names no node's address
   std::string leader;                // a POSIX extended regular expression
@@ -46,6 +42,10 @@ struct System {
   bool survives_minority = false;
   bool serves_without_minority = false;
   std::int64_t answers_within_ms = 0;  // 0: no promise
+
+  bool starts_early = false;       // before time 0: it has a warm-up, or commands in `init`
+  std::set<std::string> warnings;  // for its author, a sentence each
+  std::set<std::string> hints;     // likewise, but only if the system does not work
 
   // `by_default`: what the scenario asks for.
   bool has_strict_disk(bool by_default) const { return !fsync_keeps_name.value_or(!by_default); }

@@ -20,13 +20,16 @@ namespace quorate::sim::program {
 namespace {
 
 constexpr Duration kLongestSetup = milliseconds(600'000);  // of one command
+constexpr Duration kLeastForInit = milliseconds(60'000);   // likewise
 // As sanitizers and Go begin them.
 constexpr std::array kCauses{"SUMMARY: ", "panic: ", "fatal error: "};
 constexpr int kLongestDump = 2000;  // lines
 
 struct SetupListener : Listener {
   using Listener::Listener;
-  void exited(Party machine, const Exit& exit) override { ended.emplace(machine, exit); }
+  void exited(Party machine, const Exit& exit) override {
+    if (!ended || ended->second.command == Exit::kAction) ended.emplace(machine, exit);
+  }
   void printed(Party machine, int command, std::string_view process,
                std::string_view line) override {
     constexpr std::size_t kLines = 12;
@@ -57,6 +60,30 @@ void run_until(Kernel& kernel, const SetupListener& listener, Time end) {
     step(kernel);
     call_site->at_us = kernel.now().us();
   }
+}
+
+// Tries it again and again, with growing pauses, until it succeeds.
+void run_init(Testbed& bed, Kernel& kernel, SetupListener& listener, Party node,
+              const SystemCommand& command) {
+  const Time limit =
+      kernel.now() + std::max(kLeastForInit, milliseconds(40 * bed.system.failover_ms));
+  for (Duration pause = milliseconds(10);; pause = std::min(pause + pause, milliseconds(2000))) {
+    bed.start_action(kernel, node, command);
+    run_until(kernel, listener, limit);
+    if (!listener.ended)
+      throw listener.complaint(node, "in `init`, " + command.path + " does not end");
+    if (listener.ended->second.command != Exit::kAction) break;
+    const bool has_succeeded = listener.ended->second.status == 0;
+    const Time next = kernel.now() + pause;
+    if (!has_succeeded && next + pause > limit)
+      throw listener.complaint_of_exit("`init` fails again and again: ");
+    listener.ended.reset();
+    if (has_succeeded) return;
+    run_until(kernel, listener, next);
+    if (listener.ended) break;
+    kernel.agenda.now = next;
+  }
+  throw listener.complaint_of_exit("during `init`, ");
 }
 
 }  // namespace
@@ -154,7 +181,7 @@ void Testbed::set_up(Kernel& kernel, Hearsay& hearsay) {
     for (const auto& [path, text] : system.nodes[node - 1].files)
       put_file(machine.disk, path, text);
     for (const SystemCommand& command : system.nodes[node - 1].setup) {
-      launcher_.start(kernel, machine, {command.path, command.words, system.environment}, 0);
+      launcher_.start(kernel, machine, {command.path, command.words, command.environment}, 0);
       run_until(kernel, listener, kernel.now() + kLongestSetup);
       if (!listener.ended)
         throw listener.complaint(
@@ -164,9 +191,12 @@ void Testbed::set_up(Kernel& kernel, Hearsay& hearsay) {
       kernel.kill_all(machine);
     }
   }
-  if (system.warm_up_ms > 0) {
-    const Time end = kernel.now() + milliseconds(system.warm_up_ms);
+  if (system.starts_early) {
     for (Party node = 1; node <= count; ++node) start_node(kernel, node);
+    for (Party node = 1; node <= count; ++node)
+      for (const SystemCommand& command : system.nodes[node - 1].init)
+        run_init(*this, kernel, listener, node, command);
+    const Time end = kernel.now() + milliseconds(system.warm_up_ms);
     run_until(kernel, listener, end);
     if (listener.ended) throw listener.complaint_of_exit("in the warm-up, ");
     kernel.agenda.now = end;
@@ -183,7 +213,7 @@ void Testbed::start_node(Kernel& kernel, Party node) {
   machine.last_pid = Kernel::kFirstPid - 1 + machine.starts++ % 2 * kPidsApart;
   int number = 0;
   for (const SystemCommand& command : system.nodes[node - 1].run)
-    launcher_.start(kernel, machine, {command.path, command.words, system.environment}, number++);
+    launcher_.start(kernel, machine, {command.path, command.words, command.environment}, number++);
 }
 
 Started Testbed::start_client(Kernel& kernel, Party client) {
@@ -192,12 +222,12 @@ Started Testbed::start_client(Kernel& kernel, Party client) {
   machine.disk = client_disk_;
   machine.pipes.clear();
   return launcher_.start(kernel, machine,
-                         {system.client.path, system.client.words, system.environment}, 0);
+                         {system.client.path, system.client.words, system.client.environment}, 0);
 }
 
 void Testbed::start_action(Kernel& kernel, Party node, const SystemCommand& command) {
   launcher_.start(kernel, kernel.machines.at(node),
-                  {command.path, command.words, system.environment}, Exit::kAction);
+                  {command.path, command.words, command.environment}, Exit::kAction);
 }
 
 std::vector<std::string> Testbed::build_ids(const Kernel& kernel) const {

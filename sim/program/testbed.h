@@ -61,7 +61,7 @@ class Testbed {
   // The system must outlive it.
   Testbed(const System& of, Mechanics mechanics);
 
-  // The kernel at time 0, which needs Kernel::attach(). Its nodes run if the system has a warm-up.
+  // The kernel at time 0, which needs Kernel::attach(). Its nodes run if the system starts early.
   // Requires that the kernel of the run before is gone.
   Kernel begin_run(Hearsay& hearsay);
   void start_node(Kernel& kernel, Party node);

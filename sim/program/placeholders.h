@@ -1,0 +1,35 @@
+// Fills in the placeholders of a system file, such as {id} and {addresses}.
+//
+// Other braces stay as they are, and so does a shell's ${id}. {\id} gives {id}.
+#pragma once
+
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "sim/json/place.h"
+
+namespace quorate::sim::program {
+
+class Placeholders {
+ public:
+  Placeholders(int nodes, std::string folder) : nodes_(nodes), folder_(std::move(folder)) {}
+
+  // For that node. Throws ScenarioError. The result needs with_folder(), which is a step of its own
+  // because the folder's name may have blanks and quotes that a command must not be split at.
+  std::string filled(std::string_view text, int id, const reading::Place& at);
+  std::string with_folder(std::string text) const;
+
+  int subject = 0;                    // of the action that is being read; 0: none is
+  std::set<std::string> near_misses;  // a sentence each
+
+ private:
+  std::optional<std::string> value_of(std::string_view name, int id, const reading::Place& at);
+
+  int nodes_;
+  std::string folder_;
+};
+
+}  // namespace quorate::sim::program

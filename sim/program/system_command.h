@@ -1,0 +1,36 @@
+// A command of a system: how its line is split into words, and which program it starts.
+//
+// No shell is involved. Each function throws ScenarioError for a command that would need one.
+#pragma once
+
+#include <filesystem>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "sim/json/place.h"
+
+namespace quorate::sim::program {
+
+struct SystemCommand {
+  std::string path;
+  std::vector<std::string> words;
+  std::vector<std::string> environment = {};  // NAME=VALUE
+};
+
+using TextsByName = std::map<std::string, std::string>;
+
+// Splits at blanks; quotes of either kind keep a word together. A request may have words like `>`.
+std::vector<std::string> split_command(const std::string& line, const reading::Place& at,
+                                       bool is_request = false);
+
+// The words may begin with NAME=VALUE, which adds to `variables` and to the usual ones. A relative
+// path is one of the node's `files` (by absolute path), or else is looked for in `folder`.
+SystemCommand find_command(std::vector<std::string> words, TextsByName variables,
+                           const TextsByName& files, const std::filesystem::path& folder,
+                           const reading::Place& at);
+
+// Adds the real folders that a node must see in order to use that file.
+void add_folders_of(const std::filesystem::path& file, std::vector<std::string>& to);
+
+}  // namespace quorate::sim::program
