@@ -18,6 +18,7 @@ constexpr std::array<std::string_view, 9> kCommandsForPrograms{
 
 struct SystemArguments {
   std::string file, client, run, files;
+  std::vector<std::string> without;
   std::int64_t nodes = 0;
   bool calls = false, no_patch = false, isolate = false;
 };
@@ -64,18 +65,23 @@ sim::program::System read_system_file(const std::string& file) {
   std::error_code none;
   if (std::filesystem::exists(given.files, none) && !std::filesystem::is_empty(given.files, none))
     throw BadInput("--files: " + given.files + " is there already, and is not empty");
+  sim::program::System system;
   if (!given.file.empty()) {
     repeat("--system", given.file);
-    return kind.load(read_system_file(given.file), options);
+    system = read_system_file(given.file);
+  } else {
+    if (given.client.empty() || given.run.empty())
+      throw BadInput("programs need --system FILE, or both --client and a command after --");
+    JsonObject keys{{"client", given.client}, {"run", given.run}};
+    repeat("--client", given.client);
+    repeat("--run", given.run);
+    if (given.nodes != 0) keys.push_back({"nodes", given.nodes});
+    if (given.nodes != 0) repeat("--nodes", std::to_string(given.nodes));
+    system = sim::program::read_system(keys, "the command line", ".");
   }
-  if (given.client.empty() || given.run.empty())
-    throw BadInput("programs need --system FILE, or both --client and a command after --");
-  JsonObject keys{{"client", given.client}, {"run", given.run}};
-  repeat("--client", given.client);
-  repeat("--run", given.run);
-  if (given.nodes != 0) keys.push_back({"nodes", given.nodes});
-  if (given.nodes != 0) repeat("--nodes", std::to_string(given.nodes));
-  kind.load(sim::program::read_system(keys, "the command line", "."), options);
+  leave_out(given.without, Place("the command line").key("without"), system);
+  for (const std::string& fault : given.without) repeat("--without", fault);
+  kind.load(std::move(system), options);
 }
 
 }  // namespace
@@ -94,7 +100,10 @@ bool take_programs(Program& program, std::vector<std::string>& words) {
     words.insert(word, "--system");
     return true;
   }
-  if (!names_programs || rest == words.end()) return names_programs;
+  // Without programs that option must be refused, rather than ignored.
+  const auto is_without = [](const std::string& word) { return word.starts_with("--without"); };
+  if (!names_programs) return std::any_of(words.begin(), rest, is_without);
+  if (rest == words.end()) return true;
   std::string command;
   for (auto word = rest + 1; word != words.end(); ++word)
     command += (command.empty() ? "" : " ") +
@@ -120,6 +129,8 @@ void add_system_options(Program& program) {
     command.add("--nodes", &to.nodes, "the number of nodes (default: 3)")
         .within(1, 7)
         .needs("--client");
+    command.add("--without", &to.without, "programs: leave out these faults, such as crash,pause")
+        .comma_separated();
     if (command.name != "replay" && command.name != "sweep") continue;
     command.add("--no-patch", &to.no_patch, "programs: change none of their code; slower");
     command.add("--isolate", &to.isolate, "programs: a real process for each; slower");

@@ -249,6 +249,11 @@ class Drawer {
   // its first moments, and the old one is back before it: what only those two hold is decided then.
   void next_leader(const PlannedFault& silent, std::uint64_t nth,
                    std::vector<PlannedFault>& to) const {
+    const bool names_crashes = std::ranges::any_of(all_.faults, [](const RandomFault& one) {
+      return one.fault == FaultKind::crash && one.chance_percent > 0;
+    });
+    if (!offers_.has_fault(FaultKind::crash) || !(names_crashes || offers_.has_unnamed_crashes))
+      return;
     if (silent.node != kWhoLeads || silent.after || below(2, Purpose::fault_next_leader, nth) == 0)
       return;
     PlannedFault down;

@@ -7,6 +7,7 @@
 
 #include "reports/result.h"
 #include "sim/check/always_alive.h"
+#include "sim/json/wording.h"
 #include "sim/program/breakpoints.h"
 #include "sim/program/cpu/processor.h"
 #include "sim/program/kernel/fresh_disk.h"
@@ -249,6 +250,10 @@ void ProgramCluster::add_coverage(Coverage& to) const {
   if (!system.has_strict_disk(run().scenario->disk.is_strict))
     to.not_looked_at.emplace_back(
         R"(a disk that is stricter than ext4: "fsync_keeps_name": false)");
+  reading::Words without;
+  for (const FaultKind kind : system.without) without.push_back(row_of(kind).word);
+  if (!without.empty())
+    to.not_looked_at.push_back("the faults that `without` leaves out: " + reading::joined(without));
   for (const std::string& call : around_->hearsay.missing)
     to.reached[std::string(reports::kMissingCall) + call] = 1;
   for (const std::string& limit : around_->hearsay.limits())

@@ -8,7 +8,6 @@
 #include "reports/words.h"
 #include "sim/program/cpu/processor.h"
 #include "sim/program/program_cluster.h"
-#include "sim/program/swarms.h"
 #include "sim/run/cannot_run.h"
 #include "sim/run/runs.h"
 #include "sim/run/supervisor.h"
@@ -26,6 +25,8 @@ class ProgramFormat final : public ScenarioFormat {
   explicit ProgramFormat(const System& system)
       : ScenarioFormat(kNamedFiles | kWallClock | kActions | kWatchedDisks, true, {}),
         nodes_(std::ssize(system.nodes)) {
+    offers_.without = system.without;
+    offers_.has_unnamed_crashes = false;
     if (system.nodes.empty()) return;
     for (const auto& [name, commands] : system.nodes.front().actions)
       offers_.actions.push_back(name);
@@ -68,8 +69,7 @@ void ProgramKind::load(System system, ProgramOptions options) {
 
 void ProgramKind::try_out() const {
   constexpr std::size_t kLines = 16;
-  const Scenario calm =
-      read_scenario(format(), scenarios_.front().second, scenarios_.front().first);
+  const Scenario calm = read_scenario(format(), scenarios_.front().text, scenarios_.front().name);
   std::deque<std::string> last;
   bool is_confirmed = false;
   const auto keep = [&](const RunEvent& event) {
@@ -124,7 +124,8 @@ std::string ProgramKind::remark_on(const Scenario& scenario, std::uint64_t seed)
 
 std::vector<NamedScenario> ProgramKind::scenarios() const {
   std::vector<NamedScenario> all;
-  for (const auto& [name, text] : scenarios_) all.push_back({name, text});
+  for (const Swarm& swarm : scenarios_)
+    all.push_back({swarm.name, swarm.text, {}, swarm.is_default});
   return all;
 }
 

@@ -5,7 +5,7 @@
 #include <memory>
 #include <string>
 
-#include "sim/program/system.h"
+#include "sim/program/swarms.h"
 #include "sim/run/node_kind.h"
 
 namespace quorate::sim::program {
@@ -56,8 +56,8 @@ class ProgramKind final : public NodeKind {
   System system_;
   ProgramOptions options_;
   std::unique_ptr<ScenarioFormat> format_;
-  std::vector<std::pair<std::string, std::string>> scenarios_;  // names and texts
-  mutable std::unique_ptr<Testbed> testbed_;                    // only in a worker
+  std::vector<Swarm> scenarios_;
+  mutable std::unique_ptr<Testbed> testbed_;  // only in a worker
 };
 
 }  // namespace quorate::sim::program

@@ -13,6 +13,38 @@ class Programs : public Shell {
   static constexpr const char* kAlone =
       "$Q replay calm --nodes 1 --client resp://{address}:1 --trace ";
 
+  // The beginning of a C file. Its serve() answers SET and GET from memory, on port 6379.
+  static constexpr const char* kStore = R"(
+    #include <arpa/inet.h>
+    #include <fcntl.h>
+    #include <pthread.h>
+    #include <signal.h>
+    #include <stdio.h>
+    #include <stdlib.h>
+    #include <string.h>
+    #include <unistd.h>
+    char values[1000][99];
+    void* talk(void* client) {
+      FILE* const in = fdopen((long)client, "r");
+      char words[3][99];
+      for (int count, got; fscanf(in, " *%d", &count) == 1;) {
+        for (got = 0; got < count && fscanf(in, " $%*d %98s", words[got]) == 1;) ++got;
+        if (got < count) break;
+        char* const value = values[*words[1] == 'k' ? atoi(words[1] + 1) + 1 : 0];
+        if (count == 3) strcpy(value, words[2]);
+        dprintf((long)client, count == 3 ? "+OK\r\n" : *value ? "$%zu\r\n%s\r\n" : "$-1\r\n",
+                strlen(value), value);
+      }
+      return fclose(in), NULL;
+    }
+    void serve(void) {
+      const int listener = socket(AF_INET, SOCK_STREAM, 0);
+      bind(listener, (void*)&(struct sockaddr_in){AF_INET, htons(6379)}, 16);
+      signal(SIGPIPE, SIG_IGN), listen(listener, 99);
+      for (pthread_t one;; pthread_detach(one))
+        pthread_create(&one, 0, talk, (void*)(long)accept(listener, 0, 0));
+    })";
+
   // `source` is below sim/program, or else in this folder.
   void compile(const std::string& name, const std::string& source, const std::string& flags = "") {
     const bool is_ours = source.find('/') != std::string::npos;

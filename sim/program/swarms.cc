@@ -15,10 +15,10 @@ class Swarms {
  public:
   explicit Swarms(const System& system) : system_(system) {}
 
-  std::vector<std::pair<std::string, std::string>> all() {
+  std::vector<Swarm> all() {
     JsonObject calm = scenario("A few requests, and no faults.");
     calm.push_back({"workload", JsonObject{{"writes", 3}, {"value_bytes", 1}}});
-    swarms_.emplace_back("calm", reading::json_text(calm));
+    swarms_.push_back({"calm", reading::json_text(calm)});
     if (system_.nodes.size() > 1)
       add("partitions",
           "Partitions that last from a quarter of a failover to three, and slow links.",
@@ -124,9 +124,24 @@ class Swarms {
         {"recover_within_ms", std::clamp<std::int64_t>(40 * system_.failover_ms, 30'000, 600'000)}};
   }
 
+  // Some of its faults are left, and if each of its seeds is to have a crash, so is that.
+  bool has_a_point(const JsonObject& faults) const {
+    bool has_any = false;
+    for (const auto& [word, drawn] : faults) {
+      const auto row = std::ranges::find(kFaultRows, word, &FaultRow::word);
+      if (row == kFaultRows.end()) continue;
+      const bool is_left = std::ranges::count(system_.without, row->kind) == 0;
+      const bool is_certain = reading::json_line(*find(*drawn.object(), "chance_percent")) == "100";
+      if (!is_left && is_certain && row->kind == FaultKind::crash) return false;
+      has_any = has_any || is_left;
+    }
+    return has_any;
+  }
+
   void add(const char* name, const char* about, JsonObject faults, int aimed_percent = 0,
            int window_percent = 600, JsonList variations = {}) {
     variations.emplace_back(variation("pages_in_any_order", 25, "disk", {{"page_sectors", 8}}));
+    const bool is_default = has_a_point(faults);
     JsonObject aimed;
     for (const auto& [kind, drawn] : faults)
       if (kind == "crash" || kind == "power_cut")
@@ -148,17 +163,15 @@ class Swarms {
     swarm.push_back({"disk", JsonObject{{"sync", JsonObject{{"min", 100}, {"max", 3000}}}}});
     swarm.push_back({"clock", JsonObject{{"drift_ppm", JsonObject{{"min", -500}, {"max", 500}}}}});
     swarm.push_back({"variations", std::move(variations)});
-    swarms_.emplace_back(name, reading::json_text(swarm));
+    swarms_.push_back({name, reading::json_text(swarm), is_default});
   }
 
   const System& system_;
-  std::vector<std::pair<std::string, std::string>> swarms_;
+  std::vector<Swarm> swarms_;
 };
 
 }  // namespace
 
-std::vector<std::pair<std::string, std::string>> swarms_for(const System& system) {
-  return Swarms(system).all();
-}
+std::vector<Swarm> swarms_for(const System& system) { return Swarms(system).all(); }
 
 }  // namespace quorate::sim::program

@@ -3,14 +3,18 @@
 #pragma once
 
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "sim/program/system.h"
 
 namespace quorate::sim::program {
 
-// Names and texts. The first has no faults.
-std::vector<std::pair<std::string, std::string>> swarms_for(const System& system);
+struct Swarm {
+  std::string name, text;
+  bool is_default = true;  // false: it is about faults that the system is tested without
+};
+
+// The first has no faults.
+std::vector<Swarm> swarms_for(const System& system);
 
 }  // namespace quorate::sim::program

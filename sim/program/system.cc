@@ -47,11 +47,26 @@ class SystemReader {
         placeholders_(count_nodes(), folder_) {}
 
   System read() {
-    Words known{
-        "about",       "run",    "setup",       "init",       "files",    "client",
-        "nodes",       "env",    "restarts",    "cas",        "corrupts", "fsync_keeps_name",
-        "max_clients", "leader", "failover_ms", "warm_up_ms", "promises", "answers_within_ms",
-        "actions"};
+    Words known{"about",
+                "run",
+                "setup",
+                "init",
+                "files",
+                "client",
+                "nodes",
+                "env",
+                "restarts",
+                "cas",
+                "corrupts",
+                "fsync_keeps_name",
+                "max_clients",
+                "leader",
+                "failover_ms",
+                "warm_up_ms",
+                "promises",
+                "without",
+                "answers_within_ms",
+                "actions"};
     const int count = count_nodes();
     const Words nodes{"node-1", "node-2", "node-3", "node-4", "node-5", "node-6", "node-7"};
     known.insert(known.end(), nodes.begin(), nodes.begin() + count);
@@ -62,6 +77,8 @@ class SystemReader {
     read_client();
     read_actions();
     read_promises();
+    if (given("without") != nullptr)
+      leave_out(texts_of(*given("without"), at_.key("without")), at_.key("without"), system_);
     flag("restarts", system_.restarts);
     flag("cas", system_.has_cas);
     flag("corrupts", system_.corrupts);
@@ -287,6 +304,24 @@ class SystemReader {
 };
 
 }  // namespace
+
+void leave_out(const std::vector<std::string>& names, const Place& at, System& system) {
+  using enum FaultKind;
+  Words known;
+  for (const FaultRow& row : kFaultRows) known.push_back(row.word);
+  std::set<FaultKind> all(system.without.begin(), system.without.end());
+  for (const std::string& name : names) {
+    const auto row = std::ranges::find(kFaultRows, name, &FaultRow::word);
+    if (row == kFaultRows.end())
+      at.complain("there is no fault " + in_quotes(name) + did_you_mean(name, known) +
+                  " (faults: " + joined(known) + ")");
+    all.insert(row->kind);
+  }
+  // After an error of its disk a node may exit, or be restarted by an operator.
+  if (all.contains(crash)) all.insert({power_cut, strand, seesaw, disk_full, fail_sync});
+  if (all.contains(partition)) all.insert({black_hole, churn, strand, seesaw});
+  system.without.assign(all.begin(), all.end());
+}
 
 System read_system(const JsonValue& whole, const std::string& name, const std::string& folder) {
   return SystemReader(whole, name, folder).read();

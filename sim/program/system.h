@@ -12,6 +12,7 @@
 
 #include "sim/json/json_value.h"
 #include "sim/program/system_command.h"
+#include "sim/spec/fault_kinds.h"
 
 namespace quorate::sim::program {
 
@@ -42,6 +43,7 @@ struct System {
   bool survives_minority = false;
   bool serves_without_minority = false;
   std::int64_t answers_within_ms = 0;  // 0: no promise
+  std::vector<FaultKind> without;      // faults that it does not claim to survive, in their order
 
   bool starts_early = false;       // before time 0: it has a warm-up, or commands in `init`
   std::set<std::string> warnings;  // for its author, a sentence each
@@ -54,5 +56,9 @@ struct System {
 // `name` begins each message, and "./x" is looked for in `folder`. Throws ScenarioError.
 System read_system(const reading::JsonValue& whole, const std::string& name,
                    const std::string& folder);
+
+// Adds the faults of those names to System::without, and all that can lead to one of them. Throws
+// ScenarioError.
+void leave_out(const std::vector<std::string>& names, const reading::Place& at, System& system);
 
 }  // namespace quorate::sim::program

@@ -88,4 +88,38 @@ TEST_CASE("system file: init is tried until it succeeds, once and with the serve
   CHECK(programs.says("never: No such file"));
 }
 
+TEST_CASE("system file: without crashes no swarm starts a node twice, and the sweep says so") {
+  Programs programs;
+  // Node 1 serves from memory. The nodes claim to lead in turn, and none survives a restart.
+  programs.write("node.c", std::string(Programs::kStore) + R"(
+    int file;
+    void* claim(void* id) {
+      for (usleep(*(char*)id % 4 * 30000);; usleep(90000))
+        if (puts("leads") < 0 || write(file, "x", 1) < 0 || fsync(file) < 0) exit(1);
+    }
+    int main(int argc, char** argv) {
+      if ((file = open("began", O_WRONLY | O_CREAT | O_EXCL, 0644)) < 0) abort();
+      sync(), pthread_create(&(pthread_t){0}, 0, claim, argv[1]), serve();
+    })");
+  programs.compile("node", "node.c");
+  const std::string keys =
+      R"({"run": "./node {id}", "client": "resp://{address:1}:6379", "leader": "leads")";
+  programs.write("all.json", keys + '}');
+  programs.write("system.json", keys + R"(, "without": "crash"})");
+  CHECK(programs.run("$Q sweep system.json --seeds 12 --without clock_step") == 0);
+  CHECK(programs.says("`without` leaves out: crash, disk_full, fail_sync,"));
+  CHECK(programs.says("clock_step"));
+  CHECK(programs.out.find("power_cuts") == std::string::npos);
+  CHECK(programs.run("$Q sweep partitions all.json --seeds 40") == 0);
+  CHECK(programs.run("$Q sweep mixed all.json --seeds 12 --without pause") == 1);
+  CHECK(programs.says("--without pause"));
+
+  programs.write_scenario(R"({"at_ms": 5, "fault": "crash", "node": "node-1"})");
+  CHECK(programs.run("$Q replay s.json system.json") == 2);
+  CHECK(programs.says("the system is tested without this fault"));
+  CHECK(programs.run("$Q sweep all.json --without crashes") == 2);
+  CHECK(programs.says("there is no fault \"crashes\""));
+  CHECK(programs.run("$Q sweep general_swarm --without crash") == 2);
+}
+
 }  // namespace quorate::sim::program::system_file_test

@@ -114,6 +114,8 @@ void check_fault(const FaultEntry& fault, const Place& at, const NodeNames& node
 }
 
 void check_offered(const FaultEntry& fault, const Place& at, const Offers& offers) {
+  if (std::ranges::count(offers.without, fault.fault) > 0)
+    at.key("fault").complain("the system is tested without this fault");
   if (fault.fault == FaultKind::damage_disk && !offers.survives_damage)
     at.key("fault").complain("this needs a Replica, and Testing::survives_damage");
   if (has_all(row_of(fault.fault).features, kLooseMessages) && !offers.has_messages)

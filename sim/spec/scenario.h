@@ -238,9 +238,13 @@ struct Offers {
   std::vector<std::string> actions = {};
   bool survives_damage = true;
   bool has_messages = true;  // they are given single messages, not the bytes of a socket
+  std::vector<FaultKind> without = {};
+  // A partition or a pause may also crash the next leader, in a scenario that draws no crashes.
+  bool has_unnamed_crashes = true;
 
   bool has_action(std::string_view name) const { return std::ranges::count(actions, name) > 0; }
   bool has_fault(FaultKind kind) const {
+    if (std::ranges::count(without, kind) > 0) return false;
     if (kind == FaultKind::action) return !actions.empty();
     if (has_all(row_of(kind).features, kLooseMessages)) return has_messages;
     return kind != FaultKind::damage_disk || survives_damage;
