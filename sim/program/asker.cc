@@ -120,7 +120,7 @@ class ProgramAsker final : public Asker {
     if (word == "no" && op_ == OperationKind::cas) return Reply{Reply::Kind::no};
     if (word == "fail") return Reply{Reply::Kind::fail, rest};
     if (word == "unknown") return Reply{Reply::Kind::unknown, rest};
-    throw CannotRun("the client has written " + reading::in_quotes(line) +
+    throw CannotRun(std::string(kFaultyClient) + "it has written " + reading::in_quotes(line) +
                     ", but an answer begins with ok, fail or unknown; other output belongs on its "
                     "standard error");
   }

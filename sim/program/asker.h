@@ -10,6 +10,9 @@
 
 namespace quorate::sim::program {
 
+// Begins what a CannotRun says if the user's client does not keep to its protocol.
+inline constexpr std::string_view kFaultyClient = "the client is faulty: ";
+
 struct Reply {
   enum class Kind : std::uint8_t {
     ok,

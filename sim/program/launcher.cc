@@ -186,6 +186,7 @@ Launcher::Prepared Launcher::prepare(const Kernel& kernel, const Machine& machin
   Kernel scratch;
   scratch.attach(calm);
   scratch.mechanics = kernel.mechanics;
+  scratch.settings = kernel.settings;
   scratch.choice = Choice(dice);
   Machine& copy = scratch.add_machine(std::min(machine.party, kFirstClient), machine.disk);
   copy.first_window = window.number;

@@ -19,6 +19,7 @@ program_sources = files(
   'system.cc',
   'system_command.cc',
   'testbed.cc',
+  'trial_run.cc',
 )
 
 # The interface of system calls mixes signed and unsigned numbers throughout.
@@ -34,6 +35,7 @@ program_dep = declare_dependency(dependencies: harness_dep, link_with: [
 tests += {'sim/program': ['program', [
   'bench',
   'calls',
+  'clients',
   'conformance',
   'disks',
   'examples',

@@ -5,6 +5,8 @@
 #include "reports/words.h"
 #include "sim/check/eventually_serves.h"
 #include "sim/json/wording.h"
+#include "sim/program/swarms.h"
+#include "sim/run/cannot_run.h"
 
 namespace quorate::sim::program {
 
@@ -12,6 +14,8 @@ namespace {
 
 // A deposed leader may go on serving for several failovers, and still have what the others lost.
 constexpr std::int64_t kFailoversBeforeAudit = 6;
+constexpr std::int64_t kCalmFailovers = 3;  // before the reads that end a calm run
+constexpr const char* kMissingKey = "missing";
 
 Duration times(Duration duration, std::int64_t numerator, std::int64_t denominator = 1) {
   return microseconds(duration.us() * numerator / denominator);
@@ -34,6 +38,7 @@ void ProgramClients::join(RunSurroundings& around, Checker& checker, const Scena
   around_ = &around;
   around.is_timed = [this] { return is_timed(); };
   checker_ = &checker;
+  is_calm_ = scenario.file == kCalm;
   recover_within_ = milliseconds(scenario.recover_within_ms);
 }
 
@@ -104,6 +109,18 @@ void ProgramClients::look(Party machine) {
   if (const std::optional<Reply> reply = client.asker->reply()) hear(client, *reply);
 }
 
+// A program that has made no socket yet does not depend on the nodes, so it would end again.
+void ProgramClients::has_ended(Party machine, const Exit& exit) {
+  std::string& words = clients_[machine - kFirstClient].last_exit;
+  words = around_->hearsay.words_of(machine, exit);
+  around_->hearsay.last_lines.erase({machine, exit.command});
+  around_->tell(machine, words);
+  if (is_calm_ && !is_ready_ && exit.status != 0 &&
+      !around_->kernel().machines.at(machine).has_used_network)
+    throw CannotRun(std::string(kFaultyClient) + "before it has tried to reach a node, " + words +
+                    around_->hearsay.caveat());
+}
+
 // ---- asking
 
 void ProgramClients::take_next(Client& client) {
@@ -137,6 +154,7 @@ void ProgramClients::try_once(Client& client) {
   ++client.request.tries;
   client.request.nth = 1;
   client.tried_at = world_->now();
+  client.last_exit.clear();
   for (ClientListener* listener : listeners_) listener->sent(client.request);
   client.asker->ask(client.request);
   wake(client, Phase::asking, client.patience);
@@ -152,6 +170,7 @@ void ProgramClients::move_on(Client& client) {
 }
 
 void ProgramClients::hear(Client& client, const Reply& reply) {
+  if (is_calm_ && !system().client.words.empty()) check_value(client.request, reply);
   const bool is_answered = reply.kind <= Reply::Kind::no;
   if (!is_answered)
     failing_since_ = std::min(failing_since_, client.tried_at);
@@ -185,6 +204,7 @@ void ProgramClients::end(Client& client, const Reply& reply) {
       client.script.add_write();
   } else if (!system().keeps_writes) {
     client.script.learn(request, answer);
+    if (is_calm_ && !is_ready_) unread_.push_back({request.key});
   } else if (request.is_write()) {
     unread_.push_back({request.key, request.value, world_->now(), client.request_number});
   }
@@ -243,20 +263,56 @@ void ProgramClients::check_answer_time(const Client& client) {
           {client.request_number});
 }
 
+// Only the checker can tell whether a value is stale. One that nobody wrote is a slip of the
+// client.
+void ProgramClients::check_value(const Request& request, const Reply& reply) {
+  if (request.is_write()) written_.emplace(request.key, request.value);
+  if (request.is_write() || reply.kind != Reply::Kind::ok || !reply.text ||
+      written_.contains({request.key, *reply.text}))
+    return;
+  const auto write = written_.lower_bound({request.key, ""});
+  throw CannotRun(std::string(kFaultyClient) + "even without faults it reads " +
+                  reading::in_quotes(*reply.text) +
+                  (write != written_.end() && write->first == request.key
+                       ? " for a value like " + reading::in_quotes(write->second)
+                       : " for a key that has no value; the answer to that is a bare `ok`"));
+}
+
 bool ProgramClients::ask_at_end() {
   if (audit_ || unread_.empty()) return false;
+  if (is_calm_) unread_.push_back({kMissingKey});
   audit_ = Audit{world_->now()};
   for (Client& client : clients_) client.asker->hang_up();
   around_->arm();
   clients_.front().patience = std::max(clients_.front().patience, settings_.write_timeout);
-  wake(clients_.front(), Phase::resting, times(failover(), kFailoversBeforeAudit));
+  wake(clients_.front(), Phase::resting,
+       times(failover(), system().keeps_writes ? kFailoversBeforeAudit : kCalmFailovers));
   return true;
+}
+
+// Returns whether to ask again. A client that says `fail` to every read may just not have any.
+bool ProgramClients::audit_any(const Client& client, const Reply& reply) {
+  constexpr std::uint32_t kTriesPerNode = 8;
+  if (reply.kind == Reply::Kind::ok) {
+    unread_.pop_front();
+    return false;
+  }
+  if (client.request.tries < kTriesPerNode * world_->node_count()) return true;
+  if (is_calm_ && !system().client.words.empty() &&
+      (reply.kind != Reply::Kind::fail || client.request.key == kMissingKey))
+    throw CannotRun(std::string(kFaultyClient) + "even without faults it can't read a key that " +
+                    (client.request.key == kMissingKey ? "has no value: " : "was written: ") +
+                    (client.last_exit.empty() ? reading::shown(reply.text.value_or(""), 200)
+                                              : client.last_exit));
+  unread_.clear();
+  return false;
 }
 
 // Returns whether to ask again. One node may lag, so the write is lost only if several tries miss
 // it: a resp:// client asks each node three times, and the user's own is started anew for each.
 bool ProgramClients::audit(Client& client, const Reply& reply) {
-  const Confirmed& write = unread_.front();
+  const FinalRead& write = unread_.front();
+  if (write.value.empty()) return audit_any(client, reply);
   const bool is_answered = reply.kind == Reply::Kind::ok;
   if (is_answered && reply.text == write.value) {
     unread_.pop_front();

@@ -7,6 +7,7 @@
 
 #include <deque>
 #include <memory>
+#include <set>
 #include <vector>
 
 #include "sim/check/checker.h"
@@ -29,6 +30,8 @@ class ProgramClients final : public ClientGroup {
   void happened(const Happening& event) override;
   // That client's machine has had a turn.
   void look(Party machine);
+  // Its program has ended by itself. Before look(). Throws CannotRun if it will never work.
+  void has_ended(Party machine, const Exit& exit);
   // Whether the nodes are working against a limit of time, so that none must be skipped.
   bool is_timed() const;
   bool has_confirmed_write() const { return is_ready_; }
@@ -55,14 +58,17 @@ class ProgramClients final : public ClientGroup {
     Time tried_at;
     Duration patience;  // with one try
     bool idles = false;
+    std::string last_exit;  // in words, if its program has ended during this try
     std::uint64_t draws = 0;
   };
-  struct Confirmed {
-    std::string key, value;
-    Time at;
+  // A key to be read at the end.
+  struct FinalRead {
+    std::string key;
+    std::string value = {};  // of its one confirmed write; empty: any answer will do here
+    Time at = {};
     std::uint32_t request_number = 0;
   };
-  // The reading of the confirmed writes at the end, by the first client.
+  // The final reads, by the first client.
   struct Audit {
     Time overdue_at;
     bool is_denied = false;  // a node has answered without the write that it reads now
@@ -79,6 +85,8 @@ class ProgramClients final : public ClientGroup {
   void move_on(Client& client);
   void check_answer_time(const Client& client);
   bool audit(Client& client, const Reply& reply);
+  bool audit_any(const Client& client, const Reply& reply);
+  void check_value(const Request& request, const Reply& reply);
   // `requests`: their numbers, for the story.
   void violate(const About& check, std::string sentence, std::vector<std::uint32_t> requests);
 
@@ -89,12 +97,14 @@ class ProgramClients final : public ClientGroup {
   ClientsSettings settings_;
   std::vector<ClientListener*> listeners_;
   std::vector<Client> clients_;
-  bool is_ready_ = false;       // a write has been confirmed
+  bool is_calm_ = false;
+  std::set<std::pair<std::string, std::string>> written_;  // in a calm run: keys and values
+  bool is_ready_ = false;                                  // a write has been confirmed
   bool has_abandoned_ = false;  // a request, since the last such write: a node may be busy with it
   Time failing_since_ = Time::never();
   std::uint32_t requests_begun_ = 0;
   std::uint64_t keys_written_ = 0;
-  std::deque<Confirmed> unread_;
+  std::deque<FinalRead> unread_;
   std::optional<Audit> audit_;
 };
 

@@ -188,11 +188,14 @@ void ProgramCluster::forked() {
 bool ProgramCluster::after_turn(Party machine) {
   World& world = *run().world;
   if (machine == Operator::kMachine) operator_.look(*around_);
+  const auto exits = std::exchange(around_->exits, {});
+  for (const auto& [where, exit] : exits)
+    if (is_client(where)) clients_.has_ended(where, exit);
   if (is_client(machine)) {
     clients_.look(machine);
     for (Party node = 1; node <= world.node_count(); ++node) restart_if_wedged(NodeId(node));
   }
-  for (const auto& [where, exit] : std::exchange(around_->exits, {}))
+  for (const auto& [where, exit] : exits)
     if (!is_client(where)) judge_exit(NodeId(where), exit);
   const Hearsay& hearsay = around_->hearsay;
   if (std::exchange(told_term_, hearsay.term) != hearsay.term && !hearsay.leader.is_none()) {

@@ -1,17 +1,10 @@
 #include "sim/program/program_kind.h"
 
-#include <algorithm>
-#include <deque>
-
-#include "core/base/bad_input.h"
-#include "reports/result.h"
-#include "reports/words.h"
 #include "sim/program/cpu/processor.h"
 #include "sim/program/program_cluster.h"
+#include "sim/program/trial_run.h"
 #include "sim/run/cannot_run.h"
 #include "sim/run/runs.h"
-#include "sim/run/supervisor.h"
-#include "sim/run/trace.h"
 #include "sim/run/wall_clock.h"
 #include "sim/scenario/scenario_format.h"
 #include "sim/scenario/scenario_json.h"
@@ -68,37 +61,7 @@ void ProgramKind::load(System system, ProgramOptions options) {
 }
 
 void ProgramKind::try_out() const {
-  constexpr std::size_t kLines = 16;
-  const Scenario calm = read_scenario(format(), scenarios_.front().text, scenarios_.front().name);
-  std::deque<std::string> last;
-  bool is_confirmed = false;
-  const auto keep = [&](const RunEvent& event) {
-    is_confirmed = is_confirmed || (event.type == RunEvent::Type::answer && event.is_write &&
-                                    event.outcome == Outcome::ok);
-    if (!event.text.empty()) last.push_back(trace_line(event, calm));
-    if (last.size() > kLines) last.pop_front();
-  };
-  const RunResult run = run_one(*this, calm, calm.seed, {.records_events = true, .on_event = keep});
-  if (is_confirmed || Supervisor::calls_off()) return;
-  if (!run.cannot_run.empty())
-    throw CannotRun(run.cannot_run + " (" + calm.file + ", seed " + std::to_string(calm.seed) +
-                    ')');
-  std::string message = "even without faults no write is confirmed" +
-                        (run.violated ? ": " + run.violated->sentence : "") + '\n';
-  for (const std::string& line : last) message += '\n' + line;
-  if (!system_.client.words.empty())
-    message += "\n\nA client must flush its standard output after each answer.";
-  for (const std::string& hint : system_.hints) message += "\n\n" + hint;
-  message +=
-      "\n\nThe whole run:\n  " + command_for(*this, "replay", calm.file, calm.seed) + " --trace";
-  std::vector<std::string> missing;
-  for (const auto& [probe, count] : run.coverage.reached)
-    if (probe.starts_with(reports::kMissingCall))
-      missing.push_back(probe.substr(reports::kMissingCall.size()));
-  if (!missing.empty())
-    throw CannotRun(message + '\n' +
-                    reports::listed("The simulator lacks what the programs asked for", missing));
-  throw BadInput(message);
+  make_trial_run(*this, system_, read_scenario(format(), scenarios_.front().text, kCalm));
 }
 
 std::unique_ptr<Cluster> ProgramKind::make_cluster() const {

@@ -31,7 +31,7 @@ class ProgramKind final : public NodeKind {
 
   // Required before any run. Throws CannotRun if this machine can't run programs.
   void load(System system, ProgramOptions options);
-  // Makes a run without faults. Throws BadInput or CannotRun unless a write is confirmed.
+  // See trial_run.h.
   void try_out() const override;
 
   std::optional<reports::SourceLine> source() const override {

@@ -9,12 +9,15 @@
 
 namespace quorate::sim::program {
 
+// The scenario without faults. Its clients end by reading a written and a missing key.
+inline constexpr const char* kCalm = "calm";
+
 struct Swarm {
   std::string name, text;
   bool is_default = true;  // false: it is about faults that the system is tested without
 };
 
-// The first has no faults.
+// The first is kCalm.
 std::vector<Swarm> swarms_for(const System& system);
 
 }  // namespace quorate::sim::program

@@ -1,7 +1,9 @@
 #include "sim/program/system.h"
 
 #include <algorithm>
+#include <array>
 #include <cstdlib>
+#include <ctime>
 #include <filesystem>
 #include <span>
 
@@ -47,25 +49,11 @@ class SystemReader {
         placeholders_(count_nodes(), folder_) {}
 
   System read() {
-    Words known{"about",
-                "run",
-                "setup",
-                "init",
-                "files",
-                "client",
-                "nodes",
-                "env",
-                "restarts",
-                "cas",
-                "corrupts",
-                "fsync_keeps_name",
-                "max_clients",
-                "leader",
-                "failover_ms",
-                "warm_up_ms",
-                "promises",
-                "without",
-                "answers_within_ms",
+    Words known{"about",       "run",      "setup",       "init",
+                "files",       "client",   "nodes",       "env",
+                "restarts",    "cas",      "corrupts",    "fsync_keeps_name",
+                "max_clients", "leader",   "failover_ms", "warm_up_ms",
+                "date",        "promises", "without",     "answers_within_ms",
                 "actions"};
     const int count = count_nodes();
     const Words nodes{"node-1", "node-2", "node-3", "node-4", "node-5", "node-6", "node-7"};
@@ -77,6 +65,7 @@ class SystemReader {
     read_client();
     read_actions();
     read_promises();
+    read_date();
     if (given("without") != nullptr)
       leave_out(texts_of(*given("without"), at_.key("without")), at_.key("without"), system_);
     flag("restarts", system_.restarts);
@@ -275,6 +264,18 @@ class SystemReader {
           system_.nodes[id - 1].actions[name].push_back(action_of(value, id, at));
     }
     placeholders_.subject = 0;
+  }
+
+  // Nanoseconds since 1970 must fit into 63 bits.
+  void read_date() {
+    if (given("date") != nullptr) system_.date = text("date");
+    std::tm day{};
+    ::strptime(system_.date.c_str(), "%Y-%m-%d", &day);
+    system_.date_seconds = ::timegm(&day);
+    std::array<char, 16> again{};
+    std::strftime(again.data(), again.size(), "%Y-%m-%d", &day);
+    if (system_.date != again.data() || system_.date < "1971" || system_.date >= "2200")
+      at_.key("date").complain(R"(this must be a day from 1971 to 2199, such as "2027-01-31")");
   }
 
   void read_promises() {

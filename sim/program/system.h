@@ -38,6 +38,8 @@ struct System {
   std::int64_t max_clients = 4;
   std::int64_t failover_ms = 300;
   std::int64_t warm_up_ms = 0;
+  std::string date = "2026-01-01";  // on which the machines start,
+  std::int64_t date_seconds = 0;    // and its midnight as time() gives it
 
   bool keeps_writes = false;  // in place of linearizability
   bool survives_minority = false;

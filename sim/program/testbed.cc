@@ -173,6 +173,7 @@ void Testbed::set_up(Kernel& kernel, Hearsay& hearsay) {
   const auto count = static_cast<Party>(system.nodes.size());
   kernel.attach(listener);
   kernel.mechanics = mechanics_;
+  kernel.settings = {system.date_seconds};
   kernel.network.nodes = count;
   kernel.network.shares_localhost = system.shares_localhost;
   for (Party node = 1; node <= count; ++node) {

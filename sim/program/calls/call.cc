@@ -94,7 +94,7 @@ ClockReadings clock_readings(const Kernel& kernel, const Machine& machine, std::
       kNsPerSecond + 1000 * (machine.clock_at(kernel.now()) - machine.booted_at).us();
   const Time wall_at_boot = machine.booted_at + kernel.surroundings().wall_step(machine.party);
   return {up_ns, up_ns + count * ClockReadings::kStepNs,
-          (kEpochSeconds - 1) * kNsPerSecond + 1000 * wall_at_boot.us()};
+          (kernel.settings.epoch_seconds - 1) * kNsPerSecond + 1000 * wall_at_boot.us()};
 }
 
 std::int64_t Call::clock_ns(int clock) const {

@@ -155,7 +155,4 @@ std::string as_string(const Value& value) {
 // For the thread that runs next on that machine.
 ClockReadings clock_readings(const Kernel& kernel, const Machine& machine, std::int64_t count);
 
-// The wall clock of a machine whose own clock shows 0: 2026-01-01, 00:00 UTC.
-inline constexpr std::int64_t kEpochSeconds = 1'767'225'600;
-
 }  // namespace quorate::sim::program

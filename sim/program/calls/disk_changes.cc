@@ -91,7 +91,8 @@ void bytes_changed(Call& call, InodeId file) {
 }  // namespace
 
 void touch(Call& call, InodeId file) {
-  call.disk.edit(file).modified_ns = call.clock_ns(CLOCK_REALTIME) - kEpochSeconds * 1'000'000'000;
+  call.disk.edit(file).modified_ns =
+      call.clock_ns(CLOCK_REALTIME) - call.kernel.settings.epoch_seconds * 1'000'000'000;
 }
 
 std::string path_in(const Call& call, const Found& found) {

@@ -145,7 +145,8 @@ struct stat status_of(const Call& call, FileRef file) {
       status.st_blocks = static_cast<blkcnt_t>(page_up(inode.extents.bytes_within()) / 512);
     status.st_nlink = inode.links;
     status.st_uid = status.st_gid = kUser;
-    status.st_mtim = timespec_of(kEpochSeconds * 1'000'000'000 + inode.modified_ns);
+    status.st_mtim =
+        timespec_of(call.kernel.settings.epoch_seconds * 1'000'000'000 + inode.modified_ns);
   }
   status.st_atim = status.st_ctim = status.st_mtim;
   return status;

@@ -227,7 +227,8 @@ long sys_utimensat(Call& call, int directory, Path path, Address times, int flag
     touch(call, file.inode);
   } else {
     const std::int64_t us = std::min(call.duration_of(given).us(), kLatestSeconds * 1'000'000);
-    call.disk.edit(file.inode).modified_ns = (us - kEpochSeconds * 1'000'000) * 1000;
+    call.disk.edit(file.inode).modified_ns =
+        (us - call.kernel.settings.epoch_seconds * 1'000'000) * 1000;
   }
   return 0;
 }

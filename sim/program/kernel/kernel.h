@@ -54,6 +54,7 @@ struct Machine {
   Time booted_at;                      // by its clock
   Time busy_until;                     // with its last turn
   Time next_timer_at = Time::never();  // of its processes' signal timers and AIO, at the earliest
+  bool has_used_network = false;       // it has made a socket that can reach other machines
   bool has_dozers = false;             // see the scheduler
   std::uint64_t dice_thrown = 0;
   std::uint64_t switches_drawn = 0;
@@ -69,6 +70,11 @@ struct Machine {
                ? shown
                : drifts_from + (drift.when(Time() + (shown - drifts_from)) - Time());
   }
+};
+
+// What a system file may say of all its machines.
+struct MachineSettings {
+  std::int64_t epoch_seconds = 1'767'225'600;  // the wall clock at the kernel's time 0
 };
 
 class Kernel {
@@ -131,6 +137,7 @@ class Kernel {
   Choice choice;
   Digest digest;
   Mechanics mechanics;
+  MachineSettings settings;
   std::uint64_t calls = 0;
   std::uint64_t clock_readings = 0;                 // from the vDSO
   std::uint64_t slices = 0;                         // the times that a thread has run

@@ -1,0 +1,80 @@
+// The user's own clients: their slips, their crashes, and what is checked through them.
+#include "sim/program/programs_fixture.h"
+
+namespace quorate::sim::program::clients_test {
+
+// A sound store, and its client. That runs `on_answer` with the request in `line`, and the value
+// that it has read in `value`.
+void make_store(Programs& programs, const std::string& on_answer, const std::string& keys = "",
+                const std::string& node = "1") {
+  programs.write("store.c", std::string(Programs::kStore) + "int main(void) { serve(); }");
+  programs.compile("store", "store.c");
+  programs.compile_main(R"(
+    for (char line[99], key[99], value[99], got[99]; fgets(line, 99, stdin); fflush(stdout)) {
+      const int is_write = sscanf(line, "%*s %s %s", key, value) == 2;
+      const int server = socket(AF_INET, SOCK_STREAM, 0), node = )" +
+                        node + R"(;
+      struct sockaddr_in to = {AF_INET, htons(6379), htonl(0x7f000100 + node)};
+      if (connect(server, &to, sizeof to)) exit(0);
+      dprintf(server, is_write ? "*3 $3 SET $0 %s $0 %s\n" : "*2 $3 GET $0 %s\n", key, value);
+      FILE* const in = fdopen(server, "r");
+      if (!fgets(got, 99, in)) exit(0);
+      *value = 0;
+      if (*got == '$' && got[1] != '-') fscanf(in, "%s", value);
+      fclose(in);)" + on_answer +
+                        R"(;
+      printf("ok %s\n", value);
+    })");
+  programs.write("system.json", R"({"run": "./store", "client": "./node {addresses}")" +
+                                    (keys.empty() ? R"(, "nodes": 1)" : keys) + '}');
+}
+
+TEST_CASE("clients: a slip shows before the sweep, in the client's own words") {
+  Programs programs;
+  for (const auto& [slip, words] :
+       {std::pair{"if (*value) strcat(value, \"'\")", R"('" for a value like "c1.0")"},
+        {"if (!is_write && !*value) strcpy(value, \"None\")",
+         "\"None\" for a key that has no value"},
+        {"if (!is_write && !*value) fputs(\"KeyError\\n\", stderr), exit(1)",
+         "has no value: node on client-1 has exited with code 1; it has said: KeyError"},
+        {"puts(\"debugging\")", "it has written \"debugging\""}}) {
+    make_store(programs, slip);
+    CHECK(programs.run("$Q sweep calm system.json --seeds 1") == 2);
+    CHECK(programs.says(words));
+  }
+  make_store(programs, "");
+  CHECK(programs.run("$Q sweep calm system.json --seeds 1") == 0);
+}
+
+TEST_CASE("clients: one that can't start is started once") {
+  Programs programs;
+  programs.write("client.sh", "");
+  CHECK(programs.run("$Q sweep --client 'sh client.sh' -- sleep 99") == 2);
+  CHECK(programs.says("client.sh: No such file"));
+  CHECK(programs.says("That is {here}/client.sh"));
+  CHECK(programs.err.find("flush") == std::string::npos);
+  CHECK(programs.err.find("asks:") == programs.err.rfind("asks:"));
+}
+
+TEST_CASE("clients: the run without faults lasts a few failovers") {
+  Programs programs;
+  programs.make_server("alarm(1);", "", R"(, "failover_ms": 500)");
+  CHECK(programs.run("$Q sweep calm system.json --seeds 1") == 1);
+  CHECK(programs.says("always_alive"));
+}
+
+TEST_CASE("clients: a key sets the date, and a first run that fails over it says so") {
+  Programs programs;
+  const std::string check =
+      R"(if (time(0) / 86400 != 22000) return puts("x509: certificate is not yet valid");)";
+  programs.make_server(check, "");
+  CHECK(programs.run("$Q sweep calm system.json --seeds 1") == 2);
+  CHECK(programs.says("not valid on the simulated date, 2026-01-01"));
+  programs.make_server(check, "", R"(, "date": "2030-03-27")");
+  CHECK(programs.run("$Q sweep calm system.json --seeds 1") == 0);
+  programs.make_server(check, "", R"(, "date": "2030-02-30")");
+  CHECK(programs.run("$Q sweep calm system.json") == 2);
+  CHECK(programs.says("this must be a day"));
+}
+
+}  // namespace quorate::sim::program::clients_test

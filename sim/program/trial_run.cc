@@ -1,0 +1,103 @@
+#include "sim/program/trial_run.h"
+
+#include <algorithm>
+#include <deque>
+
+#include "core/base/bad_input.h"
+#include "reports/result.h"
+#include "reports/words.h"
+#include "sim/json/wording.h"
+#include "sim/program/asker.h"
+#include "sim/run/cannot_run.h"
+#include "sim/run/runs.h"
+#include "sim/run/supervisor.h"
+#include "sim/run/trace.h"
+
+namespace quorate::sim::program {
+
+namespace {
+
+// In the words of OpenSSL, Go, Java, Node and rustls.
+bool doubts_date(std::string_view text) {
+  return std::ranges::any_of(
+      reading::Words{"not yet valid", "NotYetValid", "NOT_YET_VALID", "NotValidYet",
+                     "not valid yet", "certificate has expired", "CertificateExpired"},
+      [&](std::string_view words) { return reading::has_part(text, words); });
+}
+
+class TrialRun {
+ public:
+  TrialRun(const NodeKind& kind, const System& system, const Scenario& calm)
+      : kind_(kind), system_(system), calm_(calm) {}
+
+  void make() {
+    RunResult run;
+    try {
+      run = run_one(
+          kind_, calm_, calm_.seed,
+          {.records_events = true, .on_event = [this](const RunEvent& event) { see(event); }});
+    } catch (const CannotRun& why) {
+      throw CannotRun(why.what() + hints(why.what()));  // in the set-up
+    }
+    if (run.cannot_run.starts_with(kFaultyClient)) throw BadInput(explained(run.cannot_run));
+    if (is_confirmed_ || Supervisor::calls_off()) return;
+    if (!run.cannot_run.empty())
+      throw CannotRun(run.cannot_run + " (" + calm_.file + ", seed " + std::to_string(calm_.seed) +
+                      ')');
+    const std::string message = explained("even without faults no write is confirmed" +
+                                          (run.violated ? ": " + run.violated->sentence : ""));
+    std::vector<std::string> missing;
+    for (const auto& [probe, count] : run.coverage.reached)
+      if (probe.starts_with(reports::kMissingCall))
+        missing.push_back(probe.substr(reports::kMissingCall.size()));
+    if (!missing.empty())
+      throw CannotRun(message + '\n' +
+                      reports::listed("The simulator lacks what the programs asked for", missing));
+    throw BadInput(message);
+  }
+
+ private:
+  void see(const RunEvent& event) {
+    constexpr std::size_t kLines = 16;
+    is_confirmed_ = is_confirmed_ || (event.type == RunEvent::Type::answer && event.is_write &&
+                                      event.outcome == Outcome::ok);
+    if (event.text.empty()) return;
+    doubts_date_ = doubts_date_ || (!is_confirmed_ && doubts_date(event.text));
+    was_silent_ = was_silent_ || event.text.ends_with("unknown: no answer");
+    last_lines_.push_back(trace_line(event, calm_));
+    if (last_lines_.size() > kLines) last_lines_.pop_front();
+  }
+
+  std::string hints(const std::string& problem) const {
+    std::string text;
+    if (doubts_date_ || doubts_date(problem))
+      text += "\n\nA certificate is not valid on the simulated date, " + system_.date +
+              ". The system file can set another, such as the day after it was made: "
+              R"("date": "YYYY-MM-DD".)";
+    if (was_silent_ && !is_confirmed_ && !system_.client.words.empty())
+      text += "\n\nA client must flush its standard output after each answer.";
+    for (const std::string& hint : system_.hints) text += "\n\n" + hint;
+    return text;
+  }
+
+  std::string explained(const std::string& problem) const {
+    std::string text = problem + '\n';
+    for (const std::string& line : last_lines_) text += '\n' + line;
+    return text + hints(problem) + "\n\nThe whole run:\n  " +
+           command_for(kind_, "replay", calm_.file, calm_.seed) + " --trace";
+  }
+
+  const NodeKind& kind_;
+  const System& system_;
+  const Scenario& calm_;
+  std::deque<std::string> last_lines_;
+  bool is_confirmed_ = false, doubts_date_ = false, was_silent_ = false;
+};
+
+}  // namespace
+
+void make_trial_run(const NodeKind& kind, const System& system, const Scenario& calm) {
+  TrialRun(kind, system, calm).make();
+}
+
+}  // namespace quorate::sim::program
