@@ -38,6 +38,8 @@ struct Violation {
 inline constexpr std::string_view kMissingCall = "missing: ";
 // Likewise, for what they met of the simulator's known limits, such as a partial call.
 inline constexpr std::string_view kKnownLimit = "limited: ";
+// Likewise for a client program that has ended with an error. Its last words follow.
+inline constexpr std::string_view kClientEnded = "a client has failed: ";
 
 // How often something worth reaching was reached.
 struct Probe {

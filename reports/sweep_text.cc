@@ -29,6 +29,7 @@ class SweepText {
         missing_calls_.push_back(probe.name.substr(kMissingCall.size()));
       if (probe.name.starts_with(kKnownLimit))
         known_limits_.push_back(probe.name.substr(kKnownLimit.size()));
+      if (probe.name.starts_with(kClientEnded)) client_failures_.push_back(probe);
     }
     for (const FaultPair& pair : sweep.fault_pairs)
       if (pair.runs == 0) unmet_pairs_.push_back(pair.one + '+' + pair.other);
@@ -43,7 +44,7 @@ class SweepText {
            listed("Calls that failed because the simulator lacks them", missing_calls_) +
            listed("Not checked, because the simulator has it only in part or not at all",
                   known_limits_) +
-           listed("Far more costly than the rest", costly_texts(sweep_)) +
+           client_failures() + listed("Far more costly than the rest", costly_texts(sweep_)) +
            named("Not checked whether they repeat", unrepeated_runs(sweep_)) +
            named("Runs without a verdict", given_up_runs(sweep_)) + failures() + kept_stories() +
            kept() + objections() + '\n' + verdict();
@@ -58,6 +59,22 @@ class SweepText {
     std::string text;
     for (const std::string& run : runs) text += "  " + run + '\n';
     return text.empty() ? text : '\n' + title + ":\n" + text;
+  }
+
+  std::string client_failures() const {
+    constexpr std::size_t kMostShown = 5;
+    std::vector<Probe> all = client_failures_;
+    std::ranges::stable_sort(all, std::greater(), &Probe::count);
+    std::vector<std::string> lines;
+    std::uint64_t total = 0;
+    for (const Probe& one : all) {
+      total += one.count;
+      if (lines.size() < kMostShown)
+        lines.push_back(counted(one.count, "time") + ": " + one.name.substr(kClientEnded.size()));
+    }
+    return listed(
+        "The client ended with an error " + counted(total, "time") + ", which is no violation",
+        lines);
   }
 
   Cell verdict_on(const SweptScenario& scenario) const {
@@ -152,7 +169,8 @@ class SweepText {
     std::uint64_t not_run = 0;
     for (const SweptScenario& scenario : sweep_.scenarios) not_run += scenario.runs == 0;
     if (folds_rows() && not_run > 0) table.row("not run", counted(not_run, "scenario"));
-    const std::size_t probes = sweep_.probes.size() - missing_calls_.size() - known_limits_.size();
+    const std::size_t probes = sweep_.probes.size() - missing_calls_.size() - known_limits_.size() -
+                               client_failures_.size();
     if (probes > 0)
       table.row("probes", reached_of(probes, unreached_probes_.size()) + " reached");
     if (!sweep_.fault_pairs.empty())
@@ -261,6 +279,7 @@ class SweepText {
 
   const SweepResult& sweep_;
   TextOptions options_;
+  std::vector<Probe> client_failures_;
   std::vector<std::string> unreached_probes_, unmet_pairs_, idle_faults_;
   std::vector<std::string> missing_calls_, known_limits_;
 };

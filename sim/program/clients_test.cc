@@ -77,4 +77,73 @@ TEST_CASE("clients: a key sets the date, and a first run that fails over it says
   CHECK(programs.says("this must be a day"));
 }
 
+TEST_CASE("clients: after an error of its disk a node may end on purpose, but not by accident") {
+  Programs programs;
+  programs.write_scenario(
+      R"({"at_ms": 5, "fault": "fail_sync", "node": "node-1", "restart_after_ms": 1})");
+  for (const auto& [ends, code] :
+       {std::pair{"exit(1)", 0},
+        {"abort()", 0},
+        {R"(puts("panic: can't sync\nmain.go:7"), exit(2))", 0},
+        {"*(volatile char*)8 = 0", 1},
+        {"exit(139)", 1},
+        {R"(puts("panic: runtime error: nil\nmain.go:7"), exit(2))", 1}}) {
+    const std::string how = ends;
+    INFO(how);
+    programs.make_server(R"(int file = creat("log", 0644);)", "if (fsync(file)) " + how);
+    CHECK(programs.run("$Q replay s.json system.json") == code);
+  }
+}
+
+TEST_CASE("clients: a sweep counts their crashes, with their last words") {
+  Programs programs;
+  make_store(
+      programs,
+      R"(if (strstr(line, ".4\n")) fprintf(stderr, "c.c:12: odd %ld\n", arc4random()), abort())");
+  programs.write_scenario("");
+  programs.run("sed -i 's/\"writes\": 5/&, \"value_bytes\": 1/' s.json");
+  CHECK(programs.run("$Q sweep s.json system.json --seeds 3") == 0);
+  CHECK(
+      programs.says("3 times: node was ended by signal 6 (Aborted); it has said: c.c:12: odd N\n"));
+}
+
+TEST_CASE("clients: linearizable and keeps_writes are both checked") {
+  Programs programs;
+  const std::string keys = R"(, "nodes": 1, "promises": ["linearizable", "keeps_writes"])";
+  const std::string workload =
+      R"({"about": "A test.", "workload": {"writes": 20, "reads_percent": 40}})";
+  programs.write("s.json", workload);
+  for (const auto& [forgets, verdict] : {std::pair{"0", "passed"},
+                                         {"atoi(key + 1) == 0", "always_linearizable"},
+                                         {"atoi(key + 1) == 3", "always_keeps_writes"}}) {
+    make_store(programs, "if (" + std::string(forgets) + ") *value = 0", keys);
+    programs.run("$Q sweep s.json system.json --seeds 3");
+    CHECK(programs.says(verdict));
+  }
+}
+
+TEST_CASE("clients: one without timeouts that often draws a node without power accuses nobody") {
+  Programs programs;
+  make_store(programs, "", R"(, "promises": ["linearizable", "serves_without_minority"])",
+             "time(0) < 1767225601 || arc4random() % 2 ? 1 : 3");
+  programs.write("s.json", R"({"about": "A test.", "recover_within_ms": 12000,
+      "cluster": {"write_timeout_ms": 600}, "workload": {"writes": 40, "think_us": 100000},
+      "faults": [{"at_ms": 500, "fault": "crash", "node": "node-3"}]})");
+  CHECK(programs.run("$Q sweep s.json system.json --seeds 10") == 0);
+}
+
+TEST_CASE("clients: the operator reaches a node that is cut off from the others") {
+  Programs programs;
+  make_store(programs, "");
+  programs.write("system.json", R"({"run": "./store", "client": "resp://{address}:6379",
+      "actions": {"look": {"request": "GET x"}}})");
+  programs.write("s.json", R"({"about": "A test.", "workload": {"writes": 2, "think_us": 400000},
+      "faults": [{"fault": "partition", "at_ms": 100, "node": "node-1", "for_ms": 2000},
+                 {"fault": "action", "at_ms": 200, "node": "node-1", "name": "look"}]})");
+  programs.run(
+      "for seed in $(seq 12); do $Q replay s.json system.json --trace --seed $seed; done | "
+      "grep -c \"^ *20[0-9]\\..*the operator's GET\"");
+  CHECK(programs.out == "12\n");
+}
+
 }  // namespace quorate::sim::program::clients_test

@@ -15,7 +15,7 @@ namespace quorate::sim::program {
 
 class Operator {
  public:
-  // Requests are sent from the first client's machine.
+  // Requests are sent from the first client's machine, which then is on no side of a partition.
   static constexpr Party kMachine = kFirstClient;
 
   // Throws CannotRun.

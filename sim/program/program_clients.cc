@@ -5,6 +5,7 @@
 #include "reports/words.h"
 #include "sim/check/eventually_serves.h"
 #include "sim/json/wording.h"
+#include "sim/program/operator.h"
 #include "sim/program/swarms.h"
 #include "sim/run/cannot_run.h"
 
@@ -19,6 +20,20 @@ constexpr const char* kMissingKey = "missing";
 
 Duration times(Duration duration, std::int64_t numerator, std::int64_t denominator = 1) {
   return microseconds(duration.us() * numerator / denominator);
+}
+
+// So that a sweep counts like failures together. The line in "client.c:12" stays.
+std::string without_numbers(std::string_view words) {
+  const std::size_t said = words.find(';'), place = words.find(" on client-");
+  std::string result(words.substr(0, said));
+  result.erase(place, words.find(' ', place + 4) - place);
+  for (std::size_t at = said; at < words.size();) {
+    const std::size_t end = std::min(words.find_first_not_of("0123456789", at), words.size());
+    const bool is_line = words[at - 1] == ':' && words[at - 2] >= 'a';
+    result += end > at && !is_line ? "N" : words.substr(at, std::max<std::size_t>(end - at, 1));
+    at = std::max(end, at + 1);
+  }
+  return result;
 }
 
 Answer answer_of(const Request& request, const Reply& reply) {
@@ -60,7 +75,8 @@ void ProgramClients::begin(World& world, const ClientsSettings& settings,
     client.idles = draw(client, 4) == 0;
     if (system().answers_within_ms > 0)
       client.patience = milliseconds(system().answers_within_ms) + microseconds(1);
-    else if (draw(client, 2) == 0)
+    else if (draw(client, 2) == 0 &&
+             !(system().has_requests && kFirstClient + n == Operator::kMachine))
       around_->place_client(kFirstClient + n, client.request.node.value());
     wake(client, Phase::resting, microseconds(static_cast<std::int64_t>(draw(client, 1000))));
   }
@@ -96,7 +112,8 @@ void ProgramClients::happened(const Happening& event) {
     try_once(client);
   } else if (client.phase == Phase::asking) {
     check_answer_time(client);
-    if (client.tried_at >= patient_from_)
+    if (client.tried_at >= patient_from_) ++client.timeouts;
+    if (client.tried_at >= patient_from_ && world_->now() >= client.tried_at + client.patience)
       client.patience = std::clamp(longest_try_, client.patience, times(client.patience, 2));
     hear(client, {client.asker->hang_up() ? Reply::Kind::unknown : Reply::Kind::fail, "no answer"});
   }
@@ -115,6 +132,7 @@ void ProgramClients::has_ended(Party machine, const Exit& exit) {
   words = around_->hearsay.words_of(machine, exit);
   around_->hearsay.last_lines.erase({machine, exit.command});
   around_->tell(machine, words);
+  if (exit.status != 0) ++failures_[without_numbers(words)];
   if (is_calm_ && !is_ready_ && exit.status != 0 &&
       !around_->kernel().machines.at(machine).has_used_network)
     throw CannotRun(std::string(kFaultyClient) + "before it has tried to reach a node, " + words +
@@ -122,6 +140,22 @@ void ProgramClients::has_ended(Party machine, const Exit& exit) {
 }
 
 // ---- asking
+
+// A client that has drawn a node without power hears nothing, however long it waits. So while a
+// node is down, long tries must not use up the time for recovery: short ones come between them.
+Duration ProgramClients::patience_now(const Client& client) const {
+  constexpr std::uint32_t kTriesPerLongOne = 8;
+  bool is_one_down = false;
+  for (Party n = 1; n <= world_->node_count(); ++n)
+    is_one_down = is_one_down || !world_->is_up(NodeId(n));
+  if (!is_one_down || world_->now() < patient_from_ ||
+      (client.timeouts + 1) % kTriesPerLongOne == 0)
+    return client.patience;
+  const Duration brief = times(settings_.write_timeout, 1, client.timeouts == 0 ? 1 : 4);
+  return std::clamp(
+      brief, std::min(client.patience, milliseconds(system().answers_within_ms) + microseconds(1)),
+      client.patience);
+}
 
 void ProgramClients::take_next(Client& client) {
   Request& request = client.request;
@@ -139,8 +173,12 @@ void ProgramClients::take_next(Client& client) {
     audit_ = {world_->now() + recover_within_};
   } else {
     client.script.take(world_->choice(), request);
-    if (system().keeps_writes && !request.is_write()) return wake(client, Phase::resting, {});
-    if (system().keeps_writes) request.key = 'k' + std::to_string(keys_written_++);
+    if (!system().is_linearizable && !request.is_write()) return wake(client, Phase::resting, {});
+    // With both promises, every other write is left alone until the end.
+    client.has_own_key = system().keeps_writes && request.op == OperationKind::set &&
+                         (!system().is_linearizable || draw(client, 2) == 0);
+    const std::uint64_t shared_keys = system().is_linearizable ? settings_.keys : 0;
+    if (client.has_own_key) request.key = 'k' + std::to_string(shared_keys + keys_written_++);
   }
   request.tries = 0;
   request.has_begun = true;
@@ -157,7 +195,7 @@ void ProgramClients::try_once(Client& client) {
   client.last_exit.clear();
   for (ClientListener* listener : listeners_) listener->sent(client.request);
   client.asker->ask(client.request);
-  wake(client, Phase::asking, client.patience);
+  wake(client, Phase::asking, patience_now(client));
 }
 
 // The audit does not wait for a node that is gone.
@@ -172,6 +210,7 @@ void ProgramClients::move_on(Client& client) {
 void ProgramClients::hear(Client& client, const Reply& reply) {
   if (is_calm_ && !system().client.words.empty()) check_value(client.request, reply);
   const bool is_answered = reply.kind <= Reply::Kind::no;
+  if (is_answered) client.timeouts = 0;
   if (!is_answered)
     failing_since_ = std::min(failing_since_, client.tried_at);
   else if (audit_ || client.request.is_write())
@@ -202,11 +241,13 @@ void ProgramClients::end(Client& client, const Reply& reply) {
     // A cluster that is still starting does not use up the workload.
     if (!is_ready_ && request.is_write() && world_->now() < Time() + recover_within_)
       client.script.add_write();
-  } else if (!system().keeps_writes) {
-    client.script.learn(request, answer);
-    if (is_calm_ && !is_ready_) unread_.push_back({request.key});
-  } else if (request.is_write()) {
+  } else if (!audit_ && client.has_own_key) {
     unread_.push_back({request.key, request.value, world_->now(), client.request_number});
+  } else if (!audit_) {
+    client.script.learn(request, answer);
+    if ((is_calm_ || system().keeps_writes) &&
+        std::ranges::count(unread_, request.key, &FinalRead::key) == 0)
+      unread_.push_back({request.key});
   }
   if (answer.outcome == Outcome::ok && request.is_write()) {
     world_->triggers().confirm(request.value);
@@ -304,7 +345,7 @@ bool ProgramClients::audit_any(const Client& client, const Reply& reply) {
                     (client.request.key == kMissingKey ? "has no value: " : "was written: ") +
                     (client.last_exit.empty() ? reading::shown(reply.text.value_or(""), 200)
                                               : client.last_exit));
-  unread_.clear();
+  unread_.erase(unread_.begin(), is_calm_ ? unread_.end() : unread_.begin() + 1);
   return false;
 }
 

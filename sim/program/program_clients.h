@@ -6,6 +6,7 @@
 #pragma once
 
 #include <deque>
+#include <map>
 #include <memory>
 #include <set>
 #include <vector>
@@ -34,6 +35,8 @@ class ProgramClients final : public ClientGroup {
   void has_ended(Party machine, const Exit& exit);
   // Whether the nodes are working against a limit of time, so that none must be skipped.
   bool is_timed() const;
+  // How often their programs have ended with an error, by their last words.
+  const std::map<std::string, std::uint64_t>& failures() const { return failures_; }
   bool has_confirmed_write() const { return is_ready_; }
   // Since when requests have failed, and none has succeeded. Time::never(): the last one has.
   Time failing_since() const { return failing_since_; }
@@ -56,9 +59,11 @@ class ProgramClients final : public ClientGroup {
     Phase phase = Phase::resting;
     Time wakes_at = Time::never();  // other alarms are stale
     Time tried_at;
-    Duration patience;  // with one try
+    Duration patience;           // with one try; see patience_now()
+    std::uint32_t timeouts = 0;  // in a row, since the faults are over
     bool idles = false;
-    std::string last_exit;  // in words, if its program has ended during this try
+    bool has_own_key = false;  // its request is the only write of that key
+    std::string last_exit;     // in words, if its program has ended during this try
     std::uint64_t draws = 0;
   };
   // A key to be read at the end.
@@ -78,6 +83,7 @@ class ProgramClients final : public ClientGroup {
   Duration failover() const { return milliseconds(system().failover_ms); }
   std::uint64_t draw(Client& client, std::uint64_t bound) const;
   void wake(Client& client, Phase phase, Duration after);
+  Duration patience_now(const Client& client) const;
   void take_next(Client& client);
   void try_once(Client& client);
   void hear(Client& client, const Reply& reply);
@@ -106,6 +112,7 @@ class ProgramClients final : public ClientGroup {
   std::uint64_t keys_written_ = 0;
   std::deque<FinalRead> unread_;
   std::optional<Audit> audit_;
+  std::map<std::string, std::uint64_t> failures_;
 };
 
 }  // namespace quorate::sim::program

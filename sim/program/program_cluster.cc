@@ -82,9 +82,9 @@ Checker& ProgramCluster::begin(const RunContext& run) {
 
 void ProgramCluster::equip(ClientsSettings& clients) {
   const System& system = around_->testbed.system;
-  clients.manners = {.has_readers = !system.keeps_writes,
+  clients.manners = {.has_readers = system.is_linearizable,
                      .has_del = false,
-                     .has_cas = system.has_cas && !system.keeps_writes};
+                     .has_cas = system.has_cas && system.is_linearizable};
 }
 
 // ---- faults
@@ -206,14 +206,16 @@ bool ProgramCluster::after_turn(Party machine) {
   return checker().verdict().sound() && world.turned().empty();
 }
 
-// After an error of its disk, to stop is the right thing for a program to do.
+// After an error of its disk, to stop on purpose is the right thing for a program to do.
 void ProgramCluster::judge_exit(NodeId node, const Exit& exit) {
   const std::string words = around_->hearsay.words_of(node.value(), exit);
   if (exit.command == Exit::kAction) return around_->tell(node.value(), words);
   // Some programs try io_uring, and do without it.
   if (around_->hearsay.missing.contains("io_uring_setup") && !clients_.has_confirmed_write())
     throw CannotRun(words + around_->hearsay.caveat());
-  if (!around_->testbed.system.restarts && !around_->disk_error_at[node]) {
+  const bool is_excused =
+      around_->disk_error_at[node] && around_->hearsay.is_deliberate(node.value(), exit);
+  if (!around_->testbed.system.restarts && !is_excused) {
     if (checker().verdict().sound() && crash_stack_.empty()) crash_stack_ = exit.crash_stack;
     checker().violate(AlwaysAlive::kAbout, words);
   }
@@ -261,6 +263,8 @@ void ProgramCluster::add_coverage(Coverage& to) const {
     to.reached[std::string(reports::kMissingCall) + call] = 1;
   for (const std::string& limit : around_->hearsay.limits())
     to.reached[std::string(reports::kKnownLimit) + limit] = 1;
+  for (const auto& [words, count] : clients_.failures())
+    to.reached[std::string(reports::kClientEnded) + words] = count;
   if (!checker().verdict().sound()) to.build_ids = around_->testbed.build_ids(around_->kernel());
   to.crash_stack = crash_stack_;
   if (options_.files_to.empty()) return;

@@ -157,7 +157,7 @@ class Swarms {
                                             {"writes", JsonObject{{"min", 15}, {"max", 50}}},
                                             {"value_bytes", 1},
                                             {"think_us", range(20, 400, 1)},
-                                            {"reads_percent", system_.keeps_writes ? 0 : 40},
+                                            {"reads_percent", system_.is_linearizable ? 40 : 0},
                                             {"cas_percent", system_.has_cas ? 20 : 0}}});
     swarm.push_back({"random_faults", std::move(faults)});
     swarm.push_back({"disk", JsonObject{{"sync", JsonObject{{"min", 100}, {"max", 3000}}}}});

@@ -244,6 +244,7 @@ class SystemReader {
     if (request == nullptr || request->text() == nullptr)
       at.complain(R"(this must be a command, or {"request": TEXT})");
     if (!system_.client.words.empty()) at.complain("a request needs a resp:// client");
+    system_.has_requests = true;
     return {{}, words_of(*request->text(), id, at, true)};
   }
 
@@ -292,7 +293,8 @@ class SystemReader {
     system_.serves_without_minority = has("serves_without_minority");
     system_.survives_minority = has("survives_minority") || system_.serves_without_minority;
     system_.keeps_writes =
-        !has("linearizable") && (has("keeps_writes") || has("survives_minority"));
+        has("keeps_writes") || (has("survives_minority") && !has("linearizable"));
+    system_.is_linearizable = has("linearizable") || !system_.keeps_writes;
   }
 
   const JsonValue& whole_;

@@ -31,6 +31,7 @@ struct System {
   std::vector<std::string> folders;  // real ones that its programs are in
   bool shares_localhost = false;     // it names no node's address
   std::string leader;                // a POSIX extended regular expression
+  bool has_requests = false;         // among its actions
   bool restarts = false;
   bool has_cas = false;
   bool corrupts = false;
@@ -41,7 +42,8 @@ struct System {
   std::string date = "2026-01-01";  // on which the machines start,
   std::int64_t date_seconds = 0;    // and its midnight as time() gives it
 
-  bool keeps_writes = false;  // in place of linearizability
+  bool is_linearizable = true;  // false: clients read only at the end
+  bool keeps_writes = false;
   bool survives_minority = false;
   bool serves_without_minority = false;
   std::int64_t answers_within_ms = 0;  // 0: no promise

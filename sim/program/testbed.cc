@@ -3,6 +3,7 @@
 #include <sys/wait.h>
 
 #include <algorithm>
+#include <csignal>
 #include <cstring>
 #include <deque>
 
@@ -21,8 +22,13 @@ namespace {
 
 constexpr Duration kLongestSetup = milliseconds(600'000);  // of one command
 constexpr Duration kLeastForInit = milliseconds(60'000);   // likewise
-// As sanitizers and Go begin them.
-constexpr std::array kCauses{"SUMMARY: ", "panic: ", "fatal error: "};
+// As sanitizers, Go and the JVM begin them.
+constexpr std::array kCauses{"SUMMARY: ", "panic: ", "fatal error: ", "#  SIG"};
+// How those, and glibc, report a wild access, before they exit or abort.
+constexpr std::array kAccidents{
+    "SUMMARY: ",  "panic: runtime error", "fatal error: fault", "fatal error: unexpected signal",
+    "#  SIG",     "double free",          "free(): ",           "malloc(): ",
+    "corrupted ", "*** stack smashing"};
 constexpr int kLongestDump = 2000;  // lines
 
 struct SetupListener : Listener {
@@ -97,6 +103,16 @@ std::string Hearsay::words_of(Party machine, const Exit& exit) const {
                     ::strsignal(exit.status) + ')') +
          (last == last_lines.end() ? ""
                                    : "; it has said: " + reading::shown(last->second.text, 200));
+}
+
+bool Hearsay::is_deliberate(Party machine, const Exit& exit) const {
+  constexpr int kOfShell = 128;  // + the signal that has ended its child
+  const int signal = WIFEXITED(exit.status) ? WEXITSTATUS(exit.status) - kOfShell : exit.status;
+  if (signal == SIGSEGV || signal == SIGBUS || signal == SIGFPE || signal == SIGPIPE) return false;
+  const auto last = last_lines.find({machine, exit.command});
+  return last == last_lines.end() || std::ranges::none_of(kAccidents, [&](const char* words) {
+           return last->second.text.starts_with(words);
+         });
 }
 
 std::string Hearsay::caveat() const {

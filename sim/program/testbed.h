@@ -32,6 +32,8 @@ struct Hearsay {
   void leads(NodeId node) { term += std::exchange(leader, node) != node ? 1 : 0; }
   // "redis-server on node-1 has exited with code 1; it has said: ..."
   std::string words_of(Party machine, const Exit& exit) const;
+  // Whether the program has chosen to end, as by exit(), abort() or a panic of its own.
+  bool is_deliberate(Party machine, const Exit& exit) const;
   // "; it has asked for ...", or empty.
   std::string caveat() const;
   // The known limits of the simulator that the programs have met, each as "what: how it differs".

@@ -29,12 +29,6 @@ type response struct {
 	Error     string
 }
 
-// A member that has lost its power does not refuse a connection: without a timeout, a client that
-// draws it a few times in a row would make the whole cluster seem to be down.
-var client = http.Client{
-	Transport: &http.Transport{DialContext: (&net.Dialer{Timeout: time.Second}).DialContext},
-}
-
 func post(address, method string, request object) (response, error) {
 	var result response
 	body, err := json.Marshal(request)
@@ -42,7 +36,7 @@ func post(address, method string, request object) (response, error) {
 		return result, err
 	}
 	url := "http://" + address + ":2379/v3/kv/" + method
-	reply, err := client.Post(url, "application/json", bytes.NewReader(body))
+	reply, err := http.Post(url, "application/json", bytes.NewReader(body))
 	if err != nil {
 		return result, err
 	}
