@@ -2,52 +2,18 @@
 
 #include "sim/program/cpu/processor.h"
 #include "sim/program/program_cluster.h"
+#include "sim/program/program_format.h"
 #include "sim/program/trial_run.h"
 #include "sim/run/cannot_run.h"
 #include "sim/run/runs.h"
 #include "sim/run/wall_clock.h"
-#include "sim/scenario/scenario_format.h"
 #include "sim/scenario/scenario_json.h"
 
 namespace quorate::sim::program {
 
-namespace {
-
-class ProgramFormat final : public ScenarioFormat {
- public:
-  explicit ProgramFormat(const System& system)
-      : ScenarioFormat(kNamedFiles | kWallClock | kActions | kWatchedDisks, true, {}),
-        nodes_(std::ssize(system.nodes)) {
-    offers_.without = system.without;
-    offers_.has_unnamed_crashes = false;
-    if (system.nodes.empty()) return;
-    for (const auto& [name, commands] : system.nodes.front().actions)
-      offers_.actions.push_back(name);
-  }
-
-  std::int64_t fixed_nodes() const override { return nodes_; }
-  Offers offers() const override { return offers_; }
-  void check(const Scenario& scenario, const reading::Place& whole) const override {
-    Scenario varied = scenario;
-    bool is_changed = scenario.cluster.nodes != Range{nodes_, nodes_};
-    for (const Variation& variation : scenario.variations) {
-      variation.apply(varied);
-      is_changed = is_changed || varied.cluster.nodes != scenario.cluster.nodes;
-    }
-    if (is_changed)
-      whole.key("cluster").key("nodes").complain("the system has " + std::to_string(nodes_) +
-                                                 ", and its commands depend on that; leave it out");
-  }
-
- private:
-  std::int64_t nodes_;
-  Offers offers_;
-};
-
-}  // namespace
-
 ProgramKind::ProgramKind(std::string program)
-    : NodeKind(std::move(program)), format_(std::make_unique<ProgramFormat>(system_)) {}
+    : NodeKind(std::move(program)),
+      format_(std::make_unique<ProgramFormat>(system_, options_.warn)) {}
 ProgramKind::~ProgramKind() = default;
 
 void ProgramKind::load(System system, ProgramOptions options) {
@@ -56,7 +22,7 @@ void ProgramKind::load(System system, ProgramOptions options) {
   options_ = std::move(options);
   options_.loaded_at_ns = date_ns();
   for (const std::string& warning : std::exchange(system_.warnings, {})) options_.warn(warning);
-  format_ = std::make_unique<ProgramFormat>(system_);
+  format_ = std::make_unique<ProgramFormat>(system_, options_.warn);
   scenarios_ = swarms_for(system_);
 }
 

@@ -152,13 +152,15 @@ class Swarms {
                         variation("aimed_crashes", aimed_percent, "random_faults", aimed));
     faults.push_back({"window_ms", range(window_percent / 3, window_percent)});
     JsonObject swarm = scenario(about);
-    swarm.push_back({"workload", JsonObject{{"clients", counts(system_.max_clients)},
-                                            {"keys", counts(2)},
-                                            {"writes", JsonObject{{"min", 15}, {"max", 50}}},
-                                            {"value_bytes", 1},
-                                            {"think_us", range(20, 400, 1)},
-                                            {"reads_percent", system_.is_linearizable ? 40 : 0},
-                                            {"cas_percent", system_.has_cas ? 20 : 0}}});
+    swarm.push_back(
+        {"workload",
+         JsonObject{{"clients", counts(system_.max_clients)},
+                    {"keys", counts(system_.is_linearizable ? 2 : 1)},
+                    {"writes", JsonObject{{"min", 15}, {"max", 50}}},
+                    {"value_bytes", 1},
+                    {"think_us", range(20, 400, 1)},
+                    {"reads_percent", system_.is_linearizable ? 40 : 0},
+                    {"cas_percent", system_.has_cas && system_.is_linearizable ? 20 : 0}}});
     swarm.push_back({"random_faults", std::move(faults)});
     swarm.push_back({"disk", JsonObject{{"sync", JsonObject{{"min", 100}, {"max", 3000}}}}});
     swarm.push_back({"clock", JsonObject{{"drift_ppm", JsonObject{{"min", -500}, {"max", 500}}}}});

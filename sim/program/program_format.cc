@@ -1,0 +1,90 @@
+#include "sim/program/program_format.h"
+
+#include <algorithm>
+
+#include "sim/json/json_text.h"
+
+namespace quorate::sim::program {
+
+using namespace reading;
+
+ProgramFormat::ProgramFormat(const System& system, std::function<void(const std::string&)> warn)
+    : ScenarioFormat(kNamedFiles | kWallClock | kActions | kWatchedDisks, true, {}),
+      system_(system),
+      warn_(std::move(warn)) {}
+
+const Words& ProgramFormat::keys_read() {
+  // clang-format off
+  static const Words kKeys{
+      "cluster.nodes", "cluster.names", "cluster.write_timeout_ms",
+      "network.delay", "network.split_percent", "network.short_write_percent",
+      "disk.sync", "disk.page_sectors", "disk.strict",
+      "clock.drift_ppm", "clock.skew_us",
+      "workload.clients", "workload.keys", "workload.writes", "workload.value_bytes",
+      "workload.think_us", "workload.reads_percent", "workload.cas_percent"};
+  // clang-format on
+  return kKeys;
+}
+
+// Empty: it has an effect, or is refused.
+std::string ProgramFormat::why_ignored(std::string_view key, const Scenario& scenario) const {
+  if (key == "network.join_percent" || key == "workload.deletes_percent" || key == "cluster.spares")
+    return "it is not simulated for programs";
+  if (!system_.is_linearizable &&
+      (key == "workload.keys" || key == "workload.reads_percent" || key == "workload.cas_percent"))
+    return "the system does not promise `linearizable`";
+  if (key == "workload.cas_percent" && !system_.has_cas) return "the system has no `cas`";
+  if (key == "workload.clients" && scenario.workload.clients.min > system_.max_clients)
+    return "the system's `max_clients` is " + std::to_string(system_.max_clients);
+  return {};
+}
+
+Offers ProgramFormat::offers() const {
+  Offers offers{.without = system_.without, .has_unnamed_crashes = false};
+  if (!system_.nodes.empty())
+    for (const auto& [name, commands] : system_.nodes.front().actions)
+      offers.actions.push_back(name);
+  return offers;
+}
+
+void ProgramFormat::check(const Scenario& scenario, const Place& whole) const {
+  check_keys(scenario, scenario.file, whole);
+  for (std::size_t i = 0; i < scenario.variations.size(); ++i) {
+    Scenario alone;
+    alone.cluster.nodes = scenario.cluster.nodes;
+    scenario.variations[i].apply(alone);
+    check_keys(alone, scenario.file, whole.key("variations").item(i));
+  }
+}
+
+// The writer leaves out the keys that have their defaults. A 0 asks for nothing.
+void ProgramFormat::check_keys(const Scenario& scenario, const std::string& file,
+                               const Place& at) const {
+  if (scenario.cluster.nodes != Range{fixed_nodes(), fixed_nodes()})
+    at.key("cluster").key("nodes").complain("the system has " + std::to_string(fixed_nodes()) +
+                                            ", and its commands depend on that; leave it out");
+  const JsonObject written = write_object(scenario, keys());
+  for (const std::string part : {"cluster", "network", "disk", "clock", "workload"}) {
+    const JsonValue* const object = find(written, part);
+    if (object == nullptr) continue;
+    for (const auto& [name, value] : *object->object()) {
+      const std::string key = std::string(part).append(".").append(name);
+      const std::string why = why_ignored(key, scenario);
+      if (why.empty() && std::ranges::count(keys_read(), key) == 0)
+        at.key(part).key(name).complain("this is not simulated for programs");
+      if (!why.empty() && json_line(value) != "0") warn_of(file, key, why);
+    }
+  }
+  if (std::ranges::count(scenario.faults, FaultKind::wake_up, &FaultEntry::fault) > 0 ||
+      std::ranges::count(scenario.random_faults.faults, FaultKind::wake_up, &RandomFault::fault) >
+          0)
+    warn_of(file, "the fault wake_up", "it is not simulated for programs");
+}
+
+void ProgramFormat::warn_of(const std::string& file, const std::string& key,
+                            const std::string& why) const {
+  const std::string sentence = shown(file, 200) + ": " + key + " has no effect: " + why;
+  if (warned_.insert(sentence).second) warn_(sentence);
+}
+
+}  // namespace quorate::sim::program
