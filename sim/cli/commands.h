@@ -14,6 +14,9 @@ void add_demo(Program& program);
 void add_stress(Program& program);
 void add_check(Program& program);
 void add_manual(Program& program);
+void add_run(Program& program);
+// Takes the words after -- for `run`, as the parser would split one like [a,b].
+void take_lone_command(Program& program, std::vector<std::string>& words);
 // Adds --real to the command `replay`.
 void add_replay_for_real(Program& program);
 

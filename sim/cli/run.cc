@@ -23,7 +23,7 @@ int run(int argc, char** argv) {
   for (const auto add : {add_replay, add_sweep, add_merge, add_shrink, add_why, add_explore,
                          add_scenarios, add_checks})
     add(program, store);
-  for (const auto add : {add_replay_for_real, add_check, add_demo}) add(program);
+  for (const auto add : {add_replay_for_real, add_run, add_check, add_demo}) add(program);
   add_mistakes(program, store);
   for (const auto add : {add_bench, add_node, add_stress, add_manual}) add(program);
   add_system_options(program);
@@ -31,12 +31,13 @@ int run(int argc, char** argv) {
   for (const Command& command : program.commands) names.push_back(command.name);
   if (argc > 0) set_program(argv[0], names);
   std::vector<std::string> words(argv, argv + argc);
-  if (take_programs(program, words)) {
-    std::vector<char*> changed;
-    for (std::string& word : words) changed.push_back(word.data());
-    return run_with_programs(bare, static_cast<int>(changed.size()), changed.data());
-  }
-  return run_program(program, argc, argv);
+  take_lone_command(program, words);
+  const bool names_programs = take_programs(program, words);
+  std::vector<char*> changed;
+  for (std::string& word : words) changed.push_back(word.data());
+  const auto count = static_cast<int>(changed.size());
+  return names_programs ? run_with_programs(bare, count, changed.data())
+                        : run_program(program, count, changed.data());
 }
 
 }  // namespace quorate::cli

@@ -153,6 +153,10 @@ FileSystem fresh_disk(const std::string& host_name, std::uint32_t nodes,
   return disk;
 }
 
+InodeId make_folder(FileSystem& disk, std::string_view absolute_path) {
+  return make_path(disk, absolute_path, S_IFDIR | 0755);
+}
+
 void put_file(FileSystem& disk, std::string_view absolute_path, std::string_view text) {
   const InodeId id =
       make_path(disk, absolute_path, S_IFREG | (text.starts_with("#!") ? 0755 : 0644));

@@ -20,6 +20,9 @@ inline constexpr int kUser = 1000;  // and group, of all processes and simulated
 FileSystem fresh_disk(const std::string& host_name, std::uint32_t nodes,
                       const std::vector<std::string>& folders);
 
+// Makes a folder the disk's own, so that it takes new files. The real ones in it still show.
+InodeId make_folder(FileSystem& disk, std::string_view absolute_path);
+
 // Makes the directories that it needs. It is not durable yet.
 void put_file(FileSystem& disk, std::string_view absolute_path, std::string_view text);
 

@@ -1,0 +1,93 @@
+// quorate run [--seed N] -- COMMAND
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <csignal>
+#include <cstdio>
+#include <cstring>
+#include <filesystem>
+
+#include "reports/utf8.h"
+#include "sim/cli/commands.h"
+#include "sim/commands/cli.h"
+#include "sim/json/wording.h"
+#include "sim/program/lone_command.h"
+
+namespace quorate::cli {
+
+namespace {
+
+struct LoneArguments {
+  std::string seed = "1";
+  std::vector<std::string> words;
+};
+
+// In pieces of one size, so that the run does not depend on how they arrive; or a line as typed.
+[[maybe_unused]] std::string read_input() {
+  std::string piece(std::size_t{1} << 16, '\0');
+  std::size_t size = 0;
+  while (size < piece.size() && (size == 0 || !is_terminal(STDIN_FILENO))) {
+    const ssize_t count = ::read(STDIN_FILENO, &piece[size], piece.size() - size);
+    if (count == 0 || (count < 0 && errno != EINTR)) break;
+    if (count > 0) size += static_cast<std::size_t>(count);
+  }
+  return piece.substr(0, size);
+}
+
+int run_lone([[maybe_unused]] const LoneArguments& given) {
+#if QUORATE_RUNS_PROGRAMS
+  if (given.words.empty()) throw BadInput("run: a command must follow --");
+  struct stat input {};
+  const sim::program::LoneResult result = sim::program::run_alone(
+      {.words = given.words,
+       .folder = std::filesystem::current_path(),
+       .seed = parse_seed("--seed", given.seed),
+       .read = read_input,
+       .is_input_at_hand = ::fstat(STDIN_FILENO, &input) == 0 && S_ISREG(input.st_mode),
+       .write = [](int descriptor, std::string_view bytes) {
+         if (descriptor == STDOUT_FILENO) return print(std::string(bytes));
+         return std::fwrite(bytes.data(), 1, bytes.size(), stderr) == bytes.size();
+       }});
+  if (!result.missing.empty())
+    complain("the command has asked for what the simulator lacks: " +
+             reports::printable(sim::reading::joined(
+                 sim::reading::Words(result.missing.begin(), result.missing.end()))));
+  if (WIFEXITED(result.status)) return WEXITSTATUS(result.status);
+  const int signal = WTERMSIG(result.status);
+  if (signal != SIGPIPE)
+    complain("the command was ended by signal " + std::to_string(signal) + " (" +
+             ::strsignal(signal) + ')');
+  return 128 + signal;
+#else
+  complain("programs can be run only on Linux for x86-64");
+  return kUndecided;
+#endif
+}
+
+}  // namespace
+
+void add_run(Program& program) {
+  Command& command = program.add("run", "Run one command on one simulated machine");
+  auto& given = command.arguments<LoneArguments>();
+  command.add("COMMAND", &given.words, "the program and its arguments, after --");
+  command.add("--seed", &given.seed, "of its random numbers and of its threads' turns (default: 1)")
+      .value_name = "N";
+  command.footer =
+      "It starts in the current folder, and sees your files. It can write to /data,\n"
+      "/tmp, /var and /run, and add files to the current folder; none of that reaches\n"
+      "your disk. It gets none of your shell's variables: put NAME=VALUE before it.\n"
+      "The exit code is the command's, or 128 + the signal that has ended it.";
+  command.action = [&given] { return run_lone(given); };
+}
+
+void take_lone_command(Program& program, std::vector<std::string>& words) {
+  const auto rest = std::ranges::find(words, "--");
+  if (rest == words.end() || words.size() < 2 || words[1] != "run") return;
+  program.command("run").arguments<LoneArguments>().words.assign(rest + 1, words.end());
+  words.erase(rest, words.end());
+}
+
+}  // namespace quorate::cli
