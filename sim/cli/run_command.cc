@@ -22,6 +22,7 @@ namespace {
 
 struct LoneArguments {
   std::string seed = "1";
+  std::uint64_t memory_mib = sim::program::LoneCommand().memory_mib;
   std::vector<std::string> words;
 };
 
@@ -45,6 +46,7 @@ int run_lone([[maybe_unused]] const LoneArguments& given) {
       {.words = given.words,
        .folder = std::filesystem::current_path(),
        .seed = parse_seed("--seed", given.seed),
+       .memory_mib = given.memory_mib,
        .read = read_input,
        .is_input_at_hand = ::fstat(STDIN_FILENO, &input) == 0 && S_ISREG(input.st_mode),
        .write = [](int descriptor, std::string_view bytes) {
@@ -75,6 +77,8 @@ void add_run(Program& program) {
   command.add("COMMAND", &given.words, "the program and its arguments, after --");
   command.add("--seed", &given.seed, "of its random numbers and of its threads' turns (default: 1)")
       .value_name = "N";
+  command.add("--memory-mib", &given.memory_mib, "the most memory that it may use (default: 2048)")
+      .within(16, 1 << 20);
   command.footer =
       "It starts in the current folder, and sees your files. It can write to /data,\n"
       "/tmp, /var and /run, and add files to the current folder; none of that reaches\n"

@@ -11,6 +11,7 @@
 
 #include "sim/program/calls/table.h"
 #include "sim/program/kernel/fresh_disk.h"
+#include "sim/program/kernel/limits.h"
 #include "sim/program/kernel/trapped_instructions.h"
 #include "sim/program/scheduler.h"
 #include "sim/run/cannot_run.h"
@@ -113,7 +114,7 @@ void run_preparation(Kernel& kernel, Machine& machine, Process& process, Thread&
   show_random(false);
   for (int calls = 0; calls < kMostPreparingCalls; ++calls) {
     ClockReadings none;
-    const Stop stop = space.run(thread.registers, none);
+    const Stop stop = run_within_limit(kernel, machine, space, thread.registers, none);
     if (stop.kind == Stop::Kind::fault) {
       const bool is_linker = is_in_linker(process, thread);
       if (is_linker && page_down(stop.address) == random) {

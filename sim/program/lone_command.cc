@@ -59,6 +59,7 @@ class LoneMachine final : public Listener {
   int start(const SystemCommand& command) {
     kernel_.attach(*this);
     kernel_.choice = Choice(lone_.seed);
+    kernel_.settings.memory_bytes = lone_.memory_mib << 20;
     kernel_.network.nodes = 1;
     std::vector<std::string> folders{lone_.folder};
     add_folders_of(command.path, folders);

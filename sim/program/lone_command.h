@@ -13,9 +13,10 @@ struct LoneCommand {
   std::vector<std::string> words;
   std::string folder;  // a real one, in which it starts
   std::uint64_t seed = 1;
+  std::uint64_t memory_mib = 2048;
   // The next bytes of its standard input; empty: the end. Called only when the command waits for
   // them, unless the input is at hand.
-  std::function<std::string()> read;
+  std::function<std::string()> read = {};
   bool is_input_at_hand = false;
   // Bytes of its standard output (1) or error (2). False: nobody reads them any more.
   std::function<bool(int, std::string_view)> write;

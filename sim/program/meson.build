@@ -43,6 +43,7 @@ tests += {'sim/program': ['program', [
   'examples',
   'file_system',
   'instruction_length',
+  'limits',
   'lone_command',
   'machines',
   'network',

@@ -202,6 +202,7 @@ bool RunSurroundings::interrupts(Time at) const {
 void RunSurroundings::printed(Party machine, int command, std::string_view process,
                               std::string_view line) {
   Listener::printed(machine, command, process, line);
+  call_site->at_us = in_world(kernel_.now()).us();  // a turn that prints much is no hang
   if (is_traced && !line.empty())
     note(machine, std::string(process) + "| " + std::string(line), Topic::other);
 }

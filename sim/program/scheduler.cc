@@ -6,6 +6,7 @@
 #include "reports/words.h"
 #include "sim/program/calls/table.h"
 #include "sim/program/calls/timers.h"
+#include "sim/program/kernel/limits.h"
 #include "sim/program/kernel/signals.h"
 #include "sim/program/kernel/trapped_instructions.h"
 #include "sim/run/cannot_run.h"
@@ -72,6 +73,7 @@ class Turn {
       }
     }
     Kernel::bury(machine_);
+    check_output_and_files(machine_);
     machine_.busy_until = now_;
     return next;
   }
@@ -173,7 +175,8 @@ class Turn {
     if (thread.loop != 0) loops.push_back(thread.loop);
     ClockReadings clock = clock_readings(kernel_, machine_, static_cast<std::int64_t>(readings));
     const std::int64_t first_ns = clock.next_ns;
-    const Stop stop = process.space->run(thread.registers, clock, loops);
+    const Stop stop =
+        run_within_limit(kernel_, machine_, *process.space, thread.registers, clock, loops);
     if (const std::int64_t read = (clock.next_ns - first_ns) / ClockReadings::kStepNs; read > 0) {
       kernel_.clock_readings += read;
       thread.idleness.has_read_clock(read, now_);

@@ -49,11 +49,13 @@ class SystemReader {
         placeholders_(count_nodes(), folder_) {}
 
   System read() {
-    Words known{"about",       "run",      "setup",       "init",
-                "files",       "client",   "nodes",       "env",
-                "restarts",    "cas",      "corrupts",    "fsync_keeps_name",
-                "max_clients", "leader",   "failover_ms", "warm_up_ms",
-                "date",        "promises", "without",     "answers_within_ms",
+    Words known{"about",       "run",        "setup",
+                "init",        "files",      "client",
+                "nodes",       "env",        "restarts",
+                "cas",         "corrupts",   "fsync_keeps_name",
+                "max_clients", "memory_mib", "leader",
+                "failover_ms", "warm_up_ms", "date",
+                "promises",    "without",    "answers_within_ms",
                 "actions"};
     const int count = count_nodes();
     const Words nodes{"node-1", "node-2", "node-3", "node-4", "node-5", "node-6", "node-7"};
@@ -74,6 +76,7 @@ class SystemReader {
     if (given("fsync_keeps_name") != nullptr)
       flag("fsync_keeps_name", system_.fsync_keeps_name.emplace());
     number("max_clients", system_.max_clients, 1, 64);
+    number("memory_mib", system_.memory_mib, 16, 1 << 20);
     number("failover_ms", system_.failover_ms, 10, 60'000);
     number("warm_up_ms", system_.warm_up_ms, 0, kLongestSystemMs);
     number("answers_within_ms", system_.answers_within_ms, 1, kLongestSystemMs);

@@ -37,6 +37,7 @@ struct System {
   bool corrupts = false;
   std::optional<bool> fsync_keeps_name;
   std::int64_t max_clients = 4;
+  std::int64_t memory_mib = 2048;  // of each machine
   std::int64_t failover_ms = 300;
   std::int64_t warm_up_ms = 0;
   std::string date = "2026-01-01";  // on which the machines start,

@@ -189,7 +189,7 @@ void Testbed::set_up(Kernel& kernel, Hearsay& hearsay) {
   const auto count = static_cast<Party>(system.nodes.size());
   kernel.attach(listener);
   kernel.mechanics = mechanics_;
-  kernel.settings = {system.date_seconds};
+  kernel.settings = {system.date_seconds, static_cast<std::uint64_t>(system.memory_mib) << 20};
   kernel.network.nodes = count;
   kernel.network.shares_localhost = system.shares_localhost;
   for (Party node = 1; node <= count; ++node) {

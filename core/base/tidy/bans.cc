@@ -45,6 +45,7 @@ const std::vector<Ban>& bans() {
                         "sim/history/",
                         "sim/store/real/",
                         "sim/store/bench",
+                        "sim/program/cpu/memory_use.h",
                         "sim/run/wall_clock.h",
                         "sim/run/workers_test",
                         "sim/guest/simulated_system",

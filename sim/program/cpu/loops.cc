@@ -41,12 +41,14 @@ class LoopWatch {
   }
 
   // Requires that it has just run for kTicksBeforeLoops.
-  void run_until_it_stops() {
+  void run_until_it_stops(const std::function<bool()>& gives_up) {
     int ticks = kTicksBeforeLoops;
-    for (; ticks < kSpinSeconds * kTicksPerSecond; ticks += std::min(ticks, kLongestWait))
-      if (!look_for_cycle(kStepsPerTick * std::min(ticks, kLongestWait)) ||
+    for (; ticks < kSpinSeconds * kTicksPerSecond; ticks += std::min(ticks, kLongestWait)) {
+      stop = {.kind = Stop::Kind::spins};
+      if (gives_up() || !look_for_cycle(kStepsPerTick * std::min(ticks, kLongestWait)) ||
           !run(std::min(ticks, kLongestWait)))
         return;
+    }
     if (follow({}, kStepsPerTick * kLongestWait))
       stop = {.kind = Stop::Kind::spins, .address = first_repeated_address()};
   }
@@ -120,7 +122,8 @@ class LoopWatch {
 }  // namespace
 
 Stop run_watching_loops(const RealMemory& memory, const Regions& regions, Registers& registers,
-                        ClockReadings& clock, std::span<const Address> known, bool has_run) {
+                        ClockReadings& clock, std::span<const Address> known, bool has_run,
+                        const std::function<bool()>& gives_up) {
   LoopWatch watch(memory, regions, registers, clock);
   const auto is_known = [&](Address at) { return std::ranges::count(known, at) > 0; };
   if (is_known(registers.rip) && !watch.run(kOneInstruction)) return watch.stop;
@@ -130,7 +133,7 @@ Stop run_watching_loops(const RealMemory& memory, const Regions& regions, Regist
     files.read(at, {&replaced.emplace_back(at, 0).second, 1});
     files.write(at, "\xcc");  // INT3
   }
-  if (has_run || watch.run(kTicksBeforeLoops)) watch.run_until_it_stops();
+  if (has_run || watch.run(kTicksBeforeLoops)) watch.run_until_it_stops(gives_up);
   for (; !replaced.empty(); replaced.pop_back())
     files.write(replaced.back().first, {&replaced.back().second, 1});
   if (watch.stop.kind != Stop::Kind::fault || watch.stop.signal != SIGTRAP ||

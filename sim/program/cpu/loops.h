@@ -10,6 +10,7 @@
 // to be made again with that among its known loops.
 #pragma once
 
+#include <functional>
 #include <span>
 
 #include "sim/program/cpu/real_memory.h"
@@ -21,8 +22,10 @@ namespace quorate::sim::program {
 inline constexpr int kTicksBeforeLoops = 2;
 
 // The thread also stops with Stop::Kind::loops when it arrives at one of the `known` addresses.
-// `has_run`: for kTicksBeforeLoops. Requires that the regions are in place.
+// `has_run`: for kTicksBeforeLoops. `gives_up` is asked now and then, and stops it as spinning.
+// Requires that the regions are in place.
 Stop run_watching_loops(const RealMemory& memory, const Regions& regions, Registers& registers,
-                        ClockReadings& clock, std::span<const Address> known, bool has_run);
+                        ClockReadings& clock, std::span<const Address> known, bool has_run,
+                        const std::function<bool()>& gives_up);
 
 }  // namespace quorate::sim::program

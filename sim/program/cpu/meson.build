@@ -9,6 +9,7 @@ cpu_sources = files(
   'call_sites.cc',
   'instruction_length.cc',
   'loops.cc',
+  'memory_use.cc',
   'process_files.cc',
   'saved_pages.cc',
   'vdso.cc',

@@ -20,7 +20,7 @@ void need_all(ssize_t count, std::size_t wanted) {
 
 int ProcessFiles::opened(Fd& file, const char* name) const {
   if (!file) {
-    const std::string path = "/proc/" + (process_ == 0 ? "self" : std::to_string(process_)) + name;
+    const std::string path = folder() + name;
     file = Fd(::open(path.c_str(), (&file == &memory_ ? O_RDWR : O_RDONLY) | O_CLOEXEC));
   }
   return file.get();

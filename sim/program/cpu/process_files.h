@@ -4,6 +4,7 @@
 #include <sys/types.h>
 
 #include <span>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -20,6 +21,10 @@ struct PageRange {
 class ProcessFiles {
  public:
   explicit ProcessFiles(pid_t process) : process_(process) {}  // 0: this one
+
+  std::string folder() const {
+    return "/proc/" + (process_ == 0 ? "self" : std::to_string(process_));
+  }
 
   // The pages that may differ from their file, or from zero. Of shared memory: all that are mapped.
   std::vector<PageRange> written(PageRange among, bool is_shared = false);

@@ -9,6 +9,7 @@
 
 #include "sim/program/cpu/loops.h"
 #include "sim/program/cpu/low_memory.h"
+#include "sim/program/cpu/memory_use.h"
 #include "sim/world/digest.h"
 
 namespace quorate::sim::program {
@@ -105,12 +106,16 @@ std::unique_ptr<Space> Space::fork() const {
   return std::unique_ptr<Space>(new Space(*this, fork_memory()));
 }
 
-Stop Space::run(Registers& registers, ClockReadings& clock, std::span<const Address> loops) {
+Stop Space::run(Registers& registers, ClockReadings& clock, std::uint64_t most_bytes,
+                std::span<const Address> loops) {
   if (has_low() && memory_.is_here()) low_memory.bring(window_, regions_);
   Stop stop;
   if (loops.empty()) stop = memory_.run(registers, clock, kTicksBeforeLoops);
   if (!loops.empty() || stop.kind == Stop::Kind::interrupted)
-    stop = run_watching_loops(memory_, regions_, registers, clock, loops, loops.empty());
+    stop = run_watching_loops(memory_, regions_, registers, clock, loops, loops.empty(), [&] {
+      return MemoryUse::is_due() &&
+             MemoryUse::exceeds(std::array<const Space*, 1>{this}, most_bytes);
+    });
   if (stop.was_trapped && mechanics_.patches_calls) patch_call(registers);
   if (stop.kind == Stop::Kind::fault && stop.signal == SIGSEGV && stop.code == SEGV_ACCERR &&
       region_at(stop.address) == regions_.end())

@@ -49,10 +49,12 @@ class Space {
   // `lends`: spaces from the image borrow its large regions (saved_pages.h), so no image can be
   // made of them in turn.
   Image image(bool lends) const;
-  // See loops.h for `loops`.
-  Stop run(Registers& registers, ClockReadings& clock, std::span<const Address> loops = {});
+  // See loops.h for `loops`. A thread that takes more memory than `most_bytes` counts as spinning.
+  Stop run(Registers& registers, ClockReadings& clock, std::uint64_t most_bytes,
+           std::span<const Address> loops = {});
 
   Window window() const { return window_; }
+  ProcessFiles real_files() const { return memory_.files(); }
   const Regions& regions() const { return regions_; }
   Regions::const_iterator region_at(Address at) const;  // regions().end(): none
   bool is_free(Address at, std::uint64_t size) const;

@@ -12,6 +12,7 @@
 #include <csignal>
 
 #include "sim/program/kernel/errors.h"
+#include "sim/program/kernel/limits.h"
 #include "sim/program/kernel/signals.h"
 #include "sim/program/kernel/watches.h"
 
@@ -193,10 +194,13 @@ unsigned Kernel::due_events(Machine& machine, const Thread& asking, FileNumber f
 void Kernel::print(Machine& machine, const Process& process, Log& log, std::string_view bytes) {
   constexpr std::size_t kLongestLine = 1000;  // the rest of a longer one is dropped
   std::string& line = log.unfinished_line;
+  machine.bytes_printed += bytes.size();
   for (;;) {
     const std::size_t end = bytes.find('\n');
     line += bytes.substr(0, std::min(end, kLongestLine - line.size()));
     if (end == bytes.npos) return;
+    ++machine.lines_printed;
+    check_output_and_files(machine);
     surroundings_->printed(machine.party, process.command, process.name, line);
     line.clear();
     bytes.remove_prefix(end + 1);

@@ -47,6 +47,7 @@ struct Machine {
   unsigned first_window = 0, end_of_windows = 0;  // those for its processes
   int last_pid = 0;
   int starts = 0;  // of its node
+  std::uint64_t lines_printed = 0, bytes_printed = 0;
 
   // Its clock shows the kernel's time until `drifts_from`.
   Time drifts_from;
@@ -75,6 +76,7 @@ struct Machine {
 // What a system file may say of all its machines.
 struct MachineSettings {
   std::int64_t epoch_seconds = 1'767'225'600;  // the wall clock at the kernel's time 0
+  std::uint64_t memory_bytes = 2 * kGiB;
 };
 
 class Kernel {

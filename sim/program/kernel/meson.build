@@ -12,6 +12,7 @@ kernel_sources = files(
   'fresh_disk.cc',
   'functions.cc',
   'installed_files.cc',
+  'limits.cc',
   'loader.cc',
   'mirror.cc',
   'processor_model.cc',
