@@ -59,8 +59,9 @@ TEST_CASE("clients: one that can't start is started once") {
 TEST_CASE("clients: the run without faults lasts a few failovers") {
   Programs programs;
   programs.make_server("alarm(1);", "", R"(, "failover_ms": 500)");
-  CHECK(programs.run("$Q sweep calm system.json --seeds 1") == 1);
+  CHECK(programs.run("$Q sweep calm system.json --seeds 1 --failures kept") == 1);
   CHECK(programs.says("always_alive"));
+  CHECK(programs.run("$Q replay kept/*.json system.json") == 1);
 }
 
 TEST_CASE("clients: a key sets the date, and a first run that fails over it says so") {

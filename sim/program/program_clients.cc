@@ -6,7 +6,6 @@
 #include "sim/check/eventually_serves.h"
 #include "sim/json/wording.h"
 #include "sim/program/operator.h"
-#include "sim/program/swarms.h"
 #include "sim/run/cannot_run.h"
 
 namespace quorate::sim::program {
@@ -15,7 +14,7 @@ namespace {
 
 // A deposed leader may go on serving for several failovers, and still have what the others lost.
 constexpr std::int64_t kFailoversBeforeAudit = 6;
-constexpr std::int64_t kCalmFailovers = 3;  // before the reads that end a calm run
+constexpr std::int64_t kFailoversBeforeReads = 3;  // if no write has to be found
 constexpr const char* kMissingKey = "missing";
 
 Duration times(Duration duration, std::int64_t numerator, std::int64_t denominator = 1) {
@@ -24,7 +23,7 @@ Duration times(Duration duration, std::int64_t numerator, std::int64_t denominat
 
 // So that a sweep counts like failures together. The line in "client.c:12" stays.
 std::string without_numbers(std::string_view words) {
-  const std::size_t said = words.find(';'), place = words.find(" on client-");
+  const std::size_t said = words.find("; it has said"), place = words.find(" on client-");
   std::string result(words.substr(0, said));
   result.erase(place, words.find(' ', place + 4) - place);
   for (std::size_t at = said; at < words.size();) {
@@ -53,7 +52,7 @@ void ProgramClients::join(RunSurroundings& around, Checker& checker, const Scena
   around_ = &around;
   around.is_timed = [this] { return is_timed(); };
   checker_ = &checker;
-  is_calm_ = scenario.file == kCalm;
+  reads_at_end_ = scenario.reads_at_end;
   recover_within_ = milliseconds(scenario.recover_within_ms);
 }
 
@@ -133,7 +132,7 @@ void ProgramClients::has_ended(Party machine, const Exit& exit) {
   around_->hearsay.last_lines.erase({machine, exit.command});
   around_->tell(machine, words);
   if (exit.status != 0) ++failures_[without_numbers(words)];
-  if (is_calm_ && !is_ready_ && exit.status != 0 &&
+  if (is_on_trial() && !is_ready_ && exit.status != 0 &&
       !around_->kernel().machines.at(machine).has_used_network)
     throw CannotRun(std::string(kFaultyClient) + "before it has tried to reach a node, " + words +
                     around_->hearsay.caveat());
@@ -208,7 +207,7 @@ void ProgramClients::move_on(Client& client) {
 }
 
 void ProgramClients::hear(Client& client, const Reply& reply) {
-  if (is_calm_ && !system().client.words.empty()) check_value(client.request, reply);
+  if (is_on_trial()) check_value(client.request, reply);
   const bool is_answered = reply.kind <= Reply::Kind::no;
   if (is_answered) client.timeouts = 0;
   if (!is_answered)
@@ -245,7 +244,7 @@ void ProgramClients::end(Client& client, const Reply& reply) {
     unread_.push_back({request.key, request.value, world_->now(), client.request_number});
   } else if (!audit_) {
     client.script.learn(request, answer);
-    if ((is_calm_ || system().keeps_writes) &&
+    if ((reads_at_end_ || system().keeps_writes) &&
         std::ranges::count(unread_, request.key, &FinalRead::key) == 0)
       unread_.push_back({request.key});
   }
@@ -321,13 +320,13 @@ void ProgramClients::check_value(const Request& request, const Reply& reply) {
 
 bool ProgramClients::ask_at_end() {
   if (audit_ || unread_.empty()) return false;
-  if (is_calm_) unread_.push_back({kMissingKey});
+  if (reads_at_end_) unread_.push_back({kMissingKey});
   audit_ = Audit{world_->now()};
   for (Client& client : clients_) client.asker->hang_up();
   around_->arm();
   clients_.front().patience = std::max(clients_.front().patience, settings_.write_timeout);
   wake(clients_.front(), Phase::resting,
-       times(failover(), system().keeps_writes ? kFailoversBeforeAudit : kCalmFailovers));
+       times(failover(), system().keeps_writes ? kFailoversBeforeAudit : kFailoversBeforeReads));
   return true;
 }
 
@@ -339,13 +338,12 @@ bool ProgramClients::audit_any(const Client& client, const Reply& reply) {
     return false;
   }
   if (client.request.tries < kTriesPerNode * world_->node_count()) return true;
-  if (is_calm_ && !system().client.words.empty() &&
-      (reply.kind != Reply::Kind::fail || client.request.key == kMissingKey))
+  if (is_on_trial() && (reply.kind != Reply::Kind::fail || client.request.key == kMissingKey))
     throw CannotRun(std::string(kFaultyClient) + "even without faults it can't read a key that " +
                     (client.request.key == kMissingKey ? "has no value: " : "was written: ") +
                     (client.last_exit.empty() ? reading::shown(reply.text.value_or(""), 200)
                                               : client.last_exit));
-  unread_.erase(unread_.begin(), is_calm_ ? unread_.end() : unread_.begin() + 1);
+  unread_.erase(unread_.begin(), is_on_trial() ? unread_.end() : unread_.begin() + 1);
   return false;
 }
 

@@ -81,6 +81,10 @@ class ProgramClients final : public ClientGroup {
 
   const System& system() const { return around_->testbed.system; }
   Duration failover() const { return milliseconds(system().failover_ms); }
+  // Whether a bad answer is taken for a slip of the user's client: no fault can be its cause.
+  bool is_on_trial() const {
+    return reads_at_end_ && !system().client.words.empty() && patient_from_ == Time();
+  }
   std::uint64_t draw(Client& client, std::uint64_t bound) const;
   void wake(Client& client, Phase phase, Duration after);
   Duration patience_now(const Client& client) const;
@@ -103,8 +107,8 @@ class ProgramClients final : public ClientGroup {
   ClientsSettings settings_;
   std::vector<ClientListener*> listeners_;
   std::vector<Client> clients_;
-  bool is_calm_ = false;
-  std::set<std::pair<std::string, std::string>> written_;  // in a calm run: keys and values
+  bool reads_at_end_ = false;
+  std::set<std::pair<std::string, std::string>> written_;  // on trial: keys and values
   bool is_ready_ = false;                                  // a write has been confirmed
   bool has_abandoned_ = false;  // a request, since the last such write: a node may be busy with it
   Time failing_since_ = Time::never();

@@ -9,7 +9,11 @@ namespace quorate::sim::program {
 using namespace reading;
 
 ProgramFormat::ProgramFormat(const System& system, std::function<void(const std::string&)> warn)
-    : ScenarioFormat(kNamedFiles | kWallClock | kActions | kWatchedDisks, true, {}),
+    : ScenarioFormat(
+          kNamedFiles | kWallClock | kActions | kWatchedDisks, true,
+          {.top = {field(
+               "reads_at_end", &Scenario::reads_at_end, of_kind(ShapeKind::flag),
+               "whether a client ends the run by reading the written keys and a missing one")}}),
       system_(system),
       warn_(std::move(warn)) {}
 

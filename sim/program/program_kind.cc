@@ -27,7 +27,8 @@ void ProgramKind::load(System system, ProgramOptions options) {
 }
 
 void ProgramKind::try_out() const {
-  make_trial_run(*this, system_, read_scenario(format(), scenarios_.front().text, kCalm));
+  make_trial_run(*this, system_,
+                 read_scenario(format(), scenarios_.front().text, scenarios_.front().name));
 }
 
 std::unique_ptr<Cluster> ProgramKind::make_cluster() const {

@@ -18,7 +18,8 @@ class Swarms {
   std::vector<Swarm> all() {
     JsonObject calm = scenario("A few requests, and no faults.");
     calm.push_back({"workload", JsonObject{{"writes", 3}, {"value_bytes", 1}}});
-    swarms_.push_back({kCalm, reading::json_text(calm)});
+    calm.push_back({"reads_at_end", reading::JsonValue{true}});
+    swarms_.push_back({"calm", reading::json_text(calm)});
     if (system_.nodes.size() > 1)
       add("partitions",
           "Partitions that last from a quarter of a failover to three, and slow links.",

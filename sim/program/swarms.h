@@ -9,15 +9,12 @@
 
 namespace quorate::sim::program {
 
-// The scenario without faults. Its clients end by reading a written and a missing key.
-inline constexpr const char* kCalm = "calm";
-
 struct Swarm {
   std::string name, text;
   bool is_default = true;  // false: it is about faults that the system is tested without
 };
 
-// The first is kCalm.
+// The first has no faults.
 std::vector<Swarm> swarms_for(const System& system);
 
 }  // namespace quorate::sim::program

@@ -165,7 +165,9 @@ class SystemReader {
       if (value.text() == nullptr) at.key(name).complain("this must be one text");
       // A value without placeholders, such as /opt/node-20/bin, names no node's address.
       const std::string& text = *value.text();
-      to[name] = text.find('{') == text.npos ? text : filled(text, id, at.key(name));
+      to[name] = placeholders_.filled(text, id, at.key(name)) == text
+                     ? text
+                     : filled(text, id, at.key(name));
     }
   }
 

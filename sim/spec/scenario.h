@@ -282,6 +282,7 @@ struct Scenario {
   std::int64_t time_scale_ms = 0;
   std::int64_t node_time_scale_ms = 0;
   std::int64_t sometimes_percent = 50;
+  bool reads_at_end = false;
   Offers offers;  // those of its format; not a key
   std::vector<Variation> variations;
   friend bool operator==(const Scenario&, const Scenario&) = default;
