@@ -171,8 +171,7 @@ class SweepText {
     if (folds_rows() && not_run > 0) table.row("not run", counted(not_run, "scenario"));
     const std::size_t probes = sweep_.probes.size() - missing_calls_.size() - known_limits_.size() -
                                client_failures_.size();
-    if (probes > 0)
-      table.row("probes", reached_of(probes, unreached_probes_.size()) + " reached");
+    if (probes > 0) table.row("probes", reached_of(probes, unreached_probes_.size()) + " reached");
     if (!sweep_.fault_pairs.empty())
       table.row("faults", reached_of(sweep_.fault_pairs.size(), unmet_pairs_.size()) +
                               " pairs of kinds met in one run");
