@@ -63,7 +63,7 @@ struct Timer {
     if (now < expires_at) return 0;
     const std::int64_t count = interval.us() == 0 ? 1 : 1 + (now - expires_at).us() / interval.us();
     expires_at = interval.us() == 0 ? Time::never() : expires_at + Duration(count * interval.us());
-    return count;
+    return static_cast<std::uint64_t>(count);
   }
 };
 
