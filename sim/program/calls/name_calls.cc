@@ -89,7 +89,7 @@ long sys_unlinkat(Call& call, int directory, Path path, int flags) {
 long sys_unlink(Call& call, Path path) { return sys_unlinkat(call, AT_FDCWD, path, 0); }
 long sys_rmdir(Call& call, Path path) { return sys_unlinkat(call, AT_FDCWD, path, AT_REMOVEDIR); }
 
-bool is_within(const FileSystem& disk, InodeId directory, InodeId above) {
+bool lies_below(const FileSystem& disk, InodeId directory, InodeId above) {
   while (directory != above && directory != FileSystem::kRoot)
     directory = disk.at(directory).parent;
   return directory == above;
@@ -109,8 +109,8 @@ long sys_renameat2(Call& call, int old_directory, Path old_path, int directory, 
   if (from.file == to.file) return 0;
   const bool is_directory = S_ISDIR(mode_of(call.disk, from.file));
   require(is_directory || exchanges || !to.must_be_directory, ENOTDIR);
-  require(!is_within(call.disk, to.directory.inode, from.file.inode), EINVAL);
-  require(!exchanges || !is_within(call.disk, from.directory.inode, to.file.inode), EINVAL);
+  require(!lies_below(call.disk, to.directory.inode, from.file.inode), EINVAL);
+  require(!exchanges || !lies_below(call.disk, from.directory.inode, to.file.inode), EINVAL);
   if (to.file && !exchanges) {
     require(is_directory == S_ISDIR(mode_of(call.disk, to.file)), is_directory ? ENOTDIR : EISDIR);
     require(!is_directory || list_directory(call.disk, to.file).empty(), ENOTEMPTY);
