@@ -61,3 +61,26 @@ TEST_CASE("run: the seed decides, and a signal, a missing call and a hang are na
   CHECK(programs.run("$Q run -- sh -c 'tail -f /dev/null & exit 0'") == 0);
   CHECK(programs.run("$Q run -- ./none") == 2);
 }
+
+TEST_CASE("run: an unknown name is unknown at once, and the zone is UTC") {
+  Programs programs;
+  programs.write("node.c", R"(int main(void) {
+    struct addrinfo* found;
+    struct sockaddr_in other = {AF_INET, 0, {htonl(0x7f090909)}};
+    char name[99];
+    const time_t start = time(0);
+    printf("%d", getaddrinfo("nobody.invalid", 0, 0, &found) == EAI_NONAME);
+    getnameinfo((struct sockaddr*)&other, sizeof other, name, sizeof name, 0, 0, 0);
+    printf(" %s %ld %s", name, time(0) - start, localtime(&start)->tm_zone);
+  })");
+  programs.compile("node", "node.c", "-include netdb.h -include stdio.h -include time.h");
+  programs.run("$Q run -- ./node");
+  CHECK(programs.out == "1 127.9.9.9 0 UTC");
+}
+
+TEST_CASE("run: what is read-only can't be changed") {
+  Programs programs;
+  programs.run(R"($Q run -- sh -c 'cd /data; mkdir d; echo 1 >d/f; chmod a-w d d/f
+    echo 2 >d/f || test -w d/f || rm -f d/f || mkdir d/e || cat d/f')");
+  CHECK(programs.out == "1\n");
+}

@@ -17,7 +17,10 @@ constexpr std::int64_t kNsPerSecond = 1'000'000'000;
 
 }  // namespace
 
-timespec timespec_of(std::int64_t ns) { return {ns / kNsPerSecond, ns % kNsPerSecond}; }
+timespec timespec_of(std::int64_t ns) {
+  const std::int64_t seconds = ns / kNsPerSecond - (ns % kNsPerSecond < 0 ? 1 : 0);
+  return {seconds, ns - seconds * kNsPerSecond};
+}
 
 void Call::require_within_files(Address at, std::size_t size) const {
   const Address end = at + size;

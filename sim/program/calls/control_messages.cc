@@ -19,6 +19,11 @@ std::vector<FileNumber> get_passed_files(const Call& call, const msghdr& message
     if (header.cmsg_level == SOL_SOCKET && header.cmsg_type == SCM_RIGHTS)
       for (const int descriptor : call.get<int>(control + at + sizeof header, count))
         files.push_back(call.file(descriptor).number);
+    if (header.cmsg_level == SOL_SOCKET && header.cmsg_type == SCM_CREDENTIALS) {
+      require(header.cmsg_len == CMSG_LEN(sizeof(ucred)), EINVAL);
+      const auto claim = call.get<ucred>(control + at + sizeof header);
+      require(claim.pid == call.process.pid && claim.uid == kUser && claim.gid == kUser, EPERM);
+    }
     at += CMSG_ALIGN(header.cmsg_len);
   }
   require(files.size() <= kMostFiles, EINVAL);

@@ -8,7 +8,7 @@
 
 namespace quorate::sim::program {
 
-// The files that the message passes.
+// The files that the message passes. If it has credentials, they must be the caller's.
 std::vector<FileNumber> get_passed_files(const Call& call, const msghdr& message);
 
 // Gives the process descriptors for the files that the message has room for, and closes the others.

@@ -100,16 +100,23 @@ std::string path_in(const Call& call, const Found& found) {
   return directory + (directory == "/" ? "" : "/") + found.name;
 }
 
+void require_writable(const Call& call, InodeId file) {
+  const Inode& inode = call.disk.at(file);
+  require((inode.mode & S_IWUSR) != 0 || inode.special != Special::none, EACCES);
+}
+
 void require_changeable(const Call& call, const Found& found) {
   require(found.directory.inode != 0 && found.file.installed == nullptr, EROFS);
   const Inode& directory = call.disk.at(found.directory.inode);
   require(directory.links > 0 && directory.special == Special::none, ENOENT);
+  require_writable(call, found.directory.inode);
 }
 
 InodeId create_unnamed(Call& call, InodeId directory, std::uint32_t mode) {
   const InodeId id = call.disk.create(mode & ~call.process.umask);
   call.disk.edit(id).is_in_memory = call.disk.at(directory).is_in_memory;
   touch(call, id);
+  call.disk.edit(id).accessed_ns = call.disk.at(id).modified_ns;
   return id;
 }
 

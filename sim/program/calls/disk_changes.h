@@ -37,6 +37,8 @@ bool finish_sync(Kernel& kernel, Machine& machine, const FileSystem::Mark& mark)
 
 // Fails unless a name can be made or removed there.
 void require_changeable(const Call& call, const Found& found);
+// Of the permissions of the node's own files, only those to write and to execute are enforced.
+void require_writable(const Call& call, InodeId file);
 std::string path_in(const Call& call, const Found& found);
 
 }  // namespace quorate::sim::program

@@ -94,6 +94,7 @@ long sys_openat(Call& call, int directory, Path path, int flags, mode_t mode) {
     require(type != S_IFSOCK, ENXIO);
     require(type != S_IFDIR || !(writes || (flags & O_CREAT) != 0), EISDIR);
     require(opened.file.inode != 0 || !(writes || (flags & O_TRUNC) != 0), EROFS);
+    if (found.file && (writes || (flags & O_TRUNC) != 0)) require_writable(call, found.file.inode);
     if (type == S_IFIFO && opened.file.inode != 0)
       return open_pipe(call, Pipe::kNamed + opened.file.inode, flags & ~kOnlyForOpening);
   }
@@ -137,7 +138,7 @@ struct stat status_of(const Call& call, FileRef file) {
   if (file.installed != nullptr) {
     status.st_dev = 1;
     status.st_nlink = 1;
-    status.st_mtim.tv_sec = file.installed->modified_s;
+    status.st_atim.tv_sec = status.st_mtim.tv_sec = file.installed->modified_s;
   } else {
     const Inode& inode = call.disk.at(file.inode);
     status.st_dev = 2;
@@ -145,10 +146,11 @@ struct stat status_of(const Call& call, FileRef file) {
       status.st_blocks = static_cast<blkcnt_t>(page_up(inode.extents.bytes_within()) / 512);
     status.st_nlink = inode.links;
     status.st_uid = status.st_gid = kUser;
-    status.st_mtim =
-        timespec_of(call.kernel.settings.epoch_seconds * 1'000'000'000 + inode.modified_ns);
+    const std::int64_t epoch_ns = call.kernel.settings.epoch_seconds * 1'000'000'000;
+    status.st_mtim = timespec_of(epoch_ns + inode.modified_ns);
+    status.st_atim = timespec_of(epoch_ns + inode.accessed_ns);
   }
-  status.st_atim = status.st_ctim = status.st_mtim;
+  status.st_ctim = status.st_mtim;
   return status;
 }
 
@@ -218,7 +220,9 @@ long sys_statx(Call& call, int directory, Path path, int flags, unsigned wanted,
   status.stx_blocks = old->st_blocks;
   status.stx_mtime.tv_sec = old->st_mtim.tv_sec;
   status.stx_mtime.tv_nsec = static_cast<std::uint32_t>(old->st_mtim.tv_nsec);
-  status.stx_atime = status.stx_ctime = status.stx_mtime;
+  status.stx_atime.tv_sec = old->st_atim.tv_sec;
+  status.stx_atime.tv_nsec = static_cast<std::uint32_t>(old->st_atim.tv_nsec);
+  status.stx_ctime = status.stx_mtime;
   status.stx_rdev_major = major(old->st_rdev);
   status.stx_dev_minor = minor(old->st_dev);
   return call.put(to, status);

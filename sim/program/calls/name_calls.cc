@@ -133,6 +133,7 @@ long sys_faccessat2(Call& call, int directory, Path path, int wanted, int flags)
   if (!file) return -ENOENT;
   require((wanted & W_OK) == 0 || file.inode != 0, EROFS);
   require((wanted & X_OK) == 0 || (mode_of(call.disk, file) & 0111) != 0, EACCES);
+  if ((wanted & W_OK) != 0) require_writable(call, file.inode);
   return 0;
 }
 long sys_faccessat(Call& call, int directory, Path path, int wanted) {
@@ -214,22 +215,28 @@ long sys_fchown(Call& call, int descriptor, int user, int group) {
   return keep_owner(user, group);
 }
 
-// A file has one time, that of its last change.
+std::int64_t file_time(Call& call, timespec given, std::int64_t old_ns) {
+  constexpr std::int64_t kSecond = 1'000'000'000;
+  constexpr std::int64_t kEarliest = -(1L << 30), kLatest = 1L << 33;  // nanoseconds would overflow
+  if (given.tv_nsec == UTIME_OMIT) return old_ns;
+  const std::int64_t epoch = call.kernel.settings.epoch_seconds;
+  if (given.tv_nsec == UTIME_NOW) return call.clock_ns(CLOCK_REALTIME) - epoch * kSecond;
+  require(given.tv_nsec >= 0 && given.tv_nsec < kSecond, EINVAL);
+  return (std::clamp(given.tv_sec, kEarliest, kLatest) - epoch) * kSecond + given.tv_nsec;
+}
+
 long sys_utimensat(Call& call, int directory, Path path, Address times, int flags) {
   const FileRef file = path == Path{} ? call.file_as<DiskFile>(directory, EINVAL).file
                                       : call.find_existing(directory, path, flags);
   require(file.inode != 0, EROFS);
-  timespec given = times == 0 ? timespec{0, UTIME_NOW} : call.get<timespec>(times + sizeof given);
-  if (given.tv_nsec == UTIME_OMIT) return 0;
+  constexpr timespec kNow{0, UTIME_NOW};
+  const auto [read, written] =
+      times == 0 ? std::array{kNow, kNow} : call.get<std::array<timespec, 2>>(times);
+  if (read.tv_nsec == UTIME_OMIT && written.tv_nsec == UTIME_OMIT) return 0;
+  Inode& inode = call.disk.edit(file.inode);
+  std::tie(inode.accessed_ns, inode.modified_ns) = std::pair(
+      file_time(call, read, inode.accessed_ns), file_time(call, written, inode.modified_ns));
   notify_of_file(call.kernel, call.machine, file.inode, IN_ATTRIB);
-  constexpr std::int64_t kLatestSeconds = std::int64_t{1} << 33;  // nanoseconds would overflow
-  if (given.tv_nsec == UTIME_NOW) {
-    touch(call, file.inode);
-  } else {
-    const std::int64_t us = std::min(call.duration_of(given).us(), kLatestSeconds * 1'000'000);
-    call.disk.edit(file.inode).modified_ns =
-        (us - call.kernel.settings.epoch_seconds * 1'000'000) * 1000;
-  }
   return 0;
 }
 

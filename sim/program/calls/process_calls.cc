@@ -68,6 +68,8 @@ long sys_clone(Call& call, std::uint64_t flags, Address stack, Address parent_id
   thread.id = id;
   thread.pid = process.pid;
   thread.name = call.thread.name;
+  thread.nice = call.thread.nice;
+  thread.processors = call.thread.processors;
   thread.blocked = call.thread.blocked;
   thread.registers = call.thread.registers;
   thread.registers.rax = 0;

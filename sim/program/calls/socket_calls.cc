@@ -61,6 +61,7 @@ long sys_socketpair(Call& call, int family, int type, int protocol, Address to) 
 
 long sys_bind(Call& call, int descriptor, Address at, unsigned size) {
   Socket& socket = socket_of(call, descriptor);
+  require(!socket.is_ipv6 || size >= offsetof(sockaddr_in6, sin6_scope_id), EINVAL);
   Endpoint to = get_endpoint(call, socket, at, size);
   if (has_file(to)) {
     const Found found = find_path(call.disk, call.viewpoint(), to.path, false);

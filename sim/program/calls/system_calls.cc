@@ -130,16 +130,41 @@ long sys_prctl(Call& call, int what, Address value) {
   }
 }
 
-long sys_sched_getaffinity(Call& call, int /*thread*/, unsigned size, Address to) {
+Thread& thread_of(const Call& call, int id) {
+  if (id == 0) return call.thread;
+  const auto found = call.machine.threads.find(id);
+  require(found != call.machine.threads.end(), ESRCH);
+  return found->second;
+}
+
+long sys_getpriority(Call& call, int which, int id) {
+  require(which >= PRIO_PROCESS && which <= PRIO_USER, EINVAL);
+  return 20 - thread_of(call, which == PRIO_PROCESS ? id : 0).nice;
+}
+
+long sys_setpriority(Call& call, int which, int id, int nice) {
+  require(which >= PRIO_PROCESS && which <= PRIO_USER, EINVAL);
+  thread_of(call, which == PRIO_PROCESS ? id : 0).nice = std::clamp(nice, -20, 19);
+  return 0;
+}
+
+long sys_sched_setaffinity(Call& call, int thread, unsigned size, Address from) {
+  const std::uint8_t processors = size == 0 ? 0 : call.get<std::uint8_t>(from) & 0b11;
+  require(processors != 0, EINVAL);
+  thread_of(call, thread).processors = processors;
+  return 0;
+}
+
+long sys_sched_getaffinity(Call& call, int thread, unsigned size, Address to) {
   require(size > 0 && size % sizeof(std::uint64_t) == 0, EINVAL);
-  call.put(to, std::uint64_t{0b11});
+  call.put(to, std::uint64_t{thread_of(call, thread).processors});
   return idly(call, sizeof(std::uint64_t));
 }
 
 long sys_sched_getparam(Call& call, int /*thread*/, Address to) { return call.put(to, 0); }
 
 long sys_getcpu(Call& call, Address processor, Address node) {
-  call.offer(processor, 0);
+  call.offer(processor, call.thread.processors == 0b10 ? 1 : 0);
   return call.offer(node, 0);
 }
 
@@ -147,6 +172,7 @@ long sys_getcpu(Call& call, Address processor, Address node) {
 
 CallRows system_calls() {
   constexpr const char* kNoEffect = "succeeds, and has no effect";
+  constexpr const char* kOnlyKept = "the value can be read again, and has no effect";
   return {row<sys_getpid>(SYS_getpid),
           row<sys_getppid>(SYS_getppid),
           row<sys_gettid>(SYS_gettid),
@@ -179,15 +205,15 @@ CallRows system_calls() {
           partial(row<returns<0>>(SYS_personality), kNoEffect),
           row<sys_getcpu>(SYS_getcpu),
           row<sys_sched_getaffinity>(SYS_sched_getaffinity),
-          partial(row<returns<0>>(SYS_sched_setaffinity), kNoEffect),
+          partial(row<sys_sched_setaffinity>(SYS_sched_setaffinity), kOnlyKept),
           row<sys_sched_getparam>(SYS_sched_getparam),
           partial(row<returns<0>>(SYS_sched_setparam), kNoEffect),
           row<returns<0>>(SYS_sched_getscheduler),
           partial(row<returns<0>>(SYS_sched_setscheduler), kNoEffect),
           partial(row<returns<0>>(SYS_sched_get_priority_min), "always 0"),
           partial(row<returns<0>>(SYS_sched_get_priority_max), "always 0"),
-          row<returns<20>>(SYS_getpriority),
-          partial(row<returns<0>>(SYS_setpriority), kNoEffect),
+          row<sys_getpriority>(SYS_getpriority),
+          partial(row<sys_setpriority>(SYS_setpriority), kOnlyKept),
           partial(row<returns<0>>(SYS_ioprio_set), kNoEffect),
           row<returns<-ENOSYS>>(SYS_perf_event_open)};
 }

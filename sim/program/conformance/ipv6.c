@@ -46,6 +46,7 @@ static void streams(const char* address, int only) {
   }
   show_ends(accept(listener, NULL, NULL));
   SEE(bind(socket(AF_INET, SOCK_STREAM, 0), (struct sockaddr*)&old, sizeof old));
+  SEE(bind(socket(AF_INET6, SOCK_DGRAM, 0), (struct sockaddr*)&old, sizeof old));
 }
 
 static void datagrams(void) {

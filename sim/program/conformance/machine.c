@@ -103,6 +103,12 @@ static void resources(void) {
   SEE(sched_setscheduler(0, sched_getscheduler(0), &priority));
   SEE(sched_get_priority_min(SCHED_OTHER) + sched_get_priority_max(SCHED_OTHER));
   SEE(setpriority(PRIO_PROCESS, 0, getpriority(PRIO_PROCESS, 0)));
+  SEE(setpriority(PRIO_PROCESS, 0, 99) + getpriority(PRIO_PROCESS, getpid()));
+  CPU_ZERO(&processors);
+  SEE(sched_setaffinity(0, sizeof processors, &processors));
+  CPU_SET(sched_getcpu(), &processors);
+  SEE(sched_setaffinity(0, sizeof processors, &processors) +
+      sched_getaffinity(0, sizeof processors, &processors) + CPU_COUNT(&processors));
 }
 
 static void interfaces(void) {

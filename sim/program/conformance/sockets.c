@@ -88,6 +88,19 @@ static void shared_port(void) {
   SEE(settled_events_of(listeners[0]) + events_of(listeners[1]));
 }
 
+static void one_listener_for_a_port(void) {
+  int sockets[2];
+  place.sin_port = 0;
+  for (int i = 0; i < 2; ++i) {
+    sockets[i] = with_option(socket(AF_INET, SOCK_STREAM, 0), SOL_SOCKET, SO_REUSEADDR, 1);
+    SEE(bind(sockets[i], PLACE));
+    getsockname(sockets[i], (struct sockaddr*)&place, &(socklen_t){sizeof place});
+  }
+  SEE(listen(sockets[0], 1));
+  SEE(listen(sockets[1], 1));
+  SEE(close(sockets[0]) + listen(sockets[1], 1));
+}
+
 static void reset_with_unsent_bytes(void) {
   const int listener = bound(SOCK_STREAM);
   const int near = with_option(socket(AF_INET, SOCK_STREAM, 0), SOL_SOCKET, SO_RCVBUF, 4096);
@@ -169,7 +182,7 @@ static void pipes_and_waits(void) {
   fd_set reads = {0};
   FD_SET(counter, &reads);
   FD_SET(ends[0], &reads);
-  SEE(select(64, &reads, NULL, NULL, NULL) + FD_ISSET(counter, &reads));
+  SEE(select(FD_SETSIZE, &reads, NULL, NULL, NULL) + FD_ISSET(counter, &reads));
   SEE(close(ends[0]) + events_of(ends[1]));
   SEE(write(ends[1], "x", 1));
   SEE(events_of(ends[0]));
@@ -238,6 +251,7 @@ int main(void) {
   signal(SIGPIPE, SIG_IGN);
   tcp();
   shared_port();
+  one_listener_for_a_port();
   reset_with_unsent_bytes();
   datagrams_and_unix();
   messages();

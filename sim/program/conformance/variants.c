@@ -45,6 +45,9 @@ static void relative(void) {
   SEE(fchmodat(in, "f", 0600, 0) + fchownat(in, "h", -1, -1, AT_SYMLINK_NOFOLLOW));
   SEE(utimensat(in, "f", (struct timespec[]){{1, 0}, {2, 3000}}, 0) + fstat(file, &status) +
       status.st_mtim.tv_sec + status.st_mtim.tv_nsec);
+  SEE(futimens(file, (struct timespec[]){{-70, 5}, {0, UTIME_OMIT}}) + fstat(file, &status) +
+      status.st_atim.tv_sec + status.st_atim.tv_nsec + status.st_mtim.tv_sec);
+  SEE(futimens(file, (struct timespec[]){{1, 0}, {1, -7}}));
   SEE(unlinkat(in, "f", AT_REMOVEDIR));
   SEE(unlinkat(in, "f", 0) + fstat(file, &status) + status.st_nlink);
   SEE(fchdir(file));

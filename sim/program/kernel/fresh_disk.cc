@@ -10,15 +10,25 @@ namespace {
 
 constexpr InodeId kIdsForFolders = 48;
 
+// RFC 8536: the header, with counts of one type of time and four characters; then those.
+constexpr std::string_view kUtc{
+    "TZif\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0"
+    "\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\1\0\0\0\4"
+    "\0\0\0\0\0\0UTC",
+    54};
+
 constexpr std::pair<std::string_view, std::string_view> kPlainFiles[] = {
     {"/etc/passwd", "root:x:0:0::/root:/bin/sh\nquorate:x:1000:1000::/data:/bin/sh\n"},
     {"/etc/group", "root:x:0:\nquorate:x:1000:\n"},
-    {"/etc/nsswitch.conf", "passwd: files\ngroup: files\nhosts: files\nservices: files\n"},
+    // Without `dns` Go asks no resolver, not even the program's own. With `files` last, a name
+    // that nobody knows is unknown to glibc, and not a failure that is worth another try.
+    {"/etc/nsswitch.conf",
+     "passwd: files\ngroup: files\nhosts: files dns files\nservices: files\n"},
     {"/etc/resolv.conf", ""},
     {"/etc/host.conf", ""},
     {"/etc/gai.conf", ""},
     {"/etc/ld.so.preload", ""},
-    {"/etc/localtime", ""},
+    {"/etc/localtime", kUtc},
     {"/etc/machine-id", "00000000000000000000000000000001\n"},
     {"/proc/cpuinfo",
      "processor\t: 0\ncpu MHz\t\t: 1000.000\n\nprocessor\t: 1\n"

@@ -159,6 +159,19 @@ Socket* Network::bound_to(Party machine, bool is_stream, const Endpoint& endpoin
   return found;
 }
 
+bool Network::is_taken(const Endpoint& place, const Socket& socket) const {
+  return std::ranges::any_of(sockets_, [&](const auto& entry) {
+    const Socket& other = entry.second;
+    if (&other == &socket || other.machine != socket.machine || other.is_closed ||
+        other.is_stream != socket.is_stream || !overlap(place, other.local))
+      return false;
+    const auto both = [&](int name) {
+      return socket.option(SOL_SOCKET, name) != 0 && other.option(SOL_SOCKET, name) != 0;
+    };
+    return !both(SO_REUSEPORT) && !(both(SO_REUSEADDR) && other.state != State::listening);
+  });
+}
+
 void Network::bind(Socket& socket, Endpoint to) {
   require(!socket.local.is_set(), EINVAL);
   if (socket.is_ipv6 && socket.option(IPPROTO_IPV6, IPV6_V6ONLY) != 0) {
@@ -168,22 +181,12 @@ void Network::bind(Socket& socket, Endpoint to) {
   const Party owner = machine_at(to.ip, nodes);
   require(to.ip == Ip::any || (is_loopback(to.ip) && (owner == 0 || owner == socket.machine)),
           EADDRNOTAVAIL);
-  const auto is_in_the_way = [&](const auto& entry) {
-    const Socket& other = entry.second;
-    if (other.machine != socket.machine || other.is_closed || other.is_stream != socket.is_stream ||
-        !overlap(to, other.local))
-      return false;
-    const auto both = [&](int name) {
-      return socket.option(SOL_SOCKET, name) != 0 && other.option(SOL_SOCKET, name) != 0;
-    };
-    return !both(SO_REUSEPORT) && !(both(SO_REUSEADDR) && other.state != State::listening);
-  };
-  if (to.is_set()) require(std::ranges::none_of(sockets_, is_in_the_way), EADDRINUSE);
+  if (to.is_set()) require(!is_taken(to, socket), EADDRINUSE);
   for (int tries = 0; !to.is_set() && !socket.is_unix; ++tries) {
     constexpr int kFirstPort = 32768, kPorts = 28232;
     require(tries < kPorts, EADDRINUSE);
     to.port = static_cast<std::uint16_t>(kFirstPort + ports_given_++ % kPorts);
-    if (std::ranges::any_of(sockets_, is_in_the_way)) to.port = 0;
+    if (is_taken(to, socket)) to.port = 0;
   }
   if (shares_localhost) owners_[{socket.is_stream, to.port, to.ip}] = socket.machine;
   socket.local = std::move(to);
@@ -223,6 +226,9 @@ void Network::listen(Socket& socket, int backlog) {
   require(socket.state == State::fresh || socket.state == State::listening, EINVAL);
   require(!socket.is_unix || socket.local.is_set(), EINVAL);
   if (!socket.local.is_set()) bind(socket, socket.local);
+  // SO_REUSEADDR lets two sockets bind to one port, but only one of them may listen.
+  require(socket.is_unix || socket.state == State::listening || !is_taken(socket.local, socket),
+          EADDRINUSE);
   socket.state = State::listening;
   socket.most_backlog = std::min(static_cast<unsigned>(backlog), 4096U) + 1;
   if (surroundings_->is_traced)

@@ -175,6 +175,7 @@ class Network {
   // Of those that share a port, `from` chooses one.
   Socket* bound_to(Party machine, bool is_stream, const Endpoint& endpoint,
                    const Endpoint& from = {});
+  bool is_taken(const Endpoint& place, const Socket& socket) const;  // by another socket
   void bind_for(Socket& socket, const Endpoint& to);
   bool is_unpowered(Party machine) const {
     return machine <= kMaxNodes && (unpowered_ >> machine & 1) != 0;

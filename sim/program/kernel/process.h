@@ -90,6 +90,8 @@ struct Thread {
   Duration skipped;                 // by its naps, and not in the trace yet
   Address loop = 0;                 // in which it has waited since its last call (cpu/loops.h)
   std::optional<std::string> name;  // nothing: that of its process
+  int nice = 0;                     // these two are only kept for the program to read
+  std::uint8_t processors = 0b11;
   Address cleared_at_exit = 0;
   Address robust_mutexes = 0;  // the list of those that it holds
 
