@@ -147,11 +147,6 @@ bool is_wall_clock(int clock);
 
 timespec timespec_of(std::int64_t ns);
 
-template <class Value>
-std::string as_string(const Value& value) {
-  return {reinterpret_cast<const char*>(&value), sizeof value};
-}
-
 // For the thread that runs next on that machine.
 ClockReadings clock_readings(const Kernel& kernel, const Machine& machine, std::int64_t count);
 

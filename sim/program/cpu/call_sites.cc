@@ -15,15 +15,9 @@ constexpr std::uint64_t kJumpSize = 5;
 constexpr std::uint64_t kStubSize = 32;
 constexpr std::size_t kLookBack = 64;  // bytes
 
-template <class Number>
-std::string little_endian(Number number) {
-  return {reinterpret_cast<const char*>(&number), sizeof number};
-}
-
 // movabs $next, %rcx; movabs $call_entry, %r11; jmp *%r11. A `syscall` changes both registers, too.
 std::string stub_for(Address site) {
-  return "\x48\xb9" + little_endian(site + 2) + "\x49\xbb" + little_endian(call_entry()) +
-         "\x41\xff\xe3";
+  return "\x48\xb9" + as_string(site + 2) + "\x49\xbb" + as_string(call_entry()) + "\x41\xff\xe3";
 }
 
 // Whether an instruction begins `size` bytes before the end of the code. Decoding soon falls into
@@ -49,7 +43,7 @@ void patch_before(const RealMemory& memory, Address site, std::uint64_t number) 
   std::string before(kLookBack, '\0');
   memory.read(site - kLookBack, before);
   // The number goes into eax or rax, or Go moves the last two arguments.
-  const std::string constant = little_endian(static_cast<std::uint32_t>(number));
+  const std::string constant = as_string(static_cast<std::uint32_t>(number));
   for (const std::string& moved :
        {"\xb8" + constant, "\x48\xc7\xc0" + constant, std::string("\x48\x89\xce\x48\x89\xdf")}) {
     const Address unused = kLowStubs + stubs.size() * kStubSize;
@@ -60,7 +54,7 @@ void patch_before(const RealMemory& memory, Address site, std::uint64_t number) 
     const Address jump = site - moved.size();
     ProcessFiles files = memory.files();
     files.write(stub, code);
-    files.write(jump, "\xe9" + little_endian(static_cast<std::int32_t>(stub - jump - kJumpSize)));
+    files.write(jump, "\xe9" + as_string(static_cast<std::int32_t>(stub - jump - kJumpSize)));
   }
 }
 

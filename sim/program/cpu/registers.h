@@ -4,6 +4,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <string>
 
 namespace quorate::sim::program {
 
@@ -12,6 +13,12 @@ using Address = std::uint64_t;
 inline constexpr std::uint64_t kPage = 4096;
 constexpr std::uint64_t page_down(std::uint64_t bytes) { return bytes & ~(kPage - 1); }
 constexpr std::uint64_t page_up(std::uint64_t bytes) { return page_down(bytes + kPage - 1); }
+
+// Its bytes, as they are in memory.
+template <class Value>
+std::string as_string(const Value& value) {
+  return {reinterpret_cast<const char*>(&value), sizeof value};
+}
 
 // In the order of mcontext_t, which signal handlers see.
 struct GeneralRegisters {
