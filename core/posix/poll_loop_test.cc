@@ -109,7 +109,7 @@ TEST_CASE("poll_loop: under a storm of signals, the deadline comes in time") {
   REQUIRE(::sigaction(SIGUSR1, &action, nullptr) == 0);
   const pthread_t self = ::pthread_self();
   const Duration late = lateness_under(stage, [self] { ::pthread_kill(self, SIGUSR1); });
-  CHECK(late < kPatience);  // granted anew each time, it would never come
+  CHECK(late < kPatience);  // fails if each signal restarts the timeout
 }
 
 TEST_CASE("poll_loop: under a storm of bytes, the deadline comes in time") {

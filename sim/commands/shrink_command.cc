@@ -73,8 +73,7 @@ void add_shrink(Program& program, const sim::NodeKind& kind) {
   auto& limits = command.arguments<ShrinkArguments>();
   command.add("--for", &limits.lasts,
               "search for this processor time in each job: 30s, 10m (default: a fixed amount of "
-              "work, with the "
-              "same result everywhere)");
+              "work, with the same result everywhere)");
   command.add("--jobs", &limits.jobs, "number of worker processes (default: 1)").within(1, 1024);
   command.action = [&] { return run_shrink(kind, options, limits); };
 }

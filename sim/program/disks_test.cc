@@ -130,7 +130,7 @@ TEST_CASE("disks: msync and a write with O_DSYNC or RWF_DSYNC make only their ra
         "- m - d - r");
 }
 
-TEST_CASE("disks: a sync goes on when another thread closes its descriptor") {
+TEST_CASE("disks: a sync completes even if another thread closes its descriptor") {
   CHECK(printed_under(crash_at(1000), R"(
     const long file = make("f", 0);
     pthread_t other;

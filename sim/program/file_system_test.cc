@@ -39,7 +39,7 @@ struct TestDisk : FileSystem {
   }
   void fsync(InodeId id, Scope scope = {}) { sync(mark(id, scope, now)); }
 
-  // "d/ d/f=ab.": each name, and a letter for each sector. A dot stands for zeros.
+  // "d/ d/f=ab.": each name, and a letter for each sector. A sector of zeros is a dot.
   std::string listing(InodeId directory = kRoot, const std::string& above = "") const {
     std::string text;
     for (const auto& [name, id] : at(directory).entries) {

@@ -1,4 +1,4 @@
-// No key of a scenario is without an effect on programs, unless the user is told.
+// Each key of a scenario has an effect on programs, gets a warning, or is refused.
 #include "sim/program/program_format.h"
 
 #include <map>

@@ -18,8 +18,8 @@ namespace quorate::sim {
 struct WhyOptions {
   std::uint64_t runs = 48;  // from each point
   Jobs jobs = {};
-  std::optional<std::int64_t> lasts_us =
-      {};  // processor time for each job; then it ends with what it has
+  // Processor time for each job. Then the search ends with the results so far.
+  std::optional<std::int64_t> lasts_us = {};
   std::function<void(std::uint64_t runs)> progress = {};
 };
 

@@ -62,8 +62,8 @@ const InstalledFile* InstalledFile::at(std::string_view path) {
   return file;
 }
 
-// Each worker sees a file anew, so only the date tells that they have seen different ones. A time
-// in the future is that of a file server's clock.
+// Workers do not share what they have seen of a file, so its time of change is also compared with
+// `since_ns`. A time in the future comes from a file server's clock, and is ignored.
 void InstalledFile::require_unchanged(std::int64_t since_ns) {
   for (const InstalledFile* const file : used_files()) {
     struct stat status {};

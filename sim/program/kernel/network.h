@@ -20,7 +20,7 @@ namespace quorate::sim::program {
 
 enum class Ip : std::uint32_t { any = 0, localhost = 0x7f00'0001 };
 
-// An address of IPv6 stands for one of IPv4: ::1 for 127.0.0.1, and fd00::x:y for 127.0.x.y.
+// IPv6 addresses are stored as IPv4 addresses: ::1 as 127.0.0.1, and fd00::x:y as 127.0.x.y.
 enum class IpVersions : std::uint8_t { four = 1, six, both };
 
 // Node n is 127.0.1.n and node-n; client n is 127.0.2.n and client-n.

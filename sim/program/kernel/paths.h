@@ -13,7 +13,7 @@ struct Machine;
 struct OpenFile;
 class Surroundings;
 
-// The name in the file system that stands for every number: /proc/0/fd/0.
+// All processes and descriptors share one inode in /proc, which has this name: /proc/0/fd/0.
 inline constexpr std::string_view kAnyNumber = "0";
 
 // An inode, an installed file, or neither.
@@ -52,7 +52,7 @@ std::uint32_t mode_of(const FileSystem& disk, FileRef file);
 std::uint64_t size_of(const FileSystem& disk, FileRef file);
 std::string path_of(const FileSystem& disk, FileRef file);
 std::string target_of(const FileSystem& disk, FileRef link, const Viewpoint& from);
-// What a link of /proc/PID/fd stands for. Null: it is no such link.
+// The open file that a link in /proc/PID/fd refers to. Null for any other file.
 const OpenFile* opened_as(const FileSystem& disk, FileRef link, const Viewpoint& from);
 // Returns how many bytes there were.
 std::size_t read_file(const FileSystem& disk, FileRef file, std::uint64_t offset,

@@ -23,7 +23,7 @@ bool is_ignored(const Process& process, int signal);
 SignalSet pending_signals(const Machine& machine, const Thread& thread);
 // Removes the lowest pending one of these.
 std::optional<Signal> take_signal(Machine& machine, Thread& thread, SignalSet among);
-// What the parent of a process is told. `status`: as wait() gives it.
+// The signal that tells a parent about its child. `status`: as wait() gives it.
 Signal signal_of_child(int pid, int status, int number);
 // What a stop of its process does to the thread's call.
 void interrupt_by_stop(Thread& thread);

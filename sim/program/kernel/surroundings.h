@@ -81,7 +81,7 @@ class Surroundings {
   virtual void meets_limit(long /*call*/) {}
   // A call, or a use of one, that the simulator does not have. The program gets an error.
   virtual void misses(const std::string& /*call*/) {}
-  // Likewise, a path below /proc or /sys. PID stands for the number of a process.
+  // Likewise, a path below /proc or /sys. A process's number is written as "PID".
   virtual void misses_path(const std::string& /*path*/) {}
   // A line of the trace. Required only if `is_traced`.
   virtual void note(Party /*machine*/, const std::string& /*text*/, Topic /*topic*/) {}
