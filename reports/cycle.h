@@ -19,4 +19,7 @@ struct CycleStep {
 
 using Cycle = std::vector<CycleStep>;
 
+// Indented lines that draw it: each transaction, and an arrow with its reason. Empty for no cycle.
+std::string cycle_text(const Cycle& cycle);
+
 }  // namespace quorate::reports

@@ -3,6 +3,7 @@
 
 #include "reports/result.h"
 #include "reports/words.h"
+#include "sim/json/json_mapping.h"
 #include "sim/json/json_text.h"
 
 namespace quorate::reports {
@@ -17,5 +18,6 @@ inline void put_json(std::ostream& out, const sim::reading::JsonValue& json) {
 
 sim::reading::JsonValue answers_json(const Answers& answers);
 sim::reading::JsonValue why_json(const Why& why);
+void map_cycle(const sim::JsonMapping& json, Cycle& cycle);
 
 }  // namespace quorate::reports

@@ -40,6 +40,7 @@ void map_violation(const JsonMapping& json, Violation& violation) {
   if (json.has("standings", !violation.standings.empty()))
     json["standings"].texts(violation.standings);
   if (json.has("stack", !violation.stack.empty())) json["stack"].texts(violation.stack);
+  if (json.has("cycle", !violation.cycle.empty())) map_cycle(json["cycle"], violation.cycle);
 }
 
 void map_probe(const JsonMapping& json, Probe& probe) {
@@ -245,6 +246,17 @@ void map_sweep(const JsonMapping& json, SweepResult& sweep) {
 }
 
 }  // namespace
+
+void map_cycle(const JsonMapping& json, Cycle& cycle) {
+  json.list(cycle, [](const JsonMapping& item, CycleStep& step) {
+    item["operation"].count(step.operation);
+    item["name"].text(step.name);
+    item["origin"].text(step.origin);
+    item["words"].text(step.words);
+    item["edge"].text(step.edge);
+    item["reason"].text(step.reason);
+  });
+}
 
 JsonValue answers_json(const Answers& answers) { return mapped_json(answers, map_answers); }
 

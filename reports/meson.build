@@ -2,6 +2,7 @@
 reports_sources = files(
   'abbreviation.cc',
   'cost_text.cc',
+  'cycle.cc',
   'diagram.cc',
   'failure_text.cc',
   'history_lines.cc',
@@ -26,7 +27,7 @@ reports_sources = files(
 
 # The page's files are compiled in. Each script stands on those before it.
 page_scripts = []
-foreach name : ['run', 'place', 'paths', 'timeline', 'painter', 'panels', 'main']
+foreach name : ['run', 'place', 'paths', 'timeline', 'painter', 'cycle', 'panels', 'main']
   page_scripts += 'R"page(@0@)page",'.format(fs.read('page' / name + '.js'))
 endforeach
 configure_file(input: 'page_files.h.in', output: 'page_files.h',
@@ -45,6 +46,7 @@ cli_reports_sources = files(
 tests += {'reports': ['store', [
   'abbreviation',
   'check_report',
+  'cycle',
   'diagram',
   'history_lines',
   'json_report',

@@ -89,6 +89,7 @@ JsonObject head_of(const Page& page) {
           {"focus", page.focus},
           {"story", page.story},
           {"stack", page.stack},
+          {"cycle", sim::mapped_json(page.cycle, map_cycle)},
           {"why", page.why ? why_json(*page.why) : JsonValue()}};
 }
 

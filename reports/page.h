@@ -12,6 +12,7 @@
 #include <string_view>
 #include <vector>
 
+#include "reports/cycle.h"
 #include "reports/why_result.h"
 
 namespace quorate::reports {
@@ -58,6 +59,7 @@ struct Page {
   std::vector<std::uint64_t> story;
   std::vector<std::string> stack;
   std::optional<Why> why;
+  Cycle cycle;  // a step leads to the events whose `request` is its operation + 1
 };
 
 void write_html(std::ostream& out, const Page& page);

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "reports/check_result.h"
+#include "reports/cycle.h"
 #include "reports/why_result.h"
 
 namespace quorate::reports {
@@ -32,6 +33,7 @@ struct Violation {
   std::optional<std::int64_t> stalled_at_us = {};  // of a check of liveness: when progress stopped
   std::vector<std::string> standings = {};         // of each node at `at_us`
   std::vector<std::string> stack = {};             // of a crash
+  Cycle cycle = {};                                // of transactions that have no order
 };
 
 // Begins the name of the probe that counts the runs in which programs missed a system call.

@@ -105,6 +105,8 @@ class SarifRun {
         printable(violation != nullptr ? violation->sentence : place) + ".\n" + printable(runs);
     if (violation != nullptr && !violation->tier.empty())
       text += "\nCheck: " + printable(check_text(*violation));
+    if (violation != nullptr && !violation->cycle.empty())
+      text += "\nThe cycle:\n" + cycle_text(violation->cycle);
     if (story && !story->repro.empty()) text += "\nTo see it again: " + printable(story->repro);
 
     const SourceLine source = locate(check, place, file);

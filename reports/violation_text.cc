@@ -75,6 +75,8 @@ std::string violation_text(const ReplayResult& run) {
   if (!run.page.empty()) facts.row("page", run.page);
   out += facts.text(2);
 
+  if (!first.cycle.empty())
+    out += "\nEach of these transactions must come before the next:\n" + cycle_text(first.cycle);
   out += listed("The stack", first.stack);
   if (run.why) out += why_text(*run.why);
   out += listed("What led to it", first.last_lines);

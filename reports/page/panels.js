@@ -1,7 +1,7 @@
 // The page's text: verdict, story, list of events, and what is at the cursor.
 //
 // Every text of the run goes into the document as a text node, never as markup.
-/* exported Panels, byId */
+/* exported Panels, byId, element */
 'use strict';
 
 /** @param {string} id */
@@ -89,6 +89,10 @@ class Panels {
 
   fillStory() {
     const {head, event} = this.run;
+    if (head.cycle.length > 0) {
+      byId('cycle').append(heading('The cycle', 'each transaction must come before the next'),
+        cycleFigure(this.run));
+    }
     if (head.why) this.fillWhy(head.why);
     if (head.stack.length > 0) {
       byId('stack').append(heading('The stack'),

@@ -8,10 +8,12 @@
  * @typedef {{at_us: number, event: number, words: string, failed_with: number,
  *   failed_without: number, needed: boolean}} FaultNeed
  * @typedef {{runs: number, chances: Chance[], faults: FaultNeed[], cut_short: boolean}} Why
+ * @typedef {{operation: number, name: string, origin: string, words: string, edge: string,
+ *   reason: string}} CycleStep
  * @typedef {{verdict: string, has_failed: boolean, title: string, sentence: string,
  *   facts: string[], command: string, debugger: string, lanes: string[], nodes: number,
  *   has_clock: boolean, first: number, is_cut_short: boolean, violated_at_us: number | null,
- *   focus: number, story: number[], stack: string[], why: Why | null}} Head
+ *   focus: number, story: number[], stack: string[], cycle: CycleStep[], why: Why | null}} Head
  */
 
 /**

@@ -13,6 +13,8 @@
 #include <utility>
 #include <vector>
 
+#include "reports/cycle.h"
+
 namespace quorate::sim {
 
 struct Violated {
@@ -22,6 +24,7 @@ struct Violated {
   Time at;
   // The requests that contradict each other, numbered from 0 in the order in which they began.
   std::vector<std::uint32_t> requests = {};
+  reports::Cycle cycle = {};  // if those requests are transactions that have no order
 };
 
 class Verdict {

@@ -5,10 +5,18 @@
 #include "sim/check/always_alive.h"
 #include "sim/run/runs.h"
 
+namespace quorate::reports {
+
+void members(sim::Packing& each, CycleStep& of) {
+  each(of.operation, of.name, of.origin, of.words, of.edge, of.reason);
+}
+
+}  // namespace quorate::reports
+
 namespace quorate::sim {
 
 void members(Packing& each, Violated& of) {
-  each(of.check, of.clause, of.sentence, of.at, of.requests);
+  each(of.check, of.clause, of.sentence, of.at, of.requests, of.cycle);
 }
 void members(Packing& each, After& of) { each(of.node, of.did, of.lsn, of.from_ms, of.wait_us); }
 void members(Packing& each, Opening& of) { each(of.at, of.after); }

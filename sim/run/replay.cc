@@ -97,6 +97,7 @@ reports::Violation violation_of(const NodeKind& kind, const Violated& violated) 
   violation.clause = violated.clause;
   violation.sentence = violated.sentence;
   violation.at_us = violated.at.us();
+  violation.cycle = violated.cycle;
   for (const Clause& clause : kind.clauses())
     if (clause.number == violated.clause) violation.clause_says = clause.says;
   for (const About& check : kind.checks())

@@ -64,6 +64,7 @@ void add_verdict(const reports::ReplayResult& result, Page& page) {
     page.focus = violation.event;
     page.story = violation.story_events;
     page.stack = violation.stack;
+    page.cycle = violation.cycle;
   }
   page.facts.push_back(result.cluster);
   if (!result.mistake.empty()) page.facts.push_back("with the mistake " + result.mistake);
