@@ -2,6 +2,8 @@
 
 #include <arpa/inet.h>
 
+#include <climits>
+
 #include "sim/json/wording.h"
 #include "sim/program/kernel/errors.h"
 #include "sim/run/cannot_run.h"
@@ -27,6 +29,7 @@ class RespAsker final : public Asker {
     around_.kernel().agenda.stir(client_);
     if (socket_ != 0) return;
     socket_ = network().open(client_, false, true).number;
+    socket().options[{SOL_SOCKET, SO_RCVBUF}] = std::string(sizeof(int), '\x7f');  // the most
     try {
       network().connect(socket(), to);
     } catch (const CallFails&) {
@@ -63,7 +66,13 @@ class RespAsker final : public Asker {
   }
 
  private:
-  static Reply meaning_of(const RespReply& reply) {
+  Reply meaning_of(const RespReply& reply) const {
+    if (!request_->words.empty()) {
+      if (reply.kind == RespKind::array) return {Reply::Kind::ok, "(an array)"};
+      if (reply.kind == RespKind::integer) return {Reply::Kind::ok, std::to_string(reply.integer)};
+      if (reply.kind == RespKind::simple && reply.text != "OK")
+        return {Reply::Kind::ok, std::string(reply.text)};
+    }
     if (reply.kind == RespKind::integer && reply.integer == 0) return {Reply::Kind::no};
     if (reply.kind == RespKind::bulk) return {Reply::Kind::ok, std::string(reply.text)};
     if (reply.kind != RespKind::error) return {};
@@ -88,10 +97,13 @@ class ProgramAsker final : public Asker {
   ProgramAsker(RunSurroundings& around, Party client) : around_(around), client_(client) {}
 
   void ask(const Request& request) override {
-    if (started_ && pipe(started_->output).writers == 0) hang_up();
-    if (!started_) started_ = around_.testbed.start_client(around_.kernel(), client_);
+    const Party node = around_.testbed.system.aims_clients() ? request.node.value() : 0;
+    if (started_ && (node != node_ || pipe(started_->output).writers == 0)) hang_up();
+    node_ = node;
+    if (!started_) started_ = around_.testbed.start_client(around_.kernel(), client_, node);
     op_ = request.op;
-    const std::string line = op_ == OperationKind::get ? "read " + request.key
+    const std::string line = !request.words.empty()      ? request.value
+                             : op_ == OperationKind::get ? "read " + request.key
                              : op_ == OperationKind::cas
                                  ? "cas " + request.key + ' ' + request.from + ' ' + request.value
                                  : "write " + request.key + ' ' + request.value;
@@ -103,16 +115,13 @@ class ProgramAsker final : public Asker {
 
   std::optional<Reply> reply() override {
     Pipe& output = pipe(started_->output);
-    const std::string_view text = as_text(output.bytes.bytes());
-    const std::size_t end = text.find('\n');
-    if (end == text.npos) {
+    if (!take_line(output)) {
       if (output.writers > 0) return {};
       hang_up();
       return Reply{Reply::Kind::unknown, "the client has ended"};
     }
-    std::string line(text.substr(0, end));
-    line.erase(line.find_last_not_of(" \r") + 1);
-    output.bytes.consume(end + 1);
+    std::string line = std::exchange(line_, {});
+    line.erase(line.find_last_not_of(" \r\n") + 1);
     const std::size_t gap = line.find(' ');
     const std::string word = line.substr(0, gap);
     const auto rest = gap == line.npos ? std::nullopt : std::optional(line.substr(gap + 1));
@@ -128,10 +137,27 @@ class ProgramAsker final : public Asker {
   bool hang_up() override {
     if (std::exchange(started_, {}))
       around_.kernel().kill_all(around_.kernel().machines.at(client_));
+    line_.clear();
     return true;
   }
 
  private:
+  // Returns whether line_ is whole. It may be longer than a pipe holds.
+  bool take_line(Pipe& output) {
+    constexpr std::size_t kLongestLine = 4 << 20;
+    const std::string_view text = as_text(output.bytes.bytes());
+    const std::string_view part = text.substr(0, std::min(text.find('\n'), text.size()) + 1);
+    if (text.size() + PIPE_BUF > Pipe::kSize) {
+      ++output.news;
+      around_.kernel().agenda.stir(client_);
+    }
+    line_ += part;
+    output.bytes.consume(part.size());
+    if (line_.size() > kLongestLine)
+      throw CannotRun(std::string(kFaultyClient) + "it has written a line of more than 4 MiB");
+    return line_.ends_with('\n');
+  }
+
   Pipe& pipe(std::uint64_t number) {
     return around_.kernel().machines.at(client_).pipes.at(number);
   }
@@ -139,6 +165,8 @@ class ProgramAsker final : public Asker {
   RunSurroundings& around_;
   Party client_;
   std::optional<Started> started_;
+  Party node_ = 0;  // that it was started for
+  std::string line_;
   OperationKind op_ = OperationKind::get;
 };
 

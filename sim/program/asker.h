@@ -22,7 +22,7 @@ struct Reply {
   };
 
   Kind kind = Kind::ok;
-  std::optional<std::string> text = {};  // the value that was read, or the reason
+  std::optional<std::string> text = {};  // what follows `ok`, or the reason
 };
 
 // One request at a time. Functions throw CannotRun.
@@ -30,7 +30,7 @@ class Asker {
  public:
   virtual ~Asker() = default;
 
-  // Only a resp:// client looks at Request::node.
+  // Request::node counts only if System::aims_clients(). The request must stay until its reply.
   virtual void ask(const Request& request) = 0;
   // To be called after each turn of its machine. Nothing: there is none yet.
   virtual std::optional<Reply> reply() = 0;

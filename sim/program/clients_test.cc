@@ -37,6 +37,7 @@ TEST_CASE("clients: a slip shows before the sweep, in the client's own words") {
          "\"None\" for a key that has no value"},
         {"if (!is_write && !*value) fputs(\"KeyError\\n\", stderr), exit(1)",
          "has no value: node on client-1 has exited with code 1; it has said: KeyError"},
+        {"for (;;) printf(\"%9999d\", 0)", "a line of more than 4 MiB"},
         {"puts(\"debugging\")", "it has written \"debugging\""}}) {
     make_store(programs, slip);
     CHECK(programs.run("$Q sweep calm system.json --seeds 1") == 2);
@@ -44,6 +45,23 @@ TEST_CASE("clients: a slip shows before the sweep, in the client's own words") {
   }
   make_store(programs, "");
   CHECK(programs.run("$Q sweep calm system.json --seeds 1") == 0);
+}
+
+TEST_CASE("clients: an answer may be longer than a pipe holds") {
+  Programs programs;
+  make_store(programs, R"(printf("ok %s%200000s\n", value, ""); continue)");
+  CHECK(programs.run("$Q sweep calm system.json --seeds 1") == 0);
+}
+
+TEST_CASE("clients: {node} aims one at each node in turn, and means nothing to the nodes") {
+  Programs programs;
+  programs.write("system.json", R"({"env": {"A": "<{node}>"}, "max_clients": 1,
+      "run": "sh -c 'echo $A {node} {\\node}; sleep 99'",
+      "client": "B={node} sh -c 'while read _; do echo fail $A $B {node} {\\node}; done'"})");
+  programs.run("$Q replay calm system.json --trace");
+  for (const std::string node : {"127.0.1.1", "127.0.1.2", "127.0.1.3"})
+    CHECK(programs.says("fail: <" + node + "> " + node + ' ' + node + " {node}\n"));
+  CHECK(programs.says("sh| <{node}> {node} {node}\n"));
 }
 
 TEST_CASE("clients: one that can't start is started once") {

@@ -208,7 +208,8 @@ Launcher::Prepared Launcher::prepare(const Kernel& kernel, const Machine& machin
   return {std::move(process), std::move(thread), std::move(copy.files), std::move(image)};
 }
 
-Started Launcher::start(Kernel& kernel, Machine& machine, const Command& command, int number) {
+Started Launcher::start(Kernel& kernel, Machine& machine, const Command& command, int number,
+                        Party aim) {
   Started started;
   // An action starts with any pid, so its images would rarely be used twice.
   if (number == Exit::kAction || !command.path.starts_with('/') ||
@@ -216,9 +217,12 @@ Started Launcher::start(Kernel& kernel, Machine& machine, const Command& command
     started = start_anew(kernel, machine, command);
   } else {
     // A client's dice go with its window, which then keeps the memory of that image.
-    const std::vector<unsigned> windows = free_windows(kernel, machine);
+    // Each aim has its own windows, so that more nodes need hardly more images.
+    std::vector<unsigned> windows = free_windows(kernel, machine);
+    std::ranges::stable_partition(
+        windows, [&](unsigned one) { return aim == 0 || one % kernel.network.nodes == aim - 1; });
     const std::uint64_t drawn =
-        is_client(machine.party) ? kernel.throw_dice(machine) % kClientImages : 0;
+        is_client(machine.party) && aim == 0 ? kernel.throw_dice(machine) % kClientImages : 0;
     const Window window{windows[drawn % windows.size()]};
     const std::uint64_t dice = window.number == 0 ? drawn : window.number;
     const Key key{command.words, command.environment, machine.last_pid, window.number, dice};

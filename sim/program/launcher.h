@@ -26,8 +26,10 @@ struct Started {
 // For kernels whose machines all begin with the same disks, and that have the same Mechanics.
 class Launcher {
  public:
-  // `number` comes back in the Exit. Throws CannotRun, also if the command can't be executed.
-  Started start(Kernel& kernel, Machine& machine, const Command& command, int number);
+  // `number` comes back in the Exit. `aim`: the node that a client's command names, or 0. Throws
+  // CannotRun, also if the command can't be executed.
+  Started start(Kernel& kernel, Machine& machine, const Command& command, int number,
+                Party aim = 0);
   // Adds the paths of the files that have code in one of its images.
   void list_code(std::set<std::string>& to) const;
 

@@ -1,12 +1,13 @@
 #include "sim/program/placeholders.h"
 
-#include "sim/json/wording.h"
+#include <algorithm>
 
 namespace quorate::sim::program {
 
 namespace {
 
-constexpr std::string_view kFolderMark = "\xff{here}";  // no text in JSON has that byte
+// Stands for a value that is filled in later. No text in JSON has that byte.
+std::string mark_of(std::string_view name) { return "\xff{" + std::string(name) + '}'; }
 
 // The placeholder that `name` is, or is a misspelling of. Empty: none.
 std::string_view placeholder_like(std::string_view name) {
@@ -29,7 +30,8 @@ std::string Placeholders::filled(std::string_view text, int id, const reading::P
     const bool is_closed = text.substr(0, end).ends_with('}');
     const std::string_view name = is_closed ? text.substr(0, end - 1) : "";
     std::optional<std::string> value;
-    if (name.starts_with('\\') && !placeholder_like(name.substr(1)).empty())
+    if (name.starts_with('\\') &&
+        (!placeholder_like(name.substr(1)).empty() || std::ranges::count(late, name.substr(1)) > 0))
       value = '{' + std::string(name.substr(1)) + '}';
     else if (!result.ends_with('$'))
       value = value_of(name, id, at);
@@ -40,9 +42,7 @@ std::string Placeholders::filled(std::string_view text, int id, const reading::P
 }
 
 std::string Placeholders::with_folder(std::string text) const {
-  for (std::size_t at = 0; (at = text.find(kFolderMark, at)) != text.npos; at += folder_.size())
-    text.replace(at, kFolderMark.size(), folder_);
-  return text;
+  return filled_late(std::move(text), "here", folder_);
 }
 
 std::optional<std::string> Placeholders::value_of(std::string_view name, int id,
@@ -50,9 +50,9 @@ std::optional<std::string> Placeholders::value_of(std::string_view name, int id,
   const auto quoted = [](std::string_view inner) {
     return reading::in_quotes('{' + std::string(inner) + '}');
   };
+  if (name == "here" || std::ranges::count(late, name) > 0) return mark_of(name);
   if (name == "id") return std::to_string(id);
   if (name == "data") return "/data";
-  if (name == "here") return std::string(kFolderMark);
   if (name == "address") return "127.0.1." + std::to_string(id);
   if (subject != 0 && name == "subject") return value_of("id", subject, at);
   if (subject != 0 && name == "address:subject") return value_of("address", subject, at);
@@ -63,9 +63,12 @@ std::optional<std::string> Placeholders::value_of(std::string_view name, int id,
     return value_of("address", name.back() - '0', at);
   }
   if (name.starts_with("each:")) {
+    const reading::Words outer = late;
+    std::erase(late, "id");
     std::string all;
     for (int one = 1; one <= nodes_; ++one)
       all += (one > 1 ? "," : "") + filled(name.substr(5), one, at);
+    late = outer;
     return all;
   }
   // It may be a variable of a script, so it can't be refused.
@@ -74,6 +77,19 @@ std::optional<std::string> Placeholders::value_of(std::string_view name, int id,
     near_misses.insert(quoted(name) + " is no placeholder, and stays as it is; did you mean " +
                        quoted(meant) + '?');
   return {};
+}
+
+std::string filled_late(std::string text, std::string_view name, std::string_view value) {
+  const std::string mark = mark_of(name);
+  for (std::size_t at = 0; (at = text.find(mark, at)) != text.npos; at += value.size())
+    text.replace(at, mark.size(), value);
+  return text;
+}
+
+SystemCommand filled_late(SystemCommand command, std::string_view name, std::string_view value) {
+  for (auto* const texts : {&command.words, &command.environment})
+    for (std::string& text : *texts) text = filled_late(text, name, value);
+  return command;
 }
 
 }  // namespace quorate::sim::program

@@ -10,6 +10,8 @@
 #include <utility>
 
 #include "sim/json/place.h"
+#include "sim/json/wording.h"
+#include "sim/program/system_command.h"
 
 namespace quorate::sim::program {
 
@@ -23,6 +25,7 @@ class Placeholders {
   std::string with_folder(std::string text) const;
 
   int subject = 0;                    // of the action that is being read; 0: none is
+  reading::Words late;                // names that filled() leaves to filled_late()
   std::set<std::string> near_misses;  // a sentence each
 
  private:
@@ -31,5 +34,9 @@ class Placeholders {
   int nodes_;
   std::string folder_;
 };
+
+// Gives one of Placeholders::late its value: in a text, or in a command's words and variables.
+std::string filled_late(std::string text, std::string_view name, std::string_view value);
+SystemCommand filled_late(SystemCommand command, std::string_view name, std::string_view value);
 
 }  // namespace quorate::sim::program

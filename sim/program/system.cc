@@ -83,7 +83,7 @@ class SystemReader {
     if (given("leader") != nullptr) system_.leader = text("leader");
     if (const std::string problem = LinePattern(system_.leader).problem(); !problem.empty())
       at_.key("leader").complain("this is no POSIX extended regular expression: " + problem);
-    system_.shares_localhost = !names_addresses_;
+    system_.shares_localhost = !names_addresses_ && !system_.client_takes_node;
     system_.starts_early = system_.starts_early || system_.warm_up_ms > 0;
     system_.warnings = placeholders_.near_misses;
     return system_;
@@ -203,7 +203,6 @@ class SystemReader {
     if (given("files") != nullptr) read_files(*given("files"), id, at_.key("files"));
     if (of_node("files") != nullptr) read_files(*of_node("files"), id, at_.key(key).key("files"));
     read_variables(given("env"), id, at_.key("env"), variables_[id]);
-    if (id == 1) variables_[0] = variables_[id];
     read_variables(of_node("env"), id, at_.key(key).key("env"), variables_[id]);
     System::Node& node = system_.nodes[id - 1];
     for (const auto& [part, to] : {std::pair{"setup", &node.setup}, {"run", &node.run}}) {
@@ -219,13 +218,24 @@ class SystemReader {
     if (node.run.empty()) at_.complain(key + " has nothing to run: the key \"run\" is missing");
   }
 
+  // For a client's machine. The placeholders `late` get their values at each start.
+  SystemCommand client_command_of(const std::string& line, const Place& at, const Words& late) {
+    placeholders_.late = late;
+    TextsByName variables;
+    read_variables(given("env"), 1, at_.key("env"), variables);
+    SystemCommand command = command_of(line, 1, at, variables);
+    placeholders_.late.clear();
+    return command;
+  }
+
   void read_client() {
     const Place at = at_.key("client");
     const std::string client = text("client");
     if (!client.starts_with("resp://")) {
       if (client.substr(0, client.find(' ')).find("://") != client.npos)
         at.complain("only resp:// is built in; other protocols need a client program");
-      system_.client = command_of(client, 1, at, variables_[0]);
+      system_.client = client_command_of(client, at, {"node"});
+      system_.client_takes_node = filled_late(system_.client, "node", "") != system_.client;
       return;
     }
     for (int id = 1; id <= std::ssize(system_.nodes); ++id) {
@@ -307,7 +317,7 @@ class SystemReader {
   const fs::path folder_;
   Placeholders placeholders_;
   System system_;
-  std::map<int, TextsByName> variables_;  // by node; 0: those of the client
+  std::map<int, TextsByName> variables_;  // by node
   bool names_addresses_ = false;
 };
 

@@ -27,7 +27,8 @@ struct System {
   };
 
   std::vector<Node> nodes;
-  SystemCommand client;              // without words: resp://
+  SystemCommand client;              // without words: resp://; needs filled_late() for {node}
+  bool client_takes_node = false;    // it has {node}
   std::vector<std::string> folders;  // real ones that its programs are in
   bool shares_localhost = false;     // it names no node's address
   std::string leader;                // a POSIX extended regular expression
@@ -54,6 +55,8 @@ struct System {
   std::set<std::string> warnings;  // for its author, a sentence each
   std::set<std::string> hints;     // likewise, but only if the system does not work
 
+  // Whether quorate decides which node a request goes to.
+  bool aims_clients() const { return client.words.empty() || client_takes_node; }
   // `by_default`: what the scenario asks for.
   bool has_strict_disk(bool by_default) const { return !fsync_keeps_name.value_or(!by_default); }
 };

@@ -16,6 +16,8 @@ struct SystemCommand {
   std::string path;
   std::vector<std::string> words;
   std::vector<std::string> environment = {};  // NAME=VALUE
+
+  bool operator==(const SystemCommand&) const = default;
 };
 
 using TextsByName = std::map<std::string, std::string>;

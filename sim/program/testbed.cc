@@ -12,6 +12,7 @@
 #include "sim/program/cpu/processor.h"
 #include "sim/program/kernel/build_id.h"
 #include "sim/program/kernel/fresh_disk.h"
+#include "sim/program/placeholders.h"
 #include "sim/program/scheduler.h"
 #include "sim/run/call_site.h"
 #include "sim/run/cannot_run.h"
@@ -233,13 +234,14 @@ void Testbed::start_node(Kernel& kernel, Party node) {
     launcher_.start(kernel, machine, {command.path, command.words, command.environment}, number++);
 }
 
-Started Testbed::start_client(Kernel& kernel, Party client) {
+Started Testbed::start_client(Kernel& kernel, Party client, Party node) {
   if (!kernel.machines.contains(client)) kernel.add_machine(client, {});
   Machine& machine = kernel.machines.at(client);
   machine.disk = client_disk_;
   machine.pipes.clear();
-  return launcher_.start(kernel, machine,
-                         {system.client.path, system.client.words, system.client.environment}, 0);
+  const SystemCommand command = filled_late(system.client, "node", to_text(address_of(node)));
+  return launcher_.start(kernel, machine, {command.path, command.words, command.environment}, 0,
+                         node);
 }
 
 void Testbed::start_action(Kernel& kernel, Party node, const SystemCommand& command) {

@@ -67,8 +67,8 @@ class Testbed {
   // Requires that the kernel of the run before is gone.
   Kernel begin_run(Hearsay& hearsay);
   void start_node(Kernel& kernel, Party node);
-  // On a machine that is new, or whose processes are gone.
-  Started start_client(Kernel& kernel, Party client);
+  // On a machine that is new, or whose processes are gone. `node`: the value of {node}, or 0.
+  Started start_client(Kernel& kernel, Party client, Party node);
   void start_action(Kernel& kernel, Party node, const SystemCommand& command);
   // Of the programs that it has started or that run now, and of their libraries: "ID PATH".
   std::vector<std::string> build_ids(const Kernel& kernel) const;
