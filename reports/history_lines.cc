@@ -10,6 +10,7 @@ namespace quorate::reports {
 
 namespace {
 
+using sim::reading::JsonObject;
 using sim::reading::JsonValue;
 
 constexpr std::string_view kBytes = "bytes:";
@@ -44,6 +45,26 @@ JsonValue number_or_word(std::string_view text) {
   return is_number ? number : bytes_json(text);
 }
 
+void add_register(JsonObject& json, const HistoryEvent& event) {
+  JsonValue value = bytes_json(event.value);
+  if (event.f == OperationKind::cas) value = sim::reading::JsonList{bytes_json(event.from), value};
+  if (event.f == OperationKind::incr && event.value) value = number_or_word(*event.value);
+  json.insert(
+      json.end(),
+      {{"f", row_of(event.f).history_word}, {"key", bytes_json(event.key)}, {"value", value}});
+  if (!event.result.empty()) json.push_back({"result", number_or_word(event.result)});
+  if (event.swapped) json.push_back({"swapped", event.swapped});
+  if (event.found) json.push_back({"found", event.found});
+}
+
+void add_text(JsonObject& json, const HistoryEvent& event) {
+  const bool begins = event.type == HistoryType::invoke;
+  if (begins) json.push_back({"request", bytes_json(event.request)});
+  if (begins && event.is_final) json.push_back({"final", JsonValue{true}});
+  if (event.type == HistoryType::ok) json.push_back({"answer", bytes_json(event.result)});
+  if (!begins) json.push_back({"node", event.node});
+}
+
 }  // namespace
 
 std::string bytes_of_history_text(std::string_view text) {
@@ -58,17 +79,9 @@ std::string bytes_of_history_text(std::string_view text) {
 }
 
 void append_history_line(std::string& to, const HistoryEvent& event) {
-  JsonValue value = bytes_json(event.value);
-  if (event.f == OperationKind::cas) value = sim::reading::JsonList{bytes_json(event.from), value};
-  if (event.f == OperationKind::incr && event.value) value = number_or_word(*event.value);
-  sim::reading::JsonObject json{{"process", event.process},
-                                {"type", kTypes[static_cast<std::size_t>(event.type)]},
-                                {"f", row_of(event.f).history_word},
-                                {"key", bytes_json(event.key)},
-                                {"value", value}};
-  if (!event.result.empty()) json.push_back({"result", number_or_word(event.result)});
-  if (event.swapped) json.push_back({"swapped", event.swapped});
-  if (event.found) json.push_back({"found", event.found});
+  JsonObject json{{"process", event.process},
+                  {"type", kTypes[static_cast<std::size_t>(event.type)]}};
+  (event.request.empty() ? add_register : add_text)(json, event);
   json.push_back({"time", event.time_us});
   to += json_in(sim::reading::JsonLayout::compact, std::move(json)) + '\n';
 }

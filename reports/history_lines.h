@@ -27,6 +27,10 @@ struct HistoryEvent {
   std::optional<bool> found;              // of an ok delete, a write of null
   std::int64_t time_us = 0;
   std::string result = {};  // of an ok incr or append: a number in decimal, or a word
+  // Of a workload other than registers: its line. Then `result` is what follows `ok`.
+  std::string_view request = {};
+  std::uint32_t node = 0;  // that was asked last
+  bool is_final = false;
 };
 
 // Appends the line, with its line feed.

@@ -20,6 +20,11 @@ class AlwaysUnderstood : public Check {
     if (!why.empty())
       violate("{} does not understand {}: {}", ended.request.node, shown(text_of(ended.request)),
               why);
+    if (ended.answer.outcome != Outcome::ok) return;
+    if (const std::string expected = evidence().workload->misfit(ended.request, ended.answer);
+        !expected.empty())
+      violate("{} answers {} with \"{}\"; expected {}", ended.request.node,
+              shown(text_of(ended.request)), shown(ended.answer.line()), expected);
   }
 
  private:

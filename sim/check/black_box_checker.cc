@@ -6,18 +6,18 @@
 #include "sim/check/always_alive.h"
 #include "sim/check/always_applied_alike.h"
 #include "sim/check/always_invariant.h"
-#include "sim/check/always_linearizable.h"
 #include "sim/check/always_one_leader.h"
 #include "sim/check/always_repeats.h"
 #include "sim/check/always_understood.h"
 #include "sim/check/check_list.h"
 #include "sim/check/eventually_agrees.h"
 #include "sim/check/eventually_serves.h"
+#include "sim/check/workload_checks.h"
 
 namespace quorate::sim {
 
 using BlackBoxChecks = CheckList<
-    std::tuple<AlwaysOneLeader, AlwaysLinearizable, AlwaysAppliedAlike, AlwaysUnderstood,
+    std::tuple<AlwaysOneLeader, WorkloadChecks, AlwaysAppliedAlike, AlwaysUnderstood,
                AlwaysInvariant, AlwaysAlive, AlwaysRepeats, EventuallyServes, EventuallyAgrees>>;
 
 struct BlackBoxChecker::List : BlackBoxChecks {
@@ -25,6 +25,16 @@ struct BlackBoxChecker::List : BlackBoxChecks {
 };
 
 std::span<const About> black_box_checks() { return BlackBoxChecks::kAbouts; }
+
+std::vector<About> checks_with(const workload::Entry& entry) {
+  std::vector<About> all;
+  for (const auto& [name, sentence] : entry.checks) all.push_back({name, "", kAnyLeader, sentence});
+  for (const About& check : black_box_checks())
+    if (std::string_view(check.name) != WorkloadChecks::kAbout.name ||
+        std::ranges::count(entry.promises, "linearizable") > 0)
+      all.push_back(check);
+  return all;
+}
 
 std::span<const Clause> black_box_clauses() {
   static constexpr Clause kClauses[] = {{"S12", "one vote, one leader"},
@@ -44,11 +54,13 @@ void BlackBoxChecker::tell(const Event& event) {
 }
 
 void BlackBoxChecker::begin(const World& world, const Topology& topology, std::uint32_t clients,
-                            const linear::Model* model, std::function<std::string(NodeId)> state) {
-  evidence_.begin(world, topology, clients, model);
+                            workload::Workload& workload,
+                            std::function<std::string(NodeId)> state) {
+  evidence_.begin(world, topology, workload);
   evidence_.state = std::move(state);
   verdict_ = {};
   list_ = std::make_unique<List>(evidence_, verdict_);
+  read_finally({});
   lines_.assign(clients, {});
   requests_.clear();
   last_index_ = 0;
@@ -58,9 +70,15 @@ void BlackBoxChecker::begin(const World& world, const Topology& topology, std::u
   has_leader_changed_ = false;
 }
 
+void BlackBoxChecker::read_finally(const FinalReadsSettings& settings) {
+  final_reads_ = FinalReads(settings);
+  final_reads_.attach(FinalReads::kEveryNode, evidence_, verdict_);
+}
+
 void BlackBoxChecker::on_settling(const event::Settling& settling) {
   may_compare_states_ = settling.may_write;
-  tell(settling);
+  if (!final_reads_.are_under_way(settling)) tell(settling);
+  final_reads_.on(settling);
 }
 
 void BlackBoxChecker::on_end(NodeSet gone) { tell(event::RunEnded{gone}); }
@@ -77,7 +95,7 @@ void BlackBoxChecker::turn_ended(NodeId node) {
 void BlackBoxChecker::carried_out(NodeId node, std::uint64_t index, std::string_view command) {
   has_carried_out_ = true;
   last_index_ = std::max(last_index_, index);
-  evidence_.history.carried_out(index, command);
+  evidence_.workload->carried_out(index, command);
   tell(event::CarriedOut{node, index, command});
 }
 
@@ -92,7 +110,7 @@ void BlackBoxChecker::wrote(NodeId from, NodeId to, std::size_t bytes) {
 }
 
 void BlackBoxChecker::began(const Request& request) {
-  evidence_.history.began(request);
+  evidence_.workload->began(request);
   tell(event::RequestBegan{request});
 }
 
@@ -119,28 +137,22 @@ void BlackBoxChecker::answered(NodeId node, std::uint32_t client, ByteSpan bytes
 }
 
 void BlackBoxChecker::ended(const Request& request, const Answer& answer) {
-  evidence_.history.ended(request, answer, evidence_.now());
+  evidence_.workload->ended(request, answer, evidence_.now());
   evidence_.count(request, answer.outcome);
   Coverage::Requests& requests = requests_[std::string(verb_of(request))];
   ++requests.asked;
   requests.answered += answer.outcome == Outcome::ok ? 1 : 0;
   tell(event::RequestEnded{request, answer});
-  if (judges_at_ != SIZE_MAX && answer.outcome == Outcome::ok && request.op != OperationKind::set)
-    judge_so_far();
+  final_reads_.on(event::RequestEnded{request, answer});
+  if (answer.outcome == Outcome::ok && request.number >= judges_at_) judge_so_far(request.number);
 }
 
-// Requests that are open may have happened or not, so no later answer can undo a contradiction.
-void BlackBoxChecker::judge_so_far() {
-  constexpr std::size_t kGrowth = 16;  // all of it then costs as much as judging the end this often
-  const std::size_t requests = evidence_.history.history().operations.size();
-  if (requests < judges_at_) return;
-  const ClientHistory::Finding finding = evidence_.history.judge();
-  const bool is_fine = !finding.is_undecided && finding.contradiction.empty();
+void BlackBoxChecker::judge_so_far(std::size_t requests) {
+  constexpr std::size_t kGrowth = 8;  // all of it then costs as much as judging the end this often
+  workload::Finding finding = evidence_.workload->finding(/*is_whole=*/false);
+  const bool is_fine = !finding.is_undecided && !finding.is_violation();
   judges_at_ = is_fine ? requests + requests / kGrowth : SIZE_MAX;
-  const About& about = AlwaysLinearizable::kAbout;
-  if (!finding.contradiction.empty())
-    verdict_.violate(
-        {about.name, about.clause, finding.contradiction, finding.at, finding.operations});
+  WorkloadChecks::report(std::move(finding), verdict_);
 }
 
 void BlackBoxChecker::add_coverage(Coverage& to) const {

@@ -9,10 +9,14 @@
 #include "core/base/buffer.h"
 #include "sim/check/checker.h"
 #include "sim/check/coverage.h"
+#include "sim/check/final_reads.h"
+#include "sim/workload/catalogue.h"
 
 namespace quorate::sim {
 
 std::span<const About> black_box_checks();
+// Those, with the checks of that workload.
+std::vector<About> checks_with(const workload::Entry& entry);
 std::span<const Clause> black_box_clauses();
 
 class BlackBoxChecker final : public Checker {
@@ -20,14 +24,15 @@ class BlackBoxChecker final : public Checker {
   BlackBoxChecker();
   ~BlackBoxChecker() override;
 
-  // A run begins. The world and the model, which is null for registers, must stay until it is over.
+  // A run begins. The world and the workload must stay until it is over.
   void begin(const World& world, const Topology& topology, std::uint32_t clients,
-             const linear::Model* model, std::function<std::string(NodeId)> state);
+             workload::Workload& workload, std::function<std::string(NodeId)> state);
   // Writes must succeed again only if no node is down for good.
   void need_all_nodes() { evidence_.quorum = static_cast<int>(evidence_.nodes.size()); }
   // For costly runs: the history is also judged as it grows, so that they end soon after a
   // violation.
   void judge_early() { judges_at_ = 0; }
+  void read_finally(const FinalReadsSettings& settings);
   void carried_out(NodeId node, std::uint64_t index, std::string_view command);
   void wrote(NodeId from, NodeId to, std::size_t bytes);
   // At the end of a run.
@@ -52,12 +57,13 @@ class BlackBoxChecker final : public Checker {
 
   template <class Event>
   void tell(const Event& event);
-  void judge_so_far();
+  void judge_so_far(std::size_t requests);
   void on_settling(const event::Settling& settling) override;
   void on_end(NodeSet gone) override;
 
   Evidence evidence_;
   std::unique_ptr<List> list_;
+  FinalReads final_reads_;
   std::vector<Line> lines_;  // by client
   std::map<std::string, Coverage::Requests> requests_;
   std::uint64_t last_index_ = 0;      // of the commands that were carried out

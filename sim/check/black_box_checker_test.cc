@@ -2,6 +2,7 @@
 #include <doctest/doctest.h>
 
 #include "sim/check/black_box_checker.h"
+#include "sim/workload/registers.h"
 #include "sim/world/quiet_world.h"
 
 using namespace quorate;
@@ -15,7 +16,7 @@ using Next = event::Settling::Next;
 struct Trial : SilentNodes {
   Trial() {
     world.reset({}, servers, 1);
-    checker.begin(world, kWithElections, 1, nullptr, {});
+    checker.begin(world, kWithElections, 1, registers, {});
     checker.writes_must_succeed_from(Time() + milliseconds(1010), milliseconds(1000));
   }
 
@@ -27,6 +28,7 @@ struct Trial : SilentNodes {
     request = {.op = op, .key = "k", .value = value, .began_at = world.now()};
     request.node = NodeId(1);
     request.nth = 1;
+    request.number = begun++;
     request.has_begun = true;
     checker.began(request);
     checker.sent(request);
@@ -55,6 +57,8 @@ struct Trial : SilentNodes {
   std::string sentence() const { return checker.verdict().violated().value().sentence; }
 
   World world;
+  workload::Registers registers;
+  std::uint32_t begun = 0;
   BlackBoxChecker checker;
   Request request;
 };

@@ -41,10 +41,16 @@ struct RequestEnded {  // at its client
   const Answer& answer;
 };
 
+struct FinalRead {
+  Request read;
+  Time at;
+  bool starts_anew = false;  // on a new connection, or in a new client program
+};
+
 // Told after each step once the clients are done and the faults are over. The run ends unless a
 // check asks for more.
 struct Settling {
-  enum class Next : std::uint8_t { end, wait, write, read };
+  enum class Next : std::uint8_t { end, wait, write, read, final_read };
 
   NodeSet gone;  // down for good
   bool had_faults;
@@ -54,6 +60,7 @@ struct Settling {
   Duration within;
   bool may_read = false;  // like may_write
   mutable Next next = Next::end;
+  mutable const FinalRead* final_read = nullptr;  // it stays until its request has ended
 
   // The end of `within`, counted from when the clients were done for the first time.
   Time first_deadline(const Evidence& evidence) const {
@@ -62,7 +69,6 @@ struct Settling {
 };
 struct RunEnded {
   NodeSet gone;
-  std::span<const WriteId> likely_order = {};  // of the writes, where the checker knows one
 };
 
 }  // namespace quorate::sim::event

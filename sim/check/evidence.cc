@@ -4,8 +4,7 @@
 
 namespace quorate::sim {
 
-void Evidence::begin(const World& of, const Topology& shape, std::uint32_t clients,
-                     const linear::Model* model) {
+void Evidence::begin(const World& of, const Topology& shape, workload::Workload& asked) {
   static_cast<ClientTotals&>(*this) = {};
   world = &of;
   topology = &shape;
@@ -13,7 +12,8 @@ void Evidence::begin(const World& of, const Topology& shape, std::uint32_t clien
   nodes.clear();
   for (std::uint32_t n = 1; n <= of.node_count(); ++n) nodes.emplace_back(n);
   quorum = static_cast<int>(of.node_count() / 2 + 1);
-  history.begin(clients, model);
+  workload = &asked;
+  workload->clear();
 }
 
 void Evidence::count(const Request& request, Outcome outcome) {

@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/check/client_history.h"
 #include "sim/spec/topology.h"
+#include "sim/workload/workload.h"
 #include "sim/world/per_node.h"
 #include "sim/world/world.h"
 
@@ -38,13 +38,12 @@ struct Evidence : ClientTotals {
   const World* world = nullptr;
   const Topology* topology = nullptr;
   std::vector<NodeId> nodes;
-  int quorum = 0;  // nodes that must be up for a write to succeed
-  ClientHistory history;
+  int quorum = 0;                            // nodes that must be up for a write to succeed
+  workload::Workload* workload = nullptr;    // it has the history
   std::function<std::string(NodeId)> state;  // of a node that is up; empty: it doesn't say
 
-  // Begins again, in the storage of the run before. `model`: null for registers.
-  void begin(const World& of, const Topology& shape, std::uint32_t clients,
-             const linear::Model* model = nullptr);
+  // Begins again, in the storage of the run before.
+  void begin(const World& of, const Topology& shape, workload::Workload& asked);
   void count(const Request& request, Outcome outcome);
 
   // kFixedLeader or kElectedLeader.

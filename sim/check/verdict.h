@@ -25,6 +25,7 @@ struct Violated {
   // The requests that contradict each other, numbered from 0 in the order in which they began.
   std::vector<std::uint32_t> requests = {};
   reports::Cycle cycle = {};  // if those requests are transactions that have no order
+  std::string anomaly = {};   // "write skew"; sweeps group by it
 };
 
 class Verdict {

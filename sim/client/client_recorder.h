@@ -7,7 +7,7 @@
 #include <string>
 
 #include "reports/history_lines.h"
-#include "sim/client/request.h"
+#include "sim/workload/request.h"
 #include "sim/world/world.h"
 
 namespace quorate::sim {

@@ -11,7 +11,7 @@ namespace quorate::sim {
 namespace {
 
 constexpr Duration kAfterRefusal = milliseconds(15);  // the rest of a client that never retries
-constexpr Duration kBetweenLooks = milliseconds(30);  // the least rest of one that watches
+constexpr Duration kAfterAbort = microseconds(100);   // doubled for each failure in a row
 constexpr Duration kBetweenTests = milliseconds(2);   // the rest of one that tests old leaders
 constexpr Duration kLongestWait = milliseconds(50);   // of that one, for an election
 
@@ -31,8 +31,14 @@ void Clients::begin(World& world, const ClientsSettings& settings,
   listeners_ = listeners;
   std::erase(listeners_, nullptr);
   clients_.resize(settings.clients);
-  done_ = writers_ = 0;
+  done_ = writers_ = begun_ = 0;
+  has_written_ = has_read_ = false;
   const Choice& choice = world.choice();
+  settings.workload->prepare(choice, settings);
+  if (settings.carrier != nullptr)
+    settings.carrier->answered = [this](std::uint32_t client, const Answer& answer) {
+      hear_carrier(clients_[client], answer);
+    };
   const Manners& manners = settings.manners;
   for (std::uint32_t n = 0; n < settings.clients; ++n) {
     Client& client = clients_[n];
@@ -42,17 +48,19 @@ void Clients::begin(World& world, const ClientsSettings& settings,
     client.line.clear();
     disconnect(client);
     const bool pipelines =
-        choice.percent(settings.workload->pipelined_percent, Purpose::client_pipelines, n, 0);
-    client.tests_old_leader = n == 1 && draw_writes() && settings.workload->reads_percent > 0 &&
-                              choice.percent(settings.workload->tests_old_leader_percent,
+        choice.percent(settings.spec->pipelined_percent, Purpose::client_pipelines, n, 0);
+    client.tests_old_leader = n == 1 && draw_writes() && settings.spec->reads_percent > 0 &&
+                              choice.percent(settings.spec->tests_old_leader_percent,
                                              Purpose::client_tests_old_leader, n, 0);
     client.places.resize(pipelines && !client.tests_old_leader ? settings.pipeline : 1);
     for (Place& place : client.places) place.is_open = false;
     if (manners.retry == Retry::with_session) client.session = ClientId(n + 1);
     client.pause = manners.pause;
     client.timeout = settings.write_timeout;
-    client.stays = choice.percent(settings.workload->stays_percent, Purpose::client_stays, n, 0);
-    client.follows_leader = !client.stays && choice.percent(settings.workload->asks_leader_percent,
+    if (manners.has_hasty && choice.percent(25, Purpose::client_is_hasty, n, 0))
+      client.timeout = microseconds(client.timeout.us() / 4);
+    client.stays = choice.percent(settings.spec->stays_percent, Purpose::client_stays, n, 0);
+    client.follows_leader = !client.stays && choice.percent(settings.spec->asks_leader_percent,
                                                             Purpose::client_asks_leader, n, 0);
     writers_ += client.is_writer() ? 1 : 0;
     wake(client, microseconds(choice.in(Range{0, 999}, Purpose::client_start, n, 0)));
@@ -64,7 +72,7 @@ void Clients::happened(const Happening& event) {
   const bool is_alarm = event.kind == Happening::Kind::alarm;
   Client& client = clients_[is_alarm ? (event.what - kAlarms) / 2 : event.party - kFirstClient];
   react(client, event);
-  if (settings_.workload->hang_up_percent > 0) maybe_hang_up(client);
+  if (settings_.spec->hang_up_percent > 0) maybe_hang_up(client);
 }
 
 void Clients::react(Client& client, const Happening& event) {
@@ -79,12 +87,14 @@ void Clients::react(Client& client, const Happening& event) {
 }
 
 bool Clients::draw_writes() const {
-  return settings_.writes > 0 && settings_.workload->operations.empty() &&
-         (settings_.make_request || settings_.workload->reads_percent < 100);
+  return settings_.writes > 0 && settings_.spec->operations.empty() &&
+         (!settings_.workload->reads_on_demand() || settings_.spec->reads_percent < 100);
 }
 
+// A user's own client need not have reads.
 bool Clients::draw_reads() const {
-  return draw_writes() && !settings_.make_request && settings_.workload->reads_percent > 0;
+  return draw_writes() && settings_.workload->reads_on_demand() &&
+         settings_.spec->reads_percent > 0 && (settings_.carrier == nullptr || has_read_);
 }
 
 void Clients::write_once_more() {
@@ -95,6 +105,15 @@ void Clients::write_once_more() {
 void Clients::read_once_more() {
   clients_.front().script.add_read();
   ask_once_more(clients_.front());
+}
+
+void Clients::read_finally(const Request& read, Time at, bool starts_anew) {
+  if (starts_anew && settings_.carrier != nullptr)
+    for (const Client& client : clients_) settings_.carrier->hang_up(client.number);
+  Client& client = clients_.front();
+  client.timeout = std::max(client.timeout, settings_.write_timeout);
+  client.script.add_final(read, at);
+  ask_once_more(client);
 }
 
 void Clients::ask_once_more(Client& client) {
@@ -136,15 +155,16 @@ void Clients::fill_pipeline(Client& client) {
   writers_ -= client.is_writer() ? 1 : 0;
 }
 
-// Whether there is something to ask now. Sets an alarm for a listed operation that is due later.
+// Whether there is something to ask now. Sets an alarm for a request that is due later.
 bool Clients::has_next(Client& client) {
   if (client.tests_old_leader) return sees_two_leaders(client);
   client.has_asked_all = client.script.is_over(writers_ > 0);
+  if (client.has_asked_all) return false;
   const Operation* listed = client.script.listed();
-  if (listed == nullptr) return !client.has_asked_all;
-  if (!client.line.empty() && !(listed->node.empty() && client.line[0]->pinned.is_none()))
+  if (listed != nullptr && !client.line.empty() &&
+      !(listed->node.empty() && client.line[0]->pinned.is_none()))
     return false;
-  const Time due = Time() + milliseconds(listed->at_ms);
+  const Time due = client.script.due();
   if (world_->now() >= due) return true;
   if (std::exchange(client.called_at, due) != due) wake(client, due - world_->now());
   return false;
@@ -205,11 +225,13 @@ void Clients::open(Client& client) {
 
 void Clients::announce(Request& request) {
   request.has_begun = true;
+  request.number = begun_++;
   request.began_at = world_->now();
   for (ClientListener* listener : listeners_) listener->began(request);
 }
 
 void Clients::ask(Client& client) {
+  if (client.link == Link::none && settings_.carrier != nullptr) client.link = Link::connected;
   if (client.link == Link::connected) return send(client);
   if (client.link != Link::none) return;
   client.link = Link::dialing;
@@ -224,7 +246,7 @@ void Clients::send(Client& client) {
   for (Place* request : client.line) {
     if (std::exchange(request->is_sent, true)) continue;
     const std::size_t before = client.out.size();
-    encode(*request, client.out);
+    if (settings_.carrier == nullptr) encode(*request, client.out);
     ++request->tries;
     request->is_unknown_to_node = false;
     request->node = client.node;
@@ -233,11 +255,12 @@ void Clients::send(Client& client) {
     request->ends_at = client.sent_bytes += client.out.size() - before;
     if (!request->has_begun) announce(*request);
     for (ClientListener* listener : listeners_) listener->sent(*request);
+    if (settings_.carrier != nullptr) settings_.carrier->send(*request);
   }
   client.tried_at = world_->now();
   client.is_shutting =
-      settings_.workload->half_close_percent > 0 && !client.line.empty() &&
-      world_->choice().percent(settings_.workload->half_close_percent, Purpose::client_half_close,
+      settings_.spec->half_close_percent > 0 && !client.line.empty() &&
+      world_->choice().percent(settings_.spec->half_close_percent, Purpose::client_half_close,
                                client.number, client.sends++);
   if (!waits_for_room) flush(client);
 }
@@ -276,6 +299,23 @@ void Clients::read(Client& client) {
   if (is_answered && retries()) fill_pipeline(client);
 }
 
+// A refusal may be an abort, which says nothing against the node, unless many come in a row.
+void Clients::hear_carrier(Client& client, const Answer& answer) {
+  constexpr std::uint32_t kRefusalsPerNode = 4;
+  Place& request = *client.line.front();
+  request.is_sent = false;
+  client.sent = client.timeouts = 0;
+  request.may_have_happened = request.may_have_happened || answer.outcome == Outcome::lost;
+  if (answer.outcome == Outcome::ok)
+    hear(client, request, *answer.reply);
+  else if (request.is_asked_once && !request.may_have_happened &&
+           (client.failures + 1) % kRefusalsPerNode != 0)
+    end(client, request, answer);
+  else
+    leave(client);
+  fill_pipeline(client);
+}
+
 // Of a client that has stopped sending on this connection.
 void Clients::all_answered(Client& client) {
   if (!client.is_leaving) {
@@ -296,7 +336,7 @@ Clients::Place* Clients::first_sent(const Client& client) {
 }
 
 bool Clients::may_retry(const Place& request) const {
-  if (!retries()) return request.tries == 0;
+  if (!retries() || (request.is_asked_once && request.session.is_none())) return request.tries == 0;
   return !request.session.is_none() || !request.is_write() || !request.may_have_happened;
 }
 
@@ -310,7 +350,7 @@ bool Clients::insists(const Place& request) const {
 // A refusal that comes at once is hardly ever false, and giving up then would waste the workload.
 bool Clients::gives_up(const Client& client, const Place& refused) const {
   const Duration hop = longest_hop(world_->settings().network.delay);
-  return world_->choice().percent(settings_.workload->gives_up_percent, Purpose::client_gives_up,
+  return world_->choice().percent(settings_.spec->gives_up_percent, Purpose::client_gives_up,
                                   client.number, 0) &&
          refused.is_write() && !refused.may_have_happened && !client.asks_once_more &&
          !is_cooperative() && world_->now() > client.tried_at + hop + hop;
@@ -321,14 +361,16 @@ void Clients::hear(Client& client, Place& request, const RespReply& reply) {
   request.is_sent = false;
   if (answer.outcome == Outcome::timeout)
     request.may_have_happened = request.is_unknown_to_node = true;
-  const ValueFormat* const values = settings_.manners.values;
+  const ValueFormat* const values = settings_.values;
   if (answer.outcome == Outcome::error &&
       (is_overload(reply) || (values != nullptr && values->is_too_long(request))))
     request.is_excused = true;
   if (answer.outcome == Outcome::ok) {
-    client.script.learn(request, answer);
+    settings_.workload->succeeded(request, answer);
+    (request.is_write() ? has_written_ : has_read_) = true;
     client.pause = settings_.manners.pause;
-  } else if (is_worth_retrying(reply) && may_retry(request) && !gives_up(client, request)) {
+  } else if (is_worth_retrying(reply) && (may_retry(request) || request.is_asked_once) &&
+             !gives_up(client, request)) {
     client.is_leaving = true;
     client.is_sent_away = settings_.manners.follows_hints && answer.outcome == Outcome::error;
     // After more tries than there are nodes, the hints may go round in a circle.
@@ -369,27 +411,63 @@ void Clients::end(Client& client, Place& request, const Answer& answer) {
     world_->triggers().confirm(request.value);
   request.is_open = false;
   client.line.erase(std::find(client.line.begin(), client.line.end(), &request));
-  Duration rest = settings_.think;
-  if (client.script.watches()) rest = std::max(rest, kBetweenLooks);
-  if (client.tests_old_leader) {
-    client.has_written_at_new_leader =
-        !client.has_written_at_new_leader && answer.outcome == Outcome::ok;
-    rest = client.has_written_at_new_leader ? Duration() : kBetweenTests;
-  }
-  if (answer.outcome != Outcome::ok && retries()) rest = std::max(rest, microseconds(1));
-  if (answer.outcome == Outcome::error && !retries()) rest = kAfterRefusal;
+  client.failures = answer.outcome == Outcome::ok ? 0 : client.failures + 1;
+  if (settings_.manners.awaits_start && client.failures > 0 && !has_written_ &&
+      request.is_write() && world_->now() < Time() + longest_try_ + longest_try_)
+    client.script.add_write();
+  const Duration rest = rest_after(client, request, answer.outcome);
   if (rest.us() == 0) return;
   ++client.resting;
   wake(client, rest);
 }
 
+Duration Clients::rest_after(Client& client, const Request& request, Outcome outcome) const {
+  const Manners& manners = settings_.manners;
+  if (outcome == Outcome::error && !retries()) return kAfterRefusal;
+  if (request.is_final) return microseconds(1);
+  Duration rest = settings_.think;
+  if (client.script.watches()) rest = std::max(rest, manners.between_looks);
+  if (client.tests_old_leader) {
+    client.has_written_at_new_leader = !client.has_written_at_new_leader && outcome == Outcome::ok;
+    rest = client.has_written_at_new_leader ? Duration() : kBetweenTests;
+  }
+  if (outcome != Outcome::ok && retries()) {
+    const Duration grown = microseconds(kAfterAbort.us() << std::min(client.failures, 20U));
+    const Duration most = std::max(manners.after_failure, manners.longest_pause);
+    rest = std::max({rest, microseconds(1),
+                     request.is_asked_once ? std::min(grown, most) : manners.after_failure});
+  }
+  if (manners.idle.us() == 0 ||
+      !world_->choice().percent(25, Purpose::client_idles, client.number, 0))
+    return rest;
+  // After one request in eight, or about twice in a long run.
+  const std::uint64_t one_in = std::max(8U, settings_.writes / settings_.clients / 2);
+  const std::uint64_t drawn =
+      world_->choice().below(4 * one_in, Purpose::client_idles, client.number, ++client.rests);
+  return drawn < 4 ? microseconds(manners.idle.us() * static_cast<std::int64_t>(drawn + 1)) : rest;
+}
+
 // ---- giving up, and going elsewhere
+
+// A carrier hears nothing from a node without power, however long it waits. So while a node is
+// down, long tries must not use up the time for recovery: short ones come between them.
+Duration Clients::try_lasts(const Client& client) const {
+  constexpr std::uint32_t kTriesPerLongOne = 8;
+  if (settings_.carrier == nullptr || client.tried_at < patient_from_ ||
+      (client.timeouts + 1) % kTriesPerLongOne == 0)
+    return client.timeout;
+  const Duration brief =
+      microseconds(settings_.write_timeout.us() / (client.timeouts == 0 ? 1 : 4));
+  for (std::uint32_t n = 1; n <= world_->node_count(); ++n)
+    if (!world_->is_up(NodeId(n))) return std::min(brief, client.timeout);
+  return client.timeout;
+}
 
 Time Clients::patience_ends(const Client& client) const {
   Time first = Time::never();
   for (const Place* request : client.line) first = std::min(first, request->gives_up_at);
   if (!settings_.manners.times_tries) return first;
-  return std::min(first, client.tried_at + client.timeout);
+  return std::min(first, client.tried_at + try_lasts(client));
 }
 
 void Clients::watch(Client& client) {
@@ -404,6 +482,7 @@ void Clients::check_patience(Client& client) {
   if (settings_.manners.grows_patient && client.tried_at >= patient_from_ &&
       world_->now() >= client.tried_at + client.timeout)
     client.timeout = std::clamp(longest_try_, client.timeout, client.timeout + client.timeout);
+  if (client.tried_at >= patient_from_) ++client.timeouts;
   leave(client);
 }
 
@@ -416,7 +495,7 @@ bool Clients::is_cooperative() const {
 // Not on the last requests, which show that the cluster has recovered.
 void Clients::maybe_hang_up(Client& client) {
   if (first_sent(client) == nullptr || client.asks_once_more || is_cooperative() ||
-      !world_->choice().percent(settings_.workload->hang_up_percent, Purpose::client_hangs_up,
+      !world_->choice().percent(settings_.spec->hang_up_percent, Purpose::client_hangs_up,
                                 client.number, client.waits++))
     return;
   for (Place* request : client.line) request->is_excused = true;
@@ -438,7 +517,8 @@ void Clients::retry(Client& client) {
     Place& request = *client.line[i];
     if (insists(request))
       request.gives_up_at = std::max(request.gives_up_at, world_->now() + client.timeout);
-    const bool is_lost = request.may_have_happened && (request.is_write() || !retries());
+    const bool is_lost =
+        request.may_have_happened && (request.is_write() || request.is_asked_once || !retries());
     if (may_retry(request) && request.pinned.is_none() && world_->now() < request.gives_up_at)
       ++i;
     else
@@ -452,7 +532,11 @@ void Clients::retry(Client& client) {
 }
 
 void Clients::disconnect(Client& client) {
-  if (client.has_pipe()) world_->client_close(client.pipe);
+  if (settings_.carrier == nullptr) {
+    if (client.has_pipe()) world_->client_close(client.pipe);
+  } else if (Place* const open = first_sent(client)) {
+    open->is_sent = settings_.carrier->hang_up(client.number);
+  }
   if (client.sent > 0)
     for (ClientListener* listener : listeners_) listener->disconnected(client.number);
   client.link = Link::none;

@@ -1,4 +1,4 @@
-// The simulated clients, of every kind of node: RESP2 over one connection each.
+// The simulated clients, of every kind of node: RESP2 over one connection each, or a Carrier.
 //
 // A client has one request open, or as many as its pipeline holds; what it can send at once leaves
 // in one write, and the nth answer is taken for the nth request. When its node is gone, refuses, or
@@ -11,25 +11,43 @@
 #pragma once
 
 #include <cstdint>
+#include <initializer_list>
 #include <vector>
 
 #include "core/base/buffer.h"
-#include "sim/client/client_group.h"
-#include "sim/client/request.h"
+#include "sim/client/carrier.h"
+#include "sim/client/script.h"
+#include "sim/world/world.h"
 
 namespace quorate::sim {
 
-// Their alarms: kAlarms + 2 * client for the next step, + 1 for the end of patience.
-class Clients final : public ClientGroup {
+class Clients {
  public:
+  // The world's alarms from this number on are theirs: + 2 * client for the next step, and + 1
+  // for the end of its patience.
+  static constexpr std::uint32_t kAlarms = 1u << 24;
+
+  // The world and the listeners must stay until the run is over. Null listeners are skipped.
   void begin(World& world, const ClientsSettings& settings,
-             std::initializer_list<ClientListener*> listeners) override;
-  void happened(const Happening& event) override;
-  bool all_done() const override { return done_ == clients_.size(); }
-  bool draw_writes() const override;
-  void write_once_more() override;
-  bool draw_reads() const override;
-  void read_once_more() override;
+             std::initializer_list<ClientListener*> listeners);
+  // Requires an event of a client's pipe, or one of their alarms.
+  void happened(const Happening& event);
+  // For Manners::grows_patient: when the faults are over, and how long a try may take from then on.
+  // `must_recover`: enough nodes are left for the cluster to serve again.
+  void be_patient(Time from, Duration longest, bool must_recover) {
+    patient_from_ = from;
+    longest_try_ = longest;
+    must_recover_ = must_recover;
+  }
+
+  bool all_done() const { return done_ == clients_.size(); }
+  bool draw_writes() const;
+  bool draw_reads() const;
+  // One more request, by the first client. These require all_done().
+  void write_once_more();  // and draw_writes()
+  void read_once_more();   // and draw_reads()
+  // `read` must stay until it has begun. With `starts_anew` all clients hang up first.
+  void read_finally(const Request& read, Time at, bool starts_anew);
 
  private:
   enum class Link : std::uint8_t { none, pausing, dialing, connected, pausing_connected };
@@ -66,11 +84,14 @@ class Clients final : public ClientGroup {
     std::uint64_t writes = 0;
     std::uint64_t moves = 0;  // times it has drawn a node
     std::uint64_t sends = 0;
-    std::uint64_t waits = 0;  // times it could have hung up
-    Duration pause;           // the next one
-    Duration timeout;         // of a try
-    Time tried_at;            // when it last began, dialed or sent something
-    Time called_at;           // of the alarm for the next listed operation, or for an old leader
+    std::uint64_t waits = 0;     // times it could have hung up
+    std::uint64_t rests = 0;     // times it could have been idle
+    std::uint32_t failures = 0;  // of its requests, in a row
+    std::uint32_t timeouts = 0;  // in a row, since the faults are over
+    Duration pause;              // the next one
+    Duration timeout;            // of a try
+    Time tried_at;               // when it last began, dialed or sent something
+    Time called_at;              // of the alarm for the next listed operation, or for an old leader
 
     bool has_pipe() const { return link >= Link::dialing; }
   };
@@ -104,12 +125,15 @@ class Clients final : public ClientGroup {
   void flush(Client& client);
 
   void read(Client& client);
+  void hear_carrier(Client& client, const Answer& answer);
   void all_answered(Client& client);
   static Place* first_sent(const Client& client);
   void hear(Client& client, Place& request, const RespReply& reply);
   bool renumber(Client& client, Place& request, std::string_view refusal) const;
   void end(Client& client, Place& request, const Answer& answer);
+  Duration rest_after(Client& client, const Request& request, Outcome outcome) const;
 
+  Duration try_lasts(const Client& client) const;
   Time patience_ends(const Client& client) const;
   void watch(Client& client);
   void check_patience(Client& client);
@@ -128,6 +152,11 @@ class Clients final : public ClientGroup {
   std::vector<Client> clients_;
   std::size_t done_ = 0;
   std::size_t writers_ = 0;  // that are not done
+  std::uint32_t begun_ = 0;  // requests
+  bool has_written_ = false, has_read_ = false;
+  Time patient_from_ = Time::never();
+  Duration longest_try_;
+  bool must_recover_ = false;
 };
 
 }  // namespace quorate::sim

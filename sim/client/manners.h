@@ -15,16 +15,19 @@ enum class Retry : std::uint8_t {
   with_session,  // all: a write carries (session, sequence) in each try, and takes effect once
 };
 
-struct ValueFormat;  // edge_cases.h
-
 struct Manners {
   Retry retry = Retry::never;
-  NodeId only_node = {};                   // none: any node may be asked
-  Duration patience = milliseconds(3000);  // for a request, beyond the write timeout
-  Duration pause = milliseconds(20);       // before it dials again, doubled each time ...
-  Duration longest_pause = pause;          // ... up to this, until a request succeeds
+  NodeId only_node = {};                      // none: any node may be asked
+  Duration patience = milliseconds(3000);     // for a request, beyond the write timeout
+  Duration pause = milliseconds(20);          // before it dials again, doubled each time ...
+  Duration longest_pause = pause;             // ... up to this, until a request succeeds
+  Duration after_failure = {};                // the least rest after a request that has failed
+  Duration between_looks = milliseconds(30);  // and that of a reader beside writers
+  Duration idle = {};  // now and then some clients rest on their connection, up to four times this
+  bool awaits_start = false;  // what fails before the first confirmed write is not counted
   // Nodes need not keep a deadline: the client ends a try itself, after the write timeout.
   bool times_tries = false;
+  bool has_hasty = false;  // some clients do so after a quarter of it
   // Nor need they be that quick: once the faults are over, each such end doubles the timeout.
   bool grows_patient = false;
   bool follows_hints = false;  // "NOTLEADER ask node 2"
@@ -32,10 +35,6 @@ struct Manners {
   // with a leader that has lost its majority and is the first at a new one.
   bool has_readers = false;
   bool has_session_per_place = false;  // of its pipeline, so that a session has one write open
-  bool has_del = true;
-  bool has_cas = true;
-  bool keeps_values_short = false;      // a value has `value_bytes`, even if its name needs more
-  const ValueFormat* values = nullptr;  // null: nothing is known of how values are stored
 };
 
 }  // namespace quorate::sim

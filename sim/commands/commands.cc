@@ -61,7 +61,7 @@ void add_jobs_option(Command& command, int& to) {
 }
 
 void check_has_history(const sim::NodeKind& kind) {
-  if (!kind.has_register_history())
+  if (!kind.has_known_history())
     throw BadInput(
         "--history: these clients have a workload of their own, which `quorate check` "
         "can't read; --trace shows their requests and answers");

@@ -62,7 +62,6 @@ Checker& GuestCluster::begin(const RunContext& run) {
   members_ = {};
   messages_.begin(*run.world);
   code_.assign(run.world->node_count(), nullptr);
-  thrown_.assign(run.plan->clients, 0);
   serials_.clear();
   reached_.clear();
   before_exit_.reset();
@@ -72,7 +71,13 @@ Checker& GuestCluster::begin(const RunContext& run) {
   if (const std::int64_t own_ms = run.scenario->node_time_scale_ms; own_ms > 0)
     speed_.parts = std::clamp<std::int64_t>(speed_.parts * own_ms / run.scenario->time_scale_ms, 1,
                                             ClockSpeed::kSame * UINT16_MAX);
-  return BlackBoxCluster::begin(run);
+  BlackBoxCluster::begin(run);
+  if (testing_.workload_name != "registers" ||
+      std::ranges::count(testing_.promises, "keeps_writes") > 0)
+    checker().read_finally({.are_wanted = true,
+                            .must_be_answered = true,
+                            .failover = milliseconds(run.scenario->cluster.write_timeout_ms)});
+  return checker();
 }
 
 HeldServer GuestCluster::make(const ServerSettings& settings) {
@@ -99,18 +104,10 @@ HeldServer GuestCluster::make(const ServerSettings& settings) {
 
 void GuestCluster::equip(ClientsSettings& clients) {
   BlackBoxCluster::equip(clients);
-  clients.manners.has_del = testing_.has_del;
-  clients.manners.has_cas = testing_.has_cas;
+  clients.has_del = testing_.has_del;
+  clients.has_cas = testing_.has_cas;
   if (testing_.has_sessions) clients.manners.retry = Retry::with_session;
   clients.manners.has_session_per_place = testing_.has_sessions;
-  if (!testing_.workload) return;
-  clients.make_request = [this](Request& request, std::uint64_t nth) {
-    const auto dice = [this, client = request.client] {
-      return run().world->choice().draw(Purpose::client_kind, client, thrown_[client]++);
-    };
-    request.value = testing_.workload->ask(dice, request.client, nth);
-    request.words = quorate::words(request.value);
-  };
 }
 
 void GuestCluster::passed() {

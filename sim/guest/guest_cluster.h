@@ -24,9 +24,9 @@ namespace quorate::sim {
 
 class GuestCluster final : public BlackBoxCluster, private Witness {
  public:
-  // Both must outlive it. `model` is that of the workload, if there is one.
-  GuestCluster(const Testing& testing, const linear::Model* model)
-      : BlackBoxCluster(model), testing_(testing) {}
+  // `testing` must outlive it.
+  GuestCluster(const Testing& testing, std::unique_ptr<workload::Workload> workload)
+      : BlackBoxCluster(std::move(workload)), testing_(testing) {}
 
   HeldServer make(const ServerSettings& settings) override;
   Servers& prepare(const Scenario& scenario, WorldSettings& settings) override;
@@ -98,7 +98,6 @@ class GuestCluster final : public BlackBoxCluster, private Witness {
   MessageFaults messages_;
   PerNode<Member> members_;
   std::vector<const Inspectable*> code_;            // by node - 1; null: down
-  std::vector<std::uint64_t> thrown_;               // by client: dice for the workload so far
   std::map<std::uint64_t, std::uint64_t> serials_;  // by session: the last that was applied
   std::map<std::string, std::uint64_t> reached_;
   std::optional<Coverage> before_exit_;

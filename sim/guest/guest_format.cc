@@ -61,7 +61,7 @@ GuestFormat::GuestFormat(const Testing& testing)
     : ScenarioFormat(kLinkedCodeFeatures, true, guest_keys()),
       offers_{testing.actions, testing.survives_damage && !testing.make_server,
               !testing.make_server},
-      has_own_workload_(testing.workload != nullptr) {}
+      has_own_workload_(testing.workload || testing.workload_name != "registers") {}
 
 void GuestFormat::check(const Scenario& scenario, const Place& whole) const {
   for (const std::string& name : offers_.actions)

@@ -10,6 +10,7 @@
 #include "sim/guest/guest_swarms.h"
 #include "sim/json/wording.h"
 #include "sim/scenario/scenario_keys.h"
+#include "sim/workload/modelled.h"
 
 namespace quorate::sim {
 
@@ -24,11 +25,22 @@ bool is_rescaled(const Scenario& scenario) {
 GuestKind::GuestKind(Testing testing, std::string program,
                      std::optional<reports::SourceLine> source)
     : NodeKind(std::move(program)), testing_(std::move(testing)), source_(std::move(source)) {
-  if (testing_.workload) model_.emplace(*testing_.workload);
+  const workload::Entry& entry = workload::entry_named(testing_.workload_name);
+  workload::check_promises(entry, {testing_.promises.begin(), testing_.promises.end()});
+  const bool is_of_registers = &entry == &workload::catalogue().front();
+  if (testing_.workload && (!is_of_registers || !testing_.promises.empty()))
+    throw BadInput("`workload` excludes `workload_name` and `promises`");
+  checks_ = checks_with(entry);
+  if (is_of_registers && std::ranges::count(testing_.promises, "keeps_writes") == 0)
+    checks_.assign(black_box_checks().begin(), black_box_checks().end());
 }
 
 std::unique_ptr<Cluster> GuestKind::make_cluster() const {
-  return std::make_unique<GuestCluster>(testing_, model_ ? &*model_ : nullptr);
+  return std::make_unique<GuestCluster>(
+      testing_, testing_.workload
+                    ? std::make_unique<workload::Modelled>(*testing_.workload)
+                    : workload::entry_named(testing_.workload_name)
+                          .make({testing_.promises.begin(), testing_.promises.end()}));
 }
 
 std::string GuestKind::describe(const Scenario& scenario, std::uint32_t nodes) const {

@@ -7,14 +7,13 @@
 #include <string>
 
 #include "sim/guest/guest_format.h"
-#include "sim/guest/workload_model.h"
 #include "sim/run/node_kind.h"
 
 namespace quorate::sim {
 
 class GuestKind final : public NodeKind {
  public:
-  // `program`: as it was called. `source`: where it calls test_main().
+  // `program`: as it was called. `source`: where it calls test_main(). Throws BadInput.
   GuestKind(Testing testing, std::string program, std::optional<reports::SourceLine> source = {});
 
   std::optional<reports::SourceLine> source() const override { return source_; }
@@ -28,7 +27,8 @@ class GuestKind final : public NodeKind {
   std::vector<NamedScenario> scenarios() const override;
   std::uint64_t default_seeds() const override { return 5000; }
   std::vector<std::string> probes_of(const std::vector<Scenario>& scenarios) const override;
-  bool has_register_history() const override { return !model_; }
+  std::span<const About> checks() const override { return checks_; }
+  bool has_known_history() const override { return !testing_.workload; }
 
   std::vector<KnownMistake> known_mistakes() const override;
   // This kind must outlive the result.
@@ -39,7 +39,7 @@ class GuestKind final : public NodeKind {
  private:
   Testing testing_;
   std::optional<reports::SourceLine> source_;
-  std::optional<WorkloadModel> model_;
+  std::vector<About> checks_;
   std::string mistake_;
   const GuestKind* sound_ = nullptr;
   GuestFormat format_{testing_};

@@ -1,6 +1,7 @@
 // The main() of a user's test program.
 #include <quorate/test.h>
 
+#include "core/base/bad_input.h"
 #include "sim/commands/cli.h"
 #include "sim/commands/commands.h"
 #include "sim/guest/guest_kind.h"
@@ -14,9 +15,15 @@ int test_main(int argc, char** argv, const Testing& testing, const char* file, u
     cli::complain(problem);
     return cli::kBadInput;
   }
-  const sim::GuestKind kind(testing, argc > 0 ? argv[0] : "test", reports::SourceLine{file, line});
-  sim::serve_second_runs(kind, argc, argv);
-  return cli::run_test_program(kind, argc, argv);
+  std::optional<sim::GuestKind> kind;
+  try {
+    kind.emplace(testing, argc > 0 ? argv[0] : "test", reports::SourceLine{file, line});
+  } catch (const BadInput& problem) {
+    cli::complain(std::string("Testing: ") + problem.what());
+    return cli::kBadInput;
+  }
+  sim::serve_second_runs(*kind, argc, argv);
+  return cli::run_test_program(*kind, argc, argv);
 }
 
 }  // namespace quorate

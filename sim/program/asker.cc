@@ -129,9 +129,10 @@ class ProgramAsker final : public Asker {
     if (word == "no" && op_ == OperationKind::cas) return Reply{Reply::Kind::no};
     if (word == "fail") return Reply{Reply::Kind::fail, rest};
     if (word == "unknown") return Reply{Reply::Kind::unknown, rest};
-    throw CannotRun(std::string(kFaultyClient) + "it has written " + reading::in_quotes(line) +
-                    ", but an answer begins with ok, fail or unknown; other output belongs on its "
-                    "standard error");
+    throw FaultyClient(
+        "it has written " + reading::in_quotes(line) +
+        ", but an answer begins with ok, fail or unknown; other output belongs on its "
+        "standard error");
   }
 
   bool hang_up() override {
@@ -153,8 +154,7 @@ class ProgramAsker final : public Asker {
     }
     line_ += part;
     output.bytes.consume(part.size());
-    if (line_.size() > kLongestLine)
-      throw CannotRun(std::string(kFaultyClient) + "it has written a line of more than 4 MiB");
+    if (line_.size() > kLongestLine) throw FaultyClient("it has written a line of more than 4 MiB");
     return line_.ends_with('\n');
   }
 

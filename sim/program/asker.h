@@ -5,13 +5,10 @@
 #include <optional>
 #include <string>
 
-#include "sim/client/request.h"
 #include "sim/program/run_surroundings.h"
+#include "sim/workload/request.h"
 
 namespace quorate::sim::program {
-
-// Begins what a CannotRun says if the user's client does not keep to its protocol.
-inline constexpr std::string_view kFaultyClient = "the client is faulty: ";
 
 struct Reply {
   enum class Kind : std::uint8_t {

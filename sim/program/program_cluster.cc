@@ -70,7 +70,15 @@ Checker& ProgramCluster::begin(const RunContext& run) {
   const System& system = around_->testbed.system;
   if (!system.serves_without_minority) checker().need_all_nodes();
   checker().judge_early();
-  clients_.join(*around_, checker(), *run.scenario);
+  const bool needs_reads =
+      system.keeps_writes || system.every_node_serves || !system.has_registers();
+  checker().read_finally({.are_wanted = needs_reads || run.scenario->reads_at_end,
+                          .must_be_answered = needs_reads,
+                          .need_no_majority = system.keeps_writes && system.has_registers(),
+                          .every_node_serves = system.every_node_serves,
+                          .replicas_agree = system.replicas_agree,
+                          .failover = milliseconds(system.failover_ms)});
+  clients_.begin(*around_, checker(), run);
   for (Party node = 1; node <= run.world->node_count(); ++node)
     lives_[NodeId(node)] = system.starts_early ? Life::up : Life::down;
   told_term_ = around_->hearsay.term;
@@ -80,12 +88,7 @@ Checker& ProgramCluster::begin(const RunContext& run) {
   return checker();
 }
 
-void ProgramCluster::equip(ClientsSettings& clients) {
-  const System& system = around_->testbed.system;
-  clients.manners = {.has_readers = system.is_linearizable,
-                     .has_del = false,
-                     .has_cas = system.has_cas && system.is_linearizable};
-}
+void ProgramCluster::equip(ClientsSettings& clients) { clients_.equip(clients); }
 
 // ---- faults
 

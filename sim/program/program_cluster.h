@@ -7,8 +7,8 @@
 #include <functional>
 #include <optional>
 
+#include "sim/program/client_machines.h"
 #include "sim/program/operator.h"
-#include "sim/program/program_clients.h"
 #include "sim/program/program_kind.h"
 #include "sim/run/black_box_cluster.h"
 
@@ -17,14 +17,14 @@ namespace quorate::sim::program {
 class ProgramCluster final : public BlackBoxCluster {
  public:
   // The options must outlive it.
-  ProgramCluster(const ProgramOptions& options, std::function<Testbed&()> testbed)
-      : options_(options), testbed_(std::move(testbed)) {}
+  ProgramCluster(const ProgramOptions& options, std::unique_ptr<workload::Workload> workload,
+                 std::function<Testbed&()> testbed)
+      : BlackBoxCluster(std::move(workload)), options_(options), testbed_(std::move(testbed)) {}
 
   // As the last run has left it.
   const Kernel& last_kernel() const { return around_->kernel(); }
 
   Checker& begin(const RunContext& run) override;
-  ClientGroup* own_clients() override { return &clients_; }
   void equip(ClientsSettings& clients) override;
   void dice_changed() override { around_->kernel().choice = run().world->choice(); }
   void happened(const Happening& happening) override;
@@ -58,7 +58,7 @@ class ProgramCluster final : public BlackBoxCluster {
   const ProgramOptions& options_;
   std::function<Testbed&()> testbed_;
   mutable std::optional<RunSurroundings> around_;
-  ProgramClients clients_;
+  ClientMachines clients_;
   Operator operator_;
   PerNode<Life> lives_{};
   std::uint64_t told_term_ = 0;

@@ -34,6 +34,8 @@ const Words& ProgramFormat::keys_read() {
 std::string ProgramFormat::why_ignored(std::string_view key, const Scenario& scenario) const {
   if (key == "network.join_percent" || key == "workload.deletes_percent" || key == "cluster.spares")
     return "it is not simulated for programs";
+  if (!system_.has_registers() && key == "workload.value_bytes")
+    return "the workload draws its own values";
   if (!system_.is_linearizable &&
       (key == "workload.keys" || key == "workload.reads_percent" || key == "workload.cas_percent"))
     return "the system does not promise `linearizable`";

@@ -24,6 +24,13 @@ void ProgramKind::load(System system, ProgramOptions options) {
   for (const std::string& warning : std::exchange(system_.warnings, {})) options_.warn(warning);
   format_ = std::make_unique<ProgramFormat>(system_, options_.warn);
   scenarios_ = swarms_for(system_);
+  checks_ = checks_with(workload::entry_named(system_.workload));
+  std::erase_if(checks_, [](const About& check) {
+    const reading::Words of_replicas{"always_one_leader", "always_applied_alike",
+                                     "always_understood", "always_invariant", "eventually_agrees"};
+    return std::ranges::count(of_replicas, check.name) > 0;
+  });
+  checks_.insert(checks_.end(), {kAnswersInTime, FinalReads::kEveryNode, FinalReads::kAgree});
 }
 
 void ProgramKind::try_out() const {
@@ -32,12 +39,14 @@ void ProgramKind::try_out() const {
 }
 
 std::unique_ptr<Cluster> ProgramKind::make_cluster() const {
-  return std::make_unique<ProgramCluster>(options_, [this]() -> Testbed& {
-    if (!testbed_)
-      testbed_ = std::make_unique<Testbed>(
-          system_, Mechanics{options_.patches_calls, options_.shares_process});
-    return *testbed_;
-  });
+  return std::make_unique<ProgramCluster>(
+      options_, workload::entry_named(system_.workload).make(system_.promises),
+      [this]() -> Testbed& {
+        if (!testbed_)
+          testbed_ = std::make_unique<Testbed>(
+              system_, Mechanics{options_.patches_calls, options_.shares_process});
+        return *testbed_;
+      });
 }
 
 std::string ProgramKind::remark_on(const Scenario& scenario, std::uint64_t seed) const {
@@ -57,18 +66,6 @@ std::vector<NamedScenario> ProgramKind::scenarios() const {
   for (const Swarm& swarm : scenarios_)
     all.push_back({swarm.name, swarm.text, {}, swarm.is_default});
   return all;
-}
-
-std::span<const About> ProgramKind::checks() const {
-  static const std::vector<About> kChecks = [] {
-    std::vector<About> all{kKeepsWrites, kAnswersInTime};
-    for (const About& check : black_box_checks())
-      for (const std::string_view name :
-           {"always_linearizable", "always_alive", "always_repeats", "eventually_serves"})
-        if (check.name == name) all.push_back(check);
-    return all;
-  }();
-  return kChecks;
 }
 
 }  // namespace quorate::sim::program

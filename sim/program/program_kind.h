@@ -50,13 +50,14 @@ class ProgramKind final : public NodeKind {
   const ScenarioFormat& format() const override { return *format_; }
   std::vector<NamedScenario> scenarios() const override;
   std::vector<ScenarioChange> simplifications() const override { return {}; }
-  std::span<const About> checks() const override;
+  std::span<const About> checks() const override { return checks_; }
 
  private:
   System system_;
   ProgramOptions options_;
   std::unique_ptr<ScenarioFormat> format_;
   std::vector<Swarm> scenarios_;
+  std::vector<About> checks_;
   mutable std::unique_ptr<Testbed> testbed_;  // only in a worker
 };
 

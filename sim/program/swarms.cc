@@ -17,9 +17,12 @@ class Swarms {
 
   std::vector<Swarm> all() {
     JsonObject calm = scenario("A few requests, and no faults.");
-    calm.push_back({"workload", JsonObject{{"writes", 3}, {"value_bytes", 1}}});
+    calm.push_back({"workload", system_.has_registers()
+                                    ? JsonObject{{"writes", 3}, {"value_bytes", 1}}
+                                    : JsonObject{{"writes", 10}}});
     calm.push_back({"reads_at_end", reading::JsonValue{true}});
     swarms_.push_back({"calm", reading::json_text(calm)});
+    if (!system_.has_registers()) add("contention", "Many clients at once, and no faults.", {});
     if (system_.nodes.size() > 1)
       add("partitions",
           "Partitions that last from a quarter of a failover to three, and slow links.",
@@ -125,9 +128,24 @@ class Swarms {
         {"recover_within_ms", std::clamp<std::int64_t>(40 * system_.failover_ms, 30'000, 600'000)}};
   }
 
+  // However many requests there are, they last about as long as the faults.
+  JsonObject workload() const {
+    const Range requests = workload::entry_named(system_.workload).requests;
+    JsonObject keys{{"clients", counts(system_.max_clients)},
+                    {"writes", JsonObject{{"min", requests.min}, {"max", requests.max}}},
+                    {"think_us", range(1000, 20'000, requests.max)}};
+    if (system_.has_registers())
+      keys.insert(keys.end(),
+                  {{"keys", counts(system_.is_linearizable ? 2 : 1)},
+                   {"value_bytes", 1},
+                   {"reads_percent", system_.is_linearizable ? 40 : 0},
+                   {"cas_percent", system_.has_cas && system_.is_linearizable ? 20 : 0}});
+    return keys;
+  }
+
   // Some of its faults are left, and if each of its seeds is to have a crash, so is that.
   bool has_a_point(const JsonObject& faults) const {
-    bool has_any = false;
+    bool has_any = faults.empty();
     for (const auto& [word, drawn] : faults) {
       const auto row = std::ranges::find(kFaultRows, word, &FaultRow::word);
       if (row == kFaultRows.end()) continue;
@@ -153,15 +171,7 @@ class Swarms {
                         variation("aimed_crashes", aimed_percent, "random_faults", aimed));
     faults.push_back({"window_ms", range(window_percent / 3, window_percent)});
     JsonObject swarm = scenario(about);
-    swarm.push_back(
-        {"workload",
-         JsonObject{{"clients", counts(system_.max_clients)},
-                    {"keys", counts(system_.is_linearizable ? 2 : 1)},
-                    {"writes", JsonObject{{"min", 15}, {"max", 50}}},
-                    {"value_bytes", 1},
-                    {"think_us", range(20, 400, 1)},
-                    {"reads_percent", system_.is_linearizable ? 40 : 0},
-                    {"cas_percent", system_.has_cas && system_.is_linearizable ? 20 : 0}}});
+    swarm.push_back({"workload", workload()});
     swarm.push_back({"random_faults", std::move(faults)});
     swarm.push_back({"disk", JsonObject{{"sync", JsonObject{{"min", 100}, {"max", 3000}}}}});
     swarm.push_back({"clock", JsonObject{{"drift_ppm", JsonObject{{"min", -500}, {"max", 500}}}}});

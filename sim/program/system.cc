@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <span>
 
+#include "core/base/bad_input.h"
 #include "sim/json/place.h"
 #include "sim/json/read_value.h"
 #include "sim/json/wording.h"
@@ -56,7 +57,7 @@ class SystemReader {
                 "max_clients", "memory_mib", "leader",
                 "failover_ms", "warm_up_ms", "date",
                 "promises",    "without",    "answers_within_ms",
-                "actions"};
+                "actions",     "workload"};
     const int count = count_nodes();
     const Words nodes{"node-1", "node-2", "node-3", "node-4", "node-5", "node-6", "node-7"};
     known.insert(known.end(), nodes.begin(), nodes.begin() + count);
@@ -295,21 +296,36 @@ class SystemReader {
   }
 
   void read_promises() {
-    if (given("promises") == nullptr) return;
-    const Words known{"linearizable", "keeps_writes", "survives_minority",
-                      "serves_without_minority"};
-    const std::vector<std::string> all = texts_of(*given("promises"), at_.key("promises"));
-    for (const std::string& word : all)
-      if (std::ranges::count(known, word) == 0)
-        at_.key("promises")
-            .complain("there is no promise " + in_quotes(word) + did_you_mean(word, known) +
-                      " (promises: " + joined(known) + ")");
-    const auto has = [&](const char* word) { return std::ranges::count(all, word) > 0; };
-    system_.serves_without_minority = has("serves_without_minority");
-    system_.survives_minority = has("survives_minority") || system_.serves_without_minority;
-    system_.keeps_writes =
-        has("keeps_writes") || (has("survives_minority") && !has("linearizable"));
-    system_.is_linearizable = has("linearizable") || !system_.keeps_writes;
+    if (given("workload") != nullptr) system_.workload = text("workload");
+    workload::Promises& all = system_.promises;
+    if (given("promises") != nullptr)
+      for (std::string& word : texts_of(*given("promises"), at_.key("promises")))
+        all.insert(std::move(word));
+    const char* key = "workload";
+    try {
+      const workload::Entry& entry = workload::entry_named(system_.workload);
+      key = "promises";
+      workload::check_promises(
+          entry, all,
+          {"survives_minority", "serves_without_minority", "every_node_serves", "replicas_agree"});
+    } catch (const BadInput& problem) {
+      at_.key(key).complain(problem.what());
+    }
+    if (system_.has_registers() && all.contains("survives_minority") &&
+        !all.contains("linearizable"))
+      all.insert("keeps_writes");
+    system_.serves_without_minority = all.contains("serves_without_minority");
+    system_.survives_minority =
+        all.contains("survives_minority") || system_.serves_without_minority;
+    system_.keeps_writes = all.contains("keeps_writes");
+    system_.is_linearizable =
+        system_.has_registers() && (all.contains("linearizable") || !system_.keeps_writes);
+    system_.replicas_agree = all.contains("replicas_agree");
+    system_.every_node_serves = all.contains("every_node_serves") || system_.replicas_agree;
+    if (system_.every_node_serves && !system_.aims_clients())
+      at_.key("promises")
+          .complain("to ask each node, quorate needs {node} in the client's command");
+    system_.max_clients = workload::entry_named(system_.workload).clients;
   }
 
   const JsonValue& whole_;

@@ -13,6 +13,7 @@
 #include "sim/json/json_value.h"
 #include "sim/program/system_command.h"
 #include "sim/spec/fault_kinds.h"
+#include "sim/workload/catalogue.h"
 
 namespace quorate::sim::program {
 
@@ -44,8 +45,12 @@ struct System {
   std::string date = "2026-01-01";  // on which the machines start,
   std::int64_t date_seconds = 0;    // and its midnight as time() gives it
 
-  bool is_linearizable = true;  // false: clients read only at the end
+  std::string workload = "registers";
+  workload::Promises promises;  // with those that they imply
+  bool is_linearizable = true;  // of registers. False: clients read only at the end
   bool keeps_writes = false;
+  bool every_node_serves = false;
+  bool replicas_agree = false;
   bool survives_minority = false;
   bool serves_without_minority = false;
   std::int64_t answers_within_ms = 0;  // 0: no promise
@@ -57,6 +62,7 @@ struct System {
 
   // Whether quorate decides which node a request goes to.
   bool aims_clients() const { return client.words.empty() || client_takes_node; }
+  bool has_registers() const { return workload == "registers"; }
   // `by_default`: what the scenario asks for.
   bool has_strict_disk(bool by_default) const { return !fsync_keeps_name.value_or(!by_default); }
 };

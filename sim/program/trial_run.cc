@@ -7,7 +7,6 @@
 #include "reports/result.h"
 #include "reports/words.h"
 #include "sim/json/wording.h"
-#include "sim/program/asker.h"
 #include "sim/run/cannot_run.h"
 #include "sim/run/runs.h"
 #include "sim/run/supervisor.h"
@@ -39,7 +38,7 @@ class TrialRun {
     } catch (const CannotRun& why) {
       throw CannotRun(why.what() + hints(why.what()));  // in the set-up
     }
-    if (run.cannot_run.starts_with(kFaultyClient)) throw BadInput(explained(run.cannot_run));
+    if (run.is_bad_input) throw BadInput(explained(run.cannot_run));
     if (is_confirmed_ || Supervisor::calls_off()) return;
     if (!run.cannot_run.empty())
       throw CannotRun(run.cannot_run + " (" + calm_.file + ", seed " + std::to_string(calm_.seed) +

@@ -19,7 +19,7 @@ std::string in_tenths_of_ms(Duration took) {
 Checker& BlackBoxCluster::begin(const RunContext& run) {
   run_ = run;
   last_on_link_.clear();
-  checker_.begin(*run.world, topology_of(*run.scenario), run.plan->clients, model_,
+  checker_.begin(*run.world, topology_of(*run.scenario), run.plan->clients, *workload_,
                  [this](NodeId node) { return state_of(node); });
   return checker_;
 }
@@ -80,7 +80,7 @@ std::string BlackBoxCluster::ended_words(const Request& request, const Answer& a
   if (answer.reply && answer.outcome != Outcome::timeout)
     what = "gets " + (answer.text().empty() ? "nothing" : answer.text());
   else if (answer.outcome == Outcome::error)
-    what = "gives up, as no node has taken it";
+    what = request.is_asked_once ? "fails" : "gives up, as no node has taken it";
   return shown(text_of(request)) + ": " + shown(what) + ", after " + in_tenths_of_ms(took);
 }
 

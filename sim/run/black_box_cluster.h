@@ -10,13 +10,15 @@
 
 #include "sim/check/black_box_checker.h"
 #include "sim/run/cluster.h"
+#include "sim/workload/registers.h"
 
 namespace quorate::sim {
 
 class BlackBoxCluster : public Cluster, public Servers {
  public:
-  // `model` judges the clients' history and must outlive this; null: they ask for registers.
-  explicit BlackBoxCluster(const linear::Model* model = nullptr) : model_(model) {}
+  explicit BlackBoxCluster(
+      std::unique_ptr<workload::Workload> workload = std::make_unique<workload::Registers>())
+      : workload_(std::move(workload)) {}
 
   Servers& prepare(const Scenario& /*scenario*/, WorldSettings& /*settings*/) override {
     return *this;
@@ -53,7 +55,7 @@ class BlackBoxCluster : public Cluster, public Servers {
   static std::string shown(std::string_view text);
 
  private:
-  const linear::Model* model_;
+  std::unique_ptr<workload::Workload> workload_;
   RunContext run_;
   BlackBoxChecker checker_;
   std::map<std::pair<NodeId, NodeId>, std::string> last_on_link_;

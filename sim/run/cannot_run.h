@@ -5,6 +5,7 @@
 #pragma once
 
 #include <stdexcept>
+#include <string>
 
 namespace quorate::sim {
 
@@ -15,6 +16,11 @@ struct CannotRun : std::runtime_error {
 // Its cause spoils every further run, so it ends the command from anywhere in a run.
 struct CannotRunAny : CannotRun {
   using CannotRun::CannotRun;
+};
+
+// The user's client does not keep to its protocol. That ends the command, with exit code 2.
+struct FaultyClient : CannotRun {
+  explicit FaultyClient(const std::string& how) : CannotRun("the client is faulty: " + how) {}
 };
 
 }  // namespace quorate::sim

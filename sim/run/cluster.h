@@ -10,7 +10,7 @@
 
 #include "sim/check/checker.h"
 #include "sim/check/coverage.h"
-#include "sim/client/client_group.h"
+#include "sim/client/script.h"
 #include "sim/fault/plan.h"
 #include "sim/run/run_event.h"
 
@@ -37,10 +37,8 @@ class Cluster {
   virtual Servers& prepare(const Scenario& scenario, WorldSettings& settings) = 0;
   // The world is new, and no node is started yet. Returns the checker, which has begun, too.
   virtual Checker& begin(const RunContext& run) = 0;
-  // Sets their manners, and what they ask unless that is registers.
+  // Sets their manners, and what the nodes can take.
   virtual void equip(ClientsSettings& clients) = 0;
-  // Null: the usual ones, which speak RESP2 over the world's pipes.
-  virtual ClientGroup* own_clients() { return nullptr; }
   virtual FormatFaults* format_faults() { return nullptr; }
   virtual void clients_began() {}
   // World::choice() is another from now on: so are the dice that it has given to the nodes.

@@ -111,8 +111,8 @@ class NodeKind {
   virtual std::vector<std::string> probes_of(const std::vector<Scenario>& /*scenarios*/) const {
     return {};
   }
-  // Whether the clients ask for registers, so that `quorate check` can read their history.
-  virtual bool has_register_history() const { return true; }
+  // Whether `quorate check` can read the history of its clients.
+  virtual bool has_known_history() const { return true; }
 
   // ---- known mistakes, which --mistake switches on
 

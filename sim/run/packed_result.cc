@@ -16,7 +16,7 @@ void members(sim::Packing& each, CycleStep& of) {
 namespace quorate::sim {
 
 void members(Packing& each, Violated& of) {
-  each(of.check, of.clause, of.sentence, of.at, of.requests, of.cycle);
+  each(of.check, of.clause, of.sentence, of.at, of.requests, of.cycle, of.anomaly);
 }
 void members(Packing& each, After& of) { each(of.node, of.did, of.lsn, of.from_ms, of.wait_us); }
 void members(Packing& each, Opening& of) { each(of.at, of.after); }
@@ -34,7 +34,7 @@ void members(Packing& each, RunResult& of) {
   each(of.violated, of.further_violations, of.not_judged, of.digest, of.happenings, of.ended_at,
        of.took_us, of.nodes, of.faults, of.fault_fates, of.committed, of.answers, of.coverage,
        of.events, of.history, of.openings, of.cannot_run, of.cpu_us, of.is_of_copy,
-       of.spoils_all_runs);
+       of.spoils_all_runs, of.is_bad_input);
 }
 void members(Packing& each, Branch& of) { each(of.after, of.dice, of.spared); }
 void members(Packing& each, RunOptions& of) {

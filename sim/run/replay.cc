@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/base/bad_input.h"
 #include "sim/check/always_alive.h"
 #include "sim/fault/variations.h"
 #include "sim/run/crash_stack.h"
@@ -126,6 +127,7 @@ reports::ReplayResult replay(const NodeKind& kind, const Scenario& scenario, std
                            .on_event = add_line,
                            .records_history = options.history,
                            .checks_repeats = false});
+  if (run.is_bad_input) throw BadInput(run.cannot_run);
   std::optional<Violated> differs;
   if (!kind.is_trusted() && run.happenings > 0)  // a run that has died has no digest
     differs =

@@ -7,7 +7,7 @@
 #include <functional>
 #include <string>
 
-#include "sim/client/request.h"
+#include "sim/workload/request.h"
 #include "sim/world/pipe.h"
 
 namespace quorate::sim {

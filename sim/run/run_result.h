@@ -86,10 +86,11 @@ struct RunResult {
   std::string history;  // for `quorate check`
   std::vector<Opening> openings;
 
-  // These three only of warm workers.
+  // These only of warm workers.
   std::uint32_t worker = 0;  // which has made the run, from 1
   bool is_of_copy = false;   // a forked copy of it has
   bool spoils_all_runs = false;
+  bool is_bad_input = false;  // `cannot_run` is that of a FaultyClient
 
   // It has no verdict, for whatever reason.
   bool is_given_up() const { return !violated && not_judged == kTooLong; }

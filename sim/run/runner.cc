@@ -127,7 +127,8 @@ void Runner::start_all() {
 
 void Runner::begin_clients() {
   ClientsSettings settings;
-  settings.workload = &scenario_->workload;
+  settings.spec = &scenario_->workload;
+  settings.workload = checker_->evidence().workload;
   settings.clients = plan_.clients;
   settings.keys = plan_.keys;
   settings.writes = plan_.writes;
@@ -163,6 +164,7 @@ RunResult Runner::finish() {
     return result();
   } catch (const CannotRun& why) {
     RunResult none = without_verdict(why.what());
+    none.is_bad_input = dynamic_cast<const FaultyClient*>(&why) != nullptr;
     none.ended_at = world_.now();
     none.spoils_all_runs =
         call_site->is_in_set_up || dynamic_cast<const CannotRunAny*>(&why) != nullptr;
@@ -363,21 +365,22 @@ bool Runner::is_over() {
   using Next = event::Settling::Next;
   if (world_.now() < faults_.over_at()) return false;
   const bool may_write = clients_.draw_writes() && can_recover();
-  const Next next = checker_->settle({.gone = faults_.down_for_good(),
-                                      .had_faults = faults_.struck() > 0,
-                                      .may_write = may_write,
-                                      .faults_over_at = faults_.over_at(),
-                                      .since = std::max(faults_.over_at(), clients_done_at_),
-                                      .within = milliseconds(scenario_->recover_within_ms),
-                                      .may_read = may_write && clients_.draw_reads()});
-  if (next == Next::write || next == Next::read) {
-    clients_done_ = false;
+  const event::Settling settling{.gone = faults_.down_for_good(),
+                                 .had_faults = faults_.struck() > 0,
+                                 .may_write = may_write,
+                                 .faults_over_at = faults_.over_at(),
+                                 .since = std::max(faults_.over_at(), clients_done_at_),
+                                 .within = milliseconds(scenario_->recover_within_ms),
+                                 .may_read = may_write && clients_.draw_reads()};
+  const Next next = checker_->settle(settling);
+  if (next == Next::wait || next == Next::end) return next == Next::end;
+  clients_done_ = false;
+  if (const event::FinalRead* const last = settling.final_read)
+    clients_.read_finally(last->read, last->at, last->starts_anew);
+  else
     next == Next::write ? clients_.write_once_more() : clients_.read_once_more();
-    if (recorder_) recorder_->step_ended({});  // the next step may already consume the request
-  }
-  if (next != Next::end) return false;
-  clients_done_ = !clients_.ask_at_end();
-  return clients_done_;
+  if (recorder_) recorder_->step_ended({});  // the next step may already consume the request
+  return false;
 }
 
 void Runner::end() {

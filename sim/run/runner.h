@@ -107,8 +107,7 @@ class Runner {
   Checker* checker_ = nullptr;
   World world_;
   Faults faults_;
-  Clients usual_clients_;
-  ClientGroup& clients_ = cluster_->own_clients() ? *cluster_->own_clients() : usual_clients_;
+  Clients clients_;
   ClientListener* listener_ = nullptr;
   std::optional<ClientRecorder> history_;
   std::vector<Opening> openings_;

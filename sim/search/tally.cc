@@ -2,6 +2,7 @@
 
 #include <filesystem>
 
+#include "core/base/bad_input.h"
 #include "sim/fault/variations.h"
 #include "sim/run/replay.h"
 #include "sim/run/runs.h"
@@ -63,6 +64,9 @@ Tally::Tally(const NodeKind& kind, const std::vector<Scenario>& scenarios, bool 
 
 bool Tally::add(const PlannedRun& run, const RunResult& result) {
   reports::SweptScenario& swept = result_.scenarios[run.scenario];
+  if (result.is_bad_input)
+    throw BadInput(result.cannot_run + "\n\nThe whole run:\n  " +
+                   command_for(kind_, "replay", swept.file, run.seed) + " --trace");
   Digest digest;
   digest.add(run.seed);
   digest.add(result.digest);

@@ -89,7 +89,9 @@ Checker& StoreCluster::begin(const RunContext& run) {
   return checker_;
 }
 
-void StoreCluster::equip(ClientsSettings& clients) { clients.manners = manners_of(*run_.scenario); }
+void StoreCluster::equip(ClientsSettings& clients) {
+  equip_for_store(clients, run_.scenario->elects);
+}
 
 void StoreCluster::clients_began() {
   stranger_.begin(*run_.world, servers_, milliseconds(run_.scenario->workload.visit_every_ms));

@@ -3,6 +3,8 @@
 // A run and a stored file give the same history, so one checker serves both.
 #pragma once
 
+#include <quorate/units.h>
+
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -42,6 +44,7 @@ struct Finding {
   std::string sentence = {};  // begins with the name, and can be understood without the cycle
   std::vector<std::uint32_t> operations = {};  // that contradict each other
   reports::Cycle cycle = {};
+  Time at = {};               // in a run: when the last of those ended
   bool is_undecided = false;  // nothing was found, but a search was given up
 
   bool is_violation() const { return !check.empty(); }

@@ -7,17 +7,15 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/workload/history.h"
+#include "sim/workload/workload.h"
 
 namespace quorate::sim::workload {
 
 // Each call gives one of 0 to bound - 1, drawn from the run's seed. Requires 0 < bound <= 2^32.
 using Draw = std::function<std::uint64_t(std::uint64_t bound)>;
 
-class TextWorkload {
+class TextWorkload : public Workload {
  public:
-  virtual ~TextWorkload() = default;
-
   // ---- what is asked
 
   // A run begins: forgets the last one, and draws the shape of this one.
@@ -45,6 +43,23 @@ class TextWorkload {
 
   // Without `is_whole` the run goes on, and no later answer may undo what is found.
   virtual Finding check(const History& history, bool is_whole) const = 0;
+
+ private:
+  void prepare(const Choice& choice, const Demand& demand) final;
+  void ask(const Choice& choice, std::uint64_t nth, Wish wish, Request& request) final;
+  std::string misfit(const Request& request, const Answer& answer) const final;
+  void clear() final;
+  void began(const Request& request) final;
+  void ended(const Request& request, const Answer& answer, Time at) final;
+  std::vector<Request> final_reads() const final;
+  Sequel sequel(Request& read, const Answer& answer) const final;
+  Finding finding(bool is_whole) const final;
+  const char* main_check() const final { return "the workload's check"; }
+
+  std::vector<std::uint64_t> draws_;  // by client
+  History history_;
+  std::vector<Time> ends_;  // by operation
+  std::uint64_t events_ = 0;
 };
 
 }  // namespace quorate::sim::workload

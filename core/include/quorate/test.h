@@ -67,6 +67,11 @@ struct Testing {
   };
   std::vector<Mistake> mistakes = {};
 
+  // One of quorate's workloads, in place of `workload`: "registers", "transactions" or "log". The
+  // promises are that workload's, such as "snapshot_isolation". See sim/docs/workloads.md.
+  std::string workload_name = "registers";
+  std::vector<std::string> promises = {};
+
   // For a Replica with a default constructor, or a Server that takes its ServerSettings.
   template <class MyNode>
   static Testing of() {

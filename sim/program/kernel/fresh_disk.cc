@@ -8,14 +8,15 @@ namespace quorate::sim::program {
 
 namespace {
 
+using std::string_view_literals::operator""sv;
+
 constexpr InodeId kIdsForFolders = 48;
 
 // RFC 8536: the header, with counts of one type of time and four characters; then those.
-constexpr std::string_view kUtc{
+constexpr std::string_view kUtc =
     "TZif\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0"
     "\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\1\0\0\0\4"
-    "\0\0\0\0\0\0UTC",
-    54};
+    "\0\0\0\0\0\0UTC\0"sv;
 
 constexpr std::pair<std::string_view, std::string_view> kPlainFiles[] = {
     {"/etc/passwd", "root:x:0:0::/root:/bin/sh\nquorate:x:1000:1000::/data:/bin/sh\n"},

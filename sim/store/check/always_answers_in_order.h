@@ -41,7 +41,7 @@ class AlwaysAnswersInOrder : public Guarantee {
     const Request& request = ended.request;
     if (!evidence().is(kElectedLeader) || ended.answer.outcome != Outcome::ok) return;
     const std::size_t index =
-        evidence().history.key_of(request) * evidence().lines.size() + request.client;
+        evidence().registers.history.key_of(request) * evidence().lines.size() + request.client;
     if (index >= own_writes_.size()) own_writes_.resize(2 * index + 1);
     OwnWrite& own = own_writes_[index];
     if (!request.is_write()) return judge_by_history(request, *ended.answer.reply, own);
@@ -83,7 +83,7 @@ class AlwaysAnswersInOrder : public Guarantee {
   // What had ended before the read began is for always_linearizable to judge.
   [[gnu::noinline]] void judge_by_history(const Request& read, const RespReply& reply,
                                           const OwnWrite& own) const {
-    if (read.tries == 1 && evidence().history.found_own_later(read))
+    if (read.tries == 1 && evidence().registers.history.found_own_later(read))
       violate("client {} read {} as its own later write on the same connection left it",
               read.client + 1, shown(read.key));
     if (own.lsn.is_none() || own.ok_at < read.began_at) return;

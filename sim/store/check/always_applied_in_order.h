@@ -45,7 +45,7 @@ class AlwaysAppliedInOrder : public Diagnostic {
 
   // The ledger replays with the core's own sessions, so comparing states would not show this.
   void on(const event::RunEnded& /*end*/) const {
-    if (!evidence().is(kElectedLeader) || !evidence().history.has_updates()) return;
+    if (!evidence().is(kElectedLeader) || !evidence().registers.history.has_updates()) return;
     std::map<ClientId, std::uint64_t> last;
     for (const Once& write : ledger().effective_writes())
       if (std::exchange(last[write.client], write.sequence) >= write.sequence)

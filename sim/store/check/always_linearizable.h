@@ -2,13 +2,13 @@
 // always_reads_committed compares with that.
 #pragma once
 
-#include "sim/check/always_linearizable.h"
+#include "sim/check/workload_checks.h"
 
 namespace quorate::sim {
 
-struct AlwaysLinearizableIfElected : AlwaysLinearizable {
-  static constexpr About kAbout{AlwaysLinearizable::kAbout.name, AlwaysLinearizable::kAbout.clause,
-                                kElectedLeader, AlwaysLinearizable::kAbout.sentence};
+struct AlwaysLinearizableIfElected : WorkloadChecks {
+  static constexpr About kAbout{WorkloadChecks::kAbout.name, WorkloadChecks::kAbout.clause,
+                                kElectedLeader, WorkloadChecks::kAbout.sentence};
   static constexpr Tier kTier = Tier::guarantee;
 };
 

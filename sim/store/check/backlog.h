@@ -10,7 +10,7 @@
 #include <utility>
 
 #include "core/log/record_format.h"
-#include "sim/client/request.h"
+#include "sim/workload/request.h"
 #include "sim/world/world.h"
 
 namespace quorate::sim {

@@ -17,7 +17,6 @@ tests += {'sim/store/check': ['store', [
   'always_refusal_has_cause',
   'always_snapshot_is_true',
   'checks',
-  'client_history',
   'disk_log',
   'elected_leader',
   'eventually_converges',

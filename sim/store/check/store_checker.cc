@@ -65,11 +65,11 @@ void StoreChecker::begin_with(ByteSpan file, Lsn base) {
 void StoreChecker::on_settling(const event::Settling& settling) { tell(settling); }
 
 void StoreChecker::on_end(NodeSet gone) {
-  std::vector<WriteId> order;
-  if (evidence_.history.has_updates())
+  workload::RegisterHistory& history = evidence_.registers.history;
+  if (history.has_updates())
     for (const Once& write : evidence_.ledger.effective_writes())
-      order.emplace_back(write.client, write.sequence);
-  tell(event::RunEnded{gone, order});
+      history.likely_order.emplace_back(write.client, write.sequence);
+  tell(event::RunEnded{gone});
 }
 
 bool StoreChecker::can_recover(NodeSet gone) const {
@@ -238,7 +238,7 @@ void StoreChecker::has_read_its_log(NodeId node) {
 // ---- a request, from its client to the node and back
 
 void StoreChecker::began(const Request& request) {
-  if (!evidence_.is(kFixedLeader)) evidence_.history.began(request);
+  if (!evidence_.is(kFixedLeader)) evidence_.registers.history.began(request);
 }
 
 void StoreChecker::sent(const Request& request) {
@@ -338,7 +338,8 @@ void StoreChecker::answer_is_whole(NodeId node, ClientLine& line, Exchange& exch
 }
 
 [[gnu::flatten]] void StoreChecker::ended(const Request& request, const Answer& answer) {
-  if (!evidence_.is(kFixedLeader)) evidence_.history.ended(request, answer, evidence_.now());
+  if (!evidence_.is(kFixedLeader))
+    evidence_.registers.history.ended(request, answer, evidence_.now());
   evidence_.count(request, answer.outcome);
   Exchange& last_try = evidence_.lines[request.client].exchange(request.nth);
   const bool is_open = request.tries > 0 && last_try.request == &request;

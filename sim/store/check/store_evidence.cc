@@ -9,7 +9,7 @@ void StoreEvidence::begin(const World& of, const StoreServers& of_store, std::ui
                           std::uint32_t pipeline) {
   static_cast<RunTotals&>(*this) = {};
   servers = &of_store;
-  Evidence::begin(of, config().elects() ? kWithElections : kWithFixedLeader, clients);
+  Evidence::begin(of, config().elects() ? kWithElections : kWithFixedLeader, registers);
   backlog = Backlog(config().write_timeout);
   const std::uint32_t members = of.node_count();
   for (const NodeId node : nodes) logs[node].clear();

@@ -15,6 +15,7 @@
 #include "sim/store/check/client_line.h"
 #include "sim/store/check/ledger.h"
 #include "sim/store/nodes/store_servers.h"
+#include "sim/workload/registers.h"
 
 namespace quorate::sim {
 
@@ -41,6 +42,7 @@ struct StoreEvidence : Evidence, RunTotals {
   const Health* health = nullptr;
   PerNode<DiskLog> logs;
   Ledger ledger;
+  workload::Registers registers;  // its history is kept only where leaders are elected
   std::vector<ClientLine> lines;  // by client
 
   // Begins anew, in the storage of the run before.

@@ -303,6 +303,7 @@ class Trial : public StoreWorld {
     request.began_at = world.now();
     request.tries = 1;
     request.node = kLeader;
+    request.number = begun_++;
     checker.began(request);
     return request;
   }
@@ -310,6 +311,7 @@ class Trial : public StoreWorld {
 
   PerNode<Bytes> files_;
   std::map<std::pair<std::uint32_t, std::uint64_t>, Request> requests_;  // by client and place
+  std::uint32_t begun_ = 0;
 };
 
 }  // namespace quorate::sim

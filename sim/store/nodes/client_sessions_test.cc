@@ -6,6 +6,7 @@
 #include "sim/client/clients.h"
 #include "sim/store/nodes/live_world.h"
 #include "sim/store/nodes/store_manners.h"
+#include "sim/workload/registers.h"
 
 using namespace quorate;
 using namespace quorate::sim;
@@ -25,9 +26,10 @@ struct Play final : StoreWorld, Witness, ClientListener {
     wanted.writes = 2;
     wanted.think = milliseconds(50);
     spec.reads_percent = reads_percent;
-    wanted.workload = &spec;
+    wanted.spec = &spec;
+    wanted.workload = &registers;
     wanted.write_timeout = settings.node.write_timeout;
-    wanted.manners = kSessionManners;
+    equip_for_store(wanted, /*elects=*/true);
     clients.begin(world, wanted, {this});
   }
   void start_all() {
@@ -54,6 +56,7 @@ struct Play final : StoreWorld, Witness, ClientListener {
   }
 
   WorkloadSpec spec;
+  workload::Registers registers;
   Clients clients;
   Time asked_at;
   std::string told;

@@ -10,6 +10,7 @@
 
 #include "sim/store/nodes/live_world.h"
 #include "sim/store/nodes/store_manners.h"
+#include "sim/workload/registers.h"
 
 using namespace quorate;
 using namespace quorate::sim;
@@ -90,12 +91,12 @@ struct Log final : ClientListener {
 };
 
 struct Wanted : ClientsSettings {
-  WorkloadSpec spec;
+  WorkloadSpec asked;
 };
 
 Wanted settings(std::uint32_t clients, std::uint32_t writes) {
   Wanted wanted;
-  wanted.manners = kPlainManners;
+  equip_for_store(wanted, /*elects=*/false);
   wanted.clients = clients;
   wanted.keys = 3;
   wanted.writes = writes;
@@ -106,8 +107,7 @@ Wanted settings(std::uint32_t clients, std::uint32_t writes) {
 // A calm cluster with these clients.
 class Play : public StoreWorld {
  public:
-  explicit Play(const Wanted& wanted, std::uint32_t followers = 2,
-                std::uint64_t seed = 1) {
+  explicit Play(const Wanted& wanted, std::uint32_t followers = 2, std::uint64_t seed = 1) {
     LiveSettings calm = calm_settings(followers);
     calm.seed = seed;
     reset(calm, sound_rules(), witness, wanted.clients);
@@ -117,8 +117,9 @@ class Play : public StoreWorld {
     begin(wanted);
   }
   void begin(Wanted wanted) {
-    spec = wanted.spec;
-    wanted.workload = &spec;
+    spec = wanted.asked;
+    wanted.spec = &spec;
+    wanted.workload = &registers;
     clients.begin(world, wanted, {&log});
   }
   // Until all clients are done, or so many milliseconds have passed since the beginning.
@@ -130,6 +131,7 @@ class Play : public StoreWorld {
 
   Witness witness;
   WorkloadSpec spec;
+  workload::Registers registers;
   Clients clients;
   Log log;
 
@@ -190,7 +192,7 @@ TEST_CASE("client: short values of several clients, are never alike where there 
   const auto unalike = [](std::uint32_t writes, std::size_t bytes) {
     Wanted wanted = settings(4, writes);
     wanted.value_bytes = bytes;
-    wanted.spec.reads_percent = 30;  // which have no value
+    wanted.asked.reads_percent = 30;  // which have no value
     Play play(wanted);
     REQUIRE(play.until(60'000).all_done());
     std::set<std::string> values;
@@ -219,8 +221,8 @@ TEST_CASE("client: a value of no bytes, is empty") {
 
 TEST_CASE("client: one that only reads, reads as often as it should have written") {
   Wanted wanted = settings(2, 31);
-  wanted.spec.reads_percent = 100;
-  wanted.spec.deletes_percent = 100;  // of no writes at all
+  wanted.asked.reads_percent = 100;
+  wanted.asked.deletes_percent = 100;  // of no writes at all
   Play play(wanted);
   REQUIRE(play.until(5000).all_done());
   CHECK(std::count_if(play.log.lines.begin(), play.log.lines.end(),
@@ -239,8 +241,8 @@ TEST_CASE("client: keys, are those there are, and all of them") {
 
 TEST_CASE("client: reads and deletes, come as often as they should, and writes are all made") {
   Wanted wanted = settings(1, 300);
-  wanted.spec.reads_percent = 40;
-  wanted.spec.deletes_percent = 20;
+  wanted.asked.reads_percent = 40;
+  wanted.asked.deletes_percent = 20;
   Play play(wanted);
   REQUIRE(play.until(10'000).all_done());
   const int dels = play.log.count(OperationKind::del);
@@ -277,7 +279,7 @@ TEST_CASE("client: explicit operations, are played in their order, at their time
                                           {5, 1, OperationKind::get, "a", ""},
                                           {40, 1, OperationKind::del, "b", ""}};
   Wanted wanted = settings(2, 99);
-  wanted.spec.operations = operations;
+  wanted.asked.operations = operations;
   Play play(wanted);
   REQUIRE(play.until(1000).all_done());
   REQUIRE(play.log.lines.size() == 4);
@@ -290,7 +292,7 @@ TEST_CASE("client: explicit operations, are played in their order, at their time
 TEST_CASE("client: explicit operations of some clients, leave the others done") {
   const std::vector<Operation> operations{{0, 3, OperationKind::set, "a", "1"}};
   Wanted wanted = settings(3, 0);
-  wanted.spec.operations = operations;
+  wanted.asked.operations = operations;
   Play play(wanted);
   CHECK(play.until(1000).all_done());
   CHECK(play.log.outcomes() == "ok ");
@@ -376,7 +378,7 @@ TEST_CASE(
     "client: a pipeline, is full at once and never holds more, and all is answered in order") {
   Wanted wanted = settings(1, 50);
   wanted.pipeline = 8;
-  wanted.spec.reads_percent = 30;
+  wanted.asked.reads_percent = 30;
   Play play(wanted);
   REQUIRE(play.until(1000).all_done());
   CHECK(play.log.deepest == 8);
@@ -400,7 +402,7 @@ TEST_CASE("client: of a hundred, so many have a pipeline and the others one requ
   const auto deepest = [](std::int64_t percent) {
     Wanted wanted = settings(4, 80);
     wanted.pipeline = 4;
-    wanted.spec.pipelined_percent = percent;
+    wanted.asked.pipelined_percent = percent;
     Play play(wanted);
     play.until(1000);
     return play.log.deepest;
@@ -426,7 +428,7 @@ TEST_CASE("client: explicit operations of one with a pipeline, are sent at their
                                           {30, 1, OperationKind::set, "a", "2"},
                                           {40, 1, OperationKind::del, "a", ""}};
   Wanted wanted = settings(1, 0);
-  wanted.spec.operations = operations;
+  wanted.asked.operations = operations;
   wanted.pipeline = 3;
   Play play(wanted);
   play.world.pause(NodeId(2), Time() + milliseconds(400));
@@ -460,7 +462,7 @@ TEST_CASE("client: with a pipeline, the patience of each counts from when it was
   const std::vector<Operation> operations{{0, 1, OperationKind::set, "a", "1"},
                                           {50, 1, OperationKind::set, "a", "2"}};
   Wanted wanted = settings(1, 0);
-  wanted.spec.operations = operations;
+  wanted.asked.operations = operations;
   wanted.pipeline = 2;
   Play play(wanted);
   play.world.kill(kLeader, play.witness);

@@ -1,27 +1,27 @@
 // How the clients of the store behave.
 #pragma once
 
-#include "sim/client/edge_cases.h"
-#include "sim/client/manners.h"
+#include "sim/client/script.h"
+#include "sim/workload/edge_cases.h"
 
 namespace quorate::sim {
 
 extern const ValueFormat kStoreValues;
 
 // Of the profile ack_quorum.
-inline constexpr Manners kPlainManners{.only_node = NodeId(1),
-                                       .patience = milliseconds(2000),
-                                       .pause = milliseconds(10),
-                                       .has_cas = false,
-                                       .keeps_values_short = true,
-                                       .values = &kStoreValues};
+inline constexpr Manners kPlainManners{
+    .only_node = NodeId(1), .patience = milliseconds(2000), .pause = milliseconds(10)};
 // Of the profile replicated_log.
-inline constexpr Manners kSessionManners{.retry = Retry::with_session,
-                                         .longest_pause = milliseconds(160),
-                                         .has_readers = true,
-                                         .values = &kStoreValues};
-inline const Manners& manners_of(const Scenario& scenario) {
-  return scenario.elects ? kSessionManners : kPlainManners;
+inline constexpr Manners kSessionManners{
+    .retry = Retry::with_session, .longest_pause = milliseconds(160), .has_readers = true};
+
+inline const Manners& manners_of(bool elects) { return elects ? kSessionManners : kPlainManners; }
+
+inline void equip_for_store(ClientsSettings& clients, bool elects) {
+  clients.manners = manners_of(elects);
+  clients.has_cas = elects;
+  clients.keeps_values_short = !elects;
+  clients.values = &kStoreValues;
 }
 
 }  // namespace quorate::sim

@@ -4,8 +4,8 @@
 #include <string>
 
 #include "core/base/bytes.h"
-#include "sim/client/request.h"
 #include "sim/run/run_event.h"
+#include "sim/workload/request.h"
 
 namespace quorate::sim {
 

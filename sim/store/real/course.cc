@@ -23,7 +23,7 @@ class CourseRecorder final : public ClientListener {
     bool goes_on = runner_.begin(scenario_, seed, sound_rules());
     course_.node = runner_.cluster().settings().node;
     decisions_ = Decisions(course_.node.profile, runner_.cluster().settings().base);
-    course_.client_patience = course_.node.write_timeout + manners_of(scenario_).patience;
+    course_.client_patience = course_.node.write_timeout + manners_of(scenario_.elects).patience;
     course_.faults = runner_.plan().faults;
     for (std::uint32_t n = 0; n < course_.node.members; ++n)
       course_.election_timeouts.push_back(milliseconds(runner_.world().choice().in(

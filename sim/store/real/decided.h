@@ -22,8 +22,8 @@
 #include "core/log/wal.h"
 #include "core/protocol/facts.h"
 #include "reports/result.h"
-#include "sim/client/request.h"
 #include "sim/spec/scenario.h"
+#include "sim/workload/request.h"
 
 namespace quorate::sim {
 

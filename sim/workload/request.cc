@@ -1,4 +1,6 @@
-#include "sim/client/request.h"
+#include "sim/workload/request.h"
+
+#include <quorate/words.h>
 
 #include "sim/linear/string_value.h"
 
@@ -20,12 +22,18 @@ void with_words(const Request& request, const Use& use) {
 
 }  // namespace
 
+void Request::set_line(std::string line, bool writes) {
+  op = writes ? OperationKind::set : OperationKind::get;
+  words = quorate::words(line);
+  value = std::move(line);
+}
+
 void encode(const Request& request, Buffer& to) {
   if (!request.words.empty()) {
     const std::string session = std::to_string(request.session.value());
     const std::string sequence = std::to_string(request.sequence);
     std::vector<std::string_view> words;
-    if (!request.session.is_none()) words = {"ONCE", session, sequence};
+    if (!request.session.is_none() && request.is_write()) words = {"ONCE", session, sequence};
     words.insert(words.end(), request.words.begin(), request.words.end());
     Bytes bytes;
     encode_request(bytes, words);

@@ -23,12 +23,14 @@ struct Request {
   std::string value = {};       // what is to be written or appended; of an incr, the amount
   std::string from = {};        // of a cas: what must be there ...
   bool expects_absent = false;  // ... or nothing may (SETNX)
-  // A command of a user's own workload is sent as these words. It counts as a set whose value is
-  // the command's text.
+  // Of a workload other than registers. Then `value` is the whole line, and `op` is set or get.
   std::vector<std::string> words = {};
+  bool is_asked_once = false;  // a refusal is a result, like that of a transaction that aborts
+  bool is_final = false;       // one of the reads that end a run
   ClientId session = {};       // none: the client has none
   std::uint64_t sequence = 0;  // of a write, in its session
 
+  std::uint32_t number = 0;  // among those that have begun, from 0
   std::uint32_t client = 0;  // from 0
   std::uint32_t place = 0;   // in the client's pipeline: no two open requests have the same
   NodeId pinned = {};        // the only node that may be asked; none: any
@@ -44,6 +46,7 @@ struct Request {
   std::uint64_t nth = 0;      // on its connection, from 1
   std::uint64_t ends_at = 0;  // bytes of the connection up to and including its own
 
+  void set_line(std::string line, bool writes);
   std::optional<std::string_view> expected() const {
     return expects_absent ? std::nullopt : std::optional<std::string_view>(from);
   }
@@ -70,6 +73,10 @@ struct Answer {
   bool changed() const { return has_count() && reply->integer == 1; }  // a del or cas took effect
   std::string text() const {
     return has_count() ? std::to_string(reply->integer) : std::string(reply->text);
+  }
+  // What follows `ok` in a client's line.
+  std::string line() const {
+    return reply->kind == RespKind::simple && reply->text == "OK" ? "" : text();
   }
 };
 

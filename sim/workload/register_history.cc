@@ -1,4 +1,4 @@
-#include "sim/check/client_history.h"
+#include "sim/workload/register_history.h"
 
 #include <algorithm>
 #include <map>
@@ -6,7 +6,7 @@
 
 #include "reports/utf8.h"
 
-namespace quorate::sim {
+namespace quorate::sim::workload {
 
 namespace {
 
@@ -16,26 +16,17 @@ std::string excerpt(std::string_view text) {
 
 }  // namespace
 
-void ClientHistory::begin(std::uint32_t clients, const linear::Model* model) {
-  model_ = model;
-  commands_ = {};
+void RegisterHistory::clear() {
+  likely_order.clear();
   history_.clear();
   keys_.clear();
   values_.clear();
-  open_.resize(clients);
   spans_.clear();
   has_updates_ = false;
 }
 
-void ClientHistory::began(const Request& request) {
-  std::vector<linear::OpId>& open = open_[request.client];
-  if (open.size() <= request.place) open.resize(request.place + std::size_t{1});
+void RegisterHistory::began(const Request& request) {
   spans_.push_back({request.client, request.began_at, request.began_at});
-  if (model_ != nullptr) {
-    open[request.place] =
-        commands_.begin(request.client + 1, text_of(request), request.began_at.us());
-    return;
-  }
   linear::Operation op;
   op.kind = row_of(request.op).recorded_as;
   op.key = keys_.number(request.key);
@@ -46,18 +37,13 @@ void ClientHistory::began(const Request& request) {
     op.value = value_of(request.value);
     has_updates_ = true;
   }
-  open[request.place] = history_.begin(op);
+  history_.begin(op);
 }
 
-void ClientHistory::ended(const Request& request, const Answer& answer, Time at) {
-  const linear::OpId op = id(request);
+void RegisterHistory::ended(const Request& request, const Answer& answer, Time at) {
+  const linear::OpId op = request.number;
   spans_[op].ended_at = at;
   spans_[op].write = {request.session, request.sequence};
-  if (model_ != nullptr) {
-    if (answer.outcome == Outcome::error) commands_.end_failed(op);
-    if (answer.outcome == Outcome::ok) commands_.end(op, answer.text());
-    return;
-  }
   if (answer.outcome == Outcome::error) return history_.end_failed(op);
   if (answer.outcome != Outcome::ok) return history_.end_unknown(op);
   if (request.op == OperationKind::get)
@@ -69,71 +55,57 @@ void ClientHistory::ended(const Request& request, const Answer& answer, Time at)
   history_.end_ok(op);
 }
 
-void ClientHistory::carried_out(std::uint64_t index, std::string_view command) {
-  if (model_ != nullptr && index == commands_.carried_out.size() + 1)
-    commands_.carried_out.emplace_back(command);
-}
-
-bool ClientHistory::found_own_later(const Request& read) const {
+bool RegisterHistory::found_own_later(const Request& read) const {
   const std::vector<linear::Operation>& all = history_.operations;
-  const linear::Operation& found = all[id(read)];
+  const linear::Operation& found = all[read.number];
   const auto wrote_it = [&](linear::OpId op) {
     return all[op].kind != OperationKind::get && all[op].key == found.key &&
            all[op].value == found.value;
   };
   if (found.value == linear::kNull) return false;
-  linear::OpId later = id(read) + 1;
+  linear::OpId later = read.number + 1;
   while (later < all.size() && !(spans_[later].client == read.client && wrote_it(later))) ++later;
   if (later == all.size()) return false;
   for (linear::OpId op = 0; op < all.size(); ++op)
-    if (wrote_it(op) && (op < id(read) || spans_[op].client != read.client)) return false;
+    if (wrote_it(op) && (op < read.number || spans_[op].client != read.client)) return false;
   return std::ranges::none_of(
       all, [&](const linear::Operation& op) { return op.key == found.key && is_update(op.kind); });
 }
 
-std::vector<linear::OpId> ClientHistory::operations_of(std::span<const WriteId> writes) const {
-  if (writes.empty()) return {};
+std::vector<linear::OpId> RegisterHistory::likely_operations() const {
+  if (likely_order.empty()) return {};
   std::map<WriteId, linear::OpId> by_write;
   for (linear::OpId op = 0; op < spans_.size(); ++op) by_write[spans_[op].write] = op;
   std::vector<linear::OpId> operations;
-  for (const WriteId& write : writes)
+  for (const WriteId& write : likely_order)
     if (const auto found = by_write.find(write); found != by_write.end())
       operations.push_back(found->second);
   return operations;
 }
 
-ClientHistory::Finding ClientHistory::judge(std::span<const WriteId> likely) const {
-  if (model_ != nullptr) {
-    const linear::ModelVerdict verdict = linear::judge(*model_, commands_);
-    if (verdict.outcome != linear::Outcome::not_linearizable)
-      return {verdict.outcome == linear::Outcome::undecided};
-    return {false, verdict.why, last_end(verdict.contradiction), verdict.contradiction};
-  }
+Finding RegisterHistory::check() const {
   const linear::Strings strings{
       [this](linear::Value value) { return values_.text(value - kFirstValue); },
-      operations_of(likely)};
+      likely_operations()};
   judge_.take(history_, has_updates_ ? &strings : nullptr);
   const linear::Key bad = judge_.first_bad();
   if (judge_.outcome() != linear::Outcome::not_linearizable)
-    return {judge_.outcome() == linear::Outcome::undecided};
-  const std::vector<linear::OpId> operations = judge_.contradiction(bad).must;
-  std::string text;
-  for (const linear::OpId op : operations) text += (text.empty() ? "" : "; ") + words(op);
-  return {false, "no order of these operations explains their answers: " + text,
-          last_end(operations), operations};
+    return {.is_undecided = judge_.outcome() == linear::Outcome::undecided};
+  Finding finding{.check = "always_linearizable",
+                  .sentence = "no order of these operations explains their answers",
+                  .operations = judge_.contradiction(bad).must};
+  for (const linear::OpId op : finding.operations) {
+    finding.sentence += (op == finding.operations.front() ? ": " : "; ") + words(op);
+    finding.at = std::max(finding.at, spans_[op].ended_at);
+  }
+  return finding;
 }
 
-Time ClientHistory::last_end(const std::vector<linear::OpId>& operations) const {
-  Time last;
-  for (const linear::OpId op : operations) last = std::max(last, spans_[op].ended_at);
-  return last;
-}
-
-std::string ClientHistory::shown(linear::Value wanted) const {
+std::string RegisterHistory::shown(linear::Value wanted) const {
   return wanted == linear::kNull ? "nothing" : excerpt(values_.text(wanted - kFirstValue));
 }
 
-std::string ClientHistory::words(linear::OpId op) const {
+std::string RegisterHistory::words(linear::OpId op) const {
   const linear::Operation& operation = history_.operations[op];
   const Span& span = spans_[op];
   const std::string key = excerpt(keys_.text(operation.key));
@@ -160,4 +132,4 @@ std::string ClientHistory::words(linear::OpId op) const {
   return text + " (from " + std::to_string(span.began_at.us() / 1000) + " ms on)";
 }
 
-}  // namespace quorate::sim
+}  // namespace quorate::sim::workload

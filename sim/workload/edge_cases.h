@@ -5,7 +5,7 @@
 
 #include <cstdint>
 
-#include "sim/client/request.h"
+#include "sim/workload/request.h"
 #include "sim/world/choice.h"
 
 namespace quorate::sim {

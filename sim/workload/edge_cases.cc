@@ -1,4 +1,4 @@
-#include "sim/client/edge_cases.h"
+#include "sim/workload/edge_cases.h"
 
 #include <algorithm>
 #include <bit>

@@ -1,5 +1,5 @@
 // Does the history say what the clients saw, and the contradiction what nobody can explain?
-#include "sim/check/client_history.h"
+#include "sim/workload/register_history.h"
 
 #include <doctest/doctest.h>
 
@@ -7,20 +7,23 @@
 #include <string>
 #include <utility>
 
-#include "sim/store/check/trial.h"
-
 using namespace quorate;
 using namespace quorate::sim;
 
 namespace {
 
+RespReply count_reply(bool changed) { return {RespKind::integer, {}, changed ? 1 : 0}; }
+RespReply value_reply(std::string_view value) {
+  return value.empty() ? RespReply() : RespReply{RespKind::bulk, value};
+}
+
 struct Told {
-  Told() { history.begin(3); }
   Told& ask(std::uint32_t client, OperationKind op, const std::string& value = "",
             const std::string& from = "", const std::string& key = "k", std::uint32_t place = 0) {
     Request& request = open[{client, place}] = {op, key, value, from};
     request.client = client - 1;
     request.place = place;
+    request.number = begun++;
     request.began_at = Time() + milliseconds(++ms);
     history.began(request);
     return *this;
@@ -43,15 +46,16 @@ struct Told {
   Told& cas(std::uint32_t client, const std::string& from, const std::string& to, bool changed) {
     return ask(client, OperationKind::cas, to, from).end(client, Outcome::ok, count_reply(changed));
   }
-  bool sound() { return history.judge().contradiction.empty(); }
-  ClientHistory history;
+  bool sound() { return history.check().sentence.empty(); }
+  workload::RegisterHistory history;
   std::map<std::pair<std::uint32_t, std::uint32_t>, Request> open;
   std::int64_t ms = 0;
+  std::uint32_t begun = 0;
 };
 
 }  // namespace
 
-TEST_CASE("client_history: reads of the last write, are sound, of an earlier one or none not") {
+TEST_CASE("register_history: reads of the last write, are sound, of an earlier one or none not") {
   CHECK(Told().get(1, "").sound());
   CHECK(Told().set(1, "a").get(2, "a").sound());
   CHECK_FALSE(Told().set(1, "a").get(2, "").sound());
@@ -60,12 +64,12 @@ TEST_CASE("client_history: reads of the last write, are sound, of an earlier one
   CHECK(Told().set(1, "a").get(2, "", "other").sound());
 }
 
-TEST_CASE("client_history: a del, leaves nothing") {
+TEST_CASE("register_history: a del, leaves nothing") {
   CHECK(Told().set(1, "a").del(2).get(3, "").sound());
   CHECK_FALSE(Told().set(1, "a").del(2).get(3, "a").sound());
 }
 
-TEST_CASE("client_history: a del that removed nothing, found nothing, and the other way round") {
+TEST_CASE("register_history: a del that removed nothing, found nothing, and the other way round") {
   CHECK(Told().del(1, false).sound());
   CHECK_FALSE(Told().del(1).sound());
   CHECK_FALSE(Told().set(1, "a").del(2, false).sound());
@@ -74,11 +78,11 @@ TEST_CASE("client_history: a del that removed nothing, found nothing, and the ot
   CHECK(Told().set(1, "a", Outcome::lost).del(2).del(3, false).sound());
   Told told;
   told.set(1, "a").del(2, false);
-  CHECK(told.history.judge().contradiction.find("client 2 found nothing to delete in k") !=
+  CHECK(told.history.check().sentence.find("client 2 found nothing to delete in k") !=
         std::string::npos);
 }
 
-TEST_CASE("client_history: a cas, changes what it found and says so") {
+TEST_CASE("register_history: a cas, changes what it found and says so") {
   CHECK(Told().set(1, "a").cas(2, "a", "b", true).get(3, "b").sound());
   CHECK(Told().set(1, "a").cas(2, "x", "b", false).get(3, "a").sound());
   CHECK_FALSE(Told().set(1, "a").cas(2, "x", "b", true).sound());
@@ -86,7 +90,7 @@ TEST_CASE("client_history: a cas, changes what it found and says so") {
   CHECK_FALSE(Told().set(1, "a").cas(2, "a", "b", true).get(3, "a").sound());
 }
 
-TEST_CASE("client_history: an unknown fate, may have happened late or never, and an error not") {
+TEST_CASE("register_history: an unknown fate, may have happened late or never, and an error not") {
   for (const Outcome outcome : {Outcome::lost, Outcome::timeout}) {
     CHECK(Told().set(1, "a", outcome).get(2, "").get(2, "a").sound());
     CHECK_FALSE(Told().set(1, "a", outcome).get(2, "a").get(2, "").sound());
@@ -95,7 +99,7 @@ TEST_CASE("client_history: an unknown fate, may have happened late or never, and
   CHECK_FALSE(Told().set(1, "a", Outcome::error).get(2, "a").sound());
 }
 
-TEST_CASE("client_history: operations at the same time, may come in any order") {
+TEST_CASE("register_history: operations at the same time, may come in any order") {
   Told told;
   told.ask(1, OperationKind::set, "a").ask(2, OperationKind::set, "b").get(3, "b").get(3, "a");
   told.end(1, Outcome::ok).end(2, Outcome::ok);
@@ -103,40 +107,39 @@ TEST_CASE("client_history: operations at the same time, may come in any order") 
   CHECK_FALSE(told.get(3, "b").sound());
 }
 
-TEST_CASE("client_history: a contradiction, is told in words with who and when") {
+TEST_CASE("register_history: a contradiction, is told in words with who and when") {
   Told told;
   told.set(1, "a").get(2, "");
-  CHECK(told.history.judge().contradiction ==
+  CHECK(told.history.check().sentence ==
         "no order of these operations explains their answers: client 1 wrote a to k (from 1 ms "
         "on); client 2 read nothing of k (from 2 ms on)");
 }
 
-TEST_CASE("client_history: one that is too hard to judge, is undecided and accuses nobody") {
+TEST_CASE("register_history: one that is too hard to judge, is undecided and accuses nobody") {
   const auto told = [](std::uint64_t most_tries) {
     Told all;
-    all.history = ClientHistory(most_tries);
-    all.history.begin(4);
+    all.history = workload::RegisterHistory(most_tries);
     // Written twice: of values that are written once, it needs no search.
     all.ask(1, OperationKind::set, "a").ask(2, OperationKind::set, "b");
     all.ask(3, OperationKind::set, "a").end(1, Outcome::ok).end(2, Outcome::ok);
     all.end(3, Outcome::ok).get(4, "b").get(4, "a");
     const bool is_sound = all.sound();
-    return std::pair(is_sound, all.history.judge().is_undecided);
+    return std::pair(is_sound, all.history.check().is_undecided);
   };
-  CHECK(told(ClientHistory::kMostTries) == std::pair(false, false));
+  CHECK(told(workload::RegisterHistory::kMostTries) == std::pair(false, false));
   CHECK(told(0) == std::pair(true, true));
 }
 
-TEST_CASE("client_history: begun anew, nothing is left of the one before") {
+TEST_CASE("register_history: begun anew, nothing is left of the one before") {
   Told told;
   told.set(1, "a").get(2, "");
   CHECK_FALSE(told.sound());
-  told.history.begin(3);
+  told.history.clear();
+  told.begun = 0;
   CHECK(told.get(2, "").sound());
-  CHECK(told.history.history().operations.size() == 1);
 }
 
-TEST_CASE("client_history: of several operations of one client, each has its own end") {
+TEST_CASE("register_history: of several operations of one client, each has its own end") {
   const auto told = [](const std::string& found) {
     Told all;
     all.ask(1, OperationKind::set, "a", "", "k", 0).ask(1, OperationKind::set, "b", "", "k", 1);
@@ -147,6 +150,6 @@ TEST_CASE("client_history: of several operations of one client, each has its own
   CHECK_FALSE(told("a"));
 }
 
-TEST_CASE("client_history: of several keys, a contradiction on any is told") {
+TEST_CASE("register_history: of several keys, a contradiction on any is told") {
   CHECK_FALSE(Told().set(1, "a").get(2, "a").get(3, "never", "other").sound());
 }

@@ -1,0 +1,147 @@
+#include "sim/check/final_reads.h"
+
+#include <algorithm>
+
+#include "reports/abbreviation.h"
+#include "sim/check/eventually_serves.h"
+
+namespace quorate::sim {
+
+namespace {
+
+using workload::Sequel;
+
+// A deposed leader may go on serving for several failovers, and still have what the others lost.
+constexpr std::int64_t kFailoversBefore = 6;
+// One node may lag, and a stream may need several polls to start. So a write is lost only if each
+// node misses it in several visits.
+constexpr std::uint32_t kMissesPerVisit = 3, kVisitsPerNode = 3;
+
+}  // namespace
+
+void FinalReads::on(const event::Settling& settling) {
+  if (!settings_.are_wanted || settling.next != event::Settling::Next::end) return;
+  if (settling.faults_over_at != faults_over_at_) plan(settling);
+  if (tasks_.empty()) return;
+  next_.read.pinned = nodes_[node_];
+  next_.read.is_final = true;
+  settling.next = event::Settling::Next::final_read;
+  settling.final_read = &next_;
+}
+
+void FinalReads::plan(const event::Settling& settling) {
+  faults_over_at_ = settling.faults_over_at;
+  within_ = settling.within;
+  tasks_.clear();
+  nodes_ = evidence().nodes;
+  std::erase_if(nodes_, [&](NodeId node) { return contains(settling.gone, node); });
+  if (nodes_.empty() || !(settling.may_write || settings_.need_no_majority)) return;
+  const std::vector<Request> reads = evidence().workload->final_reads();
+  for (const Request& read : reads) tasks_.push_back({read});
+  for (const Request& read : reads)
+    if (settling.may_write &&
+        (settings_.replicas_agree || (settings_.every_node_serves && &read == &reads.front())))
+      tasks_.push_back({read, true});
+  std::ranges::reverse(tasks_);
+  node_ = 0;
+  begin_task();
+  next_.at = now() + microseconds(kFailoversBefore * settings_.failover.us());
+  next_.starts_anew = true;
+  overdue_at_ = next_.at + within_;
+}
+
+void FinalReads::begin_task() {
+  if (tasks_.empty()) return;
+  next_.read = tasks_.back().read;
+  if (tasks_.back().is_of_each_node) node_ = 0;
+  answers_.assign(nodes_.size(), {});
+  overdue_at_ = now() + within_;
+  failures_ = misses_ = 0;
+}
+
+void FinalReads::next_task() {
+  tasks_.pop_back();
+  begin_task();
+}
+
+void FinalReads::on(const event::RequestEnded& ended) {
+  if (!ended.request.is_final) faults_over_at_ = Time::never();
+  if (!ended.request.is_final || tasks_.empty() || !verdict().sound()) return;
+  next_ = {ended.request, now()};
+  if (ended.answer.outcome != Outcome::ok) {
+    next_.at = now() + microseconds(settings_.failover.us() / 4);
+    ++failures_;
+  }
+  if (tasks_.back().is_of_each_node)
+    hear_of_each(ended.answer);
+  else
+    hear_of_any(ended.answer);
+}
+
+void FinalReads::hear_of_any(const Answer& answer) {
+  if (answer.outcome != Outcome::ok) {
+    node_ = (node_ + 1) % nodes_.size();
+    if (settings_.must_be_answered && misses_ == 0 && now() > overdue_at_)
+      report(EventuallyServes::kAbout, "no read succeeds for");
+    else if (settings_.must_be_answered ? now() > overdue_at_
+                                        : failures_ >= kTriesPerNode * nodes_.size())
+      tasks_.clear();
+    return;
+  }
+  switch (evidence().workload->sequel(next_.read, answer)) {
+    case Sequel::none: return next_task();
+    case Sequel::more:
+      overdue_at_ = now() + within_;
+      misses_ = 0;
+      return;
+    case Sequel::again: break;
+  }
+  if (++misses_ == kMissesPerVisit * kVisitsPerNode * nodes_.size()) return tasks_.clear();
+  next_.at = now() + microseconds(settings_.failover.us() / 16);
+  next_.starts_anew = misses_ % kMissesPerVisit == 0;
+  if (next_.starts_anew) node_ = (node_ + 1) % nodes_.size();
+}
+
+void FinalReads::hear_of_each(const Answer& answer) {
+  if (answer.outcome != Outcome::ok) {
+    if (now() > overdue_at_)
+      report(kEveryNode, format("{} does not answer {} for", nodes_[node_],
+                                shown(text_of(tasks_.back().read))));
+    return;
+  }
+  std::string& all = answers_[node_];
+  if (const std::string line = answer.line(); !line.empty()) all += (all.empty() ? "" : " ") + line;
+  const Sequel sequel = evidence().workload->sequel(next_.read, answer);
+  if (sequel == Sequel::more && settings_.replicas_agree) return;
+  // A stream may not have started yet.
+  if (sequel == Sequel::again && answer.line().empty() && ++misses_ % kMissesPerVisit != 0) return;
+  next_.read = tasks_.back().read;
+  if (++node_ == nodes_.size()) compare();
+}
+
+void FinalReads::compare() {
+  node_ = 0;
+  const auto odd = std::ranges::adjacent_find(answers_, std::not_equal_to());
+  if (odd == answers_.end() || !settings_.replicas_agree) return next_task();
+  if (now() > overdue_at_) {
+    const std::string_view both[] = {odd[0], odd[1]};
+    const auto words = [&](std::string_view one) {
+      return one.empty() ? "nothing" : shown(reports::abbreviated(one, both, 60));
+    };
+    const auto first = nodes_.begin() + (odd - answers_.begin());
+    return report(kAgree,
+                  format("{} answers {} with {}, and {} with {}, even", first[0],
+                         shown(text_of(next_.read)), words(odd[0]), first[1], words(odd[1])));
+  }
+  answers_.assign(nodes_.size(), {});
+  next_.at =
+      now() + std::max(microseconds(settings_.failover.us() / 4), now() + within_ - overdue_at_);
+}
+
+void FinalReads::report(const About& check, const std::string& sentence) {
+  verdict().violate(check.name, check.clause,
+                    format("{} {} ms after the last fault", sentence, within_.us() / 1000), now());
+  tasks_.clear();
+}
+
+}  // namespace quorate::sim

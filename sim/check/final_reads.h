@@ -1,0 +1,72 @@
+// The reads that end a run, once the faults are over and the cluster serves again.
+//
+// First each of the workload's final reads is asked of any node, and the workload checks the
+// answers. Then, where that is promised, each node must answer them, and all alike. They are asked
+// one at a time, and each try is a request of its own. A later fault or request begins them anew.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "sim/check/check.h"
+
+namespace quorate::sim {
+
+struct FinalReadsSettings {
+  bool are_wanted = false;
+  bool must_be_answered = false;   // otherwise they end where no node answers
+  bool need_no_majority = false;   // otherwise there are none if the cluster can't recover
+  bool every_node_serves = false;  // the promises
+  bool replicas_agree = false;
+  Duration failover = {};
+};
+
+class FinalReads : public Check {
+ public:
+  static constexpr About kEveryNode{"eventually_every_node_serves", "L2", kAnyLeader,
+                                    "each node answers again when the faults are over"};
+  static constexpr About kAgree{"eventually_replicas_agree", "L1", kAnyLeader,
+                                "the final reads give the same on every node"};
+
+  // Where reads need not be answered.
+  static constexpr std::uint32_t kTriesPerNode = 8;
+
+  FinalReads() = default;
+  explicit FinalReads(const FinalReadsSettings& settings) : settings_(settings) {}
+
+  // Then no other check is to ask for anything.
+  bool are_under_way(const event::Settling& settling) const {
+    return !tasks_.empty() && settling.faults_over_at == faults_over_at_;
+  }
+  void on(const event::Settling& settling);
+  void on(const event::RequestEnded& ended);
+
+ private:
+  struct Task {
+    Request read;
+    bool is_of_each_node = false;
+  };
+
+  void plan(const event::Settling& settling);
+  void begin_task();
+  void next_task();
+  void hear_of_any(const Answer& answer);
+  void hear_of_each(const Answer& answer);
+  void compare();
+  void report(const About& check, const std::string& sentence);
+
+  FinalReadsSettings settings_;
+  Time faults_over_at_ = Time::never();  // when they were planned; never: they are to be planned
+  Duration within_;
+  std::vector<NodeId> nodes_;  // that are not gone
+  std::vector<Task> tasks_;    // the present one is the last
+  event::FinalRead next_;
+  // Of the present task:
+  std::size_t node_ = 0;
+  Time overdue_at_;
+  std::uint32_t failures_ = 0;
+  std::uint32_t misses_ = 0;
+  std::vector<std::string> answers_;  // by node
+};
+
+}  // namespace quorate::sim

@@ -1,0 +1,32 @@
+// Reports what the workload finds in the clients' history (sim/workload/workload.h).
+#pragma once
+
+#include <utility>
+
+#include "sim/check/check.h"
+
+namespace quorate::sim {
+
+struct WorkloadChecks : Check {
+  // That of registers and of users' models. A write whose outcome is unknown may have happened at
+  // any time after it began, or never. The catalogue has the checks of the other workloads.
+  static constexpr About kAbout{
+      "always_linearizable", "S15", kAnyLeader,
+      "some order of all requests, in keeping with their times, explains every answer"};
+
+  void on(const event::RunEnded& /*ended*/) const {
+    workload::Finding finding = evidence().workload->finding(/*is_whole=*/true);
+    if (finding.is_undecided) verdict().not_judged = evidence().workload->main_check();
+    report(std::move(finding), verdict());
+  }
+
+  static void report(workload::Finding finding, Verdict& verdict) {
+    if (!finding.is_violation()) return;
+    const char* const clause = finding.check == kAbout.name ? kAbout.clause : "";
+    verdict.violate({std::move(finding.check), clause, std::move(finding.sentence), finding.at,
+                     std::move(finding.operations), std::move(finding.cycle),
+                     std::move(finding.name)});
+  }
+};
+
+}  // namespace quorate::sim

@@ -1,0 +1,52 @@
+#include "sim/workload/catalogue.h"
+
+#include <algorithm>
+
+#include "core/base/bad_input.h"
+#include "sim/json/wording.h"
+#include "sim/workload/kept_writes.h"
+
+namespace quorate::sim::workload {
+
+std::vector<Entry>& catalogue() {
+  constexpr Entry::Check kKeepsWrites{"always_keeps_writes",
+                                      "each confirmed write can be read when the faults are over"};
+  static std::vector<Entry> entries{
+      {"registers",
+       {"linearizable", "keeps_writes"},
+       {kKeepsWrites},
+       [](const Promises& promises) -> std::unique_ptr<Workload> {
+         if (!promises.contains("keeps_writes")) return std::make_unique<Registers>();
+         return std::make_unique<KeptWrites>(promises.contains("linearizable"));
+       }},
+  };
+  return entries;
+}
+
+const Entry& entry_named(std::string_view name) {
+  reading::Words names;
+  for (const Entry& entry : catalogue()) {
+    if (entry.name == name) return entry;
+    names.push_back(entry.name);
+  }
+  throw BadInput("there is no workload " + reading::in_quotes(name) +
+                 reading::did_you_mean(name, names) + " (workloads: " + reading::joined(names) +
+                 ')');
+}
+
+void check_promises(const Entry& entry, const Promises& promises,
+                    std::vector<std::string_view> others) {
+  others.insert(others.begin(), entry.promises.begin(), entry.promises.end());
+  for (const std::string& promise : promises) {
+    if (std::ranges::count(others, promise) > 0) continue;
+    std::string problem = "there is no promise " + reading::in_quotes(promise) +
+                          reading::did_you_mean(promise, others);
+    for (const Entry& other : catalogue())
+      if (std::ranges::count(other.promises, promise) > 0)
+        problem = reading::in_quotes(promise) + " is a promise of the workload " +
+                  reading::in_quotes(other.name) + ", not of " + reading::in_quotes(entry.name);
+    throw BadInput(problem + " (promises: " + reading::joined(others) + ')');
+  }
+}
+
+}  // namespace quorate::sim::workload

@@ -1,0 +1,58 @@
+#include "sim/workload/kept_writes.h"
+
+#include "reports/words.h"
+#include "sim/json/wording.h"
+
+namespace quorate::sim::workload {
+
+void KeptWrites::prepare(const Choice& choice, const Demand& demand) {
+  Registers::prepare(choice, demand);
+  shared_keys_ = is_linearizable_ ? demand.keys : 0;
+  writes_.clear();
+}
+
+void KeptWrites::ask(const Choice& choice, std::uint64_t nth, Wish wish, Request& request) {
+  Registers::ask(choice, nth, is_linearizable_ ? wish : Wish::write, request);
+  const bool is_shared =
+      is_linearizable_ && (request.op != OperationKind::set || !request.pinned.is_none() ||
+                           choice.percent(50, Purpose::own_key, request.client, nth));
+  if (is_shared) return;
+  request.key = 'k' + std::to_string(shared_keys_ + writes_.size());
+  writes_[request.key] = {request.value};
+}
+
+// A node may lag, so for the checker of registers no request for an own key has happened.
+void KeptWrites::ended(const Request& request, const Answer& answer, Time at) {
+  const auto own = writes_.find(request.key);
+  Registers::ended(request, own == writes_.end() ? answer : Answer{Outcome::error}, at);
+  if (own == writes_.end() || answer.outcome != Outcome::ok) return;
+  Write& write = own->second;
+  if (request.is_write()) {
+    write.confirmed_at = at;
+    write.number = request.number;
+  } else if (write.confirmed_at != Time::never()) {
+    write.is_found = write.is_found || answer.value() == write.value;
+    write.last_read = request.number;
+    write.read_at = at;
+  }
+}
+
+Sequel KeptWrites::sequel(Request& read, const Answer& answer) const {
+  const auto own = writes_.find(read.key);
+  const bool is_missed = own != writes_.end() && own->second.confirmed_at != Time::never() &&
+                         answer.value() != own->second.value;
+  return is_missed ? Sequel::again : Sequel::none;
+}
+
+Finding KeptWrites::finding(bool is_whole) const {
+  for (const auto& [key, write] : writes_)
+    if (is_whole && write.last_read != 0 && !write.is_found)
+      return {.check = "always_keeps_writes",
+              .sentence = "the write of " + reading::in_quotes(key) + " was confirmed at " +
+                          reports::virtual_time(write.confirmed_at.us()) + ", and is lost",
+              .operations = {write.number, write.last_read},
+              .at = write.read_at};
+  return is_linearizable_ ? Registers::finding(is_whole) : Finding();
+}
+
+}  // namespace quorate::sim::workload

@@ -1,0 +1,50 @@
+// The workload `registers`: reads and writes of a few keys, which must be linearizable.
+//
+// Requests and history are typed, not text, for the store's speed. A drawn value names its write
+// ("c2.17"), so no two are alike. Values that are kept short differ as far as their length allows.
+// edge_cases.h makes the exceptions.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "sim/workload/register_history.h"
+#include "sim/workload/workload.h"
+
+namespace quorate::sim::workload {
+
+class Registers : public Workload {
+ public:
+  static constexpr const char* kMissingKey = "missing";  // the last final read; nobody writes it
+
+  void prepare(const Choice& choice, const Demand& demand) override;
+  bool reads_on_demand() const override { return true; }
+  // A request for one given node is for the first key.
+  void ask(const Choice& choice, std::uint64_t nth, Wish wish, Request& request) override;
+  void succeeded(const Request& request, const Answer& answer) override;
+
+  void clear() override { history.clear(); }
+  void began(const Request& request) override { history.began(request); }
+  void ended(const Request& request, const Answer& answer, Time at) override {
+    history.ended(request, answer, at);
+  }
+  std::vector<Request> final_reads() const override;
+  Finding finding(bool /*is_whole*/) const override { return history.check(); }
+
+  RegisterHistory history;
+
+ private:
+  struct Client {
+    std::uint64_t short_values = 0;
+    std::vector<std::string> seen;  // by key: its last known value; empty where no cas is drawn
+  };
+
+  OperationKind draw_kind(const Choice& choice, std::uint32_t client, std::uint64_t nth) const;
+  void name_value(std::uint64_t nth, Request& request);
+
+  Demand demand_;
+  EdgeCases edge_cases_;
+  std::vector<Client> clients_;
+};
+
+}  // namespace quorate::sim::workload
