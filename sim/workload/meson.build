@@ -7,12 +7,20 @@ workload_hot_sources = files(
 )
 workload_sources = files(
   'catalogue.cc',
+  'cycle_words.cc',
+  'dependency_graph.cc',
   'history.cc',
+  'isolation.cc',
   'kept_writes.cc',
   'modelled.cc',
   'text_workload.cc',
+  'transaction_text.cc',
+  'transactions.cc',
+  'version_order.cc',
 )
 
 tests += {'sim/workload': ['harness', [
+  'isolation',
   'register_history',
+  'transactions',
 ]]}
