@@ -78,8 +78,9 @@ void DependencyGraph::find_components(CycleClass wanted) {
   };
   components_.assign(low.size(), kNone);
   steps_left_ = kLeastSteps + kStepsPerEdge * std::ssize(edges_);
-  for (State root = 0; root < 2 * transactions_; root += 2) {
-    if (low[root] == 0) enter(root);
+  // Most edges lead to later transactions, so from the end the search stays shallow and in the cache.
+  for (State root = 2 * transactions_; root > 0; root -= 2) {
+    if (low[root - 2] == 0) enter(root - 2);
     while (!frames.empty()) {
       auto& [state, height, edge] = frames.back();
       if (edge != kNone) {
