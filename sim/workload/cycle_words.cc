@@ -16,38 +16,37 @@ struct CycleName {
 CycleName name_of(const Path& cycle) {
   using enum Dependency;
   const auto count = [&](Dependency kind) { return std::ranges::count(cycle, kind, &Edge::kind); };
-  Edge before = cycle.back(), missed;  // an rw, if there is one, and the edge that leads to it
-  Edge into_reader;
-  bool has_adjacent = false, is_stale = false;
-  for (const Edge& edge : cycle) {
-    if (edge.kind == rw) {
-      missed = edge, into_reader = before;
-      has_adjacent |= before.kind == rw;
-      is_stale |= before.kind == real_time;
+  // Is there an edge of that kind into a transaction that an rw leaves, perhaps about the same key?
+  const auto precedes_rw = [&](Dependency kind, bool on_its_key = false) {
+    for (std::size_t at = 0; at < cycle.size(); ++at) {
+      const Edge &in = cycle[at], &out = cycle[(at + 1) % cycle.size()];
+      if (in.kind == kind && out.kind == rw && (!on_its_key || in.key == out.key)) return true;
     }
-    before = edge;
-  }
-  std::string term = has_adjacent ? "G2-item" : "G-nonadjacent";
+    return false;
+  };
+  std::string term = precedes_rw(rw) ? "G2-item" : "G-nonadjacent";
   if (count(rw) < 2) term = count(rw) == 1 ? "G-single" : count(wr) > 0 ? "G1c" : "G0";
-  const bool is_one_key = missed.key == into_reader.key;
+  if (count(real_time) > 0) term += " with real time";
 
   if (std::ranges::count(cycle, kUnseen, &Edge::place) > 0)
     return {"write conflict", "G-SI", "concurrent transactions appended to the same key"};
-  if (is_stale)
-    return {"stale read", term + " with real time", "a read missed what was done before it began"};
+  if (precedes_rw(real_time))
+    return {"stale read", term, "a transaction missed an append that took effect before it began"};
   if (count(real_time) > 0)
-    return {"time travel", term + " with real time",
-            "a transaction took effect before one that had ended when it began"};
-  if (term == "G0") return {"dirty write", term, "transactions appended in conflicting orders"};
-  if (term == "G1c")
-    return {"circular information flow", term, "transactions saw each other's appends"};
-  if (is_one_key && (has_adjacent ? cycle.size() == 2 : count(rw) == 1 && into_reader.kind == ww))
-    return {"lost update", "G-single",
-            "a transaction read a key and appended to it, but missed another append in between"};
-  if (has_adjacent) return {"write skew", term, "transactions missed each other's appends"};
-  if (count(rw) > 1) return {"long fork", term, "transactions saw appends in conflicting orders"};
-  if (is_one_key) return {"non-repeatable read", term, "a transaction read two versions of a key"};
-  return {"read skew", term, "a transaction missed an append of one that it depends on"};
+    return {"time travel", term, "a transaction took effect before one that ended before it began"};
+  if (count(rw) + count(wr) == 0)
+    return {"dirty write", term, "transactions each appended before the other"};
+  if (count(rw) == 0) return {"circular information flow", term, "transactions saw each other"};
+  if (cycle.size() == 2 && precedes_rw(rw, true))
+    return {"lost update", "G-single in either order",
+            "two transactions read the same version of a key, and both appended to it"};
+  if (precedes_rw(rw)) return {"write skew", term, "transactions missed each other's appends"};
+  if (count(rw) > 1) return {"long fork", term, "transactions saw appends in different orders"};
+  if (precedes_rw(ww, true))
+    return {"lost update", term, "a transaction appended to a key that had changed since its read"};
+  if (precedes_rw(wr, true))
+    return {"non-repeatable read", term, "a transaction read two versions of one key"};
+  return {"read skew", term, "a transaction came after another, but missed one of its appends"};
 }
 
 std::string reason_of(const Edge& edge, const std::vector<Key>& keys, const std::string& from,

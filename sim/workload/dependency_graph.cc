@@ -78,7 +78,7 @@ void DependencyGraph::find_components(CycleClass wanted) {
   };
   components_.assign(low.size(), kNone);
   steps_left_ = kLeastSteps + kStepsPerEdge * std::ssize(edges_);
-  // Most edges lead to later transactions, so from the end the search stays shallow and in the cache.
+  // Most edges lead to later transactions, so a search from the end stays shallow.
   for (State root = 2 * transactions_; root > 0; root -= 2) {
     if (low[root - 2] == 0) enter(root - 2);
     while (!frames.empty()) {

@@ -37,6 +37,16 @@ std::string story_of(const Finding& finding) {
   return story;
 }
 
+// Each transaction reads a key, and appends 1 to the key that the next one reads.
+History ring(std::size_t length, const std::string& answer) {
+  History history;
+  for (std::size_t at = 0; at < length; ++at) {
+    const std::string next = std::to_string((at + 1) % length);
+    history.push_back(ok("read k" + std::to_string(at) + " append k" + next + " 1", answer));
+  }
+  return at_once(history);
+}
+
 TEST_CASE("every level forbids reads that no order of committed appends gives") {
   const auto always = [](const std::string& anomaly, const History& history) {
     expect(anomaly, read_committed, at_once(history));
@@ -110,8 +120,8 @@ TEST_CASE("a report gives the most severe class, its shortest cycle, and a reaso
                   ok("append c 1 append d 1"), ok("read d append e 1", "1"),
                   ok("read e read c", "1 -")};
   CHECK(story_of(check(at_once(history), serializable)) ==
-        "read skew (G-single), which serializable forbids: a transaction missed an append of one "
-        "that it depends on\n"
+        "read skew (G-single), which serializable forbids: a transaction came after another, but "
+        "missed one of its appends\n"
         "T1 (process 3, line 3) append c 1; append d 1\n"
         "  wr: T1 appended 1 to d, and T2 read it\n"
         "T2 (process 4, line 4) read d = 1; append e 1\n"
@@ -123,6 +133,27 @@ TEST_CASE("a report gives the most severe class, its shortest cycle, and a reaso
   CHECK(shorter.operations == std::vector<std::uint32_t>{2, 5});
   CHECK(shorter.cycle.at(0).reason ==
         "T1 appended 1 to d, and T2 appended 2 after it (no read shows 2)");
+}
+
+TEST_CASE("a long cycle with one rw is more severe than a long fork") {
+  History history = ring(6, "1");
+  history[0] = ok("append k1 1 append k0 2");
+  history[5] = ok("read k5 read k0", "1 -");
+  history.insert(history.end(), {ok("append x 1"), ok("append y 1"), ok("read x read y", "1 -"),
+                                 ok("read x read y", "- 1")});
+  const Finding finding = check(at_once(history), snapshot_isolation);
+  CHECK(finding.name == "read skew");
+  CHECK(finding.cycle.size() == 6);
+}
+
+TEST_CASE("an edge of real time is one step, however much happened in between") {
+  const History history =
+      in_turn({ok("append x 1 append y 1"), ok("read a", "-"), ok("read a", "-"), ok("read a", "-"),
+               ok("read a", "-"), ok("read y", "1"), ok("read x", "-")});
+  const Finding finding = check(history, strict_serializable);
+  CHECK(finding.operations == std::vector<std::uint32_t>{0, 6});
+  CHECK(finding.cycle.at(0).edge == "real time");
+  CHECK(finding.cycle.at(0).reason == "T1 ended before T2 began");
 }
 
 TEST_CASE("an anomaly without a cycle names its transactions, and the cause before its effects") {
@@ -154,24 +185,36 @@ TEST_CASE("a history that can't be decided is not passed") {
   CHECK(check(at_once({ok("append x 1"), ok("append x 1")}), serializable).is_undecided);
   CHECK(check(at_once({ok("read x", "1")}), serializable, false).is_undecided);
 
-  // A ring of write skew, of which all also write one key that nobody reads.
-  History ring;
-  for (int at = 0; at < 200; ++at)
-    ring.push_back(ok("read k" + std::to_string(at) + " append k" + std::to_string((at + 1) % 200) +
-                          " 1 append all " + std::to_string(at),
-                      "-"));
-  CHECK(check(at_once(ring), snapshot_isolation).is_undecided);
-  CHECK(check(at_once(ring), serializable).cycle.size() == 200);
+  History crowded = ring(200, "-");
+  for (Operation& operation : crowded)
+    operation.request += " append all " + std::to_string(operation.line);
+  CHECK(check(crowded, snapshot_isolation).is_undecided);
+  CHECK(check(crowded, serializable).cycle.size() == 200);
+}
+
+TEST_CASE("a write conflict is found behind many pairs of writers that may have either order") {
+  History history = ring(200, "-");
+  for (std::size_t at = 0; at < 40; ++at)
+    for (const std::size_t writer : {5 * at, 5 * at + 2})
+      history[writer].request += " append pair" + std::to_string(at) + " " + std::to_string(writer);
+  CHECK(check(history, snapshot_isolation).sentence.empty());
+  history.back().request += " append last 1 append both 1";
+  history.push_back(ok("read last append k199 2 append both 2", "-"));
+  CHECK(check(at_once(history), snapshot_isolation).name == "write conflict");
 }
 
 TEST_CASE("a cycle is found although the search for the shortest one runs out of steps") {
-  constexpr std::size_t kLength = 20'000;
-  History ring;
-  for (std::size_t at = 0; at < kLength; ++at)
-    ring.push_back(
-        ok("read k" + std::to_string(at) + " append k" + std::to_string((at + 1) % kLength) + " 1",
-           "1"));
-  CHECK(check(at_once(ring), read_committed).cycle.size() == kLength);
+  CHECK(check(ring(20'000, "1"), read_committed).cycle.size() == 20'000);
+}
+
+TEST_CASE("a cycle passes no transaction twice, although the walk that finds it may") {
+  using enum txn::Dependency;
+  txn::DependencyGraph graph(4);
+  for (const txn::Edge& edge :
+       {txn::Edge{0, 1, rw}, {1, 2, wr}, {2, 1, wr}, {1, 3, rw}, {3, 0, ww}})
+    graph.add(edge);
+  graph.find_components(txn::CycleClass::g2_item);
+  CHECK(graph.cycle_of_last_edge().size() == 2);
 }
 
 TEST_CASE("a confirmed append is lost if all final reads of its key lack it") {
