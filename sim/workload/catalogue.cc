@@ -5,8 +5,29 @@
 #include "core/base/bad_input.h"
 #include "sim/json/wording.h"
 #include "sim/workload/kept_writes.h"
+#include "sim/workload/transactions.h"
 
 namespace quorate::sim::workload {
+
+namespace {
+
+// As with registers, the strictest promise is the default, unless keeps_writes stands alone.
+std::unique_ptr<Workload> make_transactions(const Promises& promises) {
+  const bool keeps_writes = promises.contains("keeps_writes");
+  Isolation level = keeps_writes ? Isolation::read_committed : Isolation::strict_serializable;
+  for (std::size_t at = 0; at < kIsolationLevels.size(); ++at)
+    if (promises.contains(kIsolationLevels[at].word)) level = static_cast<Isolation>(at);
+  return std::make_unique<Transactions>(level, keeps_writes);
+}
+
+std::vector<std::string_view> promises_of_transactions() {
+  std::vector<std::string_view> words;
+  for (const IsolationLevel& level : kIsolationLevels) words.push_back(level.word);
+  words.emplace_back("keeps_writes");
+  return words;
+}
+
+}  // namespace
 
 std::vector<Entry>& catalogue() {
   constexpr Entry::Check kKeepsWrites{"always_keeps_writes",
@@ -19,6 +40,13 @@ std::vector<Entry>& catalogue() {
          if (!promises.contains("keeps_writes")) return std::make_unique<Registers>();
          return std::make_unique<KeptWrites>(promises.contains("linearizable"));
        }},
+      {"transactions",
+       promises_of_transactions(),
+       {{"always_isolated", "the transactions have no anomaly that the promised level forbids"},
+        kKeepsWrites},
+       make_transactions,
+       {1000, 3000},
+       16},
   };
   return entries;
 }

@@ -3,6 +3,7 @@
 #include <map>
 #include <set>
 
+#include "sim/workload/catalogue.h"
 #include "sim/workload/transaction_text.h"
 #include "sim/workload/transactions_fixture.h"
 
@@ -225,7 +226,7 @@ TEST_CASE("a confirmed append is lost if all final reads of its key lack it") {
   CHECK(finding.check == "always_keeps_writes");
   CHECK(finding.sentence ==
         "lost write, which keeps_writes forbids: T1 (process 2, line 2) appended 2 to x and "
-        "committed, but no final read has it: T2 (process 4, line 4) read 1");
+        "committed, but no final read has it: T2 (process 4, line 4) read x = 1");
   CHECK(!keeping.check(history, false).is_violation());
   CHECK(!check(history, serializable).is_violation());
   history.back().answer = "1,2";
@@ -246,6 +247,19 @@ TEST_CASE("final requests read every key with an append, again while a confirmed
     CHECK(workload.follow_up(history, final_read("read k8 read k9", "1 11")) ==
           (keeps_writes ? "txn read k8 read k9" : ""));
   }
+}
+
+TEST_CASE("of several promised levels the strictest counts") {
+  const auto anomaly_under = [](const Promises& promises, const History& history) {
+    const auto made = entry_named("transactions").make(promises);
+    return dynamic_cast<Transactions&>(*made).check(in_turn(history), true).name;
+  };
+  const History skew{ok("read x append y 1", "-"), ok("read y append x 1", "-")};
+  CHECK(anomaly_under({"read_committed", "snapshot_isolation"}, skew).empty());
+  CHECK(anomaly_under({"snapshot_isolation", "repeatable_read"}, skew) == "write skew");
+  const History stale{ok("append x 1"), ok("read x", "-")};
+  CHECK(anomaly_under({}, stale) == "stale read");
+  CHECK(anomaly_under({"keeps_writes"}, stale).empty());
 }
 
 TEST_CASE("an answer has one list for each read") {

@@ -174,7 +174,7 @@ Finding find_lost_write(const History& history, const std::vector<Key>& keys) {
               "lost write, which keeps_writes forbids: T1 (" + writer.origin() + ") appended " +
                   shown_word(append.value) + " to " + shown_word(key.name) +
                   " and committed, but no final read has it: T2 (" + reader.origin() + ") read " +
-                  shown_list(last->list),
+                  shown_word(key.name) + " = " + shown_list(last->list),
               {append.transaction, last->transaction}};
     }
   }
