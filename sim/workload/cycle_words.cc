@@ -90,7 +90,7 @@ std::string words_of(const Operation& operation) {
 Finding explain_cycle(const History& history, const std::vector<Key>& keys, Path cycle,
                       std::string_view promise) {
   constexpr const char* kEdgeWords[] = {"", "ww", "wr", "rw", "real time"};  // by Dependency
-  std::ranges::rotate(cycle, std::ranges::min_element(cycle, {}, &Edge::from));
+  std::rotate(cycle.begin(), std::ranges::min_element(cycle, {}, &Edge::from), cycle.end());
   const auto [name, term, story] = name_of(cycle);
   Finding finding{"always_isolated", name,
                   name + " (" + term + "), which " + std::string(promise) + " forbids: " + story};

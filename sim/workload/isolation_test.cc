@@ -147,7 +147,7 @@ SmallHistory small_history(std::uint64_t seed) {
     const bool is_in_doubt = transaction.fate == Fate::unknown || (lies && draw(3) == 0);
     const bool commits = is_in_doubt ? draw(3) != 0 : transaction.fate == Fate::ok;
     if (commits && transaction.written != 0) states.push_back(state);
-    transaction.began = 16 * (states.size() + draw(3)) + 2 * (draw(8));
+    transaction.began = 16 * states.size() + 2 * draw(24);
     transaction.ended = transaction.began + 1 + 2 * draw(24);
   }
   if (draw(6) == 0) read_at_random(draw, states.back(), history);
