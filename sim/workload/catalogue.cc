@@ -5,6 +5,7 @@
 #include "core/base/bad_input.h"
 #include "sim/json/wording.h"
 #include "sim/workload/kept_writes.h"
+#include "sim/workload/log.h"
 #include "sim/workload/transactions.h"
 
 namespace quorate::sim::workload {
@@ -47,6 +48,14 @@ std::vector<Entry>& catalogue() {
        make_transactions,
        {1000, 3000},
        16},
+      {"log",
+       {"keeps_writes"},
+       {{"always_one_log",
+         "all sends and polls of a topic show one log, each value once and in order"},
+        kKeepsWrites},
+       [](const Promises& /*promises*/) { return std::make_unique<Log>(); },
+       {100, 400},
+       8},
   };
   return entries;
 }

@@ -12,6 +12,7 @@ workload_sources = files(
   'history.cc',
   'isolation.cc',
   'kept_writes.cc',
+  'log.cc',
   'modelled.cc',
   'text_workload.cc',
   'transaction_text.cc',
@@ -21,6 +22,7 @@ workload_sources = files(
 
 tests += {'sim/workload': ['harness', [
   'isolation',
+  'log',
   'register_history',
   'transactions',
 ]]}
