@@ -1,10 +1,12 @@
-// The result of checking a history for linearizability, with a reason for each key that fails.
+// The result of checking a stored history, with the reasons why it fails.
 #pragma once
 
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
+
+#include "reports/cycle.h"
 
 namespace quorate::reports {
 
@@ -32,7 +34,18 @@ struct CheckedKey {
   std::string hint = {};                     // an option that may be missing
 };
 
-// Is a stored history linearizable?
+// The verdict on a history of transactions or of a log.
+struct CheckedWorkload {
+  std::string name;
+  std::vector<std::string> promises;
+  std::string check = {};     // that is violated; empty: none is
+  std::string anomaly = {};   // "write skew"
+  std::string sentence = {};  // what was found; without a `check`, why nothing is decided
+  Cycle cycle = {};
+  std::vector<std::uint32_t> requests = {};  // that contradict each other
+  std::vector<std::uint64_t> lines = {};     // in which those begin
+};
+
 struct CheckResult {
   std::string file;
   std::uint64_t operations = 0;
@@ -45,11 +58,19 @@ struct CheckResult {
   std::vector<std::string> notes = {};     // on what the reader has passed over
   // Keys whose search was stopped because another key is not linearizable.
   std::vector<std::string> unfinished = {};
+  std::optional<CheckedWorkload> workload = {};  // nothing for registers
 
   // Without any answer every history is linearizable, and nothing is shown by that.
   std::uint64_t answered() const { return operations - unknown - failed; }
+  bool is_violated() const { return workload ? !workload->check.empty() : !contradictions.empty(); }
   bool is_decided() const {
-    return !contradictions.empty() || (undecided.empty() && answered() > 0);
+    return is_violated() ||
+           (undecided.empty() && answered() > 0 && (!workload || workload->sentence.empty()));
+  }
+  std::string verdict() const {
+    if (!is_decided()) return "undecided";
+    if (workload) return is_violated() ? "VIOLATED" : "passed";
+    return is_violated() ? "NOT LINEARIZABLE" : "linearizable";
   }
 };
 

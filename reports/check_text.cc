@@ -117,13 +117,14 @@ std::string contradiction_of(const CheckedKey& key) {
 }  // namespace
 
 void write_text(std::ostream& out, const CheckResult& check, TextOptions options) {
-  const bool decided = check.is_decided();
-  std::string text = !check.contradictions.empty()
-                         ? painted("NOT LINEARIZABLE", Paint::bad, options.colour)
-                     : decided ? painted("linearizable", Paint::good, options.colour)
-                               : "undecided";
+  std::string text = painted(check.verdict(), check.is_violated() ? Paint::bad : Paint::good,
+                             options.colour && check.is_decided());
   text += ": " + printable(check.file) + '\n';
   Table table;
+  if (check.workload) {
+    table.row("workload", check.workload->name);
+    for (const std::string& promise : check.workload->promises) table.row("promise", promise);
+  }
   std::string operations = grouped(check.operations);
   if (check.unknown > 0) operations += ", " + grouped(check.unknown) + " with an unknown outcome";
   if (check.failed > 0) operations += ", " + grouped(check.failed) + " failed";
@@ -131,11 +132,15 @@ void write_text(std::ostream& out, const CheckResult& check, TextOptions options
   std::string keys = grouped(check.keys);
   if (!check.contradictions.empty())
     keys += ", " + grouped(check.contradictions.size()) + " not linearizable";
-  table.row("keys", keys);
+  table.row(check.workload && check.workload->name == "log" ? "topics" : "keys", keys);
   for (const std::string& note : check.notes) table.row("note", printable(note));
   text += table.text(2);
   if (check.answered() == 0)
     text += "\nNo operation ended with ok, so there is no answer to check.\n";
+  else if (check.workload && !check.workload->sentence.empty())
+    text += '\n' + wrapped(printable(check.workload->sentence), 0, kTextColumns);
+  if (check.workload && !check.workload->cycle.empty())
+    text += '\n' + cycle_text(check.workload->cycle);
   for (const CheckedKey& key : check.contradictions) text += contradiction_of(key);
   for (const std::string& key : check.undecided)
     text += '\n' + register_name(key) + ": undecided, " + grouped(check.memory_mib) +

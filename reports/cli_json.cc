@@ -189,17 +189,28 @@ Json json_of(const CheckResult& check) {
   JsonList undecided;
   for (const std::string& key : check.undecided) undecided.push_back(parsed(key));
   for (const std::string& key : check.unfinished) undecided.push_back(parsed(key));
-  return {{"file", check.file},
-          {"linearizable", check.is_decided() ? check.contradictions.empty() : JsonValue()},
-          {"operations", check.operations},
-          {"unknown", check.unknown},
-          {"failed", check.failed},
-          {"keys", check.keys},
-          {"contradictions", array_of(check.contradictions, json_of)},
-          {"undecided", undecided},
-          {"memory_mib", check.memory_mib},
-          {"answered", check.answered()},
-          {"notes", check.notes}};
+  const JsonValue is_valid = check.is_decided() ? !check.is_violated() : JsonValue();
+  Json json{{"file", check.file},
+            {"linearizable", check.workload ? JsonValue() : is_valid},
+            {"operations", check.operations},
+            {"unknown", check.unknown},
+            {"failed", check.failed},
+            {"keys", check.keys},
+            {"contradictions", array_of(check.contradictions, json_of)},
+            {"undecided", undecided},
+            {"memory_mib", check.memory_mib},
+            {"answered", check.answered()},
+            {"notes", check.notes}};
+  if (const auto& found = check.workload)
+    json.insert(json.end(), {{"workload", found->name},
+                             {"promises", found->promises},
+                             {"valid", is_valid},
+                             {"check", found->check},
+                             {"anomaly", found->anomaly},
+                             {"sentence", found->sentence},
+                             {"lines", found->lines},
+                             {"cycle", sim::mapped_json(found->cycle, map_cycle)}});
+  return json;
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-// quorate check FILE [--initial VALUE] [--memory-mib N] [--all-keys]
+// quorate check FILE [--promise WORD]... [--initial VALUE] [--memory-mib N] [--all-keys]
 #include <utility>
 
 #include "reports/utf8.h"
@@ -20,6 +20,7 @@ constexpr std::string_view kNoInitial{"\0", 1};  // no argument can be this
 
 struct CheckArguments {
   std::string file;
+  std::vector<std::string> promises;
   std::string initial{kNoInitial};
   std::uint64_t memory_mib = 512;
   bool all_keys = false;
@@ -47,25 +48,35 @@ int run(const CheckArguments& options) {
   if (options.initial != kNoInitial) initial = typed_value(options.initial, "--initial");
   std::optional<OutFile> page = page_file(options.page, {options.file});
   const HistoryFile file = read_history_file(options.file, initial);
-  const reports::CheckResult result = check_history(
-      file, options.memory_mib,
-      {.all_keys = options.all_keys, .on_progress = progress_of_check(file.keys.size())});
+  if (initial && file.workload != "registers")
+    throw BadInput("--initial: only registers have one; lists and logs begin empty");
+  const reports::CheckResult result =
+      check_history(file, options.memory_mib,
+                    {.all_keys = options.all_keys,
+                     .on_progress = progress_of_check(file.keys.size()),
+                     .promises = options.promises});
   end_progress();
   const bool has_page = !page || write_page(*page, page_of(file, result));
   const bool is_written = print_result(result, options.json) && has_page;
-  if (!result.contradictions.empty()) return kViolated;
+  if (result.is_violated()) return kViolated;
   return exit_code(result.is_decided() ? kFine : kUndecided, is_written);
 }
 
 }  // namespace
 
 void add_check(Program& program) {
-  Command& command = program.add("check", "Check a recorded history: is every key linearizable?");
+  Command& command =
+      program.add("check", "Check a recorded history of registers, transactions or a log");
   auto& options = command.arguments<CheckArguments>();
   command
       .add("FILE", &options.file,
            "the history (JSON, EDN, Jepsen's text; gzip), or - for standard input")
       .required();
+  command
+      .add("--promise", &options.promises,
+           "what the history must keep, such as snapshot_isolation (default for transactions: "
+           "serializable)")
+      .value_name = "WORD";
   command
       .add("--initial", &options.initial,
            "the value that every register begins with (default: null)")
@@ -86,10 +97,10 @@ void add_check(Program& program) {
       "type: invoke, ok, fail (it did not happen), info (nobody knows). f: read, write, cas; the\n"
       "value of a cas is [from, to]; if it found another value, its ok has \"swapped\": false.\n"
       "f may also be incr or append; its ok has the sum or the length as \"result\".\n"
-      "Register histories of Jepsen, Maelstrom and Porcupine are read as they are: history.edn,\n"
-      "history.txt, jepsen.log. sim/docs/histories.md has the details.\n"
-      "Exit codes: 0 linearizable, 1 not, 2 bad input, 4 undecided: it needs more memory, or\n"
-      "no operation was answered.";
+      "Jepsen's and Maelstrom's histories of registers, list-append and kafka are read as they\n"
+      "are, and so are Porcupine's. sim/docs/histories.md has the details.\n"
+      "Exit codes: 0 passed, 1 violated, 2 bad input, 4 undecided: the search was given up, or\n"
+      "answers are missing.";
   command.action = [&options] { return run(options); };
 }
 

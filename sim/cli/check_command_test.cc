@@ -213,6 +213,22 @@ TEST_CASE("check command: 10,000 operations of 20 clients on 10 keys, are judged
   CHECK(shell.out.find("operations  10,000") != std::string::npos);
 }
 
+TEST_CASE("check command: transactions have the same exit codes, and take promises") {
+  Histories shell;
+  const std::string append = "0 :invoke :txn [[:append 1 7]]\n";
+  shell.write("open.txt", append);
+  shell.write("lists.txt", append + "0 :ok :txn [[:append 1 7]]\n" +
+                               "1 :invoke :txn [[:r 1 nil]]\n1 :ok :txn [[:r 1 []]]\n");
+  CHECK(shell.run("gzip -c lists.txt | $Q check -") == 0);
+  CHECK(shell.out.find("promise     serializable") != std::string::npos);
+  CHECK(shell.run("$Q check --promise strict_serializable lists.txt --json --page p.html") == 1);
+  CHECK(nlohmann::json::parse(shell.out)["lines"] == std::vector{1, 3});
+  CHECK(shell.text_of("p.html").find("ended before") != std::string::npos);
+  CHECK(shell.run("$Q check open.txt") == 4);
+  CHECK(shell.run("$Q check lists.txt --promise linearizable") == 2);
+  CHECK(shell.run("$Q check lists.txt --initial 0") == 2);
+}
+
 TEST_CASE("check command: help, tells the format and the exit codes") {
   Histories shell;
   CHECK(shell.run("$Q check --help") == 0);

@@ -5,8 +5,10 @@
 #include <numeric>
 #include <utility>
 
+#include "core/base/bad_input.h"
 #include "reports/history_lines.h"
 #include "sim/history/history_line.h"
+#include "sim/history/requests.h"
 #include "sim/history/why.h"
 #include "sim/json/json_text.h"
 #include "sim/linear/judge.h"
@@ -107,6 +109,23 @@ void check_in_turns(const HistoryFile& file, Judge& judge, const CheckOptions& o
   for (const Key key : waiting) result.unfinished.push_back(file.keys[key]);
 }
 
+reports::CheckedWorkload check_requests(const HistoryFile& file, sim::workload::Promises promises) {
+  if (promises.empty()) promises.emplace(file.workload == "log" ? "keeps_writes" : "serializable");
+  const sim::workload::Finding found =
+      text_workload(file.workload, promises)->check(file.requests, true);
+  reports::CheckedWorkload result{std::string(file.workload), {promises.begin(), promises.end()}};
+  result.check = found.check;
+  result.anomaly = found.name;
+  result.sentence = found.sentence;
+  result.cycle = found.cycle;
+  result.requests = found.operations;
+  for (const std::uint32_t id : found.operations) result.lines.push_back(file.requests[id].line);
+  if (result.sentence.empty() && found.is_undecided) result.sentence = "The search was given up.";
+  if (std::ranges::count(file.requests, Fate::ok, &sim::workload::Operation::fate) == 0)
+    result.sentence = "No request was answered.";
+  return result;
+}
+
 }  // namespace
 
 reports::CheckResult check_history(const HistoryFile& file, std::uint64_t memory_mib,
@@ -121,6 +140,18 @@ reports::CheckResult check_history(const HistoryFile& file, std::uint64_t memory
     result.unknown += op.fate == Fate::unknown ? 1 : 0;
     result.failed += op.fate == Fate::failed ? 1 : 0;
   }
+  const sim::workload::Promises promises(options.promises.begin(), options.promises.end());
+  try {
+    check_promises(sim::workload::entry_named(file.workload), promises);
+  } catch (const BadInput& error) {
+    throw BadInput(std::string("--promise: ") + error.what());
+  }
+  if (file.workload != "registers") {
+    result.workload = check_requests(file, promises);
+    return result;
+  }
+  if (promises.contains("keeps_writes"))
+    throw BadInput("--promise: a stored history of registers can only be checked for linearizable");
   Limits limits;
   limits.search_bytes = memory_mib << 20;
   Judge judge(limits);

@@ -1,6 +1,6 @@
-// Checks a stored history for linearizability, from the file's content to the result that is shown.
+// Checks a stored history, from the file's content to the result that is shown.
 //
-// The keys take turns, with four times as many steps in each round, so that a hard key can't keep
+// Registers take turns, with four times as many steps in each round, so that a hard key can't keep
 // an easy one from being refuted. Steps are counted, not timed: the result is the same everywhere.
 #pragma once
 
@@ -25,9 +25,10 @@ struct CheckOptions {
   bool all_keys = false;                // false: the round in which a key is refuted is the last
   std::uint64_t first_steps = 250'000;  // of a key in the first round, plus some for each event
   std::function<void(const CheckProgress&)> on_progress = {};
+  std::vector<std::string> promises = {};  // none: the workload's default
 };
 
-// `memory_mib` bounds the search of each key.
+// `memory_mib` bounds the search of each register. Throws BadInput for a promise that does not fit.
 reports::CheckResult check_history(const HistoryFile& file, std::uint64_t memory_mib,
                                    const CheckOptions& options = {});
 

@@ -65,11 +65,7 @@ std::string meaning_in(std::span<const Meaning> table, std::string_view word) {
   return row == table.end() ? "" : std::string(row->meaning);
 }
 
-// Empty if the field is missing or no text.
-std::string_view text_in(const JsonObject& event, std::string_view field) {
-  const JsonValue* value = find(event, field);
-  return value != nullptr && value->text() != nullptr ? *value->text() : std::string_view();
-}
+bool is_missing(const JsonValue* value) { return value == nullptr || value->is_null(); }
 
 void erase_field(JsonObject& event, std::string_view field) {
   std::erase_if(event, [field](const JsonMember& member) { return member.key == field; });
@@ -78,14 +74,6 @@ void erase_field(JsonObject& event, std::string_view field) {
 void set_field(JsonObject& event, std::string_view field, JsonValue value) {
   erase_field(event, field);
   event.push_back({std::string(field), std::move(value)});
-}
-
-// Programs that write a struct for each event give null for the fields that it does not use.
-void erase_null_fields(JsonObject& event) {
-  constexpr std::string_view kOptional[] = {"f", "key", "time", "swapped", "found", "result"};
-  std::erase_if(event, [&kOptional](const JsonMember& member) {
-    return member.value.is_null() && std::ranges::count(kOptional, member.key) > 0;
-  });
 }
 
 // [[:r 1 nil] [:w 2 3] ...]
@@ -99,8 +87,9 @@ bool is_transaction(const JsonValue* value) {
 }
 
 [[noreturn]] void refuse_transaction(const Place& place, const std::string& what) {
-  place.key("value").complain("this is " + what + "; " + kOnlyRegisters +
-                              ", one operation at a time (Elle checks transactions)");
+  place.key("value").complain(
+      "this is " + what +
+      ", but in a history of registers a transaction has one read, write or cas");
 }
 
 // Takes a copy of the steps, as they are a part of the event.
@@ -151,6 +140,52 @@ void turn_into_write_of_null(JsonObject& event, const Place& place) {
 }
 
 }  // namespace
+
+std::string_view text_in(const JsonObject& event, std::string_view field) {
+  const JsonValue* value = find(event, field);
+  return value != nullptr && value->text() != nullptr ? *value->text() : std::string_view();
+}
+
+void erase_null_fields(JsonObject& event) {
+  constexpr std::string_view kOptional[] = {"f", "key", "time", "swapped", "found", "result"};
+  std::erase_if(event, [&kOptional](const JsonMember& member) {
+    return member.value.is_null() && std::ranges::count(kOptional, member.key) > 0;
+  });
+}
+
+std::string_view verb_of(const JsonValue& step) {
+  if (step.list() == nullptr || step.list()->empty() || step.list()->front().text() == nullptr)
+    return {};
+  const std::string_view word = *step.list()->front().text();
+  return word == "r" ? "read" : word;
+}
+
+bool is_about_consumer(std::string_view f) {
+  return f == "assign" || f == "subscribe" || f == "crash" || f == "debug-topic-partitions";
+}
+
+std::string_view workload_of(const JsonValue& event) {
+  if (event.object() == nullptr) return "registers";
+  const JsonObject& fields = *event.object();
+  const std::string_view type = text_in(fields, "type"), f = text_in(fields, "f");
+  if (text_in(fields, "process") == "nemesis" || type == "fail" || type == "info") return {};
+  if (is_about_consumer(f)) return "log";
+  const JsonValue* value = find(fields, "value");
+  if (is_missing(value) && f.empty() && find(fields, "request") != nullptr)
+    return text_in(fields, "request").starts_with("txn") ? "transactions" : "log";
+  if (value == nullptr || value->list() == nullptr || !is_missing(find(fields, "key")))
+    return "registers";
+  std::string_view workload = value->list()->size() > 1 ? "transactions" : "";
+  for (const JsonValue& step : *value->list()) {
+    const std::string_view verb = verb_of(step);
+    if (verb == "send" || verb == "poll") return "log";
+    if (verb == "append" ||
+        (verb == "read" && (is_pair(&step) || step.list()->back().list() != nullptr)))
+      return "transactions";
+    if (verb != "read" || !step.list()->back().is_null()) workload = "registers";
+  }
+  return workload;
+}
 
 void Translator::translate(JsonObject& event, const Place& place) {
   if (text_in(event, "process") == "nemesis") return;

@@ -9,6 +9,18 @@
 
 namespace quorate::cli {
 
+// Empty if the field is missing or no text.
+std::string_view text_in(const sim::reading::JsonObject& event, std::string_view field);
+// Programs that write a struct for each event give null for the fields that it does not use.
+void erase_null_fields(sim::reading::JsonObject& event);
+// The first word of a step such as [:r 1 nil], in quorate's words: "read". Empty if it is no step.
+std::string_view verb_of(const sim::reading::JsonValue& step);
+// Whether that `f` of Jepsen's Kafka tests neither sends nor polls.
+bool is_about_consumer(std::string_view f);
+
+// "registers", "transactions" or "log". Empty if the event can be of more than one of these.
+std::string_view workload_of(const sim::reading::JsonValue& event);
+
 class Translator {
  public:
   // Leaves what it does not know as it is. Throws ScenarioError for what it knows to be about

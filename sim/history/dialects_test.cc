@@ -177,8 +177,8 @@ TEST_CASE(
 }
 
 TEST_CASE("dialects: a history of something other than registers is named") {
-  says(event("invoke", ":value [[:append 1 7] [:r 2 nil]]"), "a list-append transaction");
-  says(done(":f :txn :value [[:r 1 nil]]", ":f :txn :value [[:r 1 [7]]]"), "a list-append");
+  says(plain("2") + event("invoke", ":value [[:append 1 7]]"), "a list-append transaction");
+  says(plain("2") + event("invoke", ":f :poll"), "of a Kafka-style log");
   says(event("invoke", ":f :txn :value [[:w 1 7] [:r 2 nil]]"), "a transaction of 2 operations");
   says(event("invoke", ":f :txn :value [1 [[:w 1 7]]]"), "a transaction of an unknown form");
   says(event("invoke", ":f :txn :key 2 :value [[:w 1 7]]"), "a transaction within a key");
@@ -189,7 +189,7 @@ TEST_CASE("dialects: a history of something other than registers is named") {
   says(done(":f :read", ":f :read :value {0 10, 1 20}"), "as in tests of banks and sets");
   says(done(":f :read :value [1 nil]", ":f :read :value [1 #{2}]"), "banks and sets");
   says(done(":f :read", ":f :read :value [1 2]"), "as in tests of sets, lists");
-  says(event("invoke", ":f :append :value [1 2]"), "not lists");
+  says(event("invoke", ":f :append :value [1 2]"), "lists are appended to in transactions");
 }
 
 TEST_CASE("dialects: a file that is no history is named") {

@@ -3,7 +3,7 @@
 // Events follow each other, bare or within one vector or list, and may span lines. Each becomes the
 // JSON that says the same: nil is null; keywords (without the colon), symbols and characters are
 // texts; lists and vectors are lists; tags are dropped. What no history needs is only skipped
-// correctly: a set becomes an empty object, and a map loses the keys that are not texts.
+// correctly: a set becomes an empty object, and a map loses keys other than texts and numbers.
 #pragma once
 
 #include <optional>

@@ -5,7 +5,6 @@
 #include <map>
 #include <set>
 
-#include "reports/abbreviation.h"
 #include "reports/words.h"
 #include "sim/history/dialects.h"
 #include "sim/history/edn.h"
@@ -14,6 +13,7 @@
 #include "sim/history/history_line.h"
 #include "sim/history/jepsen_text.h"
 #include "sim/history/json_events.h"
+#include "sim/history/requests.h"
 #include "sim/json/input_file.h"
 #include "sim/json/json_text.h"
 #include "sim/json/wording.h"
@@ -75,28 +75,19 @@ class Reader {
     file_.history.initial = number_of(initial.value_or("null"), values_, file_.values);
   }
 
+  // Events wait until one of them tells the workload: a read of nil fits registers and lists.
   void add(sim::reading::JsonValue& event, std::size_t number) {
-    constexpr std::size_t kMostIgnoredShown = 8;
-    number_ = number;
-    const Place at = place();
-    if (auto* fields = std::get_if<sim::reading::JsonObject>(&event.held))
-      translator_.translate(*fields, at);
-    const std::optional<HistoryLine> line = read_history_line(event, at, keyed_);
-    if (!line) {
-      ++nemesis_events_;
-      return;
-    }
-    keyed_ = line->keyed;
-    for (const std::string_view field : line->ignored)
-      if (ignored_.size() < kMostIgnoredShown) ignored_.insert(shown(field));
-    if (line->time) timeline_.add(*line->time, number);
-    if (line->type == LineType::invoke)
-      begin(*line);
-    else
-      end(*line);
+    constexpr std::size_t kMostWaiting = 100'000;
+    if (number_ > 0) return read(event, number);
+    const std::string_view workload = workload_of(event);
+    waiting_.emplace_back(std::move(event), number);
+    if (!workload.empty()) file_.workload = workload;
+    if (!workload.empty() || waiting_.size() == kMostWaiting) read_waiting();
   }
 
   HistoryFile take(std::uint64_t skipped_lines) {
+    if (number_ == 0) read_waiting();
+    if (requests_) requests_->finish();
     if (number_ == 0) throw ScenarioError(file_.name + ": there is no event in it");
     if (!is_initial_given_ && translator_.has_seen_get()) begin_as_porcupine_does();
     if (skipped_lines > 0)
@@ -110,6 +101,40 @@ class Reader {
   }
 
  private:
+  void read_waiting() {
+    if (file_.workload != "registers") {
+      requests_.emplace(file_);
+      keyed_ = Keyed::within_requests;
+      lacks_processes_ = find(*waiting_.back().first.object(), "process") == nullptr;
+    }
+    for (auto& [event, number] : std::exchange(waiting_, {})) read(event, number);
+  }
+
+  void read(sim::reading::JsonValue& event, std::size_t number) {
+    constexpr std::size_t kMostIgnoredShown = 8;
+    number_ = number;
+    const Place at = place();
+    auto* fields = std::get_if<sim::reading::JsonObject>(&event.held);
+    if (fields != nullptr && !requests_) translator_.translate(*fields, at);
+    if (fields != nullptr && requests_) erase_null_fields(*fields);
+    if (fields != nullptr && lacks_processes_) fields->push_back({"process", 0});
+    const std::optional<HistoryLine> line = read_history_line(event, at, keyed_);
+    if (!line) {
+      ++nemesis_events_;
+      return;
+    }
+    if (!requests_) keyed_ = line->keyed;
+    for (const std::string_view field : line->ignored)
+      if (ignored_.size() < kMostIgnoredShown) ignored_.insert(shown(field));
+    if (line->time) timeline_.add(*line->time, number);
+    if (line->type == LineType::invoke) {
+      begin(*line);
+      if (requests_) requests_->begin(*fields, at);
+    } else if (const OpId id = end(*line); requests_) {
+      requests_->end(*fields, id, at);
+    }
+  }
+
   Place place() const { return place_of_line(file_.name, number_); }
   [[noreturn]] void complain(const std::string& cause) const {
     throw ScenarioError(file_.name + ": line " + std::to_string(number_) + ": " + cause);
@@ -138,6 +163,15 @@ class Reader {
     if (const auto other = open_.find(line.process); other != open_.end())
       complain(process(line) + " begins another operation, but that of line " +
                std::to_string(file_.told[other->second].begin_line) + " has not ended");
+    if (file_.told.size() == kMostOperations)
+      complain("more than " + std::to_string(kMostOperations) + " operations are not read");
+    file_.told.push_back({line.process, number_, 0, line.time, {}, next_event()});
+    open_.emplace(
+        line.process,
+        file_.history.begin(requests_ ? Operation{.kind = OperationKind::set} : on_register(line)));
+  }
+
+  Operation on_register(const HistoryLine& line) {
     if (!line.f) place().key("f").complain("it is missing");
     if (!line.key)
       place().key(keyed_ == Keyed::by_pair ? "value" : "key").complain("it is missing");
@@ -147,19 +181,16 @@ class Reader {
       place().key("value").complain(*line.f == OperationKind::cas
                                         ? "it is missing: a cas has [from, to]"
                                         : "it is missing: what is written?");
-    if (file_.told.size() == kMostOperations)
-      complain("more than " + std::to_string(kMostOperations) + " operations are not read");
     Operation op;
     op.kind = *line.f;
     op.key = number_of(*line.key, keys_, file_.keys);
     if (line.value || op.kind == OperationKind::incr)
       op.value = number_of(line.value.value_or("1"), values_, file_.values);
     if (line.from) op.from = number_of(*line.from, values_, file_.values);
-    file_.told.push_back({line.process, number_, 0, line.time, {}, next_event()});
-    open_.emplace(line.process, file_.history.begin(op));
+    return op;
   }
 
-  void end(const HistoryLine& line) {
+  OpId end(const HistoryLine& line) {
     const auto found = open_.find(line.process);
     if (found == open_.end())
       complain(process(line) + " has no open operation: an invoke is missing before this line");
@@ -186,6 +217,7 @@ class Reader {
     file_.told[id].end_time = line.time;
     file_.told[id].end_event = next_event();
     finish(line, id);
+    return id;
   }
 
   void check_value(const HistoryLine& line, const Operation& op, const std::string& begun) const {
@@ -238,11 +270,6 @@ class Reader {
   }
 
   static std::string shown(std::string_view text) { return sim::reading::shown(text, 40); }
-  static std::string was_and_is(std::string_view was, std::string_view is) {
-    const std::string_view both[] = {was, is};
-    return reports::abbreviated(was, both, 40) + ", here it is " +
-           reports::abbreviated(is, both, 40);
-  }
 
   static std::uint32_t number_of(const std::string& text,
                                  std::map<std::string, std::uint32_t>& numbers,
@@ -256,6 +283,9 @@ class Reader {
   const bool is_initial_given_;
   Translator translator_;
   HistoryFile file_;
+  std::vector<std::pair<sim::reading::JsonValue, std::size_t>> waiting_;  // with their lines
+  std::optional<RequestReader> requests_;  // unless the history is of registers
+  bool lacks_processes_ = false;           // then its operations follow each other
   std::size_t number_ = 0;
   std::map<std::string, std::uint32_t> keys_, values_;
   std::map<std::uint64_t, OpId> open_;  // by process

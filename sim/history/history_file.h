@@ -4,15 +4,18 @@
 // misspelt, missing or without a meaning is an error that names file, line and cause.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <iosfwd>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
 #include "sim/history/input.h"
 #include "sim/json/scenario_error.h"
 #include "sim/linear/history.h"
+#include "sim/workload/history.h"
 
 namespace quorate::cli {
 
@@ -35,7 +38,19 @@ struct HistoryFile {
   std::vector<std::string> keys;
   std::vector<std::string> values;
   std::vector<std::string> notes;  // on what the reader has passed over
+
+  // Of "transactions" and a "log", `history` has only the order of the events and the fates.
+  std::string_view workload = "registers";
+  sim::workload::History requests;  // `began` and `ended` are places in History::events
 };
+
+// The requests of an operation in a HistoryFile. Only Kafka's have more or fewer than one.
+auto requests_of(auto& file, sim::linear::OpId id) {
+  const auto place_of = &sim::workload::Operation::began;
+  const std::uint64_t place = file.told[id].begin_event;
+  return std::span(std::ranges::lower_bound(file.requests, place, {}, place_of),
+                   std::ranges::upper_bound(file.requests, place, {}, place_of));
+}
 
 // Both throw ScenarioError, one line: file, line, cause. `name` stands for the file in messages.
 // `initial` is the value that every register begins with, as JSON text. Without it that is null,

@@ -16,6 +16,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     const reports::CheckResult result = cli::check_history(file, 1);
     for (const reports::CheckedKey& key : result.contradictions)
       QUORATE_CHECK(!key.operations.empty() && !key.sentence.empty(), "a contradiction is shown");
+    if (result.workload && result.is_violated())
+      QUORATE_CHECK(!result.workload->lines.empty(), "an anomaly has its lines");
   } catch (const sim::ScenarioError& error) {
     const std::string message = error.what();
     QUORATE_CHECK(message.starts_with("fuzz.jsonl: "), "an error names its file first");

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <array>
 
+#include "reports/abbreviation.h"
+#include "reports/utf8.h"
 #include "sim/json/json_text.h"
 #include "sim/json/wording.h"
 #include "sim/linear/string_value.h"
@@ -16,6 +18,8 @@ using namespace sim::reading;
 constexpr std::array<std::string_view, 12> kKeys{"process", "type",    "f",         "key",
                                                  "value",   "swapped", "found",     "time",
                                                  "index",   "error",   "exception", "result"};
+constexpr std::array<std::string_view, 5> kKeysOfRequests{"request", "answer", "node", "final",
+                                                          "seek-to-beginning?"};
 constexpr std::size_t kDecidingKeys =
     6;  // the first ones: a typo there could accuse a sound system
 constexpr std::array<std::string_view, 4> kTypes{"invoke", "ok", "fail", "info"};
@@ -26,10 +30,11 @@ class Line {
   Line(const JsonObject& object, const Place& place) : object_(object), place_(place) {}
 
   // Tests add fields of their own. One that resembles a missing field is a typo.
-  Words unknown_keys() const {
+  Words unknown_keys(bool has_requests) const {
     Words unknown;
     for (const JsonMember& member : object_) {
       if (std::find(kKeys.begin(), kKeys.end(), member.key) != kKeys.end()) continue;
+      if (has_requests && std::ranges::count(kKeysOfRequests, member.key) > 0) continue;
       const std::string_view meant = nearest(member.key, {kKeys.data(), kDecidingKeys});
       if (!meant.empty() && find(meant) == nullptr)
         place(member.key).complain("there is no such key; did you mean " + in_quotes(meant) + '?');
@@ -43,13 +48,6 @@ class Line {
     const JsonValue* value = find(key);
     if (value == nullptr) place_.key(key).complain("it is missing");
     return *value;
-  }
-  std::optional<bool> flag(std::string_view key) const {
-    const JsonValue* value = find(key);
-    if (value == nullptr) return {};
-    if (value->flag() == nullptr)
-      place(key).complain("it is true or false, not " + what_it_is(*value));
-    return *value->flag();
   }
   Place place(std::string_view key) const { return place_.key(key); }
 
@@ -131,8 +129,8 @@ void read_values(const Line& line, HistoryLine& read) {
   if (read.f == OperationKind::incr && (value->number() == nullptr || !value->number()->as_int64()))
     place.complain("the amount of an incr is a whole number of 64 bits, not " + what_it_is(*value));
   if (read.f == OperationKind::append && value->text() == nullptr)
-    place.complain("what is appended is a text, not " + what_it_is(*value) + "; " + kOnlyRegisters +
-                   ", not lists");
+    place.complain("what is appended is a text, not " + what_it_is(*value) +
+                   "; lists are appended to in transactions, [[:append key value]]");
   if (read.f != OperationKind::cas && (read.f || value->list() == nullptr)) {
     read.value = simple(*value, place, "value: null, a whole number, a text, true or false");
     return;
@@ -161,6 +159,20 @@ void read_numbers(const Line& line, HistoryLine& read) {
 }
 
 }  // namespace
+
+std::optional<bool> flag_in(const JsonObject& event, std::string_view field, const Place& place) {
+  const JsonValue* value = find(event, field);
+  if (value == nullptr || value->is_null()) return {};
+  if (value->flag() == nullptr)
+    place.key(field).complain("it is true or false, not " + what_it_is(*value));
+  return *value->flag();
+}
+
+std::string was_and_is(std::string_view was, std::string_view is) {
+  const std::string_view both[] = {was, is};
+  return reports::printable(reports::abbreviated(was, both, 40) + ", here it is " +
+                            reports::abbreviated(is, both, 40));
+}
 
 bool is_pair(const JsonValue* value) {
   return value != nullptr && value->list() != nullptr && value->list()->size() == 2;
@@ -196,9 +208,10 @@ std::optional<HistoryLine> read_history_line(const JsonValue& event, const Place
   if (process != nullptr && process->text() != nullptr && *process->text() == "nemesis") return {};
 
   HistoryLine read;
-  read.ignored = line.unknown_keys();
+  read.ignored = line.unknown_keys(keyed == Keyed::within_requests);
   read_numbers(line, read);
   read.type = static_cast<LineType>(line.word(line.need("type"), "type", kTypes));
+  if (keyed == Keyed::within_requests) return read;
   if (const JsonValue* f = line.find("f")) read.f = operation_named(line, *f);
   read.keyed = keyed ? *keyed : keyed_like(line, read.f);
   if (read.keyed == Keyed::not_at_all) read.key = "null";
@@ -208,8 +221,8 @@ std::optional<HistoryLine> read_history_line(const JsonValue& event, const Place
     read.key = key_of(*key, line.place("key"));
   }
   read_values(line, read);
-  read.swapped = line.flag("swapped");
-  read.found = line.flag("found");
+  read.swapped = flag_in(*event.object(), "swapped", place);
+  read.found = flag_in(*event.object(), "found", place);
   read.result = line.find("result");
   return read;
 }

@@ -15,13 +15,15 @@
 
 namespace quorate::cli {
 
-inline constexpr const char* kOnlyRegisters = "only registers can be checked";
+inline constexpr const char* kOnlyRegisters =
+    "only registers, list-append transactions and logs can be checked, one kind in a file";
 
 enum class LineType { invoke, ok, fail, info };
 
 // How a history names its registers: by a field `key`, by values [key, value], or not at all
-// because there is one.
-enum class Keyed { by_field, by_pair, not_at_all };
+// because there is one. In transactions and logs the keys are within the requests, and of their
+// events only process, type and time are read here.
+enum class Keyed { by_field, by_pair, not_at_all, within_requests };
 
 struct HistoryLine {
   Keyed keyed = Keyed::by_field;
@@ -43,6 +45,13 @@ struct HistoryLine {
 std::optional<HistoryLine> read_history_line(const sim::reading::JsonValue& event,
                                              const sim::reading::Place& place,
                                              std::optional<Keyed> keyed);
+
+// Nothing if the field is missing. Throws ScenarioError if it is neither true nor false.
+std::optional<bool> flag_in(const sim::reading::JsonObject& event, std::string_view field,
+                            const sim::reading::Place& place);
+
+// "3, here it is 4", with long texts shortened to where they differ.
+std::string was_and_is(std::string_view was, std::string_view is);
 
 // Whether it is there, and a list of two.
 bool is_pair(const sim::reading::JsonValue* value);

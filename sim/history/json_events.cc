@@ -12,7 +12,8 @@ void read_json_lines(Input& input, const EventSink& sink) {
   while (input.peek() != Input::kEnd) {
     const std::size_t number = input.line();
     const std::string line = input.take_line();
-    if (!first_line_of(line).empty()) sink(parse_json_line(line, input.name(), number), number);
+    if (line.find_first_not_of(" \t") != line.npos)
+      sink(parse_json_line(line, input.name(), number), number);
   }
 }
 

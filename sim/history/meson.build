@@ -10,6 +10,7 @@ history_sources = files(
   'history_page.cc',
   'jepsen_text.cc',
   'json_events.cc',
+  'requests.cc',
   'why.cc',
 )
 
@@ -18,6 +19,7 @@ tests += {'sim/history': ['store', [
   'dialects',
   'history_file',
   'jepsen',
+  'requests',
 ]]}
 
 fuzzers += {'history': files('history_fuzz.cc')}
