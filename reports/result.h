@@ -42,6 +42,10 @@ inline constexpr std::string_view kMissingCall = "missing: ";
 inline constexpr std::string_view kKnownLimit = "limited: ";
 // Likewise for a client program that has ended with an error. Its last words follow.
 inline constexpr std::string_view kClientEnded = "a client has failed: ";
+// Likewise for anything else that is no violation, but that the summary must mention.
+inline constexpr std::string_view kRemark = "remark: ";
+// Begins the name of a probe that a program's own assertion declares.
+inline constexpr std::string_view kAssertion = "assertion: ";
 
 // How often something worth reaching was reached.
 struct Probe {

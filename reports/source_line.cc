@@ -11,6 +11,9 @@ std::optional<SourceLine> source_line_in(std::string_view text) {
     if (line == 0) continue;
     std::string_view file = text.substr(0, colon);
     file.remove_prefix(file.find_last_of(" \t\n([\"'`") + 1);
+    const std::size_t dot = file.rfind('.');
+    if (file.size() == colon && dot != file.npos && text[dot + 1] >= 'a')
+      return SourceLine{std::string(file), line};
     for (const std::string_view ending : {".c", ".cc", ".cpp", ".cxx", ".h", ".hh", ".hpp"})
       if (file.ends_with(ending)) return SourceLine{std::string(file), line};
   }

@@ -1,4 +1,4 @@
-// The line of C or C++ that a message names, as failed assertions and sanitizers do.
+// The line of source that a message names, as failed assertions and sanitizers do.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +13,7 @@ struct SourceLine {
   std::uint32_t line = 0;  // from 1
 };
 
-// The first "path/name.cc:17" in the text.
+// The first "path/name.cc:17" in the text. A file of another language counts only at its start.
 std::optional<SourceLine> source_line_in(std::string_view text);
 
 }  // namespace quorate::reports

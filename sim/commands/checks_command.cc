@@ -30,7 +30,7 @@ std::string listed(const sim::NodeKind& kind, std::span<const sim::About> checks
 
 int list_checks(const sim::NodeKind& kind) {
   std::string text = listed(kind, kind.checks());
-  if (kind.checks().data() != sim::black_box_checks().data())
+  if (kind.is_trusted())
     text +=
         "\nA guarantee uses only disks, wires and clients; a diagnostic looks into the node.\n"
         "\nNodes of your own are checked for these:\n\n" +

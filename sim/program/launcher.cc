@@ -137,29 +137,31 @@ void run_preparation(Kernel& kernel, Machine& machine, Process& process, Thread&
   show_random(true);
 }
 
-Started open_standard_files(Kernel& kernel, Machine& machine, Process& process) {
+Started open_standard_files(Kernel& kernel, Machine& machine, Process& process, int number) {
   const auto add = [&](OpenFile::What what, int flags) {
     kernel.install(machine, process, kernel.open(machine, std::move(what), flags), false);
   };
   const auto add_pipe = [&](int flags) {
-    const std::uint64_t number = ++machine.numbers_given;
-    machine.pipes[number].readers = machine.pipes[number].writers = 1;
-    add(PipeEnd{number}, flags);
-    return number;
+    const std::uint64_t pipe = ++machine.numbers_given;
+    machine.pipes[pipe].readers = machine.pipes[pipe].writers = 1;
+    add(PipeEnd{pipe}, flags);
+    return pipe;
   };
   Started started{process.pid};
-  if (is_client(machine.party)) {
+  const bool takes_requests = is_client(machine.party) && number == 0;
+  if (takes_requests)
     started.input = add_pipe(O_RDONLY);
-    started.output = add_pipe(O_WRONLY);
-  } else {
+  else
     add(DiskFile{file_at(machine, "/dev/null")}, O_RDONLY);
+  if (takes_requests || number <= Exit::kAgree)
+    started.output = add_pipe(O_WRONLY);
+  else
     add(Log(), O_WRONLY);
-  }
   add(Log(), O_WRONLY);
   return started;
 }
 
-Started start_anew(Kernel& kernel, Machine& machine, const Command& command) {
+Started start_anew(Kernel& kernel, Machine& machine, const Command& command, int number) {
   const int pid = ++machine.last_pid;
   Process& process = machine.processes[pid];
   Thread& thread = machine.threads[pid];
@@ -175,7 +177,7 @@ Started start_anew(Kernel& kernel, Machine& machine, const Command& command) {
                      : failure.error == ENOENT ? "it, or its interpreter, is not there"
                                                : std::strerror(failure.error)));
   }
-  return open_standard_files(kernel, machine, process);
+  return open_standard_files(kernel, machine, process, number);
 }
 
 }  // namespace
@@ -193,7 +195,7 @@ Launcher::Prepared Launcher::prepare(const Kernel& kernel, const Machine& machin
   copy.first_window = window.number;
   copy.end_of_windows = window.number + 1;
   copy.last_pid = machine.last_pid;
-  const int pid = start_anew(scratch, copy, command).pid;
+  const int pid = start_anew(scratch, copy, command, 0).pid;
   Process& process = copy.processes.at(pid);
   Thread& thread = copy.threads.at(pid);
   run_preparation(scratch, copy, process, thread, with_sockets);
@@ -211,10 +213,11 @@ Launcher::Prepared Launcher::prepare(const Kernel& kernel, const Machine& machin
 Started Launcher::start(Kernel& kernel, Machine& machine, const Command& command, int number,
                         Party aim) {
   Started started;
-  // An action starts with any pid, so its images would rarely be used twice.
-  if (number == Exit::kAction || !command.path.starts_with('/') ||
+  // An action starts with any pid, so its images would rarely be used twice. Each start of a test
+  // needs its own dice from the first instruction on.
+  if (number <= Exit::kAction || !command.path.starts_with('/') ||
       file_at(machine, command.path).installed == nullptr) {
-    started = start_anew(kernel, machine, command);
+    started = start_anew(kernel, machine, command, number);
   } else {
     // A client's dice go with its window, which then keeps the memory of that image.
     // Each aim has its own windows, so that more nodes need hardly more images.
@@ -237,7 +240,7 @@ Started Launcher::start(Kernel& kernel, Machine& machine, const Command& command
     process.memory = ++machine.numbers_given;
     draw_random_bytes(kernel, machine, *process.space);
     const std::vector<Descriptor> were = std::exchange(process.descriptors, {});
-    started = open_standard_files(kernel, machine, process);
+    started = open_standard_files(kernel, machine, process, number);
     for (int one = STDERR_FILENO + 1; one < std::ssize(were); ++one)
       if (const auto file = prepared.files.find(were[one].file); file != prepared.files.end())
         kernel.install(machine, process,

@@ -5,12 +5,14 @@ subdir('calls')
 program_hot_sources = files('scheduler.cc')
 program_sources = files(
   'asker.cc',
+  'assertions.cc',
   'bench.cc',
   'breakpoints.cc',
   'client_machines.cc',
   'launcher.cc',
   'lone_command.cc',
   'operator.cc',
+  'own_checks.cc',
   'placeholders.cc',
   'program_cluster.cc',
   'program_format.cc',
@@ -35,6 +37,7 @@ program_dep = declare_dependency(dependencies: harness_dep, link_with: [
     dependencies: base_dep)])
 
 tests += {'sim/program': ['program', [
+  'assertions',
   'bench',
   'calls',
   'clients',
@@ -47,6 +50,7 @@ tests += {'sim/program': ['program', [
   'lone_command',
   'machines',
   'network',
+  'own_checks',
   'program_format',
   'programs',
   'runtimes',

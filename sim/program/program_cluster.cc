@@ -85,10 +85,18 @@ Checker& ProgramCluster::begin(const RunContext& run) {
   first_leader_ = around_->hearsay.leader;
   has_leader_changed_ = false;
   crash_stack_.clear();
+  own_checks_.emplace(*around_, run, checker());
+  judge_assertions();  // of the set-up and the warm-up
   return checker();
 }
 
-void ProgramCluster::equip(ClientsSettings& clients) { clients_.equip(clients); }
+void ProgramCluster::equip(ClientsSettings& clients) {
+  clients_.equip(clients);
+  own_checks_->begin(clients.clients);
+  if (around_->testbed.system.has_client) return;
+  clients.writes = 0;
+  clients.manners.has_readers = false;
+}
 
 // ---- faults
 
@@ -171,12 +179,16 @@ void ProgramCluster::act(NodeId node, Server& /*server*/, Env& /*env*/, const Ac
 // ---- turns
 
 void ProgramCluster::happened(const Happening& /*happening*/) {
+  own_checks_->wake();
   try {
     around_->catch_up([this](Party machine) { return after_turn(machine); });
   } catch (const CountingLoop& loop) {
     counting_loops_[loop.slice] = loop.address;
     throw RunAgain();
   }
+  for (Party n = 1; own_checks_->is_ending() && n <= run().world->node_count(); ++n)
+    if (const NodeId node(n); around_->disk_error_at[node] && lives_[node] == Life::up)
+      halt(node, "is stopped by an operator before the last checks: its disk has had an error");
 }
 
 void ProgramCluster::forked() {
@@ -191,10 +203,13 @@ void ProgramCluster::forked() {
 bool ProgramCluster::after_turn(Party machine) {
   World& world = *run().world;
   if (machine == Operator::kMachine) operator_.look(*around_);
-  const auto exits = std::exchange(around_->exits, {});
+  judge_assertions();
+  const bool is_of_test = own_checks_->look(machine);
+  auto exits = std::exchange(around_->exits, {});
+  std::erase_if(exits, [&](const auto& one) { return own_checks_->take(one.first, one.second); });
   for (const auto& [where, exit] : exits)
     if (is_client(where)) clients_.has_ended(where, exit);
-  if (is_client(machine)) {
+  if (is_client(machine) && !is_of_test) {
     clients_.look(machine);
     for (Party node = 1; node <= world.node_count(); ++node) restart_if_wedged(NodeId(node));
   }
@@ -207,6 +222,11 @@ bool ProgramCluster::after_turn(Party machine) {
     world.wake(hearsay.leader, checker());
   }
   return checker().verdict().sound() && world.turned().empty();
+}
+
+void ProgramCluster::judge_assertions() {
+  if (const auto failure = std::exchange(around_->hearsay.assertions.failure, {}))
+    checker().violate(kAssertionsHold, *failure);
 }
 
 // After an error of its disk, to stop on purpose is the right thing for a program to do.
@@ -251,6 +271,8 @@ void ProgramCluster::add_coverage(Coverage& to) const {
   to.not_looked_at.clear();
   if (has_leader_changed_)
     to.reached["a new leader"] = 1;
+  else if (system.nodes.size() > 1 && !system.has_client && system.leader.empty())
+    to.not_looked_at.emplace_back("a change of leader: without `client` it takes the key `leader`");
   else if (system.nodes.size() > 1)
     to.not_looked_at.emplace_back("a change of leader: none was seen; is failover_ms long enough?");
   if (!system.survives_minority && system.nodes.size() > 2)
@@ -268,6 +290,9 @@ void ProgramCluster::add_coverage(Coverage& to) const {
     to.reached[std::string(reports::kKnownLimit) + limit] = 1;
   for (const auto& [words, count] : clients_.failures())
     to.reached[std::string(reports::kClientEnded) + words] = count;
+  to.reached.insert(around_->hearsay.assertions.probes.begin(),
+                    around_->hearsay.assertions.probes.end());
+  own_checks_->add_coverage(to);
   if (!checker().verdict().sound()) to.build_ids = around_->testbed.build_ids(around_->kernel());
   to.crash_stack = crash_stack_;
   if (options_.files_to.empty()) return;

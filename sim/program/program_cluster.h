@@ -9,6 +9,7 @@
 
 #include "sim/program/client_machines.h"
 #include "sim/program/operator.h"
+#include "sim/program/own_checks.h"
 #include "sim/program/program_kind.h"
 #include "sim/run/black_box_cluster.h"
 
@@ -28,6 +29,7 @@ class ProgramCluster final : public BlackBoxCluster {
   void equip(ClientsSettings& clients) override;
   void dice_changed() override { around_->kernel().choice = run().world->choice(); }
   void happened(const Happening& happening) override;
+  bool goes_on_at_end(bool can_recover) override { return own_checks_->goes_on(can_recover); }
   bool can_be_forked() const override { return !RealMemory::has_helpers(); }
   void forked() override;
   std::span<const Time> instants() const override { return around_->instants; }
@@ -51,6 +53,7 @@ class ProgramCluster final : public BlackBoxCluster {
   enum class Life : std::uint8_t { down, unpowered, up, halted };
 
   bool after_turn(Party machine);
+  void judge_assertions();
   void judge_exit(NodeId node, const Exit& exit);
   void restart_if_wedged(NodeId node);
   void halt(NodeId node, const std::string& why);
@@ -60,6 +63,7 @@ class ProgramCluster final : public BlackBoxCluster {
   mutable std::optional<RunSurroundings> around_;
   ClientMachines clients_;
   Operator operator_;
+  std::optional<OwnChecks> own_checks_;
   PerNode<Life> lives_{};
   std::uint64_t told_term_ = 0;
   NodeId first_leader_;

@@ -31,6 +31,14 @@ void ProgramKind::load(System system, ProgramOptions options) {
     return std::ranges::count(of_replicas, check.name) > 0;
   });
   checks_.insert(checks_.end(), {kAnswersInTime, FinalReads::kEveryNode, FinalReads::kAgree});
+  if (!system_.has_client)
+    std::erase_if(checks_, [](const About& check) {
+      return std::ranges::count(reading::Words{"always_alive", "always_repeats"}, check.name) == 0;
+    });
+  if (system_.test) checks_.push_back(kTestPasses);
+  if (system_.finally) checks_.push_back(kFinallyPasses);
+  if (system_.has_agree()) checks_.push_back(kAgreesAtEnd);
+  checks_.push_back(kAssertionsHold);
 }
 
 void ProgramKind::try_out() const {

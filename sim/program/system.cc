@@ -57,7 +57,8 @@ class SystemReader {
                 "max_clients", "memory_mib", "leader",
                 "failover_ms", "warm_up_ms", "date",
                 "promises",    "without",    "answers_within_ms",
-                "actions",     "workload"};
+                "actions",     "workload",   "test",
+                "finally",     "agree"};
     const int count = count_nodes();
     const Words nodes{"node-1", "node-2", "node-3", "node-4", "node-5", "node-6", "node-7"};
     known.insert(known.end(), nodes.begin(), nodes.begin() + count);
@@ -65,9 +66,11 @@ class SystemReader {
     system_.nodes.resize(count);
     system_.folders.push_back(folder_);
     for (int id = 1; id <= count; ++id) read_node(id);
-    read_client();
+    read_own_checks();
+    if (system_.has_client) read_client();
     read_actions();
     read_promises();
+    if (!system_.has_client) refuse_what_needs_a_client();
     read_date();
     if (given("without") != nullptr)
       leave_out(texts_of(*given("without"), at_.key("without")), at_.key("without"), system_);
@@ -251,6 +254,32 @@ class SystemReader {
       system_.nodes[id - 1].resp_host = host;
       system_.nodes[id - 1].resp_port = static_cast<std::uint16_t>(port);
     }
+  }
+
+  void read_own_checks() {
+    for (const auto& [key, to] :
+         {std::pair{"test", &system_.test}, {"finally", &system_.finally}}) {
+      if (given(key) == nullptr) continue;
+      *to = client_command_of(text(key), at_.key(key), {"id", "node"});
+      names_addresses_ = names_addresses_ || filled_late(**to, "node", "") != **to;
+    }
+    for (int id = 1; id <= std::ssize(system_.nodes) && given("agree") != nullptr; ++id)
+      system_.nodes[id - 1].agree = command_of(text("agree"), id, at_.key("agree"), variables_[id]);
+    system_.has_client = given("client") != nullptr || !system_.has_own_checks();
+    if (system_.has_client && system_.test)
+      at_.key("test").complain(R"(this stands in place of "client": leave one of them out)");
+  }
+
+  void refuse_what_needs_a_client() {
+    const std::string cause = R"( needs a "client", whose requests quorate can check)";
+    for (const char* key : {"cas", "answers_within_ms", "workload"})
+      if (given(key) != nullptr) at_.key(key).complain("this" + cause);
+    if (system_.has_requests) at_.key("actions").complain("a request needs a resp:// client");
+    if (given("promises") != nullptr)
+      for (const std::string& word : texts_of(*given("promises"), at_.key("promises")))
+        if (!word.ends_with("_minority")) at_.key("promises").complain(in_quotes(word) + cause);
+    system_.is_linearizable = system_.keeps_writes = false;
+    system_.promises.erase("keeps_writes");
   }
 
   SystemCommand action_of(const JsonValue& value, int id, const Place& at) {

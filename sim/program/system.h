@@ -20,6 +20,7 @@ namespace quorate::sim::program {
 struct System {
   struct Node {
     std::vector<SystemCommand> setup, run, init;
+    std::optional<SystemCommand> agree;
     TextsByName files;  // by absolute path
     // By name, one for each subject. One without a path is a request.
     std::map<std::string, std::vector<SystemCommand>, std::less<>> actions;
@@ -30,6 +31,8 @@ struct System {
   std::vector<Node> nodes;
   SystemCommand client;              // without words: resp://; needs filled_late() for {node}
   bool client_takes_node = false;    // it has {node}
+  bool has_client = true;
+  std::optional<SystemCommand> test, finally;  // need filled_late() for {id} and {node}
   std::vector<std::string> folders;  // real ones that its programs are in
   bool shares_localhost = false;     // it names no node's address
   std::string leader;                // a POSIX extended regular expression
@@ -63,6 +66,8 @@ struct System {
   // Whether quorate decides which node a request goes to.
   bool aims_clients() const { return client.words.empty() || client_takes_node; }
   bool has_registers() const { return workload == "registers"; }
+  bool has_agree() const { return !nodes.empty() && nodes.front().agree; }
+  bool has_own_checks() const { return test || finally || has_agree(); }
   // `by_default`: what the scenario asks for.
   bool has_strict_disk(bool by_default) const { return !fsync_keeps_name.value_or(!by_default); }
 };

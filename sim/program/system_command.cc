@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "sim/json/wording.h"
+#include "sim/program/kernel/fresh_disk.h"
 
 namespace quorate::sim::program {
 
@@ -120,6 +121,8 @@ SystemCommand find_command(std::vector<std::string> words, TextsByName variables
                     {"LD_BIND_NOW", "1"},
                     {"PYTHONUNBUFFERED", "1"},
                     {"PYTHONDONTWRITEBYTECODE", "1"},
+                    {"ANTITHESIS_SDK_LOCAL_OUTPUT", kAssertionsFile},
+                    {"ANTITHESIS_OUTPUT_DIR", fs::path(kAssertionsFile).parent_path()},
                     {"ASAN_OPTIONS", "detect_leaks=0"}});
   const std::string name = words.front();
   const bool is_own = files.contains((fs::path("/data") / name).lexically_normal());

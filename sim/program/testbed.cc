@@ -147,6 +147,11 @@ void Listener::printed(Party machine, int command, std::string_view /*process*/,
   last.stays_for = is_cause ? kLongestDump : 0;
 }
 
+void Listener::asserted(Party machine, const std::string& process, std::string_view line) {
+  const std::string news = hearsay.assertions.read(line, process, host_name_of(machine));
+  if (is_traced && !news.empty()) note(machine, process + ": " + news, Topic::other);
+}
+
 void Listener::misses_path(const std::string& path) {
   constexpr std::size_t kMostPaths = 100;
   if (hearsay.missing_paths.size() < kMostPaths) hearsay.missing_paths.insert(path);
@@ -234,11 +239,23 @@ void Testbed::start_node(Kernel& kernel, Party node) {
     launcher_.start(kernel, machine, {command.path, command.words, command.environment}, number++);
 }
 
-Started Testbed::start_client(Kernel& kernel, Party client, Party node) {
+Machine& Testbed::fresh_client(Kernel& kernel, Party client) const {
   if (!kernel.machines.contains(client)) kernel.add_machine(client, {});
   Machine& machine = kernel.machines.at(client);
+  kernel.kill_all(machine);
   machine.disk = client_disk_;
   machine.pipes.clear();
+  return machine;
+}
+
+Started Testbed::start_own(Kernel& kernel, Party party, const SystemCommand& command, int number) {
+  Machine& machine = is_client(party) ? fresh_client(kernel, party) : kernel.machines.at(party);
+  return launcher_.start(kernel, machine, {command.path, command.words, command.environment},
+                         number);
+}
+
+Started Testbed::start_client(Kernel& kernel, Party client, Party node) {
+  Machine& machine = fresh_client(kernel, client);
   const SystemCommand command = filled_late(system.client, "node", to_text(address_of(node)));
   return launcher_.start(kernel, machine, {command.path, command.words, command.environment}, 0,
                          node);

@@ -6,6 +6,7 @@
 #include <optional>
 #include <set>
 
+#include "sim/program/assertions.h"
 #include "sim/program/launcher.h"
 #include "sim/program/line_pattern.h"
 #include "sim/program/snapshot.h"
@@ -28,6 +29,7 @@ struct Hearsay {
   std::map<std::pair<Party, int>, LastLine> last_lines;
   std::set<std::string> missing;        // calls
   std::set<std::string> missing_paths;  // of /proc and /sys, as the programs have spelled them
+  Assertions assertions;
 
   void leads(NodeId node) { term += std::exchange(leader, node) != node ? 1 : 0; }
   // "redis-server on node-1 has exited with code 1; it has said: ..."
@@ -48,6 +50,7 @@ class Listener : public Surroundings {
   void meets_limit(long call) override { hearsay.limited_calls.insert(call); }
   void printed(Party machine, int command, std::string_view process,
                std::string_view line) override;
+  void asserted(Party machine, const std::string& process, std::string_view line) override;
   void misses(const std::string& call) override { hearsay.missing.insert(call); }
   void misses_path(const std::string& path) override;
 
@@ -70,6 +73,8 @@ class Testbed {
   // On a machine that is new, or whose processes are gone. `node`: the value of {node}, or 0.
   Started start_client(Kernel& kernel, Party client, Party node);
   void start_action(Kernel& kernel, Party node, const SystemCommand& command);
+  // `number`: Exit::kTest, on a client's machine that starts afresh, or from Exit::kAgree down.
+  Started start_own(Kernel& kernel, Party party, const SystemCommand& command, int number);
   // Of the programs that it has started or that run now, and of their libraries: "ID PATH".
   std::vector<std::string> build_ids(const Kernel& kernel) const;
 
@@ -79,6 +84,7 @@ class Testbed {
  private:
   Kernel warm_up(Hearsay& hearsay);
   void set_up(Kernel& kernel, Hearsay& hearsay);
+  Machine& fresh_client(Kernel& kernel, Party client) const;
 
   Mechanics mechanics_;
   FileSystem client_disk_;

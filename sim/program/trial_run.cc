@@ -39,12 +39,14 @@ class TrialRun {
       throw CannotRun(why.what() + hints(why.what()));  // in the set-up
     }
     if (run.is_bad_input) throw BadInput(explained(run.cannot_run));
-    if (is_confirmed_ || Supervisor::calls_off()) return;
+    if (works(run) || Supervisor::calls_off()) return;
     if (!run.cannot_run.empty())
       throw CannotRun(run.cannot_run + " (" + calm_.file + ", seed " + std::to_string(calm_.seed) +
                       ')');
-    const std::string message = explained("even without faults no write is confirmed" +
-                                          (run.violated ? ": " + run.violated->sentence : ""));
+    const std::string message = explained(
+        (system_.has_client ? "even without faults no write is confirmed"
+                            : "even without faults the run fails before a node has answered") +
+        (run.violated ? ": " + run.violated->sentence : ""));
     std::vector<std::string> missing;
     for (const auto& [probe, count] : run.coverage.reached)
       if (probe.starts_with(reports::kMissingCall))
@@ -56,10 +58,18 @@ class TrialRun {
   }
 
  private:
+  // False: a sweep would only show that the system file or a command is wrong.
+  bool works(const RunResult& run) const {
+    if (is_confirmed_ || (run.violated && run.violated->check == kAssertionsHold.name)) return true;
+    if (system_.has_client || !run.cannot_run.empty()) return false;
+    return !run.violated || is_answered_ || run.violated->check == kAgreesAtEnd.name;
+  }
+
   void see(const RunEvent& event) {
     constexpr std::size_t kLines = 16;
     is_confirmed_ = is_confirmed_ || (event.type == RunEvent::Type::answer && event.is_write &&
                                       event.outcome == Outcome::ok);
+    is_answered_ = is_answered_ || (event.type == RunEvent::Type::send && is_client(event.peer));
     if (event.text.empty()) return;
     doubts_date_ = doubts_date_ || (!is_confirmed_ && doubts_date(event.text));
     was_silent_ = was_silent_ || event.text.ends_with("unknown: no answer");
@@ -75,6 +85,8 @@ class TrialRun {
               R"("date": "YYYY-MM-DD".)";
     if (was_silent_ && !is_confirmed_ && !system_.client.words.empty())
       text += "\n\nA client must flush its standard output after each answer.";
+    if (system_.test && !is_answered_)
+      text += "\n\nA test must expect nodes that are down or still starting, and then exit with 0.";
     for (const std::string& hint : system_.hints) text += "\n\n" + hint;
     return text;
   }
@@ -90,7 +102,7 @@ class TrialRun {
   const System& system_;
   const Scenario& calm_;
   std::deque<std::string> last_lines_;
-  bool is_confirmed_ = false, doubts_date_ = false, was_silent_ = false;
+  bool is_confirmed_ = false, is_answered_ = false, doubts_date_ = false, was_silent_ = false;
 };
 
 }  // namespace

@@ -28,6 +28,14 @@ Painter::Painter(const Scenario& scenario, const Plan& plan, std::size_t most_mo
 }
 
 void Painter::add(const RunEvent& event) {
+  for (; event.party >= kFirstClient + clients_; ++clients_) {  // one of the cluster's own
+    diagram_.lanes.insert(diagram_.lanes.begin() + clients_,
+                          name_of(kFirstClient + clients_, scenario_));
+    for (Diagram::Moment& moment : diagram_.moments)
+      if (moment.lane >= clients_) ++*moment.lane;
+    for (Diagram::Message& message : diagram_.messages)
+      message.to += message.to >= clients_ ? 1 : 0;
+  }
   if (!step_.empty() && step_.back().step != event.step) draw_step();
   if (is_of_message(event) || !event.caption.empty()) step_.push_back(event);
 }

@@ -59,7 +59,8 @@ void add_figures(const NodeKind& kind, const Scenario& scenario, const RunResult
   for (std::size_t i = 0; i < run.coverage.probe_counts.size(); ++i)
     if (const std::uint64_t count = run.coverage.probe_counts[i]; count > 0)
       result.probes.push_back({std::string(kind.counted_probes()[i]), count});
-  for (const auto& [probe, count] : run.coverage.reached) result.probes.push_back({probe, count});
+  for (const auto& [probe, count] : run.coverage.reached)
+    if (count > 0) result.probes.push_back({probe, count});
   for (std::size_t i = 0; i < run.fault_fates.size() && !run.violated; ++i) {
     const auto [fault, struck] = run.fault_fates[i];
     const bool is_drawn = i >= scenario.faults.size();

@@ -90,6 +90,8 @@ Page page_of(const NodeKind& kind, const Scenario& scenario, const reports::Repl
 
   RunOptions options{.goes_on = goes_on, .records_events = true, .explains_messages = true};
   options.on_event = [&](const RunEvent& event) {
+    while (event.party >= kFirstClient + plan.clients)  // one of the cluster's own
+      page.lanes.push_back(name_of(kFirstClient + plan.clients++, scenario));
     const bool is_full = page.events.size() == Page::kMostEvents;
     page.is_cut_short = page.is_cut_short || event.at > window.to ||
                         (is_full && event.number > page.focus + kAfterFocus);

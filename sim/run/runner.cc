@@ -78,7 +78,7 @@ bool Runner::set_up() {
   checker_ =
       &cluster_->begin({scenario_, &plan_, &world_, recorder_ ? &*recorder_ : nullptr, attempt_});
   call_site->is_in_set_up = false;
-  clients_done_ = is_given_up_ = false;
+  clients_done_ = has_gone_on_at_end_ = is_given_up_ = false;
   broken_.clear();
   is_before_branch_ = options_.branch.has_value();
   if (is_before_branch_ && options_.branch->after < Time()) change_dice();
@@ -373,7 +373,12 @@ bool Runner::is_over() {
                                  .within = milliseconds(scenario_->recover_within_ms),
                                  .may_read = may_write && clients_.draw_reads()};
   const Next next = checker_->settle(settling);
-  if (next == Next::wait || next == Next::end) return next == Next::end;
+  if (next == Next::wait) return false;
+  if (next == Next::end) {
+    if (!cluster_->goes_on_at_end(can_recover())) return true;
+    has_gone_on_at_end_ = true;
+    return false;
+  }
   clients_done_ = false;
   if (const event::FinalRead* const last = settling.final_read)
     clients_.read_finally(last->read, last->at, last->starts_anew);
@@ -423,7 +428,7 @@ RunResult Runner::result() {
   result.fault_fates.reserve(plan_.faults.size());
   for (std::size_t i = 0; i < plan_.faults.size(); ++i) {
     using enum FaultFate::Struck;
-    const bool is_late = faults_.struck_at(i) > clients_done_at_;
+    const bool is_late = !has_gone_on_at_end_ && faults_.struck_at(i) > clients_done_at_;
     result.fault_fates.push_back({plan_.faults[i].kind, !faults_.has_struck(i) ? never
                                                         : is_late              ? late
                                                                                : in_time});

@@ -103,6 +103,7 @@ class Runner {
   bool goes_on_ = false;  // what begin() or advance() has said last
   bool is_forked_ = false;
   bool must_recover_ = false;
+  bool has_gone_on_at_end_ = false;  // so the cluster has looked at what late faults did
   Plan plan_;
   Checker* checker_ = nullptr;
   World world_;

@@ -110,6 +110,7 @@ void require_changeable(const Call& call, const Found& found) {
   const Inode& directory = call.disk.at(found.directory.inode);
   require(directory.links > 0 && directory.special == Special::none, ENOENT);
   require_writable(call, found.directory.inode);
+  require(!found.file || call.disk.at(found.file.inode).special != Special::assertions, EBUSY);
 }
 
 InodeId create_unnamed(Call& call, InodeId directory, std::uint32_t mode) {
@@ -187,6 +188,7 @@ long write_to_disk(Call& call, InodeId file, std::uint64_t offset, std::string b
 
 void resize_on_disk(Call& call, InodeId file, std::uint64_t size) {
   require(size < kLargestFile, EFBIG);
+  if (call.disk.at(file).special == Special::assertions) return;
   if (const Inode& inode = call.disk.at(file); size <= inode.data.size() && !inode.is_in_memory)
     call.kernel.surroundings().gives_room(call.machine.party, inode.extents.bytes_within(size));
   if (size < call.disk.at(file).data.size()) call.did(Moment::truncation);

@@ -22,6 +22,13 @@ namespace quorate::sim::program {
 
 namespace {
 
+// The SDKs take it for a regular file, which they truncate and sync.
+bool is_for_assertions(const Call& call, int descriptor) {
+  const DiskFile* const on_disk = call.file(descriptor).as<DiskFile>();
+  return on_disk != nullptr && on_disk->file.inode != 0 &&
+         call.disk.at(on_disk->file.inode).special == Special::assertions;
+}
+
 // ---- opening
 
 // An end of a named pipe has its descriptor while it waits for the other end to be opened.
@@ -123,6 +130,10 @@ long sys_memfd_create(Call& call, Address /*name*/, unsigned flags) {
 
 // ---- status
 
+// By the number of a pseudo-terminal glibc flushes each line, so quorate has it in time. isatty()
+// says no, so there are no colours.
+constexpr dev_t kTerminal = 136 << 8;
+
 std::uint64_t number_of(const FileSystem& disk, FileRef file) {
   if (file.installed != nullptr) return file.installed->number;
   return disk.at(file.inode).number + (std::uint64_t{1} << 32) * file.pid;
@@ -142,6 +153,7 @@ struct stat status_of(const Call& call, FileRef file) {
   } else {
     const Inode& inode = call.disk.at(file.inode);
     status.st_dev = 2;
+    if (inode.special == Special::assertions) status.st_rdev = kTerminal;
     if (S_ISREG(inode.mode) && !inode.mirror)
       status.st_blocks = static_cast<blkcnt_t>(page_up(inode.extents.bytes_within()) / 512);
     status.st_nlink = inode.links;
@@ -164,9 +176,7 @@ struct stat status_of(const Call& call, OpenFile& file) {
                    : file.as<PipeEnd>() != nullptr ? S_IFIFO | 0600
                    : file.as<Log>() != nullptr     ? S_IFCHR | 0600
                                                    : 0600;
-  // By the number of a pseudo-terminal glibc flushes each line, so the trace has it in time.
-  // isatty() says no, so there are no colours.
-  if (file.as<Log>() != nullptr) status.st_rdev = makedev(136, 0);
+  if (file.as<Log>() != nullptr) status.st_rdev = kTerminal;
   status.st_dev = 3;
   status.st_ino = end != nullptr ? end->pipe : file.number;
   status.st_nlink = 1;
@@ -278,6 +288,7 @@ InodeId writable_file(const Call& call, int descriptor, int if_read_only) {
 
 long sys_ftruncate(Call& call, int descriptor, long size) {
   require(size >= 0, EINVAL);
+  if (is_for_assertions(call, descriptor)) return 0;
   resize_on_disk(call, writable_file(call, descriptor, EINVAL), size);
   return 0;
 }
@@ -387,6 +398,7 @@ long sys_fsync(Call& call, int descriptor) {
   const OpenFile& opened = call.file(descriptor);
   require((opened.flags & O_PATH) == 0, EBADF);
   const FileRef file = call.file_as<DiskFile>(descriptor, EINVAL).file;
+  if (is_for_assertions(call, descriptor)) return 0;
   require(!S_ISCHR(mode_of(call.disk, file)), EINVAL);
   if (file.inode == 0) return 0;
   return sync_to_disk(call, call.disk.mark(file.inode, {kIsDataOnly}, call.now()), opened.number);

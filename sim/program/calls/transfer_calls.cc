@@ -140,6 +140,11 @@ long write_file(Call& call, OpenFile& file, const Buffers& from, Offset offset, 
   DiskFile& on_disk = *file.as<DiskFile>();
   const InodeId inode = on_disk.file.inode;
   require(call.disk.at(inode).special != Special::full, ENOSPC);
+  if (call.disk.at(inode).special == Special::assertions) {
+    const std::string bytes = from.gather(0, std::min(from.size(), kLargestFromDevice));
+    call.kernel.write_assertions(call.machine, call.process, bytes);
+    return std::ssize(bytes);
+  }
   if (call.disk.at(inode).special != Special::none || from.size() == 0)
     return static_cast<long>(from.size());
   const std::uint64_t at = (file.flags & O_APPEND) != 0 ? call.disk.at(inode).data.size()

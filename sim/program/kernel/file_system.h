@@ -31,6 +31,7 @@ enum class Special : std::uint8_t {
   zero,
   full,
   random,
+  assertions,
   generated,  // a file or link whose name says what it holds, or a directory that never changes
   // Directories with a name for each number.
   processes,

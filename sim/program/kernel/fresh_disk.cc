@@ -153,6 +153,7 @@ FileSystem fresh_disk(const std::string& host_name, std::uint32_t nodes,
   put_file(disk, "/etc/hostname", host_name + '\n');
   // Ids show, and draws depend on them, so those of later files must not tell the folders' depth.
   const InodeId first_free = disk.end() + kIdsForFolders;
+  disk.edit(make_path(disk, kAssertionsFile, S_IFCHR | 0666)).special = Special::assertions;
   for (const std::string& folder : folders) {
     const std::string top = folder.substr(1, folder.find('/', 1) - 1);
     const Inode::Entries& own = disk.at(FileSystem::kRoot).entries;

@@ -13,6 +13,8 @@
 namespace quorate::sim::program {
 
 inline constexpr std::string_view kDataFolder = "/data";
+// A device: what is written to it goes to Surroundings::asserted(), and never to the disk.
+inline constexpr const char* kAssertionsFile = "/dev/antithesis/sdk.jsonl";
 inline constexpr int kUser = 1000;  // and group, of all processes and simulated files
 
 // `folders`: real ones that must show although they lie within the disk's own. They are absolute,

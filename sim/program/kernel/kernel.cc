@@ -207,6 +207,17 @@ void Kernel::print(Machine& machine, const Process& process, Log& log, std::stri
   }
 }
 
+void Kernel::write_assertions(Machine& machine, const Process& process, std::string_view bytes) {
+  constexpr std::size_t kLongestLine = 1 << 20;  // a longer one is cut, and so is no JSON
+  std::string& line = machine.unfinished_assertions[process.pid];
+  for (std::size_t end = 0;; bytes.remove_prefix(end + 1)) {
+    end = bytes.find('\n');
+    line += bytes.substr(0, std::min(end, kLongestLine - line.size()));
+    if (end == bytes.npos) return;
+    surroundings_->asserted(machine.party, process.name, std::exchange(line, {}));
+  }
+}
+
 // ---- threads and processes
 
 FutexKey Kernel::futex_key(const Process& process, Address at) const {
@@ -278,6 +289,9 @@ void Kernel::end_thread(Machine& machine, Thread& thread, int status) {
 void Kernel::end_process(Machine& machine, Process& process, int status) {
   if (process.status) return;
   process.status = status;
+  if (const auto rest = machine.unfinished_assertions.extract(process.pid);
+      rest && WIFEXITED(status))
+    surroundings_->asserted(machine.party, process.name, rest.mapped());
   for (auto& [id, thread] : machine.threads) {
     if (thread.pid != process.pid) continue;
     // Linux finishes a write with O_DSYNC. An fsync(), whose result is 0, may not have begun.

@@ -48,6 +48,7 @@ struct Machine {
   int last_pid = 0;
   int starts = 0;  // of its node
   std::uint64_t lines_printed = 0, bytes_printed = 0;
+  std::map<int, std::string> unfinished_assertions;  // by pid
 
   // Its clock shows the kernel's time until `drifts_from`.
   Time drifts_from;
@@ -114,6 +115,8 @@ class Kernel {
                       const Epoll::Interest& interest);
   // Bytes for a node's standard output.
   void print(Machine& machine, const Process& process, Log& log, std::string_view bytes);
+  // Bytes for kAssertionsFile. Each process has lines of its own.
+  void write_assertions(Machine& machine, const Process& process, std::string_view bytes);
 
   // ---- threads and processes. What has ended stays in its map until bury() is called.
 

@@ -21,8 +21,10 @@ namespace quorate::sim::program {
 // How a command has ended by itself.
 struct Exit {
   static constexpr int kAction = -1;
+  static constexpr int kTest = -2;   // or `finally`
+  static constexpr int kAgree = -3;  // and below
 
-  int command = 0;   // its place among the machine's commands, or kAction
+  int command = 0;   // its place among the machine's commands, or one of those
   int status = 0;    // as wait() gives it
   std::string name;  // of its process
   std::vector<CodeAddress> crash_stack;
@@ -76,6 +78,9 @@ class Surroundings {
   // `command`: as in Exit.
   virtual void printed(Party /*machine*/, int /*command*/, std::string_view /*process*/,
                        std::string_view /*line*/) {}
+  // A line of kAssertionsFile.
+  virtual void asserted(Party /*machine*/, const std::string& /*process*/,
+                        std::string_view /*line*/) {}
   virtual void exited(Party /*machine*/, const Exit& /*exit*/) {}
   // A call whose row is partial or refused.
   virtual void meets_limit(long /*call*/) {}
