@@ -19,6 +19,24 @@ from typing import Any
 SKIPPED = 77
 HOSTILE = '</script><script>document.title="x"</script><!--'
 
+# Lists that a transaction without an append reads as they were one transaction earlier.
+STALE_LISTS = r"""#!/usr/bin/python3
+import re, socket
+now, before = {}, {}
+listener = socket.create_server(("", 7000))
+while True:
+    client = listener.accept()[0]
+    for line in client.makefile():
+        seen, before, answer = now if "append" in line else before, dict(now), "ok"
+        for key, value in re.findall(r"(k\d+)(?: (\d+))?", line):
+            if value:
+                now[key] = now.get(key, ()) + (value,)
+            else:
+                answer += " " + (",".join(seen.get(key, ())) or "-")
+        client.sendall(answer.encode() + b"\n")
+"""
+RELAY = "bash -c 'exec 3<>/dev/tcp/{node}/7000; while read x; do echo $x >&3; head -1 <&3; done'"
+
 
 class Browser:
     """One tab, driven by the DevTools protocol over a pair of pipes."""
@@ -258,6 +276,23 @@ class Pages(unittest.TestCase):
         self.assertEqual(self.browser.texts("#rows .words"), [f"asks to set {key} to <img src=x>"])
         self.assertEqual(self.browser.value("document.title"), "passed: hostile.json, seed 1")
         self.assertEqual(self.browser.texts("img"), [])
+
+    @unittest.skipUnless(os.uname().machine == "x86_64", "programs run only there")
+    def test_a_cycle_is_drawn_and_leads_to_its_transactions(self) -> None:
+        (self.folder / "lists.json").write_text(json.dumps({
+            "nodes": 1, "files": {"lists": STALE_LISTS}, "run": "./lists", "warm_up_ms": 100,
+            "client": RELAY, "max_clients": 1, "workload": "transactions",
+            "promises": "strict_serializable"}))
+        run = self.show("replay", "contention", "--system", "lists.json")
+        cycle, browser = run["violations"][0]["cycle"], self.browser
+        for selector, key in (("strong", "name"), (".words", "words"), (".edge", "edge"),
+                              (".reason", "reason")):
+            self.assertEqual(browser.texts(f"#cycle {selector}"), [step[key] for step in cycle])
+        for nth, step in enumerate(cycle, 1):
+            browser.click(f"#cycle li:nth-child({nth}) .transaction")
+            self.assertEqual(browser.texts("#cycle .is-selected strong"), [step["name"]])
+            asked = re.sub(r" = [^;]*|;", "", step["words"])
+            self.assertIn(asked, "\n".join(browser.texts("#selected .words")))
 
     def test_a_history_has_the_same_page(self) -> None:
         events = [(0, "invoke", "write", 1), (0, "ok", "write", 1),
