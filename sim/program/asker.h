@@ -1,4 +1,4 @@
-// How one client reaches the system: by RESP2, or through the user's own client program.
+// How one client reaches the system: by RESP2, by HTTP, or through the user's own client program.
 #pragma once
 
 #include <memory>
@@ -35,6 +35,14 @@ class Asker {
   virtual bool hang_up() = 0;
 };
 
-std::unique_ptr<Asker> make_asker(RunSurroundings& around, Party client);
+std::unique_ptr<Asker> make_resp_asker(RunSurroundings& around, Party client);
+std::unique_ptr<Asker> make_http_asker(RunSurroundings& around, Party client);
+std::unique_ptr<Asker> make_program_asker(RunSurroundings& around, Party client);
+
+inline std::unique_ptr<Asker> make_asker(RunSurroundings& around, Party client) {
+  if (around.testbed.system.speaks_resp()) return make_resp_asker(around, client);
+  if (around.testbed.system.speaks_http) return make_http_asker(around, client);
+  return make_program_asker(around, client);
+}
 
 }  // namespace quorate::sim::program

@@ -14,7 +14,7 @@ std::string_view placeholder_like(std::string_view name) {
   const reading::Words all{"id", "data", "here", "address", "addresses", "each", "subject"};
   name = name.substr(0, name.find(':'));
   const std::string_view near = reading::nearest(name, all);
-  return name.size() + 1 >= near.size() && name.size() > 1 ? near : "";
+  return name.size() + 1 >= near.size() && name.size() > 1 && name[0] != '"' ? near : "";
 }
 
 }  // namespace

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 #include <array>
-#include <cstdlib>
 #include <ctime>
 #include <filesystem>
 #include <span>
+#include <sstream>
 
 #include "core/base/bad_input.h"
 #include "sim/json/place.h"
@@ -39,6 +39,13 @@ std::vector<std::string> texts_of(const JsonValue& value, const Place& at) {
     texts.push_back(*one.text());
   }
   return texts;
+}
+
+std::string text_in(const JsonValue& object, std::string_view key, const Place& at) {
+  const JsonValue* const value = find(*object.object(), key);
+  if (value == nullptr) at.complain("the key " + in_quotes(key) + " is missing");
+  if (value->text() == nullptr) at.key(key).complain("this must be one text");
+  return *value->text();
 }
 
 class SystemReader {
@@ -76,6 +83,8 @@ class SystemReader {
       leave_out(texts_of(*given("without"), at_.key("without")), at_.key("without"), system_);
     flag("restarts", system_.restarts);
     flag("cas", system_.has_cas);
+    if (system_.has_cas && system_.speaks_http)
+      at_.key("cas").complain("this needs a client program");
     flag("corrupts", system_.corrupts);
     if (given("fsync_keeps_name") != nullptr)
       flag("fsync_keeps_name", system_.fsync_keeps_name.emplace());
@@ -101,11 +110,7 @@ class SystemReader {
   void flag(std::string_view key, bool& to) const {
     if (given(key) != nullptr) read_value(*given(key), at_.key(key), of_kind(ShapeKind::flag), to);
   }
-  std::string text(std::string_view key) const {
-    if (given(key) == nullptr) at_.complain("the key " + in_quotes(key) + " is missing");
-    if (given(key)->text() == nullptr) at_.key(key).complain("this must be one text");
-    return *given(key)->text();
-  }
+  std::string text(std::string_view key) const { return text_in(whole_, key, at_); }
 
   int count_nodes() const {
     std::int64_t count = 3;
@@ -232,27 +237,62 @@ class SystemReader {
     return command;
   }
 
+  HttpRequest http_request_of(const JsonValue& client, const std::string& verb, int id) {
+    const Place at = at_.key("client").key(verb);
+    std::istringstream line(filled(text_in(client, verb, at_.key("client")), id, at));
+    HttpRequest request;
+    std::string url;
+    std::getline(line >> request.method >> url >> std::ws, request.body, '\0');
+    if (!std::ranges::all_of(request.method, [](char one) { return one >= 'A' && one <= 'Z'; }) ||
+        !url.starts_with("http://") || !request.go_to(url))
+      at.complain("write METHOD http://{address}:PORT/PATH, and then the body if there is one");
+    const std::string all = request.target + request.body;
+    if (filled_late(all, "key", "") == all) at.complain("{key} is missing");
+    if ((filled_late(all, "value", "") == all) == (verb == "write"))
+      at.complain("a write must have {value}, and a read can't");
+    return request;
+  }
+
+  void read_http_client(const JsonValue& client, const Place& at) {
+    check_known(client, at, {"write", "read", "value"});
+    system_.speaks_http = true;
+    placeholders_.late = {"key", "value"};
+    for (int id = 1; id <= std::ssize(system_.nodes); ++id) {
+      System::Node& node = system_.nodes[id - 1];
+      node.http_write = http_request_of(client, "write", id);
+      node.http_read = http_request_of(client, "read", id);
+      node.resp_host = to_text(node.http_write.server.ip);
+      node.resp_port = node.http_write.server.port;
+    }
+    if (find(*client.object(), "value") != nullptr) {
+      system_.value_path = filled(text_in(client, "value", at), 1, at.key("value"));
+      if (!system_.value_path.starts_with('/'))
+        at.key("value").complain(R"(this must be a path in the answer, such as "/node/value")");
+    }
+    placeholders_.late.clear();
+    system_.hints.insert(
+        "A read must get 404 for a missing key, and otherwise the bare value. For one within JSON, "
+        R"(give the client a path such as "value": "/node/value".)");
+  }
+
   void read_client() {
     const Place at = at_.key("client");
+    if (given("client") != nullptr && given("client")->object() != nullptr)
+      return read_http_client(*given("client"), at);
     const std::string client = text("client");
     if (!client.starts_with("resp://")) {
       if (client.substr(0, client.find(' ')).find("://") != client.npos)
-        at.complain("only resp:// is built in; other protocols need a client program");
+        at.complain(R"(built in are resp:// and, for HTTP, {"write": "PUT URL {value}", "read": )"
+                    R"("GET URL"}; other protocols need a client program)");
       system_.client = client_command_of(client, at, {"node"});
       system_.client_takes_node = filled_late(system_.client, "node", "") != system_.client;
       return;
     }
     for (int id = 1; id <= std::ssize(system_.nodes); ++id) {
-      const std::string place = filled(client.substr(7), id, at);
-      const std::size_t colon = place.rfind(':');
-      const long port = colon == place.npos ? 0 : std::strtol(&place[colon + 1], nullptr, 10);
-      std::string host = place.substr(0, colon);
-      if (host == "localhost") host = "127.0.0.1";
-      if (host.starts_with("node-")) host.replace(0, 5, "127.0.1.");
-      if (port < 1 || port > UINT16_MAX || !host.starts_with("127."))
-        at.complain("write resp://{address}:PORT, or a port of 127.0.0.1");
-      system_.nodes[id - 1].resp_host = host;
-      system_.nodes[id - 1].resp_port = static_cast<std::uint16_t>(port);
+      const std::optional<Endpoint> server = endpoint_of(filled(client.substr(7), id, at));
+      if (!server) at.complain("write resp://{address}:PORT, or a port of 127.0.0.1");
+      system_.nodes[id - 1].resp_host = to_text(server->ip);
+      system_.nodes[id - 1].resp_port = server->port;
     }
   }
 
@@ -288,7 +328,7 @@ class SystemReader {
     const JsonValue* const request = find(*value.object(), "request");
     if (request == nullptr || request->text() == nullptr)
       at.complain(R"(this must be a command, or {"request": TEXT})");
-    if (!system_.client.words.empty()) at.complain("a request needs a resp:// client");
+    if (!system_.speaks_resp()) at.complain("a request needs a resp:// client");
     system_.has_requests = true;
     return {{}, words_of(*request->text(), id, at, true)};
   }

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "sim/json/json_value.h"
+#include "sim/program/http.h"
 #include "sim/program/system_command.h"
 #include "sim/spec/fault_kinds.h"
 #include "sim/workload/catalogue.h"
@@ -24,15 +25,18 @@ struct System {
     TextsByName files;  // by absolute path
     // By name, one for each subject. One without a path is a request.
     std::map<std::string, std::vector<SystemCommand>, std::less<>> actions;
-    std::string resp_host;  // where resp:// clients reach it ...
+    std::string resp_host;  // where built-in clients reach it ...
     std::uint16_t resp_port = 0;
+    HttpRequest http_write, http_read;
   };
 
   std::vector<Node> nodes;
-  SystemCommand client;              // without words: resp://; needs filled_late() for {node}
-  bool client_takes_node = false;    // it has {node}
   bool has_client = true;
   std::optional<SystemCommand> test, finally;  // need filled_late() for {id} and {node}
+  SystemCommand client;            // without words: built in; needs filled_late() for {node}
+  bool client_takes_node = false;  // it has {node}
+  bool speaks_http = false;
+  std::string value_path;  // in the JSON that an HTTP read gets; empty: the body is the value
   std::vector<std::string> folders;  // real ones that its programs are in
   bool shares_localhost = false;     // it names no node's address
   std::string leader;                // a POSIX extended regular expression
@@ -63,6 +67,7 @@ struct System {
   std::set<std::string> warnings;  // for its author, a sentence each
   std::set<std::string> hints;     // likewise, but only if the system does not work
 
+  bool speaks_resp() const { return client.words.empty() && !speaks_http; }
   // Whether quorate decides which node a request goes to.
   bool aims_clients() const { return client.words.empty() || client_takes_node; }
   bool has_registers() const { return workload == "registers"; }
