@@ -45,8 +45,7 @@ void ClientMachines::begin(RunSurroundings& around, Checker& checker, const RunC
   checker_ = &checker;
   world_ = run.world;
   clients_.resize(run.plan->clients);
-  is_on_trial_ =
-      run.scenario->reads_at_end && !system().client.words.empty() && run.plan->faults.empty();
+  is_on_trial_ = run.scenario->reads_at_end && !system().speaks_resp() && run.plan->faults.empty();
 }
 
 void ClientMachines::equip(ClientsSettings& clients) {
@@ -176,8 +175,8 @@ void ClientMachines::check_answer_time(const Client& client) {
         std::max({around_->started_at[node] + milliseconds(system().failover_ms),
                   world_->paused_until(node), disk.slow_until + microseconds(disk.slow_us)});
     const System::Node& asked = system().nodes[client.request->node.value() - 1];
-    const bool may_be_asked = asked.resp_port == 0 || system().shares_localhost ||
-                              asked.resp_host == to_text(address_of(n));
+    const bool may_be_asked =
+        !system().speaks_resp() || system().shares_localhost || asked.server.ip == address_of(n);
     if (may_be_asked && (!world_->is_up(node) || well_from > client.tried_at)) return;
   }
   checker_->verdict().violate({kAnswersInTime.name,
@@ -215,6 +214,8 @@ void ClientMachines::check_for_slip(const Client& client, const Reply& reply) {
     throw FaultyClient("even without faults it reads " + reading::in_quotes(*reply.text) +
                        (write != written_.end() && write->first == request.key
                             ? " for a value like " + reading::in_quotes(write->second)
+                        : system().speaks_http
+                            ? " for a key that has no value"
                             : " for a key that has no value; the answer to that is a bare `ok`"));
   }
 }

@@ -225,7 +225,10 @@ TEST_CASE("http: a path finds the value in JSON") {
                         R"(", &|' system.json >s.json && $Q sweep calm s.json --seeds 3)");
   };
   CHECK(sweep_with("/{key}/1") == 0);
-  // TRIAL
+  CHECK(sweep_with("/{key}") == 2);
+  CHECK(programs.says("even without faults it reads \"[1, "));
+  CHECK(sweep_with("/{key}/2") == 2);
+  CHECK(programs.says("the path `value` finds nothing"));
 }
 
 }  // namespace quorate::sim::program::http_test

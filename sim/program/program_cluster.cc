@@ -310,11 +310,11 @@ std::string ProgramCluster::breakpoints(NodeId node) const {
 }
 
 std::string ProgramCluster::sent_words(const Request& request) const {
-  const System::Node& node = around_->testbed.system.nodes[request.node.value() - 1];
-  return (node.resp_port == 0
-              ? "asks: "
-              : "asks " + node.resp_host + ':' + std::to_string(node.resp_port) + ": ") +
-         shown(text_of(request));
+  const System& system = around_->testbed.system;
+  const Party node = request.node.value();
+  const std::string whom =
+      system.client_takes_node ? host_name_of(node) : to_text(system.nodes[node - 1].server);
+  return (whom.empty() ? "asks" : "asks " + whom) + ": " + shown(text_of(request));
 }
 
 }  // namespace quorate::sim::program

@@ -29,8 +29,7 @@ class RespAsker final : public Asker {
     request_ = &request;
     Buffer bytes;
     encode(request, bytes);
-    const System::Node& node = system_.nodes[request.node.value() - 1];
-    connection_.send(*endpoint_of(node.resp_host, node.resp_port),
+    connection_.send(system_.nodes[request.node.value() - 1].server,
                      std::string(as_text(bytes.bytes())));
   }
 

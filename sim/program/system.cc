@@ -83,8 +83,8 @@ class SystemReader {
       leave_out(texts_of(*given("without"), at_.key("without")), at_.key("without"), system_);
     flag("restarts", system_.restarts);
     flag("cas", system_.has_cas);
-    if (system_.has_cas && system_.speaks_http)
-      at_.key("cas").complain("this needs a client program");
+    if (system_.speaks_http && (system_.has_cas || !system_.has_registers()))
+      at_.key(system_.has_cas ? "cas" : "workload").complain("this needs a client program");
     flag("corrupts", system_.corrupts);
     if (given("fsync_keeps_name") != nullptr)
       flag("fsync_keeps_name", system_.fsync_keeps_name.emplace());
@@ -261,8 +261,7 @@ class SystemReader {
       System::Node& node = system_.nodes[id - 1];
       node.http_write = http_request_of(client, "write", id);
       node.http_read = http_request_of(client, "read", id);
-      node.resp_host = to_text(node.http_write.server.ip);
-      node.resp_port = node.http_write.server.port;
+      node.server = node.http_write.server;
     }
     if (find(*client.object(), "value") != nullptr) {
       system_.value_path = filled(text_in(client, "value", at), 1, at.key("value"));
@@ -291,8 +290,7 @@ class SystemReader {
     for (int id = 1; id <= std::ssize(system_.nodes); ++id) {
       const std::optional<Endpoint> server = endpoint_of(filled(client.substr(7), id, at));
       if (!server) at.complain("write resp://{address}:PORT, or a port of 127.0.0.1");
-      system_.nodes[id - 1].resp_host = to_text(server->ip);
-      system_.nodes[id - 1].resp_port = server->port;
+      system_.nodes[id - 1].server = *server;
     }
   }
 

@@ -25,8 +25,7 @@ struct System {
     TextsByName files;  // by absolute path
     // By name, one for each subject. One without a path is a request.
     std::map<std::string, std::vector<SystemCommand>, std::less<>> actions;
-    std::string resp_host;  // where built-in clients reach it ...
-    std::uint16_t resp_port = 0;
+    Endpoint server;  // where built-in clients reach it
     HttpRequest http_write, http_read;
   };
 
