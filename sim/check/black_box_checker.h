@@ -38,7 +38,7 @@ class BlackBoxChecker final : public Checker {
   // At the end of a run.
   void add_coverage(Coverage& to) const;
 
-  Lsn committed() const override { return Lsn(last_index_); }
+  std::uint64_t committed() const override { return last_index_; }
   void turn_ended(NodeId node) override;
   void crashed(NodeId node, ByteSpan file, ByteCount durable) override;
   void halted(NodeId node) override;

@@ -48,8 +48,8 @@ class Checker : public Observer, public ClientListener {
   }
 
   // The records or commands that are committed, and the last one that the leader has.
-  virtual Lsn committed() const = 0;
-  virtual Lsn last_lsn() const { return committed(); }
+  virtual std::uint64_t committed() const = 0;
+  virtual std::uint64_t last_record() const { return committed(); }
 
  protected:
   explicit Checker(Evidence& evidence) : common_(evidence) {}

@@ -16,7 +16,7 @@ struct Coverage {
     std::uint64_t answered = 0;
   };
 
-  std::vector<std::uint64_t> probe_counts;       // in the order of NodeKind::counted_probes()
+  std::vector<std::uint64_t> probe_counts;       // in the order of KindTraits::counted_probes
   std::map<std::string, std::uint64_t> reached;  // the probes that nodes name themselves
   std::map<std::string, Requests> requests;      // by their first word
   // A sentence each. A sweep reports those that all its runs have in common.

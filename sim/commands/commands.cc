@@ -35,7 +35,7 @@ UnderTest::UnderTest(const sim::NodeKind& sound, const std::vector<std::string>&
     : mistaken(mistake.empty() ? nullptr : sim::mistaken_kind(sound, "--mistake", mistake)),
       kind(mistaken ? *mistaken : sound),
       scenarios(find_all(sound, words)) {
-  kind.check_mistake_can_show("--mistake", scenarios);
+  sim::check_mistake_can_show(kind, "--mistake", scenarios);
 }
 
 RunArguments& add_run_arguments(Command& command, const sim::NodeKind& kind) {

@@ -71,9 +71,8 @@ std::optional<sim::Scenario> scenario_to_search(const sim::NodeKind& kind,
 sim::FindOptions find_options(const sim::NodeKind& kind, const MistakesArguments& options,
                               const std::optional<sim::Scenario>& scenario) {
   if (!options.only.empty())
-    sim::mistaken_kind(kind, "--only", options.only)
-        ->check_mistake_can_show("--only",
-                                 scenario ? std::vector{*scenario} : std::vector<sim::Scenario>());
+    sim::check_mistake_can_show(*sim::mistaken_kind(kind, "--only", options.only), "--only",
+                                scenario ? std::vector{*scenario} : std::vector<sim::Scenario>());
   sim::FindOptions find;
   find.first_seed = parse_seed("--first-seed", options.first_seed);
   find.max_seeds = options.max_seeds;

@@ -108,7 +108,7 @@ int run_replay(const sim::NodeKind& sound, const RunArguments& run,
   reports::ReplayResult result = sim::replay(tested.kind, scenario, seed, how);
   if (tested.mistaken && result.violations.empty())
     result.unshown = {sim::run_one(sound, scenario, seed).digest == result.digest,
-                      tested.kind.command_that_shows_mistake()};
+                      sim::command_that_shows_mistake(tested.kind)};
   bool is_written = true;
   if (history) {
     history->text() << result.history_lines;

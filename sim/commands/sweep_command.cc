@@ -235,7 +235,7 @@ int run_sweep(const sim::NodeKind& sound, SweepArguments arguments) {
   }
   end_progress();
   if (tested.mistaken && result.violations == 0 && !result.interrupted)
-    result.unshown.shown_by = tested.kind.command_that_shows_mistake();
+    result.unshown.shown_by = sim::command_that_shows_mistake(tested.kind);
   const bool has_pages = write_pages(arguments.pages, tested.kind, result, is_reticent);
   const bool is_written = histories.write(result) && has_pages;
   return exit_code(outputs.write(result, result_file), is_written);

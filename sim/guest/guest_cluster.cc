@@ -355,7 +355,7 @@ void GuestCluster::check_invariant() {
 void GuestCluster::applied(NodeId node, std::uint64_t index, std::string_view command) {
   if (is_recorded() && !is_ending_)
     note(node, "has carried out command " + std::to_string(index) + ": " + shown(command));
-  if (index > checker().committed().value() && !is_ending_) confirm(command);
+  if (index > checker().committed() && !is_ending_) confirm(command);
   // The model of a workload knows its requests without their sessions.
   const bool strips = testing_.workload && testing_.has_sessions;
   checker().carried_out(node, index, strips ? split_once(command).command : command);

@@ -309,7 +309,8 @@ std::string ProgramCluster::breakpoints(NodeId node) const {
   return breakpoints_in(around_->kernel().machines.at(node.value()));
 }
 
-std::string ProgramCluster::sent_words(const Request& request) const {
+std::string ProgramCluster::asked_words(const Request& request, bool is_try) const {
+  if (!is_try) return {};
   const System& system = around_->testbed.system;
   const Party node = request.node.value();
   const std::string whom =

@@ -34,7 +34,7 @@ class ProgramCluster final : public BlackBoxCluster {
   void forked() override;
   std::span<const Time> instants() const override { return around_->instants; }
   void add_coverage(Coverage& to) const override;
-  std::string sent_words(const Request& request) const override;
+  std::string asked_words(const Request& request, bool is_try) const override;
   std::string lead_words(Generation /*term*/) const override { return "seems to lead now"; }
   std::string breakpoints(NodeId node) const override;
 

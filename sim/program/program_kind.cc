@@ -12,7 +12,7 @@
 namespace quorate::sim::program {
 
 ProgramKind::ProgramKind(std::string program)
-    : NodeKind(std::move(program)),
+    : NodeKind(std::move(program), {.code = KindTraits::Code::loaded}),
       format_(std::make_unique<ProgramFormat>(system_, options_.warn)) {}
 ProgramKind::~ProgramKind() = default;
 

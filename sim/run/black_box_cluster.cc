@@ -36,7 +36,7 @@ void BlackBoxCluster::add_coverage(Coverage& to) const { checker_.add_coverage(t
 
 void BlackBoxCluster::sent(World& world, NodeId from, NodeId to, Stream& stream, ByteSpan bytes) {
   checker_.wrote(from, to, bytes.size());
-  Servers::sent(world, from, to, stream, bytes);
+  Tap::sent(world, from, to, stream, bytes);
 }
 
 std::string BlackBoxCluster::shown(std::string_view text) {
@@ -69,7 +69,8 @@ MessageWords BlackBoxCluster::message_words(NodeId from, NodeId to, ByteSpan mes
   return {.text = text, .is_routine = std::exchange(last_on_link_[{from, to}], text) == text};
 }
 
-std::string BlackBoxCluster::sent_words(const Request& request) const {
+std::string BlackBoxCluster::asked_words(const Request& request, bool is_try) const {
+  if (!is_try) return {};
   return "asks " + topology_of(*run_.scenario).name_of(request.node) + ": " +
          shown(text_of(request));
 }

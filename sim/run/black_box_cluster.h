@@ -14,7 +14,7 @@
 
 namespace quorate::sim {
 
-class BlackBoxCluster : public Cluster, public Servers {
+class BlackBoxCluster : public Cluster, public Servers, public Tap {
  public:
   explicit BlackBoxCluster(
       std::unique_ptr<workload::Workload> workload = std::make_unique<workload::Registers>())
@@ -26,13 +26,14 @@ class BlackBoxCluster : public Cluster, public Servers {
   Checker& begin(const RunContext& run) override;
   void equip(ClientsSettings& clients) override;
   void add_coverage(Coverage& to) const override;
+  Tap& tap() override { return *this; }
   void sent(World& world, NodeId from, NodeId to, Stream& stream, ByteSpan bytes) override;
 
   void record_turn(NodeId node) override;
   // What a node writes to one socket in one turn counts as one message.
   std::size_t message_size(ByteSpan bytes) const override { return bytes.size(); }
   MessageWords message_words(NodeId from, NodeId to, ByteSpan message) override;
-  std::string sent_words(const Request& request) const override;
+  std::string asked_words(const Request& request, bool is_try) const override;
   std::string ended_words(const Request& request, const Answer& answer,
                           Duration took) const override;
 

@@ -1,7 +1,7 @@
 // The nodes of one kind during a run: what the runner asks of them.
 //
-// A runner keeps its cluster from run to run. It calls prepare() and begin(), starts the nodes and
-// then the clients, and calls clients_began().
+// A runner keeps its cluster from run to run. It calls prepare() and begin(), starts the nodes,
+// calls equip(), and starts the clients.
 #pragma once
 
 #include <span>
@@ -40,14 +40,10 @@ class Cluster {
   // Sets their manners, and what the nodes can take.
   virtual void equip(ClientsSettings& clients) = 0;
   virtual FormatFaults* format_faults() { return nullptr; }
-  virtual void clients_began() {}
   // World::choice() is another from now on: so are the dice that it has given to the nodes.
   virtual void dice_changed() {}
   // Of a party of its own: World::is_of_stranger().
   virtual void happened(const Happening& /*happening*/) {}
-  // For `explore`: adds what that node has done in its last turn, if a crash can follow right
-  // after.
-  virtual void add_moments(NodeId /*node*/, std::vector<After>& /*to*/) const {}
   // For `explore`: times within the last step, if that has taken time, at which a fault may strike.
   virtual std::span<const Time> instants() const { return {}; }
   // The faults are over and the clients are done. True: the run goes on, and this is asked again
@@ -75,9 +71,8 @@ class Cluster {
   // Of a message between nodes, or of what a node has stored in one step: the parts that the code
   // under test has written, without the frames that its kind has added.
   virtual std::vector<ByteSpan> unframed(ByteSpan bytes) const { return {bytes}; }
-  // What a client does when a request begins, at each try, and at its end. Empty: not worth a line.
-  virtual std::string began_words(const Request& /*request*/) const { return {}; }
-  virtual std::string sent_words(const Request& /*request*/) const { return {}; }
+  // What a client does when a request begins, or at a try. Empty: it is not worth a line.
+  virtual std::string asked_words(const Request& request, bool is_try) const = 0;
   // Of a node that has begun to lead.
   virtual std::string lead_words(Generation term) const {
     return "leads in term " + std::to_string(term.value());

@@ -52,7 +52,7 @@ void check_expectations(const ExpectSpec& wanted, bool has_digest, const World& 
   expect.number("requests refused", wanted.error, static_cast<std::int64_t>(got.error));
   expect.number("requests lost", wanted.lost, static_cast<std::int64_t>(got.lost));
   expect.number("the leader's last LSN", wanted.last_lsn,
-                static_cast<std::int64_t>(checker.last_lsn().value()));
+                static_cast<std::int64_t>(checker.last_record()));
   if (wanted.write_ms && checker.evidence().least_write_us <= checker.evidence().most_write_us) {
     expect.number("milliseconds of the fastest write", wanted.write_ms,
                   checker.evidence().least_write_us / 1000);

@@ -11,6 +11,22 @@
 
 namespace quorate::sim {
 
+namespace {
+
+KnownMistake mistake_of(const NodeKind& kind) {
+  if (!kind.mistake().empty())
+    for (KnownMistake& known : kind.known_mistakes())
+      if (known.name == kind.mistake()) return std::move(known);
+  return {};
+}
+
+}  // namespace
+
+NodeKind::NodeKind(std::string program, KindTraits traits)
+    : program_(std::move(program)), traits_(std::move(traits)) {
+  if (traits_.clauses.empty()) traits_.clauses = black_box_clauses();
+}
+
 std::string NodeKind::describe(const Scenario& /*scenario*/, std::uint32_t nodes) const {
   return reports::counted(nodes, "node");
 }
@@ -31,7 +47,6 @@ std::vector<ScenarioChange> NodeKind::simplifications() const {
 }
 
 std::span<const About> NodeKind::checks() const { return black_box_checks(); }
-std::span<const Clause> NodeKind::clauses() const { return black_box_clauses(); }
 
 std::unique_ptr<NodeKind> mistaken_kind(const NodeKind& sound, const std::string& option,
                                         const std::string& name) {
@@ -42,6 +57,25 @@ std::unique_ptr<NodeKind> mistaken_kind(const NodeKind& sound, const std::string
   throw BadInput(option + ": there is no mistake " + reading::in_quotes(name) +
                  reading::did_you_mean(name, names) + " (`" + sound.program() +
                  " mistakes` lists them)");
+}
+
+std::string command_that_shows_mistake(const NodeKind& kind) {
+  const KnownMistake mistake = mistake_of(kind);
+  return mistake.shown_by ? mistake.shown_by() : "";
+}
+
+void check_mistake_can_show(const NodeKind& kind, const std::string& option,
+                            const std::vector<Scenario>& scenarios) {
+  const KnownMistake mistake = mistake_of(kind);
+  if (!mistake.needs_elections || scenarios.empty() ||
+      std::ranges::any_of(scenarios, &Scenario::elects))
+    return;
+  const std::string command = command_that_shows_mistake(kind);
+  throw BadInput(option + ": " + mistake.name + " is a mistake of the profile " + mistake.profile +
+                 ", and " +
+                 (scenarios.size() == 1 ? scenarios.front().file + " is not of it"
+                                        : "no scenario here is of it") +
+                 (command.empty() ? "" : "; this shows it: " + command));
 }
 
 std::string command_for(const NodeKind& kind, const char* verb, const std::string& file,

@@ -4,6 +4,7 @@
 // every command, check and report; sim/commands/toy_kind_test.cc is a whole example.
 #pragma once
 
+#include <array>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -37,17 +38,42 @@ struct KnownMistake {
   std::string source;        // where it was made
   std::string rule = {};     // the decision that it gets wrong
   std::string profile = {};  // of the scenarios in which it can show
+  bool needs_elections = false;
+  std::function<Scenario()> swarm = {};  // in which to search for it; empty: the default sweep
+  std::function<std::string()> shown_by = {};  // the command of a run in which a check catches it
 };
 
 using ScenarioChange = std::function<void(Scenario&)>;
 
+// The facts in which kinds of node differ.
+struct KindTraits {
+  enum class Code : std::uint8_t {
+    // A part of quorate: a crash, a hang or a run that does not repeat is a bug of quorate. With
+    // the others each is a violation, so they never run in the process that reports.
+    trusted,
+    // A part of the worker's program, whose memory is put back after each run (process_image.h).
+    linked,
+    // Neither. The death of a worker is no verdict on the nodes, and runs are costly: workers stay
+    // warm, searches branch, and sweeps fit their seeds to the time.
+    loaded,
+  };
+
+  Code code = Code::linked;
+  std::span<const Clause> clauses = {};                   // empty: those of the common checks
+  std::span<const std::string_view> counted_probes = {};  // the names for Coverage::probe_counts
+  std::array<std::string_view, 2> profiles = {};          // with a fixed and with an elected leader
+  // For `shrink`: takes the node with that number out of the kind's own keys.
+  std::function<void(Scenario&, std::int64_t)> remove_node = [](Scenario&, std::int64_t) {};
+};
+
 class NodeKind {
  public:
   // `program`: what runs these nodes, as it begins the commands that reports print.
-  explicit NodeKind(std::string program) : program_(std::move(program)) {}
+  explicit NodeKind(std::string program, KindTraits traits = {});
   virtual ~NodeKind() = default;
 
   const std::string& program() const { return program_; }
+  const KindTraits& traits() const { return traits_; }
   // The line of the user's code to which reports link a failure that names none itself.
   virtual std::optional<reports::SourceLine> source() const { return {}; }
 
@@ -59,14 +85,8 @@ class NodeKind {
   // Servers, clients' manners, checker and words, for one run after the other. The kind must
   // outlive it.
   virtual std::unique_ptr<Cluster> make_cluster() const = 0;
-  // Code that is not trusted may crash, hang or fail to repeat, and each of these is a violation.
-  // So it never runs in the process that reports. In trusted code they are bugs of quorate.
-  virtual bool is_trusted() const { return false; }
-  // Whether the nodes' code is a part of the worker's own program, whose memory is then put back
-  // after each run (process_image.h). Otherwise the death of a worker is no verdict on the nodes,
-  // and runs are costly: workers stay warm, searches branch, and sweeps fit their seeds to the
-  // time.
-  virtual bool shares_process() const { return true; }
+  bool is_trusted() const { return traits_.code == KindTraits::Code::trusted; }
+  bool shares_process() const { return traits_.code != KindTraits::Code::loaded; }
   // False: no fault leaves a node down for good.
   virtual bool any_majority_suffices() const { return true; }
   // A sentence for the report of always_repeats: what else may make two runs of these nodes differ.
@@ -91,22 +111,19 @@ class NodeKind {
   // Of each default scenario, in a sweep that is given neither scenarios nor seeds.
   virtual std::uint64_t default_seeds() const { return 1000; }
   // Where a kind has several protocols: the name of this scenario's.
-  virtual std::string profile_name(const Scenario& /*scenario*/) const { return {}; }
+  std::string profile_name(const Scenario& scenario) const {
+    return std::string(traits_.profiles[scenario.elects ? 1 : 0]);
+  }
   // Completes a scenario that has been read with what only runs of these nodes can tell.
   virtual void fit(Scenario& /*scenario*/) const {}
   // Writes down what the scenario's seed draws from the kind's own keys. The rest is pinned.
   virtual void pin(Scenario& /*scenario*/) const {}
   // For `shrink`: each change puts a key back to its plainest value.
   virtual std::vector<ScenarioChange> simplifications() const;
-  // For `shrink`: takes the node with that number out of the kind's own keys.
-  virtual void remove_node(Scenario& /*scenario*/, std::int64_t /*number*/) const {}
 
   // ---- checks and probes
 
   virtual std::span<const About> checks() const;
-  virtual std::span<const Clause> clauses() const;
-  // The names for Coverage::probe_counts.
-  virtual std::span<const std::string_view> counted_probes() const { return {}; }
   // The probes that these scenarios should reach. Sorted, if runs may name further ones.
   virtual std::vector<std::string> probes_of(const std::vector<Scenario>& /*scenarios*/) const {
     return {};
@@ -121,20 +138,13 @@ class NodeKind {
   virtual std::unique_ptr<NodeKind> with_mistake(const std::string& /*name*/) const {
     return nullptr;
   }
-  // Throws BadInput, which begins with `option`, if these nodes have a mistake that none of the
-  // scenarios can show.
-  virtual void check_mistake_can_show(const std::string& /*option*/,
-                                      const std::vector<Scenario>& /*scenarios*/) const {}
-  // Where to search for the mistake of these nodes. Nothing: in the default sweep.
-  virtual std::optional<Scenario> swarm_for_mistake() const { return {}; }
-  // Of a kind with a mistake: its name, the same nodes without it, and the command of a run in
-  // which a check catches it.
+  // Of a kind with a mistake: its name, and the same nodes without it.
   virtual std::string mistake() const { return {}; }
   virtual const NodeKind* without_mistake() const { return nullptr; }
-  virtual std::string command_that_shows_mistake() const { return {}; }
 
  private:
   std::string program_;
+  KindTraits traits_;
   mutable RepeatSample repeat_sample_;
   mutable std::shared_ptr<WarmWorkers> warm_workers_;
 };
@@ -143,6 +153,13 @@ class NodeKind {
 // there is none.
 std::unique_ptr<NodeKind> mistaken_kind(const NodeKind& sound, const std::string& option,
                                         const std::string& name);
+
+// Of a kind with a mistake: the command of a run in which a check catches it, if one is known.
+std::string command_that_shows_mistake(const NodeKind& kind);
+// Throws BadInput, which begins with `option`, if the kind has a mistake that none of the scenarios
+// can show.
+void check_mistake_can_show(const NodeKind& kind, const std::string& option,
+                            const std::vector<Scenario>& scenarios);
 
 // "quorate replay a.json --seed 7 --mistake skips_crc"
 std::string command_for(const NodeKind& kind, const char* verb, const std::string& file,

@@ -256,13 +256,14 @@ RunEvent Recorder::event_of(Type type, const Request& request, std::string text)
 
 void Recorder::began(const Request& request) {
   open_[{request.client, request.place}] = ++requests_;
-  RunEvent event = event_of(Type::request, request, cluster_.began_words(request));
+  RunEvent event =
+      event_of(Type::request, request, cluster_.asked_words(request, /*is_try=*/false));
   event.detail = "begins " + reading::shown(text_of(request), kLongestDetail);
   add_of_party(std::move(event));
 }
 
 void Recorder::sent(const Request& request) {
-  RunEvent event = event_of(Type::request, request, cluster_.sent_words(request));
+  RunEvent event = event_of(Type::request, request, cluster_.asked_words(request, /*is_try=*/true));
   event.peer = request.node.value();
   event.detail = "asks " + name_of(event.peer, scenario_);
   add_of_party(std::move(event));

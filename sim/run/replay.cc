@@ -50,7 +50,7 @@ void add_figures(const NodeKind& kind, const Scenario& scenario, const RunResult
   result.virtual_us = run.ended_at.us();
   result.happenings = run.happenings;
   result.faults = run.faults;
-  result.committed = run.committed.value();
+  result.committed = run.committed;
   result.answers = {run.answers.ok, run.answers.timeout, run.answers.error, run.answers.lost};
   result.not_judged = run.not_judged;
   result.reason = run.cannot_run;
@@ -58,7 +58,7 @@ void add_figures(const NodeKind& kind, const Scenario& scenario, const RunResult
   result.build_ids = run.coverage.build_ids;
   for (std::size_t i = 0; i < run.coverage.probe_counts.size(); ++i)
     if (const std::uint64_t count = run.coverage.probe_counts[i]; count > 0)
-      result.probes.push_back({std::string(kind.counted_probes()[i]), count});
+      result.probes.push_back({std::string(kind.traits().counted_probes[i]), count});
   for (const auto& [probe, count] : run.coverage.reached)
     if (count > 0) result.probes.push_back({probe, count});
   for (std::size_t i = 0; i < run.fault_fates.size() && !run.violated; ++i) {
@@ -100,7 +100,7 @@ reports::Violation violation_of(const NodeKind& kind, const Violated& violated) 
   violation.sentence = violated.sentence;
   violation.at_us = violated.at.us();
   violation.cycle = violated.cycle;
-  for (const Clause& clause : kind.clauses())
+  for (const Clause& clause : kind.traits().clauses)
     if (clause.number == violated.clause) violation.clause_says = clause.says;
   for (const About& check : kind.checks())
     if (check.name == violated.check) violation.tier = to_text(check.tier);

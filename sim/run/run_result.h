@@ -77,7 +77,7 @@ struct RunResult {
   std::uint32_t nodes = 0;
   std::uint64_t faults = 0;            // that struck
   std::vector<FaultFate> fault_fates;  // those of the scenario's `faults` first
-  Lsn committed;
+  std::uint64_t committed = 0;         // records or commands
   AnswerCounts answers;
   Coverage coverage;
 

@@ -141,7 +141,6 @@ void Runner::begin_clients() {
       world_, settings,
       {checker_, recorder_ ? &*recorder_ : nullptr, history_ ? &*history_ : nullptr, listener_});
   clients_done_ = clients_.all_done();
-  cluster_->clients_began();
 }
 
 RunResult Runner::run(const Scenario& scenario, std::uint64_t seed, RunOptions options) {
@@ -352,7 +351,8 @@ void Runner::list_openings() {
   const NodeId node(last_.party);
   if (last_.kind != Happening::Kind::node_turn || !world_.is_up(node)) return;
   std::vector<After> moments;
-  cluster_->add_moments(node, moments);
+  if (const FormatFaults* const format = cluster_->format_faults())
+    format->add_moments(world_, node, moments);
   for (const After& after : moments)
     if (moments_seen_.emplace(after.node, after.did, after.lsn).second)
       openings_.push_back({world_.now(), after});
@@ -398,7 +398,7 @@ void Runner::end() {
     // A mistake changes what happens: that alone is not what should give it away.
     const bool has_digest = seed_ == scenario_->seed && kind_.without_mistake() == nullptr;
     check_expectations(scenario_->expect, has_digest, world_, *checker_, [this](const auto& probe) {
-      const std::span<const std::string_view> names = kind_.counted_probes();
+      const std::span<const std::string_view> names = kind_.traits().counted_probes;
       const auto nth = std::ranges::find(names, probe) - names.begin();
       return coverage().probe_counts.at(static_cast<std::size_t>(nth)) > 0;
     });

@@ -29,10 +29,9 @@ class ScriptedKind final : public NodeKind {
     std::atomic<int> copies = 0;
   };
 
-  ScriptedKind() : NodeKind("scripted") {}
+  ScriptedKind() : NodeKind("scripted", {.code = KindTraits::Code::loaded}) {}
 
   std::unique_ptr<Cluster> make_cluster() const override { return std::make_unique<Nodes>(*this); }
-  bool shares_process() const override { return false; }
   std::vector<NamedScenario> scenarios() const override { return {}; }
 
   std::function<void()> on_set_up = [] {};

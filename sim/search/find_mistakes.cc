@@ -123,11 +123,9 @@ std::vector<Wanted> wanted_in(const NodeKind& kind, const std::optional<Scenario
     const bool can_show = !given || mistake.profile == kind.profile_name(*given);
     const bool is_asked_for = std::ranges::count(options.only, mistake.name) > 0;
     if (!(options.only.empty() ? can_show : is_asked_for)) continue;
-    const std::unique_ptr<NodeKind> mistaken = kind.with_mistake(mistake.name);
-    const std::optional<Scenario> own = given ? std::nullopt : mistaken->swarm_for_mistake();
-    if (!own && !usual) usual = std::make_shared<Scenarios>(default_scenarios(kind));
-    wanted.push_back(
-        {mistake, own ? std::make_shared<Scenarios>(1, *own) : usual});
+    const bool has_own = !given && mistake.swarm;
+    if (!has_own && !usual) usual = std::make_shared<Scenarios>(default_scenarios(kind));
+    wanted.push_back({mistake, has_own ? std::make_shared<Scenarios>(1, mistake.swarm()) : usual});
   }
   return wanted;
 }

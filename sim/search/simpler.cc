@@ -95,7 +95,7 @@ void fewer_nodes(const NodeKind& kind, const Scenario& from, const Attempt& atte
   for (std::int64_t gone = now; gone > 0 && now > 1; --gone)
     changed.with([&](Scenario& copy) {
       remove_node(copy, gone);
-      kind.remove_node(copy, gone);
+      kind.traits().remove_node(copy, gone);
       copy.cluster.*count = {now - 1, now - 1};
       const std::int64_t spares = from.cluster.spares.max;
       if (gone > now - spares) copy.cluster.spares = {spares - 1, spares - 1};

@@ -43,7 +43,7 @@ Tally::Tally(const NodeKind& kind, const std::vector<Scenario>& scenarios, bool 
     : kind_(kind),
       scenarios_(scenarios),
       history_(history),
-      probe_counts_(kind.counted_probes().size()),
+      probe_counts_(kind.traits().counted_probes.size()),
       spent_us_(scenarios.size()),
       struck_(scenarios.size()) {
   result_.program = std::filesystem::path(kind.program()).filename().string();
@@ -183,7 +183,7 @@ reports::SweepResult Tally::sum() {
   }
   for (std::size_t i = 0; i < probe_counts_.size(); ++i)
     if (probe_counts_[i] > 0)
-      add_probe(sum, {std::string(kind_.counted_probes()[i]), probe_counts_[i]});
+      add_probe(sum, {std::string(kind_.traits().counted_probes[i]), probe_counts_[i]});
   if (sum.violations > 0) sum.not_looked_at.clear();
   count_fault_pairs(sum);
   tell_stories(sum);

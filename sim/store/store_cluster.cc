@@ -13,26 +13,6 @@ namespace quorate::sim {
 
 namespace {
 
-// What the node did, if a fault can wait for that.
-std::optional<After> moment_of(const std::string& node, const Fact& fact) {
-  const auto did = [&](Moment moment) {
-    return After{node, moment, static_cast<std::int64_t>(fact.lsn.value())};
-  };
-  switch (fact.kind) {
-    case FactKind::appended: return did(Moment::append);
-    case FactKind::synced: return did(Moment::sync);
-    case FactKind::shipped:
-    case FactKind::reshipped:
-      if (fact.a < fact.lsn.value()) return {};  // without records
-      return did(Moment::ship);
-    case FactKind::ack_sent:
-      if (fact.a != static_cast<std::uint64_t>(AckStatus::success)) return {};
-      return did(Moment::ack);
-    case FactKind::write_answered: return did(Moment::reply);
-    default: return {};
-  }
-}
-
 // What a message shows, needs no words where it leaves.
 bool is_shown_by_message(const Fact& fact) {
   return fact.kind == FactKind::shipped || fact.kind == FactKind::reshipped ||
@@ -91,20 +71,11 @@ Checker& StoreCluster::begin(const RunContext& run) {
 
 void StoreCluster::equip(ClientsSettings& clients) {
   equip_for_store(clients, run_.scenario->elects);
-}
-
-void StoreCluster::clients_began() {
   stranger_.begin(*run_.world, servers_, milliseconds(run_.scenario->workload.visit_every_ms));
 }
 
 void StoreCluster::happened(const Happening& happening) {
   if (const VisitReport* report = stranger_.happened(happening)) checker_.visited(*report);
-}
-
-void StoreCluster::add_moments(NodeId node, std::vector<After>& to) const {
-  for (const Fact& fact : servers_.decided(*run_.world, node))
-    if (const auto after = moment_of(node_name(node, settings_.node.profile), fact))
-      to.push_back(*after);
 }
 
 void StoreCluster::add_coverage(Coverage& to) const {
@@ -130,7 +101,9 @@ MessageWords StoreCluster::message_words(NodeId /*from*/, NodeId /*to*/, ByteSpa
   return frame_words(message);
 }
 
-std::string StoreCluster::began_words(const Request& request) const { return asks_words(request); }
+std::string StoreCluster::asked_words(const Request& request, bool is_try) const {
+  return is_try ? "" : asks_words(request);
+}
 
 std::string StoreCluster::ended_words(const Request& request, const Answer& answer,
                                       Duration took) const {

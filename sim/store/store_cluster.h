@@ -23,15 +23,13 @@ class StoreCluster final : public Cluster {
   Checker& begin(const RunContext& run) override;
   void equip(ClientsSettings& clients) override;
   FormatFaults* format_faults() override { return &faults_; }
-  void clients_began() override;
   void happened(const Happening& happening) override;
-  void add_moments(NodeId node, std::vector<After>& to) const override;
   void add_coverage(Coverage& to) const override;
 
   void record_turn(NodeId node) override;
   std::size_t message_size(ByteSpan bytes) const override;
   MessageWords message_words(NodeId from, NodeId to, ByteSpan message) override;
-  std::string began_words(const Request& request) const override;
+  std::string asked_words(const Request& request, bool is_try) const override;
   std::string ended_words(const Request& request, const Answer& answer,
                           Duration took) const override;
   // The functions that the driver calls are inlined into these.

@@ -43,7 +43,29 @@ fs::path scenario_folder() {
                                  : fs::path(QUORATE_DATA_FOLDER) / "scenarios";
 }
 
+void forget_when_it_stands(Scenario& scenario, std::int64_t node) {
+  std::vector<std::int64_t>& times = store_keys(scenario).stands_after_ms;
+  if (node <= std::ssize(times)) times.erase(times.begin() + node - 1);
+}
+
+std::string shown_by(const Mistake& mistake) {
+  std::vector<Scenario> library;
+  for (const NamedScenario& named : StoreKind().scenarios())
+    library.emplace_back(read_scenario_file(named.file)).file = named.name;
+  return command_that_shows(mistake, library).value_or("");
+}
+
 }  // namespace
+
+StoreKind::StoreKind(const Rules& rules, std::string mistake)
+    : NodeKind("quorate",
+               {.code = KindTraits::Code::trusted,
+                .clauses = store_clauses(),
+                .counted_probes = probe_names(),
+                .profiles = {to_text(Profile::ack_quorum), to_text(Profile::replicated_log)},
+                .remove_node = forget_when_it_stands}),
+      rules_(&rules),
+      mistake_(std::move(mistake)) {}
 
 std::unique_ptr<Cluster> StoreKind::make_cluster() const {
   return std::make_unique<StoreCluster>(*this);
@@ -71,10 +93,6 @@ std::vector<NamedScenario> StoreKind::scenarios() const {
   return all;
 }
 
-std::string StoreKind::profile_name(const Scenario& scenario) const {
-  return std::string(to_text(profile_of(scenario)));
-}
-
 void StoreKind::pin(Scenario& scenario) const {
   const std::uint32_t nodes = topology_of(scenario).most_nodes(scenario.cluster);
   sim::pin(draw_store_settings(scenario, nodes, scenario.seed), scenario);
@@ -100,14 +118,7 @@ std::vector<ScenarioChange> StoreKind::simplifications() const {
           }};
 }
 
-void StoreKind::remove_node(Scenario& scenario, std::int64_t number) const {
-  std::vector<std::int64_t>& times = store_keys(scenario).stands_after_ms;
-  if (number <= std::ssize(times)) times.erase(times.begin() + number - 1);
-}
-
 std::span<const About> StoreKind::checks() const { return store_checks(); }
-std::span<const Clause> StoreKind::clauses() const { return store_clauses(); }
-std::span<const std::string_view> StoreKind::counted_probes() const { return probe_names(); }
 
 std::vector<std::string> StoreKind::probes_of(const std::vector<Scenario>& scenarios) const {
   std::vector<std::string> names;
@@ -124,7 +135,10 @@ std::vector<KnownMistake> StoreKind::known_mistakes() const {
   for (const Mistake& mistake : mistakes())
     known.push_back({std::string(mistake.name), std::string(mistake.about),
                      std::string(mistake.source), std::string(mistake.rule),
-                     std::string(to_text(mistake.profile))});
+                     std::string(to_text(mistake.profile)),
+                     mistake.profile == Profile::replicated_log,
+                     [&mistake] { return swarm_for(mistake.profile); },
+                     [&mistake] { return shown_by(mistake); }});
   return known;
 }
 
@@ -132,32 +146,9 @@ std::unique_ptr<NodeKind> StoreKind::with_mistake(const std::string& name) const
   return std::make_unique<StoreKind>(*find_mistake(name));
 }
 
-void StoreKind::check_mistake_can_show(const std::string& option,
-                                       const std::vector<Scenario>& scenarios) const {
-  if (mistake_.empty() || find_mistake(mistake_)->profile == Profile::ack_quorum ||
-      scenarios.empty() || std::ranges::any_of(scenarios, &Scenario::elects))
-    return;
-  const std::string command = command_that_shows_mistake();
-  throw BadInput(option + ": " + mistake_ + " is a mistake of the profile replicated_log, and " +
-                 (scenarios.size() == 1 ? scenarios.front().file + " is not of it"
-                                        : "no scenario here is of it") +
-                 (command.empty() ? "" : "; this shows it: " + command));
-}
-
-std::optional<Scenario> StoreKind::swarm_for_mistake() const {
-  return swarm_for(find_mistake(mistake_)->profile);
-}
-
 const NodeKind* StoreKind::without_mistake() const {
   static const StoreKind sound;
   return rules_ == &sound_rules() ? nullptr : &sound;
-}
-
-std::string StoreKind::command_that_shows_mistake() const {
-  std::vector<Scenario> library;
-  for (const NamedScenario& named : scenarios())
-    library.emplace_back(read_scenario_file(named.file)).file = named.name;
-  return command_that_shows(*find_mistake(mistake_), library).value_or("");
 }
 
 std::optional<std::string> command_that_shows(const Mistake& mistake,

@@ -13,38 +13,28 @@ namespace quorate::sim {
 class StoreKind final : public NodeKind {
  public:
   // `rules` must outlive it. `mistake` names what they have wrong.
-  explicit StoreKind(const Rules& rules = sound_rules(), std::string mistake = {})
-      : NodeKind("quorate"), rules_(&rules), mistake_(std::move(mistake)) {}
+  explicit StoreKind(const Rules& rules = sound_rules(), std::string mistake = {});
   explicit StoreKind(const Mistake& mistake)
       : StoreKind(*mistake.rules, std::string(mistake.name)) {}
 
   const Rules& rules() const { return *rules_; }
 
   std::unique_ptr<Cluster> make_cluster() const override;
-  bool is_trusted() const override { return true; }
   // "1 leader, 2 followers; quorum 3 of 3 nodes: the leader and 2 acks"
   std::string describe(const Scenario& scenario, std::uint32_t nodes) const override;
 
   const ScenarioFormat& format() const override;
   std::vector<NamedScenario> scenarios() const override;
-  std::string profile_name(const Scenario& scenario) const override;
   void pin(Scenario& scenario) const override;
   std::vector<ScenarioChange> simplifications() const override;
-  void remove_node(Scenario& scenario, std::int64_t number) const override;
 
   std::span<const About> checks() const override;
-  std::span<const Clause> clauses() const override;
-  std::span<const std::string_view> counted_probes() const override;
   std::vector<std::string> probes_of(const std::vector<Scenario>& scenarios) const override;
 
   std::vector<KnownMistake> known_mistakes() const override;
   std::unique_ptr<NodeKind> with_mistake(const std::string& name) const override;
-  void check_mistake_can_show(const std::string& option,
-                              const std::vector<Scenario>& scenarios) const override;
-  std::optional<Scenario> swarm_for_mistake() const override;
   std::string mistake() const override { return mistake_; }
   const NodeKind* without_mistake() const override;
-  std::string command_that_shows_mistake() const override;
 
  private:
   const Rules* rules_;

@@ -77,7 +77,7 @@ struct Stream {
   bool ends = false;          // the writer has closed: the last arrival is the end
   bool ended = false;         // the reader gets no more than what has arrived
   bool writer_waits = false;  // it was told that there is no room
-  Bytes tap;                  // for Servers::sent(): a frame that is not written whole yet
+  Bytes tap;                  // for Tap::sent(): a frame that is not written whole yet
 
   void clear();
   std::uint64_t read() const { return written - bytes.size(); }  // offset up to which it was read

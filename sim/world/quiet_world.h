@@ -50,7 +50,8 @@ struct SilentServer final : Server {
 
 // The nodes of a QuietWorld, with its observer.
 struct SilentNodes {
-  struct : Servers {
+  struct : Servers, Tap {
+    Tap& tap() override { return *this; }
     HeldServer make(const ServerSettings&) override { return std::make_unique<SilentServer>(); }
   } servers;
   WorldWitness witness;

@@ -1,9 +1,7 @@
 #include "sim/world/servers.h"
 
 #include <algorithm>
-#include <bit>
 #include <cstring>
-#include <utility>
 
 #include "sim/world/world.h"
 
@@ -24,42 +22,6 @@ bool has_near_end(std::string_view text, std::string_view bytes) {
 
 }  // namespace
 
-void Servers::started(World& world, NodeId node) {
-  past_[node] = {.led = {}, .file_size = world.disk(node).size()};
-  world.triggers().moment(node, Moment::start, Lsn(), Lsn());
-}
-
-Servers::TurnEnd Servers::end_turn(World& world, NodeId node, Server& server, Observer& observer) {
-  observer.turn_ended(node);
-  if (world.is_cut_short(node)) return {};
-  if (server.halted()) return {true, {}};
-  Past& past = past_[node];
-  const Generation led(server.leads());
-  if (std::exchange(past.led, led) < led) world.elected(node);
-  if (const NodeSet told = std::exchange(past.told, 0); told != 0) {
-    // A follower answers one node, and a pre-vote stores nothing.
-    const ByteCount size = world.disk(node).size();
-    if (std::exchange(past.file_size, size) != size && led.is_none() && !std::has_single_bit(told))
-      world.triggers().moment(node, Moment::candidacy, Lsn(), Lsn());
-  }
-  return {false, server.next_deadline()};
-}
-
-void Servers::sent(World& world, NodeId from, NodeId to, Stream& stream, ByteSpan bytes) {
-  world.digest_bytes(bytes);
-  past_[from].told |= bit(to);
-  if (world.triggers().has_moments()) world.moment(from, Moment::ship);
-  if (!world.triggers().has_corruptions()) return;
-  world.triggers().corrupt(from, to, stream, stream.written - bytes.size(),
-                           [&](const ArmedCorruption&) {
-                             return ByteRange{0, bytes.size()};
-                           });
-}
-
-void Servers::stored(World& world, NodeId node, Moment did, ByteSpan /*bytes*/) {
-  world.moment(node, did);
-}
-
 Servers::Copy Servers::holds(const World& world, NodeId node, std::string_view bytes) const {
   const SimDisk& disk = world.disk(node);
   const ByteCount from = bytes == world.triggers().newest() ? disk.dropped : ByteCount();
@@ -69,10 +31,6 @@ Servers::Copy Servers::holds(const World& world, NodeId node, std::string_view b
   if (has_near_end(file.substr(first, durable - first), bytes)) return Copy::durable;
   const std::size_t overlap = std::min(durable - first, bytes.size());
   return has_near_end(file.substr(durable - overlap), bytes) ? Copy::unsynced : Copy::none;
-}
-
-void Servers::answered(World& world, NodeId node, SocketId /*client*/) {
-  if (world.triggers().has_moments()) world.moment(node, Moment::reply);
 }
 
 }  // namespace quorate::sim

@@ -1,8 +1,4 @@
-// The servers of a world: how they are made, and what the world can read of their bytes.
-//
-// As it stands this class knows no format: each write to a peer counts as one message, any of
-// whose bytes may be damaged. A kind of node that can read its frames and records overrides the
-// hooks, and so lets faults aim at them.
+// The servers of a world: how they are made, and the faults that only their kind can carry out.
 #pragma once
 
 #include <quorate/server.h>
@@ -11,43 +7,19 @@
 
 #include "sim/spec/scenario.h"
 #include "sim/world/held_server.h"
-#include "sim/world/observer.h"
-#include "sim/world/per_node.h"
+#include "sim/world/tap.h"
 
 namespace quorate::sim {
 
-class World;
-
 class Servers {
  public:
-  struct TurnEnd {
-    bool has_halted = false;
-    Time deadline;
-  };
-
   enum class Copy : std::uint8_t { none, unsynced, durable };
 
   virtual ~Servers() = default;
 
   // A process of that node begins.
   virtual HeldServer make(const ServerSettings& settings) = 0;
-  // Server::start() has returned; end_turn() follows.
-  virtual void started(World& world, NodeId node);
-  // Tells the observer of the turn. The result is ignored if the turn was cut short.
-  virtual TurnEnd end_turn(World& world, NodeId node, Server& server, Observer& observer);
-
-  // These bytes have just been added to the stream, and their arrival is not scheduled yet.
-  virtual void sent(World& world, NodeId from, NodeId to, Stream& stream, ByteSpan bytes);
-  // These were written to a connection whose other end is gone.
-  virtual void sent_in_vain(World& /*world*/, NodeId /*from*/, NodeId /*to*/,
-                            const Stream& /*stream*/, ByteSpan /*bytes*/) {}
-
-  // A part of an answer has left on that socket.
-  virtual void answered(World& world, NodeId node, SocketId client);
-  // Called only while a fault waits for a moment. `did` is Moment::append or Moment::sync.
-  virtual void stored(World& world, NodeId node, Moment did, ByteSpan bytes);
-  // The node's turn goes on, but nothing that it does from now on has an effect.
-  virtual void cut_short(const World& /*world*/, NodeId /*node*/) {}
+  virtual Tap& tap() = 0;
 
   // For servers that have disks and connections of their own. `survives_percent` is the chance of
   // what is not synced, and `noise` is drawn for this loss. stops() follows it, and any other end.
@@ -71,19 +43,6 @@ class Servers {
   }
   // The voters that a node reports, which is up; empty: it doesn't say.
   virtual NodeSet voters(NodeId /*node*/) { return 0; }
-
-  // With WorldSettings::gathers, the calls between these two are one turn.
-  virtual void begin_gathering(Server& /*server*/, Env& /*env*/) {}
-  virtual void end_gathering(Server& /*server*/, Env& /*env*/) {}
-
- private:
-  // Kept between a node's turns, to detect the moments `candidacy` and `election`.
-  struct Past {
-    Generation led;       // its leads() after the last turn
-    NodeSet told = 0;     // the peers that it has written to in this turn
-    ByteCount file_size;  // after the last turn in which it wrote to any
-  };
-  PerNode<Past> past_;
 };
 
 }  // namespace quorate::sim

@@ -38,7 +38,7 @@ Result<Taken> SimEnv::read(SocketId socket, std::span<Byte> to) {
   Stream& stream = pipe.to[reader];
   const Party to = pipe.ends[reader];
   if (pipe.broken || !pipe.open[reader]) [[unlikely]] {  // it goes nowhere
-    if (!is_client(to)) world_.servers_->sent_in_vain(world_, id_, NodeId(to), stream, bytes);
+    if (!is_client(to)) world_.tap_->sent_in_vain(world_, id_, NodeId(to), stream, bytes);
     if (!pipe.vanished[reader] && fails_early()) return ErrorKind::closed;
     return bytes.size();
   }
@@ -47,7 +47,7 @@ Result<Taken> SimEnv::read(SocketId socket, std::span<Byte> to) {
   const ByteSpan sent = bytes.first(taken.size);
   if (is_client(to)) answered(to, socket, sent, sent.size() == bytes.size());
   if (sent.empty()) return ErrorKind::would_block;
-  if (!is_client(to)) world_.servers_->sent(world_, id_, NodeId(to), stream, sent);
+  if (!is_client(to)) world_.tap_->sent(world_, id_, NodeId(to), stream, sent);
   world_.network_.send(world_.time_, taken);
   return sent.size();
 }
@@ -82,7 +82,7 @@ Status SimEnv::append(ByteSpan bytes) {
   node_.disk.append(bytes);
   world_.bytes_digest_.add(bytes);
   observer_.appended(id_, bytes);
-  if (world_.triggers_.has_moments()) world_.servers_->stored(world_, id_, Moment::append, bytes);
+  if (world_.triggers_.has_moments()) world_.tap_->stored(world_, id_, Moment::append, bytes);
   return Done{};
 }
 
@@ -119,7 +119,7 @@ void SimEnv::answered(Party client, SocketId socket, ByteSpan bytes, bool is_all
   world_.bytes_digest_.add(bytes);
   if (client == world_.stranger()) return;
   observer_.answered(id_, client - kFirstClient, bytes, is_all);
-  if (!bytes.empty()) world_.servers_->answered(world_, id_, socket);
+  if (!bytes.empty()) world_.tap_->answered(world_, id_, socket);
 }
 
 }  // namespace quorate::sim

@@ -78,7 +78,7 @@ class Triggers {
   NodeId actor_of(std::uint32_t what) const { return actors_[what]; }
 
   // The node has done that to the records `first` to `last`. Returns whether its turn is doomed.
-  [[gnu::cold, gnu::noinline]] bool moment(NodeId node, Moment did, Lsn first, Lsn last);
+  [[gnu::cold, gnu::noinline]] bool moment(NodeId node, Moment did, Lsn first = {}, Lsn last = {});
   // A node has applied a write of that value, or a client has heard of its success.
   void confirm(std::string_view value) {
     if (watches_.empty() || value.empty()) return;

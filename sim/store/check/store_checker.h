@@ -40,8 +40,8 @@ class StoreChecker final : public Checker, public StoreObserver {
   // Checker
   bool can_recover(NodeSet gone) const override;
   void lull() override;
-  Lsn committed() const override { return evidence_.committed(); }
-  Lsn last_lsn() const override { return evidence_.last_lsn(); }
+  std::uint64_t committed() const override { return evidence_.committed().value(); }
+  std::uint64_t last_record() const override { return evidence_.last_lsn().value(); }
 
   // Observer and StoreObserver
   void appended(NodeId node, ByteSpan bytes) override;

@@ -5,6 +5,36 @@
 
 namespace quorate::sim {
 
+namespace {
+
+// What the node did, if a fault can wait for that.
+std::optional<After> after_of(const std::string& node, const Fact& fact) {
+  const auto did = [&](Moment moment) {
+    return After{node, moment, static_cast<std::int64_t>(fact.lsn.value())};
+  };
+  switch (fact.kind) {
+    case FactKind::appended: return did(Moment::append);
+    case FactKind::synced: return did(Moment::sync);
+    case FactKind::shipped:
+    case FactKind::reshipped:
+      if (fact.a < fact.lsn.value()) return {};  // without records
+      return did(Moment::ship);
+    case FactKind::ack_sent:
+      if (fact.a != static_cast<std::uint64_t>(AckStatus::success)) return {};
+      return did(Moment::ack);
+    case FactKind::write_answered: return did(Moment::reply);
+    default: return {};
+  }
+}
+
+}  // namespace
+
+void StoreFaults::add_moments(const World& world, NodeId node, std::vector<After>& to) const {
+  for (const Fact& fact : servers_.decided(world, node))
+    if (const auto after = after_of(node_name(node, servers_.config().profile), fact))
+      to.push_back(*after);
+}
+
 // A stale ack appears when the leader has shipped again what it once spoke of, and nobody can hold
 // that yet.
 std::optional<ArmedMoment> StoreFaults::moment_for(const PlannedFault& fault) const {

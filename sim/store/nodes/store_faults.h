@@ -16,6 +16,7 @@ class StoreFaults final : public FormatFaults {
   void reset() { flips_.clear(); }
 
   std::optional<ArmedMoment> moment_for(const PlannedFault& fault) const override;
+  void add_moments(const World& world, NodeId node, std::vector<After>& to) const override;
   void strike(World& world, const PlannedFault& fault, std::uint32_t index,
               Observer& observer) override;
 

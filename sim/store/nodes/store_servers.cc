@@ -102,8 +102,8 @@ void StoreServers::end_gathering(Server& server, Env& env) {
   static_cast<Driver&>(server).end(env);
 }
 
-Servers::TurnEnd StoreServers::end_turn(World& world, NodeId node, Server& server,
-                                        Observer& /*observer*/) {
+Tap::TurnEnd StoreServers::end_turn(World& world, NodeId node, Server& server,
+                                    Observer& /*observer*/) {
   const Driver& driver = static_cast<Driver&>(server);
   const bool is_cut_short = world.is_cut_short(node);
   if (is_cut_short) forget_undone(driver.facts(), nodes_[node.value() - 1].facts_done);

@@ -41,7 +41,7 @@ inline const Node* running_node(const World& world, NodeId node) {
   return driver == nullptr ? nullptr : driver->node();
 }
 
-class StoreServers final : public Servers {
+class StoreServers final : public Servers, public Tap {
  public:
   class AckFrame {
    public:
@@ -81,6 +81,7 @@ class StoreServers final : public Servers {
   }
 
   HeldServer make(const ServerSettings& settings) override;
+  Tap& tap() override { return *this; }
   void started(World& /*world*/, NodeId /*node*/) override {}  // a fact says when it has
   TurnEnd end_turn(World& world, NodeId node, Server& server, Observer& observer) override;
   void sent(World& world, NodeId from, NodeId to, Stream& stream, ByteSpan bytes) override;

@@ -44,7 +44,7 @@ TEST_CASE("pipelined_sessions: where nothing fails, every request has its answer
     CHECK((outcome.answers.timeout == 0 && outcome.answers.error == 0));
     CHECK((outcome.answers.lost == 0 && outcome.answers.ok > 500));
   }
-  CHECK(many.committed > Lsn(400));
+  CHECK(many.committed > 400);
   CHECK(many.ended_at.us() * 3 < one.ended_at.us() * 2);  // reads and writes wait for each other
 }
 

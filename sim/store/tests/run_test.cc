@@ -48,7 +48,7 @@ std::string words(const RunResult& outcome) {
   std::string text =
       std::to_string(outcome.digest) + " " + std::to_string(outcome.happenings) + " " +
       std::to_string(outcome.ended_at.us()) + " " + std::to_string(outcome.faults) + " " +
-      std::to_string(outcome.committed.value()) + " " + std::to_string(outcome.nodes) + " " +
+      std::to_string(outcome.committed) + " " + std::to_string(outcome.nodes) + " " +
       std::to_string(outcome.answers.ok) + " " + std::to_string(outcome.answers.timeout) + " " +
       std::to_string(outcome.answers.error) + " " + std::to_string(outcome.answers.lost);
   if (outcome.violated) text += " " + outcome.violated->check + " " + outcome.violated->sentence;
@@ -122,7 +122,7 @@ TEST_CASE("run: played by hand, is the same as played at once") {
 TEST_CASE("run: five records, are all written, and nothing is wrong") {
   const RunResult outcome = run(five());
   CHECK_FALSE(outcome.violated);
-  CHECK((outcome.answers.ok == 5 && outcome.committed == Lsn(5) && outcome.nodes == 3));
+  CHECK((outcome.answers.ok == 5 && outcome.committed == 5 && outcome.nodes == 3));
   CHECK((outcome.faults == 0 && outcome.ended_at > Time() && outcome.happenings > 50));
 }
 
@@ -184,7 +184,7 @@ TEST_CASE("run: a follower that is down for good, is not waited for") {
   CHECK((!outcome.violated && outcome.answers.ok == 5));
   scenario.faults.push_back(fault(FaultKind::crash, "follower-2", 0));  // now there is no quorum
   const RunResult none = run(scenario);
-  CHECK((!none.violated && none.answers.ok == 0 && none.committed == Lsn()));
+  CHECK((!none.violated && none.answers.ok == 0 && none.committed == 0));
 }
 
 TEST_CASE("run: a record whose ship was withheld with one that the disk refused, is shipped") {
@@ -232,7 +232,7 @@ TEST_CASE("run: a client that only reads, comes to an end") {
   Scenario scenario = five();
   scenario.workload.reads_percent = 100;
   const RunResult outcome = run(scenario);
-  CHECK((!outcome.violated && outcome.answers.ok == 5 && outcome.committed == Lsn()));
+  CHECK((!outcome.violated && outcome.answers.ok == 5 && outcome.committed == 0));
 }
 
 TEST_CASE("run: values that are alike or empty, never raise a false alarm") {
@@ -511,8 +511,8 @@ TEST_CASE("replay: a violation, has its last lines and the command that shows it
   const reports::Violation& violation = result.violations[0];
   CHECK((!violation.check.empty() && !violation.sentence.empty() && violation.at_us > 0));
   CHECK((violation.last_lines.size() > 5 && violation.last_lines.size() <= 24));
-  CHECK(result.repro == "quorate replay general_swarm --seed " +
-                            std::to_string(seed) + " --mistake ok_at_deadline --trace");
+  CHECK(result.repro == "quorate replay general_swarm --seed " + std::to_string(seed) +
+                            " --mistake ok_at_deadline --trace");
 }
 
 TEST_CASE("replay: a file with a name that a shell would take apart, is quoted") {

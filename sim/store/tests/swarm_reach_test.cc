@@ -56,7 +56,7 @@ TEST_CASE("swarm reach: a sound store passes under faults, wherever its log begi
       for (std::uint64_t seed = 0; seed < 40; ++seed) {
         const RunResult result = runner.run(scenario, seed, sound_rules());
         REQUIRE(result.violated.value_or(Violated()).sentence == "");
-        CHECK(result.committed >= Lsn(static_cast<std::uint64_t>(first)));
+        CHECK(result.committed >= static_cast<std::uint64_t>(first));
       }
     }
 }
