@@ -61,4 +61,5 @@ tests += {'sim/program': ['program', [
   'runtimes',
   'searches',
   'system_file',
+  'workloads',
 ]]}
