@@ -230,10 +230,10 @@ TEST_CASE_FIXTURE(Own, "own checks: what needs a client is refused without one")
   CHECK(all("(linearizable|eventually_serves|always_finally_passes)").empty());
 }
 
-TEST_CASE_FIXTURE(Own, "own checks: a test that fails before any node has answered is bad input") {
+TEST_CASE_FIXTURE(Own, "own checks: a test that fails at once is a violation, too") {
   write_system(R"("test": "sh -c 'echo no such module; exit 1'")");
-  CHECK(run("$Q sweep system.json") == 2);
-  CHECK(says("before a node has answered: the test fails: no such module"));
+  CHECK(run("$Q sweep system.json") == 1);
+  CHECK(says("the test fails: no such module"));
 }
 
 }  // namespace own_checks_test

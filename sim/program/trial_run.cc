@@ -6,6 +6,7 @@
 #include "core/base/bad_input.h"
 #include "reports/result.h"
 #include "reports/words.h"
+#include "sim/check/always_alive.h"
 #include "sim/json/wording.h"
 #include "sim/run/cannot_run.h"
 #include "sim/run/runs.h"
@@ -62,7 +63,7 @@ class TrialRun {
   bool works(const RunResult& run) const {
     if (is_confirmed_ || (run.violated && run.violated->check == kAssertionsHold.name)) return true;
     if (system_.has_client || !run.cannot_run.empty()) return false;
-    return !run.violated || is_answered_ || run.violated->check == kAgreesAtEnd.name;
+    return !run.violated || is_answered_ || run.violated->check != AlwaysAlive::kAbout.name;
   }
 
   void see(const RunEvent& event) {

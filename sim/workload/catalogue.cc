@@ -12,10 +12,10 @@ namespace quorate::sim::workload {
 
 namespace {
 
-// As with registers, the strictest promise is the default, unless keeps_writes stands alone.
+// As with registers, keeps_writes alone takes the place of the default promise.
 std::unique_ptr<Workload> make_transactions(const Promises& promises) {
   const bool keeps_writes = promises.contains("keeps_writes");
-  Isolation level = keeps_writes ? Isolation::read_committed : Isolation::strict_serializable;
+  Isolation level = keeps_writes ? Isolation::read_committed : Isolation::serializable;
   for (std::size_t at = 0; at < kIsolationLevels.size(); ++at)
     if (promises.contains(kIsolationLevels[at].word)) level = static_cast<Isolation>(at);
   return std::make_unique<Transactions>(level, keeps_writes);
