@@ -139,9 +139,11 @@ void BlackBoxChecker::answered(NodeId node, std::uint32_t client, ByteSpan bytes
 void BlackBoxChecker::ended(const Request& request, const Answer& answer) {
   evidence_.workload->ended(request, answer, evidence_.now());
   evidence_.count(request, answer.outcome);
-  Coverage::Requests& requests = requests_[std::string(verb_of(request))];
-  ++requests.asked;
-  requests.answered += answer.outcome == Outcome::ok ? 1 : 0;
+  if (answer.outcome == Outcome::ok || !request.is_final) {  // or else it is only a try
+    Coverage::Requests& requests = requests_[std::string(verb_of(request))];
+    ++requests.asked;
+    requests.answered += answer.outcome == Outcome::ok ? 1 : 0;
+  }
   tell(event::RequestEnded{request, answer});
   final_reads_.on(event::RequestEnded{request, answer});
   if (answer.outcome == Outcome::ok && request.number >= judges_at_) judge_so_far(request.number);

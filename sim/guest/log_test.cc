@@ -40,7 +40,7 @@ TEST_CASE("log: a sweep names each planted bug, and so does the check of its his
     const auto scenarios = nlohmann::json::parse(shell.out)["scenarios"];
     const auto run = scenarios[scenarios[0]["first"].is_null() ? 1 : 0]["first"];
     const auto& violation = run["violations"][0];
-    INFO(mistake, ": ", violation.dump());
+    INFO(run["mistake"].dump(), ": ", violation.dump());
     CHECK(violation["sentence"].get<std::string>().starts_with(anomaly + ": "));
     REQUIRE(shell.run("$Q check --json h/" + run["scenario"].get<std::string>() + '-' +
                       run["seed"].dump() + ".jsonl") == 1);

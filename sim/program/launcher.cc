@@ -222,8 +222,9 @@ Started Launcher::start(Kernel& kernel, Machine& machine, const Command& command
     // A client's dice go with its window, which then keeps the memory of that image.
     // Each aim has its own windows, so that more nodes need hardly more images.
     std::vector<unsigned> windows = free_windows(kernel, machine);
-    std::ranges::stable_partition(
-        windows, [&](unsigned one) { return aim == 0 || one % kernel.network.nodes == aim - 1; });
+    std::stable_partition(windows.begin(), windows.end(), [&](unsigned one) {
+      return aim == 0 || one % kernel.network.nodes == aim - 1;
+    });
     const std::uint64_t drawn =
         is_client(machine.party) && aim == 0 ? kernel.throw_dice(machine) % kClientImages : 0;
     const Window window{windows[drawn % windows.size()]};

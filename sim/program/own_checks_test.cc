@@ -89,13 +89,13 @@ TEST_CASE_FIXTURE(Own, "own checks: a sweep finds money that a bank loses in a c
   CHECK(says(", not 100 ("));
   CHECK(says("node| the bank has"));
   const std::string found = " crashes --system system.json --seed " + all("seed (\\d+)\n").at(0);
-  CHECK(run("$Q why --runs 8 --page why.html" + found) == 0);
-  CHECK(says("\n  needed "));
   REQUIRE(run("$Q shrink" + found + " >smaller.json") == 0);
   CHECK(run("$Q replay smaller.json --system system.json") == 1);
   CHECK(says(", not 100 ("));
   CHECK(run("grep -c '\"fault\"' smaller.json") == 0);
   CHECK(out == "1\n");
+  CHECK(run("$Q why smaller.json --system system.json --runs 8") == 0);
+  CHECK(says("\n  needed "));
 }
 
 TEST_CASE_FIXTURE(Own, "own checks: copies start again during the faults, each with its own id") {

@@ -36,6 +36,9 @@ TEST_CASE("a line of code is the place, however the compiler named its file") {
   CHECK(place("a gap [lsn == next, " + here + "/build/../core/log/wal.cc:17]") ==
         "core/log/wal.cc:17");
   CHECK(place("node-1: test: src/raft.c:88: step: Assertion `n > 0' failed.") == "src/raft.c:88");
+  CHECK(place("raft/log.go:17: an assertion fails: it grows") == "raft/log.go:17");
+  CHECK(place("it has said: log.go:17") == "it has said: *");
+  CHECK(place("127.0.1.1:80 refuses") == "* refuses");
 }
 
 TEST_CASE("the place of an expectation is its scenario") {

@@ -20,8 +20,7 @@ class Arithmetic final : public NodeKind {
   std::uint64_t breaks_every = 0;  // seeds; 0: never
   std::uint64_t places = 1;
 
-  Arithmetic() : NodeKind("arithmetic") {}
-  bool is_trusted() const override { return true; }
+  Arithmetic() : NodeKind("arithmetic", {.code = KindTraits::Code::trusted}) {}
   std::vector<NamedScenario> scenarios() const override { return {}; }
   // For the stories of failures.
   std::unique_ptr<Cluster> make_cluster() const override {

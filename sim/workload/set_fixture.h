@@ -42,11 +42,11 @@ class GrowingSet final : public TextWorkload {
   Finding check(const History& history, bool /*is_whole*/) const override {
     for (std::uint32_t list = 0; list < history.size(); ++list) {
       if (is_write(history[list].request) || history[list].fate != Fate::ok) continue;
-      const std::vector<std::string> shown = words(history[list].answer);
+      const std::vector<std::string> shown = quorate::words(history[list].answer);
       for (std::uint32_t add = 0; add < list; ++add)
         if (is_write(history[add].request) && history[add].fate == Fate::ok &&
             history[add].ended < history[list].began &&
-            std::ranges::count(shown, words(history[add].request).back()) == 0)
+            std::ranges::count(shown, quorate::words(history[add].request).back()) == 0)
           return {.check = "always_keeps_elements",
                   .name = "lost element",
                   .sentence = "lost element: " + history[add].request + " is in no later list",

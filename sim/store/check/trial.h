@@ -253,7 +253,14 @@ class Trial : public StoreWorld {
   Trial& open(std::uint32_t session, OperationKind op, std::uint64_t sequence,
               const std::string& value = "", const std::string& from = "",
               std::uint32_t place = 0) {
-    begin({op, "k", value, from, false, {}, ClientId(session), sequence, session - 1, place});
+    begin({.op = op,
+           .key = "k",
+           .value = value,
+           .from = from,
+           .session = ClientId(session),
+           .sequence = sequence,
+           .client = session - 1,
+           .place = place});
     return *this;
   }
   Trial& end(std::uint32_t session, Outcome outcome, const RespReply& reply = {},
