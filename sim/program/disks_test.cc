@@ -284,3 +284,17 @@ TEST_CASE("disks: a kill does not stop a write with O_DSYNC halfway, but a power
   CHECK(printed_under(slow + ',' + kill + ',' + crash_at(900), writes, R"(show("f", 0))") == "x x");
   CHECK(printed_under(slow + ',' + crash_at(900), writes, R"(show("f", 0))") == "-");
 }
+
+// MariaDB never syncs a log for which either is so.
+TEST_CASE(
+    "disks: a file can't be mapped as persistent memory, and is not on the device of /dev/shm") {
+  Programs programs;
+  programs.compile_main(R"(
+    const int file = open("log", O_RDWR | O_CREAT, 0644);
+    if (mmap(0, 4096, PROT_WRITE, MAP_SHARED_VALIDATE | MAP_SYNC, file, 0) == MAP_FAILED)
+      perror("mmap");
+    system("stat -c %d log /dev/shm | uniq | wc -l | sed 's/$/ devices/'");)");
+  programs.run("$Q run -- ./node");
+  CHECK(programs.says("mmap: Operation not supported"));
+  CHECK(programs.says("2 devices"));
+}

@@ -16,24 +16,46 @@ constexpr const char* kCrowd = R"({"about": "Four clients share a key, and one n
                {"at_ms": 0, "for_ms": 500, "fault": "delay", "by_us": 10000, "node": "node-2",
                 "peer": "node-3"}]})";
 
+constexpr const char* kPowerCut =
+    R"({"at_ms": 30, "fault": "power_cut", "for_ms": 100, "node": "node-1"})";
+
 struct Example {
   std::string needs;  // programs, with blanks between them
   std::string source, system, build;
-  std::string mistake, found_in, found_by;
+  std::string mistake = {}, found_in = {}, found_by = {};
 };
 
-void check_example(const Example& example) {
-  Programs programs;
-  // The system's own programs go before a version manager's scripts, such as pyenv's python3.
-  const std::string path = "export PATH=/usr/bin:$PATH; ";
-  if (programs.run("for name in " + example.needs + "; do command -v $name || exit; done") != 0) {
+// The system's own programs go before a version manager's scripts, such as pyenv's python3.
+constexpr const char* kPath = "export PATH=/usr/bin:/usr/sbin:$PATH; ";
+
+// Copies and builds it. False: the test is skipped.
+bool prepare(Programs& programs, const Example& example) {
+  if (programs.run(kPath + ("for name in " + example.needs) +
+                   "; do command -v $name || exit; done") != 0) {
     MESSAGE("skipped: one of these is not installed: ", example.needs);
-    return;
+    return false;
   }
   programs.copy_example(example.source);
   programs.copy_example(example.system);
+  REQUIRE_MESSAGE(programs.run(kPath + example.build) == 0, programs.err);
+  return true;
+}
+
+// Sweeps a short scenario with those faults, after `edit` of sed on the system file.
+int sweep_briefly(Programs& programs, const std::string& system, const std::string& edit,
+                  const std::string& faults = "") {
+  programs.write("brief.json", R"({"about": "A test.", "recover_within_ms": 100000,
+      "workload": {"clients": 8, "writes": 20, "think_us": 2000}, "faults": [)" +
+                                   faults + "]}");
+  return programs.run(kPath + ("sed '" + edit + "' " + system) +
+                      " >edited.json && $Q sweep brief.json edited.json --seeds 4 --jobs 1");
+}
+
+void check_example(const Example& example) {
+  Programs programs;
+  if (!prepare(programs, example)) return;
+  const std::string path = kPath;
   programs.write("crowd.json", kCrowd);
-  REQUIRE_MESSAGE(programs.run(path + example.build) == 0, programs.err);
 
   const auto digest = [&](const std::string& jobs) {
     const int code =
@@ -147,6 +169,53 @@ TEST_CASE("examples: Paxos in Node.js passes, but not if it breaks its promises"
                  .mistake = "breaks_promises",
                  .found_in = "crowd.json",
                  .found_by = "always_linearizable"});
+}
+
+TEST_CASE("examples: PostgreSQL at REPEATABLE READ has snapshot isolation, and write skew") {
+  Programs programs;
+  if (!prepare(programs, {.needs = "/usr/lib/postgresql/15/bin/postgres pg_config",
+                          .source = "postgres_client.c",
+                          .system = "postgres.json",
+                          .build = "cc -o postgres_client postgres_client.c -lpq"}))
+    return;
+  CHECK(sweep_briefly(programs, "postgres.json", "", kPowerCut) == 0);
+  CHECK(programs.run("sed s/snapshot_isolation/serializable/ postgres.json >wrong.json && "
+                     "$Q sweep contention wrong.json --seeds 10 --jobs 1") == 1);
+  CHECK(programs.says("write skew"));
+}
+
+TEST_CASE("examples: MariaDB at REPEATABLE READ loses an update, unless it is told not to") {
+  Programs programs;
+  if (!prepare(programs, {.needs = "mariadbd mariadb mariadb_config",
+                          .source = "mariadb_client.c",
+                          .system = "mariadb.json",
+                          .build = "cc -o mariadb_client mariadb_client.c -lmariadb"}))
+    return;
+  CHECK(sweep_briefly(programs, "mariadb.json", "") == 1);
+  CHECK(programs.says("lost update"));
+  CHECK(sweep_briefly(programs, "mariadb.json", "s/isolation = OFF/isolation = ON/") == 0);
+}
+
+TEST_CASE("examples: etcd's watches show one log, also after a power cut") {
+  Programs programs;
+  if (!prepare(programs, {.needs = "etcd go",
+                          .source = "etcd_log_client.go",
+                          .system = "etcd_log.json",
+                          .build = "GOCACHE=$PWD/cache go build etcd_log_client.go"}))
+    return;
+  CHECK(sweep_briefly(programs, "etcd_log.json", "", kPowerCut) == 0);
+}
+
+TEST_CASE("examples: a stream of NATS is a log, until a power cut") {
+  Programs programs;
+  if (!prepare(programs, {.needs = "nats-server python3",
+                          .source = "nats_client.py",
+                          .system = "nats.json",
+                          .build = "true"}))
+    return;
+  CHECK(sweep_briefly(programs, "nats.json", "") == 0);
+  CHECK(sweep_briefly(programs, "nats.json", "", kPowerCut) == 1);
+  CHECK(programs.says("always_one_log"));
 }
 
 TEST_CASE("examples: gdb stops in the lesson's own code, with its lines" *

@@ -152,7 +152,7 @@ struct stat status_of(const Call& call, FileRef file) {
     status.st_atim.tv_sec = status.st_mtim.tv_sec = file.installed->modified_s;
   } else {
     const Inode& inode = call.disk.at(file.inode);
-    status.st_dev = 2;
+    status.st_dev = inode.is_in_memory ? 4 : 2;
     if (inode.special == Special::assertions) status.st_rdev = kTerminal;
     if (S_ISREG(inode.mode) && !inode.mirror)
       status.st_blocks = static_cast<blkcnt_t>(page_up(inode.extents.bytes_within()) / 512);

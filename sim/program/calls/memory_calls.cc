@@ -65,6 +65,7 @@ long sys_mmap(Call& call, Address wish, std::uint64_t length, int protection, in
         EACCES);
     if (file.inode != 0 && call.disk.at(file.inode).special == Special::zero) file = {};
     require(!file || S_ISREG(mode_of(call.disk, file)), ENODEV);
+    require(!is_shared || (flags & MAP_SYNC) == 0, EOPNOTSUPP);  // no persistent memory
     if (is_shared && file.inode != 0)
       call.disk.edit(file.inode).mapped_by = call.file(descriptor).number;
   }
