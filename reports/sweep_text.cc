@@ -162,10 +162,11 @@ class SweepText {
                              (is_merged ? " and shard" : ""));
     }
     if (sweep_.not_judged > 0)
-      table.row("not judged", counted(sweep_.not_judged, "run") +
-                                  (given_up_runs(sweep_).empty() && unrepeated_runs(sweep_).empty()
-                                       ? ": too many possible orders, or too long a run"
-                                       : ": see below"));
+      table.row("not judged",
+                counted(sweep_.not_judged, "run") +
+                    (given_up_runs(sweep_).empty() && unrepeated_runs(sweep_).empty()
+                         ? ": too many possible orders, no final reads, or too long a run"
+                         : ": see below"));
     if (sweep_.runs > 0) table.row("digest", hex16(sweep_.digest));
     add_coverage(table);
     return table.text(0);

@@ -30,7 +30,7 @@ std::string figures_of(const ReplayResult& run) {
   else if (run.not_judged == kTooLong)
     table.row("given up", std::string("at ") + kAtLimit);
   else if (!run.not_judged.empty())
-    table.row("not judged", run.not_judged + ": too many possible orders");
+    table.row("not judged", run.not_judged + ": too many possible orders, or no final reads");
   table.row("digest", hex16(run.digest));
   if (!run.build_ids.empty())
     table.row("build ids", "of " + counted(run.build_ids.size(), "file") + "; --json lists them");

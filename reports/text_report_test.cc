@@ -130,7 +130,7 @@ TEST_CASE("reports: a history that nobody could judge, is told") {
   SweepResult sweep = two_scenarios();
   CHECK_FALSE(contains(text_of(sweep), "not judged"));
   sweep.not_judged = 2;
-  CHECK(contains(text_of(sweep), "not judged  2 runs: too many possible orders, or too long"));
+  CHECK(contains(text_of(sweep), "not judged  2 runs: too many possible orders, no final reads"));
 }
 
 TEST_CASE("reports: a sweep that ran to its end lists its unreached probes on request") {

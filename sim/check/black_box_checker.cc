@@ -6,18 +6,18 @@
 #include "sim/check/always_alive.h"
 #include "sim/check/always_applied_alike.h"
 #include "sim/check/always_invariant.h"
+#include "sim/check/always_linearizable.h"
 #include "sim/check/always_one_leader.h"
 #include "sim/check/always_repeats.h"
 #include "sim/check/always_understood.h"
 #include "sim/check/check_list.h"
 #include "sim/check/eventually_agrees.h"
 #include "sim/check/eventually_serves.h"
-#include "sim/check/workload_checks.h"
 
 namespace quorate::sim {
 
 using BlackBoxChecks = CheckList<
-    std::tuple<AlwaysOneLeader, WorkloadChecks, AlwaysAppliedAlike, AlwaysUnderstood,
+    std::tuple<AlwaysOneLeader, AlwaysLinearizable, AlwaysAppliedAlike, AlwaysUnderstood,
                AlwaysInvariant, AlwaysAlive, AlwaysRepeats, EventuallyServes, EventuallyAgrees>>;
 
 struct BlackBoxChecker::List : BlackBoxChecks {
@@ -30,7 +30,7 @@ std::vector<About> checks_with(const workload::Entry& entry) {
   std::vector<About> all;
   for (const auto& [name, sentence] : entry.checks) all.push_back({name, "", kAnyLeader, sentence});
   for (const About& check : black_box_checks())
-    if (std::string_view(check.name) != WorkloadChecks::kAbout.name ||
+    if (std::string_view(check.name) != AlwaysLinearizable::kAbout.name ||
         std::ranges::count(entry.promises, "linearizable") > 0)
       all.push_back(check);
   return all;
@@ -154,7 +154,7 @@ void BlackBoxChecker::judge_so_far(std::size_t requests) {
   workload::Finding finding = evidence_.workload->finding(/*is_whole=*/false);
   const bool is_fine = !finding.is_undecided && !finding.is_violation();
   judges_at_ = is_fine ? requests + requests / kGrowth : SIZE_MAX;
-  WorkloadChecks::report(std::move(finding), verdict_);
+  AlwaysLinearizable::report(std::move(finding), verdict_);
 }
 
 void BlackBoxChecker::add_coverage(Coverage& to) const {

@@ -60,14 +60,16 @@ struct PlannedFault {
 // One line about it, for the trace.
 std::string describe(const PlannedFault& fault, const Topology& topology);
 
-// The faults that need a kind of node's own formats: inject_ack, damage_disk, and those that aim at a record.
+// The faults that need a kind of node's own formats: inject_ack, damage_disk, and those that aim at
+// a record.
 class FormatFaults {
  public:
   virtual ~FormatFaults() = default;
   // The moment that the fault waits for once its time has come, if any.
   virtual std::optional<ArmedMoment> moment_for(const PlannedFault& /*fault*/) const { return {}; }
   // For `explore`: adds what that node has done in its last turn, if a crash can follow at once.
-  virtual void add_moments(const World& /*world*/, NodeId /*node*/, std::vector<After>& /*to*/) const {}
+  virtual void add_moments(const World& /*world*/, NodeId /*node*/,
+                           std::vector<After>& /*to*/) const {}
   // Whether a damaged node counts as lost in the budget of voters (membership.h).
   virtual bool damage_costs_vote() const { return false; }
   // `index` is its place in the plan. A fault that shows at a start strikes just before that.

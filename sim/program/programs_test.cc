@@ -357,7 +357,7 @@ TEST_CASE("programs: a system that confirms no write, or is wrongly described, i
        {std::pair{R"("run": "./node", "clients": "x")", "did you mean"},
         {R"("run": "./none", "client": "x")", "no executable file"},
         {R"("run": "./node {address:4}", "client": "x")", "the nodes are 1 to 3"},
-        {R"("run": "./node", "client": "http://x")", "only resp://"},
+        {R"("run": "./node", "client": "http://x")", "built in are resp://"},
         {R"("run": "./node", "client": "./node", "actions": {"add": "./node"})", "are fixed"},
         {R"("run": "./node", "client": "./node", "leader": "(")", "regular expression"}}) {
     programs.write("system.json", '{' + std::string(keys) + '}');

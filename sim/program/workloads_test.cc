@@ -37,7 +37,7 @@ TEST_CASE("workloads: a malformed answer is bad input, also after a fault") {
       R"(const int is_again = mkdir("seen", 0700); sync();)",
       R"(if (is_again) answer = "+soon\r\n"; else if (strstr(in, "send")) answer = "+1\r\n")",
       R"(, "workload": "log")");
-  programs.write_scenario(R"({"at_ms": 0, "at_us": 900, "fault": "crash", "node": "node-1"})");
+  programs.write_scenario(R"({"at_ms": 5, "fault": "crash", "node": "node-1"})");
   for (const std::string command : {"sweep --seeds 3", "replay"}) {
     CHECK(programs.run("$Q " + command + " s.json system.json") == 2);
     CHECK(programs.says(R"(with "ok soon"; expected )"));

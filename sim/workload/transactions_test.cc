@@ -258,8 +258,10 @@ TEST_CASE("of several promised levels the strictest counts") {
   CHECK(anomaly_under({"read_committed", "snapshot_isolation"}, skew).empty());
   CHECK(anomaly_under({"snapshot_isolation", "repeatable_read"}, skew) == "write skew");
   const History stale{ok("append x 1"), ok("read x", "-")};
-  CHECK(anomaly_under({}, stale) == "stale read");
-  CHECK(anomaly_under({"keeps_writes"}, stale).empty());
+  CHECK(anomaly_under({"serializable", "strict_serializable"}, stale) == "stale read");
+  CHECK(anomaly_under({}, stale).empty());
+  CHECK(anomaly_under({}, skew) == "write skew");
+  CHECK(anomaly_under({"keeps_writes"}, skew).empty());
 }
 
 TEST_CASE("an answer has one list for each read") {

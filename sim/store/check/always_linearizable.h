@@ -2,13 +2,13 @@
 // always_reads_committed compares with that.
 #pragma once
 
-#include "sim/check/workload_checks.h"
+#include "sim/check/always_linearizable.h"
 
 namespace quorate::sim {
 
-struct AlwaysLinearizableIfElected : WorkloadChecks {
-  static constexpr About kAbout{WorkloadChecks::kAbout.name, WorkloadChecks::kAbout.clause,
-                                kElectedLeader, WorkloadChecks::kAbout.sentence};
+struct AlwaysLinearizableIfElected : AlwaysLinearizable {
+  static constexpr About kAbout{AlwaysLinearizable::kAbout.name, AlwaysLinearizable::kAbout.clause,
+                                kElectedLeader, AlwaysLinearizable::kAbout.sentence};
   static constexpr Tier kTier = Tier::guarantee;
 };
 

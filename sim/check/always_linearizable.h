@@ -1,4 +1,5 @@
-// Reports what the workload finds in the clients' history (sim/workload/workload.h).
+// Reports what the workload finds in the clients' history. For registers and users' models that is
+// this check; the findings of the other workloads name their own (sim/workload/catalogue.h).
 #pragma once
 
 #include <utility>
@@ -7,9 +8,8 @@
 
 namespace quorate::sim {
 
-struct WorkloadChecks : Check {
-  // That of registers and of users' models. A write whose outcome is unknown may have happened at
-  // any time after it began, or never. The catalogue has the checks of the other workloads.
+struct AlwaysLinearizable : Check {
+  // A write whose outcome is unknown may have happened at any time after it began, or never.
   static constexpr About kAbout{
       "always_linearizable", "S15", kAnyLeader,
       "some order of all requests, in keeping with their times, explains every answer"};
