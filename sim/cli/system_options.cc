@@ -27,7 +27,7 @@ bool is_for_programs(std::string_view command) {
   return std::ranges::count(kCommandsForPrograms, command) > 0;
 }
 
-// A system file has the key "run", which no other file of quorate has.
+// A system file has the key "run" or "node-1", which no other file of quorate has.
 bool is_system_file(const std::string& word) {
   using namespace sim::reading;
   std::error_code none;
@@ -36,7 +36,8 @@ bool is_system_file(const std::string& word) {
     const std::string bytes = bytes_of_json_file(word);
     if (bytes.find("\"run\"") == bytes.npos) return false;
     const JsonValue whole = parse_json(bytes, word);
-    return whole.object() != nullptr && find(*whole.object(), "run") != nullptr;
+    return whole.object() != nullptr &&
+           (find(*whole.object(), "run") != nullptr || find(*whole.object(), "node-1") != nullptr);
   } catch (const sim::ScenarioError&) {
     return false;  // the reader of scenarios says why
   }

@@ -9,6 +9,12 @@ int trace_with(Programs& programs, const std::string& keys, const std::string& f
   return programs.run("$Q replay calm --trace --system \"" + folder + "/system.json\"");
 }
 
+TEST_CASE("system file: one in which only the nodes have a command needs no --system") {
+  Programs programs;
+  programs.write("own.json", R"({"nodes": 1, "node-1": {"run": "sleep 999"}, "test": "true"})");
+  CHECK(programs.run("$Q replay calm own.json") == 0);
+}
+
 TEST_CASE("system file: a command that needs a shell, or can't start, is refused with the cause") {
   Programs programs;
   programs.write("plain.sh", "#!/bin/sh\n");
