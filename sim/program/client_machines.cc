@@ -45,7 +45,8 @@ void ClientMachines::begin(RunSurroundings& around, Checker& checker, const RunC
   checker_ = &checker;
   world_ = run.world;
   clients_.resize(run.plan->clients);
-  is_on_trial_ = run.scenario->reads_at_end && !system().speaks_resp() && run.plan->faults.empty();
+  is_on_trial_ = run.scenario->reads_at_end && !system().speaks_resp() &&
+                 run.plan->faults.empty() && run.plan->world.seed == run.scenario->seed;
 }
 
 void ClientMachines::equip(ClientsSettings& clients) {

@@ -60,7 +60,7 @@ class ClientMachines final : public Carrier {
   bool has_abandoned_ = false;  // a request, since the last such write: a node may be busy with it
   Time failing_since_ = Time::never();
   std::map<std::string, std::uint64_t> failures_;
-  // A bad answer is taken for a slip of the user's client, as no fault can be its cause.
+  // In the first run without faults a bad answer is taken for a slip of the user's client.
   bool is_on_trial_ = false;
   std::set<std::pair<std::string, std::string>> written_;  // keys and values
   std::uint32_t failed_final_reads_ = 0;                   // in a row

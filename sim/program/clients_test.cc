@@ -64,6 +64,13 @@ TEST_CASE("clients: {node} aims one at each node in turn, and means nothing to t
   CHECK(programs.says("sh| <{node}> {node} {node}\n"));
 }
 
+TEST_CASE("clients: a wrong value after the first run is a violation, and no slip") {
+  Programs programs;
+  make_store(programs, "if (*value) strcat(value, \"'\")");
+  CHECK(programs.run("$Q replay calm system.json --seed 5") == 1);
+  CHECK(programs.says("always_linearizable"));
+}
+
 TEST_CASE("clients: one that can't start is started once") {
   Programs programs;
   programs.write("client.sh", "");
