@@ -88,7 +88,7 @@ const Fields<FaultEntry>& all_keys() {
       field("subject", &FaultEntry::peer, node_name(),
             "the node that the action is about; without it, a suitable one is drawn"),
       field("shutdown_after_ms", &FaultEntry::for_ms, whole(0, kLongestMs),
-            "of `remove`: this much later the subject is shut down for good, if it is no voter "
+            "of `remove`: this much later the subject is shut down permanently, if it is no voter "
             "any more; 0: never"),
       field("back", &FaultEntry::back, of_kind(ShapeKind::flag), "whether the clock is set back"),
       field("how", &FaultEntry::how, words(words_of<Damage>()),

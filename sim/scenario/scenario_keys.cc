@@ -286,7 +286,7 @@ Fields<Scenario> scenario_keys(std::vector<Field<Scenario>> own,
       field("recover_within_ms", &Scenario::recover_within_ms, whole(1, kLongestMs),
             "how soon the cluster must have recovered after the last fault has ended"),
       field("restart_all_after_ms", &Scenario::restart_all_after_ms, whole(0, kLongestMs),
-            "a node that a fault would leave down for good starts again after this long; for "
+            "a node that a fault would leave down permanently starts again after this long; for "
             "protocols in which not every majority of the nodes is enough"),
       field("time_scale_ms", &Scenario::time_scale_ms, whole(0, kLongestMs),
             {"the election timeout for which the durations of this file are written: the nodes' "

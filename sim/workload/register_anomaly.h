@@ -1,7 +1,7 @@
 // The common name of what is wrong with a history of registers, where the history shows it.
 //
 // A read that misses a write is a stale read. It is called more than that only on evidence, since
-// the run may end before anything shows whether the write is lost for good.
+// the run may end before anything shows whether the write is lost permanently.
 #pragma once
 
 #include <quorate/units.h>
@@ -36,8 +36,8 @@ struct RegisterAnomaly {
   Kind kind = Kind::stale_read;
   linear::OpId read = 0;               // or a cas that has swapped
   linear::OpId found = linear::kNone;  // the write whose value that has found
-  linear::OpId newer =
-      linear::kNone;  // a write or read that had ended before it, with another value
+  // A write or read with another value, which had ended before `read` began.
+  linear::OpId newer = linear::kNone;
 };
 
 // `contradiction` is that of the judge. Nothing for a key with updates, or whose value has several
