@@ -60,6 +60,11 @@ std::string hex16(std::uint64_t number) {
   return text;
 }
 
+std::string hex_offset(std::uint64_t number) {
+  const std::string digits = hex16(number);
+  return "0x" + digits.substr(std::min(digits.find_first_not_of('0'), digits.size() - 1));
+}
+
 std::string virtual_time(std::int64_t us) {
   // The magnitude in unsigned numbers, because the least signed one has none among the signed.
   const auto bits = static_cast<std::uint64_t>(us);

@@ -30,6 +30,8 @@ std::string quorum_of(std::uint64_t nodes, std::uint64_t acks_needed);
 
 // A digest: 16 lower-case hexadecimal digits.
 std::string hex16(std::uint64_t number);
+// A place in code: "0x1a2b".
+std::string hex_offset(std::uint64_t number);
 
 // Virtual microseconds as "1,234.567 ms", the unit in which scenarios are written.
 std::string virtual_time(std::int64_t us);

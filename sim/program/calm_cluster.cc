@@ -1,6 +1,5 @@
 #include "sim/program/calm_cluster.h"
 
-#include "sim/json/wording.h"
 #include "sim/program/cpu/processor.h"
 #include "sim/program/scheduler.h"
 #include "sim/run/cannot_run.h"
@@ -62,8 +61,8 @@ bool CalmCluster::revive() {
 }
 
 std::string CalmCluster::explained(Party node, const std::string& problem) {
-  std::string text = problem + hearsay.caveat() + (last_lines_[node].empty() ? "" : "\n");
-  for (const std::string& line : last_lines_[node]) text += "\n  " + line;
+  const std::string output = output_[node].text();
+  std::string text = problem + hearsay.caveat() + (output.empty() ? "" : "\n") + output;
   for (const std::string& hint : bed_.system.hints) text += "\n\n" + hint;
   return text;
 }
@@ -74,10 +73,7 @@ void CalmCluster::exited(Party machine, const Exit& exit) {
 
 void CalmCluster::printed(Party machine, int /*command*/, std::string_view process,
                           std::string_view line) {
-  constexpr std::size_t kLines = 12;
-  std::deque<std::string>& lines = last_lines_[machine];
-  lines.push_back(reading::shown(std::string(process) + "| " + std::string(line), 200));
-  if (lines.size() > kLines) lines.pop_front();
+  output_[machine].hear(process, line);
 }
 
 }  // namespace quorate::sim::program

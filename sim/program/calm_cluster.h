@@ -1,7 +1,6 @@
 // A system's nodes outside of any run: without faults, and with one client that sends raw bytes.
 #pragma once
 
-#include <deque>
 #include <functional>
 
 #include "sim/program/testbed.h"
@@ -45,7 +44,7 @@ class CalmCluster final : Listener {
 
   Testbed& bed_;
   Kernel kernel_;
-  std::map<Party, std::deque<std::string>> last_lines_;
+  std::map<Party, OutputTail> output_;
 };
 
 }  // namespace quorate::sim::program

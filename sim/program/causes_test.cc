@@ -67,6 +67,42 @@ TEST_CASE("causes: a lost write is followed to what took it") {
   }
 }
 
+TEST_CASE("causes: the trail has a later loss in the value's file, which may hide the value") {
+  Programs programs;
+  // It refuses a log that has lost the byte after its record.
+  make_store(programs, R"(if (lseek(file, 0, SEEK_END) == 98) file = open("/dev/null", O_RDWR))",
+             R"(fsync(file), pwrite(file, "!", 1, 98))", kPromise);
+  lose_write(programs);
+  replay(programs);
+  const std::string trail = programs.out.substr(programs.out.find("The missing value"));
+  CHECK(trail.find("loses unsynced changes of /data/log, which had 99 bytes and now has 98") <
+        trail.find("in the end node-1 has it in /data/log at byte 0\n"));
+  CHECK(programs.says("in the end node-1 has it in /data/log at byte 0\n"));
+}
+
+TEST_CASE("causes: a hang opens at the reset of a connection that is never made again") {
+  Programs programs;
+  programs.write("node.c", Programs::kStore + std::string(R"(
+    int main(int argc, char** argv) {
+      struct sockaddr_in second = {AF_INET, htons(7000), {inet_addr(argv[2])}};
+      int peer = socket(AF_INET, SOCK_STREAM, 0);
+      char byte;
+      if (*argv[1] == '2') bind(peer, (void*)&second, 16), listen(peer, 9), accept(peer, 0, 0);
+      else usleep(9999), connect(peer, (void*)&second, 16), read(peer, &byte, 1);
+      pause();
+    })"));
+  programs.compile("node", "node.c");
+  programs.write(
+      "system.json",
+      R"({"nodes": 2, "run": "./node {id} {address:2}", "client": "resp://{address:1}:6379"})");
+  programs.write_scenario(R"({"at_ms": 500, "fault": "cut", "node": "node-1", "peer": "node-2"})");
+  replay(programs, "--json");
+  const nlohmann::json violation = nlohmann::json::parse(programs.out).at("violations").at(0);
+  const nlohmann::json& reset = violation.at("waits").at(1);
+  CHECK(reset.at("words").get<std::string>().starts_with("node-1: has no connection with node-2"));
+  CHECK(violation.at("event") == reset.at("event"));
+}
+
 TEST_CASE("causes: a node that waits on a dead connection, while a new one waits in its backlog") {
   Programs programs;
   programs.write("node.c", Programs::kStore + std::string(R"(

@@ -18,6 +18,12 @@ bool reaches_majority(const World& world, NodeId node) {
   return runs(node) && 2 * reached > world.node_count();
 }
 
+bool has_any_majority(const World& world) {
+  for (Party node = 1; node <= world.node_count(); ++node)
+    if (reaches_majority(world, NodeId(node))) return true;
+  return false;
+}
+
 }  // namespace
 
 void FailoverClock::look(const World& world, const System& system, const Hearsay& hearsay) {
@@ -35,10 +41,8 @@ void FailoverClock::look(const World& world, const System& system, const Hearsay
   }
   if (lost_at_ == Time::never()) return;
   // A leader that has crashed does not lead again just because it is back.
-  bool goes_on = !has_majority_ || (hearsay.leader.is_none() && !system.leader.empty());
-  for (Party n = 1; goes_on && !reaches_majority(world, NodeId(n)); ++n)
-    goes_on = n < world.node_count();
-  if (!goes_on) lost_at_ = Time::never();
+  const bool is_leaderless = !has_majority_ || (hearsay.leader.is_none() && !system.leader.empty());
+  if (!is_leaderless || !has_any_majority(world)) lost_at_ = Time::never();
 }
 
 void FailoverClock::tried_write(const World& world, const System& system, NodeId node,

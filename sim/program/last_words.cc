@@ -193,6 +193,18 @@ std::string LastWords::text() const {
   return log_label(telling == end ? lines_.back() : *telling);
 }
 
+void OutputTail::hear(std::string_view process, std::string_view line) {
+  constexpr std::size_t kLines = 12, kLongest = 200;
+  lines_.push_back(reading::shown(std::string(process) + "| " + std::string(line), kLongest));
+  if (lines_.size() > kLines) lines_.pop_front();
+}
+
+std::string OutputTail::text() const {
+  std::string text;
+  for (const std::string& line : lines_) text += "\n  " + line;
+  return text;
+}
+
 std::string crash_group(std::string_view text, const std::vector<CodeAddress>& frames,
                         std::size_t functions) {
   constexpr std::size_t kLongest = 120;
@@ -207,11 +219,9 @@ std::string crash_group(std::string_view text, const std::vector<CodeAddress>& f
   for (const CodeAddress& frame : frames) {
     if (!is_own(frame)) continue;
     if (functions-- == 0) break;
-    const std::string digits = reports::hex16(frame.address);
     group += std::exchange(joint, ", called by ") +
              (frame.function.empty()
-                  ? without_folder(frame.file) + "+0x" +
-                        digits.substr(std::min<std::size_t>(digits.find_first_not_of('0'), 15))
+                  ? without_folder(frame.file) + '+' + reports::hex_offset(frame.address)
                   : frame.function);
   }
   return group;

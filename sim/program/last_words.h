@@ -36,6 +36,17 @@ class LastWords {
   std::deque<std::string> lines_;
 };
 
+// The last few lines of all processes of a machine, for a complaint where there is no trace.
+class OutputTail {
+ public:
+  void hear(std::string_view process, std::string_view line);
+  // Each line is indented, and follows a line break.
+  std::string text() const;
+
+ private:
+  std::deque<std::string> lines_;
+};
+
 // What is alike in all crashes of one bug: the text without its numbers, or the signal, and the
 // program's own innermost functions. Empty if the text names a line of code, which is better.
 std::string crash_group(std::string_view text, const std::vector<CodeAddress>& frames,

@@ -207,6 +207,7 @@ void OwnChecks::judge_finally(bool is_disturbed, bool is_overdue) {
   if (!finally_error_ && !is_overdue) return;
   const Party machine = run_.world->stranger();
   const auto last = around_.hearsay.last_lines.extract({machine, Exit::kTest});
+  has_hung_ = !finally_error_ && !is_disturbed;
   if (is_disturbed && finally_error_ != "")
     stop(machine, "a late fault struck while `finally` ran, so its failure was not counted");
   else if (!finally_error_)
@@ -237,7 +238,10 @@ void OwnChecks::compare_nodes(bool is_overdue) {
       (std::ranges::any_of(statements_, runs) && now() < round_at_ + recover_within_))
     return;
   const std::string problem = disagreement();
-  if (!problem.empty() && is_overdue) checker_.violate(kAgreesAtEnd, problem);
+  if (!problem.empty() && is_overdue) {
+    has_hung_ = std::ranges::any_of(statements_, runs);
+    checker_.violate(kAgreesAtEnd, problem);
+  }
   round_at_ = now() + microseconds((now() - stage_began_at_).us() / 2);
   statements_.clear();
   if (problem.empty() || is_overdue) enter(Stage::done);

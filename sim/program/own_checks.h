@@ -40,6 +40,8 @@ class OwnChecks {
   bool goes_on(bool can_recover);
   // Whether the faults are over, and a command is yet to judge the nodes.
   bool is_ending() const { return stage_ != Stage::faults && stage_ != Stage::done; }
+  // Whether `finally` or `agree` has failed the run by not ending.
+  bool has_hung() const { return has_hung_; }
   void add_coverage(Coverage& to) const;
 
  private:
@@ -76,6 +78,7 @@ class OwnChecks {
   Checker& checker_;
   const Duration failover_, recover_within_;
   Stage stage_ = Stage::done;
+  bool has_hung_ = false;
   Time stage_began_at_, ticks_at_, round_at_;
   std::map<Party, Copy> copies_;
   std::uint64_t last_id_ = 0, draws_ = 0;

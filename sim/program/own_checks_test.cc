@@ -150,8 +150,10 @@ TEST_CASE_FIXTURE(Own, "own checks: `finally` runs once, after the faults and th
 
   CHECK(replay(R"("finally": "sh -c 'echo a lock is left; false'")", kPause, "") == 1);
   CHECK(says("`finally` fails: a lock is left (sh on client-"));
+  CHECK(all("(What the threads wait for)").empty());
   CHECK(replay(R"("finally": "sh -c 'echo waiting; sleep 99'")", kPause, "") == 1);
   CHECK(says("`finally` does not end within 5000 ms; it has said: waiting"));
+  CHECK(says("What the threads wait for"));
 }
 
 TEST_CASE_FIXTURE(Own, "own checks: `finally` follows a client's requests, in a lane of its own") {
@@ -210,6 +212,7 @@ TEST_CASE_FIXTURE(Own, "own checks: a disagreement shows who printed what") {
   CHECK(says("`agree` keeps failing: no quorum (sh on node-2 has exited with code 1)"));
   CHECK(replay(R"x("agree": "sh -c 'sleep $(({id} / 3 * 99))'")x", "", "") == 1);
   CHECK(says("`agree` does not end on node-3 within 5000 ms"));
+  CHECK(says("What the threads wait for"));
 }
 
 TEST_CASE_FIXTURE(Own, "own checks: what needs a client is refused without one") {

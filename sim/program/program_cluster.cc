@@ -349,10 +349,9 @@ Autopsy ProgramCluster::autopsy() const {
   found.crash_stack = lives_->crash_stack();
   if (around_->trail) found.trail = around_->trail->clues();
   const std::optional<Violated>& last = checker().verdict().violated();
-  const bool hangs =
-      last &&
-      (last->check == EventuallyServes::kAbout.name || last->check == FinalReads::kEveryNode.name ||
-       last->check == kAnswersInTime.name || reading::has_part(last->sentence, "` does not end "));
+  const bool hangs = last && (last->check == EventuallyServes::kAbout.name ||
+                              last->check == FinalReads::kEveryNode.name ||
+                              last->check == kAnswersInTime.name || own_checks_->has_hung());
   if (hangs) add_waits(*around_, found);
   return found;
 }

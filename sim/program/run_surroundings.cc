@@ -296,37 +296,44 @@ void RunSurroundings::printed(Party machine, int command, std::string_view proce
 
 void RunSurroundings::note(Party machine, const std::string& text, Topic topic) {
   constexpr std::size_t kLongest = 1000;
-  std::string line = reading::shown(text, kLongest);
+  const std::string line = reading::shown(text, kLongest);
   const NodeId node(machine);
-  using enum RunEvent::Salience;
-  if (topic >= Topic::routine)
-    run_.recorder->note_routine(node, line,
-                                topic == Topic::trouble  ? high
-                                : topic == Topic::detail ? as_cause
-                                                         : usual);
-  else if (topic == Topic::other || is_client(machine))
-    run_.recorder->note(node, line, "");
-  else
-    run_.recorder->used_disk(node, topic == Topic::sync, line);
-  if (topic == Topic::change || topic == Topic::sync || topic == Topic::trouble)
-    follow_value(node, line);
+  Recorder& recorder = *run_.recorder;
+  switch (topic) {
+    case Topic::other: return recorder.note(node, line, "");
+    case Topic::routine: return recorder.note_routine(node, line);
+    case Topic::detail: return recorder.note_routine(node, line, RunEvent::Salience::as_cause);
+    case Topic::change:
+    case Topic::sync:
+      if (is_client(machine)) return recorder.note(node, line, "");
+      recorder.used_disk(node, topic == Topic::sync, line);
+      break;
+    case Topic::trouble:
+    case Topic::failed_sync:
+    case Topic::lost: recorder.note_routine(node, line, RunEvent::Salience::high);
+  }
+  follow_value(node, line, topic);
 }
 
-void RunSurroundings::note_connection(Party machine, Party remote, const std::string& text) {
+void RunSurroundings::note_connection(Party machine, Party remote, const std::string& text,
+                                      bool is_reset) {
   const bool is_of_nodes = !is_client(machine) && !is_client(remote);
   note(machine, text, is_of_nodes ? Topic::detail : Topic::routine);
   if (is_of_nodes)
-    last_connections[{machine, remote}] = {text, last_event(machine), world_.now().us()};
+    last_connections[{machine, remote}] = {{text, last_event(machine), world_.now().us()},
+                                           is_reset};
 }
 
 std::uint64_t RunSurroundings::last_event(Party machine) const {
   return is_client(machine) ? 0 : run_.recorder->last_event(NodeId(machine));
 }
 
-void RunSurroundings::follow_value(NodeId node, const std::string& words) {
-  if (trail && !is_client(node.value()))
-    trail->look(kernel_.machines.at(node.value()),
-                {words, last_event(node.value()), world_.now().us()});
+void RunSurroundings::follow_value(NodeId node, const std::string& words, Topic topic) {
+  if (!trail || is_client(node.value())) return;
+  const reports::Clue event{words, last_event(node.value()), world_.now().us()};
+  if (topic == Topic::failed_sync || topic == Topic::lost) trail->add_loss(node.value(), event);
+  // A power loss is looked at once, after all the lines of what it has taken.
+  if (topic != Topic::lost) trail->look(kernel_.machines.at(node.value()), event);
 }
 
 }  // namespace quorate::sim::program

@@ -35,7 +35,7 @@ class RunSurroundings final : public Listener {
   Time held_until(Party client) const;
   Time in_world(Time of_kernel) const { return Time() + (of_kernel - origin_); }
   // For the trail, if there is one: the node has done that, and its disk may have changed by it.
-  void follow_value(NodeId node, const std::string& words);
+  void follow_value(NodeId node, const std::string& words, Topic topic = Topic::change);
   // A line of the trace, if there is one.
   void tell(Party machine, const std::string& text, Topic topic = Topic::other) {
     if (is_traced) note(machine, text, topic);
@@ -63,7 +63,8 @@ class RunSurroundings final : public Listener {
                std::string_view line) override;
   void exited(Party machine, const Exit& exit) override { exits.emplace_back(machine, exit); }
   void note(Party machine, const std::string& text, Topic topic) override;
-  void note_connection(Party machine, Party remote, const std::string& text) override;
+  void note_connection(Party machine, Party remote, const std::string& text,
+                       bool is_reset) override;
   std::uint64_t last_event(Party machine) const override;
 
   Testbed& testbed;
@@ -77,14 +78,18 @@ class RunSurroundings final : public Listener {
   std::vector<Party> doomed_clients;  // for the cluster to kill
   bool has_shortened_file = false;    // or renamed or removed one
   bool has_read_data = false;         // after a restart
-  NodeId last_to_answer;              // a client
-  std::map<Party, NodeId> answerers;  // likewise, for each client
+  NodeId last_to_answer;              // any client; none once that node has stopped
+  std::map<Party, NodeId> answerers;  // the last node to answer each client
   std::function<bool()> is_timed = [] { return false; };  // see may_skip_time()
   // In the last catch_up(): the ends of the calls by which nodes have changed a disk, or sent.
   std::vector<Time> instants;
   std::optional<ValueTrail> trail;
-  std::map<std::pair<Party, Party>, reports::Clue>
-      last_connections;  // of a node with another, as traced
+  // In a traced run: the last news of each node's connections with each other node.
+  struct ConnectionNews {
+    reports::Clue clue;
+    bool is_reset = false;
+  };
+  std::map<std::pair<Party, Party>, ConnectionNews> last_connections;
 
  private:
   Time in_kernel(Time of_world) const { return of_world + (origin_ - Time()); }

@@ -32,10 +32,9 @@ std::string place_of(const Process& process, const Thread& thread) {
   const Address rip = thread.registers.rip;
   const auto region = process.space->region_at(rip);
   const bool is_in_file = region != process.space->regions().end() && !region->second.path.empty();
-  std::string digits =
-      reports::hex16(is_in_file ? rip - region->first + region->second.offset : rip);
-  digits.erase(0, std::min<std::size_t>(digits.find_first_not_of('0'), 15));
-  return (is_in_file ? region->second.path + "+0x" : "0x") + digits;
+  if (!is_in_file) return reports::hex_offset(rip);
+  return region->second.path + '+' +
+         reports::hex_offset(rip - region->first + region->second.offset);
 }
 
 bool is_nanosleep(const Thread& thread) {

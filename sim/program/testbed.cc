@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <csignal>
 #include <cstring>
-#include <deque>
 
 #include "sim/json/wording.h"
 #include "sim/program/calls/table.h"
@@ -52,18 +51,13 @@ struct SetupListener : Listener {
   }
   void printed(Party machine, int command, std::string_view process,
                std::string_view line) override {
-    constexpr std::size_t kLines = 12;
     Listener::printed(machine, command, process, line);
-    std::deque<std::string>& lines = output[machine];
-    lines.push_back(std::string(process) + "| " + reading::shown(line, 200));
-    if (lines.size() > kLines) lines.pop_front();
+    output[machine].hear(process, line);
   }
 
   // There is no trace of a set-up, so its complaint has the machine's last lines.
   CannotRun complaint(Party machine, const std::string& problem) {
-    std::string text = problem + hearsay.caveat() + '\n';
-    for (const std::string& line : output[machine]) text += "\n  " + line;
-    return CannotRun(text + '\n');
+    return CannotRun(problem + hearsay.caveat() + '\n' + output[machine].text() + '\n');
   }
   CannotRun complaint_of_exit(const char* when) {
     hearsay.last_lines.clear();
@@ -71,7 +65,7 @@ struct SetupListener : Listener {
   }
 
   std::optional<std::pair<Party, Exit>> ended;
-  std::map<Party, std::deque<std::string>> output;
+  std::map<Party, OutputTail> output;
 };
 
 // Stops early when a command ends.

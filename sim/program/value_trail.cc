@@ -11,6 +11,11 @@ namespace {
 
 constexpr std::size_t kLongestSought = 32;  // bytes; a value begins with its name
 
+reports::Clue of_node(Party node, reports::Clue event) {
+  event.words = host_name_of(node) + ": " + event.words;
+  return event;
+}
+
 }  // namespace
 
 ValueTrail::ValueTrail(const std::string& value) : value_(value.substr(0, kLongestSought)) {}
@@ -71,14 +76,13 @@ std::string ValueTrail::change_of(const File& before, const File& after, const s
          (before.held == Held::unsynced ? ", as it was not synced" : ", as its sync had failed");
 }
 
+void ValueTrail::add_loss(Party node, const reports::Clue& event) {
+  nodes_[node].losses.push_back(of_node(node, event));
+}
+
 void ValueTrail::look(const Machine& machine, const reports::Clue& event) {
   Node& node = nodes_[machine.party];
-  reports::Clue deed = event;
-  deed.words = host_name_of(machine.party) + ": " + event.words;
-  // kPowerLoss follows the lines of what that has taken.
-  const bool is_loss = event.words.starts_with("loses ") && event.words != kPowerLoss;
-  if (is_loss || event.words.starts_with("fails to sync ")) node.losses.push_back(deed);
-  if (is_loss || !is_written_) return;
+  if (!is_written_) return;
   for (InodeId id = FileSystem::kRoot; id < machine.disk.end(); ++id) node.files.try_emplace(id);
   for (auto& [id, file] : node.files) {
     const bool is_there = id < machine.disk.end();  // the disk may have been wiped
@@ -98,7 +102,8 @@ void ValueTrail::look(const Machine& machine, const reports::Clue& event) {
       continue;
     }
     file.step = node.steps.size();
-    node.steps.emplace_back(deed).words += ": " + change_of(before, file, event.words);
+    node.steps.emplace_back(of_node(machine.party, event)).words +=
+        ": " + change_of(before, file, event.words);
   }
 }
 

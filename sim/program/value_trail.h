@@ -23,6 +23,8 @@ class ValueTrail {
 
   // A client sends a write of this value, or of another.
   void hear_of(const std::string& written);
+  // A power loss or a failed sync has harmed a file, which the words of `event` name.
+  void add_loss(Party node, const reports::Clue& event);
   // The machine's disk may have changed by `event`, whose words say what the node has done.
   void look(const Machine& machine, const reports::Clue& event);
   // In the order of their times, and then what each node has in the end.

@@ -41,8 +41,11 @@ class NodeWaits {
       : around_(around), kernel_(around.kernel()), machine_(machine), to_(to) {}
 
   void add() {
-    for (auto& [pid, process] : machine_.processes)
-      if (!process.status) add_threads(process);
+    for (auto& [pid, process] : machine_.processes) {
+      if (process.status) continue;
+      add_threads(process);
+      add_deaths(process);
+    }
     add_sockets();
     for (const auto& [whose, lines] : around_.hearsay.last_lines)
       if (whose.first == machine_.party)
@@ -169,7 +172,7 @@ class NodeWaits {
   }
 
   void add_threads(Process& process) {
-    constexpr std::size_t kMostLines = 6, kMostEnded = 3;
+    constexpr std::size_t kMostLines = 6;
     std::vector<Waiters> all;
     for (auto& [id, thread] : machine_.threads) {
       if (thread.pid != process.pid || thread.state == Thread::State::ended) continue;
@@ -179,16 +182,27 @@ class NodeWaits {
                std::ranges::equal(other.stack, one.stack, {}, &CodeAddress::address,
                                   &CodeAddress::address);
       });
-      alike == all.end() ? all.push_back(std::move(one)) : void(++alike->count);
+      if (alike == all.end())
+        all.push_back(std::move(one));
+      else
+        ++alike->count;
     }
     // Those that wait for nothing that has a name are mostly the runtime's own.
     std::ranges::stable_sort(all, std::greater(), [](const Waiters& one) {
       return std::pair(one.awaited.is_suspect, !one.awaited.words.empty());
     });
     std::size_t unnamed = 0;
-    for (std::size_t nth = 0; nth < all.size(); ++nth)
-      nth < kMostLines ? add_line(process, all[nth]) : void(unnamed += all[nth].count);
+    for (std::size_t nth = 0; nth < all.size(); ++nth) {
+      if (nth < kMostLines)
+        add_line(process, all[nth]);
+      else
+        unnamed += all[nth].count;
+    }
     if (unnamed > 0) say(process.name + " has " + reports::counted(unnamed, "other thread"));
+  }
+
+  void add_deaths(const Process& process) {
+    constexpr std::size_t kMostEnded = 3;
     const auto& ended = process.ended_threads;
     for (std::size_t nth = ended.size() - std::min(ended.size(), kMostEnded); nth < ended.size();
          ++nth)
@@ -237,9 +251,9 @@ class NodeWaits {
     for (const auto& [ends, last] : around_.last_connections) {
       if (ends.first != machine_.party || connected.contains(ends.second)) continue;
       say("has no connection with " + host_name_of(ends.second) + "; the last one, at " +
-              reports::virtual_time(last.at_us.value_or(0)) + ": " + last.words,
-          last.event);
-      if (to_.focus == 0 && last.words.ends_with("is reset")) to_.focus = last.event;
+              reports::virtual_time(last.clue.at_us.value_or(0)) + ": " + last.clue.words,
+          last.clue.event);
+      if (to_.focus == 0 && last.is_reset) to_.focus = last.clue.event;
     }
   }
 

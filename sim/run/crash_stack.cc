@@ -93,8 +93,7 @@ std::vector<StackFrame> frames_at(const CodeAddress& code) {
   if (!code.place.empty()) return {{code.function, code.place}};
   const std::filesystem::path file = code.file;
   if (file.empty()) return {};
-  std::string offset = reports::hex16(code.address);
-  offset = "0x" + offset.substr(std::min(offset.find_first_not_of('0'), offset.size() - 1));
+  const std::string offset = reports::hex_offset(code.address);
   const std::string word = reports::shell_word(file.string());
   const std::vector<std::string> said =
       lines_printed_by("addr2line -Cfise " + word + ' ' + offset + " 2>/dev/null");

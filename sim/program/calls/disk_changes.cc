@@ -256,7 +256,9 @@ bool finish_sync(Kernel& kernel, Machine& machine, const FileSystem::Mark& mark)
                  : is_told ? "learns of a failed sync of "
                            : "has synced ") +
                     machine.disk.path_of(mark.file),
-                is_told ? Topic::trouble : Topic::sync);
+                fails     ? Topic::failed_sync
+                : is_told ? Topic::trouble
+                          : Topic::sync);
   if (!is_told) around.did(machine.party, Moment::sync);
   return !is_told;
 }

@@ -393,8 +393,7 @@ void Kernel::lose_power(Machine& machine, const PowerLoss& loss) {
   kill_all(machine);
   machine.segments.clear();
   for (const std::string& what : machine.disk.lose_power(loss, now()))
-    if (surroundings_->is_traced)
-      surroundings_->note(machine.party, "loses " + what, Topic::trouble);
+    if (surroundings_->is_traced) surroundings_->note(machine.party, "loses " + what, Topic::lost);
 }
 
 }  // namespace quorate::sim::program

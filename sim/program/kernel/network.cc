@@ -119,12 +119,13 @@ void Network::tell(Socket& socket) {
   if (!socket.is_closed) agenda_->stir(socket.machine);
 }
 
-void Network::note(const Socket& socket, const char* what) const {
+void Network::note(const Socket& socket, const char* what, bool is_reset) const {
   if (!surroundings_->is_traced || socket.machine == socket.remote_machine) return;
   surroundings_->note_connection(socket.machine, socket.remote_machine,
                                  "connection " + std::to_string(socket.local.port) + " - " +
                                      host_name_of(socket.remote_machine) + ':' +
-                                     std::to_string(socket.remote.port) + ' ' + what);
+                                     std::to_string(socket.remote.port) + ' ' + what,
+                                 is_reset);
 }
 
 // Before the reader takes that many bytes.
@@ -620,9 +621,8 @@ void Network::drop_sent(Socket& socket) {
 void Network::break_off(Socket& socket, int error) {
   drop_sent(socket);
   if (socket.is_closed || socket.state == State::broken) return;
-  note(socket, error == ECONNREFUSED ? "is refused"
-               : error == ETIMEDOUT  ? "times out"
-                                     : "is reset");
+  const bool is_reset = error != ECONNREFUSED && error != ETIMEDOUT;
+  note(socket, is_reset ? "is reset" : error == ETIMEDOUT ? "times out" : "is refused", is_reset);
   socket.state = State::broken;
   socket.error = error;
   socket.is_read_shut = socket.is_write_shut = true;

@@ -183,7 +183,7 @@ class Network {
   bool is_unpowered(Party machine) const {
     return machine <= kMaxNodes && (unpowered_ >> machine & 1) != 0;
   }
-  void note(const Socket& socket, const char* what) const;
+  void note(const Socket& socket, const char* what, bool is_reset = false) const;
   void note_part(Socket& reader, const Socket& writer, std::size_t count) const;
 
   void transmit(Socket& from, Kind kind, std::string bytes = {});

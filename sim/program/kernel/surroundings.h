@@ -35,8 +35,10 @@ enum class Topic : std::uint8_t {
   change,  // of a disk
   sync,
   routine,
-  detail,   // it matters only if something comes of it
-  trouble,  // it often is the cause of a failure
+  detail,       // it matters only if something comes of it
+  trouble,      // it often is the cause of a failure
+  failed_sync,  // likewise
+  lost,         // likewise: what a power loss has taken from a disk
 };
 
 class Surroundings {
@@ -101,7 +103,8 @@ class Surroundings {
   // A line of the trace. Required only if `is_traced`.
   virtual void note(Party /*machine*/, const std::string& /*text*/, Topic /*topic*/) {}
   // Likewise: a connection between two machines has been made, or has ended.
-  virtual void note_connection(Party machine, Party /*remote*/, const std::string& text) {
+  virtual void note_connection(Party machine, Party /*remote*/, const std::string& text,
+                               bool /*is_reset*/) {
     note(machine, text, Topic::routine);
   }
   // The number of its last event in the trace.
