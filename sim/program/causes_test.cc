@@ -24,6 +24,19 @@ void make_store(Programs& programs, const std::string& recover, const std::strin
                        keys);
 }
 
+// `code` is their main(), and sees the socket `peer` and the address `second` of node 2.
+void make_two_nodes(Programs& programs, const std::string& code) {
+  programs.write("node.c", Programs::kStore + std::string(R"(
+    int main(int argc, char** argv) {
+      struct sockaddr_in second = {AF_INET, htons(7000), {inet_addr(argv[2])}};
+      int peer = socket(AF_INET, SOCK_STREAM, 0);
+      char byte;)") + code + '}');
+  programs.compile("node", "node.c", "-g");
+  programs.write(
+      "system.json",
+      R"({"nodes": 2, "run": "./node {id} {address:2}", "client": "resp://{address:1}:6379"})");
+}
+
 // One client writes, the node suffers those faults and loses power, and the key is read.
 void lose_write(Programs& programs, const std::string& more_faults = "") {
   programs.write("s.json",
@@ -82,19 +95,10 @@ TEST_CASE("causes: the trail has a later loss in the value's file, which may hid
 
 TEST_CASE("causes: a hang opens at the reset of a connection that is never made again") {
   Programs programs;
-  programs.write("node.c", Programs::kStore + std::string(R"(
-    int main(int argc, char** argv) {
-      struct sockaddr_in second = {AF_INET, htons(7000), {inet_addr(argv[2])}};
-      int peer = socket(AF_INET, SOCK_STREAM, 0);
-      char byte;
+  make_two_nodes(programs, R"(
       if (*argv[1] == '2') bind(peer, (void*)&second, 16), listen(peer, 9), accept(peer, 0, 0);
       else usleep(9999), connect(peer, (void*)&second, 16), read(peer, &byte, 1);
-      pause();
-    })"));
-  programs.compile("node", "node.c");
-  programs.write(
-      "system.json",
-      R"({"nodes": 2, "run": "./node {id} {address:2}", "client": "resp://{address:1}:6379"})");
+      pause();)");
   programs.write_scenario(R"({"at_ms": 500, "fault": "cut", "node": "node-1", "peer": "node-2"})");
   replay(programs, "--json");
   const nlohmann::json violation = nlohmann::json::parse(programs.out).at("violations").at(0);
@@ -105,22 +109,13 @@ TEST_CASE("causes: a hang opens at the reset of a connection that is never made 
 
 TEST_CASE("causes: a node that waits on a dead connection, while a new one waits in its backlog") {
   Programs programs;
-  programs.write("node.c", Programs::kStore + std::string(R"(
-    int main(int argc, char** argv) {
-      struct sockaddr_in second = {AF_INET, htons(7000), {inet_addr(argv[2])}};
-      int peer = socket(AF_INET, SOCK_STREAM, 0);
-      char byte;
+  make_two_nodes(programs, R"(
       if (*argv[1] == '2') {
         bind(peer, (void*)&second, 16), listen(peer, 9);
         for (int one;; close(one))
           for (one = accept(peer, 0, 0); write(one, "!", 1) == 1 && read(one, &byte, 1) > 0;);
       }
-      usleep(9999), connect(peer, (void*)&second, 16), read(peer, &byte, 1), serve();
-    })"));
-  programs.compile("node", "node.c", "-g");
-  programs.write(
-      "system.json",
-      R"({"nodes": 2, "run": "./node {id} {address:2}", "client": "resp://{address:1}:6379"})");
+      usleep(9999), connect(peer, (void*)&second, 16), read(peer, &byte, 1), serve();)");
   programs.write_scenario(
       R"({"at_ms": 500, "fault": "crash", "node": "node-1", "restart_after_ms": 10})");
   replay(programs, "--json --page page.html");

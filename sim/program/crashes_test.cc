@@ -2,6 +2,7 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
+#include "sim/program/last_words.h"
 #include "sim/program/programs_fixture.h"
 
 namespace crashes_test {
@@ -123,6 +124,18 @@ TEST_CASE("crashes: five bugs make five groups, and only one that is not known f
           0);
   CHECK(programs.run(FiveBugs::kSweep) == 0);
   CHECK(programs.says("no longer occurs"));
+}
+
+TEST_CASE("crashes: a group has no numbers, and only the program's own functions") {
+  using quorate::sim::program::crash_group;
+  CHECK(crash_group("panic: index [17] 0xc0 out of range for node-2",
+                    {{.file = "/a", .function = "runtime.gopanic"},
+                     {.file = "/a", .function = "log.Panicf"},
+                     {.file = "/a", .function = "main.load"},
+                     {.file = "/a", .address = 0x1f},
+                     {.file = "/a", .function = "main.main"}},
+                    2) == "panic: index * out of range for *, in main.load, called by a+0x1f");
+  CHECK(crash_group("a: log.c:17: load: Assertion `n' failed.", {}, 1).empty());
 }
 
 TEST_CASE("crashes: C, by the first fault, also behind a handler or a shell") {
