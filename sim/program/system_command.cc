@@ -41,10 +41,8 @@ bool is_executable(const fs::path& path) {
 }
 
 // The shims of version managers such as pyenv are shell scripts, which are slow to start here.
-std::string find_on_path(const std::string& name) {
-  const char* const variable = std::getenv("PATH");
-  std::istringstream folders(std::string(variable == nullptr ? "" : variable) +
-                             ":/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin");
+std::string find_on(const std::string& path, const std::string& name) {
+  std::istringstream folders(path);
   std::string shim;
   for (std::string folder; std::getline(folders, folder, ':');) {
     if (!folder.starts_with('/') || !is_executable(fs::path(folder) / name)) continue;
@@ -52,6 +50,20 @@ std::string find_on_path(const std::string& name) {
     if (shim.empty()) shim = fs::path(folder) / name;
   }
   return shim;
+}
+
+std::string users_path() {
+  const char* const variable = std::getenv("PATH");
+  return std::string(variable == nullptr ? "" : variable) +
+         ":/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin";
+}
+
+// Programs such as Python look for their first word on the PATH, and load the libraries that lie
+// beside what they find. The folder counts, as a venv's program is a link to the system's.
+bool finds_itself(const fs::path& program, const std::string& path) {
+  std::error_code none;
+  const fs::path found = find_on(path, program.filename());
+  return fs::equivalent(found.parent_path(), program.parent_path(), none);
 }
 
 std::string why_not_found(const std::string& name, const fs::path& folder) {
@@ -126,14 +138,16 @@ SystemCommand find_command(std::vector<std::string> words, TextsByName variables
                     {"ASAN_OPTIONS", "detect_leaks=0"}});
   const std::string name = words.front();
   const bool is_own = files.contains((fs::path("/data") / name).lexically_normal());
-  SystemCommand command{name.find('/') == name.npos ? find_on_path(name) : "", std::move(words)};
+  const bool is_bare = name.find('/') == name.npos;
+  SystemCommand command{is_bare ? find_on(users_path(), name) : "", std::move(words)};
   if (command.path.empty() && is_own) {
     command.path = name;
   } else {
-    if (name.find('/') != name.npos)
-      command.path = command.words.front() = (folder / name).lexically_normal();
+    if (!is_bare) command.path = (folder / name).lexically_normal();
     if (!is_executable(command.path)) at.complain(why_not_found(name, folder));
     check_script(command.path, at);
+    if (!is_bare || !finds_itself(command.path, variables.at("PATH")))
+      command.words.front() = command.path;
   }
   for (const auto& [variable, value] : variables)
     command.environment.push_back(std::string(variable).append("=").append(value));

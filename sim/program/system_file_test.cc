@@ -70,6 +70,21 @@ TEST_CASE("system file: variables are those of the system, of the node and of th
   CHECK(programs.says("sh| n2 own c\n"));
 }
 
+TEST_CASE("system file: a program from the user's PATH does not take another one for itself") {
+  Programs programs;
+  if (programs.run("/usr/bin/python3 -m venv --without-pip env") != 0) {
+    MESSAGE("skipped: python3 is not installed");
+    return;
+  }
+  REQUIRE(programs.run("cd env/lib/*/site-packages && echo 'print(\"mine\")' >mine.py") == 0);
+  for (const std::string name : {"python3", "python"}) {
+    CHECK(programs.run("PATH=$PWD/env/bin:$PATH $Q run -- " + name + " -c 'import mine'") == 0);
+    CHECK(programs.says("mine\n"));
+  }
+  programs.run("PATH=/bin $Q run -- sh -c 'echo I am $0'");
+  CHECK(programs.says("I am sh\n"));
+}
+
 TEST_CASE("system file: {here} is its folder, whatever that is called") {
   Programs programs;
   REQUIRE(programs.run("mkdir -p \"it's here/sub\" && echo found >\"it's here/sub/x\"") == 0);
