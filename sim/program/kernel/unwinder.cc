@@ -1,6 +1,7 @@
 #include "sim/program/kernel/unwinder.h"
 
 #include <algorithm>
+#include <cstring>
 #include <optional>
 #include <utility>
 
@@ -78,8 +79,17 @@ Address entry_for(const Space& space, const Object& object, Address code) {
     std::int32_t to_code;
     std::uint32_t code_size;
   };
-  for (Address entry = object.frames; entry < object.frames_end;) {
-    const Head head = Cursor{space, entry}.take<Head>();
+  // A large program has tens of thousands of entries, and each read is a system call.
+  constexpr Address kMostAtOnce = 65'536;
+  std::string bytes;
+  for (Address entry = object.frames, from = entry; entry + sizeof(Head) <= object.frames_end;) {
+    if (entry + sizeof(Head) > from + bytes.size()) {
+      bytes.resize(std::min(kMostAtOnce, object.frames_end - entry));
+      from = entry;
+      require(space.read(from, bytes), EFAULT);
+    }
+    Head head{};
+    std::memcpy(&head, &bytes[entry - from], sizeof head);
     if (head.to_common != 0 && code - (entry + 8 + head.to_code) < head.code_size) return entry;
     entry += 4 + std::uint64_t{head.size};
   }
