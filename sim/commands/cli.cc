@@ -15,7 +15,7 @@
 
 #include "reports/words.h"
 #include "sim/json/wording.h"
-#include "sim/run/wall_clock.h"
+#include "sim/workers/wall_clock.h"
 
 namespace quorate::cli {
 

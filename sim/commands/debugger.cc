@@ -14,8 +14,8 @@
 
 #include "reports/utf8.h"
 #include "sim/commands/cli.h"
+#include "sim/explain/replay.h"
 #include "sim/run/cannot_run.h"
-#include "sim/run/replay.h"
 #include "sim/run/runner.h"
 #include "sim/run/runs.h"
 

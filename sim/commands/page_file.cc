@@ -7,11 +7,11 @@
 #include "sim/commands/as_typed.h"
 #include "sim/commands/cli.h"
 #include "sim/commands/sweep_progress.h"
-#include "sim/run/replay.h"
-#include "sim/run/run_page.h"
-#include "sim/run/supervisor.h"
+#include "sim/explain/replay.h"
+#include "sim/explain/run_page.h"
 #include "sim/scenario/scenario_json.h"
 #include "sim/search/scenario_source.h"
+#include "sim/workers/supervisor.h"
 
 namespace quorate::cli {
 

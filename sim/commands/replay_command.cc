@@ -7,11 +7,11 @@
 #include "sim/commands/page_file.h"
 #include "sim/commands/print_result.h"
 #include "sim/commands/trace_printer.h"
+#include "sim/explain/replay.h"
+#include "sim/explain/run_page.h"
 #include "sim/fault/plan.h"
 #include "sim/json/parse_number.h"
 #include "sim/json/wording.h"
-#include "sim/run/replay.h"
-#include "sim/run/run_page.h"
 #include "sim/run/runs.h"
 
 namespace quorate::cli {

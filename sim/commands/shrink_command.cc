@@ -7,9 +7,9 @@
 #include "sim/commands/sweep_progress.h"
 #include "sim/run/cannot_run.h"
 #include "sim/run/runs.h"
-#include "sim/run/supervisor.h"
 #include "sim/scenario/scenario_json.h"
 #include "sim/search/shrink.h"
+#include "sim/workers/supervisor.h"
 
 namespace quorate::cli {
 

@@ -13,11 +13,11 @@
 #include "sim/commands/sweep_progress.h"
 #include "sim/json/scenario_error.h"
 #include "sim/json/wording.h"
-#include "sim/run/supervisor.h"
 #include "sim/search/commit.h"
 #include "sim/search/kept_runs.h"
 #include "sim/search/result_file.h"
 #include "sim/search/sweep.h"
+#include "sim/workers/supervisor.h"
 
 namespace quorate::cli {
 

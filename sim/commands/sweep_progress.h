@@ -10,8 +10,8 @@
 #include <string>
 
 #include "reports/sweep_result.h"
-#include "sim/run/wall_clock.h"
 #include "sim/search/pace.h"
+#include "sim/workers/wall_clock.h"
 
 namespace quorate::cli {
 

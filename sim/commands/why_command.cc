@@ -2,9 +2,9 @@
 #include "sim/commands/commands.h"
 #include "sim/commands/page_file.h"
 #include "sim/commands/print_result.h"
+#include "sim/explain/replay.h"
+#include "sim/explain/run_page.h"
 #include "sim/run/cannot_run.h"
-#include "sim/run/replay.h"
-#include "sim/run/run_page.h"
 
 namespace quorate::cli {
 

@@ -16,9 +16,9 @@
 #include "sim/check/always_invariant.h"
 #include "sim/guest/refused_calls.h"
 #include "sim/guest/simulated_system.h"
-#include "sim/run/call_site.h"
 #include "sim/run/recorder.h"
-#include "sim/run/workers.h"
+#include "sim/workers/call_site.h"
+#include "sim/workers/workers.h"
 
 namespace quorate::sim {
 

@@ -12,10 +12,10 @@
 #include <sstream>
 
 #include "reports/text_report.h"
+#include "sim/explain/replay.h"
 #include "sim/guest/guest_format.h"
 #include "sim/guest/guest_kind.h"
 #include "sim/json/scenario_error.h"
-#include "sim/run/replay.h"
 #include "sim/scenario/scenario_json.h"
 #include "sim/search/explore.h"
 #include "sim/search/found_scenario.h"

@@ -15,8 +15,8 @@
 #include <thread>
 #include <vector>
 
-#include "sim/run/process_fixture.h"
-#include "sim/run/workers.h"
+#include "sim/workers/process_fixture.h"
+#include "sim/workers/workers.h"
 
 using namespace quorate::sim;
 

@@ -9,9 +9,9 @@
 #include "reports/violation_text.h"
 #include "reports/words.h"
 #include "sim/commands/commands.h"
+#include "sim/explain/replay.h"
 #include "sim/guest/guest_kind.h"
 #include "sim/guest/simulated_system_linking.h"
-#include "sim/run/replay.h"
 #include "sim/search/scenario_source.h"
 #include "sim/search/sweep.h"
 

@@ -2,15 +2,15 @@
 
 #include <algorithm>
 
+#include "sim/program/cluster/program_cluster.h"
 #include "sim/program/cpu/processor.h"
-#include "sim/program/program_cluster.h"
 #include "sim/run/cannot_run.h"
-#include "sim/run/packing.h"
 #include "sim/run/runner.h"
 #include "sim/run/runs.h"
-#include "sim/run/shared_memory.h"
-#include "sim/run/wall_clock.h"
 #include "sim/scenario/scenario_json.h"
+#include "sim/workers/packing.h"
+#include "sim/workers/shared_memory.h"
+#include "sim/workers/wall_clock.h"
 
 namespace quorate::sim::program {
 

@@ -4,7 +4,7 @@
 #include <cstdint>
 
 #include "reports/result.h"
-#include "sim/program/system.h"
+#include "sim/program/system/system.h"
 #include "sim/run/node_kind.h"
 
 namespace quorate::sim::program {

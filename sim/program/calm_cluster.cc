@@ -1,7 +1,7 @@
 #include "sim/program/calm_cluster.h"
 
 #include "sim/program/cpu/processor.h"
-#include "sim/program/scheduler.h"
+#include "sim/program/simulated/scheduler.h"
 #include "sim/run/cannot_run.h"
 
 namespace quorate::sim::program {
@@ -62,13 +62,13 @@ bool CalmCluster::revive() {
 
 std::string CalmCluster::explained(Party node, const std::string& problem) {
   const std::string output = output_[node].text();
-  std::string text = problem + hearsay.caveat() + (output.empty() ? "" : "\n") + output;
+  std::string text = problem + observed.caveat() + (output.empty() ? "" : "\n") + output;
   for (const std::string& hint : bed_.system.hints) text += "\n\n" + hint;
   return text;
 }
 
 void CalmCluster::exited(Party machine, const Exit& exit) {
-  exits.emplace(machine, hearsay.words_of(machine, exit));
+  exits.emplace(machine, observed.words_of(machine, exit));
 }
 
 void CalmCluster::printed(Party machine, int /*command*/, std::string_view process,

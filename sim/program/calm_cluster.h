@@ -3,7 +3,7 @@
 
 #include <functional>
 
-#include "sim/program/testbed.h"
+#include "sim/program/simulated/testbed.h"
 
 namespace quorate::sim::program {
 
@@ -35,7 +35,7 @@ class CalmCluster final : Listener {
 
  private:
   explicit CalmCluster(Testbed& bed)
-      : Listener(bed.leader_pattern), bed_(bed), kernel_(bed.begin_run(hearsay)) {}
+      : Listener(bed.leader_pattern), bed_(bed), kernel_(bed.begin_run(observed)) {}
 
   void did(Party /*machine*/, Moment what) override { moments.insert(what); }
   void exited(Party machine, const Exit& exit) override;

@@ -9,8 +9,8 @@
 
 #include "sim/program/cpu/processor.h"
 #include "sim/program/kernel/fresh_disk.h"
-#include "sim/program/scheduler.h"
-#include "sim/program/testbed.h"
+#include "sim/program/simulated/scheduler.h"
+#include "sim/program/simulated/testbed.h"
 #include "sim/run/cannot_run.h"
 
 namespace quorate::sim::program {
@@ -37,15 +37,15 @@ class LoneMachine final : public Listener {
       feed();
       if (kernel_.agenda.next_at() == Time::never())
         throw CannotRun("all threads of the command wait, and nothing will wake them" +
-                        hearsay.caveat());
+                        observed.caveat());
       step(kernel_);
       drain(STDOUT_FILENO);
       drain(STDERR_FILENO);
       kernel_.calls = 0;  // it may take as long as it likes
     }
-    LoneResult result{status_.value_or(0), {hearsay.missing.begin(), hearsay.missing.end()}};
-    result.missing.insert(result.missing.end(), hearsay.missing_paths.begin(),
-                          hearsay.missing_paths.end());
+    LoneResult result{status_.value_or(0), {observed.missing.begin(), observed.missing.end()}};
+    result.missing.insert(result.missing.end(), observed.missing_paths.begin(),
+                          observed.missing_paths.end());
     return result;
   }
 

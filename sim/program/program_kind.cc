@@ -1,14 +1,14 @@
 #include "sim/program/program_kind.h"
 
+#include "sim/program/cluster/program_cluster.h"
 #include "sim/program/cpu/processor.h"
-#include "sim/program/program_cluster.h"
-#include "sim/program/program_format.h"
-#include "sim/program/scaled_swarms.h"
+#include "sim/program/system/program_format.h"
+#include "sim/program/system/scaled_swarms.h"
 #include "sim/program/trial_run.h"
 #include "sim/run/cannot_run.h"
 #include "sim/run/runs.h"
-#include "sim/run/wall_clock.h"
 #include "sim/scenario/scenario_json.h"
+#include "sim/workers/wall_clock.h"
 
 namespace quorate::sim::program {
 

@@ -6,7 +6,7 @@
 #include <memory>
 #include <string>
 
-#include "sim/program/system.h"
+#include "sim/program/system/system.h"
 #include "sim/run/node_kind.h"
 #include "sim/swarms/swarms.h"
 

@@ -8,11 +8,11 @@
 #include "reports/words.h"
 #include "sim/check/always_alive.h"
 #include "sim/json/wording.h"
-#include "sim/program/assertions.h"
+#include "sim/program/output/assertions.h"
 #include "sim/run/cannot_run.h"
 #include "sim/run/runs.h"
-#include "sim/run/supervisor.h"
 #include "sim/run/trace.h"
+#include "sim/workers/supervisor.h"
 
 namespace quorate::sim::program {
 

@@ -1,7 +1,7 @@
 // The run without faults that comes before a sweep, and shows whether the system works at all.
 #pragma once
 
-#include "sim/program/system.h"
+#include "sim/program/system/system.h"
 #include "sim/run/node_kind.h"
 
 namespace quorate::sim::program {

@@ -3,10 +3,10 @@
 #include <utility>
 
 #include "sim/fault/shared_prefix.h"
-#include "sim/run/call_site.h"
 #include "sim/run/cannot_run.h"
 #include "sim/run/packed_result.h"
-#include "sim/run/wall_clock.h"
+#include "sim/workers/call_site.h"
+#include "sim/workers/wall_clock.h"
 
 namespace quorate::sim {
 

@@ -1,9 +1,9 @@
 // The result of a run and its events, on their way from a worker (packing.h).
 #pragma once
 
-#include "sim/run/packing.h"
 #include "sim/run/run_result.h"
-#include "sim/run/workers.h"
+#include "sim/workers/packing.h"
+#include "sim/workers/workers.h"
 
 namespace quorate::sim {
 

@@ -7,7 +7,7 @@
 #include "sim/json/wording.h"
 #include "sim/run/labels.h"
 #include "sim/run/trace.h"
-#include "sim/run/workers.h"
+#include "sim/workers/workers.h"
 #include "sim/world/node_names.h"
 
 namespace quorate::sim {

@@ -5,9 +5,9 @@
 #include <tuple>
 
 #include "sim/check/always_repeats.h"
-#include "sim/run/call_site.h"
 #include "sim/run/second_run.h"
 #include "sim/run/trace.h"
+#include "sim/workers/call_site.h"
 
 namespace quorate::sim {
 

@@ -4,10 +4,10 @@
 #include <stdexcept>
 
 #include "reports/words.h"
-#include "sim/run/call_site.h"
 #include "sim/run/cannot_run.h"
 #include "sim/run/expectations.h"
 #include "sim/run/run_again.h"
+#include "sim/workers/call_site.h"
 #include "sim/world/node_names.h"
 
 namespace quorate::sim {

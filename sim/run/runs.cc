@@ -7,13 +7,13 @@
 #include <stdexcept>
 #include <utility>
 
-#include "sim/run/kept_memory.h"
 #include "sim/run/packed_result.h"
 #include "sim/run/repeats.h"
 #include "sim/run/runner.h"
-#include "sim/run/supervisor.h"
-#include "sim/run/wall_clock.h"
 #include "sim/run/warm_workers.h"
+#include "sim/workers/kept_memory.h"
+#include "sim/workers/supervisor.h"
+#include "sim/workers/wall_clock.h"
 
 namespace quorate::sim {
 

@@ -18,7 +18,7 @@
 
 #include "sim/run/node_kind.h"
 #include "sim/run/run_result.h"
-#include "sim/run/workers.h"
+#include "sim/workers/workers.h"
 
 namespace quorate::sim {
 

@@ -8,8 +8,8 @@
 #include "core/wire/resp.h"
 #include "sim/run/black_box_cluster.h"
 #include "sim/run/node_kind.h"
-#include "sim/run/shared_memory.h"
 #include "sim/scenario/scenario_json.h"
+#include "sim/workers/shared_memory.h"
 
 namespace quorate::sim {
 

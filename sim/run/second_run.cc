@@ -15,12 +15,12 @@
 #include <utility>
 #include <vector>
 
-#include "sim/run/kept_memory.h"
 #include "sim/run/packed_result.h"
 #include "sim/run/runner.h"
 #include "sim/run/runs.h"
-#include "sim/run/supervisor.h"
 #include "sim/scenario/scenario_json.h"
+#include "sim/workers/kept_memory.h"
+#include "sim/workers/supervisor.h"
 
 namespace quorate::sim {
 

@@ -14,12 +14,12 @@
 
 #include "sim/run/brancher.h"
 #include "sim/run/cannot_run.h"
-#include "sim/run/kept_memory.h"
 #include "sim/run/packed_result.h"
-#include "sim/run/supervisor.h"
-#include "sim/run/wall_clock.h"
-#include "sim/run/worker.h"
 #include "sim/scenario/scenario_json.h"
+#include "sim/workers/kept_memory.h"
+#include "sim/workers/supervisor.h"
+#include "sim/workers/wall_clock.h"
+#include "sim/workers/worker.h"
 
 namespace quorate::sim {
 
@@ -97,7 +97,7 @@ struct WarmWorkers::Task {
   std::optional<RunResult> result = {};
 };
 
-struct WarmWorkers::Place {
+struct WarmWorkers::Slot {
   std::uint32_t number = 0;        // as in RunResult::worker
   std::unique_ptr<Worker> worker;  // null: none is alive
   Fd orders;
@@ -113,7 +113,7 @@ int WarmWorkers::run(std::size_t count, const std::function<RunOrder(std::size_t
                      const Jobs& jobs, const std::function<bool(std::size_t, RunResult&)>& take) {
   constexpr std::size_t kWindowPerJob = 64;  // how far others may be ahead of a run that takes long
   const std::size_t at_once = std::min(static_cast<std::size_t>(std::max(jobs.count, 1)), count);
-  most_places_ = std::max(most_places_, at_once);
+  most_slots_ = std::max(most_slots_, at_once);
   std::deque<std::shared_ptr<Task>> open;
   const auto is_running = [](const auto& task) { return !task->result; };
   for (std::size_t taken = 0; taken < count && !jobs.is_interrupted();) {
@@ -127,21 +127,21 @@ int WarmWorkers::run(std::size_t count, const std::function<RunOrder(std::size_t
     while (taken + open.size() < count && open.size() < kWindowPerJob * at_once &&
            std::cmp_less(std::ranges::count_if(open, is_running), at_once)) {
       const RunOrder next = order(taken + open.size());
-      Place* const place = free_place(next.options.avoids_worker);
-      if (place == nullptr) break;
-      place->task = open.emplace_back(task_for(next));
+      Slot* const slot = free_slot(next.options.avoids_worker);
+      if (slot == nullptr) break;
+      slot->task = open.emplace_back(task_for(next));
       try {
-        send(*place);
+        send(*slot);
       } catch (const std::system_error&) {  // no more processes or descriptors
-        if (places_.size() <= 2 || place != places_.back().get()) throw;
+        if (slots_.size() <= 2 || slot != slots_.back().get()) throw;
         open.pop_back();
-        places_.pop_back();
-        most_places_ = places_.size();
+        slots_.pop_back();
+        most_slots_ = slots_.size();
       }
     }
     wait();
   }
-  return static_cast<int>(std::min(at_once, most_places_));
+  return static_cast<int>(std::min(at_once, most_slots_));
 }
 
 std::shared_ptr<WarmWorkers::Task> WarmWorkers::task_for(const RunOrder& order) {
@@ -155,73 +155,72 @@ std::shared_ptr<WarmWorkers::Task> WarmWorkers::task_for(const RunOrder& order) 
 }
 
 // A worker that is warm already, if one is idle. Null: all are busy.
-WarmWorkers::Place* WarmWorkers::free_place(std::uint32_t avoided) {
-  Place* cold = nullptr;
-  for (const auto& place : places_) {
-    if (place->is_busy || place->number == avoided) continue;
-    if (place->worker) return place.get();
-    cold = place.get();
+WarmWorkers::Slot* WarmWorkers::free_slot(std::uint32_t avoided) {
+  Slot* cold = nullptr;
+  for (const auto& slot : slots_) {
+    if (slot->is_busy || slot->number == avoided) continue;
+    if (slot->worker) return slot.get();
+    cold = slot.get();
   }
-  if (cold != nullptr ||
-      places_.size() >= std::max<std::size_t>(most_places_, avoided != 0 ? 2 : 1))
+  if (cold != nullptr || slots_.size() >= std::max<std::size_t>(most_slots_, avoided != 0 ? 2 : 1))
     return cold;
-  places_.push_back(std::make_unique<Place>());
-  places_.back()->number = static_cast<std::uint32_t>(places_.size());
-  return places_.back().get();
+  slots_.push_back(std::make_unique<Slot>());
+  slots_.back()->number = static_cast<std::uint32_t>(slots_.size());
+  return slots_.back().get();
 }
 
-void WarmWorkers::start(Place& place, const Task& task) {
+void WarmWorkers::start(Slot& slot, const Task& task) {
   std::array<int, 2> ends{};
   if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0)
     throw std::system_error(errno, std::generic_category(), "no socket to a process");
-  place.orders = Fd(ends[0]);
+  slot.orders = Fd(ends[0]);
   const Fd theirs(ends[1]);
   WorkerSettings settings = worker_settings(kind_, {});
-  settings.on_part = [&place](std::string_view part) {
+  settings.on_part = [&slot](std::string_view part) {
     const auto event = unpacked<RunEvent>(part);
-    const std::shared_ptr<Task> waiting = place.task.lock();
+    const std::shared_ptr<Task> waiting = slot.task.lock();
     if (!waiting || event.number <= waiting->events_told) return;
     waiting->events_told = event.number;
     waiting->order.options.on_event(event);
   };
-  place.worker = std::make_unique<Worker>(settings);
-  place.worker->start(
-      [&](Worker& self) { serve(self, theirs.get(), kind_, task.scenario, *place.is_abandoned); });
+  slot.worker = std::make_unique<Worker>(settings);
+  slot.worker->start(
+      [&](Worker& self) { serve(self, theirs.get(), kind_, task.scenario, *slot.is_abandoned); });
 }
 
-void WarmWorkers::send(Place& place) {
-  const std::shared_ptr<Task> task = place.task.lock();
-  if (!place.worker || task->order.scenario.empty()) start(place, *task);
+void WarmWorkers::send(Slot& slot) {
+  const std::shared_ptr<Task> task = slot.task.lock();
+  if (!slot.worker || task->order.scenario.empty()) start(slot, *task);
   ++task->attempts;
-  place.is_busy = true;
-  *place.is_abandoned = false;
+  slot.is_busy = true;
+  *slot.is_abandoned = false;
   std::string bytes = packed(packed(task->order));  // with its size before it
   // If the worker has died, wait() learns of it.
-  transfer_all(::send, place.orders.get(), bytes.data(), bytes.size());
+  transfer_all(::send, slot.orders.get(), bytes.data(), bytes.size());
 }
 
 // Returns when something has come, or after a while. Ends runs that hang.
 void WarmWorkers::wait() {
   constexpr std::int64_t kEveryMs = 100, kLongRunS = 5;
   std::vector<pollfd> polled;
-  for (const auto& place : places_) {
-    if (place->task.expired()) *place->is_abandoned = true;
-    polled.push_back({place->worker ? place->worker->answers() : -1, POLLIN, 0});
+  for (const auto& slot : slots_) {
+    if (slot->task.expired()) *slot->is_abandoned = true;
+    polled.push_back({slot->worker ? slot->worker->answers() : -1, POLLIN, 0});
   }
   ::poll(polled.data(), polled.size(), kEveryMs);
   const bool looks = wall_us() - looked_at_us_ >= kEveryMs * 1000;
   if (looks) looked_at_us_ = wall_us();
-  for (const auto& place : places_) {
-    if (!place->worker) continue;
+  for (const auto& slot : slots_) {
+    if (!slot->worker) continue;
     std::vector<JobResult> jobs;
-    if (polled[place->number - 1].revents != 0) place->worker->read(jobs);
+    if (polled[slot->number - 1].revents != 0) slot->worker->read(jobs);
     if (!jobs.empty()) {
-      receive(*place, std::move(jobs.front()));
-    } else if (!place->worker->is_alive()) {
-      receive(*place, {});
+      receive(*slot, std::move(jobs.front()));
+    } else if (!slot->worker->is_alive()) {
+      receive(*slot, {});
     } else if (looks) {
-      place->worker->look(kEveryMs);
-      const std::shared_ptr<Task> task = place->task.lock();
+      slot->worker->look(kEveryMs);
+      const std::shared_ptr<Task> task = slot->task.lock();
       const std::int64_t seconds = task ? (looked_at_us_ - task->began_us) / 1'000'000 : 0;
       if (seconds >= kLongRunS)
         Supervisor::tell("still running " + task->order.file + ", seed " +
@@ -232,26 +231,26 @@ void WarmWorkers::wait() {
 }
 
 // Without a job: the worker has ended between two runs.
-void WarmWorkers::receive(Place& place, std::optional<JobResult> job) {
+void WarmWorkers::receive(Slot& slot, std::optional<JobResult> job) {
   constexpr int kMostAttempts = 3;
-  if (!place.worker->is_alive()) place.worker.reset();
-  place.is_busy = false;
-  const std::shared_ptr<Task> task = place.task.lock();
+  if (!slot.worker->is_alive()) slot.worker.reset();
+  slot.is_busy = false;
+  const std::shared_ptr<Task> task = slot.task.lock();
   // What earlier runs or other processes have done to the worker is not this run's result.
   const bool is_innocent =
       !job || job->killed_by != 0 || (job->died_after_others && !job->death->is_timeout());
   if (task && is_innocent && task->attempts < kMostAttempts) {
     if (job) task->killed_by = job->killed_by;
-    return send(place);
+    return send(slot);
   }
-  place.task.reset();
+  slot.task.reset();
   RunResult result = job ? result_or_no_verdict(*job) : without_verdict("its worker has ended");
   // An exception may have left the simulator in any state.
-  if (!result.cannot_run.empty() && !result.is_of_copy) place.worker.reset();
+  if (!result.cannot_run.empty() && !result.is_of_copy) slot.worker.reset();
   if (!task) return;
   if (result.spoils_all_runs) throw CannotRun(result.cannot_run);
   if (task->killed_by != 0 && job && !job->death) tell_of_kill(task->killed_by);
-  result.worker = place.number;
+  result.worker = slot.number;
   if (job && job->death) result.took_us = result.cpu_us = wall_us() - task->began_us;
   task->result = std::move(result);
 }

@@ -30,18 +30,18 @@ class WarmWorkers {
 
  private:
   struct Task;
-  struct Place;
+  struct Slot;
 
   std::shared_ptr<Task> task_for(const RunOrder& order);
-  Place* free_place(std::uint32_t avoided);
-  void start(Place& place, const Task& task);
-  void send(Place& place);
+  Slot* free_slot(std::uint32_t avoided);
+  void start(Slot& slot, const Task& task);
+  void send(Slot& slot);
   void wait();
-  void receive(Place& place, std::optional<JobResult> job);
+  void receive(Slot& slot, std::optional<JobResult> job);
 
   const NodeKind& kind_;
-  std::vector<std::unique_ptr<Place>> places_;
-  std::size_t most_places_ = 1;
+  std::vector<std::unique_ptr<Slot>> slots_;
+  std::size_t most_slots_ = 1;
   std::vector<std::pair<Scenario, std::string>> texts_;  // of the scenarios of the last orders
   std::int64_t looked_at_us_ = 0;
 };

@@ -1,5 +1,5 @@
 // Runs that end well, and runs whose process does not.
-#include "sim/run/workers.h"
+#include "sim/workers/workers.h"
 
 #include <doctest/doctest.h>
 #include <poll.h>
@@ -16,8 +16,8 @@
 #include <vector>
 
 #include "sim/run/packed_result.h"
-#include "sim/run/process_fixture.h"
-#include "sim/run/shared_memory.h"
+#include "sim/workers/process_fixture.h"
+#include "sim/workers/shared_memory.h"
 
 using namespace quorate;
 using namespace quorate::sim;

@@ -9,17 +9,17 @@
 #include "reports/junit_report.h"
 #include "reports/sarif_report.h"
 #include "reports/text_report.h"
+#include "sim/explain/replay.h"
 #include "sim/run/brancher.h"
 #include "sim/run/cannot_run.h"
-#include "sim/run/replay.h"
 #include "sim/run/run_again.h"
 #include "sim/run/scripted_fixture.h"
-#include "sim/run/supervisor.h"
 #include "sim/search/merge.h"
 #include "sim/search/result_file.h"
 #include "sim/search/shrink.h"
 #include "sim/search/sweep.h"
 #include "sim/search/why.h"
+#include "sim/workers/supervisor.h"
 
 namespace quorate::sim::costly_runs_test {
 

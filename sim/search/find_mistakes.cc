@@ -7,11 +7,11 @@
 #include <span>
 #include <utility>
 
-#include "sim/run/kept_memory.h"
-#include "sim/run/packing.h"
 #include "sim/run/runs.h"
-#include "sim/run/wall_clock.h"
 #include "sim/search/scenario_source.h"
+#include "sim/workers/kept_memory.h"
+#include "sim/workers/packing.h"
+#include "sim/workers/wall_clock.h"
 
 namespace quorate::sim {
 

@@ -6,7 +6,7 @@
 #include <optional>
 
 #include "sim/run/run_result.h"
-#include "sim/run/wall_clock.h"
+#include "sim/workers/wall_clock.h"
 
 namespace quorate::sim {
 

@@ -5,9 +5,9 @@
 
 #include "core/base/bad_input.h"
 #include "reports/json_report.h"
+#include "sim/explain/replay.h"
 #include "sim/json/json_mapping.h"
 #include "sim/json/json_text.h"
-#include "sim/run/replay.h"
 
 namespace quorate::sim {
 

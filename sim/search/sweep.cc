@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "sim/run/replay.h"
-#include "sim/run/supervisor.h"
+#include "sim/explain/replay.h"
 #include "sim/search/merge.h"
 #include "sim/search/pace.h"
+#include "sim/workers/supervisor.h"
 
 namespace quorate::sim {
 

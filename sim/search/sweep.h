@@ -12,9 +12,9 @@
 
 #include "reports/sweep_result.h"
 #include "sim/run/runs.h"
-#include "sim/run/wall_clock.h"
 #include "sim/search/schedule.h"
 #include "sim/search/tally.h"
+#include "sim/workers/wall_clock.h"
 
 namespace quorate::sim {
 

@@ -3,8 +3,8 @@
 #include <filesystem>
 
 #include "core/base/bad_input.h"
+#include "sim/explain/replay.h"
 #include "sim/fault/variations.h"
-#include "sim/run/replay.h"
 #include "sim/run/runs.h"
 #include "sim/scenario/scenario_json.h"
 #include "sim/search/failure_place.h"

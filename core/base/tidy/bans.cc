@@ -46,7 +46,7 @@ const std::vector<Ban>& bans() {
                         "sim/store/real/",
                         "sim/store/bench",
                         "sim/program/cpu/memory_use.h",
-                        "sim/run/wall_clock.h",
+                        "sim/workers/wall_clock.h",
                         "sim/run/workers_test",
                         "sim/guest/simulated_system",
                         "sim/guest/guest_test"};

@@ -144,7 +144,7 @@ std::string generated_text(Call& call, FileRef file) {
                            file.item == 0 ? file.pid : file.item, name);
   }
   if (name == "tcp") return text_of_connections(call);
-  if (name == "uuid") return text_of_uuid(call.kernel.throw_dice(call.machine));
+  if (name == "uuid") return text_of_uuid(call.kernel.draw(call.machine));
   if (name == "boot_id")
     return text_of_uuid(mix(mix(call.machine.party) + call.machine.booted_at.us()));
   const long up_s = timespec_of(call.clock_ns(CLOCK_BOOTTIME)).tv_sec;

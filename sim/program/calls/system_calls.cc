@@ -93,7 +93,7 @@ long sys_setrlimit(Call& call, int resource, Address from) {
 long sys_getrandom(Call& call, Address to, std::size_t size, unsigned flags) {
   require((flags & ~(GRND_NONBLOCK | GRND_RANDOM | GRND_INSECURE)) == 0, EINVAL);
   std::string bytes(std::min<std::size_t>(size, 1 << 20), '\0');
-  call.kernel.fill_by_dice(call.machine, bytes);
+  call.kernel.fill_randomly(call.machine, bytes);
   call.write(to, bytes);
   return std::ssize(bytes);
 }

@@ -50,7 +50,7 @@ std::string bytes_of_file(Call& call, const DiskFile& file, std::uint64_t at, st
     bytes.resize(read_file(call.disk, file.file, at, bytes));
   } else if (special == Special::zero || special == Special::full || special == Special::random) {
     bytes.resize(std::min(most, kLargestFromDevice));
-    if (special == Special::random) call.kernel.fill_by_dice(call.machine, bytes);
+    if (special == Special::random) call.kernel.fill_randomly(call.machine, bytes);
   } else if (at < file.text.size()) {
     bytes = file.text.substr(at, most);
   }

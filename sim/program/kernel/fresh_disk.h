@@ -9,12 +9,10 @@
 #include <vector>
 
 #include "sim/program/kernel/file_system.h"
+#include "sim/program/system/machine_paths.h"
 
 namespace quorate::sim::program {
 
-inline constexpr std::string_view kDataFolder = "/data";
-// A device: what is written to it goes to Surroundings::asserted(), and never to the disk.
-inline constexpr const char* kAssertionsFile = "/dev/antithesis/sdk.jsonl";
 inline constexpr int kUser = 1000;  // and group, of all processes and simulated files
 
 // `folders`: real ones that must show although they lie within the disk's own. They are absolute,

@@ -10,7 +10,7 @@
 #include "core/base/fd.h"
 #include "sim/program/kernel/errors.h"
 #include "sim/run/cannot_run.h"
-#include "sim/run/wall_clock.h"
+#include "sim/workers/wall_clock.h"
 #include "sim/world/digest.h"
 
 namespace quorate::sim::program {

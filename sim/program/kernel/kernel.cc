@@ -59,10 +59,10 @@ Machine& Kernel::add_machine(Party party, FileSystem disk) {
   return machine;
 }
 
-void Kernel::fill_by_dice(Machine& machine, std::span<char> bytes) const {
+void Kernel::fill_randomly(Machine& machine, std::span<char> bytes) const {
   std::uint64_t bits = 0;
   for (std::size_t i = 0; i < bytes.size(); ++i, bits >>= 8) {
-    if (i % 8 == 0) bits = throw_dice(machine);
+    if (i % 8 == 0) bits = draw(machine);
     bytes[i] = static_cast<char>(bits);
   }
 }

@@ -67,7 +67,7 @@ struct Machine {
   bool has_dozers = false;             // see the scheduler
   bool has_priorities = false;         // likewise
   Stall stall;
-  std::uint64_t dice_thrown = 0;
+  std::uint64_t draws = 0;
   std::uint64_t switches_drawn = 0;
 
   Time clock_at(Time now) const {
@@ -98,10 +98,10 @@ class Kernel {
   Time now() const { return agenda.now; }
   Surroundings& surroundings() const { return *surroundings_; }
   Machine& add_machine(Party party, FileSystem disk);
-  std::uint64_t throw_dice(Machine& machine) const {
-    return choice.draw(Purpose::program_dice, machine.party, machine.dice_thrown++);
+  std::uint64_t draw(Machine& machine) const {
+    return choice.draw(Purpose::program_dice, machine.party, machine.draws++);
   }
-  void fill_by_dice(Machine& machine, std::span<char> bytes) const;
+  void fill_randomly(Machine& machine, std::span<char> bytes) const;
 
   // ---- files
 

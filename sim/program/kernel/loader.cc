@@ -174,7 +174,7 @@ std::string joined_by_zeros(const std::vector<std::string>& words) {
 
 void draw_random_bytes(Kernel& kernel, Machine& machine, const Space& space) {
   std::array<char, 16> bytes{};
-  kernel.fill_by_dice(machine, bytes);
+  kernel.fill_randomly(machine, bytes);
   space.write(space.window().random(), bytes);
 }
 

@@ -18,20 +18,12 @@ namespace {
 
 using State = Socket::State;
 
-constexpr std::uint32_t kNodeNet = 0x7f00'0100, kClientNet = 0x7f00'0200;
 constexpr int kDefaultBuffer = 64 << 10;  // of each direction; Linux doubles what it is given
 constexpr std::size_t kMostDatagrams = 256;
 constexpr Duration kDialTimeout = milliseconds(127'000);  // tcp_syn_retries = 6
 constexpr int kSendTimeoutMs = 924'600;                   // tcp_retries2 = 15
 
 bool is_loopback(Ip ip) { return static_cast<std::uint32_t>(ip) >> 24 == 127; }
-
-Party machine_at(Ip ip, std::uint32_t nodes) {
-  const std::uint32_t net = static_cast<std::uint32_t>(ip) & ~0xffU;
-  const std::uint32_t number = static_cast<std::uint32_t>(ip) & 0xffU;
-  if (net == kNodeNet && number <= nodes) return number;
-  return net == kClientNet && number > 0 ? kFirstClient + number - 1 : 0;
-}
 
 bool meet(IpVersions a, IpVersions b) {
   return a == b || a == IpVersions::both || b == IpVersions::both;
@@ -56,40 +48,6 @@ Duration patience_of(const Socket& socket) {
 }
 
 }  // namespace
-
-Ip address_of(Party machine) {
-  return Ip{is_client(machine) ? kClientNet + machine - kFirstClient + 1 : kNodeNet + machine};
-}
-
-std::string host_name_of(Party machine) {
-  return is_client(machine) ? "client-" + std::to_string(machine - kFirstClient + 1)
-                            : "node-" + std::to_string(machine);
-}
-
-std::string to_text(Ip ip) {
-  std::string text;
-  for (const int shift : {24, 16, 8, 0})
-    text += std::to_string(static_cast<std::uint32_t>(ip) >> shift & 0xff) + (shift > 0 ? "." : "");
-  return text;
-}
-
-Ipv6 ipv6_of(Ip ip) {
-  const auto bits = static_cast<std::uint32_t>(ip);
-  Ipv6 bytes{};
-  bytes[0] = ip == Ip::any || ip == Ip::localhost ? 0 : 0xfd;
-  bytes[13] = static_cast<std::uint8_t>(bits >> 8);
-  bytes[15] = static_cast<std::uint8_t>(bits);
-  return bytes;
-}
-
-std::string to_text(const Endpoint& endpoint) {
-  if (endpoint.port == 0) return endpoint.path;
-  std::array<char, INET6_ADDRSTRLEN> text{};
-  ::inet_ntop(AF_INET6, ipv6_of(endpoint.ip).data(), text.data(), text.size());
-  return (endpoint.versions == IpVersions::four ? to_text(endpoint.ip)
-                                                : '[' + std::string(text.data()) + ']') +
-         ':' + std::to_string(endpoint.port);
-}
 
 int Socket::option(int level, int name, int otherwise) const {
   const auto set = options.find({level, name});

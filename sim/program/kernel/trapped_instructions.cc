@@ -156,7 +156,7 @@ bool emulate_instruction(Kernel& kernel, Machine& machine, Thread& thread, const
     to = 0;
     return true;
   }
-  const std::uint64_t drawn = kernel.throw_dice(machine);
+  const std::uint64_t drawn = kernel.draw(machine);
   to = (rex & 8) != 0    ? drawn
        : code[0] == 0x66 ? (to & ~0xffffULL) | (drawn & 0xffff)
                          : drawn & UINT32_MAX;

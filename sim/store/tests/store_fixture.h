@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/run/picture.h"
-#include "sim/run/replay.h"
+#include "sim/explain/picture.h"
+#include "sim/explain/replay.h"
 #include "sim/run/trace.h"
 #include "sim/scenario/scenario_format.h"
 #include "sim/store/store_format.h"

@@ -1,0 +1,6 @@
+# sim/explain: the story, the picture and the page of a run.
+explain_sources = files(
+  'crash_stack.cc', 'picture.cc', 'replay.cc', 'run_page.cc', 'storyteller.cc')
+
+tests += {'sim/explain': ['harness', [
+  'storyteller']]}

@@ -1,0 +1,168 @@
+#include "sim/explain/replay.h"
+
+#include <algorithm>
+
+#include "core/base/bad_input.h"
+#include "sim/explain/crash_stack.h"
+#include "sim/explain/picture.h"
+#include "sim/explain/storyteller.h"
+#include "sim/fault/variations.h"
+#include "sim/run/repeats.h"
+#include "sim/run/runs.h"
+#include "sim/scenario/scenario_names.h"
+
+namespace quorate::sim {
+
+namespace {
+
+// Makes the run again, now that its violation is known.
+void add_violations(const NodeKind& kind, const Scenario& scenario, const RunResult& run,
+                    bool goes_on, reports::ReplayResult& result) {
+  Storyteller storyteller(scenario, *run.violated);
+  RunOptions options{.goes_on = goes_on,
+                     .records_events = true,
+                     .explains_messages = true,
+                     .wants_autopsy = true,
+                     .followed_value = run.violated->missed_value};
+  options.on_event = [&storyteller](const RunEvent& event) { storyteller.add(event); };
+  const RunResult recorded = run_one(kind, scenario, result.seed, options);
+  reports::Violation first = violation_of(kind, *run.violated);
+  if (recorded.cannot_run.empty()) storyteller.tell(first, recorded.autopsy.focus);
+  // A death in both runs. The second one has the message in the words of explain().
+  if (run.happenings == 0 && recorded.happenings == 0 && recorded.violated &&
+      recorded.violated->sentence.starts_with(first.sentence.substr(0, first.sentence.find('('))))
+    first.sentence = recorded.violated->sentence;
+  if (run.happenings == 0 && first.sentence.find("killed by signal") != std::string::npos)
+    first.stack = crash_stack(kind, scenario, result.seed);
+  else
+    first.stack = stack_lines(recorded.autopsy.crash_stack);
+  for (const Autopsy::Wait& wait : recorded.autopsy.waits) {
+    constexpr std::size_t kFrames = 4;
+    first.waits.emplace_back(wait.clue).stack = stack_lines(wait.stack, kFrames);
+  }
+  first.trail = recorded.autopsy.trail;
+  first.sentence += kind.remark_on(scenario, result.seed);
+  result.violations.push_back(std::move(first));
+  for (const Violated& further : run.further_violations)
+    result.violations.push_back(violation_of(kind, further));
+  result.explain = command_for(kind, "why", scenario.file, result.seed) + " --page why.html";
+  // What is shrunk must not be what is written.
+  const bool is_taken = ('/' + scenario.file).ends_with("/smaller.json");
+  result.shrink = command_for(kind, "shrink", scenario.file, result.seed) +
+                  (is_taken ? " >smallest.json" : " >smaller.json");
+}
+
+void add_figures(const NodeKind& kind, const Scenario& scenario, const RunResult& run,
+                 reports::ReplayResult& result) {
+  result.digest = run.digest;
+  result.virtual_us = run.ended_at.us();
+  result.happenings = run.happenings;
+  result.faults = run.faults;
+  result.committed = run.committed;
+  result.answers = {run.answers.ok, run.answers.timeout, run.answers.error, run.answers.lost};
+  result.not_judged = run.not_judged;
+  result.reason = run.cannot_run;
+  result.history_lines = run.history;
+  result.build_ids = run.coverage.build_ids;
+  for (std::size_t i = 0; i < run.coverage.probe_counts.size(); ++i)
+    if (const std::uint64_t count = run.coverage.probe_counts[i]; count > 0)
+      result.probes.push_back({std::string(kind.traits().counted_probes[i]), count});
+  for (const auto& [probe, count] : run.coverage.reached)
+    if (count > 0) result.probes.push_back({probe, count});
+  for (std::size_t i = 0; i < run.fault_fates.size() && !run.violated; ++i) {
+    const auto [fault, struck] = run.fault_fates[i];
+    const bool is_drawn = i >= scenario.faults.size();
+    if (struck == FaultFate::Struck::in_time || (is_drawn && row_of(fault).needs_cause)) continue;
+    (struck == FaultFate::Struck::never ? result.never_struck : result.struck_late)
+        .push_back(place_of_fault(scenario, i, fault));
+  }
+}
+
+// A check may find a violation long after it happened; the window ends there.
+reports::Diagram draw(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed,
+                      const Plan& plan, bool goes_on, TimeWindow window) {
+  Painter painter(scenario, plan);
+  RunOptions options{.goes_on = goes_on, .records_events = true, .explains_messages = true};
+  std::size_t drawn = 0;  // violations
+  options.on_event = [&](const RunEvent& event) {
+    drawn += event.type == RunEvent::Type::violation ? 1 : 0;
+    if (window.has(event.at)) painter.add(event);
+  };
+  const RunResult run = run_one(kind, scenario, seed, options);
+  std::optional<Violated> last;  // one that the run did not survive has no event
+  if (run.violated && window.has(run.violated->at) && drawn <= run.further_violations.size())
+    last = drawn == 0 ? *run.violated : run.further_violations.back();
+  reports::Diagram diagram = painter.finish(last);
+  diagram.title = scenario.file + ", seed " + std::to_string(seed) +
+                  (kind.mistake().empty() ? "" : ", with the mistake " + kind.mistake());
+  diagram.about = scenario.about;
+  return diagram;
+}
+
+}  // namespace
+
+reports::Violation violation_of(const NodeKind& kind, const Violated& violated) {
+  reports::Violation violation;
+  violation.check = violated.check;
+  violation.clause = violated.clause;
+  violation.sentence = violated.sentence;
+  violation.at_us = violated.at.us();
+  violation.cycle = violated.cycle;
+  for (const Clause& clause : kind.traits().clauses)
+    if (clause.number == violated.clause) violation.clause_says = clause.says;
+  for (const About& check : kind.checks())
+    if (check.name == violated.check) violation.tier = to_text(check.tier);
+  return violation;
+}
+
+std::string place_of_fault(const Scenario& scenario, std::size_t index, FaultKind kind) {
+  const bool is_drawn = index >= scenario.faults.size();
+  return (is_drawn ? "/random_faults" : "/faults/" + std::to_string(index)) + ": " +
+         std::string(to_text(kind));
+}
+
+reports::ReplayResult replay(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed,
+                             const ReplayOptions& options) {
+  const auto add_line = [&](const RunEvent& event) {
+    if (!options.window.has(event.at) || !options.filter.lets_through(event)) return;
+    const std::string number = options.filter.has_numbers ? '#' + std::to_string(event.number) : "";
+    const std::size_t pad = number.empty() ? 0 : 7 - std::min<std::size_t>(number.size(), 7);
+    options.on_line(number + std::string(pad, ' ') + trace_line(event, scenario));
+  };
+  RunResult run = run_one(kind, scenario, seed,
+                          {.goes_on = options.goes_on,
+                           .records_events = static_cast<bool>(options.on_line),
+                           .explains_messages = !options.filter.kinds.empty(),
+                           .on_event = add_line,
+                           .records_history = options.history,
+                           .checks_repeats = false});
+  if (run.is_bad_input) throw BadInput(run.cannot_run);
+  std::optional<Violated> differs;
+  if (!kind.is_trusted() && run.happenings > 0)  // a run that has died has no digest
+    differs =
+        check_repeats(kind, scenario, seed, run,
+                      {.is_thorough = kind.shares_process() || kind.repeat_sample().has_failed,
+                       .times = run.violated || !kind.shares_process() ? 1 : 4,
+                       .goes_on = options.goes_on});
+  Plan plan;
+  reports::ReplayResult result;
+  result.scenario = scenario.file;
+  result.about = scenario.about;
+  result.seed = seed;
+  result.mistake = kind.mistake();
+  const Scenario& varied = draw_plan(scenario, seed, plan);
+  result.cluster = kind.describe(varied, plan.world.nodes);
+  result.variations = variation_names(scenario, plan.variations);
+  result.repro = command_for(kind, "replay", scenario.file, seed) + " --trace";
+  add_figures(kind, scenario, run, result);
+  if (differs)
+    (run.violated ? run.further_violations.emplace_back() : run.violated.emplace()) = *differs;
+  if (run.violated) add_violations(kind, scenario, run, options.goes_on, result);
+  TimeWindow drawn = options.window;
+  if (run.violated && !options.goes_on) drawn.to = std::min(drawn.to, run.violated->at);
+  if (options.picture != nullptr)
+    *options.picture = draw(kind, scenario, seed, plan, options.goes_on, drawn);
+  return result;
+}
+
+}  // namespace quorate::sim

@@ -1,0 +1,3 @@
+# sim/program/clients: they carry a request to the system, and bring back its answer.
+clients_sources = files(
+  'connection.cc', 'http_transport.cc', 'program_transport.cc', 'resp_transport.cc')

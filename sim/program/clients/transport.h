@@ -1,0 +1,48 @@
+// How one client reaches the system: by RESP2, by HTTP, or through the user's own client program.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "sim/program/simulated/run_surroundings.h"
+#include "sim/workload/request.h"
+
+namespace quorate::sim::program {
+
+struct Reply {
+  enum class Kind : std::uint8_t {
+    ok,
+    no,       // a cas has found another value
+    fail,     // it has not happened, and never will
+    unknown,  // it may happen, even later
+  };
+
+  Kind kind = Kind::ok;
+  std::optional<std::string> text = {};  // what follows `ok`, or the reason
+};
+
+// One request at a time. Functions throw CannotRun.
+class ClientTransport {
+ public:
+  virtual ~ClientTransport() = default;
+
+  // Request::node counts only if System::aims_clients(). The request must stay until its reply.
+  virtual void ask(const Request& request) = 0;
+  // To be called after each turn of its machine. Nothing: there is none yet.
+  virtual std::optional<Reply> reply() = 0;
+  // Ends its connection or its program. Returns whether the open request may have left.
+  virtual bool hang_up() = 0;
+};
+
+std::unique_ptr<ClientTransport> make_resp_transport(RunSurroundings& around, Party client);
+std::unique_ptr<ClientTransport> make_http_transport(RunSurroundings& around, Party client);
+std::unique_ptr<ClientTransport> make_program_transport(RunSurroundings& around, Party client);
+
+inline std::unique_ptr<ClientTransport> make_transport(RunSurroundings& around, Party client) {
+  if (around.testbed.system.speaks_resp()) return make_resp_transport(around, client);
+  if (around.testbed.system.speaks_http) return make_http_transport(around, client);
+  return make_program_transport(around, client);
+}
+
+}  // namespace quorate::sim::program

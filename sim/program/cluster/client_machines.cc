@@ -1,0 +1,242 @@
+#include "sim/program/cluster/client_machines.h"
+
+#include <algorithm>
+
+#include "sim/check/final_reads.h"
+#include "sim/json/wording.h"
+#include "sim/program/cluster/operator.h"
+#include "sim/run/cannot_run.h"
+#include "sim/workload/registers.h"
+
+namespace quorate::sim::program {
+
+namespace {
+
+// So that a sweep counts like failures together. The line in "client.c:12" stays.
+std::string without_numbers(std::string_view words) {
+  const std::size_t said = words.find("; it has said"), place = words.find(" on client-");
+  std::string result(words.substr(0, said));
+  result.erase(place, words.find(' ', place + 4) - place);
+  for (std::size_t at = said; at < words.size();) {
+    const std::size_t end = std::min(words.find_first_not_of("0123456789", at), words.size());
+    const bool is_line = words[at - 1] == ':' && words[at - 2] >= 'a';
+    result += end > at && !is_line ? "N" : words.substr(at, std::max<std::size_t>(end - at, 1));
+    at = std::max(end, at + 1);
+  }
+  return result;
+}
+
+Answer answer_of(const Request& request, const Reply& reply) {
+  if (reply.kind == Reply::Kind::fail) return {Outcome::error};
+  if (reply.kind == Reply::Kind::unknown) return {Outcome::lost};
+  if (request.op == OperationKind::set && (request.words.empty() || !reply.text))
+    return {Outcome::ok, RespReply{RespKind::simple, "OK"}};
+  if (request.op == OperationKind::cas)
+    return {Outcome::ok, RespReply{RespKind::integer, {}, reply.kind == Reply::Kind::ok ? 1 : 0}};
+  return {Outcome::ok, reply.text ? RespReply{RespKind::bulk, *reply.text} : RespReply()};
+}
+
+}  // namespace
+
+void ClientMachines::begin(RunSurroundings& around, Checker& checker, const RunContext& run) {
+  *this = {};
+  around_ = &around;
+  around.is_timed = [this] { return is_timed(); };
+  checker_ = &checker;
+  world_ = run.world;
+  clients_.resize(run.plan->clients);
+  is_on_trial_ = run.scenario->reads_at_end && !system().speaks_resp() &&
+                 run.plan->faults.empty() && run.plan->world.seed == run.scenario->seed;
+}
+
+void ClientMachines::equip(ClientsSettings& clients) {
+  const Duration failover = milliseconds(system().failover_ms);
+  const auto part = [&](std::int64_t per) { return microseconds(failover.us() / per); };
+  clients.carrier = this;
+  clients.clients = std::min(clients.clients, static_cast<std::uint32_t>(system().max_clients));
+  clients.has_del = false;
+  clients.has_cas = system().has_cas;
+  clients.manners = {.retry = Retry::if_harmless,
+                     .patience = failover + failover,
+                     .pause = part(16),
+                     .after_failure = part(4),
+                     .between_looks = part(10),
+                     .between_tests = part(8),
+                     .idle = failover,
+                     .awaits_start = true,
+                     .times_tries = true,
+                     .has_hasty = system().answers_within_ms == 0,
+                     .grows_patient = true,
+                     .has_readers = true};
+  if (system().answers_within_ms > 0)
+    clients.write_timeout = milliseconds(system().answers_within_ms) + microseconds(1);
+}
+
+void ClientMachines::send(const Request& request) {
+  Client& client = clients_[request.client];
+  const Party machine = kFirstClient + request.client;
+  if (!client.transport) {
+    client.transport = make_transport(*around_, machine);
+    if (system().answers_within_ms == 0 &&
+        !(system().has_requests && machine == Operator::kMachine) &&
+        world_->choice().percent(50, Purpose::program_client, request.client, 0))
+      around_->place_client(machine, request.node.value());
+  }
+  client.request = &request;
+  client.tried_at = world_->now();
+  client.last_exit.clear();
+  if (around_->trail && request.is_write()) around_->trail->hear_of(request.value);
+  client.transport->ask(request);
+  around_->arm();
+}
+
+bool ClientMachines::hang_up(std::uint32_t number) {
+  Client& client = clients_[number];
+  if (!client.transport) return false;
+  const bool may_have_left = client.transport->hang_up();
+  around_->arm();
+  if (client.request == nullptr) return false;
+  check_answer_time(client);
+  note_reply(client, {may_have_left ? Reply::Kind::unknown : Reply::Kind::fail, "no answer"});
+  client.request = nullptr;
+  return may_have_left;
+}
+
+void ClientMachines::look(Party machine) {
+  Client& client = clients_[machine - kFirstClient];
+  if (client.request == nullptr || around_->is_paused(machine)) return;
+  const std::optional<Reply> reply = client.transport->reply();
+  if (!reply) return;
+  const Request& request = *client.request;
+  Answer answer = answer_of(request, *reply);
+  answer.by = around_->answerers[machine];
+  if (answer.outcome == Outcome::ok)
+    if (const std::string expected = checker_->evidence().workload->misfit(request, answer);
+        !expected.empty())
+      throw FaultyClient("it has answered " + reading::in_quotes(text_of(request)) + " with " +
+                         reading::in_quotes(reply->text ? "ok " + *reply->text : "ok") +
+                         "; expected " + expected);
+  note_reply(client, *reply);
+  client.request = nullptr;
+  answered(request.client, answer);
+}
+
+void ClientMachines::kill(Party machine) {
+  const std::uint32_t number = machine - kFirstClient;
+  const bool is_asking = clients_[number].request != nullptr;
+  around_->tell(machine, "is killed");
+  const bool may_have_left = hang_up(number);
+  if (is_asking) answered(number, {may_have_left ? Outcome::lost : Outcome::error});
+}
+
+void ClientMachines::note_reply(const Client& client, const Reply& reply) {
+  const Request& request = *client.request;
+  if (is_on_trial_) check_for_slip(client, reply);
+  if (request.is_write())
+    failovers.tried_write(*world_, system(), request.node, client.tried_at,
+                          reply.kind <= Reply::Kind::no);
+  if (reply.kind > Reply::Kind::no) {
+    failing_since_ = std::min(failing_since_, client.tried_at);
+    return around_->tell(
+        kFirstClient + request.client,
+        (reply.kind == Reply::Kind::fail ? "fail: " : "unknown: ") + reply.text.value_or(""));
+  }
+  if (request.is_final || request.is_write()) failing_since_ = Time::never();
+  if (!request.is_write()) return;
+  has_confirmed_write_ = true;
+  has_abandoned_ = false;
+  if (request.words.empty()) confirmed_values_.push_back(request.value);
+  if (system().leader.empty() && !around_->last_to_answer.is_none())
+    around_->observed.leads(around_->last_to_answer);
+}
+
+// A program that has made no socket yet does not depend on the nodes, so it would end again.
+void ClientMachines::has_ended(Party machine, const Exit& exit) {
+  std::string& words = clients_[machine - kFirstClient].last_exit;
+  words = around_->observed.words_of(machine, exit);
+  around_->observed.last_lines.erase({machine, exit.command});
+  around_->tell(machine, words);
+  if (exit.status != 0) ++failures_[without_numbers(words)];
+  if (is_on_trial_ && !has_confirmed_write_ && exit.status != 0 &&
+      !around_->kernel().machines.at(machine).has_used_network)
+    throw FaultyClient("before it has tried to reach a node, " + words +
+                       around_->observed.caveat());
+}
+
+// To skip nothing for all of `recover_within_ms` would take too long. A stretch in its middle lets
+// a loop that only seems to wait come to its end.
+bool ClientMachines::is_timed() const {
+  constexpr Duration kStretch = milliseconds(2000);
+  Time since = Time::never();
+  for (const Client& client : clients_)
+    if (client.request != nullptr) since = std::min(since, client.tried_at);
+  if (system().answers_within_ms > 0 && since != Time::never()) return true;
+  since = std::min(since, failing_since_);
+  const Evidence& evidence = checker_->evidence();
+  if (since == Time::never() || evidence.must_succeed_from == Time::never()) return false;
+  const Time faults_over_at(evidence.must_succeed_from.us() - evidence.recover_within.us());
+  const Time middle =
+      std::max(since, faults_over_at) + microseconds(evidence.recover_within.us() / 2);
+  return world_->now() >= middle && world_->now() < middle + kStretch;
+}
+
+void ClientMachines::check_answer_time(const Client& client) {
+  const std::int64_t limit_ms = system().answers_within_ms;
+  if (limit_ms == 0 || std::exchange(has_abandoned_, true) ||
+      world_->now() <= client.tried_at + milliseconds(limit_ms))
+    return;
+  for (Party n = 1; n <= world_->node_count(); ++n) {
+    const NodeId node(n);
+    const SimDisk& disk = world_->disk(node);
+    const Time well_from = std::max({around_->started_at[node] + milliseconds(system().failover_ms),
+                                     around_->unwell_until[node], world_->paused_until(node),
+                                     disk.slow_until + microseconds(disk.slow_us)});
+    const System::Node& asked = system().nodes[client.request->node.value() - 1];
+    const bool may_be_asked =
+        !system().speaks_resp() || system().shares_localhost || asked.server.ip == address_of(n);
+    if (may_be_asked &&
+        (!world_->is_up(node) || contains(around_->damaged, node) || well_from > client.tried_at))
+      return;
+  }
+  checker_->verdict().violate({kAnswersInTime.name,
+                               kAnswersInTime.clause,
+                               "no answer to " + reading::in_quotes(text_of(*client.request)) +
+                                   " within " + std::to_string(limit_ms) + " ms",
+                               world_->now(),
+                               {client.request->number}});
+}
+
+// Only the checker can tell whether a value is stale, but one that nobody wrote is a slip. A client
+// that says `fail` to every read of a register may just not have any.
+void ClientMachines::check_for_slip(const Client& client, const Reply& reply) {
+  const Request& request = *client.request;
+  const bool is_missing = request.key == workload::Registers::kMissingKey;
+  const bool is_of_register = request.words.empty();
+  if (request.is_write()) {
+    written_.emplace(request.key, request.value);
+  } else if (reply.kind != Reply::Kind::ok) {
+    if (request.is_final && !has_read_all_ &&
+        ++failed_final_reads_ == FinalReads::kTriesPerNode * world_->node_count() &&
+        (reply.kind != Reply::Kind::fail || is_missing || !is_of_register))
+      throw FaultyClient("even without faults it can't " +
+                         (!is_of_register ? "answer " + reading::in_quotes(request.value)
+                          : is_missing    ? "read a key that has no value"
+                                          : "read a key that was written") +
+                         ": " +
+                         (client.last_exit.empty() ? reading::shown(reply.text.value_or(""), 200)
+                                                   : client.last_exit));
+  } else {
+    failed_final_reads_ = 0;
+    has_read_all_ = has_read_all_ || (request.is_final && (is_missing || !is_of_register));
+    if (!is_of_register || !reply.text || written_.contains({request.key, *reply.text})) return;
+    const auto write = written_.lower_bound({request.key, ""});
+    throw FaultyClient("even without faults it reads " + reading::in_quotes(*reply.text) +
+                       (write != written_.end() && write->first == request.key
+                            ? " for a value like " + reading::in_quotes(write->second)
+                        : system().speaks_http
+                            ? " for a key that has no value"
+                            : " for a key that has no value; the answer to that is a bare `ok`"));
+  }
+}
+
+}  // namespace quorate::sim::program

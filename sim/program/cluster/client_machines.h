@@ -1,0 +1,81 @@
+// Carries the clients' requests to programs. Each client has a machine of its own, and some are on
+// one node's side of every partition.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <set>
+#include <vector>
+
+#include "sim/check/checker.h"
+#include "sim/client/carrier.h"
+#include "sim/client/script.h"
+#include "sim/program/clients/transport.h"
+#include "sim/program/cluster/failover_clock.h"
+
+namespace quorate::sim::program {
+
+inline constexpr About kAnswersInTime{"always_answers_in_time", "", kAnyLeader,
+                                      "nodes that are well answer within `answers_within_ms`"};
+
+class ClientMachines final : public Carrier {
+ public:
+  // All must stay until the run is over.
+  void begin(RunSurroundings& around, Checker& checker, const RunContext& run);
+  // Sets the clients' manners, and this as their carrier.
+  void equip(ClientsSettings& clients);
+
+  void send(const Request& request) override;
+  bool hang_up(std::uint32_t client) override;
+  Time paused_until(std::uint32_t client) const override {
+    return around_->held_until(kFirstClient + client);
+  }
+
+  // That machine has had a turn. Throws CannotRun if its client is faulty.
+  void look(Party machine);
+  // Its program has ended by itself. Before look(). Throws CannotRun if it will never work.
+  void has_ended(Party machine, const Exit& exit);
+  // The fault client_crash.
+  void kill(Party machine);
+  // Whether the nodes are working against a limit of time, so that none must be skipped.
+  bool is_timed() const;
+  // How often their programs have ended with an error, by their last words.
+  const std::map<std::string, std::uint64_t>& failures() const { return failures_; }
+  bool has_confirmed_write() const { return has_confirmed_write_; }
+  // Of registers, the oldest first.
+  const std::vector<std::string>& confirmed_values() const { return confirmed_values_; }
+  // Since when requests have failed, and none has succeeded. Time::never(): the last one has.
+  Time failing_since() const { return failing_since_; }
+
+  FailoverClock failovers;
+
+ private:
+  struct Client {
+    std::unique_ptr<ClientTransport> transport;  // null: it has not asked yet
+    const Request* request = nullptr;            // of its open try
+    Time tried_at;
+    std::string last_exit;  // in words, if its program has ended during this try
+  };
+
+  const System& system() const { return around_->testbed.system; }
+  void note_reply(const Client& client, const Reply& reply);
+  void check_answer_time(const Client& client);
+  void check_for_slip(const Client& client, const Reply& reply);
+
+  RunSurroundings* around_ = nullptr;
+  Checker* checker_ = nullptr;
+  World* world_ = nullptr;
+  std::vector<Client> clients_;
+  bool has_confirmed_write_ = false;
+  std::vector<std::string> confirmed_values_;
+  bool has_abandoned_ = false;  // a request, since the last such write: a node may be busy with it
+  Time failing_since_ = Time::never();
+  std::map<std::string, std::uint64_t> failures_;
+  // In the first run without faults a bad answer is taken for a slip of the user's client.
+  bool is_on_trial_ = false;
+  std::set<std::pair<std::string, std::string>> written_;  // keys and values
+  std::uint32_t failed_final_reads_ = 0;                   // in a row
+  bool has_read_all_ = false;                              // each sort of final read has succeeded
+};
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,57 @@
+// Carries out the `actions` of a system: each is a command on the node's machine, or a request to
+// it.
+//
+// A change of members that succeeds changes the voters. Of other actions only the trace tells.
+#pragma once
+
+#include <quorate/hooks.h>
+
+#include <list>
+#include <memory>
+#include <set>
+
+#include "sim/program/clients/transport.h"
+#include "sim/program/cluster/node_lives.h"
+
+namespace quorate::sim::program {
+
+class Operator {
+ public:
+  // Requests are sent from the first client's machine, which then is on no side of a partition, and
+  // suffers no fault.
+  static constexpr Party kMachine = kFirstClient;
+
+  // Both must outlive it.
+  Operator(RunSurroundings& around, NodeLives& lives, NodeSet founders);
+
+  // Throws CannotRun.
+  void act(NodeId node, const Action& action);
+  // kMachine has had a turn.
+  void look();
+  // The command of an action has ended on that node.
+  void has_ended(NodeId node, const Exit& exit);
+  // The founders, with the changes that are known to have succeeded. Empty: members never change.
+  NodeSet voters() const { return voters_; }
+  bool has_carried_out(const std::string& name) const { return succeeded_.contains(name); }
+
+ private:
+  struct Open {
+    std::string name;
+    NodeId subject;
+    int command = 0;  // as in Exit; 0: it is a request
+    Request request = {};
+    std::unique_ptr<ClientTransport> transport = {};
+  };
+
+  void settle(const Open& action, bool has_succeeded);
+
+  RunSurroundings& around_;
+  NodeLives& lives_;
+  std::list<Open> open_;
+  std::set<std::string> succeeded_;  // names of actions
+  int next_command_ = Exit::kAction;
+  NodeSet voters_ = 0;
+  NodeSet removed_ = 0;  // and not wiped since
+};
+
+}  // namespace quorate::sim::program

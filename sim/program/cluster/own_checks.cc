@@ -1,0 +1,275 @@
+#include "sim/program/cluster/own_checks.h"
+
+#include <algorithm>
+
+#include "reports/result.h"
+#include "sim/check/final_reads.h"
+#include "sim/json/wording.h"
+#include "sim/program/kernel/limits.h"
+#include "sim/program/system/placeholders.h"
+#include "sim/world/voters.h"
+
+namespace quorate::sim::program {
+
+namespace {
+
+// Where two outputs first differ, other than by each node's own address or name. npos: nowhere.
+std::size_t first_difference(std::string_view one, Party of_one, std::string_view other,
+                             Party of_other) {
+  const auto is_own = [](std::string_view text, std::size_t at, Party node) {
+    const std::string_view up_to = text.substr(0, at + 1);
+    return (up_to.ends_with(to_text(address_of(node))) || up_to.ends_with(host_name_of(node))) &&
+           text.find_first_of("0123456789", at + 1) != at + 1;
+  };
+  const std::size_t common = std::min(one.size(), other.size());
+  for (std::size_t at = 0; at < common; ++at)
+    if (one[at] != other[at] && !(is_own(one, at, of_one) && is_own(other, at, of_other)))
+      return at;
+  return one.size() == other.size() ? std::string_view::npos : common;
+}
+
+// In quotes: the line in which that byte is, or the part of it around the byte.
+std::string excerpt(std::string_view text, std::size_t at) {
+  constexpr std::size_t kAround = 60;
+  at = std::min(at, text.size());
+  const std::size_t line = text.substr(0, at).rfind('\n') + 1;
+  const std::size_t begin = std::max(line, at - std::min(at, kAround));
+  return (begin > line ? "\"..." : "\"") +
+         reading::shown(text.substr(begin, text.find('\n', at) - begin), 2 * kAround) + '"';
+}
+
+}  // namespace
+
+OwnChecks::OwnChecks(RunSurroundings& around, const RunContext& run, Checker& checker)
+    : around_(around),
+      system_(around.testbed.system),
+      run_(run),
+      checker_(checker),
+      failover_(milliseconds(system_.failover_ms)),
+      recover_within_(milliseconds(run.scenario->recover_within_ms)) {}
+
+void OwnChecks::begin(std::uint32_t copies) {
+  if (!system_.has_own_checks()) return;
+  enter(Stage::faults);
+  copies = std::min(std::max(copies, 2U), static_cast<std::uint32_t>(system_.max_clients));
+  for (Party machine = kFirstClient; system_.test && machine < kFirstClient + copies; ++machine)
+    start_later(copies_[machine], 1000);
+  wake();
+}
+
+std::uint64_t OwnChecks::draw(std::uint64_t bound) {
+  return run_.world->choice().below(bound, Purpose::program_test, 0, draws_++);
+}
+
+NodeSet OwnChecks::healthy_nodes() const {
+  NodeSet nodes = Voters(*run_.world).current() & ~(around_.damaged | around_.leaving);
+  for (Party node = 1; node <= run_.world->node_count(); ++node)
+    if (!run_.world->is_up(NodeId(node))) nodes &= ~bit(NodeId(node));
+  return nodes;
+}
+
+void OwnChecks::enter(Stage stage) {
+  stage_ = stage;
+  stage_began_at_ = now();
+}
+
+// ---- commands on clients' machines
+
+void OwnChecks::start_later(Copy& copy, std::int64_t most_us) {
+  copy = {now() + microseconds(most_us / 8 + static_cast<std::int64_t>(draw(most_us * 7 / 8)))};
+  run_.world->set_alarm(copy.starts_at, World::kStrangerAlarm);
+}
+
+void OwnChecks::wake() {
+  if (stage_ == Stage::done) return;
+  if (now() >= ticks_at_) {  // so that goes_on() is asked even while all programs sleep
+    ticks_at_ = now() + microseconds(failover_.us() / 2);
+    run_.world->set_alarm(ticks_at_, World::kStrangerAlarm);
+  }
+  for (auto& [machine, copy] : copies_) {
+    if (stage_ != Stage::faults || copy.starts_at > now()) continue;
+    copy = {.id = ++last_id_};
+    start(machine, *system_.test, copy.id);
+  }
+}
+
+void OwnChecks::start(Party machine, const SystemCommand& command, std::uint64_t id) {
+  const bool is_copy = stage_ == Stage::faults;
+  Party node = 1 + static_cast<Party>(draw(system_.nodes.size()));
+  for (std::size_t left = system_.nodes.size(); left > 0 && !is_copy; --left)
+    if (!contains(healthy_nodes(), NodeId(node))) node = node % run_.world->node_count() + 1;
+  const bool takes_side = is_copy && draw(2) == 0;
+  around_.place_client(machine, takes_side ? node : machine);
+  around_.tell(machine, (is_copy ? "starts copy " + std::to_string(id) + " of the test"
+                                 : std::string("starts `finally`")) +
+                            (takes_side ? ", on the side of " + host_name_of(node) : ""));
+  around_.observed.last_lines.erase({machine, Exit::kTest});
+  around_.testbed.start_own(around_.kernel(), machine,
+                            filled_late(filled_late(command, "id", std::to_string(id)), "node",
+                                        to_text(address_of(node))),
+                            Exit::kTest);
+  around_.arm();
+}
+
+void OwnChecks::stop(Party machine, const std::string& remark) {
+  around_.tell(machine, remark);
+  remarks_.insert(remark);
+  around_.kernel().kill_all(around_.kernel().machines.at(machine));
+  around_.arm();
+}
+
+// The last words come first: by them a sweep tells one failure from another.
+std::string OwnChecks::words_of(Party machine, const Exit& exit, const std::string& whose) {
+  const auto last = around_.observed.last_lines.extract({machine, exit.command});
+  const std::string end = whose + around_.observed.words_of(machine, exit);
+  around_.tell(machine, end);
+  if (exit.status == 0) return {};
+  return (last ? reading::shown(last.mapped().text(), 300) + " (" + end + ')' : end) +
+         around_.observed.caveat();
+}
+
+bool OwnChecks::look(Party machine) {
+  was_answered_ = was_answered_ || !around_.last_to_answer.is_none();
+  if (const auto statement = statements_.find(machine); statement != statements_.end()) {
+    Machine& node = around_.kernel().machines.at(machine);
+    Pipe& pipe = node.pipes.at(statement->second.pipe);
+    if (pipe.bytes.empty()) return false;
+    statement->second.output += as_text(pipe.bytes.bytes());
+    node.bytes_printed += pipe.bytes.size();
+    check_output_and_files(node);
+    pipe.bytes.consume(pipe.bytes.size());
+    ++pipe.news;
+    around_.kernel().agenda.stir(machine);
+  }
+  return copies_.contains(machine) || machine == run_.world->stranger();
+}
+
+bool OwnChecks::take(Party machine, const Exit& exit) {
+  if (exit.command != Exit::kTest) {
+    if (exit.command != round_number_ || !statements_.contains(machine))
+      return exit.command <= Exit::kAgree;
+    Statement& statement = statements_.at(machine);
+    around_.tell(machine, "`agree` prints: " + statement.output.substr(
+                                                   0, statement.output.find_last_not_of('\n') + 1));
+    statement.error = words_of(machine, exit, "");
+  } else if (stage_ >= Stage::finally) {
+    finally_error_ = words_of(machine, exit, "");
+  } else {
+    Copy& copy = copies_.at(machine);
+    const std::string error = words_of(machine, exit, "copy " + std::to_string(copy.id) + ": ");
+    if (!error.empty()) checker_.violate(kTestPasses, "the test fails: " + error);
+    start_later(copy, failover_.us() / 2);
+  }
+  return true;
+}
+
+// ---- the end
+
+bool OwnChecks::goes_on(bool can_recover) {
+  const Time deadline = checker_.evidence().must_succeed_from;
+  const Time faults_over_at(can_recover ? deadline.us() - recover_within_.us() : 0);
+  const auto has_waited = [&](Duration so_long) {
+    return now() >= std::max(stage_began_at_, faults_over_at) + so_long;
+  };
+  // The runner does not wait for faults that an event sets off.
+  const auto is_past = [&](const PlannedFault& fault) { return now() >= fault.at + failover_; };
+  if (stage_ == Stage::faults && now() >= Time() + failover_ &&
+      std::ranges::all_of(run_.plan->faults, is_past))
+    enter(Stage::last_copies);
+  if (stage_ == Stage::last_copies) end_copies(has_waited(recover_within_));
+  if (stage_ >= Stage::quiet && stage_ != Stage::done && !can_recover) {
+    remarks_.insert("too few nodes were left to recover, so nothing was checked at the end");
+    enter(Stage::done);
+  }
+  if (stage_ == Stage::quiet &&
+      has_waited(microseconds(FinalReads::kQuietFailovers * failover_.us()))) {
+    enter(system_.finally ? Stage::finally : Stage::agree);
+    if (system_.finally) start(run_.world->stranger(), *system_.finally, ++last_id_);
+  }
+  if (stage_ == Stage::finally)
+    judge_finally(faults_over_at >= stage_began_at_, has_waited(recover_within_));
+  if (stage_ == Stage::agree) compare_nodes(has_waited(recover_within_));
+  return stage_ != Stage::done && checker_.verdict().sound();
+}
+
+void OwnChecks::end_copies(bool is_overdue) {
+  for (auto& [machine, copy] : copies_) {
+    if (copy.id != 0 && !is_overdue) return;
+    if (std::exchange(copy.id, 0) != 0)
+      stop(machine,
+           "a copy of the test still ran `recover_within_ms` after the faults, and was "
+           "killed");
+  }
+  enter(system_.finally || system_.has_agree() ? Stage::quiet : Stage::done);
+}
+
+void OwnChecks::judge_finally(bool is_disturbed, bool is_overdue) {
+  if (!finally_error_ && !is_overdue) return;
+  const Party machine = run_.world->stranger();
+  const auto last = around_.observed.last_lines.extract({machine, Exit::kTest});
+  has_hung_ = !finally_error_ && !is_disturbed;
+  if (is_disturbed && finally_error_ != "")
+    stop(machine, "a late fault struck while `finally` ran, so its failure was not counted");
+  else if (!finally_error_)
+    checker_.violate(
+        kFinallyPasses,
+        "`finally` does not end within " + std::to_string(run_.scenario->recover_within_ms) +
+            " ms" + (last ? "; it has said: " + reading::shown(last.mapped().text(), 300) : ""));
+  else if (!finally_error_->empty())
+    checker_.violate(kFinallyPasses, "`finally` fails: " + *finally_error_);
+  enter(system_.has_agree() ? Stage::agree : Stage::done);
+}
+
+// In rounds, so that only outputs of the same moment are compared. Pauses grow with the wait.
+void OwnChecks::compare_nodes(bool is_overdue) {
+  if (statements_.empty() && now() >= round_at_) {
+    round_at_ = now();
+    --round_number_;
+    for (Party node = 1; node <= system_.nodes.size(); ++node)
+      if (contains(healthy_nodes(), NodeId(node)))
+        statements_[node].pipe =
+            around_.testbed
+                .start_own(around_.kernel(), node, *system_.nodes[node - 1].agree, round_number_)
+                .output;
+    around_.arm();
+  }
+  const auto runs = [](const auto& entry) { return !entry.second.error; };
+  if (statements_.empty() ||
+      (std::ranges::any_of(statements_, runs) && now() < round_at_ + recover_within_))
+    return;
+  const std::string problem = disagreement();
+  if (!problem.empty() && is_overdue) {
+    has_hung_ = std::ranges::any_of(statements_, runs);
+    checker_.violate(kAgreesAtEnd, problem);
+  }
+  round_at_ = now() + microseconds((now() - stage_began_at_).us() / 2);
+  statements_.clear();
+  if (problem.empty() || is_overdue) enter(Stage::done);
+}
+
+// Empty: there is none.
+std::string OwnChecks::disagreement() const {
+  const std::string ms = std::to_string(run_.scenario->recover_within_ms) + " ms";
+  const auto& [first, of_first] = *statements_.begin();
+  std::size_t at = std::string::npos;
+  for (const auto& [node, statement] : statements_) {
+    if (!statement.error) return "`agree` does not end on " + host_name_of(node) + " within " + ms;
+    if (!statement.error->empty()) return "`agree` keeps failing: " + *statement.error;
+    at = std::min(at, first_difference(of_first.output, first, statement.output, node));
+  }
+  if (at == std::string::npos) return {};
+  std::string text = "the nodes still disagree " + ms + " after the faults:";
+  for (const auto& [node, statement] : statements_)
+    text += (node == first ? " " : ", ") + host_name_of(node) + " prints " +
+            excerpt(statement.output, at);
+  return text;
+}
+
+void OwnChecks::add_coverage(Coverage& to) const {
+  for (const std::string& remark : remarks_) to.reached[std::string(reports::kRemark) + remark] = 1;
+  if (system_.test && !was_answered_)
+    to.not_looked_at.emplace_back(
+        "what the test asks: no node has sent it a byte; do they need a `warm_up_ms`?");
+}
+
+}  // namespace quorate::sim::program

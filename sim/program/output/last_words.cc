@@ -1,0 +1,230 @@
+#include "sim/program/output/last_words.h"
+
+#include <algorithm>
+#include <sstream>
+#include <utility>
+
+#include "reports/source_line.h"
+#include "reports/words.h"
+#include "sim/explain/crash_stack.h"
+#include "sim/json/wording.h"
+#include "sim/run/labels.h"
+
+namespace quorate::sim::program {
+
+namespace {
+
+constexpr std::size_t kLongestDump = 2000;  // lines after the cause of a crash
+constexpr std::size_t kFarewell = 12;  // likewise, after an exception that may have been survived
+
+bool begins_with_any(std::string_view line, const reading::Words& beginnings) {
+  return std::ranges::any_of(beginnings, [&](auto one) { return line.starts_with(one); });
+}
+bool has_any(std::string_view line, const reading::Words& parts) {
+  return std::ranges::any_of(parts, [&](auto one) { return line.find(one) != line.npos; });
+}
+std::string_view trimmed(std::string_view line) {
+  return line.substr(std::min(line.find_first_not_of(" \t"), line.size()));
+}
+std::string without_folder(std::string_view path) {
+  return std::string(path.substr(path.rfind('/') + 1));
+}
+
+// Finds the causes among lines.
+class CauseReader {
+ public:
+  struct Reported : Cause {
+    std::size_t lasts_to = 0;  // a process that prints more lines than that has survived it
+  };
+
+  explicit CauseReader(const std::deque<std::string>& lines) : lines_(lines) {
+    for (; at_ < lines.size(); ++at_) read();
+  }
+
+  std::vector<Reported> found;
+
+ private:
+  std::string_view line(std::size_t nth) const {
+    return nth < lines_.size() ? lines_[nth] : std::string_view();
+  }
+  bool is_call(std::size_t nth) const { return begins_with_any(line(nth), {"\tat ", "    at "}); }
+  void add(Cause cause, std::size_t more_lines = kFarewell) {
+    found.push_back({std::move(cause), at_ + 1 + more_lines});
+  }
+
+  void read() {
+    const std::string text(line(at_)), next(trimmed(line(at_ + 1)));
+    if (begins_with_any(text, {"panic: ", "fatal error: "})) return read_goroutine();
+    if (text.starts_with("Traceback (most recent call last)")) return read_traceback();
+    if (is_call(at_)) return read_calls();
+    if (begins_with_any(text, {"SUMMARY: ", "#  SIG"}))  // sanitizers, and the JVM
+      return add({.headline = text, .is_accident = true}, kLongestDump);
+    if (begins_with_any(
+            text, {"double free", "free(): ", "malloc(): ", "corrupted ", "*** stack smashing"}))
+      return add({.headline = text, .is_accident = true}, 0);
+    if (text.starts_with("thread '") && has_any(text, {" panicked at "}))
+      return add({.headline = text.substr(text.find("panicked at ")) +
+                              (text.ends_with(':') ? ' ' + next : ""),
+                  .is_of_thread = !text.starts_with("thread 'main'")},
+                 kRustBacktrace);
+    if (text.starts_with("terminate called after throwing"))
+      return add({"uncaught " + text.substr(text.rfind(" of ") + 4) +
+                  (next.starts_with("what():") ? ": " + std::string(trimmed(next.substr(7))) : "")},
+                 kLongestDump);
+    if (has_any(text, {": Assertion `"}) && text.ends_with(" failed."))
+      return add({text}, kLongestDump);
+    for (const char* const mark : {"# ==> ", "# Guru Meditation: "})  // Redis and its forks
+      if (const std::size_t begin = text.find(mark); begin != text.npos)
+        add({text.substr(begin + 2)}, kLongestDump);
+  }
+
+  // Go: the function, and then an indented line with its file.
+  void read_goroutine() {
+    Cause cause{std::string(line(at_))};
+    cause.is_accident = begins_with_any(
+        cause.headline,
+        {"panic: runtime error", "fatal error: fault", "fatal error: unexpected signal"});
+    std::size_t nth = at_;
+    while (nth < at_ + kLongestDump && !line(nth++).starts_with("goroutine ")) {
+    }
+    for (; line(nth + 1).starts_with("\t"); nth += 2) {
+      const std::string_view call = line(nth), place = line(nth + 1);
+      if (!call.starts_with("panic("))
+        cause.frames.push_back(
+            {.file = {},
+             .function =
+                 std::string(call.substr(0, call.ends_with(')') ? call.rfind('(') : call.npos)),
+             .place = without_folder(trimmed(place.substr(0, place.find(" +0x"))))});
+    }
+    add(std::move(cause), kLongestDump);
+  }
+
+  // Python: `File "a.py", line 3, in f`, the outermost first, and then the exception.
+  void read_traceback() {
+    Cause cause{.headline = {}, .is_of_thread = line(at_ - 1).starts_with("Exception in thread ")};
+    while (line(++at_).starts_with(' ')) {
+      const std::string_view call = line(at_);
+      const std::size_t number = call.find("\", line "), name = call.rfind(", in ");
+      if (!call.starts_with("  File \"") || number == call.npos || name == call.npos ||
+          name < number)
+        continue;
+      cause.frames.insert(cause.frames.begin(),
+                          {.file = {},
+                           .function = std::string(call.substr(name + 5)),
+                           .place = without_folder(call.substr(8, number - 8)) + ':' +
+                                    std::string(call.substr(number + 8, name - number - 8))});
+    }
+    cause.headline = line(at_);
+    if (!cause.headline.empty()) add(std::move(cause));
+  }
+
+  // Java and Node: the exception, and then `at f(A.java:3)`. Java's root cause comes last.
+  void read_calls() {
+    std::size_t first = at_ - 1;  // a message may have several lines
+    while (at_ - first < kFarewell && !has_any(line(first), {"Exception", "Error"})) --first;
+    std::string_view headline = line(at_ - first < kFarewell ? first : at_ - 1);
+    const bool is_of_thread = headline.starts_with("Exception in thread \"");
+    if (is_of_thread) headline.remove_prefix(std::min(headline.find("\" ") + 2, headline.size()));
+    if (headline.starts_with("Caused by: "))
+      headline = trimmed(headline.substr(headline.find(':') + 1));
+    Cause cause{.headline = std::string(headline), .is_of_thread = is_of_thread};
+    for (; is_call(at_); ++at_) {
+      const std::string_view call = trimmed(line(at_)).substr(3);
+      const std::size_t open = call.find('(');
+      const std::string_view place = call.substr(open + 1, call.find(')') - open - 1);
+      if (!place.starts_with("node:"))
+        cause.frames.push_back({.file = {},
+                                .function = open == call.npos
+                                                ? "(anonymous)"
+                                                : std::string(call.substr(
+                                                      0, call.find_last_not_of(' ', open - 1) + 1)),
+                                .place = without_folder(place)});
+    }
+    --at_;
+    if (!cause.headline.empty()) add(std::move(cause));
+  }
+
+  static constexpr std::size_t kRustBacktrace = 100;  // lines
+
+  const std::deque<std::string>& lines_;
+  std::size_t at_ = 0;
+};
+
+// Otherwise it only reports the crash.
+bool is_own(const CodeAddress& frame) {
+  return !(frame.file + frame.place).empty() && !is_in_runtime(frame) &&
+         !begins_with_any(frame.function, {"_", "abort", "raise", "gsignal", "pthread_kill",
+                                           "std::", "core::", "log.", "go.uber.org/zap", "java.",
+                                           "jdk.", "sun."}) &&
+         !has_any(frame.function, {"Panic", "panic", "Fatal"});
+}
+
+}  // namespace
+
+void LastWords::hear(std::string_view line) {
+  if (lines_.size() > kLongestDump) lines_.pop_front();
+  lines_.emplace_back(line);
+}
+
+std::optional<Cause> LastWords::cause() const {
+  const std::vector<CauseReader::Reported> found = CauseReader(lines_).found;
+  for (auto one = found.rbegin(); one != found.rend(); ++one)
+    if (one->lasts_to >= lines_.size()) return *one;
+  return {};
+}
+
+std::vector<Cause> LastWords::causes_of_threads() const {
+  std::vector<Cause> causes;
+  for (const CauseReader reader(lines_); const Cause& one : reader.found)
+    if (one.is_of_thread) causes.push_back(one);
+  return causes;
+}
+
+std::string LastWords::text() const {
+  constexpr std::ptrdiff_t kFewLines = 5;
+  if (const std::optional<Cause> found = cause()) return found->headline;
+  const auto tells_of_error = [](const std::string& line) {
+    return std::ranges::any_of(
+        reading::Words{"error", "exception", "fatal", "panic", "fail", "can't", "cannot", "bad "},
+        [&](std::string_view word) { return reading::has_part(line, word); });
+  };
+  const auto end = lines_.rbegin() + std::min(kFewLines, std::ssize(lines_));
+  const auto telling = std::find_if(lines_.rbegin(), end, tells_of_error);
+  return log_label(telling == end ? lines_.back() : *telling);
+}
+
+void OutputTail::hear(std::string_view process, std::string_view line) {
+  constexpr std::size_t kLines = 12, kLongest = 200;
+  lines_.push_back(reading::shown(std::string(process) + "| " + std::string(line), kLongest));
+  if (lines_.size() > kLines) lines_.pop_front();
+}
+
+std::string OutputTail::text() const {
+  std::string text;
+  for (const std::string& line : lines_) text += "\n  " + line;
+  return text;
+}
+
+std::string crash_group(std::string_view text, const std::vector<CodeAddress>& frames,
+                        std::size_t functions) {
+  constexpr std::size_t kLongest = 120;
+  if (reports::source_line_in(text)) return {};
+  std::istringstream words{std::string(text)};
+  std::string group;
+  for (std::string word; group.size() < kLongest && words >> word;) {
+    if (word.find_first_of("0123456789") != word.npos) word = "*";
+    if (word != "*" || !group.ends_with('*')) group += (group.empty() ? "" : " ") + word;
+  }
+  const char* joint = ", in ";
+  for (const CodeAddress& frame : frames) {
+    if (!is_own(frame)) continue;
+    if (functions-- == 0) break;
+    group += std::exchange(joint, ", called by ") +
+             (frame.function.empty()
+                  ? without_folder(frame.file) + '+' + reports::hex_offset(frame.address)
+                  : frame.function);
+  }
+  return group;
+}
+
+}  // namespace quorate::sim::program

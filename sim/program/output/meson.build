@@ -1,0 +1,3 @@
+# sim/program/output: what programs print.
+output_sources = files(
+  'assertions.cc', 'last_words.cc')

@@ -1,0 +1,46 @@
+#include "sim/program/simulated/breakpoints.h"
+
+#include <sys/mman.h>
+
+#include "reports/words.h"
+#include "sim/explain/crash_stack.h"
+
+namespace quorate::sim::program {
+
+std::string breakpoints_in(const Machine& machine) {
+  const auto hex = [](Address address) { return "0x" + reports::hex16(address); };
+  const auto quietly = [](const std::string& line) {
+    return "pipe " + line + " | cat >/dev/null\n";
+  };
+  std::string symbols, forgetting, stops, in_runtime = "0";
+  for (const auto& [pid, process] : machine.processes) {
+    if (!process.space || process.space->window().number == 0) continue;
+    for (const auto& [at, region] : process.space->regions()) {
+      // A name that gdb would take apart goes without symbols.
+      if (region.path.empty() || region.shared != 0 ||
+          region.path.find_first_of("\"\\|\n") != std::string::npos)
+        continue;
+      const bool is_moved = process.space->window().holds(at, 1);
+      if (region.offset == 0 && at < process.space->window().mappings()) {
+        symbols += quietly("add-symbol-file \"" + region.path + "\" -o " + hex(is_moved ? at : 0));
+        forgetting += quietly("remove-symbol-file \"" + region.path + '"');
+      }
+      if ((region.protection & PROT_EXEC) != 0 && is_in_runtime({region.path}))
+        in_runtime += " || ($pc >= " + hex(at) + " && $pc < " + hex(region.end) + ')';
+    }
+    for (const auto& [id, thread] : machine.threads)
+      if (thread.pid == pid && thread.state != Thread::State::ended)
+        stops += "break_in " + hex(thread.registers.rip) + '\n';
+  }
+  if (stops.empty()) return {};
+  // The simulator emulates `rdtsc` and `rdrand` when they fault; the first gives SI_KERNEL.
+  // The signal of abort() is only simulated, so gdb would not see it.
+  const std::string crashes = quietly("catch signal SIGSEGV") +
+                              "condition $bpnum $_siginfo.si_code != 128\n" +
+                              quietly("break abort");
+  return quietly("handle SIGSEGV SIGILL nostop noprint pass") + symbols + stops +
+         "define arrive\ndelete\n" + crashes + "while " + in_runtime + '\n' + quietly("finish") +
+         "end\nframe\nend\n" + "define leave\n" + forgetting + "end\n";
+}
+
+}  // namespace quorate::sim::program

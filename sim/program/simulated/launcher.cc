@@ -1,0 +1,262 @@
+#include "sim/program/simulated/launcher.h"
+
+#include <fcntl.h>
+#include <linux/futex.h>
+#include <sys/ioctl.h>
+#include <sys/mman.h>
+#include <sys/socket.h>
+
+#include <algorithm>
+#include <cstring>
+
+#include "sim/program/calls/table.h"
+#include "sim/program/kernel/fresh_disk.h"
+#include "sim/program/kernel/limits.h"
+#include "sim/program/kernel/trapped_instructions.h"
+#include "sim/program/simulated/scheduler.h"
+#include "sim/run/cannot_run.h"
+
+namespace quorate::sim::program {
+
+namespace {
+
+constexpr std::uint64_t kClientImages = 8;
+constexpr int kMostPreparingCalls = 100'000;
+
+constexpr std::array<long, 21> kOwnAffairs{
+    SYS_munmap,           SYS_mprotect, SYS_brk,          SYS_madvise,         SYS_mremap,
+    SYS_arch_prctl,       SYS_rseq,     SYS_prlimit64,    SYS_set_tid_address, SYS_set_robust_list,
+    SYS_getpid,           SYS_gettid,   SYS_getuid,       SYS_geteuid,         SYS_getgid,
+    SYS_getegid,          SYS_getcwd,   SYS_rt_sigaction, SYS_rt_sigprocmask,  SYS_sigaltstack,
+    SYS_sched_getaffinity};
+constexpr std::array<long, 5> kTimeAndChance{SYS_getrandom, SYS_clock_gettime, SYS_gettimeofday,
+                                             SYS_time, SYS_sysinfo};
+
+FileRef file_at(const Machine& machine, std::string_view path) {
+  return find_path(machine.disk, {}, path, true).file;
+}
+
+// Whether the call finds the same, and changes only its own process, whenever the command starts.
+bool is_preparation(const Call& call, bool with_sockets) {
+  const bool of_client = is_client(call.machine.party);
+  const auto argument = [&](std::size_t nth) { return argument_of(call.thread.registers, nth); };
+  const auto number = static_cast<long>(call.thread.registers.rax);
+  const auto first = static_cast<int>(argument(0));
+  const auto is_constant = [&](int directory, std::size_t nth) {
+    const Path path{argument(nth)};
+    if (of_client || call.text(path).empty() || call.text(path) == "/etc/ld.so.preload")
+      return true;
+    // Up to the last part that is there: ld.so looks into many folders that are not.
+    for (std::string name = call.text(path); directory == AT_FDCWD && name.starts_with('/');) {
+      try {
+        const Found found = find_path(call.disk, call.viewpoint(), name, true);
+        return found.file.installed != nullptr || found.directory.installed != nullptr;
+      } catch (const CallFails&) {
+        name.erase(name.rfind('/'));
+      }
+    }
+    return false;
+  };
+  try {
+    switch (number) {
+      case SYS_mmap:
+        return (argument(3) & MAP_SHARED) == 0 ||
+               (argument(2) == PROT_READ && (argument(3) & MAP_ANONYMOUS) == 0);
+      case SYS_futex: return (argument(1) & FUTEX_CMD_MASK) == FUTEX_WAKE;
+      case SYS_openat:
+        return (argument(2) & (O_ACCMODE | O_CREAT | O_TRUNC)) == 0 && is_constant(first, 1) &&
+               !call.text(Path{argument(1)}).starts_with("/dev/std") &&
+               call.text(Path{argument(1)}).find("/fd/") == std::string::npos;
+      case SYS_statx:
+      case SYS_newfstatat: return is_constant(first, 1);
+      case SYS_access:
+      case SYS_stat:
+      case SYS_lstat:
+      case SYS_readlink: return is_constant(AT_FDCWD, 0);
+      case SYS_read:
+      case SYS_pread64:
+      case SYS_getdents64:
+      case SYS_close: return first > STDERR_FILENO;
+      case SYS_fstat:
+      case SYS_lseek: return true;
+      // Python's modules `selectors` and `urllib3` try what the system has.
+      case SYS_epoll_create1: return of_client;
+      case SYS_socket: return of_client && first == AF_INET6 && with_sockets;
+      case SYS_bind: return of_client;
+      case SYS_fcntl: return argument(1) == F_GETFD || argument(1) == F_GETFL;
+      case SYS_ioctl:
+        return argument(1) == TCGETS || (argument(1) == FIOCLEX && first > STDERR_FILENO);
+      default:
+        return std::ranges::count(kOwnAffairs, number) > 0 ||
+               (of_client && std::ranges::count(kTimeAndChance, number) > 0);
+    }
+  } catch (const CallFails&) {
+    return false;
+  }
+}
+
+bool is_in_linker(const Process& process, const Thread& thread) {
+  const auto code = process.space->region_at(thread.registers.rip);
+  return code != process.space->regions().end() &&
+         code->second.path.find("/ld-") != std::string::npos;
+}
+
+// The dynamic linker measures itself with `rdtsc`, and takes the canary of the stack from
+// AT_RANDOM. Any other look at those bytes ends the preparation, so they are kept unreadable.
+void run_preparation(Kernel& kernel, Machine& machine, Process& process, Thread& thread,
+                     bool with_sockets) {
+  Space& space = *process.space;
+  const Address random = space.window().random();
+  const auto show_random = [&](bool shows) {
+    if (space.allows(random, kPage, PROT_READ) != shows)
+      space.protect(random, kPage, shows ? PROT_READ | PROT_WRITE : PROT_NONE);
+  };
+  show_random(false);
+  for (int calls = 0; calls < kMostPreparingCalls; ++calls) {
+    ClockReadings none;
+    const Stop stop = run_within_limit(kernel, machine, space, thread.registers, none);
+    if (stop.kind == Stop::Kind::fault) {
+      const bool is_linker = is_in_linker(process, thread);
+      if (is_linker && page_down(stop.address) == random) {
+        show_random(true);
+      } else if (!(is_linker || is_client(machine.party)) ||
+                 !emulate_instruction(kernel, machine, thread, stop)) {
+        break;  // the run repeats the instruction
+      }
+      continue;
+    }
+    if (stop.kind != Stop::Kind::call) throw_spins(machine, process, thread);
+    show_random(false);
+    Call call(kernel, machine, process, thread);
+    if (!is_preparation(call, with_sockets)) {
+      thread.state = Thread::State::calls;
+      break;
+    }
+    thread.registers.rax = perform(call);
+  }
+  show_random(true);
+}
+
+Started open_standard_files(Kernel& kernel, Machine& machine, Process& process, int number) {
+  const auto add = [&](OpenFile::What what, int flags) {
+    kernel.install(machine, process, kernel.open(machine, std::move(what), flags), false);
+  };
+  const auto add_pipe = [&](int flags) {
+    const std::uint64_t pipe = ++machine.numbers_given;
+    machine.pipes[pipe].readers = machine.pipes[pipe].writers = 1;
+    add(PipeEnd{pipe}, flags);
+    return pipe;
+  };
+  Started started{process.pid};
+  const bool takes_requests = is_client(machine.party) && number == 0;
+  if (takes_requests)
+    started.input = add_pipe(O_RDONLY);
+  else
+    add(DiskFile{file_at(machine, "/dev/null")}, O_RDONLY);
+  if (takes_requests || number <= Exit::kAgree)
+    started.output = add_pipe(O_WRONLY);
+  else
+    add(Log(), O_WRONLY);
+  add(Log(), O_WRONLY);
+  return started;
+}
+
+Started start_anew(Kernel& kernel, Machine& machine, const Command& command, int number) {
+  const int pid = ++machine.last_pid;
+  Process& process = machine.processes[pid];
+  Thread& thread = machine.threads[pid];
+  process.pid = process.group = thread.pid = thread.id = pid;
+  process.session = Process::kInit;
+  process.directory = file_at(machine, kDataFolder);
+  try {
+    load(kernel, machine, process, thread, command);
+  } catch (const CallFails& failure) {
+    throw CannotRun(command.path + " can't be executed: " +
+                    (failure.error == ENOEXEC
+                         ? "it is neither a program for Linux on x86-64 nor a script with #!"
+                     : failure.error == ENOENT ? "it, or its interpreter, is not there"
+                                               : std::strerror(failure.error)));
+  }
+  return open_standard_files(kernel, machine, process, number);
+}
+
+}  // namespace
+
+Launcher::Prepared Launcher::prepare(const Kernel& kernel, const Machine& machine,
+                                     const Command& command, Window window, std::uint64_t dice,
+                                     bool with_sockets) {
+  Surroundings calm;
+  Kernel scratch;
+  scratch.attach(calm);
+  scratch.mechanics = kernel.mechanics;
+  scratch.settings = kernel.settings;
+  scratch.choice = Choice(dice);
+  Machine& copy = scratch.add_machine(std::min(machine.party, kFirstClient), machine.disk);
+  copy.first_window = window.number;
+  copy.end_of_windows = window.number + 1;
+  copy.last_pid = machine.last_pid;
+  const int pid = start_anew(scratch, copy, command, 0).pid;
+  Process& process = copy.processes.at(pid);
+  Thread& thread = copy.threads.at(pid);
+  run_preparation(scratch, copy, process, thread, with_sockets);
+  // A socket that stays open belongs into the network of the run.
+  for (auto& [number, file] : copy.files)
+    if (file.as<SocketEnd>() != nullptr) {
+      process.space.reset();
+      return prepare(kernel, machine, command, window, dice, false);
+    }
+  // The warm-up's snapshot makes an image of each node in turn.
+  Image image = std::exchange(process.space, {})->image(is_client(machine.party));
+  return {std::move(process), std::move(thread), std::move(copy.files), std::move(image)};
+}
+
+Started Launcher::start(Kernel& kernel, Machine& machine, const Command& command, int number,
+                        Party aim) {
+  Started started;
+  // An action starts with any pid, so its images would rarely be used twice. Each start of a test
+  // needs its own dice from the first instruction on.
+  if (number < 0 || number >= Exit::kAction || !command.path.starts_with('/') ||
+      file_at(machine, command.path).installed == nullptr) {
+    started = start_anew(kernel, machine, command, number);
+  } else {
+    // A client's dice go with its window, which then keeps the memory of that image.
+    // Each aim has its own windows, so that more nodes need hardly more images.
+    std::vector<unsigned> windows = free_windows(kernel, machine);
+    std::stable_partition(windows.begin(), windows.end(), [&](unsigned one) {
+      return aim == 0 || one % kernel.network.nodes == aim - 1;
+    });
+    const std::uint64_t drawn =
+        is_client(machine.party) && aim == 0 ? kernel.draw(machine) % kClientImages : 0;
+    const Window window{windows[drawn % windows.size()]};
+    const std::uint64_t dice = window.number == 0 ? drawn : window.number;
+    const Key key{command.words, command.environment, machine.last_pid, window.number, dice};
+    auto found = prepared_.find(key);
+    if (found == prepared_.end())
+      found = prepared_.emplace(key, prepare(kernel, machine, command, window, dice)).first;
+    const Prepared& prepared = found->second;
+    const int pid = ++machine.last_pid;
+    machine.threads[pid] = prepared.thread;
+    Process& process = machine.processes[pid] = prepared.process;
+    process.space = std::make_shared<Space>(prepared.image, kernel.mechanics);
+    process.memory = ++machine.numbers_given;
+    draw_random_bytes(kernel, machine, *process.space);
+    const std::vector<Descriptor> were = std::exchange(process.descriptors, {});
+    started = open_standard_files(kernel, machine, process, number);
+    for (int one = STDERR_FILENO + 1; one < std::ssize(were); ++one)
+      if (const auto file = prepared.files.find(were[one].file); file != prepared.files.end())
+        kernel.install(machine, process,
+                       kernel.open(machine, file->second.what, file->second.flags),
+                       were[one].closes_at_exec, one);
+  }
+  Process& process = machine.processes.at(started.pid);
+  process.command = number;
+  process.is_main = true;
+  kernel.agenda.stir(machine.party);
+  return started;
+}
+
+void Launcher::list_code(std::set<std::string>& to) const {
+  for (const auto& [key, prepared] : prepared_) list_code_in(prepared.image.regions, to);
+}
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,339 @@
+#include "sim/program/simulated/run_surroundings.h"
+
+#include "reports/words.h"
+#include "sim/json/wording.h"
+#include "sim/program/simulated/scheduler.h"
+#include "sim/run/labels.h"
+#include "sim/run/recorder.h"
+#include "sim/workers/call_site.h"
+
+namespace quorate::sim::program {
+
+namespace {
+
+Time time_of(const std::map<Party, Time>& times, Party party) {
+  const auto found = times.find(party);
+  return found == times.end() ? Time() : found->second;
+}
+
+}  // namespace
+
+RunSurroundings::RunSurroundings(Testbed& bed, const RunContext& run, bool shows_calls)
+    : Listener(bed.leader_pattern),
+      testbed(bed),
+      run_(run),
+      world_(*run.world),
+      kernel_(bed.begin_run(observed)),
+      origin_(kernel_.now()) {
+  is_traced = run.recorder != nullptr;
+  traces_calls = is_traced && shows_calls;
+  if (is_traced && !run.followed_value.empty()) trail.emplace(run.followed_value);
+  kernel_.attach(*this);
+  kernel_.choice = world_.choice();
+  for (auto& [node, machine] : kernel_.machines) {
+    machine.disk.is_strict = bed.system.has_strict_disk(run.scenario->disk.is_strict);
+    machine.has_priorities = world_.choice().percent(33, Purpose::program_faults, 0, 0);
+    machine.drifts_from = origin_;
+    machine.drift = SimClock(0, world_.choice().in(world_.settings().clock.drift_ppm,
+                                                   Purpose::clock_drift, node - 1, 0));
+  }
+  set_clocks_apart();
+}
+
+// Programs that the warm-up has started see a step of the wall clock, and none of the other clocks.
+void RunSurroundings::set_clocks_apart() {
+  constexpr std::int64_t kUsualSkewUs = 5000;
+  const ClockSpec& spec = world_.settings().clock;
+  const bool is_stated = spec.states_default_skew || spec.skew_us != ClockSpec().skew_us;
+  const Range range{0, (is_stated ? spec.skew_us : kUsualSkewUs) - 1};
+  for (auto& [node, machine] : kernel_.machines) {
+    const Duration skew = skews_[NodeId(node)] =
+        microseconds(world_.choice().in(range, Purpose::clock_offset, node - 1, 0));
+    if (machine.processes.empty()) machine.booted_at = Time(machine.booted_at.us() - skew.us());
+    kernel_.follow_wall_clock(machine, skew);
+  }
+}
+
+Kernel& RunSurroundings::kernel() {
+  kernel_.agenda.now = in_kernel(world_.now());
+  return kernel_;
+}
+
+void RunSurroundings::arm() {
+  const Time next = kernel_.agenda.next_at();
+  if (next >= armed_for_) return;
+  armed_for_ = next;
+  world_.set_alarm(std::max(world_.now(), in_world(next)), World::kStrangerAlarm);
+}
+
+void RunSurroundings::catch_up(const std::function<bool(Party)>& after_turn) {
+  const Time now = in_kernel(world_.now());
+  if (armed_for_ <= now) armed_for_ = Time::never();
+  call_site->at_us = world_.now().us();
+  instants.clear();
+  if (now >= collects_stores_at_) {
+    collects_stores_at_ = now + FileSystem::kWriteBackPeriod;
+    for (auto& [party, machine] : kernel_.machines)
+      machine.disk.collect_stores(std::min(now, machine.busy_until));
+  }
+  while (kernel_.agenda.next_at() <= now && world_.fired().empty()) {
+    const std::uint64_t calls = kernel_.calls;
+    const Party turned = step(kernel_);
+    if (turned == 0) continue;
+    if (!is_client(turned) && kernel_.calls > calls) keep_busy(NodeId(turned), calls);
+    if (!after_turn(turned)) break;
+  }
+  world_.digest_decision(kernel_.digest.value());
+  arm();
+}
+
+std::uint64_t RunSurroundings::draw(Party machine, std::uint64_t bound) {
+  return world_.choice().below(bound, Purpose::program_faults, machine, draws_++);
+}
+
+// ---- late threads and clients that suffer
+
+void RunSurroundings::stall(NodeId node, Duration lasts, Duration longest) {
+  Kernel& all = kernel();
+  all.machines.at(node.value()).stall = {all.now() + lasts, longest,
+                                         std::uint64_t{2} << draw(node.value(), 3)};
+  unwell_until[node] = std::max(unwell_until[node], world_.now() + lasts + longest);
+}
+
+// The fault slow_node, after a turn.
+void RunSurroundings::keep_busy(NodeId node, std::uint64_t nth) {
+  const Duration busy = world_.draw_turn(node, nth);
+  if (busy == Duration()) return;
+  held_until_[node.value()] = world_.now() + busy;
+  unwell_until[node] = std::max(unwell_until[node], world_.now() + busy);
+}
+
+void RunSurroundings::disturb(Party client, FaultKind how, Duration lasts) {
+  disturbances_[client] = {how, world_.now() + lasts};
+}
+
+// A message that the client sends or gets. So the fault mostly sets in within a request.
+void RunSurroundings::count_message(Party client) {
+  const auto armed = disturbances_.find(client);
+  if (armed == disturbances_.end() || draw(client, 4) != 0) return;
+  const auto [how, until] = disturbances_.extract(armed).mapped();
+  if (until <= world_.now()) return;
+  Time& end = (how == FaultKind::client_pause ? held_until_ : cut_off_until_)[client];
+  end = std::max(end, until);
+  if (how == FaultKind::client_crash) doomed_clients.push_back(client);
+  tell(client, (how == FaultKind::client_pause ? "is paused until " : "is cut off until ") +
+                   reports::virtual_time(until.us()));
+}
+
+Time RunSurroundings::held_until(Party client) const { return time_of(held_until_, client); }
+
+// ---- links
+
+std::uint64_t RunSurroundings::draw_for(Party from, Party to) {
+  return world_.link(from, to).messages++;
+}
+
+Duration RunSurroundings::delay(Party from, Party to) {
+  Link& link = world_.link(from, to);
+  return microseconds(world_.choice().in(world_.settings().network.delay, Purpose::delay,
+                                         from << 16 | to, draw_for(from, to)) +
+                      std::exchange(link.hold_us, 0) +
+                      (world_.now() < link.slow_until ? link.slow_us : 0));
+}
+
+Time RunSurroundings::blocked_until(Party from, Party to) const {
+  const auto side_of = [this](Party party) {
+    const auto home = homes_.find(party);
+    return home == homes_.end() ? party : home->second;
+  };
+  return in_kernel(std::max({world_.link(side_of(from), side_of(to)).blocked_until,
+                             time_of(cut_off_until_, from), time_of(cut_off_until_, to)}));
+}
+
+std::size_t RunSurroundings::split(Party from, Party to, std::size_t size) {
+  const std::uint64_t whom = from << 16 | to, nth = draw_for(from, to);
+  const Choice& choice = world_.choice();
+  if (!choice.percent(world_.settings().network.split_percent, Purpose::message_fate, whom, nth))
+    return 0;
+  return choice.below(size, Purpose::split_at, whom, nth);
+}
+
+std::size_t RunSurroundings::takes(Party from, Party to, std::size_t size) {
+  const std::uint64_t whom = from << 16 | to, nth = draw_for(from, to);
+  const Choice& choice = world_.choice();
+  if (size < 2 || !choice.percent(world_.settings().network.short_write_percent,
+                                  Purpose::program_sends, whom, nth))
+    return size;
+  const std::size_t taken = 1 + choice.below(size - 1, Purpose::split_at, whom, nth);
+  if (is_traced)
+    note(from,
+         "a socket takes only " + std::to_string(taken) + " of " + std::to_string(size) + " bytes",
+         is_client(from) ? Topic::routine : Topic::detail);
+  return taken;
+}
+
+std::uint64_t RunSurroundings::sends(Party from, Party to, std::string& bytes) {
+  bool is_damaged = false;
+  did(from, is_client(to) ? Moment::reply : Moment::ship);
+  if (!disturbances_.empty()) count_message(is_client(from) ? from : to);
+  if (!is_client(from) && is_client(to)) {
+    last_to_answer = answerers[to] = NodeId(from);
+    have_answered |= bit(last_to_answer);
+  }
+  if (!is_client(from) && !is_client(to) && world_.triggers().has_corruptions()) {
+    Stream stream;
+    stream.bytes.append(as_bytes(bytes));
+    stream.written = bytes.size();
+    is_damaged = world_.triggers().corrupt(NodeId(from), NodeId(to), stream, 0, [&](const auto&) {
+      return ByteRange{0, bytes.size()};
+    });
+    bytes = as_text(stream.bytes.bytes());
+  }
+  return is_traced ? run_.recorder->send(from, to, bytes, is_damaged) : 0;
+}
+
+void RunSurroundings::carried(std::uint64_t ticket, bool has_arrived, bool is_queued) {
+  run_.recorder->carry(ticket, has_arrived, is_queued);
+}
+
+// ---- disks
+
+Duration RunSurroundings::sync_time(Party machine) {
+  if (is_client(machine)) return Listener::sync_time(machine);
+  const SimDisk& disk = world_.disk(NodeId(machine));
+  return microseconds(world_.choice().in(world_.settings().disk.sync, Purpose::sync_delay, machine,
+                                         syncs_[NodeId(machine)]++) +
+                      (world_.now() < disk.slow_until ? disk.slow_us : 0));
+}
+
+bool RunSurroundings::fails_sync(Party machine) {
+  if (is_client(machine)) return false;
+  SimDisk& disk = world_.disk(NodeId(machine));
+  if (!std::exchange(disk.fails_next_sync, false)) return false;
+  disk_error_at[NodeId(machine)] = world_.now();
+  return disk.lost = true;
+}
+
+// Not always the first read, which is often of a small file beside the data.
+bool RunSurroundings::fails_read(Party machine) {
+  if (is_client(machine)) return false;
+  has_read_data = has_read_data || kernel_.machines.at(machine).starts > 1;
+  bool& is_armed = world_.disk(NodeId(machine)).fails_next_read;
+  return is_armed && draw(machine, 3) == 0 && fails_with_error(machine, is_armed, "read");
+}
+
+bool RunSurroundings::fails_write(Party machine) {
+  return !is_client(machine) &&
+         fails_with_error(machine, world_.disk(NodeId(machine)).fails_next_write, "write");
+}
+
+bool RunSurroundings::fails_with_error(Party machine, bool& is_armed, const char* verb) {
+  if (!std::exchange(is_armed, false)) return false;
+  disk_error_at[NodeId(machine)] = world_.now();
+  damaged |= bit(NodeId(machine));
+  tell(machine, std::string("gets EIO for a ") + verb, Topic::trouble);
+  return true;
+}
+
+std::optional<std::uint64_t> RunSurroundings::room(Party machine) {
+  if (is_client(machine)) return {};
+  const SimDisk& disk = world_.disk(NodeId(machine));
+  if (world_.now() >= disk.full_until) return {};
+  Room& left = rooms_[NodeId(machine)];
+  if (left.until != disk.full_until) left = {disk.full_until, disk.full_at.value()};
+  return left.bytes;
+}
+
+// Where the fault has left no room at all, somebody else takes what is freed.
+void RunSurroundings::gives_room(Party machine, std::uint64_t bytes) {
+  if (room(machine) && !world_.disk(NodeId(machine)).full_at.is_none())
+    rooms_[NodeId(machine)].bytes += bytes;
+}
+
+bool RunSurroundings::takes_room(Party machine, std::uint64_t bytes) {
+  const std::optional<std::uint64_t> left = room(machine);
+  if (!left) return true;
+  if (bytes <= *left) {
+    rooms_[NodeId(machine)].bytes -= bytes;
+    return true;
+  }
+  disk_error_at[NodeId(machine)] = world_.now();
+  tell(machine, "finds its disk full", Topic::trouble);
+  return false;
+}
+
+// ---- processors and programs
+
+Time RunSurroundings::paused_until(Party machine) const {
+  const Time of_node = is_client(machine) ? Time() : world_.paused_until(NodeId(machine));
+  return in_kernel(std::max(of_node, held_until(machine)));
+}
+
+Duration RunSurroundings::wall_step(Party machine) const {
+  const NodeId node(machine);
+  return is_client(machine) ? Duration() : skews_[node] + world_.clock(node).wall_step();
+}
+
+void RunSurroundings::did(Party machine, Moment what) {
+  if (is_client(machine)) return;
+  has_shortened_file = has_shortened_file || what == Moment::truncation;
+  if (what != Moment::syncing) instants.push_back(in_world(kernel_.now()) + microseconds(1));
+  if (world_.triggers().has_moments()) world_.moment(NodeId(machine), what);
+}
+
+bool RunSurroundings::interrupts(Time at) const {
+  return !world_.fired().empty() || in_world(at) >= world_.next_at();
+}
+
+void RunSurroundings::printed(Party machine, int command, std::string_view process,
+                              std::string_view line) {
+  Listener::printed(machine, command, process, line);
+  call_site->at_us = in_world(kernel_.now()).us();  // a turn that prints much is no hang
+  if (is_traced && !line.empty())
+    note(machine, std::string(process) + "| " + log_label(line),
+         is_client(machine) && command == 0 ? Topic::routine : Topic::other);
+}
+
+void RunSurroundings::note(Party machine, const std::string& text, Topic topic) {
+  constexpr std::size_t kLongest = 1000;
+  const std::string line = reading::shown(text, kLongest);
+  const NodeId node(machine);
+  Recorder& recorder = *run_.recorder;
+  switch (topic) {
+    case Topic::other: return recorder.note(node, line, "");
+    case Topic::routine: return recorder.note_routine(node, line);
+    case Topic::detail: return recorder.note_routine(node, line, RunEvent::Salience::as_cause);
+    case Topic::change:
+    case Topic::sync:
+      if (is_client(machine)) return recorder.note(node, line, "");
+      recorder.used_disk(node, topic == Topic::sync, line);
+      break;
+    case Topic::trouble:
+    case Topic::failed_sync:
+    case Topic::lost: recorder.note_routine(node, line, RunEvent::Salience::high);
+  }
+  follow_value(node, line, topic);
+}
+
+void RunSurroundings::note_connection(Party machine, Party remote, const std::string& text,
+                                      bool is_reset) {
+  const bool is_of_nodes = !is_client(machine) && !is_client(remote);
+  note(machine, text, is_of_nodes ? Topic::detail : Topic::routine);
+  if (is_of_nodes)
+    last_connections[{machine, remote}] = {{text, last_event(machine), world_.now().us()},
+                                           is_reset};
+}
+
+std::uint64_t RunSurroundings::last_event(Party machine) const {
+  return is_client(machine) ? 0 : run_.recorder->last_event(NodeId(machine));
+}
+
+void RunSurroundings::follow_value(NodeId node, const std::string& words, Topic topic) {
+  if (!trail || is_client(node.value())) return;
+  const reports::Clue event{words, last_event(node.value()), world_.now().us()};
+  if (topic == Topic::failed_sync || topic == Topic::lost) trail->add_loss(node.value(), event);
+  // A power loss is looked at once, after all the lines of what it has taken.
+  if (topic != Topic::lost) trail->look(kernel_.machines.at(node.value()), event);
+}
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,127 @@
+// Joins a kernel to the world of a run: the world has the faults and the time, the kernel the rest.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <optional>
+#include <vector>
+
+#include "sim/program/simulated/testbed.h"
+#include "sim/program/simulated/value_trail.h"
+#include "sim/run/cluster.h"
+
+namespace quorate::sim::program {
+
+class RunSurroundings final : public Listener {
+ public:
+  // The testbed and the run must outlive it. Throws CannotRun.
+  RunSurroundings(Testbed& bed, const RunContext& run, bool shows_calls);
+
+  // The kernel at the world's time. Call arm() after acting on it.
+  Kernel& kernel();
+  // Sets the stranger's alarm for what the kernel does next.
+  void arm();
+  // For that alarm. Calls `after_turn` with each machine that has had one, until it returns false.
+  void catch_up(const std::function<bool(Party)>& after_turn);
+
+  // The client is on that node's side of every partition.
+  void place_client(Party client, Party node) { homes_[client] = node; }
+  // The fault `stall`.
+  void stall(NodeId node, Duration lasts, Duration longest);
+  // A client's fault, which sets in at one of that client's next messages.
+  void disturb(Party client, FaultKind how, Duration lasts);
+  bool is_paused(Party client) const { return paused_until(client) > in_kernel(world_.now()); }
+  // By the world's time.
+  Time held_until(Party client) const;
+  Time in_world(Time of_kernel) const { return Time() + (of_kernel - origin_); }
+  // For the trail, if there is one: the node has done that, and its disk may have changed by it.
+  void follow_value(NodeId node, const std::string& words, Topic topic = Topic::change);
+  // A line of the trace, if there is one.
+  void tell(Party machine, const std::string& text, Topic topic = Topic::other) {
+    if (is_traced) note(machine, text, topic);
+  }
+
+  Duration delay(Party from, Party to) override;
+  Time blocked_until(Party from, Party to) const override;
+  std::size_t split(Party from, Party to, std::size_t size) override;
+  std::size_t takes(Party from, Party to, std::size_t size) override;
+  std::uint64_t sends(Party from, Party to, std::string& bytes) override;
+  void carried(std::uint64_t ticket, bool has_arrived, bool is_queued) override;
+  Duration sync_time(Party machine) override;
+  bool fails_sync(Party machine) override;
+  bool fails_read(Party machine) override;
+  bool fails_write(Party machine) override;
+  std::optional<std::uint64_t> room(Party machine) override;
+  bool takes_room(Party machine, std::uint64_t bytes) override;
+  void gives_room(Party machine, std::uint64_t bytes) override;
+  Time paused_until(Party machine) const override;
+  Duration wall_step(Party machine) const override;
+  void did(Party machine, Moment what) override;
+  bool interrupts(Time at) const override;
+  bool may_skip_time() const override { return !is_timed(); }
+  void printed(Party machine, int command, std::string_view process,
+               std::string_view line) override;
+  void exited(Party machine, const Exit& exit) override { exits.emplace_back(machine, exit); }
+  void note(Party machine, const std::string& text, Topic topic) override;
+  void note_connection(Party machine, Party remote, const std::string& text,
+                       bool is_reset) override;
+  std::uint64_t last_event(Party machine) const override;
+
+  Testbed& testbed;
+  std::vector<std::pair<Party, Exit>> exits;     // for the cluster to take
+  PerNode<std::optional<Time>> disk_error_at{};  // the last one of its present life
+  PerNode<Time> started_at{};
+  PerNode<Time> unwell_until{};  // it need not answer in time before that
+  NodeSet damaged = 0;
+  NodeSet have_answered = 0;          // a client, since their disks were last wiped
+  NodeSet leaving = 0;                // their removal has been asked for, so they may end
+  std::vector<Party> doomed_clients;  // for the cluster to kill
+  bool has_shortened_file = false;    // or renamed or removed one
+  bool has_read_data = false;         // after a restart
+  NodeId last_to_answer;              // any client; none once that node has stopped
+  std::map<Party, NodeId> answerers;  // the last node to answer each client
+  std::function<bool()> is_timed = [] { return false; };  // see may_skip_time()
+  // In the last catch_up(): the ends of the calls by which nodes have changed a disk, or sent.
+  std::vector<Time> instants;
+  std::optional<ValueTrail> trail;
+  // In a traced run: the last news of each node's connections with each other node.
+  struct ConnectionNews {
+    reports::Clue clue;
+    bool is_reset = false;
+  };
+  std::map<std::pair<Party, Party>, ConnectionNews> last_connections;
+
+ private:
+  Time in_kernel(Time of_world) const { return of_world + (origin_ - Time()); }
+  std::uint64_t draw_for(Party from, Party to);
+  // From 0 to below `bound`.
+  std::uint64_t draw(Party machine, std::uint64_t bound);
+  void set_clocks_apart();
+  void keep_busy(NodeId node, std::uint64_t nth);
+  void count_message(Party client);
+  bool fails_with_error(Party machine, bool& is_armed, const char* verb);
+
+  const RunContext run_;
+  World& world_;
+  Kernel kernel_;
+  const Time origin_;
+  Time armed_for_ = Time::never();
+  Time collects_stores_at_;
+  PerNode<Duration> skews_{};
+  std::map<Party, Party> homes_;
+  struct Disturbance {
+    FaultKind how = FaultKind::client_pause;
+    Time until;
+  };
+  std::map<Party, Disturbance> disturbances_;         // that have not set in yet
+  std::map<Party, Time> held_until_, cut_off_until_;  // by the world's time
+  std::uint64_t draws_ = 0;
+  PerNode<std::uint64_t> syncs_{};
+  struct Room {
+    Time until;  // of the fault that has left it
+    std::uint64_t bytes = 0;
+  };
+  PerNode<Room> rooms_{};
+};
+
+}  // namespace quorate::sim::program

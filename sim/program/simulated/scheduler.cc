@@ -1,0 +1,393 @@
+#include "sim/program/simulated/scheduler.h"
+
+#include <algorithm>
+#include <cstring>
+
+#include "reports/words.h"
+#include "sim/program/calls/table.h"
+#include "sim/program/calls/timers.h"
+#include "sim/program/kernel/limits.h"
+#include "sim/program/kernel/signals.h"
+#include "sim/program/kernel/trapped_instructions.h"
+#include "sim/run/cannot_run.h"
+
+namespace quorate::sim::program {
+
+namespace {
+
+using ThreadState = Thread::State;
+
+constexpr Duration kLongestTurn = microseconds(200);
+constexpr Duration kLongestDoze = milliseconds(1);
+constexpr Duration kLongHold = milliseconds(50);  // for the story
+constexpr Wait kNoWait;
+constexpr std::uint64_t kCallsPerSwitch = 8;        // on average
+constexpr std::uint64_t kMostReadings = 64;         // of the clock, between two chances of a switch
+constexpr std::uint64_t kSwitchesPerPriority = 32;  // on average
+constexpr std::size_t kMostCountingLoops = 8;
+constexpr std::uint64_t kMostCountedPasses = 50'000;
+
+// As addr2line takes it, if code is at the same offset in the file as in memory.
+std::string place_of(const Process& process, const Thread& thread) {
+  const Address rip = thread.registers.rip;
+  const auto region = process.space->region_at(rip);
+  const bool is_in_file = region != process.space->regions().end() && !region->second.path.empty();
+  if (!is_in_file) return reports::hex_offset(rip);
+  return region->second.path + '+' +
+         reports::hex_offset(rip - region->first + region->second.offset);
+}
+
+bool is_nanosleep(const Thread& thread) {
+  return thread.registers.rax == SYS_nanosleep || thread.registers.rax == SYS_clock_nanosleep;
+}
+
+// It has told another thread or machine something, or made something durable.
+bool is_handover(long call) {
+  constexpr long kCalls[] = {SYS_write,   SYS_writev,   SYS_pwrite64, SYS_sendto,
+                             SYS_sendmsg, SYS_sendmmsg, SYS_fsync,    SYS_fdatasync,
+                             SYS_rename,  SYS_renameat, SYS_kill};
+  return std::ranges::count(kCalls, call) > 0;
+}
+
+// It sleeps again and again, and makes no other call.
+bool dozes(const Thread& thread) {
+  return thread.has_slept && thread.state == ThreadState::waits && is_nanosleep(thread);
+}
+
+class Turn {
+ public:
+  Turn(Kernel& kernel, Machine& machine)
+      : kernel_(kernel),
+        machine_(machine),
+        around_(kernel.surroundings()),
+        now_(kernel.agenda.now),
+        ends_at_(now_ + kLongestTurn) {}
+
+  // Returns when the machine wants its next turn.
+  Time take() {
+    catch_up_on_dozing();
+    bool may_go_on = now_ < ends_at_;
+    Time next = now_;
+    while (may_go_on) {
+      if (machine_.next_timer_at <= now_) fire_timers();
+      const Choosing chosen = choose_thread();
+      next = chosen.next;
+      if (chosen.thread != nullptr) {
+        may_go_on = run_for_a_while(*chosen.thread);
+        next = now_;
+      } else if (next == chosen.next_sleeper && next < ends_at_ && !around_.interrupts(next)) {
+        now_ = next;  // a short sleep is not worth another turn
+      } else {
+        break;
+      }
+    }
+    Kernel::bury(machine_);
+    check_output_and_files(machine_);
+    machine_.busy_until = now_;
+    return next;
+  }
+
+ private:
+  struct Choosing {
+    Thread* thread = nullptr;  // null: all wait,
+    Time next;                 // the first of them until then
+    Time next_sleeper = Time::never();
+  };
+
+  // A thread that dozes gets no turn for each sleep: nobody can tell that it has woken up, so it
+  // may do that later, with its clock set back. Only its first other call is late, by up to
+  // kLongestDoze. Go's sysmon would otherwise take half of all turns.
+  void catch_up_on_dozing() {
+    const Time until = std::max(now_, machine_.busy_until);
+    now_ = std::max(Time(until.us() - kLongestDoze.us()), machine_.busy_until);
+    while (machine_.has_dozers) {
+      Thread* first = nullptr;
+      for (auto& [id, thread] : machine_.threads)
+        if (dozes(thread) && thread.held_until <= now_ &&
+            !machine_.processes.at(thread.pid).is_stopped &&
+            thread.wait.deadline < (first == nullptr ? until : first->wait.deadline))
+          first = &thread;
+      if (first == nullptr || now_ >= until) break;
+      now_ = std::max(now_, first->wait.deadline);
+      Process& process = machine_.processes.at(first->pid);
+      if (try_call(process, *first)) run(process, *first, kMostReadings);
+      if (first->state == ThreadState::calls && is_nanosleep(*first)) try_call(process, *first);
+    }
+    now_ = std::max(now_, until);
+  }
+
+  void fire_timers() {
+    machine_.next_timer_at = Time::never();
+    for (auto& [pid, process] : machine_.processes)
+      machine_.next_timer_at =
+          std::min({machine_.next_timer_at, finish_due_aio(kernel_, machine_, process),
+                    fire_due_timers(kernel_, machine_, process)});
+  }
+
+  std::uint64_t draw(std::uint64_t bound) {
+    return kernel_.choice.below(bound, Purpose::program_threads, machine_.party,
+                                machine_.switches_drawn++);
+  }
+
+  Choosing choose_thread() {
+    const bool has_news = std::exchange(kernel_.agenda.has_news(machine_.party), false);
+    Choosing chosen{.next = machine_.next_timer_at};
+    machine_.has_dozers = false;
+    std::uint64_t ready = 0;
+    for (auto& [id, thread] : machine_.threads) {
+      if (thread.state == ThreadState::waits || thread.state == ThreadState::naps) {
+        const Wait& wait = thread.wait;
+        if (!(has_news && wait.wants_news) && wait.deadline > now_) {
+          const bool can_wait = wait.is_sleep && dozes(thread) && around_.may_skip_time();
+          machine_.has_dozers = machine_.has_dozers || can_wait;
+          chosen.next =
+              std::min(chosen.next, can_wait ? wait.deadline + kLongestDoze : wait.deadline);
+          if (wait.is_sleep) chosen.next_sleeper = std::min(chosen.next_sleeper, wait.deadline);
+          continue;
+        }
+        if (thread.state == ThreadState::naps)
+          end_nap(thread);
+        else
+          thread.state = ThreadState::calls;
+      }
+      if (thread.state == ThreadState::ended || machine_.processes.at(thread.pid).is_stopped)
+        continue;
+      if (thread.held_until > now_) {
+        chosen.next = std::min(chosen.next, thread.held_until);
+        continue;
+      }
+      if (machine_.has_priorities && thread.priority == 0)
+        thread.priority = static_cast<std::uint8_t>(1 + draw(UINT8_MAX));
+      if (ready > 0 && thread.priority < chosen.thread->priority) continue;
+      if (ready > 0 && thread.priority > chosen.thread->priority) ready = 0;
+      if (++ready == 1 || draw(ready) == 0) chosen.thread = &thread;
+    }
+    return chosen;
+  }
+
+  bool must_end() const { return now_ >= ends_at_ || around_.interrupts(now_); }
+
+  // False: the turn must end. With priorities, a thread that wakes a more urgent one is mostly
+  // overtaken at once, and stays behind until it or the other draws a new priority.
+  bool run_for_a_while(Thread& thread) {
+    Process& process = machine_.processes.at(thread.pid);
+    const std::uint64_t calls_per_switch = machine_.has_priorities ? 2 : kCallsPerSwitch;
+    if (machine_.has_priorities && draw(kSwitchesPerPriority) == 0) thread.priority = 0;
+    for (;;) {
+      constexpr std::uint64_t kOutcomes = kCallsPerSwitch * kMostReadings;
+      const std::uint64_t drawn = machine_.threads.size() > 1 ? draw(kOutcomes) : kOutcomes - 1;
+      if (thread.state == ThreadState::runs) {
+        const Time before = now_;
+        run(process, thread, 1 + drawn / kCallsPerSwitch);
+        // A pause may strike between a reading of the clock and the call that relies on it.
+        if (now_ != before && must_end()) return false;
+      }
+      const bool stays = thread.state == ThreadState::calls && try_call(process, thread);
+      if (must_end()) return false;
+      if (!stays || machine_.next_timer_at <= now_ || drawn % calls_per_switch == 0) return true;
+    }
+  }
+
+  void run(Process& process, Thread& thread, std::uint64_t readings) {
+    if (const auto met = kernel_.counting_loops.find(++kernel_.slices);
+        met != kernel_.counting_loops.end())
+      process.counting_loops.push_back(met->second);
+    std::vector<Address> loops = process.counting_loops;
+    if (thread.loop != 0) loops.push_back(thread.loop);
+    ClockReadings clock = clock_readings(kernel_, machine_, static_cast<std::int64_t>(readings));
+    const std::int64_t first_ns = clock.next_ns;
+    const Stop stop =
+        run_within_limit(kernel_, machine_, *process.space, thread.registers, clock, loops);
+    if (const std::int64_t read = (clock.next_ns - first_ns) / ClockReadings::kStepNs; read > 0) {
+      kernel_.clock_readings += read;
+      thread.idleness.has_read_clock(read, now_);
+      now_ = machine_.when(machine_.clock_at(now_) + microseconds(read));
+    }
+    if (stop.kind == Stop::Kind::call) {
+      thread.state = ThreadState::calls;
+      thread.loop = 0;
+    } else if (stop.kind == Stop::Kind::fault) {
+      take_fault(process, thread, stop);
+    } else {
+      take_loop(process, thread, stop);
+    }
+  }
+
+  void take_fault(Process& process, Thread& thread, const Stop& fault) {
+    if (!emulate_instruction(kernel_, machine_, thread, fault)) {
+      // The JVM, for one, faults on purpose.
+      const bool is_handled = process.actions[fault.signal].handler > kIgnored;
+      if (around_.is_traced)
+        around_.note(machine_.party,
+                     process.name + (is_handled ? " handles a fault at " : " faults at ") +
+                         place_of(process, thread) + ": " + ::strsignal(fault.signal),
+                     is_handled ? Topic::routine : Topic::other);
+      send_fault(kernel_, machine_, thread, {fault.signal, fault.code, 0, fault.address});
+    }
+    nap(thread, spend_microsecond(thread, Activity::poll));
+  }
+
+  void take_loop(Process& process, Thread& thread, const Stop& stop) {
+    const auto is_alive = [](const auto& one) { return one.second.state != ThreadState::ended; };
+    const bool is_counting = std::ranges::count(process.counting_loops, thread.registers.rip) > 0;
+    if ((std::ranges::count_if(machine_.threads, is_alive) == 1 && process.pending.empty() &&
+         machine_.next_timer_at == Time::never() && thread.loop == 0 && !is_counting) ||
+        (is_counting && ++kernel_.counted_passes > kMostCountedPasses))
+      throw_spins(machine_, process, thread);
+    if (stop.kind == Stop::Kind::spins) {
+      if (stop.address == 0 || kernel_.counting_loops.size() >= kMostCountingLoops)
+        throw_spins(machine_, process, thread);
+      throw CountingLoop{kernel_.slices, stop.address};
+    }
+    if (!is_counting) thread.loop = thread.registers.rip;
+    const Duration length = spend_microsecond(thread, Activity::loop);
+    deliver_signals(kernel_, machine_, thread);
+    nap(thread, length, !is_counting);
+  }
+
+  // Returns whether the thread wants to go on at once.
+  bool try_call(Process& process, Thread& thread) {
+    Call call(kernel_, machine_, process, thread);
+    const auto number = static_cast<long>(thread.registers.rax);
+    const std::string words = around_.traces_calls ? words_of_call(call) : std::string();
+    const long result = perform(call);
+    if (result == kWaits) {
+      if (thread.state != ThreadState::ended) thread.state = ThreadState::waits;
+      if (around_.is_traced && thread.wait.began_at == now_)
+        thread.waits_after = around_.last_event(machine_.party);
+      return false;
+    }
+    if (around_.traces_calls) trace(thread, words, result);
+    kernel_.digest.add(now_.us() ^ number << 48 ^ (result < 0 ? result << 36 : 0));
+    Activity activity = result <= 0 || call.is_idle ? Activity::idle : Activity::progress;
+    const bool has_waited = thread.wait.has_begun && now_ > thread.wait.began_at;
+    if (has_waited)
+      thread.idleness.has_waited(thread.wait.began_at, now_);
+    else if (call.polls || result == -EAGAIN || thread.wait.has_begun)
+      activity = Activity::poll;
+    const Duration length = spend_microsecond(thread, activity);
+    if (thread.state == ThreadState::ended) return false;
+    thread.state = ThreadState::runs;
+    thread.wait = kNoWait;
+    if (number != SYS_clock_gettime) thread.has_slept = is_nanosleep(thread);
+    if (result != kSetsRegisters) thread.registers.rax = result == kRestarts ? -EINTR : result;
+    if (!thread.pending.empty() || !process.pending.empty() || thread.blocked_after_call)
+      deliver_signals(kernel_, machine_, thread,
+                      result == kRestarts ? std::optional(number) : std::nullopt);
+    nap(thread, length);
+    if (call.yields) thread.priority = 0;
+    if (now_ < machine_.stall.until && result >= 0 && process.command < Exit::kAction &&
+        maybe_hold(process, thread, number,
+                   is_handover(number) || (has_waited && !thread.has_slept)))
+      return false;
+    return thread.state == ThreadState::runs && !call.yields && !process.is_stopped;
+  }
+
+  // After a call. One hold in four is of the whole process, and one in four is of 20 us; each
+  // doubling of that is a quarter less likely. Returns whether the thread is held.
+  [[gnu::cold, gnu::noinline]] bool maybe_hold(const Process& process, Thread& thread, long call,
+                                               bool is_likely) {
+    if (draw(machine_.stall.one_in * (is_likely ? 1 : 8)) != 0) return false;
+    const auto longest_us = static_cast<std::uint64_t>(machine_.stall.longest.us());
+    std::uint64_t us = 20;
+    while (us < longest_us && draw(4) != 0) us *= 2;
+    us = std::min(us, longest_us);
+    const Duration length = microseconds(static_cast<std::int64_t>(us - draw(us / 2 + 1)));
+    const bool is_whole = draw(4) == 0;
+    for (auto& [id, one] : machine_.threads)
+      if (&one == &thread || (is_whole && one.pid == thread.pid))
+        one.held_until = std::max(one.held_until, now_ + length);
+    if (around_.is_traced)
+      around_.note(machine_.party,
+                   process.name + (is_whole ? "" : " [" + std::to_string(thread.id) + ']') +
+                       " is held for " + reports::virtual_time(length.us()) + " after " +
+                       name_of_call(call) + "()",
+                   length < kLongestTurn ? Topic::routine
+                   : length < kLongHold  ? Topic::detail
+                                         : Topic::other);
+    return true;
+  }
+
+  // Returns how long the thread may nap.
+  Duration spend_microsecond(Thread& thread, Activity activity) {
+    if (++kernel_.calls > kMostCalls)
+      throw CannotRun("the programs make more than " + reports::grouped(kMostCalls) +
+                      " system calls in one run, which is the simulator's limit");
+    if (activity == Activity::progress && thread.skipped > Duration()) tell_skipped(thread);
+    now_ = now_ + microseconds(1);
+    return thread.idleness.nap_after(activity, now_);
+  }
+
+  // `loses_nothing`: each pass of its loop is known to be like the one before.
+  void nap(Thread& thread, Duration length, bool loses_nothing = false) {
+    if (length == Duration() || thread.state != ThreadState::runs ||
+        !(loses_nothing || around_.may_skip_time()))
+      return;
+    thread.state = ThreadState::naps;
+    thread.wait = {.wants_news = true, .deadline = now_ + length, .began_at = now_};
+  }
+
+  void end_nap(Thread& thread) {
+    constexpr Duration kMostUntold = milliseconds(100);
+    if (around_.is_traced)
+      thread.skipped =
+          thread.skipped + (std::min(now_, thread.wait.deadline) - thread.wait.began_at);
+    if (thread.skipped >= kMostUntold) tell_skipped(thread);
+    thread.state = ThreadState::runs;
+    thread.wait = kNoWait;
+  }
+
+  void tell_skipped(Thread& thread) {
+    around_.note(machine_.party,
+                 machine_.processes.at(thread.pid).name + " [" + std::to_string(thread.id) +
+                     "] waits busily: the simulator has skipped " +
+                     reports::virtual_time(std::exchange(thread.skipped, {}).us()),
+                 Topic::routine);
+  }
+
+  void trace(const Thread& thread, const std::string& words, long result) const {
+    const int error = result == kRestarts ? EINTR : static_cast<int>(-result);
+    const char* const name = result < 0 ? ::strerrorname_np(error) : nullptr;
+    around_.note(machine_.party,
+                 '[' + std::to_string(thread.id) + "] " + words +
+                     (result == kSetsRegisters ? ""
+                      : name != nullptr        ? std::string(" = ") + name
+                      : result >= 1L << 32     ? " = 0x" + reports::hex16(result).substr(4)
+                                               : " = " + std::to_string(result)),
+                 Topic::other);
+  }
+
+  Kernel& kernel_;
+  Machine& machine_;
+  Surroundings& around_;
+  Time& now_;
+  const Time ends_at_;
+};
+
+}  // namespace
+
+void throw_spins(const Machine& machine, const Process& process, const Thread& thread) {
+  throw CannotRun(process.name + " on " + host_name_of(machine.party) +
+                  " loops or computes for more than " + std::to_string(kSpinSeconds) +
+                  " seconds without a system call, at " + place_of(process, thread) +
+                  ", which is the simulator's limit");
+}
+
+Party step(Kernel& kernel) {
+  Agenda& agenda = kernel.agenda;
+  const Due due = agenda.take();
+  const auto party = static_cast<Party>(due.whose);
+  if (due.kind == Due::Kind::news) agenda.stir(party);
+  if (due.kind > Due::Kind::news) kernel.network.happen(due);
+  if (due.kind != Due::Kind::turn) return 0;
+  Time next = kernel.surroundings().paused_until(party);
+  const auto machine = kernel.machines.find(party);
+  if (next <= due.at)
+    next = machine == kernel.machines.end() ? Time::never() : Turn(kernel, machine->second).take();
+  agenda.now = due.at;
+  agenda.end_turn(party);
+  agenda.give_turn(party, next);
+  return party;
+}
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,147 @@
+#include "sim/program/simulated/value_trail.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "reports/words.h"
+
+namespace quorate::sim::program {
+
+namespace {
+
+constexpr std::size_t kLongestSought = 32;  // bytes; a value begins with its name
+
+reports::Clue of_node(Party node, reports::Clue event) {
+  event.words = host_name_of(node) + ": " + event.words;
+  return event;
+}
+
+}  // namespace
+
+ValueTrail::ValueTrail(const std::string& value) : value_(value.substr(0, kLongestSought)) {}
+
+void ValueTrail::hear_of(const std::string& written) {
+  const std::string_view begin = std::string_view(written).substr(0, kLongestSought);
+  is_written_ = is_written_ || begin == value_;
+  if (begin.size() > value_.size() && begin.starts_with(value_)) sequels_ += begin[value_.size()];
+}
+
+std::optional<std::uint64_t> ValueTrail::find(std::string_view bytes) const {
+  for (std::size_t at = 0; (at = bytes.find(value_, at)) != bytes.npos; ++at)
+    if (at + value_.size() == bytes.size() ||
+        sequels_.find(bytes[at + value_.size()]) == sequels_.npos)
+      return at;
+  return {};
+}
+
+std::optional<std::uint64_t> ValueTrail::find(const Contents& contents) const {
+  std::string bytes;
+  for (const auto& [start, page] : contents.pages()) {
+    bytes.resize(std::min<std::uint64_t>(kPage + value_.size() + 1, contents.size() - start));
+    contents.read(start, bytes);
+    if (const auto at = find(bytes); at && *at < kPage) return start + *at;
+  }
+  return {};
+}
+
+ValueTrail::File ValueTrail::state_of(const FileSystem& disk, InodeId id) const {
+  const Inode& inode = disk.at(id);
+  const std::optional<std::uint64_t> offset = inode.links > 0 ? find(inode.data) : std::nullopt;
+  if (!offset) return {};
+  const auto covers = [&](const Inode::Change& change) {
+    return change.offset < *offset + value_.size() && *offset < change.offset + change.bytes.size();
+  };
+  const Held held = find(inode.durable_data)                      ? Held::synced
+                    : std::ranges::any_of(inode.unsynced, covers) ? Held::unsynced
+                                                                  : Held::only_cached;
+  return {{}, held, *offset, disk.path_of(id)};
+}
+
+std::string ValueTrail::change_of(const File& before, const File& after, const std::string& deed) {
+  const std::string where = deed.find(after.path) == std::string::npos ? " in " + after.path : "";
+  switch (after.held) {
+    case Held::unsynced: return "the value is there" + where + ", not synced";
+    case Held::synced: return "the value is durable" + where;
+    case Held::only_cached:
+      return "the value stays in the cache" + where + ", but will never reach the disk";
+    case Held::no: break;
+  }
+  const std::string gone =
+      "the value is gone" +
+      (deed.find(before.path) == std::string::npos ? " from " + before.path : "");
+  if (deed != kPowerLoss) return gone;
+  if (before.held == Held::synced)
+    return before.path + " is gone with the value, as its directory was not synced";
+  return gone +
+         (before.held == Held::unsynced ? ", as it was not synced" : ", as its sync had failed");
+}
+
+void ValueTrail::add_loss(Party node, const reports::Clue& event) {
+  nodes_[node].losses.push_back(of_node(node, event));
+}
+
+void ValueTrail::look(const Machine& machine, const reports::Clue& event) {
+  Node& node = nodes_[machine.party];
+  if (!is_written_) return;
+  for (InodeId id = FileSystem::kRoot; id < machine.disk.end(); ++id) node.files.try_emplace(id);
+  for (auto& [id, file] : node.files) {
+    const bool is_there = id < machine.disk.end();  // the disk may have been wiped
+    const Inode& inode = machine.disk.at(is_there ? id : FileSystem::kRoot);
+    const auto stamp =
+        std::tuple(inode.data.size(), inode.unsynced.empty() ? 0 : inode.unsynced.back().number,
+                   inode.unsynced.size(), inode.links);
+    if (stamp == file.stamp && file.held == Held::no) continue;
+    const File before =
+        std::exchange(file, inode.is_stored() ? state_of(machine.disk, id) : File());
+    file.stamp = stamp;
+    file.step = before.step;
+    if (file.held != Held::no) node.paths.insert(file.path);
+    if (file.held == before.held) continue;
+    if (before.held == Held::unsynced && file.held == Held::synced && event.words != kPowerLoss) {
+      node.steps[file.step].words += " until " + reports::virtual_time(event.at_us.value_or(0));
+      continue;
+    }
+    file.step = node.steps.size();
+    node.steps.emplace_back(of_node(machine.party, event)).words +=
+        ": " + change_of(before, file, event.words);
+  }
+}
+
+std::vector<reports::Clue> ValueTrail::clues() const {
+  constexpr std::size_t kFirstSteps = 2, kLastSteps = 4, kLastLosses = 3;  // of each node
+  std::vector<reports::Clue> all, ends;
+  for (const auto& [party, node] : nodes_) {
+    // A torn record may hide the ones behind it.
+    const auto is_of_its_file = [&paths = node.paths](const reports::Clue& loss) {
+      return std::ranges::any_of(paths, [&](const std::string& path) {
+        return (loss.words + ',').find(path + ',') != std::string::npos;
+      });
+    };
+    std::vector<reports::Clue> losses;
+    std::ranges::copy_if(node.losses, std::back_inserter(losses), is_of_its_file);
+    for (std::size_t i = 0; i < losses.size(); ++i)
+      if (i + kLastLosses >= losses.size() &&
+          std::ranges::none_of(node.steps, [&](const auto& step) {
+            return step.words.starts_with(losses[i].words);
+          }))
+        all.push_back(losses[i]);
+    for (std::size_t i = 0; i < node.steps.size(); ++i)
+      if (i < kFirstSteps || i + kLastSteps >= node.steps.size()) all.push_back(node.steps[i]);
+    std::string has;
+    for (const auto& [id, file] : node.files)
+      if (file.held != Held::no)
+        has += (has.empty() ? "has it in " : ", and in ") + file.path + " at byte " +
+               reports::grouped(file.offset) + (file.held == Held::synced ? "" : ", not synced");
+    ends.push_back({"in the end " + host_name_of(party) + ' ' +
+                    (!has.empty()         ? has
+                     : node.steps.empty() ? "has never had it in a file"
+                                          : "has it in no file")});
+  }
+  if (all.empty()) return {{"no node has had it in a file, unless compressed or encoded"}};
+  std::ranges::stable_sort(
+      all, {}, [](const reports::Clue& one) { return std::pair(one.at_us, one.event); });
+  all.insert(all.end(), ends.begin(), ends.end());
+  return all;
+}
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,13 @@
+// The report of a hang: for each thread of the nodes the call in which it waits, since when, what
+// for, and its stack; and the connections, threads and processes that nobody attends to any more.
+#pragma once
+
+#include "sim/program/simulated/run_surroundings.h"
+#include "sim/run/autopsy.h"
+
+namespace quorate::sim::program {
+
+// Sets Autopsy::waits, and the focus if a wait is suspicious. Requires a run that is traced.
+void add_waits(RunSurroundings& around, Autopsy& to);
+
+}  // namespace quorate::sim::program

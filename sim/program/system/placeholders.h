@@ -1,0 +1,44 @@
+// Fills in the placeholders of a system file, such as {id} and {addresses}.
+//
+// Other braces stay as they are, and so does a shell's ${id}. {\id} gives {id}.
+#pragma once
+
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "sim/json/place.h"
+#include "sim/json/wording.h"
+#include "sim/program/system/system_command.h"
+
+namespace quorate::sim::program {
+
+class Placeholders {
+ public:
+  Placeholders(int nodes, std::string folder)
+      : listed(nodes), nodes_(nodes), folder_(std::move(folder)) {}
+
+  // For that node. Throws ScenarioError. The result needs with_folder(), which is a step of its own
+  // because the folder's name may have blanks and quotes that a command must not be split at.
+  std::string filled(std::string_view text, int id, const reading::Place& at);
+  std::string with_folder(std::string text) const;
+
+  int listed;                         // {each} and {addresses} have the nodes up to this one
+  int subject = 0;                    // of the action that is being read; 0: none is
+  reading::Words late;                // names that filled() leaves to filled_late()
+  std::set<std::string> near_misses;  // a sentence each
+
+ private:
+  std::optional<std::string> value_of(std::string_view name, int id, const reading::Place& at);
+
+  int nodes_;
+  std::string folder_;
+};
+
+// Gives one of Placeholders::late its value: in a text, or in a command's words and variables.
+std::string filled_late(std::string text, std::string_view name, std::string_view value);
+SystemCommand filled_late(SystemCommand command, std::string_view name, std::string_view value);
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,158 @@
+#include "sim/program/system/program_format.h"
+
+#include <algorithm>
+
+#include "sim/json/json_text.h"
+#include "sim/swarms/swarms.h"
+
+namespace quorate::sim::program {
+
+using namespace reading;
+
+constexpr const char* kHasNoRecords =
+    "the records in the files of programs are unknown; leave it out";
+
+ProgramFormat::ProgramFormat(const System& system, std::function<void(const std::string&)> warn)
+    : ScenarioFormat(
+          kProgramFeatures, true,
+          {.top = {field(
+               "reads_at_end", &Scenario::reads_at_end, of_kind(ShapeKind::flag),
+               "whether a client ends the run by reading the written keys and a missing one")}}),
+      system_(system),
+      warn_(std::move(warn)) {}
+
+const Words& ProgramFormat::keys_read() {
+  // clang-format off
+  static const Words kKeys{
+      "cluster.nodes", "cluster.spares", "cluster.names", "cluster.write_timeout_ms",
+      "network.delay", "network.split_percent", "network.short_write_percent",
+      "disk.sync", "disk.page_sectors", "disk.strict",
+      "clock.drift_ppm", "clock.skew_us",
+      "workload.clients", "workload.keys", "workload.writes", "workload.value_bytes",
+      "workload.think_us", "workload.reads_percent", "workload.cas_percent",
+      "workload.asks_leader_percent", "workload.stays_percent",
+      "workload.tests_old_leader_percent"};
+  // clang-format on
+  return kKeys;
+}
+
+bool ProgramFormat::reads(std::string_view key) const {
+  return std::ranges::count(keys_read(), key) > 0 && why_ignored(key).empty();
+}
+
+// Empty: it has an effect, or is refused.
+std::string ProgramFormat::why_ignored(std::string_view key, const Scenario& scenario) const {
+  if (key == "network.join_percent" || key == "workload.deletes_percent")
+    return "it is not simulated for programs";
+  if (key == "cluster.spares" && system_.most_spares == 0) return "the system has no `spares`";
+  if (!system_.aims_clients() &&
+      (key.ends_with("_leader_percent") || key == "workload.stays_percent"))
+    return "the client has no {node}, so it chooses the node itself";
+  if (!system_.has_registers() && key == "workload.value_bytes")
+    return "the workload draws its own values";
+  if (!system_.is_linearizable &&
+      (key == "workload.keys" || key == "workload.reads_percent" ||
+       key == "workload.tests_old_leader_percent" || key == "workload.cas_percent"))
+    return "the system does not promise `linearizable`";
+  if (key == "workload.cas_percent" && !system_.has_cas) return "the system has no `cas`";
+  if (key == "workload.clients" && scenario.workload.clients.min > system_.max_clients)
+    return "the system's `max_clients` is " + std::to_string(system_.max_clients);
+  return {};
+}
+
+Offers ProgramFormat::offers() const {
+  using enum FaultKind;
+  Offers offers{.has_unnamed_crashes = false,
+                .has_power_losses = system_.has_power_losses,
+                .has_files = true,
+                .rejoins = system_.rejoins,
+                .slowness_percent = 100 * system_.failover_ms / kFailoverOfSwarmsMs};
+  const auto lack = [&](bool is_so, std::initializer_list<FaultKind> kinds, const char* reason) {
+    for (const FaultKind kind : kinds)
+      if (is_so) offers.without[kind] = reason;
+  };
+  lack(!system_.survives_damage, {damage_disk, wipe_disk, fail_read, fail_write},
+       "the system does not promise `survives_damage`");
+  lack(!system_.has_upgrade(), {upgrade}, "the system has no `upgrade`");
+  lack(!system_.has_client, {client_crash}, "the system has no `client`");
+  lack(system_.answers_within_ms > 0, {client_pause, client_partition, client_crash},
+       "the clients must be well to measure `answers_within_ms`");
+  for (const FaultKind kind : system_.without)
+    lack(true, {kind}, "the system is tested without this fault");
+  if (!system_.nodes.empty())
+    for (const auto& [name, commands] : system_.nodes.front().actions)
+      offers.actions.push_back(name);
+  return offers;
+}
+
+void ProgramFormat::check(const Scenario& scenario, const Place& whole) const {
+  check_keys(scenario, scenario.file, whole);
+  for (std::size_t i = 0; i < scenario.faults.size(); ++i)
+    check_fault(scenario.faults[i], scenario, whole.key("faults").item(i));
+  for (std::size_t i = 0; i < scenario.variations.size(); ++i) {
+    Scenario alone;
+    alone.cluster.nodes = scenario.cluster.nodes;
+    alone.cluster.spares = scenario.cluster.spares;
+    scenario.variations[i].apply(alone);
+    check_keys(alone, scenario.file, whole.key("variations").item(i));
+  }
+}
+
+void ProgramFormat::check_fault(const FaultEntry& fault, const Scenario& scenario,
+                                const Place& at) const {
+  if (fault.among_last != 0) at.key("among_last").complain(kHasNoRecords);
+  // There are at least two copies of a test.
+  const std::int64_t clients =
+      std::min(std::max<std::int64_t>(scenario.workload.clients.max, system_.test ? 2 : 1),
+               system_.max_clients);
+  if (fault.client > clients)
+    at.key("client").complain("the last client is " + std::to_string(clients));
+  if (fault.client == 1 && system_.has_requests)
+    at.key("client").complain("client 1 also sends the operator's requests, and suffers no faults");
+}
+
+void ProgramFormat::check_size(const Scenario& scenario, const Place& at) const {
+  const Range nodes = scenario.cluster.nodes, sizes = system_.sizes;
+  const Range spares = system_.most_spares == 0 ? Range() : scenario.cluster.spares;
+  if (spares.max > system_.most_spares)
+    at.key("spares").complain("the system has only " + std::to_string(system_.most_spares));
+  if (nodes.min - spares.max >= sizes.min && nodes.max - spares.min <= sizes.max) return;
+  at.key("nodes").complain("the system has " + std::to_string(sizes.min) +
+                           (sizes.max > sizes.min ? " to " + std::to_string(sizes.max) : "") +
+                           (system_.most_spares > 0
+                                ? " besides the spares, which count here, too"
+                                : ", and its commands depend on that; leave it out"));
+}
+
+// The writer leaves out the keys that have their defaults. A 0 asks for nothing.
+void ProgramFormat::check_keys(const Scenario& scenario, const std::string& file,
+                               const Place& at) const {
+  check_size(scenario, at.key("cluster"));
+  for (const RandomFault& fault : scenario.random_faults.faults)
+    if (fault.among_last != Range())
+      at.key("random_faults").key("damage_disk").key("among_last").complain(kHasNoRecords);
+  const JsonObject written = write_object(scenario, keys());
+  for (const std::string part : {"cluster", "network", "disk", "clock", "workload"}) {
+    const JsonValue* const object = find(written, part);
+    if (object == nullptr) continue;
+    for (const auto& [name, value] : *object->object()) {
+      const std::string key = std::string(part).append(".").append(name);
+      const std::string why = why_ignored(key, scenario);
+      if (why.empty() && std::ranges::count(keys_read(), key) == 0)
+        at.key(part).key(name).complain("this is not simulated for programs");
+      if (!why.empty() && json_line(value) != "0") warn_of(file, key, why);
+    }
+  }
+  if (std::ranges::count(scenario.faults, FaultKind::wake_up, &FaultEntry::fault) > 0 ||
+      std::ranges::count(scenario.random_faults.faults, FaultKind::wake_up, &RandomFault::fault) >
+          0)
+    warn_of(file, "the fault wake_up", "it is not simulated for programs");
+}
+
+void ProgramFormat::warn_of(const std::string& file, const std::string& key,
+                            const std::string& why) const {
+  const std::string sentence = shown(file, 200) + ": " + key + " has no effect: " + why;
+  if (warned_.insert(sentence).second) warn_(sentence);
+}
+
+}  // namespace quorate::sim::program

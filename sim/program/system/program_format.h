@@ -1,0 +1,44 @@
+// The scenario files of programs: which keys have an effect on them.
+//
+// Any other key is refused. Those that an earlier release accepted get a warning instead.
+#pragma once
+
+#include <functional>
+#include <set>
+#include <string>
+
+#include "sim/program/system/system.h"
+#include "sim/scenario/scenario_format.h"
+
+namespace quorate::sim::program {
+
+class ProgramFormat final : public ScenarioFormat {
+ public:
+  // The system must outlive it. `warn` gets each sentence once.
+  ProgramFormat(const System& system, std::function<void(const std::string&)> warn);
+
+  // Of `cluster`, `network`, `disk`, `clock` and `workload`: "disk.sync".
+  static const reading::Words& keys_read();
+
+  // Whether that key has an effect on this system.
+  bool reads(std::string_view key) const;
+
+  std::int64_t fixed_nodes() const override { return std::ssize(system_.nodes); }
+  Offers offers() const override;
+  void check(const Scenario& scenario, const reading::Place& whole) const override;
+
+ private:
+  void check_fault(const FaultEntry& fault, const Scenario& scenario,
+                   const reading::Place& at) const;
+  void check_size(const Scenario& scenario, const reading::Place& at) const;
+  void check_keys(const Scenario& scenario, const std::string& file,
+                  const reading::Place& at) const;
+  std::string why_ignored(std::string_view key, const Scenario& scenario = {}) const;
+  void warn_of(const std::string& file, const std::string& key, const std::string& why) const;
+
+  const System& system_;
+  std::function<void(const std::string&)> warn_;
+  mutable std::set<std::string> warned_;
+};
+
+}  // namespace quorate::sim::program

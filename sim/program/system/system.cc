@@ -1,0 +1,537 @@
+#include "sim/program/system/system.h"
+
+#include <algorithm>
+#include <array>
+#include <ctime>
+#include <filesystem>
+#include <span>
+#include <sstream>
+
+#include "core/base/bad_input.h"
+#include "sim/json/place.h"
+#include "sim/json/read_value.h"
+#include "sim/json/wording.h"
+#include "sim/program/system/line_pattern.h"
+#include "sim/program/system/placeholders.h"
+#include "sim/scenario/range_json.h"
+#include "sim/scenario/scenario_keys.h"
+
+namespace quorate::sim::program {
+
+namespace {
+
+namespace fs = std::filesystem;
+using namespace reading;
+
+constexpr std::int64_t kMostNodes = 7, kLongestSystemMs = 600'000;
+
+void check_known(const JsonValue& value, const Place& at, const Words& known) {
+  if (value.object() == nullptr) at.complain("this must be an object, not " + what_it_is(value));
+  for (const JsonMember& member : *value.object())
+    if (std::ranges::count(known, member.key) == 0)
+      at.complain("there is no key " + in_quotes(member.key) + did_you_mean(member.key, known));
+}
+
+// One text, or a list of them.
+std::vector<std::string> texts_of(const JsonValue& value, const Place& at) {
+  std::vector<std::string> texts;
+  for (const JsonValue& one : value.list() != nullptr ? *value.list() : JsonList{value}) {
+    if (one.text() == nullptr) at.complain("this must be text, not " + what_it_is(one));
+    texts.push_back(*one.text());
+  }
+  return texts;
+}
+
+std::string text_in(const JsonValue& object, std::string_view key, const Place& at) {
+  const JsonValue* const value = find(*object.object(), key);
+  if (value == nullptr) at.complain("the key " + in_quotes(key) + " is missing");
+  if (value->text() == nullptr) at.key(key).complain("this must be one text");
+  return *value->text();
+}
+
+class SystemReader {
+ public:
+  // `founders`: 0 for the fewest that the file allows.
+  SystemReader(const JsonValue& whole, const std::string& name, const std::string& folder,
+               std::int64_t founders, std::int64_t spares)
+      : whole_(whole),
+        at_(name),
+        folder_(fs::weakly_canonical(fs::absolute(folder))),
+        founders_(static_cast<int>(founders > 0 ? founders : sizes().min)),
+        placeholders_(founders_ + static_cast<int>(spares), folder_) {
+    system_.spares = spares;
+  }
+
+  System read() {
+    check_keys();
+    const int count = founders_ + static_cast<int>(system_.spares);
+    system_.nodes.resize(count);
+    system_.folders.push_back(folder_);
+    placeholders_.listed = founders_;
+    for (int id = 1; id <= count; ++id) read_node(id);
+    placeholders_.listed = count;
+    read_own_checks();
+    if (system_.has_client) read_client();
+    placeholders_.listed = founders_;
+    read_actions();
+    read_membership();
+    read_promises();
+    if (!system_.has_client) refuse_what_needs_a_client();
+    read_date();
+    if (given("without") != nullptr)
+      leave_out(texts_of(*given("without"), at_.key("without")), at_.key("without"), system_);
+    read_settings();
+    system_.shares_localhost = !names_addresses_ && !system_.client_takes_node;
+    system_.starts_early = system_.starts_early || system_.warm_up_ms > 0;
+    system_.warnings = placeholders_.near_misses;
+    check_for_idle_keys();
+    return system_;
+  }
+
+ private:
+  const JsonValue* given(std::string_view key) const { return find(*whole_.object(), key); }
+  void number(std::string_view key, std::int64_t& to, std::int64_t least, std::int64_t most) const {
+    if (given(key) != nullptr) read_value(*given(key), at_.key(key), whole(least, most), to);
+  }
+  void flag(std::string_view key, bool& to) const {
+    if (given(key) != nullptr) read_value(*given(key), at_.key(key), of_kind(ShapeKind::flag), to);
+  }
+  std::string text(std::string_view key) const { return text_in(whole_, key, at_); }
+
+  void check_keys() {
+    // clang-format off
+    Words known{"about", "run", "setup", "init", "files", "env", "client", "test", "finally",
+                "agree", "nodes", "spares", "join", "rejoins", "upgrade", "actions", "restarts",
+                "leader", "workload", "cas", "promises", "answers_within_ms", "without",
+                "corrupts", "fsync_keeps_name", "failover_ms", "warm_up_ms", "date",
+                "memory_mib", "max_clients", "max_writes", "max_value_bytes"};
+    // clang-format on
+    system_.sizes = sizes();
+    if (whole_.object() != nullptr)
+      number("spares", system_.most_spares, 0, kMostNodes - system_.sizes.min);
+    const std::int64_t most = std::max(system_.sizes.max, system_.sizes.min + system_.most_spares);
+    const Words nodes{"node-1", "node-2", "node-3", "node-4", "node-5", "node-6", "node-7"};
+    known.insert(known.end(), nodes.begin(), nodes.begin() + most);
+    check_known(whole_, at_, known);
+  }
+
+  void read_settings() {
+    flag("restarts", system_.restarts);
+    flag("cas", system_.has_cas);
+    if (system_.has_cas && !system_.has_registers())
+      at_.key("cas").complain(R"(only the workload "registers" has this)");
+    if (system_.speaks_http && (system_.has_cas || !system_.has_registers()))
+      at_.key(system_.has_cas ? "cas" : "workload").complain("this needs a client program");
+    flag("corrupts", system_.corrupts);
+    if (given("fsync_keeps_name") != nullptr)
+      flag("fsync_keeps_name", system_.fsync_keeps_name.emplace());
+    number("max_clients", system_.max_clients, 1, 64);
+    number("max_writes", system_.max_writes, 1, kMostWrites);
+    number("max_value_bytes", system_.max_value_bytes, 1, kLongestDrawnValue);
+    number("memory_mib", system_.memory_mib, 16, 1 << 20);
+    number("failover_ms", system_.failover_ms, 10, 60'000);
+    number("warm_up_ms", system_.warm_up_ms, 0, kLongestSystemMs);
+    number("answers_within_ms", system_.answers_within_ms, 1, kLongestSystemMs);
+    if (given("leader") != nullptr) system_.leader = text("leader");
+    if (const std::string problem = LinePattern(system_.leader).problem(); !problem.empty())
+      at_.key("leader").complain("this is no POSIX extended regular expression: " + problem);
+  }
+
+  void check_for_idle_keys() {
+    if (system_.has_cas && !system_.is_linearizable)
+      system_.warnings.insert("`cas` has no effect: the system does not promise `linearizable`");
+    if (system_.max_value_bytes > 0 && !system_.has_registers())
+      at_.key("max_value_bytes").complain(R"(only the workload "registers" has this)");
+    if (given("join") != nullptr && !system_.has_action("add") && !system_.survives_damage)
+      at_.key("join").complain(
+          R"(no node would run this: it needs the action "add", or `survives_damage`)");
+    if (system_.survives_damage && system_.sizes.max < 3)
+      system_.warnings.insert(
+          "`survives_damage` has no effect: only three or more nodes have a minority");
+  }
+
+  Range sizes() const {
+    Range counts{3, 3};
+    if (whole_.object() != nullptr && given("nodes") != nullptr)
+      read_value(*given("nodes"), at_.key("nodes"), range(1, kMostNodes), counts);
+    return counts;
+  }
+
+  // Without Placeholders::with_folder().
+  std::string marked(std::string_view text, int id, const Place& at) {
+    std::string result = placeholders_.filled(text, id, at);
+    for (const char* address : {"127.0.1.", "node-"})
+      names_addresses_ = names_addresses_ || result.find(address) != result.npos;
+    return result;
+  }
+  std::string filled(std::string_view text, int id, const Place& at) {
+    return placeholders_.with_folder(marked(text, id, at));
+  }
+  std::vector<std::string> words_of(const std::string& line, int id, const Place& at,
+                                    bool is_request) {
+    std::vector<std::string> words = split_command(marked(line, id, at), at, is_request);
+    for (std::string& word : words) word = placeholders_.with_folder(word);
+    return words;
+  }
+
+  SystemCommand command_of(const std::string& line, int id, const Place& at,
+                           const TextsByName& variables) {
+    const TextsByName& files = system_.nodes[id - 1].files;
+    SystemCommand command =
+        find_command(words_of(line, id, at, false), variables, files, folder_, at);
+    if (command.path.starts_with('/')) add_folders_of(command.path, system_.folders);
+    std::error_code none;
+    for (std::string& word : std::span(command.words).subspan(1)) {
+      if (files.contains((fs::path("/data") / word).lexically_normal())) continue;
+      const fs::path real = (folder_ / word).lexically_normal();
+      if ((word.starts_with("./") || word.starts_with("../") || word.starts_with('/')) &&
+          fs::is_regular_file(real, none))
+        add_folders_of(word = real, system_.folders);
+      else
+        hint_at(word);
+    }
+    return command;
+  }
+
+  // An argument that may not mean what its author thinks, such as --conf=./x or $HOME/x.
+  void hint_at(const std::string& word) {
+    const std::string value = word.substr(word.find('=') + 1);
+    const fs::path path = fs::path(value.substr(0, value.find(':'))).lexically_normal();
+    std::error_code none;
+    if ((value.starts_with('$') || value.starts_with("~/")) && value.find(' ') == value.npos)
+      system_.hints.insert("No shell is involved, so " + in_quotes(word) + " is passed as it is.");
+    else if (!path.empty() && path.is_relative() && fs::exists(folder_ / path, none))
+      system_.hints.insert("Commands start in /data, so " + in_quotes(word) +
+                           " does not name what is beside the system file. That is {here}" +
+                           (path == "." ? "" : '/' + shown(path.string(), 200)));
+  }
+
+  void read_variables(const JsonValue* all, int id, const Place& at, TextsByName& to) {
+    if (all == nullptr) return;
+    if (all->object() == nullptr) at.complain("this must be an object of texts");
+    for (const auto& [name, value] : *all->object()) {
+      if (value.text() == nullptr) at.key(name).complain("this must be one text");
+      // A value without placeholders, such as /opt/node-20/bin, names no node's address.
+      const std::string& text = *value.text();
+      to[name] = placeholders_.filled(text, id, at.key(name)) == text
+                     ? text
+                     : filled(text, id, at.key(name));
+    }
+  }
+
+  void read_commands(const JsonValue& value, int id, const Place& at,
+                     std::vector<SystemCommand>& to) {
+    const std::vector<std::string> lines = texts_of(value, at);
+    if (lines.size() > 1 && lines.front().find(' ') == std::string::npos)
+      for (const std::string& line : lines)
+        if (line.starts_with('-') || line.starts_with("{a") || line == "{id}")
+          at.complain("a list is several commands, and " + in_quotes(line) +
+                      " is none; write a command with its arguments as one text");
+    for (const std::string& line : lines) to.push_back(command_of(line, id, at, variables_[id]));
+  }
+
+  void read_files(const JsonValue& files, int id, const Place& at) {
+    if (files.object() == nullptr) at.complain("this must be an object of names and texts");
+    for (const auto& [name, value] : *files.object()) {
+      const fs::path path = (fs::path("/data") / filled(name, id, at)).lexically_normal();
+      if (!path.has_filename()) at.complain(in_quotes(name) + " is not the name of a file");
+      std::string& text = system_.nodes[id - 1].files[path] = {};
+      for (const std::string& line : texts_of(value, at.key(name)))
+        text += filled(line, id, at.key(name)) + (value.list() != nullptr ? "\n" : "");
+    }
+  }
+
+  void read_upgrade(const JsonValue& upgrade, int id, const Place& at) {
+    check_known(upgrade, at, {"run", "join"});
+    System::Node& node = system_.nodes[id - 1];
+    for (const auto& [part, to] :
+         {std::pair{"run", &node.upgraded_run}, {"join", &node.upgraded_join}})
+      if (const JsonValue* const value = find(*upgrade.object(), part))
+        read_commands(*value, id, at.key(part), *to);
+    if (node.upgraded_run.empty()) at.complain("the key \"run\" is missing");
+    if (!node.upgraded_join.empty() && node.join.empty())
+      at.key("join").complain(R"(this replaces "join", which the system lacks)");
+  }
+
+  void read_node(int id) {
+    const std::string key = "node-" + std::to_string(id);
+    const JsonValue* const own = given(key);
+    if (own != nullptr)
+      check_known(*own, at_.key(key), {"run", "setup", "init", "join", "upgrade", "files", "env"});
+    const auto of_node = [&](const char* part) {
+      return own == nullptr ? nullptr : find(*own->object(), part);
+    };
+    if (given("files") != nullptr) read_files(*given("files"), id, at_.key("files"));
+    if (of_node("files") != nullptr) read_files(*of_node("files"), id, at_.key(key).key("files"));
+    read_variables(given("env"), id, at_.key("env"), variables_[id]);
+    read_variables(of_node("env"), id, at_.key(key).key("env"), variables_[id]);
+    System::Node& node = system_.nodes[id - 1];
+    const auto own_or_common = [&](const char* part) {
+      return of_node(part) != nullptr ? std::pair(of_node(part), at_.key(key).key(part))
+                                      : std::pair(given(part), at_.key(part));
+    };
+    for (const auto& [part, to] :
+         {std::pair{"setup", &node.setup}, {"run", &node.run}, {"join", &node.join}})
+      if (const auto [value, at] = own_or_common(part); value != nullptr)
+        read_commands(*value, id, at, *to);
+    if (const auto [value, at] = own_or_common("upgrade"); value != nullptr)
+      read_upgrade(*value, id, at);
+    if (id == 1 && given("init") != nullptr)
+      read_commands(*given("init"), id, at_.key("init"), node.init);
+    if (of_node("init") != nullptr)
+      read_commands(*of_node("init"), id, at_.key(key).key("init"), node.init);
+    system_.starts_early = system_.starts_early || !node.init.empty();
+    if (node.run.empty()) at_.complain(key + " has nothing to run: the key \"run\" is missing");
+  }
+
+  // For a client's machine. The placeholders `late` get their values at each start.
+  SystemCommand client_command_of(const std::string& line, const Place& at, const Words& late) {
+    placeholders_.late = late;
+    TextsByName variables;
+    read_variables(given("env"), 1, at_.key("env"), variables);
+    SystemCommand command = command_of(line, 1, at, variables);
+    placeholders_.late.clear();
+    return command;
+  }
+
+  HttpRequest http_request_of(const JsonValue& client, const std::string& verb, int id) {
+    const Place at = at_.key("client").key(verb);
+    std::istringstream line(filled(text_in(client, verb, at_.key("client")), id, at));
+    HttpRequest request;
+    std::string url;
+    std::getline(line >> request.method >> url >> std::ws, request.body, '\0');
+    if (!std::ranges::all_of(request.method, [](char one) { return one >= 'A' && one <= 'Z'; }) ||
+        !url.starts_with("http://") || !request.go_to(url))
+      at.complain("write METHOD http://{address}:PORT/PATH, and then the body if there is one");
+    const std::string all = request.target + request.body;
+    if (filled_late(all, "key", "") == all) at.complain("{key} is missing");
+    if ((filled_late(all, "value", "") == all) == (verb == "write"))
+      at.complain("a write must have {value}, and a read can't");
+    return request;
+  }
+
+  void read_http_client(const JsonValue& client, const Place& at) {
+    check_known(client, at, {"write", "read", "value"});
+    system_.speaks_http = true;
+    placeholders_.late = {"key", "value"};
+    for (int id = 1; id <= std::ssize(system_.nodes); ++id) {
+      System::Node& node = system_.nodes[id - 1];
+      node.http_write = http_request_of(client, "write", id);
+      node.http_read = http_request_of(client, "read", id);
+      node.server = node.http_write.server;
+    }
+    if (find(*client.object(), "value") != nullptr) {
+      system_.value_path = filled(text_in(client, "value", at), 1, at.key("value"));
+      if (!system_.value_path.starts_with('/'))
+        at.key("value").complain(R"(this must be a path in the answer, such as "/node/value")");
+    }
+    placeholders_.late.clear();
+    system_.hints.insert(
+        "A read must get 404 for a missing key, and otherwise the bare value. For one within JSON, "
+        R"(give the client a path such as "value": "/node/value".)");
+  }
+
+  void read_client() {
+    const Place at = at_.key("client");
+    if (given("client") != nullptr && given("client")->object() != nullptr)
+      return read_http_client(*given("client"), at);
+    const std::string client = text("client");
+    if (!client.starts_with("resp://")) {
+      if (client.substr(0, client.find(' ')).find("://") != client.npos)
+        at.complain(R"(built in are resp:// and, for HTTP, {"write": "PUT URL {value}", "read": )"
+                    R"("GET URL"}; other protocols need a client program)");
+      system_.client = client_command_of(client, at, {"node"});
+      system_.client_takes_node = filled_late(system_.client, "node", "") != system_.client;
+      return;
+    }
+    for (int id = 1; id <= std::ssize(system_.nodes); ++id) {
+      const std::optional<Endpoint> server = endpoint_of(filled(client.substr(7), id, at));
+      if (!server) at.complain("write resp://{address}:PORT, or a port of 127.0.0.1");
+      system_.nodes[id - 1].server = *server;
+    }
+  }
+
+  void read_own_checks() {
+    for (const auto& [key, to] :
+         {std::pair{"test", &system_.test}, {"finally", &system_.finally}}) {
+      if (given(key) == nullptr) continue;
+      *to = client_command_of(text(key), at_.key(key), {"id", "node"});
+      names_addresses_ = names_addresses_ || filled_late(**to, "node", "") != **to;
+    }
+    for (int id = 1; id <= std::ssize(system_.nodes) && given("agree") != nullptr; ++id)
+      system_.nodes[id - 1].agree = command_of(text("agree"), id, at_.key("agree"), variables_[id]);
+    system_.has_client = given("client") != nullptr || !system_.has_own_checks();
+    if (system_.has_client && system_.test)
+      at_.key("test").complain(R"(a system has either "test" or "client": remove one of them)");
+  }
+
+  void refuse_what_needs_a_client() {
+    const std::string cause = R"( needs a "client", whose requests quorate can check)";
+    for (const char* key :
+         {"cas", "answers_within_ms", "workload", "max_writes", "max_value_bytes"})
+      if (given(key) != nullptr) at_.key(key).complain("this" + cause);
+    if (system_.has_requests) at_.key("actions").complain("a request needs a resp:// client");
+    if (given("promises") != nullptr)
+      for (const std::string& word : texts_of(*given("promises"), at_.key("promises")))
+        if (!word.ends_with("_minority") && word != "survives_damage")
+          at_.key("promises").complain(in_quotes(word) + cause);
+    system_.is_linearizable = false;
+    system_.promises.erase("keeps_writes");
+  }
+
+  SystemCommand action_of(const JsonValue& value, int id, const Place& at) {
+    if (value.text() != nullptr) return command_of(*value.text(), id, at, variables_[id]);
+    check_known(value, at, {"request"});
+    const JsonValue* const request = find(*value.object(), "request");
+    if (request == nullptr || request->text() == nullptr)
+      at.complain(R"(this must be a command, or {"request": TEXT})");
+    if (!system_.speaks_resp()) at.complain("a request needs a resp:// client");
+    system_.has_requests = true;
+    return {{}, words_of(*request->text(), id, at, true)};
+  }
+
+  void read_actions() {
+    const JsonValue* const all = given("actions");
+    if (all == nullptr) return;
+    if (all->object() == nullptr)
+      at_.key("actions").complain("this must be an object of names and commands");
+    const auto count = static_cast<int>(system_.nodes.size());
+    for (const auto& [name, value] : *all->object()) {
+      const Place at = at_.key("actions").key(name);
+      std::string checked;
+      read_value(name, at, reading::text(1, kLongestAction, TextForm::sentence), checked);
+      for (int id = 1; id <= count; ++id)
+        for (int& subject = placeholders_.subject = 1; subject <= count; ++subject)
+          system_.nodes[id - 1].actions[name].push_back(action_of(value, id, at));
+    }
+    placeholders_.subject = 0;
+  }
+
+  void read_membership() {
+    flag("rejoins", system_.rejoins);
+    const auto require = [this](bool is_so, const char* key, const char* cause) {
+      if (!is_so) at_.key(key).complain(cause);
+    };
+    const bool adds = system_.has_action("add");
+    require(adds || system_.most_spares == 0, "spares", R"(spares need the action "add")");
+    require(adds || !system_.has_action("promote"), "actions",
+            R"("promote" needs the action "add")");
+    require(!system_.rejoins || (adds && system_.has_action("remove")), "rejoins",
+            R"(this needs the actions "remove" and "add")");
+    require(!adds || system_.most_spares > 0 || system_.rejoins, "actions",
+            R"(there is no node to add: give the system "spares", or "rejoins": true)");
+  }
+
+  // Nanoseconds since 1970 must fit into 63 bits.
+  void read_date() {
+    if (given("date") != nullptr) system_.date = text("date");
+    std::tm day{};
+    ::strptime(system_.date.c_str(), "%Y-%m-%d", &day);
+    system_.date_seconds = ::timegm(&day);
+    std::array<char, 16> again{};
+    std::strftime(again.data(), again.size(), "%Y-%m-%d", &day);
+    if (system_.date != again.data() || system_.date < "1971" || system_.date >= "2200")
+      at_.key("date").complain(R"(this must be a day from 1971 to 2199, such as "2027-01-31")");
+  }
+
+  void require_each_node_can_be_asked() const {
+    const Place at = at_.key("promises");
+    if (!system_.aims_clients())
+      at.complain("to ask each node, quorate needs {node} in the client's command");
+    if (!system_.has_client || system_.client_takes_node) return;
+    const auto reads_at = [this](const System::Node& node) {
+      return system_.speaks_http ? node.http_read.server : node.server;
+    };
+    for (const System::Node& node : system_.nodes)
+      if (std::ranges::count(system_.nodes, reads_at(node), reads_at) > 1)
+        at.complain("to ask each node, the client needs a different address or port for each");
+  }
+
+  void read_promises() {
+    if (given("workload") != nullptr) system_.workload = text("workload");
+    workload::Promises& all = system_.promises;
+    if (given("promises") != nullptr)
+      for (std::string& word : texts_of(*given("promises"), at_.key("promises")))
+        all.insert(std::move(word));
+    const char* key = "workload";
+    try {
+      const workload::Entry& entry = workload::entry_named(system_.workload);
+      key = "promises";
+      workload::check_promises(entry, all,
+                               {"survives_minority", "serves_without_minority", "survives_damage",
+                                "every_node_serves", "replicas_agree"});
+    } catch (const BadInput& problem) {
+      at_.key(key).complain(problem.what());
+    }
+    if (system_.has_registers() && all.contains("survives_minority") &&
+        !all.contains("linearizable"))
+      all.insert("keeps_writes");
+    system_.survives_damage = all.contains("survives_damage");
+    system_.serves_without_minority = all.contains("serves_without_minority");
+    system_.survives_minority =
+        all.contains("survives_minority") || system_.serves_without_minority;
+    system_.is_linearizable =
+        system_.has_registers() && (all.contains("linearizable") || !all.contains("keeps_writes"));
+    if (all.contains("replicas_agree")) all.insert("every_node_serves");
+    if (all.contains("every_node_serves")) require_each_node_can_be_asked();
+    system_.max_clients = workload::entry_named(system_.workload).clients;
+  }
+
+  const JsonValue& whole_;
+  const Place at_;
+  const fs::path folder_;
+  const int founders_;
+  Placeholders placeholders_;
+  System system_;
+  std::map<int, TextsByName> variables_;  // by node
+  bool names_addresses_ = false;
+};
+
+}  // namespace
+
+void leave_out(const std::vector<std::string>& names, const Place& at, System& system) {
+  using enum FaultKind;
+  Words known{"power_loss"};
+  for (const FaultRow& row : kFaultRows) known.push_back(row.word);
+  std::set<FaultKind> all(system.without.begin(), system.without.end());
+  for (const std::string& name : names) {
+    const auto row = std::ranges::find(kFaultRows, name, &FaultRow::word);
+    if (name == known.front())
+      system.has_power_losses = false;
+    else if (row != kFaultRows.end())
+      all.insert(row->kind);
+    else
+      at.complain("there is no fault " + in_quotes(name) + did_you_mean(name, known) +
+                  " (faults: " + joined(known) + ")");
+  }
+  // After an error of its disk a node may exit, or be restarted by an operator.
+  if (all.contains(crash))
+    all.insert({disk_full, stop, upgrade, damage_disk, wipe_disk, fail_read, fail_write});
+  if (all.contains(crash) || !system.has_power_losses)
+    all.insert({power_cut, strand, seesaw, fail_sync});
+  if (all.contains(pause)) all.insert({stall, slow_node, client_pause});
+  if (all.contains(partition)) all.insert({black_hole, churn, strand, seesaw, client_partition});
+  system.without.assign(all.begin(), all.end());
+}
+
+System read_system(const JsonValue& whole, const std::string& name, const std::string& folder) {
+  System system = SystemReader(whole, name, folder, 0, 0).read();
+  system.read_again = [=](std::int64_t founders, std::int64_t spares) {
+    return SystemReader(whole, name, folder, founders, spares).read();
+  };
+  // Finds the errors in the keys of the further nodes.
+  if (system.sizes.max > system.sizes.min) system.read_again(system.sizes.max, 0);
+  if (system.most_spares > 0) system.read_again(system.sizes.min, system.most_spares);
+  return system;
+}
+
+System System::resized(std::int64_t count, std::int64_t with_spares) const {
+  if (count == founders() && with_spares == spares) return *this;
+  System other = read_again(count, with_spares);
+  other.without = without;  // a caller may have changed these
+  other.has_power_losses = has_power_losses;
+  other.fsync_keeps_name = fsync_keeps_name;
+  return other;
+}
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,106 @@
+// A system of ordinary programs: what runs on each node, how clients ask, and what it promises.
+//
+// sim/docs/programs.md describes the keys of its file. Placeholders are filled in here.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "sim/json/json_value.h"
+#include "sim/program/system/http.h"
+#include "sim/program/system/system_command.h"
+#include "sim/spec/scenario.h"
+#include "sim/workload/catalogue.h"
+
+namespace quorate::sim::program {
+
+struct System {
+  struct Node {
+    std::vector<SystemCommand> setup, run, init;
+    std::vector<SystemCommand> join, upgraded_run, upgraded_join;  // empty: not given
+    std::optional<SystemCommand> agree;
+    TextsByName files;  // by absolute path
+    // By name, one for each subject. One without a path is a request.
+    std::map<std::string, std::vector<SystemCommand>, std::less<>> actions;
+    Endpoint server;  // where built-in clients reach it
+    HttpRequest http_write, http_read;
+  };
+
+  std::vector<Node> nodes;  // with the spares, which are the last
+  std::int64_t spares = 0;
+  // What the file allows. As it is read, a system has the fewest founders, and no spares.
+  Range sizes{3, 3};
+  std::int64_t most_spares = 0;
+  std::function<System(std::int64_t founders, std::int64_t spares)> read_again;  // see resized()
+
+  bool has_client = true;
+  std::optional<SystemCommand> test, finally;  // need filled_late() for {id} and {node}
+  SystemCommand client;            // without words: built in; needs filled_late() for {node}
+  bool client_takes_node = false;  // it has {node}
+  bool speaks_http = false;
+  std::string value_path;  // in the JSON that an HTTP read gets; empty: the body is the value
+  std::vector<std::string> folders;  // real ones that its programs are in
+  bool shares_localhost = false;     // it names no node's address
+  std::string leader;                // a POSIX extended regular expression
+  bool has_requests = false;         // among its actions
+  bool restarts = false;
+  bool rejoins = false;
+  bool has_cas = false;
+  bool corrupts = false;
+  std::optional<bool> fsync_keeps_name;
+  std::int64_t max_clients = 4;
+  std::int64_t max_writes = 3000;
+  std::int64_t max_value_bytes = 0;  // 0: it is tried out
+  std::int64_t memory_mib = 2048;    // of each machine
+  std::int64_t failover_ms = 300;
+  std::int64_t warm_up_ms = 0;
+  std::string date = "2026-01-01";  // on which the machines start,
+  std::int64_t date_seconds = 0;    // and its midnight as time() gives it
+
+  std::string workload = "registers";
+  workload::Promises promises;  // with those that they imply
+  bool is_linearizable = true;  // of registers. False: clients read only at the end
+  bool survives_minority = false;
+  bool serves_without_minority = false;
+  bool survives_damage = false;
+  std::int64_t answers_within_ms = 0;  // 0: no promise
+  std::vector<FaultKind> without;      // faults that it does not claim to survive, in their order
+  bool has_power_losses = true;
+
+  bool starts_early = false;       // before time 0: it has a warm-up, or commands in `init`
+  std::set<std::string> warnings;  // for its author, a sentence each
+  std::set<std::string> hints;     // likewise, but only if the system does not work
+
+  System resized(std::int64_t founders, std::int64_t with_spares) const;
+  std::uint32_t founders() const { return static_cast<std::uint32_t>(std::ssize(nodes) - spares); }
+  bool has_action(std::string_view name) const {
+    return !nodes.empty() && nodes.front().actions.contains(name);
+  }
+  bool has_upgrade() const {
+    return std::ranges::any_of(nodes, [](const Node& node) { return !node.upgraded_run.empty(); });
+  }
+  bool speaks_resp() const { return client.words.empty() && !speaks_http; }
+  // Whether quorate decides which node a request goes to.
+  bool aims_clients() const { return client.words.empty() || client_takes_node; }
+  bool has_registers() const { return workload == "registers"; }
+  bool has_agree() const { return !nodes.empty() && nodes.front().agree; }
+  bool has_own_checks() const { return test || finally || has_agree(); }
+  // `by_default`: what the scenario asks for.
+  bool has_strict_disk(bool by_default) const { return !fsync_keeps_name.value_or(!by_default); }
+};
+
+// `name` begins each message, and "./x" is looked for in `folder`. Throws ScenarioError.
+System read_system(const reading::JsonValue& whole, const std::string& name,
+                   const std::string& folder);
+
+// Adds the faults of those names to System::without, and all that can lead to one of them. Throws
+// ScenarioError.
+void leave_out(const std::vector<std::string>& names, const reading::Place& at, System& system);
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,168 @@
+#include "sim/program/system/system_command.h"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <fstream>
+#include <sstream>
+#include <utility>
+
+#include "sim/json/wording.h"
+#include "sim/program/system/machine_paths.h"
+
+namespace quorate::sim::program {
+
+namespace {
+
+namespace fs = std::filesystem;
+using namespace reading;
+
+constexpr const char* kUseShell = "no shell is involved; write sh -c '...'";
+
+// `find` ends the command of its -exec with a semicolon.
+bool is_shell_operator(const std::string& word, const std::vector<std::string>& line) {
+  static const Words kOperators{">",  ">>", "<", "2>",  "2>>",  "&>",         "|",          "||",
+                                "&&", "&",  ";", ">&2", "2>&1", ">/dev/null", "2>/dev/null"};
+  const auto is_exec = [](const std::string& one) { return one == "-exec" || one == "-execdir"; };
+  return std::ranges::count(kOperators, word) > 0 &&
+         (word != ";" || std::ranges::none_of(line, is_exec));
+}
+
+bool is_assignment(const std::string& word) {
+  const std::size_t end =
+      word.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_");
+  return end > 0 && end != word.npos && word[end] == '=';
+}
+
+bool is_executable(const fs::path& path) {
+  std::error_code none;
+  return fs::is_regular_file(path, none) && ::access(path.c_str(), X_OK) == 0;
+}
+
+// The shims of version managers such as pyenv are shell scripts, which are slow to start here.
+std::string find_on(const std::string& path, const std::string& name) {
+  std::istringstream folders(path);
+  std::string shim;
+  for (std::string folder; std::getline(folders, folder, ':');) {
+    if (!folder.starts_with('/') || !is_executable(fs::path(folder) / name)) continue;
+    if (!folder.ends_with("/shims")) return fs::path(folder) / name;
+    if (shim.empty()) shim = fs::path(folder) / name;
+  }
+  return shim;
+}
+
+std::string users_path() {
+  const char* const variable = std::getenv("PATH");
+  return std::string(variable == nullptr ? "" : variable) +
+         ":/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin";
+}
+
+// Programs such as Python look for their first word on the PATH, and load the libraries that lie
+// beside what they find. The folder counts, as a venv's program is a link to the system's.
+bool finds_itself(const fs::path& program, const std::string& path) {
+  std::error_code none;
+  const fs::path found = find_on(path, program.filename());
+  return fs::equivalent(found.parent_path(), program.parent_path(), none);
+}
+
+std::string why_not_found(const std::string& name, const fs::path& folder) {
+  std::error_code none;
+  const std::string problem = "there is no executable file " + in_quotes(name);
+  if (name.starts_with('$') || name.starts_with('~') || name == "cd" || name == "exec" ||
+      name == "export" || name == "source" || name == "ulimit")
+    return problem + ": " + kUseShell + ", or use {here} for the system file's folder";
+  if (name.find('/') == name.npos)
+    return problem + " on the PATH; ./NAME is one in " + folder.string();
+  if (fs::is_regular_file(folder / name, none))
+    return shown(name, 200) + " is not executable; chmod +x makes it so";
+  return problem + " in " + folder.string();
+}
+
+// Editors on Windows save scripts that Linux can't start. After an option a \r may be harmless.
+void check_script(const std::string& path, const Place& at) {
+  std::string line(256, '\0');
+  std::ifstream(path, std::ios::binary).read(line.data(), std::ssize(line));
+  line = line.substr(0, line.find('\n'));
+  if (line.starts_with("\xEF\xBB\xBF#!"))
+    at.complain(shown(path, 200) + " has a byte order mark before its #!; save it without one");
+  if (line.starts_with("#!") && line.ends_with('\r') && line.find(" -") == line.npos)
+    at.complain(shown(path, 200) + " has the line ends of Windows (CRLF); save it with LF");
+}
+
+}  // namespace
+
+std::vector<std::string> split_command(const std::string& line, const Place& at, bool is_request) {
+  std::vector<std::string> words;
+  const auto is_blank = [&](std::size_t i) {
+    return line[i] == ' ' || line[i] == '\t' || line[i] == '\n';
+  };
+  for (std::size_t i = 0; i < line.size(); ++i) {
+    if (is_blank(i)) continue;
+    const std::size_t begin = i;
+    std::string& word = words.emplace_back();
+    char quote = 0;
+    for (; i < line.size() && (quote != 0 || !is_blank(i)); ++i) {
+      if (quote == 0 && line[i] == '\\' && i + 1 < line.size())
+        word += line[++i];
+      else if (quote != 0 ? line[i] == quote : line[i] == '"' || line[i] == '\'')
+        quote = quote == 0 ? line[i] : '\0';
+      else
+        word += line[i];
+    }
+    if (quote != 0) at.complain("a quote is not closed in " + in_quotes(line));
+    if (!is_request && word.size() == i - begin && is_shell_operator(word, words))
+      at.complain(in_quotes(word) + " would be passed on as a word: " + kUseShell +
+                  ", or put it in quotes if the program is to get it");
+  }
+  if (words.empty()) at.complain("the command is empty");
+  return words;
+}
+
+SystemCommand find_command(std::vector<std::string> words, TextsByName variables,
+                           const TextsByName& files, const fs::path& folder, const Place& at) {
+  for (; words.size() > 1 && is_assignment(words.front()); words.erase(words.begin())) {
+    const std::size_t sign = words.front().find('=');
+    variables[words.front().substr(0, sign)] = words.front().substr(sign + 1);
+  }
+  // LD_BIND_NOW moves the linker's work into the image from which each start begins.
+  variables.insert({{"PATH", "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"},
+                    {"HOME", "/data"},
+                    {"USER", "quorate"},
+                    {"TZ", "UTC0"},
+                    {"LD_BIND_NOW", "1"},
+                    {"PYTHONUNBUFFERED", "1"},
+                    {"PYTHONDONTWRITEBYTECODE", "1"},
+                    {"ANTITHESIS_SDK_LOCAL_OUTPUT", kAssertionsFile},
+                    {"ANTITHESIS_OUTPUT_DIR", fs::path(kAssertionsFile).parent_path()},
+                    {"ASAN_OPTIONS", "detect_leaks=0"}});
+  const std::string name = words.front();
+  const bool is_own = files.contains((fs::path("/data") / name).lexically_normal());
+  const bool is_bare = name.find('/') == name.npos;
+  SystemCommand command{is_bare ? find_on(users_path(), name) : "", std::move(words)};
+  if (command.path.empty() && is_own) {
+    command.path = name;
+  } else {
+    if (!is_bare) command.path = (folder / name).lexically_normal();
+    if (!is_executable(command.path)) at.complain(why_not_found(name, folder));
+    check_script(command.path, at);
+    if (!is_bare || !finds_itself(command.path, variables.at("PATH")))
+      command.words.front() = command.path;
+  }
+  for (const auto& [variable, value] : variables)
+    command.environment.push_back(std::string(variable).append("=").append(value));
+  return command;
+}
+
+// A program in `bin` has its libraries beside that, as in a venv or a conda environment.
+void add_folders_of(const fs::path& file, std::vector<std::string>& to) {
+  std::error_code none;
+  for (const fs::path& one : {file, fs::weakly_canonical(file, none)}) {
+    const fs::path folder = fs::weakly_canonical(one.parent_path(), none);
+    const bool is_in_prefix = (folder.filename() == "bin" || folder.filename() == "sbin") &&
+                              std::distance(folder.begin(), folder.end()) > 3;
+    to.push_back(is_in_prefix ? folder.parent_path() : folder);
+  }
+}
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,37 @@
+#include "sim/program/bench.h"
+
+#include <nlohmann/json.hpp>
+
+#include "sim/json/json_text.h"
+#include "sim/program/tests/programs_fixture.h"
+#include "sim/run/cannot_run.h"
+
+TEST_CASE("bench: a write to a program costs its calls, and one that fails is no figure") {
+  using namespace quorate::sim;
+  Programs programs;
+  const auto cost = [&](const std::string& on_request) {
+    programs.make_server("", on_request);
+    const auto keys = reading::parse_json(programs.text_of("system.json"), "system.json");
+    return program::cost_of_write(program::read_system(keys, "system.json", programs.path()), 200);
+  };
+  const program::WriteCost plain = cost("");
+  CHECK(static_cast<int>(plain.calls) == 2);  // and a few requests arrive in two parts
+  CHECK(plain.floor_us > 0);
+  CHECK(static_cast<int>(cost("getppid()").calls) == 3);
+  CHECK_THROWS_AS(cost("abort()"), CannotRun);
+}
+
+TEST_CASE("bench: of a system, counts its calls and its readings of the clock") {
+  Programs programs;
+  const auto bench = [&](const std::string& on_request) {
+    programs.make_server("", "if (strstr(in, \"GET\")) answer = \"$-1\\r\\n\";" + on_request,
+                         R"(, "promises": "keeps_writes", "failover_ms": 10)");
+    REQUIRE_MESSAGE(programs.run("$Q bench --system system.json --json") == 0, programs.err);
+    return nlohmann::json::parse(programs.out);
+  };
+  const nlohmann::json plain = bench(""), busy = bench("for (int i = 0; i < 50; ++i) time(0)");
+  CHECK(plain["clock_readings_per_run"] == 0);
+  CHECK(busy["clock_readings_per_run"] > 500);
+  CHECK(plain["calls_per_run"] > 30);
+  CHECK(plain["virtual_seconds_per_second"] > 0);
+}

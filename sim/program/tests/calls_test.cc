@@ -1,0 +1,68 @@
+// The table of system calls, as the manual and a sweep show it.
+#include <map>
+
+#include "reports/words.h"
+#include "sim/program/calls/table.h"
+#include "sim/program/tests/programs_fixture.h"
+
+namespace quorate::sim::program {
+
+namespace {
+
+std::string page_of_calls() {
+  std::map<std::string, std::string> partial;  // names, by their note
+  std::string complete, refused;
+  for (long number = 0; number < kCallNumbers; ++number) {
+    const CallRow* const found = row_of_call(number);
+    if (found == nullptr) continue;
+    (found->support == CallRow::Support::complete  ? complete
+     : found->support == CallRow::Support::refused ? refused
+                                                   : partial[found->note]) +=
+        name_of_call(number) + ' ';
+  }
+  std::string page = R"(# System calls
+
+The calls that [ordinary programs](programs.md) can make. This page is generated from the table in
+`sim/program/calls`. A sweep names the partial and refused calls that its programs have made.
+
+A call that is not on this page fails with ENOSYS. A rare command or flag of a complete call, as of
+`ioctl` or `prctl`, may fail, too. A sweep names both as calls that the simulator lacks.
+
+## Partial
+
+| calls | difference from Linux |
+|---|---|
+)";
+  for (const auto& [note, names] : partial) page += "| " + names + "| " + note + " |\n";
+  return page +
+         "\n## Refused\n\nThese fail with ENOSYS, as on a Linux that is older or was built " +
+         "without them.\n\n" + reports::wrapped(refused, 0, 100) + "\n## Complete\n\n" +
+         reports::wrapped(complete, 0, 100);
+}
+
+}  // namespace
+
+TEST_CASE("calls: the page is generated from the table") {
+  const std::string path = QUORATE_SOURCE_ROOT "/sim/docs/calls.md";
+  if (std::getenv("QUORATE_WRITE_PAGES") != nullptr) std::ofstream(path) << page_of_calls();
+  CHECK_MESSAGE(Shell().text_of(path) == page_of_calls(),
+                "stale: run QUORATE_WRITE_PAGES=1 meson test -C build sim/program/calls");
+}
+
+TEST_CASE("calls: a sweep notes partial, refused and missing ones, and a violation does not") {
+  Programs programs;
+  programs.make_server(R"(
+    if (open("began", O_CREAT | O_EXCL, 0644) < 0) return puts("bye"), 3;
+    syscall(100, 0), syscall(298, 0), syscall(101, 0), access("/sys/power", F_OK);)",
+                       "");
+  programs.write_scenario(
+      R"({"at_ms": 5, "fault": "crash", "kills": true, "node": "node-1", "restart_after_ms": 1})");
+  CHECK(programs.run("$Q sweep s.json --system system.json --seeds 1") == 1);
+  CHECK(programs.says("not at all:\n  /sys/power: is not there\n"));
+  CHECK(programs.says("  perf_event_open: fails with ENOSYS\n  times: no processor"));
+  CHECK(programs.says("lacks them:\n  ptrace\n"));
+  CHECK(programs.says("it has said: bye\n"));
+  CHECK(programs.out.find("ptrace") == programs.out.rfind("ptrace"));
+}
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,166 @@
+// Whether the report of a hang or of a lost write names its cause.
+#include <nlohmann/json.hpp>
+
+#include "sim/program/tests/programs_fixture.h"
+
+namespace causes_test {
+namespace {
+
+// Keeps one key in a file. `store` and `recover` see `file`, and the value is in `kept`.
+void make_store(Programs& programs, const std::string& recover, const std::string& store,
+                const std::string& keys = "") {
+  programs.make_server(R"(
+      char kept[99] = "", reply[199];
+      int file = open("log", O_RDWR | O_CREAT, 0644);)" +
+                           recover + "; pread(file, kept, 98, 0);",
+                       R"(if (sscanf(in, "*3 $3 SET $%*d %*s $%*d %s", kept) == 1) {
+         pwrite(file, kept, 98, 0);)" +
+                           store + R"(;
+       } else {
+         const int has = *kept && strstr(in, "k0");
+         sprintf(reply, has ? "$%zu\r\n%s\r\n" : "$-1\r\n", strlen(kept), kept);
+         answer = reply;
+       })",
+                       keys);
+}
+
+// `code` is their main(), and sees the socket `peer` and the address `second` of node 2.
+void make_two_nodes(Programs& programs, const std::string& code) {
+  programs.write("node.c", Programs::kStore + std::string(R"(
+    int main(int argc, char** argv) {
+      struct sockaddr_in second = {AF_INET, htons(7000), {inet_addr(argv[2])}};
+      int peer = socket(AF_INET, SOCK_STREAM, 0);
+      char byte;)") + code + '}');
+  programs.compile("node", "node.c", "-g");
+  programs.write(
+      "system.json",
+      R"({"nodes": 2, "run": "./node {id} {address:2}", "client": "resp://{address:1}:6379"})");
+}
+
+// One client writes, the node suffers those faults and loses power, and the key is read.
+void lose_write(Programs& programs, const std::string& more_faults = "") {
+  programs.write("s.json",
+                 R"({"about": "A test.", "network": {"split_percent": 0}, "reads_at_end": true,
+      "workload": {"clients": 1, "keys": 1, "writes": 1, "reads_percent": 0}, "faults": [)" +
+                     more_faults +
+                     R"({"at_ms": 500, "fault": "crash", "node": "node-1", "restart_after_ms": 10,
+          "survives_percent": 0}]})");
+}
+
+constexpr const char* kPromise = R"(, "promises": "keeps_writes")";
+
+void replay(Programs& programs, const std::string& options = "") {
+  CHECK_MESSAGE(programs.run("$Q replay s.json --system system.json " + options) == 1, programs.out,
+                programs.err);
+}
+
+}  // namespace
+
+TEST_CASE("causes: a lost write is followed to what took it") {
+  struct Case {
+    std::string recover, store, keys, faults, says;
+  };
+  for (const Case& one : std::vector<Case>{
+           {"fsync(file)", "", "", "",
+            "node-1: loses power: the value is gone from /data/log, as it was not synced"},
+           {"", "fsync(file)", R"(, "fsync_keeps_name": false)", "",
+            "/data/log is gone with the value, as its directory was not synced"},
+           {"ftruncate(file, 0)", "fsync(file)", "", "",
+            "sets the size of /data/log to 0: the value is gone\n"},
+           {R"(creat("new", 0644), rename("new", "log"), file = open("log", O_RDWR))",
+            "fsync(file)", "", "", "renames /data/new to /data/log: the value is gone\n"},
+           {"sync()", "fsync(file)", "", R"({"at_ms": 0, "fault": "fail_sync", "node": "node-1"},)",
+            "the value is gone from /data/log, as its sync had failed"},
+           {R"(file = open("/dev/null", O_RDWR))", "", "", "", "no node has had it in a file"}}) {
+    Programs programs;
+    make_store(programs, one.recover, one.store, kPromise + one.keys);
+    lose_write(programs, one.faults);
+    replay(programs);
+    CHECK(programs.says(one.says));
+  }
+}
+
+TEST_CASE("causes: the trail has a later loss in the value's file, which may hide the value") {
+  Programs programs;
+  // It refuses a log that has lost the byte after its record.
+  make_store(programs, R"(if (lseek(file, 0, SEEK_END) == 98) file = open("/dev/null", O_RDWR))",
+             R"(fsync(file), pwrite(file, "!", 1, 98))", kPromise);
+  lose_write(programs);
+  replay(programs);
+  const std::string trail = programs.out.substr(programs.out.find("The missing value"));
+  CHECK(trail.find("loses unsynced changes of /data/log, which had 99 bytes and now has 98") <
+        trail.find("in the end node-1 has it in /data/log at byte 0\n"));
+  CHECK(programs.says("in the end node-1 has it in /data/log at byte 0\n"));
+}
+
+TEST_CASE("causes: a hang opens at the reset of a connection that is never made again") {
+  Programs programs;
+  make_two_nodes(programs, R"(
+      if (*argv[1] == '2') bind(peer, (void*)&second, 16), listen(peer, 9), accept(peer, 0, 0);
+      else usleep(9999), connect(peer, (void*)&second, 16), read(peer, &byte, 1);
+      pause();)");
+  programs.write_scenario(R"({"at_ms": 500, "fault": "cut", "node": "node-1", "peer": "node-2"})");
+  replay(programs, "--json");
+  const nlohmann::json violation = nlohmann::json::parse(programs.out).at("violations").at(0);
+  const nlohmann::json& reset = violation.at("waits").at(1);
+  CHECK(reset.at("words").get<std::string>().starts_with("node-1: has no connection with node-2"));
+  CHECK(violation.at("event") == reset.at("event"));
+}
+
+TEST_CASE("causes: a node that waits on a dead connection, while a new one waits in its backlog") {
+  Programs programs;
+  make_two_nodes(programs, R"(
+      if (*argv[1] == '2') {
+        bind(peer, (void*)&second, 16), listen(peer, 9);
+        for (int one;; close(one))
+          for (one = accept(peer, 0, 0); write(one, "!", 1) == 1 && read(one, &byte, 1) > 0;);
+      }
+      usleep(9999), connect(peer, (void*)&second, 16), read(peer, &byte, 1), serve();)");
+  programs.write_scenario(
+      R"({"at_ms": 500, "fault": "crash", "node": "node-1", "restart_after_ms": 10})");
+  replay(programs, "--json --page page.html");
+  const nlohmann::json violation = nlohmann::json::parse(programs.out).at("violations").at(0);
+  const nlohmann::json& waits = violation.at("waits");
+  REQUIRE(waits.size() == 3);
+  CHECK(waits[0].at("words").get<std::string>().ends_with("whose other end has not accepted it"));
+  CHECK(programs.says("node-2: node [100] has waited in read() since "));
+  CHECK(programs.says(", for a connection with node-1 whose other end has lost power"));
+  CHECK(waits[1].at("stack").at(0).get<std::string>().starts_with("main at node.c:"));
+  CHECK(waits[2].at("words") ==
+        "node-2: a connection from node-1 waits in the backlog of port 7000, and is not accepted");
+  CHECK(violation.at("event") == waits[1].at("event"));
+  CHECK(programs.text_of("page.html").find("whose other end has lost power") != std::string::npos);
+}
+
+TEST_CASE("causes: threads that wait for each other's mutex, and one that has ended") {
+  Programs programs;
+  programs.write("node.c", Programs::kStore + std::string(R"(
+    pthread_mutex_t locks[2];
+    void* lock_both(void* first) {
+      pthread_mutex_lock(&locks[(long)first]), usleep(999), pthread_mutex_lock(&locks[!first]);
+    }
+    int main(void) {
+      pthread_t other;
+      pthread_create(&other, 0, lock_both, 0), pthread_create(&other, 0, (void*)getpid, 0);
+      lock_both((void*)1);
+    })"));
+  programs.compile("node", "node.c", "-g");
+  programs.write("system.json",
+                 R"({"nodes": 1, "run": "./node", "client": "resp://{address}:6379"})");
+  programs.write_scenario("");
+  replay(programs);
+  CHECK(programs.says("for a mutex that thread 101 holds"));
+  CHECK(programs.says("for a mutex that thread 100 holds"));
+  CHECK(programs.says("node [102] has ended at"));
+}
+
+TEST_CASE("causes: the story has a request that arrived in pieces, if it was answered too early") {
+  Programs programs;
+  make_store(programs, "", "");
+  programs.write("s.json", R"({"about": "A test.", "network": {"split_percent": 100},
+      "workload": {"clients": 1, "keys": 1, "writes": 9, "reads_percent": 50}})");
+  programs.run("$Q replay s.json --system system.json");
+  CHECK(programs.says("after reading only the first piece of a request that has arrived in two"));
+}
+
+}  // namespace causes_test

@@ -1,0 +1,33 @@
+// The programs of conformance/ print the same in the simulator as on the real kernel.
+#include "sim/program/tests/programs_fixture.h"
+
+TEST_CASE("conformance: calls give the results that Linux gives, and each call is tried") {
+  Programs programs;
+  for (const std::string name :
+       {"files", "sockets", "processes", "variants", "machine", "proc", "ipv6"}) {
+    programs.compile("node", "conformance/" + name + ".c");
+    programs.compile("fixed", "conformance/" + name + ".c", "-static");
+    REQUIRE(programs.run("mkdir " + name + " && cd " + name + " && ../node </dev/null") == 0);
+    const std::string real = programs.out;
+    if (name == "ipv6" && real.empty()) {
+      MESSAGE("skipped: this machine has no IPv6");
+      continue;
+    }
+    CHECK(real.size() > 500);
+    for (const char* how : {"-- ./node", "--isolate --no-patch -- ./node", "-- ./fixed"}) {
+      CAPTURE(name);
+      CAPTURE(std::string(how));
+      programs.run(Programs::kAlone + ("--calls " + std::string(how)) +
+                   " | tee -a traces | sed -n '/^$/q; s/^[^|]*node-1: [a-z]*| //p'");
+      CHECK(programs.out == real);
+    }
+  }
+  programs.run(R"(export LC_ALL=C
+      sed -n 's/.*] \([a-z_0-9]*\)(.*/\1/p' traces | sort -u >tried
+      grep -ho 'row<[^(]*(SYS_[a-z_0-9]*' ')" QUORATE_SOURCE_ROOT R"(/sim/program/calls'/*.cc |
+        grep -v ENOSYS | sed 's/.*SYS_//' | sort -u | comm -23 - tried | xargs)");
+  // These depend on the user's privileges, act on the whole real machine, or never return here.
+  CHECK(programs.out ==
+        "capget chroot clock_settime ioprio_set mlockall pause personality setgroups settimeofday "
+        "sync\n");
+}

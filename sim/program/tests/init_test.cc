@@ -1,0 +1,189 @@
+// `quorate init`, and what a sweep says of `failover_ms`.
+#include "sim/program/tests/programs_fixture.h"
+
+namespace init_test {
+
+// A key-value server over HTTP. It keeps one value, and dies of a request that is not HTTP.
+// Arguments: the start of a write's request, and the format of a read's answer.
+constexpr const char* kHttpServer = R"(
+  const int listener = socket(AF_INET, SOCK_STREAM, 0);
+  bind(listener, &(struct sockaddr_in){AF_INET, htons(8080), {htonl(0x7f000001)}}, 16);
+  char value[99] = "";
+  for (listen(listener, 9);;) {
+    const int client = accept(listener, 0, 0);
+    char in[999] = "";
+    read(client, in, 998);
+    if (!strstr(in, "HTTP/")) abort();
+    const int writes = !strncmp(in, argv[1], strlen(argv[1])), reads = *in == 'G' && *value;
+    if (writes) strcpy(value, strstr(in, "\r\n\r\n") + 4);
+    dprintf(client, "HTTP/1.0 %d\r\n\r\n", writes || reads ? 200 : 404);
+    if (reads) dprintf(client, argv[2], value);
+    close(client);
+  })";
+
+// Binds a socket as its arguments say (type, address), and then only waits.
+constexpr const char* kMute = R"(
+  const int one = socket(*argv[2] == '/' ? AF_UNIX : AF_INET, atoi(argv[1]), 0);
+  struct { short family; char path[99]; } named = {AF_UNIX, "/run/s"};
+  if (*argv[2] == '/') bind(one, (void*)&named, sizeof named);
+  else bind(one, &(struct sockaddr_in){AF_INET, htons(7000), {inet_addr(argv[2])}}, 16);
+  listen(one, 9), puts("is up"), fflush(stdout), pause();)";
+
+// Nodes that confirm each write while they lead. A node leads if it has not heard from one with a
+// lower number for argv[2] milliseconds. Argument 1 is its number.
+constexpr const char* kBully = R"(
+  const int id = atoi(argv[1]), beats = socket(AF_INET, SOCK_DGRAM | SOCK_NONBLOCK, 0);
+  const int listener = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0);
+  bind(beats, &(struct sockaddr_in){AF_INET, htons(7000)}, 16);
+  bind(listener, &(struct sockaddr_in){AF_INET, htons(6379)}, 16), listen(listener, 99);
+  char in[99], value[99] = "";
+  for (int silence = id == 1 ? 1 << 20 : 0, led = 0, client = -1;; usleep(10000), silence += 10) {
+    while (read(beats, in, 1) > 0) silence = 0;
+    for (int to = id + 1; to <= 3; ++to)
+      sendto(beats, "", 1, 0,
+             &(struct sockaddr_in){AF_INET, htons(7000), {htonl(0x7f000100 + to)}}, 16);
+    const int leads = silence > atoi(argv[2]);
+    if (leads && !led) puts("leads"), fflush(stdout);
+    led = leads;
+    const int next = accept4(listener, 0, 0, SOCK_NONBLOCK);
+    if (next >= 0) close(client), client = next;
+    memset(in, 0, 99);
+    if (read(client, in, 98) <= 0) continue;
+    if (!leads) dprintf(client, "-NOTLEADER\r\n");
+    else if (sscanf(in, "*3 $3 SET $%*d %*s $%*d %s", value) == 1) dprintf(client, "+OK\r\n");
+    else dprintf(client, "$%zu\r\n%s\r\n", strlen(value), value);
+  })";
+
+bool has(const std::string& text, const std::string& part) {
+  INFO(text);
+  return text.find(part) != std::string::npos;
+}
+
+TEST_CASE("init: the printed command sweeps a server that speaks RESP, and no file is replaced") {
+  Programs programs;
+  programs.write("node.c", Programs::kStore + std::string("int main(void) { serve(); }"));
+  programs.compile("node", "node.c");
+  REQUIRE(programs.run("$Q init -- ./node node.c --conf=node.c 'a b' missing") == 0);
+  const std::string system = R"({
+  "nodes": 1,
+  "run": "./node ./node.c --conf={here}/node.c 'a b' missing",
+  "client": "resp://127.0.0.1:6379",
+  "without": "crash"
+}
+)";
+  CHECK(programs.text_of("system.json") == system);
+  const std::string next = programs.out.substr(programs.out.rfind("Next:\n") + 6);
+  CHECK(programs.run(next.substr(0, next.size() - 1) + " calm --seeds 2") == 0);
+  CHECK(programs.run("$Q init -- ./node") == 2);
+  CHECK(programs.says("system.json is there already"));
+  CHECK(programs.text_of("system.json") == system);
+  CHECK(programs.run("mkdir sub && $Q init --out sub/s.json -- ./node {id}") == 0);
+  CHECK(has(programs.text_of("sub/s.json"), R"("nodes": 3,)"));
+  CHECK(has(programs.text_of("sub/s.json"), "resp://{address}:6379"));
+  CHECK(programs.run("$Q scenarios sub/s.json") == 0);
+}
+
+TEST_CASE("init: finds the HTTP request that reads back, though RESP kills the server") {
+  Programs programs;
+  programs.compile_main(kHttpServer);
+  REQUIRE(programs.run(R"($Q init -- ./node 'POST /kv/' '{"got": [{"text": "%s"}]}')") == 0);
+  CHECK(programs.says(R"("write": "POST http://127.0.0.1:8080/kv/{key} {value}")"));
+  CHECK(programs.says(R"("value": "/got/0/text")"));
+  REQUIRE(programs.run("$Q init --out other.json -- ./node PUT constant") == 0);
+  CHECK(programs.says("No usual HTTP request"));
+}
+
+TEST_CASE("init: tells a write that is synced from one that is not, and a slow start") {
+  Programs programs;
+  programs.make_server(R"(const int log = creat("log", 0600); if (argc > 1) sleep(3);)",
+                       R"(static char got[99];
+    if (sscanf(in, "*3 $3 SET $2 k1 $%*d %s", got + 1) != 1) answer = got;
+    else *got = '+', strcat(got, "\r\n"), write(log, in, 9), argc > 1 && fsync(log))");
+  REQUIRE(programs.run("$Q init --out quick.json -- ./node") == 0);
+  CHECK(programs.says("before any sync"));
+  CHECK_FALSE(has(programs.text_of("quick.json"), "warm_up_ms"));
+  REQUIRE(programs.run("$Q init --out slow.json -- ./node syncs") == 0);
+  CHECK(programs.says(R"("warm_up_ms": 5000)"));
+  CHECK_FALSE(has(programs.out, "without"));
+}
+
+TEST_CASE("init: a server that ends, or that no client can reach, gets its last lines") {
+  Programs programs;
+  programs.compile_main(kMute);
+  for (const auto& [command, message] :
+       {std::pair{"sh -c 'echo is up; exit 3'", "has exited with code 3"},
+        {"sh -c 'echo is up; sleep 999'", "listens on no port"},
+        {"./node 1 /", "listens only on /run/s"},
+        {"./node 1 127.0.0.1 {addresses}", "listens only on 127.0.0.1:7000"}}) {
+    CHECK(programs.run(std::string("$Q init -- ") + command) == 2);
+    CHECK(programs.says(message));
+    CHECK(programs.says("| is up\n"));
+  }
+  CHECK(programs.run("$Q init") == 2);
+  CHECK(programs.run("test -e system.json") == 1);
+}
+
+TEST_CASE("init: another protocol gets a client's skeleton, which runs") {
+  Programs programs;
+  programs.compile_main(kMute);
+  programs.write("client.py", "mine");
+  REQUIRE(programs.run("$Q init --out udp.json -- ./node 2 0.0.0.0") == 0);
+  CHECK(programs.says(R"("python3 ./client2.py udp 127.0.0.1:7000")"));
+  CHECK(programs.text_of("client.py") == "mine");
+  REQUIRE(programs.run("$Q init -- ./node 1 {address}") == 0);
+  CHECK(programs.says(R"("python3 ./client3.py tcp {node}:7000")"));
+  if (programs.run("test -x /usr/bin/python3") != 0) {
+    MESSAGE("skipped: python3 is not installed");
+    return;
+  }
+  CHECK(programs.run("PATH=/usr/bin $Q sweep udp.json") == 2);
+  CHECK(programs.says("write() is not filled in"));
+}
+
+TEST_CASE("init: measures a failover, and none where one node is needed") {
+  Programs programs;
+  programs.compile_main(kBully);
+  REQUIRE(programs.run("$Q init -- ./node {id} 1000 {address}") == 0);
+  CHECK(programs.says(R"("failover_ms": 1100)"));
+  REQUIRE(programs.run("$Q init --out fixed.json -- ./node {id} 999999 {address}") == 0);
+  CHECK_FALSE(has(programs.out, "failover_ms"));
+}
+
+TEST_CASE("a sweep says if failover_ms is far off, and so do its shards together") {
+  Programs programs;
+  programs.compile_main(kBully);
+  programs.write("s.json", R"({"about": "The leader is away.", "network": {"split_percent": 0},
+    "workload": {"clients": 1, "writes": 60, "reads_percent": 0, "think_us": 20000},
+    "faults": [{"fault": "crash", "node": "node-1", "at_ms": 300, "restart_after_ms": 2000}]})");
+  const auto sweep = [&](const std::string& timeout, const std::string& keys,
+                         const std::string& options = "--seeds 12") {
+    programs.write("system.json", R"({"client": "resp://{address}:6379", "run": "./node {id} )" +
+                                      timeout + "\", " + keys + '}');
+    REQUIRE_MESSAGE(programs.run("$Q sweep system.json s.json " + options) == 0, programs.out,
+                    programs.err);
+    return has(programs.out, "failover_ms is far off");
+  };
+  CHECK(sweep("500", R"("failover_ms": 100)"));
+  CHECK(programs.says(R"("failover_ms": 500)"));
+  CHECK(sweep("500", R"("failover_ms": 3000, "leader": "leads")"));
+  CHECK(programs.says(R"("failover_ms": 500)"));
+  CHECK_FALSE(sweep("500", R"("failover_ms": 300)"));
+  CHECK_FALSE(sweep("999999", R"("failover_ms": 100)"));
+  for (const std::string shard : {"1/2", "2/2"})
+    CHECK_FALSE(sweep("500", R"("failover_ms": 100)", "--seeds 12 --results r --shard " + shard));
+  CHECK(programs.run("$Q merge r --system system.json") == 0);
+  CHECK(programs.says("(the median of 12)"));
+}
+
+TEST_CASE("the help begins with programs, ends with the store, and fits into 80 columns") {
+  Programs programs;
+  REQUIRE(programs.run("PATH=${Q%/*} quorate --help") == 0);
+  std::size_t at = 0;
+  for (const char* part : {"Linux programs", "library", "store", "\n  init ", "\n  sweep ",
+                           "\n  demo ", "To begin:\n  quorate init -- "})
+    CHECK_MESSAGE((at = programs.out.find(part, at)) != std::string::npos, part);
+  CHECK(programs.run("for command in '' init; do (PATH=${Q%/*} quorate $command --help); done | "
+                     "grep '.\\{81\\}'") == 1);
+}
+
+}  // namespace init_test

@@ -1,0 +1,39 @@
+// Nodes that use something up without end.
+#include "sim/program/tests/programs_fixture.h"
+
+TEST_CASE("limits: the run ends without a verdict, and the node and its limit are named") {
+  Programs programs;
+  programs.write("system.json", R"({"nodes": 2, "memory_mib": 64, "run": "sleep 99",
+      "node-2": {"run": "./node"}, "client": "resp://{address}:1"})");
+  // Those that take memory stop by themselves at 1 GiB, in case the limit fails.
+  for (const auto& [body, limit] :
+       {std::pair{"for (int n = 0; n < 1024; ++n) memset(malloc(1 << 20), 1, 1 << 20);",
+                  "uses more than 64 MiB"},
+        {"if (fork()) pause(); for (int n = 0; n < 64; ++n) memset(malloc(1 << 24), 1, 1 << 24);",
+         "uses more than 64 MiB"},
+        {"time(0); for (volatile char* all = malloc(1 << 30);;) for (int n = 0; n < 1 << 30; n += "
+         "16) ++all[n];",
+         "uses more than 64 MiB"},
+        {"for (memset(text, '\\n', sizeof text);;) write(1, text, 999);",
+         "prints more than 1,000,000 lines"},
+        {"for (;;) write(2, text, sizeof text);", "prints more than 256 MiB"},
+        {"for (int n = 0;; ++n) sprintf(text, \"%d\", n), close(creat(text, 0644));",
+         "makes more than 200,000 files"}}) {
+    const std::string takes = body;
+    INFO(takes);
+    programs.compile_main("static char text[1 << 16];" + takes + "for (;;) umask(0);");
+    CHECK(programs.run("$Q replay calm system.json") == 4);
+    CHECK(programs.says("node-2 " + std::string(limit)));
+  }
+}
+
+TEST_CASE("limits: neither untouched memory nor that of other nodes counts") {
+  Programs programs;
+  programs.make_server(R"(
+    mmap(0, 1L << 34, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANON | MAP_NORESERVE, -1, 0);
+    for (char* own = malloc(40 << 20); argc < 30; ++argc) memset(own, argc, 40 << 20), usleep(1);)",
+                       "");
+  programs.write("system.json",
+                 R"({"memory_mib": 64, "run": "./node", "client": "resp://{address}:6379"})");
+  CHECK(programs.run("$Q replay calm system.json") == 0);
+}

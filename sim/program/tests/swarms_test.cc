@@ -1,0 +1,247 @@
+// What the default sweep of programs reaches. Each program here passes without its one mistake.
+#include <nlohmann/json.hpp>
+
+#include "sim/program/tests/programs_fixture.h"
+
+namespace quorate::sim::program::swarms_test {
+
+// The beginning of a C file: a thread for each client calls answer() with the words of a request.
+constexpr const char* kServer = R"(
+    #include <arpa/inet.h>
+    #include <fcntl.h>
+    #include <pthread.h>
+    #include <signal.h>
+    #include <stdio.h>
+    #include <stdlib.h>
+    #include <string.h>
+    #include <time.h>
+    #include <unistd.h>
+    pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
+    char values[4000][32];
+    int id, is_wrong;
+    void answer(int client, char* verb, int key, char* value);
+    void give(int client, const char* value) {
+      dprintf(client, *value ? "$%zu\r\n%s\r\n" : "$-1\r\n", strlen(value), value);
+    }
+    struct sockaddr* node(int number) {
+      static __thread struct sockaddr_in address;
+      address = (struct sockaddr_in){AF_INET, htons(6379), htonl(0x7f000100 + number)};
+      return (void*)&address;
+    }
+    void* talk(void* client) {
+      FILE* const in = fdopen((long)client, "r");
+      char words[3][32];
+      for (int count, got; fscanf(in, " *%d", &count) == 1;) {
+        for (got = 0; got < count && fscanf(in, " $%*d %31s%*[^\r]", words[got]) == 1;) ++got;
+        if (got < count || getc(in) != '\r') break;
+        pthread_mutex_lock(&lock);
+        answer((long)client, words[0], *words[1] == 'k' ? atoi(words[1] + 1) + 1 : 0, words[2]);
+        pthread_mutex_unlock(&lock);
+      }
+      return fclose(in), NULL;
+    }
+    void serve(char** argv, void* beside(void*)) {
+      id = atoi(argv[1]), is_wrong = argv[2] != 0;
+      const int listener = socket(AF_INET, SOCK_STREAM, 0);
+      bind(listener, node(id), 16), signal(SIGPIPE, SIG_IGN), listen(listener, 99);
+      pthread_t one;
+      if (beside) pthread_create(&one, 0, beside, 0);
+      for (;; pthread_detach(one))
+        pthread_create(&one, 0, talk, (void*)(long)accept(listener, 0, 0));
+    })";
+
+// Returns the report of the default sweep of the program with its mistake, after at most 500 runs.
+std::string finding_in(Programs& programs, const std::string& code, const std::string& keys) {
+  programs.write("node.c", kServer + code);
+  programs.compile("node", "node.c");
+  for (const std::string mistake : {"", " wrong"})
+    programs.write(mistake.empty() ? "right.json" : "wrong.json",
+                   R"({"client": "resp://{address}:6379", "run": "./node {id})" + mistake + "\", " +
+                       keys + '}');
+  REQUIRE_MESSAGE(programs.run("$Q sweep right.json --seeds 6") == 0, programs.out, programs.err);
+  REQUIRE(programs.run("$Q sweep wrong.json --seeds 200 --jobs 1 --json") == 1);
+  const auto runs = nlohmann::json::parse(programs.out).at("runs").get<int>();
+  CHECK(runs <= 500);
+  return programs.out;
+}
+
+TEST_CASE("swarms: a request that is marked as pending only after it was sent") {
+  Programs programs;
+  const std::string report =
+      finding_in(programs, R"(
+    volatile int is_pending, peers;
+    void answer(int client, char* verb, int key, char* value) {
+      if (*verb == 'G') return give(client, values[key]);
+      strcpy(values[key], value), dprintf(client, "+OK\r\n");
+    }
+    void* hear(void* unused) {
+      for (char byte; recv(peers, &byte, 1, 0) == 1;)
+        if (byte == '?') sendto(peers, "!", 1, 0, node(1), 16);
+        else if (is_pending-- == 0) abort();
+    }
+    void* ask(void* unused) {
+      bind(peers = socket(AF_INET, SOCK_DGRAM, 0), node(id), 16);
+      pthread_create(&(pthread_t){0}, 0, hear, 0);
+      for (; id == 1; usleep(50000)) {
+        is_pending += !is_wrong;
+        sendto(peers, "?", 1, 0, node(2), 16), dprintf(1, "has asked\n");
+        is_pending += is_wrong;
+      }
+    }
+    int main(int argc, char** argv) { serve(argv, ask); })",
+                 R"("nodes": 2, "promises": "keeps_writes", "without": ["crash", "partition"])");
+  CHECK(report.find("signal 6") != std::string::npos);
+}
+
+TEST_CASE("swarms: a deposed leader serves stale reads, but not while it waits for a write") {
+  // Node 3 holds the data, and lets one of the others lead until it falls silent.
+  Programs programs;
+  const std::string report = finding_in(programs, R"(
+    volatile int leader;
+    int ask_witness(char verb, int key, char* value) {
+      const int witness = socket(AF_INET, SOCK_STREAM, 0);
+      char line[99] = "";
+      for (int option = SO_RCVTIMEO; option <= SO_SNDTIMEO; ++option)
+        setsockopt(witness, SOL_SOCKET, option, &(struct timeval){0, verb == 'b' ? 1e5 : 9e5}, 16);
+      if (connect(witness, node(3), 16) == 0)
+        dprintf(witness, "*3 $0 %c%d\r $0 k%d\r $0 =%s\r\n", verb, id, key - 1, value),
+            recv(witness, line, 98, MSG_WAITALL);
+      close(witness);
+      if (*line == 'y') strcpy(value, line + 1);
+      return *line;
+    }
+    void witness(int client, char* verb, int key, char* value) {
+      static long heard_ms;
+      struct timespec now;
+      clock_gettime(CLOCK_MONOTONIC, &now);
+      const long ms = now.tv_sec * 1000 + now.tv_nsec / 1000000, transport = atoi(verb + 1);
+      if (*verb == 'b' && (transport == leader || ms > heard_ms + 200)) leader = transport, heard_ms = ms;
+      if (*verb == 's' && transport == leader) strcpy(values[key], value + 1);
+      char line[98] = "";
+      sprintf(line, "%c%s", transport == leader ? 'y' : 'n', values[key]), write(client, line, 98);
+    }
+    void answer(int client, char* verb, int key, char* value) {
+      if (*verb >= 'a') return witness(client, verb, key, value);
+      if (id == 3 || !leader) return (void)dprintf(client, "-NOTLEADER\r\n");
+      if (*verb == 'G' && is_wrong && *values[key]) return give(client, values[key]);
+      *values[key] = 0;
+      if (*verb == 'G') *value = 0;
+      if (ask_witness(*verb + 32, key, value) != 'y') return (void)dprintf(client, "-ERR\r\n");
+      strcpy(values[key], value);
+      *verb == 'G' ? give(client, value) : (void)dprintf(client, "+OK\r\n");
+    }
+    void* beat(void* unused) {
+      for (; id != 3; usleep(40000)) {
+        const int said = ask_witness('b', 0, (char[98]){});
+        if (said == 'y' && !leader) memset(values, 0, sizeof values), dprintf(1, "leads\n");
+        if (said) leader = said == 'y';
+      }
+    }
+    int main(int argc, char** argv) { serve(argv, beat); })",
+                                        R"("leader": "leads", "without": "crash")");
+  CHECK(report.find("always_linearizable") != std::string::npos);
+}
+
+TEST_CASE("swarms: a snapshot after 200 writes is synced too late") {
+  Programs programs;
+  const std::string report = finding_in(programs, R"(
+    struct { int key; char value[32]; } record;
+    int wal, records;
+    void answer(int client, char* verb, int key, char* value) {
+      if (*verb == 'G') return give(client, values[key]);
+      record.key = key, strcpy(record.value, value), strcpy(values[key], value);
+      if (pwrite(wal, &record, 36, 64 * records++) < 36 || fsync(wal)) exit(1);
+      dprintf(client, "+OK\r\n");
+      if (records < 200) return;
+      const int snapshot = open("snapshot", O_WRONLY | O_CREAT, 0644);
+      if (write(snapshot, values, sizeof values) < sizeof values) exit(1);
+      if ((!is_wrong && fsync(snapshot)) || ftruncate(wal, records = 0) || fsync(wal)) exit(1);
+      close(snapshot);
+    }
+    int main(int argc, char** argv) {
+      read(open("snapshot", O_RDONLY), values, sizeof values);
+      wal = open("wal", O_RDWR | O_CREAT, 0644);
+      for (; pread(wal, &record, sizeof record, 64 * records) == sizeof record; ++records)
+        strcpy(values[record.key], record.value);
+      serve(argv, 0);
+    })",
+                                        R"("nodes": 1, "promises": "keeps_writes")");
+  CHECK(report.find("always_keeps_writes") != std::string::npos);
+}
+
+TEST_CASE("swarms: a quorum of two is wrong with five nodes, and never with three" *
+          doctest::skip(std::system("test -x /usr/bin/python3") != 0)) {
+  Programs programs;
+  programs.copy_example("majority.py");
+  programs.copy_example("majority.json");
+  REQUIRE(programs.run(R"(sed -i 's|len(NODES) // 2|1|' majority.py && ! grep '// 2' majority.py &&
+      sed 's/"run"/"nodes": {"min": 3, "max": 5}, &/' majority.json >five.json)") == 0);
+  CHECK(programs.run("PATH=/usr/bin $Q sweep majority.json partitions stale_reads --seeds 3") == 0);
+  CHECK(programs.run("PATH=/usr/bin $Q sweep five.json --seeds 35") == 1);
+  CHECK(programs.says("always_linearizable"));
+}
+
+TEST_CASE("swarms: each can be read for any system, and the sweep has those with a point") {
+  Programs programs;
+  const auto swept = [&](const std::string& keys) {
+    programs.make_server("", "");
+    programs.write(
+        "system.json",
+        R"({"run": "./node {address}", "client": "resp://{address}:6379", )" + keys + '}');
+    REQUIRE_MESSAGE(programs.run("$Q scenarios system.json") == 0, programs.err);
+    CHECK(programs.err == "");
+    programs.run("$Q sweep system.json --seeds 1 --keep-going --json");
+    std::string names = " ";
+    for (const auto& one :
+         nlohmann::json::parse(programs.out)["scenarios"].get<nlohmann::json::array_t>())
+      names += one.at("file").get<std::string>() + ' ';
+    return names;
+  };
+  CHECK(swept(
+            R"("nodes": 1, "without": ["crash", "pause"], "promises": "keeps_writes",
+              "failover_ms": 10)") == " bad_disks long_runs union_swarm ");
+  const std::string all = swept(R"("nodes": {"min": 2, "max": 4}, "spares": 1, "corrupts": true,
+      "upgrade": {"run": "./node"}, "actions": {"add": "true"}, "max_writes": 40,
+      "promises": ["survives_damage", "survives_minority"])");
+  for (const std::string name : {"damaged_disks", "upgrades", "changing_members", "leader_gone",
+                                 "damaged_bytes", "union_swarm"})
+    CHECK(all.find(' ' + name + ' ') != std::string::npos);
+}
+
+TEST_CASE("swarms: a seed is the same run in any number of jobs, whatever sizes came before it") {
+  Programs programs;
+  programs.write("store.c", std::string(Programs::kStore) + "int main(void) { serve(); }");
+  programs.compile("store", "store.c");
+  programs.write("system.json",
+                 R"({"run": "./store {addresses}", "client": "resp://{address:1}:6379",
+      "nodes": {"min": 2, "max": 5}, "warm_up_ms": 10, "without": "crash"})");
+  const auto digest = [&](const std::string& jobs) {
+    programs.run("$Q sweep system.json partitions late_threads --seeds 12 --jobs " + jobs +
+                 " | grep ^digest");
+    return programs.out;
+  };
+  CHECK(digest("1").size() > 16);
+  CHECK(digest("1") == digest("3"));
+}
+
+TEST_CASE(
+    "swarms: the summary says what has never happened, and values stay as short as they must") {
+  Programs programs;
+  programs.write("store.c", std::string(Programs::kStore) + "int main(void) { serve(); }");
+  programs.compile("store", "store.c");
+  const auto sweep = [&](const std::string& keys) {
+    programs.write("system.json", R"({"run": "./store", "client": "resp://{address}:6379",
+        "nodes": 1, "without": "crash")" +
+                                      keys + '}');
+    return programs.run("$Q sweep system.json late_threads --seeds 40");
+  };
+  CHECK(sweep("") == 0);
+  for (const char* what :
+       {"no file was renamed", "no node has read its files", "values of more than 16 bytes"})
+    CHECK(programs.says(what));
+  CHECK(programs.run("$Q scenarios late_threads system.json >copy.json && "
+                     "$Q sweep copy.json system.json --seeds 40") == 0);
+  CHECK(sweep(R"(, "max_value_bytes": 500)") == 1);
+}
+
+}  // namespace quorate::sim::program::swarms_test

@@ -1,0 +1,44 @@
+// The end of a worker process in the middle of a run, and the words for it.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "sim/workers/call_site.h"
+
+namespace quorate::sim {
+
+struct Death {
+  enum class Cause : std::uint8_t {
+    signal,   // abort(), assert(), a crash
+    exit,     // exit(), or a sanitizer that has reported
+    endless,  // it took all of the CPU time that it may have at one virtual instant
+    slow,     // it advanced, but took all of the CPU time that a whole run may have
+    asleep,   // it waited for something in the real world
+    refused,  // it asked the system for what no replica may have: place.refused
+  };
+
+  Cause cause = Cause::signal;
+  int code = 0;               // the signal or the exit code
+  std::int64_t after_ms = 0;  // of endless, slow and asleep: the limit
+  CallSite place;
+  std::string last_words;  // the assertion, the sanitizer's summary, or the last line
+
+  bool is_timeout() const {
+    return cause == Cause::endless || cause == Cause::slow || cause == Cause::asleep;
+  }
+};
+
+// In one line: "node-1 in on_timer() at 5.000 ms: log.cc:12: ... Assertion `n > 0' failed."
+std::string words(const Death& death);
+
+// The lines of a program's output that tell why it died. Without any such line the last that is not
+// blank.
+std::string last_words(std::string_view output);
+
+// What a program has reported and survived: a sanitizer's finding, a failed EXPECT or CHECK of a
+// test framework. Empty: nothing.
+std::string complaint(std::string_view output);
+
+}  // namespace quorate::sim
