@@ -25,25 +25,27 @@ namespace quorate::sim {
 
 struct WarmOrder {
   std::string file;
-  std::string scenario;  // as JSON; empty: the one with which the process was forked
+  std::string scenario;               // as JSON
+  std::int64_t most_value_bytes = 0;  // from NodeKind::fit(); JSON has no key for it
   std::uint64_t seed = 0;
   RunOptions options;
 };
 
-void members(Packing& each, WarmOrder& of) { each(of.file, of.scenario, of.seed, of.options); }
+void members(Packing& each, WarmOrder& of) {
+  each(of.file, of.scenario, of.most_value_bytes, of.seed, of.options);
+}
 
 namespace {
 
 constexpr std::size_t kMostScenarios = 32;  // whose text is remembered, at either end
 
-// Empty if the text would not be read as the same scenario: a search may leave the limits of a key.
+// Throws ScenarioError if no file could hold the scenario.
 std::string faithful_text(const ScenarioFormat& format, const Scenario& scenario) {
-  try {
-    std::string text = write_scenario(format, scenario);
-    return read_scenario(format, text, scenario.file) == scenario ? text : "";
-  } catch (const ScenarioError&) {
-    return {};
-  }
+  std::string text = write_scenario(format, scenario);
+  Scenario read = read_scenario(format, text, scenario.file);
+  read.offers.most_value_bytes = scenario.offers.most_value_bytes;
+  QUORATE_CHECK(read == scenario, "a worker gets all of a scenario");
+  return text;
 }
 
 // False: the other end has gone.
@@ -60,8 +62,7 @@ bool transfer_all(Transfer transfer, int socket, char* bytes, std::size_t size) 
 }
 
 // The life of a worker.
-void serve(Worker& self, int socket, const NodeKind& kind, const Scenario& inherited,
-           const std::atomic<bool>& is_abandoned) {
+void serve(Worker& self, int socket, const NodeKind& kind, const std::atomic<bool>& is_abandoned) {
   keep_freed_memory();
   std::signal(SIGINT, SIG_IGN);  // the parent decides what becomes of the run
   Brancher brancher(kind);
@@ -70,9 +71,9 @@ void serve(Worker& self, int socket, const NodeKind& kind, const Scenario& inher
   const auto run = [&](std::uint64_t) {
     auto order = unpacked<WarmOrder>(bytes);
     if (known.size() > kMostScenarios) known.clear();
-    const auto [entry, is_new] = known.try_emplace({order.file, order.scenario}, inherited);
-    if (is_new && !order.scenario.empty())
-      entry->second = read_scenario(kind.format(), order.scenario, order.file);
+    const auto [entry, is_new] = known.try_emplace({order.file, order.scenario});
+    if (is_new) entry->second = read_scenario(kind.format(), order.scenario, order.file);
+    entry->second.offers.most_value_bytes = order.most_value_bytes;
     order.options.on_event = [](const RunEvent& event) { send_part(packed(event)); };
     order.options.is_abandoned = &is_abandoned;
     return packed(brancher.run({entry->second, order.seed, order.options}));
@@ -88,7 +89,6 @@ void serve(Worker& self, int socket, const NodeKind& kind, const Scenario& inher
 }  // namespace
 
 struct WarmWorkers::Task {
-  Scenario scenario;
   WarmOrder order;
   std::int64_t began_us = wall_us();
   int attempts = 0;
@@ -129,7 +129,8 @@ int WarmWorkers::run(std::size_t count, const std::function<RunOrder(std::size_t
       const RunOrder next = order(taken + open.size());
       Slot* const slot = free_slot(next.options.avoids_worker);
       if (slot == nullptr) break;
-      slot->task = open.emplace_back(task_for(next));
+      if (open.emplace_back(task_for(next))->result) continue;
+      slot->task = open.back();
       try {
         send(*slot);
       } catch (const std::system_error&) {  // no more processes or descriptors
@@ -139,19 +140,22 @@ int WarmWorkers::run(std::size_t count, const std::function<RunOrder(std::size_t
         most_slots_ = slots_.size();
       }
     }
-    wait();
+    if (open.empty() || !open.front()->result) wait();
   }
   return static_cast<int>(std::min(at_once, most_slots_));
 }
 
-std::shared_ptr<WarmWorkers::Task> WarmWorkers::task_for(const RunOrder& order) {
+std::shared_ptr<WarmWorkers::Task> WarmWorkers::task_for(const RunOrder& order) try {
   if (texts_.size() > kMostScenarios) texts_.clear();
   auto known = std::ranges::find(
       texts_, order.scenario, [](const auto& one) -> auto& { return one.first; });
   if (known == texts_.end())
     known = texts_.emplace(known, order.scenario, faithful_text(kind_.format(), order.scenario));
   return std::make_shared<Task>(
-      Task{order.scenario, {order.scenario.file, known->second, order.seed, order.options}});
+      Task{{order.scenario.file, known->second, order.scenario.offers.most_value_bytes, order.seed,
+            order.options}});
+} catch (const ScenarioError& error) {  // a search has left the limits of a key
+  return std::make_shared<Task>(Task{.order = {}, .result = without_verdict(error.what())});
 }
 
 // A worker that is warm already, if one is idle. Null: all are busy.
@@ -169,7 +173,7 @@ WarmWorkers::Slot* WarmWorkers::free_slot(std::uint32_t avoided) {
   return slots_.back().get();
 }
 
-void WarmWorkers::start(Slot& slot, const Task& task) {
+void WarmWorkers::start(Slot& slot) {
   std::array<int, 2> ends{};
   if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0)
     throw std::system_error(errno, std::generic_category(), "no socket to a process");
@@ -184,13 +188,12 @@ void WarmWorkers::start(Slot& slot, const Task& task) {
     waiting->order.options.on_event(event);
   };
   slot.worker = std::make_unique<Worker>(settings);
-  slot.worker->start(
-      [&](Worker& self) { serve(self, theirs.get(), kind_, task.scenario, *slot.is_abandoned); });
+  slot.worker->start([&](Worker& self) { serve(self, theirs.get(), kind_, *slot.is_abandoned); });
 }
 
 void WarmWorkers::send(Slot& slot) {
   const std::shared_ptr<Task> task = slot.task.lock();
-  if (!slot.worker || task->order.scenario.empty()) start(slot, *task);
+  if (!slot.worker) start(slot);
   ++task->attempts;
   slot.is_busy = true;
   *slot.is_abandoned = false;

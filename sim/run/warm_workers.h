@@ -34,7 +34,7 @@ class WarmWorkers {
 
   std::shared_ptr<Task> task_for(const RunOrder& order);
   Slot* free_slot(std::uint32_t avoided);
-  void start(Slot& slot, const Task& task);
+  void start(Slot& slot);
   void send(Slot& slot);
   void wait();
   void receive(Slot& slot, std::optional<JobResult> job);
