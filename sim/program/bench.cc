@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "sim/program/cluster/program_cluster.h"
 #include "sim/program/cpu/processor.h"
+#include "sim/program/simulated_cluster.h"
 #include "sim/run/cannot_run.h"
 #include "sim/run/runner.h"
 #include "sim/run/runs.h"
@@ -40,7 +40,7 @@ double us_per_switch() {
 }
 
 const Kernel& kernel_of(const Runner& runner) {
-  return static_cast<const ProgramCluster&>(runner.cluster()).last_kernel();
+  return static_cast<const SimulatedCluster&>(runner.cluster()).last_kernel();
 }
 
 // Of a whole run. Nothing if a write fails.

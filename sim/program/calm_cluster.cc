@@ -62,13 +62,13 @@ bool CalmCluster::revive() {
 
 std::string CalmCluster::explained(Party node, const std::string& problem) {
   const std::string output = output_[node].text();
-  std::string text = problem + observed.caveat() + (output.empty() ? "" : "\n") + output;
+  std::string text = problem + gaps().caveat() + (output.empty() ? "" : "\n") + output;
   for (const std::string& hint : bed_.system.hints) text += "\n\n" + hint;
   return text;
 }
 
 void CalmCluster::exited(Party machine, const Exit& exit) {
-  exits.emplace(machine, observed.words_of(machine, exit));
+  exits.emplace(machine, end_of(machine, exit));
 }
 
 void CalmCluster::printed(Party machine, int /*command*/, std::string_view process,

@@ -3,12 +3,13 @@
 
 #include <functional>
 
+#include "sim/program/output/observed_output.h"
 #include "sim/program/simulated/testbed.h"
 
 namespace quorate::sim::program {
 
 // Its functions throw CannotRun.
-class CalmCluster final : Listener {
+class CalmCluster final : GapCollector {
  public:
   // Starts the nodes, and calls `use`. It may do so again from the start, after a CountingLoop.
   static void with(const System& system, const std::function<void(CalmCluster&)>& use);
@@ -34,8 +35,7 @@ class CalmCluster final : Listener {
   std::set<Moment> moments;                // what the nodes have done
 
  private:
-  explicit CalmCluster(Testbed& bed)
-      : Listener(bed.leader_pattern), bed_(bed), kernel_(bed.begin_run(observed)) {}
+  explicit CalmCluster(Testbed& bed) : bed_(bed), kernel_(bed.begin_run()) {}
 
   void did(Party /*machine*/, Moment what) override { moments.insert(what); }
   void exited(Party machine, const Exit& exit) override;

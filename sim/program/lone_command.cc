@@ -9,8 +9,10 @@
 
 #include "sim/program/cpu/processor.h"
 #include "sim/program/kernel/fresh_disk.h"
+#include "sim/program/simulated/gaps.h"
+#include "sim/program/simulated/launcher.h"
 #include "sim/program/simulated/scheduler.h"
-#include "sim/program/simulated/testbed.h"
+#include "sim/program/system/system_command.h"
 #include "sim/run/cannot_run.h"
 
 namespace quorate::sim::program {
@@ -24,10 +26,9 @@ struct Exchanged {
   std::array<std::uint64_t, 3> output{};  // bytes, by descriptor
 };
 
-class LoneMachine final : public Listener {
+class LoneMachine final : public GapCollector {
  public:
-  LoneMachine(const LoneCommand& lone, const LinePattern& none, Exchanged& exchanged)
-      : Listener(none), lone_(lone), exchanged_(exchanged) {}
+  LoneMachine(const LoneCommand& lone, Exchanged& exchanged) : lone_(lone), exchanged_(exchanged) {}
 
   LoneResult run(const SystemCommand& command, const std::map<std::uint64_t, Address>& loops) {
     kernel_.counting_loops = loops;
@@ -37,15 +38,16 @@ class LoneMachine final : public Listener {
       feed();
       if (kernel_.agenda.next_at() == Time::never())
         throw CannotRun("all threads of the command wait, and nothing will wake them" +
-                        observed.caveat());
+                        gaps().caveat());
       step(kernel_);
       drain(STDOUT_FILENO);
       drain(STDERR_FILENO);
       kernel_.calls = 0;  // it may take as long as it likes
     }
-    LoneResult result{status_.value_or(0), {observed.missing.begin(), observed.missing.end()}};
-    result.missing.insert(result.missing.end(), observed.missing_paths.begin(),
-                          observed.missing_paths.end());
+    LoneResult result{status_.value_or(0),
+                      {gaps().missing_calls.begin(), gaps().missing_calls.end()}};
+    result.missing.insert(result.missing.end(), gaps().missing_paths.begin(),
+                          gaps().missing_paths.end());
     return result;
   }
 
@@ -172,11 +174,10 @@ LoneResult run_alone(const LoneCommand& lone) {
                                              reading::Place("the command line").key("run"));
   if (const std::string missing = missing_mechanism(); !missing.empty()) throw CannotRun(missing);
   claim_processor();
-  const LinePattern no_leader("");
   Exchanged exchanged;
   for (std::map<std::uint64_t, Address> loops;;) {
     try {
-      return LoneMachine(lone, no_leader, exchanged).run(command, loops);
+      return LoneMachine(lone, exchanged).run(command, loops);
     } catch (const CountingLoop& loop) {
       loops[loop.slice] = loop.address;
     }

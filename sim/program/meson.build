@@ -9,8 +9,8 @@ subdir('calls')
 subdir('simulated')
 subdir('tests')
 program_sources = files(
-  'bench.cc', 'calm_cluster.cc', 'lone_command.cc', 'program_kind.cc', 'survey.cc',
-  'trial_run.cc')
+  'bench.cc', 'calm_cluster.cc', 'lone_command.cc', 'program_kind.cc', 'simulated_cluster.cc',
+  'survey.cc', 'trial_run.cc')
 
 # The interface of system calls mixes signed and unsigned numbers throughout.
 program_args = cpp.get_supported_arguments('-Wno-sign-conversion')

@@ -1,7 +1,7 @@
 #include "sim/program/program_kind.h"
 
-#include "sim/program/cluster/program_cluster.h"
 #include "sim/program/cpu/processor.h"
+#include "sim/program/simulated_cluster.h"
 #include "sim/program/system/program_format.h"
 #include "sim/program/system/scaled_swarms.h"
 #include "sim/program/trial_run.h"
@@ -66,9 +66,8 @@ void ProgramKind::fit(Scenario& scenario) const {
 }
 
 std::unique_ptr<Cluster> ProgramKind::make_cluster() const {
-  return std::make_unique<ProgramCluster>(
-      options_, workload::entry_named(system_.workload).make(system_.promises),
-      [this](const WorldSettings& world) -> Testbed& {
+  return std::make_unique<SimulatedCluster>(
+      system_, options_, [this](const WorldSettings& world) -> Testbed& {
         std::unique_ptr<Size>& size = sizes_[{world.nodes, world.spares}];
         if (!size)
           size = std::make_unique<Size>(system_.resized(world.nodes - world.spares, world.spares),

@@ -10,7 +10,6 @@ namespace quorate::sim::program {
 // may be at fault. Any other violation is left for the sweep to report.
 void make_trial_run(const NodeKind& kind, const System& system, const Scenario& calm);
 
-inline constexpr std::int64_t kLargeValueBytes = 20'000;
 inline constexpr std::string_view kTrialOfValues = "a trial of large values";  // as Scenario::file
 
 // The length up to which values are safe, from runs of `calm` with much longer ones: a program that

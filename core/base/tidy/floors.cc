@@ -49,11 +49,15 @@ constexpr std::array kFloors{
     Floor{"sim/store/", 19},
     Floor{"sim/program/system/", 16},
     Floor{"sim/program/output/", 17},
-    Floor{"sim/program/cpu/", 19},
-    Floor{"sim/program/kernel/", 20},
-    Floor{"sim/program/calls/", 21},
-    Floor{"sim/program/", 23},
-    Floor{"sim/cli/", 24},
+    Floor{"sim/program/machines", 18},
+    Floor{"sim/program/clients/", 19},
+    Floor{"sim/program/cluster/", 20},
+    Floor{"sim/program/cpu/", 21},
+    Floor{"sim/program/kernel/", 22},
+    Floor{"sim/program/calls/", 23},
+    Floor{"sim/program/simulated/", 24},
+    Floor{"sim/program/", 25},
+    Floor{"sim/cli/", 26},
 };
 
 const Floor* floor_of(std::string_view path) {
@@ -73,6 +77,9 @@ bool may_include(std::string_view from, std::string_view to) {
   const auto is_program = [](const Floor* one) { return one->folder.starts_with("sim/program/"); };
   if (is_program(mine) != is_program(theirs) && !theirs->is_harness)
     return mine->folder == "sim/cli/";
+  // A backend includes nothing of the test that runs on it.
+  if (theirs->folder == "sim/program/clients/" || theirs->folder == "sim/program/cluster/")
+    return mine->folder == "sim/program/cluster/" || mine->folder == "sim/program/";
   if (theirs->folder == "core/posix/")
     return mine->folder == "sim/cli/" || mine->folder == "sim/store/real/" ||
            from == "core/replica/serve.cc";

@@ -91,6 +91,19 @@ TEST_CASE("tidy: an include of a higher floor or of a sibling, is found") {
   CHECK(says(found("core/base/time.cc", "time.h"), "from the root"));
 }
 
+TEST_CASE("tidy: the test of programs and its backend meet only in machines.h") {
+  const auto may_include = [](const std::string& from, const std::string& to) {
+    return include_findings("sim/program/" + from, "#include \"sim/program/" + to + "\"\n").empty();
+  };
+  for (const char* test : {"clients/a.h", "cluster/a.h"})
+    for (const char* backend : {"cpu/a.h", "kernel/a.h", "calls/a.h", "simulated/a.h"}) {
+      CHECK(!may_include(test, backend));
+      CHECK(!may_include(backend, test));
+      CHECK(may_include(test, "machines.h"));
+      CHECK(may_include(backend, "machines.h"));
+    }
+}
+
 TEST_CASE("tidy: the harness includes nothing of a kind of node, and names none") {
   for (const char* from : {"sim/json/a.h", "sim/spec/a.h", "sim/world/a.h", "sim/check/a.h",
                            "sim/run/a_test.cc", "sim/commands/a.cc", "sim/guest/a.cc"})

@@ -7,13 +7,12 @@ namespace quorate::sim::program {
 
 class Connection {
  public:
-  Connection(RunSurroundings& around, Party client) : around_(around), client_(client) {}
+  Connection(Machines& machines, Party client) : machines_(machines), client_(client) {}
 
   // Begins a request. Connects unless it has a usable connection to that place.
   void send(const Endpoint& to, std::string request);
-  // Sends what the socket has room for. Socket::in has what has arrived.
-  const Socket& exchange();
-  void consume(std::size_t count) { network().consume(socket(), count); }
+  // Sends what the connection has room for.
+  Channel& exchange();
   bool has_sent() const { return has_sent_; }  // any part of the request
   // Returns has_sent().
   bool close();
@@ -23,12 +22,10 @@ class Connection {
   }
 
  private:
-  Network& network() { return around_.kernel().network; }
-  Socket& socket() { return network()[socket_]; }
-
-  RunSurroundings& around_;
+  Machines& machines_;
   Party client_;
-  SocketNumber socket_ = 0;
+  std::unique_ptr<Channel> channel_;  // null: there is none
+  Endpoint server_;
   std::string unsent_;
   bool has_sent_ = false;
 };

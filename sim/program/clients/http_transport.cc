@@ -30,11 +30,11 @@ std::optional<std::string> text_at(const std::string& path, const std::string& j
 // as unknown, and a server with one thread would serve no other client.
 class HttpTransport final : public ClientTransport {
  public:
-  HttpTransport(RunSurroundings& around, Party client)
-      : around_(around), connection_(around, client) {}
+  HttpTransport(Machines& machines, Party client)
+      : system_(machines.system()), connection_(machines, client) {}
 
   void ask(const Request& request) override {
-    const System::Node& node = around_.testbed.system.nodes[request.node.value() - 1];
+    const System::Node& node = system_.nodes[request.node.value() - 1];
     request_ = &request;
     http_ = request.is_write() ? node.http_write : node.http_read;
     redirects_ = 0;
@@ -43,12 +43,15 @@ class HttpTransport final : public ClientTransport {
 
   std::optional<Reply> reply() override {
     constexpr int kMostRedirects = 10;
-    const Socket& socket = connection_.exchange();
-    const bool is_all = socket.is_read_shut && (request_->is_write() || has_ended_well(socket));
-    std::optional<HttpResponse> response = scan_response(as_text(socket.in.bytes()), is_all);
-    if (!response && !socket.is_read_shut) return {};
+    Channel& channel = connection_.exchange();
+    const bool has_ended = channel.state() != Channel::State::open;
+    // A body without a length ends with its connection, so a node's crash could shorten a value.
+    const bool is_all =
+        request_->is_write() ? has_ended : channel.state() == Channel::State::closed;
+    std::optional<HttpResponse> response = scan_response(channel.received(), is_all);
+    if (!response && !has_ended) return {};
     if (!response || !connection_.has_sent()) return connection_.give_up("the answer is cut off");
-    connection_.consume(socket.in.size());
+    channel.consume(channel.received().size());
     connection_.close();
     // After 303 a write may have happened.
     const int status = response->status;
@@ -65,21 +68,11 @@ class HttpTransport final : public ClientTransport {
   bool hang_up() override { return connection_.close(); }
 
  private:
-  void send() {
-    connection_.send(http_.server, http_.bytes(request_->key, request_->value));
-    started_at_ = around_.started_at;
-  }
-
-  // A body without a length ends with its connection, so a node's crash could shorten a value.
-  bool has_ended_well(const Socket& socket) const {
-    const NodeId node(socket.remote_machine);
-    return socket.state == Socket::State::open && around_.started_at[node] == started_at_[node] &&
-           !around_.kernel().machines.at(node.value()).processes.empty();
-  }
+  void send() { connection_.send(http_.server, http_.bytes(request_->key, request_->value)); }
 
   Reply meaning_of(const HttpResponse& response) const {
     const std::string body = response.body.substr(0, response.body.find_last_not_of("\r\n") + 1);
-    const std::string& path = around_.testbed.system.value_path;
+    const std::string& path = system_.value_path;
     if (response.status == 404 && !request_->is_write()) return {};
     if (response.status / 100 != 2)
       return {Reply::Kind::unknown, response.status_line + ": " + body};
@@ -89,18 +82,17 @@ class HttpTransport final : public ClientTransport {
     return value->empty() ? Reply() : Reply{Reply::Kind::ok, value};
   }
 
-  RunSurroundings& around_;
+  const System& system_;
   Connection connection_;
   const Request* request_ = nullptr;
   HttpRequest http_;
   int redirects_ = 0;
-  PerNode<Time> started_at_{};  // of the nodes, when the request was sent
 };
 
 }  // namespace
 
-std::unique_ptr<ClientTransport> make_http_transport(RunSurroundings& around, Party client) {
-  return std::make_unique<HttpTransport>(around, client);
+std::unique_ptr<ClientTransport> make_http_transport(Machines& machines, Party client) {
+  return std::make_unique<HttpTransport>(machines, client);
 }
 
 }  // namespace quorate::sim::program

@@ -1,5 +1,3 @@
-#include <climits>
-
 #include "sim/json/wording.h"
 #include "sim/program/clients/transport.h"
 #include "sim/run/cannot_run.h"
@@ -10,29 +8,25 @@ namespace {
 
 class ProgramTransport final : public ClientTransport {
  public:
-  ProgramTransport(RunSurroundings& around, Party client) : around_(around), client_(client) {}
+  ProgramTransport(Machines& machines, Party client) : machines_(machines), client_(client) {}
 
   void ask(const Request& request) override {
-    const Party node = around_.testbed.system.aims_clients() ? request.node.value() : 0;
-    if (started_ && (node != node_ || pipe(started_->output).writers == 0)) hang_up();
+    const NodeId node = machines_.system().aims_clients() ? request.node : NodeId();
+    if (program_ && (node != node_ || program_->state() != Channel::State::open)) hang_up();
     node_ = node;
-    if (!started_) started_ = around_.testbed.start_client(around_.kernel(), client_, node);
+    if (!program_) program_ = machines_.start_client(client_, node);
     op_ = request.op;
     const std::string line = !request.words.empty()      ? request.value
                              : op_ == OperationKind::get ? "read " + request.key
                              : op_ == OperationKind::cas
                                  ? "cas " + request.key + ' ' + request.from + ' ' + request.value
                                  : "write " + request.key + ' ' + request.value;
-    Pipe& input = pipe(started_->input);
-    input.bytes.append(as_bytes(line + '\n'));
-    ++input.news;
-    around_.kernel().agenda.stir(client_);
+    program_->send(line + '\n');
   }
 
   std::optional<Reply> reply() override {
-    Pipe& output = pipe(started_->output);
-    if (!take_line(output)) {
-      if (output.writers > 0) return {};
+    if (!take_line()) {
+      if (program_->state() == Channel::State::open) return {};
       hang_up();
       return Reply{Reply::Kind::unknown, "the client has ended"};
     }
@@ -52,44 +46,35 @@ class ProgramTransport final : public ClientTransport {
   }
 
   bool hang_up() override {
-    if (std::exchange(started_, {}))
-      around_.kernel().kill_all(around_.kernel().machines.at(client_));
+    if (program_) std::exchange(program_, {})->close();
     line_.clear();
     return true;
   }
 
  private:
   // Returns whether line_ is whole. It may be longer than a pipe holds.
-  bool take_line(Pipe& output) {
+  bool take_line() {
     constexpr std::size_t kLongestLine = 4 << 20;
-    const std::string_view text = as_text(output.bytes.bytes());
+    const std::string_view text = program_->received();
     const std::string_view part = text.substr(0, std::min(text.find('\n'), text.size()) + 1);
-    if (text.size() + PIPE_BUF > Pipe::kSize) {
-      ++output.news;
-      around_.kernel().agenda.stir(client_);
-    }
     line_ += part;
-    output.bytes.consume(part.size());
+    program_->consume(part.size());
     if (line_.size() > kLongestLine) throw FaultyClient("it has written a line of more than 4 MiB");
     return line_.ends_with('\n');
   }
 
-  Pipe& pipe(std::uint64_t number) {
-    return around_.kernel().machines.at(client_).pipes.at(number);
-  }
-
-  RunSurroundings& around_;
+  Machines& machines_;
   Party client_;
-  std::optional<Started> started_;
-  Party node_ = 0;  // that it was started for
+  std::unique_ptr<Channel> program_;  // null: it does not run
+  NodeId node_;                       // that it was started for
   std::string line_;
   OperationKind op_ = OperationKind::get;
 };
 
 }  // namespace
 
-std::unique_ptr<ClientTransport> make_program_transport(RunSurroundings& around, Party client) {
-  return std::make_unique<ProgramTransport>(around, client);
+std::unique_ptr<ClientTransport> make_program_transport(Machines& machines, Party client) {
+  return std::make_unique<ProgramTransport>(machines, client);
 }
 
 }  // namespace quorate::sim::program

@@ -22,8 +22,8 @@ Reply meaning_of(const RespReply& reply, const Request& request) {
 
 class RespTransport final : public ClientTransport {
  public:
-  RespTransport(RunSurroundings& around, Party client)
-      : system_(around.testbed.system), connection_(around, client) {}
+  RespTransport(Machines& machines, Party client)
+      : system_(machines.system()), connection_(machines, client) {}
 
   void ask(const Request& request) override {
     request_ = &request;
@@ -34,16 +34,16 @@ class RespTransport final : public ClientTransport {
   }
 
   std::optional<Reply> reply() override {
-    const Socket& socket = connection_.exchange();
+    Channel& channel = connection_.exchange();
     RespReply parsed;
-    const ReplyScan scan = scan_reply(socket.in.bytes(), parsed);
-    if (scan.status == RespStatus::incomplete && !socket.is_read_shut) return {};
+    const ReplyScan scan = scan_reply(as_bytes(channel.received()), parsed);
+    if (scan.status == RespStatus::incomplete && channel.state() == Channel::State::open) return {};
     if (scan.status == RespStatus::incomplete)
       return connection_.give_up("the connection has ended");
     if (scan.status != RespStatus::whole || !connection_.has_sent() || !fits(parsed, *request_))
       return connection_.give_up("the answer does not fit");
     const Reply result = meaning_of(parsed, *request_);
-    connection_.consume(scan.consumed);
+    channel.consume(scan.consumed);
     return result;
   }
 
@@ -57,8 +57,8 @@ class RespTransport final : public ClientTransport {
 
 }  // namespace
 
-std::unique_ptr<ClientTransport> make_resp_transport(RunSurroundings& around, Party client) {
-  return std::make_unique<RespTransport>(around, client);
+std::unique_ptr<ClientTransport> make_resp_transport(Machines& machines, Party client) {
+  return std::make_unique<RespTransport>(machines, client);
 }
 
 }  // namespace quorate::sim::program

@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "sim/program/simulated/run_surroundings.h"
+#include "sim/program/machines.h"
 #include "sim/workload/request.h"
 
 namespace quorate::sim::program {
@@ -35,14 +35,14 @@ class ClientTransport {
   virtual bool hang_up() = 0;
 };
 
-std::unique_ptr<ClientTransport> make_resp_transport(RunSurroundings& around, Party client);
-std::unique_ptr<ClientTransport> make_http_transport(RunSurroundings& around, Party client);
-std::unique_ptr<ClientTransport> make_program_transport(RunSurroundings& around, Party client);
+std::unique_ptr<ClientTransport> make_resp_transport(Machines& machines, Party client);
+std::unique_ptr<ClientTransport> make_http_transport(Machines& machines, Party client);
+std::unique_ptr<ClientTransport> make_program_transport(Machines& machines, Party client);
 
-inline std::unique_ptr<ClientTransport> make_transport(RunSurroundings& around, Party client) {
-  if (around.testbed.system.speaks_resp()) return make_resp_transport(around, client);
-  if (around.testbed.system.speaks_http) return make_http_transport(around, client);
-  return make_program_transport(around, client);
+inline std::unique_ptr<ClientTransport> make_transport(Machines& machines, Party client) {
+  if (machines.system().speaks_resp()) return make_resp_transport(machines, client);
+  if (machines.system().speaks_http) return make_http_transport(machines, client);
+  return make_program_transport(machines, client);
 }
 
 }  // namespace quorate::sim::program

@@ -38,16 +38,11 @@ Answer answer_of(const Request& request, const Reply& reply) {
 
 }  // namespace
 
-void ClientMachines::begin(RunSurroundings& around, Checker& checker, const RunContext& run) {
-  *this = {};
-  around_ = &around;
-  around.is_timed = [this] { return is_timed(); };
-  checker_ = &checker;
-  world_ = run.world;
-  clients_.resize(run.plan->clients);
-  is_on_trial_ = run.scenario->reads_at_end && !system().speaks_resp() &&
-                 run.plan->faults.empty() && run.plan->world.seed == run.scenario->seed;
-}
+ClientMachines::ClientMachines(const ProgramRun& run)
+    : run_(run),
+      clients_(run.plan.clients),
+      is_on_trial_(run.scenario.reads_at_end && !run.system.speaks_resp() &&
+                   run.plan.faults.empty() && run.plan.world.seed == run.scenario.seed) {}
 
 void ClientMachines::equip(ClientsSettings& clients) {
   const Duration failover = milliseconds(system().failover_ms);
@@ -76,25 +71,25 @@ void ClientMachines::send(const Request& request) {
   Client& client = clients_[request.client];
   const Party machine = kFirstClient + request.client;
   if (!client.transport) {
-    client.transport = make_transport(*around_, machine);
+    client.transport = make_transport(run_.machines, machine);
     if (system().answers_within_ms == 0 &&
         !(system().has_requests && machine == Operator::kMachine) &&
-        world_->choice().percent(50, Purpose::program_client, request.client, 0))
-      around_->place_client(machine, request.node.value());
+        run_.world.choice().percent(50, Purpose::program_client, request.client, 0))
+      run_.machines.place_client(machine, request.node.value());
   }
   client.request = &request;
-  client.tried_at = world_->now();
+  client.tried_at = run_.world.now();
   client.last_exit.clear();
-  if (around_->trail && request.is_write()) around_->trail->hear_of(request.value);
+  if (request.is_write()) run_.machines.note_write(request.value);
   client.transport->ask(request);
-  around_->arm();
+  run_.machines.arm();
 }
 
 bool ClientMachines::hang_up(std::uint32_t number) {
   Client& client = clients_[number];
   if (!client.transport) return false;
   const bool may_have_left = client.transport->hang_up();
-  around_->arm();
+  run_.machines.arm();
   if (client.request == nullptr) return false;
   check_answer_time(client);
   note_reply(client, {may_have_left ? Reply::Kind::unknown : Reply::Kind::fail, "no answer"});
@@ -104,14 +99,15 @@ bool ClientMachines::hang_up(std::uint32_t number) {
 
 void ClientMachines::look(Party machine) {
   Client& client = clients_[machine - kFirstClient];
-  if (client.request == nullptr || around_->is_paused(machine)) return;
+  if (client.request == nullptr || run_.machines.paused_until(machine) > run_.machines.now())
+    return;
   const std::optional<Reply> reply = client.transport->reply();
   if (!reply) return;
   const Request& request = *client.request;
   Answer answer = answer_of(request, *reply);
-  answer.by = around_->answerers[machine];
+  answer.by = answerers_[machine];
   if (answer.outcome == Outcome::ok)
-    if (const std::string expected = checker_->evidence().workload->misfit(request, answer);
+    if (const std::string expected = run_.checker.evidence().workload->misfit(request, answer);
         !expected.empty())
       throw FaultyClient("it has answered " + reading::in_quotes(text_of(request)) + " with " +
                          reading::in_quotes(reply->text ? "ok " + *reply->text : "ok") +
@@ -124,7 +120,7 @@ void ClientMachines::look(Party machine) {
 void ClientMachines::kill(Party machine) {
   const std::uint32_t number = machine - kFirstClient;
   const bool is_asking = clients_[number].request != nullptr;
-  around_->tell(machine, "is killed");
+  run_.machines.note(machine, "is killed");
   const bool may_have_left = hang_up(number);
   if (is_asking) answered(number, {may_have_left ? Outcome::lost : Outcome::error});
 }
@@ -133,11 +129,11 @@ void ClientMachines::note_reply(const Client& client, const Reply& reply) {
   const Request& request = *client.request;
   if (is_on_trial_) check_for_slip(client, reply);
   if (request.is_write())
-    failovers.tried_write(*world_, system(), request.node, client.tried_at,
+    failovers.tried_write(run_.world, system(), request.node, client.tried_at,
                           reply.kind <= Reply::Kind::no);
   if (reply.kind > Reply::Kind::no) {
     failing_since_ = std::min(failing_since_, client.tried_at);
-    return around_->tell(
+    return run_.machines.note(
         kFirstClient + request.client,
         (reply.kind == Reply::Kind::fail ? "fail: " : "unknown: ") + reply.text.value_or(""));
   }
@@ -146,21 +142,20 @@ void ClientMachines::note_reply(const Client& client, const Reply& reply) {
   has_confirmed_write_ = true;
   has_abandoned_ = false;
   if (request.words.empty()) confirmed_values_.push_back(request.value);
-  if (system().leader.empty() && !around_->last_to_answer.is_none())
-    around_->observed.leads(around_->last_to_answer);
+  if (system().leader.empty() && !run_.status.last_to_answer().is_none())
+    run_.status.leads(run_.status.last_to_answer());
 }
 
 // A program that has made no socket yet does not depend on the nodes, so it would end again.
 void ClientMachines::has_ended(Party machine, const Exit& exit) {
   std::string& words = clients_[machine - kFirstClient].last_exit;
-  words = around_->observed.words_of(machine, exit);
-  around_->observed.last_lines.erase({machine, exit.command});
-  around_->tell(machine, words);
+  words = run_.output.words_of(machine, exit);
+  run_.output.forget(machine);
+  run_.machines.note(machine, words);
   if (exit.status != 0) ++failures_[without_numbers(words)];
   if (is_on_trial_ && !has_confirmed_write_ && exit.status != 0 &&
-      !around_->kernel().machines.at(machine).has_used_network)
-    throw FaultyClient("before it has tried to reach a node, " + words +
-                       around_->observed.caveat());
+      !run_.machines.has_used_network(machine))
+    throw FaultyClient("before it has tried to reach a node, " + words + run_.machines.caveat());
 }
 
 // To skip nothing for all of `recover_within_ms` would take too long. A stretch in its middle lets
@@ -172,38 +167,31 @@ bool ClientMachines::is_timed() const {
     if (client.request != nullptr) since = std::min(since, client.tried_at);
   if (system().answers_within_ms > 0 && since != Time::never()) return true;
   since = std::min(since, failing_since_);
-  const Evidence& evidence = checker_->evidence();
+  const Evidence& evidence = run_.checker.evidence();
   if (since == Time::never() || evidence.must_succeed_from == Time::never()) return false;
   const Time faults_over_at(evidence.must_succeed_from.us() - evidence.recover_within.us());
   const Time middle =
       std::max(since, faults_over_at) + microseconds(evidence.recover_within.us() / 2);
-  return world_->now() >= middle && world_->now() < middle + kStretch;
+  return run_.world.now() >= middle && run_.world.now() < middle + kStretch;
 }
 
 void ClientMachines::check_answer_time(const Client& client) {
   const std::int64_t limit_ms = system().answers_within_ms;
   if (limit_ms == 0 || std::exchange(has_abandoned_, true) ||
-      world_->now() <= client.tried_at + milliseconds(limit_ms))
+      run_.world.now() <= client.tried_at + milliseconds(limit_ms))
     return;
-  for (Party n = 1; n <= world_->node_count(); ++n) {
-    const NodeId node(n);
-    const SimDisk& disk = world_->disk(node);
-    const Time well_from = std::max({around_->started_at[node] + milliseconds(system().failover_ms),
-                                     around_->unwell_until[node], world_->paused_until(node),
-                                     disk.slow_until + microseconds(disk.slow_us)});
+  for (Party n = 1; n <= run_.world.node_count(); ++n) {
     const System::Node& asked = system().nodes[client.request->node.value() - 1];
     const bool may_be_asked =
         !system().speaks_resp() || system().shares_localhost || asked.server.ip == address_of(n);
-    if (may_be_asked &&
-        (!world_->is_up(node) || contains(around_->damaged, node) || well_from > client.tried_at))
-      return;
+    if (may_be_asked && !run_.status.is_well_since(NodeId(n), client.tried_at)) return;
   }
-  checker_->verdict().violate({kAnswersInTime.name,
-                               kAnswersInTime.clause,
-                               "no answer to " + reading::in_quotes(text_of(*client.request)) +
-                                   " within " + std::to_string(limit_ms) + " ms",
-                               world_->now(),
-                               {client.request->number}});
+  run_.checker.verdict().violate({kAnswersInTime.name,
+                                  kAnswersInTime.clause,
+                                  "no answer to " + reading::in_quotes(text_of(*client.request)) +
+                                      " within " + std::to_string(limit_ms) + " ms",
+                                  run_.world.now(),
+                                  {client.request->number}});
 }
 
 // Only the checker can tell whether a value is stale, but one that nobody wrote is a slip. A client
@@ -216,7 +204,7 @@ void ClientMachines::check_for_slip(const Client& client, const Reply& reply) {
     written_.emplace(request.key, request.value);
   } else if (reply.kind != Reply::Kind::ok) {
     if (request.is_final && !has_read_all_ &&
-        ++failed_final_reads_ == FinalReads::kTriesPerNode * world_->node_count() &&
+        ++failed_final_reads_ == FinalReads::kTriesPerNode * run_.world.node_count() &&
         (reply.kind != Reply::Kind::fail || is_missing || !is_of_register))
       throw FaultyClient("even without faults it can't " +
                          (!is_of_register ? "answer " + reading::in_quotes(request.value)

@@ -7,11 +7,11 @@
 #include <set>
 #include <vector>
 
-#include "sim/check/checker.h"
 #include "sim/client/carrier.h"
 #include "sim/client/script.h"
 #include "sim/program/clients/transport.h"
 #include "sim/program/cluster/failover_clock.h"
+#include "sim/program/cluster/program_run.h"
 
 namespace quorate::sim::program {
 
@@ -20,17 +20,18 @@ inline constexpr About kAnswersInTime{"always_answers_in_time", "", kAnyLeader,
 
 class ClientMachines final : public Carrier {
  public:
-  // All must stay until the run is over.
-  void begin(RunSurroundings& around, Checker& checker, const RunContext& run);
+  explicit ClientMachines(const ProgramRun& run);
+
   // Sets the clients' manners, and this as their carrier.
   void equip(ClientsSettings& clients);
 
   void send(const Request& request) override;
   bool hang_up(std::uint32_t client) override;
   Time paused_until(std::uint32_t client) const override {
-    return around_->held_until(kFirstClient + client);
+    return run_.machines.paused_until(kFirstClient + client);
   }
 
+  void heard_from(Party machine, NodeId node) { answerers_[machine] = node; }
   // That machine has had a turn. Throws CannotRun if its client is faulty.
   void look(Party machine);
   // Its program has ended by itself. Before look(). Throws CannotRun if it will never work.
@@ -57,14 +58,13 @@ class ClientMachines final : public Carrier {
     std::string last_exit;  // in words, if its program has ended during this try
   };
 
-  const System& system() const { return around_->testbed.system; }
+  const System& system() const { return run_.system; }
   void note_reply(const Client& client, const Reply& reply);
   void check_answer_time(const Client& client);
   void check_for_slip(const Client& client, const Reply& reply);
 
-  RunSurroundings* around_ = nullptr;
-  Checker* checker_ = nullptr;
-  World* world_ = nullptr;
+  const ProgramRun run_;
+  std::map<Party, NodeId> answerers_;  // the last node to send something to each client
   std::vector<Client> clients_;
   bool has_confirmed_write_ = false;
   std::vector<std::string> confirmed_values_;

@@ -26,10 +26,10 @@ bool has_any_majority(const World& world) {
 
 }  // namespace
 
-void FailoverClock::look(const World& world, const System& system, const ObservedOutput& observed) {
-  if (!observed.leader.is_none() && observed.leader != leader_) {
+void FailoverClock::look(const World& world, const System& system, NodeId leader) {
+  if (!leader.is_none() && leader != leader_) {
     if (lost_at_ != Time::never() && !system.leader.empty()) count(world.now(), system);
-    leader_ = observed.leader;
+    leader_ = leader;
     has_majority_ = false;
     lost_at_ = Time::never();
   }
@@ -41,8 +41,7 @@ void FailoverClock::look(const World& world, const System& system, const Observe
   }
   if (lost_at_ == Time::never()) return;
   // A leader that has crashed does not lead again just because it is back.
-  const bool is_leaderless =
-      !has_majority_ || (observed.leader.is_none() && !system.leader.empty());
+  const bool is_leaderless = !has_majority_ || (leader.is_none() && !system.leader.empty());
   if (!is_leaderless || !has_any_majority(world)) lost_at_ = Time::never();
 }
 

@@ -9,7 +9,7 @@
 #include <map>
 #include <string>
 
-#include "sim/program/simulated/testbed.h"
+#include "sim/program/system/system.h"
 #include "sim/world/world.h"
 
 namespace quorate::sim::program {
@@ -17,7 +17,7 @@ namespace quorate::sim::program {
 class FailoverClock {
  public:
   // After each happening.
-  void look(const World& world, const System& system, const ObservedOutput& observed);
+  void look(const World& world, const System& system, NodeId leader);
   // A try of a write has ended.
   void tried_write(const World& world, const System& system, NodeId node, Time tried_at,
                    bool is_confirmed);

@@ -3,8 +3,6 @@
 #include <sys/wait.h>
 
 #include "sim/check/always_alive.h"
-#include "sim/program/kernel/signals.h"
-#include "sim/world/voters.h"
 
 namespace quorate::sim::program {
 
@@ -12,148 +10,105 @@ namespace {
 
 constexpr std::int64_t kFailoversToStop = 10;
 
-// Unlike those of an operator's commands.
-bool is_of_node(const Process& process) {
-  return !process.status && process.command >= 0 && process.command < Exit::kAction;
-}
-
 }  // namespace
 
-NodeLives::NodeLives(RunSurroundings& around, const RunContext& run, Checker& checker)
-    : around_(around),
-      world_(*run.world),
-      checker_(checker),
-      failover_(milliseconds(around.testbed.system.failover_ms)) {
-  const System& system = around.testbed.system;
-  for (Party node = 1; node <= world_.node_count(); ++node)
-    all_[NodeId(node)] = node > system.founders() ? Life{.is_invited = false, .joins = true}
-                         : system.starts_early    ? Life{.state = State::up}
-                                                  : Life();
+NodeLives::NodeLives(const ProgramRun& run)
+    : run_(run), failover_(milliseconds(run.system.failover_ms)) {
+  for (Party spare = run.system.founders() + 1; spare <= run.world.node_count(); ++spare)
+    all_[NodeId(spare)].is_invited = false;
 }
 
 void NodeLives::start(NodeId node) {
-  Life& life = all_[node];
-  if (life.state == State::unpowered) {
-    machine(node).booted_at = machine(node).clock_at(around_.kernel().now());
-    around_.kernel().network.power_on(node.value());
-  }
-  if (!life.is_invited)
-    life.state = State::resting;
-  else if (life.state != State::up)
+  if (is(node, NodeState::unpowered)) run_.machines.power_on(node);
+  if (!all_[node].is_invited)
+    run_.status.enter(node, NodeState::resting);
+  else if (!is(node, NodeState::up))
     launch(node);
-  if (life.joins) around_.unwell_until[node] = Time::never();
-  around_.arm();
+  run_.machines.arm();
 }
 
 void NodeLives::launch(NodeId node) {
   Life& life = all_[node];
-  const System::Node& own = around_.testbed.system.nodes[node.value() - 1];
-  const bool joins = life.joins && !own.join.empty();
+  const System::Node& own = run_.system.nodes[node.value() - 1];
+  const bool joins = run_.status.joins(node) && !own.join.empty();
   const std::vector<SystemCommand>& upgraded = joins ? own.upgraded_join : own.upgraded_run;
   const bool is_upgraded = life.is_upgraded && !upgraded.empty();
-  life.state = State::up;
+  run_.status.enter(node, NodeState::up);
   life.due = Time::never();
-  around_.tell(node.value(), std::string("starts") + (joins ? " with `join`" : "") +
-                                 (is_upgraded ? ", upgraded" : ""));
-  std::erase_if(around_.last_connections,
-                [&](const auto& entry) { return entry.first.first == node.value(); });
-  around_.disk_error_at[node].reset();
-  around_.started_at[node] = world_.now();
-  std::erase_if(around_.observed.last_lines,
-                [&](const auto& entry) { return entry.first.first == node.value(); });
-  around_.testbed.start_node(around_.kernel(), node.value(),
-                             is_upgraded ? upgraded
-                             : joins     ? own.join
-                                         : own.run);
-  around_.arm();
-}
-
-void NodeLives::lose_power(NodeId node, const PowerLoss& loss) {
-  around_.kernel().lose_power(machine(node), loss);
-  around_.follow_value(node, ValueTrail::kPowerLoss);
-  all_[node].state = State::unpowered;
+  run_.machines.note(node.value(), std::string("starts") + (joins ? " with `join`" : "") +
+                                       (is_upgraded ? ", upgraded" : ""));
+  run_.output.forget(node.value());
+  run_.machines.start_node(node, is_upgraded ? upgraded : joins ? own.join : own.run);
+  run_.machines.arm();
 }
 
 void NodeLives::kill(NodeId node) {
   end_processes(node);
-  if (all_[node].state != State::unpowered) all_[node].state = State::down;
+  if (!is(node, NodeState::unpowered)) run_.status.enter(node, NodeState::down);
 }
 
 void NodeLives::end_processes(NodeId node) {
-  around_.kernel().kill_all(machine(node));
+  run_.machines.kill(node.value());
   all_[node].due = Time::never();
-  if (around_.observed.leader == node) around_.observed.leader = {};
-  if (around_.last_to_answer == node) around_.last_to_answer = {};
-  around_.arm();
+  run_.status.lost_processes(node);
+  run_.machines.arm();
 }
 
-void NodeLives::enter(NodeId node, State state, Duration lasts) {
-  all_[node].state = state;
-  all_[node].due = world_.now() + lasts;
-  around_.unwell_until[node] = std::max(around_.unwell_until[node], all_[node].due);
-  world_.set_alarm(all_[node].due, World::kStrangerAlarm);
+void NodeLives::enter(NodeId node, NodeState state, Duration lasts) {
+  run_.status.enter(node, state);
+  all_[node].due = run_.world.now() + lasts;
+  run_.status.delayed(node, all_[node].due);
+  run_.world.set_alarm(all_[node].due, World::kStrangerAlarm);
 }
 
 void NodeLives::halt(NodeId node, const std::string& why) {
-  around_.tell(node.value(), why);
-  all_[node].state = State::halted;
+  run_.machines.note(node.value(), why);
+  run_.status.enter(node, NodeState::halted);
   all_[node].due = Time::never();
-  world_.wake(node, checker_);
+  run_.world.wake(node, run_.checker);
 }
 
 // ---- faults and actions
 
 // To all its processes, as systemd does.
 void NodeLives::stop(NodeId node) {
-  if (all_[node].state != State::up && all_[node].state != State::resting) return;
-  enter(node, State::stopping, microseconds(kFailoversToStop * failover_.us()));
-  for (auto& [pid, process] : machine(node).processes)
-    if (is_of_node(process))
-      send_signal(around_.kernel(), machine(node), process, {SIGTERM, SI_USER, Process::kInit});
-  around_.kernel().agenda.stir(node.value());
-  around_.arm();
+  if (!is(node, NodeState::up) && !is(node, NodeState::resting)) return;
+  enter(node, NodeState::stopping, microseconds(kFailoversToStop * failover_.us()));
+  run_.machines.signal(node, SIGTERM);
+  run_.machines.arm();
 }
 
 void NodeLives::wipe(NodeId node) {
-  Life& life = all_[node];
   end_processes(node);
-  FileSystem& disk = machine(node).disk;
-  const bool is_strict = disk.is_strict;
-  disk = around_.testbed.blank_disk(node.value());
-  disk.is_strict = is_strict;
-  around_.tell(node.value(), "has an empty disk now", Topic::trouble);
-  around_.have_answered &= ~bit(node);
-  life.joins = true;
-  if (life.state == State::up) life.state = State::resting;
+  run_.machines.wipe(node);
+  run_.status.wiped(node);
+  if (is(node, NodeState::up)) run_.status.enter(node, NodeState::resting);
 }
 
 void NodeLives::invite(NodeId node, Duration within) {
   Life& life = all_[node];
   life.is_invited = true;
-  if (life.state == State::resting && world_.now() + within < life.due)
-    enter(node, State::resting, within);
+  if (is(node, NodeState::resting) && run_.world.now() + within < life.due)
+    enter(node, NodeState::resting, within);
 }
 
 void NodeLives::restart_after_error(NodeId node, Time before, const std::string& why) {
-  if (all_[node].state == State::up &&
-      around_.disk_error_at[node].value_or(Time::never()) <= before)
-    halt(node, why);
+  if (is(node, NodeState::up) && run_.status.disk_error_at(node) <= before) halt(node, why);
 }
 
 // ---- events
 
 void NodeLives::look() {
-  for (Party n = 1; n <= world_.node_count(); ++n) {
+  for (Party n = 1; n <= run_.world.node_count(); ++n) {
     const NodeId node(n);
     const Life& life = all_[node];
     if (life.due == Time::never()) continue;
-    const bool is_due = world_.now() >= life.due;
-    if (life.state == State::resting && is_due) {
+    const bool is_due = run_.world.now() >= life.due;
+    if (is(node, NodeState::resting) && is_due) {
       end_processes(node);  // an operator's
       launch(node);
-    } else if (life.state == State::stopping && world_.now() >= world_.paused_until(node)) {
-      const bool runs = std::ranges::any_of(
-          machine(node).processes, [](const auto& entry) { return is_of_node(entry.second); });
+    } else if (is(node, NodeState::stopping) && run_.world.now() >= run_.world.paused_until(node)) {
+      const bool runs = run_.machines.is_running(node);
       if (is_due || !runs)
         halt(node, runs ? "is killed, as it has not ended after SIGTERM" : "has ended");
     }
@@ -164,31 +119,31 @@ void NodeLives::look() {
 // has answered a client, it is a node like the others.
 void NodeLives::judge_exit(NodeId node, const Exit& exit) {
   Life& life = all_[node];
-  if (life.state == State::resting) return;
-  const std::string words = around_.observed.words_of(node.value(), exit);
-  const bool is_deliberate = around_.observed.is_deliberate(node.value(), exit);
-  const bool is_new =
-      life.joins && !contains(Voters(world_).current() & around_.have_answered, node);
-  const bool gives_up = is_new && WIFEXITED(exit.status) && WEXITSTATUS(exit.status) <= 1;
-  const bool is_damaged = contains(around_.damaged, node);
-  if (life.state == State::stopping && (is_deliberate || is_damaged))
-    return around_.tell(node.value(), words);
-  if (is_damaged || (is_deliberate && (contains(around_.leaving, node) || gives_up))) {
-    around_.tell(node.value(), words);
+  if (is(node, NodeState::resting)) return;
+  const std::string words = run_.output.words_of(node.value(), exit);
+  const bool is_deliberate = run_.output.is_deliberate(node.value(), exit);
+  const bool gives_up =
+      run_.status.is_newcomer(node) && WIFEXITED(exit.status) && WEXITSTATUS(exit.status) <= 1;
+  const bool is_damaged = run_.status.is_damaged(node);
+  if (is(node, NodeState::stopping) && (is_deliberate || is_damaged))
+    return run_.machines.note(node.value(), words);
+  if (is_damaged || (is_deliberate && (run_.status.may_be_removed(node) || gives_up))) {
+    run_.machines.note(node.value(), words);
     end_processes(node);
-    return enter(node, State::resting,
+    return enter(node, NodeState::resting,
                  microseconds(failover_.us() / 2 << std::min(life.rests++, 4)));
   }
   // After an error of its disk, to stop on purpose is the right thing for a program to do.
-  if (!around_.testbed.system.restarts && !(around_.disk_error_at[node] && is_deliberate)) {
-    const ObservedOutput::Crash crash = around_.observed.crash_of(node.value(), exit);
-    if (checker_.verdict().sound() && crash_stack_.empty()) crash_stack_ = crash.stack;
+  if (!run_.system.restarts &&
+      !(run_.status.disk_error_at(node) != Time::never() && is_deliberate)) {
+    const ObservedOutput::Crash crash = run_.output.crash_of(node.value(), exit);
+    if (run_.checker.verdict().sound() && crash_stack_.empty()) crash_stack_ = crash.stack;
     const About& check = AlwaysAlive::kAbout;
-    checker_.verdict().violate({.check = check.name,
-                                .clause = check.clause,
-                                .sentence = crash.sentence,
-                                .at = world_.now(),
-                                .anomaly = crash.group});
+    run_.checker.verdict().violate({.check = check.name,
+                                    .clause = check.clause,
+                                    .sentence = crash.sentence,
+                                    .at = run_.world.now(),
+                                    .anomaly = crash.group});
   }
   halt(node, words);
 }

@@ -1,27 +1,19 @@
 // When the programs of each node run: their starts, their stops, and whether an exit is a
 // violation.
-//
-// For the world a node is up while its machine is. Its programs may still be *resting*: those of a
-// spare that nobody has added, or of a node that has had a right to end, and is started again
-// later.
 #pragma once
 
-#include "sim/check/checker.h"
-#include "sim/program/simulated/run_surroundings.h"
+#include "sim/program/cluster/program_run.h"
 
 namespace quorate::sim::program {
 
 class NodeLives {
  public:
-  // All must outlive it.
-  NodeLives(RunSurroundings& around, const RunContext& run, Checker& checker);
+  explicit NodeLives(const ProgramRun& run);
 
   // ---- as in Servers
 
   void start(NodeId node);
-  void lose_power(NodeId node, const PowerLoss& loss);
   void kill(NodeId node);
-  bool is_halted(NodeId node) const { return all_[node].state == State::halted; }
 
   // ---- faults and actions
 
@@ -46,25 +38,20 @@ class NodeLives {
   const std::vector<CodeAddress>& crash_stack() const { return crash_stack_; }
 
  private:
-  enum class State : std::uint8_t { down, unpowered, up, resting, stopping, halted };
   struct Life {
-    State state = State::down;
     Time due = Time::never();  // of the start of one that rests, or the kill of one that stops
     bool is_invited = true;
-    bool joins = false;
     bool is_upgraded = false;
     int rests = 0;
   };
 
-  Machine& machine(NodeId node) { return around_.kernel().machines.at(node.value()); }
+  bool is(NodeId node, NodeState state) const { return run_.status.state(node) == state; }
   void launch(NodeId node);
   void end_processes(NodeId node);
-  void enter(NodeId node, State state, Duration lasts);
+  void enter(NodeId node, NodeState state, Duration lasts);
   void halt(NodeId node, const std::string& why);
 
-  RunSurroundings& around_;
-  World& world_;
-  Checker& checker_;
+  const ProgramRun run_;
   const Duration failover_;
   PerNode<Life> all_{};
   std::vector<CodeAddress> crash_stack_;

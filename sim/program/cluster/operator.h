@@ -21,8 +21,8 @@ class Operator {
   // suffers no fault.
   static constexpr Party kMachine = kFirstClient;
 
-  // Both must outlive it.
-  Operator(RunSurroundings& around, NodeLives& lives, NodeSet founders);
+  // `lives` must outlive it.
+  Operator(const ProgramRun& run, NodeLives& lives) : run_(run), lives_(lives) {}
 
   // Throws CannotRun.
   void act(NodeId node, const Action& action);
@@ -30,8 +30,6 @@ class Operator {
   void look();
   // The command of an action has ended on that node.
   void has_ended(NodeId node, const Exit& exit);
-  // The founders, with the changes that are known to have succeeded. Empty: members never change.
-  NodeSet voters() const { return voters_; }
   bool has_carried_out(const std::string& name) const { return succeeded_.contains(name); }
 
  private:
@@ -45,13 +43,11 @@ class Operator {
 
   void settle(const Open& action, bool has_succeeded);
 
-  RunSurroundings& around_;
+  const ProgramRun run_;
   NodeLives& lives_;
   std::list<Open> open_;
   std::set<std::string> succeeded_;  // names of actions
   int next_command_ = Exit::kAction;
-  NodeSet voters_ = 0;
-  NodeSet removed_ = 0;  // and not wiped since
 };
 
 }  // namespace quorate::sim::program

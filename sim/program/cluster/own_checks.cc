@@ -5,9 +5,7 @@
 #include "reports/result.h"
 #include "sim/check/final_reads.h"
 #include "sim/json/wording.h"
-#include "sim/program/kernel/limits.h"
 #include "sim/program/system/placeholders.h"
-#include "sim/world/voters.h"
 
 namespace quorate::sim::program {
 
@@ -40,13 +38,11 @@ std::string excerpt(std::string_view text, std::size_t at) {
 
 }  // namespace
 
-OwnChecks::OwnChecks(RunSurroundings& around, const RunContext& run, Checker& checker)
-    : around_(around),
-      system_(around.testbed.system),
-      run_(run),
-      checker_(checker),
+OwnChecks::OwnChecks(const ProgramRun& run)
+    : run_(run),
+      system_(run.system),
       failover_(milliseconds(system_.failover_ms)),
-      recover_within_(milliseconds(run.scenario->recover_within_ms)) {}
+      recover_within_(milliseconds(run.scenario.recover_within_ms)) {}
 
 void OwnChecks::begin(std::uint32_t copies) {
   if (!system_.has_own_checks()) return;
@@ -58,14 +54,7 @@ void OwnChecks::begin(std::uint32_t copies) {
 }
 
 std::uint64_t OwnChecks::draw(std::uint64_t bound) {
-  return run_.world->choice().below(bound, Purpose::program_test, 0, draws_++);
-}
-
-NodeSet OwnChecks::healthy_nodes() const {
-  NodeSet nodes = Voters(*run_.world).current() & ~(around_.damaged | around_.leaving);
-  for (Party node = 1; node <= run_.world->node_count(); ++node)
-    if (!run_.world->is_up(NodeId(node))) nodes &= ~bit(NodeId(node));
-  return nodes;
+  return run_.world.choice().below(bound, Purpose::program_test, 0, draws_++);
 }
 
 void OwnChecks::enter(Stage stage) {
@@ -77,14 +66,14 @@ void OwnChecks::enter(Stage stage) {
 
 void OwnChecks::start_later(Copy& copy, std::int64_t most_us) {
   copy = {now() + microseconds(most_us / 8 + static_cast<std::int64_t>(draw(most_us * 7 / 8)))};
-  run_.world->set_alarm(copy.starts_at, World::kStrangerAlarm);
+  run_.world.set_alarm(copy.starts_at, World::kStrangerAlarm);
 }
 
 void OwnChecks::wake() {
   if (stage_ == Stage::done) return;
   if (now() >= ticks_at_) {  // so that goes_on() is asked even while all programs sleep
     ticks_at_ = now() + microseconds(failover_.us() / 2);
-    run_.world->set_alarm(ticks_at_, World::kStrangerAlarm);
+    run_.world.set_alarm(ticks_at_, World::kStrangerAlarm);
   }
   for (auto& [machine, copy] : copies_) {
     if (stage_ != Stage::faults || copy.starts_at > now()) continue;
@@ -97,51 +86,46 @@ void OwnChecks::start(Party machine, const SystemCommand& command, std::uint64_t
   const bool is_copy = stage_ == Stage::faults;
   Party node = 1 + static_cast<Party>(draw(system_.nodes.size()));
   for (std::size_t left = system_.nodes.size(); left > 0 && !is_copy; --left)
-    if (!contains(healthy_nodes(), NodeId(node))) node = node % run_.world->node_count() + 1;
+    if (!contains(run_.status.healthy_nodes(), NodeId(node)))
+      node = node % run_.world.node_count() + 1;
   const bool takes_side = is_copy && draw(2) == 0;
-  around_.place_client(machine, takes_side ? node : machine);
-  around_.tell(machine, (is_copy ? "starts copy " + std::to_string(id) + " of the test"
-                                 : std::string("starts `finally`")) +
-                            (takes_side ? ", on the side of " + host_name_of(node) : ""));
-  around_.observed.last_lines.erase({machine, Exit::kTest});
-  around_.testbed.start_own(around_.kernel(), machine,
-                            filled_late(filled_late(command, "id", std::to_string(id)), "node",
-                                        to_text(address_of(node))),
-                            Exit::kTest);
-  around_.arm();
+  run_.machines.place_client(machine, takes_side ? node : machine);
+  run_.machines.note(machine, (is_copy ? "starts copy " + std::to_string(id) + " of the test"
+                                       : std::string("starts `finally`")) +
+                                  (takes_side ? ", on the side of " + host_name_of(node) : ""));
+  run_.output.forget(machine);
+  run_.machines.start(machine,
+                      filled_late(filled_late(command, "id", std::to_string(id)), "node",
+                                  to_text(address_of(node))),
+                      Exit::kTest);
+  run_.machines.arm();
 }
 
 void OwnChecks::stop(Party machine, const std::string& remark) {
-  around_.tell(machine, remark);
+  run_.machines.note(machine, remark);
   remarks_.insert(remark);
-  around_.kernel().kill_all(around_.kernel().machines.at(machine));
-  around_.arm();
+  run_.machines.kill(machine);
+  run_.machines.arm();
 }
 
 // The last words come first: by them a sweep tells one failure from another.
 std::string OwnChecks::words_of(Party machine, const Exit& exit, const std::string& whose) {
-  const auto last = around_.observed.last_lines.extract({machine, exit.command});
-  const std::string end = whose + around_.observed.words_of(machine, exit);
-  around_.tell(machine, end);
+  const auto last = run_.output.take(machine, exit.command);
+  const std::string end = whose + end_of(machine, exit);
+  run_.machines.note(machine, end);
   if (exit.status == 0) return {};
-  return (last ? reading::shown(last.mapped().text(), 300) + " (" + end + ')' : end) +
-         around_.observed.caveat();
+  return (last ? reading::shown(*last, 300) + " (" + end + ')' : end) + run_.machines.caveat();
 }
 
 bool OwnChecks::look(Party machine) {
-  was_answered_ = was_answered_ || !around_.last_to_answer.is_none();
+  was_answered_ = was_answered_ || !run_.status.last_to_answer().is_none();
   if (const auto statement = statements_.find(machine); statement != statements_.end()) {
-    Machine& node = around_.kernel().machines.at(machine);
-    Pipe& pipe = node.pipes.at(statement->second.pipe);
-    if (pipe.bytes.empty()) return false;
-    statement->second.output += as_text(pipe.bytes.bytes());
-    node.bytes_printed += pipe.bytes.size();
-    check_output_and_files(node);
-    pipe.bytes.consume(pipe.bytes.size());
-    ++pipe.news;
-    around_.kernel().agenda.stir(machine);
+    Channel& command = *statement->second.command;
+    if (command.received().empty()) return false;
+    statement->second.output += command.received();
+    command.consume(command.received().size());
   }
-  return copies_.contains(machine) || machine == run_.world->stranger();
+  return copies_.contains(machine) || machine == run_.world.stranger();
 }
 
 bool OwnChecks::take(Party machine, const Exit& exit) {
@@ -149,15 +133,16 @@ bool OwnChecks::take(Party machine, const Exit& exit) {
     if (exit.command != round_number_ || !statements_.contains(machine))
       return exit.command <= Exit::kAgree;
     Statement& statement = statements_.at(machine);
-    around_.tell(machine, "`agree` prints: " + statement.output.substr(
-                                                   0, statement.output.find_last_not_of('\n') + 1));
+    run_.machines.note(machine,
+                       "`agree` prints: " +
+                           statement.output.substr(0, statement.output.find_last_not_of('\n') + 1));
     statement.error = words_of(machine, exit, "");
   } else if (stage_ >= Stage::finally) {
     finally_error_ = words_of(machine, exit, "");
   } else {
     Copy& copy = copies_.at(machine);
     const std::string error = words_of(machine, exit, "copy " + std::to_string(copy.id) + ": ");
-    if (!error.empty()) checker_.violate(kTestPasses, "the test fails: " + error);
+    if (!error.empty()) run_.checker.violate(kTestPasses, "the test fails: " + error);
     start_later(copy, failover_.us() / 2);
   }
   return true;
@@ -166,7 +151,7 @@ bool OwnChecks::take(Party machine, const Exit& exit) {
 // ---- the end
 
 bool OwnChecks::goes_on(bool can_recover) {
-  const Time deadline = checker_.evidence().must_succeed_from;
+  const Time deadline = run_.checker.evidence().must_succeed_from;
   const Time faults_over_at(can_recover ? deadline.us() - recover_within_.us() : 0);
   const auto has_waited = [&](Duration so_long) {
     return now() >= std::max(stage_began_at_, faults_over_at) + so_long;
@@ -174,7 +159,7 @@ bool OwnChecks::goes_on(bool can_recover) {
   // The runner does not wait for faults that an event sets off.
   const auto is_past = [&](const PlannedFault& fault) { return now() >= fault.at + failover_; };
   if (stage_ == Stage::faults && now() >= Time() + failover_ &&
-      std::ranges::all_of(run_.plan->faults, is_past))
+      std::ranges::all_of(run_.plan.faults, is_past))
     enter(Stage::last_copies);
   if (stage_ == Stage::last_copies) end_copies(has_waited(recover_within_));
   if (stage_ >= Stage::quiet && stage_ != Stage::done && !can_recover) {
@@ -184,12 +169,12 @@ bool OwnChecks::goes_on(bool can_recover) {
   if (stage_ == Stage::quiet &&
       has_waited(microseconds(FinalReads::kQuietFailovers * failover_.us()))) {
     enter(system_.finally ? Stage::finally : Stage::agree);
-    if (system_.finally) start(run_.world->stranger(), *system_.finally, ++last_id_);
+    if (system_.finally) start(run_.world.stranger(), *system_.finally, ++last_id_);
   }
   if (stage_ == Stage::finally)
     judge_finally(faults_over_at >= stage_began_at_, has_waited(recover_within_));
   if (stage_ == Stage::agree) compare_nodes(has_waited(recover_within_));
-  return stage_ != Stage::done && checker_.verdict().sound();
+  return stage_ != Stage::done && run_.checker.verdict().sound();
 }
 
 void OwnChecks::end_copies(bool is_overdue) {
@@ -205,18 +190,18 @@ void OwnChecks::end_copies(bool is_overdue) {
 
 void OwnChecks::judge_finally(bool is_disturbed, bool is_overdue) {
   if (!finally_error_ && !is_overdue) return;
-  const Party machine = run_.world->stranger();
-  const auto last = around_.observed.last_lines.extract({machine, Exit::kTest});
+  const Party machine = run_.world.stranger();
+  const auto last = run_.output.take(machine, Exit::kTest);
   has_hung_ = !finally_error_ && !is_disturbed;
   if (is_disturbed && finally_error_ != "")
     stop(machine, "a late fault struck while `finally` ran, so its failure was not counted");
   else if (!finally_error_)
-    checker_.violate(
-        kFinallyPasses,
-        "`finally` does not end within " + std::to_string(run_.scenario->recover_within_ms) +
-            " ms" + (last ? "; it has said: " + reading::shown(last.mapped().text(), 300) : ""));
+    run_.checker.violate(kFinallyPasses,
+                         "`finally` does not end within " +
+                             std::to_string(run_.scenario.recover_within_ms) + " ms" +
+                             (last ? "; it has said: " + reading::shown(*last, 300) : ""));
   else if (!finally_error_->empty())
-    checker_.violate(kFinallyPasses, "`finally` fails: " + *finally_error_);
+    run_.checker.violate(kFinallyPasses, "`finally` fails: " + *finally_error_);
   enter(system_.has_agree() ? Stage::agree : Stage::done);
 }
 
@@ -226,12 +211,10 @@ void OwnChecks::compare_nodes(bool is_overdue) {
     round_at_ = now();
     --round_number_;
     for (Party node = 1; node <= system_.nodes.size(); ++node)
-      if (contains(healthy_nodes(), NodeId(node)))
-        statements_[node].pipe =
-            around_.testbed
-                .start_own(around_.kernel(), node, *system_.nodes[node - 1].agree, round_number_)
-                .output;
-    around_.arm();
+      if (contains(run_.status.healthy_nodes(), NodeId(node)))
+        statements_[node].command =
+            run_.machines.start(node, *system_.nodes[node - 1].agree, round_number_);
+    run_.machines.arm();
   }
   const auto runs = [](const auto& entry) { return !entry.second.error; };
   if (statements_.empty() ||
@@ -240,7 +223,7 @@ void OwnChecks::compare_nodes(bool is_overdue) {
   const std::string problem = disagreement();
   if (!problem.empty() && is_overdue) {
     has_hung_ = std::ranges::any_of(statements_, runs);
-    checker_.violate(kAgreesAtEnd, problem);
+    run_.checker.violate(kAgreesAtEnd, problem);
   }
   round_at_ = now() + microseconds((now() - stage_began_at_).us() / 2);
   statements_.clear();
@@ -249,7 +232,7 @@ void OwnChecks::compare_nodes(bool is_overdue) {
 
 // Empty: there is none.
 std::string OwnChecks::disagreement() const {
-  const std::string ms = std::to_string(run_.scenario->recover_within_ms) + " ms";
+  const std::string ms = std::to_string(run_.scenario.recover_within_ms) + " ms";
   const auto& [first, of_first] = *statements_.begin();
   std::size_t at = std::string::npos;
   for (const auto& [node, statement] : statements_) {

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/program/simulated/run_surroundings.h"
+#include "sim/program/cluster/program_run.h"
 
 namespace quorate::sim::program {
 
@@ -25,8 +25,7 @@ inline constexpr About kAgreesAtEnd{
 
 class OwnChecks {
  public:
-  // All must stay until the run is over.
-  OwnChecks(RunSurroundings& around, const RunContext& run, Checker& checker);
+  explicit OwnChecks(const ProgramRun& run);
 
   // Before the first step: how many copies of `test` the scenario asks for.
   void begin(std::uint32_t copies);
@@ -53,15 +52,13 @@ class OwnChecks {
   };
   // Of `agree` on one node.
   struct Statement {
-    std::uint64_t pipe = 0;
+    std::unique_ptr<Channel> command;
     std::string output = {};
     std::optional<std::string> error = {};  // nothing: it runs; empty: it has exited with 0
   };
 
-  Time now() const { return run_.world->now(); }
+  Time now() const { return run_.world.now(); }
   std::uint64_t draw(std::uint64_t bound);
-  // The voters that are up, and are neither damaged nor leaving.
-  NodeSet healthy_nodes() const;
   void enter(Stage stage);
   void start_later(Copy& copy, std::int64_t most_us);
   void start(Party machine, const SystemCommand& command, std::uint64_t id);
@@ -72,10 +69,8 @@ class OwnChecks {
   void compare_nodes(bool is_overdue);
   std::string disagreement() const;
 
-  RunSurroundings& around_;
+  const ProgramRun run_;
   const System& system_;
-  const RunContext run_;
-  Checker& checker_;
   const Duration failover_, recover_within_;
   Stage stage_ = Stage::done;
   bool has_hung_ = false;

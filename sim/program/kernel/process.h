@@ -11,7 +11,7 @@
 #include "sim/program/cpu/space.h"
 #include "sim/program/kernel/idleness.h"
 #include "sim/program/kernel/open_file.h"
-#include "sim/program/kernel/stack.h"
+#include "sim/program/output/stack.h"
 
 namespace quorate::sim::program {
 

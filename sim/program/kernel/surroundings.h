@@ -11,23 +11,11 @@
 #include <string>
 #include <string_view>
 
-#include "sim/program/kernel/stack.h"
+#include "sim/program/output/exit.h"
 #include "sim/spec/scenario.h"
 #include "sim/world/pipe.h"
 
 namespace quorate::sim::program {
-
-// How a command has ended by itself.
-struct Exit {
-  static constexpr int kAction = 1000;  // and above
-  static constexpr int kTest = -2;      // or `finally`
-  static constexpr int kAgree = -3;     // and below
-
-  int command = 0;   // its place among the machine's commands, or one of those
-  int status = 0;    // as wait() gives it
-  std::string name;  // of its process
-  Stack crash;       // its own, or that of a child whose signal it has passed on, as a shell does
-};
 
 // What a line of the trace is about.
 enum class Topic : std::uint8_t {

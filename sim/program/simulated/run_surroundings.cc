@@ -18,16 +18,17 @@ Time time_of(const std::map<Party, Time>& times, Party party) {
 
 }  // namespace
 
-RunSurroundings::RunSurroundings(Testbed& bed, const RunContext& run, bool shows_calls)
-    : Listener(bed.leader_pattern),
-      testbed(bed),
-      run_(run),
+RunSurroundings::RunSurroundings(Testbed& bed, const RunContext& run, MachineEvents& events,
+                                 bool shows_calls)
+    : run_(run),
       world_(*run.world),
-      kernel_(bed.begin_run(observed)),
+      events_(events),
+      kernel_(bed.begin_run()),
       origin_(kernel_.now()) {
+  gaps_ = bed.gaps();
   is_traced = run.recorder != nullptr;
   traces_calls = is_traced && shows_calls;
-  if (is_traced && !run.followed_value.empty()) trail.emplace(run.followed_value);
+  if (is_traced && !run.followed_value.empty()) trail_.emplace(run.followed_value);
   kernel_.attach(*this);
   kernel_.choice = world_.choice();
   for (auto& [node, machine] : kernel_.machines) {
@@ -66,11 +67,11 @@ void RunSurroundings::arm() {
   world_.set_alarm(std::max(world_.now(), in_world(next)), World::kStrangerAlarm);
 }
 
-void RunSurroundings::catch_up(const std::function<bool(Party)>& after_turn) {
+void RunSurroundings::catch_up() {
   const Time now = in_kernel(world_.now());
   if (armed_for_ <= now) armed_for_ = Time::never();
   call_site->at_us = world_.now().us();
-  instants.clear();
+  instants_.clear();
   if (now >= collects_stores_at_) {
     collects_stores_at_ = now + FileSystem::kWriteBackPeriod;
     for (auto& [party, machine] : kernel_.machines)
@@ -81,7 +82,7 @@ void RunSurroundings::catch_up(const std::function<bool(Party)>& after_turn) {
     const Party turned = step(kernel_);
     if (turned == 0) continue;
     if (!is_client(turned) && kernel_.calls > calls) keep_busy(NodeId(turned), calls);
-    if (!after_turn(turned)) break;
+    if (!events_.after_turn(turned)) break;
   }
   world_.digest_decision(kernel_.digest.value());
   arm();
@@ -97,7 +98,7 @@ void RunSurroundings::stall(NodeId node, Duration lasts, Duration longest) {
   Kernel& all = kernel();
   all.machines.at(node.value()).stall = {all.now() + lasts, longest,
                                          std::uint64_t{2} << draw(node.value(), 3)};
-  unwell_until[node] = std::max(unwell_until[node], world_.now() + lasts + longest);
+  events_.delayed(node, world_.now() + lasts + longest);
 }
 
 // The fault slow_node, after a turn.
@@ -105,7 +106,7 @@ void RunSurroundings::keep_busy(NodeId node, std::uint64_t nth) {
   const Duration busy = world_.draw_turn(node, nth);
   if (busy == Duration()) return;
   held_until_[node.value()] = world_.now() + busy;
-  unwell_until[node] = std::max(unwell_until[node], world_.now() + busy);
+  events_.delayed(node, world_.now() + busy);
 }
 
 void RunSurroundings::disturb(Party client, FaultKind how, Duration lasts) {
@@ -120,7 +121,7 @@ void RunSurroundings::count_message(Party client) {
   if (until <= world_.now()) return;
   Time& end = (how == FaultKind::client_pause ? held_until_ : cut_off_until_)[client];
   end = std::max(end, until);
-  if (how == FaultKind::client_crash) doomed_clients.push_back(client);
+  if (how == FaultKind::client_crash) events_.client_crashed(client);
   tell(client, (how == FaultKind::client_pause ? "is paused until " : "is cut off until ") +
                    reports::virtual_time(until.us()));
 }
@@ -176,10 +177,7 @@ std::uint64_t RunSurroundings::sends(Party from, Party to, std::string& bytes) {
   bool is_damaged = false;
   did(from, is_client(to) ? Moment::reply : Moment::ship);
   if (!disturbances_.empty()) count_message(is_client(from) ? from : to);
-  if (!is_client(from) && is_client(to)) {
-    last_to_answer = answerers[to] = NodeId(from);
-    have_answered |= bit(last_to_answer);
-  }
+  events_.transmitted(from, to);
   if (!is_client(from) && !is_client(to) && world_.triggers().has_corruptions()) {
     Stream stream;
     stream.bytes.append(as_bytes(bytes));
@@ -199,7 +197,7 @@ void RunSurroundings::carried(std::uint64_t ticket, bool has_arrived, bool is_qu
 // ---- disks
 
 Duration RunSurroundings::sync_time(Party machine) {
-  if (is_client(machine)) return Listener::sync_time(machine);
+  if (is_client(machine)) return Surroundings::sync_time(machine);
   const SimDisk& disk = world_.disk(NodeId(machine));
   return microseconds(world_.choice().in(world_.settings().disk.sync, Purpose::sync_delay, machine,
                                          syncs_[NodeId(machine)]++) +
@@ -210,14 +208,14 @@ bool RunSurroundings::fails_sync(Party machine) {
   if (is_client(machine)) return false;
   SimDisk& disk = world_.disk(NodeId(machine));
   if (!std::exchange(disk.fails_next_sync, false)) return false;
-  disk_error_at[NodeId(machine)] = world_.now();
+  events_.disk_error(NodeId(machine), DiskError::failed_sync);
   return disk.lost = true;
 }
 
 // Not always the first read, which is often of a small file beside the data.
 bool RunSurroundings::fails_read(Party machine) {
   if (is_client(machine)) return false;
-  has_read_data = has_read_data || kernel_.machines.at(machine).starts > 1;
+  has_read_data_ = has_read_data_ || kernel_.machines.at(machine).starts > 1;
   bool& is_armed = world_.disk(NodeId(machine)).fails_next_read;
   return is_armed && draw(machine, 3) == 0 && fails_with_error(machine, is_armed, "read");
 }
@@ -229,8 +227,7 @@ bool RunSurroundings::fails_write(Party machine) {
 
 bool RunSurroundings::fails_with_error(Party machine, bool& is_armed, const char* verb) {
   if (!std::exchange(is_armed, false)) return false;
-  disk_error_at[NodeId(machine)] = world_.now();
-  damaged |= bit(NodeId(machine));
+  events_.disk_error(NodeId(machine), DiskError::failed_transfer);
   tell(machine, std::string("gets EIO for a ") + verb, Topic::trouble);
   return true;
 }
@@ -257,7 +254,7 @@ bool RunSurroundings::takes_room(Party machine, std::uint64_t bytes) {
     rooms_[NodeId(machine)].bytes -= bytes;
     return true;
   }
-  disk_error_at[NodeId(machine)] = world_.now();
+  events_.disk_error(NodeId(machine), DiskError::full);
   tell(machine, "finds its disk full", Topic::trouble);
   return false;
 }
@@ -276,8 +273,8 @@ Duration RunSurroundings::wall_step(Party machine) const {
 
 void RunSurroundings::did(Party machine, Moment what) {
   if (is_client(machine)) return;
-  has_shortened_file = has_shortened_file || what == Moment::truncation;
-  if (what != Moment::syncing) instants.push_back(in_world(kernel_.now()) + microseconds(1));
+  has_shortened_file_ = has_shortened_file_ || what == Moment::truncation;
+  if (what != Moment::syncing) instants_.push_back(in_world(kernel_.now()) + microseconds(1));
   if (world_.triggers().has_moments()) world_.moment(NodeId(machine), what);
 }
 
@@ -287,7 +284,7 @@ bool RunSurroundings::interrupts(Time at) const {
 
 void RunSurroundings::printed(Party machine, int command, std::string_view process,
                               std::string_view line) {
-  Listener::printed(machine, command, process, line);
+  events_.printed(machine, command, line);
   call_site->at_us = in_world(kernel_.now()).us();  // a turn that prints much is no hang
   if (is_traced && !line.empty())
     note(machine, std::string(process) + "| " + log_label(line),
@@ -320,8 +317,13 @@ void RunSurroundings::note_connection(Party machine, Party remote, const std::st
   const bool is_of_nodes = !is_client(machine) && !is_client(remote);
   note(machine, text, is_of_nodes ? Topic::detail : Topic::routine);
   if (is_of_nodes)
-    last_connections[{machine, remote}] = {{text, last_event(machine), world_.now().us()},
-                                           is_reset};
+    last_connections_[{machine, remote}] = {{text, last_event(machine), world_.now().us()},
+                                            is_reset};
+}
+
+void RunSurroundings::forget_connections(NodeId node) {
+  std::erase_if(last_connections_,
+                [&](const auto& entry) { return entry.first.first == node.value(); });
 }
 
 std::uint64_t RunSurroundings::last_event(Party machine) const {
@@ -329,11 +331,11 @@ std::uint64_t RunSurroundings::last_event(Party machine) const {
 }
 
 void RunSurroundings::follow_value(NodeId node, const std::string& words, Topic topic) {
-  if (!trail || is_client(node.value())) return;
+  if (!trail_ || is_client(node.value())) return;
   const reports::Clue event{words, last_event(node.value()), world_.now().us()};
-  if (topic == Topic::failed_sync || topic == Topic::lost) trail->add_loss(node.value(), event);
+  if (topic == Topic::failed_sync || topic == Topic::lost) trail_->add_loss(node.value(), event);
   // A power loss is looked at once, after all the lines of what it has taken.
-  if (topic != Topic::lost) trail->look(kernel_.machines.at(node.value()), event);
+  if (topic != Topic::lost) trail_->look(kernel_.machines.at(node.value()), event);
 }
 
 }  // namespace quorate::sim::program

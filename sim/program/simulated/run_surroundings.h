@@ -1,7 +1,6 @@
 // Joins a kernel to the world of a run: the world has the faults and the time, the kernel the rest.
 #pragma once
 
-#include <functional>
 #include <map>
 #include <optional>
 #include <vector>
@@ -12,17 +11,26 @@
 
 namespace quorate::sim::program {
 
-class RunSurroundings final : public Listener {
+class RunSurroundings final : public GapCollector {
  public:
-  // The testbed and the run must outlive it. Throws CannotRun.
-  RunSurroundings(Testbed& bed, const RunContext& run, bool shows_calls);
+  // In a traced run: the last news of a node's connections with another node.
+  struct ConnectionNews {
+    reports::Clue clue;
+    bool is_reset = false;
+  };
+  using Connections = std::map<std::pair<Party, Party>, ConnectionNews>;
+
+  // The run and `events` must outlive it. Throws CannotRun.
+  RunSurroundings(Testbed& bed, const RunContext& run, MachineEvents& events, bool shows_calls);
 
   // The kernel at the world's time. Call arm() after acting on it.
   Kernel& kernel();
   // Sets the stranger's alarm for what the kernel does next.
   void arm();
-  // For that alarm. Calls `after_turn` with each machine that has had one, until it returns false.
-  void catch_up(const std::function<bool(Party)>& after_turn);
+  // For that alarm.
+  void catch_up();
+  // In the last catch_up(): the ends of the calls by which nodes have changed a disk, or sent.
+  std::span<const Time> instants() const { return instants_; }
 
   // The client is on that node's side of every partition.
   void place_client(Party client, Party node) { homes_[client] = node; }
@@ -30,16 +38,30 @@ class RunSurroundings final : public Listener {
   void stall(NodeId node, Duration lasts, Duration longest);
   // A client's fault, which sets in at one of that client's next messages.
   void disturb(Party client, FaultKind how, Duration lasts);
-  bool is_paused(Party client) const { return paused_until(client) > in_kernel(world_.now()); }
   // By the world's time.
   Time held_until(Party client) const;
   Time in_world(Time of_kernel) const { return Time() + (of_kernel - origin_); }
+
+  // ---- for reports
+
+  // Whether a node has shortened, renamed or removed a file.
+  bool has_shortened_file() const { return has_shortened_file_; }
+  // Whether a node has read its files after a restart.
+  bool has_read_data() const { return has_read_data_; }
+  const Connections& last_connections() const { return last_connections_; }
+  void forget_connections(NodeId node);
+  const std::optional<ValueTrail>& trail() const { return trail_; }
+  void note_write(const std::string& value) {
+    if (trail_) trail_->hear_of(value);
+  }
   // For the trail, if there is one: the node has done that, and its disk may have changed by it.
   void follow_value(NodeId node, const std::string& words, Topic topic = Topic::change);
   // A line of the trace, if there is one.
   void tell(Party machine, const std::string& text, Topic topic = Topic::other) {
     if (is_traced) note(machine, text, topic);
   }
+
+  // ---- for the kernel
 
   Duration delay(Party from, Party to) override;
   Time blocked_until(Party from, Party to) const override;
@@ -58,38 +80,17 @@ class RunSurroundings final : public Listener {
   Duration wall_step(Party machine) const override;
   void did(Party machine, Moment what) override;
   bool interrupts(Time at) const override;
-  bool may_skip_time() const override { return !is_timed(); }
+  bool may_skip_time() const override { return !events_.is_timed(); }
   void printed(Party machine, int command, std::string_view process,
                std::string_view line) override;
-  void exited(Party machine, const Exit& exit) override { exits.emplace_back(machine, exit); }
+  void exited(Party machine, const Exit& exit) override { events_.exited(machine, exit); }
+  void asserted(Party machine, const std::string& process, std::string_view line) override {
+    events_.asserted(machine, process, line);
+  }
   void note(Party machine, const std::string& text, Topic topic) override;
   void note_connection(Party machine, Party remote, const std::string& text,
                        bool is_reset) override;
   std::uint64_t last_event(Party machine) const override;
-
-  Testbed& testbed;
-  std::vector<std::pair<Party, Exit>> exits;     // for the cluster to take
-  PerNode<std::optional<Time>> disk_error_at{};  // the last one of its present life
-  PerNode<Time> started_at{};
-  PerNode<Time> unwell_until{};  // it need not answer in time before that
-  NodeSet damaged = 0;
-  NodeSet have_answered = 0;          // a client, since their disks were last wiped
-  NodeSet leaving = 0;                // their removal has been asked for, so they may end
-  std::vector<Party> doomed_clients;  // for the cluster to kill
-  bool has_shortened_file = false;    // or renamed or removed one
-  bool has_read_data = false;         // after a restart
-  NodeId last_to_answer;              // any client; none once that node has stopped
-  std::map<Party, NodeId> answerers;  // the last node to answer each client
-  std::function<bool()> is_timed = [] { return false; };  // see may_skip_time()
-  // In the last catch_up(): the ends of the calls by which nodes have changed a disk, or sent.
-  std::vector<Time> instants;
-  std::optional<ValueTrail> trail;
-  // In a traced run: the last news of each node's connections with each other node.
-  struct ConnectionNews {
-    reports::Clue clue;
-    bool is_reset = false;
-  };
-  std::map<std::pair<Party, Party>, ConnectionNews> last_connections;
 
  private:
   Time in_kernel(Time of_world) const { return of_world + (origin_ - Time()); }
@@ -103,6 +104,7 @@ class RunSurroundings final : public Listener {
 
   const RunContext run_;
   World& world_;
+  MachineEvents& events_;
   Kernel kernel_;
   const Time origin_;
   Time armed_for_ = Time::never();
@@ -122,6 +124,10 @@ class RunSurroundings final : public Listener {
     std::uint64_t bytes = 0;
   };
   PerNode<Room> rooms_{};
+  std::vector<Time> instants_;
+  bool has_shortened_file_ = false, has_read_data_ = false;
+  Connections last_connections_;
+  std::optional<ValueTrail> trail_;
 };
 
 }  // namespace quorate::sim::program

@@ -1,17 +1,13 @@
 #include "sim/program/simulated/testbed.h"
 
-#include <sys/wait.h>
-
 #include <algorithm>
-#include <csignal>
-#include <cstring>
 
-#include "sim/json/wording.h"
-#include "sim/program/calls/table.h"
 #include "sim/program/cpu/processor.h"
 #include "sim/program/kernel/build_id.h"
 #include "sim/program/kernel/fresh_disk.h"
+#include "sim/program/output/observed_output.h"
 #include "sim/program/simulated/scheduler.h"
+#include "sim/program/system/line_pattern.h"
 #include "sim/program/system/placeholders.h"
 #include "sim/run/cannot_run.h"
 #include "sim/workers/call_site.h"
@@ -23,47 +19,31 @@ namespace {
 constexpr Duration kLongestSetup = milliseconds(600'000);  // of one command
 constexpr Duration kLeastForInit = milliseconds(60'000);   // likewise
 
-// The first one that has struck it, or 0. A shell passes its child's on as 128 + the signal.
-int signal_of(const Exit& exit) {
-  if (exit.crash.signal != 0) return exit.crash.signal;
-  return WIFEXITED(exit.status) ? std::max(WEXITSTATUS(exit.status) - 128, 0) : exit.status;
-}
+struct SetupListener : GapCollector {
+  explicit SetupListener(const System& system) : leader(system.leader) {}
 
-bool is_wild(int signal) {
-  return signal == SIGSEGV || signal == SIGBUS || signal == SIGFPE || signal == SIGPIPE;
-}
-
-// "kv on node-1 has exited with code 1"
-std::string end_of(Party machine, const Exit& exit) {
-  const int signal = exit.crash.signal != 0   ? exit.crash.signal
-                     : WIFEXITED(exit.status) ? 0
-                                              : exit.status;
-  return reading::shown(exit.name, 16) + " on " + host_name_of(machine) +
-         (signal == 0 ? " has exited with code " + std::to_string(WEXITSTATUS(exit.status))
-                      : " was ended by signal " + std::to_string(signal) + " (" +
-                            ::strsignal(signal) + ')');
-}
-
-struct SetupListener : Listener {
-  using Listener::Listener;
   void exited(Party machine, const Exit& exit) override {
     if (!ended || ended->second.command == Exit::kAction) ended.emplace(machine, exit);
   }
-  void printed(Party machine, int command, std::string_view process,
+  void printed(Party machine, int /*command*/, std::string_view process,
                std::string_view line) override {
-    Listener::printed(machine, command, process, line);
+    if (leader.is_in(std::string(line))) warm_up.leaders.emplace_back(machine);
     output[machine].hear(process, line);
+  }
+  void asserted(Party machine, const std::string& process, std::string_view line) override {
+    warm_up.assertions.read(line, process, host_name_of(machine));
   }
 
   // There is no trace of a set-up, so its complaint has the machine's last lines.
   CannotRun complaint(Party machine, const std::string& problem) {
-    return CannotRun(problem + observed.caveat() + '\n' + output[machine].text() + '\n');
+    return CannotRun(problem + gaps().caveat() + '\n' + output[machine].text() + '\n');
   }
   CannotRun complaint_of_exit(const char* when) {
-    observed.last_lines.clear();
-    return complaint(ended->first, when + observed.words_of(ended->first, ended->second));
+    return complaint(ended->first, when + end_of(ended->first, ended->second));
   }
 
+  const LinePattern leader;
+  WarmUp warm_up;
   std::optional<std::pair<Party, Exit>> ended;
   std::map<Party, OutputTail> output;
 };
@@ -102,104 +82,26 @@ void run_init(Testbed& bed, Kernel& kernel, SetupListener& listener, Party node,
 
 }  // namespace
 
-std::string ObservedOutput::words_of(Party machine, const Exit& exit) const {
-  const auto last = last_lines.find({machine, exit.command});
-  return end_of(machine, exit) +
-         (last == last_lines.end() ? ""
-                                   : "; it has said: " + reading::shown(last->second.text(), 200));
-}
-
-ObservedOutput::Crash ObservedOutput::crash_of(Party machine, const Exit& exit) const {
-  const auto last = last_lines.find({machine, exit.command});
-  const std::optional<Cause> cause = last == last_lines.end() ? std::nullopt : last->second.cause();
-  const int signal = exit.crash.signal;
-  // What a program has said before a wild access is mostly about something else.
-  if (cause && (!is_wild(signal) || cause->is_accident)) {
-    const std::vector<CodeAddress>& stack =
-        cause->frames.empty() ? exit.crash.frames : cause->frames;
-    return {reading::shown(cause->headline, 300) + " (" + end_of(machine, exit) + ')',
-            crash_group(cause->headline, stack, 1), stack};
-  }
-  if (signal == 0) {
-    const std::string name = reading::shown(exit.name, 16) + " ends";
-    const bool is_silent = last == last_lines.end();
-    return {words_of(machine, exit),
-            is_silent ? "" : crash_group(name + ": " + last->second.text(), {}, 0),
-            {}};
-  }
-  const std::string group = crash_group(::strsignal(signal), exit.crash.frames, 2);
-  std::string sentence = end_of(machine, exit) + group.substr(std::strlen(::strsignal(signal)));
-  if (signal == SIGPIPE)
-    sentence += ": it has written to a closed connection or pipe, and does not ignore SIGPIPE";
-  if (!is_wild(signal) && last != last_lines.end())
-    sentence += "; it has said: " + reading::shown(last->second.text(), 200);
-  return {sentence, group, exit.crash.frames};
-}
-
-bool ObservedOutput::is_deliberate(Party machine, const Exit& exit) const {
-  const auto last = last_lines.find({machine, exit.command});
-  return !is_wild(signal_of(exit)) &&
-         (last == last_lines.end() || !last->second.cause().value_or(Cause()).is_accident);
-}
-
-std::string ObservedOutput::caveat() const {
-  if (missing.empty()) return {};
-  return "; the programs have asked for what the simulator lacks: " +
-         reading::joined(reading::Words(missing.begin(), missing.end()));
-}
-
-std::vector<std::string> ObservedOutput::limits() const {
-  std::vector<std::string> all;
-  all.reserve(limited_calls.size() + missing_paths.size());
-  for (const long call : limited_calls)
-    all.push_back(name_of_call(call) + ": " + row_of_call(call)->note);
-  for (const std::string& path : missing_paths)
-    all.push_back(reading::shown(path, 100) + ": is not there");
-  return all;
-}
-
-void Listener::printed(Party machine, int command, std::string_view /*process*/,
-                       std::string_view line) {
-  if (line.find_first_not_of("= \t\r") == line.npos) return;
-  if (!is_client(machine) && leader_.is_in(std::string(line))) observed.leads(NodeId(machine));
-  observed.last_lines[{machine, command}].hear(line);
-}
-
-void Listener::asserted(Party machine, const std::string& process, std::string_view line) {
-  const std::string news = observed.assertions.read(line, process, host_name_of(machine));
-  if (is_traced && !news.empty()) note(machine, process + ": " + news, Topic::other);
-}
-
-void Listener::misses_path(const std::string& path) {
-  constexpr std::size_t kMostPaths = 100;
-  if (observed.missing_paths.size() < kMostPaths) observed.missing_paths.insert(path);
-}
-
 Testbed::Testbed(const System& of, Mechanics mechanics)
     : system(of),
-      leader_pattern(of.leader),
       mechanics_(mechanics),
       client_disk_(fresh_disk("client", static_cast<std::uint32_t>(of.nodes.size()), of.folders)) {
   claim_processor();
 }
 
-Kernel Testbed::begin_run(ObservedOutput& observed) {
-  if (!warm_) {
-    Kernel kernel = warm_up(warm_observed_);
-    warm_ = Snapshot::of(kernel);
-    observed = warm_observed_;
-    return kernel;
-  }
-  observed = warm_observed_;
-  return warm_->restore();
+Kernel Testbed::begin_run() {
+  if (warm_) return warm_->restore();
+  Kernel kernel = make_warm_kernel();
+  warm_ = Snapshot::of(kernel);
+  return kernel;
 }
 
-Kernel Testbed::warm_up(ObservedOutput& observed) {
+Kernel Testbed::make_warm_kernel() {
   for (std::map<std::uint64_t, Address> loops;;) {
     try {
       Kernel kernel;
       kernel.counting_loops = loops;
-      set_up(kernel, observed);
+      set_up(kernel);
       kernel.calls = kernel.clock_readings = kernel.counted_passes = 0;
       return kernel;
     } catch (const CountingLoop& loop) {
@@ -208,8 +110,8 @@ Kernel Testbed::warm_up(ObservedOutput& observed) {
   }
 }
 
-void Testbed::set_up(Kernel& kernel, ObservedOutput& observed) {
-  SetupListener listener(leader_pattern);
+void Testbed::set_up(Kernel& kernel) {
+  SetupListener listener(system);
   const auto count = static_cast<Party>(system.nodes.size());
   kernel.attach(listener);
   kernel.mechanics = mechanics_;
@@ -245,8 +147,8 @@ void Testbed::set_up(Kernel& kernel, ObservedOutput& observed) {
     kernel.agenda.now = end;
   }
   for (auto& [party, machine] : kernel.machines) machine.disk.sync_all(kernel.now());
-  observed = listener.observed;
-  observed.last_lines.clear();  // or each run would copy them
+  warm_up_ = listener.warm_up;
+  gaps_ = listener.gaps();
 }
 
 void Testbed::start_node(Kernel& kernel, Party node, const std::vector<SystemCommand>& commands) {

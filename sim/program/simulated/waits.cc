@@ -40,17 +40,15 @@ class NodeWaits {
   NodeWaits(RunSurroundings& around, Machine& machine, Autopsy& to)
       : around_(around), kernel_(around.kernel()), machine_(machine), to_(to) {}
 
-  void add() {
+  void add(const ObservedOutput& output) {
     for (auto& [pid, process] : machine_.processes) {
       if (process.status) continue;
       add_threads(process);
       add_deaths(process);
     }
     add_sockets();
-    for (const auto& [whose, lines] : around_.observed.last_lines)
-      if (whose.first == machine_.party)
-        for (const Cause& cause : lines.causes_of_threads())
-          say("a thread has died of " + reading::shown(cause.headline, 200), 0, cause.frames);
+    for (const Cause& cause : output.causes_of_threads(machine_.party))
+      say("a thread has died of " + reading::shown(cause.headline, 200), 0, cause.frames);
   }
 
  private:
@@ -248,7 +246,7 @@ class NodeWaits {
         say("has not read " + reports::counted(socket.in.size(), "byte") + " from " +
             host_name_of(socket.remote_machine));
     }
-    for (const auto& [ends, last] : around_.last_connections) {
+    for (const auto& [ends, last] : around_.last_connections()) {
       if (ends.first != machine_.party || connected.contains(ends.second)) continue;
       say("has no connection with " + host_name_of(ends.second) + "; the last one, at " +
               reports::virtual_time(last.clue.at_us.value_or(0)) + ": " + last.clue.words,
@@ -265,9 +263,9 @@ class NodeWaits {
 
 }  // namespace
 
-void add_waits(RunSurroundings& around, Autopsy& to) {
+void add_waits(RunSurroundings& around, const ObservedOutput& output, Autopsy& to) {
   for (auto& [party, machine] : around.kernel().machines)
-    if (!is_client(party) && !machine.processes.empty()) NodeWaits(around, machine, to).add();
+    if (!is_client(party) && !machine.processes.empty()) NodeWaits(around, machine, to).add(output);
 }
 
 }  // namespace quorate::sim::program

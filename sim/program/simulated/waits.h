@@ -2,12 +2,13 @@
 // for, and its stack; and the connections, threads and processes that nobody attends to any more.
 #pragma once
 
+#include "sim/program/output/observed_output.h"
 #include "sim/program/simulated/run_surroundings.h"
 #include "sim/run/autopsy.h"
 
 namespace quorate::sim::program {
 
 // Sets Autopsy::waits, and the focus if a wait is suspicious. Requires a run that is traced.
-void add_waits(RunSurroundings& around, Autopsy& to);
+void add_waits(RunSurroundings& around, const ObservedOutput& output, Autopsy& to);
 
 }  // namespace quorate::sim::program

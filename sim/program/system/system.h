@@ -20,6 +20,9 @@
 
 namespace quorate::sim::program {
 
+// The longest value in the swarms, unless the system has `max_value_bytes`.
+inline constexpr std::int64_t kLargeValueBytes = 20'000;
+
 struct System {
   struct Node {
     std::vector<SystemCommand> setup, run, init;

@@ -1,0 +1,95 @@
+// The role, the state and the excuses of each node during a run. The other parts of the cluster
+// report to it and ask it, and keep none of these themselves.
+#pragma once
+
+#include <optional>
+
+#include "sim/program/machines.h"
+#include "sim/world/per_node.h"
+#include "sim/world/world.h"
+
+namespace quorate::sim::program {
+
+// For the world a node is up while its machine is, whatever its programs do.
+enum class NodeState : std::uint8_t {
+  down,
+  unpowered,
+  up,
+  resting,   // a spare that nobody has added, or a node that is started again after an excused end
+  stopping,  // it has got SIGTERM
+  halted,    // the world is about to take it down
+};
+
+class NodeStatus {
+ public:
+  // Both must outlive it.
+  NodeStatus(const System& system, const World& world);
+
+  // ---- state
+
+  NodeState state(NodeId node) const { return all_[node].state; }
+  // NodeState::up begins a new life.
+  void enter(NodeId node, NodeState state);
+
+  // ---- role
+
+  // It has printed System::leader, or has confirmed a write.
+  void leads(NodeId node) { term_ += std::exchange(leader_, node) != node ? 1 : 0; }
+  void answered_client(NodeId node);
+  void lost_processes(NodeId node);
+  void wiped(NodeId node);
+  void became_voter(NodeId node) { voters_ |= bit(node); }
+  void removal_asked(NodeId node) { all_[node].may_be_removed = true; }
+  void removed(NodeId node);
+  // Returns whether it had been removed.
+  bool addition_asked(NodeId node) { return std::exchange(all_[node].is_removed, false); }
+
+  // These two are none once that node has lost its processes.
+  NodeId leader() const { return leader_; }
+  NodeId last_to_answer() const { return last_to_answer_; }
+  // Counts the changes of the leader.
+  std::uint64_t term() const { return term_; }
+  // The founders, with the changes that are known to have succeeded. Empty: members never change.
+  NodeSet voters() const { return voters_; }
+  // Whether it runs `join`: it is a spare, or was wiped.
+  bool joins(NodeId node) const { return all_[node].joins; }
+
+  // ---- excuses
+
+  void disk_error(NodeId node, DiskError error);
+  void damaged(NodeId node) { all_[node].is_damaged = true; }
+  // It need not answer in time before that.
+  void delayed(NodeId node, Time until);
+
+  // The last one of its present life; Time::never(): none.
+  Time disk_error_at(NodeId node) const { return all_[node].disk_error_at; }
+  // Whether it has had no reason to be slow from then on.
+  bool is_well_since(NodeId node, Time since) const;
+  // The voters that are up, and are neither damaged nor perhaps removed.
+  NodeSet healthy_nodes() const;
+  bool is_damaged(NodeId node) const { return all_[node].is_damaged; }
+  bool may_be_removed(NodeId node) const { return all_[node].may_be_removed; }
+  // It joins, and is not yet a voter that has answered a client.
+  bool is_newcomer(NodeId node) const;
+
+ private:
+  struct Node {
+    NodeState state = NodeState::down;
+    Time started_at, delayed_until;
+    Time disk_error_at = Time::never();
+    bool joins = false;
+    bool has_answered = false;  // a client, since it was last wiped
+    bool is_damaged = false;
+    bool may_be_removed = false;
+    bool is_removed = false;
+  };
+
+  const System& system_;
+  const World& world_;
+  PerNode<Node> all_{};
+  NodeId leader_, last_to_answer_;
+  std::uint64_t term_ = 0;
+  NodeSet voters_ = 0;
+};
+
+}  // namespace quorate::sim::program

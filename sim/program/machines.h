@@ -1,0 +1,143 @@
+// The machines of a system during one run: the interface between the test and what it runs on.
+//
+// cluster/ and clients/ know only this. The run's World has the time and the state of the faults
+// that last (partitions, pauses, slow or full disks), and a backend follows it. Each function may
+// throw CannotRun.
+#pragma once
+
+#include <memory>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "sim/program/output/assertions.h"
+#include "sim/program/output/exit.h"
+#include "sim/program/system/system.h"
+
+namespace quorate::sim::program {
+
+// Bytes between the test and a program: a TCP connection, or a command's standard input and output.
+// No function waits.
+class Channel {
+ public:
+  enum class State : std::uint8_t {
+    open,    // or still connecting
+    closed,  // by the program; no more will arrive
+    broken,  // refused, reset, or closed because the node has crashed
+  };
+
+  virtual ~Channel() = default;
+
+  // Returns how many bytes were taken. A command's input takes all.
+  virtual std::size_t send(std::string_view bytes) = 0;
+  // What has arrived, and is not consumed.
+  virtual std::string_view received() const = 0;
+  virtual void consume(std::size_t count) = 0;
+  virtual State state() const = 0;
+  // Closes the connection, or kills all processes of the command's machine. Must be its last use.
+  virtual void close() = 0;
+};
+
+enum class DiskError : std::uint8_t { full, failed_sync, failed_transfer };
+
+// What the machines report. Only after_turn() may act on them.
+class MachineEvents {
+ public:
+  virtual ~MachineEvents() = default;
+
+  // `command`: as in Exit.
+  virtual void printed(Party machine, int command, std::string_view line) = 0;
+  // A line of kAssertionsFile.
+  virtual void asserted(Party machine, const std::string& process, std::string_view line) = 0;
+  virtual void exited(Party machine, const Exit& exit) = 0;
+  virtual void transmitted(Party from, Party to) = 0;
+  virtual void disk_error(NodeId node, DiskError error) = 0;
+  // A fault holds up the node's threads until then.
+  virtual void delayed(NodeId node, Time until) = 0;
+  // The fault client_crash has set in, and the client is to be killed.
+  virtual void client_crashed(Party client) = 0;
+  // The machine's programs have run, or its channels have news. False: run_due() must return.
+  virtual bool after_turn(Party machine) = 0;
+  // Whether the nodes work against a limit of time, so that a backend must not skip any.
+  virtual bool is_timed() const = 0;
+};
+
+// What the programs have reported before time 0.
+struct WarmUp {
+  std::vector<NodeId> leaders;  // the nodes that have printed System::leader, in that order
+  Assertions assertions;
+};
+
+class Machines {
+ public:
+  virtual ~Machines() = default;
+
+  // At time 0 the nodes are set up, and the founders run if System::starts_early.
+  virtual const System& system() const = 0;
+  virtual const WarmUp& warm_up() const = 0;
+
+  // ---- time
+
+  virtual Time now() const = 0;
+  // Sets World::kStrangerAlarm for what the machines do next. Call it after acting on them.
+  virtual void arm() = 0;
+  // At that alarm: lets all happen that is due.
+  virtual void run_due() = 0;
+  // Asks for a MachineEvents::after_turn().
+  virtual void wake(Party machine) = 0;
+
+  // ---- processes
+
+  // The node's own commands, which are numbered from 0.
+  virtual void start_node(NodeId node, const std::vector<SystemCommand>& commands) = 0;
+  // System::client, on an empty machine. `node`: the value of {node}, or none.
+  virtual std::unique_ptr<Channel> start_client(Party client, NodeId node) = 0;
+  // `number`: as in Exit. A client's machine is emptied first. Returns the output of `agree`, and
+  // otherwise null.
+  virtual std::unique_ptr<Channel> start(Party machine, const SystemCommand& command,
+                                         int number) = 0;
+  // These two concern all processes of the node's own commands.
+  virtual void signal(NodeId node, int number) = 0;
+  virtual bool is_running(NodeId node) const = 0;
+  // Ends all its processes, and reports no exits.
+  virtual void kill(Party machine) = 0;
+
+  // ---- network
+
+  virtual std::unique_ptr<Channel> connect(Party client, const Endpoint& to) = 0;
+  // The client is on that machine's side of every partition.
+  virtual void place_client(Party client, Party beside) = 0;
+  // Whether its programs have ever made a socket that can reach other machines.
+  virtual bool has_used_network(Party machine) const = 0;
+
+  // ---- faults
+
+  // The arguments are those of Servers::loses_power().
+  virtual void power_off(NodeId node, std::int64_t survives_percent, bool is_torn,
+                         std::uint64_t noise) = 0;
+  virtual void power_on(NodeId node) = 0;
+  // Leaves only the files of its set-up. Requires that it has no processes.
+  virtual void wipe(NodeId node) = 0;
+  // Damages a file, often at one of `values`. Requires that it has no processes.
+  virtual void damage(NodeId node, Damage how, std::span<const std::string> values,
+                      std::uint64_t noise) = 0;
+  virtual void stall(NodeId node, Duration lasts, Duration longest) = 0;
+  // A client's fault, which sets in at one of that client's next messages.
+  virtual void disturb(Party client, FaultKind how, Duration lasts) = 0;
+  // The end of the client's last pause.
+  virtual Time paused_until(Party client) const = 0;
+
+  // ---- reports
+
+  // A line of the trace, if there is one.
+  virtual void note(Party machine, const std::string& text) = 0;
+  // A client is about to write this value, which a report may follow over the disks.
+  virtual void note_write(const std::string& /*value*/) {}
+  // Ends a sentence that blames the programs: "; the programs have asked for ...", or empty.
+  virtual std::string caveat() const { return {}; }
+  // Whether the programs have asked for a mechanism that the backend lacks, and many can't do
+  // without.
+  virtual bool may_be_unfit() const { return false; }
+};
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,76 @@
+#include "sim/program/simulated/simulated_machines.h"
+
+#include "sim/program/kernel/signals.h"
+#include "sim/program/simulated/channels.h"
+#include "sim/program/simulated/file_damage.h"
+
+namespace quorate::sim::program {
+
+namespace {
+
+bool runs_for_node(const Process& process) {
+  return !process.status && Exit::is_of_node(process.command);
+}
+
+}  // namespace
+
+void SimulatedMachines::start_node(NodeId node, const std::vector<SystemCommand>& commands) {
+  around_.forget_connections(node);
+  bed_.start_node(kernel(), node.value(), commands);
+}
+
+std::unique_ptr<Channel> SimulatedMachines::start_client(Party client, NodeId node) {
+  return pipe_channel(around_, client, bed_.start_client(kernel(), client, node.value()));
+}
+
+std::unique_ptr<Channel> SimulatedMachines::start(Party machine, const SystemCommand& command,
+                                                  int number) {
+  const Started started = bed_.start_own(kernel(), machine, command, number);
+  return started.output == 0 ? nullptr : pipe_channel(around_, machine, started);
+}
+
+void SimulatedMachines::signal(NodeId node, int number) {
+  Machine& machine = at(node.value());
+  for (auto& [pid, process] : machine.processes)
+    if (runs_for_node(process))
+      send_signal(kernel(), machine, process, {number, SI_USER, Process::kInit});
+  wake(node.value());
+}
+
+bool SimulatedMachines::is_running(NodeId node) const {
+  return std::ranges::any_of(at(node.value()).processes,
+                             [](const auto& entry) { return runs_for_node(entry.second); });
+}
+
+std::unique_ptr<Channel> SimulatedMachines::connect(Party client, const Endpoint& to) {
+  return socket_channel(around_, client, to);
+}
+
+void SimulatedMachines::power_off(NodeId node, std::int64_t survives_percent, bool is_torn,
+                                  std::uint64_t noise) {
+  const auto sectors = static_cast<std::uint64_t>(world_.settings().disk.page_sectors);
+  kernel().lose_power(at(node.value()), {survives_percent, is_torn, 512 * sectors, noise});
+  around_.follow_value(node, ValueTrail::kPowerLoss);
+}
+
+void SimulatedMachines::power_on(NodeId node) {
+  Machine& machine = at(node.value());
+  machine.booted_at = machine.clock_at(kernel().now());
+  kernel().network.power_on(node.value());
+}
+
+void SimulatedMachines::wipe(NodeId node) {
+  FileSystem& disk = at(node.value()).disk;
+  const bool is_strict = disk.is_strict;
+  disk = bed_.blank_disk(node.value());
+  disk.is_strict = is_strict;
+  around_.tell(node.value(), "has an empty disk now", Topic::trouble);
+}
+
+void SimulatedMachines::damage(NodeId node, Damage how, std::span<const std::string> values,
+                               std::uint64_t noise) {
+  around_.tell(node.value(), damage_file(at(node.value()).disk, how, values, noise, kernel().now()),
+               Topic::trouble);
+}
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,63 @@
+// Machines on the simulated Linux.
+#pragma once
+
+#include "sim/program/simulated/run_surroundings.h"
+
+namespace quorate::sim::program {
+
+class SimulatedMachines final : public Machines {
+ public:
+  // All must outlive it.
+  SimulatedMachines(Testbed& bed, RunSurroundings& around, const World& world)
+      : bed_(bed), around_(around), world_(world) {}
+
+  const System& system() const override { return bed_.system; }
+  const WarmUp& warm_up() const override { return bed_.warm_up(); }
+
+  Time now() const override { return world_.now(); }
+  void arm() override { around_.arm(); }
+  void run_due() override { around_.catch_up(); }
+  void wake(Party machine) override { kernel().agenda.stir(machine); }
+
+  void start_node(NodeId node, const std::vector<SystemCommand>& commands) override;
+  std::unique_ptr<Channel> start_client(Party client, NodeId node) override;
+  std::unique_ptr<Channel> start(Party machine, const SystemCommand& command, int number) override;
+  void signal(NodeId node, int number) override;
+  bool is_running(NodeId node) const override;
+  void kill(Party machine) override { kernel().kill_all(at(machine)); }
+
+  std::unique_ptr<Channel> connect(Party client, const Endpoint& to) override;
+  void place_client(Party client, Party beside) override { around_.place_client(client, beside); }
+  bool has_used_network(Party machine) const override { return at(machine).has_used_network; }
+
+  void power_off(NodeId node, std::int64_t survives_percent, bool is_torn,
+                 std::uint64_t noise) override;
+  void power_on(NodeId node) override;
+  void wipe(NodeId node) override;
+  void damage(NodeId node, Damage how, std::span<const std::string> values,
+              std::uint64_t noise) override;
+  void stall(NodeId node, Duration lasts, Duration longest) override {
+    around_.stall(node, lasts, longest);
+  }
+  void disturb(Party client, FaultKind how, Duration lasts) override {
+    around_.disturb(client, how, lasts);
+  }
+  Time paused_until(Party client) const override { return around_.held_until(client); }
+
+  void note(Party machine, const std::string& text) override { around_.tell(machine, text); }
+  void note_write(const std::string& value) override { around_.note_write(value); }
+  std::string caveat() const override { return around_.gaps().caveat(); }
+  bool may_be_unfit() const override {
+    return around_.gaps().missing_calls.contains("io_uring_setup");
+  }
+
+ private:
+  Kernel& kernel() const { return around_.kernel(); }
+  Machine& at(Party machine) const { return kernel().machines.at(machine); }
+
+  Testbed& bed_;
+  RunSurroundings& around_;
+  const World& world_;
+};
+
+}  // namespace quorate::sim::program

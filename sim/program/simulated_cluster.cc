@@ -1,0 +1,145 @@
+#include "sim/program/simulated_cluster.h"
+
+#include <sys/stat.h>
+
+#include <filesystem>
+#include <fstream>
+
+#include "reports/result.h"
+#include "sim/program/cpu/processor.h"
+#include "sim/program/kernel/fresh_disk.h"
+#include "sim/program/kernel/signals.h"
+#include "sim/program/simulated/breakpoints.h"
+#include "sim/program/simulated/scheduler.h"
+#include "sim/program/simulated/waits.h"
+#include "sim/program/trial_run.h"
+#include "sim/run/cannot_run.h"
+#include "sim/run/run_again.h"
+
+namespace quorate::sim::program {
+
+namespace {
+
+// Only regular files and directories: a link could lead a later write out of the folder.
+void write_out(const FileSystem& disk, InodeId id, const std::filesystem::path& to) {
+  const Inode& inode = disk.at(id);
+  std::error_code error;
+  if (S_ISDIR(inode.mode) && !inode.is_in_memory) {
+    std::filesystem::create_directories(to, error);
+    for (const auto& [name, entry] : inode.entries) write_out(disk, entry, to / name);
+  } else if (S_ISREG(inode.mode)) {
+    std::ofstream file(to, std::ios::binary);
+    for (const auto& [at, page] : inode.data.pages())
+      file.seekp(static_cast<std::streamoff>(at)).write(page->data(), kPage);
+    if (file.flush()) std::filesystem::resize_file(to, inode.data.size(), error);
+    if (!file || error) throw CannotRun("--files: can't write " + to.string());
+  }
+}
+
+}  // namespace
+
+Machines& SimulatedCluster::make_machines(MachineEvents& events) {
+  around_.reset();
+  bed_ = &testbeds_(run().plan->world);
+  around_ = std::make_unique<RunSurroundings>(*bed_, run(), events, options_.traces_calls);
+  if (run().attempt == 0) counting_loops_.clear();
+  around_->kernel().counting_loops.insert(counting_loops_.begin(), counting_loops_.end());
+  return simulated_.emplace(*bed_, *around_, *run().world);
+}
+
+void SimulatedCluster::happened(const Happening& happening) try {
+  ProgramCluster::happened(happening);
+} catch (const CountingLoop& loop) {
+  counting_loops_[loop.slice] = loop.address;
+  throw RunAgain();
+}
+
+void SimulatedCluster::forked() {
+  claim_processor();
+  Mirror::unshare_all();
+  for (auto& [party, machine] : around_->kernel().machines)
+    for (auto& [pid, process] : machine.processes)
+      if (process.space) process.space->map_shared_again();
+}
+
+// ---- faults
+
+void SimulatedCluster::cut(NodeId a, NodeId b) {
+  around_->kernel().network.cut(a.value(), b.value());
+  around_->arm();
+}
+
+// Half of the pauses are a SIGSTOP, the others a stall of the whole machine.
+void SimulatedCluster::paused(NodeId node) {
+  Kernel& kernel = around_->kernel();
+  Machine& machine = kernel.machines.at(node.value());
+  if (kernel.draw(machine) % 2 == 0) return;
+  for (auto& [id, thread] : machine.threads) interrupt_by_stop(thread);
+  kernel.agenda.stir(node.value());
+  around_->arm();
+}
+
+void SimulatedCluster::clock_stepped(NodeId node, Duration by) {
+  Kernel& kernel = around_->kernel();
+  kernel.follow_wall_clock(kernel.machines.at(node.value()), by);
+  around_->arm();
+}
+
+Servers::Copy SimulatedCluster::holds(const World& /*world*/, NodeId node,
+                                      std::string_view bytes) const {
+  const FileSystem& disk = around_->kernel().machines.at(node.value()).disk;
+  Copy best = Copy::none;
+  for (InodeId id = disk.end(); id-- > FileSystem::kRoot;) {
+    const Inode& file = disk.at(id);
+    if (file.durable_data.has_in_a_page(bytes)) return Copy::durable;
+    if (!file.unsynced.empty() && file.data.has_in_a_page(bytes)) best = Copy::unsynced;
+  }
+  return best;
+}
+
+// ---- reports
+
+void SimulatedCluster::add_unused_parts_of_disks(std::vector<std::string>& to) const {
+  if (!around_->has_shortened_file())
+    to.emplace_back(
+        "snapshots and compaction: no file was renamed, removed or shortened; lower their "
+        "thresholds, or raise max_writes");
+  const auto has_mapped_data = [](const auto& entry) {
+    return entry.second.starts > 1 && entry.second.disk.has_mirrors();
+  };
+  if (!around_->has_read_data() &&
+      std::ranges::none_of(around_->kernel().machines, has_mapped_data))
+    to.emplace_back("recovery: no node has read its files after a restart");
+}
+
+void SimulatedCluster::add_coverage(Coverage& to) const {
+  InstalledFile::require_unchanged(options_.loaded_at_ns);
+  ProgramCluster::add_coverage(to);
+  add_unused_parts_of_disks(to.not_looked_at);
+  for (const std::string& call : around_->gaps().missing_calls)
+    to.reached[std::string(reports::kMissingCall) + call] = 1;
+  for (const std::string& limit : around_->gaps().limits())
+    to.reached[std::string(reports::kKnownLimit) + limit] = 1;
+  if (!checker().verdict().sound()) to.build_ids = bed_->build_ids(around_->kernel());
+  if (options_.files_to.empty() || run().scenario->file == kTrialOfValues) return;
+  for (const auto& [party, machine] : around_->kernel().machines) {
+    if (is_client(party)) continue;
+    FileSystem disk = machine.disk;
+    disk.collect_stores({});
+    write_out(disk, find_path(disk, {}, kDataFolder, true).file.inode,
+              std::filesystem::path(options_.files_to) / host_name_of(party));
+  }
+}
+
+Autopsy SimulatedCluster::autopsy() const {
+  Autopsy found = ProgramCluster::autopsy();
+  if (around_->trail()) found.trail = around_->trail()->clues();
+  if (has_hung()) add_waits(*around_, output(), found);
+  return found;
+}
+
+std::string SimulatedCluster::breakpoints(NodeId node) const {
+  return breakpoints_in(around_->kernel().machines.at(node.value()));
+}
+
+}  // namespace quorate::sim::program

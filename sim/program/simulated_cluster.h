@@ -1,0 +1,50 @@
+// A ProgramCluster on the simulated machines, with what only a simulator can do: to copy a run, and
+// to look into disks and threads.
+#pragma once
+
+#include <functional>
+
+#include "sim/program/cluster/program_cluster.h"
+#include "sim/program/program_kind.h"
+#include "sim/program/simulated/simulated_machines.h"
+
+namespace quorate::sim::program {
+
+class SimulatedCluster final : public ProgramCluster {
+ public:
+  using Testbeds = std::function<Testbed&(const WorldSettings&)>;  // for that many nodes
+
+  // The options must outlive it.
+  SimulatedCluster(const System& system, const ProgramOptions& options, Testbeds testbeds)
+      : ProgramCluster(system), options_(options), testbeds_(std::move(testbeds)) {}
+
+  // As the last run has left it.
+  const Kernel& last_kernel() const { return around_->kernel(); }
+
+  void dice_changed() override { around_->kernel().choice = run().world->choice(); }
+  void happened(const Happening& happening) override;
+  bool can_be_forked() const override { return !RealMemory::has_helpers(); }
+  void forked() override;
+  std::span<const Time> instants() const override { return around_->instants(); }
+  void add_coverage(Coverage& to) const override;
+  Autopsy autopsy() const override;
+  std::string breakpoints(NodeId node) const override;
+
+  void cut(NodeId a, NodeId b) override;
+  void paused(NodeId node) override;
+  void clock_stepped(NodeId node, Duration by) override;
+  Copy holds(const World& world, NodeId node, std::string_view bytes) const override;
+
+ private:
+  Machines& make_machines(MachineEvents& events) override;
+  void add_unused_parts_of_disks(std::vector<std::string>& to) const;
+
+  const ProgramOptions& options_;
+  Testbeds testbeds_;
+  Testbed* bed_ = nullptr;
+  std::unique_ptr<RunSurroundings> around_;
+  std::optional<SimulatedMachines> simulated_;
+  std::map<std::uint64_t, Address> counting_loops_;  // that earlier attempts at this run have met
+};
+
+}  // namespace quorate::sim::program
