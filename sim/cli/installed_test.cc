@@ -72,6 +72,7 @@ std::string completions(const std::vector<std::string>& words) {
 TEST_CASE("an installation has the program, scenarios, schema, pages, manual and licence") {
   for (const char* end :
        {"/bin/quorate", "/share/quorate/scenarios/five_records.json",
+        "/share/quorate/scenarios/schema/system.schema.json",
         "/share/quorate/scenarios/schema/scenario.schema.json", "/share/doc/quorate/README.md",
         "/share/doc/quorate/sim/docs/scenarios.md", "/share/doc/quorate/LICENSE",
         "/share/man/man1/quorate.1", "/site-functions/_quorate"})

@@ -54,9 +54,14 @@ std::string what_is_wanted(const Shape& shape) {
     case ShapeKind::flag: return "true or false";
     case ShapeKind::list: return "a list";
     case ShapeKind::object:
+    case ShapeKind::map:
     case ShapeKind::variants: return "an object";
+    case ShapeKind::any: return "anything";
+    case ShapeKind::either: break;
   }
-  return "";
+  std::string all;
+  for (const Shape& one : shape.variants) all += (all.empty() ? "" : " or ") + what_is_wanted(one);
+  return all;
 }
 
 }  // namespace
@@ -91,6 +96,18 @@ Shape list(const Shape& item, std::int64_t min_items, std::int64_t max_items) {
 Shape words(Words words) {
   Shape shape = of_kind(ShapeKind::word);
   shape.words = std::move(words);
+  return shape;
+}
+
+Shape map_of(const Shape& item) {
+  Shape shape = of_kind(ShapeKind::map);
+  shape.items = {item};
+  return shape;
+}
+
+Shape either(std::vector<Shape> variants) {
+  Shape shape = of_kind(ShapeKind::either);
+  shape.variants = std::move(variants);
   return shape;
 }
 
@@ -158,6 +175,28 @@ void check_keys(const JsonObject& object, const Place& at, const Shape& shape,
       at.key(key.key).complain(whose.empty() ? "must be given" : whose + " needs this key");
   check_exactly_one(object, at, shape.exactly_one_of);
   check_alone(object, at, shape);
+}
+
+void check_structure(const JsonValue& value, const Place& at, const Shape& shape) {
+  if (shape.kind == ShapeKind::text && value.text() == nullptr) complain_of_kind(value, at, shape);
+  if (shape.kind == ShapeKind::list)
+    for (std::size_t i = 0; const JsonValue& item : need_list(value, at, shape))
+      check_structure(item, at.item(i++), shape.items.front());
+  if (shape.kind == ShapeKind::map)
+    for (const auto& [key, item] : need_object(value, at, shape))
+      check_structure(item, at.key(key), shape.items.front());
+  if (shape.kind == ShapeKind::object) {
+    check_keys(need_object(value, at, shape), at, shape, "");
+    for (const auto& [key, item] : *value.object())
+      check_structure(item, at.key(key), std::ranges::find(shape.keys, key, &KeyShape::key)->shape);
+  }
+  if (shape.kind != ShapeKind::either) return;
+  for (const Shape& one : shape.variants)
+    if (one.kind == ShapeKind::text   ? value.text() != nullptr
+        : one.kind == ShapeKind::list ? value.list() != nullptr
+                                      : value.object() != nullptr)
+      return check_structure(value, at, one);
+  complain_of_kind(value, at, shape);
 }
 
 }  // namespace quorate::sim::reading

@@ -27,7 +27,12 @@ enum class ShapeKind {
   list,      // of `items`, their number within the limits
   object,    // of `keys`
   variants,  // an object whose key `by` says which of `variants` it is
+  map,       // an object with any keys, whose values are `items`
+  either,    // one of `variants`, which are a text, a list or an object
+  any,
 };
+
+inline constexpr std::int64_t kUnlimited = INT64_MAX;
 
 struct Limits {
   std::int64_t min = 0;
@@ -68,8 +73,8 @@ struct Shape {
   ShapeKind kind = ShapeKind::whole;
   Limits limits;
   TextForm form = TextForm::any;
-  Words words;
-  std::vector<Shape> items;  // one, of a list
+  Words words;  // of a text: the known ones, if its reader checks that later
+  std::vector<Shape> items;  // one, of a list or a map
   std::span<const KeyShape> keys;
   Words exactly_one_of;    // keys of an object: one of them is needed, two are too many
   std::string_view alone;  // a key of an object that no other may stand beside ...
@@ -97,6 +102,8 @@ Shape delay(std::int64_t min, std::int64_t max);
 Shape text(std::int64_t min_bytes, std::int64_t max_bytes, TextForm form = TextForm::any);
 Shape list(const Shape& item, std::int64_t min_items, std::int64_t max_items);
 Shape words(Words words);
+Shape map_of(const Shape& item);
+Shape either(std::vector<Shape> variants);
 Shape of_kind(ShapeKind kind);  // with nothing more to say: seed, flag, object
 
 // "from 0 to 100"
@@ -121,5 +128,9 @@ const std::string& read_word(const JsonValue& value, const Place& at, const Shap
 // or `fault "crash"`.
 void check_keys(const JsonObject& object, const Place& at, const Shape& shape,
                 const std::string& whose);
+
+// Complains unless texts, lists, objects and their keys are where the shape has them, at any depth.
+// Other values are left to read_value().
+void check_structure(const JsonValue& value, const Place& at, const Shape& shape);
 
 }  // namespace quorate::sim::reading

@@ -73,11 +73,22 @@ std::string HttpRequest::bytes(std::string_view key, std::string_view value) con
           ? std::pair{"application/x-www-form-urlencoded", filled(body, percent_encoded)}
           : std::pair{"text/plain", filled(body, std::identity())};
   std::string head = method + ' ' + filled(target, percent_encoded) + " HTTP/1.1\r\n";
-  head += "Host: " + authority + "\r\nConnection: close\r\n";
-  if (!body.empty()) head += "Content-Type: " + std::string(type) + "\r\n";
+  for (const auto& [name, text] : headers)
+    head += name + ": " + filled(text, std::identity()) + "\r\n";
+  const auto add_default = [&](const std::string& name, const std::string& text) {
+    if (!reading::has_part(head, '\n' + name + ':')) head += name + ": " + text + "\r\n";
+  };
+  add_default("Host", authority);
+  add_default("Connection", "close");
+  if (!body.empty()) add_default("Content-Type", type);
   if (!body.empty() || method != "GET")
     head += "Content-Length: " + std::to_string(content.size()) + "\r\n";
   return head + "\r\n" + content;
+}
+
+std::string header_name(std::string name) {
+  for (char& one : name) one = static_cast<char>(std::tolower(static_cast<unsigned char>(one)));
+  return name;
 }
 
 std::optional<HttpResponse> scan_response(std::string_view in, bool is_all) {
@@ -98,8 +109,7 @@ std::optional<HttpResponse> scan_response(std::string_view in, bool is_all) {
     const std::string code = status_line.substr(status_line.find(' ') + 1, 3);
     status = status_line.starts_with("HTTP/") ? parse_number<int>(code).value_or(0) : 0;
     for (std::string line; status != 0 && !(line = take_line()).empty();) {
-      std::string name = line.substr(0, line.find(':'));
-      for (char& one : name) one = static_cast<char>(std::tolower(static_cast<unsigned char>(one)));
+      const std::string name = header_name(line.substr(0, line.find(':')));
       headers[name] = line.erase(0, line.find_first_not_of(": \t", name.size()));
     }
   } while (status / 100 == 1);

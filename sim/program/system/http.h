@@ -4,6 +4,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "sim/program/system/addresses.h"
 
@@ -16,11 +17,20 @@ struct HttpRequest {
   std::string method, body;  // body and target may have {key} and {value}, for filled_late()
   std::string authority = {}, target = {};
   Endpoint server = {};
+  std::map<std::string, std::string> headers = {};  // the user's, likewise with {key}
 
   // The URL may be relative to the present one. False: it is not that of a simulated server.
   bool go_to(std::string url);
   std::string bytes(std::string_view key, std::string_view value) const;
 };
+
+// What a system's statuses mean.
+struct HttpMeanings {
+  std::vector<std::int64_t> missing{404}, refused, confirmed;
+};
+
+// The name of a header in lower case.
+std::string header_name(std::string name);
 
 struct HttpResponse {
   std::string status_line;

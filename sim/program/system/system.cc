@@ -13,7 +13,7 @@
 #include "sim/json/wording.h"
 #include "sim/program/system/line_pattern.h"
 #include "sim/program/system/placeholders.h"
-#include "sim/scenario/range_json.h"
+#include "sim/program/system/system_keys.h"
 #include "sim/scenario/scenario_keys.h"
 
 namespace quorate::sim::program {
@@ -23,30 +23,26 @@ namespace {
 namespace fs = std::filesystem;
 using namespace reading;
 
-constexpr std::int64_t kMostNodes = 7, kLongestSystemMs = 600'000;
-
-void check_known(const JsonValue& value, const Place& at, const Words& known) {
-  if (value.object() == nullptr) at.complain("this must be an object, not " + what_it_is(value));
-  for (const JsonMember& member : *value.object())
-    if (std::ranges::count(known, member.key) == 0)
-      at.complain("there is no key " + in_quotes(member.key) + did_you_mean(member.key, known));
-}
-
 // One text, or a list of them.
-std::vector<std::string> texts_of(const JsonValue& value, const Place& at) {
+std::vector<std::string> texts_of(const JsonValue& value) {
   std::vector<std::string> texts;
-  for (const JsonValue& one : value.list() != nullptr ? *value.list() : JsonList{value}) {
-    if (one.text() == nullptr) at.complain("this must be text, not " + what_it_is(one));
+  for (const JsonValue& one : value.list() != nullptr ? *value.list() : JsonList{value})
     texts.push_back(*one.text());
-  }
   return texts;
 }
 
-std::string text_in(const JsonValue& object, std::string_view key, const Place& at) {
-  const JsonValue* const value = find(*object.object(), key);
-  if (value == nullptr) at.complain("the key " + in_quotes(key) + " is missing");
-  if (value->text() == nullptr) at.key(key).complain("this must be one text");
-  return *value->text();
+// A script may complete a name, as in node-$i. But --node-id and /opt/node-20 name no machine.
+bool names_a_node(const std::string& text) {
+  static const LinePattern address(R"(127\.0\.1\.|node-([^[:alnum:]]|$|[1-9]([^0-9]|$)))");
+  return address.is_in(text);
+}
+
+// Checks the structure of the whole file, so that SystemReader can rely on it.
+System settings_of(const JsonValue& whole, const Place& at) {
+  System system;
+  check_structure(whole, at, system_shape());
+  read_object(whole, at, system_keys(), system_shape(), "", system);
+  return system;
 }
 
 class SystemReader {
@@ -57,13 +53,14 @@ class SystemReader {
       : whole_(whole),
         at_(name),
         folder_(fs::weakly_canonical(fs::absolute(folder))),
-        founders_(static_cast<int>(founders > 0 ? founders : sizes().min)),
+        system_(settings_of(whole, at_)),
+        founders_(static_cast<int>(founders > 0 ? founders : system_.sizes.min)),
         placeholders_(founders_ + static_cast<int>(spares), folder_) {
     system_.spares = spares;
   }
 
   System read() {
-    check_keys();
+    check_size();
     const int count = founders_ + static_cast<int>(system_.spares);
     system_.nodes.resize(count);
     system_.folders.push_back(folder_);
@@ -74,14 +71,18 @@ class SystemReader {
     if (system_.has_client) read_client();
     placeholders_.listed = founders_;
     read_actions();
-    read_membership();
+    check_membership();
     read_promises();
     if (!system_.has_client) refuse_what_needs_a_client();
     read_date();
     if (given("without") != nullptr)
-      leave_out(texts_of(*given("without"), at_.key("without")), at_.key("without"), system_);
-    read_settings();
+      leave_out(texts_of(*given("without")), at_.key("without"), system_);
+    check_settings();
     system_.shares_localhost = !names_addresses_ && !system_.client_takes_node;
+    if (!system_.shares_localhost && system_.nodes.front().server.ip == Ip::localhost)
+      system_.hints.insert(
+          "The system names a node or its address, so each machine has its own 127.0.0.1. Let "
+          "the server listen on {address} or 0.0.0.0, and the client ask {address}.");
     system_.starts_early = system_.starts_early || system_.warm_up_ms > 0;
     system_.warnings = placeholders_.near_misses;
     check_for_idle_keys();
@@ -90,49 +91,23 @@ class SystemReader {
 
  private:
   const JsonValue* given(std::string_view key) const { return find(*whole_.object(), key); }
-  void number(std::string_view key, std::int64_t& to, std::int64_t least, std::int64_t most) const {
-    if (given(key) != nullptr) read_value(*given(key), at_.key(key), whole(least, most), to);
-  }
-  void flag(std::string_view key, bool& to) const {
-    if (given(key) != nullptr) read_value(*given(key), at_.key(key), of_kind(ShapeKind::flag), to);
-  }
-  std::string text(std::string_view key) const { return text_in(whole_, key, at_); }
+  std::string text(std::string_view key) const { return *given(key)->text(); }
 
-  void check_keys() {
-    // clang-format off
-    Words known{"about", "run", "setup", "init", "files", "env", "client", "test", "finally",
-                "agree", "nodes", "spares", "join", "rejoins", "upgrade", "actions", "restarts",
-                "leader", "workload", "cas", "promises", "answers_within_ms", "without",
-                "corrupts", "fsync_keeps_name", "failover_ms", "warm_up_ms", "date",
-                "memory_mib", "max_clients", "max_writes", "max_value_bytes"};
-    // clang-format on
-    system_.sizes = sizes();
-    if (whole_.object() != nullptr)
-      number("spares", system_.most_spares, 0, kMostNodes - system_.sizes.min);
+  void check_size() const {
     const std::int64_t most = std::max(system_.sizes.max, system_.sizes.min + system_.most_spares);
-    const Words nodes{"node-1", "node-2", "node-3", "node-4", "node-5", "node-6", "node-7"};
-    known.insert(known.end(), nodes.begin(), nodes.begin() + most);
-    check_known(whole_, at_, known);
+    if (most > kMostNodes)
+      at_.key("spares").complain("must be " + from_to({0, kMostNodes - system_.sizes.min}) +
+                                 ", not " + std::to_string(system_.most_spares));
+    for (std::int64_t id = most + 1; id <= kMostNodes; ++id)
+      if (const std::string key = "node-" + std::to_string(id); given(key) != nullptr)
+        at_.key(key).complain("there is no such node: the last is node-" + std::to_string(most));
   }
 
-  void read_settings() {
-    flag("restarts", system_.restarts);
-    flag("cas", system_.has_cas);
+  void check_settings() const {
     if (system_.has_cas && !system_.has_registers())
       at_.key("cas").complain(R"(only the workload "registers" has this)");
     if (system_.speaks_http && (system_.has_cas || !system_.has_registers()))
       at_.key(system_.has_cas ? "cas" : "workload").complain("this needs a client program");
-    flag("corrupts", system_.corrupts);
-    if (given("fsync_keeps_name") != nullptr)
-      flag("fsync_keeps_name", system_.fsync_keeps_name.emplace());
-    number("max_clients", system_.max_clients, 1, 64);
-    number("max_writes", system_.max_writes, 1, kMostWrites);
-    number("max_value_bytes", system_.max_value_bytes, 1, kLongestDrawnValue);
-    number("memory_mib", system_.memory_mib, 16, 1 << 20);
-    number("failover_ms", system_.failover_ms, 10, 60'000);
-    number("warm_up_ms", system_.warm_up_ms, 0, kLongestSystemMs);
-    number("answers_within_ms", system_.answers_within_ms, 1, kLongestSystemMs);
-    if (given("leader") != nullptr) system_.leader = text("leader");
     if (const std::string problem = LinePattern(system_.leader).problem(); !problem.empty())
       at_.key("leader").complain("this is no POSIX extended regular expression: " + problem);
   }
@@ -150,18 +125,10 @@ class SystemReader {
           "`survives_damage` has no effect: only three or more nodes have a minority");
   }
 
-  Range sizes() const {
-    Range counts{3, 3};
-    if (whole_.object() != nullptr && given("nodes") != nullptr)
-      read_value(*given("nodes"), at_.key("nodes"), range(1, kMostNodes), counts);
-    return counts;
-  }
-
   // Without Placeholders::with_folder().
   std::string marked(std::string_view text, int id, const Place& at) {
     std::string result = placeholders_.filled(text, id, at);
-    for (const char* address : {"127.0.1.", "node-"})
-      names_addresses_ = names_addresses_ || result.find(address) != result.npos;
+    names_addresses_ = names_addresses_ || names_a_node(result);
     return result;
   }
   std::string filled(std::string_view text, int id, const Place& at) {
@@ -208,9 +175,7 @@ class SystemReader {
 
   void read_variables(const JsonValue* all, int id, const Place& at, TextsByName& to) {
     if (all == nullptr) return;
-    if (all->object() == nullptr) at.complain("this must be an object of texts");
     for (const auto& [name, value] : *all->object()) {
-      if (value.text() == nullptr) at.key(name).complain("this must be one text");
       // A value without placeholders, such as /opt/node-20/bin, names no node's address.
       const std::string& text = *value.text();
       to[name] = placeholders_.filled(text, id, at.key(name)) == text
@@ -221,7 +186,7 @@ class SystemReader {
 
   void read_commands(const JsonValue& value, int id, const Place& at,
                      std::vector<SystemCommand>& to) {
-    const std::vector<std::string> lines = texts_of(value, at);
+    const std::vector<std::string> lines = texts_of(value);
     if (lines.size() > 1 && lines.front().find(' ') == std::string::npos)
       for (const std::string& line : lines)
         if (line.starts_with('-') || line.starts_with("{a") || line == "{id}")
@@ -231,18 +196,16 @@ class SystemReader {
   }
 
   void read_files(const JsonValue& files, int id, const Place& at) {
-    if (files.object() == nullptr) at.complain("this must be an object of names and texts");
     for (const auto& [name, value] : *files.object()) {
       const fs::path path = (fs::path("/data") / filled(name, id, at)).lexically_normal();
       if (!path.has_filename()) at.complain(in_quotes(name) + " is not the name of a file");
       std::string& text = system_.nodes[id - 1].files[path] = {};
-      for (const std::string& line : texts_of(value, at.key(name)))
+      for (const std::string& line : texts_of(value))
         text += filled(line, id, at.key(name)) + (value.list() != nullptr ? "\n" : "");
     }
   }
 
   void read_upgrade(const JsonValue& upgrade, int id, const Place& at) {
-    check_known(upgrade, at, {"run", "join"});
     System::Node& node = system_.nodes[id - 1];
     for (const auto& [part, to] :
          {std::pair{"run", &node.upgraded_run}, {"join", &node.upgraded_join}})
@@ -256,8 +219,6 @@ class SystemReader {
   void read_node(int id) {
     const std::string key = "node-" + std::to_string(id);
     const JsonValue* const own = given(key);
-    if (own != nullptr)
-      check_known(*own, at_.key(key), {"run", "setup", "init", "join", "upgrade", "files", "env"});
     const auto of_node = [&](const char* part) {
       return own == nullptr ? nullptr : find(*own->object(), part);
     };
@@ -294,16 +255,33 @@ class SystemReader {
     return command;
   }
 
+  std::string header_text(const JsonMember& header, int id) {
+    const Place at = at_.key("client").key("headers").key(header.key);
+    const std::string name = header_name(header.key);
+    if (name.empty() ||
+        name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789!#$%&'*+-.^_`|~") != name.npos)
+      at.complain("this is not the name of a header, which has no blank and no colon");
+    if (name == "content-length" || name == "transfer-encoding" || name == "connection")
+      at.complain("the client frames its requests itself: leave out this header");
+    std::string line = filled(*header.value.text(), id, at);
+    if (std::ranges::any_of(line, [](unsigned char one) { return one < ' ' && one != '\t'; }))
+      at.complain("must be one line, without control characters");
+    return line;
+  }
+
   HttpRequest http_request_of(const JsonValue& client, const std::string& verb, int id) {
     const Place at = at_.key("client").key(verb);
-    std::istringstream line(filled(text_in(client, verb, at_.key("client")), id, at));
+    std::istringstream line(filled(*find(*client.object(), verb)->text(), id, at));
     HttpRequest request;
     std::string url;
     std::getline(line >> request.method >> url >> std::ws, request.body, '\0');
     if (!std::ranges::all_of(request.method, [](char one) { return one >= 'A' && one <= 'Z'; }) ||
         !url.starts_with("http://") || !request.go_to(url))
       at.complain("write METHOD http://{address}:PORT/PATH, and then the body if there is one");
-    const std::string all = request.target + request.body;
+    std::string all = request.target + request.body;
+    if (const JsonValue* const headers = find(*client.object(), "headers"))
+      for (const JsonMember& header : *headers->object())
+        all += request.headers[header.key] = header_text(header, id);
     if (filled_late(all, "key", "") == all) at.complain("{key} is missing");
     if ((filled_late(all, "value", "") == all) == (verb == "write"))
       at.complain("a write must have {value}, and a read can't");
@@ -311,7 +289,11 @@ class SystemReader {
   }
 
   void read_http_client(const JsonValue& client, const Place& at) {
-    check_known(client, at, {"write", "read", "value"});
+    HttpMeanings& statuses = system_.statuses;
+    read_object(client, at, http_client_keys(), shape_of(http_client_keys()), "", statuses);
+    for (const std::int64_t status : statuses.refused)
+      if (std::ranges::count(statuses.confirmed, status) > 0)
+        at.key("refused").complain(std::to_string(status) + R"( is also in "confirmed")");
     system_.speaks_http = true;
     placeholders_.late = {"key", "value"};
     for (int id = 1; id <= std::ssize(system_.nodes); ++id) {
@@ -320,8 +302,8 @@ class SystemReader {
       node.http_read = http_request_of(client, "read", id);
       node.server = node.http_write.server;
     }
-    if (find(*client.object(), "value") != nullptr) {
-      system_.value_path = filled(text_in(client, "value", at), 1, at.key("value"));
+    if (const JsonValue* const path = find(*client.object(), "value")) {
+      system_.value_path = filled(*path->text(), 1, at.key("value"));
       if (!system_.value_path.starts_with('/'))
         at.key("value").complain(R"(this must be a path in the answer, such as "/node/value")");
     }
@@ -333,8 +315,8 @@ class SystemReader {
 
   void read_client() {
     const Place at = at_.key("client");
-    if (given("client") != nullptr && given("client")->object() != nullptr)
-      return read_http_client(*given("client"), at);
+    if (given("client") == nullptr) at_.complain(R"(the key "client" is missing)");
+    if (given("client")->object() != nullptr) return read_http_client(*given("client"), at);
     const std::string client = text("client");
     if (!client.starts_with("resp://")) {
       if (client.substr(0, client.find(' ')).find("://") != client.npos)
@@ -367,12 +349,12 @@ class SystemReader {
 
   void refuse_what_needs_a_client() {
     const std::string cause = R"( needs a "client", whose requests quorate can check)";
-    for (const char* key :
-         {"cas", "answers_within_ms", "workload", "max_writes", "max_value_bytes"})
-      if (given(key) != nullptr) at_.key(key).complain("this" + cause);
+    for (const KeyShape& key : system_shape().keys)
+      if ((key.use.scope & kWithClient) != 0 && given(key.key) != nullptr)
+        at_.key(key.key).complain("this" + cause);
     if (system_.has_requests) at_.key("actions").complain("a request needs a resp:// client");
     if (given("promises") != nullptr)
-      for (const std::string& word : texts_of(*given("promises"), at_.key("promises")))
+      for (const std::string& word : texts_of(*given("promises")))
         if (!word.ends_with("_minority") && word != "survives_damage")
           at_.key("promises").complain(in_quotes(word) + cause);
     system_.is_linearizable = false;
@@ -381,10 +363,7 @@ class SystemReader {
 
   SystemCommand action_of(const JsonValue& value, int id, const Place& at) {
     if (value.text() != nullptr) return command_of(*value.text(), id, at, variables_[id]);
-    check_known(value, at, {"request"});
     const JsonValue* const request = find(*value.object(), "request");
-    if (request == nullptr || request->text() == nullptr)
-      at.complain(R"(this must be a command, or {"request": TEXT})");
     if (!system_.speaks_resp()) at.complain("a request needs a resp:// client");
     system_.has_requests = true;
     return {{}, words_of(*request->text(), id, at, true)};
@@ -393,8 +372,6 @@ class SystemReader {
   void read_actions() {
     const JsonValue* const all = given("actions");
     if (all == nullptr) return;
-    if (all->object() == nullptr)
-      at_.key("actions").complain("this must be an object of names and commands");
     const auto count = static_cast<int>(system_.nodes.size());
     for (const auto& [name, value] : *all->object()) {
       const Place at = at_.key("actions").key(name);
@@ -407,8 +384,7 @@ class SystemReader {
     placeholders_.subject = 0;
   }
 
-  void read_membership() {
-    flag("rejoins", system_.rejoins);
+  void check_membership() const {
     const auto require = [this](bool is_so, const char* key, const char* cause) {
       if (!is_so) at_.key(key).complain(cause);
     };
@@ -424,7 +400,6 @@ class SystemReader {
 
   // Nanoseconds since 1970 must fit into 63 bits.
   void read_date() {
-    if (given("date") != nullptr) system_.date = text("date");
     std::tm day{};
     ::strptime(system_.date.c_str(), "%Y-%m-%d", &day);
     system_.date_seconds = ::timegm(&day);
@@ -448,18 +423,14 @@ class SystemReader {
   }
 
   void read_promises() {
-    if (given("workload") != nullptr) system_.workload = text("workload");
     workload::Promises& all = system_.promises;
     if (given("promises") != nullptr)
-      for (std::string& word : texts_of(*given("promises"), at_.key("promises")))
-        all.insert(std::move(word));
+      for (std::string& word : texts_of(*given("promises"))) all.insert(std::move(word));
     const char* key = "workload";
     try {
       const workload::Entry& entry = workload::entry_named(system_.workload);
       key = "promises";
-      workload::check_promises(entry, all,
-                               {"survives_minority", "serves_without_minority", "survives_damage",
-                                "every_node_serves", "replicas_agree"});
+      workload::check_promises(entry, all, {kSystemPromises.begin(), kSystemPromises.end()});
     } catch (const BadInput& problem) {
       at_.key(key).complain(problem.what());
     }
@@ -474,25 +445,31 @@ class SystemReader {
         system_.has_registers() && (all.contains("linearizable") || !all.contains("keeps_writes"));
     if (all.contains("replicas_agree")) all.insert("every_node_serves");
     if (all.contains("every_node_serves")) require_each_node_can_be_asked();
-    system_.max_clients = workload::entry_named(system_.workload).clients;
+    if (given("max_clients") == nullptr)
+      system_.max_clients = workload::entry_named(system_.workload).clients;
   }
 
   const JsonValue& whole_;
   const Place at_;
   const fs::path folder_;
+  System system_;
   const int founders_;
   Placeholders placeholders_;
-  System system_;
   std::map<int, TextsByName> variables_;  // by node
   bool names_addresses_ = false;
 };
 
 }  // namespace
 
-void leave_out(const std::vector<std::string>& names, const Place& at, System& system) {
-  using enum FaultKind;
+Words faults_to_leave_out() {
   Words known{"power_loss"};
   for (const FaultRow& row : kFaultRows) known.push_back(row.word);
+  return known;
+}
+
+void leave_out(const std::vector<std::string>& names, const Place& at, System& system) {
+  using enum FaultKind;
+  const Words known = faults_to_leave_out();
   std::set<FaultKind> all(system.without.begin(), system.without.end());
   for (const std::string& name : names) {
     const auto row = std::ranges::find(kFaultRows, name, &FaultRow::word);

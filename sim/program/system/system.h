@@ -1,9 +1,10 @@
 // A system of ordinary programs: what runs on each node, how clients ask, and what it promises.
 //
-// sim/docs/programs.md describes the keys of its file. Placeholders are filled in here.
+// system_keys.h has the keys of its file. Placeholders are filled in here.
 #pragma once
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -22,6 +23,11 @@ namespace quorate::sim::program {
 
 // The longest value in the swarms, unless the system has `max_value_bytes`.
 inline constexpr std::int64_t kLargeValueBytes = 20'000;
+
+// The promises that go with every workload.
+inline constexpr std::array kSystemPromises{"survives_minority", "serves_without_minority",
+                                            "survives_damage", "every_node_serves",
+                                            "replicas_agree"};
 
 struct System {
   struct Node {
@@ -47,6 +53,7 @@ struct System {
   SystemCommand client;            // without words: built in; needs filled_late() for {node}
   bool client_takes_node = false;  // it has {node}
   bool speaks_http = false;
+  HttpMeanings statuses;
   std::string value_path;  // in the JSON that an HTTP read gets; empty: the body is the value
   std::vector<std::string> folders;  // real ones that its programs are in
   bool shares_localhost = false;     // it names no node's address
@@ -101,6 +108,9 @@ struct System {
 // `name` begins each message, and "./x" is looked for in `folder`. Throws ScenarioError.
 System read_system(const reading::JsonValue& whole, const std::string& name,
                    const std::string& folder);
+
+// The names that leave_out() knows.
+std::vector<std::string_view> faults_to_leave_out();
 
 // Adds the faults of those names to System::without, and all that can lead to one of them. Throws
 // ScenarioError.

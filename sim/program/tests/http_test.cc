@@ -100,9 +100,9 @@ TEST_CASE("http: a bad key of the client is refused with its place") {
   const std::string read = R"({"read": "GET http://node-1/{key}")";
   const std::string both = read + R"(, "write": "PUT http://node-1/{key} {value}")";
   for (const auto& [client, complaint] :
-       {std::pair{read + '}', R"(/client: the key "write" is missing)"},
+       {std::pair{read + '}', "/client/write: must be given"},
         {read + R"(, "wirte": ""})", R"(did you mean "write"?)"},
-        {read + R"(, "write": 1})", "/client/write: this must be one text"},
+        {read + R"(, "write": 1})", "/client/write: must be a text"},
         {read + R"(, "write": "http://node-1/{key} {value}"})", "/client/write: write METHOD"},
         {read + R"(, "write": "PUT https://node-1/{key} {value}"})", "write METHOD"},
         {read + R"(, "write": "PUT http://db/{key} {value}"})", "write METHOD"},

@@ -1,28 +1,15 @@
-// For the tests that generate a file of the source tree from a table. They fail while the file is
-// stale, and rewrite it when QUORATE_WRITE_PAGES is set.
+// For the tests that generate pages from the keys of scenarios: which kinds of node have a key.
 #pragma once
 
 #include <doctest/doctest.h>
 
-#include <algorithm>
-#include <cstdlib>
-#include <fstream>
 #include <string>
 
-#include "sim/json/json_text.h"
-#include "sim/json/shape.h"
 #include "sim/scenario/scenario_format.h"
+#include "sim/scenario/schema_fixture.h"
 #include "sim/store/store_format.h"
 
 namespace quorate::sim {
-
-inline void check_generated(const std::string& file, const std::string& fresh) {
-  const std::string path = QUORATE_SOURCE_ROOT "/" + file;
-  if (std::getenv("QUORATE_WRITE_PAGES") != nullptr) std::ofstream(path, std::ios::binary) << fresh;
-  const bool is_fresh = reading::bytes_of_json_file(path) == fresh;
-  CHECK_MESSAGE(is_fresh, file,
-                " is stale: run QUORATE_WRITE_PAGES=1 meson test -C build --suite sim_store_tests");
-}
 
 // The kinds of node that have a key or a fault.
 struct Kinds {
@@ -64,16 +51,6 @@ inline std::string meaning_of(const reading::KeyShape& key) {
   if (kinds.fixed_leader && kinds.elected_leader && kinds.replicas)
     return kinds.programs ? about : about + " (not programs)";
   return about + " (only " + reading::joined(kinds.names()) + ")";
-}
-
-// Whether leaving the key out of that object is the same as writing `key.by_default`.
-inline bool has_default(const reading::KeyShape& key, const reading::Shape& object) {
-  const reading::Words& one_of = object.exactly_one_of;
-  const reading::JsonValue& value = key.by_default;
-  if (key.use.need == reading::Need::required) return false;
-  if (std::find(one_of.begin(), one_of.end(), key.key) != one_of.end()) return false;
-  if (value.text() != nullptr) return !value.text()->empty();
-  return value.number() != nullptr || value.flag() != nullptr || value.object() != nullptr;
 }
 
 }  // namespace quorate::sim

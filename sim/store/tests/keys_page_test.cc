@@ -61,6 +61,9 @@ std::string value_of(const Shape& shape, std::string_view key) {
       return shape.items[0].kind == ShapeKind::word ? "list"
                                                     : value_of(shape.items[0], key) + " list";
     case ShapeKind::object:
+    case ShapeKind::map:
+    case ShapeKind::either:
+    case ShapeKind::any:
     case ShapeKind::variants: break;
   }
   return "[object](#" + std::string(key) + ")";
@@ -163,15 +166,6 @@ class PageWriter {
   std::list<Section> sections_;  // a list: references stay valid while it grows
 };
 
-// The table of faults.md that begins with `head` has these rows.
-void check_table(const std::string& head, const std::string& rows) {
-  const std::string file = "sim/docs/faults.md";
-  std::string page = bytes_of_json_file(QUORATE_SOURCE_ROOT "/" + file);
-  REQUIRE(page.find(head) != std::string::npos);
-  const std::size_t begin = page.find(head) + head.size();
-  check_generated(file, page.replace(begin, page.find("\n\n", begin - 1) + 1 - begin, rows));
-}
-
 }  // namespace
 
 TEST_CASE("keys_page: the reference of all keys is up to date") {
@@ -186,14 +180,14 @@ TEST_CASE("keys_page: the page of faults says which kinds of node suffer each") 
   }
   std::string rows;
   for (const auto& [kinds, faults] : by_kinds) rows += "| " + kinds + " | " + faults + " |\n";
-  check_table("| kinds of node | faults |\n|---|---|\n", rows);
+  check_table("sim/docs/faults.md", "| kinds of node | faults |\n|---|---|\n", rows);
 }
 
 TEST_CASE("keys_page: the page of faults lists the checks of every kind of node") {
   std::string rows;
   for (const About& check : black_box_checks())
     rows += "| " + quoted(check.name) + " | " + check.sentence + " |\n";
-  check_table("| check | what must hold |\n|---|---|\n", rows);
+  check_table("sim/docs/faults.md", "| check | what must hold |\n|---|---|\n", rows);
 }
 
 }  // namespace keys_page_test

@@ -1,0 +1,25 @@
+// The keys of a system file, as tables. The reader, the schema and the manual are made from them.
+#pragma once
+
+#include "sim/json/fields.h"
+#include "sim/program/system/system.h"
+
+namespace quorate::sim::program {
+
+inline constexpr std::int64_t kMostNodes = 7;
+
+// The bits of a key's KeyUse::scope.
+inline constexpr reading::Scope kOfNode = 1;      // it may also stand within "node-1"
+inline constexpr reading::Scope kWithClient = 2;  // it is refused without "client"
+
+// The keys at the top; "node-1" stands for the keys of all nodes. The table itself reads numbers,
+// flags and plain texts into a System, and leaves all that has placeholders to read_system().
+const reading::Fields<System>& system_keys();
+
+// The keys of "client", if that is an object.
+const reading::Fields<HttpMeanings>& http_client_keys();
+
+// A whole file, with the keys from "node-1" to "node-7".
+const reading::Shape& system_shape();
+
+}  // namespace quorate::sim::program
