@@ -78,6 +78,7 @@ Scenario pinned(const Scenario& scenario, std::uint64_t seed) {
   if (workload.operations.empty()) {
     workload.clients = only(plan.clients);
     workload.keys = only(plan.keys);
+    workload.first_key = only(plan.first_key);
     workload.writes = only(plan.writes);
     workload.value_bytes = only(static_cast<std::int64_t>(plan.value_bytes));
     workload.think_us = only(plan.think.us());

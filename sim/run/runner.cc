@@ -130,6 +130,7 @@ void Runner::begin_clients() {
   settings.workload = checker_->evidence().workload;
   settings.clients = plan_.clients;
   settings.keys = plan_.keys;
+  settings.first_key = plan_.first_key;
   settings.writes = plan_.writes;
   settings.value_bytes = plan_.value_bytes;
   settings.think = plan_.think;

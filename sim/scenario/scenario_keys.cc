@@ -175,6 +175,8 @@ Fields<WorkloadSpec> workload_keys() {
   Fields<WorkloadSpec> table{{
       field("clients", &WorkloadSpec::clients, range(1, kMostClients), "how many clients"),
       field("keys", &WorkloadSpec::keys, range(1, kMostKeys), "how many keys they write to"),
+      field("first_key", &WorkloadSpec::first_key, range(0, WorkloadSpec::kRotatedKeys - 1),
+            {"the number of the first key; k19 is followed by k0", kProcesses}),
       field("writes", &WorkloadSpec::writes, range(0, kMostWrites),
             "how many writes, of all clients together; how many gets, when `reads_percent` is 100. "
             "One more follows if none has succeeded since the last fault (ack_quorum)"),

@@ -132,6 +132,7 @@ void less_work(const NodeKind&, const Scenario& from, const Attempt& attempt) {
   fewer(&WorkloadSpec::writes);
   fewer(&WorkloadSpec::clients);
   fewer(&WorkloadSpec::keys);
+  changed.with([](Scenario& copy) { copy.workload.first_key = {0, 0}; });
   for (const std::int64_t us : lower(work.think_us.max, 0))
     changed.with([us](Scenario& copy) { copy.workload.think_us = {us, us}; });
   for (const auto member :

@@ -94,8 +94,13 @@ struct Operation {
 };
 
 struct WorkloadSpec {
+  // `first_key` rotates the numbers below this. The swarms have as many keys, so a server that
+  // keeps its values in an array sees no number that it has no room for.
+  static constexpr std::int64_t kRotatedKeys = 20;
+
   Range clients{1, 1};
   Range keys{1, 1};
+  Range first_key{0, 0};
   Range writes{5, 5};
   Range value_bytes{16, 16};
   Range think_us{0, 0};

@@ -31,7 +31,7 @@ void KeptWrites::ask(const Choice& choice, std::uint64_t nth, Wish wish, Request
       is_linearizable_ && (request.op != OperationKind::set || !request.pinned.is_none() ||
                            choice.percent(50, Purpose::own_key, request.client, nth));
   if (is_shared) return;
-  request.key = 'k' + std::to_string(shared_keys_ + writes_.size());
+  request.key = 'k' + std::to_string(key_number(shared_keys_ + writes_.size()));
   writes_[request.key] = {request.value};
 }
 

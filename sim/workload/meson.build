@@ -5,4 +5,4 @@ workload_sources = files(
   'kept_writes.cc', 'log.cc', 'modelled.cc', 'register_anomaly.cc', 'text_workload.cc',
   'transaction_text.cc', 'transactions.cc', 'version_order.cc')
 
-tests += {'sim/workload': ['harness', ['isolation', 'log', 'register_history', 'transactions']]}
+tests += {'sim/workload': ['harness', ['isolation', 'log', 'register_history', 'registers', 'transactions']]}

@@ -25,7 +25,7 @@ void Registers::prepare(const Choice& /*choice*/, const Demand& demand) {
   clients_.resize(demand.clients);
   for (Client& client : clients_) {
     client.short_values = 0;
-    client.seen.assign(swaps ? demand.keys : 0, {});
+    client.seen.assign(swaps ? demand.first_key + demand.keys : 0, {});
   }
 }
 
@@ -34,9 +34,9 @@ void Registers::ask(const Choice& choice, std::uint64_t nth, Wish wish, Request&
                : wish == Wish::read ? OperationKind::get
                                     : OperationKind::set;
   const std::uint64_t key =
-      request.pinned.is_none()
-          ? choice.below(demand_.keys, Purpose::client_key, request.client, nth)
-          : 0;
+      key_number(request.pinned.is_none()
+                     ? choice.below(demand_.keys, Purpose::client_key, request.client, nth)
+                     : 0);
   char name[1 + kMostDigits];
   request.key = std::string_view(name, write_name(name, 'k', key));
   request.from.clear();

@@ -34,10 +34,17 @@ class Registers : public Workload {
 
   RegisterHistory history;
 
+ protected:
+  // The number in the name of the run's nth key.
+  std::uint64_t key_number(std::uint64_t nth) const {
+    constexpr std::uint64_t kRotated = WorkloadSpec::kRotatedKeys;
+    return nth < kRotated ? (nth + demand_.first_key) % kRotated : nth;
+  }
+
  private:
   struct Client {
     std::uint64_t short_values = 0;
-    std::vector<std::string> seen;  // by key: its last known value; empty where no cas is drawn
+    std::vector<std::string> seen;  // by key_number(): its last known value; empty without cas
   };
 
   OperationKind draw_kind(const Choice& choice, std::uint32_t client, std::uint64_t nth) const;

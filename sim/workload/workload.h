@@ -21,6 +21,7 @@ struct Demand {
   const WorkloadSpec* spec = nullptr;  // must stay until the run is over
   std::uint32_t clients = 1;
   std::uint32_t keys = 1;
+  std::uint32_t first_key = 0;
   std::size_t value_bytes = 16;
   bool has_del = true;
   bool has_cas = true;

@@ -31,7 +31,7 @@ const Words& ProgramFormat::keys_read() {
       "workload.clients", "workload.keys", "workload.writes", "workload.value_bytes",
       "workload.think_us", "workload.reads_percent", "workload.cas_percent",
       "workload.asks_leader_percent", "workload.stays_percent",
-      "workload.tests_old_leader_percent"};
+      "workload.tests_old_leader_percent", "workload.first_key"};
   // clang-format on
   return kKeys;
 }
@@ -51,7 +51,7 @@ std::string ProgramFormat::why_ignored(std::string_view key, const Scenario& sce
   if (!system_.has_registers() && key == "workload.value_bytes")
     return "the workload draws its own values";
   if (!system_.is_linearizable &&
-      (key == "workload.keys" || key == "workload.reads_percent" ||
+      (key == "workload.keys" || key == "workload.first_key" || key == "workload.reads_percent" ||
        key == "workload.tests_old_leader_percent" || key == "workload.cas_percent"))
     return "the system does not promise `linearizable`";
   if (key == "workload.cas_percent" && !system_.has_cas) return "the system has no `cas`";

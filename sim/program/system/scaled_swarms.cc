@@ -72,6 +72,14 @@ class Scaler {
     }
   }
 
+  // Most runs have one or two keys. With fixed names they would always meet the same shards.
+  void vary_keys(JsonObject& swarm) const {
+    const auto workload = std::ranges::find(swarm, "workload", &JsonMember::key);
+    if (workload == swarm.end() || !uses("workload.first_key")) return;
+    const JsonObject any{{"min", std::int64_t{0}}, {"max", WorkloadSpec::kRotatedKeys - 1}};
+    std::get<JsonObject>(workload->value.held).push_back({"first_key", any});
+  }
+
  private:
   // Runs that change members have the fewest founders and all spares: each size costs a warm-up.
   void size_cluster(JsonObject& cluster) const {
@@ -132,6 +140,7 @@ std::vector<Swarm> scaled_swarms(const System& system, const ProgramFormat& form
       format, Sweep::of_costly_runs, [&](std::string_view word) { return scaler.uses(word); },
       [&](const std::string& name, JsonObject& swarm) {
         scaler.scale(swarm, scaler.requests_for_one(name));
+        if (name != "calm") scaler.vary_keys(swarm);
       });
 }
 

@@ -48,6 +48,7 @@ void make_telltale(Programs& programs, const std::string& keys) {
 TEST_CASE("program format: each key that programs read changes the runs") {
   const std::map<std::string_view, std::string> changes{{"cluster.write_timeout_ms", "1"},
                                                         {"network.delay", "900"},
+                                                        {"workload.first_key", "7"},
                                                         {"network.split_percent", "90"},
                                                         {"network.short_write_percent", "100"},
                                                         {"disk.sync", "900"},
