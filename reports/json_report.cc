@@ -50,6 +50,56 @@ void map_probe(const JsonMapping& json, Probe& probe) {
   json["count"].count(probe.count);
 }
 
+// A std::map as a list, under a key that is left out if it is empty.
+template <class Key, class Value, class Map>
+void map_entries(const JsonMapping& parent, std::string_view key, std::map<Key, Value>& entries,
+                 Map map) {
+  if (!parent.has(key, !entries.empty())) return;
+  std::vector<std::pair<Key, Value>> list(entries.begin(), entries.end());
+  parent[key].list(list,
+                   [map](const JsonMapping& item, auto& one) { map(item, one.first, one.second); });
+  if (parent.reads()) entries.insert(list.begin(), list.end());
+}
+
+void map_observation(const JsonMapping& json, Observation& one, std::uint64_t& count) {
+  std::string word(to_text(one.kind));
+  json["kind"].text(word);
+  one.kind = observation_kind(word).value_or(Observation::Kind::remark);  // of a later release
+  if (json.has("text", !one.text.empty())) json["text"].text(one.text);
+  if (json.has("last_words", !one.last_words.empty())) json["last_words"].text(one.last_words);
+  if (one.kind == Observation::Kind::failover) {
+    json["took_ms"].count(one.took_ms);
+    json["failover_ms"].count(one.stated_ms);
+  }
+  json["count"].count(count);
+}
+
+void map_evidence(const JsonMapping& json, std::string& promise, PromiseEvidence& evidence) {
+  json["promise"].text(promise);
+  json["unit"].text(evidence.unit);
+  json["judged"].count(evidence.judged);
+  json["after_fault"].count(evidence.after_fault);
+  json["runs"].count(evidence.runs);
+  json["needed"].flag(evidence.is_needed);
+  json["reason"].text_or_null(evidence.why_none);
+}
+
+// Of a replay or a sweep.
+template <class Result>
+void map_coverage(const JsonMapping& json, Result& result) {
+  std::vector<Probe> probes = all_probes(result.probes, result.observations);
+  json["probes"].list(probes, map_probe);
+  map_entries(json, "observations", result.observations, map_observation);
+  map_entries(json, "evidence", result.evidence, map_evidence);
+  if (!json.reads()) return;
+  for (Probe& probe : probes) {
+    if (const std::optional<Observation> one = observation_named(probe.name))
+      result.observations.try_emplace(*one, probe.count);
+    else
+      result.probes.push_back(std::move(probe));
+  }
+}
+
 void map_answers(const JsonMapping& json, Answers& answers) {
   json["ok"].count(answers.ok);
   json["timeout"].count(answers.timeout);
@@ -74,7 +124,7 @@ void map_replay(const JsonMapping& json, ReplayResult& run) {
   json["struck_late"].texts(run.struck_late);
   json["not_judged"].text_or_null(run.not_judged);
   if (json.has("reason", !run.reason.empty())) json["reason"].text(run.reason);
-  json["probes"].list(run.probes, map_probe);
+  map_coverage(json, run);
   json["violations"].list(run.violations, map_violation);
   if (json.has("build_ids", !run.build_ids.empty())) json["build_ids"].texts(run.build_ids);
   json.derived("trace", JsonList());
@@ -224,7 +274,7 @@ void map_sweep(const JsonMapping& json, SweepResult& sweep) {
   const JsonMapping scenarios = json["scenarios"];
   scenarios.list(sweep.scenarios, map_swept);
   scenarios.require(!sweep.scenarios.empty(), "the list is empty");
-  json["probes"].list(sweep.probes, map_probe);
+  map_coverage(json, sweep);
   json["shown_by"].text_or_null(sweep.unshown.shown_by);
   json.derived("verdict", to_text(verdict_of(sweep)));
   json["program"].text(sweep.program);
@@ -249,6 +299,7 @@ void map_sweep(const JsonMapping& json, SweepResult& sweep) {
     json["not_looked_at"].texts(sweep.not_looked_at);
   if (const std::string why = never_answered(sweep); !why.empty())
     json.derived("never_answered", why);
+  if (const std::string why = unjudged_text(sweep); !why.empty()) json.derived("unjudged", why);
 }
 
 }  // namespace

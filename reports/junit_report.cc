@@ -38,7 +38,7 @@ std::string property(std::string_view name, std::string_view value) {
 
 std::string properties_of(const SweepResult& sweep) {
   std::string never_reached;
-  for (const Probe& probe : sweep.probes)
+  for (const Probe& probe : all_probes(sweep.probes, sweep.observations))
     if (probe.count == 0) never_reached += (never_reached.empty() ? "" : " ") + probe.name;
 
   std::string out = "    <properties>\n";
@@ -177,6 +177,7 @@ std::vector<TestCase> cases_of(const SweepResult& sweep) {
   if (sweep.interrupted && sweep.shards.missing.empty())
     object("the sweep finishes", "error", "the sweep was interrupted");
   object("requests are answered", "failure", never_answered(sweep));
+  object("each promise is checked", "error", unjudged_text(sweep));
   object("all runs end", "error", given_up_text(sweep));
   for (const std::string& run : given_up_runs(sweep)) tests.back().details += run + '\n';
   for (const std::string& run : unrepeated_runs(sweep)) {

@@ -14,6 +14,8 @@
 #include "reports/check_result.h"
 #include "reports/clue.h"
 #include "reports/cycle.h"
+#include "reports/observation.h"
+#include "reports/promise_evidence.h"
 #include "reports/why_result.h"
 
 namespace quorate::reports {
@@ -39,22 +41,14 @@ struct Violation {
   std::vector<Clue> trail = {};                    // of the value that is missed, on the disks
 };
 
-// Begins the name of the probe that counts the runs in which programs missed a system call.
-inline constexpr std::string_view kMissingCall = "missing: ";
-// Likewise, for what they met of the simulator's known limits, such as a partial call.
-inline constexpr std::string_view kKnownLimit = "limited: ";
-// Likewise for a client program that has ended with an error. Its last words follow.
-inline constexpr std::string_view kClientEnded = "a client has failed: ";
-// Likewise for anything else that is no violation, but that the summary must mention.
-inline constexpr std::string_view kRemark = "remark: ";
-// Begins the name of a probe that a program's own assertion declares.
-inline constexpr std::string_view kAssertion = "assertion: ";
-
 // How often something worth reaching was reached.
 struct Probe {
   std::string name;  // sometimes_...
   std::uint64_t count = 0;
 };
+
+// Those probes, and the observations that have a probe_name().
+std::vector<Probe> all_probes(std::vector<Probe> probes, const Observations& observations);
 
 // What the clients were told.
 struct Answers {
@@ -103,6 +97,8 @@ struct ReplayResult {
   std::string page = {};        // the file that shows it; empty: none does
   std::vector<std::string> build_ids = {};  // as in sim/check/coverage.h
   std::string reason = {};                  // for `not_judged`, where that is not a limit
+  Observations observations = {};
+  EvidenceByPromise evidence = {};  // of a run that has passed
 
   bool is_given_up() const { return violations.empty() && not_judged == kTooLong; }
 };

@@ -9,6 +9,23 @@
 
 namespace quorate::reports {
 
+namespace {
+
+bool is_whole(const SweepResult& sweep) {
+  return sweep.shards.included.size() == sweep.shards.count && !sweep.interrupted &&
+         !sweep.stopped_early;
+}
+
+}  // namespace
+
+std::vector<Probe> all_probes(std::vector<Probe> probes, const Observations& observations) {
+  for (const auto& [one, count] : observations)
+    if (std::string name = probe_name(one); !name.empty())
+      probes.push_back({std::move(name), count});
+  if (!observations.empty()) std::ranges::sort(probes, {}, &Probe::name);
+  return probes;
+}
+
 SweepVerdict verdict_of(const SweepResult& sweep) {
   if (sweep.violations > known_runs(sweep) ||
       std::ranges::any_of(sweep.kept, &KeptFailure::fails_sweep))
@@ -16,7 +33,8 @@ SweepVerdict verdict_of(const SweepResult& sweep) {
   if (!sweep.shards.missing.empty()) return SweepVerdict::incomplete;
   if (sweep.interrupted) return SweepVerdict::interrupted;
   if (!never_answered(sweep).empty()) return SweepVerdict::worthless;
-  if (!given_up_text(sweep).empty()) return SweepVerdict::undecided;
+  if (!given_up_text(sweep).empty() || !unjudged_text(sweep).empty())
+    return SweepVerdict::undecided;
   return missed_probes(sweep).empty() ? SweepVerdict::passed : SweepVerdict::probes_missed;
 }
 
@@ -103,7 +121,7 @@ std::string failure_id(const std::string& check, const std::string& place) {
 
 std::vector<std::string> missed_probes(const SweepResult& sweep) {
   std::vector<std::string> missed = sweep.needed_probes;
-  for (const Probe& probe : sweep.probes)
+  for (const Probe& probe : all_probes(sweep.probes, sweep.observations))
     if (probe.count > 0) std::erase(missed, probe.name);
   return missed;
 }
@@ -136,6 +154,15 @@ std::string given_up_text(const SweepResult& sweep) {
   if (!are_at_limit) return counted(runs, "run") + " without a verdict" + which;
   return counted(runs, "run") + " reached " + kAtLimit + which +
          "; the nodes may loop, or the scenario is too large";
+}
+
+std::string unjudged_text(const SweepResult& sweep) {
+  if (!is_whole(sweep) || sweep.violations > known_runs(sweep)) return {};
+  std::string text;
+  for (const auto& [promise, evidence] : sweep.evidence)
+    if (evidence.is_needed && evidence.judged == 0)
+      text += (text.empty() ? "" : "; ") + promise + " has judged nothing: " + evidence.reason();
+  return printable(text);
 }
 
 std::optional<double> failure_rate_bound(const SweepResult& sweep) {

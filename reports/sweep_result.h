@@ -174,6 +174,8 @@ struct SweepResult {
   // Of replicas under test only.
   std::vector<std::string> not_looked_at;  // by any run, a sentence each
   std::vector<RequestCount> requests;      // sorted
+  Observations observations;
+  EvidenceByPromise evidence;  // none in results of 0.3.0
 };
 
 // The first of these that applies.
@@ -230,6 +232,10 @@ std::string never_answered(const SweepResult& sweep);
 
 // A sentence on the runs that were given up, which leave a sweep undecided. Empty without any.
 std::string given_up_text(const SweepResult& sweep);
+
+// A sentence on the promises of which nothing was checked, which leave a sweep undecided. Empty
+// without any, and for a part of a sweep.
+std::string unjudged_text(const SweepResult& sweep);
 
 // The greatest failure rate at which this many clean runs still have a chance of 5 %. Where there
 // are swarms only their runs count. Nothing after a violation.

@@ -16,26 +16,23 @@ namespace quorate::reports {
 namespace {
 
 constexpr std::size_t kMostScenarioRows = 12;
+constexpr std::size_t kMostEnds = 5;
 
 std::string reached_of(std::size_t all, std::size_t missed) {
   return grouped(all - missed) + " of " + grouped(all);
 }
 
 class SweepText {
+  using Kind = Observation::Kind;
+
  public:
   SweepText(const SweepResult& sweep, TextOptions options) : sweep_(sweep), options_(options) {
-    for (const Probe& probe : sweep.probes) {
+    for (const Probe& probe : all_probes(sweep.probes, sweep.observations))
       if (probe.count == 0) unreached_probes_.push_back(probe.name);
-      if (probe.name.starts_with(kMissingCall))
-        missing_calls_.push_back(probe.name.substr(kMissingCall.size()));
-      if (probe.name.starts_with(kKnownLimit))
-        known_limits_.push_back(probe.name.substr(kKnownLimit.size()));
-      if (probe.name.starts_with(kClientEnded)) client_failures_.push_back(probe);
-      if (probe.name.starts_with(kRemark))
-        remarks_.push_back(counted(probe.count, "run") + ": " + probe.name.substr(kRemark.size()));
-      if (probe.name.starts_with(kFailover)) ++failover_probes_;
-      if (probe.name.starts_with(kAssertion) && probe.count == 0 && !sweep.stopped_early)
-        unmet_assertions_.push_back(probe.name.substr(kAssertion.size()));
+    for (const auto& [one, count] : sweep.observations) {
+      if (one.kind == Kind::remark) remarks_.push_back(counted(count, "run") + ": " + one.text);
+      if (one.kind == Kind::assertion && count == 0 && !sweep.stopped_early)
+        unmet_assertions_.push_back(one.text);
     }
     for (const FaultPair& pair : sweep.fault_pairs)
       if (pair.runs == 0) unmet_pairs_.push_back(pair.one + '+' + pair.other);
@@ -46,13 +43,15 @@ class SweepText {
 
   std::string whole() const {
     return rows() + totals() + (options_.details ? details() : "") +
-           untested_text(sweep_, options_.columns) + not_looked_at() +
-           listed("Calls that failed because the simulator lacks them", missing_calls_) +
+           untested_text(sweep_, options_.columns) + evidence() +
+           listed("Calls that failed because the simulator lacks them",
+                  observed(Kind::missing_call)) +
            listed("Not checked, because the simulator has it only in part or not at all",
-                  known_limits_) +
+                  observed(Kind::known_limit)) +
            listed("Assertions that were declared, but met in no run", unmet_assertions_) +
            listed("No violation, but worth knowing", remarks_) +
-           failover_text(sweep_.probes, options_.columns) + client_failures() +
+           failover_text(sweep_.observations, options_.columns) +
+           ends_text(sweep_.observations, options_.details ? SIZE_MAX : kMostEnds) +
            listed("Far more costly than the rest", costly_texts(sweep_)) +
            named("Not checked whether they repeat", unrepeated_runs(sweep_)) +
            named("Runs without a verdict", given_up_runs(sweep_)) + failures() + kept_stories() +
@@ -70,21 +69,7 @@ class SweepText {
     return text.empty() ? text : '\n' + title + ":\n" + text;
   }
 
-  std::string client_failures() const {
-    constexpr std::size_t kMostShown = 5;
-    std::vector<Probe> all = client_failures_;
-    std::ranges::stable_sort(all, std::greater(), &Probe::count);
-    std::vector<std::string> lines;
-    std::uint64_t total = 0;
-    for (const Probe& one : all) {
-      total += one.count;
-      if (lines.size() < kMostShown)
-        lines.push_back(counted(one.count, "time") + ": " + one.name.substr(kClientEnded.size()));
-    }
-    return listed(
-        "The client ended with an error " + counted(total, "time") + ", which is no violation",
-        lines);
-  }
+  std::vector<std::string> observed(Kind kind) const { return texts_of(sweep_.observations, kind); }
 
   // Those that are not known.
   std::uint64_t violations_in(const SweptScenario& scenario) const {
@@ -190,8 +175,7 @@ class SweepText {
     std::uint64_t not_run = 0;
     for (const SweptScenario& scenario : sweep_.scenarios) not_run += scenario.runs == 0;
     if (folds_rows() && not_run > 0) table.row("not run", counted(not_run, "scenario"));
-    const std::size_t probes = sweep_.probes.size() - missing_calls_.size() - known_limits_.size() -
-                               client_failures_.size() - remarks_.size() - failover_probes_;
+    const std::size_t probes = sweep_.probes.size() + observed(Kind::assertion).size();
     if (probes > 0) table.row("probes", reached_of(probes, unreached_probes_.size()) + " reached");
     if (!sweep_.fault_pairs.empty())
       table.row("faults", reached_of(sweep_.fault_pairs.size(), unmet_pairs_.size()) +
@@ -218,12 +202,13 @@ class SweepText {
     return text + idle;
   }
 
-  std::string not_looked_at() const {
+  std::string evidence() const {
     if (sweep_.violations > known_runs(sweep_)) return {};
     std::string text;
     for (const std::string& what : sweep_.not_looked_at)
       text += wrapped(printable(what), 2, options_.columns);
-    return text.empty() ? text : "\nNot checked in any run:\n" + text;
+    return evidence_text(sweep_.evidence, sweep_.runs) +
+           (text.empty() ? text : "\nNot checked in any run:\n" + text);
   }
 
   std::string story(const ReplayResult& run) const {
@@ -306,16 +291,15 @@ class SweepText {
       return why.empty() ? why : '\n' + alarm(word) + printable(why) + '\n';
     };
     return line("WORTHLESS", never_answered(sweep_)) + line("UNDECIDED", given_up_text(sweep_)) +
+           line("UNDECIDED", unjudged_text(sweep_)) +
            line("PROBES MISSED", sweep_.stopped_early ? "" : missed_probes_text(sweep_)) +
            line("INCOMPLETE", missing_shards_text(sweep_.shards));
   }
 
   const SweepResult& sweep_;
   TextOptions options_;
-  std::vector<Probe> client_failures_;
-  std::size_t failover_probes_ = 0;
   std::vector<std::string> unreached_probes_, unmet_pairs_, idle_faults_;
-  std::vector<std::string> missing_calls_, known_limits_, remarks_, unmet_assertions_;
+  std::vector<std::string> remarks_, unmet_assertions_;
 };
 
 }  // namespace

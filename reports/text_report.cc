@@ -32,7 +32,7 @@ std::string figures_of(const ReplayResult& run) {
   else if (!run.not_judged.empty())
     table.row("not judged", run.not_judged + ": too many possible orders, or no final reads");
   table.row("digest", hex16(run.digest));
-  if (!run.build_ids.empty())
+  if (!run.build_ids.empty() && !run.violations.empty())
     table.row("build ids", "of " + counted(run.build_ids.size(), "file") + "; --json lists them");
   if (!run.history.empty()) table.row("history", run.history);
   if (!run.page.empty() && run.violations.empty()) table.row("page", run.page);
@@ -40,9 +40,10 @@ std::string figures_of(const ReplayResult& run) {
 }
 
 std::string reached_by(const ReplayResult& run) {
-  if (run.probes.empty()) return {};
+  const std::vector<Probe> probes = all_probes(run.probes, run.observations);
+  if (probes.empty()) return {};
   Table table({Align::left, Align::right}, false);
-  for (const Probe& probe : run.probes) table.row(probe.name, grouped(probe.count));
+  for (const Probe& probe : probes) table.row(probe.name, grouped(probe.count));
   return "\nProbes reached, and how often:\n" + table.text(2);
 }
 
@@ -54,7 +55,8 @@ void write_text(std::ostream& out, const ReplayResult& run, TextOptions options)
   if (run.is_given_up()) text = painted("INCONCLUSIVE", Paint::bad, options.colour);
   text += ": " + printable(run.scenario) + ", seed " + std::to_string(run.seed) + '\n';
   text += wrapped(printable(run.about), 2, options.columns) + '\n' + figures_of(run) +
-          reached_by(run) + untested_text(run, options.columns);
+          reached_by(run) + evidence_text(run.evidence, 1) + ends_text(run.observations, SIZE_MAX) +
+          untested_text(run, options.columns);
   if (!run.violations.empty()) text += '\n' + violation_text(run);
   put(out, text);
 }

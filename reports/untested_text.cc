@@ -17,6 +17,20 @@ std::string unshown_text(const std::string& sentence, const UnshownMistake& unsh
 
 }  // namespace
 
+std::string evidence_text(const EvidenceByPromise& all, std::uint64_t runs) {
+  std::vector<std::string> lines;
+  for (const auto& [promise, one] : all) {
+    const std::string in_runs =
+        runs == 1 ? "" : ", in " + grouped(one.runs) + " of " + counted(runs, "run");
+    lines.push_back(promise + ": " +
+                    (one.judged == 0
+                         ? "nothing; " + one.reason()
+                         : counted(one.judged, one.unit) + ", " + grouped(one.after_fault) +
+                               " of them after a fault" + in_runs));
+  }
+  return listed("Evidence", lines);
+}
+
 std::string untested_text(const ReplayResult& run, std::size_t columns) {
   std::string text =
       listed("Faults that did not strike, because their trigger never happened", run.never_struck) +

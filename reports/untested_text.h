@@ -1,4 +1,5 @@
-// Text on what a passed run did not test: faults without effect, and a mistake that did not show.
+// Text on what passed runs have tested and what not: the evidence for each promise, faults without
+// effect, and a mistake that did not show.
 #pragma once
 
 #include <string>
@@ -9,7 +10,8 @@
 
 namespace quorate::reports {
 
-// Both are paragraphs, each begun with an empty line; empty where there is nothing to say.
+// All are paragraphs, each begun with an empty line; empty where there is nothing to say.
+std::string evidence_text(const EvidenceByPromise& all, std::uint64_t runs);
 std::string untested_text(const ReplayResult& run, std::size_t columns = kTextColumns);
 std::string untested_text(const SweepResult& sweep, std::size_t columns = kTextColumns);
 

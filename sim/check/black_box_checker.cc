@@ -61,6 +61,7 @@ void BlackBoxChecker::begin(const World& world, const Topology& topology, std::u
   verdict_ = {};
   list_ = std::make_unique<List>(evidence_, verdict_);
   read_finally({});
+  counter_.reset();
   lines_.assign(clients, {});
   requests_.clear();
   last_index_ = 0;
@@ -150,6 +151,7 @@ void BlackBoxChecker::ended(const Request& request, const Answer& answer) {
   }
   tell(event::RequestEnded{request, answer});
   final_reads_.on(event::RequestEnded{request, answer});
+  if (counter_) counter_->on({request, answer});
   if (answer.outcome == Outcome::ok && request.number >= judges_at_) judge_so_far(request.number);
 }
 
@@ -163,6 +165,8 @@ void BlackBoxChecker::judge_so_far(std::size_t requests) {
 
 void BlackBoxChecker::add_coverage(Coverage& to) const {
   to.requests = requests_;
+  if (counter_) counter_->add_to(to.evidence, /*is_decided=*/verdict_.not_judged.empty());
+  final_reads_.add_to(to.evidence);
   const auto has_state = [this](NodeId node) {
     return evidence_.world->is_up(node) && !evidence_.state(node).empty();
   };

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <span>
 #include <vector>
 
@@ -10,6 +11,7 @@
 #include "sim/check/checker.h"
 #include "sim/check/coverage.h"
 #include "sim/check/final_reads.h"
+#include "sim/check/promise_counter.h"
 #include "sim/workload/catalogue.h"
 
 namespace quorate::sim {
@@ -33,6 +35,8 @@ class BlackBoxChecker final : public Checker {
   // violation.
   void judge_early() { judges_at_ = 0; }
   void read_finally(const FinalReadsSettings& settings);
+  // Then the coverage has evidence for these promises, and for those of the workload.
+  void count_evidence(workload::Promises named) { counter_.emplace(evidence_, std::move(named)); }
   void carried_out(NodeId node, std::uint64_t index, std::string_view command);
   void wrote(NodeId from, NodeId to, std::size_t bytes);
   // At the end of a run.
@@ -64,6 +68,7 @@ class BlackBoxChecker final : public Checker {
   Evidence evidence_;
   std::unique_ptr<List> list_;
   FinalReads final_reads_;
+  std::optional<PromiseCounter> counter_;
   std::vector<Line> lines_;  // by client
   std::map<std::string, Coverage::Requests> requests_;
   std::uint64_t last_index_ = 0;      // of the commands that were carried out

@@ -33,6 +33,14 @@ class Checker : public Observer, public ClientListener {
     common_.must_succeed_from = at;
     common_.recover_within = recover_within;
   }
+  void fault_struck(FaultKind kind) {
+    common_.faults_from = std::min(common_.faults_from, common_.now());
+    if (kind == FaultKind::damage_disk || kind == FaultKind::wipe_disk)
+      common_.damaged_from = std::min(common_.damaged_from, common_.now());
+  }
+  void down_for_good(NodeSet gone) {
+    common_.lost_from = gone == 0 ? Time::never() : std::min(common_.lost_from, common_.now());
+  }
   // Whether writes must succeed again although the nodes of `gone` never come back.
   virtual bool can_recover(NodeSet gone) const { return common_.quorum_is_possible(gone); }
   // Nothing more happens until a timer or an alarm goes off.

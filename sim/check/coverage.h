@@ -6,7 +6,13 @@
 #include <string>
 #include <vector>
 
+#include "reports/observation.h"
+#include "reports/promise_evidence.h"
+
 namespace quorate::sim {
+
+using reports::Observation;
+using reports::Observations;
 
 struct Coverage {
   struct Requests {
@@ -17,9 +23,12 @@ struct Coverage {
   std::vector<std::uint64_t> probe_counts;       // in the order of KindTraits::counted_probes
   std::map<std::string, std::uint64_t> reached;  // the probes that nodes name themselves
   std::map<std::string, Requests> requests;      // by their first word
+  Observations observations;
+  // The runner voids it if the run does not come to its end.
+  reports::EvidenceByPromise evidence;
   // A sentence each. A sweep reports those that all its runs have in common.
   std::vector<std::string> not_looked_at;
-  // Of a failed run of programs: "ID PATH" for each program and library.
+  // Of programs, on request: "ID PATH" for each program and library.
   std::vector<std::string> build_ids;
 };
 

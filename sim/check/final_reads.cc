@@ -31,6 +31,7 @@ void FinalReads::on(const event::Settling& settling) {
 void FinalReads::plan(const event::Settling& settling) {
   faults_over_at_ = settling.faults_over_at;
   within_ = settling.within;
+  answers_of_each_ = comparisons_ = 0;
   tasks_.clear();
   nodes_ = evidence().nodes;
   const NodeSet asked = Voters(world()).current() & ~(settling.gone | settling.leaving);
@@ -115,6 +116,7 @@ void FinalReads::hear_of_each(const Answer& answer) {
                                 shown(text_of(tasks_.back().read))));
     return;
   }
+  ++answers_of_each_;
   std::string& all = answers_[node_];
   if (const std::string line = answer.line(); !line.empty()) all += (all.empty() ? "" : " ") + line;
   const Sequel sequel = evidence().workload->sequel(next_.read, answer);
@@ -127,6 +129,7 @@ void FinalReads::hear_of_each(const Answer& answer) {
 
 void FinalReads::compare() {
   node_ = 0;
+  comparisons_ += answers_.size() > 1 ? 1 : 0;
   const auto odd = std::ranges::adjacent_find(answers_, std::not_equal_to());
   if (odd == answers_.end() || !settings_.replicas_agree) return next_task();
   if (now() > overdue_at_) {
@@ -142,6 +145,19 @@ void FinalReads::compare() {
   answers_.assign(nodes_.size(), {});
   next_.at =
       now() + std::max(microseconds(settings_.failover.us() / 4), now() + within_ - overdue_at_);
+}
+
+void FinalReads::add_to(reports::EvidenceByPromise& to) const {
+  const auto add = [&](const char* promise, const char* unit, std::uint64_t count,
+                       const char* why) {
+    to[promise] = {unit, count, evidence().faults_from == Time::never() ? 0 : count, why};
+  };
+  if (settings_.every_node_serves)
+    add("every_node_serves", "answer", answers_of_each_,
+        "no run has ended with a cluster that must serve");
+  if (settings_.replicas_agree)
+    add("replicas_agree", "comparison", comparisons_,
+        "no run has ended with two nodes that must serve");
 }
 
 void FinalReads::report(const About& check, const std::string& sentence) {

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "reports/promise_evidence.h"
 #include "sim/check/check.h"
 
 namespace quorate::sim {
@@ -42,6 +43,7 @@ class FinalReads : public Check {
   }
   void on(const event::Settling& settling);
   void on(const event::RequestEnded& ended);
+  void add_to(reports::EvidenceByPromise& to) const;
 
  private:
   struct Task {
@@ -65,6 +67,7 @@ class FinalReads : public Check {
   bool must_be_answered_ = false;
   std::vector<Task> tasks_;  // the present one is the last
   event::FinalRead next_;
+  std::uint64_t answers_of_each_ = 0, comparisons_ = 0;  // since they were planned
   // Of the present task:
   std::size_t node_ = 0;
   Time overdue_at_;

@@ -7,7 +7,9 @@
 
 #include <quorate/units.h>
 
+#include <algorithm>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -16,6 +18,8 @@
 #include "reports/cycle.h"
 
 namespace quorate::sim {
+
+inline constexpr const char* kAssertionCheck = "always_assertions_hold";
 
 struct Violated {
   std::string check;     // always_..., eventually_..., expect_..., or invariant
@@ -27,6 +31,7 @@ struct Violated {
   reports::Cycle cycle = {};      // if those requests are transactions that have no order
   std::string anomaly = {};       // "write skew", or the cause of a crash; sweeps group by it
   std::string missed_value = {};  // of the write that a read should have found
+  bool is_passed_over = false;  // a known assertion, after which the run has passed all checks
 };
 
 class Verdict {
@@ -40,6 +45,15 @@ class Verdict {
   void near_miss(Violated step) {
     if (!near_miss_) near_miss_ = std::move(step);
   }
+  // Of kAssertionCheck, with the message as its anomaly. The run goes on after a known one.
+  void assertion_fails(Violated failed) {
+    const auto rank = [this](const Violated& one) {
+      return std::ranges::find(known_assertions, one.anomaly);
+    };
+    if (rank(failed) == known_assertions.end()) return violate(std::move(failed));
+    failed.is_passed_over = true;
+    if (!near_miss_ || rank(failed) < rank(*near_miss_)) near_miss_ = std::move(failed);
+  }
   // The run is over, and all else is judged.
   void conclude() {
     if (!violated_) violated_ = near_miss_;
@@ -49,6 +63,7 @@ class Verdict {
   const std::optional<Violated>& violated() const { return violated_; }
   void clear() { violated_.reset(); }
 
+  std::span<const std::string> known_assertions;  // of several that fail, the first listed counts
   std::string_view not_judged;  // the check that had too much to search; empty: none
   bool is_final = false;        // the run must not go on after this violation, even on request
 

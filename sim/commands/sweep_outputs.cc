@@ -30,7 +30,8 @@ void add_needed_probes(const ReportArguments& arguments, reports::SweepResult& r
   std::set<std::string> needed(result.needed_probes.begin(), result.needed_probes.end());
   needed.insert(arguments.needed_probes.begin(), arguments.needed_probes.end());
   if (arguments.needs_all_probes)
-    for (const reports::Probe& probe : result.probes) needed.insert(probe.name);
+    for (const reports::Probe& probe : all_probes(result.probes, result.observations))
+      needed.insert(probe.name);
   result.needed_probes.assign(needed.begin(), needed.end());
 }
 

@@ -69,6 +69,9 @@ void add_figures(const NodeKind& kind, const Scenario& scenario, const RunResult
       result.probes.push_back({std::string(kind.traits().counted_probes[i]), count});
   for (const auto& [probe, count] : run.coverage.reached)
     if (count > 0) result.probes.push_back({probe, count});
+  result.observations = run.coverage.observations;
+  std::erase_if(result.observations, [](const auto& one) { return one.second == 0; });
+  if (!run.violated) result.evidence = run.coverage.evidence;
   for (std::size_t i = 0; i < run.fault_fates.size() && !run.violated; ++i) {
     const auto [fault, struck] = run.fault_fates[i];
     const bool is_drawn = i >= scenario.faults.size();
@@ -135,7 +138,8 @@ reports::ReplayResult replay(const NodeKind& kind, const Scenario& scenario, std
                            .explains_messages = !options.filter.kinds.empty(),
                            .on_event = add_line,
                            .records_history = options.history,
-                           .checks_repeats = false});
+                           .checks_repeats = false,
+                           .lists_build_ids = true});
   if (run.is_bad_input) throw BadInput(run.cannot_run);
   std::optional<Violated> differs;
   if (!kind.is_trusted() && run.happenings > 0)  // a run that has died has no digest

@@ -56,11 +56,11 @@ std::vector<std::string> variation_names(const Scenario& scenario, std::uint64_t
   return names;
 }
 
-std::uint32_t random_fault_kinds(const Scenario& scenario) {
-  std::uint32_t kinds = 0;
+FaultKindSet random_fault_kinds(const Scenario& scenario) {
+  FaultKindSet kinds = 0;
   for (const RandomFault& entry : scenario.random_faults.faults)
     if (entry.chance_percent > 0 && scenario.offers.has_fault(entry.fault))
-      kinds |= 1u << static_cast<unsigned>(entry.fault);
+      kinds |= bit_of(entry.fault);
   for (const Variation& variation : scenario.variations) {
     Scenario alone;
     alone.offers = scenario.offers;

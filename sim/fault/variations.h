@@ -19,7 +19,13 @@ const Scenario& varied(const Scenario& scenario, std::uint64_t on, Scenario& sto
 
 std::vector<std::string> variation_names(const Scenario& scenario, std::uint64_t on);
 
-// Bit n: some seed may draw a fault of kind n, with variations or without.
-std::uint32_t random_fault_kinds(const Scenario& scenario);
+using FaultKindSet = std::uint64_t;
+static_assert(kFaultKinds <= 64);
+constexpr FaultKindSet bit_of(FaultKind kind) {
+  return FaultKindSet{1} << static_cast<unsigned>(kind);
+}
+
+// Those that some seed may draw, with variations or without.
+FaultKindSet random_fault_kinds(const Scenario& scenario);
 
 }  // namespace quorate::sim

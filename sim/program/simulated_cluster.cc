@@ -117,10 +117,10 @@ void SimulatedCluster::add_coverage(Coverage& to) const {
   ProgramCluster::add_coverage(to);
   add_unused_parts_of_disks(to.not_looked_at);
   for (const std::string& call : around_->gaps().missing_calls)
-    to.reached[std::string(reports::kMissingCall) + call] = 1;
+    to.observations[{Observation::Kind::missing_call, call}] = 1;
   for (const std::string& limit : around_->gaps().limits())
-    to.reached[std::string(reports::kKnownLimit) + limit] = 1;
-  if (!checker().verdict().sound()) to.build_ids = bed_->build_ids(around_->kernel());
+    to.observations[{Observation::Kind::known_limit, limit}] = 1;
+  if (run().lists_build_ids) to.build_ids = bed_->build_ids(around_->kernel());
   if (options_.files_to.empty() || run().scenario->file == kTrialOfValues) return;
   for (const auto& [party, machine] : around_->kernel().machines) {
     if (is_client(party)) continue;

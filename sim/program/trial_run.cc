@@ -49,10 +49,7 @@ class TrialRun {
         (system_.has_client ? "even without faults no write is confirmed"
                             : "even without faults the run fails before a node has answered") +
         (run.violated ? ": " + run.violated->sentence : ""));
-    std::vector<std::string> missing;
-    for (const auto& [probe, count] : run.coverage.reached)
-      if (probe.starts_with(reports::kMissingCall))
-        missing.push_back(probe.substr(reports::kMissingCall.size()));
+    const auto missing = texts_of(run.coverage.observations, Observation::Kind::missing_call);
     if (!missing.empty())
       throw CannotRun(message + '\n' +
                       reports::listed("The simulator lacks what the programs asked for", missing));

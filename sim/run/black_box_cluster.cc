@@ -21,6 +21,7 @@ Checker& BlackBoxCluster::begin(const RunContext& run) {
   last_on_link_.clear();
   checker_.begin(*run.world, topology_of(*run.scenario), run.plan->clients, *workload_,
                  [this](NodeId node) { return state_of(node); });
+  checker_.verdict().known_assertions = run.known_assertions;
   return checker_;
 }
 

@@ -26,7 +26,9 @@ struct RunContext {
   World* world = nullptr;
   Recorder* recorder = nullptr;     // null: nobody wants the run's events
   std::uint32_t attempt = 0;        // how often this run has been ended by RunAgain (run_again.h)
-  std::string followed_value = {};  // as in RunOptions
+  std::string followed_value = {};  // these two as in RunOptions
+  bool lists_build_ids = false;
+  std::span<const std::string> known_assertions = {};  // as in NodeKind
 };
 
 class Cluster {

@@ -36,6 +36,14 @@ WarmWorkers& NodeKind::warm_workers() const {
   return *warm_workers_;
 }
 
+void NodeKind::add_known_assertions(const std::vector<std::string>& messages) const {
+  for (const std::string& message : messages) {
+    if (std::ranges::count(known_assertions_, message) > 0) continue;
+    known_assertions_.push_back(message);
+    warm_workers_.reset();
+  }
+}
+
 const ScenarioFormat& NodeKind::format() const { return plain_format(); }
 
 std::vector<ScenarioChange> NodeKind::simplifications() const {

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "reports/source_line.h"
+#include "reports/system_id.h"
 #include "sim/check/checker.h"
 #include "sim/run/repeat_sample.h"
 #include "sim/spec/scenario.h"
@@ -80,6 +81,9 @@ class NodeKind {
   // What those commands need to name these nodes, with a space before each option.
   virtual std::string arguments() const { return {}; }
 
+  // What tells the shards of different systems apart. Empty for nodes that are compiled in.
+  virtual reports::SystemId system_id() const { return {}; }
+
   // ---- runs
 
   // Servers, clients' manners, checker and words, for one run after the other. The kind must
@@ -93,6 +97,9 @@ class NodeKind {
   virtual std::string why_runs_may_differ() const { return {}; }
   RepeatSample& repeat_sample() const { return repeat_sample_; }
   WarmWorkers& warm_workers() const;
+  // The messages of the assertions after which runs go on. A change replaces the warm workers.
+  const std::vector<std::string>& known_assertions() const { return known_assertions_; }
+  void add_known_assertions(const std::vector<std::string>& messages) const;
   // Before a sweep or an exploration. Throws BadInput or CannotRun if those would be in vain.
   virtual void try_out() const {}
   // Ends the sentence of a violation that is reported in full: what further runs tell about it.
@@ -145,6 +152,7 @@ class NodeKind {
  private:
   std::string program_;
   KindTraits traits_;
+  mutable std::vector<std::string> known_assertions_;
   mutable RepeatSample repeat_sample_;
   mutable std::shared_ptr<WarmWorkers> warm_workers_;
 };

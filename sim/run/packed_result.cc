@@ -11,13 +11,20 @@ void members(sim::Packing& each, CycleStep& of) {
   each(of.operation, of.name, of.origin, of.words, of.edge, of.reason);
 }
 void members(sim::Packing& each, Clue& of) { each(of.words, of.event, of.at_us, of.stack); }
+void members(sim::Packing& each, Observation& of) {
+  each(of.kind, of.text, of.last_words, of.took_ms, of.stated_ms);
+}
+void members(sim::Packing& each, PromiseEvidence& of) {
+  each(of.unit, of.judged, of.after_fault, of.why_none, of.is_needed, of.runs);
+}
 
 }  // namespace quorate::reports
 
 namespace quorate::sim {
 
 void members(Packing& each, Violated& of) {
-  each(of.check, of.clause, of.sentence, of.at, of.requests, of.cycle, of.anomaly, of.missed_value);
+  each(of.check, of.clause, of.sentence, of.at, of.requests, of.cycle, of.anomaly, of.missed_value,
+       of.is_passed_over);
 }
 void members(Packing& each, After& of) { each(of.node, of.did, of.lsn, of.from_ms, of.wait_us); }
 void members(Packing& each, Opening& of) { each(of.at, of.after); }
@@ -26,23 +33,25 @@ void members(Packing& each, Autopsy::Wait& of) { each(of.clue, of.stack); }
 void members(Packing& each, Autopsy& of) { each(of.crash_stack, of.waits, of.trail, of.focus); }
 
 void members(Packing& each, Coverage& of) {
-  each(of.probe_counts, of.reached, of.requests, of.not_looked_at, of.build_ids);
+  each(of.probe_counts, of.reached, of.requests, of.observations, of.evidence, of.not_looked_at,
+       of.build_ids);
 }
 void members(Packing& each, RunEvent& of) {
   each(of.type, of.at, of.party, of.peer, of.text, of.caption, of.is_damaged, of.is_routine,
        of.detail, of.lesson, of.number, of.cause, of.step, of.bytes, of.fault, of.lasts, of.term,
-       of.request, of.is_write, of.outcome, of.salience);
+       of.request, of.is_write, of.outcome, of.salience, of.is_alarming);
 }
 void members(Packing& each, RunResult& of) {
   each(of.violated, of.further_violations, of.not_judged, of.digest, of.happenings, of.ended_at,
        of.took_us, of.nodes, of.faults, of.fault_fates, of.committed, of.answers, of.coverage,
        of.events, of.history, of.openings, of.cannot_run, of.cpu_us, of.is_of_copy,
-       of.spoils_all_runs, of.is_bad_input, of.autopsy);
+       of.spoils_all_runs, of.is_bad_input, of.is_own_bug, of.autopsy);
 }
 void members(Packing& each, Branch& of) { each(of.after, of.dice, of.spared); }
 void members(Packing& each, RunOptions& of) {
   each(of.goes_on, of.records_events, of.explains_messages, of.records_history, of.lists_openings,
-       of.records_bytes, of.branch, of.most_happenings, of.wants_autopsy, of.followed_value);
+       of.records_bytes, of.branch, of.most_happenings, of.wants_autopsy, of.lists_build_ids,
+       of.followed_value);
 }
 
 RunResult result_of(const JobResult& job) {
@@ -53,6 +62,7 @@ RunResult result_of(const JobResult& job) {
       result.not_judged = kTooLong;
     else
       sentence = words(*job.death) + (job.died_after_others ? kNotAlone : "");
+    result.died_of_signal = job.death->cause == Death::Cause::signal ? job.death->code : 0;
     result.ended_at = Time(job.death->place.at_us);
   } else {
     result = unpacked<RunResult>(job.answer);

@@ -61,6 +61,7 @@ struct RunOptions {
   std::uint32_t avoids_worker = 0;  // another warm worker than this one makes the run
   bool wants_autopsy = false;       // requires `records_events`
   std::string followed_value = {};  // on the disks, for that
+  bool lists_build_ids = false;
 };
 
 struct RunResult {
@@ -71,6 +72,7 @@ struct RunResult {
   // With kTooLong: what a CannotRun says; then nothing else of the run is set. With the check
   // always_repeats: why the second run could not be made.
   std::string cannot_run;
+  int died_of_signal = 0;  // that has ended the process of the run
 
   std::uint64_t digest = 0;
   std::uint64_t happenings = 0;  // steps of the world
@@ -95,7 +97,9 @@ struct RunResult {
   bool is_of_copy = false;   // a forked copy of it has
   bool spoils_all_runs = false;
   bool is_bad_input = false;  // `cannot_run` is that of a FaultyClient
+  bool is_own_bug = false;    // or that of an exception of the simulator
 
+  bool has_ended_by_failure() const { return violated && !violated->is_passed_over; }
   // It has no verdict, for whatever reason.
   bool is_given_up() const { return !violated && not_judged == kTooLong; }
 };

@@ -15,6 +15,7 @@ namespace quorate::sim {
 namespace {
 
 constexpr const char* kInvariant = "invariant";
+constexpr std::uint32_t kIdleAlarm = Faults::kAlarms - 1;  // only makes time pass
 
 }  // namespace
 
@@ -76,7 +77,8 @@ bool Runner::set_up() {
   is_watched_ = options_.records_events || options_.lists_openings;
   call_site->is_in_set_up = true;
   checker_ = &cluster_->begin({scenario_, &plan_, &world_, recorder_ ? &*recorder_ : nullptr,
-                               attempt_, options_.followed_value});
+                               attempt_, options_.followed_value, options_.lists_build_ids,
+                               kind_.known_assertions()});
   call_site->is_in_set_up = false;
   clients_done_ = has_gone_on_at_end_ = is_given_up_ = false;
   broken_.clear();
@@ -245,7 +247,9 @@ bool Runner::take_steps(std::uint64_t happenings) {
     const Happening next = world_.step(*checker_);
     last_ = next;
     switch (next.kind) {
-      case Happening::Kind::nothing: return false;
+      case Happening::Kind::nothing:
+        if (!wait_for_end_of_faults()) return false;
+        break;
       case Happening::Kind::passed: break;
       case Happening::Kind::node_turn:
         if (is_watched_ || faults_.awaits_leader() || world_.is_halted(NodeId(next.party)))
@@ -317,6 +321,7 @@ bool Runner::can_recover() const {
 
 void Runner::require_writes() {
   must_recover_ = can_recover();
+  checker_->down_for_good(faults_.down_for_good() & ~faults_.membership().retired());
   tell_end_of_faults();
 }
 
@@ -328,13 +333,16 @@ void Runner::tell_end_of_faults() {
 }
 
 void Runner::strike(std::uint32_t alarm) {
+  if (alarm == kIdleAlarm) return;
   record(faults_.alarm(world_, alarm, *checker_));
   turns_over();
   require_writes();
 }
 
 void Runner::record(const PlannedFault* fault) {
-  if (recorder_ && fault != nullptr) recorder_->struck(*fault);
+  if (fault == nullptr) return;
+  checker_->fault_struck(fault->kind);
+  if (recorder_) recorder_->struck(*fault);
 }
 
 void Runner::step_ended() {
@@ -360,6 +368,15 @@ void Runner::list_openings() {
 }
 
 // ---- the end
+
+// There are no more events, but the end of a fault need not be one, and the last checks follow it.
+// The store's own checks need no further step.
+bool Runner::wait_for_end_of_faults() {
+  const bool has_settled = world_.now() >= faults_.over_at() && world_.happenings() > 0;
+  if (has_settled || kind_.is_trusted()) return false;
+  world_.set_alarm(faults_.over_at(), kIdleAlarm);
+  return true;
+}
 
 // Requires that the clients are done.
 bool Runner::is_over() {
@@ -439,6 +456,12 @@ RunResult Runner::result() {
   result.committed = checker_->committed();
   result.answers = checker_->evidence().answers;
   result.coverage = coverage();
+  for (auto& [promise, evidence] : result.coverage.evidence) {
+    const bool is_void = result.has_ended_by_failure() || is_given_up_;
+    if (is_void || evidence.judged > 0) evidence.why_none.clear();
+    if (is_void) evidence.judged = evidence.after_fault = 0;
+    evidence.runs = evidence.judged > 0 ? 1 : 0;
+  }
   if (result.faults == 0 && !kind_.is_trusted())
     result.coverage.not_looked_at.emplace_back("faults: none has struck");
   result.events = std::move(events_);

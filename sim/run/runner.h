@@ -85,6 +85,7 @@ class Runner {
   void list_openings();
   bool goes_on_after_violation();
   [[gnu::cold, gnu::noinline]] void give_up();
+  [[gnu::cold, gnu::noinline]] bool wait_for_end_of_faults();  // false: the run is over
   bool is_over();
   Coverage coverage() const;
 

@@ -88,6 +88,8 @@ void add_part(reports::SweepResult& sum, const reports::SweepResult& part) {
   if (sum.runs == 0) sum.not_looked_at = part.not_looked_at;
   if (part.runs > 0) keep_common(sum.not_looked_at, part.not_looked_at);
   for (const reports::Probe& probe : part.probes) add_probe(sum, probe);
+  add_observations(sum, part.observations);
+  add_evidence(sum, part.evidence);
   for (const reports::RequestCount& requests : part.requests) add_requests(sum, requests);
   sum.jobs = std::max(sum.jobs, part.jobs);
   sum.last_seed = std::max(sum.last_seed, part.last_seed);

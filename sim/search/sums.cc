@@ -56,6 +56,24 @@ void add_probe(reports::SweepResult& sum, const reports::Probe& part) {
     probes.insert(std::find_if(probes.begin(), probes.end(), is_after), part);
 }
 
+void add_observations(reports::SweepResult& sum, const reports::Observations& part) {
+  for (const auto& [one, count] : part) sum.observations[one] += count;
+}
+
+void add_evidence(reports::SweepResult& sum, const reports::EvidenceByPromise& part) {
+  const auto reason = [](auto& one) { return std::tie(one.is_needed, one.why_none); };
+  for (const auto& [promise, from] : part) {
+    const auto [entry, is_new] = sum.evidence.try_emplace(promise, from);
+    if (is_new) continue;
+    reports::PromiseEvidence& to = entry->second;
+    to.judged += from.judged;
+    to.after_fault += from.after_fault;
+    to.runs += from.runs;
+    if (reason(from) > reason(to)) reason(to) = reason(from);
+    if (to.judged > 0) to.why_none.clear();
+  }
+}
+
 void add_requests(reports::SweepResult& sum, const reports::RequestCount& part) {
   const auto key = [](const auto& one) { return std::tie(one.verb); };
   insert_or_add(sum.requests, part, key, [](auto& to, const auto& from) {

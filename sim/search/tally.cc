@@ -17,11 +17,8 @@ namespace quorate::sim {
 
 namespace {
 
-static_assert(kFaultKinds <= 32);
-std::uint32_t bit_of(FaultKind kind) { return 1u << static_cast<unsigned>(kind); }
-
-std::uint32_t possible_faults(const Scenario& scenario) {
-  std::uint32_t kinds = random_fault_kinds(scenario);
+FaultKindSet possible_faults(const Scenario& scenario) {
+  FaultKindSet kinds = random_fault_kinds(scenario);
   for (const FaultEntry& entry : scenario.faults) kinds |= bit_of(entry.fault);
   return kinds;
 }
@@ -110,7 +107,7 @@ void Tally::add_faults(const PlannedRun& run, const RunResult& result) {
   Struck& struck = struck_[run.scenario];
   const std::size_t listed = scenarios_[run.scenario].faults.size();
   struck.listed.resize(listed);
-  std::uint32_t kinds = 0;
+  FaultKindSet kinds = 0;
   for (std::size_t i = 0; i < result.fault_fates.size(); ++i) {
     if (result.fault_fates[i].struck != FaultFate::Struck::in_time) continue;
     kinds |= bit_of(result.fault_fates[i].kind);
@@ -128,6 +125,8 @@ void Tally::add_coverage(const Coverage& coverage) {
   for (std::size_t i = 0; i < coverage.probe_counts.size(); ++i)
     probe_counts_[i] += coverage.probe_counts[i];
   for (const auto& [probe, count] : coverage.reached) add_probe(result_, {probe, count});
+  add_observations(result_, coverage.observations);
+  add_evidence(result_, coverage.evidence);
   for (const auto& [verb, requests] : coverage.requests)
     add_requests(result_, {verb, requests.asked, requests.answered});
   if (!std::exchange(has_coverage_, true)) result_.not_looked_at = coverage.not_looked_at;
@@ -138,7 +137,7 @@ void Tally::count_fault_pairs(reports::SweepResult& sum) const {
   for (const FaultRow& one : kFaultRows) {
     for (const FaultRow& other : kFaultRows) {
       if (one.word >= other.word || one.needs_cause || other.needs_cause) continue;
-      const std::uint32_t both = bit_of(one.kind) | bit_of(other.kind);
+      const FaultKindSet both = bit_of(one.kind) | bit_of(other.kind);
       std::optional<std::uint64_t> met;  // nothing: they could not
       for (const auto& [struck, count] : runs_by_kinds_)
         if ((struck & both) == both) met = met.value_or(0) + count;

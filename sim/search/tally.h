@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "reports/sweep_result.h"
+#include "sim/fault/variations.h"
 #include "sim/run/node_kind.h"
 #include "sim/run/run_result.h"
 #include "sim/search/schedule.h"
@@ -57,10 +58,10 @@ class Tally {
   reports::SweepResult result_;
   bool history_;
   bool has_coverage_ = false;
-  std::vector<std::uint64_t> probe_counts_;               // as in Coverage
-  std::vector<std::int64_t> spent_us_;                    // by scenario
-  std::vector<Struck> struck_;                            // by scenario
-  std::map<std::uint32_t, std::uint64_t> runs_by_kinds_;  // of the faults that struck
+  std::vector<std::uint64_t> probe_counts_;              // as in Coverage
+  std::vector<std::int64_t> spent_us_;                   // by scenario
+  std::vector<Struck> struck_;                           // by scenario
+  std::map<FaultKindSet, std::uint64_t> runs_by_kinds_;  // of the faults that struck
   std::map<RunId, Violated> firsts_;  // runs that were the first of a failure in their scenario
   std::map<RunId, reports::ReplayResult> stories_;
   std::vector<reports::Resume::Sample> samples_;

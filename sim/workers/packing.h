@@ -67,11 +67,11 @@ class Packing {
     if (count(value ? 1 : 0) == 0) return;
     one(value ? *value : value.emplace());
   }
-  template <class Value>
-  void one(std::map<std::string, Value>& map) {
+  template <class Key, class Value>
+  void one(std::map<Key, Value>& map) {
     auto next = map.begin();
     for (std::size_t left = count(map.size()); left > 0; --left) {
-      std::string key = unpacks_ ? "" : (next++)->first;
+      Key key = unpacks_ ? Key() : (next++)->first;
       one(key);
       one(map[key]);
     }

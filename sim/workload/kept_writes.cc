@@ -66,6 +66,18 @@ Sequel KeptWrites::sequel(Request& read, const Answer& answer) const {
   return is_missed ? Sequel::again : Sequel::none;
 }
 
+std::vector<Promise> KeptWrites::promises() const {
+  if (!is_linearizable_) return {kKeptWrites};
+  return {Registers::promises().front(), kKeptWrites};
+}
+
+bool KeptWrites::tests(const Promise& promise, const Request& request, const Answer& answer) const {
+  const auto own = writes_.find(request.key);
+  if (promise.name == kKeptWrites.name)
+    return own != writes_.end() && !request.is_write() && own->second.confirmed_at != Time::never();
+  return own == writes_.end() && Registers::tests(promise, request, answer);
+}
+
 Finding KeptWrites::finding(bool is_whole) const {
   if (damage_.is_violation()) return damage_;
   for (const auto& [key, write] : writes_)

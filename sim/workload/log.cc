@@ -199,6 +199,15 @@ void Log::learn(const Operation& operation) {
     next_offsets_[operation.client - 1][*topic] = entries.back().offset + 1;
 }
 
+std::vector<Promise> Log::promises() const {
+  return {{"log", "poll", "no poll has returned an entry"}, kKeptWrites};
+}
+
+bool Log::tests(const Promise& promise, const Request& request, const Answer& answer) const {
+  if (promise.name == kKeptWrites.name) return request.is_final;
+  return !request.is_write() && !answer.line().empty();
+}
+
 std::vector<std::string> Log::final_requests(const History& history) const {
   std::set<std::string> polls;
   for (const Operation& operation : history)

@@ -22,6 +22,8 @@ class Log final : public TextWorkload {
   // Requires that no value is sent twice to one topic. A whole history is undecided if no poll
   // has returned some confirmed value, and none proves its loss.
   Finding check(const History& history, bool is_whole) const override;
+  std::vector<Promise> promises() const override;
+  bool tests(const Promise& promise, const Request& request, const Answer& answer) const override;
 
  private:
   std::uint64_t topics_ = 1;

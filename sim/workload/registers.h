@@ -31,6 +31,13 @@ class Registers : public Workload {
   void went_down(NodeId node) override { history.went_down(node); }
   std::vector<Request> final_reads() const override;
   Finding finding(bool /*is_whole*/) const override { return history.check(); }
+  std::vector<Promise> promises() const override {
+    return {{"linearizable", "answer", "no read has succeeded"}};
+  }
+  bool tests(const Promise& /*promise*/, const Request& request,
+             const Answer& answer) const override {
+    return request.op == OperationKind::del ? answer.has_count() : request.op != OperationKind::set;
+  }
 
   RegisterHistory history;
 

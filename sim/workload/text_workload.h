@@ -43,6 +43,7 @@ class TextWorkload : public Workload {
 
   // Without `is_whole` the run goes on, and no later answer may undo what is found.
   virtual Finding check(const History& history, bool is_whole) const = 0;
+  std::vector<Promise> promises() const override { return {{"workload"}}; }
 
  private:
   void prepare(const Choice& choice, const Demand& demand) final;

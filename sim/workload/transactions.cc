@@ -80,6 +80,18 @@ void Transactions::learn(const Operation& operation) {
     if (step.is_append) confirmed_[std::string(step.key)].emplace_back(step.text);
 }
 
+std::vector<Promise> Transactions::promises() const {
+  const Promise level{kIsolationLevels[static_cast<std::size_t>(level_)].word, "transaction",
+                      "no transaction with a read has committed"};
+  if (!keeps_writes_) return {level};
+  return {level, kKeptWrites};
+}
+
+bool Transactions::tests(const Promise& promise, const Request& request,
+                         const Answer& answer) const {
+  return promise.name == kKeptWrites.name ? request.is_final : !answer.line().empty();
+}
+
 std::vector<std::string> Transactions::final_requests(const History& history) const {
   std::vector<std::string> requests;
   std::size_t reads = 0;

@@ -22,6 +22,8 @@ class Transactions final : public TextWorkload {
   std::string follow_up(const History& history, const Operation& last) const override;
   // Requires that txn::parse_request() takes every request, whatever its fate.
   Finding check(const History& history, bool is_whole) const override;
+  std::vector<Promise> promises() const override;
+  bool tests(const Promise& promise, const Request& request, const Answer& answer) const override;
 
  private:
   // Each is the smallest transaction that shows some anomaly, except the last.

@@ -38,6 +38,15 @@ enum class Sequel : std::uint8_t {
   again,  // the answer lacks a confirmed write
 };
 
+// What the checker of a workload checks, as the evidence of a sweep names it.
+struct Promise {
+  std::string_view name;
+  const char* unit = "answer";
+  const char* why_none = "no request has succeeded";
+};
+inline constexpr Promise kKeptWrites{"keeps_writes", "final read",
+                                     "no confirmed write was read at the end of a run"};
+
 class Workload {
  public:
   virtual ~Workload() = default;
@@ -71,6 +80,12 @@ class Workload {
   virtual Sequel sequel(Request& /*read*/, const Answer& /*answer*/) const { return Sequel::none; }
   // Without `is_whole` the run goes on, and no later answer may undo what is found.
   virtual Finding finding(bool is_whole) const = 0;
+  virtual std::vector<Promise> promises() const { return {{"linearizable"}}; }
+  // After ended(), with Outcome::ok: whether another answer could have broken that promise.
+  virtual bool tests(const Promise& /*promise*/, const Request& /*request*/,
+                     const Answer& /*answer*/) const {
+    return true;
+  }
   // For a run whose finding is undecided.
   virtual const char* main_check() const { return "always_linearizable"; }
 };

@@ -59,7 +59,7 @@ void FailoverClock::tried_write(const World& world, const System& system, NodeId
 }
 
 void FailoverClock::count(Time end, const System& system) {
-  ++probes[reports::failover_probe((end - lost_at_).us(), system.failover_ms)];
+  ++observations[reports::failover_of((end - lost_at_).us(), system.failover_ms)];
 }
 
 }  // namespace quorate::sim::program

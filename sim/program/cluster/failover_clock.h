@@ -9,6 +9,7 @@
 #include <map>
 #include <string>
 
+#include "reports/observation.h"
 #include "sim/program/system/system.h"
 #include "sim/world/world.h"
 
@@ -22,7 +23,7 @@ class FailoverClock {
   void tried_write(const World& world, const System& system, NodeId node, Time tried_at,
                    bool is_confirmed);
 
-  std::map<std::string, std::uint64_t> probes;  // see reports/failover_text.h
+  reports::Observations observations;
 
  private:
   void count(Time end, const System& system);

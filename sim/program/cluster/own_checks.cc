@@ -249,7 +249,8 @@ std::string OwnChecks::disagreement() const {
 }
 
 void OwnChecks::add_coverage(Coverage& to) const {
-  for (const std::string& remark : remarks_) to.reached[std::string(reports::kRemark) + remark] = 1;
+  for (const std::string& remark : remarks_)
+    to.observations[{Observation::Kind::remark, remark}] = 1;
   if (system_.test && !was_answered_)
     to.not_looked_at.emplace_back(
         "what the test asks: no node has sent it a byte; do they need a `warm_up_ms`?");

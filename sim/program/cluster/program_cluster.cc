@@ -43,6 +43,7 @@ Checker& ProgramCluster::begin(const RunContext& run) {
   const System& system = machines_->system();
   if (!system.serves_without_minority) checker().need_all_nodes();
   checker().judge_early();
+  if (system.has_client) checker().count_evidence(system.promises);
   const bool needs_reads = system.promises.contains("keeps_writes") ||
                            system.promises.contains("every_node_serves") || !system.has_registers();
   checker().read_finally(
@@ -191,8 +192,7 @@ void ProgramCluster::follow_leader() {
 }
 
 void ProgramCluster::judge_assertions() {
-  if (const auto failure = std::exchange(assertions_.failure, {}))
-    checker().violate(kAssertionsHold, *failure);
+  assertions_.report(checker().verdict(), run().world->now());
 }
 
 void ProgramCluster::take_exit(NodeId node, const Exit& exit) {
@@ -252,9 +252,9 @@ void ProgramCluster::add_coverage(Coverage& to) const {
   add_what_was_left_out(to.not_looked_at);
   if (has_leader_changed_) to.reached["a new leader"] = 1;
   for (const auto& [words, count] : clients_->failures())
-    to.reached[std::string(reports::kClientEnded) + words] = count;
-  to.reached.insert(assertions_.probes.begin(), assertions_.probes.end());
-  to.reached.insert(clients_->failovers.probes.begin(), clients_->failovers.probes.end());
+    to.observations[{Observation::Kind::client_failure, words}] = count;
+  to.observations.merge(Observations(assertions_.observations));
+  to.observations.merge(Observations(clients_->failovers.observations));
   own_checks_->add_coverage(to);
 }
 

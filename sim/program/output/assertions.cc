@@ -1,6 +1,7 @@
 #include "sim/program/output/assertions.h"
 
-#include "reports/result.h"
+#include <utility>
+
 #include "sim/json/json_mapping.h"
 #include "sim/json/json_text.h"
 #include "sim/json/wording.h"
@@ -56,7 +57,7 @@ std::string Assertions::read(std::string_view line, const std::string& process,
                              const std::string& host) {
   constexpr std::size_t kMostProbes = 10'000;
   const auto remark = [&](const std::string& what) {
-    probes[std::string(reports::kRemark) + shown(process, 16) + ' ' + what] = 1;
+    observations[{Observation::Kind::remark, shown(process, 16) + ' ' + what}] = 1;
   };
   if (line.find_first_not_of(" \t\r") == line.npos) return {};
   std::optional<Assertion> one;
@@ -71,20 +72,33 @@ std::string Assertions::read(std::string_view line, const std::string& process,
   const bool is_unreachable = one->type == "reachability" && !one->must_hit;
   if (!one->is_hit || !(is_unreachable || (is_always && !one->condition))) {
     if (!one->must_hit) return {};
-    const std::string name = std::string(reports::kAssertion) + one->message;
-    if (probes.size() >= kMostProbes && !probes.contains(name)) {
+    const Observation name{Observation::Kind::assertion, one->message};
+    if (observations.size() >= kMostProbes && !observations.contains(name)) {
       remark("has more than 10,000 different assertions; the rest are not counted");
       return {};
     }
     const bool is_met = one->is_hit && (one->condition || one->type == "reachability");
-    return (probes[name] += is_met ? 1 : 0) == 1 && is_met ? "meets the " + name : "";
+    return (observations[name] += is_met ? 1 : 0) == 1 && is_met
+               ? "meets the assertion: " + one->message
+               : "";
   }
   const std::string what = one->place +
                            (is_always ? "an assertion fails: " : "unreachable code is reached: ") +
                            one->message;
   const std::string details = one->details.empty() ? "" : "; details: " + shown(one->details, 500);
-  if (!failure) failure = what + " (" + shown(process, 16) + " on " + host + details + ')';
+  if (failed_messages_.insert(one->message).second)
+    failures_.push_back({kAssertionCheck,
+                         "",
+                         what + " (" + shown(process, 16) + " on " + host + details + ')',
+                         {}});
   return what;
+}
+
+void Assertions::report(Verdict& to, Time now) {
+  for (Violated& failed : std::exchange(failures_, {})) {
+    failed.at = now;
+    to.assertion_fails(std::move(failed));
+  }
 }
 
 }  // namespace quorate::sim::program

@@ -5,26 +5,32 @@
 // also a probe, which a program may declare before it meets it. Other objects are ignored.
 #pragma once
 
-#include <cstdint>
-#include <map>
-#include <optional>
+#include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "sim/check/check.h"
+#include "sim/check/coverage.h"
 
 namespace quorate::sim::program {
 
 inline constexpr About kAssertionsHold{
-    "always_assertions_hold", "", kAnyLeader,
+    kAssertionCheck, "", kAnyLeader,
     R"(no "always" of a program's own assertions fails, and no "unreachable" is reached)"};
 
-struct Assertions {
+class Assertions {
+ public:
   // Takes any line. Returns words for the trace, which are empty unless the line has news.
   std::string read(std::string_view line, const std::string& process, const std::string& host);
+  // Hands over the assertions that have failed since the last call.
+  void report(Verdict& to, Time now);
 
-  std::optional<std::string> failure;           // the sentence of the first
-  std::map<std::string, std::uint64_t> probes;  // as in Coverage::reached
+  Observations observations;
+
+ private:
+  std::vector<Violated> failures_;
+  std::set<std::string> failed_messages_;
 };
 
 }  // namespace quorate::sim::program

@@ -5,6 +5,8 @@
 
 namespace quorate::sim::program::assertions_test {
 
+constexpr auto kMet = Observation::Kind::assertion;
+
 // `flags`: those of "condition", "hit" and "must_hit" that are true, by their first letters.
 std::string line_of(const std::string& type, const std::string& message, std::string_view flags) {
   const auto flag = [&](char letter) {
@@ -19,7 +21,9 @@ std::string line_of(const std::string& type, const std::string& message, std::st
 std::string failure_of(const std::string& line) {
   Assertions assertions;
   assertions.read(line, "server", "node-2");
-  return assertions.failure.value_or("");
+  Verdict verdict;
+  assertions.report(verdict, Time());
+  return verdict.sound() ? "" : verdict.violated()->sentence;
 }
 
 // A system whose nodes run `script`, in which $OUT is the file for assertions, and then sleep.
@@ -61,8 +65,8 @@ TEST_CASE("assertions: sometimes and reachable are counted from their declaratio
         line_of("reachability", "c", "chm"), line_of("reachability", "never", ""),
         std::string(R"({"antithesis_setup": {"status": "complete"}})"), std::string(" ")})
     assertions.read(line, "server", "node-1");
-  CHECK(assertions.probes == std::map<std::string, std::uint64_t>{
-                                 {"assertion: a", 0}, {"assertion: b", 1}, {"assertion: c", 2}});
+  CHECK(assertions.observations ==
+        Observations{{{kMet, "a"}, 0}, {{kMet, "b"}, 1}, {{kMet, "c"}, 2}});
 }
 
 TEST_CASE("assertions: an always that must be hit is a probe, too") {
@@ -70,8 +74,7 @@ TEST_CASE("assertions: an always that must be hit is a probe, too") {
   for (const std::string& line : {line_of("always", "idle", "m"), line_of("always", "held", "chm"),
                                   line_of("always", "or unreachable", "")})
     assertions.read(line, "server", "node-1");
-  CHECK(assertions.probes ==
-        std::map<std::string, std::uint64_t>{{"assertion: held", 1}, {"assertion: idle", 0}});
+  CHECK(assertions.observations == Observations{{{kMet, "held"}, 1}, {{kMet, "idle"}, 0}});
 }
 
 TEST_CASE("assertions: a malformed line is no violation, and is mentioned") {
@@ -81,8 +84,8 @@ TEST_CASE("assertions: a malformed line is no violation, and is mentioned") {
         line_of("never", "a", "h"), line_of("always", "\xff", "h")}) {
     Assertions assertions;
     CHECK(assertions.read(line, "server", "node-1").starts_with("writes an assertion that is ign"));
-    CHECK(!assertions.failure);
-    CHECK(assertions.probes.size() == 1);
+    CHECK(failure_of(line).empty());
+    CHECK(assertions.observations.size() == 1);
   }
 }
 

@@ -1,0 +1,52 @@
+// What runs have met that is no violation, but that a report must mention. Each is counted.
+#pragma once
+
+#include <compare>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace quorate::reports {
+
+struct Observation {
+  enum class Kind : std::uint8_t {
+    // A run counts each of these at most once.
+    missing_call,  // text: a system call that the simulator lacks
+    known_limit,   // text: "what: how it differs", of a partial call or an absent file
+    remark,        // text: a sentence
+    // These are counted each time.
+    client_failure,  // text: the last words of a client that has ended with an error
+    assertion,       // text: the message of one that must be met; with a count of 0 it is declared
+    failover,        // see failover_text.h
+    excused_end,     // text: why the end of a process is no violation
+  };
+
+  Kind kind = Kind::remark;
+  std::string text = {};
+  std::string last_words = {};  // of an excused end, without what varies from run to run
+  std::uint32_t took_ms = 0;    // of a failover, rounded
+  std::uint32_t stated_ms = 0;  // the system's failover_ms
+
+  friend auto operator<=>(const Observation&, const Observation&) = default;
+};
+
+using Observations = std::map<Observation, std::uint64_t>;
+
+std::string_view to_text(Observation::Kind kind);
+std::optional<Observation::Kind> observation_kind(std::string_view word);
+
+std::vector<std::string> texts_of(const Observations& all, Observation::Kind kind);
+
+// Up to 0.3.0 observations were probes, and JSON and --need-probe still have those names. Empty for
+// a newer kind.
+std::string probe_name(const Observation& observation);
+// For the results of those releases.
+std::optional<Observation> observation_named(std::string_view probe);
+
+// Paragraphs on the most frequent ends of clients and of nodes. Empty if there are none.
+std::string ends_text(const Observations& all, std::size_t most_lines);
+
+}  // namespace quorate::reports

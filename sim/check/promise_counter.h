@@ -1,0 +1,31 @@
+// Counts the answers of one run that are evidence for its promises.
+#pragma once
+
+#include <utility>
+#include <vector>
+
+#include "reports/promise_evidence.h"
+#include "sim/check/events.h"
+#include "sim/workload/catalogue.h"
+
+namespace quorate::sim {
+
+class PromiseCounter {
+ public:
+  // `named`: the promises that the user has made. The workload's count even if they are not named.
+  PromiseCounter(const Evidence& evidence, workload::Promises named);
+
+  // After the workload has heard of it.
+  void on(const event::RequestEnded& ended);
+  // Without `is_decided` the workload's checker has given up.
+  void add_to(reports::EvidenceByPromise& to, bool is_decided) const;
+
+ private:
+  const Evidence& evidence_;
+  workload::Promises named_;
+  // Each answer as the time at which its request began.
+  std::vector<std::pair<workload::Promise, std::vector<Time>>> by_promise_;
+  std::vector<Time> of_any_promise_, writes_;
+};
+
+}  // namespace quorate::sim
