@@ -70,6 +70,31 @@ std::string client_line(const std::string& file, const Survey::Port& port) {
   return "python3 ./" + file + (port.is_tcp ? " tcp " : " udp ") + server;
 }
 
+// What the user should check in the file.
+std::vector<std::string> assumptions_of(const Survey& found) {
+  std::vector<std::string> all;
+  if (const sim::reading::JsonObject* const http = found.client.object()) {
+    if (find(*http, "confirmed") != nullptr)
+      all.emplace_back(R"(The status in "confirmed" is taken to mean that a write has happened.)");
+    if (find(*http, "missing") != nullptr)
+      all.emplace_back(R"(The status in "missing" is taken to mean that a key has no value, so )"
+                       "it must not stand for other errors, too.");
+  }
+  if (found.storage == Survey::Storage::memory)
+    all.emplace_back(
+        "It wrote nothing to its disk for that write, so no node will crash. Remove "
+        R"("without" if it must survive crashes.)");
+  if (found.storage == Survey::Storage::buffered)
+    all.push_back("It holds " + sim::reading::shown(found.data_file, 100) +
+                  " open, but that write was not seen to reach it, so a crash may lose the write. "
+                  R"(If that is intended, add "without": "crash".)");
+  if (found.storage == Survey::Storage::unsynced)
+    all.emplace_back(
+        "It confirmed that write before any sync, so a power loss may lose it. If "
+        R"(that is intended, add "without": "power_loss".)");
+  return all;
+}
+
 [[maybe_unused]] int init(const InitArguments& given, const CommandWords& words) {
   using namespace sim::reading;
   constexpr std::uint64_t kCallsOfSlowStart = 400;  // less than Python, Node and Java make
@@ -117,14 +142,8 @@ std::string client_line(const std::string& file, const Survey::Port& port) {
     keys.push_back({"failover_ms", (found.failover_ms + 99) / 100 * 100});
     say("With one node killed, a write took up to " + std::to_string(found.failover_ms) + " ms.");
   }
-  if (found.storage == Survey::Storage::memory) {
-    keys.push_back({"without", "crash"});
-    say(R"(It wrote nothing to its disk for that write, so no node will crash. Remove "without" )"
-        "if it must survive crashes.");
-  }
-  if (found.storage == Survey::Storage::unsynced)
-    say("It confirmed that write before any sync, so a power loss may lose it. If that is "
-        R"(intended, add "without": "power_loss".)");
+  if (found.storage == Survey::Storage::memory) keys.push_back({"without", "crash"});
+  std::ranges::for_each(assumptions_of(found), say);
 
   const std::string system = json_in(JsonLayout::expanded, keys) + '\n';
   skeleton = skeleton.empty() ? "" : fs::path(given.file).replace_filename(skeleton);

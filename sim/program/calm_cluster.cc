@@ -1,5 +1,7 @@
 #include "sim/program/calm_cluster.h"
 
+#include <fcntl.h>
+
 #include "sim/program/cpu/processor.h"
 #include "sim/program/simulated/scheduler.h"
 #include "sim/run/cannot_run.h"
@@ -50,6 +52,24 @@ std::vector<const Socket*> CalmCluster::sockets_of(Party node) {
   for (auto& [number, file] : kernel_.machines.at(node).files)
     if (const auto* const end = file.as<SocketEnd>()) all.push_back(&kernel_.network[end->socket]);
   return all;
+}
+
+std::string CalmCluster::open_data_file() const {
+  for (const auto& [party, machine] : kernel_.machines)
+    for (InodeId id = FileSystem::kRoot; id < machine.disk.end(); ++id) {
+      const Inode& inode = machine.disk.at(id);
+      if (!S_ISREG(inode.mode) || inode.is_in_memory || inode.links == 0 ||
+          inode.special != Special::none)
+        continue;
+      const auto writes = [id](const auto& file) {
+        return file.second.is_on(id) && (file.second.flags & O_ACCMODE) != O_RDONLY;
+      };
+      if (!inode.mirror && std::ranges::none_of(machine.files, writes)) continue;
+      // Every JVM maps a file with its statistics.
+      std::string path = machine.disk.path_of(id);
+      if (!path.ends_with(".pid") && !path.starts_with("/tmp/hsperfdata_")) return path;
+    }
+  return {};
 }
 
 bool CalmCluster::revive() {

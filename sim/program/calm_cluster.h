@@ -23,6 +23,8 @@ class CalmCluster final : GapCollector {
   std::string ask(const Endpoint& server, const std::string& request,
                   const std::function<bool(std::string_view)>& is_whole);
   std::vector<const Socket*> sockets_of(Party node);
+  // The path of a file on its disk that some node has open for writing, or mapped. Empty: none.
+  std::string open_data_file() const;
   void start(Party node) { bed_.start_node(kernel_, node, bed_.system.nodes[node - 1].run); }
   void kill(Party node) { kernel_.kill_all(kernel_.machines.at(node)); }
   // Starts again each node whose command has ended. False: there is none.

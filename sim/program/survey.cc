@@ -8,6 +8,8 @@
 #include "sim/json/json_text.h"
 #include "sim/json/wording.h"
 #include "sim/program/calm_cluster.h"
+#include "sim/program/clients/http_response.h"
+#include "sim/program/clients/transport.h"
 #include "sim/run/cannot_run.h"
 
 namespace quorate::sim::program {
@@ -168,18 +170,25 @@ class Surveyor {
       request += '$' + std::to_string(word.size()) + "\r\n" + std::string(word) + "\r\n";
     return ask(server, request, is_resp);
   }
-  HttpResponse ask_http(const HttpRequest& request) {
-    const auto is_whole = [](std::string_view in) { return scan_response(in, false).has_value(); };
-    return scan_response(ask(request.server, request.bytes("k1", value_), is_whole), true)
-        .value_or(HttpResponse());
+  HttpResponse ask_http(HttpRequest request, bool is_write = false, std::string_view key = "k1") {
+    for (int redirects = 0;; ++redirects) {
+      HttpResponse response;
+      const auto is_whole = [&](std::string_view in) { return response.read(in, false); };
+      if (!response.read(ask(request.server, request.bytes(key, value_), is_whole), true))
+        return {};
+      const std::optional<HttpRequest> next = response.redirect_of(request, is_write);
+      if (!next || redirects == kMostRedirects) return response;
+      request = *next;
+    }
   }
 
   // At any node. Each write has a new value, so that no read finds that of another client.
   bool confirms_write(const System& system) {
     return std::ranges::any_of(system.nodes, [&](const System::Node& node) {
       value_ = 'v' + std::to_string(++writes_);
-      return system.speaks_http ? ask_http(node.http_write).status / 100 == 2
-                                : ask_resp(node.server, {"SET", "k1", value_}).starts_with('+');
+      if (!system.speaks_http) return ask_resp(node.server, {"SET", "k1", value_}).starts_with('+');
+      last_write_ = ask_http(node.http_write, true);
+      return last_write_.status / 100 == 2 || last_write_.is_ambiguous();
     });
   }
 
@@ -195,6 +204,15 @@ class Surveyor {
     return path.has_value();
   } catch (const ScenarioError&) {
     return false;
+  }
+
+  // For a client whose write was read back.
+  void add_statuses(const System::Node& node, JsonObject& client) {
+    if (last_write_.is_ambiguous())
+      client.push_back({"confirmed", std::vector{last_write_.status}});
+    if (const int status = ask_http(node.http_read, false, "k2").status;
+        status >= 400 && status != 404)
+      client.push_back({"missing", std::vector{status}});
   }
 
   void try_clients(Survey::Port& port) {
@@ -214,6 +232,7 @@ class Surveyor {
         if (!confirms_write(system)) continue;
         for (const System::Node& node : system.nodes)
           if (reads_back(node, client)) {
+            if (is_http) add_statuses(node, std::get<JsonObject>(client.held));
             found_.client = client;
             return;
           }
@@ -239,9 +258,11 @@ class Surveyor {
     if (ms_until_write(system) < 0) return;
     const bool is_synced = cluster_->moments.contains(Moment::sync);
     cluster_->wait(kSettling);
+    found_.data_file = cluster_->open_data_file();
     found_.storage = is_synced                                    ? synced
                      : cluster_->moments.contains(Moment::append) ? unsynced
-                                                                  : memory;
+                     : found_.data_file.empty()                   ? memory
+                                                                  : buffered;
     // One of them is the leader when its turn comes.
     for (Party node = 1; node <= system.nodes.size() && found_.failover_ms >= 0; ++node) {
       cluster_->kill(node);
@@ -260,6 +281,7 @@ class Surveyor {
   CalmCluster* cluster_ = nullptr;
   Survey found_;
   std::string value_;  // of the last write
+  HttpResponse last_write_;
   int writes_ = 0;
 };
 

@@ -18,7 +18,7 @@ struct Survey {
     std::string protocol = {};  // RESP or HTTP; empty: neither, or it was not asked
     std::string answer = {};    // the first line that it has sent
   };
-  enum class Storage : std::uint8_t { unknown, memory, unsynced, synced };
+  enum class Storage : std::uint8_t { unknown, memory, buffered, unsynced, synced };
 
   std::vector<Port> ports;    // the likeliest one for clients is first, and they can reach it
   reading::JsonValue client;  // a built-in one whose write was read back; null: none fits
@@ -27,6 +27,7 @@ struct Survey {
   std::int64_t failover_ms = 0;
   std::uint64_t start_calls = 0;       // of each node, until it listened
   Storage storage = Storage::unknown;  // of a write, when it is confirmed
+  std::string data_file;               // that a node holds open for writing
 };
 
 // `keys`: those of a system file in `folder`, without a client. Runs in this process, whose signal

@@ -11,8 +11,11 @@ class Connection {
 
   // Begins a request. Connects unless it has a usable connection to that place.
   void send(const Endpoint& to, std::string request);
-  // Sends what the connection has room for.
+  // Sends what the connection has room for. Throws CannotRun if answers have no end.
   Channel& exchange();
+  // Takes a whole answer.
+  void consume(std::size_t count);
+  const Endpoint& server() const { return server_; }
   bool has_sent() const { return has_sent_; }  // any part of the request
   // Returns has_sent().
   bool close();
@@ -28,6 +31,8 @@ class Connection {
   Endpoint server_;
   std::string unsent_;
   bool has_sent_ = false;
+  std::size_t received_ = 0;  // bytes, at the last exchange
+  std::size_t pieces_ = 0;    // that have arrived since the last whole answer, on any connection
 };
 
 }  // namespace quorate::sim::program

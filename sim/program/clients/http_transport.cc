@@ -3,27 +3,47 @@
 #include "sim/json/json_text.h"
 #include "sim/json/parse_number.h"
 #include "sim/program/clients/connection.h"
+#include "sim/program/clients/http_response.h"
 #include "sim/program/system/placeholders.h"
 
 namespace quorate::sim::program {
 
 namespace {
 
-// The text or number at a path such as /node/value. Null is the empty text.
-std::optional<std::string> text_at(const std::string& path, const std::string& json) try {
-  const reading::JsonValue whole = reading::parse_json(json, "the answer");
+// Some servers report errors with the status 200, as in {"error": "not the leader"}.
+bool reports_error(const reading::JsonValue& value) {
+  const reading::Words none{"null", "false", "0", R"("")", "[]", "{}"};
+  return value.object() != nullptr &&
+         std::ranges::any_of(*value.object(), [&](const reading::JsonMember& member) {
+           const std::string key = header_name(member.key);
+           return (key == "err" || key.starts_with("error")) &&
+                  std::ranges::count(none, json_line(member.value)) == 0;
+         });
+}
+
+// The value at a path such as /node/value.
+Reply value_at(const std::string& path, const std::string& body) try {
+  const reading::JsonValue whole = reading::parse_json(body, "the answer");
   const reading::JsonValue* at = &whole;
+  bool has_error = false;
   std::istringstream steps(path.substr(1));
-  for (std::string step; std::getline(steps, step, '/');) {
+  for (std::string step; at != nullptr && std::getline(steps, step, '/');) {
+    has_error = has_error || reports_error(*at);
     const std::size_t index = parse_number<std::size_t>(step).value_or(SIZE_MAX);
     if (at->list() != nullptr && index < at->list()->size())
       at = &(*at->list())[index];
-    else if (at->object() == nullptr || (at = find(*at->object(), step)) == nullptr)
-      return {};
+    else
+      at = at->object() != nullptr ? find(*at->object(), step) : nullptr;
   }
-  return at->text() != nullptr ? *at->text() : at->is_null() ? "" : json_line(*at);
+  if (at == nullptr)
+    return has_error ? Reply{Reply::Kind::unknown, "an error in place of a value: " + body}
+                     : Reply{.unmatched = body};
+  const std::string value = at->text() != nullptr ? *at->text()
+                            : at->is_null()       ? ""
+                                                  : json_line(*at);
+  return value.empty() ? Reply() : Reply{Reply::Kind::ok, value};
 } catch (const ScenarioError&) {
-  return {};
+  return {Reply::Kind::unknown, "the path `value` needs JSON, but the answer is " + body};
 }
 
 // Each request has a new connection. On a kept one that the server is closing, a write would end
@@ -42,50 +62,60 @@ class HttpTransport final : public ClientTransport {
   }
 
   std::optional<Reply> reply() override {
-    constexpr int kMostRedirects = 10;
     Channel& channel = connection_.exchange();
     const bool has_ended = channel.state() != Channel::State::open;
     // A body without a length ends with its connection, so a node's crash could shorten a value.
     const bool is_all =
         request_->is_write() ? has_ended : channel.state() == Channel::State::closed;
-    std::optional<HttpResponse> response = scan_response(channel.received(), is_all);
-    if (!response && !has_ended) return {};
-    if (!response || !connection_.has_sent()) return connection_.give_up("the answer is cut off");
-    channel.consume(channel.received().size());
+    const bool is_whole = response_.read(channel.received(), is_all);
+    if (!is_whole && !has_ended) return {};
+    if (!is_whole || !connection_.has_sent()) return connection_.give_up("the answer is cut off");
+    connection_.consume(channel.received().size());
     connection_.close();
-    // After 303 a write may have happened.
-    const int status = response->status;
-    if (status != 301 && status != 302 && status != 307 && status != 308 &&
-        (status != 303 || request_->is_write()))
-      return meaning_of(*response);
-    const std::string& location = response->headers["location"];
-    if (++redirects_ > kMostRedirects || !http_.go_to(location))
-      return Reply{Reply::Kind::unknown, "a redirect is not followed: " + location};
+    if (!request_->is_write() && is_among(system_.statuses.missing)) return Reply();
+    const std::optional<HttpRequest> next = response_.redirect_of(http_, request_->is_write());
+    if (!next) return meaning();
+    if (++redirects_ > kMostRedirects) return Reply{Reply::Kind::unknown, "too many redirects"};
+    http_ = *next;
     send();
     return {};
   }
 
   bool hang_up() override { return connection_.close(); }
+  bool was_redirected() const override { return redirects_ > 0; }
 
  private:
-  void send() { connection_.send(http_.server, http_.bytes(request_->key, request_->value)); }
+  void send() {
+    response_ = {};
+    connection_.send(http_.server, http_.bytes(request_->key, request_->value));
+  }
 
-  Reply meaning_of(const HttpResponse& response) const {
-    const std::string body = response.body.substr(0, response.body.find_last_not_of("\r\n") + 1);
-    const std::string& path = system_.value_path;
-    if (response.status == 404 && !request_->is_write()) return {};
-    if (response.status / 100 != 2)
-      return {Reply::Kind::unknown, response.status_line + ": " + body};
-    if (request_->is_write() || body.empty()) return {};
-    const auto value = path.empty() ? body : text_at(filled_late(path, "key", request_->key), body);
-    if (!value) return {Reply::Kind::unknown, "the path `value` finds nothing in " + body};
-    return value->empty() ? Reply() : Reply{Reply::Kind::ok, value};
+  bool is_among(const std::vector<std::int64_t>& statuses) const {
+    return std::ranges::count(statuses, response_.status) > 0;
+  }
+
+  Reply meaning() const {
+    const std::string body = response_.body.substr(0, response_.body.find_last_not_of("\r\n") + 1);
+    const bool is_write = request_->is_write(), is_2xx = response_.status / 100 == 2;
+    if (is_among(system_.statuses.confirmed) ? is_write || is_2xx
+                                             : is_2xx && !response_.is_ambiguous()) {
+      if (is_write || body.empty() || body == "{}") return {};
+      if (system_.value_path.empty()) return {Reply::Kind::ok, body};
+      return value_at(filled_late(system_.value_path, "key", request_->key), body);
+    }
+    const std::string why =
+        response_.status_line + ": " +
+        (response_.status / 100 == 3 ? "a redirect is not followed: " + response_.header("location")
+                                     : body);
+    if (is_among(system_.statuses.refused)) return {Reply::Kind::fail, why};
+    return {Reply::Kind::unknown, why, is_write && response_.is_ambiguous() ? response_.status : 0};
   }
 
   const System& system_;
   Connection connection_;
   const Request* request_ = nullptr;
   HttpRequest http_;
+  HttpResponse response_;
   int redirects_ = 0;
 };
 

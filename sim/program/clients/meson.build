@@ -1,3 +1,6 @@
 # sim/program/clients: they carry a request to the system, and bring back its answer.
 clients_sources = files(
-  'connection.cc', 'http_transport.cc', 'program_transport.cc', 'resp_transport.cc')
+  'connection.cc', 'http_response.cc', 'http_transport.cc', 'program_transport.cc',
+  'resp_transport.cc')
+
+tests += {'sim/program/clients': ['program', ['http_response', 'transports']]}

@@ -1,5 +1,6 @@
 #include "sim/json/wording.h"
 #include "sim/program/clients/transport.h"
+#include "sim/program/system/machine_paths.h"
 #include "sim/run/cannot_run.h"
 
 namespace quorate::sim::program {
@@ -25,7 +26,7 @@ class ProgramTransport final : public ClientTransport {
   }
 
   std::optional<Reply> reply() override {
-    if (!take_line()) {
+    if (!take_answer()) {
       if (program_->state() == Channel::State::open) return {};
       hang_up();
       return Reply{Reply::Kind::unknown, "the client has ended"};
@@ -48,18 +49,30 @@ class ProgramTransport final : public ClientTransport {
   bool hang_up() override {
     if (program_) std::exchange(program_, {})->close();
     line_.clear();
+    has_announced_ = false;
     return true;
   }
 
  private:
+  // Like take_line(). Antithesis's SDK for Python announces the file that quorate has named to it,
+  // and adds an empty line.
+  bool take_answer() {
+    for (; take_line(); line_.clear()) {
+      if (std::exchange(may_be_empty_, false) && line_ == "\n") continue;
+      if (has_announced_ || line_.find(kAssertionsFile) == line_.npos) return true;
+      has_announced_ = may_be_empty_ = true;
+    }
+    return false;
+  }
+
   // Returns whether line_ is whole. It may be longer than a pipe holds.
   bool take_line() {
-    constexpr std::size_t kLongestLine = 4 << 20;
     const std::string_view text = program_->received();
     const std::string_view part = text.substr(0, std::min(text.find('\n'), text.size()) + 1);
     line_ += part;
     program_->consume(part.size());
-    if (line_.size() > kLongestLine) throw FaultyClient("it has written a line of more than 4 MiB");
+    if (line_.size() > kLongestAnswer)
+      throw FaultyClient("it has written a line of more than 4 MiB");
     return line_.ends_with('\n');
   }
 
@@ -68,6 +81,7 @@ class ProgramTransport final : public ClientTransport {
   std::unique_ptr<Channel> program_;  // null: it does not run
   NodeId node_;                       // that it was started for
   std::string line_;
+  bool has_announced_ = false, may_be_empty_ = false;
   OperationKind op_ = OperationKind::get;
 };
 

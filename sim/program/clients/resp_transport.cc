@@ -8,7 +8,7 @@ Reply meaning_of(const RespReply& reply, const Request& request) {
   using enum Reply::Kind;
   const std::string text(reply.text);
   if (reply.kind == RespKind::error) {
-    for (const std::string_view code : {"NOTLEADER", "READONLY", "MOVED", "LOADING"})
+    for (const std::string_view code : {"NOTLEADER", "READONLY", "MOVED", "ASK ", "LOADING"})
       if (text.starts_with(code)) return {fail, text};
     return {unknown, text};
   }
@@ -20,6 +20,15 @@ Reply meaning_of(const RespReply& reply, const Request& request) {
   return is_bare ? Reply() : Reply{ok, text};
 }
 
+// Where the error "MOVED SLOT HOST:PORT", or ASK, points. Without a host it is that of `asked`.
+std::optional<Endpoint> redirect_of(const RespReply& reply, const Endpoint& asked) {
+  if (reply.kind != RespKind::error ||
+      !(reply.text.starts_with("MOVED ") || reply.text.starts_with("ASK ")))
+    return {};
+  const std::string place(reply.text.substr(reply.text.rfind(' ') + 1));
+  return endpoint_of(place.starts_with(':') ? to_text(asked.ip) + place : place);
+}
+
 class RespTransport final : public ClientTransport {
  public:
   RespTransport(Machines& machines, Party client)
@@ -27,32 +36,58 @@ class RespTransport final : public ClientTransport {
 
   void ask(const Request& request) override {
     request_ = &request;
-    Buffer bytes;
-    encode(request, bytes);
-    connection_.send(system_.nodes[request.node.value() - 1].server,
-                     std::string(as_text(bytes.bytes())));
+    redirects_ = 0;
+    send(system_.nodes[request.node.value() - 1].server, false);
   }
 
   std::optional<Reply> reply() override {
-    Channel& channel = connection_.exchange();
-    RespReply parsed;
-    const ReplyScan scan = scan_reply(as_bytes(channel.received()), parsed);
-    if (scan.status == RespStatus::incomplete && channel.state() == Channel::State::open) return {};
-    if (scan.status == RespStatus::incomplete)
+    constexpr std::size_t kLongestArray = 4096;  // bytes that are waited for: nobody reads them
+    const Channel& channel = connection_.exchange();
+    const std::string_view in = channel.received();
+    RespReply parsed{.kind = RespKind::array, .text = {}};
+    const ReplyScan scan = scan_reply(as_bytes(in), parsed);
+    const bool is_whole = scan.status == RespStatus::whole;
+    if (scan.status == RespStatus::malformed)
+      return connection_.give_up("the answer does not fit: " + std::string(scan.reason));
+    if (!is_whole && (!in.starts_with('*') || in.size() <= kLongestArray)) {
+      if (channel.state() == Channel::State::open) return {};
       return connection_.give_up("the connection has ended");
-    if (scan.status != RespStatus::whole || !connection_.has_sent() || !fits(parsed, *request_))
+    }
+    if (is_whole && std::exchange(is_asking_, false)) {
+      connection_.consume(scan.consumed);
+      return reply();
+    }
+    if (!connection_.has_sent() || !fits(parsed, *request_))
       return connection_.give_up("the answer does not fit");
-    const Reply result = meaning_of(parsed, *request_);
-    channel.consume(scan.consumed);
-    return result;
+    Reply result = meaning_of(parsed, *request_);
+    const std::optional<Endpoint> next = redirect_of(parsed, connection_.server());
+    const bool needs_asking = parsed.text.starts_with("ASK ");
+    if (is_whole)
+      connection_.consume(scan.consumed);
+    else
+      connection_.close();
+    if (!next || ++redirects_ > kMostRedirects) return result;
+    send(*next, needs_asking);
+    return {};
   }
 
   bool hang_up() override { return connection_.close(); }
+  bool was_redirected() const override { return redirects_ > 0; }
 
  private:
+  void send(const Endpoint& to, bool is_asking) {
+    Buffer bytes;
+    is_asking_ = is_asking;
+    if (is_asking) encode_request(bytes, {"ASKING"});
+    encode(*request_, bytes);
+    connection_.send(to, std::string(as_text(bytes.bytes())));
+  }
+
   const System& system_;
   Connection connection_;
   const Request* request_ = nullptr;
+  int redirects_ = 0;
+  bool is_asking_ = false;  // the next answer is that to ASKING
 };
 
 }  // namespace

@@ -10,6 +10,9 @@
 
 namespace quorate::sim::program {
 
+inline constexpr int kMostRedirects = 10;
+inline constexpr std::size_t kLongestAnswer = 4 << 20;
+
 struct Reply {
   enum class Kind : std::uint8_t {
     ok,
@@ -20,6 +23,9 @@ struct Reply {
 
   Kind kind = Kind::ok;
   std::optional<std::string> text = {};  // what follows `ok`, or the reason
+  // Signs that the system file may describe an HTTP server wrongly:
+  int ambiguous_status = 0;    // of a write that is unknown, since `confirmed` lacks this status
+  std::string unmatched = {};  // a body that counts as no value, since `value` finds nothing in it
 };
 
 // One request at a time. Functions throw CannotRun.
@@ -33,6 +39,8 @@ class ClientTransport {
   virtual std::optional<Reply> reply() = 0;
   // Ends its connection or its program. Returns whether the open request may have left.
   virtual bool hang_up() = 0;
+  // Whether the last request was sent on to a place that a node has named.
+  virtual bool was_redirected() const { return false; }
 };
 
 std::unique_ptr<ClientTransport> make_resp_transport(Machines& machines, Party client);

@@ -101,9 +101,10 @@ void ClientMachines::look(Party machine) {
   Client& client = clients_[machine - kFirstClient];
   if (client.request == nullptr || run_.machines.paused_until(machine) > run_.machines.now())
     return;
-  const std::optional<Reply> reply = client.transport->reply();
+  std::optional<Reply> reply = client.transport->reply();
   if (!reply) return;
   const Request& request = *client.request;
+  check_value_path(request, *reply);
   Answer answer = answer_of(request, *reply);
   answer.by = answerers_[machine];
   if (answer.outcome == Outcome::ok)
@@ -182,8 +183,8 @@ void ClientMachines::check_answer_time(const Client& client) {
     return;
   for (Party n = 1; n <= run_.world.node_count(); ++n) {
     const System::Node& asked = system().nodes[client.request->node.value() - 1];
-    const bool may_be_asked =
-        !system().speaks_resp() || system().shares_localhost || asked.server.ip == address_of(n);
+    const bool may_be_asked = !system().speaks_resp() || client.transport->was_redirected() ||
+                              system().shares_localhost || asked.server.ip == address_of(n);
     if (may_be_asked && !run_.status.is_well_since(NodeId(n), client.tried_at)) return;
   }
   run_.checker.verdict().violate({kAnswersInTime.name,
@@ -194,6 +195,21 @@ void ClientMachines::check_answer_time(const Client& client) {
                                   {client.request->number}});
 }
 
+// Until the path `value` has found something, it may be misspelt, and its finding nothing must not
+// look like a lost write. The answer may have the value in another encoding.
+void ClientMachines::check_value_path(const Request& request, Reply& reply) {
+  has_read_value_ = has_read_value_ || (reply.kind == Reply::Kind::ok && reply.text);
+  if (has_read_value_ || reply.unmatched.empty()) return;
+  const std::string problem =
+      "the path `value` finds nothing in " + reading::shown(reply.unmatched, 200);
+  for (const std::string& value : confirmed_values_)
+    if (reply.unmatched.find('"' + value + '"') != std::string::npos)
+      throw FaultyClient(problem + ", which has the value " + reading::in_quotes(value));
+  const auto write = written_.lower_bound({request.key, ""});
+  if (write != written_.end() && write->first == request.key)
+    reply = {Reply::Kind::unknown, problem};
+}
+
 // Only the checker can tell whether a value is stale, but one that nobody wrote is a slip. A client
 // that says `fail` to every read of a register may just not have any.
 void ClientMachines::check_for_slip(const Client& client, const Reply& reply) {
@@ -202,6 +218,15 @@ void ClientMachines::check_for_slip(const Client& client, const Reply& reply) {
   const bool is_of_register = request.words.empty();
   if (request.is_write()) {
     written_.emplace(request.key, request.value);
+    constexpr std::uint32_t kMostAmbiguousWrites = 20;
+    const std::string status = std::to_string(reply.ambiguous_status);
+    if (reply.ambiguous_status != 0 && !has_confirmed_write_ &&
+        ++ambiguous_writes_ == kMostAmbiguousWrites)
+      throw FaultyClient(
+          "its writes get " +
+          std::string(reply.ambiguous_status < 300 ? "the status " : "the redirect ") + status +
+          R"(, which leaves open whether they have happened. If they have, give the client "confirmed": [)" +
+          status + ']');
   } else if (reply.kind != Reply::Kind::ok) {
     if (request.is_final && !has_read_all_ &&
         ++failed_final_reads_ == FinalReads::kTriesPerNode * run_.world.node_count() &&

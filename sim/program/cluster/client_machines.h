@@ -61,6 +61,7 @@ class ClientMachines final : public Carrier {
   const System& system() const { return run_.system; }
   void note_reply(const Client& client, const Reply& reply);
   void check_answer_time(const Client& client);
+  void check_value_path(const Request& request, Reply& reply);
   void check_for_slip(const Client& client, const Reply& reply);
 
   const ProgramRun run_;
@@ -75,7 +76,9 @@ class ClientMachines final : public Carrier {
   bool is_on_trial_ = false;
   std::set<std::pair<std::string, std::string>> written_;  // keys and values
   std::uint32_t failed_final_reads_ = 0;                   // in a row
-  bool has_read_all_ = false;                              // each sort of final read has succeeded
+  std::uint32_t ambiguous_writes_ = 0;
+  bool has_read_value_ = false;
+  bool has_read_all_ = false;  // each sort of final read has succeeded
 };
 
 }  // namespace quorate::sim::program

@@ -5,7 +5,6 @@
 #include <cctype>
 
 #include "sim/json/json_text.h"
-#include "sim/json/parse_number.h"
 #include "sim/program/system/placeholders.h"
 
 namespace quorate::sim::program {
@@ -27,6 +26,22 @@ std::string percent_encoded(std::string_view text) {
 std::string json_escaped(std::string_view text) {
   const std::string quoted = reading::json_line(text);
   return quoted.substr(1, quoted.size() - 2);
+}
+
+// RFC 3986, 5.2.4. Requires that the target begins with a slash.
+std::string without_dot_segments(std::string_view target) {
+  const std::size_t query = std::min(target.find('?'), target.size());
+  std::string path;
+  for (std::size_t at = 0, end = 0; at < query; at = end) {
+    end = std::min(target.find('/', at + 1), query);
+    const std::string_view segment = target.substr(at, end - at);
+    if (segment == "/.." && !path.empty()) path.erase(path.rfind('/'));
+    if (segment != "/.." && segment != "/.")
+      path += segment;
+    else if (end == query)
+      path += '/';
+  }
+  return path.append(target.substr(query));
 }
 
 }  // namespace
@@ -58,6 +73,7 @@ bool HttpRequest::go_to(std::string url) {
     target =
         url[0] == '/' ? url : (url[0] == '?' ? path : path.substr(0, path.rfind('/') + 1)) + url;
   }
+  target = without_dot_segments(target);
   server = endpoint_of(authority, 80).value_or(Endpoint());
   return server.is_set();
 }
@@ -89,45 +105,6 @@ std::string HttpRequest::bytes(std::string_view key, std::string_view value) con
 std::string header_name(std::string name) {
   for (char& one : name) one = static_cast<char>(std::tolower(static_cast<unsigned char>(one)));
   return name;
-}
-
-std::optional<HttpResponse> scan_response(std::string_view in, bool is_all) {
-  bool is_short = false;
-  const auto take = [&](std::size_t size) {
-    is_short = is_short || size > in.size();
-    return std::exchange(in, in.substr(std::min(size, in.size()))).substr(0, size);
-  };
-  const auto take_line = [&] {
-    const std::string_view line = take(std::min(in.find('\n'), in.size()) + 1);
-    return std::string(line.substr(0, line.find_last_not_of(" \t\r\n") + 1));
-  };
-  HttpResponse response;
-  auto& [status_line, status, headers, body] = response;
-  do {
-    headers.clear();
-    status_line = take_line();
-    const std::string code = status_line.substr(status_line.find(' ') + 1, 3);
-    status = status_line.starts_with("HTTP/") ? parse_number<int>(code).value_or(0) : 0;
-    for (std::string line; status != 0 && !(line = take_line()).empty();) {
-      const std::string name = header_name(line.substr(0, line.find(':')));
-      headers[name] = line.erase(0, line.find_first_not_of(": \t", name.size()));
-    }
-  } while (status / 100 == 1);
-  // After a size that is no number, the response is never whole.
-  if (status == 0 || status == 204) {
-    body.clear();
-  } else if (reading::has_part(headers["transfer-encoding"], "chunked")) {
-    for (std::size_t size = 1; size > 0 && !is_short; take_line()) {
-      const std::string line = take_line();
-      size = parse_number<std::size_t>(line.substr(0, line.find(';')), 16).value_or(SIZE_MAX);
-      body += take(size);
-    }
-  } else if (headers.contains("content-length")) {
-    body = take(parse_number<std::size_t>(headers["content-length"]).value_or(SIZE_MAX));
-  } else {
-    body = take(is_all ? in.size() : SIZE_MAX);
-  }
-  return is_short ? std::nullopt : std::optional(response);
 }
 
 }  // namespace quorate::sim::program

@@ -1,4 +1,5 @@
-// HTTP/1 for the built-in client, with one request on each connection.
+// The requests of the built-in HTTP client, as a system file describes them. Each is for a new
+// connection.
 #pragma once
 
 #include <map>
@@ -31,15 +32,5 @@ struct HttpMeanings {
 
 // The name of a header in lower case.
 std::string header_name(std::string name);
-
-struct HttpResponse {
-  std::string status_line;
-  int status = 0;                              // 0: this is no HTTP
-  std::map<std::string, std::string> headers;  // by names in lower case
-  std::string body;
-};
-
-// The final response at the start of `in`. Nothing: it is not whole. `is_all`: no more will come.
-std::optional<HttpResponse> scan_response(std::string_view in, bool is_all);
 
 }  // namespace quorate::sim::program

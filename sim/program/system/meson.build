@@ -3,4 +3,4 @@ system_sources = files(
   'addresses.cc', 'http.cc', 'placeholders.cc', 'program_format.cc', 'scaled_swarms.cc',
   'system.cc', 'system_command.cc', 'system_keys.cc')
 
-tests += {'sim/program/system': ['program', ['system_keys']]}
+tests += {'sim/program/system': ['program', ['http', 'system_keys']]}

@@ -309,8 +309,8 @@ class SystemReader {
     }
     placeholders_.late.clear();
     system_.hints.insert(
-        "A read must get 404 for a missing key, and otherwise the bare value. For one within JSON, "
-        R"(give the client a path such as "value": "/node/value".)");
+        R"(A read must get 404 for a missing key, or a status that the client lists in "missing". )"
+        R"(For a value within JSON, give the client a path such as "value": "/node/value".)");
   }
 
   void read_client() {

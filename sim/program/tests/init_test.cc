@@ -107,6 +107,24 @@ TEST_CASE("init: tells a write that is synced from one that is not, and a slow s
   CHECK_FALSE(has(programs.out, "without"));
 }
 
+TEST_CASE("init: follows redirects, notes unusual statuses, and crashes a server that buffers") {
+  Programs programs;
+  programs.make_server(R"(FILE* const log = fopen("log", "a"); char value[99] = "", path[99];)", R"(
+    char all[999] = "";
+    recv(client, stpcpy(all, in), 800, MSG_DONTWAIT), sscanf(all, "%*s %s", path);
+    if (!strstr(all, "HTTP/")) break;
+    if (strrchr(path, '/')[1]) dprintf(client, "HTTP/1.0 308\nLocation: %s/\n\n", path);
+    else if (strcmp(path, "/k1/")) dprintf(client, "HTTP/1.0 500\n\n");
+    else if (*all == 'G') dprintf(client, "HTTP/1.0 200\n\n%s", value);
+    else fputs(strcpy(value, strrchr(all, '\n') + 1), log), dprintf(client, "HTTP/1.0 303\n\n");
+    break)");
+  REQUIRE(programs.run("$Q init --out s.json -- ./node") == 0);
+  CHECK(programs.says("It holds /data/log open"));
+  programs.run("tr -d ' \n' <s.json");
+  CHECK(programs.says(R"("confirmed":[303],"missing":[500])"));
+  CHECK_FALSE(has(programs.out, "without"));
+}
+
 TEST_CASE("init: a server that ends, or that no client can reach, gets its last lines") {
   Programs programs;
   programs.compile_main(kMute);

@@ -222,7 +222,7 @@ TEST_CASE_FIXTURE(Own, "own checks: what needs a client is refused without one")
            {R"("answers_within_ms": 5)", "needs a \"client\""},
            {R"("promises": "keeps_writes")", "\"keeps_writes\" needs a \"client\""},
            {R"("actions": {"save": {"request": "SAVE"}})", "needs a resp:// client"},
-           {R"("agree": ["true"])", "must be one text"},
+           {R"("agree": ["true"])", "must be a text"},
        }) {
     CHECK(replay(R"("test": "true", )" + std::string(keys)) == 2);
     CHECK(says(words));

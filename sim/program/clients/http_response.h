@@ -1,0 +1,49 @@
+// An HTTP/1 response, which is read as its bytes arrive.
+#pragma once
+
+#include "sim/program/system/http.h"
+
+namespace quorate::sim::program {
+
+class HttpResponse {
+ public:
+  // `in`: all that has arrived, of which only the new part is read. `is_all`: no more will come.
+  // Returns whether the final response is whole. After a size that is no number it never is.
+  bool read(std::string_view in, bool is_all);
+
+  // The request that this response asks for in place of `request`. Nothing: it is no redirect to a
+  // simulated server, or may mean that the write has happened.
+  std::optional<HttpRequest> redirect_of(const HttpRequest& request, bool is_write) const;
+  // Empty if there is none. `name` is in lower case.
+  std::string header(const std::string& name) const;
+  // Servers answer so both after a write and before it: 202, 302 and 303.
+  bool is_ambiguous() const { return status == 202 || status == 302 || status == 303; }
+
+  std::string status_line;
+  int status = 0;  // 0: this is no HTTP
+  std::string body;
+
+ private:
+  enum class Part : std::uint8_t {
+    status,
+    header,
+    chunk_size,
+    chunk,
+    chunk_end,
+    trailer,
+    sized_body,
+    rest,
+    none
+  };
+
+  // Each returns the next part.
+  Part read_line(const std::string& line);
+  Part after_headers();
+
+  Part part_ = Part::status;
+  std::size_t seen_ = 0, left_ = 0;  // bytes of the input; of the chunk or the sized body
+  std::string line_;                 // unfinished
+  std::map<std::string, std::string> headers_;
+};
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,173 @@
+// What each kind of client sends, and makes of an answer. The tests play the servers' part.
+#include <doctest/doctest.h>
+
+#include "sim/program/clients/transport.h"
+#include "sim/program/machines_fixture.h"
+#include "sim/program/system/machine_paths.h"
+#include "sim/run/cannot_run.h"
+
+namespace quorate::sim::program::transports_test {
+
+constexpr OperationKind kWrite = OperationKind::set, kRead = OperationKind::get;
+constexpr const char* kResp = R"("resp://{address}:6379")";
+
+// One request to node 1.
+struct Dialogue {
+  Dialogue(const std::string& client, OperationKind op)
+      : machines(R"({"run": "true", "client": )" + client + '}'),
+        request{.op = op, .key = "k", .value = "v", .node = NodeId(1)} {
+    transport->ask(request);
+    transport->reply();
+  }
+
+  ScriptedMachines::Peer& peer() { return machines.peers.back(); }
+
+  // "ok VALUE", "fail", "unknown"; or "waits for SERVER".
+  std::string after(const std::string& bytes) {
+    peer().answer += bytes;
+    std::optional<Reply> reply = transport->reply();
+    if (!reply) reply = transport->reply();  // in the turn that a redirect has asked for
+    if (!reply) return "waits for " + to_text(peer().server);
+    if (reply->kind == Reply::Kind::ok) return reply->text ? "ok " + *reply->text : "ok";
+    return reply->kind == Reply::Kind::fail ? "fail" : "unknown";
+  }
+
+  ScriptedMachines machines;
+  Request request;
+  std::unique_ptr<ClientTransport> transport = make_transport(machines, kFirstClient);
+};
+
+std::string http(const std::string& keys = "", const std::string& host = "{address}") {
+  return R"({"write": "PUT http://)" + host + R"(/{key} {value}", "read": "POST http://)" + host +
+         R"(/get {key}")" + (keys.empty() ? "" : ", ") + keys + '}';
+}
+
+std::string response(int status, const std::string& body = "", const std::string& location = "") {
+  return "HTTP/1.1 " + std::to_string(status) + "\r\nLocation: " + location +
+         "\r\nContent-Length: " + std::to_string(body.size()) + "\r\n\r\n" + body;
+}
+
+TEST_CASE("http: what each status means for a write and for a read") {
+  struct Row {
+    int status;
+    std::string location, keys, write, read;
+  };
+  const std::string same = "waits for 127.0.1.1:80", other = "waits for 127.0.1.2:80";
+  for (const Row& row :
+       std::vector<Row>{{200, "", "", "ok", "ok x"},
+                        {202, "", "", "unknown", "unknown"},
+                        {202, "", R"("confirmed": [202])", "ok", "ok x"},
+                        {404, "", "", "unknown", "ok"},
+                        {404, "", R"("missing": [500])", "unknown", "unknown"},
+                        {500, "", R"("missing": [404, 500])", "unknown", "ok"},
+                        {503, "", "", "unknown", "unknown"},
+                        {503, "", R"("refused": [503])", "fail", "fail"},
+                        {301, "/k/", "", same, same},
+                        {308, "/k/", "", same, same},
+                        {307, "//node-2/k", "", other, other},
+                        {307, "https://node-2/k", "", "unknown", "unknown"},
+                        {302, "//node-2/k", R"("confirmed": [302])", other, other},
+                        {302, "/k", "", "unknown", same},
+                        {302, "//node-1/done", R"("confirmed": [302])", "ok", same},
+                        {303, "//node-2/k", "", "unknown", other},
+                        {303, "/k", R"("confirmed": [303])", "ok", same}}) {
+    const std::string answer = response(row.status, "x\n", row.location);
+    INFO(answer, row.keys);
+    CHECK(Dialogue(http(row.keys), kWrite).after(answer) == row.write);
+    CHECK(Dialogue(http(row.keys), kRead).after(answer) == row.read);
+  }
+  CHECK(
+      Dialogue(http("", "localhost:8{id}"), kWrite).after(response(302, "", "//localhost:82/k")) ==
+      "waits for 127.0.0.1:82");
+}
+
+TEST_CASE("http: JSON without the value is no value, unless it reports an error") {
+  for (const auto& [body, meaning] : {std::pair{R"({"a": ["x"]})", "ok x"},
+                                      {"{}", "ok"},
+                                      {R"({"a": null})", "ok"},
+                                      {R"({"a": [], "error": null})", "ok"},
+                                      {R"({"Error": "no leader"})", "unknown"},
+                                      {"<html>", "unknown"}})
+    CHECK(Dialogue(http(R"("value": "/a/0")"), kRead).after(response(200, body)) == meaning);
+  CHECK(Dialogue(http(), kRead).after(response(200, "{}\n")) == "ok");
+}
+
+TEST_CASE("http: headers replace the usual ones, and stay when 303 turns a read into GET") {
+  Dialogue read(http(R"("headers": {"Token": "{id}-{key}", "host": "db"})"), kRead);
+  const std::string head = " HTTP/1.1\r\nToken: 1-k\r\nhost: db\r\nConnection: close\r\n";
+  CHECK(read.peer().got.starts_with("POST /get" + head));
+  read.after(response(303, "", "/k"));
+  CHECK(read.peer().got == "GET /k" + head + "\r\n");
+}
+
+TEST_CASE("clients: a broken connection is a certain failure only if nothing was sent") {
+  for (const std::string& client : {http(), std::string(kResp)}) {
+    Dialogue write(client, kWrite);
+    write.peer().state = Channel::State::broken;
+    CHECK(write.after("") == "unknown");
+    write.transport->ask(write.request);
+    write.peer().state = Channel::State::broken;
+    CHECK(write.after("") == "fail");
+  }
+}
+
+TEST_CASE("resp: MOVED and ASK are followed, and the answer to ASKING is not the request's") {
+  Dialogue write(kResp, kWrite);
+  const std::string request = write.peer().got;
+  CHECK(!write.transport->was_redirected());
+  CHECK(write.after("-MOVED 7 127.0.1.2:6379\r\n") == "waits for 127.0.1.2:6379");
+  CHECK(write.transport->was_redirected());
+  CHECK(write.peer().got == request);
+  CHECK(write.after("-ASK 7 :6380\r\n") == "waits for 127.0.1.2:6380");
+  CHECK(write.peer().got == "*1\r\n$6\r\nASKING\r\n" + request);
+  CHECK(write.after("+OK\r\n") == "waits for 127.0.1.2:6380");
+  CHECK(write.after("+OK\r\n") == "ok");
+  for (const char* nowhere : {"-MOVED\r\n", "-ASK 7 ?:6379\r\n"})
+    CHECK(Dialogue(kResp, kWrite).after(nowhere) == "fail");
+}
+
+TEST_CASE("clients: a circle of redirects ends") {
+  Dialogue web(http(), kWrite), resp(kResp, kWrite);
+  for (int n = 0; n <= kMostRedirects; ++n) {
+    CHECK((web.after(response(308, "", "/k")) == "unknown") == (n == kMostRedirects));
+    CHECK((resp.after("-MOVED 7 node-1:6379\r\n") == "fail") == (n == kMostRedirects));
+  }
+}
+
+TEST_CASE("clients: an endless answer meets a limit, also if the client keeps starting anew") {
+  const auto end_of = [](const std::string& client, const std::string& head,
+                         const std::string& piece) -> std::string {
+    Dialogue read(client, kRead);
+    try {
+      for (int tries = 0; tries < 11; ++tries) {
+        read.after(head);
+        for (int n = 0; n < 10'000; ++n) {
+          read.peer().answer += piece;
+          if (const auto reply = read.transport->reply()) return reply->text.value_or("");
+        }
+        read.transport->hang_up();
+        read.transport->ask(read.request);
+      }
+    } catch (const CannotRun& limit) {
+      return limit.what();
+    }
+    return "no end";
+  };
+  const std::string ok = "HTTP/1.1 200 OK\r\n", pieces = "limit of 100,000 pieces";
+  CHECK(end_of(http(), ok + "Transfer-Encoding: chunked\r\n\r\n", "1\r\nx\r\n").ends_with(pieces));
+  CHECK(end_of(http(), "", "HTTP/1.1 100\r\n\r\n").ends_with(pieces));
+  CHECK(end_of(http(), ok, std::string(9999, 'x')).ends_with("limit of 4 MiB"));
+  CHECK(end_of(kResp, "$999999\r\n", "x").ends_with(pieces));
+  CHECK(end_of(kResp, "*60000\r\n", ":1\r\n") == "the answer does not fit");
+}
+
+TEST_CASE(
+    "own client: the first words of Antithesis's SDK are no answer, and other words a fault") {
+  Dialogue read(R"("true")", kRead);
+  CHECK(read.peer().got == "read k\n");
+  CHECK(read.after("Output goes to " + std::string(kAssertionsFile) + "\n\nok x\n") == "ok x");
+  for (const char* line : {"hello\n", "\n"})
+    CHECK_THROWS_AS(Dialogue(R"("true")", kRead).after(line), FaultyClient);
+}
+
+}  // namespace quorate::sim::program::transports_test
