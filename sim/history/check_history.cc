@@ -12,6 +12,8 @@
 #include "sim/history/why.h"
 #include "sim/json/json_text.h"
 #include "sim/linear/judge.h"
+#include "sim/workload/transaction_text.h"
+#include "sim/workload/version_order.h"
 
 namespace quorate::cli {
 
@@ -109,6 +111,24 @@ void check_in_turns(const HistoryFile& file, Judge& judge, const CheckOptions& o
   for (const Key key : waiting) result.unfinished.push_back(file.keys[key]);
 }
 
+// Why transactions without an anomaly do not show that the promises hold. Empty: they do.
+std::string missing_reads(const sim::workload::History& history, bool keeps_writes) {
+  namespace txn = sim::workload::txn;
+  const std::vector<txn::Key> keys = txn::keys_of(history);
+  if (std::ranges::all_of(keys, [](const txn::Key& key) { return key.reads.empty(); }))
+    return "No read was answered.";
+  const auto is_confirmed = [&](const txn::Append& append) {
+    return history[append.transaction].fate == Fate::ok;
+  };
+  const auto is_final = [&](const txn::Read& read) { return history[read.transaction].is_final; };
+  for (const txn::Key& key : keys)
+    if (keeps_writes && std::ranges::any_of(key.appends, is_confirmed) &&
+        std::ranges::none_of(key.reads, is_final))
+      return "keeps_writes can't be checked: no read of the key " + txn::shown_word(key.name) +
+             " is final, and any other read may be stale.";
+  return {};
+}
+
 reports::CheckedWorkload check_requests(const HistoryFile& file, sim::workload::Promises promises) {
   if (promises.empty()) promises.emplace(file.workload == "log" ? "keeps_writes" : "serializable");
   const sim::workload::Finding found =
@@ -121,6 +141,8 @@ reports::CheckedWorkload check_requests(const HistoryFile& file, sim::workload::
   result.requests = found.operations;
   for (const std::uint32_t id : found.operations) result.lines.push_back(file.requests[id].line);
   if (result.sentence.empty() && found.is_undecided) result.sentence = "The search was given up.";
+  if (result.sentence.empty() && file.workload == "transactions")
+    result.sentence = missing_reads(file.requests, promises.contains("keeps_writes"));
   if (std::ranges::count(file.requests, Fate::ok, &sim::workload::Operation::fate) == 0)
     result.sentence = "No request was answered.";
   return result;

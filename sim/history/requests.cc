@@ -113,7 +113,10 @@ void RequestReader::begin(const JsonObject& event, const Place& at) {
   for (const JsonValue& step : steps_of(event, process.f, value)) {
     const std::string text = step_of(step, is_log_, value);
     process.asked += (process.asked.empty() ? "" : " ") + text;
-    if (is_log_ && text != "poll") add(text, value);
+    if (text == "poll")
+      ++unseen_polls_;
+    else if (is_log_)
+      add(text, value);
   }
   if (!is_log_) add("txn " + process.asked, value);
   has_kafka_transaction_ |= is_log_ && process.f == "txn";
@@ -144,13 +147,12 @@ void RequestReader::end(const JsonObject& event, sim::linear::OpId id, const Pla
     return answer(requests.front(), reports::bytes_of_history_text(*text->text()),
                   at.key("answer"));
   }
-  if (is_about_consumer(process.f))
-    process.consumer = {fate == Fate::ok && process.f == "assign",
-                        flag_in(event, "seek-to-beginning?", at).value_or(false)};
+  Consumer& consumer = process.consumer;
   if (fate != Fate::ok) {
-    process.consumer = {.is_assigned = process.consumer.is_assigned};
+    consumer = {.is_assigned = consumer.is_assigned && !is_about_consumer(process.f)};
     return;
   }
+  if (is_log_ && is_about_consumer(process.f)) return reassign(process, event, at);
   const Place value = at.key("value");
   const JsonList& steps = steps_of(event, process.f, value);
   std::string asked;
@@ -158,21 +160,58 @@ void RequestReader::end(const JsonObject& event, sim::linear::OpId id, const Pla
     asked += (asked.empty() ? "" : " ") + step_of(step, is_log_, value);
   must_fit("value", process.asked, asked);
   if (!is_log_) return answer(requests.front(), lists_in(steps, value), value);
+  const JsonValue* const rebalances = find(event, "rebalance-log");
+  const bool is_moved =
+      rebalances != nullptr && rebalances->list() != nullptr && !rebalances->list()->empty();
   for (auto send = requests.begin(); const JsonValue& step : steps) {
     const JsonValue& result = step.list()->back();
-    if (verb_of(step) == "poll")
-      add_polls(result, told, value);
+    if (verb_of(step) == "send") {
+      const JsonValue& offset = entry_of(result, value)[0];
+      if (!offset.is_null()) answer(*send, word_of(offset, value), value);
+      ++send;
+      continue;
+    }
+    const bool is_bare = step.list()->size() == 1;
+    if (is_bare || is_moved) consumer = {.is_assigned = consumer.is_assigned};
+    if (is_bare)
+      ++bare_polls_;
     else
-      answer(*send++, word_of(entry_of(result, value)[0], value), value);
+      add_polls(result, told, value);
+  }
+  if (!consumer.is_assigned) consumer = {};
+}
+
+// A topic that stays assigned keeps its position.
+void RequestReader::reassign(Process& process, const JsonObject& event, const Place& at) {
+  Consumer next{process.f == "assign", flag_in(event, "seek-to-beginning?", at).value_or(false)};
+  const JsonValue* const topics = find(event, "value");
+  if (next.is_assigned && !next.began_at_zero && topics != nullptr && topics->list() != nullptr)
+    for (const JsonValue& topic : *topics->list())
+      next.offsets.insert(process.consumer.offsets.extract(word_of(topic, at.key("value"))));
+  process.consumer = std::move(next);
+}
+
+// A consumer resumes no later than where some consumer has stopped. So an offset that no poll
+// returns, below one that is polled, was skipped: Jepsen's lost write.
+void RequestReader::infer_starts() {
+  for (const auto& [index, topic, first_offset] : loose_polls_) {
+    const std::set<std::uint64_t>& polled = polled_.at(topic);
+    const auto first = polled.find(first_offset);
+    polls_[index].request =
+        "poll " + topic + ' ' + std::to_string(first == polled.begin() ? 0 : *std::prev(first) + 1);
   }
 }
 
 void RequestReader::finish() {
+  if (unseen_polls_ == 0) infer_starts();
   std::ranges::move(polls_, std::back_inserter(file_.requests));
   if (!polls_.empty()) std::ranges::stable_sort(file_.requests, {}, &Request::began);
   for (std::uint32_t key = 0; key < keys_.size(); ++key) file_.keys.emplace_back(keys_.text(key));
-  if (polls_without_offset_ > 0)
-    file_.notes.push_back("not checked: where " + reports::counted(polls_without_offset_, "poll") +
+  if (bare_polls_ > 0)
+    file_.notes.push_back("not checked: " + reports::counted(bare_polls_, "poll") +
+                          " without a result; Maelstrom's history.txt has the results");
+  if (!loose_polls_.empty())
+    file_.notes.push_back("not checked: where " + reports::counted(loose_polls_.size(), "poll") +
                           " began, as no assigned position was known");
   if (has_kafka_transaction_)
     file_.notes.emplace_back("not checked: the atomicity and isolation of Kafka's transactions");
@@ -215,6 +254,11 @@ void RequestReader::answer(Request& request, std::string text, const Place& at) 
 }
 
 void RequestReader::add_polls(const JsonValue& topics, const ToldOperation& told, const Place& at) {
+  // answer() refuses what is no number.
+  const auto offset_of = [](const std::string& word) {
+    return sim::parse_number<std::uint64_t>(word).value_or(0);
+  };
+  --unseen_polls_;
   if (topics.is_null()) return;
   if (topics.object() == nullptr) at.complain("expected [:poll {topic [[offset value] ...]}]");
   Consumer& consumer = processes_[told.process].consumer;
@@ -223,6 +267,7 @@ void RequestReader::add_polls(const JsonValue& topics, const ToldOperation& told
     for (const JsonValue& entry : list_of(&entries, "a list of entries for each topic", at)) {
       last = word_of(entry_of(entry, at)[0], at);
       if (first.empty()) first = last;
+      polled_[topic].insert(offset_of(last));
       text += (text.empty() ? "" : " ") + last + ':' + word_of(entry.list()->back(), at);
     }
     if (text.empty()) continue;
@@ -231,14 +276,13 @@ void RequestReader::add_polls(const JsonValue& topics, const ToldOperation& told
     else if (consumer.began_at_zero)
       first = "0";
     else
-      ++polls_without_offset_;
+      loose_polls_.push_back({polls_.size(), topic, offset_of(first)});
     keys_.number(word_of(topic, at));
     Request& poll = polls_.emplace_back(request_of(told, "poll " + topic + ' ' + first));
     poll.fate = Fate::ok;
     poll.ended = told.end_event;
     answer(poll, std::move(text), at);
-    if (consumer.is_assigned)
-      consumer.offsets[topic] = sim::parse_number<std::uint64_t>(last).value_or(0) + 1;
+    consumer.offsets[topic] = offset_of(last) + 1;
   }
 }
 

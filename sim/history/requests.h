@@ -5,6 +5,7 @@
 
 #include <map>
 #include <memory>
+#include <set>
 
 #include "core/base/text_numbers.h"
 #include "sim/history/history_file.h"
@@ -32,11 +33,17 @@ class RequestReader {
 
  private:
   // A poll of Kafka's names no offset. It is known only while a consumer with assigned topics polls
-  // on without a failure; a subscription can move it at any time.
+  // on without a failure; a subscription can move it between any two operations.
   struct Consumer {
     bool is_assigned = false;
     bool began_at_zero = false;
     std::map<std::string, std::uint64_t> offsets = {};  // of the next poll, by topic
+  };
+  // A poll whose consumer had no known position.
+  struct LoosePoll {
+    std::size_t index = 0;  // in `polls_`
+    std::string topic;
+    std::uint64_t first_offset = 0;
   };
   struct Process {
     std::string f, asked;  // of its open operation
@@ -49,6 +56,9 @@ class RequestReader {
   void add(std::string request, const sim::reading::Place& at);
   void answer(sim::workload::Operation& request, std::string text,
               const sim::reading::Place& at) const;
+  static void reassign(Process& process, const sim::reading::JsonObject& event,
+                       const sim::reading::Place& at);
+  void infer_starts();
   void add_polls(const sim::reading::JsonValue& topics, const ToldOperation& told,
                  const sim::reading::Place& at);
 
@@ -59,7 +69,10 @@ class RequestReader {
   TextNumbers keys_, writes_;
   std::vector<std::uint64_t> lines_of_writes_;
   sim::workload::History polls_;  // Kafka's, whose topics only their ends tell
-  std::uint64_t polls_without_offset_ = 0;
+  std::vector<LoosePoll> loose_polls_;
+  std::map<std::string, std::set<std::uint64_t>> polled_;  // offsets, by topic
+  std::uint64_t unseen_polls_ = 0;                         // whose entries are not in the file
+  std::uint64_t bare_polls_ = 0;                           // those of them that have succeeded
   bool has_kafka_transaction_ = false;
 };
 

@@ -72,8 +72,9 @@ std::string poll(const std::string& topics, const std::string& type = "ok") {
   return event(0, "invoke", ":f :poll :value [[:poll]]") +
          event(0, type, ":f :poll :value [[:poll " + topics + "]]");
 }
-std::string consumer(const std::string& f) {
-  return event(0, "invoke", ":value [5] :f " + f) + event(0, "ok", ":value [5] :f " + f);
+std::string consumer(const std::string& f, const std::string& topics = "[5]") {
+  const std::string fields = ":value " + topics + " :f " + f;
+  return event(0, "invoke", fields) + event(0, "ok", fields);
 }
 
 std::string write_skew() {
@@ -194,19 +195,53 @@ TEST_CASE("requests: an assigned consumer of Kafka's polls on from its last offs
   says(assigned + first, "poll that goes back");
   says(sent + consumer(":assign :seek-to-beginning? true") + last, "skipped offset");
   says(sent + poll("{5 [[10 1] [14 3]]}"), "skipped offset");
-  for (const std::string& cut :
-       {consumer(":assign"), consumer(":subscribe") + first, poll("nil", "fail")}) {
-    says(assigned + cut + poll("{5 [[14 3]]}") + consumer(":assign") + poll("{5 [[12 2]]}"),
+  for (const std::string& cut : {consumer(":assign", "[6]") + consumer(":assign"), poll(""),
+                                 consumer(":subscribe") + first, poll("nil", "fail")}) {
+    says(assigned + cut + poll("{5 [[14 3]]}") + consumer(":subscribe") + poll("{5 [[12 2]]}"),
          "passed");
     says(assigned + cut + last, " polls began, as no assigned position was known");
   }
+}
+
+TEST_CASE("requests: a consumer keeps its position over an assign, and within an operation") {
+  const std::string seen =
+      send(1, 10) + send(2, 12) + send(3, 14) + poll("{5 [[10 1] [12 2] [14 3]]}");
+  says(seen + consumer(":assign") + poll("{5 [[10 1]]}") + consumer(":assign", "[6 5]") +
+           poll("{5 [[14 3]]}"),
+       "skipped offset");
+  const std::string both = "[[:poll {5 [[10 1]]}] [:poll {5 [[14 3]]}]]";
+  says(seen + txn("[[:poll] [:poll]]", both), "skipped offset");
+  says(seen + txn("[[:poll] [:poll]]", both + " :rebalance-log [{:keys [5]}]"), "passed");
+}
+
+TEST_CASE("requests: an offset below a polled one is skipped, if no poll can have returned it") {
+  const std::string gap = send(1, 10) + send(2, 12) + send(3, 14) + consumer(":subscribe") +
+                          poll("{5 [[10 1]]}") + poll("{5 [[14 3]]}");
+  says(gap, "skipped offset");
+  says(gap + poll("{5 [[12 2]]}"), "passed");
+  says(gap + poll("", "info"), "undecided");
+  says(gap + poll(""), "undecided");
+  says(gap + poll(""), "history.txt");
+}
+
+TEST_CASE("requests: a poll may lack its result, and a send its offset") {
+  const std::string sent = txn("[[:send 5 1]]", "[[:send 5 [nil 1]]]");
+  says(sent + poll("{5 [[7 1]]}") + poll(""), "passed");
+  says(sent + poll("{}"), "a loss can't be ruled out");
+}
+
+TEST_CASE("requests: transactions are undecided without the reads that their promise needs") {
+  const std::string appended = own("txn append k 1", ok(""));
+  says(appended + own("txn read k", R"("type":"fail")"), "undecided");
+  says(appended + own("txn read k", ok("-")), "no read of the key k is final", {"keeps_writes"});
+  says(appended + own("txn read k", ok("1"), R"(,"final":true)"), "passed", {"keeps_writes"});
 }
 
 TEST_CASE("requests: a transaction of Kafka's is its sends and polls") {
   const std::string both = txn("[[:send 5 1] [:poll] [:send 6 1]]",
                                "[[:send 5 [0 1]] [:poll {5 [[0 1]], 6 [[3 1]]}] [:send 6 [3 1]]]");
   CHECK(requests_in(both + send(2, 1)) ==
-        Texts{"send 5 1 = 0", "send 6 1 = 3", "poll 5 0 = 0:1", "poll 6 3 = 3:1", "send 5 2 = 1"});
+        Texts{"send 5 1 = 0", "send 6 1 = 3", "poll 5 0 = 0:1", "poll 6 0 = 3:1", "send 5 2 = 1"});
   says(both, "not checked: the atomicity and isolation of Kafka's transactions");
   says(txn("[[:send 5 1] [:poll]]", "", "fail") + poll("{5 [[0 1]]}"), "refused value");
 }

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "sim/json/parse_number.h"
+#include "sim/workload/transaction_text.h"
 
 namespace quorate::sim::workload {
 
@@ -69,7 +70,6 @@ class TopicChecker {
   }
 
   std::optional<Finding> check_entries() {
-    std::map<std::string_view, LogEntry> by_value;
     for (const std::uint32_t id : answered_)
       for (const LogEntry& entry : entries_of(history_[id], id)) {
         const auto send = sends_.find(entry.value);
@@ -85,7 +85,7 @@ class TopicChecker {
                        {id, send->second});
         LogEntry& rival = log_.try_emplace(entry.offset, entry).first->second;
         if (rival.value != entry.value) return clash("two values at one offset", rival, entry);
-        const LogEntry& twin = by_value.try_emplace(entry.value, entry).first->second;
+        const LogEntry& twin = by_value_.try_emplace(entry.value, entry).first->second;
         if (twin.offset != entry.offset) return clash("duplicate", twin, entry);
         rival.is_polled |= id != send->second;
         if (history_[id].is_final) reached_ = std::max(reached_, entry.offset + 1);
@@ -126,23 +126,49 @@ class TopicChecker {
     return {};
   }
 
+  // Offsets also go back after a loss, so this comes after the checks that can name one.
+  std::optional<Finding> check_sends() {
+    std::map<std::uint64_t, LogEntry> latest;  // by client
+    for (const std::uint32_t id : answered_) {
+      const Operation& send = history_[id];
+      if (!LogRequest(send.request).is_send) continue;
+      for (const LogEntry& entry : entries_of(send, id)) {
+        LogEntry& last = latest.try_emplace(send.client, entry).first->second;
+        const Operation& earlier = history_[last.witness];
+        // The sends of one transaction begin together.
+        if (entry.offset < last.offset &&
+            (earlier.ended < send.began || earlier.began == send.began))
+          return found("send that goes back", shows(last) + ", but the later " + shows(entry),
+                       {last.witness, id});
+        last = entry;
+      }
+    }
+    return {};
+  }
+
   std::optional<Finding> check_coverage() {
+    const auto undecided = [](const std::string& what, std::uint32_t id) {
+      return Finding{.sentence = "a loss can't be ruled out: " + what + ", which no poll returns",
+                     .operations = {id},
+                     .is_undecided = true};
+    };
     for (const auto& [offset, entry] : log_)
-      if (!entry.is_polled)
-        return Finding{
-            .sentence = "a loss can't be ruled out: " + shows(entry) + ", which no poll returns",
-            .operations = {entry.witness},
-            .is_undecided = true};
+      if (!entry.is_polled) return undecided(shows(entry), entry.witness);
+    for (const auto& [value, id] : sends_)  // a stored one may be confirmed without an offset
+      if (history_[id].fate == Fate::ok && !by_value_.contains(value))
+        return undecided(name(id) + " has added a value", id);
     return {};
   }
 
  private:
   std::string name(std::uint32_t id) const {
-    return '"' + history_[id].request + "\" (" + history_[id].origin() + ')';
+    const LogRequest request(history_[id].request);
+    return (request.is_send ? "\"send " : "\"poll ") + txn::shown_word(request.topic) + ' ' +
+           txn::shown_word(request.argument) + "\" (" + history_[id].origin() + ')';
   }
   std::string shows(const LogEntry& entry) const {
-    return name(entry.witness) + " shows the value " + std::string(entry.value) + " at offset " +
-           std::to_string(entry.offset);
+    return name(entry.witness) + " shows the value " + txn::shown_word(entry.value) +
+           " at offset " + std::to_string(entry.offset);
   }
   static Finding found(const std::string& anomaly, const std::string& text,
                        const std::set<std::uint32_t>& ids, bool is_loss = false) {
@@ -163,7 +189,8 @@ class TopicChecker {
   std::map<std::string_view, std::uint32_t> sends_;  // by value
   std::vector<std::uint32_t> answered_;
   std::map<std::uint64_t, LogEntry> log_;  // by offset
-  std::uint64_t reached_ = 0;              // 1 + the last offset that a final poll shows
+  std::map<std::string_view, LogEntry> by_value_;
+  std::uint64_t reached_ = 0;  // 1 + the last offset that a final poll shows
 };
 
 }  // namespace
@@ -236,7 +263,8 @@ Finding Log::check(const History& history, bool is_whole) const {
   }
   std::vector checks{&TopicChecker::check_entries, &TopicChecker::check_polls};
   if (is_whole)
-    checks.insert(checks.end(), {&TopicChecker::check_end, &TopicChecker::check_coverage});
+    checks.insert(checks.end(), {&TopicChecker::check_end, &TopicChecker::check_sends,
+                                 &TopicChecker::check_coverage});
   for (const auto check : checks)
     for (auto& [name, topic] : topics)
       if (std::optional<Finding> finding = (topic.*check)()) return *finding;

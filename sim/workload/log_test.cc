@@ -95,6 +95,22 @@ TEST_CASE("a log shows only values that were sent to that topic, and not refused
   CHECK(Log().check(history, true).name == "");
 }
 
+TEST_CASE("a client's later send has a higher offset, unless the two were open together") {
+  History history = log_history({{"send t0 1", "8"}, {"send t0 2", "3"}, {"poll t0 0", "3:2 8:1"}});
+  CHECK(Log().check(history, true).sentence == "");
+  history[1].client = history[0].client;
+  CHECK(Log().check(history, true).name == "send that goes back");
+  std::swap(history[0].ended, history[1].began);
+  CHECK(Log().check(history, true).sentence == "");
+}
+
+TEST_CASE("a finding in a log shortens long topics and values") {
+  const std::string word(9999, 'x'), send = "send " + word + ' ' + word;
+  const Finding finding = log_finding({{send + '1', "0"}, {send + '2', "0"}});
+  CHECK(finding.is_violation());
+  CHECK(finding.sentence.size() < 500);
+}
+
 TEST_CASE("a poll must not go back") {
   for (const LogStep& poll :
        {LogStep{"poll t0 1", "0:1 1:2"}, {"poll t0 0", "1:2 0:1"}, {"poll t0 0", "0:1 0:1"}})

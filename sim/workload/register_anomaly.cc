@@ -21,9 +21,11 @@ AnomalyKind kind_of_miss(const linear::History& history, std::span<const Operati
     const bool has_seen_it = op.seen() == newer.value;
     if (has_seen_it && spans[id].ended_at > read.began_at) return AnomalyKind::stale_read;
     if (spans[id].node != read.node || (!has_seen_it && op.held() != newer.value)) continue;
+    const bool is_of_earlier_life =
+        spans[id].life < read.life || (has_seen_it && spans[id].spans_crash);
     // A node that has only passed a write on to the leader need not have it yet.
-    is_forgotten = is_forgotten || spans[id].life < read.life;
-    has_gone_back = has_gone_back || (has_seen_it && spans[id].life == read.life);
+    is_forgotten = is_forgotten || is_of_earlier_life;
+    has_gone_back = has_gone_back || (has_seen_it && !is_of_earlier_life);
   }
   if (has_gone_back && anomaly.found != linear::kNone) return AnomalyKind::came_back;
   return is_forgotten || has_gone_back ? AnomalyKind::lost_write : AnomalyKind::stale_read;

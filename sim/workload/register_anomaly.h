@@ -20,8 +20,9 @@ struct OperationSpan {
   Time began_at;
   Time ended_at;
   bool is_final = false;
-  NodeId node = {};        // that has answered
-  std::uint32_t life = 0;  // how often that had gone down by then
+  NodeId node = {};          // that has answered
+  std::uint32_t life = 0;    // how often that had gone down by then
+  bool spans_crash = false;  // so the answer may have been sent in the life before
 };
 
 struct RegisterAnomaly {

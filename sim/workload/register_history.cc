@@ -26,6 +26,7 @@ void RegisterHistory::clear() {
   spans_.clear();
   writes_.clear();
   lives_ = {};
+  begun_before_life_ = {};
   has_updates_ = false;
 }
 
@@ -49,7 +50,10 @@ void RegisterHistory::ended(const Request& request, const Answer& answer, Time a
   const linear::OpId op = request.number;
   spans_[op].ended_at = at;
   spans_[op].node = answer.by.is_none() ? request.node : answer.by;
-  if (!spans_[op].node.is_none()) spans_[op].life = lives_[spans_[op].node];
+  if (const NodeId node = spans_[op].node; !node.is_none()) {
+    spans_[op].life = lives_[node];
+    spans_[op].spans_crash = op < begun_before_life_[node];
+  }
   writes_[op] = {request.session, request.sequence};
   if (answer.outcome == Outcome::error) return history_.end_failed(op);
   if (answer.outcome != Outcome::ok) return history_.end_unknown(op);

@@ -29,7 +29,10 @@ class RegisterHistory {
   // In the order of Request::number.
   void began(const Request& request);
   void ended(const Request& request, const Answer& answer, Time at);
-  void went_down(NodeId node) { ++lives_[node]; }
+  void went_down(NodeId node) {
+    ++lives_[node];
+    begun_before_life_[node] = spans_.size();
+  }
 
   // Keys are numbered from 0.
   linear::Key key_of(const Request& request) const {
@@ -59,6 +62,7 @@ class RegisterHistory {
   std::vector<OperationSpan> spans_;  // these two by operation
   std::vector<WriteId> writes_;
   PerNode<std::uint32_t> lives_{};
+  PerNode<std::size_t> begun_before_life_{};  // operations
 };
 
 }  // namespace quorate::sim::workload

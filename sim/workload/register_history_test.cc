@@ -132,6 +132,9 @@ TEST_CASE("register_history: a missed write is called lost only on evidence") {
   CHECK(written().down(1).get(2, "a").name() == "a lost write");
   CHECK(written().down(1).get(2, "a").at(2).get(2, "b").name() == "a stale read");
   CHECK(Told().at(1).set(1, "a").get(2, "a").get(2, "").name() == "a lost write");
+  Told late = written();  // an answer is still on its way when its node goes down
+  late.ask(2, OperationKind::get).down(1).end(2, Outcome::ok, value_reply("b"));
+  CHECK(late.get(2, "a").name() == "a lost write");
 }
 
 TEST_CASE("register_history: a write that comes back, was refused, or was never made") {
