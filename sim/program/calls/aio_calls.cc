@@ -84,6 +84,8 @@ AioContext::Request start_request(Call& call, Address at) {
   if (writes && result > 0)
     scope = scope_of_write(flags, block.aio_rw_flags, block.aio_offset, result);
   if (file.inode != 0 && scope) request.mark = call.disk.mark(file.inode, *scope, call.now());
+  if (writes && result > 0 && !scope && (flags & O_DIRECT) != 0)
+    request.direct = call.disk.mark_direct(file.inode, block.aio_offset, result);
   request.mark.opened_as = call.file(descriptor).number;
   request.ends_at = call.now() + call.kernel.surroundings().sync_time(call.machine.party);
   call.machine.next_timer_at = std::min(call.machine.next_timer_at, request.ends_at);
@@ -126,6 +128,7 @@ Time finish_due_aio(Kernel& kernel, Machine& machine, Process& process) {
     for (AioContext::Request& request : context.requests) {
       if (request.ends_at > kernel.now()) next = std::min(next, request.ends_at);
       if (request.ends_at > kernel.now() || std::exchange(request.has_ended, true)) continue;
+      if (request.direct) machine.disk.complete_direct(*request.direct, kernel.now());
       if (request.mark.file != 0 && !finish_sync(kernel, machine, request.mark))
         request.event[2] = static_cast<std::uint64_t>(-EIO);
       if (const auto file = machine.files.find(request.counter); file != machine.files.end()) {

@@ -277,7 +277,8 @@ CallRows name_calls() {
                 row<sys_utimensat>(SYS_utimensat),
                 row<sys_umask>(SYS_umask)};
   for (long attribute_call = SYS_setxattr; attribute_call <= SYS_fremovexattr; ++attribute_call)
-    rows.push_back(row<returns<-EOPNOTSUPP>>(attribute_call));
+    rows.push_back(partial(row<returns<-EOPNOTSUPP>>(attribute_call),
+                           "fails with EOPNOTSUPP: there are no extended attributes"));
   return rows;
 }
 

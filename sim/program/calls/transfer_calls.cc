@@ -156,6 +156,8 @@ long write_file(Call& call, OpenFile& file, const Buffers& from, Offset offset, 
   const long size = write_to_disk(call, inode, at, from.gather(0, from.size()));
   if (!offset) on_disk.position = at + size;
   const auto scope = scope_of_write(file.flags, own_flags, at, size);
+  if (!scope && (file.flags & O_DIRECT) != 0)
+    call.disk.complete_direct(call.disk.mark_direct(inode, at, size), call.now());
   return scope ? sync_to_disk(call, call.disk.mark(inode, *scope, call.now()), file.number, size)
                : size;
 }

@@ -144,15 +144,21 @@ void FileSystem::unlink(InodeId directory, const std::string& name, Time now) {
 void FileSystem::rename(InodeId from, const std::string& old_name, InodeId to,
                         const std::string& new_name, Time now) {
   // ext4 writes a file out before a rename that replaces another: its option auto_da_alloc.
-  const bool takes_data = !is_strict && at(to).entries.contains(new_name);
-  const InodeId id = at(from).entries.at(old_name);
-  if (takes_data) collect_mapped_writes(id, now);
-  change_name({0, now, id, from, to, old_name, new_name, takes_data});
+  Record record{0, now, at(from).entries.at(old_name), from, to, old_name, new_name};
+  if (!is_strict && at(to).entries.contains(new_name)) record.data = mark(record.id, {}, now);
+  change_name(std::move(record));
 }
 
 void FileSystem::exchange(InodeId from, const std::string& old_name, InodeId to,
                           const std::string& new_name, Time now) {
-  change_name({0, now, at(from).entries.at(old_name), from, to, old_name, new_name, false,
+  change_name({0,
+               now,
+               at(from).entries.at(old_name),
+               from,
+               to,
+               old_name,
+               new_name,
+               {},
                at(to).entries.at(new_name)});
 }
 
@@ -193,11 +199,12 @@ void FileSystem::write(InodeId id, std::uint64_t offset, std::string bytes, Time
 
 void FileSystem::resize(InodeId id, std::uint64_t size, Time now) {
   if (at(id).mirror) at(id).mirror->resize(size);
-  const bool is_truncation = size < at(id).data.size();
+  if (size == 0 && at(id).data.size() > 0) edit(id).is_rewritten = true;
   change_data(id, {now, size, {}, true});
-  if (is_truncation && !is_strict) journal_.push_back({changes_made_, now, id, 0, 0, {}, {}, true});
+  add_to_journal({.file = id, .changes = changes_made_, .scope = {.end = 0}}, now);  // no bytes
 }
 
+// Whole pages are taken from the file by the journal. The edges are written like any other bytes.
 void FileSystem::fill_with_zeros(InodeId id, std::uint64_t begin, std::uint64_t end, Time now) {
   collect_mapped_writes(id, now);
   const Contents& data = edit(id).data;
@@ -207,6 +214,8 @@ void FileSystem::fill_with_zeros(InodeId id, std::uint64_t begin, std::uint64_t 
     const std::uint64_t from = std::max(begin, page->first);
     write(id, from, std::string(std::min(end, page->first + kPage) - from, '\0'), now);
   }
+  const Scope pages{.begin = page_up(begin), .end = page_down(end)};
+  if (pages.begin < pages.end) add_to_journal({id, ++changes_made_, 0, pages}, now);
 }
 
 void FileSystem::change_data(InodeId id, Inode::Change change) {
@@ -316,7 +325,11 @@ void FileSystem::settle(const Record& record) {
   if (record.from != 0) edit(record.from).durable_entries.erase(record.old_name);
   if (record.to != 0) edit(record.to).durable_entries[record.new_name] = record.id;
   if (record.exchanged != 0) edit(record.from).durable_entries[record.old_name] = record.exchanged;
-  if (record.takes_data) settle(Mark{record.id, record.number});
+  if (record.data) settle(*record.data);
+}
+
+void FileSystem::add_to_journal(const Mark& data, Time now) {
+  if (!is_strict) journal_.push_back({changes_made_, now, data.file, 0, 0, {}, {}, data});
 }
 
 void FileSystem::commit(std::uint64_t up_to) {
@@ -341,6 +354,7 @@ void FileSystem::sync_directory(InodeId id, std::uint64_t up_to) {
 
 void FileSystem::sync(const Mark& up_to) {
   settle(up_to);
+  if (!at(up_to.file).is_in_memory) flush_drive(up_to.changes);
   if (!is_strict)
     commit(up_to.journal);
   else if (S_ISDIR(at(up_to.file).mode))
@@ -352,19 +366,59 @@ void FileSystem::fail_sync(const Mark& up_to) { settle(up_to, true); }
 void FileSystem::sync_all(Time now) {
   commit(changes_made_);
   for (InodeId id = kRoot; id < inodes_.size(); ++id) settle(mark(id, {}, now));
+  drive_cache_.clear();
+}
+
+// ext4 writes a file out when it is closed after a truncation to nothing: auto_da_alloc again.
+void FileSystem::close(InodeId id, Time now) {
+  if (!at(id).is_rewritten) return;
+  edit(id).is_rewritten = false;
+  if (!at(id).unsynced.empty()) add_to_journal({id, ++changes_made_}, now);
+}
+
+// ---- direct writes
+
+// The write can't be durable without the file's size and blocks as they are now.
+FileSystem::Mark FileSystem::mark_direct(InodeId id, std::uint64_t offset,
+                                         std::uint64_t size) const {
+  const std::vector<Inode::Change>& all = at(id).unsynced;
+  const auto last = std::ranges::find_if(all.rbegin(), all.rend(), &Inode::Change::is_journaled);
+  return {id, changes_made_, last == all.rend() ? 0 : last->number, {true, offset, offset + size}};
+}
+
+// An overwrite only needs a flush of the drive. New blocks belong to the file once the journal says
+// so.
+void FileSystem::complete_direct(const Mark& write, Time now) {
+  if (is_strict) return;
+  ++changes_made_;
+  if (write.journal == write.changes)
+    add_to_journal(write, now);
+  else
+    drive_cache_[changes_made_] = write;
+}
+
+void FileSystem::flush_drive(std::uint64_t up_to) {
+  while (!drive_cache_.empty() && drive_cache_.begin()->first <= up_to) {
+    const Mark write = drive_cache_.extract(drive_cache_.begin()).mapped();
+    commit(write.journal);
+    settle(write);
+  }
 }
 
 // ---- power loss
 
 std::vector<std::string> FileSystem::lose_power(const PowerLoss& loss, Time now) {
-  std::uint64_t written_back = 0;
+  std::uint64_t committed = 0;
   for (const Record& record : journal_)
-    if (record.at + kWriteBack <= now) written_back = record.number;
-  commit(written_back);
+    if (record.at + kWriteBack <= now) committed = record.number;
+  commit(committed);
   if (is_strict)
     keep_names_by_directory(loss);
   else if (const std::size_t kept = survivors(loss, 0, journal_.size()); kept > 0)
-    commit(journal_[kept - 1].number);
+    committed = journal_[kept - 1].number;
+  commit(committed);
+  flush_drive(committed);  // as each commit does
+  drive_cache_.clear();
   std::vector<std::string> lost;
   for (InodeId id = kRoot; id < inodes_.size(); ++id) lose_data(id, loss, now, lost);
   for (const Record& record : std::exchange(journal_, {})) {

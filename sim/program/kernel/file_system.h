@@ -12,6 +12,7 @@
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -64,6 +65,7 @@ struct Inode {
 
   Contents data, durable_data;
   std::vector<Change> unsynced;
+  bool is_rewritten = false;  // truncated to nothing, and not closed since
   Extents extents;
   std::shared_ptr<Mirror> mirror;
   // Open files, by their numbers: the last to map it, and those not yet told of a failed sync.
@@ -159,6 +161,11 @@ class FileSystem {
 
   Mark mark(InodeId id, Scope scope, Time now);
   void sync(const Mark& up_to);
+  // What a write with O_DIRECT sends to the drive. Call it right after that write.
+  Mark mark_direct(InodeId id, std::uint64_t offset, std::uint64_t size) const;
+  // That write has reached the drive's cache.
+  void complete_direct(const Mark& write, Time now);
+  void close(InodeId id, Time now);
   // Readers go on seeing these changes, but they never reach the disk.
   void fail_sync(const Mark& up_to);
   void sync_all(Time now);
@@ -168,19 +175,22 @@ class FileSystem {
   bool is_strict = false;  // change it only while all is synced
 
  private:
-  // Takes a name away, gives one, or both at once. Or neither: then it is a truncation.
+  // Takes a name away, gives one, or both at once. Or neither: then it changes a file's size or
+  // blocks.
   struct Record {
     std::uint64_t number = 0;
     Time at;
     InodeId id = 0;
     InodeId from = 0, to = 0;  // directories
     std::string old_name, new_name;
-    bool takes_data = false;  // the file's changes up to it are durable when it is
-    InodeId exchanged = 0;    // gets the old name
+    std::optional<Mark> data = {};  // is durable when the record is
+    InodeId exchanged = 0;          // gets the old name
   };
 
   void change_name(Record record);
   void change_data(InodeId id, Inode::Change change);
+  void add_to_journal(const Mark& data, Time now);
+  void flush_drive(std::uint64_t up_to);
   void collect_mapped_writes(InodeId id, Time now);
   void settle(const Mark& up_to, bool fails = false);
   void settle(const Record& record);
@@ -191,7 +201,8 @@ class FileSystem {
   void reopen(InodeId directory);
 
   std::vector<std::shared_ptr<Inode>> inodes_;
-  std::vector<Record> journal_;  // unsynced
+  std::vector<Record> journal_;                // unsynced
+  std::map<std::uint64_t, Mark> drive_cache_;  // direct overwrites, by the number of their end
   std::set<InodeId> free_numbers_;
   std::uint64_t changes_made_ = 0;
   std::uint64_t written_ = 0;

@@ -132,7 +132,10 @@ void Kernel::close_file(Machine& machine, OpenFile& file) {
   notify_of_file(*this, machine, inode,
                  (file.flags & O_ACCMODE) == O_RDONLY ? IN_CLOSE_NOWRITE : IN_CLOSE_WRITE);
   machine.files.erase(file.number);
-  if (inode != 0) release_if_unused(machine, inode);
+  if (inode != 0) {
+    machine.disk.close(inode, now());
+    release_if_unused(machine, inode);
+  }
   for (const FileNumber unreceived : network.take_unreceived()) release(machine, unreceived);
 }
 
@@ -309,8 +312,11 @@ void Kernel::end_process(Machine& machine, Process& process, int status) {
   process.space.reset();
   process.timers.clear();
   for (const auto& [id, context] : std::exchange(process.aio, {}))
-    for (const AioContext::Request& request : context.requests)
+    for (const AioContext::Request& request : context.requests) {
       if (request.mark.file != 0 && !request.has_ended) machine.disk.sync(request.mark);
+      if (request.direct && !request.has_ended)
+        machine.disk.complete_direct(*request.direct, now());
+    }
   process.holds_parent = false;
   for (auto& [pid, child] : machine.processes) {
     if (child.parent != process.pid) continue;

@@ -119,9 +119,10 @@ struct SignalTimer : Timer {
 struct AioContext {
   struct Request {
     Time ends_at;
-    std::array<std::uint64_t, 4> event{};  // struct io_event
-    FileSystem::Mark mark;                 // without a file: it syncs nothing
-    FileNumber counter = 0;                // an eventfd
+    std::array<std::uint64_t, 4> event{};    // struct io_event
+    FileSystem::Mark mark;                   // without a file: it syncs nothing
+    std::optional<FileSystem::Mark> direct;  // of a write with O_DIRECT that does not sync
+    FileNumber counter = 0;                  // an eventfd
     bool has_ended = false;
   };
 

@@ -252,6 +252,25 @@ TEST_CASE("disks: O_DIRECT needs whole sectors, and an inode's number is used ag
         "ok EINVAL EINVAL 0 1");
 }
 
+TEST_CASE("disks: another file's sync keeps direct writes, reserved room and a rewritten file") {
+  CHECK(printed_under(crash_at(100), R"(
+    #include <linux/aio_abi.h>
+    #include <sys/syscall.h>
+    make("direct", 8192), make("again", 1), memset(big, 'x', 512);
+    const int cached = make("cached", 512), room = make("room", 0), other = make("other", 0);
+    const int direct = open("direct", O_RDWR | O_DIRECT), again = creat("again", 0644);
+    struct iocb block = {.aio_lio_opcode = IOCB_CMD_PWRITE, .aio_fildes = direct,
+                         .aio_buf = (long)big, .aio_nbytes = 512, .aio_offset = 4096}, *one = &block;
+    long context = 0, event[4];
+    syscall(SYS_io_setup, 1, &context), syscall(SYS_io_submit, context, 1L, &one);
+    syscall(SYS_io_getevents, context, 1L, 1L, event, 0L);
+    write(direct, big, 512), write(cached, big, 512), write(again, big, 1), close(again);
+    fallocate(room, 0, 0, 777), write(other, big, 1), fsync(other))",
+                      R"(
+    show("direct", 0), show("direct", 4096), show("cached", 0), show("again", 0);
+    printf("%ld", lseek(open("room", O_RDONLY), 0, SEEK_END)))") == "x x - x 777");
+}
+
 TEST_CASE("disks: --files keeps holes, and has the stores to mappings") {
   Programs programs;
   programs.compile_main(R"(

@@ -37,6 +37,10 @@ struct TestDisk : FileSystem {
     for (const char letter : letters) bytes.append(kSector, letter);
     write(file, sector * kSector, bytes, now);
   }
+  Mark put_directly(InodeId file, std::uint64_t sector, std::string_view letters) {
+    put(file, sector, letters);
+    return mark_direct(file, sector * kSector, letters.size() * kSector);
+  }
   void fsync(InodeId id, Scope scope = {}) { sync(mark(id, scope, now)); }
 
   // "d/ d/f=ab.": each name, and a letter for each sector. A sector of zeros is a dot.
@@ -62,6 +66,22 @@ struct TestDisk : FileSystem {
   }
 
   Time now;
+};
+
+// Two synced files: "f=ab g=x".
+struct TwoFiles : TestDisk {
+  explicit TwoFiles(bool strictly = false) : TestDisk(strictly) {
+    put(file, 0, "ab");
+    put(other, 0, "x");
+    sync_all(now);
+  }
+  // A sync of `other` that flushes the drive, and perhaps commits the journal.
+  void sync_other(bool commits) {
+    put(other, 0, "x");
+    fsync(other, {.is_data_only = !commits});
+  }
+
+  InodeId file = add("f"), other = add("g");
 };
 
 }  // namespace
@@ -208,6 +228,60 @@ TEST_CASE("file system: on ext4 a truncation is in order with the names") {
   disk.add("then");
   CHECK(disk.outcomes() ==
         Outcomes{"log=a", "before= log=a", "before= log=", "before= log= then="});
+}
+
+TEST_CASE("file system: on ext4 the journal has a size that was set, but not the bytes") {
+  TwoFiles disk;
+  disk.put(disk.file, 2, "cd");
+  disk.sync_other(true);
+  CHECK(disk.outcomes() == Outcomes{"f=ab g=x", "f=abcd g=x"});
+  disk.resize(disk.file, 3 * kSector, disk.now);
+  disk.sync_other(true);
+  CHECK(disk.outcomes() == Outcomes{"f=ab. g=x", "f=abc g=x"});
+  disk.resize(disk.file, 5 * kSector, disk.now);
+  disk.sync_other(true);
+  CHECK(disk.outcomes() == Outcomes{"f=ab... g=x", "f=abc.. g=x"});
+}
+
+TEST_CASE("file system: on ext4 the whole pages of a punched hole are in the journal") {
+  TwoFiles disk;
+  disk.put(disk.file, 0, "aaaaaaaabc");
+  disk.fsync(disk.file);
+  disk.fill_with_zeros(disk.file, 0, kPage + kSector, disk.now);
+  disk.sync_other(true);
+  CHECK(disk.outcomes() == Outcomes{"f=........bc g=x", "f=.........c g=x"});
+}
+
+TEST_CASE("file system: on ext4 a file that was emptied is written out when it is closed") {
+  TwoFiles disk;
+  disk.resize(disk.file, 0, disk.now);
+  disk.put(disk.file, 0, "c");
+  disk.close(disk.file, disk.now);
+  CHECK(disk.outcomes() == Outcomes{"f=ab g=x", "f= g=x", "f=c g=x"});
+  disk.sync_other(true);
+  CHECK(disk.outcomes() == Outcomes{"f=c g=x"});
+}
+
+TEST_CASE("file system: on ext4 a direct overwrite is durable by any sync after its end") {
+  for (const bool is_strict : {false, true}) {
+    TwoFiles disk(is_strict);
+    const FileSystem::Mark write = disk.put_directly(disk.file, 0, "c");
+    const FileSystem::Mark too_early = disk.mark(disk.other, {}, disk.now);
+    disk.complete_direct(write, disk.now);
+    disk.sync(too_early);
+    CHECK(disk.outcomes() == Outcomes{"f=ab g=x", "f=cb g=x"});
+    disk.sync_other(false);
+    CHECK(disk.outcomes().contains("f=ab g=x") == is_strict);
+  }
+}
+
+TEST_CASE("file system: on ext4 a direct append also needs the journal") {
+  TwoFiles disk;
+  disk.complete_direct(disk.put_directly(disk.file, 2, "c"), disk.now);
+  disk.sync_other(false);
+  CHECK(disk.outcomes() == Outcomes{"f=ab g=x", "f=abc g=x"});
+  disk.sync_other(true);
+  CHECK(disk.outcomes() == Outcomes{"f=abc g=x"});
 }
 
 TEST_CASE("file system: the sync of a range keeps its pages, and the others may be lost") {
