@@ -1,15 +1,13 @@
 #include "sim/program/simulated_cluster.h"
 
-#include <sys/stat.h>
-
 #include <filesystem>
-#include <fstream>
 
 #include "reports/result.h"
 #include "sim/program/cpu/processor.h"
 #include "sim/program/kernel/fresh_disk.h"
 #include "sim/program/kernel/signals.h"
 #include "sim/program/simulated/breakpoints.h"
+#include "sim/program/simulated/disk_export.h"
 #include "sim/program/simulated/scheduler.h"
 #include "sim/program/simulated/waits.h"
 #include "sim/program/trial_run.h"
@@ -17,26 +15,6 @@
 #include "sim/run/run_again.h"
 
 namespace quorate::sim::program {
-
-namespace {
-
-// Only regular files and directories: a link could lead a later write out of the folder.
-void write_out(const FileSystem& disk, InodeId id, const std::filesystem::path& to) {
-  const Inode& inode = disk.at(id);
-  std::error_code error;
-  if (S_ISDIR(inode.mode) && !inode.is_in_memory) {
-    std::filesystem::create_directories(to, error);
-    for (const auto& [name, entry] : inode.entries) write_out(disk, entry, to / name);
-  } else if (S_ISREG(inode.mode)) {
-    std::ofstream file(to, std::ios::binary);
-    for (const auto& [at, page] : inode.data.pages())
-      file.seekp(static_cast<std::streamoff>(at)).write(page->data(), kPage);
-    if (file.flush()) std::filesystem::resize_file(to, inode.data.size(), error);
-    if (!file || error) throw CannotRun("--files: can't write " + to.string());
-  }
-}
-
-}  // namespace
 
 Machines& SimulatedCluster::make_machines(MachineEvents& events) {
   around_.reset();
@@ -124,10 +102,7 @@ void SimulatedCluster::add_coverage(Coverage& to) const {
   if (options_.files_to.empty() || run().scenario->file == kTrialOfValues) return;
   for (const auto& [party, machine] : around_->kernel().machines) {
     if (is_client(party)) continue;
-    FileSystem disk = machine.disk;
-    disk.collect_stores({});
-    write_out(disk, find_path(disk, {}, kDataFolder, true).file.inode,
-              std::filesystem::path(options_.files_to) / host_name_of(party));
+    export_data(machine.disk, std::filesystem::path(options_.files_to) / host_name_of(party));
   }
 }
 

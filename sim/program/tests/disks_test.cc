@@ -271,9 +271,11 @@ TEST_CASE("disks: another file's sync keeps direct writes, reserved room and a r
     printf("%ld", lseek(open("room", O_RDONLY), 0, SEEK_END)))") == "x x - x 777");
 }
 
-TEST_CASE("disks: --files keeps holes, and has the stores to mappings") {
+TEST_CASE("disks: --files keeps holes, modes and links, and has the stores to mappings") {
   Programs programs;
   programs.compile_main(R"(
+    mkdir("own", 0700), creat("own/key", 0400), link("own/key", "twin"), mkfifo("pipe", 0600);
+    symlink("own", "near"), symlink("/data/twin", "own/far");
     const int file = open("sparse", O_RDWR | O_CREAT, 0644);
     ftruncate(file, 200 << 20), pwrite(file, "written", 7, 100 << 20);
     strcpy(mmap(0, 9, PROT_WRITE, MAP_SHARED, file, 0), "stored"), pause();)");
@@ -283,6 +285,8 @@ TEST_CASE("disks: --files keeps holes, and has the stores to mappings") {
       "f=kept/node-1/sparse; echo $(stat -c %s $f) $(($(stat -c %b $f) < 9999)) "
       "$(head -c 6 $f) $(tail -c +104857601 $f | head -c 7)");
   CHECK(programs.out == "209715200 1 stored written\n");
+  programs.run("cd kept/node-1; echo $(stat -c %A own twin pipe; stat -c %h twin; readlink near own/far)");
+  CHECK(programs.out == "drwx------ -r-------- prw------- 2 own ../twin\n");
 }
 
 TEST_CASE("disks: ps lists a node's processes, and bash finds a pipe in /dev/fd" *

@@ -1,0 +1,61 @@
+#include "sim/program/simulated/disk_export.h"
+
+#include <fstream>
+
+#include "sim/program/kernel/fresh_disk.h"
+#include "sim/program/kernel/paths.h"
+#include "sim/run/cannot_run.h"
+
+namespace quorate::sim::program {
+
+namespace {
+
+namespace fs = std::filesystem;
+
+struct Exporter {
+  void copy(InodeId id, const fs::path& to) {
+    const Inode& inode = disk.at(id);
+    if (S_ISLNK(inode.mode)) return fs::create_symlink(target_of(inode.target, to), to);
+    if (S_ISDIR(inode.mode)) {
+      fs::create_directories(to);
+      for (const auto& [name, entry] : inode.entries) copy(entry, to / name);
+    } else if (const auto [first, is_new] = copies.emplace(id, to); !is_new) {
+      fs::create_hard_link(first->second, to);
+    } else if (S_ISREG(inode.mode)) {
+      std::ofstream file(to, std::ios::binary);
+      for (const auto& [at, page] : inode.data.pages())
+        file.seekp(static_cast<std::streamoff>(at)).write(page->data(), kPage);
+      if (!file.flush()) throw CannotRun("--files: can't write " + to.string());
+      fs::resize_file(to, inode.data.size());
+    } else if (::mknod(to.c_str(), S_ISSOCK(inode.mode) ? S_IFSOCK : S_IFIFO, 0) != 0) {
+      throw CannotRun("--files: can't make " + to.string());
+    }
+    // A replay makes its run twice, and the second must be able to remove this copy.
+    fs::permissions(to, fs::perms((inode.mode & 0777) | (S_ISDIR(inode.mode) ? S_IRWXU : 0)));
+  }
+
+  // A link into /data leads into the copy.
+  fs::path target_of(const fs::path& target, const fs::path& link) const {
+    const fs::path inner = target.lexically_relative(kDataFolder);
+    if (inner.empty() || *inner.begin() == "..") return target;
+    return (root / inner).lexically_relative(link.parent_path());
+  }
+
+  const FileSystem& disk;
+  fs::path root;
+  std::map<InodeId, fs::path> copies = {};
+};
+
+}  // namespace
+
+void export_data(FileSystem disk, const fs::path& to) {
+  disk.collect_stores({});
+  try {
+    fs::remove_all(to);  // or a link of an earlier copy could lead a write out of the folder
+    Exporter{disk, to}.copy(find_path(disk, {}, kDataFolder, true).file.inode, to);
+  } catch (const fs::filesystem_error& error) {
+    throw CannotRun(std::string("--files: ") + error.what());
+  }
+}
+
+}  // namespace quorate::sim::program
