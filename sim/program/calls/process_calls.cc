@@ -11,7 +11,6 @@
 #include "sim/program/calls/table.h"
 #include "sim/program/kernel/loader.h"
 #include "sim/program/kernel/signals.h"
-#include "sim/program/kernel/unwinder.h"
 
 namespace quorate::sim::program {
 
@@ -157,9 +156,7 @@ long sys_exit(Call& call, int code) {
 }
 
 long sys_exit_group(Call& call, int code) {
-  if (!call.thread.interruptions.empty())  // perhaps by the handler of a crash
-    if (Stack stack = stack_of(call.process, call.thread); stack.signal != 0)
-      call.process.crash = std::move(stack);
+  note_handled_crash(call.process, call.thread);
   call.kernel.end_process(call.machine, call.process, W_EXITCODE(code & 0xff, 0));
   return kSetsRegisters;
 }

@@ -136,6 +136,11 @@ Signal queued_signal(const Call& call, int number, Address at) {
 }
 
 long sys_kill(Call& call, int pid, int signal) {
+  // Another thread may take the signal, when this one has left its handler.
+  for (const int fatal : {SIGSEGV, SIGBUS, SIGILL, SIGFPE, SIGABRT, SIGKILL})
+    if (signal == fatal && pid == call.process.pid &&
+        call.process.actions[fatal].handler == kByDefault)
+      note_handled_crash(call.process, call.thread);
   return send_to_processes(call, pid, {signal, SI_USER, call.process.pid});
 }
 long sys_tkill(Call& call, int id, int signal) {

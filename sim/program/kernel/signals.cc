@@ -37,8 +37,8 @@ struct Frame {
 
 std::span<char> bytes_of(Frame& frame) { return {reinterpret_cast<char*>(&frame), sizeof frame}; }
 
-bool is_on_signal_stack(const Thread& thread) {
-  return thread.registers.rsp - thread.signal_stack < thread.signal_stack_size;
+bool is_on_signal_stack(const Thread& thread, Address at) {
+  return at - thread.signal_stack < thread.signal_stack_size;
 }
 
 // False: there is no room on the stack.
@@ -47,7 +47,7 @@ bool enter_handler(Process& process, Thread& thread, const Signal& signal) {
   SignalAction& action = process.actions[signal.number];
   Registers& registers = thread.registers;
   const bool switches = (action.flags & SA_ONSTACK) != 0 && thread.signal_stack_size > 0 &&
-                        !is_on_signal_stack(thread);
+                        !is_on_signal_stack(thread, registers.rsp);
   const Address top =
       switches ? thread.signal_stack + thread.signal_stack_size : registers.rsp - kRedZone;
   const Address at = (top - sizeof(Frame)) / 16 * 16 - 8;
@@ -77,8 +77,14 @@ bool enter_handler(Process& process, Thread& thread, const Signal& signal) {
 
 void crash(Kernel& kernel, Machine& machine, const Thread& thread, int signal) {
   Process& process = machine.processes.at(thread.pid);
-  if ((only(signal) & (kOfCrashes | only(SIGPIPE))) != 0) {
+  if ((only(signal) & (kOfCrashes | only(SIGPIPE))) != 0 && process.crash.signal == 0) {
     process.crash = stack_of(process, thread);
+    // A handler that has restored the default action does not mean to go on.
+    for (const auto& [id, other] : machine.threads)
+      if (other.pid == process.pid && !other.interruptions.empty() && process.crash.signal == 0 &&
+          process.actions[signal].handler == kByDefault)
+        if (Stack stack = stack_of(process, other); stack.signal == signal)
+          process.crash = std::move(stack);
     if (process.crash.signal == 0) process.crash.signal = signal;
   }
   kernel.end_process(machine, process, signal);
@@ -222,6 +228,30 @@ std::optional<Interrupted> interrupted_by(const Space& space, const Thread& thre
   const int signal = frame.info.si_signo;
   const bool is_crash = signal > 0 && signal <= kSignals && (only(signal) & kOfCrashes) != 0;
   return Interrupted{frame.registers, is_crash ? signal : 0};
+}
+
+// A handler that has left by longjmp() is still in the list. Its frame is below the stack pointer,
+// on another stack, or overwritten.
+std::optional<Interrupted> crash_above(const Process& process, const Thread& thread,
+                                       Address stack_pointer) {
+  const Space& space = *process.space;
+  for (const auto& [at, vectors] : thread.interruptions) {
+    if (at < stack_pointer || space.region_at(at) != space.region_at(stack_pointer) ||
+        is_on_signal_stack(thread, at) != is_on_signal_stack(thread, stack_pointer))
+      continue;
+    const std::optional<Interrupted> code = interrupted_by(space, thread, at + 8);
+    Frame frame;
+    if (code && code->crash != 0 && space.read(at, bytes_of(frame)) &&
+        frame.restorer == process.actions[code->crash].restorer &&
+        frame.floating_point == at + offsetof(Frame, floating_point_copy))
+      return code;
+  }
+  return {};
+}
+
+void note_handled_crash(Process& process, const Thread& thread) {
+  if (thread.interruptions.empty()) return;
+  if (Stack stack = stack_of(process, thread); stack.signal != 0) process.crash = std::move(stack);
 }
 
 bool return_from_handler(Machine& machine, Thread& thread) {

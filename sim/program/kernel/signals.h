@@ -42,5 +42,11 @@ struct Interrupted {
 };
 std::optional<Interrupted> interrupted_by(const Space& space, const Thread& thread,
                                           Address stack_pointer);
+// The first crash whose handler is still running, for a stack that can't be followed beyond that
+// stack pointer.
+std::optional<Interrupted> crash_above(const Process& process, const Thread& thread,
+                                       Address stack_pointer);
+// For a thread that is about to end its process: if it is handling a crash, that is the cause.
+void note_handled_crash(Process& process, const Thread& thread);
 
 }  // namespace quorate::sim::program

@@ -206,13 +206,9 @@ Columns unwind(const Space& space, Address code, const Columns& columns,
   return Row(space, entry_for(space, *object, code), code).caller_of(space, columns);
 }
 
-}  // namespace
-
-Stack stack_of(const Process& process, const Thread& thread) {
+// Adds the frames from those registers on. Returns the last stack pointer that it has reached.
+Address walk(const Space& space, const Thread& thread, Columns columns, Stack& stack) {
   constexpr int kMostFrames = 48;
-  const Space& space = *process.space;
-  Stack stack;
-  Columns columns = columns_of(thread.registers);
   try {
     // After a call, the way back may be in the next line.
     for (Address back = 0, frames = 0; frames < kMostFrames; ++frames) {
@@ -225,6 +221,18 @@ Stack stack_of(const Process& process, const Thread& thread) {
       }
     }
   } catch (const CallFails&) {  // the outermost frame, or a damaged one
+  }
+  return columns[kStackPointer];
+}
+
+}  // namespace
+
+Stack stack_of(const Process& process, const Thread& thread) {
+  Stack stack;
+  const Address reached = walk(*process.space, thread, columns_of(thread.registers), stack);
+  if (const std::optional<Interrupted> first = crash_above(process, thread, reached)) {
+    stack = {{}, first->crash};
+    walk(*process.space, thread, columns_of(first->registers), stack);
   }
   return stack;
 }

@@ -161,6 +161,43 @@ TEST_CASE("crashes: C, by the first fault, also behind a handler or a shell") {
   }
 }
 
+TEST_CASE("crashes: the first fault is found behind a broken stack, unless it was survived") {
+  Crasher node;
+  node.prepare("cc", "a.c", R"(#include <pthread.h>
+    #include <setjmp.h>
+    #include <signal.h>
+    #include <sys/mman.h>
+    #include <unistd.h>
+    char way, *page;
+    sigjmp_buf back;
+    void first(void) { *page = 1; }
+    void second(void);  // it has no unwind table
+    asm(".text; .type second, @function; second: movb $0, 0; .size second, . - second");
+    void report(int number) {
+      if (way != 'n') signal(number, SIG_DFL);
+      if (way == 'f' || way == 'n') second();
+      if (way == 'k') kill(getpid(), number);
+      if (way == 'o') sleep(9);
+      if (way == 'j') siglongjmp(back, 1);
+      if (way == 'r') mprotect(page, 1, PROT_WRITE);
+    }
+    void descend(int depth) { depth ? descend(depth - 1) : second(); }
+    void* work(void* none) { if (!sigsetjmp(back, 1)) first(); descend(200); }
+    int main(int argc, char** argv) {
+      way = *argv[1], page = mmap(0, 1, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+      sigaction(SIGSEGV, &(struct sigaction){.sa_handler = report, .sa_flags = SA_NODEFER}, 0);
+      pthread_create(&(pthread_t){0}, 0, work, 0), usleep(1000), second();
+    })",
+               "cc -w -pthread a.c");
+  for (const std::string way : {"faults", "nests", "kills", "other_thread", "jumps", "returns"}) {
+    node.crash("./a.out " + way);
+    const bool survives = way == "jumps" || way == "returns";
+    CHECK_MESSAGE(node.sentence.find(survives ? "in second" : "in first, called by work") !=
+                      std::string::npos,
+                  way, ": ", node.sentence);
+  }
+}
+
 TEST_CASE("crashes: C++, by its exception") {
   Crasher node;
   node.prepare("c++", "a.cc",
