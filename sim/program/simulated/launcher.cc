@@ -7,6 +7,7 @@
 #include <sys/socket.h>
 
 #include <algorithm>
+#include <csignal>
 #include <cstring>
 
 #include "sim/program/calls/table.h"
@@ -29,15 +30,27 @@ constexpr std::array<long, 21> kOwnAffairs{
     SYS_getpid,           SYS_gettid,   SYS_getuid,       SYS_geteuid,         SYS_getgid,
     SYS_getegid,          SYS_getcwd,   SYS_rt_sigaction, SYS_rt_sigprocmask,  SYS_sigaltstack,
     SYS_sched_getaffinity};
-constexpr std::array<long, 5> kTimeAndChance{SYS_getrandom, SYS_clock_gettime, SYS_gettimeofday,
-                                             SYS_time, SYS_sysinfo};
 
 FileRef file_at(const Machine& machine, std::string_view path) {
   return find_path(machine.disk, {}, path, true).file;
 }
 
+Special special_of(const Call& call, FileRef file) {
+  return file.inode == 0 ? Special::none : call.disk.at(file.inode).special;
+}
+
+// Such a file of /proc gets its text when it is opened, perhaps with the time or a random id.
+bool is_generated(const Call& call, const std::string& path) {
+  try {
+    return special_of(call, find_path(call.disk, call.viewpoint(), path, true).file) ==
+           Special::generated;
+  } catch (const CallFails&) {
+    return false;
+  }
+}
+
 // Whether the call finds the same, and changes only its own process, whenever the command starts.
-bool is_preparation(const Call& call, bool with_sockets) {
+bool is_preparation(Call& call, bool with_sockets) {
   const bool of_client = is_client(call.machine.party);
   const auto argument = [&](std::size_t nth) { return argument_of(call.thread.registers, nth); };
   const auto number = static_cast<long>(call.thread.registers.rax);
@@ -65,6 +78,7 @@ bool is_preparation(const Call& call, bool with_sockets) {
       case SYS_futex: return (argument(1) & FUTEX_CMD_MASK) == FUTEX_WAKE;
       case SYS_openat:
         return (argument(2) & (O_ACCMODE | O_CREAT | O_TRUNC)) == 0 && is_constant(first, 1) &&
+               first == AT_FDCWD && !is_generated(call, call.text(Path{argument(1)})) &&
                !call.text(Path{argument(1)}).starts_with("/dev/std") &&
                call.text(Path{argument(1)}).find("/fd/") == std::string::npos;
       case SYS_statx:
@@ -75,6 +89,8 @@ bool is_preparation(const Call& call, bool with_sockets) {
       case SYS_readlink: return is_constant(AT_FDCWD, 0);
       case SYS_read:
       case SYS_pread64:
+        return first > STDERR_FILENO &&
+               special_of(call, call.file_as<DiskFile>(first, EINVAL).file) != Special::random;
       case SYS_getdents64:
       case SYS_close: return first > STDERR_FILENO;
       case SYS_fstat:
@@ -86,9 +102,7 @@ bool is_preparation(const Call& call, bool with_sockets) {
       case SYS_fcntl: return argument(1) == F_GETFD || argument(1) == F_GETFL;
       case SYS_ioctl:
         return argument(1) == TCGETS || (argument(1) == FIOCLEX && first > STDERR_FILENO);
-      default:
-        return std::ranges::count(kOwnAffairs, number) > 0 ||
-               (of_client && std::ranges::count(kTimeAndChance, number) > 0);
+      default: return std::ranges::count(kOwnAffairs, number) > 0;
     }
   } catch (const CallFails&) {
     return false;
@@ -104,7 +118,7 @@ bool is_in_linker(const Process& process, const Thread& thread) {
 // The dynamic linker measures itself with `rdtsc`, and takes the canary of the stack from
 // AT_RANDOM. Any other look at those bytes ends the preparation, so they are kept unreadable.
 void run_preparation(Kernel& kernel, Machine& machine, Process& process, Thread& thread,
-                     bool with_sockets) {
+                     bool with_sockets, PythonStart& python) {
   Space& space = *process.space;
   const Address random = space.window().random();
   const auto show_random = [&](bool shows) {
@@ -119,20 +133,27 @@ void run_preparation(Kernel& kernel, Machine& machine, Process& process, Thread&
       const bool is_linker = is_in_linker(process, thread);
       if (is_linker && page_down(stop.address) == random) {
         show_random(true);
-      } else if (!(is_linker || is_client(machine.party)) ||
-                 !emulate_instruction(kernel, machine, thread, stop)) {
-        break;  // the run repeats the instruction
+        continue;
       }
-      continue;
+      // A client may use `cpuid`, but not `rdtsc`, which is a SIGSEGV, or `rdrand`, which draws.
+      const Registers before = thread.registers;
+      const std::uint64_t draws = machine.draws;
+      if ((is_linker || (is_client(machine.party) && stop.signal == SIGILL)) &&
+          emulate_instruction(kernel, machine, thread, stop) && machine.draws == draws)
+        continue;
+      thread.registers = before;
+      break;  // the run repeats the instruction
     }
     if (stop.kind != Stop::Kind::call) throw_spins(machine, process, thread);
     show_random(false);
     Call call(kernel, machine, process, thread);
-    if (!is_preparation(call, with_sockets)) {
+    if (!python.allows(call) && !is_preparation(call, with_sockets)) {
       thread.state = Thread::State::calls;
       break;
     }
-    thread.registers.rax = perform(call);
+    const long result = perform(call);
+    python.performed(call);
+    thread.registers.rax = result;
   }
   show_random(true);
 }
@@ -182,15 +203,15 @@ Started start_anew(Kernel& kernel, Machine& machine, const Command& command, int
 
 }  // namespace
 
-Launcher::Prepared Launcher::prepare(const Kernel& kernel, const Machine& machine,
-                                     const Command& command, Window window, std::uint64_t dice,
-                                     bool with_sockets) {
+Launcher::Prepared Launcher::attempt(const Recipe& recipe, PythonStart& python, Duration late) {
+  const auto& [kernel, machine, command, window, seed, with_sockets] = recipe;
   Surroundings calm;
   Kernel scratch;
   scratch.attach(calm);
   scratch.mechanics = kernel.mechanics;
   scratch.settings = kernel.settings;
-  scratch.choice = Choice(dice);
+  scratch.choice = Choice(seed);
+  scratch.agenda.now = Time() + late;
   Machine& copy = scratch.add_machine(std::min(machine.party, kFirstClient), machine.disk);
   copy.first_window = window.number;
   copy.end_of_windows = window.number + 1;
@@ -198,28 +219,45 @@ Launcher::Prepared Launcher::prepare(const Kernel& kernel, const Machine& machin
   const int pid = start_anew(scratch, copy, command, 0).pid;
   Process& process = copy.processes.at(pid);
   Thread& thread = copy.threads.at(pid);
-  run_preparation(scratch, copy, process, thread, with_sockets);
-  // A socket that stays open belongs into the network of the run.
-  for (auto& [number, file] : copy.files)
-    if (file.as<SocketEnd>() != nullptr) {
-      process.space.reset();
-      return prepare(kernel, machine, command, window, dice, false);
-    }
+  run_preparation(scratch, copy, process, thread, with_sockets, python);
   // The warm-up's snapshot makes an image of each node in turn.
-  Image image = std::exchange(process.space, {})->image(is_client(machine.party));
+  Image image = late == Duration() ? process.space->image(is_client(machine.party)) : Image();
+  python.finish(Call(scratch, copy, process, thread));
+  process.space.reset();
   return {std::move(process), std::move(thread), std::move(copy.files), std::move(image)};
+}
+
+// Each attempt that has gone too far is followed by a shorter one.
+Launcher::Prepared Launcher::prepare(Recipe recipe) {
+  const auto is_socket = [](auto& entry) {
+    return entry.second.template as<SocketEnd>() != nullptr;
+  };
+  for (std::size_t readings = SIZE_MAX, step = 1;;) {
+    PythonStart python(readings), later(readings);
+    Prepared prepared = attempt(recipe, python);
+    if (std::ranges::any_of(prepared.files, is_socket)) {
+      recipe.with_sockets = false;  // one that stays open belongs into the network of the run
+      continue;
+    }
+    if (python.readings() == 0) return prepared;
+    readings = python.find_generators(prepared.renewables);
+    if (readings < python.readings()) continue;
+    attempt(recipe, later, PythonStart::kLater);
+    if (python.find_times(later, prepared.renewables)) return prepared;
+    readings -= std::min(readings, std::exchange(step, 2 * step));
+  }
 }
 
 Started Launcher::start(Kernel& kernel, Machine& machine, const Command& command, int number,
                         Party aim) {
   Started started;
   // An action starts with any pid, so its images would rarely be used twice. Each start of a test
-  // needs its own dice from the first instruction on.
+  // needs its own random bytes from the first instruction on.
   if (number < 0 || number >= Exit::kAction || !command.path.starts_with('/') ||
       file_at(machine, command.path).installed == nullptr) {
     started = start_anew(kernel, machine, command, number);
   } else {
-    // A client's dice go with its window, which then keeps the memory of that image.
+    // An image's seed goes with its window, which then keeps the memory of that image.
     // Each aim has its own windows, so that more nodes need hardly more images.
     std::vector<unsigned> windows = free_windows(kernel, machine);
     std::stable_partition(windows.begin(), windows.end(), [&](unsigned one) {
@@ -228,11 +266,11 @@ Started Launcher::start(Kernel& kernel, Machine& machine, const Command& command
     const std::uint64_t drawn =
         is_client(machine.party) && aim == 0 ? kernel.draw(machine) % kClientImages : 0;
     const Window window{windows[drawn % windows.size()]};
-    const std::uint64_t dice = window.number == 0 ? drawn : window.number;
-    const Key key{command.words, command.environment, machine.last_pid, window.number, dice};
+    const std::uint64_t seed = window.number == 0 ? drawn : window.number;
+    const Key key{command.words, command.environment, machine.last_pid, window.number, seed};
     auto found = prepared_.find(key);
     if (found == prepared_.end())
-      found = prepared_.emplace(key, prepare(kernel, machine, command, window, dice)).first;
+      found = prepared_.emplace(key, prepare({kernel, machine, command, window, seed})).first;
     const Prepared& prepared = found->second;
     const int pid = ++machine.last_pid;
     machine.threads[pid] = prepared.thread;
@@ -240,6 +278,7 @@ Started Launcher::start(Kernel& kernel, Machine& machine, const Command& command
     process.space = std::make_shared<Space>(prepared.image, kernel.mechanics);
     process.memory = ++machine.numbers_given;
     draw_random_bytes(kernel, machine, *process.space);
+    prepared.renewables.renew(kernel, machine, *process.space);
     const std::vector<Descriptor> were = std::exchange(process.descriptors, {});
     started = open_standard_files(kernel, machine, process, number);
     for (int one = STDERR_FILENO + 1; one < std::ssize(were); ++one)

@@ -2,9 +2,9 @@
 //
 // The beginning of a program is the same at each start: it is loaded, its libraries are linked, a
 // Python client imports its modules. That part runs once, takes no virtual time and is in no trace.
-// For a node it ends at the first call that has to do with time, chance, its disk or other
-// machines, or where it reads the bytes of AT_RANDOM. A client may use time, chance and its disk,
-// so it has several images, with different dice.
+// It ends at the first use of the clock, of random bytes, of other machines or of a node's disk, so
+// each start has its own. python_start.h makes the exceptions. A client has several images, which
+// differ in their addresses and in the seed of Python's hash().
 #pragma once
 
 #include <map>
@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "sim/program/kernel/loader.h"
+#include "sim/program/simulated/python_start.h"
 
 namespace quorate::sim::program {
 
@@ -40,13 +41,23 @@ class Launcher {
     Thread thread;
     std::map<FileNumber, OpenFile> files;
     Image image;
+    Renewables renewables = {};
   };
-  // Words, environment, pid, window, and a client's dice.
+  struct Recipe {
+    const Kernel& kernel;
+    const Machine& machine;
+    const Command& command;
+    Window window;
+    std::uint64_t seed = 0;
+    bool with_sockets = true;
+  };
+  // Words, environment, pid, window, and the image's seed.
   using Key =
       std::tuple<std::vector<std::string>, std::vector<std::string>, int, unsigned, std::uint64_t>;
 
-  static Prepared prepare(const Kernel& kernel, const Machine& machine, const Command& command,
-                          Window window, std::uint64_t dice, bool with_sockets = true);
+  static Prepared prepare(Recipe recipe);
+  // With `late` the clocks are ahead, and no image is made.
+  static Prepared attempt(const Recipe& recipe, PythonStart& python, Duration late = {});
 
   std::map<Key, Prepared> prepared_;
 };

@@ -1,0 +1,67 @@
+// What the starts of a client share by their image, and what each has of its own.
+#include <set>
+#include <sstream>
+
+#include "sim/program/tests/programs_fixture.h"
+
+namespace starts_test {
+namespace {
+
+// The client prints "id ID", and exits. With {node} and one client, all starts have one image.
+void check_ids_differ(Programs& programs, const std::string& client) {
+  programs.write("system.json",
+                 R"({"nodes": 1, "run": "sleep 999", "failover_ms": 200, "client": ")" + client +
+                     " {node}\"}");
+  programs.write("s.json",
+                 R"({"about": "A test.", "recover_within_ms": 200, "workload": {"writes": 3}})");
+  programs.run(
+      "$Q replay s.json system.json --trace --calls | sed '/^$/q' >trace; sed -n 's/.*| id //p' "
+      "trace");
+  std::istringstream words(programs.out);
+  std::set<std::string> ids;
+  for (std::string id; words >> id;) REQUIRE_MESSAGE(ids.insert(id).second, client, ": ", id);
+  CHECK_MESSAGE(ids.size() >= 3, client, programs.err);
+}
+
+TEST_CASE("starts: each has its own random bytes and time") {
+  Programs programs;
+  programs.compile_main(R"(
+    unsigned long id[2] = {0};
+    const char* const way = argv[1];
+    if (*way == '/') read(open(way, O_RDONLY), id, 16);
+    if (!strcmp(way, "entropy")) getentropy(id, 16);
+    if (!strcmp(way, "clock")) clock_gettime(CLOCK_REALTIME, (struct timespec*)id);
+    if (!strcmp(way, "rdtsc")) *id = __builtin_ia32_rdtsc();
+    if (!strcmp(way, "rdrand")) asm volatile("rdrand %0" : "=r"(*id));
+    fprintf(stderr, "id %lx.%lx\n", id[0], id[1]);)");
+  for (const std::string way :
+       {"entropy", "clock", "rdtsc", "rdrand", "/dev/urandom", "/proc/sys/kernel/random/uuid"})
+    check_ids_differ(programs, "./node " + way);
+}
+
+TEST_CASE("starts: Python's imports stay in the image until something depends on time or chance" *
+          doctest::skip(std::system("test -x /usr/bin/python3") != 0)) {
+  struct Row {
+    std::string early, late;
+    bool is_cached;
+  };
+  Programs programs;
+  for (const auto& [early, late, is_cached] :
+       {Row{"0", "random.getrandbits(64)", true},
+        {"time.time()", "x if 0 <= time.time() - x < 0.001 else 0", true},
+        {"random.getrandbits(64)", "x", false},
+        {"os.urandom(8).hex()", "x", false},
+        {"int(time.time() * 1e6)", "x", false},
+        {"time.monotonic_ns()", "x", false}}) {
+    INFO(early);
+    programs.write("a.py", "import logging, os, random, time\nx = " + early +
+                               "\nimport colorsys\ninput()\nos.write(2, f'id {" + late +
+                               "}\\n'.encode())\nos._exit(0)\n");
+    check_ids_differ(programs, "/usr/bin/python3 ./a.py");
+    CHECK(programs.run("grep -q colorsys trace") == (is_cached ? 1 : 0));
+    CHECK(programs.run("grep -q logging trace") == 1);
+  }
+}
+
+}  // namespace
+}  // namespace starts_test
