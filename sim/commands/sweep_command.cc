@@ -229,7 +229,7 @@ int run_sweep(const sim::NodeKind& sound, SweepArguments arguments) {
         options.checkpoint(sweeper.so_far());
   reports::SweepResult result = sweeper.run();
   result.kept = kept;
-  if (outputs.failures() && !result.failures.empty()) {
+  if (outputs.failures() && !result.failures.empty() && !sweeper.is_spoiled()) {
     options.checkpoint(result);
     for (reports::Failure& failure : result.failures)
       if (sim::shrink_failure(tested.kind, tested.scenarios, result, failure, options.jobs, doing))
@@ -238,7 +238,8 @@ int run_sweep(const sim::NodeKind& sound, SweepArguments arguments) {
   end_progress();
   if (tested.mistaken && result.violations == 0 && !result.interrupted)
     result.unshown.shown_by = sim::command_that_shows_mistake(tested.kind);
-  const bool has_pages = write_pages(arguments.pages, tested.kind, result, is_reticent);
+  const bool has_pages =
+      sweeper.is_spoiled() || write_pages(arguments.pages, tested.kind, result, is_reticent);
   const bool is_written = histories.write(result) && has_pages;
   return exit_code(outputs.write(result, result_file), is_written);
 }

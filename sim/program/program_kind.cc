@@ -1,6 +1,7 @@
 #include "sim/program/program_kind.h"
 
 #include "sim/program/cpu/processor.h"
+#include "sim/program/kernel/installed_files.h"
 #include "sim/program/simulated_cluster.h"
 #include "sim/program/system/program_format.h"
 #include "sim/program/system/scaled_swarms.h"
@@ -8,7 +9,6 @@
 #include "sim/run/cannot_run.h"
 #include "sim/run/runs.h"
 #include "sim/scenario/scenario_json.h"
-#include "sim/workers/wall_clock.h"
 
 namespace quorate::sim::program {
 
@@ -28,7 +28,7 @@ void ProgramKind::load(System system, ProgramOptions options) {
   if (const std::string missing = missing_mechanism(); !missing.empty()) throw CannotRun(missing);
   system_ = std::move(system);
   options_ = std::move(options);
-  options_.loaded_at_ns = date_ns();
+  installed_files_ = InstalledFile::share();
   for (const std::string& warning : std::exchange(system_.warnings, {})) options_.warn(warning);
   format_ = std::make_unique<ProgramFormat>(system_, options_.warn);
   scenarios_ = scaled_swarms(system_, *format_);

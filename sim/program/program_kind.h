@@ -18,8 +18,7 @@ struct ProgramOptions {
   bool traces_calls = false;
   bool patches_calls = true;
   bool shares_process = true;
-  std::string files_to;           // a real folder that gets the nodes' files at the end of each run
-  std::int64_t loaded_at_ns = 0;  // set by load(): no installed file may change after that
+  std::string files_to;  // a real folder that gets the nodes' files at the end of each run
   // Gets a sentence on what is doubtful in the user's files, but can't be refused.
   std::function<void(const std::string&)> warn = [](const std::string&) {};
 };
@@ -62,6 +61,7 @@ class ProgramKind final : public NodeKind {
 
   System system_;
   ProgramOptions options_;
+  std::shared_ptr<void> installed_files_;  // see InstalledFile::share()
   std::unique_ptr<ProgramFormat> format_;
   std::vector<Swarm> scenarios_;
   std::vector<About> checks_;

@@ -91,7 +91,7 @@ void SimulatedCluster::add_unused_parts_of_disks(std::vector<std::string>& to) c
 }
 
 void SimulatedCluster::add_coverage(Coverage& to) const {
-  InstalledFile::require_unchanged(options_.loaded_at_ns);
+  InstalledFile::require_unchanged();
   ProgramCluster::add_coverage(to);
   add_unused_parts_of_disks(to.not_looked_at);
   for (const std::string& call : around_->gaps().missing_calls)

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "sim/explain/replay.h"
+#include "sim/run/cannot_run.h"
 #include "sim/search/merge.h"
 #include "sim/search/pace.h"
 #include "sim/workers/supervisor.h"
@@ -117,7 +118,16 @@ reports::SweepResult Sweeper::run() {
     round = schedule_.next_round(elapsed_us());
     if (round.empty()) break;
     total = schedule_.runs_left() == 0 ? 0 : tally_.runs() + schedule_.runs_left();
-    jobs_ = std::max(jobs_, run_all(kind_, round.size(), order, options_.jobs, take));
+    const std::uint64_t runs_before = tally_.runs();
+    try {
+      jobs_ = std::max(jobs_, run_all(kind_, round.size(), order, options_.jobs, take));
+    } catch (const CannotRun& why) {  // no further run can be made, but the finished ones count
+      if (tally_.runs() == 0) throw;
+      tally_.add(round[std::min(tally_.runs() - runs_before, round.size() - 1)],
+                 without_verdict(why.what()));
+      is_spoiled_ = true;
+      break;
+    }
   }
   elapsed_us();
   if (!is_fitted_) end_after(schedule_.reached() - plan_.first_seed + 1);
@@ -153,7 +163,8 @@ reports::SweepResult Sweeper::result(bool is_interrupted) {
   const bool stops_undecided = !plan.takes_turns && !given_up_text(sum).empty();
   sum.stopped_early = (sum.violations > 0 || stops_undecided) && !options_.keep_going;
   sum.first_seed = plan.first_seed;
-  sum.last_seed = plan.lasts_us || is_interrupted ? schedule_.reached() : plan.last_seed;
+  sum.last_seed =
+      plan.lasts_us || is_interrupted || is_spoiled_ ? schedule_.reached() : plan.last_seed;
   sum.jobs = jobs_;
   sum.commit = options_.commit;
   sum.plan = plan_text(plan);

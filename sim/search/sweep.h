@@ -54,6 +54,8 @@ class Sweeper {
 
   // Call it once.
   reports::SweepResult run();
+  // Whether run() has ended because no further run can be made. Its result has the reason.
+  bool is_spoiled() const { return is_spoiled_; }
 
  private:
   bool repeats(reports::SweepResult& earlier) const;
@@ -72,6 +74,7 @@ class Sweeper {
   std::optional<reports::SweepResult> earlier_;
   std::int64_t took_us_ = 0;  // in run()
   int jobs_ = 1;
+  bool is_spoiled_ = false;
 };
 
 reports::SweepResult sweep(const NodeKind& kind, const std::vector<Scenario>& scenarios,

@@ -5,6 +5,7 @@
 #include "core/base/bad_input.h"
 #include "sim/explain/replay.h"
 #include "sim/fault/variations.h"
+#include "sim/run/cannot_run.h"
 #include "sim/run/runs.h"
 #include "sim/scenario/scenario_json.h"
 #include "sim/search/failure_place.h"
@@ -27,7 +28,14 @@ FaultKindSet possible_faults(const Scenario& scenario) {
 
 reports::ReplayResult story_of(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed,
                                const Violated& seen, bool history) {
-  reports::ReplayResult story = replay(kind, scenario, seed, {.history = history});
+  reports::ReplayResult story;
+  try {
+    story = replay(kind, scenario, seed, {.history = history});
+  } catch (const CannotRun&) {  // an installed file has changed since
+    story.scenario = scenario.file;
+    story.seed = seed;
+    story.not_judged = kTooLong;
+  }
   if (!story.violations.empty()) return story;
   reports::Violation& violation = story.violations.emplace_back(violation_of(kind, seen));
   if (story.not_judged == kTooLong) return story;  // it was interrupted, or its worker has died

@@ -25,10 +25,4 @@ inline std::int64_t cpu_us() {
   return us;
 }
 
-// Since 1970, as the times of real files are.
-inline std::int64_t date_ns() {
-  const auto now = std::chrono::system_clock::now().time_since_epoch();
-  return std::chrono::duration_cast<std::chrono::nanoseconds>(now).count();
-}
-
 }  // namespace quorate::sim

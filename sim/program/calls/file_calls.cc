@@ -112,7 +112,6 @@ long sys_openat(Call& call, int directory, Path path, int flags, mode_t mode) {
     if ((flags & O_TRUNC) != 0 && call.disk.at(inode).data.size() > 0)
       resize_on_disk(call, inode, 0);
   }
-  if (opened.file.installed != nullptr) opened.file.installed->use();
   return call.install(std::move(opened), flags & ~kOnlyForOpening);
 }
 long sys_open(Call& call, Path path, int flags, mode_t mode) {

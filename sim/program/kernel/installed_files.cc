@@ -8,44 +8,73 @@
 #include <filesystem>
 
 #include "core/base/fd.h"
+#include "sim/program/cpu/registers.h"
 #include "sim/program/kernel/errors.h"
+#include "sim/program/kernel/shared_memo.h"
 #include "sim/run/cannot_run.h"
-#include "sim/workers/wall_clock.h"
 #include "sim/world/digest.h"
 
 namespace quorate::sim::program {
 
 namespace {
 
-std::vector<const InstalledFile*>& used_files() {
+constexpr std::uint64_t kLargestKeptFile = 1 << 20;
+
+// Without st_ctime, which a new hard link changes.
+struct FileStatus {
+  std::uint64_t mode, inode;
+  std::int64_t size;
+  timespec modified;
+};
+
+std::vector<const InstalledFile*>& watched_files() {
   static std::vector<const InstalledFile*> all;
   return all;
 }
 
-std::int64_t changed_ns_of(const struct stat& status) {
-  return status.st_ctim.tv_sec * 1'000'000'000 + status.st_ctim.tv_nsec;
+SharedMemo& first_seen() {
+  static const auto kMemo = std::static_pointer_cast<SharedMemo>(InstalledFile::share());
+  return *kMemo;
 }
 
-std::unique_ptr<InstalledFile> look_at(const std::string& path) {
+// The bytes of a FileStatus, and a link's target. Empty: programs see no file there.
+std::string real_status(const std::string& path) {
   struct stat status {};
   if (::lstat(path.empty() ? "/" : path.c_str(), &status) != 0 ||
       !(S_ISREG(status.st_mode) || S_ISDIR(status.st_mode) || S_ISLNK(status.st_mode)))
-    return nullptr;
-  auto file = std::make_unique<InstalledFile>();
-  file->path = path;
-  file->mode = status.st_mode & ~static_cast<mode_t>(S_ISUID | S_ISGID);
-  file->size = S_ISDIR(status.st_mode) ? 4096 : status.st_size;
-  file->modified_s = S_ISDIR(status.st_mode) ? 0 : status.st_mtime;
-  file->changed_ns = changed_ns_of(status);
-  Digest digest;
-  digest.add(as_bytes(path));
-  file->number = digest.value() >> 1;
+    return {};
   std::error_code unreadable;
-  if (S_ISLNK(status.st_mode)) file->target = std::filesystem::read_symlink(path, unreadable);
-  return file;
+  return as_string(FileStatus{status.st_mode, status.st_ino, status.st_size, status.st_mtim}) +
+         (S_ISLNK(status.st_mode) ? std::filesystem::read_symlink(path, unreadable).string() : "");
 }
 
 }  // namespace
+
+std::shared_ptr<void> InstalledFile::share() {
+  static std::weak_ptr<SharedMemo> current;
+  std::shared_ptr<SharedMemo> memo = current.lock();
+  if (!memo) current = memo = std::make_shared<SharedMemo>();
+  return memo;
+}
+
+std::unique_ptr<InstalledFile> InstalledFile::look_at(const std::string& path) {
+  const std::string_view seen =
+      first_seen().get("status " + path, [&] { return real_status(path); });
+  if (seen.empty()) return nullptr;
+  FileStatus status{};
+  std::memcpy(&status, seen.data(), sizeof status);
+  auto file = std::make_unique<InstalledFile>();
+  file->status_ = seen;
+  file->path = path;
+  file->mode = static_cast<mode_t>(status.mode) & ~static_cast<mode_t>(S_ISUID | S_ISGID);
+  file->size = S_ISDIR(status.mode) ? 4096 : status.size;
+  file->modified_s = S_ISDIR(status.mode) ? 0 : status.modified.tv_sec;
+  file->target = seen.substr(sizeof status);
+  Digest digest;
+  digest.add(as_bytes(path));
+  file->number = digest.value() >> 1;
+  return file;
+}
 
 const InstalledFile& InstalledFile::root() {
   static const std::unique_ptr<InstalledFile> kRoot = look_at("");
@@ -62,21 +91,21 @@ const InstalledFile* InstalledFile::at(std::string_view path) {
   return file;
 }
 
-// Workers do not share what they have seen of a file, so its time of change is also compared with
-// `since_ns`. A time in the future comes from a file server's clock, and is ignored.
-void InstalledFile::require_unchanged(std::int64_t since_ns) {
-  for (const InstalledFile* const file : used_files()) {
-    struct stat status {};
-    if (::lstat(file->path.c_str(), &status) != 0 || changed_ns_of(status) != file->changed_ns ||
-        (file->changed_ns > since_ns && file->changed_ns <= date_ns()))
-      throw CannotRunAny(file->path +
-                         ": this file has changed while the programs were using it, so "
-                         "their runs can't be compared; start again");
-  }
+void InstalledFile::require_same() const {
+  if (real_status(path) != status_)
+    throw CannotRunAny(path +
+                       ": this file has changed while the programs were using it, so "
+                       "further runs can't be compared; start again");
 }
 
-void InstalledFile::use() const {
-  if (S_ISREG(mode) && !std::exchange(is_used_, true)) used_files().push_back(this);
+void InstalledFile::require_unchanged() {
+  for (const InstalledFile* const file : watched_files()) file->require_same();
+}
+
+void InstalledFile::watch() const {
+  if (std::exchange(is_watched_, true)) return;
+  watched_files().push_back(this);
+  require_same();
 }
 
 const InstalledFile* InstalledFile::find(std::string_view name) const {
@@ -87,15 +116,38 @@ const InstalledFile* InstalledFile::find(std::string_view name) const {
 }
 
 const InstalledFile::Entries& InstalledFile::entries() const {
-  if (std::exchange(is_listed_, true)) return entries_;
-  std::error_code unreadable;
-  for (const auto& entry : std::filesystem::directory_iterator(path + '/', unreadable))
-    find(entry.path().filename().string());
-  return entries_;
+  if (listed_) return *listed_;
+  std::string_view names = first_seen().get("names " + path, [&] {
+    std::string all;
+    std::error_code unreadable;
+    for (const auto& entry : std::filesystem::directory_iterator(path + '/', unreadable))
+      all += entry.path().filename().string() + '/';
+    return all;
+  });
+  for (listed_.emplace(); !names.empty(); names.remove_prefix(names.find('/') + 1)) {
+    const std::string_view name = names.substr(0, names.find('/'));
+    listed_->emplace(name, find(name));
+  }
+  return *listed_;
 }
 
 std::size_t InstalledFile::read(std::uint64_t offset, std::span<char> to) const {
-  use();
+  if (!kept_)
+    kept_ = first_seen().get("bytes " + path, [&] {
+      if (size > kLargestKeptFile || first_seen().bytes_used() > SharedMemo::kBytes / 2)
+        return std::string();
+      require_same();
+      std::string bytes(size, '\0');
+      bytes.resize(read_real(0, bytes));
+      require_same();
+      return bytes;
+    });
+  if (kept_->size() == size) return kept_->copy(to.data(), to.size(), std::min(offset, size));
+  watch();
+  return read_real(offset, to);
+}
+
+std::size_t InstalledFile::read_real(std::uint64_t offset, std::span<char> to) const {
   const Fd file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK));
   require(static_cast<bool>(file), EACCES);
   const ssize_t count = ::pread(file.get(), to.data(), to.size(), offset);

@@ -1,6 +1,7 @@
 // The files of the real machine, as programs see them: read-only, and as they were when first seen.
 //
 // Only regular files, directories and symbolic links are there. They stay until the process ends.
+// The bytes of small files are kept. Those that are large or mapped are watched for changes.
 #pragma once
 
 #include <elf.h>
@@ -9,6 +10,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -18,15 +20,17 @@ namespace quorate::sim::program {
 
 class InstalledFile {
  public:
-  using Entries = std::map<std::string, std::unique_ptr<InstalledFile>, std::less<>>;
+  using Entries = std::map<std::string, const InstalledFile*>;
 
   static const InstalledFile& root();
   // By an absolute path without symbolic links. Null: there is none.
   static const InstalledFile* at(std::string_view path);
-  // Throws CannotRunAny if a used one has changed since that date, or since it was first seen.
-  static void require_unchanged(std::int64_t since_ns);
-  // From now on it is an input of the runs.
-  void use() const;
+  // While the result is held, all processes that are forked from now on see the same files.
+  static std::shared_ptr<void> share();
+  // Throws CannotRunAny if one that is watched has changed since it was first seen.
+  static void require_unchanged();
+  // From now on the runs depend on the real file. Throws likewise.
+  void watch() const;
   // Of a directory. Null: there is none of that name.
   const InstalledFile* find(std::string_view name) const;
   // Of a directory: all of them. Skip those that are null.
@@ -51,13 +55,18 @@ class InstalledFile {
   std::uint64_t size = 0;
   std::uint64_t number = 0;     // in place of its inode's
   std::int64_t modified_s = 0;  // Python compares it with what its compiled files say
-  std::int64_t changed_ns = 0;  // the real time of its last change of any kind
   std::string target;           // of a link
 
  private:
-  mutable Entries entries_;
-  mutable bool is_listed_ = false;
-  mutable bool is_used_ = false;
+  static std::unique_ptr<InstalledFile> look_at(const std::string& path);
+  void require_same() const;
+  std::size_t read_real(std::uint64_t offset, std::span<char> to) const;
+
+  std::string_view status_;                       // as it was first seen
+  mutable std::optional<std::string_view> kept_;  // all of its bytes, or none
+  mutable std::map<std::string, std::unique_ptr<InstalledFile>, std::less<>> entries_;
+  mutable std::optional<Entries> listed_;  // without names that came later
+  mutable bool is_watched_ = false;
 };
 
 }  // namespace quorate::sim::program

@@ -191,7 +191,9 @@ std::vector<unsigned> free_windows(const Kernel& kernel, const Machine& machine)
 
 void map_privately(Space& space, const FileSystem& disk, FileRef file, std::uint64_t offset,
                    Address at, std::uint64_t size, int protection) {
-  if (file.installed != nullptr) {
+  // The installation of any library replaces the linker's cache, so programs get a copy of it.
+  if (file.installed != nullptr && !file.installed->path.ends_with("/ld.so.cache")) {
+    file.installed->watch();
     const bool is_code = (protection & PROT_EXEC) != 0;
     return space.map(at, {.end = at + size,
                           .protection = protection,

@@ -185,7 +185,7 @@ Listing list_directory(const FileSystem& disk, FileRef directory, const Viewpoin
   }
   if (real != nullptr)
     for (const auto& [name, file] : real->entries())
-      if (file) all.try_emplace(name, FileRef{0, file.get()});
+      if (file) all.try_emplace(name, FileRef{0, file});
   return {all.begin(), all.end()};
 }
 

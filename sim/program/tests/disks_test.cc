@@ -40,8 +40,9 @@ std::string printed_under(const std::string& faults, const std::string& first,
       puts(""), pause();
     })");
   std::string headers = "-D_GNU_SOURCE";
-  for (const std::string header : {"errno", "fcntl", "pthread", "stdio", "string", "sys/mman",
-                                   "sys/stat", "sys/statfs", "sys/uio", "time", "unistd"})
+  for (const std::string header :
+       {"errno", "fcntl", "pthread", "stdio", "string", "sys/mman", "sys/stat", "sys/statfs",
+        "sys/syscall", "sys/uio", "linux/aio_abi", "time", "unistd"})
     headers += " -include " + header + ".h";
   programs.compile("node", "node.c", headers);
   programs.write("s.json",
@@ -231,14 +232,25 @@ print('lists', 'notes' in os.listdir(sys.path[0])))");
   CHECK(printed() == first.substr(0, first.rfind(' ')) + " True\n");
 }
 
-TEST_CASE("disks: there is no verdict if an installed file changes during a sweep") {
+TEST_CASE("disks: a sweep reports its finished runs when its program changes, and not before") {
   Programs programs;
-  programs.make_server("", "");
-  // Only the change ends this sweep, unless it is overlooked.
-  CHECK(programs.run("$Q sweep calm --system system.json --seeds 50000 --jobs 1 & sweep=$!; "
-                     "while kill -0 $sweep 2>/dev/null; do cp node new; mv new node; sleep 0.1; "
-                     "done; wait $sweep") == 4);
-  CHECK(programs.err.find("/node: this file has changed") != std::string::npos);
+  programs.make_server(R"(
+    mmap(0, 1, PROT_READ, MAP_PRIVATE, open(getenv("CACHE"), O_RDONLY), 0);
+    if (access("began", F_OK) == 0) abort();
+    fsync(creat("began", 0644));)",
+                       R"(if (strstr(in, "GET")) answer = "$-1\r\n")",
+                       R"(, "env": {"CACHE": "{here}/ld.so.cache"})");
+  programs.write("ld.so.cache", "old");
+  programs.write_scenario(crash_at(20));
+  // Each change follows a checkpoint of the sweep. Only the last one ends it.
+  CHECK(programs.run(R"sh(
+    $Q sweep s.json system.json --seeds 50000 --jobs 1 --results r & sweep=$!
+    await() { until rm r/shard*.json || ! kill -0 $sweep; do sleep 0.05; done 2>/dev/null; }
+    await; ln node twin; echo longer >new; mv new ld.so.cache
+    await; kill -0 $sweep && echo survived; cp node new; mv new node; wait $sweep)sh") == 1);
+  CHECK(programs.says("survived"));
+  CHECK(programs.says("VIOLATED"));
+  CHECK(programs.says("/node:"));
 }
 
 TEST_CASE("disks: O_DIRECT needs whole sectors, and an inode's number is used again") {
@@ -254,13 +266,12 @@ TEST_CASE("disks: O_DIRECT needs whole sectors, and an inode's number is used ag
 
 TEST_CASE("disks: another file's sync keeps direct writes, reserved room and a rewritten file") {
   CHECK(printed_under(crash_at(100), R"(
-    #include <linux/aio_abi.h>
-    #include <sys/syscall.h>
     make("direct", 8192), make("again", 1), memset(big, 'x', 512);
     const int cached = make("cached", 512), room = make("room", 0), other = make("other", 0);
     const int direct = open("direct", O_RDWR | O_DIRECT), again = creat("again", 0644);
     struct iocb block = {.aio_lio_opcode = IOCB_CMD_PWRITE, .aio_fildes = direct,
-                         .aio_buf = (long)big, .aio_nbytes = 512, .aio_offset = 4096}, *one = &block;
+                         .aio_buf = (long)big, .aio_nbytes = 512, .aio_offset = 4096};
+    struct iocb* one = &block;
     long context = 0, event[4];
     syscall(SYS_io_setup, 1, &context), syscall(SYS_io_submit, context, 1L, &one);
     syscall(SYS_io_getevents, context, 1L, 1L, event, 0L);
@@ -285,7 +296,8 @@ TEST_CASE("disks: --files keeps holes, modes and links, and has the stores to ma
       "f=kept/node-1/sparse; echo $(stat -c %s $f) $(($(stat -c %b $f) < 9999)) "
       "$(head -c 6 $f) $(tail -c +104857601 $f | head -c 7)");
   CHECK(programs.out == "209715200 1 stored written\n");
-  programs.run("cd kept/node-1; echo $(stat -c %A own twin pipe; stat -c %h twin; readlink near own/far)");
+  programs.run(
+      "cd kept/node-1; echo $(stat -c %A own twin pipe; stat -c %h twin; readlink near own/far)");
   CHECK(programs.out == "drwx------ -r-------- prw------- 2 own ../twin\n");
 }
 

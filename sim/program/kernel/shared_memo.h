@@ -1,0 +1,30 @@
+// A map of texts that a process shares with all that it forks. A key keeps its first value.
+//
+// It has no locks, so any of those processes may be killed at any time.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <string_view>
+
+namespace quorate::sim::program {
+
+class SharedMemo {
+ public:
+  static constexpr std::size_t kBytes = 512 << 20;  // only those in use take memory
+
+  SharedMemo();
+  SharedMemo(const SharedMemo&) = delete;
+  SharedMemo& operator=(const SharedMemo&) = delete;
+  ~SharedMemo();
+
+  // Calls `make` if the key is new. The result lives as long as the memo. Throws CannotRun if full.
+  std::string_view get(std::string_view key, const std::function<std::string()>& make);
+  std::size_t bytes_used() const;
+
+ private:
+  struct Table;
+  Table* table_;
+};
+
+}  // namespace quorate::sim::program
