@@ -2,7 +2,9 @@
 
 namespace quorate::reports {
 
-bool is_control(char32_t code) { return code < 0x20 || (code >= 0x7F && code <= 0x9F); }
+bool is_control(char32_t code) {
+  return code < 0x20 || (code >= 0x7F && code <= 0x9F) || changes_direction(code);
+}
 
 std::string printable(std::string_view text) {
   std::string out;

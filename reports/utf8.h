@@ -13,7 +13,7 @@
 
 namespace quorate::reports {
 
-// C0, DEL and C1. Tab and line feed are among them.
+// C0, DEL, C1, and what changes the direction of text. Tab and line feed are among them.
 bool is_control(char32_t code);
 
 // Fit for one line of a terminal: a tab, a line feed and a carriage return become a blank, every

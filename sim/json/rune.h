@@ -15,4 +15,9 @@ struct Rune {
 // The first rune of `text`. Requires a text that is not empty.
 Rune first_rune(std::string_view text);
 
+// Such as U+202E: the rest of the line may be shown in another order.
+constexpr bool changes_direction(char32_t code) {
+  return (code >= 0x202A && code <= 0x202E) || (code >= 0x2066 && code <= 0x2069);
+}
+
 }  // namespace quorate

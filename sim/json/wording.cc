@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <array>
 
+#include "sim/json/rune.h"
+
 namespace quorate::sim::reading {
 
 namespace {
@@ -12,15 +14,14 @@ constexpr std::size_t kLongestWordCompared = 64;
 
 char lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
 
-bool is_control(char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7f; }
+bool is_control(char32_t c) { return c < 0x20 || c == 0x7f || changes_direction(c); }
 
-std::string escaped(char c) {
+std::string escaped(char32_t c) {
   if (c == '\n') return "\\n";
   if (c == '\r') return "\\r";
   if (c == '\t') return "\\t";
   constexpr std::string_view kDigits = "0123456789abcdef";
-  const auto byte = static_cast<unsigned char>(c);
-  return std::string("\\u00") + kDigits[byte / 16] + kDigits[byte % 16];
+  return {'\\', 'u', kDigits[c >> 12], kDigits[c >> 8 & 15], kDigits[c >> 4 & 15], kDigits[c & 15]};
 }
 
 // Optimal string alignment: rows of the classic table, two of them kept for the exchanged pairs.
@@ -53,11 +54,13 @@ std::string shown(std::string_view text, std::size_t at_most) {
     while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xC0U) == 0x80U) --end;
   }
   std::string result;
-  for (const char c : text.substr(0, end)) {
-    if (is_control(c))
-      result += escaped(c);
+  for (std::string_view rest = text.substr(0, end); !rest.empty();) {
+    const Rune rune = first_rune(rest);
+    if (rune.sound && is_control(rune.code))
+      result += escaped(rune.code);
     else
-      result += c;
+      result += rest.substr(0, rune.bytes);
+    rest.remove_prefix(rune.bytes);
   }
   if (end < text.size()) result += "...";
   return result;
