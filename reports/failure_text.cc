@@ -56,6 +56,9 @@ std::string nearby_text(const KeptFailure& kept, const SweepResult& sweep) {
   if (failure_of(kept, sweep) != nullptr)
     return "no longer the same run; the sweep found the failure again";
   const std::string pass = counted(kept.nearby_runs, "run") + " near it pass";
+  if (kept.is_cut_short)
+    return "its own run and " + pass +
+           "; then the time was up. A sweep with --seeds searches them all";
   if (state_of(kept, sweep) != KeptState::changed) return "its own run and " + pass;
   return "no longer the same run; " + pass +
          ", but the failure was too rare for that to show a fix";
@@ -63,13 +66,28 @@ std::string nearby_text(const KeptFailure& kept, const SweepResult& sweep) {
 
 std::string known_text(const KeptFailure& kept, const SweepResult& sweep) {
   if (!kept.is_known) return {};
-  if (kept.shows_another) return "known, but its run now fails in another way";
-  if (const Failure* const failure = failure_of(kept, sweep))
-    return "known; " + counted(runs_of(*failure), "run") + " failed this way";
+  const std::string known =
+      kept.known_reason.empty() ? "known" : "known (" + printable(kept.known_reason) + ')';
+  if (const std::optional<Jump> jump = jump_of(kept, sweep))
+    return known + ", but its rate has jumped from " + grouped(jump->before.failed) + " of " +
+           counted(jump->before.runs, "run") + " to " + grouped(jump->now.failed) + " of " +
+           grouped(jump->now.runs) + (jump->scenario.empty() ? "" : " in ") +
+           printable(jump->scenario) +
+           ", so a new bug may fail in the same way. "
+           R"(To accept that, remove "rates" from its file)";
+  if (kept.shows_another) return known + ", but its run now fails in another way";
+  if (const Failure* const failure = failure_of(kept, sweep)) {
+    std::uint64_t uncompared = 0;
+    for (const auto& [scenario, rate] : rates_of(failure, sweep))
+      uncompared += kept.rates.contains(scenario) ? 0 : rate.failed;
+    return known + "; " + counted(runs_of(*failure), "run") + " failed this way" +
+           (uncompared == 0 ? ""
+                            : ", " + grouped(uncompared) + " in scenarios without an earlier rate");
+  }
   const KeptState state = state_of(kept, sweep);
   if (state != KeptState::mended && state != KeptState::still_mended)
-    return "known; no seed of this sweep showed it";
-  return R"(known, but it no longer occurs; with "known": false its return would fail a sweep)";
+    return known + "; no seed of this sweep showed it";
+  return known + R"(, but it no longer occurs; with "known": false its return would fail a sweep)";
 }
 
 std::string missing_shards_text(const Shards& shards) {

@@ -1,6 +1,7 @@
-// What json_report.cc and cli_json.cc share.
+// The parts of JSON that several writers share.
 #pragma once
 
+#include "reports/failure_rate.h"
 #include "reports/result.h"
 #include "reports/words.h"
 #include "sim/json/json_mapping.h"
@@ -18,6 +19,7 @@ inline void put_json(std::ostream& out, const sim::reading::JsonValue& json) {
 
 sim::reading::JsonValue answers_json(const Answers& answers);
 sim::reading::JsonValue why_json(const Why& why);
+void map_rates(const sim::JsonMapping& parent, Rates& rates);  // under the key "rates"
 void map_cycle(const sim::JsonMapping& json, Cycle& cycle);
 void map_clues(const sim::JsonMapping& json, std::vector<Clue>& clues);
 

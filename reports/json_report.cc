@@ -225,6 +225,11 @@ void map_kept(const JsonMapping& json, KeptFailure& kept, const SweepResult& swe
   if (json.has("reason", !kept.reason.empty())) json["reason"].text(kept.reason);
   if (json.has("known", kept.is_known)) json["known"].flag(kept.is_known);
   if (json.has("shows_another", kept.shows_another)) json["shows_another"].flag(kept.shows_another);
+  if (json.has("known_reason", !kept.known_reason.empty()))
+    json["known_reason"].text(kept.known_reason);
+  if (json.has("cut_short", kept.is_cut_short)) json["cut_short"].flag(kept.is_cut_short);
+  map_rates(json, kept.rates);
+  if (kept.is_known && jump_of(kept, sweep)) json.derived("jumped", true);
 }
 
 void map_source(const JsonMapping& json, SourceLine& source) {
@@ -278,6 +283,11 @@ void map_sweep(const JsonMapping& json, SweepResult& sweep) {
   json["shown_by"].text_or_null(sweep.unshown.shown_by);
   json.derived("verdict", to_text(verdict_of(sweep)));
   json["program"].text(sweep.program);
+  if (json.has("system", !sweep.system.fingerprint.empty())) {
+    const JsonMapping system = json["system"];
+    system["fingerprint"].text(sweep.system.fingerprint);
+    system["without"].text_or_null(sweep.system.without);
+  }
   if (json.has("source", sweep.source.has_value()))
     map_source(json["source"], sweep.source ? *sweep.source : sweep.source.emplace());
   if (json.has("version", !sweep.version.empty())) json["version"].text(sweep.version);
@@ -303,6 +313,14 @@ void map_sweep(const JsonMapping& json, SweepResult& sweep) {
 }
 
 }  // namespace
+
+void map_rates(const JsonMapping& parent, Rates& rates) {
+  map_entries(parent, "rates", rates, [](const JsonMapping& json, std::string& name, Rate& rate) {
+    json["scenario"].text(name);
+    json["runs"].count(rate.runs, 0, INT64_MAX);
+    json["failed"].count(rate.failed, 0, rate.runs);
+  });
+}
 
 void map_cycle(const JsonMapping& json, Cycle& cycle) {
   json.list(cycle, [](const JsonMapping& item, CycleStep& step) {

@@ -41,6 +41,9 @@ struct Violation {
   std::vector<Clue> trail = {};                    // of the value that is missed, on the disks
 };
 
+// The check of programs' own assertions. The place of such a failure is its message.
+inline constexpr const char* kAssertionCheck = "always_assertions_hold";
+
 // How often something worth reaching was reached.
 struct Probe {
   std::string name;  // sometimes_...

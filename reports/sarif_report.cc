@@ -49,9 +49,12 @@ class SarifRun {
     for (const Failure& failure : sweep.failures) {
       const BrokenSeeds& first = failure.broken.front();
       const SweptScenario& scenario = sweep.scenarios[first.scenario];
+      const KeptFailure* const kept = kept_of(failure, sweep);
+      const std::string known =
+          kept != nullptr && kept->is_known ? ". It is " + known_text(*kept, sweep) : "";
       add(failure.check, failure.place, failure.first, scenario.path,
           counted(runs_of(failure), "run") + " failed this way. Seeds of " + scenario.file + ": " +
-              seeds_text(first, 10),
+              seeds_text(first, 10) + known,
           is_known(failure, sweep));
     }
     for (const KeptFailure& kept : sweep.kept)
@@ -88,7 +91,9 @@ class SarifRun {
   SourceLine locate(const std::string& check, const std::string& place, const Violation* violation,
                     const std::string& scenario) const {
     std::vector<SourceLine> candidates;
-    if (const std::optional<SourceLine> named = source_line_in(place)) candidates.push_back(*named);
+    const bool is_assertion = check == kAssertionCheck && violation != nullptr;
+    if (const auto named = source_line_in(is_assertion ? violation->sentence : place))
+      candidates.push_back(*named);
     if (violation != nullptr)
       for (const std::string& frame : violation->stack)
         if (const auto named = source_line_in(frame.substr(frame.rfind(' ') + 1));

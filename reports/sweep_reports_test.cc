@@ -8,6 +8,7 @@
 #include "reports/junit_report.h"
 #include "reports/sarif_report.h"
 #include "reports/text_report.h"
+#include "sim/json/wording.h"
 
 namespace quorate::reports::sweep_reports_test {
 
@@ -185,6 +186,68 @@ TEST_CASE("reports: of many scenarios, only those with violations get a row") {
 
 TEST_CASE("reports: the id of a failure is a plain file name, and the same in every release") {
   CHECK(failure_id("../x", "a") == "___x-8601ec8c");
+}
+
+TEST_CASE("reports: a pass has a line for each promise, and is undecided if one has no evidence") {
+  SweepResult sweep = clean();
+  sweep.evidence = {{"linearizable", {"answer", 12'400, 3100, "", true, 212}},
+                    {"survives_damage", {"answer", 0, 0, "no damage", false}}};
+  sweep.observations[{Observation::Kind::excused_end, "restarts", "bye"}] = 7;
+  CHECK(verdict_of(sweep) == SweepVerdict::passed);
+  CHECK(
+      text_has(sweep,
+               "  linearizable: 12,400 answers, 3,100 of them after a fault, in 212 of 1,000 runs\n"
+               "  survives_damage: nothing; no damage\n"));
+  CHECK(text_has(sweep, "  7 times: restarts: bye\n"));
+  sweep.evidence["linearizable"] = {"answer", 0, 0, "no read"};
+  const char* const reason = "linearizable has judged nothing: no read";
+  CHECK(verdict_of(sweep) == SweepVerdict::undecided);
+  CHECK((text_has(sweep, reason) && junit_has(sweep, reason)));
+  CHECK(sarif_run(sweep)["invocations"][0]["toolExecutionNotifications"][0]["message"]["text"] ==
+        reason);
+}
+
+TEST_CASE("reports: a known failure passes, unless its rate jumps or it ends all runs") {
+  SweepResult sweep = clean();
+  sweep.kept = {{.file = "f",
+                 .check = "always_a",
+                 .place = "here",
+                 .commit = "",
+                 .is_known = true,
+                 .known_reason = "bug 17",
+                 .rates = {{"a", {5, 1000}}}}};
+  const auto with = [&sweep](std::uint64_t failed) {
+    sweep.violations = sweep.scenarios[0].violations = failed;
+    sweep.failures = {{"always_a", "here", {{0, failed, {3}}}}};
+    return verdict_of(sweep);
+  };
+  CHECK(with(12) == SweepVerdict::passed);
+  CHECK(text_has(sweep, "here: known (bug 17); 12 runs failed this way\n"));
+  CHECK(with(400) == SweepVerdict::violated);
+  CHECK(junit_has(sweep, "its rate has jumped from 5 of 1,000 runs to 400 of 1,000"));
+  CHECK(sarif_run(sweep)["results"][0]["level"] == "error");
+  sweep.kept[0].rates.clear();
+  CHECK(with(999) == SweepVerdict::passed);
+  CHECK(with(1000) == SweepVerdict::undecided);
+}
+
+TEST_CASE("reports: a search that the time has cut short shows no fix") {
+  SweepResult sweep = clean();
+  KeptFailure& kept = sweep.kept.emplace_back();
+  kept.is_played = kept.is_cut_short = true;
+  kept.nearby_runs = 9;
+  CHECK(state_of(kept, sweep) == KeptState::changed);
+  CHECK(text_has(sweep, "9 runs near it pass; then the time was up"));
+}
+
+TEST_CASE("reports: no text turns a line around") {
+  const std::string turn{'\xE2', '\x80', '\xAE'};  // U+202E
+  SweepResult sweep = broken();
+  sweep.failures[0].place = "a" + turn + "b";
+  CHECK(text_has(sweep, "  a?b\n"));
+  CHECK(!junit_has(sweep, turn.c_str()));
+  CHECK(sarif_run(sweep).dump().find(turn) == std::string::npos);
+  CHECK(sim::reading::shown(turn, 9) == "\\u202e");
 }
 
 }  // namespace quorate::reports::sweep_reports_test

@@ -9,14 +9,10 @@
 
 namespace quorate::reports {
 
-namespace {
-
 bool is_whole(const SweepResult& sweep) {
   return sweep.shards.included.size() == sweep.shards.count && !sweep.interrupted &&
          !sweep.stopped_early;
 }
-
-}  // namespace
 
 std::vector<Probe> all_probes(std::vector<Probe> probes, const Observations& observations) {
   for (const auto& [one, count] : observations)
@@ -57,7 +53,7 @@ KeptState state_of(const KeptFailure& kept, const SweepResult& sweep) {
     return kept.was_mended ? KeptState::failing_again : KeptState::still_failing;
   if (!kept.is_played) return KeptState::not_played;
   if (kept.was_mended) return KeptState::still_mended;
-  return kept.is_rare ? KeptState::changed : KeptState::mended;
+  return kept.is_rare || kept.is_cut_short ? KeptState::changed : KeptState::mended;
 }
 
 std::string_view to_text(KeptState state) {
@@ -91,10 +87,32 @@ std::uint64_t runs_of(const Failure& failure) {
   return runs;
 }
 
+Rates rates_of(const Failure* failure, const SweepResult& sweep) {
+  Rates rates;
+  for (const SweptScenario& scenario : sweep.scenarios)
+    if (scenario.runs > 0) rates[scenario.file].runs += scenario.runs;
+  if (failure == nullptr) return rates;
+  for (const BrokenSeeds& broken : failure->broken) {
+    Rate& rate = rates[sweep.scenarios[broken.scenario].file];
+    rate.failed = std::min(rate.failed + broken.runs, rate.runs);
+  }
+  return rates;
+}
+
+std::optional<Jump> jump_of(const KeptFailure& kept, const SweepResult& sweep) {
+  if (!is_whole(sweep)) return {};
+  return jump_between(kept.rates, rates_of(failure_of(kept, sweep), sweep));
+}
+
 bool is_known(const Failure& failure, const SweepResult& sweep) {
   return std::ranges::any_of(sweep.kept, [&](const KeptFailure& kept) {
-    return kept.is_known && failure.check == kept.check && failure.place == kept.place;
+    return kept.is_known && failure.check == kept.check && failure.place == kept.place &&
+           !jump_of(kept, sweep);
   });
+}
+
+bool is_passed_over(const Failure& failure, const SweepResult& sweep) {
+  return failure.check == kAssertionCheck && is_known(failure, sweep);
 }
 
 std::uint64_t known_runs(const SweepResult& sweep, std::optional<std::size_t> scenario) {
@@ -158,6 +176,10 @@ std::string given_up_text(const SweepResult& sweep) {
 
 std::string unjudged_text(const SweepResult& sweep) {
   if (!is_whole(sweep) || sweep.violations > known_runs(sweep)) return {};
+  const auto goes_on = [&sweep](const Failure& one) { return is_passed_over(one, sweep); };
+  if (sweep.runs > 0 && sweep.violations == sweep.runs &&
+      std::ranges::none_of(sweep.failures, goes_on))
+    return "known failures have ended all runs, and may hide any other bug";
   std::string text;
   for (const auto& [promise, evidence] : sweep.evidence)
     if (evidence.is_needed && evidence.judged == 0)

@@ -11,8 +11,10 @@
 #include <string_view>
 #include <vector>
 
+#include "reports/failure_rate.h"
 #include "reports/result.h"
 #include "reports/source_line.h"
+#include "reports/system_id.h"
 
 namespace quorate::reports {
 
@@ -99,12 +101,15 @@ struct KeptFailure {
   std::string version = {};                // of quorate, that wrote the file; empty: unknown
   // The runs that were searched for it because its own pass. With a story: until one failed.
   std::uint64_t nearby_runs = 0;
-  bool is_rare = false;        // as of a Failure
-  std::string shrunk = {};     // a minimal scenario that fails, where the file had none
-  bool is_given_up = false;    // its own run has no verdict; then it is not played
-  std::string reason = {};     // for that, where it is not a limit
-  bool is_known = false;       // as its file says: the failure does not fail a sweep
-  bool shows_another = false;  // the story of a known one is of a failure that is not known
+  bool is_rare = false;           // as of a Failure
+  std::string shrunk = {};        // a minimal scenario that fails, where the file had none
+  bool is_given_up = false;       // its own run has no verdict; then it is not played
+  std::string reason = {};        // for that, where it is not a limit
+  bool is_known = false;          // as its file says: the failure does not fail a sweep
+  bool shows_another = false;     // the story of a known one is of a failure that is not known
+  std::string known_reason = {};  // the user's words
+  Rates rates = {};               // of earlier sweeps
+  bool is_cut_short = false;      // the time was up before the runs near it could show a fix
 
   bool fails_sweep() const { return story && (!is_known || shows_another); }
 };
@@ -163,6 +168,7 @@ struct SweepResult {
   std::vector<Failure> failures;           // sorted by check and place
   std::vector<KeptFailure> kept;           // sorted by file
   std::string program;                     // whose nodes were swept
+  SystemId system;                         // of programs
   std::optional<SourceLine> source;        // where that program hands its nodes to quorate
   std::string version;                     // of quorate; empty: before 0.2.0
   std::string commit;                      // empty: unknown
@@ -192,7 +198,7 @@ SweepVerdict verdict_of(const SweepResult& sweep);
 std::string_view to_text(SweepVerdict verdict);
 
 // How a kept failure has changed since the sweep before.
-// `changed`: it passes, but it was so rare that this does not show a fix.
+// `changed`: it passes, but it was too rare, or the time too short, for that to show a fix.
 enum class KeptState {
   is_new,
   still_failing,
@@ -211,9 +217,20 @@ const KeptFailure* kept_of(const Failure& failure, const SweepResult& sweep);
 
 std::uint64_t runs_of(const Failure& failure);
 
+// In each scenario that has runs. `failure` may be null.
+Rates rates_of(const Failure* failure, const SweepResult& sweep);
+// Nothing for a part of a sweep.
+std::optional<Jump> jump_of(const KeptFailure& kept, const SweepResult& sweep);
+
+// Its file says so, and its rate has not jumped.
 bool is_known(const Failure& failure, const SweepResult& sweep);
+// A known assertion, which ends no run.
+bool is_passed_over(const Failure& failure, const SweepResult& sweep);
 // The violated runs, of all scenarios or of one, whose failures are known.
 std::uint64_t known_runs(const SweepResult& sweep, std::optional<std::size_t> scenario = {});
+
+// All its shards have finished.
+bool is_whole(const SweepResult& sweep);
 
 // The check is about a scenario's `expect`.
 inline bool is_expectation(const std::string& check) { return check.starts_with("expect_"); }
@@ -233,8 +250,8 @@ std::string never_answered(const SweepResult& sweep);
 // A sentence on the runs that were given up, which leave a sweep undecided. Empty without any.
 std::string given_up_text(const SweepResult& sweep);
 
-// A sentence on the promises of which nothing was checked, which leave a sweep undecided. Empty
-// without any, and for a part of a sweep.
+// A sentence on the promises of which nothing was checked, or on known failures that have ended all
+// runs. Either leaves a sweep undecided. Empty without any, and for a part of a sweep.
 std::string unjudged_text(const SweepResult& sweep);
 
 // The greatest failure rate at which this many clean runs still have a chance of 5 %. Where there

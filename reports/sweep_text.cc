@@ -46,8 +46,6 @@ class SweepText {
            untested_text(sweep_, options_.columns) + evidence() +
            listed("Calls that failed because the simulator lacks them",
                   observed(Kind::missing_call)) +
-           listed("Not checked, because the simulator has it only in part or not at all",
-                  observed(Kind::known_limit)) +
            listed("Assertions that were declared, but met in no run", unmet_assertions_) +
            listed("No violation, but worth knowing", remarks_) +
            failover_text(sweep_.observations, options_.columns) +
@@ -183,6 +181,8 @@ class SweepText {
     if (!idle_faults_.empty())
       table.row("idle",
                 counted(idle_faults_.size(), "fault") + " never struck before the last answer");
+    if (const std::size_t limits = observed(Kind::known_limit).size(); limits > 0)
+      table.row("limits", grouped(limits) + " met, such as partial calls or absent files");
     if (const std::optional<double> bound = failure_rate_bound(sweep_); bound && *bound < 0.5)
       table.row("bound", "fewer than 1 in " + grouped(std::floor(1 / *bound), 0) +
                              " such runs fail (95 % confidence)");
@@ -191,15 +191,17 @@ class SweepText {
   }
 
   std::string details() const {
-    const std::string idle =
-        listed("Faults that never struck before the last answer", idle_faults_);
+    const std::string unused =
+        listed("Faults that never struck before the last answer", idle_faults_) +
+        listed("Calls and files that the simulator has only in part or not at all",
+               observed(Kind::known_limit));
     // A sweep that stopped at a violation had no time to reach everything.
-    if (sweep_.stopped_early) return idle;
+    if (sweep_.stopped_early) return unused;
     std::string text = listed("Probes that no run reached", unreached_probes_), pairs;
     for (const std::string& pair : unmet_pairs_) pairs += printable(pair) + ' ';
     if (!pairs.empty() && sweep_.violations == 0)
       text += "\nFaults that met in no run:\n" + wrapped(pairs, 2, options_.columns);
-    return text + idle;
+    return text + unused;
   }
 
   std::string evidence() const {

@@ -131,4 +131,33 @@ TEST_CASE("black box: nodes that differ get writes ever more rarely, then rest, 
   CHECK(trial.verdict() == "eventually_agrees");
 }
 
+TEST_CASE("black box: only answers that could break a promise are evidence for it") {
+  using Counts = reports::PromiseEvidence;
+  Trial trial;
+  trial.checker.count_evidence({"survives_damage", "survives_minority"});
+  const auto of = [&trial](const char* promise) {
+    Coverage coverage;
+    trial.checker.add_coverage(coverage);
+    return coverage.evidence.at(promise);
+  };
+  const RespReply value{RespKind::bulk, "a"};
+  trial.ask(OperationKind::set, "a").end(Outcome::ok, RespReply{RespKind::simple, "OK"});
+  trial.ask(OperationKind::get).end(Outcome::lost, {});
+  CHECK(of("linearizable") == Counts{"answer", 0, 0, "no read has succeeded"});
+  trial.ask(OperationKind::get).end(Outcome::ok, value).at(milliseconds(5));
+  trial.checker.fault_struck(FaultKind::wipe_disk);
+  CHECK((of("survives_damage").judged == 0 && of("survives_damage").is_needed));
+  trial.ask(OperationKind::get).end(Outcome::ok, value);
+  CHECK((of("linearizable").judged == 2 && of("linearizable").after_fault == 1));
+  CHECK(of("survives_damage").judged == 1);
+  CHECK(!of("survives_minority").is_needed);
+  CHECK(of("eventually_serves").judged == 0);
+  trial.at(milliseconds(10))
+      .ask(OperationKind::set, "b")
+      .end(Outcome::ok, RespReply{RespKind::simple, "OK"});
+  CHECK(of("eventually_serves").judged == 1);
+  trial.checker.verdict().not_judged = "always_linearizable";
+  CHECK(of("linearizable").judged == 0);
+}
+
 }  // namespace black_box_checker_test

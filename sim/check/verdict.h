@@ -19,8 +19,6 @@
 
 namespace quorate::sim {
 
-inline constexpr const char* kAssertionCheck = "always_assertions_hold";
-
 struct Violated {
   std::string check;     // always_..., eventually_..., expect_..., or invariant
   std::string clause;    // of the fault model, on which that rests; empty for the last two
@@ -45,7 +43,7 @@ class Verdict {
   void near_miss(Violated step) {
     if (!near_miss_) near_miss_ = std::move(step);
   }
-  // Of kAssertionCheck, with the message as its anomaly. The run goes on after a known one.
+  // A program's own, with its message as the anomaly. The run goes on after a known one.
   void assertion_fails(Violated failed) {
     const auto rank = [this](const Violated& one) {
       return std::ranges::find(known_assertions, one.anomaly);

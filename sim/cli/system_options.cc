@@ -1,12 +1,16 @@
 #include "sim/cli/system_options.h"
 
 #include <algorithm>
+#include <cstring>
 #include <filesystem>
+#include <set>
 
+#include "reports/sweep_result.h"
 #include "reports/words.h"
 #include "sim/cli/commands.h"
 #include "sim/commands/cli.h"
 #include "sim/json/json_text.h"
+#include "sim/json/wording.h"
 #include "sim/program/program_kind.h"
 
 namespace quorate::cli {
@@ -18,7 +22,7 @@ constexpr std::array<std::string_view, 9> kCommandsForPrograms{
 
 struct SystemArguments {
   std::string file, client, run, files;
-  std::vector<std::string> without;
+  std::vector<std::string> without, known_assertions;
   std::int64_t nodes = 0;
   bool calls = false, no_patch = false, isolate = false;
 };
@@ -43,7 +47,28 @@ bool is_system_file(const std::string& word) {
   }
 }
 
-sim::program::System read_system_file(const std::string& file) {
+void sort_keys(sim::reading::JsonValue& value) {
+  auto* const object = std::get_if<sim::reading::JsonObject>(&value.held);
+  if (object == nullptr) return;
+  std::erase_if(*object,
+                [](const auto& one) { return one.key == "about" || one.key == "$schema"; });
+  std::ranges::sort(*object, {}, &sim::reading::JsonMember::key);
+  for (sim::reading::JsonMember& member : *object) sort_keys(member.value);
+}
+
+// Layout does not count, nor the folder of a file that spells it out.
+std::string fingerprint_of_system(sim::reading::JsonValue keys,
+                                  const std::filesystem::path& folder) {
+  sort_keys(keys);
+  std::string text = json_line(keys);
+  const std::string here =
+      (std::filesystem::absolute(folder) / "").lexically_normal().parent_path();
+  for (std::size_t at = 0; here != "/" && (at = text.find(here, at)) != text.npos; ++at)
+    if (std::strchr("\"' =:", text[at - 1]) != nullptr) text.replace(at, here.size(), "{here}");
+  return reports::hex16(reports::fingerprint_of(text));
+}
+
+sim::reading::JsonValue read_system_file(const std::string& file) {
   using namespace sim::reading;
   const std::string bytes = bytes_of_json_file(file);
   const std::size_t first = bytes.find_first_of("{:");
@@ -51,8 +76,7 @@ sim::program::System read_system_file(const std::string& file) {
     throw BadInput(file +
                    ": this looks like YAML, but a system file is JSON, and names programs rather "
                    R"(than containers: {"run": "./node {id}", "client": "./client {addresses}"})");
-  return sim::program::read_system(parse_json(bytes, file), file,
-                                   std::filesystem::absolute(file).parent_path());
+  return parse_json(bytes, file);
 }
 
 [[maybe_unused]] void load(sim::program::ProgramKind& kind, const SystemArguments& given) {
@@ -69,7 +93,10 @@ sim::program::System read_system_file(const std::string& file) {
   sim::program::System system;
   if (!given.file.empty()) {
     repeat("--system", given.file);
-    system = read_system_file(given.file);
+    const JsonValue keys = read_system_file(given.file);
+    const std::filesystem::path folder = std::filesystem::absolute(given.file).parent_path();
+    system = sim::program::read_system(keys, given.file, folder);
+    options.id.fingerprint = fingerprint_of_system(keys, folder);
   } else {
     if (given.client.empty() || given.run.empty())
       throw BadInput("programs need --system FILE, or both --client and a command after --");
@@ -79,9 +106,13 @@ sim::program::System read_system_file(const std::string& file) {
     if (given.nodes != 0) keys.push_back({"nodes", given.nodes});
     if (given.nodes != 0) repeat("--nodes", std::to_string(given.nodes));
     system = sim::program::read_system(keys, "the command line", ".");
+    options.id.fingerprint = fingerprint_of_system(keys, ".");
   }
   leave_out(given.without, Place("the command line").key("without"), system);
   for (const std::string& fault : given.without) repeat("--without", fault);
+  const std::set<std::string_view> without(given.without.begin(), given.without.end());
+  options.id.without = joined(Words(without.begin(), without.end()));
+  kind.add_known_assertions(given.known_assertions);
   kind.load(std::move(system), options);
 }
 
@@ -137,6 +168,9 @@ void add_system_options(Program& program) {
         .needs("--client");
     command.add("--without", &to.without, "programs: leave out these faults, such as crash,pause")
         .comma_separated();
+    if (command.name == "replay" || command.name == "shrink" || command.name == "why")
+      command.add("--known-assertion", &to.known_assertions,
+                  "programs: continue after the assertion with this message");
     if (command.name != "replay" && command.name != "sweep") continue;
     command.add("--no-patch", &to.no_patch, "programs: change none of their code; slower");
     command.add("--isolate", &to.isolate, "programs: a real process for each; slower");

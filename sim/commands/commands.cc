@@ -1,5 +1,6 @@
 #include "sim/commands/commands.h"
 
+#include "sim/search/failure_file.h"
 #include "sim/search/scenario_source.h"
 
 namespace quorate::cli {
@@ -9,6 +10,9 @@ namespace {
 std::vector<sim::Scenario> find_all(const sim::NodeKind& kind,
                                     const std::vector<std::string>& words) {
   if (words.empty()) return sim::default_scenarios(kind);
+  for (const std::string& word : words)
+    if (const auto kept = sim::read_if_failure_file(word))
+      kind.add_known_assertions(kept->known_assertions);
   std::vector<sim::Scenario> scenarios;
   for (const std::string& word : words) scenarios.push_back(sim::find_scenario(kind, word));
   return scenarios;

@@ -23,17 +23,55 @@ bool was_rare(const reports::Failure& failure, const reports::SweepResult& resul
   return false;
 }
 
+// A run that something else has ended might have shown the failure, too, so it does not count.
+reports::Rates rates_to_keep(const reports::Failure* failure, const reports::SweepResult& result) {
+  reports::Rates rates = rates_of(failure, result);
+  const auto leave_out = [&rates](const std::string& scenario, std::uint64_t runs) {
+    reports::Rate& rate = rates[scenario];
+    rate.runs -= std::min(runs, rate.runs - rate.failed);
+  };
+  for (const reports::SweptScenario& one : result.scenarios) leave_out(one.file, one.given_up.runs);
+  for (const reports::Failure& other : result.failures)
+    if (&other != failure && !is_passed_over(other, result))
+      for (const reports::BrokenSeeds& broken : other.broken)
+        leave_out(result.scenarios[broken.scenario].file, broken.runs);
+  std::erase_if(rates, [](const auto& one) { return one.second.runs == 0; });
+  return rates;
+}
+
+// A rate gives way only to a much better measured one, so that it can't creep up.
+reports::Rates updated_rates(const reports::KeptFailure& kept, const reports::SweepResult& result) {
+  constexpr std::uint64_t kMuchMore = 4;
+  reports::Rates rates = kept.rates;
+  const bool has_jumped = jump_of(kept, result).has_value();
+  if (!is_whole(result) || (has_jumped && kept.is_known)) return rates;
+  for (const auto& [scenario, rate] : rates_to_keep(failure_of(kept, result), result))
+    if (has_jumped || rate.runs / kMuchMore >= rates[scenario].runs) rates[scenario] = rate;
+  return rates;
+}
+
+// For a file whose place is of this sweep. The programs' results of 0.3.0 name no system.
+FailureFile with_grouping(FailureFile file, const reports::SweepResult& result) {
+  file.grouping = result.system.fingerprint.empty() ? 1 : FailureFile::kPresentGrouping;
+  file.known_assertions = known_assertions_in(result.kept);
+  std::erase(file.known_assertions, file.place);
+  return file;
+}
+
 FailureFile file_of(const reports::Failure& failure, const reports::SweepResult& result) {
-  return {.check = failure.check,
-          .place = failure.place,
-          .scenario = result.scenarios[failure.quickest.scenario].file,
-          .seed = failure.quickest.seed,
-          .mistake = result.mistake,
-          .commit = result.commit,
-          .version = result.version,
-          .is_rare = was_rare(failure, result),
-          .shrunk = failure.shrunk,
-          .build_ids = failure.first ? failure.first->build_ids : std::vector<std::string>()};
+  const FailureFile file{
+      .check = failure.check,
+      .place = failure.place,
+      .scenario = result.scenarios[failure.quickest.scenario].file,
+      .seed = failure.quickest.seed,
+      .mistake = result.mistake,
+      .commit = result.commit,
+      .version = result.version,
+      .is_rare = was_rare(failure, result),
+      .shrunk = failure.shrunk,
+      .build_ids = failure.first ? failure.first->build_ids : std::vector<std::string>(),
+      .rates = rates_to_keep(&failure, result)};
+  return with_grouping(file, result);
 }
 
 // What a file that is there already should hold after this sweep.
@@ -42,6 +80,8 @@ FailureFile updated(FailureFile file, const reports::KeptFailure& kept,
   if (kept.story) {
     file.is_mended = false;
     file.place = kept.place;
+    file.rates = updated_rates(kept, result);
+    if (!kept.shows_another) file = with_grouping(file, result);
     if (kept.shrunk.empty()) return file;
     file.shrunk = kept.shrunk;
     file.is_rare = kept.is_rare;
@@ -50,6 +90,8 @@ FailureFile updated(FailureFile file, const reports::KeptFailure& kept,
     FailureFile renewed = file_of(*failure, result);
     if (renewed.shrunk.empty()) renewed.shrunk = file.shrunk;
     renewed.is_known = file.is_known;
+    renewed.reason = file.reason;
+    renewed.rates = updated_rates(kept, result);
     return renewed;
   } else if (!result.interrupted && result.shards.missing.empty()) {
     file.is_mended = file.is_mended || state_of(kept, result) == reports::KeptState::mended;
@@ -89,6 +131,8 @@ bool FailureFolder::record(reports::SweepResult& result) {
     const auto before = files_.find(kept.file);
     if (before == files_.end()) continue;
     kept.is_known = before->second.is_known;
+    kept.known_reason = before->second.reason;
+    kept.rates = before->second.rates;
     is_written = write(kept.file, updated(before->second, kept, result)) && is_written;
   }
   for (const reports::Failure& failure : result.failures) {

@@ -172,17 +172,32 @@ void tell_fitted(std::uint64_t first_seed, std::uint64_t last_seed) {
       " repeats it");
 }
 
+// Before any run, so that no worker has to warm up twice. Older files name an assertion by its
+// line.
+void add_known_assertions(const sim::NodeKind& kind, const std::string& path) {
+  if (path.empty()) return;
+  const sim::FailureFolder folder(path);
+  std::vector<reports::KeptFailure> kept;
+  for (const auto& [name, file] : folder.files())
+    if (file.grouping >= sim::FailureFile::kPresentGrouping) kept.push_back(kept_entry(name, file));
+  kind.add_known_assertions(sim::known_assertions_in(kept));
+}
+
+// Each shard, and each start of an interrupted sweep, would measure another number of seeds.
+void replace_fitting(const sim::NodeKind& kind, SweepArguments& arguments, bool is_reticent) {
+  if (!is_fitted(kind, arguments) || (arguments.shard + arguments.results).empty()) return;
+  arguments.lasts = "2m";
+  if (arguments.first_seed.empty()) arguments.first_seed = "0";
+  if (!is_reticent)
+    complain("without --seeds or --for, this is --for 2m --first-seed " + arguments.first_seed +
+             "; with --seeds N it makes the same runs each time");
+}
+
 int run_sweep(const sim::NodeKind& sound, SweepArguments arguments) {
   catch_interrupts();
   const bool is_reticent = arguments.report.json && arguments.lasts.empty();
-  // Each shard, and each start of an interrupted sweep, would measure another number of seeds.
-  if (is_fitted(sound, arguments) && !(arguments.shard + arguments.results).empty()) {
-    arguments.lasts = "2m";
-    if (arguments.first_seed.empty()) arguments.first_seed = "0";
-    if (!is_reticent)
-      complain("without --seeds or --for, this is --for 2m --first-seed " + arguments.first_seed +
-               "; with --seeds N it makes the same runs each time");
-  }
+  replace_fitting(sound, arguments, is_reticent);
+  add_known_assertions(sound, arguments.report.failures);
   if (!arguments.history.empty()) check_has_history(sound);
   const UnderTest tested(sound, arguments.scenarios, arguments.mistake);
   const std::string commit = commit_of(arguments);
@@ -227,12 +242,13 @@ int run_sweep(const sim::NodeKind& sound, SweepArguments arguments) {
                   sim::run_kept(tested.kind, path, outputs.failures()->files(), options, doing))
               .story)
         options.checkpoint(sweeper.so_far());
+  tested.kind.add_known_assertions(sim::known_assertions_in(kept));
   reports::SweepResult result = sweeper.run();
   result.kept = kept;
   if (outputs.failures() && !result.failures.empty() && !sweeper.is_spoiled()) {
     options.checkpoint(result);
     for (reports::Failure& failure : result.failures)
-      if (sim::shrink_failure(tested.kind, tested.scenarios, result, failure, options.jobs, doing))
+      if (sim::shrink_failure(tested.kind, tested.scenarios, result, failure, options, doing))
         options.checkpoint(result);
   }
   end_progress();
@@ -247,6 +263,9 @@ int run_sweep(const sim::NodeKind& sound, SweepArguments arguments) {
 int run_merge(const sim::NodeKind& kind, const MergeArguments& arguments) {
   const std::vector<sim::ShardResult> parts = sim::read_results(kind, arguments.results);
   reports::SweepResult result = sim::merge(parts);
+  const std::string given = kind.system_id().fingerprint, swept = result.system.fingerprint;
+  if (!given.empty() && !swept.empty() && given != swept)
+    throw BadInput(parts.front().file + " is the result of another system than" + kind.arguments());
   if (arguments.report.needs_all_probes && !kind.is_trusted())
     check_needed_probes(arguments.report, kind.probes_of({}), /*is_shard=*/false);
   std::vector<std::string> inputs;
@@ -313,7 +332,9 @@ void add_merge(Program& program, const sim::NodeKind& kind) {
   command.add("--failures", &to.report.failures,
               "keep new failures in this folder, and mark those that no longer fail");
   add_report_options(command, to.report);
-  command.footer = "Exit code 4: no violation, but a shard did not finish or a run was given up.";
+  command.footer =
+      "Exit code 4: no violation, but a shard did not finish, a run was given up,\nor a promise "
+      "has no evidence.";
   command.action = [&] { return run_merge(kind, to); };
 }
 

@@ -30,9 +30,9 @@ void add_violations(const NodeKind& kind, const Scenario& scenario, const RunRes
   if (recorded.cannot_run.empty()) storyteller.tell(first, recorded.autopsy.focus);
   // A death in both runs. The second one has the message in the words of explain().
   if (run.happenings == 0 && recorded.happenings == 0 && recorded.violated &&
-      recorded.violated->sentence.starts_with(first.sentence.substr(0, first.sentence.find('('))))
+      recorded.died_of_signal == run.died_of_signal && recorded.ended_at == run.ended_at)
     first.sentence = recorded.violated->sentence;
-  if (run.happenings == 0 && first.sentence.find("killed by signal") != std::string::npos)
+  if (run.died_of_signal != 0)
     first.stack = crash_stack(kind, scenario, result.seed);
   else
     first.stack = stack_lines(recorded.autopsy.crash_stack);
@@ -71,7 +71,7 @@ void add_figures(const NodeKind& kind, const Scenario& scenario, const RunResult
     if (count > 0) result.probes.push_back({probe, count});
   result.observations = run.coverage.observations;
   std::erase_if(result.observations, [](const auto& one) { return one.second == 0; });
-  if (!run.violated) result.evidence = run.coverage.evidence;
+  if (!run.has_ended_by_failure()) result.evidence = run.coverage.evidence;
   for (std::size_t i = 0; i < run.fault_fates.size() && !run.violated; ++i) {
     const auto [fault, struck] = run.fault_fates[i];
     const bool is_drawn = i >= scenario.faults.size();
@@ -160,7 +160,8 @@ reports::ReplayResult replay(const NodeKind& kind, const Scenario& scenario, std
   result.repro = command_for(kind, "replay", scenario.file, seed) + " --trace";
   add_figures(kind, scenario, run, result);
   if (differs)
-    (run.violated ? run.further_violations.emplace_back() : run.violated.emplace()) = *differs;
+    (run.has_ended_by_failure() ? run.further_violations.emplace_back() : run.violated.emplace()) =
+        *differs;
   if (run.violated) add_violations(kind, scenario, run, options.goes_on, result);
   TimeWindow drawn = options.window;
   if (run.violated && !options.goes_on) drawn.to = std::min(drawn.to, run.violated->at);

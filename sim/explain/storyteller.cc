@@ -78,13 +78,6 @@ std::map<std::string_view, std::uint64_t> named_numbers(std::string_view text) {
   return numbers;
 }
 
-// A line of a program's log.
-bool is_alarming(std::string_view text) {
-  return text.find("| ") != text.npos &&
-         std::ranges::any_of(std::array{"error", "fatal", "panic", "exception", "warn"},
-                             [&](const char* word) { return reading::has_part(text, word); });
-}
-
 bool is_liveness(const Violated& violated) { return violated.check.starts_with("eventually_"); }
 
 }  // namespace
@@ -128,7 +121,7 @@ std::int64_t Storyteller::weight_of(const RunEvent& event) const {
     }
     case note:
       if (event.salience != Salience::usual) return event.salience == Salience::high ? 85 : 10;
-      return event.step == 0 || event.is_routine ? 0 : is_alarming(event.text) ? 45 : 20;
+      return event.step == 0 || event.is_routine ? 0 : event.is_alarming ? 45 : 20;
     case store: return is_by_fault ? 90 : event.text.empty() ? 0 : 5;  // what a crash has lost
     case answer: return event.is_write && event.outcome != Outcome::ok ? 30 : 15;
     case receive: return event.is_damaged ? 80 : 0;

@@ -72,6 +72,7 @@ Checker& GuestCluster::begin(const RunContext& run) {
     speed_.parts = std::clamp<std::int64_t>(speed_.parts * own_ms / run.scenario->time_scale_ms, 1,
                                             ClockSpeed::kSame * UINT16_MAX);
   BlackBoxCluster::begin(run);
+  checker().count_evidence({testing_.promises.begin(), testing_.promises.end()});
   if (testing_.workload_name != "registers" ||
       std::ranges::count(testing_.promises, "keeps_writes") > 0)
     checker().read_finally({.are_wanted = true,
@@ -130,6 +131,10 @@ void GuestCluster::add_coverage(Coverage& to) const {
   else
     BlackBoxCluster::add_coverage(to);
   to.reached = reached_;
+  // Replicas have other checks, so a scenario without reads is not in vain unless they promise
+  // more.
+  if (testing_.promises.empty() && !testing_.workload && testing_.workload_name == "registers")
+    to.evidence.at("linearizable").is_needed = to.requests.contains("GET");
 }
 
 // ---- messages: a Replica's are framed by its ReplicaServer

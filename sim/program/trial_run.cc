@@ -114,7 +114,7 @@ std::int64_t longest_safe_value(const NodeKind& kind, Scenario calm) {
     calm.workload.value_bytes = {kMargin * bytes, kMargin * bytes};
     try {
       const RunResult run = run_one(kind, calm, calm.seed, {.checks_repeats = false});
-      if (run.violated || run.is_given_up() ||
+      if (run.has_ended_by_failure() || run.is_given_up() ||
           std::cmp_less(run.answers.ok, calm.workload.writes.max))
         break;
     } catch (const CannotRun&) {

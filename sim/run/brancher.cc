@@ -1,5 +1,6 @@
 #include "sim/run/brancher.h"
 
+#include <system_error>
 #include <utility>
 
 #include "sim/fault/shared_prefix.h"
@@ -10,24 +11,42 @@
 
 namespace quorate::sim {
 
+namespace {
+
+// Programs throw nothing into the simulator, so any exception but these is its own bug.
+template <class Run>
+RunResult result_or_exception(const RunOrder& order, Run run) {
+  try {
+    return run();
+  } catch (const CannotRun& why) {
+    RunResult none = without_verdict(why.what());
+    none.spoils_all_runs = call_site->is_in_set_up;
+    return none;
+  } catch (const std::bad_alloc&) {
+    throw;
+  } catch (const std::system_error&) {
+    throw;
+  } catch (const std::exception& bug) {
+    RunResult none = without_verdict(bug.what() + (", in " + order.scenario.file) + ", seed " +
+                                     std::to_string(order.seed));
+    none.is_own_bug = true;
+    return none;
+  }
+}
+
+}  // namespace
+
 RunResult Brancher::run(const RunOrder& order) {
   const RunOptions& options = order.options;
   const bool is_observed = options.goes_on || options.records_events || options.records_history ||
                            options.lists_openings;
   began_us_ = wall_us();
   cpu_before_us_ = cpu_us();
-  RunResult result;
-  try {
-    if (options.branch && options.branch->after >= Time() && !is_observed) {
-      result = run_branch(order);
-    } else {
-      begin(order, options);
-      result = runner_->finish();
-    }
-  } catch (const CannotRun& why) {
-    result = without_verdict(why.what());
-    result.spoils_all_runs = call_site->is_in_set_up;
-  }
+  RunResult result = result_or_exception(order, [&] {
+    if (options.branch && options.branch->after >= Time() && !is_observed) return run_branch(order);
+    begin(order, options);
+    return runner_->finish();
+  });
   if (!result.is_of_copy) runner_.reset();
   result.took_us = wall_us() - began_us_;
   result.cpu_us = cpu_us() - cpu_before_us_;
@@ -58,7 +77,7 @@ RunResult Brancher::run_branch(const RunOrder& order) {
 
   const auto in_copy = [&](std::uint64_t) {
     runner_->forked();
-    return packed(finish());
+    return packed(result_or_exception(order, finish));
   };
   RunResult result = without_verdict({});
   const auto take = [&result](JobResult&& job) {

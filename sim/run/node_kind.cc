@@ -89,8 +89,11 @@ void check_mistake_can_show(const NodeKind& kind, const std::string& option,
 std::string command_for(const NodeKind& kind, const char* verb, const std::string& file,
                         std::uint64_t seed) {
   const std::string mistake = kind.mistake();
+  std::string known;
+  for (const std::string& message : kind.known_assertions())
+    known += " --known-assertion=" + reports::shell_word(message);
   return reports::shell_word(kind.program()) + ' ' + verb + ' ' + reports::shell_word(file) +
-         " --seed " + std::to_string(seed) + kind.arguments() +
+         " --seed " + std::to_string(seed) + kind.arguments() + known +
          (mistake.empty() ? "" : " --mistake " + reports::shell_word(mistake));
 }
 

@@ -35,6 +35,8 @@ class Recorder final : public ClientListener {
   void used_disk(NodeId node, bool is_sync, std::string text);
   // One that is in the trace, and says little about where the node stands.
   void note_routine(NodeId node, std::string text, RunEvent::Salience salience = {});
+  // A line of a program's log.
+  void note_logged(NodeId node, std::string_view process, std::string_view line, bool is_routine);
   // Notes what the process has printed since the last time as that node's output.
   void note_output(NodeId node);
   // Its number; 0: the node has had none.

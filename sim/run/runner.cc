@@ -21,6 +21,7 @@ constexpr std::uint32_t kIdleAlarm = Faults::kAlarms - 1;  // only makes time pa
 
 template <class Act>
 void Runner::guarded(Act act) {
+  if (!kind_.shares_process()) return act();
   try {
     act();
   } catch (const InvariantBroken& broken) {

@@ -59,7 +59,8 @@ class Runner {
   void set_listener(ClientListener* listener) { listener_ = listener; }
 
  private:
-  // An invariant that breaks in what `act` does is a violation like others.
+  // An invariant that breaks in what `act` does is a violation like others, if it may be the
+  // nodes' own. Programs throw nothing, so there it is a bug of quorate, and is passed on.
   template <class Act>
   void guarded(Act act);
   bool begin_attempt();

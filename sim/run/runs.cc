@@ -32,12 +32,13 @@ RunResult result_told(const JobResult& job) {
 
 // Makes the second run, if the sample has it.
 void check_sample(const NodeKind& kind, const RunOrder& run, RunResult& result) {
-  if (result.violated || !run.options.checks_repeats) return;
+  if (result.has_ended_by_failure() || !run.options.checks_repeats) return;
   const RepeatSample::Check check =
       kind.repeat_sample().check_for(run.scenario, run.seed, !kind.shares_process());
-  if (check != RepeatSample::Check::none)
-    result.violated = check_repeats(kind, run.scenario, run.seed, result,
-                                    {.is_thorough = check == RepeatSample::Check::thorough});
+  if (check == RepeatSample::Check::none) return;
+  if (auto differs = check_repeats(kind, run.scenario, run.seed, result,
+                                   {.is_thorough = check == RepeatSample::Check::thorough}))
+    result.violated = std::move(differs);
 }
 
 // Requires that the options have an on_event.

@@ -15,9 +15,14 @@ namespace quorate::sim {
 
 struct Start {
   World& world;
+  Verdict& verdict;
   std::uint64_t seed = 0;
   std::uint32_t attempt = 0;
   std::uint32_t nth = 0;  // in its run, from 0
+
+  void require(bool holds, const char* sentence) const {
+    if (!holds) verdict.violate("invariant", "", sentence, world.now());
+  }
 };
 
 class ScriptedKind final : public NodeKind {
@@ -74,7 +79,8 @@ class ScriptedKind final : public NodeKind {
       return BlackBoxCluster::begin(run);
     }
     HeldServer make(const ServerSettings& /*settings*/) override {
-      kind_.on_start({*run().world, run().plan->world.seed, run().attempt, starts_++});
+      kind_.on_start(
+          {*run().world, checker().verdict(), run().plan->world.seed, run().attempt, starts_++});
       return std::make_unique<Node>();
     }
     bool can_be_forked() const override { return kind_.can_be_forked; }

@@ -14,6 +14,7 @@
 #include "sim/run/cannot_run.h"
 #include "sim/run/run_again.h"
 #include "sim/run/scripted_fixture.h"
+#include "sim/search/kept_runs.h"
 #include "sim/search/merge.h"
 #include "sim/search/result_file.h"
 #include "sim/search/shrink.h"
@@ -67,7 +68,7 @@ TEST_CASE("costly runs: a replay that passes has one set-up and two runs") {
 TEST_CASE("costly runs: a sweep, its story, why and shrink share the set-ups") {
   ScriptedKind kind;
   kind.on_start = [](const Start& start) {
-    QUORATE_CHECK(start.seed != 5 || start.nth < 2, "the node starts at most twice");
+    start.require(start.seed != 5 || start.nth < 2, "the node starts at most twice");
   };
   const int jobs = 2;
   const reports::SweepResult result = swept(kind, 100, jobs);
@@ -81,7 +82,7 @@ TEST_CASE("costly runs: a sweep, its story, why and shrink share the set-ups") {
 TEST_CASE("costly runs: a sweep ends at its first violation, with any number of jobs") {
   for (const int jobs : {1, 3}) {
     ScriptedKind kind;
-    kind.on_start = [](const Start& start) { QUORATE_CHECK(start.seed != 2, "it is not seed 2"); };
+    kind.on_start = [](const Start& start) { start.require(start.seed != 2, "it is not seed 2"); };
     const std::vector<Scenario> scenarios(3, kind.two_crashes);
     const reports::SweepResult result =
         sweep(kind, scenarios, {.plan = {}, .jobs = {jobs}, .progress = {}});
@@ -114,7 +115,7 @@ TEST_CASE("costly runs: runs without a verdict are named in every report, and th
   kind.on_start = [](const Start& start) {
     if (start.seed == 2 && start.nth == 1) throw CannotRun("it needs <a tape drive>");
     if (start.seed == 5 && start.nth == 1) std::abort();
-    QUORATE_CHECK(start.seed != 9, "it is not seed 9");
+    start.require(start.seed != 9, "it is not seed 9");
   };
   std::vector<ShardResult> shards;
   for (const std::uint64_t number : {1U, 2U}) {
@@ -180,8 +181,8 @@ TEST_CASE("costly runs: a scenario that no file could hold is run all the same")
 TEST_CASE("costly runs: a sweep that is called off in an endless story has its violation") {
   ScriptedKind kind;
   const SharedMemory<std::atomic<bool>> hangs;
-  kind.on_start = [&](const Start&) {
-    QUORATE_CHECK(kind.counts->runs > 1, "it is not the first run");
+  kind.on_start = [&](const Start& start) {
+    if (kind.counts->runs == 1) return start.require(false, "it is not the first run");
     *hangs = true;
     ::pause();
   };
@@ -249,13 +250,60 @@ TEST_CASE("costly runs: why and shrink survive runs without a verdict") {
   ScriptedKind kind;
   kind.on_start = [&kind](const Start& start) {
     if (kind.counts->runs % 5 == 4) throw CannotRun("not today");
-    QUORATE_CHECK(start.nth < 2, "the node starts at most twice");
+    start.require(start.nth < 2, "the node starts at most twice");
   };
   CHECK(why(kind, kind.two_crashes, 1, {.runs = 8}).value().without_verdict > 0);
   kind.counts->runs = 0;
   const Shrunk shrunk = shrink(kind, kind.two_crashes, 1, {.effort = 1, .costly_runs = 12}).value();
   CHECK(shrunk.scenario.faults.size() == 2);
   CHECK(shrunk.runs <= 13);
+}
+
+TEST_CASE("costly runs: an exception of the simulator is no violation, and ends the command") {
+  ScriptedKind kind;
+  kind.on_start = [](const Start& start) {
+    if (start.nth == 1) compute_a_while();
+    if (start.nth == 2) throw std::out_of_range("no such thread");
+  };
+  CHECK_THROWS_WITH_AS(swept(kind, 1), "no such thread, in two_crashes.json, seed 0",
+                       std::runtime_error);
+  CHECK_THROWS_WITH(branches(kind, 1), "no such thread, in two_crashes.json, seed 1");
+  CHECK(kind.counts->copies == 1);
+}
+
+TEST_CASE("costly runs: the search near a failure ends when its time is up") {
+  const ScriptedKind kind;
+  KnownFailure fixed{"invariant", "gone", kind.two_crashes, {}};
+  const auto search = [&] { return search_nearby(kind, fixed, 5, {}, [](const std::string&) {}); };
+  const NearbySearch whole = search();
+  CHECK((whole.runs == 5 && !whole.is_cut_short));
+  fixed.search_us = 0;
+  const NearbySearch cut = search();
+  CHECK((cut.runs == 1 && cut.is_cut_short));
+}
+
+TEST_CASE("costly runs: a known failure of 0.3.0 gets the place of what it replays, once") {
+  ScriptedKind kind;
+  FailureFile file;
+  file.check = "always_alive";
+  file.place = "log.c:7";
+  file.scenario = "gone.json";
+  file.version = "0.3.0";
+  file.shrunk = write_scenario(kind.format(), kind.two_crashes);
+  file.is_known = true;
+  std::string sentence = "log.c:9: it fails";
+  bool moves = true;
+  SUBCASE("a crash") {}
+  SUBCASE("a crash that has moved already") { file.grouping = 2, moves = false; }
+  SUBCASE("an assertion at its line") { file.check = reports::kAssertionCheck, sentence[6] = '7'; }
+  SUBCASE("an assertion at another line") { file.check = reports::kAssertionCheck, moves = false; }
+  kind.on_start = [&](const Start& start) {
+    start.verdict.violate({file.check, "", sentence, Time(), {}, {}, "new name"});
+  };
+  const reports::KeptFailure kept =
+      run_kept(kind, "f", {{"f", file}}, {}, [](const std::string&) {});
+  CHECK(kept.place == (moves ? "new name" : "log.c:7"));
+  CHECK(kept.fails_sweep() == !moves);
 }
 
 }  // namespace quorate::sim::costly_runs_test

@@ -2,6 +2,7 @@
 
 #include <filesystem>
 
+#include "reports/json_parts.h"
 #include "reports/utf8.h"
 #include "sim/json/json_mapping.h"
 #include "sim/json/json_text.h"
@@ -15,6 +16,7 @@ bool is_failure_file(const JsonMapping& json) { return json.has("check") && json
 void map_failure_file(const JsonMapping& json, FailureFile& file) {
   json["check"].text(file.check);
   json["place"].text(file.place);
+  if (json.has("grouping", file.grouping > 1)) json["grouping"].count(file.grouping, 1);
   json["scenario"].text(file.scenario);
   json["seed"].count(file.seed);
   if (json.has("mistake", !file.mistake.empty())) json["mistake"].text(file.mistake);
@@ -23,6 +25,10 @@ void map_failure_file(const JsonMapping& json, FailureFile& file) {
   if (json.has("build_ids", !file.build_ids.empty())) json["build_ids"].texts(file.build_ids);
   if (json.has("mended")) json["mended"].flag(file.is_mended);
   if (json.has("known")) json["known"].flag(file.is_known);
+  if (json.has("reason")) json["reason"].text(file.reason);
+  reports::map_rates(json, file.rates);
+  if (json.has("known_assertions", !file.known_assertions.empty()))
+    json["known_assertions"].texts(file.known_assertions);
   if (json.has("rare", file.is_rare)) json["rare"].flag(file.is_rare);
   if (json.has("shrunk", !file.shrunk.empty()))
     json["shrunk"].nested_json(file.shrunk, "the shrunk scenario");

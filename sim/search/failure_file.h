@@ -6,9 +6,14 @@
 #include <string>
 #include <vector>
 
+#include "reports/failure_rate.h"
+
 namespace quorate::sim {
 
 struct FailureFile {
+  // After 0.3.0, programs' assertions, crashes and failed tests got other places.
+  static constexpr int kPresentGrouping = 2;
+
   std::string check;
   std::string place;
   std::string scenario;  // as the sweep named it
@@ -21,11 +26,17 @@ struct FailureFile {
   std::string shrunk;                       // the text of a scenario; may be empty
   std::vector<std::string> build_ids = {};  // of programs, when it was found
   bool is_known = false;                    // its user has said so: it does not fail a sweep
+  std::string reason = {};                  // for that, in the user's words
+  reports::Rates rates = {};
+  std::vector<std::string> known_assertions = {};  // after which its run goes on
+  int grouping = 1;                                // the rules that gave it its place
 
   // Before 0.3.0 that disk was the default for programs.
   bool had_strict_disk() const { return version == "0.2.0" && !build_ids.empty(); }
   // Before 0.3.0 the crashes of a program had one place, and so had histories without an order.
-  bool has_coarse_place() const { return version.empty() || version == "0.2.0"; }
+  bool has_coarse_place() const {
+    return grouping < kPresentGrouping && (version.empty() || version == "0.2.0");
+  }
   friend bool operator==(const FailureFile&, const FailureFile&) = default;
 };
 

@@ -17,8 +17,16 @@ namespace {
 // A mended failure stays as a regression test, which has to be quick.
 constexpr std::uint64_t kRunsNearMended = 96;
 
+// The searches near so many failures share half of a sweep's time, or a second.
+std::optional<std::int64_t> search_us(const SweepOptions& options, std::size_t failures) {
+  const auto sweep_us = options.plan.lasts_us ? options.plan.lasts_us : options.fits_us;
+  if (!sweep_us) return {};
+  return std::max<std::int64_t>(*sweep_us / 2, 1'000'000) / static_cast<std::int64_t>(failures);
+}
+
 KnownFailure known_from(const NodeKind& kind, const std::string& path, const FailureFile& file) {
   KnownFailure known{file.check, file.place, {}, {}, file.has_coarse_place()};
+  known.has_old_place = !kind.shares_process() && file.grouping < FailureFile::kPresentGrouping;
   if (!file.shrunk.empty()) known.shrunk = read_scenario(kind.format(), file.shrunk, path);
   try {
     known.original = with_seed(find_scenario(kind, file.scenario), file.seed);
@@ -41,6 +49,39 @@ std::optional<FailingRun> run_again(const NodeKind& kind, const std::optional<Sc
     return false;
   });
   return failing;
+}
+
+std::optional<FailingRun> search_near(const NodeKind& kind, const FailureFile& file,
+                                      const KnownFailure& known, const Jobs& jobs,
+                                      const Doing& doing, reports::KeptFailure& kept) {
+  NearbySearch search =
+      search_nearby(kind, known, file.is_mended ? kRunsNearMended : kNearbyRuns, jobs, doing);
+  if (search.found || !jobs.is_interrupted()) kept.nearby_runs = search.runs;
+  const auto rate = file.rates.find(file.scenario);
+  kept.is_cut_short =
+      search.is_cut_short &&
+      (rate == file.rates.end() || is_rare(rate->second.failed, rate->second.runs, search.runs));
+  return std::move(search.found);
+}
+
+bool is_known_in(const std::map<std::string, FailureFile>& folder, const FailingRun& run) {
+  const std::string place = failure_place(run.violated, run.scenario);
+  return std::ranges::any_of(folder, [&](const auto& one) {
+    return one.second.is_known && one.second.check == run.violated.check &&
+           one.second.place == place;
+  });
+}
+
+// Where a check rests on a clause, shrinking keeps only the check.
+bool is_own(const KnownFailure& known, const FailingRun& run) {
+  return known.matches(run.violated, run.scenario) ||
+         (run.violated.check == known.check && !run.violated.clause.empty());
+}
+
+// The place that 0.3.0 gave a crash or a failed test can't be derived any more.
+bool may_have_moved(const KnownFailure& known, const Violated& violated) {
+  return known.has_old_place && violated.check == known.check && violated.clause.empty() &&
+         violated.requests.empty() && violated.check != reports::kAssertionCheck;
 }
 
 struct Minimal {
@@ -74,7 +115,22 @@ reports::KeptFailure kept_entry(const std::string& path, const FailureFile& file
           .was_mended = file.is_mended,
           .version = file.version,
           .is_rare = file.is_rare,
-          .is_known = file.is_known};
+          .is_known = file.is_known,
+          .known_reason = file.reason,
+          .rates = file.rates};
+}
+
+std::vector<std::string> known_assertions_in(const std::vector<reports::KeptFailure>& kept) {
+  std::multimap<std::uint64_t, std::string> by_rate;
+  for (const reports::KeptFailure& one : kept) {
+    if (!one.is_known || one.check != reports::kAssertionCheck) continue;
+    std::uint64_t failed = 0, runs = 0;
+    for (const auto& [scenario, rate] : one.rates) failed += rate.failed, runs += rate.runs;
+    by_rate.emplace(runs == 0 ? 0 : 1'000'000 * failed / runs, one.place);
+  }
+  std::vector<std::string> messages;
+  for (const auto& [rate, message] : by_rate) messages.push_back(message);
+  return messages;
 }
 
 reports::KeptFailure run_kept(const NodeKind& kind, const std::string& path,
@@ -82,38 +138,33 @@ reports::KeptFailure run_kept(const NodeKind& kind, const std::string& path,
                               const SweepOptions& options, const Doing& doing) {
   const FailureFile& file = folder.at(path);
   const Jobs& jobs = options.jobs;
-  const KnownFailure known = known_from(kind, path, file);
+  KnownFailure known = known_from(kind, path, file);
+  known.search_us = search_us(options, folder.size());
   reports::KeptFailure kept = kept_entry(path, file);
   if ((!known.shrunk && !known.original) || jobs.is_interrupted()) return kept;
 
   doing("running " + path);
-  std::optional<FailingRun> failing = run_again(kind, known.shrunk, jobs, kept);
+  // A known failure in its run must not keep a fixed one failing.
+  const auto run = [&](const std::optional<Scenario>& scenario) {
+    std::optional<FailingRun> one = run_again(kind, scenario, jobs, kept);
+    if (one && !file.is_known && !is_own(known, *one) && is_known_in(folder, *one)) one.reset();
+    return one;
+  };
+  std::optional<FailingRun> failing = run(known.shrunk);
   const bool has_failing_shrunk = failing.has_value();
-  if (!failing) failing = run_again(kind, known.original, jobs, kept);
+  if (!failing) failing = run(known.original);
   if (kept.is_given_up && !failing) return kept;
   kept.is_given_up = false;
   kept.reason.clear();
-  if (!failing && !is_expectation(file.check)) {
-    NearbySearch search =
-        search_nearby(kind, known, file.is_mended ? kRunsNearMended : kNearbyRuns, jobs, doing);
-    failing = std::move(search.found);
-    if (failing || !jobs.is_interrupted()) kept.nearby_runs = search.runs;
-  }
+  const bool has_moved = failing && may_have_moved(known, failing->violated);
+  if (!failing && !is_expectation(file.check))
+    failing = search_near(kind, file, known, jobs, doing, kept);
   kept.is_played = failing || !jobs.is_interrupted();
   if (!failing) return kept;
 
-  const Violated& violated = failing->violated;
-  const std::string place = failure_place(violated, failing->scenario);
-  if (known.has_coarse_place && violated.check == file.check && !violated.anomaly.empty())
-    kept.place = place;
-  // Where a check rests on a clause, shrinking keeps only the check.
-  const bool is_own =
-      violated.check == file.check && (place == kept.place || !violated.clause.empty());
-  kept.shows_another =
-      file.is_known && !is_own && std::ranges::none_of(folder, [&](const auto& one) {
-        return one.second.is_known && one.second.check == violated.check &&
-               one.second.place == place;
-      });
+  if (has_moved || known.matches(failing->violated, failing->scenario))
+    kept.place = known.place = failure_place(failing->violated, failing->scenario);
+  kept.shows_another = file.is_known && !is_own(known, *failing) && !is_known_in(folder, *failing);
 
   // Before 0.2.0 an interrupted sweep wrote as `shrunk` whatever it had by then.
   const bool is_finished = has_failing_shrunk && !file.version.empty();
@@ -133,13 +184,14 @@ reports::KeptFailure run_kept(const NodeKind& kind, const std::string& path,
 }
 
 bool shrink_failure(const NodeKind& kind, const std::vector<Scenario>& scenarios,
-                    const reports::SweepResult& result, reports::Failure& failure, const Jobs& jobs,
-                    const Doing& doing) {
+                    const reports::SweepResult& result, reports::Failure& failure,
+                    const SweepOptions& options, const Doing& doing) {
   const reports::KeptFailure* kept = kept_of(failure, result);
   if (!failure.first || !failure.shrunk.empty() || (kept != nullptr && kept->story)) return false;
   const Scenario original = with_seed(scenarios[failure.quickest.scenario], failure.quickest.seed);
-  const std::optional<Minimal> minimal =
-      minimal_of(kind, original, {failure.check, failure.place, {}, original}, jobs, doing);
+  KnownFailure known{failure.check, failure.place, {}, original};
+  known.search_us = search_us(options, result.failures.size());
+  const std::optional<Minimal> minimal = minimal_of(kind, original, known, options.jobs, doing);
   if (!minimal) return false;
   failure.shrunk = write_scenario(kind.format(), minimal->shrunk.scenario);
   failure.is_rare = minimal->is_rare;

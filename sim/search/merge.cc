@@ -67,6 +67,10 @@ std::string sweep_difference(const reports::SweepResult& one, const reports::Swe
   same("the program", one.program, other.program);
   if (!one.version.empty() && !other.version.empty())
     same("the version of quorate", one.version, other.version);
+  if (!one.system.fingerprint.empty() && !other.system.fingerprint.empty()) {
+    same("the fingerprint of the system", one.system.fingerprint, other.system.fingerprint);
+    same("--without", one.system.without, other.system.without);
+  }
   same("the commit", one.commit, other.commit);
   same("the mistake", one.mistake, other.mistake);
   same("the plan", one.plan, other.plan);
@@ -85,6 +89,7 @@ std::string sweep_difference(const reports::SweepResult& one, const reports::Swe
 
 void add_part(reports::SweepResult& sum, const reports::SweepResult& part) {
   if (sum.version.empty()) sum.version = part.version;
+  if (sum.system.fingerprint.empty()) sum.system = part.system;
   if (sum.runs == 0) sum.not_looked_at = part.not_looked_at;
   if (part.runs > 0) keep_common(sum.not_looked_at, part.not_looked_at);
   for (const reports::Probe& probe : part.probes) add_probe(sum, probe);
@@ -114,10 +119,10 @@ void add_part(reports::SweepResult& sum, const reports::SweepResult& part) {
 }
 
 reports::SweepResult merge(const std::vector<ShardResult>& parts) {
-  // Results without a version go with any, so the others are compared with one that has it.
-  const auto has_version = [](const ShardResult& part) { return !part.result.version.empty(); };
-  const auto versioned = std::ranges::find_if(parts, has_version);
-  const ShardResult& model = versioned == parts.end() ? parts.front() : *versioned;
+  // Results without a version or a system go with any, so all are compared with one that has them.
+  const ShardResult& model = *std::ranges::min_element(parts, {}, [](const ShardResult& part) {
+    return std::pair(part.result.version.empty(), part.result.system.fingerprint.empty());
+  });
   for (const ShardResult& part : parts)
     if (const std::string why = sweep_difference(model.result, part.result); !why.empty())
       throw BadInput(model.file + " and " + part.file + " belong to different sweeps: " + why +

@@ -45,6 +45,11 @@ class Arithmetic final : public NodeKind {
     if (seed == 10) result.coverage.not_looked_at = {"that"};
     if (seed < 20) result.coverage.reached["met_" + std::to_string(20 - seed)] = 1;
     result.coverage.requests["DEL"].asked = 1;
+    result.coverage.observations = {{{Observation::Kind::excused_end, "restarts", "bye"}, seed % 3},
+                                    {{Observation::Kind::failover, "", "", 700, 200}, 1}};
+    result.coverage.evidence = {{"never", {"answer", 0, 0, std::to_string(seed % 7), seed == 9}},
+                                {"once", {"answer", 0, 0, "no read"}}};
+    if (seed == 5) result.coverage.evidence["once"] = {"answer", 3, 2, "", true, 1};
     if (breaks_every != 0 && seed % breaks_every == 0)
       result.violated = {"always_a", "S1", std::string(seed % places + 1, 'x'), Time()};
     return result;
@@ -155,6 +160,22 @@ TEST_CASE("times are added") {
   std::vector<ShardResult> parts = shards({}, 3);
   for (ShardResult& part : parts) part.result.seconds = part.result.scenarios[0].seconds = 1.5;
   CHECK((merge(parts).seconds == 4.5 && merge(parts).scenarios[0].seconds == 4.5));
+}
+
+TEST_CASE("only the merge says that a promise has judged nothing") {
+  const std::vector<ShardResult> parts = shards({}, 3);
+  for (const ShardResult& part : parts) CHECK(unjudged_text(part.result).empty());
+  const reports::SweepResult merged = merge(parts);
+  CHECK(unjudged_text(merged) == "never has judged nothing: 2");
+  CHECK(merged.evidence.at("once") == reports::PromiseEvidence{"answer", 6, 4, "", true, 2});
+}
+
+TEST_CASE("observations keep their names as probes, by which older results have them") {
+  std::string json = json_of(swept({}, {}));
+  CHECK(json.find("a failover of about 700 ms, with failover_ms 200") != json.npos);
+  json.at(json.find("observations")) = '_';
+  CHECK(parse_result(Arithmetic(), json, "it").observations ==
+        Observations{{{Observation::Kind::failover, "", "", 700, 200}, 160}});
 }
 
 }  // namespace quorate::sim::merge_test

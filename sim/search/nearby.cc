@@ -4,6 +4,7 @@
 
 #include "sim/search/failure_place.h"
 #include "sim/search/found_scenario.h"
+#include "sim/workers/wall_clock.h"
 
 namespace quorate::sim {
 
@@ -33,16 +34,20 @@ NearbySearch search_for_hits(const NodeKind& kind, const KnownFailure& failure, 
     const Scenario& scenario = sorts[nth % sorts.size()].scenario;
     return RunOrder{scenario, scenario.seed + 1 + nth / sorts.size()};
   };
+  const std::int64_t began_us = wall_us();
   run_all(kind, runs, order, jobs, [&](std::size_t nth, const RunResult& result) {
     doing("searching near a failure of " + failure.check + ": run " +
           std::to_string(++search.runs));
     const Sort& sort = sorts[nth % sorts.size()];
-    if (!result.violated || result.violated->check != failure.check) return true;
-    const bool was_at_it = failure.has_coarse_place && !result.violated->anomaly.empty();
-    if (sort.compares_place && !was_at_it &&
-        failure_place(*result.violated, sort.scenario) != failure.place)
-      return true;
-    if (--hits > 0) return true;
+    const std::optional<Violated>& violated = result.violated;
+    const bool is_hit = violated && (sort.compares_place || violated->is_passed_over
+                                         ? failure.matches(*violated, sort.scenario)
+                                         : violated->check == failure.check);
+    if (!is_hit || --hits > 0) {
+      search.is_cut_short =
+          search.runs < runs && failure.search_us && wall_us() - began_us >= *failure.search_us;
+      return !search.is_cut_short;
+    }
     search.found = {sort.scenario, *result.violated, sort.is_in_file};
     search.found->scenario.seed = order(nth).seed;
     return false;
@@ -51,6 +56,14 @@ NearbySearch search_for_hits(const NodeKind& kind, const KnownFailure& failure, 
 }
 
 }  // namespace
+
+bool KnownFailure::matches(const Violated& violated, const Scenario& scenario) const {
+  if (violated.check != check) return false;
+  if (has_coarse_place && !violated.anomaly.empty()) return true;
+  const Violated unnamed{violated.check, {}, violated.sentence, {}};
+  return failure_place(violated, scenario) == place ||
+         (has_old_place && failure_place(unnamed, scenario) == place);
+}
 
 NearbySearch search_nearby(const NodeKind& kind, const KnownFailure& failure, std::uint64_t runs,
                            const Jobs& jobs, const Doing& doing) {
@@ -62,8 +75,8 @@ bool is_rare(const NodeKind& kind, const KnownFailure& failure, const Jobs& jobs
   return !search_for_hits(kind, failure, kNearbyRuns, kEnoughHits, jobs, doing).found;
 }
 
-bool is_rare(std::uint64_t failed, std::uint64_t runs) {
-  return failed * (kNearbyRuns / kSortsOfRun / kEnoughHits) < runs;
+bool is_rare(std::uint64_t failed, std::uint64_t runs, std::uint64_t nearby_runs) {
+  return failed * (nearby_runs / kSortsOfRun / kEnoughHits) < runs;
 }
 
 }  // namespace quorate::sim

@@ -27,6 +27,11 @@ struct KnownFailure {
   std::optional<Scenario> shrunk;
   std::optional<Scenario> original;
   bool has_coarse_place = false;  // as in FailureFile: then any anomaly of its check counts
+  bool has_old_place = false;     // of programs, by the grouping of 0.3.0
+  std::optional<std::int64_t> search_us = {};  // the longest that a search near it may take
+
+  // By check and place.
+  bool matches(const Violated& violated, const Scenario& scenario) const;
 };
 
 struct FailingRun {
@@ -38,9 +43,11 @@ struct FailingRun {
 struct NearbySearch {
   std::uint64_t runs = 0;
   std::optional<FailingRun> found;
+  bool is_cut_short = false;  // by the time
 };
 
-// Makes at most `runs` runs. The result does not depend on the number of jobs.
+// Makes at most `runs` runs. Without a limit of time, the result does not depend on the number of
+// jobs.
 NearbySearch search_nearby(const NodeKind& kind, const KnownFailure& failure, std::uint64_t runs,
                            const Jobs& jobs, const Doing& doing);
 
@@ -49,6 +56,6 @@ bool is_rare(const NodeKind& kind, const KnownFailure& failure, const Jobs& jobs
              const Doing& doing);
 
 // The same, judged only by how many of the runs of its scenario have failed.
-bool is_rare(std::uint64_t failed, std::uint64_t runs);
+bool is_rare(std::uint64_t failed, std::uint64_t runs, std::uint64_t nearby_runs = kNearbyRuns);
 
 }  // namespace quorate::sim

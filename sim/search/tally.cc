@@ -53,6 +53,7 @@ Tally::Tally(const NodeKind& kind, const std::vector<Scenario>& scenarios, bool 
       struck_(scenarios.size()) {
   result_.program = std::filesystem::path(kind.program()).filename().string();
   result_.source = source_in_repository(kind);
+  result_.system = kind.system_id();
   result_.version = QUORATE_VERSION;
   result_.mistake = kind.mistake();
   for (const std::string& name : kind.probes_of(scenarios)) result_.probes.push_back({name, 0});

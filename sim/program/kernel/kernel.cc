@@ -15,6 +15,7 @@
 #include "sim/program/kernel/limits.h"
 #include "sim/program/kernel/signals.h"
 #include "sim/program/kernel/watches.h"
+#include "sim/run/cannot_run.h"
 
 namespace quorate::sim::program {
 
@@ -211,11 +212,14 @@ void Kernel::print(Machine& machine, const Process& process, Log& log, std::stri
 }
 
 void Kernel::write_assertions(Machine& machine, const Process& process, std::string_view bytes) {
-  constexpr std::size_t kLongestLine = 1 << 20;  // a longer one is cut, and so is no JSON
+  constexpr std::size_t kLongestLine = 1 << 20;
   std::string& line = machine.unfinished_assertions[process.pid];
   for (std::size_t end = 0;; bytes.remove_prefix(end + 1)) {
     end = bytes.find('\n');
-    line += bytes.substr(0, std::min(end, kLongestLine - line.size()));
+    line += bytes.substr(0, end);
+    if (line.size() > kLongestLine)
+      throw CannotRun(process.name + " on " + host_name_of(machine.party) +
+                      " exceeds the limit of 1 MiB for a line of assertions");
     if (end == bytes.npos) return;
     surroundings_->asserted(machine.party, process.name, std::exchange(line, {}));
   }

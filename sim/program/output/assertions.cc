@@ -2,96 +2,76 @@
 
 #include <utility>
 
-#include "sim/json/json_mapping.h"
-#include "sim/json/json_text.h"
+#include "core/base/bad_input.h"
+#include "reports/sweep_result.h"
+#include "reports/words.h"
 #include "sim/json/wording.h"
+#include "sim/run/cannot_run.h"
 
 namespace quorate::sim::program {
 
 namespace {
 
-using reading::JsonValue;
 using reading::shown;
 
-struct Assertion {
-  std::string type, message;
-  std::string place;    // "main.go:17: ", or empty
-  std::string details;  // JSON, or empty
-  bool condition = false;
-  bool is_hit = true;  // false: it is only declared
-  bool must_hit = true;
-};
-
-// Nothing: the line is about something else. Throws ScenarioError.
-std::optional<Assertion> parse_assertion(std::string_view line) {
-  constexpr std::string_view kKey = "antithesis_assert";
-  const JsonValue whole = reading::parse_json(line, "the line");
-  const JsonMapping outer(whole, reading::Place("the line"));
-  outer.require(whole.object() != nullptr, "this must be an object");
-  if (!outer.has(kKey)) return {};
-  const JsonMapping json = outer[kKey];
-  Assertion one;
-  json["assert_type"].text(one.type);
-  json["assert_type"].require(
-      one.type == "always" || one.type == "sometimes" || one.type == "reachability",
-      "this must be always, sometimes or reachability");
-  json["message"].text(one.message);
-  json["condition"].flag(one.condition);
-  json["hit"].flag(one.is_hit);
-  if (one.type == "reachability" || json.has("must_hit")) json["must_hit"].flag(one.must_hit);
-  if (json.has("details"))
-    one.details = json_line(*find(*find(*whole.object(), kKey)->object(), "details"));
-  if (json.has("location") && json["location"].has("file") && json["location"].has("begin_line")) {
-    std::int64_t number = 0;
-    json["location"]["file"].text(one.place);
-    json["location"]["begin_line"].integer(number);
-    if (!one.place.empty()) one.place = shown(one.place, 500) + ':' + std::to_string(number) + ": ";
-  }
-  one.message = shown(one.message, 200);
-  return one;
+// The message as one short line, which still differs where the messages do.
+std::string name_of(const Assertion& one) {
+  constexpr std::size_t kLongest = 200;
+  if (one.message.empty()) return reports::printable(shown("unnamed " + one.place, kLongest));
+  return reports::printable(shown(one.message, kLongest)) +
+         (one.message.size() > kLongest ? reports::hex16(reports::fingerprint_of(one.message))
+                                        : "");
 }
 
 }  // namespace
 
 std::string Assertions::read(std::string_view line, const std::string& process,
                              const std::string& host) {
-  constexpr std::size_t kMostProbes = 10'000;
-  const auto remark = [&](const std::string& what) {
-    observations[{Observation::Kind::remark, shown(process, 16) + ' ' + what}] = 1;
-  };
-  if (line.find_first_not_of(" \t\r") == line.npos) return {};
-  std::optional<Assertion> one;
+  constexpr std::uint64_t kMostLines = 250'000, kMostBytes = 64 << 20;
+  const std::string writer = shown(process, 16) + " on " + host;
+  bytes_ += line.size();
+  if (++lines_ > kMostLines || bytes_ > kMostBytes)
+    throw CannotRun(writer +
+                    " exceeds the limit of 250,000 lines or 64 MiB of assertions in a run");
+  std::string news;
   try {
-    one = parse_assertion(line);
-  } catch (const ScenarioError& error) {
-    remark("has written an assertion that is malformed or too long, and was ignored");
-    return std::string("writes an assertion that is ignored: ") + error.what();
+    for (const Assertion& one : assertions_in(line))
+      if (const std::string more = add(one, writer); !more.empty())
+        news += (news.empty() ? "" : "; ") + more;
+  } catch (const BadInput& error) {
+    news = std::string("writes an assertion that can't be read: ") + error.what() + ": " +
+           shown(line, 200);
+    if (unreadable_.empty()) unreadable_ = writer + ' ' + news;
   }
-  if (!one) return {};
-  const bool is_always = one->type == "always";
-  const bool is_unreachable = one->type == "reachability" && !one->must_hit;
-  if (!one->is_hit || !(is_unreachable || (is_always && !one->condition))) {
-    if (!one->must_hit) return {};
-    const Observation name{Observation::Kind::assertion, one->message};
-    if (observations.size() >= kMostProbes && !observations.contains(name)) {
-      remark("has more than 10,000 different assertions; the rest are not counted");
-      return {};
-    }
-    const bool is_met = one->is_hit && (one->condition || one->type == "reachability");
-    return (observations[name] += is_met ? 1 : 0) == 1 && is_met
-               ? "meets the assertion: " + one->message
-               : "";
+  return news;
+}
+
+std::string Assertions::add(const Assertion& one, const std::string& writer) {
+  constexpr std::size_t kMostCounted = 10'000;
+  const std::string name = name_of(one);
+  const bool is_always = one.type == "always";
+  const bool is_unreachable = one.type == "reachability" && !one.must_hit;
+  if (one.is_hit && (is_unreachable || (is_always && !one.condition))) {
+    if (!failed_messages_.insert(name).second) return {};
+    std::string what = (one.place.empty() ? "" : shown(one.place, 500) + ": ") +
+                       (is_always ? "an assertion fails: " : "unreachable code is reached: ") +
+                       name;
+    const std::string details = one.details.empty() ? "" : "; details: " + shown(one.details, 500);
+    failures_.push_back({.check = kAssertionsHold.name,
+                         .clause = {},
+                         .sentence = what + " (" + writer + details + ')',
+                         .at = {},
+                         .anomaly = name});
+    return what;
   }
-  const std::string what = one->place +
-                           (is_always ? "an assertion fails: " : "unreachable code is reached: ") +
-                           one->message;
-  const std::string details = one->details.empty() ? "" : "; details: " + shown(one->details, 500);
-  if (failed_messages_.insert(one->message).second)
-    failures_.push_back({kAssertionCheck,
-                         "",
-                         what + " (" + shown(process, 16) + " on " + host + details + ')',
-                         {}});
-  return what;
+  if (!one.must_hit) return {};
+  const Observation met{Observation::Kind::assertion, name};
+  if (observations.size() >= kMostCounted && !observations.contains(met)) {
+    observations[{Observation::Kind::remark, "only 10,000 different assertions are counted"}] = 1;
+    return {};
+  }
+  const bool is_met = one.is_hit && (one.condition || one.type == "reachability");
+  return (observations[met] += is_met ? 1 : 0) == 1 && is_met ? "meets the assertion: " + name : "";
 }
 
 void Assertions::report(Verdict& to, Time now) {
@@ -99,6 +79,8 @@ void Assertions::report(Verdict& to, Time now) {
     failed.at = now;
     to.assertion_fails(std::move(failed));
   }
+  if (const std::string why = std::exchange(unreadable_, {}); !why.empty() && to.sound())
+    throw CannotRun(why);
 }
 
 }  // namespace quorate::sim::program

@@ -2,7 +2,7 @@
 // machine has (kAssertionsFile).
 //
 // A failed "always" and a reached "unreachable" are violations. Each assertion that must be hit is
-// also a probe, which a program may declare before it meets it. Other objects are ignored.
+// also a probe, which a program may declare before it meets it. Its message identifies it.
 #pragma once
 
 #include <set>
@@ -10,27 +10,35 @@
 #include <string_view>
 #include <vector>
 
+#include "reports/result.h"
 #include "sim/check/check.h"
 #include "sim/check/coverage.h"
+#include "sim/program/output/assertion_line.h"
 
 namespace quorate::sim::program {
 
 inline constexpr About kAssertionsHold{
-    kAssertionCheck, "", kAnyLeader,
+    reports::kAssertionCheck, "", kAnyLeader,
     R"(no "always" of a program's own assertions fails, and no "unreachable" is reached)"};
 
 class Assertions {
  public:
   // Takes any line. Returns words for the trace, which are empty unless the line has news.
+  // Throws CannotRun if there are too many.
   std::string read(std::string_view line, const std::string& process, const std::string& host);
-  // Hands over the assertions that have failed since the last call.
+  // Hands over the assertions that have failed since the last call. Throws CannotRun if a line
+  // could not be read and there is no violation.
   void report(Verdict& to, Time now);
 
   Observations observations;
 
  private:
+  std::string add(const Assertion& one, const std::string& writer);
+
   std::vector<Violated> failures_;
   std::set<std::string> failed_messages_;
+  std::string unreadable_;  // a sentence on the first such line
+  std::uint64_t lines_ = 0, bytes_ = 0;
 };
 
 }  // namespace quorate::sim::program

@@ -1,3 +1,3 @@
 # sim/program/output: what programs print.
 output_sources = files(
-  'assertions.cc', 'last_words.cc', 'observed_output.cc')
+  'assertion_line.cc', 'assertions.cc', 'last_words.cc', 'observed_output.cc')

@@ -287,8 +287,7 @@ void RunSurroundings::printed(Party machine, int command, std::string_view proce
   events_.printed(machine, command, line);
   call_site->at_us = in_world(kernel_.now()).us();  // a turn that prints much is no hang
   if (is_traced && !line.empty())
-    note(machine, std::string(process) + "| " + log_label(line),
-         is_client(machine) && command == 0 ? Topic::routine : Topic::other);
+    run_.recorder->note_logged(NodeId(machine), process, line, is_client(machine) && command == 0);
 }
 
 void RunSurroundings::note(Party machine, const std::string& text, Topic topic) {

@@ -2,6 +2,7 @@
 #include "sim/program/output/assertions.h"
 
 #include "sim/program/tests/programs_fixture.h"
+#include "sim/run/cannot_run.h"
 
 namespace quorate::sim::program::assertions_test {
 
@@ -77,15 +78,29 @@ TEST_CASE("assertions: an always that must be hit is a probe, too") {
   CHECK(assertions.observations == Observations{{{kMet, "held"}, 1}, {{kMet, "idle"}, 0}});
 }
 
-TEST_CASE("assertions: a malformed line is no violation, and is mentioned") {
-  for (const std::string& line :
-       {std::string("{"), std::string("7"), std::string(R"({"antithesis_assert": 1})"),
-        std::string(R"({"antithesis_assert": {"assert_type": "always"}})"), std::string(999, '['),
-        line_of("never", "a", "h"), line_of("always", "\xff", "h")}) {
-    Assertions assertions;
-    CHECK(assertions.read(line, "server", "node-1").starts_with("writes an assertion that is ign"));
-    CHECK(failure_of(line).empty());
-    CHECK(assertions.observations.size() == 1);
+TEST_CASE("assertions: what the SDKs write need not be strict JSON") {
+  const std::string failed = line_of("always", "it holds", "hm");
+  for (const std::string& value : std::vector<std::string>{
+           "NaN", "-Infinity", "-nan", "1e999", "{\"\xff\\\"}\": 1}", R"("\udc80")",
+           R"(1, "term": 2)", std::string(99, '[') + std::string(99, ']')}) {
+    CAPTURE(value);
+    CHECK(failure_of(std::string(failed).replace(failed.find('4'), 1, value))
+              .ends_with(value + "})"));
+  }
+  CHECK(failure_of(R"({"antithesis_guidance": {"left": inf}})" + failed + '\r') ==
+        failure_of(failed));
+  CHECK(failure_of(line_of("always", "\xff\\u0041", "h")).find("fails: ?A") != std::string::npos);
+}
+
+TEST_CASE("assertions: a line that can't be read leaves the run without a verdict") {
+  const std::string failed = line_of("always", "a", "h");
+  for (const std::string& line : std::vector<std::string>{
+           "7", R"({"antithesis_assert": 1})",
+           R"({"antithesis_assert": {"assert_type": "always"}})", line_of("never", "a", "h")})
+    CHECK_THROWS_AS(failure_of(line), CannotRun);
+  for (std::size_t size = 1; size < failed.size(); ++size) {
+    CHECK_THROWS_AS(failure_of(failed.substr(0, size)), CannotRun);
+    CHECK_THROWS_AS(failure_of(failed.substr(0, size) + failed), CannotRun);
   }
 }
 
@@ -137,12 +152,37 @@ TEST_CASE_FIXTURE(Asserting, "assertions: lines come in pieces, from several pro
   CHECK(out.find("ignored") == std::string::npos);
 }
 
-TEST_CASE_FIXTURE(Asserting, "assertions: a sweep names what was never met, and a huge line") {
-  write_system("(printf '\"%03000000d\"\\n' 0; cat declared met) >$OUT");
+TEST_CASE_FIXTURE(Asserting, "assertions: a sweep names what was never met") {
+  write_system("cat declared met >$OUT");
   CHECK(sweep() == 0);
   CHECK(says("1 of 2 reached"));
   CHECK(says("met in no run:\n  a snapshot is sent\n\n"));
-  CHECK(says("2 runs: sh has written an assertion that is malformed or too long"));
+  CHECK(sweep("--need-probe 'assertion: a node starts'") == 0);
+}
+
+TEST_CASE_FIXTURE(Asserting, "assertions: endless bytes and lines meet a limit") {
+  write_system("cat /dev/zero >$OUT");
+  CHECK(replay() == 4);
+  CHECK(says("the limit of 1 MiB for a line of assertions"));
+  write_system("yes '' >$OUT");
+  CHECK(replay() == 4);
+  CHECK(says("the limit of 250,000 lines"));
+}
+
+TEST_CASE_FIXTURE(Asserting, "assertions: a known one hides no other of the same line") {
+  write("second", line_of("always", "it's all there", "hm") + '\n');
+  write_system("cat failed >$OUT");
+  CHECK(sweep("--failures kept") == 1);
+  run(R"(sed -i 's/"known": false/"known": true/; s/"reason": "/&bug 17/' kept/*)");
+  CHECK(sweep("--failures kept") == 0);
+  CHECK(says("the log grows: known (bug 17); 2 runs failed this way\n"));
+  write_system("cat failed second >$OUT");
+  CHECK(sweep("--failures kept >report") == 1);
+  for (const char* again : {"grep -m1 'replay calm' report | sh",
+                            "$Q replay $(grep -L 'bug 17' kept/*) --system system.json"}) {
+    CHECK(run(again) == 1);
+    CHECK(says("an assertion fails: it's all there (cat on node-1"));
+  }
 }
 
 TEST_CASE_FIXTURE(Asserting, "assertions: SARIF points to the line") {

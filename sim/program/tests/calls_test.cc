@@ -23,7 +23,7 @@ std::string page_of_calls() {
   std::string page = R"(# System calls
 
 The calls that [ordinary programs](programs.md) can make. This page is generated from the table in
-`sim/program/calls`. A sweep names the partial and refused calls that its programs have made.
+`sim/program/calls`. `sweep --details` names the partial and refused calls that programs have made.
 
 A call that is not on this page fails with ENOSYS. A rare command or flag of a complete call, as of
 `ioctl` or `prctl`, may fail, too. A sweep names both as calls that the simulator lacks.
@@ -57,7 +57,7 @@ TEST_CASE("calls: a sweep notes partial, refused and missing ones, and a violati
                        "");
   programs.write_scenario(
       R"({"at_ms": 5, "fault": "crash", "kills": true, "node": "node-1", "restart_after_ms": 1})");
-  CHECK(programs.run("$Q sweep s.json --system system.json --seeds 1") == 1);
+  CHECK(programs.run("$Q sweep s.json --system system.json --seeds 1 --details") == 1);
   CHECK(programs.says("not at all:\n  /sys/power: is not there\n"));
   CHECK(programs.says("  perf_event_open: fails with ENOSYS\n  times: no processor"));
   CHECK(programs.says("lacks them:\n  ptrace\n"));

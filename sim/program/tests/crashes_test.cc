@@ -114,10 +114,10 @@ TEST_CASE("crashes: five bugs make five groups, and only one that is not known f
   check_reports_of_known(programs);
 
   REQUIRE(programs.run(mark + "kept/*") == 0);
-  CHECK(programs.sweep(0).at("verdict") == "passed");
+  CHECK(programs.sweep(4).at("verdict") == "undecided");  // they end all runs
   const std::string shard = FiveBugs::kSweep + std::string("--results results --shard ");
   CHECK(programs.run(shard + "1/2 && " + shard + "2/2 && $Q merge results --system system.json") ==
-        0);
+        4);
 
   REQUIRE(programs.run(
               "sed -i 's|./node|./node fixed|' system.json && rm $(grep -L 'in merge' kept/*)") ==

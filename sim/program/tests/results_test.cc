@@ -1,0 +1,67 @@
+// The results that sweeps of programs leave: shards and kept failures, also those of release 0.3.0.
+#include "sim/program/tests/programs_fixture.h"
+
+namespace results_test {
+
+constexpr const char* kCopyReleased = "cp -r '" QUORATE_SOURCE_ROOT "/sim/cli/released/0.3.0/.' .";
+constexpr const char* kMarkKnown = R"(sed -i 's/"known": false/"known": true/' failures/*)";
+
+TEST_CASE_FIXTURE(Programs, "results: shards and a history of 0.3.0 keep their verdicts") {
+  REQUIRE(run(kCopyReleased) == 0);
+  CHECK(run("$Q check history.jsonl") == 1);
+  CHECK(run("$Q merge results/* --details") == 1);
+  CHECK(says("VIOLATED: 5 of 6 runs"));
+  CHECK(says("not at all:\n  clone3: fails with ENOSYS\n"));
+  REQUIRE(run(kMarkKnown) == 0);
+  CHECK(run("$Q merge results/* --failures failures") == 0);
+  CHECK(out.find("clone3") == std::string::npos);
+}
+
+TEST_CASE_FIXTURE(Programs, "results: a failure that 0.3.0 has kept replays, and stays known") {
+  if (run("command -v python3") != 0) {
+    MESSAGE("skipped: python3 is not installed");
+    return;
+  }
+  REQUIRE((run(kCopyReleased) == 0 && run(kMarkKnown) == 0));
+  CHECK(run("$Q sweep calm --system system.json --seeds 1 --jobs 1 --failures failures") == 0);
+  CHECK(says("still failing"));
+  CHECK(says("a lost write: known;"));
+}
+
+TEST_CASE_FIXTURE(Programs, "results: merge joins the shards of one system, from any folder") {
+  run("mkdir there");
+  write("a.json", R"({"nodes": 1, "run": "sleep 99", "finally": "ls )" + path().string() + "\"}");
+  write("there/b.json", R"({"finally": "ls {here}", "run":"sleep 99", "nodes":1})");
+  write("other.json", R"({"nodes": 1, "run": "sleep 98", "finally": "ls {here}"})");
+  const std::string shard = "$Q sweep calm --seeds 2 --results r --shard ";
+  REQUIRE(run(shard + "1/2 --system a.json && " + shard + "2/2 --system there/b.json") == 0);
+  CHECK(run("$Q merge r --system a.json") == 0);
+  CHECK(run("$Q merge r --system other.json") == 2);
+  CHECK(says("another system than --system other.json"));
+  for (const char* other : {"other.json", "a.json --without pause"}) {
+    CHECK(run(shard + "2/2 --system " + other + " && $Q merge r") == 2);
+    CHECK(says("belong to different sweeps"));
+  }
+  CHECK(run("$Q replay calm --system a.json --json | grep -A99 build_ids | grep bin/sleep") == 0);
+}
+
+TEST_CASE_FIXTURE(Programs,
+                  "results: a gross bug in the group of a rare known one fails the sweep") {
+  write("s.json", R"({"about": "A test.", "cluster": {"nodes": {"min": 1, "max": 7}}})");
+  const auto sweep = [this](const std::string& least_nodes) {
+    write("system.json",
+          R"({"nodes": {"min": 1, "max": 7}, "run": "sleep 99",
+                             "finally": "sh ./count.sh {addresses}"})");
+    write("count.sh", "IFS=,; set -- $1; [ $# -ge " + least_nodes + " ]");
+    return run("$Q sweep s.json --system system.json --seeds 20 --jobs 1 --failures failures");
+  };
+  CHECK(sweep("2") == 1);
+  REQUIRE(run(kMarkKnown) == 0);
+  CHECK(sweep("2") == 0);
+  for (int night = 0; night < 2; ++night) {
+    CHECK(sweep("7") == 1);
+    CHECK(says("jumped"));
+  }
+}
+
+}  // namespace results_test
