@@ -46,9 +46,11 @@ class MachineEvents {
   virtual ~MachineEvents() = default;
 
   // `command`: as in Exit.
-  virtual void printed(Party machine, int command, std::string_view line) = 0;
+  virtual void printed(Party machine, int command, std::string_view process,
+                       std::string_view line) = 0;
   // A line of kAssertionsFile.
   virtual void asserted(Party machine, const std::string& process, std::string_view line) = 0;
+  // A command has ended, or one of its other processes has failed.
   virtual void exited(Party machine, const Exit& exit) = 0;
   virtual void transmitted(Party from, Party to) = 0;
   virtual void disk_error(NodeId node, DiskError error) = 0;
@@ -66,6 +68,8 @@ class MachineEvents {
 struct WarmUp {
   std::vector<NodeId> leaders;  // the nodes that have printed System::leader, in that order
   Assertions assertions;
+  std::vector<std::pair<Party, Exit>>
+      exits;  // that have not ended the warm-up, and are yet to be judged
 };
 
 class Machines {
@@ -107,7 +111,7 @@ class Machines {
   virtual std::unique_ptr<Channel> connect(Party client, const Endpoint& to) = 0;
   // The client is on that machine's side of every partition.
   virtual void place_client(Party client, Party beside) = 0;
-  // Whether its programs have ever made a socket that can reach other machines.
+  // Whether a client's present command has made a socket that can reach other machines.
   virtual bool has_used_network(Party machine) const = 0;
 
   // ---- faults

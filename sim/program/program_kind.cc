@@ -1,5 +1,6 @@
 #include "sim/program/program_kind.h"
 
+#include "sim/check/eventually_serves.h"
 #include "sim/program/cpu/processor.h"
 #include "sim/program/kernel/installed_files.h"
 #include "sim/program/simulated_cluster.h"
@@ -43,7 +44,7 @@ void ProgramKind::load(System system, ProgramOptions options) {
     std::erase_if(checks_, [](const About& check) {
       return std::ranges::count(reading::Words{"always_alive", "always_repeats"}, check.name) == 0;
     });
-  if (system_.test) checks_.push_back(kTestPasses);
+  if (system_.test) checks_.insert(checks_.end(), {kTestPasses, EventuallyServes::kAbout});
   if (system_.finally) checks_.push_back(kFinallyPasses);
   if (system_.has_agree()) checks_.push_back(kAgreesAtEnd);
   checks_.push_back(kAssertionsHold);

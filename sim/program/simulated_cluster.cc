@@ -16,6 +16,34 @@
 
 namespace quorate::sim::program {
 
+namespace {
+
+// Why a client is refused at that place. Empty: it is not known.
+std::string wrong_address(Kernel& kernel, const Endpoint& asked) {
+  const Party meant = machine_at(asked.ip, kernel.network.nodes);
+  for (auto& [node, machine] : kernel.machines) {
+    if (is_client(node) || (meant != 0 && node != meant)) continue;
+    std::string places;
+    for (auto& [number, file] : machine.files) {
+      const auto* const end = file.as<SocketEnd>();
+      if (end == nullptr) continue;
+      const Socket& socket = kernel.network[end->socket];
+      if (socket.state != Socket::State::listening || socket.is_unix) continue;
+      const bool is_reachable = meant != 0 || kernel.network.shares_localhost;
+      if (is_reachable && socket.local.port == asked.port &&
+          (socket.local.ip == asked.ip || socket.local.ip == Ip::any))
+        return {};  // it has only started late
+      places += (places.empty() ? "" : " and ") + to_text(socket.local);
+    }
+    if (!places.empty())
+      return host_name_of(node) + " listens on " + places + ", but the client asks " +
+             to_text(asked);
+  }
+  return {};
+}
+
+}  // namespace
+
 Machines& SimulatedCluster::make_machines(MachineEvents& events) {
   around_.reset();
   bed_ = &testbeds_(run().plan->world);
@@ -94,6 +122,9 @@ void SimulatedCluster::add_coverage(Coverage& to) const {
   InstalledFile::require_unchanged();
   ProgramCluster::add_coverage(to);
   add_unused_parts_of_disks(to.not_looked_at);
+  if (!has_node_answered() && around_->last_refusal().is_set())
+    if (std::string why = wrong_address(around_->kernel(), around_->last_refusal()); !why.empty())
+      to.observations[{Observation::Kind::remark, std::move(why)}] = 1;
   for (const std::string& call : around_->gaps().missing_calls)
     to.observations[{Observation::Kind::missing_call, call}] = 1;
   for (const std::string& limit : around_->gaps().limits())

@@ -40,6 +40,7 @@ class TrialRun {
     } catch (const CannotRun& why) {
       throw CannotRun(why.what() + hints(why.what()));  // in the set-up
     }
+    remarks_ = texts_of(run.coverage.observations, Observation::Kind::remark);
     if (run.is_bad_input) throw BadInput(explained(run.cannot_run));
     if (works(run) || Supervisor::calls_off()) return;
     if (!run.cannot_run.empty())
@@ -71,7 +72,6 @@ class TrialRun {
     is_answered_ = is_answered_ || (event.type == RunEvent::Type::send && is_client(event.peer));
     if (event.text.empty()) return;
     doubts_date_ = doubts_date_ || (!is_confirmed_ && doubts_date(event.text));
-    was_silent_ = was_silent_ || event.text.ends_with("unknown: no answer");
     last_lines_.push_back(trace_line(event, calm_));
     if (last_lines_.size() > kLines) last_lines_.pop_front();
   }
@@ -82,8 +82,7 @@ class TrialRun {
       text += "\n\nA certificate is not valid on the simulated date, " + system_.date +
               ". The system file can set another, such as the day after it was made: "
               R"("date": "YYYY-MM-DD".)";
-    if (was_silent_ && !is_confirmed_ && !system_.client.words.empty())
-      text += "\n\nA client must flush its standard output after each answer.";
+    for (const std::string& remark : remarks_) text += "\n\n" + remark + '.';
     if (system_.test && !is_answered_)
       text += "\n\nA test must expect nodes that are down or still starting, and then exit with 0.";
     for (const std::string& hint : system_.hints) text += "\n\n" + hint;
@@ -101,7 +100,8 @@ class TrialRun {
   const System& system_;
   const Scenario& calm_;
   std::deque<std::string> last_lines_;
-  bool is_confirmed_ = false, is_answered_ = false, doubts_date_ = false, was_silent_ = false;
+  std::vector<std::string> remarks_;
+  bool is_confirmed_ = false, is_answered_ = false, doubts_date_ = false;
 };
 
 }  // namespace

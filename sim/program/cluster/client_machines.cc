@@ -12,20 +12,6 @@ namespace quorate::sim::program {
 
 namespace {
 
-// So that a sweep counts like failures together. The line in "client.c:12" stays.
-std::string without_numbers(std::string_view words) {
-  const std::size_t said = words.find("; it has said"), place = words.find(" on client-");
-  std::string result(words.substr(0, said));
-  result.erase(place, words.find(' ', place + 4) - place);
-  for (std::size_t at = said; at < words.size();) {
-    const std::size_t end = std::min(words.find_first_not_of("0123456789", at), words.size());
-    const bool is_line = words[at - 1] == ':' && words[at - 2] >= 'a';
-    result += end > at && !is_line ? "N" : words.substr(at, std::max<std::size_t>(end - at, 1));
-    at = std::max(end, at + 1);
-  }
-  return result;
-}
-
 Answer answer_of(const Request& request, const Reply& reply) {
   if (reply.kind == Reply::Kind::fail) return {Outcome::error};
   if (reply.kind == Reply::Kind::unknown) return {Outcome::lost};
@@ -91,6 +77,7 @@ bool ClientMachines::hang_up(std::uint32_t number) {
   const bool may_have_left = client.transport->hang_up();
   run_.machines.arm();
   if (client.request == nullptr) return false;
+  has_been_silent_ = true;
   check_answer_time(client);
   note_reply(client, {may_have_left ? Reply::Kind::unknown : Reply::Kind::fail, "no answer"});
   client.request = nullptr;
@@ -106,13 +93,18 @@ void ClientMachines::look(Party machine) {
   const Request& request = *client.request;
   check_value_path(request, *reply);
   Answer answer = answer_of(request, *reply);
-  answer.by = answerers_[machine];
+  answer.by = answerers_[machine].first;
   if (answer.outcome == Outcome::ok)
     if (const std::string expected = run_.checker.evidence().workload->misfit(request, answer);
         !expected.empty())
       throw FaultyClient("it has answered " + reading::in_quotes(text_of(request)) + " with " +
                          reading::in_quotes(reply->text ? "ok " + *reply->text : "ok") +
                          "; expected " + expected);
+  if (system().answers_within_ms > 0 && answerers_[machine].second >= client.tried_at &&
+      must_be_answered_in_time(client)) {
+    ++timed_.judged;
+    timed_.after_fault += client.tried_at >= run_.checker.evidence().faults_from ? 1 : 0;
+  }
   note_reply(client, *reply);
   client.request = nullptr;
   answered(request.client, answer);
@@ -151,9 +143,9 @@ void ClientMachines::note_reply(const Client& client, const Reply& reply) {
 void ClientMachines::has_ended(Party machine, const Exit& exit) {
   std::string& words = clients_[machine - kFirstClient].last_exit;
   words = run_.output.words_of(machine, exit);
-  run_.output.forget(machine);
   run_.machines.note(machine, words);
-  if (exit.status != 0) ++failures_[without_numbers(words)];
+  if (exit.status != 0)
+    ++run_.observations[{Observation::Kind::client_failure, run_.output.summary_of(machine, exit)}];
   if (is_on_trial_ && !has_confirmed_write_ && exit.status != 0 &&
       !run_.machines.has_used_network(machine))
     throw FaultyClient("before it has tried to reach a node, " + words + run_.machines.caveat());
@@ -176,17 +168,30 @@ bool ClientMachines::is_timed() const {
   return run_.world.now() >= middle && run_.world.now() < middle + kStretch;
 }
 
+// Whether all nodes are well at which the request may be. A node that has sent a built-in client
+// something during this try may have sent it on to any other.
+bool ClientMachines::must_be_answered_in_time(const Client& client) {
+  const Request& request = *client.request;
+  const System::Node& aim = system().nodes[request.node.value() - 1];
+  const Ip asked = system().client_takes_node                    ? address_of(request.node.value())
+                   : system().speaks_http && !request.is_write() ? aim.http_read.server.ip
+                                                                 : aim.server.ip;
+  const bool may_be_anywhere = machine_at(asked, run_.world.node_count()) == 0 ||
+                               (!system().client_takes_node &&
+                                answerers_[kFirstClient + request.client].second > client.tried_at);
+  for (Party node = 1; node <= run_.world.node_count(); ++node)
+    if ((may_be_anywhere || asked == address_of(node)) &&
+        !run_.status.is_well_since(NodeId(node), client.tried_at))
+      return false;
+  return true;
+}
+
 void ClientMachines::check_answer_time(const Client& client) {
   const std::int64_t limit_ms = system().answers_within_ms;
   if (limit_ms == 0 || std::exchange(has_abandoned_, true) ||
-      run_.world.now() <= client.tried_at + milliseconds(limit_ms))
+      run_.world.now() <= client.tried_at + milliseconds(limit_ms) ||
+      !must_be_answered_in_time(client))
     return;
-  for (Party n = 1; n <= run_.world.node_count(); ++n) {
-    const System::Node& asked = system().nodes[client.request->node.value() - 1];
-    const bool may_be_asked = !system().speaks_resp() || client.transport->was_redirected() ||
-                              system().shares_localhost || asked.server.ip == address_of(n);
-    if (may_be_asked && !run_.status.is_well_since(NodeId(n), client.tried_at)) return;
-  }
   run_.checker.verdict().violate({kAnswersInTime.name,
                                   kAnswersInTime.clause,
                                   "no answer to " + reading::in_quotes(text_of(*client.request)) +
@@ -250,6 +255,14 @@ void ClientMachines::check_for_slip(const Client& client, const Reply& reply) {
                             ? " for a key that has no value"
                             : " for a key that has no value; the answer to that is a bare `ok`"));
   }
+}
+
+void ClientMachines::add_coverage(Coverage& to) const {
+  to.observations.insert(failovers.observations.begin(), failovers.observations.end());
+  if (system().answers_within_ms > 0) to.evidence["answers_within_ms"] = timed_;
+  if (is_on_trial_ && has_been_silent_ && !has_confirmed_write_ && !system().client.words.empty())
+    to.observations[{Observation::Kind::remark,
+                     "A client must flush its standard output after each answer"}] = 1;
 }
 
 }  // namespace quorate::sim::program

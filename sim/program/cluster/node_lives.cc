@@ -1,6 +1,6 @@
 #include "sim/program/cluster/node_lives.h"
 
-#include <sys/wait.h>
+#include <csignal>
 
 #include "sim/check/always_alive.h"
 
@@ -109,43 +109,51 @@ void NodeLives::look() {
       launch(node);
     } else if (is(node, NodeState::stopping) && run_.world.now() >= run_.world.paused_until(node)) {
       const bool runs = run_.machines.is_running(node);
+      if (is_due && runs)
+        run_.remark("a node still ran ten failovers after SIGTERM, and was killed");
       if (is_due || !runs)
         halt(node, runs ? "is killed, as it has not ended after SIGTERM" : "has ended");
     }
   }
 }
 
-// A newcomer may give up because nobody knows it yet, but it must not panic. Once it is a voter and
-// has answered a client, it is a node like the others.
-void NodeLives::judge_exit(NodeId node, const Exit& exit) {
-  Life& life = all_[node];
-  if (is(node, NodeState::resting)) return;
-  const std::string words = run_.output.words_of(node.value(), exit);
-  const bool is_deliberate = run_.output.is_deliberate(node.value(), exit);
-  const bool gives_up =
-      run_.status.is_newcomer(node) && WIFEXITED(exit.status) && WEXITSTATUS(exit.status) <= 1;
-  const bool is_damaged = run_.status.is_damaged(node);
-  if (is(node, NodeState::stopping) && (is_deliberate || is_damaged))
-    return run_.machines.note(node.value(), words);
-  if (is_damaged || (is_deliberate && (run_.status.may_be_removed(node) || gives_up))) {
-    run_.machines.note(node.value(), words);
-    end_processes(node);
-    return enter(node, NodeState::resting,
-                 microseconds(failover_.us() / 2 << std::min(life.rests++, 4)));
-  }
-  // After an error of its disk, to stop on purpose is the right thing for a program to do.
-  if (!run_.system.restarts &&
-      !(run_.status.disk_error_at(node) != Time::never() && is_deliberate)) {
-    const ObservedOutput::Crash crash = run_.output.crash_of(node.value(), exit);
+void NodeLives::judge_exit(Party machine, const Exit& exit) {
+  const Owner owner = is_client(machine) || !Exit::is_of_node(exit.command) ? Owner::tool
+                      : exit.is_child                                       ? Owner::child
+                                                                            : Owner::node;
+  // A client may leave its errors to its runtime, as an exit only means an unknown outcome.
+  const auto cause = owner == Owner::tool ? std::nullopt : run_.output.cause_of(machine, exit);
+  const Judgement judgement =
+      judge_end(owner, ending_of(exit, cause), run_.status.circumstances(machine));
+  if (judgement == Judgement::violation) {
+    const ObservedOutput::Failure crash = run_.output.crash_of(machine, exit);
     if (run_.checker.verdict().sound() && crash_stack_.empty()) crash_stack_ = crash.stack;
-    const About& check = AlwaysAlive::kAbout;
-    run_.checker.verdict().violate({.check = check.name,
-                                    .clause = check.clause,
-                                    .sentence = crash.sentence,
-                                    .at = run_.world.now(),
-                                    .anomaly = crash.group});
+    run_.violate(AlwaysAlive::kAbout, crash);
+  } else if (judgement != Judgement::ordinary) {
+    ++run_.observations[{Observation::Kind::excused_end, std::string(reason_of(judgement)),
+                         run_.output.summary_of(machine, exit)}];
   }
-  halt(node, words);
+  if (owner == Owner::node)
+    end_life(NodeId(machine), judgement, run_.output.words_of(machine, exit));
+  else if (exit.is_child && judgement != Judgement::ordinary)
+    run_.machines.note(machine, "a child: " + run_.output.words_of(machine, exit));
+}
+
+// A halt counts as a fault, and so puts off the time by which the cluster must serve again. A rest
+// does not, or a node that ends at each start would never be found.
+void NodeLives::end_life(NodeId node, Judgement judgement, const std::string& words) {
+  constexpr int kRestartsAsFaults = 5;
+  Life& life = all_[node];
+  if (!is(node, NodeState::up)) return run_.machines.note(node.value(), words);
+  if (judgement == Judgement::violation || judgement == Judgement::disk_error ||
+      (judgement == Judgement::restarts && ++life.restarts <= kRestartsAsFaults))
+    return halt(node, words);
+  run_.machines.note(node.value(), words);
+  end_processes(node);
+  Duration pause = microseconds(failover_.us() / 2 << std::min(life.rests++, 4));
+  if (judgement == Judgement::restarts)
+    pause = std::min({pause, failover_, microseconds(run_.scenario.recover_within_ms * 100)});
+  enter(node, NodeState::resting, pause);
 }
 
 }  // namespace quorate::sim::program

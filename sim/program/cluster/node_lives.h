@@ -32,8 +32,8 @@ class NodeLives {
 
   // At each alarm of the stranger, and after each turn of a node.
   void look();
-  // Of one of the node's own commands.
-  void judge_exit(NodeId node, const Exit& exit);
+  // Of any process on any machine. If a node's own command has ended, so does the node's life.
+  void judge_exit(Party machine, const Exit& exit);
   // Of the first exit that was a violation.
   const std::vector<CodeAddress>& crash_stack() const { return crash_stack_; }
 
@@ -42,13 +42,14 @@ class NodeLives {
     Time due = Time::never();  // of the start of one that rests, or the kill of one that stops
     bool is_invited = true;
     bool is_upgraded = false;
-    int rests = 0;
+    int rests = 0, restarts = 0;
   };
 
   bool is(NodeId node, NodeState state) const { return run_.status.state(node) == state; }
   void launch(NodeId node);
   void end_processes(NodeId node);
   void enter(NodeId node, NodeState state, Duration lasts);
+  void end_life(NodeId node, Judgement judgement, const std::string& words);
   void halt(NodeId node, const std::string& why);
 
   const ProgramRun run_;

@@ -14,10 +14,17 @@ NodeStatus::NodeStatus(const System& system, const World& world) : system_(syste
 }
 
 void NodeStatus::enter(NodeId node, NodeState state) {
+  all_[node].had_long_life = has_stayed_up(node);
   all_[node].state = state;
   if (state != NodeState::up) return;
   all_[node].started_at = world_.now();
   all_[node].disk_error_at = Time::never();
+}
+
+bool NodeStatus::has_stayed_up(NodeId node) const {
+  const Node& own = all_[node];
+  return own.had_long_life || (own.state == NodeState::up &&
+                               world_.now() >= own.started_at + milliseconds(system_.failover_ms));
 }
 
 // ---- role
@@ -71,8 +78,17 @@ NodeSet NodeStatus::healthy_nodes() const {
   return nodes;
 }
 
-bool NodeStatus::is_newcomer(NodeId node) const {
-  return all_[node].joins && !(all_[node].has_answered && contains(Voters(world_).current(), node));
+Circumstances NodeStatus::circumstances(Party machine) const {
+  if (is_client(machine)) return {};
+  const NodeId node(machine);
+  const Node& own = all_[node];
+  return {
+      .is_damaged = own.is_damaged,
+      .is_stopping = own.state == NodeState::stopping,
+      .may_be_removed = own.may_be_removed,
+      .is_newcomer = own.joins && !(own.has_answered && contains(Voters(world_).current(), node)),
+      .had_disk_error = own.disk_error_at != Time::never(),
+      .restarts = system_.restarts};
 }
 
 }  // namespace quorate::sim::program

@@ -2,8 +2,7 @@
 // report to it and ask it, and keep none of these themselves.
 #pragma once
 
-#include <optional>
-
+#include "sim/program/cluster/end_rules.h"
 #include "sim/program/machines.h"
 #include "sim/world/per_node.h"
 #include "sim/world/world.h"
@@ -30,6 +29,9 @@ class NodeStatus {
   NodeState state(NodeId node) const { return all_[node].state; }
   // NodeState::up begins a new life.
   void enter(NodeId node, NodeState state);
+  Time started_at(NodeId node) const { return all_[node].started_at; }
+  // Whether one of its lives has lasted a failover.
+  bool has_stayed_up(NodeId node) const;
 
   // ---- role
 
@@ -67,16 +69,15 @@ class NodeStatus {
   bool is_well_since(NodeId node, Time since) const;
   // The voters that are up, and are neither damaged nor perhaps removed.
   NodeSet healthy_nodes() const;
-  bool is_damaged(NodeId node) const { return all_[node].is_damaged; }
-  bool may_be_removed(NodeId node) const { return all_[node].may_be_removed; }
-  // It joins, and is not yet a voter that has answered a client.
-  bool is_newcomer(NodeId node) const;
+  // A client's machine has none.
+  Circumstances circumstances(Party machine) const;
 
  private:
   struct Node {
     NodeState state = NodeState::down;
     Time started_at, delayed_until;
     Time disk_error_at = Time::never();
+    bool had_long_life = false;
     bool joins = false;
     bool has_answered = false;  // a client, since it was last wiped
     bool is_damaged = false;

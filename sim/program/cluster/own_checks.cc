@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "reports/result.h"
+#include "sim/check/eventually_serves.h"
 #include "sim/check/final_reads.h"
 #include "sim/json/wording.h"
 #include "sim/program/system/placeholders.h"
@@ -76,19 +76,19 @@ void OwnChecks::wake() {
     run_.world.set_alarm(ticks_at_, World::kStrangerAlarm);
   }
   for (auto& [machine, copy] : copies_) {
-    if (stage_ != Stage::faults || copy.starts_at > now()) continue;
+    if ((stage_ != Stage::faults && stage_ != Stage::recovery) || copy.starts_at > now()) continue;
     copy = {.id = ++last_id_};
     start(machine, *system_.test, copy.id);
   }
 }
 
 void OwnChecks::start(Party machine, const SystemCommand& command, std::uint64_t id) {
-  const bool is_copy = stage_ == Stage::faults;
+  const bool is_copy = stage_ != Stage::finally, has_faults = stage_ == Stage::faults;
   Party node = 1 + static_cast<Party>(draw(system_.nodes.size()));
-  for (std::size_t left = system_.nodes.size(); left > 0 && !is_copy; --left)
+  for (std::size_t left = system_.nodes.size(); left > 0 && !has_faults; --left)
     if (!contains(run_.status.healthy_nodes(), NodeId(node)))
       node = node % run_.world.node_count() + 1;
-  const bool takes_side = is_copy && draw(2) == 0;
+  const bool takes_side = has_faults && draw(2) == 0;
   run_.machines.place_client(machine, takes_side ? node : machine);
   run_.machines.note(machine, (is_copy ? "starts copy " + std::to_string(id) + " of the test"
                                        : std::string("starts `finally`")) +
@@ -103,22 +103,45 @@ void OwnChecks::start(Party machine, const SystemCommand& command, std::uint64_t
 
 void OwnChecks::stop(Party machine, const std::string& remark) {
   run_.machines.note(machine, remark);
-  remarks_.insert(remark);
+  run_.remark(remark);
   run_.machines.kill(machine);
   run_.machines.arm();
 }
 
-// The last words come first: by them a sweep tells one failure from another.
-std::string OwnChecks::words_of(Party machine, const Exit& exit, const std::string& whose) {
-  const auto last = run_.output.take(machine, exit.command);
-  const std::string end = whose + end_of(machine, exit);
-  run_.machines.note(machine, end);
+// Without a sentence if it has succeeded.
+OwnChecks::Failure OwnChecks::failure_of(Party machine, const Exit& exit,
+                                         const std::string& whose) {
+  run_.machines.note(machine, whose + end_of(machine, exit));
   if (exit.status == 0) return {};
-  return (last ? reading::shown(*last, 300) + " (" + end + ')' : end) + run_.machines.caveat();
+  Failure failure = run_.output.failed_check(machine, exit, whose);
+  failure.sentence += run_.machines.caveat();
+  return failure;
+}
+
+void OwnChecks::count(reports::PromiseEvidence& evidence) const {
+  ++evidence.judged;
+  evidence.after_fault += now() >= run_.checker.evidence().faults_from ? 1 : 0;
+}
+
+// A copy that has tried the network in vain has only seen that the nodes are down.
+void OwnChecks::count_copy(Party machine, bool has_ended) {
+  if (copies_.at(machine).was_answered || (has_ended && !run_.machines.has_used_network(machine)))
+    count(tested_);
+  else if (has_ended)
+    tested_.why_none =
+        "no node has sent it a byte; is its port right, or do they need a `warm_up_ms`?";
+}
+
+void OwnChecks::answered(Party machine) {
+  const auto copy = copies_.find(machine);
+  if (copy == copies_.end()) return;
+  copy->second.was_answered = true;
+  answered_at_ = now();
 }
 
 bool OwnChecks::look(Party machine) {
-  was_answered_ = was_answered_ || !run_.status.last_to_answer().is_none();
+  if (stage_ == Stage::recovery && copies_.contains(machine) && copies_.at(machine).id != 0)
+    has_tried_again_ = has_tried_again_ || run_.machines.has_used_network(machine);
   if (const auto statement = statements_.find(machine); statement != statements_.end()) {
     Channel& command = *statement->second.command;
     if (command.received().empty()) return false;
@@ -136,13 +159,15 @@ bool OwnChecks::take(Party machine, const Exit& exit) {
     run_.machines.note(machine,
                        "`agree` prints: " +
                            statement.output.substr(0, statement.output.find_last_not_of('\n') + 1));
-    statement.error = words_of(machine, exit, "");
+    statement.error = failure_of(machine, exit, "").sentence;
   } else if (stage_ >= Stage::finally) {
-    finally_error_ = words_of(machine, exit, "");
+    finally_error_ = failure_of(machine, exit, "");
   } else {
     Copy& copy = copies_.at(machine);
-    const std::string error = words_of(machine, exit, "copy " + std::to_string(copy.id) + ": ");
-    if (!error.empty()) run_.checker.violate(kTestPasses, "the test fails: " + error);
+    const Failure failure = failure_of(machine, exit, "copy " + std::to_string(copy.id) + ": ");
+    if (exit.status != 0)
+      run_.violate(kTestPasses, {"the test fails: " + failure.sentence, failure.group});
+    count_copy(machine, true);
     start_later(copy, failover_.us() / 2);
   }
   return true;
@@ -161,9 +186,12 @@ bool OwnChecks::goes_on(bool can_recover) {
   if (stage_ == Stage::faults && now() >= Time() + failover_ &&
       std::ranges::all_of(run_.plan.faults, is_past))
     enter(Stage::last_copies);
-  if (stage_ == Stage::last_copies) end_copies(has_waited(recover_within_));
+  if (stage_ == Stage::recovery)
+    judge_recovery(faults_over_at, can_recover, has_waited(recover_within_));
+  if (stage_ == Stage::last_copies)
+    end_copies(faults_over_at, can_recover, has_waited(recover_within_));
   if (stage_ >= Stage::quiet && stage_ != Stage::done && !can_recover) {
-    remarks_.insert("too few nodes were left to recover, so nothing was checked at the end");
+    run_.remark("too few nodes were left to recover, so nothing was checked at the end");
     enter(Stage::done);
   }
   if (stage_ == Stage::quiet &&
@@ -177,15 +205,32 @@ bool OwnChecks::goes_on(bool can_recover) {
   return stage_ != Stage::done && run_.checker.verdict().sound();
 }
 
-void OwnChecks::end_copies(bool is_overdue) {
+void OwnChecks::end_copies(Time faults_over_at, bool can_recover, bool is_overdue) {
   for (auto& [machine, copy] : copies_) {
     if (copy.id != 0 && !is_overdue) return;
-    if (std::exchange(copy.id, 0) != 0)
-      stop(machine,
-           "a copy of the test still ran `recover_within_ms` after the faults, and was "
-           "killed");
+    if (std::exchange(copy.id, 0) == 0) continue;
+    count_copy(machine, false);
+    stop(machine,
+         "a copy of the test still ran `recover_within_ms` after the faults, and was killed");
   }
-  enter(system_.finally || system_.has_agree() ? Stage::quiet : Stage::done);
+  if (!can_recover || answered_at_.value_or(Time::never()) >= faults_over_at)
+    return enter(system_.finally || system_.has_agree() ? Stage::quiet : Stage::done);
+  enter(Stage::recovery);
+  for (auto& [machine, copy] : copies_) start_later(copy, 1000);
+}
+
+// The nodes have answered the test before, but not since the last fault.
+void OwnChecks::judge_recovery(Time faults_over_at, bool can_recover, bool is_overdue) {
+  if (can_recover && answered_at_ < faults_over_at) {
+    if (!is_overdue) return;
+    if (has_tried_again_)
+      run_.checker.violate(EventuallyServes::kAbout,
+                           "no node answers the test for " +
+                               std::to_string(run_.scenario.recover_within_ms) +
+                               " ms after the last fault");
+    answered_at_.reset();
+  }
+  enter(Stage::last_copies);
 }
 
 void OwnChecks::judge_finally(bool is_disturbed, bool is_overdue) {
@@ -193,15 +238,18 @@ void OwnChecks::judge_finally(bool is_disturbed, bool is_overdue) {
   const Party machine = run_.world.stranger();
   const auto last = run_.output.take(machine, Exit::kTest);
   has_hung_ = !finally_error_ && !is_disturbed;
-  if (is_disturbed && finally_error_ != "")
+  if (finally_error_ && finally_error_->sentence.empty())
+    count(audited_);
+  else if (is_disturbed)
     stop(machine, "a late fault struck while `finally` ran, so its failure was not counted");
   else if (!finally_error_)
     run_.checker.violate(kFinallyPasses,
                          "`finally` does not end within " +
                              std::to_string(run_.scenario.recover_within_ms) + " ms" +
                              (last ? "; it has said: " + reading::shown(*last, 300) : ""));
-  else if (!finally_error_->empty())
-    run_.checker.violate(kFinallyPasses, "`finally` fails: " + *finally_error_);
+  else
+    run_.violate(kFinallyPasses,
+                 {"`finally` fails: " + finally_error_->sentence, finally_error_->group});
   enter(system_.has_agree() ? Stage::agree : Stage::done);
 }
 
@@ -215,7 +263,11 @@ void OwnChecks::compare_nodes(bool is_overdue) {
         statements_[node].command =
             run_.machines.start(node, *system_.nodes[node - 1].agree, round_number_);
     run_.machines.arm();
+    if (statements_.empty() && is_overdue) return enter(Stage::done);
   }
+  for (auto& [node, statement] : statements_)
+    if (!statement.error && run_.status.started_at(NodeId(node)) > round_at_)
+      statement.error = host_name_of(node) + " was restarted meanwhile";
   const auto runs = [](const auto& entry) { return !entry.second.error; };
   if (statements_.empty() ||
       (std::ranges::any_of(statements_, runs) && now() < round_at_ + recover_within_))
@@ -225,6 +277,12 @@ void OwnChecks::compare_nodes(bool is_overdue) {
     has_hung_ = std::ranges::any_of(statements_, runs);
     run_.checker.violate(kAgreesAtEnd, problem);
   }
+  if (statements_.size() < 2)
+    compared_.why_none = "it has run on only one node";
+  else if (statements_.begin()->second.output.find_first_not_of(" \t\r\n") == std::string::npos)
+    compared_.why_none = "it has printed nothing on its standard output";
+  else if (problem.empty())
+    count(compared_);
   round_at_ = now() + microseconds((now() - stage_began_at_).us() / 2);
   statements_.clear();
   if (problem.empty() || is_overdue) enter(Stage::done);
@@ -249,11 +307,11 @@ std::string OwnChecks::disagreement() const {
 }
 
 void OwnChecks::add_coverage(Coverage& to) const {
-  for (const std::string& remark : remarks_)
-    to.observations[{Observation::Kind::remark, remark}] = 1;
-  if (system_.test && !was_answered_)
-    to.not_looked_at.emplace_back(
-        "what the test asks: no node has sent it a byte; do they need a `warm_up_ms`?");
+  if (system_.test) to.evidence["test"] = tested_;
+  if (system_.finally) to.evidence["finally"] = audited_;
+  if (system_.has_agree()) to.evidence["agree"] = compared_;
+  if (system_.test && !answered_at_)
+    to.not_looked_at.emplace_back("what the test asks: no node has sent it a byte");
 }
 
 }  // namespace quorate::sim::program

@@ -1,12 +1,11 @@
 // The user's own test: a system's commands `test`, `finally` and `agree`, during one run.
 //
-// Copies of `test` run during the faults. When those and the clients are done, the nodes get a few
-// failovers of quiet; then `finally` runs, and then `agree`. A fault that waits for an event may
-// strike even then, and a command that it has disturbed is not judged.
+// Copies of `test` run during the faults. After those a node must answer one more copy. Then the
+// nodes get a few failovers of quiet; then `finally` runs, and then `agree`. A fault that waits for
+// an event may strike even then, and a command that it has disturbed is not judged.
 #pragma once
 
 #include <map>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -33,6 +32,8 @@ class OwnChecks {
   void wake();
   // That machine has had a turn. Returns whether it is one of the test's, and no client's.
   bool look(Party machine);
+  // A node has sent something to that client's machine.
+  void answered(Party machine);
   // After look(). False: it is not the exit of one of its commands.
   bool take(Party machine, const Exit& exit);
   // See Cluster::goes_on_at_end().
@@ -44,11 +45,13 @@ class OwnChecks {
   void add_coverage(Coverage& to) const;
 
  private:
-  enum class Stage : std::uint8_t { faults, last_copies, quiet, finally, agree, done };
+  using Failure = ObservedOutput::Failure;
+  enum class Stage : std::uint8_t { faults, last_copies, recovery, quiet, finally, agree, done };
   // On a client's machine.
   struct Copy {
     Time starts_at = Time::never();
     std::uint64_t id = 0;  // 0: it does not run
+    bool was_answered = false;
   };
   // Of `agree` on one node.
   struct Statement {
@@ -63,8 +66,11 @@ class OwnChecks {
   void start_later(Copy& copy, std::int64_t most_us);
   void start(Party machine, const SystemCommand& command, std::uint64_t id);
   void stop(Party machine, const std::string& remark);
-  std::string words_of(Party machine, const Exit& exit, const std::string& whose);
-  void end_copies(bool is_overdue);
+  Failure failure_of(Party machine, const Exit& exit, const std::string& whose);
+  void count(reports::PromiseEvidence& evidence) const;
+  void count_copy(Party machine, bool has_ended);
+  void end_copies(Time faults_over_at, bool can_recover, bool is_overdue);
+  void judge_recovery(Time faults_over_at, bool can_recover, bool is_overdue);
   void judge_finally(bool is_disturbed, bool is_overdue);
   void compare_nodes(bool is_overdue);
   std::string disagreement() const;
@@ -77,11 +83,14 @@ class OwnChecks {
   Time stage_began_at_, ticks_at_, round_at_;
   std::map<Party, Copy> copies_;
   std::uint64_t last_id_ = 0, draws_ = 0;
-  bool was_answered_ = false;
-  std::optional<std::string> finally_error_;  // as in Statement
-  std::map<Party, Statement> statements_;     // of the round that has begun at `round_at_`
-  int round_number_ = Exit::kAgree;           // counts down, so that late exits are known
-  std::set<std::string> remarks_;
+  std::optional<Time> answered_at_;        // when a node last sent something to a copy
+  bool has_tried_again_ = false;           // a copy has used the network in Stage::recovery
+  std::optional<Failure> finally_error_;   // as in Statement
+  std::map<Party, Statement> statements_;  // of the round that has begun at `round_at_`
+  int round_number_ = Exit::kAgree;        // counts down, so that late exits are known
+  reports::PromiseEvidence tested_{"start", 0, 0, "no copy has ended, or got a byte from a node"};
+  reports::PromiseEvidence audited_{"check"};
+  reports::PromiseEvidence compared_{"comparison"};
 };
 
 }  // namespace quorate::sim::program

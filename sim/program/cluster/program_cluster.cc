@@ -54,11 +54,12 @@ Checker& ProgramCluster::begin(const RunContext& run) {
        .replicas_agree = system.promises.contains("replicas_agree"),
        .failover = milliseconds(system.failover_ms)});
   output_ = {};
+  observations_.clear();
   assertions_ = machines_->warm_up().assertions;
   status_.emplace(system, *run.world);
   for (const NodeId leader : machines_->warm_up().leaders) status_->leads(leader);
-  const ProgramRun shared{system,    *run.scenario, *run.plan, *run.world,
-                          checker(), *machines_,    *status_,  output_};
+  const ProgramRun shared{system,     *run.scenario, *run.plan, *run.world,   checker(),
+                          *machines_, *status_,      output_,   observations_};
   clients_.emplace(shared);
   lives_.emplace(shared);
   operator_.emplace(shared, *lives_);
@@ -68,7 +69,8 @@ Checker& ProgramCluster::begin(const RunContext& run) {
   told_ = {status_->leader(), status_->term()};
   deposed_ = {};
   first_leader_ = status_->leader();
-  has_leader_changed_ = false;
+  has_leader_changed_ = have_nodes_talked_ = has_node_answered_ = false;
+  for (const auto& [machine, exit] : machines_->warm_up().exits) lives_->judge_exit(machine, exit);
   judge_assertions();  // of the set-up and the warm-up
   return checker();
 }
@@ -139,10 +141,11 @@ void ProgramCluster::happened(const Happening& /*happening*/) {
         "is stopped by an operator before the last checks: its disk has had an error");
 }
 
-void ProgramCluster::printed(Party machine, int command, std::string_view line) {
+void ProgramCluster::printed(Party machine, int command, std::string_view process,
+                             std::string_view line) {
   if (!is_client(machine) && leader_pattern_.is_in(std::string(line)))
     status_->leads(NodeId(machine));
-  output_.hear(machine, command, line);
+  output_.hear(machine, command, process, line);
 }
 
 void ProgramCluster::asserted(Party machine, const std::string& process, std::string_view line) {
@@ -151,7 +154,10 @@ void ProgramCluster::asserted(Party machine, const std::string& process, std::st
 }
 
 void ProgramCluster::transmitted(Party from, Party to) {
-  if (is_client(from) || !is_client(to)) return;
+  if (is_client(from)) return;
+  (is_client(to) ? has_node_answered_ : have_nodes_talked_) = true;
+  if (!is_client(to)) return;
+  own_checks_->answered(to);
   status_->answered_client(NodeId(from));
   clients_->heard_from(to, NodeId(from));
 }
@@ -161,17 +167,12 @@ bool ProgramCluster::after_turn(Party machine) {
   if (machine == Operator::kMachine) operator_->look();
   judge_assertions();
   const bool is_of_test = own_checks_->look(machine);
-  auto exits = std::exchange(exits_, {});
-  std::erase_if(exits, [&](const auto& one) { return own_checks_->take(one.first, one.second); });
-  for (const auto& [where, exit] : exits)
-    if (is_client(where)) clients_->has_ended(where, exit);
+  for (const auto& [where, exit] : std::exchange(exits_, {})) take_exit(where, exit);
   if (is_client(machine) && !is_of_test) {
     clients_->look(machine);
     restart_wedged_nodes();
   }
   for (const Party client : std::exchange(crashed_clients_, {})) clients_->kill(client);
-  for (const auto& [where, exit] : exits)
-    if (!is_client(where)) take_exit(NodeId(where), exit);
   if (!is_client(machine)) lives_->look();
   follow_leader();
   return checker().verdict().sound() && run().world->turned().empty();
@@ -187,7 +188,8 @@ void ProgramCluster::follow_leader() {
   deposed_.until = world.now() + milliseconds(kFailoversUnaware * system().failover_ms);
   if (status.leader().is_none()) return;
   if (first_leader_.is_none()) first_leader_ = status.leader();
-  has_leader_changed_ = has_leader_changed_ || status.leader() != first_leader_;
+  has_leader_changed_ = has_leader_changed_ || (status.leader() != first_leader_ &&
+                                                (have_nodes_talked_ || !system().leader.empty()));
   world.wake(status.leader(), checker());
 }
 
@@ -195,11 +197,18 @@ void ProgramCluster::judge_assertions() {
   assertions_.report(checker().verdict(), run().world->now());
 }
 
-void ProgramCluster::take_exit(NodeId node, const Exit& exit) {
-  if (exit.command >= Exit::kAction) return operator_->has_ended(node, exit);
-  if (machines_->may_be_unfit() && !clients_->has_confirmed_write())
-    throw CannotRun(output_.words_of(node.value(), exit) + machines_->caveat());
-  lives_->judge_exit(node, exit);
+void ProgramCluster::take_exit(Party machine, const Exit& exit) {
+  if (exit.is_child) return lives_->judge_exit(machine, exit);
+  if (!own_checks_->take(machine, exit)) {
+    if (is_client(machine))
+      clients_->has_ended(machine, exit);
+    else if (exit.command >= Exit::kAction)
+      operator_->has_ended(NodeId(machine), exit);
+    else if (machines_->may_be_unfit() && !clients_->has_confirmed_write())
+      throw CannotRun(output_.words_of(machine, exit) + machines_->caveat());
+  }
+  lives_->judge_exit(machine, exit);
+  if (is_client(machine)) output_.forget(machine);
 }
 
 // After an error of its disk a node may refuse all work until an operator has seen to it.
@@ -223,6 +232,12 @@ void ProgramCluster::add_what_was_left_out(std::vector<std::string>& to) const {
   const auto add = [&to](bool is_left_out, std::string what) {
     if (is_left_out) to.push_back(std::move(what));
   };
+  add(!have_nodes_talked_ && system.nodes.size() > 1,
+      "replication: no node has sent a byte to another");
+  bool has_spare_run = false;
+  for (Party spare = system.founders() + 1; spare <= system.nodes.size(); ++spare)
+    has_spare_run = has_spare_run || status_->has_stayed_up(NodeId(spare));
+  add(system.most_spares > 0 && !has_spare_run, "new members: no spare has ever stayed up");
   add(!has_leader_changed_ && system.nodes.size() > 1,
       !system.has_client && system.leader.empty()
           ? "a change of leader: without `client` it takes the key `leader`"
@@ -251,10 +266,9 @@ void ProgramCluster::add_coverage(Coverage& to) const {
   to.not_looked_at.clear();
   add_what_was_left_out(to.not_looked_at);
   if (has_leader_changed_) to.reached["a new leader"] = 1;
-  for (const auto& [words, count] : clients_->failures())
-    to.observations[{Observation::Kind::client_failure, words}] = count;
+  to.observations.merge(Observations(observations_));
   to.observations.merge(Observations(assertions_.observations));
-  to.observations.merge(Observations(clients_->failovers.observations));
+  clients_->add_coverage(to);
   own_checks_->add_coverage(to);
 }
 

@@ -43,6 +43,7 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
 
   const System& system() const { return machines_->system(); }
   const ObservedOutput& output() const { return output_; }
+  bool has_node_answered() const { return has_node_answered_; }
   // Whether the run has failed because something did not answer or end.
   bool has_hung() const;
 
@@ -58,7 +59,8 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
   void strike(World& world, const PlannedFault& fault, std::uint32_t index,
               Observer& observer) override;
 
-  void printed(Party machine, int command, std::string_view line) override;
+  void printed(Party machine, int command, std::string_view process,
+               std::string_view line) override;
   void asserted(Party machine, const std::string& process, std::string_view line) override;
   void exited(Party machine, const Exit& exit) override { exits_.emplace_back(machine, exit); }
   void transmitted(Party from, Party to) override;
@@ -69,7 +71,7 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
   bool is_timed() const override { return clients_->is_timed(); }
 
   void judge_assertions();
-  void take_exit(NodeId node, const Exit& exit);
+  void take_exit(Party machine, const Exit& exit);
   void restart_wedged_nodes();
   void follow_leader();
   void add_what_was_left_out(std::vector<std::string>& to) const;
@@ -78,6 +80,7 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
   Machines* machines_ = nullptr;
   ObservedOutput output_;
   Assertions assertions_;
+  Observations observations_;
   std::optional<NodeStatus> status_;
   std::optional<ClientMachines> clients_;
   std::optional<NodeLives> lives_;
@@ -87,7 +90,7 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
   std::vector<Party> crashed_clients_;
   Claim told_, deposed_;  // the leader of which the world knows, and the one before it
   NodeId first_leader_;
-  bool has_leader_changed_ = false;
+  bool has_leader_changed_ = false, have_nodes_talked_ = false, has_node_answered_ = false;
 };
 
 }  // namespace quorate::sim::program

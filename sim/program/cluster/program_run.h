@@ -16,6 +16,19 @@ struct ProgramRun {
   Machines& machines;
   NodeStatus& status;
   ObservedOutput& output;
+  Observations& observations;
+
+  // For the summary of a sweep, which counts the runs that have made it.
+  void remark(std::string sentence) const {
+    observations[{Observation::Kind::remark, std::move(sentence)}] = 1;
+  }
+  void violate(const About& check, const ObservedOutput::Failure& failure) const {
+    checker.verdict().violate({.check = check.name,
+                               .clause = check.clause,
+                               .sentence = failure.sentence,
+                               .at = world.now(),
+                               .anomaly = failure.group});
+  }
 };
 
 }  // namespace quorate::sim::program

@@ -329,7 +329,11 @@ void Kernel::end_process(Machine& machine, Process& process, int status) {
       send_signal(*this, machine, child, {child.parent_death_signal, SI_USER, process.pid});
   }
   tell_parent(machine, process);
-  if (process.is_main) end_command(machine, process);
+  if (process.is_main)
+    end_command(machine, process);
+  else if (process.crash.signal != 0 || WEXITSTATUS(status) != 0)
+    surroundings_->child_failed(machine.party,
+                                {process.command, status, process.name, process.crash, true});
   agenda.stir(machine.party);
 }
 
@@ -348,7 +352,9 @@ void Kernel::tell_parent(Machine& machine, Process& process) {
 // A process that ends well and leaves a descendant has started a daemon.
 void Kernel::end_command(Machine& machine, const Process& process) {
   for (auto& [pid, other] : machine.processes) {
-    if (*process.status != 0 || other.status || other.command != process.command) continue;
+    if (*process.status != 0 || process.crash.signal != 0 || other.status ||
+        other.command != process.command)
+      continue;
     other.is_main = true;
     return;
   }

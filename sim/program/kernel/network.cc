@@ -579,6 +579,7 @@ void Network::drop_sent(Socket& socket) {
 void Network::break_off(Socket& socket, int error) {
   drop_sent(socket);
   if (socket.is_closed || socket.state == State::broken) return;
+  if (error == ECONNREFUSED) surroundings_->refused(socket.machine, socket.remote);
   const bool is_reset = error != ECONNREFUSED && error != ETIMEDOUT;
   note(socket, is_reset ? "is reset" : error == ETIMEDOUT ? "times out" : "is refused", is_reset);
   socket.state = State::broken;

@@ -12,6 +12,7 @@
 #include <string_view>
 
 #include "sim/program/output/exit.h"
+#include "sim/program/system/addresses.h"
 #include "sim/spec/scenario.h"
 #include "sim/world/pipe.h"
 
@@ -82,6 +83,10 @@ class Surroundings {
   virtual void asserted(Party /*machine*/, const std::string& /*process*/,
                         std::string_view /*line*/) {}
   virtual void exited(Party /*machine*/, const Exit& /*exit*/) {}
+  // Another process than a command's main one has crashed, or has exited with an error.
+  virtual void child_failed(Party /*machine*/, const Exit& /*exit*/) {}
+  // Nothing listens where it has tried to connect.
+  virtual void refused(Party /*machine*/, const Endpoint& /*to*/) {}
   // A call whose row is partial or refused.
   virtual void meets_limit(long /*call*/) {}
   // A call, or a use of one, that the simulator does not have. The program gets an error.

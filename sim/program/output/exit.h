@@ -1,4 +1,4 @@
-// How a command has ended by itself.
+// How a process has ended by itself.
 #pragma once
 
 #include <string>
@@ -19,6 +19,7 @@ struct Exit {
   int status = 0;    // as wait() gives it
   std::string name;  // of its process
   Stack crash;       // its own, or that of a child whose signal it has passed on, as a shell does
+  bool is_child = false;  // otherwise the command has ended with it
 };
 
 }  // namespace quorate::sim::program

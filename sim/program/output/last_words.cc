@@ -1,6 +1,7 @@
 #include "sim/program/output/last_words.h"
 
 #include <algorithm>
+#include <csignal>
 #include <sstream>
 #include <utility>
 
@@ -49,6 +50,7 @@ class CauseReader {
   }
   bool is_call(std::size_t nth) const { return begins_with_any(line(nth), {"\tat ", "    at "}); }
   void add(Cause cause, std::size_t more_lines = kFarewell) {
+    cause.is_assertion = cause.is_assertion || has_any(cause.headline, {"AssertionError"});
     found.push_back({std::move(cause), at_ + 1 + more_lines});
   }
 
@@ -57,15 +59,18 @@ class CauseReader {
     if (begins_with_any(text, {"panic: ", "fatal error: "})) return read_goroutine();
     if (text.starts_with("Traceback (most recent call last)")) return read_traceback();
     if (is_call(at_)) return read_calls();
-    if (begins_with_any(text, {"SUMMARY: ", "#  SIG"}))  // sanitizers, and the JVM
+    if ((text.starts_with("SUMMARY: ") && has_any(text, {"Sanitizer: "})) ||
+        text.starts_with("#  SIG"))  // the JVM
       return add({.headline = text, .is_accident = true}, kLongestDump);
     if (begins_with_any(
             text, {"double free", "free(): ", "malloc(): ", "corrupted ", "*** stack smashing"}))
-      return add({.headline = text, .is_accident = true}, 0);
+      return add({.headline = text, .is_accident = true, .exit_code = 128 + SIGABRT}, 0);
     if (text.starts_with("thread '") && has_any(text, {" panicked at "}))
       return add({.headline = text.substr(text.find("panicked at ")) +
                               (text.ends_with(':') ? ' ' + next : ""),
-                  .is_of_thread = !text.starts_with("thread 'main'")},
+                  .is_of_thread = !text.starts_with("thread 'main'"),
+                  .is_assertion = true,
+                  .exit_code = 101},
                  kRustBacktrace);
     if (text.starts_with("terminate called after throwing"))
       return add({"uncaught " + text.substr(text.rfind(" of ") + 4) +
@@ -75,12 +80,12 @@ class CauseReader {
       return add({text}, kLongestDump);
     for (const char* const mark : {"# ==> ", "# Guru Meditation: "})  // Redis and its forks
       if (const std::size_t begin = text.find(mark); begin != text.npos)
-        add({text.substr(begin + 2)}, kLongestDump);
+        add({.headline = text.substr(begin + 2), .is_assertion = true}, kLongestDump);
   }
 
   // Go: the function, and then an indented line with its file.
   void read_goroutine() {
-    Cause cause{std::string(line(at_))};
+    Cause cause{.headline = std::string(line(at_)), .is_assertion = true, .exit_code = 2};
     cause.is_accident = begins_with_any(
         cause.headline,
         {"panic: runtime error", "fatal error: fault", "fatal error: unexpected signal"});
@@ -161,7 +166,8 @@ bool is_own(const CodeAddress& frame) {
 
 }  // namespace
 
-void LastWords::hear(std::string_view line) {
+void LastWords::hear(std::string_view process, std::string_view line) {
+  speaker_ = process;
   if (lines_.size() > kLongestDump) lines_.pop_front();
   lines_.emplace_back(line);
 }
@@ -205,16 +211,25 @@ std::string OutputTail::text() const {
   return text;
 }
 
-std::string crash_group(std::string_view text, const std::vector<CodeAddress>& frames,
-                        std::size_t functions) {
+std::string without_numbers(std::string_view text) {
   constexpr std::size_t kLongest = 120;
-  if (reports::source_line_in(text)) return {};
   std::istringstream words{std::string(text)};
   std::string group;
   for (std::string word; group.size() < kLongest && words >> word;) {
     if (word.find_first_of("0123456789") != word.npos) word = "*";
     if (word != "*" || !group.ends_with('*')) group += (group.empty() ? "" : " ") + word;
   }
+  return group;
+}
+
+std::string crash_group(std::string_view text, const std::vector<CodeAddress>& frames,
+                        std::size_t functions) {
+  const std::optional<reports::SourceLine> source = reports::source_line_in(text);
+  if (source && has_any(text, {": Assertion `"})) return {};
+  std::string group = without_numbers(text);
+  // The line alone may be that of a wrapper, which all assertions share.
+  if (source)
+    return without_folder(source->file) + ':' + std::to_string(source->line) + ": " + group;
   const char* joint = ", in ";
   for (const CodeAddress& frame : frames) {
     if (!is_own(frame)) continue;

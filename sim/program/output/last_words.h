@@ -19,12 +19,17 @@ struct Cause {
   std::vector<CodeAddress> frames = {};  // as printed with it; the innermost first
   bool is_accident = false;              // a wild access: the program has not chosen to end
   bool is_of_thread = false;             // which has ended by it, while its process may go on
+  bool is_assertion = false;             // or a panic
+  std::optional<int> exit_code = {};     // with which its runtime exits, if that is fixed
 };
 
 class LastWords {
  public:
-  void hear(std::string_view line);
+  void hear(std::string_view process, std::string_view line);
 
+  const std::deque<std::string>& lines() const { return lines_; }
+  // The name of the process that has printed the last one.
+  const std::string& speaker() const { return speaker_; }
   // With which the lines end.
   std::optional<Cause> cause() const;
   std::vector<Cause> causes_of_threads() const;
@@ -34,6 +39,7 @@ class LastWords {
 
  private:
   std::deque<std::string> lines_;
+  std::string speaker_;
 };
 
 // The last few lines of all processes of a machine, for a complaint where there is no trace.
@@ -47,8 +53,11 @@ class OutputTail {
   std::deque<std::string> lines_;
 };
 
+// The beginning of the text, with a * for each word that has a digit.
+std::string without_numbers(std::string_view text);
+
 // What is alike in all crashes of one bug: the text without its numbers, or the signal, and the
-// program's own innermost functions. Empty if the text names a line of code, which is better.
+// program's own innermost functions. Empty for C's assert(), whose line of code says all.
 std::string crash_group(std::string_view text, const std::vector<CodeAddress>& frames,
                         std::size_t functions);
 

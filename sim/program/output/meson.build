@@ -1,3 +1,4 @@
 # sim/program/output: what programs print.
 output_sources = files(
-  'assertion_line.cc', 'assertions.cc', 'last_words.cc', 'observed_output.cc')
+  'assertion_line.cc', 'assertions.cc', 'ending.cc', 'failed_tests.cc', 'last_words.cc',
+  'observed_output.cc')

@@ -5,36 +5,34 @@
 #include <cstring>
 
 #include "sim/json/wording.h"
+#include "sim/program/output/failed_tests.h"
 #include "sim/program/system/addresses.h"
 
 namespace quorate::sim::program {
 
 namespace {
 
-// The first one that has struck it, or 0. A shell passes its child's on as 128 + the signal.
-int signal_of(const Exit& exit) {
-  if (exit.crash.signal != 0) return exit.crash.signal;
-  return WIFEXITED(exit.status) ? std::max(WEXITSTATUS(exit.status) - 128, 0) : exit.status;
+std::string how_it_ended(const Exit& exit) {
+  const int signal = exit.crash.signal != 0 ? exit.crash.signal : WTERMSIG(exit.status);
+  return signal == 0
+             ? " has exited with code " + std::to_string(WEXITSTATUS(exit.status))
+             : " was ended by signal " + std::to_string(signal) + " (" + ::strsignal(signal) + ')';
 }
 
-bool is_wild(int signal) {
-  return signal == SIGSEGV || signal == SIGBUS || signal == SIGFPE || signal == SIGPIPE;
+std::string what_it_said(const LastWords* last) {
+  return last == nullptr ? "" : "; it has said: " + reading::shown(last->text(), 200);
 }
 
 }  // namespace
 
 std::string end_of(Party machine, const Exit& exit) {
-  const int signal = exit.crash.signal != 0   ? exit.crash.signal
-                     : WIFEXITED(exit.status) ? 0
-                                              : exit.status;
-  return reading::shown(exit.name, 16) + " on " + host_name_of(machine) +
-         (signal == 0 ? " has exited with code " + std::to_string(WEXITSTATUS(exit.status))
-                      : " was ended by signal " + std::to_string(signal) + " (" +
-                            ::strsignal(signal) + ')');
+  return reading::shown(exit.name, 16) + " on " + host_name_of(machine) + how_it_ended(exit);
 }
 
-void ObservedOutput::hear(Party machine, int command, std::string_view line) {
-  if (line.find_first_not_of("= \t\r") != line.npos) last_lines_[{machine, command}].hear(line);
+void ObservedOutput::hear(Party machine, int command, std::string_view process,
+                          std::string_view line) {
+  if (line.find_first_not_of("= \t\r") != line.npos)
+    last_lines_[{machine, command}].hear(process, line);
 }
 
 void ObservedOutput::forget(Party machine) {
@@ -46,17 +44,37 @@ std::optional<std::string> ObservedOutput::take(Party machine, int command) {
   return last ? std::optional(last.mapped().text()) : std::nullopt;
 }
 
-std::string ObservedOutput::words_of(Party machine, const Exit& exit) const {
-  const auto last = last_lines_.find({machine, exit.command});
-  return end_of(machine, exit) +
-         (last == last_lines_.end() ? ""
-                                    : "; it has said: " + reading::shown(last->second.text(), 200));
+const LastWords* ObservedOutput::last_words(Party machine, const Exit& exit) const {
+  const auto found = last_lines_.find({machine, exit.command});
+  if (found == last_lines_.end()) return nullptr;
+  return !exit.is_child || found->second.speaker() == exit.name ? &found->second : nullptr;
 }
 
-ObservedOutput::Crash ObservedOutput::crash_of(Party machine, const Exit& exit) const {
-  const auto last = last_lines_.find({machine, exit.command});
-  const std::optional<Cause> cause =
-      last == last_lines_.end() ? std::nullopt : last->second.cause();
+std::optional<Cause> ObservedOutput::cause_of(Party machine, const Exit& exit) const {
+  const LastWords* const last = last_words(machine, exit);
+  return last == nullptr ? std::nullopt : last->cause();
+}
+
+std::string ObservedOutput::words_of(Party machine, const Exit& exit) const {
+  return end_of(machine, exit) + what_it_said(last_words(machine, exit));
+}
+
+// The line in "client.c:12" stays.
+std::string ObservedOutput::summary_of(Party machine, const Exit& exit) const {
+  const std::string words = what_it_said(last_words(machine, exit));
+  std::string result = reading::shown(exit.name, 16) + how_it_ended(exit);
+  for (std::size_t at = 0; at < words.size();) {
+    const std::size_t end = std::min(words.find_first_not_of("0123456789", at), words.size());
+    const bool varies = end > at && !(words[at - 1] == ':' && words[at - 2] >= 'a');
+    result += varies ? "N" : words.substr(at, std::max<std::size_t>(end - at, 1));
+    at = std::max(end, at + 1);
+  }
+  return result;
+}
+
+ObservedOutput::Failure ObservedOutput::crash_of(Party machine, const Exit& exit) const {
+  const LastWords* const last = last_words(machine, exit);
+  const std::optional<Cause> cause = cause_of(machine, exit);
   const int signal = exit.crash.signal;
   // What a program has said before a wild access is mostly about something else.
   if (cause && (!is_wild(signal) || cause->is_accident)) {
@@ -67,24 +85,33 @@ ObservedOutput::Crash ObservedOutput::crash_of(Party machine, const Exit& exit) 
   }
   if (signal == 0) {
     const std::string name = reading::shown(exit.name, 16) + " ends";
-    const bool is_silent = last == last_lines_.end();
+    const bool is_silent = last == nullptr;
     return {words_of(machine, exit),
-            is_silent ? "" : crash_group(name + ": " + last->second.text(), {}, 0),
+            is_silent ? "" : crash_group(name + ": " + last->text(), {}, 0),
             {}};
   }
   const std::string group = crash_group(::strsignal(signal), exit.crash.frames, 2);
   std::string sentence = end_of(machine, exit) + group.substr(std::strlen(::strsignal(signal)));
   if (signal == SIGPIPE)
     sentence += ": it has written to a closed connection or pipe, and does not ignore SIGPIPE";
-  if (!is_wild(signal) && last != last_lines_.end())
-    sentence += "; it has said: " + reading::shown(last->second.text(), 200);
+  if (!is_wild(signal)) sentence += what_it_said(last);
   return {sentence, group, exit.crash.frames};
 }
 
-bool ObservedOutput::is_deliberate(Party machine, const Exit& exit) const {
-  const auto last = last_lines_.find({machine, exit.command});
-  return !is_wild(signal_of(exit)) &&
-         (last == last_lines_.end() || !last->second.cause().value_or(Cause()).is_accident);
+// The group names every test that has failed, so that a known one hides no other.
+ObservedOutput::Failure ObservedOutput::failed_check(Party machine, const Exit& exit,
+                                                     const std::string& whose) const {
+  const LastWords* const last = last_words(machine, exit);
+  const std::string end = whose + end_of(machine, exit);
+  if (last == nullptr) return {end, summary_of(machine, exit)};
+  std::string words, group;
+  for (auto [name, message] : failed_tests_in(last->lines())) {
+    if (message.empty()) message = last->cause().value_or(Cause{"no message"}).headline;
+    words += (words.empty() ? "" : "; ") + name + ": " + message;
+    group += (group.empty() ? "" : "; ") + name + ": " + without_numbers(message);
+  }
+  if (words.empty()) group = without_numbers(words = last->text());
+  return {reading::shown(words, 300) + " (" + end + ')', group};
 }
 
 std::vector<Cause> ObservedOutput::causes_of_threads(Party machine) const {

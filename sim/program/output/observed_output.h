@@ -5,8 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "sim/program/output/exit.h"
-#include "sim/program/output/last_words.h"
+#include "sim/program/output/ending.h"
 #include "sim/world/pipe.h"
 
 namespace quorate::sim::program {
@@ -15,25 +14,31 @@ namespace quorate::sim::program {
 class ObservedOutput {
  public:
   // An exit as a violation.
-  struct Crash {
+  struct Failure {
     std::string sentence;  // begins with the cause, if the program has printed one
     std::string group;     // see crash_group()
-    std::vector<CodeAddress> stack;
+    std::vector<CodeAddress> stack = {};
   };
 
-  void hear(Party machine, int command, std::string_view line);
+  void hear(Party machine, int command, std::string_view process, std::string_view line);
   void forget(Party machine);
   // Forgets the command's lines, and returns their LastWords::text() if there were any.
   std::optional<std::string> take(Party machine, int command);
 
   // "redis-server on node-1 has exited with code 1; it has said: ..."
   std::string words_of(Party machine, const Exit& exit) const;
-  Crash crash_of(Party machine, const Exit& exit) const;
-  // Whether the program has chosen to end, as by exit(), abort() or a panic of its own.
-  bool is_deliberate(Party machine, const Exit& exit) const;
+  // The same without the machine and the numbers, so that a sweep counts like ends together.
+  std::string summary_of(Party machine, const Exit& exit) const;
+  Failure crash_of(Party machine, const Exit& exit) const;
+  // Of one of the user's checks. `whose` precedes the name of its process.
+  Failure failed_check(Party machine, const Exit& exit, const std::string& whose) const;
+  std::optional<Cause> cause_of(Party machine, const Exit& exit) const;
   std::vector<Cause> causes_of_threads(Party machine) const;
 
  private:
+  // Null: it has printed nothing, or is a child, and the last line is not its own.
+  const LastWords* last_words(Party machine, const Exit& exit) const;
+
   std::map<std::pair<Party, int>, LastWords> last_lines_;
 };
 

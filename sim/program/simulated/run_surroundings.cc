@@ -284,7 +284,7 @@ bool RunSurroundings::interrupts(Time at) const {
 
 void RunSurroundings::printed(Party machine, int command, std::string_view process,
                               std::string_view line) {
-  events_.printed(machine, command, line);
+  events_.printed(machine, command, process, line);
   call_site->at_us = in_world(kernel_.now()).us();  // a turn that prints much is no hang
   if (is_traced && !line.empty())
     run_.recorder->note_logged(NodeId(machine), process, line, is_client(machine) && command == 0);

@@ -48,6 +48,8 @@ class RunSurroundings final : public GapCollector {
   bool has_shortened_file() const { return has_shortened_file_; }
   // Whether a node has read its files after a restart.
   bool has_read_data() const { return has_read_data_; }
+  // Where a client was last refused a connection.
+  const Endpoint& last_refusal() const { return last_refusal_; }
   const Connections& last_connections() const { return last_connections_; }
   void forget_connections(NodeId node);
   const std::optional<ValueTrail>& trail() const { return trail_; }
@@ -84,6 +86,10 @@ class RunSurroundings final : public GapCollector {
   void printed(Party machine, int command, std::string_view process,
                std::string_view line) override;
   void exited(Party machine, const Exit& exit) override { events_.exited(machine, exit); }
+  void child_failed(Party machine, const Exit& exit) override { events_.exited(machine, exit); }
+  void refused(Party machine, const Endpoint& to) override {
+    if (is_client(machine)) last_refusal_ = to;
+  }
   void asserted(Party machine, const std::string& process, std::string_view line) override {
     events_.asserted(machine, process, line);
   }
@@ -126,6 +132,7 @@ class RunSurroundings final : public GapCollector {
   PerNode<Room> rooms_{};
   std::vector<Time> instants_;
   bool has_shortened_file_ = false, has_read_data_ = false;
+  Endpoint last_refusal_;
   Connections last_connections_;
   std::optional<ValueTrail> trail_;
 };

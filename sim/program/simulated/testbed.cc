@@ -25,6 +25,9 @@ struct SetupListener : GapCollector {
   void exited(Party machine, const Exit& exit) override {
     if (!ended || ended->second.command == Exit::kAction) ended.emplace(machine, exit);
   }
+  void child_failed(Party machine, const Exit& exit) override {
+    if (exit.crash.signal != 0) warm_up.exits.emplace_back(machine, exit);
+  }
   void printed(Party machine, int /*command*/, std::string_view process,
                std::string_view line) override {
     if (leader.is_in(std::string(line))) warm_up.leaders.emplace_back(machine);
@@ -168,6 +171,7 @@ Machine& Testbed::fresh_client(Kernel& kernel, Party client) const {
   kernel.kill_all(machine);
   machine.disk = client_disk_;
   machine.pipes.clear();
+  machine.has_used_network = false;
   return machine;
 }
 
