@@ -1,0 +1,150 @@
+// Whole runs of the cluster on scripted machines.
+#include "sim/program/cluster/program_cluster.h"
+
+#include <doctest/doctest.h>
+
+#include <csignal>
+
+#include "sim/program/machines_fixture.h"
+#include "sim/program/system/program_format.h"
+#include "sim/run/runner.h"
+#include "sim/scenario/scenario_json.h"
+
+namespace quorate::sim::program::program_cluster_test {
+
+using Script = std::map<int, std::function<void(MachineEvents&)>>;  // by the millisecond
+
+// Besides what the script says, each command but the nodes' ends at once, and well unless it is
+// `false`. `echo` prints its last word.
+class Puppets final : public ScriptedMachines {
+ public:
+  using ScriptedMachines::ScriptedMachines;
+
+  std::unique_ptr<Channel> start(Party machine, const SystemCommand& command, int number) override {
+    auto channel = connect(machine, {});
+    if (command.words.front() == "echo") peers.back().answer = command.words.back();
+    ending_.emplace_back(machine, Exit{number, command.words.front() == "false" ? 256 : 0, "", {}});
+    world->set_alarm(world->now(), World::kStrangerAlarm);
+    return channel;
+  }
+  void run_due() override {
+    for (const auto& [machine, exit] : std::exchange(ending_, {})) {
+      events->exited(machine, exit);
+      events->after_turn(machine);
+    }
+    while (!script.empty() && Time() + milliseconds(script.begin()->first) <= world->now()) {
+      script.extract(script.begin()).mapped()(*events);
+      events->after_turn(1);
+    }
+  }
+
+  World* world = nullptr;
+  MachineEvents* events = nullptr;
+  Script script;
+
+ private:
+  std::vector<std::pair<Party, Exit>> ending_;
+};
+
+class Trial final : NodeKind {
+ public:
+  Trial(const std::string& keys, const std::string& faults, Script script = {})
+      : NodeKind("puppets"), machines(R"({"run": "sleep 1", "finally": "true")" + keys + '}') {
+    machines.script = std::move(script);
+    const ProgramFormat format(machines.system(), [](const std::string&) {});
+    const Scenario scenario =
+        read_scenario(format, R"({"about": "A test.", "faults": [)" + faults + "]}", "s.json");
+    result = Runner(*this).run(scenario, 1);
+  }
+
+  std::string check() const { return result.violated ? result.violated->check : ""; }
+  std::string observed(Observation::Kind kind) const {
+    std::string all;
+    for (const auto& [one, count] : result.coverage.observations)
+      if (one.kind == kind) all += std::to_string(count) + ' ' + one.text + ": " + one.last_words;
+    return all;
+  }
+  bool lacks(const std::string& what) const {
+    return std::ranges::any_of(result.coverage.not_looked_at,
+                               [&](const std::string& one) { return one.ends_with(what); });
+  }
+
+  mutable Puppets machines;
+  RunResult result;
+
+ private:
+  struct Nodes final : ProgramCluster {
+    explicit Nodes(Puppets& on) : ProgramCluster(on.system()), puppets(on) {}
+    Machines& make_machines(MachineEvents& events) override {
+      puppets.world = run().world;
+      puppets.events = &events;
+      for (const auto& [ms, step] : puppets.script)
+        run().world->set_alarm(Time() + milliseconds(ms), World::kStrangerAlarm);
+      return puppets;
+    }
+    Puppets& puppets;
+  };
+
+  std::unique_ptr<Cluster> make_cluster() const override {
+    return std::make_unique<Nodes>(machines);
+  }
+  std::vector<NamedScenario> scenarios() const override { return {}; }
+};
+
+void aborts(MachineEvents& events) {
+  events.printed(1, 0, "kv", "fatal: entry 17");
+  events.exited(1, {0, SIGABRT, "kv", {{}, SIGABRT}});
+}
+void fills_disk(MachineEvents& events) { events.disk_error(NodeId(1), DiskError::full); }
+
+constexpr auto kExcused = Observation::Kind::excused_end;
+
+TEST_CASE("cluster: each excused end is counted, and its node starts again") {
+  const Trial trial(R"(, "restarts": true)", "", {{100, aborts}, {1500, aborts}});
+  CHECK(trial.check().empty());
+  CHECK(trial.observed(kExcused) ==
+        "2 under `restarts`: kv was ended by signal 6 (Aborted); it has said: fatal: entry N");
+  CHECK(std::ranges::count(trial.machines.log, "node-1 starts 1") == 3);
+}
+
+TEST_CASE("cluster: an error of the disk excuses only the life that has had it") {
+  CHECK(Trial("", "", {{50, fills_disk}, {100, aborts}}).check().empty());
+  CHECK(Trial("", "", {{50, fills_disk}, {100, aborts}, {1500, aborts}}).check() == "always_alive");
+}
+
+TEST_CASE("cluster: a removal that has failed is named as the excuse, and only of its subject") {
+  const std::string keys = R"(, "actions": {"remove": "false"})";
+  const std::string remove =
+      R"({"at_ms": 10, "fault": "action", "name": "remove", "node": "node-2", "subject": )";
+  CHECK(Trial(keys, remove + R"("node-1"})", {{100, aborts}})
+            .observed(kExcused)
+            .starts_with("1 after a removal"));
+  CHECK(Trial(keys, remove + R"("node-3"})", {{100, aborts}}).check() == "always_alive");
+}
+
+TEST_CASE("cluster: a node that ignores SIGTERM gets a remark") {
+  const Trial trial("",
+                    R"({"at_ms": 10, "fault": "stop", "node": "node-2", "restart_after_ms": 1})");
+  CHECK(std::ranges::count(trial.machines.log, "node-2 signal 15") == 1);
+  CHECK(trial.observed(Observation::Kind::remark).starts_with("1 a node still ran"));
+}
+
+TEST_CASE("cluster: `agree` is evidence only if two nodes print something") {
+  const auto evidence = [](const std::string& keys) {
+    return Trial(keys, "").result.coverage.evidence.at("agree");
+  };
+  CHECK(evidence(R"(, "agree": "echo same")").judged == 1);
+  for (const char* keys : {R"(, "agree": "true")", R"(, "agree": "echo same", "nodes": 1)"}) {
+    CHECK(evidence(keys).judged == 0);
+    CHECK(!evidence(keys).why_none.empty());
+  }
+}
+
+TEST_CASE("cluster: it tells if the nodes never talk") {
+  const std::string silence = "no node has sent a byte to another";
+  CHECK(Trial("", "").lacks(silence));
+  CHECK(!Trial("", "", {{5, [](MachineEvents& events) { events.transmitted(1, 2); }}})
+             .lacks(silence));
+}
+
+}  // namespace quorate::sim::program::program_cluster_test
