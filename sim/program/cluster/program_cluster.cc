@@ -141,6 +141,13 @@ void ProgramCluster::happened(const Happening& /*happening*/) {
         "is stopped by an operator before the last checks: its disk has had an error");
 }
 
+// The fault `stop` is not over before its node has ended.
+bool ProgramCluster::goes_on_at_end(bool can_recover) {
+  for (Party node = 1; node <= run().world->node_count(); ++node)
+    if (status_->state(NodeId(node)) == NodeState::stopping) return true;
+  return own_checks_->goes_on(can_recover);
+}
+
 void ProgramCluster::printed(Party machine, int command, std::string_view process,
                              std::string_view line) {
   if (!is_client(machine) && leader_pattern_.is_in(std::string(line)))

@@ -24,7 +24,7 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
   void equip(ClientsSettings& clients) override;
   FormatFaults* format_faults() override { return this; }
   void happened(const Happening& happening) override;
-  bool goes_on_at_end(bool can_recover) override { return own_checks_->goes_on(can_recover); }
+  bool goes_on_at_end(bool can_recover) override;
   void add_coverage(Coverage& to) const override;
   std::string asked_words(const Request& request, bool is_try) const override;
   std::string lead_words(Generation /*term*/) const override { return "seems to lead now"; }

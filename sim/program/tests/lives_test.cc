@@ -180,7 +180,9 @@ TEST_CASE("members: a spare may give up, but not once it is a voter that has ans
   const std::string later = "signal(SIGALRM, end), alarm(2)";
   CHECK(verdict("exit(1)", "true") == 0);
   CHECK(lacks(programs, "has never succeeded"));
+  CHECK(programs.says("no spare has ever stayed up"));
   CHECK(verdict(later, "false") == 0);
+  CHECK(lacks(programs, "no spare has ever stayed up"));
   CHECK(programs.says(R"(the action "add": it has never succeeded)"));
   CHECK(verdict(later, "true") == 1);
   CHECK(programs.says("on node-2 has exited with code 1"));
@@ -251,6 +253,43 @@ TEST_CASE("late threads: `stall` and `slow_node` make answers late, and excuse t
     CHECK(programs.run("$Q replay s.json system.json --trace") == 0);
     CHECK(programs.says("no answer"));
   }
+}
+
+TEST_CASE("answers in time: a node that is down excuses no other, with any aimed client") {
+  Programs programs;
+  for (
+      const std::string client :
+      {R"("resp://{address:1}:1")",
+       R"("sh -c 'read a; echo fail; read a; sleep 0.4; echo fail; sleep 99' {node}")",
+       R"({"write": "PUT http://{address:1}:1/{key} {value}", "read": "GET http://{address:1}:1/{key}"})"}) {
+    programs.compile_main(
+        "const int s = socket(AF_INET, SOCK_STREAM, 0); sleep(1);"
+        "bind(s, &(struct sockaddr_in){AF_INET, htons(1)}, 16), listen(s, 99), pause();");
+    programs.write("system.json",
+                   R"({"run": "./node", "answers_within_ms": 500, "client": )" + client + '}');
+    CHECK(
+        replay(programs,
+               R"({"at_ms": 1, "fault": "crash", "node": "node-3", "restart_after_ms": 90000})") ==
+        1);
+    CHECK(programs.says("always_answers_in_time"));
+    CHECK(lacks(programs, "90,001.000 ms"));
+  }
+}
+
+TEST_CASE("the first run: it names the address at which a node listens in vain") {
+  Programs programs;
+  programs.compile_main(R"(const int s = socket(AF_INET, SOCK_STREAM, 0);
+      bind(s, &(struct sockaddr_in){AF_INET, htons(6379), inet_addr("127.0.0.1")}, 16);
+      listen(s, 9), pause();)");
+  CHECK(programs.run("$Q sweep --nodes 1 --client resp://{address}:6379 -- ./node") == 2);
+  CHECK(programs.says("node-1 listens on 127.0.0.1:6379, but the client asks 127.0.1.1:6379"));
+}
+
+TEST_CASE("children: a segfault in the warm-up is a violation, too") {
+  Programs programs;
+  make_system(programs, "if (!fork()) raise(SIGSEGV)", R"(, "warm_up_ms": 10)");
+  CHECK(replay(programs, "") == 1);
+  CHECK(programs.says("was ended by signal 11"));
 }
 
 }  // namespace quorate::sim::program::lives_test

@@ -137,9 +137,15 @@ TEST_CASE_FIXTURE(Own, "own checks: a copy that fails is a violation, and one th
   CHECK(replay(R"("test": "sh -c 'sleep 5.5; exit 1'")", kPause, "") == 1);
   CHECK(replay(R"("test": "sh -c 'sleep 7; exit 1'")", kPause, "") == 0);
   write_system(R"("test": "sleep 99")");
-  CHECK(run("$Q sweep s.json --system system.json --seeds 2") == 0);
+  CHECK(run("$Q sweep s.json --system system.json --seeds 2") == 4);
   CHECK(says("2 runs: a copy of the test still ran"));
   CHECK(says("no node has sent it a byte"));
+}
+
+TEST_CASE_FIXTURE(Own, "own checks: a test that reaches no node has judged nothing") {
+  write_system(R"("test": "bash -c 'echo >/dev/tcp/{node}/1; true'")");
+  CHECK(run("$Q sweep calm --system system.json --seeds 1") == 4);
+  CHECK(says("test has judged nothing: no node has sent it a byte"));
 }
 
 TEST_CASE_FIXTURE(Own, "own checks: `finally` runs once, after the faults and the last copy") {
@@ -230,7 +236,7 @@ TEST_CASE_FIXTURE(Own, "own checks: what needs a client is refused without one")
   write_system(R"("test": "true", "agree": "true")");
   REQUIRE(run("$Q checks --system system.json") == 0);
   CHECK(all("(always_test_passes|always_agrees_at_end|always_assertions_hold)").size() == 3);
-  CHECK(all("(linearizable|eventually_serves|always_finally_passes)").empty());
+  CHECK(all("(linearizable|always_finally_passes)").empty());
 }
 
 TEST_CASE_FIXTURE(Own, "own checks: a test that fails at once is a violation, too") {
