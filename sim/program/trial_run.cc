@@ -34,9 +34,10 @@ class TrialRun {
   void make() {
     RunResult run;
     try {
-      run = run_one(
-          kind_, calm_, calm_.seed,
-          {.records_events = true, .on_event = [this](const RunEvent& event) { see(event); }});
+      RunOptions options{.records_events = true,
+                         .on_event = [this](const RunEvent& event) { see(event); }};
+      options.wants_autopsy = true;
+      run = run_one(kind_, calm_, calm_.seed, options);
     } catch (const CannotRun& why) {
       throw CannotRun(why.what() + hints(why.what()));  // in the set-up
     }
@@ -61,6 +62,9 @@ class TrialRun {
   // False: a sweep would only show that the system file or a command is wrong.
   bool works(const RunResult& run) const {
     if (is_confirmed_ || (run.violated && run.violated->check == kAssertionsHold.name)) return true;
+    // A signal has struck machine code: unlike an exception, that rarely comes of a wrong command.
+    const std::vector<CodeAddress>& crash = run.autopsy.crash_stack;
+    if (!crash.empty() && !crash.front().file.empty()) return true;
     if (system_.has_client || !run.cannot_run.empty()) return false;
     return !run.violated || is_answered_ || run.violated->check != AlwaysAlive::kAbout.name;
   }

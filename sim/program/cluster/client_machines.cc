@@ -77,8 +77,8 @@ bool ClientMachines::hang_up(std::uint32_t number) {
   const bool may_have_left = client.transport->hang_up();
   run_.machines.arm();
   if (client.request == nullptr) return false;
-  has_been_silent_ = true;
-  check_answer_time(client);
+  check_answer_time(client, false);
+  has_abandoned_ = true;
   note_reply(client, {may_have_left ? Reply::Kind::unknown : Reply::Kind::fail, "no answer"});
   client.request = nullptr;
   return may_have_left;
@@ -93,18 +93,14 @@ void ClientMachines::look(Party machine) {
   const Request& request = *client.request;
   check_value_path(request, *reply);
   Answer answer = answer_of(request, *reply);
-  answer.by = answerers_[machine].first;
+  answer.by = answerers_[machine];
   if (answer.outcome == Outcome::ok)
     if (const std::string expected = run_.checker.evidence().workload->misfit(request, answer);
         !expected.empty())
       throw FaultyClient("it has answered " + reading::in_quotes(text_of(request)) + " with " +
                          reading::in_quotes(reply->text ? "ok " + *reply->text : "ok") +
                          "; expected " + expected);
-  if (system().answers_within_ms > 0 && answerers_[machine].second >= client.tried_at &&
-      must_be_answered_in_time(client)) {
-    ++timed_.judged;
-    timed_.after_fault += client.tried_at >= run_.checker.evidence().faults_from ? 1 : 0;
-  }
+  check_answer_time(client, reply->kind <= Reply::Kind::no);
   note_reply(client, *reply);
   client.request = nullptr;
   answered(request.client, answer);
@@ -168,17 +164,15 @@ bool ClientMachines::is_timed() const {
   return run_.world.now() >= middle && run_.world.now() < middle + kStretch;
 }
 
-// Whether all nodes are well at which the request may be. A node that has sent a built-in client
-// something during this try may have sent it on to any other.
+// Whether all nodes are well at which the request may be.
 bool ClientMachines::must_be_answered_in_time(const Client& client) {
   const Request& request = *client.request;
   const System::Node& aim = system().nodes[request.node.value() - 1];
   const Ip asked = system().client_takes_node                    ? address_of(request.node.value())
                    : system().speaks_http && !request.is_write() ? aim.http_read.server.ip
                                                                  : aim.server.ip;
-  const bool may_be_anywhere = machine_at(asked, run_.world.node_count()) == 0 ||
-                               (!system().client_takes_node &&
-                                answerers_[kFirstClient + request.client].second > client.tried_at);
+  const bool may_be_anywhere =
+      machine_at(asked, run_.world.node_count()) == 0 || client.transport->was_redirected();
   for (Party node = 1; node <= run_.world.node_count(); ++node)
     if ((may_be_anywhere || asked == address_of(node)) &&
         !run_.status.is_well_since(NodeId(node), client.tried_at))
@@ -186,12 +180,13 @@ bool ClientMachines::must_be_answered_in_time(const Client& client) {
   return true;
 }
 
-void ClientMachines::check_answer_time(const Client& client) {
+void ClientMachines::check_answer_time(const Client& client, bool has_succeeded) {
   const std::int64_t limit_ms = system().answers_within_ms;
-  if (limit_ms == 0 || std::exchange(has_abandoned_, true) ||
-      run_.world.now() <= client.tried_at + milliseconds(limit_ms) ||
-      !must_be_answered_in_time(client))
+  if (limit_ms == 0 || has_abandoned_ || !must_be_answered_in_time(client)) return;
+  if (run_.world.now() <= client.tried_at + milliseconds(limit_ms)) {
+    if (has_succeeded) run_.count(timed_);
     return;
+  }
   run_.checker.verdict().violate({kAnswersInTime.name,
                                   kAnswersInTime.clause,
                                   "no answer to " + reading::in_quotes(text_of(*client.request)) +
@@ -260,7 +255,7 @@ void ClientMachines::check_for_slip(const Client& client, const Reply& reply) {
 void ClientMachines::add_coverage(Coverage& to) const {
   to.observations.insert(failovers.observations.begin(), failovers.observations.end());
   if (system().answers_within_ms > 0) to.evidence["answers_within_ms"] = timed_;
-  if (is_on_trial_ && has_been_silent_ && !has_confirmed_write_ && !system().client.words.empty())
+  if (is_on_trial_ && has_abandoned_ && !has_confirmed_write_ && !system().client.words.empty())
     to.observations[{Observation::Kind::remark,
                      "A client must flush its standard output after each answer"}] = 1;
 }

@@ -31,7 +31,7 @@ class ClientMachines final : public Carrier {
     return run_.machines.paused_until(kFirstClient + client);
   }
 
-  void heard_from(Party machine, NodeId node) { answerers_[machine] = {node, run_.world.now()}; }
+  void heard_from(Party machine, NodeId node) { answerers_[machine] = node; }
   // That machine has had a turn. Throws CannotRun if its client is faulty.
   void look(Party machine);
   // Its program has ended by itself. Before look(). Throws CannotRun if it will never work.
@@ -60,18 +60,17 @@ class ClientMachines final : public Carrier {
   const System& system() const { return run_.system; }
   void note_reply(const Client& client, const Reply& reply);
   bool must_be_answered_in_time(const Client& client);
-  void check_answer_time(const Client& client);
+  void check_answer_time(const Client& client, bool has_succeeded);
   void check_value_path(const Request& request, Reply& reply);
   void check_for_slip(const Client& client, const Reply& reply);
 
   const ProgramRun run_;
-  std::map<Party, std::pair<NodeId, Time>> answerers_;  // the last to send to each client, and when
+  std::map<Party, NodeId> answerers_;  // the last node to send something to each client
   std::vector<Client> clients_;
   bool has_confirmed_write_ = false;
   std::vector<std::string> confirmed_values_;
   bool has_abandoned_ = false;  // a request, since the last such write: a node may be busy with it
   Time failing_since_ = Time::never();
-  bool has_been_silent_ = false;  // a client, until it was given up
   reports::PromiseEvidence timed_{"answer", 0, 0, "no node that was well has answered"};
   // In the first run without faults a bad answer is taken for a slip of the user's client.
   bool is_on_trial_ = false;

@@ -118,15 +118,10 @@ OwnChecks::Failure OwnChecks::failure_of(Party machine, const Exit& exit,
   return failure;
 }
 
-void OwnChecks::count(reports::PromiseEvidence& evidence) const {
-  ++evidence.judged;
-  evidence.after_fault += now() >= run_.checker.evidence().faults_from ? 1 : 0;
-}
-
 // A copy that has tried the network in vain has only seen that the nodes are down.
 void OwnChecks::count_copy(Party machine, bool has_ended) {
   if (copies_.at(machine).was_answered || (has_ended && !run_.machines.has_used_network(machine)))
-    count(tested_);
+    run_.count(tested_);
   else if (has_ended)
     tested_.why_none =
         "no node has sent it a byte; is its port right, or do they need a `warm_up_ms`?";
@@ -239,7 +234,7 @@ void OwnChecks::judge_finally(bool is_disturbed, bool is_overdue) {
   const auto last = run_.output.take(machine, Exit::kTest);
   has_hung_ = !finally_error_ && !is_disturbed;
   if (finally_error_ && finally_error_->sentence.empty())
-    count(audited_);
+    run_.count(audited_);
   else if (is_disturbed)
     stop(machine, "a late fault struck while `finally` ran, so its failure was not counted");
   else if (!finally_error_)
@@ -282,7 +277,7 @@ void OwnChecks::compare_nodes(bool is_overdue) {
   else if (statements_.begin()->second.output.find_first_not_of(" \t\r\n") == std::string::npos)
     compared_.why_none = "it has printed nothing on its standard output";
   else if (problem.empty())
-    count(compared_);
+    run_.count(compared_);
   round_at_ = now() + microseconds((now() - stage_began_at_).us() / 2);
   statements_.clear();
   if (problem.empty() || is_overdue) enter(Stage::done);

@@ -67,7 +67,6 @@ class OwnChecks {
   void start(Party machine, const SystemCommand& command, std::uint64_t id);
   void stop(Party machine, const std::string& remark);
   Failure failure_of(Party machine, const Exit& exit, const std::string& whose);
-  void count(reports::PromiseEvidence& evidence) const;
   void count_copy(Party machine, bool has_ended);
   void end_copies(Time faults_over_at, bool can_recover, bool is_overdue);
   void judge_recovery(Time faults_over_at, bool can_recover, bool is_overdue);

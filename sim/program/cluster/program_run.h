@@ -22,6 +22,11 @@ struct ProgramRun {
   void remark(std::string sentence) const {
     observations[{Observation::Kind::remark, std::move(sentence)}] = 1;
   }
+  // One more thing has been judged now.
+  void count(reports::PromiseEvidence& evidence) const {
+    ++evidence.judged;
+    evidence.after_fault += world.now() >= checker.evidence().faults_from ? 1 : 0;
+  }
   void violate(const About& check, const ObservedOutput::Failure& failure) const {
     checker.verdict().violate({.check = check.name,
                                .clause = check.clause,

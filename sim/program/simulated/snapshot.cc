@@ -2,10 +2,14 @@
 
 namespace quorate::sim::program {
 
-std::optional<Snapshot> Snapshot::of(const Kernel& kernel) {
+bool Snapshot::is_possible(const Kernel& kernel) {
   for (const auto& [party, machine] : kernel.machines)
     for (const auto& [pid, process] : machine.processes)
-      if (process.space.use_count() > 1) return {};
+      if (process.space.use_count() > 1) return false;
+  return true;
+}
+
+Snapshot Snapshot::of(const Kernel& kernel) {
   Snapshot snapshot;
   snapshot.kernel_ = kernel;
   for (auto& [party, machine] : snapshot.kernel_.machines)

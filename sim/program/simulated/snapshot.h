@@ -2,7 +2,6 @@
 #pragma once
 
 #include <map>
-#include <optional>
 
 #include "sim/program/kernel/kernel.h"
 
@@ -10,8 +9,10 @@ namespace quorate::sim::program {
 
 class Snapshot {
  public:
-  // Requires synced disks. Nothing while the child of a vfork() runs. Throws CannotRun.
-  static std::optional<Snapshot> of(const Kernel& kernel);
+  // False while the child of a vfork() runs.
+  static bool is_possible(const Kernel& kernel);
+  // Requires that, and synced disks. Throws CannotRun.
+  static Snapshot of(const Kernel& kernel);
   // The result needs Kernel::attach(). Requires that no other kernel has processes.
   Kernel restore() const;
 

@@ -144,8 +144,17 @@ void Testbed::set_up(Kernel& kernel) {
     for (Party node = 1; node <= system.founders(); ++node)
       for (const SystemCommand& command : system.nodes[node - 1].init)
         run_init(*this, kernel, listener, node, command);
-    const Time end = kernel.now() + milliseconds(system.warm_up_ms);
+    Time end = kernel.now() + milliseconds(system.warm_up_ms);
     run_until(kernel, listener, end);
+    for (const Time limit = end + kLongestSetup;
+         !listener.ended && !Snapshot::is_possible(kernel);) {
+      end = kernel.agenda.next_at();
+      if (end > limit)
+        throw CannotRun(
+            "the warm-up can't be saved: two processes keep sharing their memory, as after "
+            "vfork()");
+      run_until(kernel, listener, end);
+    }
     if (listener.ended) throw listener.complaint_of_exit("in the warm-up, ");
     kernel.agenda.now = end;
   }

@@ -257,22 +257,22 @@ TEST_CASE("late threads: `stall` and `slow_node` make answers late, and excuse t
 
 TEST_CASE("answers in time: a node that is down excuses no other, with any aimed client") {
   Programs programs;
+  programs.make_server("", R"(if (*in != '*') answer = "HTTP/1.1 204 OK\r\n\r\n";
+                              if (time(0) % 10 == 2) sleep(3))");
+  programs.write("client.sh",
+                 "while read a; do [ $(date +%S)$1 = 02127.0.1.1 ] && sleep 3; echo ok; done");
   for (
       const std::string client :
-      {R"("resp://{address:1}:1")",
-       R"("sh -c 'read a; echo fail; read a; sleep 0.4; echo fail; sleep 99' {node}")",
-       R"({"write": "PUT http://{address:1}:1/{key} {value}", "read": "GET http://{address:1}:1/{key}"})"}) {
-    programs.compile_main(
-        "const int s = socket(AF_INET, SOCK_STREAM, 0); sleep(1);"
-        "bind(s, &(struct sockaddr_in){AF_INET, htons(1)}, 16), listen(s, 99), pause();");
-    programs.write("system.json",
-                   R"({"run": "./node", "answers_within_ms": 500, "client": )" + client + '}');
-    CHECK(
-        replay(programs,
-               R"({"at_ms": 1, "fault": "crash", "node": "node-3", "restart_after_ms": 90000})") ==
-        1);
+      {R"("resp://{address:1}:6379")", R"("sh ./client.sh {node}")",
+       R"({"write": "PUT http://node-1:6379/{key}/{value}", "read": "GET http://node-1:6379/{key}"})"}) {
+    programs.write(
+        "system.json",
+        R"({"nodes": 2, "run": "./node", "answers_within_ms": 500, "client": )" + client + '}');
+    programs.write("s.json", R"({"about": "A test.", "network": {"split_percent": 0},
+        "workload": {"writes": 30, "think_us": 100000, "stays_percent": 0, "asks_leader_percent": 0},
+        "faults": [{"at_ms": 1, "fault": "crash", "node": "node-2", "restart_after_ms": 9000}]})");
+    CHECK(programs.run("$Q replay s.json system.json") == 1);
     CHECK(programs.says("always_answers_in_time"));
-    CHECK(lacks(programs, "90,001.000 ms"));
   }
 }
 
@@ -288,7 +288,7 @@ TEST_CASE("the first run: it names the address at which a node listens in vain")
 TEST_CASE("children: a segfault in the warm-up is a violation, too") {
   Programs programs;
   make_system(programs, "if (!fork()) raise(SIGSEGV)", R"(, "warm_up_ms": 10)");
-  CHECK(replay(programs, "") == 1);
+  CHECK(programs.run("$Q sweep system.json") == 1);
   CHECK(programs.says("was ended by signal 11"));
 }
 

@@ -1,0 +1,41 @@
+// A worker warms a system up once, for all of its runs.
+#include <pthread.h>
+
+#include "sim/json/json_text.h"
+#include "sim/program/program_kind.h"
+#include "sim/program/tests/programs_fixture.h"
+#include "sim/run/runs.h"
+#include "sim/scenario/scenario_json.h"
+
+namespace quorate::sim::program::warm_up_test {
+
+TEST_CASE("warm-ups: one worker makes the trials and a run of every swarm") {
+  static int workers = 0;
+  Programs programs;
+  programs.compile("saboteur", "tests/saboteur.c");
+  // Without max_value_bytes, and with three nodes only in some swarms.
+  const auto json = reading::parse_json(R"({"nodes": 2, "spares": 1, "actions": {"add": "true"},
+      "run": "./saboteur serve none", "client": "resp://{address:1}:7000", "max_writes": 20})",
+                                        "s");
+  ProgramKind kind("quorate");
+  kind.load(read_system(json, "s", programs.path()), {});
+  ::pthread_atfork([] { ++workers; }, nullptr, nullptr);
+  kind.try_out();
+  for (const NamedScenario& swarm : kind.scenarios()) {
+    Scenario scenario = read_scenario(kind.format(), swarm.text, swarm.name);
+    kind.fit(scenario);
+    CHECK(run_one(kind, scenario, 1, {.checks_repeats = false}).cannot_run.empty());
+  }
+  CHECK(workers == 1);
+}
+
+TEST_CASE("warm-ups: one that would end within a vfork() lasts until it can be saved") {
+  Programs programs;
+  programs.compile_main(R"(if (!vfork()) usleep(50000), _exit(0);
+                           usleep(7000), puts("awake"), fflush(stdout), pause();)");
+  programs.write("system.json",
+                 R"({"nodes": 1, "run": "./node", "finally": "true", "warm_up_ms": 9})");
+  CHECK(programs.run("$Q replay calm system.json --trace | grep -E '^ +7[.].*awake'") == 0);
+}
+
+}  // namespace quorate::sim::program::warm_up_test
