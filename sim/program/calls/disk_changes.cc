@@ -250,15 +250,14 @@ bool finish_sync(Kernel& kernel, Machine& machine, const FileSystem::Mark& mark)
   const bool fails = !machine.disk.at(mark.file).is_in_memory && around.fails_sync(machine.party);
   fails ? fail_sync(machine, mark) : machine.disk.sync(mark);
   const bool is_told = machine.disk.edit(mark.file).untold.erase(mark.opened_as) > 0;
-  if (around.is_traced)
-    around.note(machine.party,
-                (fails     ? "fails to sync "
-                 : is_told ? "learns of a failed sync of "
-                           : "has synced ") +
-                    machine.disk.path_of(mark.file),
-                fails     ? Topic::failed_sync
-                : is_told ? Topic::trouble
-                          : Topic::sync);
+  if (around.is_traced && fails)
+    around.note_loss(machine.party, mark.file, "fails to sync " + machine.disk.path_of(mark.file),
+                     true);
+  else if (around.is_traced)
+    around.note(
+        machine.party,
+        (is_told ? "learns of a failed sync of " : "has synced ") + machine.disk.path_of(mark.file),
+        is_told ? Topic::trouble : Topic::sync);
   if (!is_told) around.did(machine.party, Moment::sync);
   return !is_told;
 }

@@ -407,7 +407,7 @@ void FileSystem::flush_drive(std::uint64_t up_to) {
 
 // ---- power loss
 
-std::vector<std::string> FileSystem::lose_power(const PowerLoss& loss, Time now) {
+std::vector<Loss> FileSystem::lose_power(const PowerLoss& loss, Time now) {
   std::uint64_t committed = 0;
   for (const Record& record : journal_)
     if (record.at + kWriteBack <= now) committed = record.number;
@@ -419,7 +419,7 @@ std::vector<std::string> FileSystem::lose_power(const PowerLoss& loss, Time now)
   commit(committed);
   flush_drive(committed);  // as each commit does
   drive_cache_.clear();
-  std::vector<std::string> lost;
+  std::vector<Loss> lost;
   for (InodeId id = kRoot; id < inodes_.size(); ++id) lose_data(id, loss, now, lost);
   for (const Record& record : std::exchange(journal_, {})) {
     if (record.from == 0 && record.to == 0) continue;
@@ -429,10 +429,10 @@ std::vector<std::string> FileSystem::lose_power(const PowerLoss& loss, Time now)
       continue;
     const std::string from = path_of(record.from) + '/' + record.old_name;
     const std::string to = path_of(record.to) + '/' + record.new_name;
-    lost.push_back((record.from == 0 ? "the name " + to
-                    : record.to == 0 ? "the removal of " + from
-                                     : "the rename of " + from + " to " + to) +
-                   ", as its directory was not synced");
+    lost.push_back({record.id, (record.from == 0 ? "the name " + to
+                                : record.to == 0 ? "the removal of " + from
+                                                 : "the rename of " + from + " to " + to) +
+                                   ", as its directory was not synced"});
   }
   for (InodeId id = kRoot + 1; id < inodes_.size(); ++id)
     if (at(id).links > 0) edit(id).links = 0;
@@ -457,8 +457,7 @@ void FileSystem::keep_names_by_directory(const PowerLoss& loss) {
   }
 }
 
-void FileSystem::lose_data(InodeId id, const PowerLoss& loss, Time now,
-                           std::vector<std::string>& lost) {
+void FileSystem::lose_data(InodeId id, const PowerLoss& loss, Time now, std::vector<Loss>& lost) {
   if (at(id).data.size() + at(id).unsynced.size() == 0) return;
   Inode& file = edit(id);
   std::uint64_t written_back = 0;
@@ -473,7 +472,7 @@ void FileSystem::lose_data(InodeId id, const PowerLoss& loss, Time now,
   loss.unordered_bytes == 0 ? keep_in_order(file, id, loss) : keep_in_any_order(file, id, loss);
   if (const std::string words = file.links > 0 ? damage_of(file.data, file.durable_data) : "";
       !words.empty())
-    lost.push_back("unsynced changes of " + path_of(id) + ", which " + words);
+    lost.push_back({id, "unsynced changes of " + path_of(id) + ", which " + words});
   file.data = file.durable_data;
   file.unsynced.clear();
   for (const auto& [offset, page] : file.data.pages())  // a removal or truncation may be undone

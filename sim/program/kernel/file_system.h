@@ -94,6 +94,12 @@ struct PowerLoss {
   std::uint64_t noise = 0;
 };
 
+// What a power loss has taken from a file.
+struct Loss {
+  InodeId file = 0;
+  std::string words;
+};
+
 class FileSystem {
  public:
   static constexpr InodeId kRoot = 1;
@@ -170,7 +176,7 @@ class FileSystem {
   void fail_sync(const Mark& up_to);
   void sync_all(Time now);
   // Requires drop_mirrors(). Returns a sentence for each thing that is lost.
-  std::vector<std::string> lose_power(const PowerLoss& loss, Time now);
+  std::vector<Loss> lose_power(const PowerLoss& loss, Time now);
 
   bool is_strict = false;  // change it only while all is synced
 
@@ -197,7 +203,7 @@ class FileSystem {
   void commit(std::uint64_t up_to);
   void sync_directory(InodeId id, std::uint64_t up_to);
   void keep_names_by_directory(const PowerLoss& loss);
-  void lose_data(InodeId id, const PowerLoss& loss, Time now, std::vector<std::string>& lost);
+  void lose_data(InodeId id, const PowerLoss& loss, Time now, std::vector<Loss>& lost);
   void reopen(InodeId directory);
 
   std::vector<std::shared_ptr<Inode>> inodes_;

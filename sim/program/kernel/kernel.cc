@@ -408,8 +408,9 @@ void Kernel::lose_power(Machine& machine, const PowerLoss& loss) {
   for (auto& [pid, process] : machine.processes) process.aio.clear();
   kill_all(machine);
   machine.segments.clear();
-  for (const std::string& what : machine.disk.lose_power(loss, now()))
-    if (surroundings_->is_traced) surroundings_->note(machine.party, "loses " + what, Topic::lost);
+  for (const auto& [file, what] : machine.disk.lose_power(loss, now()))
+    if (surroundings_->is_traced)
+      surroundings_->note_loss(machine.party, file, "loses " + what, false);
 }
 
 }  // namespace quorate::sim::program

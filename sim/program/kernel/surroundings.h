@@ -24,10 +24,8 @@ enum class Topic : std::uint8_t {
   change,  // of a disk
   sync,
   routine,
-  detail,       // it matters only if something comes of it
-  trouble,      // it often is the cause of a failure
-  failed_sync,  // likewise
-  lost,         // likewise: what a power loss has taken from a disk
+  detail,   // it matters only if something comes of it
+  trouble,  // it often is the cause of a failure
 };
 
 class Surroundings {
@@ -95,6 +93,9 @@ class Surroundings {
   virtual void misses_path(const std::string& /*path*/) {}
   // A line of the trace. Required only if `is_traced`.
   virtual void note(Party /*machine*/, const std::string& /*text*/, Topic /*topic*/) {}
+  // Likewise: a failed sync, or else a power loss, has harmed that file.
+  virtual void note_loss(Party /*machine*/, std::uint32_t /*inode*/, const std::string& /*text*/,
+                         bool /*is_of_sync*/) {}
   // Likewise: a connection between two machines has been made, or has ended.
   virtual void note_connection(Party machine, Party /*remote*/, const std::string& text,
                                bool /*is_reset*/) {

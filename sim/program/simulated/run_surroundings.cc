@@ -11,6 +11,8 @@ namespace quorate::sim::program {
 
 namespace {
 
+constexpr std::size_t kLongestNote = 1000;
+
 Time time_of(const std::map<Party, Time>& times, Party party) {
   const auto found = times.find(party);
   return found == times.end() ? Time() : found->second;
@@ -291,8 +293,7 @@ void RunSurroundings::printed(Party machine, int command, std::string_view proce
 }
 
 void RunSurroundings::note(Party machine, const std::string& text, Topic topic) {
-  constexpr std::size_t kLongest = 1000;
-  const std::string line = reading::shown(text, kLongest);
+  const std::string line = reading::shown(text, kLongestNote);
   const NodeId node(machine);
   Recorder& recorder = *run_.recorder;
   switch (topic) {
@@ -304,11 +305,18 @@ void RunSurroundings::note(Party machine, const std::string& text, Topic topic) 
       if (is_client(machine)) return recorder.note(node, line, "");
       recorder.used_disk(node, topic == Topic::sync, line);
       break;
-    case Topic::trouble:
-    case Topic::failed_sync:
-    case Topic::lost: recorder.note_routine(node, line, RunEvent::Salience::high);
+    case Topic::trouble: recorder.note_routine(node, line, RunEvent::Salience::high);
   }
-  follow_value(node, line, topic);
+  follow_value(node, line);
+}
+
+void RunSurroundings::note_loss(Party machine, InodeId inode, const std::string& text,
+                                bool is_of_sync) {
+  const std::string line = reading::shown(text, kLongestNote);
+  run_.recorder->note_routine(NodeId(machine), line, RunEvent::Salience::high);
+  if (trail_) trail_->add_loss(machine, inode, {line, last_event(machine), world_.now().us()});
+  // A power loss is looked at once, after all the lines of what it has taken.
+  if (is_of_sync) follow_value(NodeId(machine), line);
 }
 
 void RunSurroundings::note_connection(Party machine, Party remote, const std::string& text,
@@ -329,12 +337,10 @@ std::uint64_t RunSurroundings::last_event(Party machine) const {
   return is_client(machine) ? 0 : run_.recorder->last_event(NodeId(machine));
 }
 
-void RunSurroundings::follow_value(NodeId node, const std::string& words, Topic topic) {
+void RunSurroundings::follow_value(NodeId node, const std::string& words, bool is_power_loss) {
   if (!trail_ || is_client(node.value())) return;
   const reports::Clue event{words, last_event(node.value()), world_.now().us()};
-  if (topic == Topic::failed_sync || topic == Topic::lost) trail_->add_loss(node.value(), event);
-  // A power loss is looked at once, after all the lines of what it has taken.
-  if (topic != Topic::lost) trail_->look(kernel_.machines.at(node.value()), event);
+  trail_->look(kernel_.machines.at(node.value()), event, is_power_loss);
 }
 
 }  // namespace quorate::sim::program

@@ -57,7 +57,7 @@ class RunSurroundings final : public GapCollector {
     if (trail_) trail_->hear_of(value);
   }
   // For the trail, if there is one: the node has done that, and its disk may have changed by it.
-  void follow_value(NodeId node, const std::string& words, Topic topic = Topic::change);
+  void follow_value(NodeId node, const std::string& words, bool is_power_loss = false);
   // A line of the trace, if there is one.
   void tell(Party machine, const std::string& text, Topic topic = Topic::other) {
     if (is_traced) note(machine, text, topic);
@@ -94,6 +94,7 @@ class RunSurroundings final : public GapCollector {
     events_.asserted(machine, process, line);
   }
   void note(Party machine, const std::string& text, Topic topic) override;
+  void note_loss(Party machine, InodeId inode, const std::string& text, bool is_of_sync) override;
   void note_connection(Party machine, Party remote, const std::string& text,
                        bool is_reset) override;
   std::uint64_t last_event(Party machine) const override;

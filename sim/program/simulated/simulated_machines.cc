@@ -50,7 +50,7 @@ void SimulatedMachines::power_off(NodeId node, std::int64_t survives_percent, bo
                                   std::uint64_t noise) {
   const auto sectors = static_cast<std::uint64_t>(world_.settings().disk.page_sectors);
   kernel().lose_power(at(node.value()), {survives_percent, is_torn, 512 * sectors, noise});
-  around_.follow_value(node, ValueTrail::kPowerLoss);
+  around_.follow_value(node, "loses power", true);
 }
 
 void SimulatedMachines::power_on(NodeId node) {

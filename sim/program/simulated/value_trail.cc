@@ -57,7 +57,8 @@ ValueTrail::File ValueTrail::state_of(const FileSystem& disk, InodeId id) const 
   return {{}, held, *offset, disk.path_of(id)};
 }
 
-std::string ValueTrail::change_of(const File& before, const File& after, const std::string& deed) {
+std::string ValueTrail::change_of(const File& before, const File& after, const std::string& deed,
+                                  bool is_power_loss) {
   const std::string where = deed.find(after.path) == std::string::npos ? " in " + after.path : "";
   switch (after.held) {
     case Held::unsynced: return "the value is there" + where + ", not synced";
@@ -69,18 +70,18 @@ std::string ValueTrail::change_of(const File& before, const File& after, const s
   const std::string gone =
       "the value is gone" +
       (deed.find(before.path) == std::string::npos ? " from " + before.path : "");
-  if (deed != kPowerLoss) return gone;
+  if (!is_power_loss) return gone;
   if (before.held == Held::synced)
     return before.path + " is gone with the value, as its directory was not synced";
   return gone +
          (before.held == Held::unsynced ? ", as it was not synced" : ", as its sync had failed");
 }
 
-void ValueTrail::add_loss(Party node, const reports::Clue& event) {
-  nodes_[node].losses.push_back(of_node(node, event));
+void ValueTrail::add_loss(Party node, InodeId file, const reports::Clue& event) {
+  nodes_[node].losses.emplace_back(file, of_node(node, event));
 }
 
-void ValueTrail::look(const Machine& machine, const reports::Clue& event) {
+void ValueTrail::look(const Machine& machine, const reports::Clue& event, bool is_power_loss) {
   Node& node = nodes_[machine.party];
   if (!is_written_) return;
   for (InodeId id = FileSystem::kRoot; id < machine.disk.end(); ++id) node.files.try_emplace(id);
@@ -95,15 +96,18 @@ void ValueTrail::look(const Machine& machine, const reports::Clue& event) {
         std::exchange(file, inode.is_stored() ? state_of(machine.disk, id) : File());
     file.stamp = stamp;
     file.step = before.step;
-    if (file.held != Held::no) node.paths.insert(file.path);
+    if (file.held != Held::no) node.holders.insert(id);
     if (file.held == before.held) continue;
-    if (before.held == Held::unsynced && file.held == Held::synced && event.words != kPowerLoss) {
+    if (before.held == Held::unsynced && file.held == Held::synced && !is_power_loss) {
       node.steps[file.step].words += " until " + reports::virtual_time(event.at_us.value_or(0));
       continue;
     }
+    if (!is_power_loss)  // the step tells of its failed sync
+      std::erase_if(node.losses,
+                    [&](const auto& loss) { return loss.second.event == event.event; });
     file.step = node.steps.size();
     node.steps.emplace_back(of_node(machine.party, event)).words +=
-        ": " + change_of(before, file, event.words);
+        ": " + change_of(before, file, event.words, is_power_loss);
   }
 }
 
@@ -112,19 +116,10 @@ std::vector<reports::Clue> ValueTrail::clues() const {
   std::vector<reports::Clue> all, ends;
   for (const auto& [party, node] : nodes_) {
     // A torn record may hide the ones behind it.
-    const auto is_of_its_file = [&paths = node.paths](const reports::Clue& loss) {
-      return std::ranges::any_of(paths, [&](const std::string& path) {
-        return (loss.words + ',').find(path + ',') != std::string::npos;
-      });
-    };
     std::vector<reports::Clue> losses;
-    std::ranges::copy_if(node.losses, std::back_inserter(losses), is_of_its_file);
-    for (std::size_t i = 0; i < losses.size(); ++i)
-      if (i + kLastLosses >= losses.size() &&
-          std::ranges::none_of(node.steps, [&](const auto& step) {
-            return step.words.starts_with(losses[i].words);
-          }))
-        all.push_back(losses[i]);
+    for (const auto& [file, loss] : node.losses)
+      if (node.holders.contains(file)) losses.push_back(loss);
+    all.insert(all.end(), losses.end() - std::min(losses.size(), kLastLosses), losses.end());
     for (std::size_t i = 0; i < node.steps.size(); ++i)
       if (i < kFirstSteps || i + kLastSteps >= node.steps.size()) all.push_back(node.steps[i]);
     std::string has;

@@ -17,16 +17,14 @@ namespace quorate::sim::program {
 
 class ValueTrail {
  public:
-  static constexpr const char* kPowerLoss = "loses power";
-
   explicit ValueTrail(const std::string& value);
 
   // A client sends a write of this value, or of another.
   void hear_of(const std::string& written);
-  // A power loss or a failed sync has harmed a file, which the words of `event` name.
-  void add_loss(Party node, const reports::Clue& event);
+  // A power loss or a failed sync has harmed that file.
+  void add_loss(Party node, InodeId file, const reports::Clue& event);
   // The machine's disk may have changed by `event`, whose words say what the node has done.
-  void look(const Machine& machine, const reports::Clue& event);
+  void look(const Machine& machine, const reports::Clue& event, bool is_power_loss);
   // In the order of their times, and then what each node has in the end.
   std::vector<reports::Clue> clues() const;
 
@@ -42,13 +40,15 @@ class ValueTrail {
   struct Node {
     std::map<InodeId, File> files;
     std::vector<reports::Clue> steps;
-    std::vector<reports::Clue> losses;  // of any file, by a power loss or a failed sync
-    std::set<std::string> paths;        // that have held it
+    std::vector<std::pair<InodeId, reports::Clue>>
+        losses;                 // of any file, by a power loss or a failed sync
+    std::set<InodeId> holders;  // the files that have held it
   };
 
   std::optional<std::uint64_t> find(std::string_view bytes) const;
   std::optional<std::uint64_t> find(const Contents& contents) const;
-  static std::string change_of(const File& before, const File& after, const std::string& deed);
+  static std::string change_of(const File& before, const File& after, const std::string& deed,
+                               bool is_power_loss);
   File state_of(const FileSystem& disk, InodeId id) const;
 
   std::string value_;
