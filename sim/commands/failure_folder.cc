@@ -43,6 +43,7 @@ reports::Rates rates_to_keep(const reports::Failure* failure, const reports::Swe
 reports::Rates updated_rates(const reports::KeptFailure& kept, const reports::SweepResult& result) {
   constexpr std::uint64_t kMuchMore = 4;
   reports::Rates rates = kept.rates;
+  if (rates.empty() && !kept.is_known) return rates;  // an older file stays as it is
   const bool has_jumped = jump_of(kept, result).has_value();
   if (!is_whole(result) || (has_jumped && kept.is_known)) return rates;
   for (const auto& [scenario, rate] : rates_to_keep(failure_of(kept, result), result))

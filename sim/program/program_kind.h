@@ -41,6 +41,7 @@ class ProgramKind final : public NodeKind {
     return reports::SourceLine{options_.file, 1};
   }
   std::string arguments() const override { return options_.arguments; }
+  reports::SystemId system_id() const override { return options_.id; }
   std::unique_ptr<Cluster> make_cluster() const override;
   std::string why_runs_may_differ() const override {
     return "Or a program executes CPUID or RDRAND in code that it generates, or that has neither "
