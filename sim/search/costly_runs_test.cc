@@ -169,13 +169,14 @@ TEST_CASE("costly runs: a second run that can't be made is reported") {
   CHECK(has(text_of(swept(kind, 2)), "seed 0: its second run could not be made: no memory"));
 }
 
-TEST_CASE("costly runs: a scenario that no file could hold is run all the same") {
+TEST_CASE("costly runs: a scenario that no file could hold costs only its own run") {
   const ScriptedKind kind;
   Scenario unwritten = kind.two_crashes;
   unwritten.about.clear();
   unwritten.workload.writes = {3, 3};
   const RunResult result = run_one(kind, unwritten, 1);
-  CHECK(result.digest == Runner(kind).run(unwritten, 1).digest);
+  CHECK((result.is_given_up() && has(result.cannot_run, "about")));
+  CHECK(!run_one(kind, kind.two_crashes, 1).is_given_up());
 }
 
 TEST_CASE("costly runs: a sweep that is called off in an endless story has its violation") {

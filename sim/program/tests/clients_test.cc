@@ -97,7 +97,7 @@ TEST_CASE("clients: a key sets the date, and a first run that fails over it says
   CHECK(programs.run("$Q sweep calm system.json --seeds 1") == 2);
   CHECK(programs.says("not valid on the simulated date, 2026-01-01"));
   programs.make_server(check, "", R"(, "date": "2030-03-27")");
-  CHECK(programs.run("$Q sweep calm system.json --seeds 1") == 0);
+  CHECK(programs.run_without_reads("$Q sweep calm system.json --seeds 1") == 0);
   programs.make_server(check, "", R"(, "date": "2030-02-30")");
   CHECK(programs.run("$Q sweep calm system.json") == 2);
   CHECK(programs.says("this must be a day"));
@@ -128,7 +128,7 @@ TEST_CASE("clients: a sweep counts their crashes, with their last words") {
       R"(if (strstr(line, ".4\n")) fprintf(stderr, "c.c:12: odd %ld\n", arc4random()), abort())");
   programs.write_scenario("");
   programs.run("sed -i 's/\"writes\": 5/&, \"value_bytes\": 1/' s.json");
-  CHECK(programs.run("$Q sweep s.json system.json --seeds 3") == 0);
+  CHECK(programs.run_without_reads("$Q sweep s.json system.json --seeds 3") == 0);
   CHECK(
       programs.says("3 times: node was ended by signal 6 (Aborted); it has said: c.c:12: odd N\n"));
 }
@@ -155,7 +155,7 @@ TEST_CASE("clients: one without timeouts that often draws a node without power a
   programs.write("s.json", R"({"about": "A test.", "recover_within_ms": 12000,
       "cluster": {"write_timeout_ms": 600}, "workload": {"writes": 40, "think_us": 100000},
       "faults": [{"at_ms": 500, "fault": "crash", "node": "node-3"}]})");
-  CHECK(programs.run("$Q sweep s.json system.json --seeds 10") == 0);
+  CHECK(programs.run_without_reads("$Q sweep s.json system.json --seeds 10") == 0);
 }
 
 TEST_CASE("clients: the operator reaches a node that is cut off from the others") {

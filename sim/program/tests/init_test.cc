@@ -177,8 +177,8 @@ TEST_CASE("a sweep says if failover_ms is far off, and so do its shards together
                          const std::string& options = "--seeds 12") {
     programs.write("system.json", R"({"client": "resp://{address}:6379", "run": "./node {id} )" +
                                       timeout + "\", " + keys + '}');
-    REQUIRE_MESSAGE(programs.run("$Q sweep system.json s.json " + options) == 0, programs.out,
-                    programs.err);
+    REQUIRE_MESSAGE(programs.run_without_reads("$Q sweep system.json s.json " + options) == 0,
+                    programs.out, programs.err);
     return has(programs.out, "failover_ms is far off");
   };
   CHECK(sweep("500", R"("failover_ms": 100)"));
@@ -189,7 +189,7 @@ TEST_CASE("a sweep says if failover_ms is far off, and so do its shards together
   CHECK_FALSE(sweep("999999", R"("failover_ms": 100)"));
   for (const std::string shard : {"1/2", "2/2"})
     CHECK_FALSE(sweep("500", R"("failover_ms": 100)", "--seeds 12 --results r --shard " + shard));
-  CHECK(programs.run("$Q merge r --system system.json") == 0);
+  CHECK(programs.run_without_reads("$Q merge r --system system.json") == 0);
   CHECK(programs.says("(the median of 12)"));
 }
 

@@ -175,7 +175,7 @@ TEST_CASE("members: a spare may give up, but not once it is a voter that has ans
     programs.write("s.json", R"({"about": "A test.", "cluster": {"nodes": 2, "spares": 1},
         "workload": {"clients": 4, "writes": 40, "think_us": 300000}, "faults": [)" +
                                  action(0, "add", R"("subject": "node-2")") + "]}");
-    return programs.run("$Q sweep s.json system.json --seeds 4");
+    return programs.run_without_reads("$Q sweep s.json system.json --seeds 4");
   };
   const std::string later = "signal(SIGALRM, end), alarm(2)";
   CHECK(verdict("exit(1)", "true") == 0);

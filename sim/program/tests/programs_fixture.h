@@ -85,6 +85,13 @@ class Programs : public Shell {
         "workload": {"writes": 5, "think_us": 10000}, "faults": [)" +
                         faults + "]}");
   }
+  // For a sweep in which no read is answered: as run(), but 0 if only that leaves it undecided.
+  int run_without_reads(const std::string& sweep) {
+    const int code = run(sweep);
+    const std::size_t at =
+        out.find("UNDECIDED: linearizable has judged nothing: no read has succeeded\n");
+    return code == 4 && at != out.npos && at == out.find("UNDECIDED") ? 0 : code;
+  }
   void copy_example(const std::string& name) {
     REQUIRE(run("cp '" QUORATE_SOURCE_ROOT "/sim/program/examples/" + name + "' .") == 0);
   }

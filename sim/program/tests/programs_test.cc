@@ -204,7 +204,7 @@ TEST_CASE("programs: a node that starts again has another pid, also if it is exe
         at + '}';
   programs.write_scenario(faults.substr(1));
   for (const std::string command : {"./node", "env env $PWD/node"}) {
-    CHECK(programs.run(
+    CHECK(programs.run_without_reads(
               "$Q sweep s.json --seeds 3 --jobs 1 --nodes 1 --client resp://{address}:6379 -- " +
               command) == 0);
   }
@@ -266,7 +266,7 @@ TEST_CASE("programs: each run begins with the shared memory that the warm-up has
       if (++*shared != ++own) kill(getppid(), 9);)",
                        "if (*shared == 0) abort()", R"(, "warm_up_ms": 10)");
   programs.write_scenario("");
-  CHECK(programs.run("$Q sweep s.json --system system.json --seeds 4 --jobs 1") == 0);
+  CHECK(programs.run_without_reads("$Q sweep s.json --system system.json --seeds 4 --jobs 1") == 0);
 }
 
 TEST_CASE("programs: a node may refuse all work after an error of its disk, but not without one") {

@@ -23,8 +23,8 @@ std::string printed(Programs& programs, const std::string& source, const std::st
 }
 
 std::string digest_of_sweep(Programs& programs, const std::string& options) {
-  CHECK_MESSAGE(programs.run("$Q sweep --system system.json " + options) == 0, programs.out,
-                programs.err);
+  CHECK_MESSAGE(programs.run_without_reads("$Q sweep --system system.json " + options) == 0,
+                programs.out, programs.err);
   const std::size_t at = programs.out.find("\ndigest");
   REQUIRE(at != std::string::npos);
   return programs.out.substr(at, 26);

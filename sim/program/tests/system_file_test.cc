@@ -102,7 +102,7 @@ TEST_CASE("system file: init is tried until it succeeds, once and with the serve
   programs.make_server(server, request, R"(, "init": ["test -e up", "mkdir once"])");
   programs.write_scenario(
       R"({"at_ms": 5, "fault": "crash", "node": "node-1", "restart_after_ms": 1})");
-  CHECK(programs.run("$Q sweep s.json system.json --seeds 3") == 0);
+  CHECK(programs.run_without_reads("$Q sweep s.json system.json --seeds 3") == 0);
   programs.make_server(server, request, R"(, "init": "cat never")");
   CHECK(programs.run("$Q sweep s.json system.json") == 4);
   CHECK(programs.says("`init` fails again and again: cat on node-1 has exited with code 1"));
