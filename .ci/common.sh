@@ -21,7 +21,8 @@ packages=(g++ meson ninja-build pkgconf doctest-dev nlohmann-json3-dev libcli11-
   clang llvm libclang-rt-14-dev
   git clang-format clang-tidy flake8 mypy eslint node-typescript shellcheck golang-go
   default-jdk-headless python3 nodejs etcd-server redis-server redis-tools libraft-dev libuv1-dev gdb
-  libpq-dev libmariadb-dev golang-etcd-server-dev dpkg-dev)
+  libpq-dev libmariadb-dev golang-etcd-server-dev dpkg-dev
+  cmake libgtest-dev chromium groff-base iproute2 procps python3-venv)
 
 # step NAME COMMAND...: one line for the step, and all that it printed if it fails.
 step() {
@@ -91,6 +92,18 @@ build() {
 
 # tests DIR [MESON-OPTION...]
 tests() { meson test -C "$out/$1" --print-errorlogs "${@:2}"; }
+
+build_with_tests() { build gcc g++ --buildtype=release -- all_tests; }
+
+# tests_without_skips [MESON-OPTION...]: gcc's. Only the lack of a privilege excuses a skipped case.
+tests_without_skips() {
+  rm -rf "$out/gcc/skips"
+  tests gcc "$@"
+  if grep -rhv 'skipped: no privilege' "$out/gcc/skips" | sort -u | grep .; then
+    echo 'These cases must not be skipped.'
+    return 1
+  fi
+}
 
 # sanitized_build [TARGET...]: of the debug information, what a sanitizer's report needs.
 sanitized_build() {

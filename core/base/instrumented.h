@@ -17,10 +17,4 @@ inline constexpr bool kInstrumented = false;
 inline constexpr bool kInstrumented = false;
 #endif
 
-// How many of so many random cases to play: a sanitizer is content with a tenth.
-template <class Count>
-constexpr Count some_of(Count all) {
-  return kInstrumented ? all / 10 : all;
-}
-
 }  // namespace quorate

@@ -9,6 +9,8 @@
 #include "core/base/check.h"
 #include "core/base/crc32.h"
 
+namespace record_codec_test {
+
 using namespace quorate;
 using namespace record_format;
 
@@ -219,3 +221,5 @@ TEST_CASE("record_codec: each write keeps its byte, and only writes and noop tak
   CHECK(writes == "1 set, 2 del, 6 cas, 9 incr, 10 append, ");
   CHECK(data == "1 2 5 6 9 10 ");
 }
+
+}  // namespace record_codec_test

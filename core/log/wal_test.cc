@@ -15,6 +15,8 @@
 #include "core/base/check.h"
 #include "core/base/crc32.h"
 
+namespace wal_test {
+
 using namespace quorate;
 using namespace std::string_literals;
 
@@ -643,3 +645,5 @@ TEST_CASE("wal: a flipped bit is damage even where nothing is known to be durabl
     REQUIRE(Wal::recover(file, found, {}, ByteCount()).restore_until() == Lsn(20));
   }
 }
+
+}  // namespace wal_test

@@ -15,9 +15,9 @@
 
 namespace quorate {
 
-class Cluster {
+class MemberCluster {
  public:
-  explicit Cluster(std::uint32_t members = 3) {
+  explicit MemberCluster(std::uint32_t members = 3) {
     config_.node.members = members;
     // A pipelined request's timeout includes the syncs of all before it, so no shorter one is safe.
     config_.node.write_timeout = config_.node.peer_silence = kPatience;
@@ -26,11 +26,11 @@ class Cluster {
       folders_.push_back(std::make_unique<TempFolder>());
     }
   }
-  ~Cluster() {
+  ~MemberCluster() {
     for (std::uint32_t n = 1; n <= config_.node.members; ++n) stop(n);
   }
 
-  Cluster& start_all() {
+  MemberCluster& start_all() {
     for (std::uint32_t n = 1; n <= config_.node.members; ++n) start(n);
     for (std::uint32_t n = 2; n <= config_.node.members; ++n)
       REQUIRE(decides(1, FactKind::peer_connected, NodeId(n)));

@@ -12,7 +12,7 @@ using namespace quorate;
 namespace {
 
 // Three stopped members with five writes of a page each, whose third page reads as zeros.
-struct ZeroedPage : Cluster {
+struct ZeroedPage : MemberCluster {
   ZeroedPage() {
     start_all();
     RawClient client(port(1));

@@ -71,7 +71,7 @@ TEST_CASE("mapped_log: a record that has changed on the disk is never applied, s
 }
 
 TEST_CASE("mapped_log: a follower catches up from the leader's file") {
-  Cluster cluster;
+  MemberCluster cluster;
   cluster.config().synced = false;
   cluster.config().node.quorum = QuorumRule::majority_of_all;
   cluster.config().node.step_bytes = ByteCount(100);

@@ -12,7 +12,7 @@ using namespace quorate;
 namespace {
 
 // Is somebody else served, as ever?
-void check_served(Cluster& cluster) {
+void check_served(MemberCluster& cluster) {
   RawClient other(cluster.port(1));
   CHECK(other.ask({"SET", "probe", "v"}) == "+OK");
   CHECK(other.ask({"GET", "probe"}) == "$1");
@@ -51,7 +51,7 @@ std::string noise(std::size_t bytes, std::uint64_t seed) {
 }  // namespace
 
 TEST_CASE("member: clients that flood, leave the others served") {
-  Cluster cluster;
+  MemberCluster cluster;
   cluster.start_all();
   std::atomic<bool> ends{false};
   std::vector<std::thread> floods;
@@ -71,7 +71,7 @@ TEST_CASE("member: clients that flood, leave the others served") {
 }
 
 TEST_CASE("member: clients that never read their answers, leave the others served and no heap") {
-  Cluster cluster;
+  MemberCluster cluster;
   cluster.start_all();
   RawClient first(cluster.port(1));
   CHECK(first.ask({"SET", "large", std::string(1 << 20, 'v')}) == "+OK");
@@ -88,7 +88,7 @@ TEST_CASE("member: clients that never read their answers, leave the others serve
 }
 
 TEST_CASE("member: half requests that stay, leave the others served") {
-  Cluster cluster;
+  MemberCluster cluster;
   cluster.start_all();
   std::vector<std::unique_ptr<RawClient>> halves;
   const std::string whole = request_text({"SET", "k", "value"});
@@ -104,7 +104,7 @@ TEST_CASE("member: half requests that stay, leave the others served") {
 }
 
 TEST_CASE("member: a length of 1 GiB, is refused with a word and not waited for") {
-  Cluster cluster;
+  MemberCluster cluster;
   cluster.start_all();
   for (const char* text : {"*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$1073741824\r\n", "*1073741824\r\n",
                            "*1\r\n$99999999999999999999\r\n"}) {
@@ -122,7 +122,7 @@ TEST_CASE("member: a length of 1 GiB, is refused with a word and not waited for"
 }
 
 TEST_CASE("member: random bytes at every port, leave the others served") {
-  Cluster cluster;
+  MemberCluster cluster;
   cluster.start_all();
   for (std::uint64_t seed = 0; seed < 50; ++seed)
     for (const std::uint32_t n : {1U, 2U, 3U}) {
@@ -133,7 +133,7 @@ TEST_CASE("member: random bytes at every port, leave the others served") {
 }
 
 TEST_CASE("member: peers that come and say nothing, do not keep the real ones out") {
-  Cluster cluster;
+  MemberCluster cluster;
   cluster.start_all();
   std::vector<std::unique_ptr<RawClient>> silent;
   for (std::size_t n = 0; n < Driver::kMaxPending + 20; ++n)
@@ -147,7 +147,7 @@ TEST_CASE("member: peers that come and say nothing, do not keep the real ones ou
 }
 
 TEST_CASE("member: 1,200 clients at once, are all served") {
-  Cluster cluster;
+  MemberCluster cluster;
   cluster.start_all();
   REQUIRE(raise_descriptor_limit() > 3000);
   std::vector<std::unique_ptr<RawClient>> clients;

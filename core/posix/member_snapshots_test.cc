@@ -12,8 +12,8 @@ using namespace quorate;
 namespace {
 
 // Members that elect their leader and take a snapshot at every few writes.
-struct Snapshooters : Cluster {
-  explicit Snapshooters(std::uint32_t members) : Cluster(members) {
+struct Snapshooters : MemberCluster {
+  explicit Snapshooters(std::uint32_t members) : MemberCluster(members) {
     config().node.profile = Profile::replicated_log;
     config().node.snapshot_bytes = ByteCount(20'000);
     config().node.log_kept_bytes = ByteCount(2'000);

@@ -28,8 +28,8 @@ bool contains(const std::string& text, const std::string& part) {
 }
 
 // A cluster of one, that answers by itself.
-struct Alone : Cluster {
-  Alone() : Cluster(1) {}
+struct Alone : MemberCluster {
+  Alone() : MemberCluster(1) {}
 };
 
 }  // namespace
@@ -37,7 +37,7 @@ struct Alone : Cluster {
 // ---- the start
 
 TEST_CASE("member: a configuration that makes no sense, is refused with what is wrong") {
-  const Cluster cluster;
+  const MemberCluster cluster;
   const auto with = [&cluster](auto change) {
     MemberConfig config = cluster.config(1);
     change(config);
@@ -53,7 +53,7 @@ TEST_CASE("member: a configuration that makes no sense, is refused with what is 
 }
 
 TEST_CASE("member: a port that is taken, is named with whom it was for") {
-  const Cluster cluster;
+  const MemberCluster cluster;
   const MemberConfig config = cluster.config(1);
   {
     const Listener taken(parse_address(config.places[0].clients), "a test");
@@ -66,7 +66,7 @@ TEST_CASE("member: a port that is taken, is named with whom it was for") {
 }
 
 TEST_CASE("member: it listens on one address and is found under another") {
-  Cluster cluster(2);
+  MemberCluster cluster(2);
   const MemberConfig::Place listens = cluster.config().places[0];
   const MemberConfig::Place found{local(free_port()), local(free_port())};
   const Listener peers_proxy(parse_address(found.peers), "a test");
@@ -90,7 +90,7 @@ TEST_CASE("member: a folder in use, is refused by its name") {
 
 TEST_CASE("member: a leader whose log is gone, begins anew when told to, and others cut nothing") {
   namespace fs = std::filesystem;
-  Cluster cluster;
+  MemberCluster cluster;
   cluster.start_all();
   CHECK(RawClient(cluster.port(1)).ask({"SET", "k", "v"}) == "+OK");
   cluster.stop(1);
@@ -153,7 +153,7 @@ TEST_CASE("member: SIGTERM, SIGINT and SIGHUP, end its run and nothing else") {
 // ---- a cluster
 
 TEST_CASE("member: three of them, take writes, and followers say who leads") {
-  Cluster cluster;
+  MemberCluster cluster;
   cluster.start_all();
   RawClient client(cluster.port(1));
   CHECK(client.ask({"SET", "k", "v"}) == "+OK");
@@ -177,7 +177,7 @@ TEST_CASE("member: three of them, take writes, and followers say who leads") {
 }
 
 TEST_CASE("member: pipelined requests, are answered in their order") {
-  Cluster cluster;
+  MemberCluster cluster;
   cluster.start_all();
   RawClient client(cluster.port(1));
   Bytes requests;
@@ -195,7 +195,7 @@ TEST_CASE("member: pipelined requests, are answered in their order") {
 }
 
 TEST_CASE("member: a follower that was away, catches up from where its own log ends") {
-  Cluster cluster;
+  MemberCluster cluster;
   cluster.config().node.quorum = QuorumRule::majority_of_all;
   cluster.start_all();
   RawClient client(cluster.port(1));
@@ -211,7 +211,7 @@ TEST_CASE("member: a follower that was away, catches up from where its own log e
 }
 
 TEST_CASE("member: a leader that is started again, has what it said OK to") {
-  Cluster cluster;
+  MemberCluster cluster;
   cluster.start_all();
   CHECK(RawClient(cluster.port(1)).ask({"SET", "k", "v"}) == "+OK");
   cluster.stop(1);
@@ -224,7 +224,7 @@ TEST_CASE("member: a leader that is started again, has what it said OK to") {
 }
 
 TEST_CASE("member: no quorum, answers at the deadline that the fate is unknown") {
-  Cluster cluster;
+  MemberCluster cluster;
   cluster.config().node.write_timeout = milliseconds(200);
   cluster.start(1);
   REQUIRE(cluster.decides(1, FactKind::serving));
@@ -236,7 +236,7 @@ TEST_CASE("member: no quorum, answers at the deadline that the fate is unknown")
 }
 
 TEST_CASE("member: a slow disk, delays the answer but neither heartbeats nor other answers") {
-  Cluster cluster;
+  MemberCluster cluster;
   cluster.start_all();
   cluster.stop(2);
   std::atomic<bool> slow{false};
@@ -260,7 +260,7 @@ TEST_CASE("member: a slow disk, delays the answer but neither heartbeats nor oth
 }
 
 TEST_CASE("member: a disk that fails, ends it with a word about why") {
-  Cluster cluster;
+  MemberCluster cluster;
   cluster.start_all();
   std::atomic<bool> fails{false};
   cluster.stop(2);

@@ -26,7 +26,7 @@ std::string served(RawClient& client, std::initializer_list<std::string_view> wo
 }  // namespace
 
 TEST_CASE("released: a log of a newer release stops the start with a sentence, and stays") {
-  Cluster cluster;
+  MemberCluster cluster;
   const Bytes newer = newer_record(1);
   std::filesystem::create_directories(cluster.config(1).folder);
   std::ofstream(cluster.log(1), std::ios::binary) << as_text(newer);
@@ -43,7 +43,7 @@ TEST_CASE("released: the data folders of earlier releases open, and take further
     const auto released = std::filesystem::path(QUORATE_SOURCE_ROOT) / "core/posix/released" /
                           commit / to_text(profile);
     CAPTURE(released);
-    Cluster cluster;
+    MemberCluster cluster;
     cluster.config().node.profile = profile;
     for (const std::uint32_t n : {1U, 2U, 3U}) {
       std::filesystem::copy(released / std::to_string(n), cluster.config(n).folder);

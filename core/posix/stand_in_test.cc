@@ -7,6 +7,8 @@
 
 #include "core/posix/posix_fixture.h"
 
+namespace stand_in_test {
+
 using namespace quorate;
 
 namespace {
@@ -72,3 +74,5 @@ TEST_CASE("stand_in: a turn that throws, is heard by the loop's own thread") {
   stage.stand_in.while_doing([&stage] { stage.taken.acquire(); });
   CHECK(stage.stand_in.times() == 2);
 }
+
+}  // namespace stand_in_test

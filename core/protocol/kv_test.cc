@@ -11,6 +11,8 @@
 
 #include "core/base/mix.h"
 
+namespace kv_test {
+
 using namespace quorate;
 
 namespace {
@@ -187,3 +189,5 @@ TEST_CASE("kv: entries in order are in the order of their keys' bytes, whatever 
     CHECK(told == sorted);
   }
 }
+
+}  // namespace kv_test

@@ -8,7 +8,7 @@
 #include <string>
 
 #include "core/base/check.h"
-#include "core/base/instrumented.h"
+#include "core/base/thorough_fixture.h"
 #include "core/protocol/cluster_fixture.h"
 #include "core/protocol/life_fixture.h"
 

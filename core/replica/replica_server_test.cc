@@ -11,6 +11,8 @@
 #include "core/replica/replica_frame.h"
 #include "core/replica/witness_fixture.h"
 
+namespace replica_server_test {
+
 using namespace quorate;
 
 namespace {
@@ -234,3 +236,5 @@ TEST_CASE("replica server: a replica may go on after a failed sync, which confir
   CHECK(numbers == std::vector<std::uint64_t>{1, 1});
   CHECK(stage.heard.lines == std::vector<std::string>{"1 SET k kept"});
 }
+
+}  // namespace replica_server_test

@@ -13,6 +13,8 @@
 #include "core/base/crc32.h"
 #include "core/log/record_format.h"
 
+namespace frame_test {
+
 using namespace quorate;
 using namespace frame_format;
 
@@ -359,3 +361,5 @@ TEST_CASE("frame: noise, is never taken for a frame") {
     CHECK(status(bytes) != FrameStatus::whole);
   }
 }
+
+}  // namespace frame_test

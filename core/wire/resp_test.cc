@@ -2,7 +2,6 @@
 //   "[SET k v] [PING] ..3"   two requests, then 3 bytes that wait for more
 //   "[PING] !expected '$'"   a request, then bytes refused, with the reason
 //   "simple OK | array 2 .." two replies, then one that waits for more
-#define DOCTEST_CONFIG_IMPLEMENT_WITH_MAIN
 #include "core/wire/resp.h"
 
 #include <doctest/doctest.h>

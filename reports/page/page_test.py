@@ -308,7 +308,7 @@ class Pages(unittest.TestCase):
 
 if __name__ == "__main__":
     if shutil.which("chromium") is None:
-        print("chromium is not on the PATH")
+        print("all tests of pages (skipped: chromium is not installed)")
         sys.exit(SKIPPED)
     Pages.quorate = os.path.abspath(sys.argv.pop(1))
     unittest.main()

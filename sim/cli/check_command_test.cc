@@ -8,6 +8,8 @@
 #include "sim/commands/shell_fixture.h"
 #include "sim/linear/history_fixture.h"
 
+namespace check_command_test {
+
 namespace {
 
 using namespace quorate::sim::linear;
@@ -236,3 +238,5 @@ TEST_CASE("check command: help, tells the format and the exit codes") {
                                  "sim/docs/histories.md", "4 undecided"})
     CHECK_MESSAGE(shell.out.find(word) != std::string::npos, word);
 }
+
+}  // namespace check_command_test

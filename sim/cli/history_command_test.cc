@@ -7,7 +7,7 @@
 #include <nlohmann/json.hpp>
 #include <sstream>
 
-#include "core/base/instrumented.h"
+#include "core/base/thorough_fixture.h"
 #include "sim/client/client_recorder.h"
 #include "sim/history/check_history.h"
 #include "sim/store/check/probes.h"
@@ -94,7 +94,7 @@ struct Verdicts {
 
 TEST_CASE("history: of elected leaders, is judged as the run's own judge does it") {
   for (const ElectionRule rule : {ElectionRule::most_up_to_date, ElectionRule::adopt}) {
-    if (kInstrumented && rule == ElectionRule::adopt) break;
+    if (!is_thorough() && rule == ElectionRule::adopt) break;
     CAPTURE(to_text(rule));
     Verdicts sound;
     sound.play(sim::elected_swarm(rule), 1, some_of(100));
@@ -103,10 +103,10 @@ TEST_CASE("history: of elected leaders, is judged as the run's own judge does it
     Verdicts wrong;
     for (const char* mistake :
          {"reads_unconfirmed", "serves_before_own_entry", "repeats_take_effect"})
-      wrong.play_the_wrong(busy(sim::elected_swarm(rule)), kInstrumented ? 79 : 199, mistake);
+      wrong.play_the_wrong(busy(sim::elected_swarm(rule)), is_thorough() ? 199 : 79, mistake);
     CHECK(wrong.differ == "");
-    CHECK(wrong.broken >= (kInstrumented ? 1 : 5));
-    CHECK(wrong.sound >= (kInstrumented ? 5 : 10));
+    CHECK(wrong.broken >= (is_thorough() ? 5 : 1));
+    CHECK(wrong.sound >= (is_thorough() ? 10 : 5));
   }
 }
 

@@ -237,7 +237,7 @@ void check_examples(const fs::path& page) {
       continue;
     }
     if (!folder.has_subject(page, example)) {
-      MESSAGE("skipped: its program is not installed, or can't be simulated here");
+      MESSAGE("skipped: a program is missing for ", page, ": quorate ", example.arguments);
       continue;
     }
     const int code = folder.play(example.arguments);

@@ -3,8 +3,8 @@
 #include <doctest/doctest.h>
 
 #include <csignal>
-#include <iostream>
 
+#include "sim/commands/shell_fixture.h"
 #include "sim/store/real/cluster_file.h"
 #include "sim/store/real/loopback.h"
 #include "sim/store/real/processes_fixture.h"
@@ -13,18 +13,6 @@ using namespace quorate;
 using namespace quorate::cli;
 
 namespace {
-
-constexpr int kSkipped = 77;  // as meson understands it
-
-void require_redis_tools() {
-  if (std::system("redis-cli --version >/dev/null 2>&1 && "
-                  "redis-benchmark --version >/dev/null 2>&1") == 0)
-    return;
-  std::cout << "skipped: there is no redis-cli and redis-benchmark on the PATH (Debian has them in "
-               "redis-tools)"
-            << std::endl;
-  std::_Exit(kSkipped);
-}
 
 // A cluster of one that serves, and has all the time that a busy machine takes.
 class Served : public TestFolder {
@@ -62,8 +50,8 @@ class Served : public TestFolder {
 
 }  // namespace
 
-TEST_CASE("real clients: redis-cli writes and reads, in both versions of the protocol") {
-  require_redis_tools();
+TEST_CASE("real clients: redis-cli writes and reads, in both versions of the protocol" *
+          Needs{"redis-cli"} * Needs{"redis-benchmark"}) {
   const Served node;
   CHECK(node.prints("redis-cli", "SET k v") == "OK\n");
   CHECK(node.prints("redis-cli", "--no-raw GET missing") == "(nil)\n");
@@ -72,8 +60,8 @@ TEST_CASE("real clients: redis-cli writes and reads, in both versions of the pro
   CHECK(node.prints("redis-cli", "", "GET k\nDEL k\n") == "w\n1\n");
 }
 
-TEST_CASE("real clients: redis-cli explains the commands of a node") {
-  require_redis_tools();
+TEST_CASE("real clients: redis-cli explains the commands of a node" * Needs{"redis-cli"} *
+          Needs{"redis-benchmark"}) {
   const Served node;
   for (const std::string version : {"-2", "-3"}) {
     const std::string help = node.prints("redis-cli", version, "HELP CAS\n");
@@ -81,8 +69,8 @@ TEST_CASE("real clients: redis-cli explains the commands of a node") {
   }
 }
 
-TEST_CASE("real clients: redis-benchmark measures what there is, and names what there is not") {
-  require_redis_tools();
+TEST_CASE("real clients: redis-benchmark measures what there is, and names what there is not" *
+          Needs{"redis-cli"} * Needs{"redis-benchmark"}) {
   const Served node;
   const std::string said = node.prints("redis-benchmark", "-n 500 -q");
   for (const std::string name : {"PING_MBULK: ", "SET: ", "GET: ", "INCR: "})

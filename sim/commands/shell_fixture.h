@@ -15,6 +15,19 @@
 #include <iterator>
 #include <string>
 
+#include "core/base/thorough_fixture.h"
+
+// TEST_CASE("..." * Needs{"gdb"}) is skipped unless that program is installed.
+struct Needs {
+  const char* program;
+
+  void fill(doctest::TestCaseData& test) const {
+    if (std::system(("command -v " + std::string(program) + " >/dev/null").c_str()) == 0) return;
+    test.m_skip = true;
+    test.m_description = program;
+  }
+};
+
 class Shell {
  public:
   Shell() {

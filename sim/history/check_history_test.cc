@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <sstream>
 
+namespace check_history_test {
+
 using namespace quorate;
 using namespace quorate::cli;
 
@@ -225,3 +227,5 @@ TEST_CASE("check history: keys take turns, and a refuted key ends the search on 
   REQUIRE(steps.size() >= 4);
   CHECK(steps[2] == 4 * steps[0]);
 }
+
+}  // namespace check_history_test

@@ -5,8 +5,11 @@
 
 #include <sstream>
 
+namespace history_file_test {
+
 using namespace quorate::cli;
 using namespace quorate::sim::linear;
+using linear::Fate;
 using quorate::OperationKind;
 
 namespace {
@@ -211,3 +214,5 @@ TEST_CASE("history file: a file that can't be read, is named") {
   CHECK(said("/") == "/: this is a directory, not a file");
   CHECK(said("/dev/null") == "/dev/null: there is no event in it");
 }
+
+}  // namespace history_file_test

@@ -4,6 +4,8 @@
 
 #include <cmath>
 
+namespace json_text_test {
+
 using namespace quorate::sim::reading;
 
 TEST_CASE("json: each layout puts its own blanks between the same tokens") {
@@ -25,3 +27,5 @@ TEST_CASE("json: any text and any number can be written") {
   CHECK(json_line(JsonList{UINT64_MAX, INT64_MIN, 2.0, 1e-7, std::nan("")}) ==
         "[18446744073709551615, -9223372036854775808, 2.0, 1e-07, null]");
 }
+
+}  // namespace json_text_test

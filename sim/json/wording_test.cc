@@ -4,6 +4,8 @@
 
 #include <array>
 
+namespace wording_test {
+
 using namespace quorate::sim::reading;
 
 namespace {
@@ -73,3 +75,5 @@ TEST_CASE("wording: a long text, is cut between two characters") {
   CHECK(shown("abcdefg", 6) == "abcdef...");
   CHECK(shown("abcde\xC3\xA9g", 6) == "abcde...");
 }
+
+}  // namespace wording_test

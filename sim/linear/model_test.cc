@@ -8,13 +8,13 @@
 #include <string>
 #include <vector>
 
-#include "core/base/instrumented.h"
 #include "core/base/mix.h"
+#include "core/base/thorough_fixture.h"
+
+namespace model_test {
 
 using namespace quorate;
 using namespace quorate::sim::linear;
-
-namespace model_test {
 
 namespace {
 

@@ -2,9 +2,11 @@
 // about half are linearizable.
 #include <doctest/doctest.h>
 
-#include "core/base/instrumented.h"
+#include "core/base/thorough_fixture.h"
 #include "sim/linear/history_fixture.h"
 #include "sim/linear/judge.h"
+
+namespace random_test {
 
 using namespace quorate::sim::linear;
 using quorate::OperationKind;
@@ -65,7 +67,7 @@ bool explains(const History& history, const std::vector<OpId>& order) {
 TEST_CASE("linear: 60,000 drawn histories, are judged as by trying every order") {
   Judge judge;
   int linearizable = 0, not_linearizable = 0;
-  for (std::uint64_t seed = 0; seed < quorate::some_of(60'000u); ++seed) {
+  for (std::uint64_t seed = 0; seed < some_of(60'000u); ++seed) {
     CAPTURE(seed);
     History history = DrawnHistory(seed, small_shape(seed)).draw();
     if (seed % 4 == 0) history.initial = 1;
@@ -82,8 +84,8 @@ TEST_CASE("linear: 60,000 drawn histories, are judged as by trying every order")
       REQUIRE(judge.first_bad() == 0);  // the search alone, which stale reads did not reach
     }
   }
-  CHECK(linearizable > quorate::some_of(10'000));
-  CHECK(not_linearizable > quorate::some_of(10'000));
+  CHECK(linearizable > some_of(10'000));
+  CHECK(not_linearizable > some_of(10'000));
 }
 
 TEST_CASE("linear: what came one after the other, explains itself if and only if it is explained") {
@@ -208,3 +210,5 @@ TEST_CASE("linear: two reads that contradict each other need no search, though v
   CHECK(found.must == std::vector<OpId>{last - 2, last});
   CHECK(found.is_minimal);
 }
+
+}  // namespace random_test

@@ -4,6 +4,8 @@
 #include "sim/linear/history_fixture.h"
 #include "sim/linear/judge.h"
 
+namespace search_test {
+
 using namespace quorate::sim::linear;
 using quorate::OperationKind;
 
@@ -264,3 +266,5 @@ TEST_CASE("linear: many writes of unknown fate, are told apart only by who sees 
   CHECK(judge.judge(0) == Outcome::not_linearizable);
   CHECK(judge.configurations() < 1'000);
 }
+
+}  // namespace search_test

@@ -8,10 +8,11 @@
 
 #include "core/base/mix.h"
 
+namespace strings_test {
+
 using namespace quorate;
 using namespace quorate::sim::linear;
 
-namespace strings_test {
 namespace {
 
 // Value n is the digit n.

@@ -9,10 +9,11 @@
 #include "sim/store/store_kind.h"
 #include "sim/store/store_runner.h"
 
+namespace example_run_test {
+
 using namespace quorate;
 using namespace quorate::sim;
 
-namespace example_run_test {
 namespace {
 
 Scenario writes(const char* file, std::int64_t count) {

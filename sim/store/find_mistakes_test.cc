@@ -14,6 +14,8 @@
 #include "sim/store/store_kind.h"
 #include "sim/store/store_runner.h"
 
+namespace find_mistakes_test {
+
 using namespace quorate;
 using namespace quorate::sim;
 
@@ -186,3 +188,5 @@ TEST_CASE("find_mistakes: interrupted, ends with what it has") {
   for (const reports::MistakeResult& mistake : result.mistakes)
     CHECK(mistake.is_searched == mistake.found_after_seeds.has_value());
 }
+
+}  // namespace find_mistakes_test

@@ -11,6 +11,8 @@
 
 #include "core/base/tidy/checks.h"
 
+namespace tidy_test {
+
 namespace fs = std::filesystem;
 using namespace quorate::tidy;
 
@@ -197,3 +199,5 @@ TEST_CASE("tidy: names that are not snake_case, not built or not foreseen, are f
   CHECK(top_level_findings(".clang-format").empty());
   CHECK(top_level_findings("build-asan").empty());
 }
+
+}  // namespace tidy_test

@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <string>
 
-#include "core/base/instrumented.h"
+#include "core/base/thorough_fixture.h"
 #include "sim/commands/shell_fixture.h"
 
 namespace {
@@ -17,8 +17,7 @@ const std::string& folder() {
   return path;
 }
 
-// Under a sanitizer each run takes a new process.
-std::string some_seeds(int all) { return " --seeds " + std::to_string(quorate::some_of(all)); }
+std::string some_seeds(int all) { return " --seeds " + std::to_string(some_of(all)); }
 
 struct Example : Shell {
   explicit Example(const std::string& name) {
@@ -103,14 +102,14 @@ TEST_CASE("examples: the register is sound, and without its write back it is not
   Example one("register");
   CHECK(one.run("./register sweep" + some_seeds(50)) == 0);
   CHECK(one.run("./register replay mixed --seed 704") == 0);  // an answer outlives a restart
-  if (quorate::kInstrumented) return;
+  if (!is_thorough()) return;
   CHECK(one.run("NO_WRITE_BACK=1 ./register sweep --seeds 5000") == 1);
   CHECK(one.says("always_linearizable"));
 }
 
 TEST_CASE("examples: C-Raft loses a write that it has confirmed") {
   if (!std::filesystem::exists(folder() + "/example_craft")) {
-    MESSAGE("not run: libraft-dev is not installed");
+    MESSAGE("skipped: libraft-dev is not installed");
     return;
   }
   Example craft("craft");
@@ -119,7 +118,7 @@ TEST_CASE("examples: C-Raft loses a write that it has confirmed") {
 }
 
 TEST_CASE("examples: gdb stops in the replica at the violation, and one turn earlier" *
-          doctest::skip(std::system("command -v gdb >/dev/null") != 0)) {
+          Needs{"gdb"}) {
   Example first("first");
   first.run(
       "printf 'earlier\\n' | ./first replay small --seed 5 --gdb 2>&1 | grep '^The "

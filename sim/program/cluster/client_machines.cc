@@ -225,7 +225,8 @@ void ClientMachines::check_for_slip(const Client& client, const Reply& reply) {
       throw FaultyClient(
           "its writes get " +
           std::string(reply.ambiguous_status < 300 ? "the status " : "the redirect ") + status +
-          R"(, which leaves open whether they have happened. If they have, give the client "confirmed": [)" +
+          R"(, which leaves open whether they have happened. )"
+          R"(If they have, give the client "confirmed": [)" +
           status + ']');
   } else if (reply.kind != Reply::Kind::ok) {
     if (request.is_final && !has_read_all_ &&

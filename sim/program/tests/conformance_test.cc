@@ -10,7 +10,7 @@ TEST_CASE("conformance: calls give the results that Linux gives, and each call i
     REQUIRE(programs.run("mkdir " + name + " && cd " + name + " && ../node </dev/null") == 0);
     const std::string real = programs.out;
     if (name == "ipv6" && real.empty()) {
-      MESSAGE("skipped: this machine has no IPv6");
+      MESSAGE("skipped: no privilege to use IPv6 on this machine");
       continue;
     }
     CHECK(real.size() > 500);

@@ -210,11 +210,10 @@ TEST_CASE("disks: a run is the same in folders of different depth, and for any u
   if (programs.run(as_nobody + "$Q --version") == 0)
     CHECK(trace(as_nobody + "$Q") == first);
   else
-    MESSAGE("skipped: can't run quorate as another user");
+    MESSAGE("skipped: no privilege to run quorate as another user");
 }
 
-TEST_CASE("disks: files beside a Python script do not change its run" *
-          doctest::skip(std::system("test -x /usr/bin/python3") != 0)) {
+TEST_CASE("disks: files beside a Python script do not change its run" * Needs{"/usr/bin/python3"}) {
   Programs programs;
   REQUIRE(programs.run("mkdir -p own/outer/inner && echo 'x = 7' >own/outer/inner/part.py") == 0);
   programs.write("own/node.py", R"(import os, sys, outer.inner.part as part
@@ -302,7 +301,7 @@ TEST_CASE("disks: --files keeps holes, modes and links, and has the stores to ma
 }
 
 TEST_CASE("disks: ps lists a node's processes, and bash finds a pipe in /dev/fd" *
-          doctest::skip(std::system("test -x /bin/ps && test -x /bin/bash") != 0)) {
+          Needs{"/bin/ps"} * Needs{"/bin/bash"}) {
   Programs programs;
   programs.run(
       Programs::kAlone +

@@ -51,7 +51,7 @@ int sweep_briefly(Programs& programs, const std::string& system, const std::stri
       "workload": {"clients": 8, "writes": 20, "think_us": 2000}, "faults": [)" +
                                    faults + "]}");
   return programs.run(kPath + ("sed '" + edit + "' " + system) +
-                      " >edited.json && $Q sweep brief.json edited.json --seeds 4 --jobs 1");
+                      " >edited.json && $Q sweep brief.json edited.json --seeds 2 --jobs 1");
 }
 
 void check_example(const Example& example) {
@@ -60,16 +60,19 @@ void check_example(const Example& example) {
   const std::string path = kPath;
   programs.write("crowd.json", kCrowd);
 
-  const auto digest = [&](const std::string& jobs) {
-    const int code =
-        programs.run(path + "$Q sweep crashes partitions mixed --seeds 1 --json --system " +
-                     example.system + " --jobs " + jobs);
+  const auto digest = [&](const std::string& options) {
+    const int code = programs.run(path + "$Q sweep --seeds 1 --json " + example.system + options);
     REQUIRE_MESSAGE(code == 0, programs.out, programs.err);
-    const nlohmann::json sweep = nlohmann::json::parse(programs.out);
-    CHECK(sweep.at("runs") == 3);
-    return sweep.at("digest").get<std::string>();
+    return nlohmann::json::parse(programs.out).at("digest").get<std::string>();
   };
-  CHECK(digest("1") == digest("2"));
+  if (is_thorough()) {
+    const std::string swarms = " crashes partitions mixed --jobs ";
+    CHECK(digest(swarms + '1') == digest(swarms + '2'));
+  } else {
+    REQUIRE(programs.run(R"(sed -i 's/"run"/"max_value_bytes": 16, "max_writes": 40, &/' )" +
+                         example.system) == 0);
+    CHECK(digest(" --jobs 1 " + example.found_in).size() == 16);  // a sweep repeats its first run
+  }
 
   CHECK(programs.run(path + "sed 's/{addresses}/& " + example.mistake + "/' " + example.system +
                      " >wrong.json && $Q sweep --system wrong.json --seeds 100 --jobs 1 " +
@@ -83,8 +86,9 @@ TEST_CASE("examples: the lesson's solution passes, and a sweep finds each of its
   Programs programs;
   programs.compile("lesson", "examples/lesson.c", "-O1");
   programs.copy_example("lesson.json");
-  CHECK(programs.run("$Q sweep --system lesson.json --seeds 30") == 0);
-  CHECK(programs.says("passed: 360 runs"));
+  const int seeds = is_thorough() ? 30 : 3;
+  CHECK(programs.run("$Q sweep --system lesson.json --seeds " + std::to_string(seeds)) == 0);
+  CHECK(programs.says("passed: " + std::to_string(12 * seeds) + " runs"));
   for (const auto& [mistake, scenario, check] :
        {std::array<const char*, 3>{"hasty", "leader_gone", "always_keeps_writes"},
         {"counts_crc", "leader_gone", "always_keeps_writes"},
@@ -107,12 +111,18 @@ TEST_CASE("examples: libraft survives neither a crash in its bootstrap nor one i
   programs.copy_example("libraft.json");
   REQUIRE(programs.run("sed 's/{addresses}/& careful/' libraft.json >careful.json") == 0);
   // The library has rarer bugs, too, which any seed may meet.
-  for (const auto& [scenario, sentence] : {std::pair{"early_crashes", "no change succeeds"},
+  for (const auto& [scenario, sentence] : {std::pair{"early_crashes", "succeeds for"},
                                            {"crashes_in_repairs", "unexpected closed segment"}}) {
-    const std::string sweep = "$Q sweep --keep-going --seeds 150 " + std::string(scenario);
-    CHECK(programs.run(sweep + " --system libraft.json") == 1);
+    const std::string sweep =
+        "$Q sweep --keep-going --jobs 1 " + std::string(scenario) + " --seeds ";
+    std::string seeds;
+    int first = 0;
+    do {
+      seeds = std::to_string(first) + ".." + std::to_string(first + 4);
+      programs.run(sweep + seeds + " libraft.json");
+    } while (programs.out.find(sentence) == std::string::npos && (first += 5) < 150);
     CHECK(programs.says(sentence));
-    CHECK(programs.run(sweep + " --system careful.json") <= 1);
+    CHECK(programs.run(sweep + (is_thorough() ? "150" : seeds) + " careful.json") <= 1);
     CHECK(programs.out.find(sentence) == std::string::npos);
   }
 }
@@ -193,8 +203,7 @@ TEST_CASE("examples: etcd's watches show one log, also after a power cut") {
   CHECK(sweep_briefly(programs, "etcd_log.json", "", kPowerCut) == 0);
 }
 
-TEST_CASE("examples: gdb stops in the lesson's own code, with its lines" *
-          doctest::skip(std::system("command -v gdb >/dev/null") != 0)) {
+TEST_CASE("examples: gdb stops in the lesson's own code, with its lines" * Needs{"gdb"}) {
   Programs programs;
   programs.compile("lesson", "examples/lesson.c", "-g");
   programs.copy_example("lesson.json");

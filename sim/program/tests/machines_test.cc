@@ -175,8 +175,7 @@ TEST_CASE_FIXTURE(Machines,
   }
 }
 
-TEST_CASE_FIXTURE(Machines, "machines: nor does it show in a stripped Go program" *
-                                doctest::skip(std::system("command -v go >/dev/null") != 0)) {
+TEST_CASE_FIXTURE(Machines, "machines: nor does it show in a stripped Go program" * Needs{"go"}) {
   write("go.mod", "module node\n");
   write("node.go", "package main\nfunc model() int32\nfunc main() { println(model()) }\n");
   write("node.s", "TEXT ·model(SB),$0-4\nMOVL $1, AX\nCPUID\nMOVL AX, ret+0(FP)\nRET\n");
@@ -232,8 +231,7 @@ TEST_CASE_FIXTURE(Machines, "machines: a client may begin by opening a socket of
   CHECK(says("client| connected"));
 }
 
-TEST_CASE_FIXTURE(Machines, "machines: ss lists sockets, and ip lists routes" *
-                                doctest::skip(std::system("test -x /bin/ss") != 0)) {
+TEST_CASE_FIXTURE(Machines, "machines: ss lists sockets, and ip lists routes" * Needs{"/bin/ss"}) {
   make_server(
       R"(if (fork() == 0) usleep(1000), system("/bin/ss -Hltn | xargs; /bin/ip route"), pause();)",
       "");

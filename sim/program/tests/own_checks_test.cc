@@ -76,12 +76,13 @@ TEST_CASE_FIXTURE(Own, "own checks: a sweep finds money that a bank loses in a c
   const std::string bank = R"("nodes": 1, "failover_ms": 100, "run": "./node serve)";
   const std::string checks = R"(", "test": "./node move {node}", "finally": "./node audit {node}")";
   write_system(bank + checks);
-  REQUIRE(run("$Q sweep system.json --seeds 8 --jobs 1 --json") == 0);
+  const std::string sweep = "$Q sweep system.json --seeds " + std::to_string(is_thorough() ? 8 : 2);
+  REQUIRE(run(sweep + " --jobs 1 --json") == 0);
   const std::vector<std::string> digests = all(R"("digest": "(\w+))");
   CHECK(digests.size() > 5);
   CHECK(all("(/random_faults)").size() <= 1);  // no file is truncated for crashes_in_repairs
   CHECK(all("(has sent it a byte)").empty());
-  REQUIRE(run("$Q sweep system.json --seeds 8 --jobs 2 --json") == 0);
+  REQUIRE(run(sweep + " --jobs 2 --json") == 0);
   CHECK(all(R"("digest": "(\w+))") == digests);
 
   write_system(bank + " split" + checks + R"(, "without": "pause")");
@@ -94,6 +95,7 @@ TEST_CASE_FIXTURE(Own, "own checks: a sweep finds money that a bank loses in a c
   CHECK(says(", not 100 ("));
   CHECK(run("grep -c '\"fault\"' smaller.json") == 0);
   CHECK(std::stoi(out) <= 2);  // a second crash may only shift the time
+  if (!is_thorough()) return;
   CHECK(run("$Q why smaller.json --system system.json --runs 8") == 0);
   CHECK(says("\n  needed "));
 }

@@ -211,7 +211,7 @@ TEST_CASE("programs: a node that starts again has another pid, also if it is exe
 }
 
 TEST_CASE("programs: a client in Python imports its modules before the run" *
-          doctest::skip(std::system("test -x /usr/bin/python3") != 0)) {
+          Needs{"/usr/bin/python3"}) {
   Programs programs;
   programs.make_server("", "");
   programs.write("client.py", "import socket, json\nwhile input(): print('ok', flush=True)\n");

@@ -188,7 +188,11 @@ TEST_CASE("runtimes: a loop without a call lets the thread run that it waits for
   programs.write_scenario("");
   std::string wait = "while (!flag);";
   SUBCASE("its passes are all the same") {}
-  SUBCASE("it counts them") { wait = "while (!flag) ++passes;"; }
+  bool compares = true;
+  SUBCASE("it counts them") {
+    wait = "while (!flag) ++passes;";
+    compares = is_thorough();  // each such run takes seconds
+  }
   programs.make_server(R"(
     static volatile long flag, passes;
     void* set_flag(void* unused) { return usleep(3000), flag = 1, unused; })",
@@ -196,6 +200,7 @@ TEST_CASE("runtimes: a loop without a call lets the thread run that it waits for
                            R"(pthread_join(other, 0), dprintf(1, "%ld\n", passes))");
   programs.compile("node", "node.c", "-O1");  // or its nested function needs a trampoline
   CHECK(programs.run("$Q replay s.json --system system.json --trace") == 0);
+  if (!compares) return;
   const std::string trace = programs.out;
   programs.run("$Q replay s.json --system system.json --trace --isolate");
   CHECK(programs.out == trace);
@@ -233,7 +238,7 @@ TEST_CASE("runtimes: AT_RANDOM differs by node, start and seed") {
 }
 
 TEST_CASE("runtimes: Go collects garbage on two processors, in the same way each time" *
-          doctest::skip(std::system("command -v go >/dev/null") != 0)) {
+          Needs{"go"}) {
   Programs programs;
   programs.write("node.go", R"(package main
     import ("net"; "time")
@@ -256,5 +261,5 @@ TEST_CASE("runtimes: Go collects garbage on two processors, in the same way each
   programs.write("system.json",
                  R"({"nodes": 2, "run": "./node", "client": "resp://{address}:6379"})");
   programs.write_scenario("");
-  check_same_runs(programs, "s.json --seeds 4");
+  check_same_runs(programs, is_thorough() ? "s.json --seeds 4" : "s.json --seeds 2");
 }

@@ -192,7 +192,7 @@ TEST_CASE_FIXTURE(Table, "sabotage: each bug is caught in each column") {
   for (const Column& column : kColumns) CHECK_MESSAGE(holds({column}), column.keys, err);
 }
 
-TEST_CASE_FIXTURE(Table, "sabotage: by the default sweep" * doctest::skip()) {
+TEST_CASE_FIXTURE(Table, "sabotage: by the default sweep" * doctest::test_suite("thorough")) {
   // The swarms would aim the other columns' faults at node 1, too, which has the only copy.
   for (const Column& column : kColumns)
     if (column.faults.empty()) CHECK_MESSAGE(holds({column}, "--seeds 8"), column.keys, err);

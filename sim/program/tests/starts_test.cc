@@ -40,7 +40,7 @@ TEST_CASE("starts: each has its own random bytes and time") {
 }
 
 TEST_CASE("starts: Python's imports stay in the image until something depends on time or chance" *
-          doctest::skip(std::system("test -x /usr/bin/python3") != 0)) {
+          Needs{"/usr/bin/python3"}) {
   struct Row {
     std::string early, late;
     bool is_cached;

@@ -170,14 +170,25 @@ TEST_CASE("swarms: a snapshot after 200 writes is synced too late") {
 }
 
 TEST_CASE("swarms: a quorum of two is wrong with five nodes, and never with three" *
-          doctest::skip(std::system("test -x /usr/bin/python3") != 0)) {
+          Needs{"/usr/bin/python3"}) {
   Programs programs;
   programs.copy_example("majority.py");
   programs.copy_example("majority.json");
   REQUIRE(programs.run(R"(sed -i 's|len(NODES) // 2|1|' majority.py && ! grep '// 2' majority.py &&
       sed 's/"run"/"nodes": {"min": 3, "max": 5}, &/' majority.json >five.json)") == 0);
-  CHECK(programs.run("PATH=/usr/bin $Q sweep majority.json partitions stale_reads --seeds 3") == 0);
-  CHECK(programs.run("PATH=/usr/bin $Q sweep five.json --seeds 35") == 1);
+  std::string faults;
+  for (const std::string node : {"1", "2"})
+    for (const char* peer : {"3", "4", "5"})
+      faults += R"(, {"at_ms": 0, "for_ms": 500, "fault": "partition", "node": "node-)" + node +
+                R"(", "peer": "node-)" + peer + "\"}";
+  programs.write("split.json", R"({"about": "Two nodes, and three.", "cluster": {"nodes": 5},
+      "workload": {"clients": 4, "keys": 1, "writes": 20, "value_bytes": 1, "reads_percent": 60},
+      "faults": [)" + faults.substr(1) +
+                                   "]}");
+  const std::string sweep = "PATH=/usr/bin $Q sweep --jobs 1 ";
+  CHECK(programs.run(sweep + "majority.json partitions " +
+                     (is_thorough() ? "stale_reads --seeds 3" : "--seeds 1")) == 0);
+  CHECK(programs.run(sweep + "five.json --seeds 35" + (is_thorough() ? "" : " split.json")) == 1);
   CHECK(programs.says("always_linearizable"));
 }
 
@@ -191,6 +202,7 @@ TEST_CASE("swarms: each can be read for any system, and the sweep has those with
     REQUIRE_MESSAGE(programs.run("$Q scenarios system.json") == 0, programs.err);
     CHECK(programs.err == "");
     programs.run("$Q sweep system.json --seeds 1 --keep-going --json");
+    INFO(programs.err);
     std::string names = " ";
     for (const auto& one :
          nlohmann::json::parse(programs.out)["scenarios"].get<nlohmann::json::array_t>())

@@ -5,6 +5,8 @@
 
 #include "sim/store/check/trial.h"
 
+namespace always_crc_failure_is_reshipped_test {
+
 using namespace quorate;
 using namespace quorate::sim;
 
@@ -71,3 +73,5 @@ TEST_CASE("checks: a CRC failure heard behind a full disk, asks for nothing unti
   trial.decide(kLeader, FactKind::crc_failure_heard, 1, kFirst).at(milliseconds(62)).turn(kLeader);
   CHECK(trial.verdict() == "always_crc_failure_is_reshipped");
 }
+
+}  // namespace always_crc_failure_is_reshipped_test

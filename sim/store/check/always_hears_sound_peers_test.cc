@@ -2,6 +2,8 @@
 
 #include "sim/store/check/trial.h"
 
+namespace always_hears_sound_peers_test {
+
 using namespace quorate;
 using namespace quorate::sim;
 
@@ -32,3 +34,5 @@ TEST_CASE("peers: a frame that makes a running follower hang up is a violation a
   CHECK(trial.at(milliseconds(21)).sentence() ==
         "follower-1 hung up on leader, which was not silent and whose frames had arrived intact");
 }
+
+}  // namespace always_hears_sound_peers_test

@@ -2,6 +2,8 @@
 
 #include "sim/store/check/trial.h"
 
+namespace always_refusal_has_cause_test {
+
 using namespace quorate;
 using namespace quorate::sim;
 
@@ -56,3 +58,5 @@ TEST_CASE("refusals: TIMEOUT needs a deadline, and OLDSEQUENCE a later write") {
   CHECK(Trial(elected()).ask(1).at(milliseconds(300)).tell("-TIMEOUT").clause() == "");
   CHECK(Trial(elected()).ask(1).tell("-OLDSEQUENCE").clause() == "S19");
 }
+
+}  // namespace always_refusal_has_cause_test

@@ -7,6 +7,8 @@
 #include "core/protocol/state_machine.h"
 #include "sim/store/check/trial.h"
 
+namespace always_snapshot_is_true_test {
+
 using namespace quorate;
 using namespace quorate::sim;
 
@@ -181,3 +183,5 @@ TEST_CASE("snapshots: a head dropped too early or too far, violates always_snaps
                                 " bytes of its log, but everything from byte 0 on is still needed");
   CHECK(Cutting().drop(2, 1).verdict() == "always_snapshot_is_true");
 }
+
+}  // namespace always_snapshot_is_true_test

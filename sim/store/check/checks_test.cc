@@ -10,9 +10,9 @@
 #include "sim/check/black_box_checker.h"
 #include "sim/store/check/store_checker.h"
 
-using namespace quorate::sim;
-
 namespace checks_test {
+
+using namespace quorate::sim;
 
 std::string in_sim(const std::string& path) { return QUORATE_SOURCE_ROOT "/sim/" + path; }
 

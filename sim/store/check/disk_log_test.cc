@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "core/base/crc32.h"
-#include "core/base/instrumented.h"
+#include "core/base/thorough_fixture.h"
 #include "core/base/mix.h"
 #include "core/log/wal.h"
 #include "core/protocol/fixture_words.h"
@@ -15,10 +15,11 @@
 #include "sim/world/choice.h"
 #include "sim/world/sim_disk.h"
 
+namespace truth_test {
+
 using namespace quorate;
 using namespace quorate::sim;
 
-namespace truth_test {
 namespace {
 
 Bytes record(std::uint64_t lsn, std::uint64_t generation, const std::string& value,

@@ -5,6 +5,8 @@
 
 #include "sim/store/check/trial.h"
 
+namespace elected_leader_test {
+
 using namespace quorate;
 using namespace quorate::sim;
 
@@ -509,3 +511,5 @@ TEST_CASE("elected: a node that buffers more than it may, violates always_buffer
   REQUIRE_FALSE(checker.verdict().sound());
   CHECK(checker.verdict().violated()->check == "always_buffers_bounded");
 }
+
+}  // namespace elected_leader_test

@@ -7,10 +7,11 @@
 #include "sim/store/check/store_checker.h"
 #include "sim/store/nodes/live_world.h"
 
+namespace eventually_converges_test {
+
 using namespace quorate;
 using namespace quorate::sim;
 
-namespace eventually_converges_test {
 namespace {
 
 constexpr NodeId kFirst(2);

@@ -6,6 +6,8 @@
 #include "sim/store/check/always_buffers_bounded.h"
 #include "sim/store/check/trial.h"
 
+namespace fixed_leader_test {
+
 using namespace quorate;
 using namespace quorate::sim;
 
@@ -584,3 +586,5 @@ TEST_CASE("checks: a record that timed out and survives a crash, must stay") {
   CHECK(trial.crash(kLeader).verdict() == "");
   CHECK(trial.cut_log(kLeader, 0).verdict() == "always_timeout_keeps_record");
 }
+
+}  // namespace fixed_leader_test

@@ -7,6 +7,8 @@
 
 #include "sim/store/check/trial.h"
 
+namespace ledger_test {
+
 using namespace quorate;
 using namespace quorate::sim;
 
@@ -158,3 +160,5 @@ TEST_CASE("ledger: a record is listed under its key once, however many nodes wri
   trial.write(2, "b@1");
   CHECK(ledger.content(ledger.entry(ledger.writes_to("k").back())).value == "b");
 }
+
+}  // namespace ledger_test

@@ -4,6 +4,8 @@
 
 #include "sim/store/check/trial.h"
 
+namespace near_miss_test {
+
 using namespace quorate;
 using namespace quorate::sim;
 
@@ -178,3 +180,5 @@ TEST_CASE("near misses: only a single record may make a frame larger than ship_b
           (has_second ? "always_buffers_bounded" : ""));
   }
 }
+
+}  // namespace near_miss_test

@@ -3,6 +3,8 @@
 
 #include "sim/store/check/trial.h"
 
+namespace own_writes_test {
+
 using namespace quorate;
 using namespace quorate::sim;
 
@@ -98,3 +100,5 @@ TEST_CASE("own_writes: of another client's write in front, nothing follows for t
   trial.all_hold("b@1/2.1").end(2, Outcome::ok).end(1, Outcome::ok, value_reply("a"), 1);
   CHECK(trial.verdict() == "");
 }
+
+}  // namespace own_writes_test

@@ -5,6 +5,8 @@
 
 #include "sim/store/check/trial.h"
 
+namespace pipelined_test {
+
 using namespace quorate;
 using namespace quorate::sim;
 
@@ -211,3 +213,5 @@ TEST_CASE("pipelined: what is given up, violates where its own deadline has pass
           (gives_up > 600 ? "always_wait_ends_in_time" : ""));
   }
 }
+
+}  // namespace pipelined_test

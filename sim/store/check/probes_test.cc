@@ -5,10 +5,11 @@
 #include <set>
 #include <string>
 
+namespace probes_test {
+
 using namespace quorate;
 using namespace quorate::sim;
 
-namespace probes_test {
 namespace {
 
 constexpr NodeId kLeader(1), kFollower(2);

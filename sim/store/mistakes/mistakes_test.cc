@@ -12,6 +12,8 @@
 #include <utility>
 #include <vector>
 
+namespace mistakes_test {
+
 using namespace quorate;
 using namespace quorate::sim;
 
@@ -101,3 +103,5 @@ TEST_CASE("mistakes: each, has rules of its own in its profile, which are not th
     CHECK_MESSAGE(seen.emplace(mistake.profile, typeid(rules)).second, mistake.name);
   }
 }
+
+}  // namespace mistakes_test

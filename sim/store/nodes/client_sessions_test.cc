@@ -8,10 +8,10 @@
 #include "sim/store/nodes/store_manners.h"
 #include "sim/workload/registers.h"
 
+namespace client_sessions_test {
+
 using namespace quorate;
 using namespace quorate::sim;
-
-namespace sessions_test {
 
 // Three nodes of which nobody leads before node 1 has been up for half a second, and one client.
 struct Play final : StoreWorld, Witness, ClientListener {
@@ -83,4 +83,4 @@ TEST_CASE("session clients: who only reads and finds no leader, asks on as often
   CHECK(pauses.find_first_not_of("20 ") == std::string::npos);
 }
 
-}  // namespace sessions_test
+}  // namespace client_sessions_test

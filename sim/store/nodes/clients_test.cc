@@ -12,10 +12,11 @@
 #include "sim/store/nodes/store_manners.h"
 #include "sim/workload/registers.h"
 
+namespace clients_test {
+
 using namespace quorate;
 using namespace quorate::sim;
 
-namespace clients_test {
 namespace {
 
 constexpr NodeId kLeader(1);

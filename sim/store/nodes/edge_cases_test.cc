@@ -8,6 +8,8 @@
 #include "core/log/record_codec.h"
 #include "sim/store/nodes/store_manners.h"
 
+namespace edge_cases_test {
+
 using namespace quorate;
 using namespace quorate::sim;
 
@@ -73,3 +75,5 @@ TEST_CASE("edge cases: a write that expects no key is sent as SETNX") {
   CHECK(text_of(request) == "SETNX k0 " + request.value);
   CHECK_FALSE(request.expected().has_value());
 }
+
+}  // namespace edge_cases_test

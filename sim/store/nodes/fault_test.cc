@@ -12,10 +12,11 @@
 #include "sim/store/nodes/live_world.h"
 #include "sim/store/nodes/store_faults.h"
 
+namespace fault_test {
+
 using namespace quorate;
 using namespace quorate::sim;
 
-namespace fault_test {
 namespace {
 
 constexpr NodeId kLeader(1), kFirst(2), kSecond(3);

@@ -8,6 +8,8 @@
 #include "core/env/env_contract.h"
 #include "sim/world/quiet_world.h"
 
+namespace sim_env_test {
+
 using namespace quorate;
 using namespace quorate::sim;
 
@@ -99,3 +101,5 @@ TEST_CASE("sim_env: a node's clock, shows its own time and stands still between 
   quiet.run_for(1234);
   CHECK(quiet.env(NodeId(1)).now() - began == microseconds(1234));
 }
+
+}  // namespace sim_env_test

@@ -10,6 +10,8 @@
 #include "sim/store/nodes/live_world.h"
 #include "sim/store/nodes/wire_tap.h"
 
+namespace tap_test {
+
 using namespace quorate;
 using namespace quorate::sim;
 
@@ -375,3 +377,5 @@ TEST_CASE("tap: a node that is doomed by a moment, leaves no trace from there on
   CHECK_FALSE(tapped.world.disk(NodeId(2)).syncing);
   CHECK(tapped.told() == "");
 }
+
+}  // namespace tap_test

@@ -6,6 +6,8 @@
 #include "sim/store/nodes/store_words.h"
 #include "sim/world/traffic.h"
 
+namespace traffic_test {
+
 using namespace quorate;
 using namespace quorate::sim;
 
@@ -108,3 +110,5 @@ TEST_CASE("traffic: who reads, hangs up and dials anew in one turn, has heard it
     CHECK(watched.news() == (had_turn ? "said 0 1>2, came 0 1>2" : "said 0 1>2, lost 0 1>2"));
   }
 }
+
+}  // namespace traffic_test

@@ -5,10 +5,11 @@
 #include "sim/store/real/processes_fixture.h"
 #include "sim/store/real/scripted_node_fixture.h"
 
+namespace course_clients_test {
+
 using namespace quorate;
 using namespace quorate::cli;
 
-namespace course_clients_test {
 namespace {
 
 constexpr bool kSession = true;

@@ -8,6 +8,8 @@
 #include "sim/store/real/course.h"
 #include "sim/store/store_format.h"
 
+namespace decided_test {
+
 using namespace quorate;
 using namespace quorate::sim;
 
@@ -121,3 +123,5 @@ TEST_CASE("decided: two down under the two rules, part at the first answer") {
   const std::string part = parting(lesson, book, 2);
   CHECK(part == "what client 1 was told, request 1 (set \"record-1\"): TIMEOUT (an error) | OK");
 }
+
+}  // namespace decided_test

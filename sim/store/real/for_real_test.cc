@@ -10,6 +10,8 @@
 #include "sim/store/check/probes.h"
 #include "sim/store/store_format.h"
 
+namespace for_real_test {
+
 using namespace quorate;
 using namespace quorate::sim;
 
@@ -217,3 +219,5 @@ TEST_CASE("for real: clients with several requests under way, are the simulator'
   scenario.workload.pipeline = {1, 4};
   CHECK(says(why_not(scenario), "pipeline several requests"));
 }
+
+}  // namespace for_real_test

@@ -10,10 +10,11 @@
 #include "sim/store/real/processes_fixture.h"
 #include "sim/store/real/resp_client.h"
 
+namespace local_cluster_test {
+
 using namespace quorate;
 using namespace quorate::cli;
 
-namespace local_cluster_test {
 namespace {
 
 constexpr NodeId kLeader(1), kFirst(2), kSecond(3);

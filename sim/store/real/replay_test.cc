@@ -15,10 +15,11 @@
 #include "sim/store/real/processes_fixture.h"
 #include "sim/store/store_format.h"
 
+namespace replay_test {
+
 using namespace quorate;
 using namespace quorate::cli;
 
-namespace replay_test {
 namespace {
 
 PlayOptions options() {

@@ -6,10 +6,11 @@
 
 #include "core/wire/message.h"
 
+namespace story_test {
+
 using namespace quorate;
 using namespace quorate::cli;
 
-namespace story_test {
 namespace {
 
 constexpr std::uint64_t kOk = 0, kCrcFailure = 1;

@@ -10,10 +10,11 @@
 #include "core/protocol/replicated_log.h"
 #include "sim/store/real/stress_check.h"
 
+namespace stress_check_test {
+
 using namespace quorate;
 using namespace quorate::cli;
 
-namespace stress_check_test {
 namespace {
 
 StressHistory history_of(const std::string& text) {

@@ -5,6 +5,8 @@
 
 #include "sim/store/tests/store_fixture.h"
 
+namespace asks_leader_test {
+
 using namespace quorate;
 using namespace quorate::sim;
 
@@ -100,3 +102,5 @@ TEST_CASE("clients: one that stays keeps its connection through all refusals") {
     CHECK(tries.connections == (stays ? 1 : 1 + tries.retries));
   }
 }
+
+}  // namespace asks_leader_test

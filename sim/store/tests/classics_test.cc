@@ -11,10 +11,11 @@
 #include "sim/store/mistakes/mistakes.h"
 #include "sim/store/tests/store_fixture.h"
 
+namespace classics_test {
+
 using namespace quorate;
 using namespace quorate::sim;
 
-namespace classics_test {
 namespace {
 
 const std::filesystem::path kFolder = std::filesystem::path(QUORATE_SOURCE_ROOT) / "scenarios";

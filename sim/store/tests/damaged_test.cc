@@ -9,6 +9,8 @@
 #include "sim/json/wording.h"
 #include "sim/store/tests/store_fixture.h"
 
+namespace damaged_test {
+
 using namespace quorate::sim;
 using reading::JsonList;
 using reading::JsonMember;
@@ -381,3 +383,5 @@ TEST_CASE("scenario_json: the first key of any object given again, its pointer")
 TEST_CASE("scenario_json: any value buried too deep, its pointer") {
   damage_each([](const JsonValue&) { return nested(17); });
 }
+
+}  // namespace damaged_test

@@ -6,15 +6,17 @@
 #include <string>
 
 #include "core/base/instrumented.h"
+#include "core/base/thorough_fixture.h"
 #include "sim/scenario/scenario_names.h"
 #include "sim/search/openings.h"
 #include "sim/store/mistakes/mistakes.h"
 #include "sim/store/tests/store_fixture.h"
 
+namespace explore_test {
+
 using namespace quorate;
 using namespace quorate::sim;
 
-namespace explore_test {
 namespace {
 
 Scenario two_writes(Profile cluster = Profile::ack_quorum) {
@@ -45,7 +47,7 @@ TEST_CASE("explore: two writes of a sound core, are broken by no fault at any mo
   Scenario adopts = two_writes(Profile::replicated_log);
   store_keys(adopts).election = ElectionRule::adopt;
   for (const Scenario& scenario : {two_writes(), two_writes(Profile::replicated_log), adopts}) {
-    if (kInstrumented && profile_of(scenario) != Profile::ack_quorum) break;
+    if (!is_thorough() && profile_of(scenario) != Profile::ack_quorum) break;
     const auto explored = explore(StoreKind(sound_rules()), scenario, 1, with(1));
     CHECK_FALSE(explored.broken);
     CHECK(explored.is_whole);
@@ -101,7 +103,7 @@ TEST_CASE("explore: with many jobs, finds what one finds") {
   ExploreOptions options = with(1);
   const auto alone = explore(StoreKind(rules), two_writes(), 1, options);
   options.jobs.count = 3;
-  for (int n = 0; n < some_of(20); ++n) {  // who comes first is chance
+  for (int n = 0; n < (is_thorough() ? 20 : 2); ++n) {  // who comes first is chance
     const auto together = explore(StoreKind(rules), two_writes(), 1, options);
     REQUIRE((alone.broken && together.broken));
     REQUIRE(alone.broken->scenario == together.broken->scenario);

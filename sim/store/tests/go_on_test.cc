@@ -4,15 +4,16 @@
 #include <algorithm>
 #include <string>
 
-#include "core/base/instrumented.h"
+#include "core/base/thorough_fixture.h"
 #include "sim/store/general_swarm.h"
 #include "sim/store/mistakes/mistakes.h"
 #include "sim/store/tests/store_fixture.h"
 
+namespace go_on_test {
+
 using namespace quorate;
 using namespace quorate::sim;
 
-namespace go_on_test {
 namespace {
 
 TracedReplay lost_write(bool goes_on) {

@@ -8,10 +8,10 @@
 #include "sim/store/mistakes/mistakes.h"
 #include "sim/store/tests/store_fixture.h"
 
+namespace liveness_test {
+
 using namespace quorate;
 using namespace quorate::sim;
-
-namespace liveness_test {
 
 Scenario story(const std::string& name) {
   Scenario scenario = read_scenario_file(QUORATE_SOURCE_ROOT "/scenarios/" + name + ".json");

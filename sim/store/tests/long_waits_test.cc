@@ -6,6 +6,8 @@
 
 #include "sim/store/tests/store_fixture.h"
 
+namespace long_waits_test {
+
 using namespace quorate;
 using namespace quorate::sim;
 
@@ -113,3 +115,5 @@ TEST_CASE("long waits: a fault behind the append of a CAS, or in its record, str
   CHECK(!runner.run(damaged, 1, sound_rules()).violated);
   CHECK(runner.probes().count(sometimes("follower_restored")) == 1);
 }
+
+}  // namespace long_waits_test

@@ -3,10 +3,10 @@
 
 #include "sim/store/nodes/live_world.h"
 
+namespace lying_sync_test {
+
 using namespace quorate;
 using namespace quorate::sim;
-
-namespace lying_sync_test {
 
 // How many of three nodes have the confirmed write in the end.
 int copies_left(Profile profile) {

@@ -7,6 +7,8 @@
 #include "sim/store/tests/store_fixture.h"
 #include "sim/world/node_names.h"
 
+namespace node_names_test {
+
 using namespace quorate::sim;
 
 namespace {
@@ -64,3 +66,5 @@ TEST_CASE("stands_after_ms: a list by node, is read as it stands, within the nod
             .find("no more than 2 nodes") != std::string::npos);
   CHECK(refusal_of(R"("cluster": {"stands_after_ms": [0]})").find("from 1") != std::string::npos);
 }
+
+}  // namespace node_names_test

@@ -7,6 +7,8 @@
 #include "sim/store/mistakes/mistakes.h"
 #include "sim/store/tests/store_fixture.h"
 
+namespace picture_test {
+
 using namespace quorate;
 using namespace quorate::sim;
 using reports::Diagram;
@@ -175,3 +177,5 @@ TEST_CASE("picture: a long run loses its heartbeats first, and then its beginnin
   CHECK(moments(whole).ends_with(text.substr(text.find('\n'))));
   CHECK((!cut.messages.empty() && messages(whole).ends_with(messages(cut))));
 }
+
+}  // namespace picture_test

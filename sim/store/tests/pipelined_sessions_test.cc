@@ -6,10 +6,11 @@
 #include "sim/store/mistakes/mistakes.h"
 #include "sim/store/tests/store_fixture.h"
 
+namespace pipelined_sessions_test {
+
 using namespace quorate;
 using namespace quorate::sim;
 
-namespace pipelined_sessions_test {
 namespace {
 
 Scenario two_clients(std::int64_t pipeline) {

@@ -10,6 +10,8 @@
 #include "sim/spec/topology.h"
 #include "sim/store/tests/store_fixture.h"
 
+namespace plan_test {
+
 using namespace quorate;
 using namespace quorate::sim;
 
@@ -488,3 +490,5 @@ TEST_CASE("plan: while who leads stands still, the next leader is struck now and
   }
   CHECK((struck > 30 && struck < 120));
 }
+
+}  // namespace plan_test

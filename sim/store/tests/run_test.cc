@@ -6,9 +6,12 @@
 #include <vector>
 
 #include "core/base/instrumented.h"
+#include "core/base/thorough_fixture.h"
 #include "sim/store/general_swarm.h"
 #include "sim/store/mistakes/mistakes.h"
 #include "sim/store/tests/store_fixture.h"
+
+namespace run_test {
 
 using namespace quorate;
 using namespace quorate::sim;
@@ -537,3 +540,5 @@ TEST_CASE("replay: the book's rule, is told as it counts") {
   CHECK(replay(StoreKind(), scenario, 1).cluster ==
         "1 leader, 1 follower; quorum 2 of 2 nodes: the leader and 1 ack");
 }
+
+}  // namespace run_test

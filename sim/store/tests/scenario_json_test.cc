@@ -10,10 +10,11 @@
 #include "sim/scenario/scenario_names.h"
 #include "sim/store/tests/store_fixture.h"
 
+namespace scenario_json_test {
+
 using namespace quorate;
 using namespace quorate::sim;
 
-namespace scenario_json_test {
 namespace {
 
 // A scenario of these members and an about.
@@ -205,7 +206,8 @@ TEST_CASE("scenario_json: a drawn workload, fills its members") {
       "value_bytes": 5, "think_us": 6, "reads_percent": 7, "deletes_percent": 8,
       "pipeline": 9, "pipelined_percent": 10})")
                                     .workload;
-  CHECK(workload == WorkloadSpec{{2, 2}, {3, 3}, {4, 4}, {5, 5}, {6, 6}, 7, 8, {9, 9}, 10, {}});
+  CHECK(workload ==
+        WorkloadSpec{{2, 2}, {3, 3}, {0, 0}, {4, 4}, {5, 5}, {6, 6}, 7, 8, {9, 9}, 10, {}});
 }
 
 TEST_CASE("scenario_json: operations, are a set unless they say otherwise") {

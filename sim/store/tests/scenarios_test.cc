@@ -14,10 +14,12 @@
 #include <string_view>
 #include <vector>
 
-#include "core/base/instrumented.h"
+#include "core/base/thorough_fixture.h"
 #include "sim/store/check/probes.h"
 #include "sim/store/mistakes/mistakes.h"
 #include "sim/store/tests/store_fixture.h"
+
+namespace scenarios_test {
 
 using namespace quorate;
 using namespace quorate::sim;
@@ -227,3 +229,5 @@ TEST_CASE("scenarios: the mistakes that a scenario is there for, are caught by i
     CHECK(caught.contains(mistake.name));
   }
 }
+
+}  // namespace scenarios_test

@@ -5,10 +5,11 @@
 #include "sim/store/mistakes/mistakes.h"
 #include "sim/store/tests/store_fixture.h"
 
+namespace sessions_test {
+
 using namespace quorate;
 using namespace quorate::sim;
 
-namespace sessions_test {
 namespace {
 
 // Three nodes that elect their leader, and three clients that write in turn.

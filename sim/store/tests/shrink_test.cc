@@ -7,15 +7,17 @@
 #include <string>
 
 #include "core/base/instrumented.h"
+#include "core/base/thorough_fixture.h"
 #include "sim/search/simpler.h"
 #include "sim/store/general_swarm.h"
 #include "sim/store/mistakes/mistakes.h"
 #include "sim/store/tests/store_fixture.h"
 
+namespace shrink_test {
+
 using namespace quorate;
 using namespace quorate::sim;
 
-namespace shrink_test {
 namespace {
 
 const std::vector<Scenario>& swarms() {

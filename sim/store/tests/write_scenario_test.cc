@@ -5,6 +5,8 @@
 #include "sim/store/general_swarm.h"
 #include "sim/store/tests/store_fixture.h"
 
+namespace write_scenario_test {
+
 using namespace quorate;
 using namespace quorate::sim;
 
@@ -48,3 +50,5 @@ TEST_CASE("write_scenario: what fits into a line, stands in one") {
 }
 )");
 }
+
+}  // namespace write_scenario_test
