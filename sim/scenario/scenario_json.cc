@@ -58,8 +58,10 @@ std::string write_scenario(const ScenarioFormat& format, const Scenario& scenari
   JsonObject all = write_object(named, format.keys());
   // The table has left out the usual number of nodes, but this format's default is another.
   const Range usual = ClusterSpec().nodes;
-  if (scenario.cluster.nodes == usual && format.fixed_nodes() > 0 && format.fixed_nodes() != usual.min) {
-    auto cluster = std::find_if(all.begin(), all.end(), [](auto& one) { return one.key == "cluster"; });
+  if (scenario.cluster.nodes == usual && format.fixed_nodes() > 0 &&
+      format.fixed_nodes() != usual.min) {
+    auto cluster =
+        std::find_if(all.begin(), all.end(), [](auto& one) { return one.key == "cluster"; });
     if (cluster == all.end()) cluster = all.insert(all.end(), {"cluster", JsonObject()});
     std::get<JsonObject>(cluster->value.held).push_back({"nodes", usual.min});
   }

@@ -261,15 +261,15 @@ TEST_CASE("answers in time: a node that is down excuses no other, with any aimed
                               if (time(0) % 10 == 2) sleep(3))");
   programs.write("client.sh",
                  "while read a; do [ $(date +%S)$1 = 02127.0.1.1 ] && sleep 3; echo ok; done");
-  for (
-      const std::string client :
-      {R"("resp://{address:1}:6379")", R"("sh ./client.sh {node}")",
-       R"({"write": "PUT http://node-1:6379/{key}/{value}", "read": "GET http://node-1:6379/{key}"})"}) {
+  for (const std::string client : {R"("resp://{address:1}:6379")", R"("sh ./client.sh {node}")",
+                                   R"({"write": "PUT http://node-1:6379/{key}/{value}",
+            "read": "GET http://node-1:6379/{key}"})"}) {
     programs.write(
         "system.json",
         R"({"nodes": 2, "run": "./node", "answers_within_ms": 500, "client": )" + client + '}');
     programs.write("s.json", R"({"about": "A test.", "network": {"split_percent": 0},
-        "workload": {"writes": 30, "think_us": 100000, "stays_percent": 0, "asks_leader_percent": 0},
+        "workload": {"writes": 30, "think_us": 100000, "stays_percent": 0,
+                     "asks_leader_percent": 0},
         "faults": [{"at_ms": 1, "fault": "crash", "node": "node-2", "restart_after_ms": 9000}]})");
     CHECK(programs.run("$Q replay s.json system.json") == 1);
     CHECK(programs.says("always_answers_in_time"));

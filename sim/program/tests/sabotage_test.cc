@@ -40,7 +40,8 @@ constexpr const char* kScenario =
       {"at_ms": 900, "fault": "slow_disk", "node": "node-1", "for_ms": 500, "by_us": 10}]})";
 constexpr const char* kScenarioOfOldBug = R"({"about": "The clock jumps back.",
     "workload": {"writes": 3, "think_us": 40000},
-    "faults": [{"at_ms": 10, "fault": "clock_step", "node": "node-1", "by_us": 50000000, "back": true}]})";
+    "faults": [{"at_ms": 10, "fault": "clock_step", "node": "node-1", "by_us": 50000000,
+                "back": true}]})";
 
 struct Column {
   std::string keys;         // that change the system

@@ -114,11 +114,11 @@ TEST_CASE("swarms: a deposed leader serves stale reads, but not while it waits f
       static long heard_ms;
       struct timespec now;
       clock_gettime(CLOCK_MONOTONIC, &now);
-      const long ms = now.tv_sec * 1000 + now.tv_nsec / 1000000, transport = atoi(verb + 1);
-      if (*verb == 'b' && (transport == leader || ms > heard_ms + 200)) leader = transport, heard_ms = ms;
-      if (*verb == 's' && transport == leader) strcpy(values[key], value + 1);
+      const long ms = now.tv_sec * 1000 + now.tv_nsec / 1000000, asker = atoi(verb + 1);
+      if (*verb == 'b' && (asker == leader || ms > heard_ms + 200)) leader = asker, heard_ms = ms;
+      if (*verb == 's' && asker == leader) strcpy(values[key], value + 1);
       char line[98] = "";
-      sprintf(line, "%c%s", transport == leader ? 'y' : 'n', values[key]), write(client, line, 98);
+      sprintf(line, "%c%s", asker == leader ? 'y' : 'n', values[key]), write(client, line, 98);
     }
     void answer(int client, char* verb, int key, char* value) {
       if (*verb >= 'a') return witness(client, verb, key, value);
