@@ -199,7 +199,7 @@ TEST_CASE_FIXTURE(Table, "sabotage: by the default sweep" * doctest::test_suite(
     if (column.faults.empty()) CHECK_MESSAGE(holds({column}, "--seeds 8"), column.keys, err);
 }
 
-TEST_CASE_FIXTURE(Table, "sabotage: in each pair of columns" * doctest::skip()) {
+TEST_CASE_FIXTURE(Table, "sabotage: in each pair of columns" * doctest::test_suite("thorough")) {
   std::size_t pairs = 0, refused = 0;
   for (auto one = kColumns.begin(); one != kColumns.end(); ++one)
     for (auto other = one + 1; other != kColumns.end(); ++other, ++pairs)
