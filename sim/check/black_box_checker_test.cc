@@ -109,6 +109,12 @@ TEST_CASE("black box: reads must succeed again, too, and without the help of a w
   CHECK(stuck.settle(1020, true) == Next::read);
   stuck.ask(OperationKind::get).end(Outcome::lost, {});
   CHECK(stuck.sentence().starts_with("no read succeeds for 1000 ms after the last fault"));
+
+  Trial unwritable;
+  unwritable.ask(OperationKind::set, "a").at(milliseconds(1011)).end(Outcome::lost, {});
+  unwritable.ask(OperationKind::set, "b").at(milliseconds(5000)).end(Outcome::lost, {});
+  for (const Trial* const trial : {&stuck, &unwritable})
+    CHECK(trial->checker.verdict().violated().value().anomaly.starts_with("requests do not"));
 }
 
 TEST_CASE("black box: nodes that differ get writes ever more rarely, then rest, then a verdict") {

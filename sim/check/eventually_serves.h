@@ -18,6 +18,8 @@ class EventuallyServes : public Check {
  public:
   static constexpr About kAbout{"eventually_serves", "L2", kAnyLeader,
                                 "changes and reads succeed again when the faults are over"};
+  // Chance decides whether an outage shows first in a read or in a write, so both are one group.
+  static constexpr const char* kGroup = "requests do not succeed after the last fault";
 
   void on(const event::RequestBegan& began) {
     if (Service* const service = service_of(began.request)) ++service->open;
@@ -100,8 +102,14 @@ class EventuallyServes : public Check {
         ", with {} of {} nodes up: a majority has to be enough, unless the scenario has "
         "restart_all_after_ms",
         up, all.size());
-    violate("no {} succeeds for {} ms after the last fault{}", service.noun,
-            evidence().recover_within.us() / 1000, up == std::ssize(all) ? "" : hint);
+    const bool are_all_up = up == std::ssize(all);
+    verdict().violate(
+        {.check = kAbout.name,
+         .clause = kAbout.clause,
+         .sentence = format("no {} succeeds for {} ms after the last fault{}", service.noun,
+                            evidence().recover_within.us() / 1000, are_all_up ? "" : hint),
+         .at = now(),
+         .anomaly = std::string(kGroup) + (are_all_up ? "" : ", with nodes down")});
   }
 
   Service writes_{"change"};

@@ -86,7 +86,7 @@ void FinalReads::hear_of_any(const Answer& answer) {
   if (answer.outcome != Outcome::ok) {
     node_ = (node_ + 1) % nodes_.size();
     if (must_be_answered_ && misses_ == 0 && now() > overdue_at_)
-      report(EventuallyServes::kAbout, "no read succeeds for");
+      report(EventuallyServes::kAbout, "no read succeeds for", EventuallyServes::kGroup);
     else if (must_be_answered_ ? now() > overdue_at_ : failures_ >= kTriesPerNode * nodes_.size())
       tasks_.clear();
     return;
@@ -160,9 +160,13 @@ void FinalReads::add_to(reports::EvidenceByPromise& to) const {
         "no run has ended with two nodes that must serve");
 }
 
-void FinalReads::report(const About& check, const std::string& sentence) {
-  verdict().violate(check.name, check.clause,
-                    format("{} {} ms after the last fault", sentence, within_.us() / 1000), now());
+void FinalReads::report(const About& check, const std::string& sentence, const char* group) {
+  verdict().violate(
+      {.check = check.name,
+       .clause = check.clause,
+       .sentence = format("{} {} ms after the last fault", sentence, within_.us() / 1000),
+       .at = now(),
+       .anomaly = group});
   tasks_.clear();
 }
 

@@ -57,7 +57,7 @@ class FinalReads : public Check {
   void hear_of_any(const Answer& answer);
   void hear_of_each(const Answer& answer);
   void compare();
-  void report(const About& check, const std::string& sentence);
+  void report(const About& check, const std::string& sentence, const char* group = "");
 
   FinalReadsSettings settings_;
   Time faults_over_at_ = Time::never();  // when they were planned; never: they are to be planned

@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "sim/check/eventually_serves.h"
 #include "sim/json/scenario_error.h"
 #include "sim/scenario/scenario_json.h"
 #include "sim/search/failure_place.h"
@@ -26,7 +27,8 @@ std::optional<std::int64_t> search_us(const SweepOptions& options, std::size_t f
 
 KnownFailure known_from(const NodeKind& kind, const std::string& path, const FailureFile& file) {
   KnownFailure known{file.check, file.place, {}, {}, file.has_coarse_place()};
-  known.has_old_place = !kind.shares_process() && file.grouping < FailureFile::kPresentGrouping;
+  known.has_old_place = (!kind.shares_process() || file.check == EventuallyServes::kAbout.name) &&
+                        file.grouping < FailureFile::kPresentGrouping;
   if (!file.shrunk.empty()) known.shrunk = read_scenario(kind.format(), file.shrunk, path);
   try {
     known.original = with_seed(find_scenario(kind, file.scenario), file.seed);
