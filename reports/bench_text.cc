@@ -67,7 +67,14 @@ void write_text(std::ostream& out, const SystemBenchResult& bench, TextOptions /
   table.row({{"set-up, warm-up and a first run"},
              {measured(bench.set_up_seconds)},
              {"s, once in each job"}});
-  put(out, table.text(0));
+  Table programs({Align::left, Align::right, Align::right, Align::right}, false);
+  programs.row({{"program"}, {"starts per run"}, {"calls per run"}, {"own code, %"}});
+  for (const SystemBenchResult::Program& one : bench.programs)
+    programs.row({{one.name},
+                  {grouped(one.starts_per_run, 1)},
+                  {grouped(one.calls_per_run, 0)},
+                  {grouped(one.own_code_percent, 0)}});
+  put(out, table.text(0) + '\n' + programs.text(0));
 }
 
 void write_text(std::ostream& out, const RealBenchResult& bench, TextOptions options) {

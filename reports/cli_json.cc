@@ -217,13 +217,20 @@ Json json_of(const CheckResult& check) {
 
 void write_json(std::ostream& out, const BenchResult& bench) { put_json(out, json_of(bench)); }
 void write_json(std::ostream& out, const SystemBenchResult& bench) {
+  JsonList programs;
+  for (const SystemBenchResult::Program& one : bench.programs)
+    programs.emplace_back(Json{{"name", one.name},
+                               {"starts_per_run", one.starts_per_run},
+                               {"calls_per_run", one.calls_per_run},
+                               {"own_code_percent", one.own_code_percent}});
   put_json(out, Json{{"runs", bench.runs},
                      {"set_up_seconds", bench.set_up_seconds},
                      {"ms_per_run", bench.ms_per_run},
                      {"virtual_seconds_per_second", bench.virtual_seconds_per_second},
                      {"calls_per_run", bench.calls_per_run},
                      {"clock_readings_per_run", bench.clock_readings_per_run},
-                     {"own_code_percent", bench.own_code_percent}});
+                     {"own_code_percent", bench.own_code_percent},
+                     {"programs", programs}});
 }
 void write_json(std::ostream& out, const RealBenchResult& bench) { put_json(out, json_of(bench)); }
 void write_json(std::ostream& out, const DemoResult& demo) { put_json(out, json_of(demo)); }

@@ -278,6 +278,11 @@ struct BenchResult {
 
 // Of runs of a system of programs. Times are processor times.
 struct SystemBenchResult {
+  struct Program {
+    std::string name;
+    double starts_per_run = 0, calls_per_run = 0, own_code_percent = 0;
+  };
+
   std::uint64_t runs = 0;
   double set_up_seconds = 0;  // with the warm-up and a first run, which is not among the others
   double ms_per_run = 0;
@@ -285,6 +290,7 @@ struct SystemBenchResult {
   double calls_per_run = 0;
   double clock_readings_per_run = 0;  // those that are no calls
   double own_code_percent = 0;
+  std::vector<Program> programs;  // the most costly first
 };
 
 // What the clients of a real cluster saw, or those of the bare floor.

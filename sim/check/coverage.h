@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "reports/observation.h"
+#include "reports/program_cost.h"
 #include "reports/promise_evidence.h"
 
 namespace quorate::sim {
@@ -30,6 +31,7 @@ struct Coverage {
   std::vector<std::string> not_looked_at;
   // Of programs, on request: "ID PATH" for each program and library.
   std::vector<std::string> build_ids;
+  reports::ProgramCosts costs;
 };
 
 }  // namespace quorate::sim

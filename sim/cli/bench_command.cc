@@ -12,6 +12,7 @@
 #include "sim/store/bench.h"
 #include "sim/store/real/bench.h"
 #include "sim/store/real/own_folder.h"
+#include "sim/commands/sweep_progress.h"
 
 namespace quorate::cli {
 
@@ -119,8 +120,13 @@ void add_system_bench(Program& program, const sim::NodeKind& programs) {
   auto& options = command.arguments<BenchArguments>();
   command.add("--json", &options.json, "print one JSON object");
   command.action = [&] {
-    programs.try_out();
-    return show(options, sim::program::bench_system(programs));
+    const WaitProgress progress(options.json);
+    const auto result = sim::program::bench_system(programs, [&](const std::string& line) {
+      end_progress();
+      if (!options.json) complain(line);
+    });
+    end_progress();
+    return show(options, result);
   };
 }
 #endif

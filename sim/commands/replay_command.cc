@@ -6,6 +6,7 @@
 #include "sim/commands/debugger.h"
 #include "sim/commands/page_file.h"
 #include "sim/commands/print_result.h"
+#include "sim/commands/sweep_progress.h"
 #include "sim/commands/trace_printer.h"
 #include "sim/explain/replay.h"
 #include "sim/explain/run_page.h"
@@ -84,9 +85,11 @@ int run_replay(const sim::NodeKind& sound, const RunArguments& run,
                const ReplayArguments& options) {
   check_is_svg(options.picture);
   if (!options.history.empty()) check_has_history(sound);
+  std::optional<WaitProgress> progress(/*is_reticent=*/true);
   const UnderTest tested(sound, {run.file}, run.mistake);
   const sim::Scenario& scenario = tested.scenarios.front();
   const std::uint64_t seed = run.seed_of(scenario);
+  if (options.gdb) progress.reset();
   if (options.gdb) return debug(tested.kind, scenario, seed, options.event, options.goes_on);
   std::optional<OutFile> page =
       page_file(options.page, {run.file, options.history, options.picture});
@@ -104,8 +107,13 @@ int run_replay(const sim::NodeKind& sound, const RunArguments& run,
                          .picture = picture ? &diagram : nullptr,
                          .filter = filter_of(options, scenario, seed),
                          .window = window_of(options)};
-  if (options.trace) how.on_line = [&printer](const std::string& line) { printer.add(line); };
+  if (options.trace)
+    how.on_line = [&](const std::string& line) {
+      progress.reset();
+      printer.add(line);
+    };
   reports::ReplayResult result = sim::replay(tested.kind, scenario, seed, how);
+  progress.reset();
   if (tested.mistaken && result.violations.empty())
     result.unshown = {sim::run_one(sound, scenario, seed).digest == result.digest,
                       sim::command_that_shows_mistake(tested.kind)};

@@ -9,7 +9,6 @@
 #include "sim/run/runs.h"
 #include "sim/scenario/scenario_json.h"
 #include "sim/search/shrink.h"
-#include "sim/workers/supervisor.h"
 
 namespace quorate::cli {
 
@@ -33,9 +32,7 @@ int run_shrink(const sim::NodeKind& sound, const RunArguments& options,
                          .jobs = limits.jobs,
                          .costly_runs = kUsualCostlyRuns};
   if (!limits.lasts.empty()) how.lasts_us = parse_duration_us(limits.lasts);
-  SweepProgress progress(/*is_reticent=*/false);
-  const sim::Supervisor supervisor([] { return false; },
-                                   std::bind_front(&SweepProgress::doing, &progress));
+  WaitProgress progress(/*is_reticent=*/false);
   how.progress = [&progress](const std::string& is, std::uint64_t runs) {
     progress.doing(is + " left, after " + std::to_string(runs) + " runs");
   };

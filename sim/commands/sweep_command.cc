@@ -199,6 +199,7 @@ int run_sweep(const sim::NodeKind& sound, SweepArguments arguments) {
   replace_fitting(sound, arguments, is_reticent);
   add_known_assertions(sound, arguments.report.failures);
   if (!arguments.history.empty()) check_has_history(sound);
+  WaitProgress progress(is_reticent);
   const UnderTest tested(sound, arguments.scenarios, arguments.mistake);
   const std::string commit = commit_of(arguments);
   sim::SweepOptions options{.plan = plan_of(sound, arguments, commit, tested.scenarios),
@@ -218,7 +219,6 @@ int run_sweep(const sim::NodeKind& sound, SweepArguments arguments) {
   if (!arguments.strategy.empty() && arguments.strategy != "uniform")
     tell_strategies_are_gone("--strategy");
 
-  SweepProgress progress(is_reticent);
   const auto doing = [&progress](const std::string& what) { progress.doing(what); };
   std::optional<std::int64_t> seen_us;
   const sim::Supervisor supervisor([&] { return calls_off_runs(seen_us); }, doing);

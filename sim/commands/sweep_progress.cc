@@ -59,4 +59,6 @@ void SweepProgress::show(const std::string& line) const {
     complain(line);
 }
 
+WaitProgress::~WaitProgress() { end_progress(); }
+
 }  // namespace quorate::cli

@@ -11,6 +11,7 @@
 
 #include "reports/sweep_result.h"
 #include "sim/search/pace.h"
+#include "sim/workers/supervisor.h"
 #include "sim/workers/wall_clock.h"
 
 namespace quorate::cli {
@@ -41,6 +42,17 @@ class SweepProgress {
   std::int64_t shown_us_ = 0;
   sim::Pace log_lines_{kFirstLineUs};
   std::set<std::string> named_;  // by failure_id()
+};
+
+// Shows the progress of warm-ups and of long runs, for as long as it lives.
+class WaitProgress : public SweepProgress {
+ public:
+  explicit WaitProgress(bool is_reticent) : SweepProgress(is_reticent) {}
+  ~WaitProgress();
+
+ private:
+  sim::Supervisor supervisor_{[] { return false; },
+                              [this](const std::string& what) { doing(what); }};
 };
 
 }  // namespace quorate::cli

@@ -2,13 +2,14 @@
 
 #include <algorithm>
 
+#include "reports/utf8.h"
+#include "reports/words.h"
 #include "sim/program/cpu/processor.h"
 #include "sim/program/simulated_cluster.h"
 #include "sim/run/cannot_run.h"
 #include "sim/run/runner.h"
 #include "sim/run/runs.h"
 #include "sim/scenario/scenario_json.h"
-#include "sim/workers/packing.h"
 #include "sim/workers/shared_memory.h"
 #include "sim/workers/wall_clock.h"
 
@@ -54,28 +55,8 @@ WriteCost cost_of_run(const NodeKind& kind, std::int64_t writes) {
   return {us, static_cast<double>(kernel_of(runner).calls)};
 }
 
-struct RunCost {
-  std::int64_t cpu_us = 0, own_code_us = 0, virtual_us = 0;
-  std::uint64_t calls = 0, clock_readings = 0;
-  std::string cannot_run = {};
-};
-
-void members(Packing& each, RunCost& of) {
-  each(of.cpu_us, of.own_code_us, of.virtual_us, of.calls, of.clock_readings, of.cannot_run);
-}
-
-RunCost cost_of_seed(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed) {
-  const std::int64_t before_us = cpu_us(), own_before_us = RealMemory::us_in_programs();
-  RunCost cost;
-  {
-    Runner runner(kind);  // the time of its helper processes is known when they have ended
-    const RunResult result = runner.run(scenario, seed);
-    if (!result.cannot_run.empty()) return {.cannot_run = result.cannot_run};
-    cost = {0, 0, result.ended_at.us(), kernel_of(runner).calls, kernel_of(runner).clock_readings};
-  }
-  cost.cpu_us = cpu_us() - before_us;
-  cost.own_code_us = RealMemory::us_in_programs() - own_before_us;
-  return cost;
+double ratio(auto part, auto whole) {
+  return static_cast<double>(part) / static_cast<double>(whole);
 }
 
 }  // namespace
@@ -98,40 +79,51 @@ WriteCost cost_of_write(const System& system, std::int64_t writes) {
   return *cost;
 }
 
-reports::SystemBenchResult bench_system(const NodeKind& kind) {
+reports::SystemBenchResult bench_system(const NodeKind& kind,
+                                        const std::function<void(const std::string&)>& tell) {
   constexpr std::uint64_t kMostSeeds = 100;
-  constexpr std::int64_t kLastsUs = 5'000'000;
+  constexpr std::int64_t kLeastUs = 5'000'000, kMostUs = 60'000'000;
   std::vector<Scenario> swarms;
   for (const NamedScenario& named : kind.scenarios())
-    if (named.is_default)
-      kind.fit(swarms.emplace_back(read_scenario(kind.format(), named.text, named.name)));
-  const auto measure = [&](std::uint64_t nth) {  // the first run makes the set-up
-    return packed(cost_of_seed(kind, swarms[nth % swarms.size()], nth / swarms.size()));
-  };
+    if (named.is_default) swarms.push_back(read_scenario(kind.format(), named.text, named.name));
   reports::SystemBenchResult result;
-  RunCost sum;
-  const auto take = [&](JobResult&& job) {
-    if (job.death) throw CannotRun("the simulator has failed: " + words(*job.death));
-    const auto cost = unpacked<RunCost>(job.answer);
-    if (!cost.cannot_run.empty()) throw CannotRun(cost.cannot_run);
-    if (job.item == 0) {
-      result.set_up_seconds = static_cast<double>(cost.cpu_us) / 1e6;
-      return true;
-    }
-    sum = {sum.cpu_us + cost.cpu_us, sum.own_code_us + cost.own_code_us,
-           sum.virtual_us + cost.virtual_us, sum.calls + cost.calls,
-           sum.clock_readings + cost.clock_readings};
-    return ++result.runs % swarms.size() != 0 || sum.cpu_us < kLastsUs;
+  const RunResult first = run_one(kind, swarms.front(), 0, {.checks_repeats = false});
+  result.set_up_seconds = ratio(first.warm_up_us + first.cpu_us, 1'000'000);
+  tell("set-up, warm-up and a first run: " + reports::grouped(result.set_up_seconds, 1) + " s");
+  kind.try_out();
+  for (Scenario& swarm : swarms) kind.fit(swarm);
+
+  std::int64_t spent_us = 0, virtual_us = 0;
+  reports::ProgramCosts costs;
+  const auto order = [&](std::size_t nth) {
+    return RunOrder{swarms[nth % swarms.size()], nth / swarms.size(), {.checks_repeats = false}};
   };
-  run_in_workers(1 + kMostSeeds * swarms.size(), measure, take, worker_settings(kind, {}));
-  const auto ratio = [](auto part, auto whole) {
-    return static_cast<double>(part) / static_cast<double>(whole);
-  };
-  result.ms_per_run = ratio(sum.cpu_us, result.runs) / 1000;
-  result.virtual_seconds_per_second = ratio(sum.virtual_us, sum.cpu_us);
+  run_all(kind, kMostSeeds * swarms.size(), order, {}, [&](std::size_t nth, const RunResult& run) {
+    if (!run.cannot_run.empty()) throw CannotRun(run.cannot_run);
+    if (nth < swarms.size())
+      tell(swarms[nth].file + ": " + reports::grouped(ratio(run.cpu_us, 1000), 1) + " ms");
+    spent_us += run.cpu_us;
+    virtual_us += run.ended_at.us();
+    for (const auto& [name, cost] : run.coverage.costs)
+      if (cost.starts + cost.calls > 0) costs[name].add(cost);
+    return spent_us < (++result.runs % swarms.size() == 0 ? kLeastUs : kMostUs);
+  });
+
+  reports::ProgramCost sum;
+  for (const auto& [name, cost] : costs) {
+    sum.add(cost);
+    result.programs.push_back({reports::printable(name), ratio(cost.starts, result.runs),
+                               ratio(cost.calls, result.runs),
+                               100 * ratio(cost.own_code_us, spent_us)});
+  }
+  std::ranges::sort(result.programs, std::greater(), [](const auto& one) {
+    return std::pair(one.own_code_percent, one.calls_per_run);
+  });
+  result.ms_per_run = ratio(spent_us, result.runs) / 1000;
+  result.virtual_seconds_per_second = ratio(virtual_us, spent_us);
   result.calls_per_run = ratio(sum.calls, result.runs);
   result.clock_readings_per_run = ratio(sum.clock_readings, result.runs);
-  result.own_code_percent = 100 * ratio(sum.own_code_us, sum.cpu_us);
+  result.own_code_percent = 100 * ratio(sum.own_code_us, spent_us);
   return result;
 }
 

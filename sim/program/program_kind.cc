@@ -1,5 +1,6 @@
 #include "sim/program/program_kind.h"
 
+#include "reports/words.h"
 #include "sim/check/eventually_serves.h"
 #include "sim/program/cpu/processor.h"
 #include "sim/program/kernel/installed_files.h"
@@ -75,6 +76,12 @@ std::unique_ptr<Cluster> ProgramKind::make_cluster() const {
                                         Mechanics{options_.patches_calls, options_.shares_process});
         return size->testbed;
       });
+}
+
+bool ProgramKind::allows_events(std::uint64_t count) const {
+  if (std::cmp_less_equal(count, system_.max_calls)) return true;
+  throw CannotRun("the run has more than " + reports::grouped(count - 1) +
+                  " events, which is its limit (max_calls)");
 }
 
 std::string ProgramKind::remark_on(const Scenario& scenario, std::uint64_t seed) const {

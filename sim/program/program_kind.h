@@ -47,6 +47,7 @@ class ProgramKind final : public NodeKind {
     return "Or a program executes CPUID or RDRAND in code that it generates, or that has neither "
            "symbols nor unwind tables: there the real processor answers";
   }
+  bool allows_events(std::uint64_t count) const override;
   bool any_majority_suffices() const override { return system_.survives_minority; }
   std::string remark_on(const Scenario& scenario, std::uint64_t seed) const override;
   const ScenarioFormat& format() const override;

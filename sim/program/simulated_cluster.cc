@@ -48,7 +48,10 @@ Machines& SimulatedCluster::make_machines(MachineEvents& events) {
   around_.reset();
   bed_ = &testbeds_(run().plan->world);
   around_ = std::make_unique<RunSurroundings>(*bed_, run(), events, options_.traces_calls);
-  if (run().attempt == 0) counting_loops_.clear();
+  if (run().attempt == 0) {
+    counting_loops_.clear();
+    for (auto& [name, cost] : program_costs()) cost = {};
+  }
   around_->kernel().counting_loops.insert(counting_loops_.begin(), counting_loops_.end());
   return simulated_.emplace(*bed_, *around_, *run().world);
 }
@@ -129,6 +132,7 @@ void SimulatedCluster::add_coverage(Coverage& to) const {
     to.observations[{Observation::Kind::missing_call, call}] = 1;
   for (const std::string& limit : around_->gaps().limits())
     to.observations[{Observation::Kind::known_limit, limit}] = 1;
+  to.costs = program_costs();
   if (run().lists_build_ids) to.build_ids = bed_->build_ids(around_->kernel());
   if (options_.files_to.empty() || run().scenario->file == kTrialOfValues) return;
   for (const auto& [party, machine] : around_->kernel().machines) {

@@ -41,7 +41,7 @@ RunResult Brancher::run(const RunOrder& order) {
   const bool is_observed = options.goes_on || options.records_events || options.records_history ||
                            options.lists_openings;
   began_us_ = wall_us();
-  cpu_before_us_ = cpu_us();
+  const std::int64_t ordered_us = cpu_before_us_ = cpu_us();
   RunResult result = result_or_exception(order, [&] {
     if (options.branch && options.branch->after >= Time() && !is_observed) return run_branch(order);
     begin(order, options);
@@ -50,6 +50,7 @@ RunResult Brancher::run(const RunOrder& order) {
   if (!result.is_of_copy) runner_.reset();
   result.took_us = wall_us() - began_us_;
   result.cpu_us = cpu_us() - cpu_before_us_;
+  result.warm_up_us = cpu_before_us_ - ordered_us;
   return result;
 }
 

@@ -91,6 +91,8 @@ class NodeKind {
   virtual std::unique_ptr<Cluster> make_cluster() const = 0;
   bool is_trusted() const { return traits_.code == KindTraits::Code::trusted; }
   bool shares_process() const { return traits_.code != KindTraits::Code::loaded; }
+  // For each event of a run beyond kMostEvents. May throw a CannotRun that names another limit.
+  virtual bool allows_events(std::uint64_t /*count*/) const { return false; }
   // False: no fault leaves a node down for good.
   virtual bool any_majority_suffices() const { return true; }
   // A sentence for the report of always_repeats: what else may make two runs of these nodes differ.

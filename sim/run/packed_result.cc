@@ -34,7 +34,7 @@ void members(Packing& each, Autopsy& of) { each(of.crash_stack, of.waits, of.tra
 
 void members(Packing& each, Coverage& of) {
   each(of.probe_counts, of.reached, of.requests, of.observations, of.evidence, of.not_looked_at,
-       of.build_ids);
+       of.build_ids, of.costs);
 }
 void members(Packing& each, RunEvent& of) {
   each(of.type, of.at, of.party, of.peer, of.text, of.caption, of.is_damaged, of.is_routine,
@@ -44,7 +44,7 @@ void members(Packing& each, RunEvent& of) {
 void members(Packing& each, RunResult& of) {
   each(of.violated, of.further_violations, of.not_judged, of.digest, of.happenings, of.ended_at,
        of.took_us, of.nodes, of.faults, of.fault_fates, of.committed, of.answers, of.coverage,
-       of.events, of.history, of.openings, of.cannot_run, of.cpu_us, of.is_of_copy,
+       of.events, of.history, of.openings, of.cannot_run, of.cpu_us, of.is_of_copy, of.warm_up_us,
        of.spoils_all_runs, of.is_bad_input, of.is_own_bug, of.autopsy);
 }
 void members(Packing& each, Branch& of) { each(of.after, of.dice, of.spared); }

@@ -93,8 +93,9 @@ struct RunResult {
   Autopsy autopsy;
 
   // These only of warm workers.
-  std::uint32_t worker = 0;  // which has made the run, from 1
-  bool is_of_copy = false;   // a forked copy of it has
+  std::uint32_t worker = 0;     // which has made the run, from 1
+  std::int64_t warm_up_us = 0;  // of processor time, before its first run; not a part of `cpu_us`
+  bool is_of_copy = false;      // a forked copy of it has
   bool spoils_all_runs = false;
   bool is_bad_input = false;  // `cannot_run` is that of a FaultyClient
   bool is_own_bug = false;    // or that of an exception of the simulator

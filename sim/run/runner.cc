@@ -268,7 +268,8 @@ bool Runner::take_steps(std::uint64_t happenings) {
     if (is_watched_) [[unlikely]]
       step_ended();
     if (world_.is_lull()) checker_->lull();
-    if (world_.happenings() > kMostHappenings) [[unlikely]] {
+    if (world_.happenings() > kMostHappenings && !kind_.allows_events(world_.happenings()))
+        [[unlikely]] {
       give_up();
       return false;
     }

@@ -97,11 +97,11 @@ WorkerSettings worker_settings(const NodeKind& kind, const Jobs& jobs) {
   settings.jobs = static_cast<unsigned>(std::max(jobs.count, 1));
   settings.interrupted = jobs.interrupted;
   settings.restores_image = !kind.is_trusted() && kind.shares_process();
-  if (!kind.shares_process()) settings.asleep_ms = INT64_MAX;  // it waits for other processes
-  if (!kind.is_trusted()) return settings;
-  // Its scenarios may be large, and it never sleeps unless the machine swaps.
+  if (kind.traits().code == KindTraits::Code::linked) return settings;
+  // Their runs may be large, and sleep only for other processes, or if the machine swaps.
   settings.cpu_ms *= 10;
-  settings.is_trusted = true;
+  settings.may_be_slow = true;
+  settings.is_trusted = kind.is_trusted();
   settings.asleep_ms = INT64_MAX;
   return settings;
 }

@@ -160,6 +160,8 @@ std::shared_ptr<WarmWorkers::Task> WarmWorkers::task_for(const RunOrder& order) 
 
 // A worker that is warm already, if one is idle. Null: all are busy.
 WarmWorkers::Slot* WarmWorkers::free_slot(std::uint32_t avoided) {
+  constexpr std::int64_t kCostlyWarmUpUs = 1'000'000;  // is not repeated just for a second run
+  if (most_slots_ == 1 && longest_warm_up_us_ > kCostlyWarmUpUs) avoided = 0;
   Slot* cold = nullptr;
   for (const auto& slot : slots_) {
     if (slot->is_busy || slot->number == avoided) continue;
@@ -204,7 +206,7 @@ void WarmWorkers::send(Slot& slot) {
 
 // Returns when something has come, or after a while. Ends runs that hang.
 void WarmWorkers::wait() {
-  constexpr std::int64_t kEveryMs = 100, kLongRunS = 5;
+  constexpr std::int64_t kEveryMs = 100;
   std::vector<pollfd> polled;
   for (const auto& slot : slots_) {
     if (slot->task.expired()) *slot->is_abandoned = true;
@@ -223,14 +225,22 @@ void WarmWorkers::wait() {
       receive(*slot, {});
     } else if (looks) {
       slot->worker->look(kEveryMs);
-      const std::shared_ptr<Task> task = slot->task.lock();
-      const std::int64_t seconds = task ? (looked_at_us_ - task->began_us) / 1'000'000 : 0;
-      if (seconds >= kLongRunS)
-        Supervisor::tell("still running " + task->order.file + ", seed " +
-                         std::to_string(task->order.seed) + ", after " + std::to_string(seconds) +
-                         " s");
+      tell_progress(*slot);
     }
   }
+}
+
+void WarmWorkers::tell_progress(const Slot& slot) const {
+  constexpr std::int64_t kLongWarmUpS = 1, kLongRunS = 5;
+  const std::shared_ptr<Task> task = slot.task.lock();
+  const std::int64_t seconds = task ? (looked_at_us_ - task->began_us) / 1'000'000 : 0;
+  const CallSite now = slot.worker->call_site_now();
+  if (seconds < (now.is_in_set_up ? kLongWarmUpS : kLongRunS)) return;
+  Supervisor::tell((now.is_in_set_up ? "warming up"
+                                     : "still running " + task->order.file + ", seed " +
+                                           std::to_string(task->order.seed)) +
+                   ", after " + std::to_string(seconds) + " s, at " +
+                   std::to_string(now.at_us / 1000) + " ms of virtual time");
 }
 
 // Without a job: the worker has ended between two runs.
@@ -255,6 +265,7 @@ void WarmWorkers::receive(Slot& slot, std::optional<JobResult> job) {
   if (result.spoils_all_runs) throw CannotRun(result.cannot_run);
   if (task->killed_by != 0 && job && !job->death) tell_of_kill(task->killed_by);
   result.worker = slot.number;
+  longest_warm_up_us_ = std::max(longest_warm_up_us_, result.warm_up_us);
   if (job && job->death) result.took_us = result.cpu_us = wall_us() - task->began_us;
   task->result = std::move(result);
 }

@@ -37,6 +37,7 @@ class WarmWorkers {
   void start(Slot& slot);
   void send(Slot& slot);
   void wait();
+  void tell_progress(const Slot& slot) const;
   void receive(Slot& slot, std::optional<JobResult> job);
 
   const NodeKind& kind_;
@@ -44,6 +45,7 @@ class WarmWorkers {
   std::size_t most_slots_ = 1;
   std::vector<std::pair<Scenario, std::string>> texts_;  // of the scenarios of the last orders
   std::int64_t looked_at_us_ = 0;
+  std::int64_t longest_warm_up_us_ = 0;
 };
 
 }  // namespace quorate::sim

@@ -23,6 +23,7 @@ struct CallSite {
   const char* call = "";          // "on_message"
   const char* refused = nullptr;  // what it did and must not (simulated_system.h)
   bool is_in_set_up = false;      // in Cluster::begin(), which is the same for every run
+  std::uint64_t slices = 0;       // the times that a thread of a program has run
   std::uint64_t message_bytes = 0;
   char message[kMostMessage] = {};  // the beginning of the message or request
 

@@ -10,14 +10,14 @@ namespace quorate::sim {
 // The reason of a run that was called off.
 inline constexpr const char* kCalledOff = "it was interrupted";
 
-// In force for as long as it lives. There is at most one.
+// In force for as long as it lives. A newer one takes its place meanwhile.
 class Supervisor {
  public:
   Supervisor(std::function<bool()> calls_off, std::function<void(const std::string&)> tell)
       : calls_off_(std::move(calls_off)), tell_(std::move(tell)) {
     in_force = this;
   }
-  ~Supervisor() { in_force = nullptr; }
+  ~Supervisor() { in_force = outer_; }
   Supervisor(const Supervisor&) = delete;
   Supervisor& operator=(const Supervisor&) = delete;
 
@@ -31,6 +31,7 @@ class Supervisor {
  private:
   static inline const Supervisor* in_force = nullptr;
 
+  const Supervisor* const outer_ = in_force;
   std::function<bool()> calls_off_;
   std::function<void(const std::string&)> tell_;
 };

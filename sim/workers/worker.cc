@@ -290,9 +290,10 @@ void Worker::look(std::int64_t since_ms) {
     return;
   }
   if (usage.is_asleep) asleep_ms_ += since_ms;
-  const std::int64_t virtual_us = std::atomic_ref(slot_->place.at_us).load();
-  if (std::exchange(virtual_us_, virtual_us) != virtual_us) cpu_at_progress_ms_ = usage.cpu_ms;
-  if (!settings_.is_trusted &&
+  const std::pair progress{std::atomic_ref(slot_->place.at_us).load(),
+                           std::atomic_ref(slot_->place.slices).load()};
+  if (std::exchange(progress_, progress) != progress) cpu_at_progress_ms_ = usage.cpu_ms;
+  if (!settings_.may_be_slow &&
       usage.cpu_ms - cpu_before_ms_ >= WorkerSettings::kSlowRun * settings_.cpu_ms)
     end(Death::Cause::slow);
   if (usage.cpu_ms - cpu_at_progress_ms_ >= settings_.cpu_ms) end(Death::Cause::endless);

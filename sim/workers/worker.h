@@ -12,6 +12,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "core/base/fd.h"
@@ -39,6 +40,7 @@ class Worker {
   void flush();
 
   bool is_alive() const { return process_ > 0; }
+  const CallSite& call_site_now() const { return slot_->place; }
   void stop();                                    // whatever the process is doing
   int answers() const { return answers_.get(); }  // to poll for reading
   // Takes what outcomes have come; at last, when the process has ended, that of the item in the
@@ -76,8 +78,8 @@ class Worker {
   // What look() has seen of the run under way.
   std::uint64_t looked_at_ = 0;
   std::int64_t cpu_before_ms_ = 0;
-  std::int64_t virtual_us_ = 0;
-  std::int64_t cpu_at_progress_ms_ = 0;  // when that last changed
+  std::pair<std::int64_t, std::uint64_t> progress_;  // virtual time and slices
+  std::int64_t cpu_at_progress_ms_ = 0;              // when that last changed
   std::int64_t asleep_ms_ = 0;
   std::optional<Death::Cause> ended_for_;
 };

@@ -39,15 +39,16 @@ struct JobResult {
 
 struct WorkerSettings {
   unsigned jobs = 1;  // processes at a time
-  // A run is endless when its virtual time stands still for this much CPU time, and slow when it
-  // takes kSlowRun times as much in all. A busy machine makes no difference.
+  // A run is endless when neither its virtual time nor a program advances for this much CPU time,
+  // and slow when it takes kSlowRun times as much in all. A busy machine makes no difference.
   static constexpr std::int64_t kSlowRun = 10;
   std::int64_t cpu_ms = kInstrumented ? 60'000 : 3'000;  // a sanitizer takes its time
+  bool may_be_slow = false;                              // counts of its work bound it instead
   // How long it may sleep in system calls, as seen by looking at it now and then.
   std::int64_t asleep_ms = 3'000;
-  // For code that is not expected to die or to print. Only its time without progress is limited,
-  // its output is ignored, and the first death is taken at once and ends all. Its outcomes travel
-  // in batches, which saves a third of the time of very short runs.
+  // For code that is not expected to die or to print. Its output is ignored, and the first death is
+  // taken at once and ends all. Its outcomes travel in batches, which saves a third of the time of
+  // very short runs.
   bool is_trusted = false;
   // Each job finds the memory of its process as the parent has left it (process_image.h).
   bool restores_image = false;

@@ -101,7 +101,8 @@ ClockReadings clock_readings(const Kernel& kernel, const Machine& machine, std::
 }
 
 std::int64_t Call::clock_ns(int clock) const {
-  const auto [up_ns, end_ns, wall_ahead_ns] = clock_readings(kernel, machine, 0);
+  const auto [whole_ns, end_ns, wall_ahead_ns] = clock_readings(kernel, machine, 0);
+  const std::int64_t up_ns = whole_ns + ClockReadings::fraction_ns(whole_ns);
   switch (clock) {
     case CLOCK_REALTIME:
     case CLOCK_REALTIME_COARSE:

@@ -34,16 +34,26 @@ bool takes_hint(const Space& space, Address wish, std::uint64_t size) {
              : window.holds(wish, size) || (space.has_strayed() && is_for_programs(wish, size));
 }
 
+// One that tries random addresses, as tcmalloc does, is kept out of the other windows.
+bool is_offered(const Process& process, Address at, std::uint64_t size) {
+  return process.space->is_free(at, size) &&
+         !(process.tries_addresses && touches_windows(at, size) &&
+           !process.space->window().holds(at, size));
+}
+
 Address place_of(const Call& call, Address wish, std::uint64_t size, int flags, bool is_library) {
   const Space& space = call.space();
   if ((flags & (MAP_FIXED | MAP_FIXED_NOREPLACE)) != 0) {
     require(wish % kPage == 0, EINVAL);
     require(is_for_programs(wish, size), wish == 0 ? EPERM : ENOMEM);
-    require((flags & MAP_FIXED_NOREPLACE) == 0 || space.is_free(wish, size), EEXIST);
+    if ((flags & MAP_FIXED_NOREPLACE) != 0 && !is_offered(call.process, wish, size)) {
+      call.process.tries_addresses = true;
+      fail(EEXIST);
+    }
     return wish;
   }
   wish = page_down(wish);
-  if (takes_hint(space, wish, size) && space.is_free(wish, size)) return wish;
+  if (takes_hint(space, wish, size) && is_offered(call.process, wish, size)) return wish;
   const Address found = (flags & MAP_32BIT) != 0 ? space.first_fit(kGiB, kLowEnd, size)
                                                  : space.find_room(size, is_library);
   require(found != 0, ENOMEM);

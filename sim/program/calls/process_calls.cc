@@ -27,6 +27,7 @@ Process& copy_process(Call& call, int pid, std::uint64_t flags) {
     copy.space = call.space().fork();
     copy.memory = ++call.machine.numbers_given;
   }
+  ++copy.cost->starts;
   copy.pid = pid;
   copy.parent = call.process.pid;
   copy.is_main = false;
@@ -106,6 +107,7 @@ long sys_execve(Call& call, Path path, Address words, Address environment) {
   before.memory = process.memory;
   load(call.kernel, call.machine, process, call.thread,
        {call.text(path), get_words(call, words), get_words(call, environment)});
+  ++process.cost->starts;
   if (call.is_traced()) call.note("runs " + process.program, Topic::other);
   for (auto& [id, thread] : call.machine.threads) {
     if (thread.pid != process.pid) continue;

@@ -31,6 +31,8 @@ struct Window {
 
   Address begin() const { return kFirst + number * kSize; }  // and the slots
   Address mappings() const { return begin() + 128 * kGiB; }
+  // Its lower bits differ, too, as tcmalloc seeds its choice of addresses with it.
+  Address first_mapping() const { return mappings() + number * (kGiB / 512); }
   Address heap() const { return begin() + 192 * kGiB; }
   Address stack() const { return end() - kGiB; }           // its lowest address
   Address random() const { return stack() + kStackSize; }  // the page of AT_RANDOM
@@ -48,6 +50,10 @@ constexpr bool is_within(Address at, std::uint64_t size, Address from, Address t
 
 constexpr bool is_low(Address at, std::uint64_t size) {
   return is_within(at, size, kLowBegin, kLowEnd);
+}
+
+constexpr bool touches_windows(Address at, std::uint64_t size) {
+  return at < Window::kEndOfAll && at + size > Window::kFirst;
 }
 
 // Whether a program may ask for these addresses. The simulator itself is in the others.

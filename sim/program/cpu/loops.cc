@@ -121,21 +121,30 @@ class LoopWatch {
 
 }  // namespace
 
+void LoopTraps::set(const RealMemory& memory, std::span<const Address> loops) {
+  if (std::ranges::equal(loops, replaced_, {}, {}, &std::pair<Address, char>::first)) return;
+  ProcessFiles files = memory.files();
+  for (; !replaced_.empty(); replaced_.pop_back())
+    files.write(replaced_.back().first, {&replaced_.back().second, 1});
+  for (const Address at : loops) {
+    char first = 0;
+    files.read(at, {&first, 1});
+    files.write(at, "\xcc");  // INT3
+    replaced_.emplace_back(at, first);
+  }
+}
+
 Stop run_watching_loops(const RealMemory& memory, const Regions& regions, Registers& registers,
-                        ClockReadings& clock, std::span<const Address> known, bool has_run,
+                        ClockReadings& clock, std::span<const Address> known, LoopTraps& traps,
                         const std::function<bool()>& gives_up) {
   LoopWatch watch(memory, regions, registers, clock);
   const auto is_known = [&](Address at) { return std::ranges::count(known, at) > 0; };
-  if (is_known(registers.rip) && !watch.run(kOneInstruction)) return watch.stop;
-  ProcessFiles files = memory.files();
-  std::vector<std::pair<Address, char>> replaced;
-  for (const Address at : known) {
-    files.read(at, {&replaced.emplace_back(at, 0).second, 1});
-    files.write(at, "\xcc");  // INT3
+  if (is_known(registers.rip)) {
+    traps.clear(memory);
+    if (!watch.run(kOneInstruction)) return watch.stop;
   }
-  if (has_run || watch.run(kTicksBeforeLoops)) watch.run_until_it_stops(gives_up);
-  for (; !replaced.empty(); replaced.pop_back())
-    files.write(replaced.back().first, {&replaced.back().second, 1});
+  traps.set(memory, known);
+  if (known.empty() || watch.run(kTicksBeforeLoops)) watch.run_until_it_stops(gives_up);
   if (watch.stop.kind != Stop::Kind::fault || watch.stop.signal != SIGTRAP ||
       !is_known(registers.rip - 1))
     return watch.stop;

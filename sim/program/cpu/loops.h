@@ -21,11 +21,24 @@ namespace quorate::sim::program {
 // A thread that stops sooner costs nothing here.
 inline constexpr int kTicksBeforeLoops = 2;
 
+// Breakpoints at known loops. To set and clear them takes five real system calls, so they can stay
+// from one slice to the next.
+class LoopTraps {
+ public:
+  void set(const RealMemory& memory, std::span<const Address> loops);
+  void clear(const RealMemory& memory) {
+    if (!replaced_.empty()) set(memory, {});
+  }
+
+ private:
+  std::vector<std::pair<Address, char>> replaced_;
+};
+
 // The thread also stops with Stop::Kind::loops when it arrives at one of the `known` addresses.
-// `has_run`: for kTicksBeforeLoops. `gives_up` is asked now and then, and stops it as spinning.
-// Requires that the regions are in place.
+// Without any, it must have run for kTicksBeforeLoops. `gives_up` is asked now and then, and stops
+// it as spinning. Requires that the regions are in place.
 Stop run_watching_loops(const RealMemory& memory, const Regions& regions, Registers& registers,
-                        ClockReadings& clock, std::span<const Address> known, bool has_run,
+                        ClockReadings& clock, std::span<const Address> known, LoopTraps& traps,
                         const std::function<bool()>& gives_up);
 
 }  // namespace quorate::sim::program

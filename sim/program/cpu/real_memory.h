@@ -2,7 +2,7 @@
 //
 // A helper is a fork of this process that only does what it is asked, and never runs at the same
 // time. It is for programs that can't share an address space: the child of a fork(), and one that
-// needs addresses outside its window and low memory. A call costs about ten times as much there.
+// needs the addresses of another, or vast ones. A call costs about ten times as much there.
 #pragma once
 
 #include <sys/types.h>

@@ -46,6 +46,9 @@ inline char* pointer_to(Address address) {
 // What a thread reads from the vDSO without a call. Each reading adds kStepNs to `next_ns`.
 struct ClockReadings {
   static constexpr std::int64_t kStepNs = 1000;
+  // What a reading shows within its microsecond, so that the steps differ: .NET, for one, repeats a
+  // measurement until it takes more than 1,000 ns.
+  static constexpr std::int64_t fraction_ns(std::int64_t of_ns) { return of_ns >> 6 & 511; }
 
   std::int64_t next_ns = 0;        // of the monotonic clock
   std::int64_t end_ns = 0;         // from there on a reading is a system call

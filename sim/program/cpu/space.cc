@@ -7,7 +7,6 @@
 #include <csignal>
 #include <utility>
 
-#include "sim/program/cpu/loops.h"
 #include "sim/program/cpu/low_memory.h"
 #include "sim/program/cpu/memory_use.h"
 #include "sim/world/digest.h"
@@ -16,12 +15,15 @@ namespace quorate::sim::program {
 
 namespace {
 
+constexpr std::uint64_t kLargestFarReserve = 512 * kGiB;
+
 // What a window of this process holds from space to space. An image mostly finds its mappings and
 // patches there, and only has to copy the pages that can be written.
 struct Leftover {
   Regions regions;
   CallSites call_sites;
   unsigned restores = 0;
+  Space* user = nullptr;  // while there is one, it has the regions and the call sites
 };
 
 Leftover& leftover_in(Window window) {
@@ -54,6 +56,36 @@ void renew_version(Address at, Region& region) {
 
 bool is_writable(const Region& region) { return (region.protection & PROT_WRITE) != 0; }
 
+// Far regions are neither in low memory nor in a window. Several spaces can have theirs in this
+// process as long as they do not overlap, where a call costs a twentieth of one in a helper.
+std::set<unsigned> windows_with_far_regions;
+
+bool is_far(Address at) { return at >= kLowEnd && !touches_windows(at, 1); }
+
+// An image would take too long to look through a sanitizer's shadow memory.
+bool can_be_far(Address at, const Region& region) {
+  const std::uint64_t size = region.end - at;
+  return !touches_windows(at, size) && region.shared == 0 &&
+         size <= (region.protection == PROT_NONE ? kLargestFarReserve : 4 * kGiB);
+}
+
+void drop_far_leftovers(Window window, Address from, Address to) {
+  std::erase_if(leftover_in(window).regions, [&](const auto& one) {
+    const auto& [at, region] = one;
+    return is_far(at) && at < to && region.end > from &&
+           RealMemory().call(SYS_munmap, at, region.end - at) == 0;
+  });
+}
+
+void advise_far_regions(int advice, const Space* except) {
+  for (const unsigned number : windows_with_far_regions) {
+    const Leftover& there = leftover_in({number});
+    if (there.user == except) continue;
+    for (const auto& [at, region] : there.user != nullptr ? there.user->regions() : there.regions)
+      if (is_far(at)) RealMemory().call(SYS_madvise, at, region.end - at, advice);
+  }
+}
+
 }  // namespace
 
 void list_code_in(const Regions& regions, std::set<std::string>& to) {
@@ -66,7 +98,9 @@ Space::Space(Window window, Mechanics mechanics)
     : heap_end(window.heap()), window_(window), mechanics_(mechanics) {
   if (mechanics.shares_process) {
     low_memory.send_home(window);
+    drop_far_leftovers(window, 0, UINT64_MAX);
     leftover_in(window) = {};
+    leftover_in(window).user = this;
   } else {
     memory_ = fork_memory();
   }
@@ -77,6 +111,7 @@ Space::Space(const Image& image, Mechanics mechanics)
     : heap_end(image.heap_end), window_(image.window), mechanics_(mechanics) {
   if (image.parked.is_here()) {
     restore(image);
+    leftover_in(window_).user = this;
   } else {
     memory_ = image.parked.fork(window_, true);
     regions_ = image.regions;
@@ -93,13 +128,36 @@ Space::Space(const Space& other, RealMemory memory)
 
 Space::~Space() {
   if (!memory_.is_here()) return;
+  loop_traps_.clear(memory_);
+  leftover_in(window_).user = nullptr;
   leftover_in(window_).regions = std::move(regions_);
   leftover_in(window_).call_sites = std::move(call_sites_);
 }
 
 RealMemory Space::fork_memory() const {
-  if (has_low() && memory_.is_here()) low_memory.bring(window_, regions_);
-  return memory_.fork(window_, has_low());
+  loop_traps_.clear(memory_);
+  if (!memory_.is_here()) return memory_.fork(window_, has_low());
+  if (has_low()) low_memory.bring(window_, regions_);
+  advise_far_regions(MADV_DONTFORK, this);
+  RealMemory copy = memory_.fork(window_, has_low());
+  advise_far_regions(MADV_DOFORK, this);
+  return copy;
+}
+
+void Space::move_to_helper() {
+  memory_ = fork_memory();
+  leftover_in(window_) = {regions_, call_sites_};
+}
+
+// Any other space that has some of those addresses leaves this process.
+void Space::claim_far(Address at, Address end) const {
+  windows_with_far_regions.insert(window_.number);
+  for (const unsigned number : windows_with_far_regions) {
+    if (number == window_.number) continue;
+    Space* const other = leftover_in({number}).user;
+    if (other != nullptr && !other->is_free(at, end - at)) other->move_to_helper();
+    drop_far_leftovers({number}, at, end);
+  }
 }
 
 std::unique_ptr<Space> Space::fork() const {
@@ -110,12 +168,17 @@ Stop Space::run(Registers& registers, ClockReadings& clock, std::uint64_t most_b
                 std::span<const Address> loops) {
   if (has_low() && memory_.is_here()) low_memory.bring(window_, regions_);
   Stop stop;
+  if (loops.empty()) loop_traps_.clear(memory_);
   if (loops.empty()) stop = memory_.run(registers, clock, kTicksBeforeLoops);
   if (!loops.empty() || stop.kind == Stop::Kind::interrupted)
-    stop = run_watching_loops(memory_, regions_, registers, clock, loops, loops.empty(), [&] {
+    stop = run_watching_loops(memory_, regions_, registers, clock, loops, loop_traps_, [&] {
       return MemoryUse::is_due() &&
              MemoryUse::exceeds(std::array<const Space*, 1>{this}, most_bytes);
     });
+  for (const Address at : loops)  // other code may be shared with another space, or be rewritten
+    if (const auto code = region_at(at);
+        at < kLowEnd || code == regions_.end() || !code->second.is_pristine)
+      loop_traps_.clear(memory_);
   if (stop.was_trapped && mechanics_.patches_calls) patch_call(registers);
   if (stop.kind == Stop::Kind::fault && stop.signal == SIGSEGV && stop.code == SEGV_ACCERR &&
       region_at(stop.address) == regions_.end())
@@ -126,6 +189,7 @@ Stop Space::run(Registers& registers, ClockReadings& clock, std::uint64_t most_b
 void Space::patch_call(const Registers& registers) {
   constexpr int kTrapsOfShortLife = 100;  // a patch in a helper costs as much as ten
   if (!memory_.is_here() && traps_ < kTrapsOfShortLife && ++traps_ > 0) return;
+  loop_traps_.clear(memory_);
   const Address site = registers.rip - 2;
   const auto code = region_at(site);
   if (code != regions_.end() && code->second.is_pristine &&
@@ -168,6 +232,7 @@ bool Space::allows(Address at, std::uint64_t size, int protection) const {
 
 Address Space::to_change(Address at) const {
   recent_ = {};
+  loop_traps_.clear(memory_);
   if (at >= kLowEnd || !memory_.is_here()) return at;
   low_memory.send_home(window_);
   return window_.home_of(at);
@@ -193,8 +258,13 @@ Address Space::find_room(std::uint64_t size, bool is_library) const {
   if (is_library && size <= kGiB)
     for (Address slot = window_.begin(); slot < window_.mappings(); slot += Window::kSlot)
       if (is_free(slot, Window::kSlot)) return slot + Window::kSlot / 2;
-  const Address in_window = first_fit(window_.mappings(), window_.heap(), size);
-  return in_window != 0 ? in_window : first_fit(0x1100'0000'0000, Window::kFirst, size);
+  const Address in_window = first_fit(window_.first_mapping(), window_.heap(), size);
+  if (in_window != 0) return in_window;
+  // Nodes that run one program then mostly get different addresses.
+  constexpr Address kVast = 0x1100'0000'0000, kPlaces = 29;
+  const Address apart =
+      first_fit(kVast + window_.number % kPlaces * kLargestFarReserve, Window::kFirst, size);
+  return apart != 0 ? apart : first_fit(kVast, Window::kFirst, size);
 }
 
 Address Space::first_fit(Address from, Address end, std::uint64_t size) const {
@@ -230,10 +300,8 @@ void Space::map(Address at, Region region) {
     split_at(region.end);
     regions_.erase(regions_.lower_bound(at), regions_.lower_bound(region.end));
   } else {
-    if (memory_.is_here()) {
-      memory_ = fork_memory();
-      leftover_in(window_) = {regions_, call_sites_};
-    }
+    if (memory_.is_here() && !can_be_far(at, region)) move_to_helper();
+    if (memory_.is_here()) claim_far(at, region.end);
     unmap(at, size);
   }
   if (is_writable(region)) region.protection |= PROT_READ;  // as on x86
@@ -349,6 +417,8 @@ Image Space::image(bool lends) const {
 
 void Space::restore(const Image& image) {
   constexpr unsigned kRestoresPerTrim = 32;  // or what one run has written would cost all others
+  for (const auto& [at, region] : image.regions)
+    if (is_far(at)) claim_far(at, region.end);
   Leftover& leftover = leftover_in(window_);
   const bool trims = ++leftover.restores % kRestoresPerTrim == 0;
   low_memory.send_home(window_);

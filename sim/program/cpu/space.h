@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "sim/program/cpu/call_sites.h"
+#include "sim/program/cpu/loops.h"
 #include "sim/program/cpu/real_memory.h"
 #include "sim/program/cpu/saved_pages.h"
 
@@ -90,6 +91,8 @@ class Space {
   Address to_change(Address at) const;
   Address to_copy(Address at, std::uint64_t size) const;
   RealMemory fork_memory() const;
+  void move_to_helper();
+  void claim_far(Address at, Address end) const;
   void patch_call(const Registers& registers);
   void map_really(Address at, const Region& region, int protection);
   void give_up_patches(Address at, Region& region);
@@ -108,6 +111,7 @@ class Space {
   };
   mutable std::array<Recent, 16> recent_{};
   CallSites call_sites_;
+  mutable LoopTraps loop_traps_;
   int traps_ = 0;  // of calls, in a helper
 };
 

@@ -50,6 +50,10 @@ quorate_vdso_clock_gettime:
   bt %edi, %ecx
   jnc .Lcall
   quorate_take_reading
+  mov %edx, %ecx  # ClockReadings::fraction_ns()
+  shr $6, %ecx
+  and $511, %ecx
+  add %rcx, %rdx
   mov $0x821, %ecx
   bt %edi, %ecx
   jnc 1f

@@ -43,6 +43,13 @@ class Idleness {
     const std::int64_t us = waits ? (now - since_).us() / 16 : (in_a_row_ - kFreeCalls) / 1024;
     return std::clamp(microseconds(us), Duration(), kLongestNap);
   }
+  // Whether it has polled for longer than locks do before they sleep.
+  bool is_spinning(Activity last) const {
+    constexpr std::int64_t kLongSpin = 2000, kLongLoop = 16;
+    return last == Activity::loop
+               ? in_a_row_ > kLongLoop
+               : last == Activity::poll && std::min(in_a_row_, polls_) > kLongSpin;
+  }
 
  private:
   std::int64_t in_a_row_ = 0;

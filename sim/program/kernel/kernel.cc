@@ -235,16 +235,18 @@ FutexKey Kernel::futex_key(const Process& process, Address at) const {
 }
 
 int Kernel::wake(Machine& machine, FutexKey key, std::uint32_t bits, int most) {
-  for (int woken = 0;; ++woken) {
+  int woken = 0;
+  for (; woken < most; ++woken) {
     Thread* first = nullptr;
-    for (auto& [id, thread] : machine.threads)
-      if (thread.wait.futex == key && (thread.wait.futex_bits & bits) != 0 &&
-          (first == nullptr || thread.wait.progress < first->wait.progress))
-        first = &thread;
-    if (first == nullptr || woken == most) return woken;
+    for (Thread* const thread : machine.all_threads())
+      if (thread->wait.futex == key && (thread->wait.futex_bits & bits) != 0 &&
+          (first == nullptr || thread->wait.progress < first->wait.progress))
+        first = thread;
+    if (first == nullptr) break;
     first->wait.futex = {};
     first->state = Thread::State::calls;
   }
+  return woken;
 }
 
 void Kernel::release_held_files(Machine& machine, Thread& thread) {
@@ -363,8 +365,11 @@ void Kernel::end_command(Machine& machine, const Process& process) {
 }
 
 void Kernel::bury(Machine& machine) {
-  std::erase_if(machine.threads,
-                [](const auto& entry) { return entry.second.state == Thread::State::ended; });
+  if (std::ranges::count(machine.all_threads(), Thread::State::ended, &Thread::state) > 0) {
+    std::erase_if(machine.threads,
+                  [](const auto& entry) { return entry.second.state == Thread::State::ended; });
+    machine.thread_list.forget();
+  }
   std::erase_if(machine.processes, [](const auto& entry) {
     return entry.second.status && entry.second.parent == Process::kInit;
   });

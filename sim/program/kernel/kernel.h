@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "sim/program/kernel/process.h"
+#include "sim/program/kernel/thread_list.h"
 #include "sim/world/choice.h"
 #include "sim/world/digest.h"
 #include "sim/world/sim_clock.h"
@@ -44,6 +45,7 @@ struct Machine {
   FileSystem disk;
   std::map<int, Process> processes;
   std::map<int, Thread> threads;
+  ThreadList thread_list;
   std::map<FileNumber, OpenFile> files;
   std::map<std::uint64_t, Pipe> pipes;
   std::vector<FileLock> locks;
@@ -67,9 +69,11 @@ struct Machine {
   bool has_dozers = false;             // see the scheduler
   bool has_priorities = false;         // likewise
   Stall stall;
+  Time held_until;  // the end of its last hold of a thread
   std::uint64_t draws = 0;
   std::uint64_t switches_drawn = 0;
 
+  const std::vector<Thread*>& all_threads() { return thread_list.of(threads); }
   Time clock_at(Time now) const {
     return drifts_from + (drift.shows(Time() + (now - drifts_from)) - Time());
   }
@@ -87,6 +91,14 @@ struct Machine {
 struct MachineSettings {
   std::int64_t epoch_seconds = 1'767'225'600;  // the wall clock at the kernel's time 0
   std::uint64_t memory_bytes = 2 * kGiB;
+  std::int64_t most_calls = kMostEvents;  // of all machines together
+};
+
+// A counting loop that other processes of that program need not find again. Each new primary of
+// MongoDB would cost two seconds, and a second attempt at the run.
+struct SharedLoop {
+  std::string program, file;
+  std::uint64_t offset = 0;
 };
 
 class Kernel {
@@ -153,10 +165,10 @@ class Kernel {
   Mechanics mechanics;
   MachineSettings settings;
   std::uint64_t calls = 0;
-  std::uint64_t clock_readings = 0;                 // from the vDSO
   std::uint64_t slices = 0;                         // the times that a thread has run
   std::map<std::uint64_t, Address> counting_loops;  // by the slice that gets into each
   std::uint64_t counted_passes = 0;                 // of those
+  std::vector<SharedLoop> shared_loops;
 
  private:
   void close_file(Machine& machine, OpenFile& file);

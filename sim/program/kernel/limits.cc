@@ -17,6 +17,13 @@ void check_output_and_files(const Machine& machine) {
   if (machine.disk.end() > kMostFiles) throw beyond(" makes more than ", kMostFiles, " files");
 }
 
+void throw_too_many_calls(const Kernel& kernel, const Machine& machine, const Thread& last) {
+  throw CannotRun("the programs make more than " + reports::grouped(kernel.calls - 1) +
+                  " system calls in " + (call_site->is_in_set_up ? "the warm-up" : "one run") +
+                  ", which is their limit (max_calls); the last is of " +
+                  machine.processes.at(last.pid).name + " on " + host_name_of(machine.party));
+}
+
 void check_memory(const Kernel& kernel, const Machine& machine) {
   std::vector<const Space*> spaces;
   for (const auto& [pid, process] : machine.processes)

@@ -172,6 +172,11 @@ std::string joined_by_zeros(const std::vector<std::string>& words) {
 
 }  // namespace
 
+reports::ProgramCosts& program_costs() {
+  static reports::ProgramCosts all;
+  return all;
+}
+
 void draw_random_bytes(Kernel& kernel, Machine& machine, const Space& space) {
   std::array<char, 16> bytes{};
   kernel.fill_randomly(machine, bytes);
@@ -229,12 +234,15 @@ void load(Kernel& kernel, Machine& machine, Process& process, Thread& thread, Co
       window, window.number == 0 ? Mechanics{.shares_process = false} : kernel.mechanics);
   process.memory = ++machine.numbers_given;
   process.counting_loops.clear();
+  process.shared_loops_seen = 0;
+  process.tries_addresses = false;
   process.relocations = 0;
   for (const Elf64_Phdr& segment : program.segments)
     if (segment.p_type == PT_GNU_RELRO && program.header.e_type == ET_EXEC)
       process.relocations = page_down(segment.p_vaddr);
   process.program = path_of(machine.disk, file);
   process.name = name;
+  process.cost = &program_costs()[name + (is_client(machine.party) ? " (client)" : "")];
   process.command_line = std::move(command_line);
   process.environment = std::move(environment);
   map_elf(*process.space, machine.disk, program);

@@ -14,6 +14,7 @@ struct Command {
   std::string path;  // of an x86-64 ELF file, or of a script that begins with #!
   std::vector<std::string> words;
   std::vector<std::string> environment;
+  bool is_unique = false;  // no other start has these words, so it is worth no image
 };
 
 // Sets the thread's registers. Throws CallFails before it has changed anything.
@@ -29,5 +30,8 @@ std::vector<unsigned> free_windows(const Kernel& kernel, const Machine& machine)
 // A mapping of a file that is not shared: its bytes from `offset` on.
 void map_privately(Space& space, const FileSystem& disk, FileRef file, std::uint64_t offset,
                    Address at, std::uint64_t size, int protection);
+
+// Of all programs that this process has loaded. No entry may be removed.
+reports::ProgramCosts& program_costs();
 
 }  // namespace quorate::sim::program

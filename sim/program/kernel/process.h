@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "reports/program_cost.h"
 #include "sim/program/cpu/space.h"
 #include "sim/program/kernel/idleness.h"
 #include "sim/program/kernel/open_file.h"
@@ -91,6 +92,7 @@ struct Thread {
   Idleness idleness;
   Duration skipped;                 // by its naps, and not in the trace yet
   Address loop = 0;                 // in which it has waited since its last call (cpu/loops.h)
+  bool has_looped = false;          // since its last call
   std::optional<std::string> name;  // nothing: that of its process
   int nice = 0;                     // these two are only kept for the program to read
   std::uint8_t processors = 0b11;
@@ -156,9 +158,12 @@ struct Process {
   std::shared_ptr<Space> space;
   std::uint64_t memory = 0;  // names that space
   std::vector<Address> counting_loops;
+  std::size_t shared_loops_seen = 0;  // of Kernel::shared_loops
+  bool tries_addresses = false;       // it has been told that one is taken, and has gone on
   Address relocations = 0;  // the beginning of the RELRO segment, if its addresses are fixed
   std::string program;      // its path
   std::string name;
+  reports::ProgramCost* cost = nullptr;   // in program_costs()
   std::string command_line, environment;  // each word ends with a zero byte
 
   FileRef directory;

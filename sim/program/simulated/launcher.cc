@@ -6,6 +6,7 @@
 #include <sys/mman.h>
 #include <sys/socket.h>
 
+#include <sys/utsname.h>
 #include <algorithm>
 #include <csignal>
 #include <cstring>
@@ -21,15 +22,41 @@ namespace quorate::sim::program {
 
 namespace {
 
-constexpr std::uint64_t kClientImages = 8;
+constexpr unsigned kImagesPerClient = 2;
 constexpr int kMostPreparingCalls = 100'000;
 
-constexpr std::array<long, 21> kOwnAffairs{
-    SYS_munmap,           SYS_mprotect, SYS_brk,          SYS_madvise,         SYS_mremap,
-    SYS_arch_prctl,       SYS_rseq,     SYS_prlimit64,    SYS_set_tid_address, SYS_set_robust_list,
-    SYS_getpid,           SYS_gettid,   SYS_getuid,       SYS_geteuid,         SYS_getgid,
-    SYS_getegid,          SYS_getcwd,   SYS_rt_sigaction, SYS_rt_sigprocmask,  SYS_sigaltstack,
-    SYS_sched_getaffinity};
+constexpr long kOwnAffairs[] = {SYS_munmap,
+                                SYS_mprotect,
+                                SYS_brk,
+                                SYS_madvise,
+                                SYS_mremap,
+                                SYS_arch_prctl,
+                                SYS_rseq,
+                                SYS_prlimit64,
+                                SYS_set_tid_address,
+                                SYS_set_robust_list,
+                                SYS_getpid,
+                                SYS_gettid,
+                                SYS_getuid,
+                                SYS_geteuid,
+                                SYS_getgid,
+                                SYS_getegid,
+                                SYS_getcwd,
+                                SYS_rt_sigaction,
+                                SYS_rt_sigprocmask,
+                                SYS_sigaltstack,
+                                SYS_sched_getaffinity,
+                                SYS_uname,
+                                SYS_getppid,
+                                SYS_getpgrp,
+                                SYS_getresuid,
+                                SYS_getresgid,
+                                SYS_getgroups,
+                                SYS_getrlimit,
+                                SYS_getcpu,
+                                SYS_capget,
+                                SYS_umask,
+                                SYS_clock_getres};
 
 FileRef file_at(const Machine& machine, std::string_view path) {
   return find_path(machine.disk, {}, path, true).file;
@@ -117,8 +144,10 @@ bool is_in_linker(const Process& process, const Thread& thread) {
 
 // The dynamic linker measures itself with `rdtsc`, and takes the canary of the stack from
 // AT_RANDOM. Any other look at those bytes ends the preparation, so they are kept unreadable.
-void run_preparation(Kernel& kernel, Machine& machine, Process& process, Thread& thread,
-                     bool with_sockets, PythonStart& python) {
+// Returns whether the program has asked for its host name.
+bool run_preparation(Kernel& kernel, Machine& machine, Process& process, Thread& thread,
+                     bool with_sockets, PythonStart& python, const std::string& host_name) {
+  bool knows_host_name = false;
   Space& space = *process.space;
   const Address random = space.window().random();
   const auto show_random = [&](bool shows) {
@@ -128,7 +157,7 @@ void run_preparation(Kernel& kernel, Machine& machine, Process& process, Thread&
   show_random(false);
   for (int calls = 0; calls < kMostPreparingCalls; ++calls) {
     ClockReadings none;
-    const Stop stop = run_within_limit(kernel, machine, space, thread.registers, none);
+    const Stop stop = run_within_limit(kernel, machine, process, thread.registers, none);
     if (stop.kind == Stop::Kind::fault) {
       const bool is_linker = is_in_linker(process, thread);
       if (is_linker && page_down(stop.address) == random) {
@@ -153,9 +182,22 @@ void run_preparation(Kernel& kernel, Machine& machine, Process& process, Thread&
     }
     const long result = perform(call);
     python.performed(call);
+    if (thread.registers.rax == SYS_uname && result == 0)  // any client is the first one here
+      knows_host_name = space.write(thread.registers.rdi + offsetof(utsname, nodename), host_name);
     thread.registers.rax = result;
   }
   show_random(true);
+  return knows_host_name;
+}
+
+// A client has a window for each `nth` of `count`, which then keeps the memory of that image.
+Window window_for(const Kernel& kernel, const Machine& machine, unsigned nth, unsigned count) {
+  std::vector<unsigned> windows = free_windows(kernel, machine);
+  if (!is_client(machine.party)) return {windows.front()};
+  const unsigned own = machine.first_window + (machine.party - kFirstClient) * count + nth;
+  return {std::ranges::max(windows, {}, [&](unsigned one) {
+    return std::tuple(one == own, one % count == own % count, one);
+  })};
 }
 
 Started open_standard_files(Kernel& kernel, Machine& machine, Process& process, int number) {
@@ -204,7 +246,7 @@ Started start_anew(Kernel& kernel, Machine& machine, const Command& command, int
 }  // namespace
 
 Launcher::Prepared Launcher::attempt(const Recipe& recipe, PythonStart& python, Duration late) {
-  const auto& [kernel, machine, command, window, seed, with_sockets] = recipe;
+  const auto& [kernel, machine, command, number, window, seed, with_sockets] = recipe;
   Surroundings calm;
   Kernel scratch;
   scratch.attach(calm);
@@ -216,15 +258,17 @@ Launcher::Prepared Launcher::attempt(const Recipe& recipe, PythonStart& python, 
   copy.first_window = window.number;
   copy.end_of_windows = window.number + 1;
   copy.last_pid = machine.last_pid;
-  const int pid = start_anew(scratch, copy, command, 0).pid;
+  const int pid = start_anew(scratch, copy, command, number).pid;
   Process& process = copy.processes.at(pid);
   Thread& thread = copy.threads.at(pid);
-  run_preparation(scratch, copy, process, thread, with_sockets, python);
+  const bool knows_host_name = run_preparation(scratch, copy, process, thread, with_sockets, python,
+                                               host_name_of(machine.party));
   // The warm-up's snapshot makes an image of each node in turn.
   Image image = late == Duration() ? process.space->image(is_client(machine.party)) : Image();
   python.finish(Call(scratch, copy, process, thread));
   process.space.reset();
-  return {std::move(process), std::move(thread), std::move(copy.files), std::move(image)};
+  return {std::move(process), std::move(thread), std::move(copy.files), std::move(image), {},
+          knows_host_name};
 }
 
 // Each attempt that has gone too far is followed by a shorter one.
@@ -232,9 +276,11 @@ Launcher::Prepared Launcher::prepare(Recipe recipe) {
   const auto is_socket = [](auto& entry) {
     return entry.second.template as<SocketEnd>() != nullptr;
   };
+  bool knows_host_name = false;  // in any attempt, as each decides on the next
   for (std::size_t readings = SIZE_MAX, step = 1;;) {
-    PythonStart python(readings), later(readings);
+    PythonStart python(readings, false), later(readings, true);
     Prepared prepared = attempt(recipe, python);
+    prepared.knows_host_name = knows_host_name = knows_host_name || prepared.knows_host_name;
     if (std::ranges::any_of(prepared.files, is_socket)) {
       recipe.with_sockets = false;  // one that stays open belongs into the network of the run
       continue;
@@ -243,35 +289,46 @@ Launcher::Prepared Launcher::prepare(Recipe recipe) {
     readings = python.find_generators(prepared.renewables);
     if (readings < python.readings()) continue;
     attempt(recipe, later, PythonStart::kLater);
-    if (python.find_times(later, prepared.renewables)) return prepared;
+    if (python.find_draws(later, prepared.renewables) &&
+        python.find_times(later, prepared.renewables))
+      return prepared;
     readings -= std::min(readings, std::exchange(step, 2 * step));
+    if (step == 2) readings = std::min(readings, python.readings_of_imports());
   }
+}
+
+const Launcher::Prepared& Launcher::image_for(const Recipe& recipe) {
+  const auto key = [&](bool knows_host_name) {
+    return Key{recipe.command.words,
+               recipe.command.environment,
+               recipe.number,
+               recipe.machine.last_pid,
+               recipe.window.number,
+               recipe.seed,
+               knows_host_name ? recipe.machine.party : 0};
+  };
+  for (const bool knows_host_name : {false, true})
+    if (const auto found = prepared_.find(key(knows_host_name)); found != prepared_.end())
+      return found->second;
+  Prepared made = prepare(recipe);
+  Prepared& kept = prepared_[key(made.knows_host_name)];
+  return kept = std::move(made);
 }
 
 Started Launcher::start(Kernel& kernel, Machine& machine, const Command& command, int number,
                         Party aim) {
   Started started;
-  // An action starts with any pid, so its images would rarely be used twice. Each start of a test
-  // needs its own random bytes from the first instruction on.
-  if (number < 0 || number >= Exit::kAction || !command.path.starts_with('/') ||
-      file_at(machine, command.path).installed == nullptr) {
+  // An action starts with any pid, so its images would rarely be used twice.
+  if (command.is_unique || number <= Exit::kAgree || number >= Exit::kAction ||
+      !command.path.starts_with('/') || file_at(machine, command.path).installed == nullptr) {
     started = start_anew(kernel, machine, command, number);
   } else {
-    // An image's seed goes with its window, which then keeps the memory of that image.
-    // Each aim has its own windows, so that more nodes need hardly more images.
-    std::vector<unsigned> windows = free_windows(kernel, machine);
-    std::stable_partition(windows.begin(), windows.end(), [&](unsigned one) {
-      return aim == 0 || one % kernel.network.nodes == aim - 1;
-    });
-    const std::uint64_t drawn =
-        is_client(machine.party) && aim == 0 ? kernel.draw(machine) % kClientImages : 0;
-    const Window window{windows[drawn % windows.size()]};
+    const bool draws = is_client(machine.party) && aim == 0;
+    const auto drawn = static_cast<unsigned>(draws ? kernel.draw(machine) % kImagesPerClient : 0);
+    const Window window = aim == 0 ? window_for(kernel, machine, drawn, kImagesPerClient)
+                                   : window_for(kernel, machine, aim - 1, kernel.network.nodes);
     const std::uint64_t seed = window.number == 0 ? drawn : window.number;
-    const Key key{command.words, command.environment, machine.last_pid, window.number, seed};
-    auto found = prepared_.find(key);
-    if (found == prepared_.end())
-      found = prepared_.emplace(key, prepare({kernel, machine, command, window, seed})).first;
-    const Prepared& prepared = found->second;
+    const Prepared& prepared = image_for({kernel, machine, command, number, window, seed});
     const int pid = ++machine.last_pid;
     machine.threads[pid] = prepared.thread;
     Process& process = machine.processes[pid] = prepared.process;
@@ -290,6 +347,7 @@ Started Launcher::start(Kernel& kernel, Machine& machine, const Command& command
   Process& process = machine.processes.at(started.pid);
   process.command = number;
   process.is_main = true;
+  ++process.cost->starts;
   kernel.agenda.stir(machine.party);
   return started;
 }

@@ -42,19 +42,23 @@ class Launcher {
     std::map<FileNumber, OpenFile> files;
     Image image;
     Renewables renewables = {};
+    bool knows_host_name = false;
   };
   struct Recipe {
     const Kernel& kernel;
     const Machine& machine;
     const Command& command;
+    int number;
     Window window;
     std::uint64_t seed = 0;
     bool with_sockets = true;
   };
-  // Words, environment, pid, window, and the image's seed.
-  using Key =
-      std::tuple<std::vector<std::string>, std::vector<std::string>, int, unsigned, std::uint64_t>;
+  // Words, environment, number, pid, window, the image's seed, and the machine whose name it knows,
+  // or 0.
+  using Key = std::tuple<std::vector<std::string>, std::vector<std::string>, int, int, unsigned,
+                         std::uint64_t, Party>;
 
+  const Prepared& image_for(const Recipe& recipe);
   static Prepared prepare(Recipe recipe);
   // With `late` the clocks are ahead, and no image is made.
   static Prepared attempt(const Recipe& recipe, PythonStart& python, Duration late = {});

@@ -2,6 +2,7 @@
 
 #include <sys/mman.h>
 
+#include <sys/random.h>
 #include <bit>
 #include <cstring>
 #include <utility>
@@ -13,6 +14,7 @@ namespace quorate::sim::program {
 namespace {
 
 constexpr std::uint32_t kTwisterWords = 624;
+constexpr std::size_t kCounterBytes = 4;
 using TwisterState = std::array<std::uint32_t, kTwisterWords>;
 
 // The bytes of CPython's generator after that seed: its position, and the state of MT19937 that
@@ -31,12 +33,21 @@ std::string generator_after(const TwisterState& seed) {
   return as_string(kTwisterWords) + as_string(state);
 }
 
+// The lower bytes of the integer that SystemRandom().randrange(2**24) makes of four bytes. That is
+// how the counter of BSON's object ids begins.
+std::string counter_from(const std::string& drawn) {
+  std::uint32_t bits = 0;
+  for (const char byte : drawn) bits = bits << 8 | static_cast<std::uint8_t>(byte);
+  return as_string(bits >> 7).substr(0, 3);
+}
+
 // The wall clock in seconds, in IEEE 754's binary64.
 std::uint64_t python_time(const Kernel& kernel, const Machine& machine) {
   constexpr std::uint64_t kSecond = 1'000'000'000;
   const ClockReadings clock = clock_readings(kernel, machine, 0);
   if (clock.next_ns + clock.wall_ahead_ns <= 0) return 0;
-  const std::uint64_t ns = clock.next_ns + clock.wall_ahead_ns;
+  const std::uint64_t ns =
+      clock.next_ns + ClockReadings::fraction_ns(clock.next_ns) + clock.wall_ahead_ns;
   const std::uint64_t fixed = (ns / kSecond << 30) + (ns % kSecond << 30) / kSecond;
   const int zeros = std::countl_zero(fixed);
   return (static_cast<std::uint64_t>(1023 + 33 - zeros) << 52) | (fixed << zeros << 1 >> 12);
@@ -49,6 +60,11 @@ void Renewables::renew(Kernel& kernel, Machine& machine, const Space& space) con
     std::array<char, sizeof(TwisterState)> state{};
     kernel.fill_randomly(machine, state);
     space.write(at + sizeof kTwisterWords, state);
+  }
+  for (const Bytes& draw : draws) {
+    std::string bytes(draw.size, '\0');
+    kernel.fill_randomly(machine, bytes);
+    for (const Address at : draw.copies) space.write(at, bytes);
   }
   for (const Address at : times) space.write(at, as_string(python_time(kernel, machine)));
 }
@@ -63,7 +79,10 @@ bool PythonStart::allows(const Call& call) {
     case SYS_ioctl: has_runtime_ = true; return false;
     case SYS_getrandom:
       if (!has_runtime_) return true;  // malloc's key, and the seed of hash()
-      if (argument_of(call.thread.registers, 1) != sizeof(TwisterState)) return false;
+      if (argument_of(call.thread.registers, 2) == GRND_INSECURE) return true;  // Rust's hash seed
+      if (const std::uint64_t size = argument_of(call.thread.registers, 1);
+          size < kCounterBytes || size > sizeof(TwisterState))
+        return false;
       [[fallthrough]];
     case SYS_clock_gettime:
     case SYS_gettimeofday:
@@ -73,17 +92,27 @@ bool PythonStart::allows(const Call& call) {
   }
   is_reading_ = true;
   if (readings_ == most_readings_) return false;
+  if (call.thread.registers.rax != SYS_clock_gettime || call.thread.registers.rdi == CLOCK_REALTIME)
+    readings_of_imports_ = readings_of_imports();
   ++readings_;
   return true;
 }
 
 void PythonStart::performed(const Call& call) {
   const Registers& registers = call.thread.registers;
-  TwisterState seed{};
-  if (registers.rax == SYS_getrandom && has_runtime_ &&
-      call.process.space->read(argument_of(registers, 0),
-                               {reinterpret_cast<char*>(seed.data()), sizeof seed}))
-    generators_[readings_ - 1] = generator_after(seed);
+  if (registers.rax == SYS_openat && call.text(Path{argument_of(registers, 1)}).ends_with(".pyc"))
+    readings_of_imports_ = SIZE_MAX;
+  if (registers.rax != SYS_getrandom || !is_reading_) return;
+  const Address at = argument_of(registers, 0);
+  std::string drawn(argument_of(registers, 1), '\0');
+  if (!call.space().read(at, drawn)) return;
+  if (drawn.size() == sizeof(TwisterState)) {
+    generators_[readings_ - 1] = generator_after(call.get<TwisterState>(at));
+    return;
+  }
+  for (char& byte : drawn) byte = static_cast<char>(flips_ ? ~byte : byte);
+  if (drawn.size() == kCounterBytes) drawn[0] &= 0x3f;  // or randrange() may draw again
+  call.space().write(at, draws_.emplace_back(drawn));
 }
 
 // Python's values are on the heap. The stack has stale readings in its unused parts.
@@ -107,6 +136,36 @@ std::size_t PythonStart::find_generators(Renewables& to) const {
     if (to.generators.size() != known + 1) return reading;
   }
   return readings_;
+}
+
+// Returns whether a copy is in a live object, which begins `header` bytes before with its count of
+// references. A free block begins with a pointer, or with zero.
+bool PythonStart::find_value(PythonStart& later, const std::string& value,
+                             const std::string& flipped, std::size_t header, Renewables& to) const {
+  Renewables::Bytes& found = to.draws.emplace_back(Renewables::Bytes{value.size()});
+  bool is_alive = false;
+  for (const auto& [at, bytes] : memory_) {
+    std::string& other = later.memory_[at];
+    for (std::size_t offset = header; (offset = bytes.find(value, offset)) < other.size();
+         ++offset) {
+      if (other.compare(offset, value.size(), flipped) != 0) continue;
+      other.replace(offset, value.size(), value);
+      found.copies.push_back(at + offset);
+      std::uint64_t references = 0;
+      std::memcpy(&references, &bytes[offset - header], sizeof references);
+      is_alive = is_alive || (references > 0 && references < kPage);
+    }
+  }
+  return is_alive;
+}
+
+bool PythonStart::find_draws(PythonStart& later, Renewables& to) const {
+  constexpr std::size_t kBytesHeader = 32, kIntegerHeader = 24;
+  return std::ranges::equal(draws_, later.draws_, [&](const auto& drawn, const auto& flipped) {
+    return find_value(later, drawn, flipped, kBytesHeader, to) ||
+           (drawn.size() == kCounterBytes &&
+            find_value(later, counter_from(drawn), counter_from(flipped), kIntegerHeader, to));
+  });
 }
 
 bool PythonStart::find_times(const PythonStart& later, Renewables& to) const {

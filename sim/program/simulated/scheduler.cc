@@ -1,5 +1,6 @@
 #include "sim/program/simulated/scheduler.h"
 
+#include <sys/mman.h>
 #include <algorithm>
 #include <cstring>
 
@@ -54,6 +55,24 @@ bool dozes(const Thread& thread) {
   return thread.has_slept && thread.state == ThreadState::waits && is_nanosleep(thread);
 }
 
+void add_counting_loop(Kernel& kernel, Process& process, Address at) {
+  process.counting_loops.push_back(at);
+  const auto code = process.space->region_at(at);
+  if (code != process.space->regions().end() && code->second.is_pristine)
+    kernel.shared_loops.push_back(
+        {process.program, code->second.path, at - code->first + code->second.offset});
+}
+
+void adopt_loop(Process& process, const SharedLoop& loop) {
+  if (process.program != loop.program) return;
+  for (const auto& [begin, code] : process.space->regions()) {
+    const Address at = begin + loop.offset - code.offset;
+    if (code.path == loop.file && (code.protection & PROT_EXEC) != 0 &&
+        is_within(at, 1, begin, code.end) && std::ranges::count(process.counting_loops, at) == 0)
+      process.counting_loops.push_back(at);
+  }
+}
+
 class Turn {
  public:
   Turn(Kernel& kernel, Machine& machine)
@@ -102,11 +121,11 @@ class Turn {
     now_ = std::max(Time(until.us() - kLongestDoze.us()), machine_.busy_until);
     while (machine_.has_dozers) {
       Thread* first = nullptr;
-      for (auto& [id, thread] : machine_.threads)
-        if (dozes(thread) && thread.held_until <= now_ &&
-            !machine_.processes.at(thread.pid).is_stopped &&
-            thread.wait.deadline < (first == nullptr ? until : first->wait.deadline))
-          first = &thread;
+      for (Thread* const thread : machine_.all_threads())
+        if (dozes(*thread) && thread->held_until <= now_ &&
+            !machine_.processes.at(thread->pid).is_stopped &&
+            thread->wait.deadline < (first == nullptr ? until : first->wait.deadline))
+          first = thread;
       if (first == nullptr || now_ >= until) break;
       now_ = std::max(now_, first->wait.deadline);
       Process& process = machine_.processes.at(first->pid);
@@ -134,7 +153,8 @@ class Turn {
     Choosing chosen{.next = machine_.next_timer_at};
     machine_.has_dozers = false;
     std::uint64_t ready = 0;
-    for (auto& [id, thread] : machine_.threads) {
+    for (Thread* const listed : machine_.all_threads()) {
+      Thread& thread = *listed;
       if (thread.state == ThreadState::waits || thread.state == ThreadState::naps) {
         const Wait& wait = thread.wait;
         if (!(has_news && wait.wants_news) && wait.deadline > now_) {
@@ -191,21 +211,25 @@ class Turn {
   void run(Process& process, Thread& thread, std::uint64_t readings) {
     if (const auto met = kernel_.counting_loops.find(++kernel_.slices);
         met != kernel_.counting_loops.end())
-      process.counting_loops.push_back(met->second);
+      add_counting_loop(kernel_, process, met->second);
+    // Once it has a second thread, its libraries are mostly there.
+    while (process.shared_loops_seen < kernel_.shared_loops.size() && thread.id != thread.pid)
+      adopt_loop(process, kernel_.shared_loops[process.shared_loops_seen++]);
     std::vector<Address> loops = process.counting_loops;
     if (thread.loop != 0) loops.push_back(thread.loop);
     ClockReadings clock = clock_readings(kernel_, machine_, static_cast<std::int64_t>(readings));
     const std::int64_t first_ns = clock.next_ns;
-    const Stop stop =
-        run_within_limit(kernel_, machine_, *process.space, thread.registers, clock, loops);
+    const Stop stop = run_within_limit(kernel_, machine_, process, thread.registers, clock, loops);
     if (const std::int64_t read = (clock.next_ns - first_ns) / ClockReadings::kStepNs; read > 0) {
-      kernel_.clock_readings += read;
+      process.cost->clock_readings += read;
       thread.idleness.has_read_clock(read, now_);
       now_ = machine_.when(machine_.clock_at(now_) + microseconds(read));
     }
     if (stop.kind == Stop::Kind::call) {
       thread.state = ThreadState::calls;
       thread.loop = 0;
+      thread.has_looped = false;
+      ++process.cost->calls;
     } else if (stop.kind == Stop::Kind::fault) {
       take_fault(process, thread, stop);
     } else {
@@ -230,9 +254,11 @@ class Turn {
   void take_loop(Process& process, Thread& thread, const Stop& stop) {
     const auto is_alive = [](const auto& one) { return one.second.state != ThreadState::ended; };
     const bool is_counting = std::ranges::count(process.counting_loops, thread.registers.rip) > 0;
-    if ((std::ranges::count_if(machine_.threads, is_alive) == 1 && process.pending.empty() &&
-         machine_.next_timer_at == Time::never() && thread.loop == 0 && !is_counting) ||
-        (is_counting && ++kernel_.counted_passes > kMostCountedPasses))
+    if ((thread.loop == 0 && !is_counting && process.pending.empty() &&
+         machine_.next_timer_at == Time::never() &&
+         std::ranges::count_if(machine_.threads, is_alive) == 1) ||
+        (is_counting && std::exchange(thread.has_looped, true) &&
+         ++kernel_.counted_passes > kMostCountedPasses))
       throw_spins(machine_, process, thread);
     if (stop.kind == Stop::Kind::spins) {
       if (stop.address == 0 || kernel_.counting_loops.size() >= kMostCountingLoops)
@@ -294,6 +320,7 @@ class Turn {
     us = std::min(us, longest_us);
     const Duration length = microseconds(static_cast<std::int64_t>(us - draw(us / 2 + 1)));
     const bool is_whole = draw(4) == 0;
+    machine_.held_until = std::max(machine_.held_until, now_ + length);
     for (auto& [id, one] : machine_.threads)
       if (&one == &thread || (is_whole && one.pid == thread.pid))
         one.held_until = std::max(one.held_until, now_ + length);
@@ -310,12 +337,20 @@ class Turn {
 
   // Returns how long the thread may nap.
   Duration spend_microsecond(Thread& thread, Activity activity) {
-    if (++kernel_.calls > kMostCalls)
-      throw CannotRun("the programs make more than " + reports::grouped(kMostCalls) +
-                      " system calls in one run, which is the simulator's limit");
+    if (std::cmp_greater(++kernel_.calls, kernel_.settings.most_calls))
+      throw_too_many_calls(kernel_, machine_, thread);
     if (activity == Activity::progress && thread.skipped > Duration()) tell_skipped(thread);
     now_ = now_ + microseconds(1);
-    return thread.idleness.nap_after(activity, now_);
+    const Duration length = thread.idleness.nap_after(activity, now_);
+    const bool awaits_held = now_ < machine_.held_until && thread.idleness.is_spinning(activity);
+    return awaits_held ? std::max(length, first_end_of_hold() - now_) : length;
+  }
+
+  Time first_end_of_hold() const {
+    Time first = machine_.held_until;
+    for (const auto& [id, thread] : machine_.threads)
+      if (thread.held_until > now_) first = std::min(first, thread.held_until);
+    return first;
   }
 
   // `loses_nothing`: each pass of its loop is known to be like the one before.

@@ -10,8 +10,6 @@
 
 namespace quorate::sim::program {
 
-inline constexpr std::uint64_t kMostCalls = 20'000'000;  // of one run
-
 // A thread is in a loop that counts its passes (cpu/loops.h), and the kernel is of no more use.
 // Begin again, with this among Kernel::counting_loops.
 struct CountingLoop {

@@ -105,7 +105,7 @@ Kernel Testbed::make_warm_kernel() {
       Kernel kernel;
       kernel.counting_loops = loops;
       set_up(kernel);
-      kernel.calls = kernel.clock_readings = kernel.counted_passes = 0;
+      kernel.calls = kernel.counted_passes = 0;
       return kernel;
     } catch (const CountingLoop& loop) {
       loops[loop.slice] = loop.address;
@@ -118,7 +118,8 @@ void Testbed::set_up(Kernel& kernel) {
   const auto count = static_cast<Party>(system.nodes.size());
   kernel.attach(listener);
   kernel.mechanics = mechanics_;
-  kernel.settings = {system.date_seconds, static_cast<std::uint64_t>(system.memory_mib) << 20};
+  kernel.settings = {system.date_seconds, static_cast<std::uint64_t>(system.memory_mib) << 20,
+                     system.max_calls};
   kernel.network.nodes = count;
   kernel.network.shares_localhost = system.shares_localhost;
   for (Party node = 1; node <= count; ++node) {
@@ -186,7 +187,8 @@ Machine& Testbed::fresh_client(Kernel& kernel, Party client) const {
 
 Started Testbed::start_own(Kernel& kernel, Party party, const SystemCommand& command, int number) {
   Machine& machine = is_client(party) ? fresh_client(kernel, party) : kernel.machines.at(party);
-  return launcher_.start(kernel, machine, {command.path, command.words, command.environment},
+  return launcher_.start(kernel, machine,
+                         {command.path, command.words, command.environment, command.is_unique},
                          number);
 }
 

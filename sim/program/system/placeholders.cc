@@ -88,7 +88,10 @@ std::string filled_late(std::string text, std::string_view name, std::string_vie
 
 SystemCommand filled_late(SystemCommand command, std::string_view name, std::string_view value) {
   for (auto* const texts : {&command.words, &command.environment})
-    for (std::string& text : *texts) text = filled_late(text, name, value);
+    for (std::string& text : *texts) {
+      if (name == "id" && text.find(mark_of(name)) != text.npos) command.is_unique = true;
+      text = filled_late(text, name, value);
+    }
   return command;
 }
 

@@ -68,6 +68,7 @@ struct System {
   std::int64_t max_writes = 3000;
   std::int64_t max_value_bytes = 0;  // 0: it is tried out
   std::int64_t memory_mib = 2048;    // of each machine
+  std::int64_t max_calls = kMostEvents;
   std::int64_t failover_ms = 300;
   std::int64_t warm_up_ms = 0;
   std::string date = "2026-01-01";  // on which the machines start,

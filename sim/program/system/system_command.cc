@@ -66,6 +66,11 @@ bool finds_itself(const fs::path& program, const std::string& path) {
   return fs::equivalent(found.parent_path(), program.parent_path(), none);
 }
 
+void add_to_path(const std::string& folder, std::string& path) {
+  if (!has_part(folder, ":") && !has_part(':' + path + ':', ':' + folder + ':'))
+    path += ':' + folder;
+}
+
 std::string why_not_found(const std::string& name, const fs::path& folder) {
   std::error_code none;
   const std::string problem = "there is no executable file " + in_quotes(name);
@@ -125,6 +130,7 @@ SystemCommand find_command(std::vector<std::string> words, TextsByName variables
     const std::size_t sign = words.front().find('=');
     variables[words.front().substr(0, sign)] = words.front().substr(sign + 1);
   }
+  const bool has_own_path = variables.contains("PATH");
   // LD_BIND_NOW moves the linker's work into the image from which each start begins.
   variables.insert({{"PATH", "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"},
                     {"HOME", "/data"},
@@ -148,6 +154,7 @@ SystemCommand find_command(std::vector<std::string> words, TextsByName variables
     check_script(command.path, at);
     if (!is_bare || !finds_itself(command.path, variables.at("PATH")))
       command.words.front() = command.path;
+    if (!has_own_path) add_to_path(fs::path(command.path).parent_path(), variables.at("PATH"));
   }
   for (const auto& [variable, value] : variables)
     command.environment.push_back(std::string(variable).append("=").append(value));

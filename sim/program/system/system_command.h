@@ -16,6 +16,7 @@ struct SystemCommand {
   std::string path;
   std::vector<std::string> words;
   std::vector<std::string> environment = {};  // NAME=VALUE
+  bool is_unique = false;                     // it has the {id} of one copy of the test
 
   bool operator==(const SystemCommand&) const = default;
 };

@@ -70,7 +70,10 @@ Fields<System> keys_of_nodes() {
       field("date", &System::date, a_text(),
             "The day on which the machines start. Certificates must be valid on it."),
       field("memory_mib", &System::memory_mib, whole(16, 1 << 20),
-            "The most memory of each node and client. Only touched pages count.")};
+            "The most memory of each node and client. Only touched pages count."),
+      field("max_calls", &System::max_calls, whole(1000, 1'000'000'000'000),
+            "The most system calls of all programs in a run, and likewise in the warm-up. See "
+            "[Limits](#limits).")};
 }
 
 Fields<System> keys_of_clients() {

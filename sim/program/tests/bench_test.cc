@@ -33,5 +33,9 @@ TEST_CASE("bench: of a system, counts its calls and its readings of the clock") 
   CHECK(plain["clock_readings_per_run"] == 0);
   CHECK(busy["clock_readings_per_run"] > 500);
   CHECK(plain["calls_per_run"] > 30);
+  REQUIRE(plain["programs"].size() == 1);
+  CHECK(plain["programs"][0]["name"] == "node");
+  CHECK(plain["programs"][0]["starts_per_run"] >= 1);
+  CHECK(plain["programs"][0]["calls_per_run"] == plain["calls_per_run"]);
   CHECK(plain["virtual_seconds_per_second"] > 0);
 }

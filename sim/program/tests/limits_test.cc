@@ -37,3 +37,20 @@ TEST_CASE("limits: neither untouched memory nor that of other nodes counts") {
                  R"({"memory_mib": 64, "run": "./node", "client": "resp://{address}:6379"})");
   CHECK(programs.run("$Q replay calm system.json") == 0);
 }
+
+TEST_CASE("limits: the warm-up and the run each have max_calls, which the message names") {
+  Programs programs;
+  programs.compile_main(
+      "for (int n = 0; n < 4000; ++n) umask(time(0)), n == 2000 && usleep(20000); pause();");
+  const auto sweep = [&](const std::string& keys) {
+    programs.write("system.json",
+                   R"({"nodes": 1, "run": "./node", "finally": "true", )" + keys + '}');
+    return programs.run("$Q sweep calm --system system.json --seeds 1");
+  };
+  CHECK(sweep(R"("max_calls": 3000)") == 4);
+  CHECK(programs.says("3,000 system calls in one run, which is their limit (max_calls)"));
+  CHECK(sweep(R"("max_calls": 3000, "warm_up_ms": 100)") == 4);
+  CHECK(programs.says("in the warm-up, which is their limit (max_calls); the last is of node on"));
+  CHECK(sweep(R"("max_calls": 3000, "warm_up_ms": 10)") == 0);
+  CHECK(sweep(R"("max_calls": 5000)") == 0);
+}

@@ -1,5 +1,9 @@
 // What language runtimes need: fixed addresses, clocks without calls, busy waits, random bytes.
+#include <list>
+
+#include "sim/program/cpu/space.h"
 #include "sim/program/tests/programs_fixture.h"
+#include "sim/workers/workers.h"
 
 namespace {
 
@@ -77,6 +81,76 @@ TEST_CASE("runtimes: a far hint is taken only from a program that has demanded a
       printf(" %d", gets_it(0x12L << 40, MAP_FIXED));
       printf(" %d\n", gets_it(0x13L << 40, 0));
     })") == "0 1 1\n");
+}
+
+TEST_CASE("runtimes: far memory is each node's own, whether or not their addresses overlap") {
+  Programs programs;
+  programs.make_server(R"(
+    char* const far = mmap((void*)(0x12L << 40 | (*argv[1] & 1L) << 30), 1 << 20, PROT_WRITE,
+                           MAP_PRIVATE | MAP_ANON | MAP_FIXED_NOREPLACE, -1, 0);
+    char wanted = *argv[1];
+    memset(far, wanted, 1 << 20);
+    if (!fork()) return *far == wanted || raise(11), 0;)",
+                       "if (far[9]++ != wanted++) abort()");
+  programs.write_scenario(
+      R"({"at_ms": 15, "fault": "crash", "node": "node-1", "restart_after_ms": 1})");
+  programs.write("system.json",
+                 R"({"run": "./node {id}", "warm_up_ms": 5, "client": "resp://{address}:6379"})");
+  check_same_runs(programs, "s.json --seeds 8");
+}
+
+TEST_CASE("runtimes: far memory needs no helper process until another space wants its addresses") {
+  using namespace quorate::sim;
+  const auto map_thrice = [](std::uint64_t) {
+    std::list<program::Space> spaces;
+    std::string seen;
+    for (const unsigned window : {1U, 2U, 3U}) {
+      const program::Address at = (0x12ULL + window % 2) << 40;
+      spaces.emplace_back(program::Window{window}, program::Mechanics())
+          .map(at, {.end = at + program::kGiB});
+      seen += program::RealMemory::has_helpers() ? "helper " : "here ";
+    }
+    return seen;
+  };
+  run_in_workers(1, map_thrice, [](JobResult&& job) {
+    CHECK(job.answer == "here here helper ");
+    return false;
+  });
+}
+
+TEST_CASE("runtimes: two readings of the clock may be more or less than a microsecond apart") {
+  Programs programs;
+  CHECK(printed(programs, R"(
+    int main(void) {
+      int longer = 0, shorter = 0;
+      struct timespec from, to;
+      for (int i = 0; i < 200; ++i) {
+        clock_gettime(CLOCK_MONOTONIC, &from), clock_gettime(CLOCK_MONOTONIC, &to);
+        longer += to.tv_nsec - from.tv_nsec > 1000, shorter += to.tv_nsec - from.tv_nsec < 1000;
+      }
+      printf("%d %d\n", longer > 150, shorter > 0);
+    })") == "1 1\n");
+}
+
+TEST_CASE("runtimes: a thread that spins while another is held sleeps until the hold ends") {
+  Programs programs;
+  programs.write("node.c", R"(
+    volatile int is_done;
+    void* work(void* unused) { return write(1, "", 0), is_done = 1, unused; }
+    int main(void) {
+      for (pthread_t other;; pthread_join(other, 0), usleep(1000)) {
+        int spins = is_done = 0;
+        for (pthread_create(&other, 0, work, 0); !is_done; ++spins) sched_yield();
+        if (spins > 1000) dprintf(1, "%d thousand\n", spins / 1000);
+      }
+    })");
+  programs.compile("node", "node.c", kHeaders);
+  programs.write("system.json", R"({"nodes": 1, "run": "./node", "finally": "true"})");
+  programs.write("s.json", R"({"about": "Long holds.", "faults": [
+      {"at_ms": 1, "fault": "stall", "node": "node-1", "for_ms": 2000, "by_us": 500000}]})");
+  programs.run(
+      "$Q replay s.json system.json --trace | grep -o '[0-9]* thousand' | sort -n | tail -1");
+  CHECK_MESSAGE(programs.out == "2 thousand\n", programs.err);
 }
 
 TEST_CASE("runtimes: each run finds large memory as the warm-up has left it") {

@@ -84,6 +84,7 @@ const std::vector<Column> kColumns{
     {R"("failover_ms": 100)"},
     {R"("date": "2030-01-01")"},
     {R"("memory_mib": 64)"},
+    {R"("max_calls": 1000000)"},
     {R"("workload": "log", "promises": "keeps_writes")"},
     {R"("cas": true)"},
     {R"("promises": "keeps_writes")"},

@@ -49,6 +49,9 @@ TEST_CASE("starts: Python's imports stay in the image until something depends on
   for (const auto& [early, late, is_cached] :
        {Row{"0", "random.getrandbits(64)", true},
         {"time.time()", "x if 0 <= time.time() - x < 0.001 else 0", true},
+        {"os.urandom(5)", "x.hex()", true},
+        {"random.SystemRandom().randrange(2**24)", "x", true},
+        {"os.urandom(8)[0] % 3", "os.urandom(8).hex()", false},
         {"random.getrandbits(64)", "x", false},
         {"os.urandom(8).hex()", "x", false},
         {"int(time.time() * 1e6)", "x", false},
@@ -62,6 +65,32 @@ TEST_CASE("starts: Python's imports stay in the image until something depends on
     CHECK(programs.run("grep -q colorsys trace") == (is_cached ? 1 : 0));
     CHECK(programs.run("grep -q logging trace") == 1);
   }
+}
+
+TEST_CASE("starts: clients and tests get past uname() in their images, each with its own name") {
+  Programs programs;
+  programs.compile_main(R"(char names[6][65]; syscall(63, names), getppid();
+                           dprintf(2, "on %s\n", names[1]), read(0, names, 65);)");
+  for (const std::string key : {"client", "test"}) {
+    programs.write("system.json",
+                   R"({"nodes": 1, "run": "sleep 999", ")" + key + R"(": "./node"})");
+    programs.write("s.json",
+                   R"({"about": "A test.", "recover_within_ms": 200, "workload": {"clients": 2}})");
+    programs.run(
+        "$Q replay s.json system.json --trace --calls >trace; grep -o 'client-.: node| .*' trace | "
+        "sort -u");
+    CHECK(programs.out == "client-1: node| on client-1\nclient-2: node| on client-2\n");
+    CHECK(programs.run("grep -q 'client.*getppid' trace") == 1);
+  }
+}
+
+TEST_CASE("starts: a program finds its neighbours on the PATH, after the usual folders") {
+  Programs programs;
+  programs.write("main", "#!/bin/sh\nneighbour; uname\n");
+  programs.write("neighbour", "#!/bin/sh\necho beside\n");
+  programs.run(
+      "chmod +x main neighbour; cp neighbour uname; $Q run -- ./main; $Q run -- PATH=/bin ./main");
+  CHECK(programs.out == "beside\nLinux\nLinux\n");
 }
 
 }  // namespace

@@ -29,6 +29,23 @@ TEST_CASE("warm-ups: one worker makes the trials and a run of every swarm") {
   CHECK(workers == 1);
 }
 
+TEST_CASE("warm-ups: programs that make calls may take any processor time, even at one instant") {
+  WorkerSettings settings = worker_settings(ProgramKind("quorate"), {});
+  settings.cpu_ms = 30;
+  for (const bool makes_calls : {true, false}) {
+    const auto compute = [&](std::uint64_t) {
+      while (std::clock() < CLOCKS_PER_SEC / 2 || !makes_calls)
+        call_site->slices += makes_calls ? 1 : 0;
+      return std::string();
+    };
+    const auto take = [&](JobResult&& job) {
+      CHECK(job.death.has_value() != makes_calls);
+      return false;
+    };
+    run_in_workers(1, compute, take, settings);
+  }
+}
+
 TEST_CASE("warm-ups: one that would end within a vfork() lasts until it can be saved") {
   Programs programs;
   programs.compile_main(R"(if (!vfork()) usleep(50000), _exit(0);

@@ -1,0 +1,26 @@
+// What the processes of one program have cost in the simulator.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+
+namespace quorate::reports {
+
+struct ProgramCost {
+  std::uint64_t starts = 0;  // with forks
+  std::uint64_t calls = 0;
+  std::uint64_t clock_readings = 0;  // those that are no calls
+  std::int64_t own_code_us = 0;      // of processor time, by samples
+
+  void add(const ProgramCost& more) {
+    starts += more.starts;
+    calls += more.calls;
+    clock_readings += more.clock_readings;
+    own_code_us += more.own_code_us;
+  }
+};
+
+using ProgramCosts = std::map<std::string, ProgramCost>;  // by the program's name
+
+}  // namespace quorate::reports
