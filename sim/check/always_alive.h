@@ -25,7 +25,8 @@ class AlwaysAlive : public Check {
     asked_bytes_ += began.request.key.size() + began.request.value.size();
   }
 
-  // A backlog or a snapshot fills the sockets in one direction, and ends.
+  // A backlog or a snapshot fills the sockets in one direction, and ends. Programs have sockets of
+  // their own, and never get here.
   void on(const event::WroteToPeer& wrote) {
     std::uint64_t& flood = floods_[wrote.from][wrote.to];
     flood =
@@ -64,7 +65,7 @@ class AlwaysAlive : public Check {
 
   std::uint64_t requests_ = 0;
   std::uint64_t asked_bytes_ = 0;
-  PerNode<PerNode<std::uint64_t>> floods_{};  // bytes written since both directions have been full
+  PerPeer<PerPeer<std::uint64_t>> floods_{};  // bytes written since both directions have been full
   PerNode<std::uint64_t> halts_{};
 };
 

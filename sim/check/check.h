@@ -73,7 +73,7 @@ class Check {
 
  private:
   [[gnu::noinline]] std::string text(NodeId node) const {
-    return evidence_->topology->name_of(node);
+    return evidence_->topology.name_of(node);
   }
   static std::string text(Lsn lsn) { return "LSN=" + text(lsn.value()); }
   static std::string text(Generation generation) {

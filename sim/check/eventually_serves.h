@@ -98,10 +98,11 @@ class EventuallyServes : public Check {
   void report(const Service& service) const {
     const std::vector<NodeId>& all = evidence().nodes;
     const auto up = std::ranges::count_if(all, [this](NodeId node) { return world().is_up(node); });
-    const std::string hint = format(
-        ", with {} of {} nodes up: a majority has to be enough, unless the scenario has "
-        "restart_all_after_ms",
-        up, all.size());
+    const std::string hint =
+        format(", with {} of {} nodes up: {}", up, all.size(),
+               world().roles().empty()
+                   ? "a majority has to be enough, unless the scenario has restart_all_after_ms"
+                   : "no role has lost more than it may");
     const bool are_all_up = up == std::ssize(all);
     verdict().violate(
         {.check = kAbout.name,

@@ -7,7 +7,7 @@ namespace quorate::sim {
 void Evidence::begin(const World& of, const Topology& shape, workload::Workload& asked) {
   static_cast<ClientTotals&>(*this) = {};
   world = &of;
-  topology = &shape;
+  topology = shape;
   leader_ = shape.has_fixed_leader() ? kFixedLeader : kElectedLeader;
   nodes.clear();
   for (std::uint32_t n = 1; n <= of.node_count(); ++n) nodes.emplace_back(n);

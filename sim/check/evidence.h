@@ -38,7 +38,7 @@ struct ClientTotals {
 
 struct Evidence : ClientTotals {
   const World* world = nullptr;
-  const Topology* topology = nullptr;
+  Topology topology = kWithElections;
   std::vector<NodeId> nodes;
   int quorum = 0;                            // nodes that must be up for a write to succeed
   workload::Workload* workload = nullptr;    // it has the history
@@ -53,8 +53,10 @@ struct Evidence : ClientTotals {
   Time now() const { return world->now(); }
   // Whether the cluster can go on although the nodes of `gone` never come back.
   bool quorum_is_possible(NodeSet gone) const {
-    if (is(kFixedLeader) && contains(gone, topology->leader)) return false;
-    return std::ssize(nodes) - std::popcount(gone) >= quorum;
+    if (is(kFixedLeader) && contains(gone, topology.leader)) return false;
+    for (const Role& role : topology.roles)
+      if (count_of(gone & role.nodes) > role.serves_without) return false;
+    return !topology.roles.empty() || std::ssize(nodes) - std::popcount(gone) >= quorum;
   }
 
  private:

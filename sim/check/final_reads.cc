@@ -34,7 +34,8 @@ void FinalReads::plan(const event::Settling& settling) {
   answers_of_each_ = comparisons_ = 0;
   tasks_.clear();
   nodes_ = evidence().nodes;
-  const NodeSet asked = Voters(world()).current() & ~(settling.gone | settling.leaving);
+  const NodeSet asked =
+      Voters(world(), asked_nodes(world().roles())).current() & ~(settling.gone | settling.leaving);
   std::erase_if(nodes_, [&](NodeId node) { return !contains(asked, node); });
   excused_ = settling.excused;
   must_be_answered_ = settings_.must_be_answered && (settling.may_write || excused_ == 0);

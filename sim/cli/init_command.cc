@@ -169,7 +169,7 @@ void add_init(Program& program) {
       .add("--nodes", &given.nodes,
            "the number of nodes (default: 3 if the command has {id}, {address} or {addresses}, "
            "otherwise 1)")
-      .within(1, 7);
+      .within(1, sim::kMaxNodes);
   command.footer =
       "The command runs only in the simulator, in an empty folder; {here} is the system\n"
       "file's. quorate sees where it listens, and tries a write and a read in RESP and\n"

@@ -4,6 +4,7 @@
 #include <cstring>
 #include <filesystem>
 #include <set>
+#include <sstream>
 
 #include "reports/sweep_result.h"
 #include "reports/words.h"
@@ -31,29 +32,45 @@ bool is_for_programs(std::string_view command) {
   return std::ranges::count(kCommandsForPrograms, command) > 0;
 }
 
-// A system file has the key "run" or "node-1", which no other file of quorate has.
+// Of a file that is not JSON: by its name, or by its first line besides comments, such as
+// "services:".
+bool is_yaml(const std::string& file, const std::string& bytes) {
+  if (file.ends_with(".yaml") || file.ends_with(".yml")) return true;
+  std::istringstream lines(bytes);
+  for (std::string line; std::getline(lines, line);)
+    if (const std::size_t at = line.find_first_of("#:{[/\""); at != line.npos && line[at] != '#')
+      return line[at] == ':';
+  return false;
+}
+
+// A system file has the key "run", "node-1" or "roles", which no other file of quorate has.
 bool is_system_file(const std::string& word) {
   using namespace sim::reading;
   std::error_code none;
   if (!std::filesystem::is_regular_file(word, none)) return false;
+  std::string bytes;
   try {
-    const std::string bytes = bytes_of_json_file(word);
-    if (bytes.find("\"run\"") == bytes.npos) return false;
+    bytes = bytes_of_json_file(word);
+    if (!has_part(bytes, "\"run\"") && !has_part(bytes, "\"roles\"") && !is_yaml(word, bytes))
+      return false;
     const JsonValue whole = parse_json(bytes, word);
-    return whole.object() != nullptr &&
-           (find(*whole.object(), "run") != nullptr || find(*whole.object(), "node-1") != nullptr);
+    const auto has = [&](const char* key) { return find(*whole.object(), key) != nullptr; };
+    return whole.object() != nullptr && (has("run") || has("node-1") || has("roles"));
   } catch (const sim::ScenarioError&) {
-    return false;  // the reader of scenarios says why
+    // Of any other file the reader of scenarios says what is wrong.
+    const auto has = [&](std::string_view key) { return has_part(bytes, key); };
+    return is_yaml(word, bytes) && std::ranges::any_of(Words{"services:", "image:", "run:"}, has);
   }
 }
 
-void sort_keys(sim::reading::JsonValue& value) {
+// The order of the roles counts, as it decides their addresses.
+void sort_keys(sim::reading::JsonValue& value, bool are_roles = false) {
   auto* const object = std::get_if<sim::reading::JsonObject>(&value.held);
   if (object == nullptr) return;
   std::erase_if(*object,
                 [](const auto& one) { return one.key == "about" || one.key == "$schema"; });
-  std::ranges::sort(*object, {}, &sim::reading::JsonMember::key);
-  for (sim::reading::JsonMember& member : *object) sort_keys(member.value);
+  if (!are_roles) std::ranges::sort(*object, {}, &sim::reading::JsonMember::key);
+  for (sim::reading::JsonMember& member : *object) sort_keys(member.value, member.key == "roles");
 }
 
 // Layout does not count, nor the folder of a file that spells it out.
@@ -71,12 +88,17 @@ std::string fingerprint_of_system(sim::reading::JsonValue keys,
 sim::reading::JsonValue read_system_file(const std::string& file) {
   using namespace sim::reading;
   const std::string bytes = bytes_of_json_file(file);
-  const std::size_t first = bytes.find_first_of("{:");
-  if (first != bytes.npos && bytes[first] == ':' && bytes.find_first_of("/\"") > first)
-    throw BadInput(file +
-                   ": this looks like YAML, but a system file is JSON, and names programs rather "
-                   R"(than containers: {"run": "./node {id}", "client": "./client {addresses}"})");
-  return parse_json(bytes, file);
+  try {
+    return parse_json(bytes, file);
+  } catch (const sim::ScenarioError&) {
+    if (!is_yaml(file, bytes)) throw;
+    throw BadInput(
+        file +
+        ": this looks like YAML, but a system file is JSON, and names programs rather "
+        "than containers. Make each service a role (see Roles in the manual):\n"
+        R"(  {"roles": {"db": {"run": "./db"}, "api": {"run": "./api db", "after": "db"}}, )"
+        R"("test": "./test api"})");
+  }
 }
 
 [[maybe_unused]] void load(sim::program::ProgramKind& kind, const SystemArguments& given) {
@@ -164,7 +186,7 @@ void add_system_options(Program& program) {
     command.add("--run", &to.run, "with --client: each node's command; it may also follow --")
         .excludes("--system");
     command.add("--nodes", &to.nodes, "the number of nodes (default: 3)")
-        .within(1, 7)
+        .within(1, sim::kMaxNodes)
         .needs("--client");
     command.add("--without", &to.without, "programs: leave out these faults, such as crash,pause")
         .comma_separated();

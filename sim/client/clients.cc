@@ -26,6 +26,7 @@ std::uint64_t last_number(std::string_view text) {
 void Clients::begin(World& world, const ClientsSettings& settings,
                     std::initializer_list<ClientListener*> listeners) {
   world_ = &world;
+  asked_ = asked_nodes(world.roles()) & world.nodes();
   settings_ = settings;
   listeners_ = listeners;
   std::erase(listeners_, nullptr);
@@ -143,7 +144,7 @@ void Clients::woken(Client& client) {
 
 void Clients::fill_pipeline(Client& client) {
   const std::size_t before = client.line.size();
-  if (client.follows_leader && before == 0) move_to(client, world_->who_leads());
+  if (client.follows_leader && before == 0) move_to(client, world_->who_leads(asked_));
   while (client.line.size() + client.resting < client.places.size() && has_next(client))
     open(client);
   if (client.line.size() > before) return ask(client);
@@ -173,8 +174,7 @@ bool Clients::has_next(Client& client) {
 // A node that claims to lead although another does in a newer generation; none: there is none.
 NodeId Clients::old_leader() const {
   NodeId first;
-  for (std::uint32_t n = 1; n <= world_->node_count(); ++n) {
-    const NodeId node(n);
+  for (const NodeId node : EachOf{asked_}) {
     if (world_->leads(node).is_none()) continue;
     if (!first.is_none()) return world_->leads(node) < world_->leads(first) ? node : first;
     first = node;
@@ -206,7 +206,8 @@ void Clients::open(Client& client) {
   else if (client.has_written_at_new_leader)
     client.script.take_for_node(world_->choice(), request, old_leader(), /*is_read=*/true);
   else
-    client.script.take_for_node(world_->choice(), request, world_->who_leads(), /*is_read=*/false);
+    client.script.take_for_node(world_->choice(), request, world_->who_leads(asked_),
+                                /*is_read=*/false);
   request.session = client.session;
   if (settings_.manners.has_session_per_place)
     request.session = ClientId(client.session.value() + place * settings_.clients);
@@ -564,17 +565,17 @@ void Clients::choose_node(Client& client) {
   if (!client.line.empty() && !client.line[0]->pinned.is_none() &&
       world_->now() < client.line[0]->gives_up_at)
     return;
-  const std::uint32_t nodes = world_->node_count();
-  const auto drawn = 1 + static_cast<std::uint32_t>(world_->choice().below(
-                             nodes, Purpose::client_node, client.number, client.moves++));
+  const std::uint64_t drawn =
+      world_->choice().below(count_of(asked_), Purpose::client_node, client.number, client.moves++);
   const bool knows_leader = client.follows_leader || client.script.only_reads();
-  const NodeId leader = knows_leader && client.hint.is_none() ? world_->who_leads() : client.hint;
+  const NodeId leader =
+      knows_leader && client.hint.is_none() ? world_->who_leads(asked_) : client.hint;
   if (!settings_.manners.only_node.is_none())
     client.node = settings_.manners.only_node;
   else if (!leader.is_none() && leader != client.node)
     client.node = leader;
   else
-    client.node = NodeId(NodeId(drawn) == client.node ? drawn % nodes + 1 : drawn);
+    client.node = nth_of(asked_, nth_of(asked_, drawn) == client.node ? drawn + 1 : drawn);
 }
 
 // A reader's pauses don't grow: it is there to see what a leader shows right after its election.

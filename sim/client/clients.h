@@ -147,6 +147,7 @@ class Clients {
   void pause(Client& client);
 
   World* world_ = nullptr;
+  NodeSet asked_ = 0;  // the nodes that take requests
   ClientsSettings settings_;
   std::vector<ClientListener*> listeners_;
   std::vector<Client> clients_;

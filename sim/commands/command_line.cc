@@ -92,6 +92,8 @@ int run_and_complain(const Program& program, int argc, char** argv) {
     complain(as_typed(error.what()));
   } catch (const BadInput& error) {
     complain(as_typed(error.what()));
+  } catch (const sim::FaultySystem& error) {
+    complain(as_typed(error.what()));
   } catch (const sim::CannotRun& error) {
     complain("no verdict: " + as_typed(error.what()));
     return kUndecided;

@@ -360,7 +360,8 @@ void Storyteller::tell(reports::Violation& violation, std::uint64_t cause) {
   violation.event = focus;
   violation.standings = standings();
   for (const Line* line :
-       choose(std::min(kMostStoryLines, kMostLines - violation.standings.size()))) {
+       choose(std::min(kMostStoryLines, kMostLines - std::min<std::size_t>(
+                                                         violation.standings.size(), kMaxPeers)))) {
     std::string text = reading::shown(trace_line(line->event, scenario_), kLongestStoryLine);
     if (line->times > 1)
       text += "  (" + reports::grouped(line->times) + " times, until " +

@@ -24,7 +24,7 @@ namespace quorate::sim {
 
 class Storyteller {
  public:
-  static constexpr std::size_t kMostLines = 30;  // of events and of the nodes' standings together
+  static constexpr std::size_t kMostLines = 30;  // of events and up to seven standings together
 
   // The scenario must outlive it.
   Storyteller(const Scenario& scenario, Violated violated);

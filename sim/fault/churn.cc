@@ -10,13 +10,14 @@ Churn::Churn(World& world, NodeId first, Time until, Duration longest_reign,
       longest_reign_(longest_reign),
       longest_election_(longest_election),
       alarm_(alarm),
+      peers_(world.peers_of(first)),
       victim_(first),
       draws_(Purpose::churn, longest_reign) {
   world.set_alarm(world.now(), alarm_);
 }
 
 void Churn::leads(World& world, NodeId node, Generation generation) {
-  if (generation <= newest_ || world.now() >= until_) return;
+  if (generation <= newest_ || world.now() >= until_ || !contains(peers_, node)) return;
   newest_ = generation;
   victim_ = node;
   // Each order of magnitude alike: before its first message arrives, after one round trip, later.
@@ -46,17 +47,18 @@ bool Churn::wake(World& world) {
 
 // The victim, and up to half of the nodes with it.
 NodeSet Churn::draw_minority(const World& world) {
-  const std::uint32_t nodes = world.node_count();
+  const std::uint32_t nodes = count_of(peers_ & world.nodes());
+  const auto any = [&] { return nth_of(peers_, draws_.below(world, nodes)); };
   const NodeId victim = std::exchange(victim_, NodeId());
-  NodeSet minority = 1u << (victim.is_none() ? draws_.below(world, nodes) : victim.value() - 1);
+  NodeSet minority = bit(victim.is_none() ? any() : victim);
   for (std::uint32_t more = nodes / 2; more > 1; --more)
-    if (draws_.below(world, 3) != 0) minority |= 1u << draws_.below(world, nodes);
+    if (draws_.below(world, 3) != 0) minority |= bit(any());
   return minority;
 }
 
 // What was held up is mostly lost, and sometimes late.
 void Churn::regroup(World& world, NodeSet minority) {
-  barrier_.move(world, {minority, ~minority}, [&] { return draws_.below(world, 3) != 0; });
+  barrier_.move(world, {minority, peers_ & ~minority}, [&] { return draws_.below(world, 3) != 0; });
 }
 
 }  // namespace quorate::sim

@@ -22,7 +22,8 @@ class Churn {
         std::uint32_t alarm);
 
   std::uint32_t alarm() const { return alarm_; }
-  // The nodes that are cut off from the rest.
+  const Sides& sides() const { return barrier_.sides(); }
+  // The nodes that are cut off from their peers.
   NodeSet minority() const { return barrier_.sides().one; }
 
   // That node leads after its turn.
@@ -38,6 +39,7 @@ class Churn {
   Duration longest_reign_;
   Duration longest_election_;  // that it waits for, before it picks another victim
   std::uint32_t alarm_;
+  NodeSet peers_;  // of the first victim; all other nodes reach both sides
   NodeId victim_;  // none: any
   Generation newest_;
   Time strike_at_;

@@ -36,11 +36,12 @@ void lose_power(World& world, NodeId node, Duration lasts, std::uint64_t index,
 // `shrink` can drop other faults.
 NodeSet draw_companions(const World& world, const PlannedFault& fault) {
   NodeSet companions = 0;
-  std::uint64_t others = world.node_count() - 1;
+  const NodeSet peers = world.peers_of(fault.node) & world.nodes() & ~bit(fault.node);
+  std::uint64_t others = count_of(peers);
   std::uint64_t wanted = std::min(static_cast<std::uint64_t>(fault.group), others) - 1;
   const auto whom = static_cast<std::uint64_t>(fault.lasts.us());
   for (std::uint32_t n = 1; n <= world.node_count(); ++n) {
-    if (NodeId(n) == fault.node) continue;
+    if (!contains(peers, NodeId(n))) continue;
     if (world.choice().below(others--, Purpose::fault_split, whom, n) >= wanted) continue;
     companions |= bit(NodeId(n));
     --wanted;
@@ -48,20 +49,30 @@ NodeSet draw_companions(const World& world, const PlannedFault& fault) {
   return companions;
 }
 
+// "All others" leaves out the roles that are tested without this fault.
+NodeSet peers_in(const World& world, const PlannedFault& fault) {
+  return candidates_for(fault.peer) & exposed_to(world.roles(), fault.kind) & world.nodes();
+}
+
 template <class Act>
 void each_peer(const World& world, const PlannedFault& fault, Act act) {
-  for (std::uint32_t n = 1; n <= world.node_count(); ++n)
-    if (NodeId(n) != fault.node && (fault.peer.is_none() || NodeId(n) == fault.peer))
-      act(NodeId(n));
+  for (const NodeId peer : EachOf{peers_in(world, fault) & ~candidates_for(fault.node)}) act(peer);
 }
 
 template <class Act>
 void each_pair(const World& world, const PlannedFault& fault, Act act) {
-  const NodeSet side = fault.companions | bit(fault.node);
-  each_peer(world, fault, [&](NodeId peer) {
-    for (std::uint32_t n = 1; n <= world.node_count(); ++n)
-      if (contains(side, NodeId(n)) && !contains(side, peer)) act(NodeId(n), peer);
-  });
+  const NodeSet side = fault.companions | candidates_for(fault.node);
+  for (const NodeId peer : EachOf{peers_in(world, fault) & ~side})
+    for (const NodeId node : EachOf{side}) act(node, peer);
+}
+
+// The one that leads in the newest generation, or if nobody does, the last one that is up.
+NodeId leader_now(const World& world, NodeSet among) {
+  if (const NodeId leader = world.who_leads(among); !leader.is_none()) return leader;
+  NodeId found = first_of(among);
+  for (const NodeId node : EachOf{among & world.nodes()})
+    if (world.is_up(node)) found = node;
+  return found;
 }
 
 template <class Act>
@@ -95,7 +106,9 @@ void Faults::begin(World& world, const std::vector<PlannedFault>& faults, const 
   over_at_ = struck_over_at_ = Time();
   struck_ = 0;
   down_for_good_ = excused_ = 0;
-  membership_ = Membership(scenario.offers.rejoins);
+  writer_at_ = Time::never();
+  const auto rejoins = [](const Role& role) { return role.offers.rejoins; };
+  membership_ = Membership(scenario.offers.rejoins ? nodes_where(scenario.roles, rejoins) : 0);
   for (std::uint32_t i = 0; i < faults.size(); ++i) {
     const PlannedFault& fault = faults[i];
     faults_.push_back({fault, fault.after.has_value()});
@@ -135,6 +148,15 @@ void Faults::await_event(World& world, std::uint32_t index) {
   moment.what = index;
   moment.dooms = fault.kind == FaultKind::crash && fault.wait == Duration() &&
                  (fault.node == moment.node || fault.node == kWhoActed) && !fault.is_spared;
+  const auto may_suffer = [&](const Role& role) {
+    const Offers& offers = role.offers;
+    if (!offers.has_fault(fault.kind)) return false;
+    if (fault.kind == FaultKind::crash) return fault.kills || offers.has_power_losses;
+    return fault.kind != FaultKind::action ||
+           (offers.has_action(fault.action) && (role.nodes & candidates_for(fault.peer)) != 0);
+  };
+  if (fault.node == kWhoActed && moment.node.is_none())
+    moment.node = group_of(nodes_where(world.roles(), may_suffer));
   fault.has_acted = moment.dooms;
   world.triggers().arm(moment);
 }
@@ -182,7 +204,7 @@ const PlannedFault* Faults::alarm(World& world, std::uint32_t what, Observer& ob
       if (fault.kind == FaultKind::churn) {
         Churn& churn = *std::ranges::find(churns_, what, &Churn::alarm);
         if (!churn.wake(world)) return nullptr;
-        fault.sides = {churn.minority(), ~churn.minority()};
+        fault.sides = churn.sides();
         return &fault;
       }
       if (fault.kind == FaultKind::seesaw) return tip(world, fault, observer);
@@ -206,6 +228,7 @@ bool Faults::waits_for_moment(World& world, std::uint32_t index) {
   ArmedMoment moment;
   moment.what = index;
   if (fault.kind == FaultKind::crash && fault.at_next_append) {
+    if (!world.roles().empty() && !world.servers().has_written(fault.node)) return false;
     moment.node = fault.node;
     moment.did = Moment::append;
     moment.dooms = true;
@@ -234,7 +257,8 @@ bool Faults::strike(World& world, std::uint32_t index, Observer& observer) {
   Tracked& fault = faults_[index];
   fault.has_acted = true;
   if (fault.is_spared || waits_for_next_leader(world, index)) return false;
-  const bool is_for_leader = fault.node == kWhoLeads;
+  const bool is_for_leader = means_leader(fault.node);
+  if (fault.node == kWhoWrites && !find_writer(world, fault)) return false;
   find_leader(world, fault);
   if (waits_for_moment(world, index)) return false;
   if (fault.kind == FaultKind::action && !prepare_action(world, index, is_for_leader, observer))
@@ -267,13 +291,15 @@ bool Faults::strike(World& world, std::uint32_t index, Observer& observer) {
       lasts_until(world.now() + fault.by);
       break;
     case FaultKind::cut:
-      each_peer(world, fault, [&](NodeId peer) { world.cut(fault.node, peer); });
+      each_pair(world, fault, [&](NodeId node, NodeId peer) { world.cut(node, peer); });
       break;
     case FaultKind::black_hole: block(world, fault, /*is_lossy=*/true); break;
     case FaultKind::partition: block(world, fault, /*is_lossy=*/false); break;
     case FaultKind::corrupt:
       world.triggers().arm(
-          ArmedCorruption{fault.node, fault.peer, fault.part, fault.lsn, fault.count, index});
+          ArmedCorruption{fault.node,
+                          fault.peer.is_none() ? group_of(peers_in(world, fault)) : fault.peer,
+                          fault.part, fault.lsn, fault.count, index});
       break;
     case FaultKind::inject_ack: of_format_->strike(world, fault, index, observer); break;
     case FaultKind::crash: crash(world, index, observer); break;
@@ -300,7 +326,8 @@ bool Faults::strike(World& world, std::uint32_t index, Observer& observer) {
       world.set_alarm(world.now() + fault.by, alarm_of(index, kRepeat));
       break;
     case FaultKind::power_cut:
-      lose_power(world, fault.node, fault.lasts, index, observer);
+      for (const NodeId node : EachOf{candidates_for(fault.node)})
+        lose_power(world, node, fault.lasts, index, observer);
       each_peer(world, fault,
                 [&](NodeId peer) { lose_power(world, peer, fault.lasts, index, observer); });
       break;
@@ -354,12 +381,17 @@ const PlannedFault* Faults::tip(World& world, PlannedFault& fault, Observer& obs
 bool Faults::prepare_strand(World& world, PlannedFault& fault) {
   std::vector<std::string>& confirmed = world.triggers().confirmed();
   std::optional<NodeSet> holders;
-  for (auto value = confirmed.begin(); value != confirmed.end() && !holders; ++value)
-    if ((holders = minority_that_holds(world, *value))) fault.stranded = stranded_ = *value;
+  NodeSet role = 0;
+  for (NodeSet rest = exposed_to(world.roles(), fault.kind); rest != 0 && !holders; rest &= ~role) {
+    role = world.peers_of(first_of(rest));
+    for (auto value = confirmed.begin(); value != confirmed.end() && !holders; ++value)
+      if ((holders = minority_that_holds(world, role, *value))) fault.stranded = stranded_ = *value;
+  }
   confirmed.clear();
   if (!holders) return false;
   world.triggers().disarm_watch();
   fault.node = *holders == 0 ? NodeId() : first_of(*holders);
+  fault.peer = group_of(role);
   fault.companions = *holders & (*holders - 1);
   return true;
 }
@@ -367,12 +399,11 @@ bool Faults::prepare_strand(World& world, PlannedFault& fault) {
 // The others may have the write in their memory, or on its way to them.
 void Faults::strand(World& world, const PlannedFault& fault, Observer& observer) {
   if (!fault.node.is_none()) block(world, fault, /*is_lossy=*/true);
-  for (std::uint32_t n = 1; n <= world.node_count(); ++n) {
-    const NodeId node(n);
+  for (const NodeId node : EachOf{peers_in(world, fault)}) {
     if (node == fault.node || contains(fault.companions, node) || !world.is_up(node)) continue;
     world.servers().loses_power(node, 0, false, 0);
     world.lose_power(node, ByteCount(), 0, 0, observer);
-    world.set_alarm(world.now() + kBriefOutage, kNodeRestart + n);
+    world.set_alarm(world.now() + kBriefOutage, kNodeRestart + node.value());
   }
 }
 
@@ -396,8 +427,8 @@ bool Faults::prepare_action(World& world, std::uint32_t index, bool is_for_leade
   }
   membership_.asked(world, fault.action, fault.peer);
   // An operator can't tell a deposed leader from the present one.
-  for (std::uint32_t n = 1; is_for_leader && n <= world.node_count(); ++n) {
-    const NodeId other(n);
+  if (!is_for_leader) return true;
+  for (const NodeId other : EachOf{world.peers_of(fault.node) & world.nodes()}) {
     if (other == fault.node || world.leads(other).is_none()) continue;
     if (other != fault.peer || fault.action != "transfer") fault.companions |= bit(other);
   }
@@ -417,28 +448,36 @@ void Faults::keep_budget(const World& world, NodeId node, std::optional<Duration
   if (!restart_after && !membership_.lose(world, node)) restart_after = kNeededAfterAll;
 }
 
-// ---- faults that are meant for the leader
+// ---- faults whose node is decided when their time has come
 
-// Who is meant by "whoever leads" is decided when the fault's time has come: the one that leads in
-// the newest generation, or if nobody does, the last node that is up.
+// Those of one instant strike the same node, so that a crash can make damage show.
+bool Faults::find_writer(const World& world, PlannedFault& fault) {
+  NodeSet writers = 0;
+  for (const NodeId node : EachOf{exposed_to(world.roles(), fault.kind) & ~down_for_good_})
+    if (world.servers().has_written(node)) writers |= bit(node);
+  if (writers == 0) return false;
+  const auto whom = static_cast<std::uint64_t>(fault.at.us());
+  if (std::exchange(writer_at_, world.now()) != world.now() || !contains(writers, writer_))
+    writer_ = nth_of(writers, world.choice().draw(Purpose::fault_role, whom, 0));
+  fault.node = writer_;
+  return true;
+}
+
 void Faults::find_leader(const World& world, PlannedFault& fault) const {
   if (fault.peer.is_none() && fault.kind == FaultKind::inject_ack)
     fault.peer = leader_;  // nobody else gets acks
-  if (fault.node != kWhoLeads && fault.peer != kWhoLeads) return;
-  NodeId found = world.who_leads();
-  for (std::uint32_t n = world.node_count(); found.is_none() && n > 0; --n)
-    if (world.is_up(NodeId(n))) found = NodeId(n);
-  if (found.is_none()) found = NodeId(1);
-  if (fault.node == kWhoLeads) fault.node = found;
-  if (fault.peer == kWhoLeads) fault.peer = found;
+  if (!means_leader(fault.node) && !means_leader(fault.peer)) return;
+  for (NodeId* const end : {&fault.node, &fault.peer})
+    if (means_leader(*end)) *end = leader_now(world, candidates_for(*end));
+  if (fault.peer != fault.node || fault.kind == FaultKind::action) return;
   // A link has two ends.
-  if (fault.peer == fault.node && fault.kind != FaultKind::action)
-    fault.peer = NodeId(fault.node.value() % world.node_count() + 1);
+  const NodeSet peers = world.peers_of(fault.node) & world.nodes();
+  fault.peer = nth_of(peers, count_of(peers & first_nodes(fault.node.value())));
 }
 
 bool Faults::waits_for_next_leader(const World& world, std::uint32_t index) {
   if (!faults_[index].of_next_leader) return false;
-  const NodeId leader = world.who_leads();
+  const NodeId leader = world.who_leads(candidates_for(faults_[index].node));
   const Generation newest = leader.is_none() ? Generation() : world.leads(leader);
   await_leader_.push_back({index, std::max(newest, Generation(1))});
   return true;
@@ -451,7 +490,7 @@ void Faults::turn_over(World& world, NodeId node) {
   std::erase_if(await_leader_, [&](const AwaitsLeader& waits) {
     PlannedFault& fault = faults_[waits.index];
     if (world.now() >= fault.at + fault.lasts) return true;  // too late
-    if (generation <= waits.led_before) return false;
+    if (generation <= waits.led_before || !contains(candidates_for(fault.node), node)) return false;
     fault.node = node;
     fault.of_next_leader = false;
     fault.lasts = Duration();

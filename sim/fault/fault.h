@@ -150,6 +150,8 @@ class Faults {
   // Likewise for somebody else to lead, in a newer generation than at first.
   bool waits_for_next_leader(const World& world, std::uint32_t index);
   void find_leader(const World& world, PlannedFault& fault) const;
+  // False: no node that may suffer this fault has written anything.
+  bool find_writer(const World& world, PlannedFault& fault);
   // Chooses its subject and its receivers. False: there is no subject.
   bool prepare_action(World& world, std::uint32_t index, bool is_for_leader, Observer& observer);
   // Looks at the writes that have just been confirmed. False: none of them can be stranded.
@@ -181,6 +183,8 @@ class Faults {
   std::string stranded_;                // the value of the last such fault
   std::map<NodeId, std::uint32_t> stops_;  // of the nodes that are about to end
   Duration longest_election_;  // that a churn waits for
+  NodeId writer_;              // the last one that was found ...
+  Time writer_at_;             // ... and when
   Time over_at_;
   Time struck_over_at_;  // the same without what the plan has foretold
   std::uint64_t struck_ = 0;

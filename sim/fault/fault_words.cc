@@ -16,6 +16,19 @@ std::string names_of(NodeSet nodes, const Topology& topology) {
   return names;
 }
 
+std::string peer_text(const PlannedFault& fault, const Topology& topology) {
+  if (!fault.peer.is_none()) {
+    const bool is_own = means_group(fault.peer) &&
+                        (candidates_for(fault.node) & ~candidates_for(fault.peer)) == 0;
+    return (is_own ? "the rest of " : "") + topology.name_of(fault.peer);
+  }
+  std::string spared;
+  for (const Role& role : topology.roles)
+    if (!role.offers.has_fault(fault.kind))
+      spared += (spared.empty() ? " but " : " and ") + role.name;
+  return "all others" + spared;
+}
+
 std::string part_text(CorruptPart part) {
   switch (part) {
     case CorruptPart::record: break;
@@ -32,15 +45,16 @@ std::string filled_in(std::string_view blank, const PlannedFault& fault, const T
   if (blank == "client") return "client-" + std::to_string(fault.client);
   if (blank == "for") return in_ms(fault.lasts);
   if (blank == "value") return "the write of " + reading::in_quotes(fault.stranded);
+  const std::string of_role = means_group(fault.peer) ? " of " + topology.name_of(fault.peer) : "";
   if (blank == "is stranded" && fault.node.is_none())
-    return "no node has synced it: all lose power";
+    return "no node" + of_role + " has synced it: all lose power";
   std::string node = fault.node == kWhoActed ? "that node" : topology.name_of(fault.node);
   if (fault.companions != 0) node += " and " + names_of(fault.companions, topology);
-  const std::string peer = fault.peer.is_none() ? "all others" : topology.name_of(fault.peer);
+  const std::string peer = peer_text(fault, topology);
   if (blank == "node") return node;
   if (blank == "is stranded")
     return "is durable only on " + node + ": cut off for " + in_ms(fault.lasts) +
-           ", while the others lose power";
+           ", while the others" + of_role + " lose power";
   if (blank == "peer") return peer;
   if (blank == "by")
     return fault.by.us() % 1000 == 0 ? in_ms(fault.by) : std::to_string(fault.by.us()) + " us";

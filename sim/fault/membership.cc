@@ -8,9 +8,7 @@ namespace {
 
 std::optional<NodeId> one_of(NodeSet nodes, std::uint64_t bits) {
   if (nodes == 0) return {};
-  for (bits %= static_cast<std::uint64_t>(std::popcount(nodes)); bits > 0; --bits)
-    nodes &= nodes - 1;
-  return first_of(nodes);
+  return nth_of(nodes, bits);
 }
 
 }  // namespace
@@ -22,18 +20,18 @@ NodeSet Membership::possible_voters(const Voters& voters) const {
 
 bool Membership::has_majority(const Voters& voters, NodeSet lost, NodeSet removed) const {
   const NodeSet live = voters.of_all & ~(lost_ | lost | removed_ | removed);
-  const NodeSet dead = (possible_voters(voters) & lost_) | lost;
+  const NodeSet dead = ((possible_voters(voters) & lost_) | lost) & voters.among;
   return std::popcount(live) > std::popcount(dead);
 }
 
 std::optional<NodeId> Membership::draw_subject(const World& world, std::string_view action,
                                                NodeId receiver, std::uint64_t bits) const {
   if (action == "snapshot") return NodeId();
-  const Voters voters(world);
-  const NodeSet all = (NodeSet{1} << world.node_count()) - 1;
-  const NodeSet newcomers = (all & ~world.founders() & ~removed_) | taken_back_;
+  const Voters voters(world, world.peers_of(receiver));
+  const NodeSet all = voters.among;
+  const NodeSet newcomers = all & (~(world.founders() | removed_) | taken_back_);
   const NodeSet outside = newcomers & ~(voters.current() | lost_);
-  if (action == "add") return one_of(outside | (rejoins_ ? retired_ : 0), bits);
+  if (action == "add") return one_of(outside | (all & rejoins_ & retired_), bits);
   if (action == "promote") return one_of(outside & added_, bits);
   if (action == "transfer") return one_of(voters.current() & ~bit(receiver), bits);
   if (action != "remove") return one_of(all, bits);
@@ -44,7 +42,7 @@ std::optional<NodeId> Membership::draw_subject(const World& world, std::string_v
 }
 
 bool Membership::takes_back(std::string_view action, NodeId subject) {
-  if (!rejoins_ || action != "add" || !contains(retired_, subject)) return false;
+  if (action != "add" || !contains(rejoins_ & retired_, subject)) return false;
   retired_ &= ~bit(subject);
   lost_ &= ~bit(subject);
   taken_back_ |= bit(subject);
@@ -57,26 +55,32 @@ void Membership::asked(const World& world, std::string_view action, NodeId subje
   (adds ? added_ : removed_) |= bit(subject);
   if (!adds) taken_back_ &= ~bit(subject);
   const bool may_harm = contains(lost_, subject) == adds;
-  if (may_harm && !has_majority(Voters(world), 0, 0)) is_within_budget_ = false;
+  if (may_harm && !has_majority(Voters(world, world.peers_of(subject)), 0, 0))
+    is_within_budget_ = false;
 }
 
 bool Membership::lose(const World& world, NodeId node, bool is_damaged) {
-  const Voters voters(world);
-  const bool is_fixed = voters.of_any == 0 && world.settings().spares == 0 && removed_ == 0;
+  const Voters voters(world, world.peers_of(node));
+  if (!is_damaged && !world.roles().empty() &&
+      count_of((lost_ & ~retired_ & voters.among) | bit(node)) >
+          role_of(world.roles(), node).may_lose)
+    return false;
+  const bool is_fixed = voters.of_any == 0 && (voters.among & (~world.founders() | removed_)) == 0;
   const bool may_vote = contains(possible_voters(voters), node);
   // If its promotion was abandoned, a learner can refuse the vote that a candidate with that entry
   // needs, and yet not stand itself.
   const NodeSet lost = bit(node) | (added_ & ~retired_ & ~removed_ & ~voters.current());
-  if ((!is_fixed || is_damaged || has_damage_) && may_vote && !has_majority(voters, lost, 0))
+  if ((!is_fixed || is_damaged || (damaged_ & voters.among) != 0) && may_vote &&
+      !has_majority(voters, lost, 0))
     return false;
   lost_ |= bit(node);
-  has_damage_ = has_damage_ || is_damaged;
+  if (is_damaged) damaged_ |= bit(node);
   return true;
 }
 
 // A voter that is down, or restarts, may still count the node as one.
 bool Membership::retire(const World& world, NodeId node) {
-  const Voters voters(world);
+  const Voters voters(world, world.peers_of(node));
   if (voters.of_leader == 0 || contains(voters.of_any | taken_back_, node) ||
       !has_majority(voters, bit(node), 0))
     return false;
@@ -91,7 +95,7 @@ bool Membership::leaves(const World& world, NodeId node) {
   if (reported == 0 || contains(reported, node)) return false;
   lost_ |= bit(node);
   retired_ |= bit(node);
-  if (!has_majority(Voters(world), 0, 0)) is_within_budget_ = false;
+  if (!has_majority(Voters(world, world.peers_of(node)), 0, 0)) is_within_budget_ = false;
   return true;
 }
 

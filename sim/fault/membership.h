@@ -3,7 +3,7 @@
 //
 // It never learns whether an action has succeeded, so it assumes the worst: that every node it has
 // tried to remove is out if alive, and that every node it has tried to add or remove is in if dead.
-// The budget is that the live voters are a majority even then.
+// The budget is that the live voters are a majority even then, within each role.
 #pragma once
 
 #include <cstdint>
@@ -16,8 +16,8 @@ namespace quorate::sim {
 
 class Membership {
  public:
-  // `rejoins`: a node that has left may be added again.
-  explicit Membership(bool rejoins = false) : rejoins_(rejoins) {}
+  // `rejoins`: the nodes that may be added again when they have left.
+  explicit Membership(NodeSet rejoins = 0) : rejoins_(rejoins) {}
 
   // The subject of that action, as quorate/hooks.h describes it, and within the budget. None: the
   // action has no subject. Nothing: no node is suitable now.
@@ -28,7 +28,7 @@ class Membership {
   void asked(const World& world, std::string_view action, NodeId subject);
 
   // The node is to be down for good, or unable to vote. False: the budget forbids it. Where all
-  // nodes vote and none is damaged, the budget is the scenario's concern, and this is true.
+  // nodes vote and none is damaged, the budget is the scenario's concern, or Role::may_lose.
   bool lose(const World& world, NodeId node, bool is_damaged = false);
   // A removed node is to be shut down. False: it may still be needed.
   bool retire(const World& world, NodeId node);
@@ -46,13 +46,13 @@ class Membership {
   // If the nodes `lost` were lost as well, and the nodes `removed` removed.
   bool has_majority(const Voters& voters, NodeSet lost, NodeSet removed) const;
 
-  bool rejoins_;
+  NodeSet rejoins_;
   NodeSet added_ = 0;
   NodeSet removed_ = 0;
   NodeSet lost_ = 0;
   NodeSet retired_ = 0;     // of those
   NodeSet taken_back_ = 0;  // they stay in removed_, since an old removal may still take effect
-  bool has_damage_ = false;
+  NodeSet damaged_ = 0;
   bool is_within_budget_ = true;
 };
 

@@ -12,21 +12,22 @@
 
 namespace quorate::sim {
 
-// The nodes on which `value` is durable, if they are less than half of the voters. Nothing if no
-// disk has it even unsynced: then it may be stored in another form.
-inline std::optional<NodeSet> minority_that_holds(const World& world, std::string_view value) {
+// The nodes of that role on which `value` is durable, if they are less than half of the voters.
+// Nothing if no disk has it even unsynced: then it may be stored in another form.
+inline std::optional<NodeSet> minority_that_holds(const World& world, NodeSet role,
+                                                  std::string_view value) {
   NodeSet durable = 0;
   bool is_stored = false;
-  for (std::uint32_t n = 1; n <= world.node_count(); ++n) {
-    const Servers::Copy copy = world.servers().holds(world, NodeId(n), value);
+  for (const NodeId node : EachOf{role & world.nodes()}) {
+    const Servers::Copy copy = world.servers().holds(world, node, value);
     is_stored = is_stored || copy != Servers::Copy::none;
-    if (copy == Servers::Copy::durable) durable |= bit(NodeId(n));
+    if (copy == Servers::Copy::durable) durable |= bit(node);
     // Without spares, this saves asking for the voters.
-    const bool is_most = 2 * std::popcount(durable) >= std::popcount(world.founders());
+    const bool is_most = 2 * std::popcount(durable) >= std::popcount(role & world.nodes());
     if (is_most && world.settings().spares == 0) return {};
   }
   if (!is_stored) return {};
-  const NodeSet voters = Voters(world).current();
+  const NodeSet voters = Voters(world, role).current();
   if (2 * std::popcount(durable & voters) >= std::popcount(voters)) return {};
   return durable;
 }

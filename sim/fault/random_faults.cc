@@ -24,12 +24,22 @@ constexpr std::array kActionMoments{Moment::election, Moment::election, Moment::
                                     Moment::action, Moment::start};
 constexpr std::string_view kLeadersActions[] = {"add", "promote", "remove", "transfer"};
 
+// Whether a fault that waits for an event of a disk is just as good in any role. The one that it
+// was drawn for may never write.
+bool suits_any_writer(const PlannedFault& fault) {
+  constexpr std::array kOfDisks{Moment::append, Moment::syncing, Moment::sync, Moment::truncation};
+  return fault.after && std::ranges::count(kOfDisks, fault.after->did) > 0 &&
+         (fault.restart_after || is_of_disk(fault.kind));
+}
+
 // Draws faults of one kind. `whom` makes each kind's draws its own.
 class Drawer {
  public:
   Drawer(const Scenario& scenario, const Choice& choice, const RandomFault& spec,
-         std::uint32_t nodes, std::int64_t window_ms)
-      : choice_(choice),
+         std::uint32_t nodes, std::int64_t window_ms, const Role* role = nullptr)
+      : scenario_(scenario),
+        role_(role),
+        choice_(choice),
         spec_(spec),
         whom_(static_cast<std::uint64_t>(spec.fault) + 1),
         nodes_(nodes),
@@ -39,15 +49,83 @@ class Drawer {
         window_us_{0, window_ms * 1000},
         bunch_(choice.in(Range{window_us_.max / 2, window_us_.max}, Purpose::fault_at, 0, 1)),
         all_(scenario.random_faults),
-        offers_(scenario.offers) {}
+        offers_(role != nullptr ? role->offers : scenario.offers) {}
 
   void draw(std::vector<PlannedFault>& to) const {
     if (!choice_.percent(spec_.chance_percent, Purpose::fault_on, whom_, 0)) return;
     const std::int64_t count = choice_.in(spec_.count, Purpose::fault_count, whom_, 0);
-    for (std::int64_t n = 0; n < count; ++n) one(static_cast<std::uint64_t>(n), to);
+    const bool has_role = !scenario_.roles.empty() && row_of(spec_.fault).names_node();
+    for (std::uint64_t nth = 0; nth < static_cast<std::uint64_t>(count); ++nth)
+      has_role ? one_in_role(nth, to) : one(nth, to);
   }
 
  private:
+  // ---- roles
+
+  // Draws a role, and then the fault as if that role were the whole cluster.
+  [[gnu::noinline]] void one_in_role(std::uint64_t nth, std::vector<PlannedFault>& to) const {
+    const NodeSet exposed = exposed_to(scenario_.roles, spec_.fault);
+    const NodeSet preferred =
+        exposed & nodes_where(scenario_.roles, [&](const Role& role) {
+          const auto is_offered = [&](const std::string& name) {
+            return role.offers.has_action(name);
+          };
+          return std::ranges::any_of(spec_.names, is_offered) ||
+                 (nth < role.may_lose &&
+                  spec_.leader_gone_percent + spec_.minority_gone_percent > 0);
+        });
+    const NodeId drawn = any_of(preferred != 0 ? preferred : exposed, nth);
+    const Role& role = role_of(scenario_.roles, drawn);
+    // An upgrade goes through all roles that have one.
+    const NodeSet nodes = spec_.fault == FaultKind::upgrade ? exposed : role.nodes;
+    const auto place = [&](NodeId& id) {
+      if (id == kWhoLeads)
+        id = role.has_leader ? leader_among(role.nodes) : drawn;
+      else if (!id.is_none() && id != kWhoActed)
+        id = nth_of(nodes, id.value() - 1);
+    };
+    const std::size_t before = to.size();
+    Drawer(scenario_, choice_, spec_, count_of(nodes), window_us_.max / 1000, &role).one(nth, to);
+    for (PlannedFault& fault : std::span(to).subspan(before)) {
+      place(fault.node);
+      place(fault.peer);
+      if (fault.after) place(fault.after->node);
+      if (is_of_disk(spec_.fault) && fault.node != kWhoActed) fault.node = kWhoWrites;
+      if (fault.after && fault.node == kWhoActed &&
+          (to.size() > before + 1 || !suits_any_writer(fault)))
+        fault.after->node = group_of(role.nodes);
+      if (row_of(fault.kind).takes("peer") && fault.group == 1)
+        draw_other_end(fault, role, exposed & ~role.nodes, nth);
+    }
+  }
+
+  // Half of the faults of links stay within the role, or a quarter if it has no leader. The others
+  // lead to a node of another role, to all of that role, or lie between the two whole roles.
+  void draw_other_end(PlannedFault& fault, const Role& role, NodeSet others,
+                      std::uint64_t nth) const {
+    const NodeSet own = role.nodes;
+    const std::uint32_t how = below(8, Purpose::fault_role, 1000 + nth);
+    if (fault.peer == fault.node && count_of(own) > 1)
+      fault.peer = any_of(own & ~bit(fault.node), 2000 + nth);
+    if (others == 0 || (how >= (role.has_leader ? 4 : 6) && count_of(own) > 1)) {
+      if (count_of(own) == 1)
+        fault.peer = NodeId();
+      else if (fault.peer.is_none() && takes_roles(fault.kind))
+        fault.peer = group_of(own);
+    } else if (!fault.peer.is_none()) {
+      fault.peer = any_of(others, 2000 + nth);
+      if (how % 4 == 0 || !takes_roles(fault.kind)) return;
+      fault.peer = group_of(role_of(scenario_.roles, fault.peer).nodes);
+      if (how % 4 > 1) fault.node = group_of(own);
+    }
+  }
+
+  NodeId any_of(NodeSet nodes, std::uint64_t nth) const {
+    return nth_of(nodes, below(count_of(nodes), Purpose::fault_role, nth));
+  }
+
+  // ---- peers
+
   void one(std::uint64_t nth, std::vector<PlannedFault>& to) const {
     PlannedFault fault;
     fault.kind = spec_.fault;
@@ -275,6 +353,7 @@ class Drawer {
     });
     if (!offers_.has_fault(FaultKind::crash) || !(names_crashes || offers_.has_unnamed_crashes))
       return;
+    if (role_ != nullptr && !role_->has_leader) return;
     if (silent.node != kWhoLeads || silent.after || below(2, Purpose::fault_next_leader, nth) == 0)
       return;
     PlannedFault down;
@@ -304,8 +383,9 @@ class Drawer {
         choice_.percent(spec_.minority_gone_percent, Purpose::fault_restart, whom_, 2000))
       return take_for_good(fault, nth);
     // Now and then one node never comes back, if the others can still be a quorum without it.
-    const bool can_do_without = nodes_ > (elects_ ? 2 : 3);
-    if (nth != 0 || !can_do_without) return;
+    const bool can_do_without =
+        role_ != nullptr ? nth < role_->may_lose : nth == 0 && nodes_ > (elects_ ? 2 : 3);
+    if (!can_do_without) return;
     if (choice_.percent(spec_.leader_gone_percent, Purpose::fault_restart, whom_, 1000)) {
       fault.node = kWhoLeads;
       fault.restart_after.reset();
@@ -317,7 +397,8 @@ class Drawer {
 
   // If the crash waits for an event, that is one of its victim, which is then likely to lead.
   void take_for_good(PlannedFault& crash, std::uint64_t nth) const {
-    if (nth >= (nodes_ - 1) / 2) return;
+    if (nth >= (role_ != nullptr ? std::min(role_->may_lose, nodes_ - 1) : (nodes_ - 1) / 2))
+      return;
     crash.node =
         NodeId(2 + (below(nodes_ - 1, Purpose::fault_node, 0) + static_cast<std::uint32_t>(nth)) %
                        (nodes_ - 1));
@@ -329,6 +410,8 @@ class Drawer {
     return static_cast<std::uint32_t>(choice_.below(bound, purpose, whom_, nth));
   }
 
+  const Scenario& scenario_;
+  const Role* role_;  // if it draws for one: then it numbers only the nodes of that role
   const Choice& choice_;
   const RandomFault& spec_;
   std::uint64_t whom_;

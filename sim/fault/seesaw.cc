@@ -19,7 +19,7 @@ constexpr std::optional<Moment> kCues[] = {
 
 // In percent of the tips.
 constexpr std::uint32_t kPivotCrashes = 70;
-constexpr std::uint32_t kNewRoles = 50;
+constexpr std::uint32_t kNewSides = 50;
 constexpr std::uint32_t kFacesBoth = 15;
 constexpr std::uint32_t kAtOnce = 40;
 constexpr std::uint32_t kHeldIsLost = 66;
@@ -31,6 +31,7 @@ Seesaw::Seesaw(World& world, NodeId first, Time until, Duration longest_stay, st
     : until_(until),
       longest_stay_(longest_stay),
       alarm_(alarm),
+      peers_(world.peers_of(first)),
       first_(first),
       draws_(Purpose::seesaw, longest_stay) {
   cue_.what = what;
@@ -60,19 +61,20 @@ Seesaw::Tip Seesaw::wake(World& world) {
     tip.has_moved = true;
     if (draws_.percent(world, kPivotCrashes)) tip.crashing = pivot_;
     std::swap(near_, far_);
-    if (pivot_ == 0 || draws_.percent(world, kNewRoles)) deal_roles(world);
-    barrier_.move(world, {far_, draws_.percent(world, kFacesBoth) ? near_ : ~far_}, is_lost);
+    if (pivot_ == 0 || draws_.percent(world, kNewSides)) deal_sides(world);
+    barrier_.move(world, {far_, draws_.percent(world, kFacesBoth) ? near_ : peers_ & ~far_},
+                  is_lost);
     await_cue(world);
   }
   barrier_.hold(world, until_, alarm_);
   return tip;
 }
 
-void Seesaw::deal_roles(const World& world) {
+void Seesaw::deal_sides(const World& world) {
   std::array<NodeId, kMaxNodes> order;
-  const std::uint32_t count = world.node_count();
+  const std::uint32_t count = count_of(peers_ & world.nodes());
   for (std::uint32_t n = 0; n < count; ++n) {
-    order[n] = NodeId(n + 1);
+    order[n] = nth_of(peers_, n);
     std::swap(order[n], order[draws_.below(world, n + 1)]);
   }
   if (const NodeId first = std::exchange(first_, NodeId()); !first.is_none())
@@ -92,7 +94,7 @@ void Seesaw::await_cue(World& world) {
          world.now() + microseconds(cue ? longest_stay_.us() : 1 + draws_.below(world, longest)));
   if (!cue) return;
   cue_.did = *cue;
-  cue_.node = cue == Moment::election ? NodeId() : first_of(pivot_);
+  cue_.node = cue == Moment::election ? group_of(peers_) : first_of(pivot_);
   // The first steps with the new side: a vote, a new term, a repaired log.
   cues_left_ = cue == Moment::append || cue == Moment::sync ? 1 + draws_.below(world, 3) : 1;
   world.triggers().arm(cue_);

@@ -35,14 +35,15 @@ class Seesaw {
   Tip wake(World& world);
 
  private:
-  void deal_roles(const World& world);
+  void deal_sides(const World& world);
   void await_cue(World& world);
   void tip_by(World& world, Time at);
 
   Time until_;
   Duration longest_stay_;
   std::uint32_t alarm_;
-  NodeId first_;       // none once the first roles are dealt
+  NodeSet peers_;      // of `first`; all other nodes reach both sides
+  NodeId first_;       // none once the first sides are dealt
   NodeSet pivot_ = 0;  // two nodes if their number is even
   NodeSet near_ = 0;   // the side that the pivot is connected to
   NodeSet far_ = 0;

@@ -33,7 +33,7 @@ template <class Node>
 std::string broken_by(const std::function<std::string(std::span<const Node* const>)>& invariant,
                       const std::vector<const Inspectable*>& nodes) {
   if (!invariant) return {};
-  std::array<const Node*, kMaxNodes> typed{};
+  std::array<const Node*, kMaxPeers> typed{};
   for (std::size_t i = 0; i < nodes.size(); ++i) typed[i] = static_cast<const Node*>(nodes[i]);
   return invariant(std::span(typed).first(nodes.size()));
 }
@@ -199,7 +199,7 @@ bool GuestCluster::sometimes(NodeId node, std::string_view name) {
   if (!of_seed.percent(run().scenario->sometimes_percent, Purpose::sometimes, whom, 0))
     return false;
   const std::uint64_t one_in = std::uint64_t{2} << of_seed.below(6, Purpose::sometimes, whom, 1);
-  const std::uint64_t nth = ++members_[node].asked_sometimes * kFirstClient + node.value();
+  const std::uint64_t nth = ++members_[node].asked_sometimes * (kMaxPeers + 1) + node.value();
   if (run().world->choice().below(one_in, Purpose::sometimes, whom, nth) != 0) return false;
   if (is_recorded()) note(node, "sometimes: " + shown(name));
   return true;

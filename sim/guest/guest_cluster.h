@@ -96,7 +96,7 @@ class GuestCluster final : public BlackBoxCluster, private Witness {
   ClockSpeed speed_;
   ReplicaDamage damage_;
   MessageFaults messages_;
-  PerNode<Member> members_;
+  PerPeer<Member> members_;
   std::vector<const Inspectable*> code_;            // by node - 1; null: down
   std::map<std::uint64_t, std::uint64_t> serials_;  // by session: the last that was applied
   std::map<std::string, std::uint64_t> reached_;

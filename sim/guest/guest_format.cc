@@ -64,7 +64,7 @@ GuestFormat::GuestFormat(const Testing& testing)
   if (!testing.survives_damage || testing.make_server)
     offers_.without[FaultKind::damage_disk] = "this needs a Replica, and Testing::survives_damage";
   for (const FaultRow& row : kFaultRows)
-    if (testing.make_server && has_all(row.features, kLooseMessages))
+    if (testing.make_server && (row.features & (kLooseMessages | kDatagrams)) != 0)
       offers_.without[row.kind] = "this needs a Replica: a Server reads its sockets itself";
 }
 

@@ -45,7 +45,7 @@ class MessageFaults {
   void post(NodeId from, NodeId to, std::string_view message, Time at);
 
   const World* world_ = nullptr;
-  PerNode<Node> nodes_;
+  PerPeer<Node> nodes_;
   // Until then, seven in eight messages from the leaders of later terms are lost.
   Time muted_until_;
   Generation muted_after_;

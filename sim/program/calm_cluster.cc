@@ -88,7 +88,7 @@ std::string CalmCluster::explained(Party node, const std::string& problem) {
 }
 
 void CalmCluster::exited(Party machine, const Exit& exit) {
-  exits.emplace(machine, end_of(machine, exit));
+  exits.emplace(machine, end_of(machine, exit, bed_.system.roles));
 }
 
 void CalmCluster::printed(Party machine, int /*command*/, std::string_view process,

@@ -70,7 +70,8 @@ class LoneMachine final : public GapCollector {
       if (const auto file = std::filesystem::path(lone_.folder) / word;
           std::filesystem::is_regular_file(file, none))
         add_folders_of(file, folders);
-    machine_ = &kernel_.add_machine(1, fresh_disk(host_name_of(1), 1, folders));
+    machine_ = &kernel_.add_machine(
+        1, fresh_disk("node-1", "127.0.0.1 localhost\n127.0.1.1 node-1\n", folders));
     const InodeId folder = make_folder(machine_->disk, lone_.folder);
     const int pid = Launcher()
                         .start(kernel_, *machine_,

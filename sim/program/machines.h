@@ -11,7 +11,7 @@
 #include <string_view>
 
 #include "sim/program/output/assertions.h"
-#include "sim/program/output/exit.h"
+#include "sim/program/output/observed_output.h"
 #include "sim/program/system/system.h"
 
 namespace quorate::sim::program {
@@ -62,14 +62,21 @@ class MachineEvents {
   virtual bool after_turn(Party machine) = 0;
   // Whether the nodes work against a limit of time, so that a backend must not skip any.
   virtual bool is_timed() const = 0;
+  // Whether the run's last checks have begun. From then on no datagram is lost, late or repeated.
+  virtual bool is_ending() const = 0;
 };
 
 // What the programs have reported before time 0.
 struct WarmUp {
-  std::vector<NodeId> leaders;  // the nodes that have printed System::leader, in that order
+  struct End {
+    Party machine = 0;
+    Exit exit;
+    ObservedOutput output;  // of that machine, until then
+  };
+
+  std::vector<NodeId> leaders;  // the nodes that have printed their role's `leader`, in that order
   Assertions assertions;
-  std::vector<std::pair<Party, Exit>>
-      exits;  // that have not ended the warm-up, and are yet to be judged
+  std::vector<End> exits;  // that have not ended the warm-up, and are yet to be judged
 };
 
 class Machines {
@@ -116,6 +123,8 @@ class Machines {
 
   // ---- faults
 
+  // Whether its programs have changed its disk since the set-up.
+  virtual bool has_written(NodeId node) const = 0;
   // The arguments are those of Servers::loses_power().
   virtual void power_off(NodeId node, std::int64_t survives_percent, bool is_torn,
                          std::uint64_t noise) = 0;

@@ -54,6 +54,7 @@ class ScriptedMachines : public Machines {
   void place_client(Party /*client*/, Party /*beside*/) override {}
   bool has_used_network(Party /*machine*/) const override { return true; }
 
+  bool has_written(NodeId /*node*/) const override { return true; }
   void power_off(NodeId node, std::int64_t, bool, std::uint64_t) override { kill(node.value()); }
   void power_on(NodeId /*node*/) override {}
   void wipe(NodeId node) override { record(node.value(), "is wiped"); }
@@ -87,7 +88,7 @@ class ScriptedMachines : public Machines {
   };
 
   void record(Party machine, const std::string& what) {
-    log.push_back(host_name_of(machine) + ' ' + what);
+    log.push_back(system_.name_of(machine) + ' ' + what);
   }
 
   System system_;

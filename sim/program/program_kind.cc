@@ -67,6 +67,14 @@ void ProgramKind::fit(Scenario& scenario) const {
   scenario.offers.most_value_bytes = longest_safe_value_;
 }
 
+std::vector<ScenarioChange> ProgramKind::simplifications() const {
+  std::vector<ScenarioChange> changes;
+  for (const auto key :
+       {&NetworkSpec::lost_percent, &NetworkSpec::late_percent, &NetworkSpec::twice_percent})
+    changes.emplace_back([key](Scenario& of) { of.network.*key = 0; });
+  return changes;
+}
+
 std::unique_ptr<Cluster> ProgramKind::make_cluster() const {
   return std::make_unique<SimulatedCluster>(
       system_, options_, [this](const WorldSettings& world) -> Testbed& {

@@ -48,13 +48,15 @@ class ProgramKind final : public NodeKind {
            "symbols nor unwind tables: there the real processor answers";
   }
   bool allows_events(std::uint64_t count) const override;
-  bool any_majority_suffices() const override { return system_.survives_minority; }
+  bool any_majority_suffices() const override {
+    return system_.survives_minority || system_.may_lose_nodes();
+  }
   std::string remark_on(const Scenario& scenario, std::uint64_t seed) const override;
   const ScenarioFormat& format() const override;
   std::vector<NamedScenario> scenarios() const override;
   // Keeps the values of a shipped swarm, or of a copy of one, as short as the programs need them.
   void fit(Scenario& scenario) const override;
-  std::vector<ScenarioChange> simplifications() const override { return {}; }
+  std::vector<ScenarioChange> simplifications() const override;
   std::span<const About> checks() const override { return checks_; }
 
  private:

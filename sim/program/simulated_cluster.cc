@@ -36,8 +36,7 @@ std::string wrong_address(Kernel& kernel, const Endpoint& asked) {
       places += (places.empty() ? "" : " and ") + to_text(socket.local);
     }
     if (!places.empty())
-      return host_name_of(node) + " listens on " + places + ", but the client asks " +
-             to_text(asked);
+      return machine.name + " listens on " + places + ", but the client asks " + to_text(asked);
   }
   return {};
 }
@@ -137,7 +136,7 @@ void SimulatedCluster::add_coverage(Coverage& to) const {
   if (options_.files_to.empty() || run().scenario->file == kTrialOfValues) return;
   for (const auto& [party, machine] : around_->kernel().machines) {
     if (is_client(party)) continue;
-    export_data(machine.disk, std::filesystem::path(options_.files_to) / host_name_of(party));
+    export_data(machine.disk, std::filesystem::path(options_.files_to) / machine.name);
   }
 }
 

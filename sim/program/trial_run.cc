@@ -38,6 +38,8 @@ class TrialRun {
                          .on_event = [this](const RunEvent& event) { see(event); }};
       options.wants_autopsy = true;
       run = run_one(kind_, calm_, calm_.seed, options);
+    } catch (const FaultySystem& why) {
+      throw BadInput(why.what() + hints(why.what()));
     } catch (const CannotRun& why) {
       throw CannotRun(why.what() + hints(why.what()));  // in the set-up
     }
@@ -87,7 +89,7 @@ class TrialRun {
               ". The system file can set another, such as the day after it was made: "
               R"("date": "YYYY-MM-DD".)";
     for (const std::string& remark : remarks_) text += "\n\n" + remark + '.';
-    if (system_.test && !is_answered_)
+    if (system_.test && !is_answered_ && !last_lines_.empty())
       text += "\n\nA test must expect nodes that are down or still starting, and then exit with 0.";
     for (const std::string& hint : system_.hints) text += "\n\n" + hint;
     return text;

@@ -20,6 +20,7 @@ RunResult result_or_exception(const RunOrder& order, Run run) {
     return run();
   } catch (const CannotRun& why) {
     RunResult none = without_verdict(why.what());
+    none.is_bad_input = dynamic_cast<const FaultySystem*>(&why) != nullptr;
     none.spoils_all_runs = call_site->is_in_set_up;
     return none;
   } catch (const std::bad_alloc&) {

@@ -18,9 +18,14 @@ struct CannotRunAny : CannotRun {
   using CannotRun::CannotRun;
 };
 
-// The user's client does not keep to its protocol. That ends the command, with exit code 2.
-struct FaultyClient : CannotRun {
-  explicit FaultyClient(const std::string& how) : CannotRun("the client is faulty: " + how) {}
+// The user's system does not work as it is described. That ends the command, with exit code 2.
+struct FaultySystem : CannotRun {
+  using CannotRun::CannotRun;
+};
+
+// The user's client does not keep to its protocol.
+struct FaultyClient : FaultySystem {
+  explicit FaultyClient(const std::string& how) : FaultySystem("the client is faulty: " + how) {}
 };
 
 }  // namespace quorate::sim

@@ -97,7 +97,7 @@ struct RunResult {
   std::int64_t warm_up_us = 0;  // of processor time, before its first run; not a part of `cpu_us`
   bool is_of_copy = false;      // a forked copy of it has
   bool spoils_all_runs = false;
-  bool is_bad_input = false;  // `cannot_run` is that of a FaultyClient
+  bool is_bad_input = false;  // `cannot_run` is that of a FaultySystem
   bool is_own_bug = false;    // or that of an exception of the simulator
 
   bool has_ended_by_failure() const { return violated && !violated->is_passed_over; }

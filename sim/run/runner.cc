@@ -166,7 +166,7 @@ RunResult Runner::finish() {
     return result();
   } catch (const CannotRun& why) {
     RunResult none = without_verdict(why.what());
-    none.is_bad_input = dynamic_cast<const FaultyClient*>(&why) != nullptr;
+    none.is_bad_input = dynamic_cast<const FaultySystem*>(&why) != nullptr;
     none.ended_at = world_.now();
     none.spoils_all_runs =
         call_site->is_in_set_up || dynamic_cast<const CannotRunAny*>(&why) != nullptr;

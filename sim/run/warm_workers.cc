@@ -262,6 +262,7 @@ void WarmWorkers::receive(Slot& slot, std::optional<JobResult> job) {
   if (!result.cannot_run.empty() && !result.is_of_copy) slot.worker.reset();
   if (!task) return;
   if (result.is_own_bug) throw std::runtime_error(result.cannot_run);
+  if (result.spoils_all_runs && result.is_bad_input) throw FaultySystem(result.cannot_run);
   if (result.spoils_all_runs) throw CannotRun(result.cannot_run);
   if (task->killed_by != 0 && job && !job->death) tell_of_kill(task->killed_by);
   result.worker = slot.number;

@@ -10,7 +10,7 @@ namespace {
 constexpr std::int64_t kMostRandomFaults = 1000;  // of one kind
 constexpr std::int64_t kMostRoomBytes = 1'000'000'000;
 
-Shape node_name() { return text(1, 20, TextForm::node); }
+Shape node_name() { return text(1, 40, TextForm::node); }
 
 Shape action_name() { return text(1, kLongestAction, TextForm::sentence); }
 
@@ -79,7 +79,7 @@ const Fields<FaultEntry>& all_keys() {
       field("room_bytes", &FaultEntry::room_bytes, whole(0, kMostRoomBytes),
             "how much the file may still grow; an append that doesn't fit is refused whole; 0: "
             "nothing fits"),
-      field("group", &FaultEntry::group, whole(1, kMostFollowers),
+      field("group", &FaultEntry::group, whole(1, kMaxNodes - 1),
             "how many nodes are on the side of `node`; the seed picks its companions"),
       field("among_last", &FaultEntry::among_last, whole(0, kHighestLsn),
             "the record is one of the last N that can be damaged, notes and snapshots included; 0: "

@@ -25,7 +25,7 @@ std::string ScenarioFormat::refusal(Features missing) const {
       {kProcesses, "this is simulated only for ordinary programs"},
       {kRawSockets | kDamage | kCalledCode | kWallClock | kWatchedDisks | kUsersCode,
        "this is not simulated for these nodes"},
-      {kLooseMessages, "these nodes speak TCP, which keeps the order of messages"},
+      {kLooseMessages | kDatagrams, "these nodes speak TCP, which keeps the order of messages"},
       {kListedProbes, "the probes of these nodes are not known in advance; use sweep --need-probe"},
       {kFixedLeader, "this is for a cluster with a fixed leader, but here any node may lead"}};
   for (const auto& [feature, reason] : kReasons)

@@ -11,9 +11,9 @@ namespace quorate::sim {
 // Of users' code that is linked with the harness, and of programs. The page of all keys needs them.
 inline constexpr Features kLinkedCodeFeatures = kLooseMessages | kDamage | kCommonClients |
                                                 kCalledCode | kWallClock | kActions |
-                                                kWatchedDisks | kUsersCode;
-inline constexpr Features kProgramFeatures =
-    kNamedFiles | kProcesses | kDamage | kWallClock | kActions | kWatchedDisks | kUsersCode;
+                                                kWatchedDisks | kUsersCode | kDatagrams;
+inline constexpr Features kProgramFeatures = kNamedFiles | kProcesses | kDamage | kWallClock |
+                                             kActions | kWatchedDisks | kUsersCode | kDatagrams;
 
 class ScenarioFormat {
  public:
@@ -37,6 +37,7 @@ class ScenarioFormat {
   // The number of nodes, unless the kind allows a scenario another. 0: any is allowed.
   virtual std::int64_t fixed_nodes() const { return 0; }
   virtual Offers offers() const { return {}; }
+  virtual std::vector<Role> roles() const { return {}; }
   // Why a key is refused that needs the features `missing`.
   virtual std::string refusal(Features missing) const;
   // Complains of what the common checks (scenario_sense.h) can't know.

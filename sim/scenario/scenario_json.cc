@@ -41,6 +41,7 @@ Scenario read_scenario(const ScenarioFormat& format, std::string_view text,
   scenario.file = name;
   scenario.elects = format.elects();
   scenario.offers = format.offers();
+  scenario.roles = format.roles();
   if (const std::int64_t nodes = format.fixed_nodes(); nodes > 0)
     scenario.cluster.nodes = {nodes, nodes};
   read_object(parse_json(text, name), Place(name), format.keys(), format.shape(), "", scenario);

@@ -42,9 +42,12 @@ Fields<NetworkSpec> network_keys() {
              "once; otherwise the node learns of it later",
              kRawSockets}),
       field("late_percent", &NetworkSpec::late_percent, percent(),
-            {"how often a message comes late, after others", kLooseMessages}),
+            {"how often a message comes late, after others; of programs, only UDP between nodes",
+             kDatagrams}),
       field("twice_percent", &NetworkSpec::twice_percent, percent(),
-            {"how often a message comes once more, later", kLooseMessages}),
+            {"how often a message comes once more, later; likewise", kDatagrams}),
+      field("lost_percent", &NetworkSpec::lost_percent, percent(),
+            {"how often a UDP datagram between nodes is lost", kProcesses}),
       field("stale_percent", &NetworkSpec::stale_percent, percent(),
             {"how often a message is kept, and comes once more just after its receiver has next "
              "won an election or restarted; a node keeps up to 16",
@@ -247,18 +250,18 @@ Fields<ExpectSpec> expect_keys() {
 
 }  // namespace
 
-Fields<ClusterSpec> common_cluster_keys() {
+Fields<ClusterSpec> common_cluster_keys(std::int64_t most_nodes) {
   return {{
       field("followers", &ClusterSpec::followers, range(1, kMostFollowers),
             {"F, the number of followers", kFixedLeader}),
-      field("nodes", &ClusterSpec::nodes, range(1, kMostFollowers + 1),
-            {"how many nodes", kElectedLeader}),
+      field("nodes", &ClusterSpec::nodes, range(1, most_nodes),
+            {"how many nodes; programs may have 16", kElectedLeader}),
       field("names", &ClusterSpec::names,
-            list(text(1, kLongestName, TextForm::name), 1, kMostFollowers + 1),
+            list(text(1, kLongestName, TextForm::name), 1, most_nodes),
             {"what node-1, node-2, ... is called in this file and in its trace: a capital letter, "
              "letters and digits",
              kElectedLeader}),
-      field("spares", &ClusterSpec::spares, range(0, kMostFollowers),
+      field("spares", &ClusterSpec::spares, range(0, most_nodes - 1),
             {"how many of the nodes, the last ones, begin outside the configuration, if the nodes "
              "offer the action `add`; one node never does",
              kActions}),

@@ -35,7 +35,7 @@ Field<Owner> inside(const Field<Part>& field, PartOf part_of) {
 }
 
 // followers, nodes, names and write_timeout_ms.
-Fields<ClusterSpec> common_cluster_keys();
+Fields<ClusterSpec> common_cluster_keys(std::int64_t most_nodes = kMaxPeers);
 // With a kind's own keys at the top, and with its table of the cluster.
 Fields<Scenario> scenario_keys(std::vector<Field<Scenario>> own,
                                const Fields<ClusterSpec>& cluster);

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "sim/json/wording.h"
+#include "sim/scenario/role_sense.h"
 #include "sim/scenario/scenario_keys.h"
 #include "sim/scenario/scenario_names.h"
 
@@ -15,16 +16,20 @@ namespace {
 // The names of the nodes of the largest cluster that a seed may draw.
 class NodeNames {
  public:
-  explicit NodeNames(const Scenario& scenario) : elects_(scenario.elects), names_{"leader"} {
+  explicit NodeNames(const Scenario& scenario)
+      : elects_(scenario.elects), topology_(topology_of(scenario)), names_{"leader"} {
     const std::int64_t most = elects_ ? scenario.cluster.nodes.max : scenario.cluster.followers.max;
-    for (std::int64_t i = 1; i <= most; ++i)
+    for (std::int64_t i = 1; i <= most && scenario.roles.empty(); ++i)
       names_.push_back(std::string(prefix()) + std::to_string(i));
+    for (const Role& role : scenario.roles)
+      for (const NodeId node : EachOf{role.nodes}) names_.push_back(role.name_of(node));
     const std::vector<std::string>& own = scenario.cluster.names;
     names_.insert(names_.end(), own.begin(), own.end());
   }
 
   void check(const std::string& name, const Place& at) const {
     if (std::find(names_.begin(), names_.end(), name) != names_.end()) return;
+    if (!topology_.roles.empty() && topology_.node_named(name) > kWhoActed) return;
     const Words known(names_.begin(), names_.end());
     // follower-7 is well spelt, there is only no such follower: then nothing else was meant.
     const std::string meant = is_numbered(name) ? "" : did_you_mean(name, known);
@@ -33,8 +38,8 @@ class NodeNames {
   // Where it must be known beforehand which one is meant.
   void check_numbered(const std::string& name, const Place& at) const {
     check(name, at);
-    if (elects_ && name == "leader")
-      at.complain("the leader is not known in advance here: name a node by its number");
+    if (const NodeId id = topology_.node_named(name); means_leader(id) || id == kWhoWrites)
+      at.complain("the " + name + " is not known in advance here: name a node by its number");
   }
 
  private:
@@ -45,11 +50,13 @@ class NodeNames {
   }
 
   std::string all() const {
-    if (names_.size() <= 3) return joined(Words(names_.begin(), names_.end()));
+    if (names_.size() <= 3 || !topology_.roles.empty())
+      return joined(Words(names_.begin(), names_.end()));
     return names_[0] + ", " + names_[1] + " .. " + names_.back();
   }
 
   bool elects_;
+  Topology topology_;
   std::vector<std::string> names_;
 };
 
@@ -73,7 +80,7 @@ void check_scopes(const JsonValue& value, const Shape& shape, const Place& at,
 }
 
 // Its keys that mean something only beside others, or only without them.
-void check_crash(const FaultEntry& crash, const Place& at, bool elects) {
+void check_crash(const FaultEntry& crash, const Place& at, const Topology& topology) {
   const auto refuse = [&at](bool is_so, const char* key, const char* cause) {
     if (is_so) at.key(key).complain(cause);
   };
@@ -82,8 +89,8 @@ void check_crash(const FaultEntry& crash, const Place& at, bool elects) {
          "torn and at_next_append");
   refuse(crash.at_next_append && crash.after, "at_next_append",
          "has no effect together with `after`; leave out one of them");
-  refuse(crash.next_leader && (!elects || crash.node != "leader" || crash.after), "next_leader",
-         "needs nodes that elect, the node `leader`, and a time");
+  refuse(crash.next_leader && (!means_leader(topology.node_named(crash.node)) || crash.after),
+         "next_leader", "needs nodes that elect, the node `leader`, and a time");
 }
 
 void check_after(const After& after, const Place& at, const NodeNames& nodes) {
@@ -93,14 +100,15 @@ void check_after(const After& after, const Place& at, const NodeNames& nodes) {
                            " is not about one record: leave it out");
 }
 
-void check_fault(const FaultEntry& fault, const Place& at, const NodeNames& nodes, bool elects) {
+void check_fault(const FaultEntry& fault, const Place& at, const NodeNames& nodes,
+                 const Topology& topology) {
   if (fault.after) check_after(*fault.after, at.key("after"), nodes);
   if (!row_of(fault.fault).names_node()) return;
   if (fault.node != "actor")
     nodes.check(fault.node, at.key("node"));
   else if (!fault.after)
     at.key("node").complain("\"actor\" is the node that did what `after` names; add `after`");
-  if (fault.fault == FaultKind::crash) check_crash(fault, at, elects);
+  if (fault.fault == FaultKind::crash) check_crash(fault, at, topology);
   if (fault.among_last != 0 && fault.lsn != 0)
     at.key("among_last").complain("has no effect together with `lsn`; leave out one of them");
   if (fault.part > CorruptPart::ack && fault.lsn != 0)
@@ -203,8 +211,10 @@ void check_sense(const ScenarioFormat& format, const Scenario& scenario, const P
       nodes.check_numbered(node, operations.item(i).key("node"));
   const Place faults = whole.key("faults");
   for (std::size_t i = 0; i < scenario.faults.size(); ++i) {
-    check_fault(scenario.faults[i], faults.item(i), nodes, scenario.elects);
+    check_fault(scenario.faults[i], faults.item(i), nodes, topology_of(scenario));
     check_offered(scenario.faults[i], faults.item(i), scenario.offers);
+    if (const auto objection = objection_to(scenario.faults[i], topology_of(scenario)))
+      faults.item(i).key(objection->key).complain(objection->cause);
   }
   if (scenario.node_time_scale_ms > 0 && scenario.time_scale_ms == 0)
     whole.key("node_time_scale_ms").complain("has no effect without \"time_scale_ms\"");

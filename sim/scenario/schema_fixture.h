@@ -75,7 +75,7 @@ class SchemaWriter {
       case TextForm::any:
       case TextForm::probe: break;
       case TextForm::sentence: return R"(^ *[^ \x00-\x1f\x7f][^\x00-\x1f\x7f]*$)";
-      case TextForm::node: return "^(leader|actor|follower-[1-6]|node-[1-7]|[A-Z][A-Za-z0-9]*)$";
+      case TextForm::node: return "^([a-z][a-z0-9_-]*|[A-Z][A-Za-z0-9]*)$";
       case TextForm::name: return "^[A-Z][A-Za-z0-9]*$";
       case TextForm::digest: return "^[0-9a-f]{16}$";
     }

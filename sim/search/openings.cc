@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "sim/fault/pinned.h"
+#include "sim/scenario/role_sense.h"
 #include "sim/spec/topology.h"
 
 namespace quorate::sim {
@@ -49,7 +50,16 @@ class Menu {
     add_each_length(fault);
   }
 
-  std::vector<FaultEntry> all() { return std::move(all_); }
+  std::vector<FaultEntry> all() {
+    const NodeSet may_lose_power =
+        nodes_where(topology_.roles, [](const Role& role) { return role.offers.has_power_losses; });
+    std::erase_if(all_, [&](const FaultEntry& fault) {
+      return objection_to(fault, topology_) ||
+             (fault.fault == FaultKind::crash && !fault.kills &&
+              (may_lose_power & candidates_for(topology_.node_named(fault.node))) == 0);
+    });
+    return std::move(all_);
+  }
 
  private:
   // With each subject, but for the actions whose subject is a node that is still empty, or none.

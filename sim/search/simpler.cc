@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "sim/scenario/role_sense.h"
 #include "sim/scenario/scenario_format.h"
 #include "sim/spec/topology.h"
 
@@ -24,6 +25,8 @@ class Changed {
     if (is_over_) return;
     Scenario copy = from_;
     change(copy);
+    for (const FaultEntry& fault : copy.faults)
+      if (objection_to(fault, topology_of(copy))) return;
     is_over_ = copy != from_ && attempt_(copy);
   }
   // The list of that size without a part of it: each of the largest, then of half that size, and so
@@ -218,24 +221,38 @@ void shorter_texts(const NodeKind&, const Scenario& from, const Attempt& attempt
 void numbered_leaders(const NodeKind&, const Scenario& from, const Attempt& attempt) {
   if (!from.elects) return;
   Changed changed(from, attempt);
-  std::vector<std::string> nodes;
-  for (std::int64_t n = 1; n <= from.cluster.nodes.max; ++n)
-    nodes.push_back("node-" + std::to_string(n));
+  const Topology topology = topology_of(from);
+  const auto is_open = [&](const std::string& name) {
+    return means_leader(topology.node_named(name)) || topology.node_named(name) == kWhoWrites;
+  };
+  // The names that are tried in place of that one: those of its role.
+  const auto names_for = [&](const std::string& name) {
+    const NodeId id = topology.node_named(name);
+    if (id.is_none() || means_group(id) || (id == kWhoActed && !from.roles.empty()))
+      return std::vector{name};
+    const auto has_it = [&](const Role& role) { return (role.nodes & candidates_for(id)) != 0; };
+    const NodeSet all = first_nodes(topology.most_nodes(from.cluster));
+    std::vector<std::string> names;
+    for (const NodeId node : EachOf{nodes_where(from.roles, has_it) & all})
+      names.push_back(topology.name_of(node));
+    return names;
+  };
   for (std::size_t i = 0; i < from.faults.size(); ++i) {
     const FaultEntry& fault = from.faults[i];
+    const std::vector<std::string> nodes = names_for(fault.node);
     if (fault.fault == FaultKind::action) {
       for (const std::string& node : nodes) {
-        if (fault.node == "leader")
+        if (is_open(fault.node))
           changed.with([&](Scenario& copy) { copy.faults[i].node = node; });
-        if (fault.peer.empty() && fault.name != "snapshot")
+        if (fault.peer.empty() && fault.name != "snapshot" && node != "actor")
           changed.with([&](Scenario& copy) { copy.faults[i].peer = node; });
       }
       continue;
     }
-    if (fault.next_leader || (fault.node != "leader" && fault.peer != "leader")) continue;
+    if (fault.next_leader || (!is_open(fault.node) && !is_open(fault.peer))) continue;
     // Both ends are tried: if the numbered one was leading, the fault has struck another link.
     for (const std::string& node : nodes)
-      for (const std::string& peer : fault.peer.empty() ? std::vector{fault.peer} : nodes)
+      for (const std::string& peer : names_for(fault.peer))
         if (node != peer)
           changed.with([&](Scenario& copy) {
             copy.faults[i].node = node;

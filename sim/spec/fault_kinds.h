@@ -247,7 +247,7 @@ inline constexpr auto kFaultRows = std::to_array<FaultRow>({
      .optional = {"peer"},
      .trace = "one in three messages from {node} to {peer} is lost for {for}",
      .not_real = "TCP loses no single message",
-     .features = kLooseMessages},
+     .features = kDatagrams},
     {.kind = FaultKind::freeze,
      .word = "freeze",
      .about = "a node is paused, and its last messages arrive late and repeatedly; it receives "
@@ -320,6 +320,18 @@ constexpr bool needs_others(FaultKind kind) {
   return (row_of(kind).takes("peer") && kind != FaultKind::power_cut) || kind == FaultKind::churn ||
          kind == FaultKind::seesaw || kind == FaultKind::freeze || kind == FaultKind::damage_disk ||
          kind == FaultKind::wipe_disk;
+}
+
+// Whether it has no effect on a node that stores nothing.
+constexpr bool is_of_disk(FaultKind kind) {
+  return kind == FaultKind::slow_disk || kind == FaultKind::disk_full ||
+         kind == FaultKind::fail_sync || kind == FaultKind::fail_write ||
+         row_of(kind).shows_at_start;
+}
+
+// Whether its `node` and its `peer` may each be a whole role.
+constexpr bool takes_roles(FaultKind kind) {
+  return row_of(kind).takes("peer") && kind != FaultKind::corrupt;
 }
 
 static_assert(std::all_of(kFaultRows.begin(), kFaultRows.end(),

@@ -17,7 +17,7 @@ inline constexpr Features kRecords = 4;
 inline constexpr Features kFullClients = 8;
 // They handle their sockets themselves, with errors and batches of events.
 inline constexpr Features kRawSockets = 16;
-// Messages are delivered one by one, so they can be reordered and repeated.
+// The harness hands each message to its node, so it can keep some for a later moment.
 inline constexpr Features kLooseMessages = 32;
 // The probes are known before a run.
 inline constexpr Features kListedProbes = 64;
@@ -41,6 +41,8 @@ inline constexpr Features kNamedFiles = 1U << 16;
 inline constexpr Features kProcesses = 1U << 17;
 // The nodes are a user's, linked or programs.
 inline constexpr Features kUsersCode = 1U << 18;
+// Messages, or at least those of UDP, can be lost, reordered and repeated one by one.
+inline constexpr Features kDatagrams = 1U << 19;
 
 constexpr bool has_all(Features offered, Features needed) { return (needed & ~offered) == 0; }
 

@@ -20,6 +20,7 @@
 #include "core/base/operations.h"
 #include "sim/spec/fault_kinds.h"
 #include "sim/spec/own_keys.h"
+#include "sim/spec/roles.h"
 
 namespace quorate::sim {
 
@@ -62,6 +63,7 @@ struct NetworkSpec {
   std::int64_t batch_us = 0;
   std::int64_t early_error_percent = 0;
   std::int64_t stale_percent = 0;
+  std::int64_t lost_percent = 0;
   friend bool operator==(const NetworkSpec&, const NetworkSpec&) = default;
 };
 
@@ -242,28 +244,6 @@ struct ExpectSpec {
   friend bool operator==(const ExpectSpec&, const ExpectSpec&) = default;
 };
 
-// What the nodes under test have agreed to. Random faults that they have not are never drawn, so
-// one swarm serves all nodes.
-struct Offers {
-  std::vector<std::string> actions = {};
-  std::map<FaultKind, std::string_view> without = {};  // each with the reason
-  // A partition or a pause may also crash the next leader, in a scenario that draws no crashes.
-  bool has_unnamed_crashes = true;
-  bool has_power_losses = true;         // false: each drawn crash is a kill
-  bool has_files = false;               // so a drawn damage_disk also draws `how`
-  bool rejoins = false;                 // a node that has left may be added again
-  std::int64_t slowness_percent = 100;  // of their failover, against what the swarms expect
-  std::int64_t most_value_bytes = INT64_MAX;
-
-  bool has_action(std::string_view name) const { return std::ranges::count(actions, name) > 0; }
-  bool has_fault(FaultKind kind) const {
-    return !without.contains(kind) && (kind != FaultKind::action || !actions.empty());
-  }
-  // Of a duration that is written into the code of a fault.
-  std::int64_t slowed(std::int64_t duration) const { return duration * slowness_percent / 100; }
-  friend bool operator==(const Offers&, const Offers&) = default;
-};
-
 struct Scenario;
 
 // A change to the scenario that some of its seeds play with (sim/fault/variations.h).
@@ -295,7 +275,8 @@ struct Scenario {
   std::int64_t node_time_scale_ms = 0;
   std::int64_t sometimes_percent = 50;
   bool reads_at_end = false;
-  Offers offers;  // those of its format; not a key
+  Offers offers;  // these two are its format's, and no keys
+  std::vector<Role> roles;
   std::vector<Variation> variations;
   friend bool operator==(const Scenario&, const Scenario&) = default;
 };

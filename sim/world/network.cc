@@ -6,9 +6,6 @@ namespace quorate::sim {
 
 namespace {
 
-// The `whom` of a link's draws.
-std::uint64_t pair_of(Party from, Party to) { return (std::uint64_t{from} << 32) | to; }
-
 void is_late(Link& link, Time until) { link.late_until = std::max(link.late_until, until); }
 
 // When a message arrives that would take `delay_us` on a link without faults.
@@ -44,7 +41,8 @@ inline void schedule(Timeline& time, std::uint32_t index, Pipe& pipe, std::uint3
 
 }  // namespace
 
-void Network::reset(const NetworkSpec& spec, const Choice& choice, std::uint32_t clients) {
+void Network::reset(const NetworkSpec& spec, const Choice& choice, std::uint32_t nodes,
+                    std::uint32_t clients) {
   delay_ = spec.delay;
   batch_us_ = spec.batch_us;
   odds_ = Odds(spec);
@@ -56,7 +54,11 @@ void Network::reset(const NetworkSpec& spec, const Choice& choice, std::uint32_t
     free_pipes_.push_back(index);
   }
   parties_ = kFirstClient + clients + 1;
-  links_.assign(std::size_t{parties_} * parties_, {});
+  links_.resize(std::size_t{parties_} * parties_);
+  const auto next = [nodes](Party party) { return party == nodes ? kFirstClient : party + 1; };
+  for (Party from = 0; from < parties_; from = next(from))
+    for (Party to = 0; to < parties_; to = next(to))
+      (link(from, to) = {}).whom = std::uint64_t{whom_of(from)} << 32 | whom_of(to);
 }
 
 // ---- connections
@@ -64,7 +66,7 @@ void Network::reset(const NetworkSpec& spec, const Choice& choice, std::uint32_t
 Time Network::draw_arrival(Time now, Party from, Party to) {
   Link& out = link(from, to);
   const std::int64_t delay_us =
-      choice_.in(delay_, Purpose::delay, pair_of(from, to), out.messages++);
+      choice_.in(delay_, Purpose::delay, out.whom, out.messages++);
   return arrival_over(out, now, batched(now, delay_us, delay_));
 }
 
@@ -178,9 +180,8 @@ void Network::node_is_back(Timeline& time, NodeId id) {
 Network::Write Network::draw_write(std::uint32_t index, std::uint32_t end, std::size_t size) {
   Pipe& pipe = pipes_[index];
   Link& out = link(pipe.ends[end], pipe.ends[1 - end]);
-  const std::uint64_t whom = pair_of(pipe.ends[end], pipe.ends[1 - end]);
-  const Fate fate(choice_.draw(Purpose::message_fate, whom, out.messages));
-  const std::int64_t delay_us = choice_.in(delay_, Purpose::delay, whom, out.messages);
+  const Fate fate(choice_.draw(Purpose::message_fate, out.whom, out.messages));
+  const std::int64_t delay_us = choice_.in(delay_, Purpose::delay, out.whom, out.messages);
   return {pipe, out, index, 1 - end, fate, delay_us, size};
 }
 
@@ -207,7 +208,7 @@ std::size_t Network::take_a_part(Timeline& time, std::uint32_t index, std::uint3
   if (taken < size) out.full_at = time.now;
   if (taken < size || time.now <= out.shortened_until) is_late(out, time.now + longest_hop(delay_));
   if (shortens && taken > 1) {
-    taken = 1 + choice_.below(taken - 1, Purpose::split_at, pair_of(from, to), out.messages);
+    taken = 1 + choice_.below(taken - 1, Purpose::split_at, out.whom, out.messages);
     // And no room for the rest, for a moment.
     out.shortened_until = time.now + kShortWritePause;
     time.queue.push(out.shortened_until, EventKind::writable, index, pipe.use,
@@ -233,10 +234,10 @@ Time Network::split(Timeline& time, std::uint32_t index, std::uint32_t reader, T
   Pipe& pipe = pipes_[index];
   Stream& stream = pipe.to[reader];
   const Party from = pipe.ends[1 - reader], to = pipe.ends[reader];
-  const std::uint64_t first =
-      1 + choice_.below(size - 1, Purpose::split_at, pair_of(from, to), link(from, to).messages);
-  at = std::max(at, stream.last_at);
   Link& out = link(from, to);
+  const std::uint64_t first =
+      1 + choice_.below(size - 1, Purpose::split_at, out.whom, out.messages);
+  at = std::max(at, stream.last_at);
   if (at > std::max(time.now, out.blocked_until) + microseconds(2 * delay_.us.max))
     is_late(out, at);  // splits in a row add up
   stream.arrivals.push({at, stream.written - size + first});

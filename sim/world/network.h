@@ -67,7 +67,8 @@ class Network {
   };
 
   // An empty network in the storage of the old one.
-  void reset(const NetworkSpec& spec, const Choice& choice, std::uint32_t clients);
+  void reset(const NetworkSpec& spec, const Choice& choice, std::uint32_t nodes,
+             std::uint32_t clients);
   void change_dice(const Choice& choice) { choice_ = choice; }
 
   // One more party, after the last client.

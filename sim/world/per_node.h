@@ -1,8 +1,7 @@
-// One value, or one bit, for each node of a simulated cluster.
+// One value for each node of a simulated cluster.
 #pragma once
 
 #include <array>
-#include <bit>
 #include <cstdint>
 
 #include "core/base/ids.h"
@@ -10,18 +9,14 @@
 
 namespace quorate::sim {
 
-template <class T>
-struct PerNode : std::array<T, kFirstClient - 1> {
+template <class T, std::size_t kMost = kMaxNodes>
+struct PerNode : std::array<T, kMost> {
   T& operator[](NodeId node) { return this->data()[node.value() - 1]; }
   const T& operator[](NodeId node) const { return this->data()[node.value() - 1]; }
 };
 
-using NodeSet = std::uint32_t;
-constexpr NodeSet bit(NodeId node) { return NodeSet{1} << (node.value() - 1); }
-constexpr bool contains(NodeSet set, NodeId node) { return (set & bit(node)) != 0; }
-// Requires that it is not empty.
-constexpr NodeId first_of(NodeSet set) {
-  return NodeId(static_cast<std::uint32_t>(std::countr_zero(set)) + 1);
-}
+// For the store and for replicas, whose runs are so short that clearing these arrays counts.
+template <class T>
+using PerPeer = PerNode<T, kMaxPeers>;
 
 }  // namespace quorate::sim

@@ -19,15 +19,19 @@
 
 #include "core/base/buffer.h"
 #include "core/base/bytes.h"
-#include "core/base/ids.h"
+#include "sim/spec/node_set.h"
 
 namespace quorate::sim {
 
 // 1 .. kMaxNodes are nodes, kFirstClient + n is client n (counted from 0).
 using Party = std::uint32_t;
-inline constexpr Party kMaxNodes = 7;
-inline constexpr Party kFirstClient = 8;
+inline constexpr Party kFirstClient = kMaxNodes + 1;
 constexpr bool is_client(Party party) { return party >= kFirstClient; }
+// The party as the `whom` of a draw. Digests depend on clients having the numbers from 8.
+constexpr std::uint32_t whom_of(Party party) {
+  if (party <= kMaxPeers) return party;
+  return is_client(party) ? party - kFirstClient + kMaxPeers + 1 : party + 1000;
+}
 
 // What a socket takes before it says that there is no room.
 inline constexpr std::size_t kSocketBuffer = 256 << 10;
@@ -119,6 +123,7 @@ struct Pipe {
 };
 
 struct Link {
+  std::uint64_t whom = 0;      // of its draws
   std::uint64_t messages = 0;  // writes so far: each draws its own fate
   Time blocked_until;          // a partition
   Time slow_until;

@@ -43,6 +43,8 @@ class Servers {
   }
   // The voters that a node reports, which is up; empty: it doesn't say.
   virtual NodeSet voters(NodeId /*node*/) { return 0; }
+  // For a kind with roles: whether the node has ever changed its disk.
+  virtual bool has_written(NodeId /*node*/) const { return true; }
 };
 
 }  // namespace quorate::sim

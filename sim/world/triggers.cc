@@ -17,7 +17,7 @@ void Triggers::reset(const Choice& choice) {
 bool Triggers::moment(NodeId node, Moment did, Lsn first, Lsn last) {
   bool dooms = false;
   std::erase_if(moments_, [&](const ArmedMoment& armed) {
-    if (armed.did != did || (armed.node != node && !armed.node.is_none())) return false;
+    if (armed.did != did || !contains(candidates_for(armed.node), node)) return false;
     if (!armed.lsn.is_none() && (armed.lsn < first || armed.lsn > last)) return false;
     fired_.push_back(armed.what);
     if (actors_.size() <= armed.what) actors_.resize(armed.what + 1);
@@ -40,7 +40,7 @@ void Triggers::hold(NodeId from, NodeId to, Link& link, const std::function<bool
 bool Triggers::corrupt(NodeId from, NodeId to, Stream& stream, std::uint64_t offset,
                        const std::function<ByteRange(const ArmedCorruption&)>& target) {
   for (auto armed = corruptions_.begin(); armed != corruptions_.end(); ++armed) {
-    if (armed->from != from || (!armed->to.is_none() && armed->to != to)) continue;
+    if (armed->from != from || !contains(candidates_for(armed->to), to)) continue;
     const ByteRange aimed = target(*armed);
     if (aimed.size == 0) continue;
     const std::uint64_t byte =

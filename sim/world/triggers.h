@@ -19,7 +19,7 @@ namespace quorate::sim {
 
 // Goes off right after the node has done that.
 struct ArmedMoment {
-  NodeId node;  // none: any
+  NodeId node;  // or a group_of() several; none: any
   Moment did = Moment::append;
   Lsn lsn;  // none: the next one, whatever its LSN
   std::uint32_t what = 0;

@@ -85,6 +85,7 @@ void has_lost_name(Call& call, InodeId file) {
 void bytes_changed(Call& call, InodeId file) {
   touch(call, file);
   notify_of_file(call.kernel, call.machine, file, IN_MODIFY);
+  if (!call.disk.at(file).is_in_memory) call.machine.has_written = true;
   call.did(Moment::append);
 }
 

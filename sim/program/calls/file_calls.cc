@@ -353,7 +353,8 @@ Listing listing_of(const Call& call, FileRef directory) {
   const auto hash = [&](const Listing::value_type& entry) {
     Digest digest;
     digest.add(as_bytes(entry.first));
-    return call.kernel.choice.draw(Purpose::program_listing, call.machine.party, digest.value());
+    return call.kernel.choice.draw(Purpose::program_listing, whom_of(call.machine.party),
+                                   digest.value());
   };
   if (directory.inode != 0 && call.disk.at(directory.inode).under == nullptr &&
       call.disk.at(directory.inode).special == Special::none)

@@ -243,8 +243,8 @@ long wait_on_futex(Call& call, Address at, int expected, std::uint32_t bits, Tim
     wait.futex_bits = bits;
     wait.progress = ++call.machine.numbers_given;  // its place in the queue
     // On Linux that is a late wake-up for an earlier user of the address, which futex(2) warns of.
-    if (call.kernel.choice.below(kWaitsPerStrayWake, Purpose::program_wakes, call.machine.party,
-                                 wait.progress) == 0)
+    if (call.kernel.choice.below(kWaitsPerStrayWake, Purpose::program_wakes,
+                                 whom_of(call.machine.party), wait.progress) == 0)
       return 0;
   }
   return call.wait(deadline == Time::never() ? Until::wake : Until::signal, deadline, -ETIMEDOUT);

@@ -46,7 +46,7 @@ long sys_capset(Call& call, Address /*header*/, Address from) {
 
 long sys_uname(Call& call, Address to) {
   utsname names{"Linux", "", "6.1.0", "#1 SMP quorate", "x86_64", "(none)"};
-  host_name_of(call.machine.party).copy(names.nodename, sizeof names.nodename - 1);
+  call.machine.name.copy(names.nodename, sizeof names.nodename - 1);
   return call.put(to, names);
 }
 

@@ -65,11 +65,11 @@ std::string HttpResponse::header(const std::string& name) const {
   return headers_.contains(name) ? headers_.at(name) : "";
 }
 
-std::optional<HttpRequest> HttpResponse::redirect_of(const HttpRequest& request,
-                                                     bool is_write) const {
+std::optional<HttpRequest> HttpResponse::redirect_of(const HttpRequest& request, bool is_write,
+                                                     Roles roles) const {
   if ((status < 301 || status > 303) && status != 307 && status != 308) return {};
   HttpRequest next = request;
-  if (!next.go_to(header("location"))) return {};
+  if (!next.go_to(header("location"), roles)) return {};
   // On 127.0.0.1 only their ports tell the nodes apart.
   const Endpoint &from = request.server, &to = next.server;
   const bool is_same_node =

@@ -13,7 +13,8 @@ class HttpResponse {
 
   // The request that this response asks for in place of `request`. Nothing: it is no redirect to a
   // simulated server, or may mean that the write has happened.
-  std::optional<HttpRequest> redirect_of(const HttpRequest& request, bool is_write) const;
+  std::optional<HttpRequest> redirect_of(const HttpRequest& request, bool is_write,
+                                         Roles roles = {}) const;
   // Empty if there is none. `name` is in lower case.
   std::string header(const std::string& name) const;
   // Servers answer so both after a write and before it: 202, 302 and 303.

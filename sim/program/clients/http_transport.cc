@@ -73,7 +73,8 @@ class HttpTransport final : public ClientTransport {
     connection_.consume(channel.received().size());
     connection_.close();
     if (!request_->is_write() && is_among(system_.statuses.missing)) return Reply();
-    const std::optional<HttpRequest> next = response_.redirect_of(http_, request_->is_write());
+    const std::optional<HttpRequest> next =
+        response_.redirect_of(http_, request_->is_write(), system_.roles);
     if (!next) return meaning();
     if (++redirects_ > kMostRedirects) return Reply{Reply::Kind::unknown, "too many redirects"};
     http_ = *next;

@@ -21,12 +21,12 @@ Reply meaning_of(const RespReply& reply, const Request& request) {
 }
 
 // Where the error "MOVED SLOT HOST:PORT", or ASK, points. Without a host it is that of `asked`.
-std::optional<Endpoint> redirect_of(const RespReply& reply, const Endpoint& asked) {
+std::optional<Endpoint> redirect_of(const RespReply& reply, const Endpoint& asked, Roles roles) {
   if (reply.kind != RespKind::error ||
       !(reply.text.starts_with("MOVED ") || reply.text.starts_with("ASK ")))
     return {};
   const std::string place(reply.text.substr(reply.text.rfind(' ') + 1));
-  return endpoint_of(place.starts_with(':') ? to_text(asked.ip) + place : place);
+  return endpoint_of(place.starts_with(':') ? to_text(asked.ip) + place : place, roles, asked.ip);
 }
 
 class RespTransport final : public ClientTransport {
@@ -60,7 +60,7 @@ class RespTransport final : public ClientTransport {
     if (!connection_.has_sent() || !fits(parsed, *request_))
       return connection_.give_up("the answer does not fit");
     Reply result = meaning_of(parsed, *request_);
-    const std::optional<Endpoint> next = redirect_of(parsed, connection_.server());
+    const std::optional<Endpoint> next = redirect_of(parsed, connection_.server(), system_.roles);
     const bool needs_asking = parsed.text.starts_with("ASK ");
     if (is_whole)
       connection_.consume(scan.consumed);

@@ -28,7 +28,10 @@ ClientMachines::ClientMachines(const ProgramRun& run)
     : run_(run),
       clients_(run.plan.clients),
       is_on_trial_(run.scenario.reads_at_end && !run.system.speaks_resp() &&
-                   run.plan.faults.empty() && run.plan.world.seed == run.scenario.seed) {}
+                   run.plan.faults.empty() && run.plan.world.seed == run.scenario.seed) {
+  for (const Role& role : run.system.roles)
+    if (role.has_leader) failovers.emplace_back(run, role);
+}
 
 void ClientMachines::equip(ClientsSettings& clients) {
   const Duration failover = milliseconds(system().failover_ms);
@@ -118,8 +121,8 @@ void ClientMachines::note_reply(const Client& client, const Reply& reply) {
   const Request& request = *client.request;
   if (is_on_trial_) check_for_slip(client, reply);
   if (request.is_write())
-    failovers.tried_write(run_.world, system(), request.node, client.tried_at,
-                          reply.kind <= Reply::Kind::no);
+    for (FailoverClock& clock : failovers)
+      clock.tried_write(request.node, client.tried_at, reply.kind <= Reply::Kind::no);
   if (reply.kind > Reply::Kind::no) {
     failing_since_ = std::min(failing_since_, client.tried_at);
     return run_.machines.note(
@@ -131,8 +134,8 @@ void ClientMachines::note_reply(const Client& client, const Reply& reply) {
   has_confirmed_write_ = true;
   has_abandoned_ = false;
   if (request.words.empty()) confirmed_values_.push_back(request.value);
-  if (system().leader.empty() && !run_.status.last_to_answer().is_none())
-    run_.status.leads(run_.status.last_to_answer());
+  const NodeId last = run_.status.last_to_answer();
+  if (!last.is_none() && !run_.status.announces_lead(last)) run_.status.leads(last);
 }
 
 // A program that has made no socket yet does not depend on the nodes, so it would end again.
@@ -230,7 +233,8 @@ void ClientMachines::check_for_slip(const Client& client, const Reply& reply) {
           status + ']');
   } else if (reply.kind != Reply::Kind::ok) {
     if (request.is_final && !has_read_all_ &&
-        ++failed_final_reads_ == FinalReads::kTriesPerNode * run_.world.node_count() &&
+        ++failed_final_reads_ ==
+            FinalReads::kTriesPerNode * count_of(system().asked_role().founders) &&
         (reply.kind != Reply::Kind::fail || is_missing || !is_of_register))
       throw FaultyClient("even without faults it can't " +
                          (!is_of_register ? "answer " + reading::in_quotes(request.value)
@@ -254,7 +258,6 @@ void ClientMachines::check_for_slip(const Client& client, const Reply& reply) {
 }
 
 void ClientMachines::add_coverage(Coverage& to) const {
-  to.observations.insert(failovers.observations.begin(), failovers.observations.end());
   if (system().answers_within_ms > 0) to.evidence["answers_within_ms"] = timed_;
   if (is_on_trial_ && has_abandoned_ && !has_confirmed_write_ && !system().client.words.empty())
     to.observations[{Observation::Kind::remark,

@@ -47,7 +47,7 @@ class ClientMachines final : public Carrier {
   // Since when requests have failed, and none has succeeded. Time::never(): the last one has.
   Time failing_since() const { return failing_since_; }
 
-  FailoverClock failovers;
+  std::vector<FailoverClock> failovers;  // of each role with a leader
 
  private:
   struct Client {

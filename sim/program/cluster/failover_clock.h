@@ -1,4 +1,4 @@
-// Measures the failovers of one run, and changes nothing in it.
+// Measures the failovers of one role in one run, and changes nothing in it.
 //
 // A failover begins when the leader loses its majority while another node has one. It ends when
 // another node prints `leader`. Without that key some other node must fail a write, and then one
@@ -7,27 +7,30 @@
 #pragma once
 
 #include <map>
-#include <string>
 
-#include "reports/observation.h"
-#include "sim/program/system/system.h"
-#include "sim/world/world.h"
+#include "sim/program/cluster/program_run.h"
 
 namespace quorate::sim::program {
 
 class FailoverClock {
  public:
-  // After each happening.
-  void look(const World& world, const System& system, NodeId leader);
-  // A try of a write has ended.
-  void tried_write(const World& world, const System& system, NodeId node, Time tried_at,
-                   bool is_confirmed);
+  // The role must outlive it.
+  FailoverClock(const ProgramRun& run, const Role& role)
+      : run_(run), role_(role), is_announced_(run.status.announces_lead(first_of(role.nodes))) {}
 
-  reports::Observations observations;
+  // After each happening.
+  void look();
+  // A try of a write has ended.
+  void tried_write(NodeId node, Time tried_at, bool is_confirmed);
 
  private:
-  void count(Time end, const System& system);
+  bool reaches_majority(NodeId node) const;
+  bool has_any_majority() const;
+  void count(Time end) const;
 
+  const ProgramRun run_;
+  const Role& role_;
+  const bool is_announced_;
   NodeId leader_;  // the last one, even if it has stopped
   bool has_majority_ = false;
   Time lost_at_ = Time::never();      // never: there is no failover now

@@ -10,12 +10,17 @@ namespace {
 
 constexpr std::int64_t kFailoversToStop = 10;
 
+Owner owner_of(Party machine, const Exit& exit) {
+  if (is_client(machine) || !Exit::is_of_node(exit.command)) return Owner::tool;
+  return exit.is_child ? Owner::child : Owner::node;
+}
+
 }  // namespace
 
 NodeLives::NodeLives(const ProgramRun& run)
     : run_(run), failover_(milliseconds(run.system.failover_ms)) {
-  for (Party spare = run.system.founders() + 1; spare <= run.world.node_count(); ++spare)
-    all_[NodeId(spare)].is_invited = false;
+  for (const NodeId spare : EachOf{run.world.nodes() & ~run.world.founders()})
+    all_[spare].is_invited = false;
 }
 
 void NodeLives::start(NodeId node) {
@@ -117,23 +122,26 @@ void NodeLives::look() {
   }
 }
 
-void NodeLives::judge_exit(Party machine, const Exit& exit) {
-  const Owner owner = is_client(machine) || !Exit::is_of_node(exit.command) ? Owner::tool
-                      : exit.is_child                                       ? Owner::child
-                                                                            : Owner::node;
+Judgement NodeLives::judge(Party machine, const Exit& exit, const ObservedOutput& output) {
+  const Owner owner = owner_of(machine, exit);
   // A client may leave its errors to its runtime, as an exit only means an unknown outcome.
-  const auto cause = owner == Owner::tool ? std::nullopt : run_.output.cause_of(machine, exit);
+  const auto cause = owner == Owner::tool ? std::nullopt : output.cause_of(machine, exit);
   const Judgement judgement =
       judge_end(owner, ending_of(exit, cause), run_.status.circumstances(machine));
   if (judgement == Judgement::violation) {
-    const ObservedOutput::Failure crash = run_.output.crash_of(machine, exit);
+    const ObservedOutput::Failure crash = output.crash_of(machine, exit);
     if (run_.checker.verdict().sound() && crash_stack_.empty()) crash_stack_ = crash.stack;
     run_.violate(AlwaysAlive::kAbout, crash);
   } else if (judgement != Judgement::ordinary) {
     ++run_.observations[{Observation::Kind::excused_end, std::string(reason_of(judgement)),
-                         run_.output.summary_of(machine, exit)}];
+                         output.summary_of(machine, exit)}];
   }
-  if (owner == Owner::node)
+  return judgement;
+}
+
+void NodeLives::judge_exit(Party machine, const Exit& exit) {
+  const Judgement judgement = judge(machine, exit, run_.output);
+  if (owner_of(machine, exit) == Owner::node)
     end_life(NodeId(machine), judgement, run_.output.words_of(machine, exit));
   else if (exit.is_child && judgement != Judgement::ordinary)
     run_.machines.note(machine, "a child: " + run_.output.words_of(machine, exit));

@@ -34,6 +34,8 @@ class NodeLives {
   void look();
   // Of any process on any machine. If a node's own command has ended, so does the node's life.
   void judge_exit(Party machine, const Exit& exit);
+  // The same without an effect on any life, as for the exits of the warm-up.
+  Judgement judge(Party machine, const Exit& exit, const ObservedOutput& output);
   // Of the first exit that was a violation.
   const std::vector<CodeAddress>& crash_stack() const { return crash_stack_; }
 

@@ -7,10 +7,11 @@ namespace quorate::sim::program {
 NodeStatus::NodeStatus(const System& system, const World& world) : system_(system), world_(world) {
   for (Party n = 1; n <= world.node_count(); ++n) {
     Node& node = all_[NodeId(n)];
-    node.joins = n > system.founders();
+    node.joins = !contains(world.founders(), NodeId(n));
     if (!node.joins && system.starts_early) node.state = NodeState::up;
   }
-  if (system.has_action("add") || system.has_action("remove")) voters_ = world.founders();
+  for (const Role& one : system.roles)
+    if (one.offers.has_action("add") || one.offers.has_action("remove")) voters_ |= one.founders;
 }
 
 void NodeStatus::enter(NodeId node, NodeState state) {
@@ -29,13 +30,18 @@ bool NodeStatus::has_stayed_up(NodeId node) const {
 
 // ---- role
 
+void NodeStatus::leads(NodeId node) {
+  Reign& reign = reigns_[first_of(role(node).nodes)];
+  if (reign.leader != node) reign = {node, ++term_};
+}
+
 void NodeStatus::answered_client(NodeId node) {
   last_to_answer_ = node;
   all_[node].has_answered = true;
 }
 
 void NodeStatus::lost_processes(NodeId node) {
-  if (leader_ == node) leader_ = {};
+  if (leader(role(node)) == node) reigns_[first_of(role(node).nodes)].leader = {};
   if (last_to_answer_ == node) last_to_answer_ = {};
 }
 
@@ -70,7 +76,8 @@ bool NodeStatus::is_well_since(NodeId node, Time since) const {
 }
 
 NodeSet NodeStatus::healthy_nodes() const {
-  NodeSet nodes = Voters(world_).current();
+  NodeSet nodes = 0;
+  for (const Role& one : system_.roles) nodes |= Voters(world_, one.nodes).current();
   for (Party n = 1; n <= world_.node_count(); ++n)
     if (const NodeId node(n);
         !world_.is_up(node) || all_[node].is_damaged || all_[node].may_be_removed)
@@ -82,13 +89,14 @@ Circumstances NodeStatus::circumstances(Party machine) const {
   if (is_client(machine)) return {};
   const NodeId node(machine);
   const Node& own = all_[node];
-  return {
-      .is_damaged = own.is_damaged,
-      .is_stopping = own.state == NodeState::stopping,
-      .may_be_removed = own.may_be_removed,
-      .is_newcomer = own.joins && !(own.has_answered && contains(Voters(world_).current(), node)),
-      .had_disk_error = own.disk_error_at != Time::never(),
-      .restarts = system_.restarts};
+  return {.is_damaged = own.is_damaged,
+          .is_stopping = own.state == NodeState::stopping,
+          .may_be_removed = own.may_be_removed,
+          .is_newcomer =
+              own.joins && !((own.has_answered || (!role(node).is_asked && has_stayed_up(node))) &&
+                             contains(Voters(world_, role(node).nodes).current(), node)),
+          .had_disk_error = own.disk_error_at != Time::never(),
+          .restarts = system_.settings_of(node).restarts};
 }
 
 }  // namespace quorate::sim::program

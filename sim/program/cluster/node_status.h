@@ -35,8 +35,12 @@ class NodeStatus {
 
   // ---- role
 
-  // It has printed System::leader, or has confirmed a write.
-  void leads(NodeId node) { term_ += std::exchange(leader_, node) != node ? 1 : 0; }
+  const Role& role(NodeId node) const { return role_of(system_.roles, node); }
+  // Whether its role has the key `leader`.
+  bool announces_lead(NodeId node) const { return !system_.settings_of(node).leader.empty(); }
+
+  // It has printed that, or has confirmed a write.
+  void leads(NodeId node);
   void answered_client(NodeId node);
   void lost_processes(NodeId node);
   void wiped(NodeId node);
@@ -47,12 +51,13 @@ class NodeStatus {
   bool addition_asked(NodeId node) { return std::exchange(all_[node].is_removed, false); }
 
   // These two are none once that node has lost its processes.
-  NodeId leader() const { return leader_; }
+  NodeId leader(const Role& of) const { return reigns_[first_of(of.nodes)].leader; }
   NodeId last_to_answer() const { return last_to_answer_; }
-  // Counts the changes of the leader.
-  std::uint64_t term() const { return term_; }
-  // The founders, with the changes that are known to have succeeded. Empty: members never change.
-  NodeSet voters() const { return voters_; }
+  // Grows with each new leader of the role. No two roles have the same.
+  std::uint64_t term(const Role& of) const { return reigns_[first_of(of.nodes)].term; }
+  // Of its role: the founders, with the changes that are known to have succeeded. Empty: members
+  // never change.
+  NodeSet voters(NodeId node) const { return voters_ & role(node).nodes; }
   // Whether it runs `join`: it is a spare, or was wiped.
   bool joins(NodeId node) const { return all_[node].joins; }
 
@@ -84,11 +89,16 @@ class NodeStatus {
     bool may_be_removed = false;
     bool is_removed = false;
   };
+  struct Reign {
+    NodeId leader;
+    std::uint64_t term = 0;
+  };
 
   const System& system_;
   const World& world_;
   PerNode<Node> all_{};
-  NodeId leader_, last_to_answer_;
+  PerNode<Reign> reigns_{};  // by the first node of each role
+  NodeId last_to_answer_;
   std::uint64_t term_ = 0;
   NodeSet voters_ = 0;
 };

@@ -4,15 +4,16 @@ namespace quorate::sim::program {
 
 void Operator::act(NodeId node, const Action& action) {
   const System& system = run_.system;
+  const Role& role = run_.status.role(node);
   const NodeId subject = action.node == 0 ? node : NodeId(action.node);  // "snapshot" has none
   if (action.name == "remove") run_.status.removal_asked(subject);
   if (action.name == "add") {
-    if (run_.status.addition_asked(subject) && system.rejoins) lives_.wipe(subject);
+    if (run_.status.addition_asked(subject) && role.offers.rejoins) lives_.wipe(subject);
     // The command may not end before its subject runs.
     lives_.invite(subject, milliseconds(system.failover_ms / 2));
   }
   const SystemCommand& command =
-      system.nodes[node.value() - 1].actions.find(action.name)->second[subject.value() - 1];
+      system.nodes[node.value() - 1].actions.find(action.name)->second[role.number_of(subject) - 1];
   Open& open = open_.emplace_back(Open{std::string(action.name), subject});
   if (command.path.empty()) {
     open.request.node = node;
@@ -49,8 +50,9 @@ void Operator::has_ended(NodeId node, const Exit& exit) {
 void Operator::settle(const Open& action, bool has_succeeded) {
   if (action.name == "add") lives_.invite(action.subject, {});
   if (!has_succeeded) return;
-  succeeded_.insert(action.name);
-  if (action.name == (run_.system.has_action("promote") ? "promote" : "add"))
+  const Role& role = run_.status.role(action.subject);
+  succeeded_.emplace(role.name, action.name);
+  if (action.name == (role.offers.has_action("promote") ? "promote" : "add"))
     run_.status.became_voter(action.subject);
   if (action.name == "remove") run_.status.removed(action.subject);
 }

@@ -30,7 +30,9 @@ class Operator {
   void look();
   // The command of an action has ended on that node.
   void has_ended(NodeId node, const Exit& exit);
-  bool has_carried_out(const std::string& name) const { return succeeded_.contains(name); }
+  bool has_carried_out(const Role& role, const std::string& name) const {
+    return succeeded_.contains({role.name, name});
+  }
 
  private:
   struct Open {
@@ -46,7 +48,7 @@ class Operator {
   const ProgramRun run_;
   NodeLives& lives_;
   std::list<Open> open_;
-  std::set<std::string> succeeded_;  // names of actions
+  std::set<std::pair<std::string, std::string>> succeeded_;  // names of roles and actions
   int next_command_ = Exit::kAction;
 };
 

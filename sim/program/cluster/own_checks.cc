@@ -13,17 +13,22 @@ namespace {
 
 // Where two outputs first differ, other than by each node's own address or name. npos: nowhere.
 std::size_t first_difference(std::string_view one, Party of_one, std::string_view other,
-                             Party of_other) {
-  const auto is_own = [](std::string_view text, std::size_t at, Party node) {
-    const std::string_view up_to = text.substr(0, at + 1);
-    return (up_to.ends_with(to_text(address_of(node))) || up_to.ends_with(host_name_of(node))) &&
-           text.find_first_of("0123456789", at + 1) != at + 1;
+                             Party of_other, Roles roles) {
+  const std::pair<std::string, std::string> own[] = {
+      {to_text(address_of(of_one)), to_text(address_of(of_other))},
+      {host_name_of(of_one, roles), host_name_of(of_other, roles)}};
+  const auto begins_with = [](std::string_view text, const std::string& name) {
+    return text.starts_with(name) && text.substr(name.size(), 1).find_first_of("0123456789") != 0;
   };
-  const std::size_t common = std::min(one.size(), other.size());
-  for (std::size_t at = 0; at < common; ++at)
-    if (one[at] != other[at] && !(is_own(one, at, of_one) && is_own(other, at, of_other)))
-      return at;
-  return one.size() == other.size() ? std::string_view::npos : common;
+  for (std::string_view rest = one; !rest.empty() || !other.empty();) {
+    if (rest.substr(0, 1) != other.substr(0, 1)) return one.size() - rest.size();
+    const auto* const names = std::ranges::find_if(own, [&](const auto& both) {
+      return begins_with(rest, both.first) && begins_with(other, both.second);
+    });
+    rest.remove_prefix(names == std::end(own) ? 1 : names->first.size());
+    other.remove_prefix(names == std::end(own) ? 1 : names->second.size());
+  }
+  return std::string_view::npos;
 }
 
 // In quotes: the line in which that byte is, or the part of it around the byte.
@@ -84,15 +89,16 @@ void OwnChecks::wake() {
 
 void OwnChecks::start(Party machine, const SystemCommand& command, std::uint64_t id) {
   const bool is_copy = stage_ != Stage::finally, has_faults = stage_ == Stage::faults;
-  Party node = 1 + static_cast<Party>(draw(system_.nodes.size()));
-  for (std::size_t left = system_.nodes.size(); left > 0 && !has_faults; --left)
-    if (!contains(run_.status.healthy_nodes(), NodeId(node)))
-      node = node % run_.world.node_count() + 1;
+  const NodeSet asked = system_.asked_role().nodes;
+  const NodeSet healthy = has_faults ? 0 : asked & run_.status.healthy_nodes();
+  std::uint64_t nth = draw(count_of(asked));
+  while (healthy != 0 && !contains(healthy, nth_of(asked, nth))) ++nth;
+  const Party node = nth_of(asked, nth).value();
   const bool takes_side = has_faults && draw(2) == 0;
   run_.machines.place_client(machine, takes_side ? node : machine);
   run_.machines.note(machine, (is_copy ? "starts copy " + std::to_string(id) + " of the test"
                                        : std::string("starts `finally`")) +
-                                  (takes_side ? ", on the side of " + host_name_of(node) : ""));
+                                  (takes_side ? ", on the side of " + system_.name_of(node) : ""));
   run_.output.forget(machine);
   run_.machines.start(machine,
                       filled_late(filled_late(command, "id", std::to_string(id)), "node",
@@ -111,7 +117,7 @@ void OwnChecks::stop(Party machine, const std::string& remark) {
 // Without a sentence if it has succeeded.
 OwnChecks::Failure OwnChecks::failure_of(Party machine, const Exit& exit,
                                          const std::string& whose) {
-  run_.machines.note(machine, whose + end_of(machine, exit));
+  run_.machines.note(machine, whose + end_of(machine, exit, system_.roles));
   if (exit.status == 0) return {};
   Failure failure = run_.output.failed_check(machine, exit, whose);
   failure.sentence += run_.machines.caveat();
@@ -254,7 +260,7 @@ void OwnChecks::compare_nodes(bool is_overdue) {
     round_at_ = now();
     --round_number_;
     for (Party node = 1; node <= system_.nodes.size(); ++node)
-      if (contains(run_.status.healthy_nodes(), NodeId(node)))
+      if (system_.nodes[node - 1].agree && contains(run_.status.healthy_nodes(), NodeId(node)))
         statements_[node].command =
             run_.machines.start(node, *system_.nodes[node - 1].agree, round_number_);
     run_.machines.arm();
@@ -262,41 +268,55 @@ void OwnChecks::compare_nodes(bool is_overdue) {
   }
   for (auto& [node, statement] : statements_)
     if (!statement.error && run_.status.started_at(NodeId(node)) > round_at_)
-      statement.error = host_name_of(node) + " was restarted meanwhile";
+      statement.error = system_.name_of(node) + " was restarted meanwhile";
   const auto runs = [](const auto& entry) { return !entry.second.error; };
   if (statements_.empty() ||
       (std::ranges::any_of(statements_, runs) && now() < round_at_ + recover_within_))
     return;
-  const std::string problem = disagreement();
+  std::string problem;
+  for (const Role& role : system_.roles)
+    if (problem.empty()) problem = disagreement(role.nodes);
   if (!problem.empty() && is_overdue) {
     has_hung_ = std::ranges::any_of(statements_, runs);
     run_.checker.violate(kAgreesAtEnd, problem);
   }
-  if (statements_.size() < 2)
-    compared_.why_none = "it has run on only one node";
-  else if (statements_.begin()->second.output.find_first_not_of(" \t\r\n") == std::string::npos)
-    compared_.why_none = "it has printed nothing on its standard output";
-  else if (problem.empty())
-    run_.count(compared_);
+  if (problem.empty()) count_agreement();
   round_at_ = now() + microseconds((now() - stage_began_at_).us() / 2);
   statements_.clear();
   if (problem.empty() || is_overdue) enter(Stage::done);
 }
 
-// Empty: there is none.
-std::string OwnChecks::disagreement() const {
-  const std::string ms = std::to_string(run_.scenario.recover_within_ms) + " ms";
-  const auto& [first, of_first] = *statements_.begin();
-  std::size_t at = std::string::npos;
+void OwnChecks::count_agreement() {
+  compared_.why_none = "it has run on only one node";
+  const Role* before = nullptr;
   for (const auto& [node, statement] : statements_) {
-    if (!statement.error) return "`agree` does not end on " + host_name_of(node) + " within " + ms;
+    const Role* const role = &run_.status.role(NodeId(node));
+    if (std::exchange(before, role) != role) continue;
+    if (statement.output.find_first_not_of(" \t\r\n") != std::string::npos)
+      return run_.count(compared_);
+    compared_.why_none = "it has printed nothing on its standard output";
+  }
+}
+
+// Among the nodes of one role. Empty: there is none.
+std::string OwnChecks::disagreement(NodeSet peers) const {
+  const std::ranges::subrange all(statements_.lower_bound(first_of(peers).value()),
+                                  statements_.upper_bound(std::bit_width(peers)));
+  if (all.empty()) return {};
+  const std::string ms = std::to_string(run_.scenario.recover_within_ms) + " ms";
+  const auto& [first, of_first] = all.front();
+  std::size_t at = std::string::npos;
+  for (const auto& [node, statement] : all) {
+    if (!statement.error)
+      return "`agree` does not end on " + system_.name_of(node) + " within " + ms;
     if (!statement.error->empty()) return "`agree` keeps failing: " + *statement.error;
-    at = std::min(at, first_difference(of_first.output, first, statement.output, node));
+    at = std::min(at,
+                  first_difference(of_first.output, first, statement.output, node, system_.roles));
   }
   if (at == std::string::npos) return {};
   std::string text = "the nodes still disagree " + ms + " after the faults:";
-  for (const auto& [node, statement] : statements_)
-    text += (node == first ? " " : ", ") + host_name_of(node) + " prints " +
+  for (const auto& [node, statement] : all)
+    text += (node == first ? " " : ", ") + system_.name_of(node) + " prints " +
             excerpt(statement.output, at);
   return text;
 }

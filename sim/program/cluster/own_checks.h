@@ -72,7 +72,8 @@ class OwnChecks {
   void judge_recovery(Time faults_over_at, bool can_recover, bool is_overdue);
   void judge_finally(bool is_disturbed, bool is_overdue);
   void compare_nodes(bool is_overdue);
-  std::string disagreement() const;
+  std::string disagreement(NodeSet peers) const;
+  void count_agreement();
 
   const ProgramRun run_;
   const System& system_;

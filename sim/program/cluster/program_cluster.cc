@@ -22,10 +22,11 @@ class ProgramCluster::NodeStub final : public Server {
   bool halted() const override { return cluster_.status_->state(node_) == NodeState::halted; }
   std::uint64_t leads() const override {
     const NodeStatus& status = *cluster_.status_;
-    if (status.leader() == node_) return status.term();
-    const Claim& old = cluster_.deposed_;
+    const Role& role = status.role(node_);
+    if (status.leader(role) == node_) return status.term(role);
+    const Claim& old = cluster_.leaders_[first_of(role.nodes)].deposed;
     const bool may_not_know = old.node == node_ && cluster_.run().world->now() < old.until;
-    return may_not_know && !status.leader().is_none() ? old.term : 0;
+    return may_not_know && !status.leader(role).is_none() ? old.term : 0;
   }
 
  private:
@@ -34,8 +35,10 @@ class ProgramCluster::NodeStub final : public Server {
 };
 
 ProgramCluster::ProgramCluster(const System& system)
-    : BlackBoxCluster(workload::entry_named(system.workload).make(system.promises)),
-      leader_pattern_(system.leader) {}
+    : BlackBoxCluster(workload::entry_named(system.workload).make(system.promises)) {
+  for (const auto& [role, settings] : system.role_settings)
+    leader_patterns_.try_emplace(role, settings.leader);
+}
 
 Checker& ProgramCluster::begin(const RunContext& run) {
   BlackBoxCluster::begin(run);
@@ -53,7 +56,7 @@ Checker& ProgramCluster::begin(const RunContext& run) {
        .every_node_serves = system.promises.contains("every_node_serves"),
        .replicas_agree = system.promises.contains("replicas_agree"),
        .failover = milliseconds(system.failover_ms)});
-  output_ = {};
+  output_ = ObservedOutput(system.roles);
   observations_.clear();
   assertions_ = machines_->warm_up().assertions;
   status_.emplace(system, *run.world);
@@ -66,11 +69,12 @@ Checker& ProgramCluster::begin(const RunContext& run) {
   own_checks_.emplace(shared);
   exits_.clear();
   crashed_clients_.clear();
-  told_ = {status_->leader(), status_->term()};
-  deposed_ = {};
-  first_leader_ = status_->leader();
-  has_leader_changed_ = have_nodes_talked_ = has_node_answered_ = false;
-  for (const auto& [machine, exit] : machines_->warm_up().exits) lives_->judge_exit(machine, exit);
+  for (const Role& role : system.roles)
+    leaders_[first_of(role.nodes)] = {
+        {status_->leader(role), status_->term(role)}, {}, status_->leader(role)};
+  have_nodes_talked_ = has_node_answered_ = false;
+  for (const WarmUp::End& end : machines_->warm_up().exits)
+    lives_->judge(end.machine, end.exit, end.output);
   judge_assertions();  // of the set-up and the warm-up
   return checker();
 }
@@ -98,8 +102,9 @@ void ProgramCluster::loses_power(NodeId node, std::int64_t survives_percent, boo
 
 void ProgramCluster::stops(NodeId node) {
   lives_->kill(node);
-  if (told_.node == node) told_.node = {};
-  if (deposed_.node == node) deposed_ = {};
+  Leaders& known = leaders_[first_of(status_->role(node).nodes)];
+  if (known.told.node == node) known.told.node = {};
+  if (known.deposed.node == node) known.deposed = {};
 }
 
 void ProgramCluster::strike(World& world, const PlannedFault& fault, std::uint32_t /*index*/,
@@ -131,7 +136,7 @@ void ProgramCluster::act(NodeId node, Server& /*server*/, Env& /*env*/, const Ac
 // ---- turns
 
 void ProgramCluster::happened(const Happening& /*happening*/) {
-  clients_->failovers.look(*run().world, system(), status_->leader());
+  for (FailoverClock& clock : clients_->failovers) clock.look();
   own_checks_->wake();
   lives_->look();
   machines_->run_due();
@@ -148,15 +153,21 @@ bool ProgramCluster::goes_on_at_end(bool can_recover) {
   return own_checks_->goes_on(can_recover);
 }
 
+bool ProgramCluster::is_ending() const {
+  return system().has_client ? checker().evidence().first_settling != Time::never()
+                             : own_checks_->is_ending();
+}
+
 void ProgramCluster::printed(Party machine, int command, std::string_view process,
                              std::string_view line) {
-  if (!is_client(machine) && leader_pattern_.is_in(std::string(line)))
+  if (!is_client(machine) &&
+      leader_patterns_.at(status_->role(NodeId(machine)).name).is_in(std::string(line)))
     status_->leads(NodeId(machine));
   output_.hear(machine, command, process, line);
 }
 
 void ProgramCluster::asserted(Party machine, const std::string& process, std::string_view line) {
-  const std::string news = assertions_.read(line, process, host_name_of(machine));
+  const std::string news = assertions_.read(line, process, system().name_of(machine));
   if (!news.empty()) machines_->note(machine, process + ": " + news);
 }
 
@@ -181,23 +192,25 @@ bool ProgramCluster::after_turn(Party machine) {
   }
   for (const Party client : std::exchange(crashed_clients_, {})) clients_->kill(client);
   if (!is_client(machine)) lives_->look();
-  follow_leader();
+  for (const Role& role : system().roles) follow_leader(role);
   return checker().verdict().sound() && run().world->turned().empty();
 }
 
 // Nothing tells when a leader steps down, so the last one is taken to go on for a while.
-void ProgramCluster::follow_leader() {
+void ProgramCluster::follow_leader(const Role& role) {
   constexpr std::int64_t kFailoversUnaware = 3;
   const NodeStatus& status = *status_;
-  if (told_.term == status.term()) return;
+  Leaders& known = leaders_[first_of(role.nodes)];
+  if (known.told.term == status.term(role)) return;
   World& world = *run().world;
-  deposed_ = std::exchange(told_, {status.leader(), status.term()});
-  deposed_.until = world.now() + milliseconds(kFailoversUnaware * system().failover_ms);
-  if (status.leader().is_none()) return;
-  if (first_leader_.is_none()) first_leader_ = status.leader();
-  has_leader_changed_ = has_leader_changed_ || (status.leader() != first_leader_ &&
-                                                (have_nodes_talked_ || !system().leader.empty()));
-  world.wake(status.leader(), checker());
+  known.deposed = std::exchange(known.told, {status.leader(role), status.term(role)});
+  known.deposed.until = world.now() + milliseconds(kFailoversUnaware * system().failover_ms);
+  if (status.leader(role).is_none()) return;
+  if (known.first.is_none()) known.first = status.leader(role);
+  known.has_changed =
+      known.has_changed || (status.leader(role) != known.first &&
+                            (have_nodes_talked_ || status.announces_lead(known.first)));
+  world.wake(status.leader(role), checker());
 }
 
 void ProgramCluster::judge_assertions() {
@@ -241,38 +254,60 @@ void ProgramCluster::add_what_was_left_out(std::vector<std::string>& to) const {
   };
   add(!have_nodes_talked_ && system.nodes.size() > 1,
       "replication: no node has sent a byte to another");
-  bool has_spare_run = false;
-  for (Party spare = system.founders() + 1; spare <= system.nodes.size(); ++spare)
-    has_spare_run = has_spare_run || status_->has_stayed_up(NodeId(spare));
-  add(system.most_spares > 0 && !has_spare_run, "new members: no spare has ever stayed up");
-  add(!has_leader_changed_ && system.nodes.size() > 1,
-      !system.has_client && system.leader.empty()
-          ? "a change of leader: without `client` it takes the key `leader`"
-          : "a change of leader: none was seen; is failover_ms long enough?");
-  for (const auto& [name, commands] : system.nodes.front().actions)
-    add(!operator_->has_carried_out(name),
-        "the action " + reading::in_quotes(name) + ": it has never succeeded");
+  for (const Role& role : system.roles) add_what_was_left_out(role, to);
   const std::int64_t longest = run().scenario->offers.most_value_bytes;
   add(longest < kLargeValueBytes,
       "values of more than " + reports::counted(longest, "byte") +
           ": much longer ones fail even without faults; see max_value_bytes");
-  add(!system.survives_minority && system.nodes.size() > 2,
-      "the permanent loss of a node: the system does not promise `survives_minority`");
-  add(!system.survives_damage && system.nodes.size() > 2,
-      "damaged disks: the system does not promise `survives_damage`");
   add(!system.has_strict_disk(run().scenario->disk.is_strict),
       R"(a disk that is stricter than ext4: "fsync_keeps_name": false)");
+}
+
+void ProgramCluster::add_what_was_left_out(const Role& role, std::vector<std::string>& to) const {
+  const System& system = machines_->system();
+  const auto add = [&](bool is_left_out, const std::string& what, const std::string& why) {
+    if (is_left_out)
+      to.push_back(what + (system.has_roles ? " (" + role.name + "): " : ": ") + why);
+  };
+  const std::uint32_t size = count_of(role.nodes);
+  bool has_spare_run = false, has_lost_node = false;
+  for (const NodeId node : EachOf{role.nodes}) {
+    has_spare_run =
+        has_spare_run || (!contains(role.founders, node) && status_->has_stayed_up(node));
+    has_lost_node = has_lost_node || !run().world->is_up(node);
+  }
+  add((system.most_spares > 0 || role.nodes != role.founders) && !has_spare_run, "new members",
+      "no spare has ever stayed up");
+  add(!leaders_[first_of(role.nodes)].has_changed && size > 1 &&
+          (role.has_leader || !system.has_roles),
+      "a change of leader",
+      role.has_leader ? "none was seen; is failover_ms long enough?"
+                      : "without `client` it takes the key `leader`");
+  for (const std::string& name : role.offers.actions)
+    add(!operator_->has_carried_out(role, name), "the action " + reading::in_quotes(name),
+        "it has never succeeded");
+  const std::string loss = "the permanent loss of a node";
+  if (system.has_roles)
+    add(role.may_lose > 0 ? !has_lost_node : size > 1, loss,
+        role.may_lose > 0 ? "none was lost" : "the role has no `may_lose`");
+  else
+    add(!system.survives_minority && size > 2, loss,
+        "the system does not promise `survives_minority`");
+  add(!system.survives_damage && size > 2, "damaged disks",
+      "the system does not promise `survives_damage`");
   reading::Words without;
-  if (!system.has_power_losses) without.emplace_back("power_loss");
-  for (const FaultKind kind : system.without) without.push_back(row_of(kind).word);
-  add(!without.empty(), "the faults that `without` leaves out: " + reading::joined(without));
+  if (!role.offers.has_power_losses) without.emplace_back("power_loss");
+  for (const FaultRow& row : kFaultRows)
+    if ((row.needs("client") ? system.offers : role.offers).without.contains(row.kind))
+      without.push_back(row.word);
+  add(!without.empty(), "the faults that `without` leaves out", reading::joined(without));
 }
 
 void ProgramCluster::add_coverage(Coverage& to) const {
   BlackBoxCluster::add_coverage(to);
   to.not_looked_at.clear();
   add_what_was_left_out(to.not_looked_at);
-  if (has_leader_changed_) to.reached["a new leader"] = 1;
+  if (std::ranges::any_of(leaders_, &Leaders::has_changed)) to.reached["a new leader"] = 1;
   to.observations.merge(Observations(observations_));
   to.observations.merge(Observations(assertions_.observations));
   clients_->add_coverage(to);
@@ -297,7 +332,7 @@ std::string ProgramCluster::asked_words(const Request& request, bool is_try) con
   const System& system = machines_->system();
   const Party node = request.node.value();
   const std::string whom =
-      system.client_takes_node ? host_name_of(node) : to_text(system.nodes[node - 1].server);
+      system.client_takes_node ? system.name_of(node) : to_text(system.nodes[node - 1].server);
   return (whom.empty() ? "asks" : "asks " + whom) + ": " + shown(text_of(request));
 }
 

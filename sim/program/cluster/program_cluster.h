@@ -35,7 +35,8 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
                    std::uint64_t noise) override;
   void stops(NodeId node) override;
   void act(NodeId node, Server& server, Env& env, const Action& action) override;
-  NodeSet voters(NodeId /*node*/) override { return status_->voters(); }
+  NodeSet voters(NodeId node) override { return status_->voters(node); }
+  bool has_written(NodeId node) const override { return machines_->has_written(node); }
 
  protected:
   // For run(). They must stay until the next call.
@@ -54,6 +55,11 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
     std::uint64_t term = 0;
     Time until = {};
   };
+  struct Leaders {
+    Claim told, deposed;  // the one of which the world knows, and the one before it
+    NodeId first;
+    bool has_changed = false;
+  };
 
   Cost cost_of(FaultKind /*damage*/) const override { return Cost::node; }
   void strike(World& world, const PlannedFault& fault, std::uint32_t index,
@@ -69,14 +75,16 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
   void client_crashed(Party client) override { crashed_clients_.push_back(client); }
   bool after_turn(Party machine) override;
   bool is_timed() const override { return clients_->is_timed(); }
+  bool is_ending() const override;
 
   void judge_assertions();
   void take_exit(Party machine, const Exit& exit);
   void restart_wedged_nodes();
-  void follow_leader();
+  void follow_leader(const Role& role);
+  void add_what_was_left_out(const Role& role, std::vector<std::string>& to) const;
   void add_what_was_left_out(std::vector<std::string>& to) const;
 
-  const LinePattern leader_pattern_;
+  std::map<std::string, LinePattern> leader_patterns_;  // by role
   Machines* machines_ = nullptr;
   ObservedOutput output_;
   Assertions assertions_;
@@ -88,9 +96,8 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
   std::optional<OwnChecks> own_checks_;
   std::vector<std::pair<Party, Exit>> exits_;  // these two wait for the end of the turn
   std::vector<Party> crashed_clients_;
-  Claim told_, deposed_;  // the leader of which the world knows, and the one before it
-  NodeId first_leader_;
-  bool has_leader_changed_ = false, have_nodes_talked_ = false, has_node_answered_ = false;
+  PerNode<Leaders> leaders_{};  // by the first node of each role
+  bool have_nodes_talked_ = false, has_node_answered_ = false;
 };
 
 }  // namespace quorate::sim::program

@@ -24,7 +24,7 @@ class Puppets final : public ScriptedMachines {
     auto channel = connect(machine, {});
     if (command.words.front() == "echo") peers.back().answer = command.words.back();
     ending_.emplace_back(machine, Exit{number, command.words.front() == "false" ? 256 : 0, "", {}});
-    world->set_alarm(world->now(), World::kStrangerAlarm);
+    world->set_alarm(world->now() + microseconds(1), World::kStrangerAlarm);
     return channel;
   }
   void run_due() override {
@@ -145,6 +145,66 @@ TEST_CASE("cluster: it tells if the nodes never talk") {
   CHECK(Trial("", "").lacks(silence));
   CHECK(!Trial("", "", {{5, [](MachineEvents& events) { events.transmitted(1, 2); }}})
              .lacks(silence));
+}
+
+// ---- roles
+
+constexpr const char* kRoles = R"(, "roles": {"db": {"without": ["power_loss", "partition"]},
+    "log": {"nodes": 12, "leader": "leads", "may_lose": 1, "agree": "echo {address}"},
+    "api": {"nodes": 3, "leader": "is first", "restarts": true, "agree": "echo api-{id}"}})";
+
+auto starts_of(const Trial& trial, const std::string& machine) {
+  return std::ranges::count(trial.machines.log, machine + " starts 1");
+}
+
+TEST_CASE("cluster: `restarts` and `agree` hold within a role") {
+  const Trial of_db(kRoles, "", {{100, aborts}});
+  CHECK(of_db.result.violated.value().sentence.find("kv on db-1") != std::string::npos);
+  const Trial of_api(kRoles, "", {{100, [](MachineEvents& events) {
+                                     events.exited(16, {0, 256, "kv", {}});
+                                   }}});
+  CHECK(of_api.check().empty());
+  CHECK(starts_of(of_api, "api-3") == 2);
+  CHECK(of_api.result.coverage.evidence.at("agree").judged == 1);
+  CHECK(Trial(R"(, "roles": {"a": {}, "b": {"nodes": 2, "agree": "echo {id}"}})", "").check() ==
+        "always_agrees_at_end");
+}
+
+TEST_CASE("cluster: each role has its own leader, and loses no more than it may") {
+  const auto elect = [](MachineEvents& events) {
+    events.printed(11, 0, "kv", "leads");
+    events.printed(14, 0, "kv", "is first");
+    events.printed(15, 0, "kv", "leads");
+  };
+  const Trial trial(kRoles, R"({"at_ms": 10, "fault": "crash", "node": "log-leader"},
+      {"at_ms": 20, "fault": "crash", "node": "log-1"},
+      {"at_ms": 30, "fault": "crash", "node": "leader"})",
+                    {{5, elect}});
+  CHECK(trial.machines.running.size() == 15);
+  CHECK(!trial.machines.running.contains(11));
+  CHECK(starts_of(trial, "log-1") == 2);
+  CHECK(starts_of(trial, "api-1") == 2);
+  CHECK(trial.result.coverage.evidence.at("finally").judged == 1);
+}
+
+TEST_CASE("cluster: a power cut of all spares a role without it, and a seesaw stays in its role") {
+  const Trial cut(kRoles, R"({"at_ms": 10, "fault": "power_cut", "node": "api", "for_ms": 5})");
+  CHECK(cut.machines.log.size() == 16 + 15);
+  CHECK(starts_of(cut, "db-1") == 1);
+  const Trial seesaw(
+      kRoles,
+      R"({"at_ms": 10, "fault": "seesaw", "node": "api-1", "for_ms": 500, "by_us": 20000})");
+  REQUIRE(seesaw.machines.log.size() > 16);
+  for (const std::string& line : std::span(seesaw.machines.log).subspan(16))
+    CHECK(line.starts_with("api-"));
+}
+
+TEST_CASE("cluster: members change within their role") {
+  const Trial trial(R"(, "roles": {"log": {"nodes": 2, "spares": 1, "join": "sleep {id}",
+                                     "actions": {"add": "true"}}, "api": {"nodes": 9}})",
+                    R"({"at_ms": 10, "fault": "action", "name": "add", "node": "log-1"})");
+  CHECK(trial.machines.log.size() == 12);
+  CHECK(trial.machines.log.back() == "log-3 starts 3");
 }
 
 }  // namespace quorate::sim::program::program_cluster_test

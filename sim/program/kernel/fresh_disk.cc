@@ -130,7 +130,7 @@ Inode& make_directory(FileSystem& disk, std::string_view path) {
 
 }  // namespace
 
-FileSystem fresh_disk(const std::string& host_name, std::uint32_t nodes,
+FileSystem fresh_disk(const std::string& host_name, std::string_view hosts,
                       const std::vector<std::string>& folders) {
   FileSystem disk;
   for (const char* own : {"/data", "/tmp", "/var/lib", "/var/log", "/var/tmp"})
@@ -146,10 +146,7 @@ FileSystem fresh_disk(const std::string& host_name, std::uint32_t nodes,
     disk.edit(make_path(disk, path, S_IFLNK | 0777)).target = target;
   disk.edit(FileSystem::kRoot).under = &InstalledFile::root();
   for (const auto& [path, text] : kPlainFiles) put_file(disk, path, text);
-  std::string hosts = "127.0.0.1 localhost\n";
-  for (Party node = 1; node <= nodes; ++node)
-    hosts += to_text(address_of(node)) + ' ' + host_name_of(node) + '\n';
-  put_file(disk, "/etc/hosts", hosts);
+  put_file(disk, kHostsFile, hosts);
   put_file(disk, "/etc/hostname", host_name + '\n');
   // Ids show, and draws depend on them, so those of later files must not tell the folders' depth.
   const InodeId first_free = disk.end() + kIdsForFolders;

@@ -15,9 +15,10 @@ namespace quorate::sim::program {
 
 inline constexpr int kUser = 1000;  // and group, of all processes and simulated files
 
+// `hosts`: the text of /etc/hosts.
 // `folders`: real ones that must show although they lie within the disk's own. They are absolute,
 // and without symbolic links.
-FileSystem fresh_disk(const std::string& host_name, std::uint32_t nodes,
+FileSystem fresh_disk(const std::string& host_name, std::string_view hosts,
                       const std::vector<std::string>& folders);
 
 // Makes a folder the disk's own, so that it takes new files. The real ones in it still show.

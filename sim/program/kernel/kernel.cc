@@ -52,11 +52,13 @@ void Kernel::attach(Surroundings& around) {
 Machine& Kernel::add_machine(Party party, FileSystem disk) {
   Machine& machine = machines[party] = {};
   machine.party = party;
+  machine.name = host_name_of(party, network.roles);
   machine.disk = std::move(disk);
   machine.last_pid = kFirstPid - 1;
-  constexpr unsigned kOfNode = Window::kCount / kFirstClient;
-  machine.first_window = is_client(party) ? 1 : party * kOfNode;  // there is no node 0
-  machine.end_of_windows = is_client(party) ? kOfNode : machine.first_window + kOfNode;
+  constexpr unsigned kOfClients = 24;
+  const unsigned of_node = (Window::kCount - kOfClients) / std::max(network.nodes, kMaxPeers);
+  machine.first_window = is_client(party) ? 1 : kOfClients + (party - 1) * of_node;
+  machine.end_of_windows = is_client(party) ? kOfClients : machine.first_window + of_node;
   return machine;
 }
 
@@ -218,7 +220,7 @@ void Kernel::write_assertions(Machine& machine, const Process& process, std::str
     end = bytes.find('\n');
     line += bytes.substr(0, end);
     if (line.size() > kLongestLine)
-      throw CannotRun(process.name + " on " + host_name_of(machine.party) +
+      throw CannotRun(process.name + " on " + machine.name +
                       " exceeds the limit of 1 MiB for a line of assertions");
     if (end == bytes.npos) return;
     surroundings_->asserted(machine.party, process.name, std::exchange(line, {}));

@@ -42,6 +42,7 @@ struct Stall {
 
 struct Machine {
   Party party = 0;
+  std::string name;
   FileSystem disk;
   std::map<int, Process> processes;
   std::map<int, Thread> threads;
@@ -55,7 +56,8 @@ struct Machine {
   std::uint64_t numbers_given = 0;
   unsigned first_window = 0, end_of_windows = 0;  // those for its processes
   int last_pid = 0;
-  int starts = 0;  // of its node
+  int starts = 0;            // of its node
+  bool has_written = false;  // to its disk, since the set-up
   std::uint64_t lines_printed = 0, bytes_printed = 0;
   std::map<int, std::string> unfinished_assertions;  // by pid
 
@@ -111,7 +113,7 @@ class Kernel {
   Surroundings& surroundings() const { return *surroundings_; }
   Machine& add_machine(Party party, FileSystem disk);
   std::uint64_t draw(Machine& machine) const {
-    return choice.draw(Purpose::program_dice, machine.party, machine.draws++);
+    return choice.draw(Purpose::program_dice, whom_of(machine.party), machine.draws++);
   }
   void fill_randomly(Machine& machine, std::span<char> bytes) const;
 

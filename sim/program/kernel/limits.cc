@@ -8,7 +8,7 @@ namespace quorate::sim::program {
 void check_output_and_files(const Machine& machine) {
   constexpr std::uint64_t kMostLines = 1'000'000, kMostMebibytes = 256, kMostFiles = 200'000;
   const auto beyond = [&](const char* does, std::uint64_t limit, const char* what) {
-    return CannotRun(host_name_of(machine.party) + does + reports::grouped(limit) + what +
+    return CannotRun(machine.name + does + reports::grouped(limit) + what +
                      " in one run, which is the simulator's limit");
   };
   if (machine.lines_printed > kMostLines) throw beyond(" prints more than ", kMostLines, " lines");
@@ -21,7 +21,7 @@ void throw_too_many_calls(const Kernel& kernel, const Machine& machine, const Th
   throw CannotRun("the programs make more than " + reports::grouped(kernel.calls - 1) +
                   " system calls in " + (call_site->is_in_set_up ? "the warm-up" : "one run") +
                   ", which is their limit (max_calls); the last is of " +
-                  machine.processes.at(last.pid).name + " on " + host_name_of(machine.party));
+                  machine.processes.at(last.pid).name + " on " + machine.name);
 }
 
 void check_memory(const Kernel& kernel, const Machine& machine) {
@@ -29,7 +29,7 @@ void check_memory(const Kernel& kernel, const Machine& machine) {
   for (const auto& [pid, process] : machine.processes)
     if (process.space) spaces.push_back(process.space.get());
   if (MemoryUse::exceeds(spaces, kernel.settings.memory_bytes))
-    throw CannotRun(host_name_of(machine.party) + " uses more than " +
+    throw CannotRun(machine.name + " uses more than " +
                     reports::grouped(kernel.settings.memory_bytes >> 20) +
                     " MiB of memory, which is its limit (memory_mib)");
 }

@@ -81,7 +81,7 @@ void Network::note(const Socket& socket, const char* what, bool is_reset) const 
   if (!surroundings_->is_traced || socket.machine == socket.remote_machine) return;
   surroundings_->note_connection(socket.machine, socket.remote_machine,
                                  "connection " + std::to_string(socket.local.port) + " - " +
-                                     host_name_of(socket.remote_machine) + ':' +
+                                     host_name_of(socket.remote_machine, roles) + ':' +
                                      std::to_string(socket.remote.port) + ' ' + what,
                                  is_reset);
 }
@@ -91,11 +91,12 @@ void Network::note_part(Socket& reader, const Socket& writer, std::size_t count)
   reader.has_read_part =
       count == reader.in.size() && !writer.sent.empty() && writer.sent.front().is_rest;
   if (reader.has_read_part)
-    surroundings_->note(
-        reader.machine,
-        "has read only a part of a message from " + host_name_of(writer.machine) + "; the other " +
-            reports::counted(writer.sent.front().bytes.size(), "byte") + " will come later",
-        is_client(reader.machine) ? Topic::routine : Topic::detail);
+    surroundings_->note(reader.machine,
+                        "has read only a part of a message from " +
+                            host_name_of(writer.machine, roles) + "; the other " +
+                            reports::counted(writer.sent.front().bytes.size(), "byte") +
+                            " will come later",
+                        is_client(reader.machine) ? Topic::routine : Topic::detail);
 }
 
 // ---- addresses
@@ -350,7 +351,7 @@ void Network::send(Socket& socket, std::string bytes, std::vector<FileNumber> fi
   if (std::exchange(socket.has_read_part, false) && is_client(socket.remote_machine))
     surroundings_->note(
         socket.machine,
-        "answers " + host_name_of(socket.remote_machine) +
+        "answers " + host_name_of(socket.remote_machine, roles) +
             " after reading only the first piece of a request that has arrived in two",
         Topic::trouble);
   const std::size_t ahead =
@@ -396,9 +397,13 @@ bool Network::send_datagram(Socket& socket, const Endpoint& to, std::string byte
   }
   if (surroundings_->blocked_until(socket.machine, machine) > agenda_->now) return true;
   flying.ticket = surroundings_->sends(socket.machine, machine, flying.datagram.bytes);
-  flying_[++made_] = std::move(flying);
-  agenda_->add(agenda_->now + surroundings_->delay(socket.machine, machine), Due::Kind::datagram,
-               made_);
+  const std::vector<Duration> delays = surroundings_->datagram_delays(socket.machine, machine);
+  if (delays.empty() && flying.ticket != 0) surroundings_->carried(flying.ticket, false, false);
+  for (const Duration delay : delays) {
+    flying_[++made_] = flying;
+    agenda_->add(agenda_->now + delay, Due::Kind::datagram, made_);
+    flying.ticket = 0;
+  }
   return true;
 }
 

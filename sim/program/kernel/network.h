@@ -101,6 +101,7 @@ class Network {
   // All machines have one 127.0.0.1: a port there belongs to the machine that has bound it.
   bool shares_localhost = false;
   std::uint32_t nodes = 0;
+  Roles roles;  // the system's, which name the nodes
 
   Socket& operator[](SocketNumber number) { return sockets_.at(number); }
   Socket& open(Party machine, bool is_unix, bool is_stream);

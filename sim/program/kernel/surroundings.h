@@ -35,6 +35,8 @@ class Surroundings {
   // ---- links between two machines
 
   virtual Duration delay(Party /*from*/, Party /*to*/) { return microseconds(200); }
+  // One for each time that a UDP datagram arrives.
+  virtual std::vector<Duration> datagram_delays(Party from, Party to) { return {delay(from, to)}; }
   // Nothing gets through before that.
   virtual Time blocked_until(Party /*from*/, Party /*to*/) const { return {}; }
   // How many bytes of a write arrive ahead of the rest. 0: all arrive together.

@@ -25,8 +25,8 @@ std::string what_it_said(const LastWords* last) {
 
 }  // namespace
 
-std::string end_of(Party machine, const Exit& exit) {
-  return reading::shown(exit.name, 16) + " on " + host_name_of(machine) + how_it_ended(exit);
+std::string end_of(Party machine, const Exit& exit, Roles roles) {
+  return reading::shown(exit.name, 16) + " on " + host_name_of(machine, roles) + how_it_ended(exit);
 }
 
 void ObservedOutput::hear(Party machine, int command, std::string_view process,
@@ -56,7 +56,7 @@ std::optional<Cause> ObservedOutput::cause_of(Party machine, const Exit& exit) c
 }
 
 std::string ObservedOutput::words_of(Party machine, const Exit& exit) const {
-  return end_of(machine, exit) + what_it_said(last_words(machine, exit));
+  return end_of(machine, exit, roles_) + what_it_said(last_words(machine, exit));
 }
 
 // The line in "client.c:12" stays.
@@ -80,7 +80,7 @@ ObservedOutput::Failure ObservedOutput::crash_of(Party machine, const Exit& exit
   if (cause && (!is_wild(signal) || cause->is_accident)) {
     const std::vector<CodeAddress>& stack =
         cause->frames.empty() ? exit.crash.frames : cause->frames;
-    return {reading::shown(cause->headline, 300) + " (" + end_of(machine, exit) + ')',
+    return {reading::shown(cause->headline, 300) + " (" + end_of(machine, exit, roles_) + ')',
             crash_group(cause->headline, stack, 1), stack};
   }
   if (signal == 0) {
@@ -91,7 +91,8 @@ ObservedOutput::Failure ObservedOutput::crash_of(Party machine, const Exit& exit
             {}};
   }
   const std::string group = crash_group(::strsignal(signal), exit.crash.frames, 2);
-  std::string sentence = end_of(machine, exit) + group.substr(std::strlen(::strsignal(signal)));
+  std::string sentence =
+      end_of(machine, exit, roles_) + group.substr(std::strlen(::strsignal(signal)));
   if (signal == SIGPIPE)
     sentence += ": it has written to a closed connection or pipe, and does not ignore SIGPIPE";
   if (!is_wild(signal)) sentence += what_it_said(last);
@@ -102,7 +103,7 @@ ObservedOutput::Failure ObservedOutput::crash_of(Party machine, const Exit& exit
 ObservedOutput::Failure ObservedOutput::failed_check(Party machine, const Exit& exit,
                                                      const std::string& whose) const {
   const LastWords* const last = last_words(machine, exit);
-  const std::string end = whose + end_of(machine, exit);
+  const std::string end = whose + end_of(machine, exit, roles_);
   if (last == nullptr) return {end, summary_of(machine, exit)};
   std::string words, group;
   for (auto [name, message] : failed_tests_in(last->lines())) {

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "sim/program/output/ending.h"
+#include "sim/spec/roles.h"
 #include "sim/world/pipe.h"
 
 namespace quorate::sim::program {
@@ -19,6 +20,9 @@ class ObservedOutput {
     std::string group;     // see crash_group()
     std::vector<CodeAddress> stack = {};
   };
+
+  // The roles name the machines, and must outlive it.
+  explicit ObservedOutput(Roles roles = {}) : roles_(roles) {}
 
   void hear(Party machine, int command, std::string_view process, std::string_view line);
   void forget(Party machine);
@@ -39,10 +43,11 @@ class ObservedOutput {
   // Null: it has printed nothing, or is a child, and the last line is not its own.
   const LastWords* last_words(Party machine, const Exit& exit) const;
 
+  Roles roles_;
   std::map<std::pair<Party, int>, LastWords> last_lines_;
 };
 
 // "kv on node-1 has exited with code 1"
-std::string end_of(Party machine, const Exit& exit);
+std::string end_of(Party machine, const Exit& exit, Roles roles);
 
 }  // namespace quorate::sim::program

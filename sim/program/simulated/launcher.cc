@@ -251,6 +251,7 @@ Launcher::Prepared Launcher::attempt(const Recipe& recipe, PythonStart& python, 
   Kernel scratch;
   scratch.attach(calm);
   scratch.mechanics = kernel.mechanics;
+  scratch.network.roles = kernel.network.roles;
   scratch.settings = kernel.settings;
   scratch.choice = Choice(seed);
   scratch.agenda.now = Time() + late;
@@ -261,8 +262,8 @@ Launcher::Prepared Launcher::attempt(const Recipe& recipe, PythonStart& python, 
   const int pid = start_anew(scratch, copy, command, number).pid;
   Process& process = copy.processes.at(pid);
   Thread& thread = copy.threads.at(pid);
-  const bool knows_host_name = run_preparation(scratch, copy, process, thread, with_sockets, python,
-                                               host_name_of(machine.party));
+  const bool knows_host_name =
+      run_preparation(scratch, copy, process, thread, with_sockets, python, machine.name);
   // The warm-up's snapshot makes an image of each node in turn.
   Image image = late == Duration() ? process.space->image(is_client(machine.party)) : Image();
   python.finish(Call(scratch, copy, process, thread));

@@ -18,6 +18,8 @@ Time time_of(const std::map<Party, Time>& times, Party party) {
   return found == times.end() ? Time() : found->second;
 }
 
+std::uint64_t whom_of_link(Party from, Party to) { return whom_of(from) << 16 | whom_of(to); }
+
 }  // namespace
 
 RunSurroundings::RunSurroundings(Testbed& bed, const RunContext& run, MachineEvents& events,
@@ -26,11 +28,14 @@ RunSurroundings::RunSurroundings(Testbed& bed, const RunContext& run, MachineEve
       world_(*run.world),
       events_(events),
       kernel_(bed.begin_run()),
-      origin_(kernel_.now()) {
+      origin_(kernel_.now()),
+      lossy_(nodes_where(bed.system.roles, has_lossy_udp)),
+      failover_(milliseconds(bed.system.failover_ms)) {
   gaps_ = bed.gaps();
   is_traced = run.recorder != nullptr;
   traces_calls = is_traced && shows_calls;
-  if (is_traced && !run.followed_value.empty()) trail_.emplace(run.followed_value);
+  if (is_traced && !run.followed_value.empty())
+    trail_.emplace(run.followed_value, bed.system.roles);
   kernel_.attach(*this);
   kernel_.choice = world_.choice();
   for (auto& [node, machine] : kernel_.machines) {
@@ -91,7 +96,7 @@ void RunSurroundings::catch_up() {
 }
 
 std::uint64_t RunSurroundings::draw(Party machine, std::uint64_t bound) {
-  return world_.choice().below(bound, Purpose::program_faults, machine, draws_++);
+  return world_.choice().below(bound, Purpose::program_faults, whom_of(machine), draws_++);
 }
 
 // ---- late threads and clients that suffer
@@ -139,9 +144,36 @@ std::uint64_t RunSurroundings::draw_for(Party from, Party to) {
 Duration RunSurroundings::delay(Party from, Party to) {
   Link& link = world_.link(from, to);
   return microseconds(world_.choice().in(world_.settings().network.delay, Purpose::delay,
-                                         from << 16 | to, draw_for(from, to)) +
+                                         whom_of_link(from, to), draw_for(from, to)) +
                       std::exchange(link.hold_us, 0) +
                       (world_.now() < link.slow_until ? link.slow_us : 0));
+}
+
+// Clients are spared, as they need no retries. A datagram is late by up to a failover, each order
+// of magnitude equally often.
+std::vector<Duration> RunSurroundings::datagram_delays(Party from, Party to) {
+  std::vector<Duration> delays{delay(from, to)};
+  if (is_client(from) || is_client(to)) return delays;
+  const Link& link = world_.link(from, to);
+  auto drawn = [&, nth = 8 * link.messages](std::int64_t bound) mutable {
+    return world_.choice().in(Range{0, bound - 1}, Purpose::message_lost, link.whom, nth++);
+  };
+  if (world_.now() < link.lossy_until && drawn(3) == 0) return {};
+  if (!contains(lossy_, NodeId(from)) || !contains(lossy_, NodeId(to)) || events_.is_ending())
+    return delays;
+  const auto later = [&](const char* how) {
+    const Duration by = microseconds(1 + drawn(failover_.us() >> drawn(10)));
+    if (is_traced)
+      note(from,
+           "a datagram to " + kernel_.machines.at(to).name + how + reports::virtual_time(by.us()),
+           Topic::detail);
+    return delays.front() + by;
+  };
+  const NetworkSpec& network = world_.settings().network;
+  if (drawn(100) < network.lost_percent) return {};
+  if (drawn(100) < network.late_percent) delays.front() = later(" will be late by ");
+  if (drawn(100) < network.twice_percent) delays.push_back(later(" will come again after "));
+  return delays;
 }
 
 Time RunSurroundings::blocked_until(Party from, Party to) const {
@@ -154,7 +186,7 @@ Time RunSurroundings::blocked_until(Party from, Party to) const {
 }
 
 std::size_t RunSurroundings::split(Party from, Party to, std::size_t size) {
-  const std::uint64_t whom = from << 16 | to, nth = draw_for(from, to);
+  const std::uint64_t whom = whom_of_link(from, to), nth = draw_for(from, to);
   const Choice& choice = world_.choice();
   if (!choice.percent(world_.settings().network.split_percent, Purpose::message_fate, whom, nth))
     return 0;
@@ -162,7 +194,7 @@ std::size_t RunSurroundings::split(Party from, Party to, std::size_t size) {
 }
 
 std::size_t RunSurroundings::takes(Party from, Party to, std::size_t size) {
-  const std::uint64_t whom = from << 16 | to, nth = draw_for(from, to);
+  const std::uint64_t whom = whom_of_link(from, to), nth = draw_for(from, to);
   const Choice& choice = world_.choice();
   if (size < 2 || !choice.percent(world_.settings().network.short_write_percent,
                                   Purpose::program_sends, whom, nth))

@@ -66,6 +66,7 @@ class RunSurroundings final : public GapCollector {
   // ---- for the kernel
 
   Duration delay(Party from, Party to) override;
+  std::vector<Duration> datagram_delays(Party from, Party to) override;
   Time blocked_until(Party from, Party to) const override;
   std::size_t split(Party from, Party to, std::size_t size) override;
   std::size_t takes(Party from, Party to, std::size_t size) override;
@@ -114,6 +115,8 @@ class RunSurroundings final : public GapCollector {
   MachineEvents& events_;
   Kernel kernel_;
   const Time origin_;
+  const NodeSet lossy_;  // the nodes with has_lossy_udp()
+  const Duration failover_;
   Time armed_for_ = Time::never();
   Time collects_stores_at_;
   PerNode<Duration> skews_{};

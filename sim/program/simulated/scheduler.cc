@@ -144,7 +144,7 @@ class Turn {
   }
 
   std::uint64_t draw(std::uint64_t bound) {
-    return kernel_.choice.below(bound, Purpose::program_threads, machine_.party,
+    return kernel_.choice.below(bound, Purpose::program_threads, whom_of(machine_.party),
                                 machine_.switches_drawn++);
   }
 
@@ -402,10 +402,9 @@ class Turn {
 }  // namespace
 
 void throw_spins(const Machine& machine, const Process& process, const Thread& thread) {
-  throw CannotRun(process.name + " on " + host_name_of(machine.party) +
-                  " loops or computes for more than " + std::to_string(kSpinSeconds) +
-                  " seconds without a system call, at " + place_of(process, thread) +
-                  ", which is the simulator's limit");
+  throw CannotRun(process.name + " on " + machine.name + " loops or computes for more than " +
+                  std::to_string(kSpinSeconds) + " seconds without a system call, at " +
+                  place_of(process, thread) + ", which is the simulator's limit");
 }
 
 Party step(Kernel& kernel) {

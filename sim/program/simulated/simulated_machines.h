@@ -30,6 +30,7 @@ class SimulatedMachines final : public Machines {
   void place_client(Party client, Party beside) override { around_.place_client(client, beside); }
   bool has_used_network(Party machine) const override { return at(machine).has_used_network; }
 
+  bool has_written(NodeId node) const override { return at(node.value()).has_written; }
   void power_off(NodeId node, std::int64_t survives_percent, bool is_torn,
                  std::uint64_t noise) override;
   void power_on(NodeId node) override;

@@ -11,14 +11,15 @@ namespace {
 
 constexpr std::size_t kLongestSought = 32;  // bytes; a value begins with its name
 
-reports::Clue of_node(Party node, reports::Clue event) {
-  event.words = host_name_of(node) + ": " + event.words;
+reports::Clue of_node(const std::string& name, reports::Clue event) {
+  event.words = name + ": " + event.words;
   return event;
 }
 
 }  // namespace
 
-ValueTrail::ValueTrail(const std::string& value) : value_(value.substr(0, kLongestSought)) {}
+ValueTrail::ValueTrail(const std::string& value, Roles roles)
+    : roles_(roles), value_(value.substr(0, kLongestSought)) {}
 
 void ValueTrail::hear_of(const std::string& written) {
   const std::string_view begin = std::string_view(written).substr(0, kLongestSought);
@@ -78,7 +79,7 @@ std::string ValueTrail::change_of(const File& before, const File& after, const s
 }
 
 void ValueTrail::add_loss(Party node, InodeId file, const reports::Clue& event) {
-  nodes_[node].losses.emplace_back(file, of_node(node, event));
+  nodes_[node].losses.emplace_back(file, of_node(host_name_of(node, roles_), event));
 }
 
 void ValueTrail::look(const Machine& machine, const reports::Clue& event, bool is_power_loss) {
@@ -106,7 +107,7 @@ void ValueTrail::look(const Machine& machine, const reports::Clue& event, bool i
       std::erase_if(node.losses,
                     [&](const auto& loss) { return loss.second.event == event.event; });
     file.step = node.steps.size();
-    node.steps.emplace_back(of_node(machine.party, event)).words +=
+    node.steps.emplace_back(of_node(machine.name, event)).words +=
         ": " + change_of(before, file, event.words, is_power_loss);
   }
 }
@@ -127,7 +128,7 @@ std::vector<reports::Clue> ValueTrail::clues() const {
       if (file.held != Held::no)
         has += (has.empty() ? "has it in " : ", and in ") + file.path + " at byte " +
                reports::grouped(file.offset) + (file.held == Held::synced ? "" : ", not synced");
-    ends.push_back({"in the end " + host_name_of(party) + ' ' +
+    ends.push_back({"in the end " + host_name_of(party, roles_) + ' ' +
                     (!has.empty()         ? has
                      : node.steps.empty() ? "has never had it in a file"
                                           : "has it in no file")});

@@ -17,7 +17,8 @@ namespace quorate::sim::program {
 
 class ValueTrail {
  public:
-  explicit ValueTrail(const std::string& value);
+  // The roles name the nodes, and must outlive it.
+  ValueTrail(const std::string& value, Roles roles);
 
   // A client sends a write of this value, or of another.
   void hear_of(const std::string& written);
@@ -51,6 +52,7 @@ class ValueTrail {
                                bool is_power_loss);
   File state_of(const FileSystem& disk, InodeId id) const;
 
+  Roles roles_;
   std::string value_;
   bool is_written_ = false;
   std::string sequels_;  // the bytes that follow it in longer values: "c1.1" is not in "c1.12"

@@ -31,8 +31,8 @@ struct Waiters {
 };
 
 // Clients come and go, so their numbers say little.
-std::string peer_of(const Socket& socket) {
-  return is_client(socket.remote_machine) ? "a client" : host_name_of(socket.remote_machine);
+std::string peer_of(const Socket& socket, Roles roles) {
+  return is_client(socket.remote_machine) ? "a client" : host_name_of(socket.remote_machine, roles);
 }
 
 class NodeWaits {
@@ -53,7 +53,7 @@ class NodeWaits {
 
  private:
   void say(const std::string& words, std::uint64_t event = 0, std::vector<CodeAddress> stack = {}) {
-    const std::string line = host_name_of(machine_.party) + ": " + words;
+    const std::string line = machine_.name + ": " + words;
     if (std::ranges::none_of(to_.waits, [&](const auto& wait) { return wait.clue.words == line; }))
       to_.waits.push_back({{line, event}, std::move(stack)});
   }
@@ -70,7 +70,7 @@ class NodeWaits {
               (socket.is_unix ? socket.local.path : "port " + std::to_string(socket.local.port))};
     if (socket.is_unix || !socket.is_stream)
       return {socket.is_unix ? "a Unix socket" : "UDP port " + std::to_string(socket.local.port)};
-    const std::string words = "a connection with " + peer_of(socket);
+    const std::string words = "a connection with " + peer_of(socket, kernel_.network.roles);
     if (socket.state == Socket::State::connecting) return {words + " that is not answered", true};
     if (socket.state != Socket::State::open) return {words + " that is broken"};
     const Socket& peer = kernel_.network[socket.peer];
@@ -238,18 +238,19 @@ class NodeWaits {
       if (socket.state == Socket::State::open) connected.insert(socket.remote_machine);
       for (const SocketNumber waiting : socket.backlog) {
         connected.insert(kernel_.network[waiting].remote_machine);
-        say("a connection from " + peer_of(kernel_.network[waiting]) +
+        say("a connection from " + peer_of(kernel_.network[waiting], kernel_.network.roles) +
             " waits in the backlog of port " + std::to_string(socket.local.port) +
             ", and is not accepted");
       }
       if (!socket.in.empty() && !socket.is_unix && !is_client(socket.remote_machine))
         say("has not read " + reports::counted(socket.in.size(), "byte") + " from " +
-            host_name_of(socket.remote_machine));
+            host_name_of(socket.remote_machine, kernel_.network.roles));
     }
     for (const auto& [ends, last] : around_.last_connections()) {
       if (ends.first != machine_.party || connected.contains(ends.second)) continue;
-      say("has no connection with " + host_name_of(ends.second) + "; the last one, at " +
-              reports::virtual_time(last.clue.at_us.value_or(0)) + ": " + last.clue.words,
+      say("has no connection with " + host_name_of(ends.second, kernel_.network.roles) +
+              "; the last one, at " + reports::virtual_time(last.clue.at_us.value_or(0)) + ": " +
+              last.clue.words,
           last.clue.event);
       if (to_.focus == 0 && last.is_reset) to_.focus = last.clue.event;
     }

@@ -17,9 +17,19 @@ Ip address_of(Party machine) {
   return Ip{is_client(machine) ? kClientNet + machine - kFirstClient + 1 : kNodeNet + machine};
 }
 
-std::string host_name_of(Party machine) {
-  return is_client(machine) ? "client-" + std::to_string(machine - kFirstClient + 1)
-                            : "node-" + std::to_string(machine);
+std::string host_name_of(Party machine, Roles roles) {
+  if (is_client(machine)) return "client-" + std::to_string(machine - kFirstClient + 1);
+  const NodeId node(machine);
+  return roles.empty() ? "node-" + std::to_string(machine) : role_of(roles, node).name_of(node);
+}
+
+NodeSet nodes_called(std::string_view name, Roles roles) {
+  for (const Role& role : roles) {
+    if (name == role.name) return role.founders;
+    for (const NodeId node : EachOf{role.nodes})
+      if (name == role.name_of(node)) return bit(node);
+  }
+  return 0;
 }
 
 std::string to_text(Ip ip) {

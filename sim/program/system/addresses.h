@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <string>
 
+#include "sim/spec/roles.h"
 #include "sim/world/pipe.h"
 
 namespace quorate::sim::program {
@@ -14,11 +15,14 @@ enum class Ip : std::uint32_t { any = 0, localhost = 0x7f00'0001 };
 // IPv6 addresses are stored as IPv4 addresses: ::1 as 127.0.0.1, and fd00::x:y as 127.0.x.y.
 enum class IpVersions : std::uint8_t { four = 1, six, both };
 
-// Node n is 127.0.1.n and node-n; client n is 127.0.2.n and client-n.
+// Node n is 127.0.1.n, and client n is 127.0.2.n.
 Ip address_of(Party machine);
 // The machine with that address, in a system of that many nodes. 0: there is none.
 Party machine_at(Ip ip, std::uint32_t nodes);
-std::string host_name_of(Party machine);
+// "client-1" or "db-2"; without roles, "node-2".
+std::string host_name_of(Party machine, Roles roles);
+// The node of that name, or the founders of that role. Empty: there is none.
+NodeSet nodes_called(std::string_view name, Roles roles);
 std::string to_text(Ip ip);
 using Ipv6 = std::array<std::uint8_t, 16>;
 Ipv6 ipv6_of(Ip ip);

@@ -11,8 +11,10 @@
 
 namespace quorate::sim::program {
 
-// Of HOST[:PORT]. Nothing unless the host is 127.x.y.z, node-N or localhost, and there is a port.
-std::optional<Endpoint> endpoint_of(const std::string& authority, long default_port = 0);
+// Of HOST[:PORT]. Nothing unless the host is 127.x.y.z, localhost, a node or a role, and there is a
+// port. A role means the node at `preferred` if that has the role, and otherwise its first node.
+std::optional<Endpoint> endpoint_of(const std::string& authority, Roles roles, Ip preferred,
+                                    long default_port = 0);
 
 struct HttpRequest {
   std::string method, body;  // body and target may have {key} and {value}, for filled_late()
@@ -21,7 +23,7 @@ struct HttpRequest {
   std::map<std::string, std::string> headers = {};  // the user's, likewise with {key}
 
   // The URL may be relative to the present one. False: it is not that of a simulated server.
-  bool go_to(std::string url);
+  bool go_to(std::string url, Roles roles = {});
   std::string bytes(std::string_view key, std::string_view value) const;
 };
 

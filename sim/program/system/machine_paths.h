@@ -6,6 +6,7 @@
 namespace quorate::sim::program {
 
 inline constexpr std::string_view kDataFolder = "/data";
+inline constexpr std::string_view kHostsFile = "/etc/hosts";
 // A device: what is written to it is read as assertions, and never reaches the disk.
 inline constexpr const char* kAssertionsFile = "/dev/antithesis/sdk.jsonl";
 

@@ -1,6 +1,9 @@
 #include "sim/program/system/placeholders.h"
 
 #include <algorithm>
+#include <cctype>
+
+#include "sim/program/system/role_reader.h"
 
 namespace quorate::sim::program {
 
@@ -9,10 +12,14 @@ namespace {
 // Stands for a value that is filled in later. No text in JSON has that byte.
 std::string mark_of(std::string_view name) { return "\xff{" + std::string(name) + '}'; }
 
+std::string in_braces(std::string_view name) {
+  return reading::in_quotes('{' + std::string(name) + '}');
+}
+
 // The placeholder that `name` is, or is a misspelling of. Empty: none.
 std::string_view placeholder_like(std::string_view name) {
   const reading::Words all{"id", "data", "here", "address", "addresses", "each", "subject"};
-  name = name.substr(0, name.find(':'));
+  name = name.substr(0, name.find_first_of(":("));
   const std::string_view near = reading::nearest(name, all);
   return name.size() + 1 >= near.size() && name.size() > 1 && name[0] != '"' ? near : "";
 }
@@ -47,36 +54,77 @@ std::string Placeholders::with_folder(std::string text) const {
 
 std::optional<std::string> Placeholders::value_of(std::string_view name, int id,
                                                   const reading::Place& at) {
-  const auto quoted = [](std::string_view inner) {
-    return reading::in_quotes('{' + std::string(inner) + '}');
-  };
+  const Role& own = role_of(system_.roles, NodeId(id));
   if (name == "here" || std::ranges::count(late, name) > 0) return mark_of(name);
-  if (name == "id") return std::to_string(id);
+  if (name == "id") return std::to_string(own.number_of(NodeId(id)));
   if (name == "data") return "/data";
-  if (name == "address") return "127.0.1." + std::to_string(id);
+  if (name == "address") return address_named(std::to_string(own.number_of(NodeId(id))), own, at);
   if (subject != 0 && name == "subject") return value_of("id", subject, at);
   if (subject != 0 && name == "address:subject") return value_of("address", subject, at);
-  if (name == "addresses") return value_of("each:{address}", id, at);
-  if (name.starts_with("address:")) {
-    if (name.size() != 9 || name.back() < '1' || name.back() > '0' + nodes_)
-      at.complain(quoted(name) + ": the nodes are 1 to " + std::to_string(nodes_));
-    return value_of("address", name.back() - '0', at);
-  }
-  if (name.starts_with("each:")) {
-    const reading::Words outer = late;
-    std::erase(late, "id");
-    std::string all;
-    for (int one = 1; one <= listed; ++one)
-      all += (one > 1 ? "," : "") + filled(name.substr(5), one, at);
-    late = outer;
-    return all;
-  }
+  if (name.starts_with("address:")) return address_named(name.substr(8), own, at);
+  if (std::optional<std::string> list = list_of(name, own, at)) return list;
   // It may be a variable of a script, so it can't be refused.
   if (const std::string_view meant = placeholder_like(name);
-      !meant.empty() && !name.starts_with(std::string(meant) + ':') && name != meant)
-    near_misses.insert(quoted(name) + " is no placeholder, and stays as it is; did you mean " +
-                       quoted(meant) + '?');
+      !meant.empty() && name.substr(0, name.find_first_of(":(")) != meant)
+    near_misses.insert(in_braces(name) + " is no placeholder, and stays as it is; did you mean " +
+                       in_braces(meant) + '?');
   return {};
+}
+
+// A number within the own role, a machine, or a role of one machine.
+std::string Placeholders::address_named(std::string_view whose, const Role& own,
+                                        const reading::Place& at) {
+  NodeSet nodes = nodes_called(own.name + '-' + std::string(whose), {&own, 1});
+  has_used_own_role = has_used_own_role || nodes != 0;
+  if (nodes == 0) nodes = nodes_called(whose, system_.roles);
+  if (count_of(nodes) == 1) return to_text(address_of(first_of(nodes).value()));
+  const std::string name(whose), problem = in_braces("address:" + name) + ": ";
+  if (nodes != 0)
+    at.complain(problem + "this role has several machines; write {address:" + name +
+                "-1} or {addresses:" + name + '}');
+  if (!system_.has_roles)
+    at.complain(problem + "the nodes are 1 to " + std::to_string(count_of(own.nodes)));
+  std::string all;
+  for (Party node = 1; node <= system_.nodes.size(); ++node)
+    all += (node > 1 ? ", " : "") + system_.name_of(node);
+  at.complain(problem + "there is no such machine (machines: " + all + ')');
+}
+
+// addresses(SEPARATOR):ROLE and each(SEPARATOR):ROLE:TEXT, where separator and role are optional.
+std::optional<std::string> Placeholders::list_of(std::string_view name, const Role& own,
+                                                 const reading::Place& at) {
+  const std::string_view kind = name.substr(0, name.find_first_of(":("));
+  std::string_view rest = name.substr(kind.size()), separator = ",";
+  if (const std::size_t end = rest.find(')', 2); rest.starts_with('(') && end != rest.npos) {
+    separator = rest.substr(1, end - 1);
+    rest.remove_prefix(end + 1);
+    // A script may call a function of that name.
+    if (std::isalnum(static_cast<unsigned char>(separator[0])) != 0) return {};
+  }
+  const Role* role = nullptr;
+  if (kind == "addresses" && (rest.empty() || (rest[0] == ':' && system_.has_roles))) {
+    if (!rest.empty()) role = &role_called(rest.substr(1), system_.roles, at);
+    rest = ":{address}";
+  } else if (kind != "each" || !rest.starts_with(':')) {
+    return {};
+  } else if (const std::size_t end = rest.find(':', 1); system_.has_roles && end != rest.npos) {
+    // The scheme of a URL is no role.
+    if (is_role_name(rest.substr(1, end - 1)) && !rest.substr(end).starts_with("://")) {
+      role = &role_called(rest.substr(1, end - 1), system_.roles, at);
+      rest.remove_prefix(end);
+    }
+  }
+  const bool uses_own = has_used_own_role || role == nullptr;
+  if (role == nullptr) role = &own;
+  const reading::Words outer = late;
+  std::erase(late, "id");
+  std::string all;
+  for (const NodeId node : EachOf{lists_spares ? role->nodes : role->founders})
+    all.append(node == first_of(role->nodes) ? "" : separator) +=
+        filled(rest.substr(1), static_cast<int>(node.value()), at);
+  late = outer;
+  has_used_own_role = uses_own;
+  return all;
 }
 
 std::string filled_late(std::string text, std::string_view name, std::string_view value) {

@@ -11,29 +11,35 @@
 
 #include "sim/json/place.h"
 #include "sim/json/wording.h"
-#include "sim/program/system/system_command.h"
+#include "sim/program/system/system.h"
 
 namespace quorate::sim::program {
 
 class Placeholders {
  public:
-  Placeholders(int nodes, std::string folder)
-      : listed(nodes), nodes_(nodes), folder_(std::move(folder)) {}
+  // The system must outlive it, and have its roles before filled() is called.
+  Placeholders(const System& system, std::string folder)
+      : system_(system), folder_(std::move(folder)) {}
 
   // For that node. Throws ScenarioError. The result needs with_folder(), which is a step of its own
   // because the folder's name may have blanks and quotes that a command must not be split at.
   std::string filled(std::string_view text, int id, const reading::Place& at);
   std::string with_folder(std::string text) const;
 
-  int listed;                         // {each} and {addresses} have the nodes up to this one
+  bool lists_spares = false;          // in {each} and {addresses}
+  bool has_used_own_role = false;     // some address was not of a role that its placeholder names
   int subject = 0;                    // of the action that is being read; 0: none is
   reading::Words late;                // names that filled() leaves to filled_late()
   std::set<std::string> near_misses;  // a sentence each
 
  private:
   std::optional<std::string> value_of(std::string_view name, int id, const reading::Place& at);
+  std::string address_named(std::string_view whose, const Role& own, const reading::Place& at);
+  // Nothing: `name` is no form of {each} or {addresses}.
+  std::optional<std::string> list_of(std::string_view name, const Role& own,
+                                     const reading::Place& at);
 
-  int nodes_;
+  const System& system_;
   std::string folder_;
 };
 

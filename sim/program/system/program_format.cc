@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/json/json_text.h"
+#include "sim/scenario/scenario_keys.h"
 #include "sim/swarms/swarms.h"
 
 namespace quorate::sim::program {
@@ -17,7 +18,8 @@ ProgramFormat::ProgramFormat(const System& system, std::function<void(const std:
           kProgramFeatures, true,
           {.top = {field(
                "reads_at_end", &Scenario::reads_at_end, of_kind(ShapeKind::flag),
-               "whether a client ends the run by reading the written keys and a missing one")}}),
+               "whether a client ends the run by reading the written keys and a missing one")},
+           .cluster = common_cluster_keys(kMaxNodes)}),
       system_(system),
       warn_(std::move(warn)) {}
 
@@ -26,6 +28,7 @@ const Words& ProgramFormat::keys_read() {
   static const Words kKeys{
       "cluster.nodes", "cluster.spares", "cluster.names", "cluster.write_timeout_ms",
       "network.delay", "network.split_percent", "network.short_write_percent",
+      "network.lost_percent", "network.late_percent", "network.twice_percent",
       "disk.sync", "disk.page_sectors", "disk.strict",
       "clock.drift_ppm", "clock.skew_us",
       "workload.clients", "workload.keys", "workload.writes", "workload.value_bytes",
@@ -45,6 +48,10 @@ std::string ProgramFormat::why_ignored(std::string_view key, const Scenario& sce
   if (key == "network.join_percent" || key == "workload.deletes_percent")
     return "it is not simulated for programs";
   if (key == "cluster.spares" && system_.most_spares == 0) return "the system has no `spares`";
+  if ((key == "network.lost_percent" || key == "network.late_percent" ||
+       key == "network.twice_percent") &&
+      std::ranges::none_of(system_.roles, has_lossy_udp))
+    return "the system is tested without `drop` or `partition`";
   if (!system_.aims_clients() &&
       (key.ends_with("_leader_percent") || key == "workload.stays_percent"))
     return "the client has no {node}, so it chooses the node itself";
@@ -60,29 +67,60 @@ std::string ProgramFormat::why_ignored(std::string_view key, const Scenario& sce
   return {};
 }
 
-Offers ProgramFormat::offers() const {
+Offers ProgramFormat::offers_of(const Role& role) const {
   using enum FaultKind;
-  Offers offers{.has_unnamed_crashes = false,
-                .has_power_losses = system_.has_power_losses,
-                .has_files = true,
-                .rejoins = system_.rejoins,
-                .slowness_percent = 100 * system_.failover_ms / kFailoverOfSwarmsMs};
+  Offers offers = role.offers;
+  offers.has_unnamed_crashes = false;
+  offers.has_files = true;
+  offers.slowness_percent = 100 * system_.failover_ms / kFailoverOfSwarmsMs;
+  for (const FaultKind kind : {client_pause, client_partition, client_crash}) {
+    offers.without.erase(kind);
+    if (!system_.offers.has_fault(kind)) offers.without[kind] = system_.offers.without.at(kind);
+  }
+  bool has_upgrade = false;
+  for (const NodeId node : EachOf{role.nodes})
+    has_upgrade = has_upgrade || !system_.nodes[node.value() - 1].upgraded_run.empty();
   const auto lack = [&](bool is_so, std::initializer_list<FaultKind> kinds, const char* reason) {
     for (const FaultKind kind : kinds)
-      if (is_so) offers.without[kind] = reason;
+      if (is_so) offers.without.emplace(kind, reason);
   };
   lack(!system_.survives_damage, {damage_disk, wipe_disk, fail_read, fail_write},
        "the system does not promise `survives_damage`");
-  lack(!system_.has_upgrade(), {upgrade}, "the system has no `upgrade`");
+  lack(!has_upgrade, {upgrade},
+       system_.has_roles ? "it has no `upgrade`" : "the system has no `upgrade`");
   lack(!system_.has_client, {client_crash}, "the system has no `client`");
   lack(system_.answers_within_ms > 0, {client_pause, client_partition, client_crash},
        "the clients must be well to measure `answers_within_ms`");
-  for (const FaultKind kind : system_.without)
-    lack(true, {kind}, "the system is tested without this fault");
-  if (!system_.nodes.empty())
-    for (const auto& [name, commands] : system_.nodes.front().actions)
-      offers.actions.push_back(name);
+  if (!system_.has_roles) return offers;
+  lack(count_of(role.founders) < 2, {churn, seesaw}, "this takes a role of two or more nodes");
+  lack(count_of(role.founders) < 3, {damage_disk, wipe_disk, fail_read, fail_write},
+       "only a role of three or more nodes has a minority");
   return offers;
+}
+
+// What any role offers.
+Offers ProgramFormat::offers() const {
+  Offers all = offers_of(system_.roles.empty() ? Role() : system_.roles.front());
+  for (const Role& role : roles()) {
+    std::erase_if(all.without, [&](const auto& one) { return role.offers.has_fault(one.first); });
+    all.rejoins = all.rejoins || role.offers.rejoins;
+    all.has_power_losses = all.has_power_losses || role.offers.has_power_losses;
+    for (const std::string& name : role.offers.actions)
+      if (!all.has_action(name)) all.actions.push_back(name);
+  }
+  if (system_.has_roles && exposed_to(system_.roles, FaultKind::action) == 0) all.actions.clear();
+  return all;
+}
+
+std::vector<Role> ProgramFormat::roles() const {
+  std::vector<Role> all = system_.has_roles ? system_.roles : std::vector<Role>();
+  for (Role& role : all) role.offers = offers_of(role);
+  return all;
+}
+
+std::string ProgramFormat::refusal(Features missing) const {
+  return missing == kLooseMessages ? "this is not simulated for programs"
+                                   : ScenarioFormat::refusal(missing);
 }
 
 void ProgramFormat::check(const Scenario& scenario, const Place& whole) const {
@@ -112,6 +150,9 @@ void ProgramFormat::check_fault(const FaultEntry& fault, const Scenario& scenari
 }
 
 void ProgramFormat::check_size(const Scenario& scenario, const Place& at) const {
+  if (system_.has_roles && (scenario.cluster.spares != Range() || !scenario.cluster.names.empty()))
+    at.key(scenario.cluster.names.empty() ? "spares" : "names")
+        .complain("the system's roles decide this; leave it out");
   const Range nodes = scenario.cluster.nodes, sizes = system_.sizes;
   const Range spares = system_.most_spares == 0 ? Range() : scenario.cluster.spares;
   if (spares.max > system_.most_spares)

@@ -25,9 +25,12 @@ class ProgramFormat final : public ScenarioFormat {
 
   std::int64_t fixed_nodes() const override { return std::ssize(system_.nodes); }
   Offers offers() const override;
+  std::vector<Role> roles() const override;
+  std::string refusal(Features missing) const override;
   void check(const Scenario& scenario, const reading::Place& whole) const override;
 
  private:
+  Offers offers_of(const Role& role) const;
   void check_fault(const FaultEntry& fault, const Scenario& scenario,
                    const reading::Place& at) const;
   void check_size(const Scenario& scenario, const reading::Place& at) const;

@@ -34,8 +34,15 @@ class Scaler {
   bool uses(std::string_view word) const {
     const bool has_sizes = system_.sizes.min < system_.sizes.max || system_.most_spares > 0;
     if (word == "cluster.nodes") return has_sizes;
+    if (word == "network.lost_percent" || word == "network.late_percent" ||
+        word == "network.twice_percent")
+      return format_.reads(word) && system_.sizes.max > 1 && system_.answers_within_ms == 0;
     if (word.find('.') != std::string_view::npos) return format_.reads(word);
-    if (word == "survives_minority") return system_.survives_minority && system_.sizes.max > 2;
+    if (word == "survives_minority")
+      return system_.has_roles ? system_.may_lose_nodes()
+                               : system_.survives_minority && system_.sizes.max > 2;
+    // Most programs send no datagrams. Unlike this fault, `lost_percent` leaves their runs alone.
+    if (word == "drop") return false;
     if (word == "no_registers") return !system_.has_registers();
     if (word == "reads") return system_.is_linearizable;
     if (word == "members") return offers_.has_action("add") || offers_.has_action("remove");

@@ -12,7 +12,9 @@
 #include "sim/json/read_value.h"
 #include "sim/json/wording.h"
 #include "sim/program/system/line_pattern.h"
+#include "sim/program/system/machine_paths.h"
 #include "sim/program/system/placeholders.h"
+#include "sim/program/system/role_reader.h"
 #include "sim/program/system/system_keys.h"
 #include "sim/scenario/scenario_keys.h"
 
@@ -22,14 +24,6 @@ namespace {
 
 namespace fs = std::filesystem;
 using namespace reading;
-
-// One text, or a list of them.
-std::vector<std::string> texts_of(const JsonValue& value) {
-  std::vector<std::string> texts;
-  for (const JsonValue& one : value.list() != nullptr ? *value.list() : JsonList{value})
-    texts.push_back(*one.text());
-  return texts;
-}
 
 // A script may complete a name, as in node-$i. But --node-id and /opt/node-20 name no machine.
 bool names_a_node(const std::string& text) {
@@ -52,38 +46,37 @@ class SystemReader {
                std::int64_t founders, std::int64_t spares)
       : whole_(whole),
         at_(name),
+        file_{&whole, at_},
         folder_(fs::weakly_canonical(fs::absolute(folder))),
         system_(settings_of(whole, at_)),
         founders_(static_cast<int>(founders > 0 ? founders : system_.sizes.min)),
-        placeholders_(founders_ + static_cast<int>(spares), folder_) {
+        placeholders_(system_, folder_) {
     system_.spares = spares;
   }
 
   System read() {
-    check_size();
-    const int count = founders_ + static_cast<int>(system_.spares);
-    system_.nodes.resize(count);
-    system_.folders.push_back(folder_);
-    placeholders_.listed = founders_;
-    for (int id = 1; id <= count; ++id) read_node(id);
-    placeholders_.listed = count;
-    read_own_checks();
-    if (system_.has_client) read_client();
-    placeholders_.listed = founders_;
-    read_actions();
-    check_membership();
     read_promises();
+    read_roles(file_, founders_, system_);
+    system_.folders.push_back(folder_);
+    for (int id = 1; id <= std::ssize(system_.nodes); ++id) read_node(id);
+    read_client_side();
+    for (Role& role : system_.roles) {
+      read_actions(role);
+      check_membership(role);
+    }
+    if (system_.promises.contains("every_node_serves")) require_each_node_can_be_asked();
     if (!system_.has_client) refuse_what_needs_a_client();
     read_date();
-    if (given("without") != nullptr)
-      leave_out(texts_of(*given("without")), at_.key("without"), system_);
+    leave_out(file_["without"].texts(), at_.key("without"), system_.offers);
     check_settings();
-    system_.shares_localhost = !names_addresses_ && !system_.client_takes_node;
-    if (!system_.shares_localhost && system_.nodes.front().server.ip == Ip::localhost)
+    system_.shares_localhost =
+        !system_.has_roles && !names_addresses_ && !system_.client_takes_node;
+    if (!system_.shares_localhost && system_.nodes[first_asked() - 1].server.ip == Ip::localhost)
       system_.hints.insert(
           "The system names a node or its address, so each machine has its own 127.0.0.1. Let "
           "the server listen on {address} or 0.0.0.0, and the client ask {address}.");
-    system_.starts_early = system_.starts_early || system_.warm_up_ms > 0;
+    system_.starts_early =
+        system_.starts_early || system_.warm_up_ms > 0 || !system_.last_init.empty();
     system_.warnings = placeholders_.near_misses;
     check_for_idle_keys();
     return system_;
@@ -92,24 +85,14 @@ class SystemReader {
  private:
   const JsonValue* given(std::string_view key) const { return find(*whole_.object(), key); }
   std::string text(std::string_view key) const { return *given(key)->text(); }
-
-  void check_size() const {
-    const std::int64_t most = std::max(system_.sizes.max, system_.sizes.min + system_.most_spares);
-    if (most > kMostNodes)
-      at_.key("spares").complain("must be " + from_to({0, kMostNodes - system_.sizes.min}) +
-                                 ", not " + std::to_string(system_.most_spares));
-    for (std::int64_t id = most + 1; id <= kMostNodes; ++id)
-      if (const std::string key = "node-" + std::to_string(id); given(key) != nullptr)
-        at_.key(key).complain("there is no such node: the last is node-" + std::to_string(most));
-  }
+  int first_asked() const { return static_cast<int>(first_of(asked_nodes(system_.roles)).value()); }
+  int end_of_asked() const { return first_asked() + std::popcount(asked_nodes(system_.roles)); }
 
   void check_settings() const {
     if (system_.has_cas && !system_.has_registers())
       at_.key("cas").complain(R"(only the workload "registers" has this)");
     if (system_.speaks_http && (system_.has_cas || !system_.has_registers()))
       at_.key(system_.has_cas ? "cas" : "workload").complain("this needs a client program");
-    if (const std::string problem = LinePattern(system_.leader).problem(); !problem.empty())
-      at_.key("leader").complain("this is no POSIX extended regular expression: " + problem);
   }
 
   void check_for_idle_keys() {
@@ -117,10 +100,13 @@ class SystemReader {
       system_.warnings.insert("`cas` has no effect: the system does not promise `linearizable`");
     if (system_.max_value_bytes > 0 && !system_.has_registers())
       at_.key("max_value_bytes").complain(R"(only the workload "registers" has this)");
-    if (given("join") != nullptr && !system_.has_action("add") && !system_.survives_damage)
-      at_.key("join").complain(
-          R"(no node would run this: it needs the action "add", or `survives_damage`)");
-    if (system_.survives_damage && system_.sizes.max < 3)
+    const auto has_three = [](const Role& role) { return count_of(role.founders) >= 3; };
+    if (system_.has_roles && system_.survives_minority && !system_.may_lose_nodes())
+      at_.key("promises")
+          .complain("no role has a minority to lose; that takes three nodes, or `may_lose`");
+    if (system_.survives_damage &&
+        (system_.has_roles ? std::ranges::none_of(system_.roles, has_three)
+                           : system_.sizes.max < 3))
       system_.warnings.insert(
           "`survives_damage` has no effect: only three or more nodes have a minority");
   }
@@ -184,9 +170,9 @@ class SystemReader {
     }
   }
 
-  void read_commands(const JsonValue& value, int id, const Place& at,
-                     std::vector<SystemCommand>& to) {
-    const std::vector<std::string> lines = texts_of(value);
+  void read_commands(const Given& commands, int id, std::vector<SystemCommand>& to) {
+    const Place& at = commands.at;
+    const std::vector<std::string> lines = commands.texts();
     if (lines.size() > 1 && lines.front().find(' ') == std::string::npos)
       for (const std::string& line : lines)
         if (line.starts_with('-') || line.starts_with("{a") || line == "{id}")
@@ -195,62 +181,81 @@ class SystemReader {
     for (const std::string& line : lines) to.push_back(command_of(line, id, at, variables_[id]));
   }
 
-  void read_files(const JsonValue& files, int id, const Place& at) {
-    for (const auto& [name, value] : *files.object()) {
-      const fs::path path = (fs::path("/data") / filled(name, id, at)).lexically_normal();
-      if (!path.has_filename()) at.complain(in_quotes(name) + " is not the name of a file");
-      std::string& text = system_.nodes[id - 1].files[path] = {};
-      for (const std::string& line : texts_of(value))
-        text += filled(line, id, at.key(name)) + (value.list() != nullptr ? "\n" : "");
+  void read_files(const Given& files, int id, TextsByName& to) {
+    if (!files) return;
+    for (const auto& [name, value] : *files.value->object()) {
+      const fs::path path = (fs::path("/data") / filled(name, id, files.at)).lexically_normal();
+      if (!path.has_filename()) files.at.complain(in_quotes(name) + " is not the name of a file");
+      std::string& text = to[path] = system_.has_roles && path == kHostsFile ? system_.hosts : "";
+      for (const std::string& line : files[name].texts())
+        text += filled(line, id, files[name].at) + (value.list() != nullptr ? "\n" : "");
     }
   }
 
-  void read_upgrade(const JsonValue& upgrade, int id, const Place& at) {
+  void read_upgrade(const Given& upgrade, int id) {
     System::Node& node = system_.nodes[id - 1];
-    for (const auto& [part, to] :
-         {std::pair{"run", &node.upgraded_run}, {"join", &node.upgraded_join}})
-      if (const JsonValue* const value = find(*upgrade.object(), part))
-        read_commands(*value, id, at.key(part), *to);
-    if (node.upgraded_run.empty()) at.complain("the key \"run\" is missing");
+    read_commands(upgrade["run"], id, node.upgraded_run);
+    read_commands(upgrade["join"], id, node.upgraded_join);
+    if (node.upgraded_run.empty()) upgrade.at.complain("the key \"run\" is missing");
     if (!node.upgraded_join.empty() && node.join.empty())
-      at.key("join").complain(R"(this replaces "join", which the system lacks)");
+      upgrade["join"].at.complain(R"(this replaces "join", which the system lacks)");
   }
 
   void read_node(int id) {
-    const std::string key = "node-" + std::to_string(id);
-    const JsonValue* const own = given(key);
-    const auto of_node = [&](const char* part) {
-      return own == nullptr ? nullptr : find(*own->object(), part);
-    };
-    if (given("files") != nullptr) read_files(*given("files"), id, at_.key("files"));
-    if (of_node("files") != nullptr) read_files(*of_node("files"), id, at_.key(key).key("files"));
-    read_variables(given("env"), id, at_.key("env"), variables_[id]);
-    read_variables(of_node("env"), id, at_.key(key).key("env"), variables_[id]);
     System::Node& node = system_.nodes[id - 1];
-    const auto own_or_common = [&](const char* part) {
-      return of_node(part) != nullptr ? std::pair(of_node(part), at_.key(key).key(part))
-                                      : std::pair(given(part), at_.key(part));
+    const Role& role = role_of(system_.roles, NodeId(id));
+    const Given of_role = file_["roles"][role.name], of_peers = of_role.or_else(file_);
+    const Given own = of_peers["node-" + std::to_string(role.number_of(NodeId(id)))];
+    for (const Given& keys : {file_, of_role, own}) {
+      read_files(keys["files"], id, node.files);
+      read_variables(keys["env"].value, id, keys["env"].at, variables_[id]);
+    }
+    const auto nearest = [&](const char* key) {
+      return own[key].or_else(key_of_role(file_, role, key));
     };
-    for (const auto& [part, to] :
-         {std::pair{"setup", &node.setup}, {"run", &node.run}, {"join", &node.join}})
-      if (const auto [value, at] = own_or_common(part); value != nullptr)
-        read_commands(*value, id, at, *to);
-    if (const auto [value, at] = own_or_common("upgrade"); value != nullptr)
-      read_upgrade(*value, id, at);
-    if (id == 1 && given("init") != nullptr)
-      read_commands(*given("init"), id, at_.key("init"), node.init);
-    if (of_node("init") != nullptr)
-      read_commands(*of_node("init"), id, at_.key(key).key("init"), node.init);
-    system_.starts_early = system_.starts_early || !node.init.empty();
-    if (node.run.empty()) at_.complain(key + " has nothing to run: the key \"run\" is missing");
+    read_commands(nearest("setup"), id, node.setup);
+    read_commands(nearest("run"), id, node.run);
+    read_commands(nearest("join"), id, node.join);
+    if (nearest("upgrade")) read_upgrade(nearest("upgrade"), id);
+    if (NodeId(id) == first_of(role.nodes)) read_commands(of_peers["init"], id, node.init);
+    read_commands(own["init"], id, node.init);
+    if (const Given ready = nearest("ready"))
+      node.ready = command_of(*ready.value->text(), id, ready.at, variables_[id]);
+    placeholders_.lists_spares = true;
+    if (const Given agree = nearest("agree"))
+      node.agree = command_of(*agree.value->text(), id, agree.at, variables_[id]);
+    placeholders_.lists_spares = false;
+    system_.starts_early = system_.starts_early || !node.init.empty() || node.ready;
+    if (node.run.empty())
+      of_peers.at.complain(system_.name_of(id) + " has nothing to run: the key \"run\" is missing");
+    if (of_role["agree"] && count_of(role.nodes) == 1)
+      of_role["agree"].at.complain("this takes two or more nodes");
+  }
+
+  // All whose placeholders are of the role that clients ask.
+  void read_client_side() {
+    const Given hosts = file_["files"][kHostsFile];
+    system_.client_hosts = system_.hosts;
+    for (const std::string& line : hosts.texts())
+      system_.client_hosts += filled(line, first_asked(), hosts.at) + '\n';
+    placeholders_.has_used_own_role = false;
+    if (system_.has_roles) read_commands(file_["init"], first_asked(), system_.last_init);
+    placeholders_.lists_spares = true;
+    read_own_checks();
+    if (system_.has_client) read_client();
+    placeholders_.lists_spares = false;
+    if (system_.roles.size() > 1 && !file_["clients_ask"] &&
+        (placeholders_.has_used_own_role || system_.has_client))
+      at_.complain(R"(the key "clients_ask" is missing: the role that gets requests, and )"
+                   R"(that {node} and {address} mean outside of a role)");
   }
 
   // For a client's machine. The placeholders `late` get their values at each start.
   SystemCommand client_command_of(const std::string& line, const Place& at, const Words& late) {
     placeholders_.late = late;
     TextsByName variables;
-    read_variables(given("env"), 1, at_.key("env"), variables);
-    SystemCommand command = command_of(line, 1, at, variables);
+    read_variables(given("env"), first_asked(), at_.key("env"), variables);
+    SystemCommand command = command_of(line, first_asked(), at, variables);
     placeholders_.late.clear();
     return command;
   }
@@ -273,10 +278,11 @@ class SystemReader {
     const Place at = at_.key("client").key(verb);
     std::istringstream line(filled(*find(*client.object(), verb)->text(), id, at));
     HttpRequest request;
+    request.server.ip = address_of(id);
     std::string url;
     std::getline(line >> request.method >> url >> std::ws, request.body, '\0');
     if (!std::ranges::all_of(request.method, [](char one) { return one >= 'A' && one <= 'Z'; }) ||
-        !url.starts_with("http://") || !request.go_to(url))
+        !url.starts_with("http://") || !request.go_to(url, system_.roles))
       at.complain("write METHOD http://{address}:PORT/PATH, and then the body if there is one");
     std::string all = request.target + request.body;
     if (const JsonValue* const headers = find(*client.object(), "headers"))
@@ -296,14 +302,14 @@ class SystemReader {
         at.key("refused").complain(std::to_string(status) + R"( is also in "confirmed")");
     system_.speaks_http = true;
     placeholders_.late = {"key", "value"};
-    for (int id = 1; id <= std::ssize(system_.nodes); ++id) {
+    for (int id = first_asked(); id < end_of_asked(); ++id) {
       System::Node& node = system_.nodes[id - 1];
       node.http_write = http_request_of(client, "write", id);
       node.http_read = http_request_of(client, "read", id);
       node.server = node.http_write.server;
     }
     if (const JsonValue* const path = find(*client.object(), "value")) {
-      system_.value_path = filled(*path->text(), 1, at.key("value"));
+      system_.value_path = filled(*path->text(), first_asked(), at.key("value"));
       if (!system_.value_path.starts_with('/'))
         at.key("value").complain(R"(this must be a path in the answer, such as "/node/value")");
     }
@@ -326,8 +332,9 @@ class SystemReader {
       system_.client_takes_node = filled_late(system_.client, "node", "") != system_.client;
       return;
     }
-    for (int id = 1; id <= std::ssize(system_.nodes); ++id) {
-      const std::optional<Endpoint> server = endpoint_of(filled(client.substr(7), id, at));
+    for (int id = first_asked(); id < end_of_asked(); ++id) {
+      const std::optional<Endpoint> server =
+          endpoint_of(filled(client.substr(7), id, at), system_.roles, address_of(id));
       if (!server) at.complain("write resp://{address}:PORT, or a port of 127.0.0.1");
       system_.nodes[id - 1].server = *server;
     }
@@ -338,10 +345,9 @@ class SystemReader {
          {std::pair{"test", &system_.test}, {"finally", &system_.finally}}) {
       if (given(key) == nullptr) continue;
       *to = client_command_of(text(key), at_.key(key), {"id", "node"});
-      names_addresses_ = names_addresses_ || filled_late(**to, "node", "") != **to;
+      if (filled_late(**to, "node", "") != **to)
+        names_addresses_ = placeholders_.has_used_own_role = true;
     }
-    for (int id = 1; id <= std::ssize(system_.nodes) && given("agree") != nullptr; ++id)
-      system_.nodes[id - 1].agree = command_of(text("agree"), id, at_.key("agree"), variables_[id]);
     system_.has_client = given("client") != nullptr || !system_.has_own_checks();
     if (system_.has_client && system_.test)
       at_.key("test").complain(R"(a system has either "test" or "client": remove one of them)");
@@ -353,10 +359,9 @@ class SystemReader {
       if ((key.use.scope & kWithClient) != 0 && given(key.key) != nullptr)
         at_.key(key.key).complain("this" + cause);
     if (system_.has_requests) at_.key("actions").complain("a request needs a resp:// client");
-    if (given("promises") != nullptr)
-      for (const std::string& word : texts_of(*given("promises")))
-        if (!word.ends_with("_minority") && word != "survives_damage")
-          at_.key("promises").complain(in_quotes(word) + cause);
+    for (const std::string& word : file_["promises"].texts())
+      if (!word.ends_with("_minority") && word != "survives_damage")
+        at_.key("promises").complain(in_quotes(word) + cause);
     system_.is_linearizable = false;
     system_.promises.erase("keeps_writes");
   }
@@ -365,37 +370,45 @@ class SystemReader {
     if (value.text() != nullptr) return command_of(*value.text(), id, at, variables_[id]);
     const JsonValue* const request = find(*value.object(), "request");
     if (!system_.speaks_resp()) at.complain("a request needs a resp:// client");
+    if (!role_of(system_.roles, NodeId(id)).is_asked)
+      at.complain("only the role that clients ask takes requests; write a command");
     system_.has_requests = true;
     return {{}, words_of(*request->text(), id, at, true)};
   }
 
-  void read_actions() {
-    const JsonValue* const all = given("actions");
-    if (all == nullptr) return;
-    const auto count = static_cast<int>(system_.nodes.size());
-    for (const auto& [name, value] : *all->object()) {
-      const Place at = at_.key("actions").key(name);
-      std::string checked;
-      read_value(name, at, reading::text(1, kLongestAction, TextForm::sentence), checked);
-      for (int id = 1; id <= count; ++id)
-        for (int& subject = placeholders_.subject = 1; subject <= count; ++subject)
+  void read_actions(Role& role) {
+    const Given all = key_of_role(file_, role, "actions");
+    if (!all) return;
+    for (const auto& [name, value] : *all.value->object()) {
+      const Place at = all[name].at;
+      read_value(name, at, reading::text(1, kLongestAction, TextForm::sentence),
+                 role.offers.actions.emplace_back());
+      for (const NodeId node : EachOf{role.nodes})
+        for (const NodeId subject : EachOf{role.nodes}) {
+          const auto id = static_cast<int>(node.value());
+          placeholders_.subject = static_cast<int>(subject.value());
           system_.nodes[id - 1].actions[name].push_back(action_of(value, id, at));
+        }
     }
+    std::ranges::sort(role.offers.actions);
     placeholders_.subject = 0;
   }
 
-  void check_membership() const {
-    const auto require = [this](bool is_so, const char* key, const char* cause) {
-      if (!is_so) at_.key(key).complain(cause);
+  void check_membership(const Role& role) const {
+    const auto require = [&](bool is_so, const char* key, const char* cause) {
+      if (!is_so) key_of_role(file_, role, key).at.complain(cause);
     };
-    const bool adds = system_.has_action("add");
-    require(adds || system_.most_spares == 0, "spares", R"(spares need the action "add")");
-    require(adds || !system_.has_action("promote"), "actions",
-            R"("promote" needs the action "add")");
-    require(!system_.rejoins || (adds && system_.has_action("remove")), "rejoins",
+    const Offers& own = role.offers;
+    const bool adds = own.has_action("add");
+    const bool has_spares = system_.most_spares > 0 || role.nodes != role.founders;
+    require(adds || !has_spares, "spares", R"(spares need the action "add")");
+    require(adds || !own.has_action("promote"), "actions", R"("promote" needs the action "add")");
+    require(!own.rejoins || (adds && own.has_action("remove")), "rejoins",
             R"(this needs the actions "remove" and "add")");
-    require(!adds || system_.most_spares > 0 || system_.rejoins, "actions",
+    require(!adds || has_spares || own.rejoins, "actions",
             R"(there is no node to add: give the system "spares", or "rejoins": true)");
+    require(adds || system_.survives_damage || !key_of_role(file_, role, "join"), "join",
+            R"(no node would run this: it needs the action "add", or `survives_damage`)");
   }
 
   // Nanoseconds since 1970 must fit into 63 bits.
@@ -418,14 +431,13 @@ class SystemReader {
       return system_.speaks_http ? node.http_read.server : node.server;
     };
     for (const System::Node& node : system_.nodes)
-      if (std::ranges::count(system_.nodes, reads_at(node), reads_at) > 1)
+      if (node.server.is_set() && std::ranges::count(system_.nodes, reads_at(node), reads_at) > 1)
         at.complain("to ask each node, the client needs a different address or port for each");
   }
 
   void read_promises() {
     workload::Promises& all = system_.promises;
-    if (given("promises") != nullptr)
-      for (std::string& word : texts_of(*given("promises"))) all.insert(std::move(word));
+    for (std::string& word : file_["promises"].texts()) all.insert(std::move(word));
     const char* key = "workload";
     try {
       const workload::Entry& entry = workload::entry_named(system_.workload);
@@ -444,13 +456,13 @@ class SystemReader {
     system_.is_linearizable =
         system_.has_registers() && (all.contains("linearizable") || !all.contains("keeps_writes"));
     if (all.contains("replicas_agree")) all.insert("every_node_serves");
-    if (all.contains("every_node_serves")) require_each_node_can_be_asked();
     if (given("max_clients") == nullptr)
       system_.max_clients = workload::entry_named(system_.workload).clients;
   }
 
   const JsonValue& whole_;
   const Place at_;
+  const Given file_;
   const fs::path folder_;
   System system_;
   const int founders_;
@@ -467,14 +479,14 @@ Words faults_to_leave_out() {
   return known;
 }
 
-void leave_out(const std::vector<std::string>& names, const Place& at, System& system) {
+void leave_out(const std::vector<std::string>& names, const Place& at, Offers& offers) {
   using enum FaultKind;
   const Words known = faults_to_leave_out();
-  std::set<FaultKind> all(system.without.begin(), system.without.end());
+  std::set<FaultKind> all;
   for (const std::string& name : names) {
     const auto row = std::ranges::find(kFaultRows, name, &FaultRow::word);
     if (name == known.front())
-      system.has_power_losses = false;
+      offers.has_power_losses = false;
     else if (row != kFaultRows.end())
       all.insert(row->kind);
     else
@@ -484,11 +496,16 @@ void leave_out(const std::vector<std::string>& names, const Place& at, System& s
   // After an error of its disk a node may exit, or be restarted by an operator.
   if (all.contains(crash))
     all.insert({disk_full, stop, upgrade, damage_disk, wipe_disk, fail_read, fail_write});
-  if (all.contains(crash) || !system.has_power_losses)
+  if (all.contains(crash) || !offers.has_power_losses)
     all.insert({power_cut, strand, seesaw, fail_sync});
   if (all.contains(pause)) all.insert({stall, slow_node, client_pause});
   if (all.contains(partition)) all.insert({black_hole, churn, strand, seesaw, client_partition});
-  system.without.assign(all.begin(), all.end());
+  for (const FaultKind kind : all) offers.without[kind] = "the system is tested without this fault";
+}
+
+void leave_out(const std::vector<std::string>& names, const Place& at, System& system) {
+  leave_out(names, at, system.offers);
+  for (Role& role : system.roles) leave_out(names, at, role.offers);
 }
 
 System read_system(const JsonValue& whole, const std::string& name, const std::string& folder) {
@@ -503,10 +520,10 @@ System read_system(const JsonValue& whole, const std::string& name, const std::s
 }
 
 System System::resized(std::int64_t count, std::int64_t with_spares) const {
-  if (count == founders() && with_spares == spares) return *this;
+  if (count + spares == std::ssize(nodes) && with_spares == spares) return *this;
   System other = read_again(count, with_spares);
-  other.without = without;  // a caller may have changed these
-  other.has_power_losses = has_power_losses;
+  other.offers = offers;  // a caller may have changed these
+  other.roles.front().offers = roles.front().offers;
   other.fsync_keeps_name = fsync_keeps_name;
   return other;
 }

@@ -29,24 +29,38 @@ inline constexpr std::array kSystemPromises{"survives_minority", "serves_without
                                             "survives_damage", "every_node_serves",
                                             "replicas_agree"};
 
+// What only programs know of a role.
+struct RoleSettings {
+  std::string leader;  // a POSIX extended regular expression
+  bool restarts = false;
+  NodeSet after = 0;  // these nodes are ready before its first start
+};
+
 struct System {
   struct Node {
     std::vector<SystemCommand> setup, run, init;
     std::vector<SystemCommand> join, upgraded_run, upgraded_join;  // empty: not given
-    std::optional<SystemCommand> agree;
+    std::optional<SystemCommand> agree, ready;
     TextsByName files;  // by absolute path
-    // By name, one for each subject. One without a path is a request.
+    // By name, one for each subject in its role. One without a path is a request.
     std::map<std::string, std::vector<SystemCommand>, std::less<>> actions;
     Endpoint server;  // where built-in clients reach it
     HttpRequest http_write, http_read;
   };
 
-  std::vector<Node> nodes;  // with the spares, which are the last
+  std::vector<Node> nodes;  // with the spares, which are the last of their role
+  std::vector<Role> roles;  // a file without the key has the one role "node"
+  std::map<std::string, RoleSettings> role_settings;  // by name
+  bool has_roles =
+      false;  // the key: then every run has all nodes, and the next three count no spares
   std::int64_t spares = 0;
   // What the file allows. As it is read, a system has the fewest founders, and no spares.
   Range sizes{3, 3};
   std::int64_t most_spares = 0;
   std::function<System(std::int64_t founders, std::int64_t spares)> read_again;  // see resized()
+  std::vector<SystemCommand>
+      last_init;  // with roles, the `init` at the top: for the first node that clients ask
+  std::string hosts, client_hosts;  // for /etc/hosts, unless a node's `files` have that
 
   bool has_client = true;
   std::optional<SystemCommand> test, finally;  // need filled_late() for {id} and {node}
@@ -57,10 +71,7 @@ struct System {
   std::string value_path;  // in the JSON that an HTTP read gets; empty: the body is the value
   std::vector<std::string> folders;  // real ones that its programs are in
   bool shares_localhost = false;     // it names no node's address
-  std::string leader;                // a POSIX extended regular expression
   bool has_requests = false;         // among its actions
-  bool restarts = false;
-  bool rejoins = false;
   bool has_cas = false;
   bool corrupts = false;
   std::optional<bool> fsync_keeps_name;
@@ -81,26 +92,26 @@ struct System {
   bool serves_without_minority = false;
   bool survives_damage = false;
   std::int64_t answers_within_ms = 0;  // 0: no promise
-  std::vector<FaultKind> without;      // faults that it does not claim to survive, in their order
-  bool has_power_losses = true;
+  Offers offers;  // by the `without` at the top, which decides the faults of clients
 
-  bool starts_early = false;       // before time 0: it has a warm-up, or commands in `init`
+  bool starts_early = false;       // before time 0: it has a warm-up, `init`, `ready` or `after`
   std::set<std::string> warnings;  // for its author, a sentence each
   std::set<std::string> hints;     // likewise, but only if the system does not work
 
   System resized(std::int64_t founders, std::int64_t with_spares) const;
-  std::uint32_t founders() const { return static_cast<std::uint32_t>(std::ssize(nodes) - spares); }
-  bool has_action(std::string_view name) const {
-    return !nodes.empty() && nodes.front().actions.contains(name);
+  std::string name_of(Party machine) const { return host_name_of(machine, roles); }
+  const Role& asked_role() const { return role_of(roles, first_of(asked_nodes(roles))); }
+  const RoleSettings& settings_of(NodeId node) const {
+    return role_settings.at(role_of(roles, node).name);
   }
-  bool has_upgrade() const {
-    return std::ranges::any_of(nodes, [](const Node& node) { return !node.upgraded_run.empty(); });
-  }
+  bool may_lose_nodes() const { return std::ranges::any_of(roles, &Role::may_lose); }
   bool speaks_resp() const { return client.words.empty() && !speaks_http; }
   // Whether quorate decides which node a request goes to.
   bool aims_clients() const { return client.words.empty() || client_takes_node; }
   bool has_registers() const { return workload == "registers"; }
-  bool has_agree() const { return !nodes.empty() && nodes.front().agree; }
+  bool has_agree() const {
+    return std::ranges::any_of(nodes, [](const Node& node) { return node.agree.has_value(); });
+  }
   bool has_own_checks() const { return test || finally || has_agree(); }
   // `by_default`: what the scenario asks for.
   bool has_strict_disk(bool by_default) const { return !fsync_keeps_name.value_or(!by_default); }
@@ -113,8 +124,14 @@ System read_system(const reading::JsonValue& whole, const std::string& name,
 // The names that leave_out() knows.
 std::vector<std::string_view> faults_to_leave_out();
 
-// Adds the faults of those names to System::without, and all that can lead to one of them. Throws
-// ScenarioError.
+// Leaves out the faults of those names, and all that can lead to one of them: of some nodes, or of
+// all roles and the clients. Throws ScenarioError.
+void leave_out(const std::vector<std::string>& names, const reading::Place& at, Offers& offers);
 void leave_out(const std::vector<std::string>& names, const reading::Place& at, System& system);
+
+// Whether the keys of `network` may lose, repeat and reorder its datagrams.
+inline bool has_lossy_udp(const Role& role) {
+  return role.offers.has_fault(FaultKind::drop) && role.offers.has_fault(FaultKind::partition);
+}
 
 }  // namespace quorate::sim::program

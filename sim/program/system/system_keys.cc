@@ -19,6 +19,13 @@ Field<Owner> described(std::string_view key, Shape shape, KeyUse use) {
           [](const Owner&, bool) { return std::optional<JsonValue>(); }};
 }
 
+// Likewise, with the default of that member.
+Field<System> of_role(std::string_view key, auto member, const Shape& shape, KeyUse use) {
+  Field<System> result = described(key, shape, use);
+  result.key = field(key, member, shape, use).key;
+  return result;
+}
+
 Shape a_text(Words known = {}) {
   Shape shape = text(0, kUnlimited);
   shape.words = std::move(known);
@@ -39,8 +46,8 @@ Fields<System> keys_of_nodes() {
       described("run", some_texts(),
                 {"Required: a [command](#commands), or a list of commands that share one machine.",
                  kOfNode}),
-      field("nodes", &System::sizes, range(1, kMostNodes),
-            R"(The number of nodes. With `{"min": 3, "max": 5}` each run has 3 to 5.)"),
+      field("nodes", &System::sizes, range(1, kMaxNodes),
+            {R"(The number of nodes. With `{"min": 3, "max": 5}` each run has 3 to 5.)", kOfRole}),
       described(
           "files", map_of(some_texts()),
           {"Names with a text or a list of lines. They are on each node's disk before it starts.",
@@ -52,15 +59,22 @@ Fields<System> keys_of_nodes() {
           {"Commands that run once, on node 1, when the servers have started: for example to form "
            "the cluster. Each is tried until it exits with 0, for a minute or 40 failovers.",
            kOfNode}),
+      described("ready", a_text(),
+                {"A command that is tried on each node until it exits with 0, after `init` and for "
+                 "as long. Only then do clients and faults begin.",
+                 kOfNode}),
       described("env", map_of(a_text()),
                 {"Variables. The programs do not get those of your shell.", kOfNode}),
-      field("restarts", &System::restarts, a_flag(),
-            "`true`: a node that ends on purpose is started again. Otherwise that violates "
-            "`always_alive`."),
-      field("leader", &System::leader, a_text(),
-            "A POSIX extended regular expression: the node that has printed it last is the leader. "
-            "By default the leader is the node that has last confirmed a write. This only aims "
-            "faults and clients."),
+      of_role("restarts", &RoleSettings::restarts, a_flag(),
+              {"`true`: a node that ends on purpose is started again. Otherwise that violates "
+               "`always_alive`.",
+               kOfRole}),
+      of_role(
+          "leader", &RoleSettings::leader, a_text(),
+          {"A POSIX extended regular expression: the node that has printed it last is the leader. "
+           "By default the leader is the node that has last confirmed a write. This only aims "
+           "faults and clients.",
+           kOfRole}),
       field("failover_ms", &System::failover_ms, whole(10, 60'000),
             "How long a failover takes. Faults and clients are in proportion to it. A sweep "
             "measures the failovers, and says so if this value is off by a factor of three."),
@@ -92,7 +106,7 @@ Fields<System> keys_of_clients() {
                 "[Your own test](workloads.md#your-own-test), which runs in place of clients."),
       described("finally", a_text(), "A command that must succeed after the faults."),
       described("agree", a_text(),
-                "A command that must print the same on every node after the faults."),
+                {"A command that must print the same on every node after the faults.", kOfRole}),
       field("workload", &System::workload, a_text(workloads),
             {"[What the clients ask](workloads.md): `registers`, `transactions` or `log`.",
              kWithClient}),
@@ -118,21 +132,57 @@ Fields<System> keys_of_faults() {
       object_with({{"run", some_texts(), {"What replaces `run`.", Need::required}},
                    {"join", some_texts(), "What replaces `join`."}});
   return {
-      described("without", some_texts(faults_to_leave_out()),
-                "[Faults that the system does not claim to survive](#leaving-out-faults)."),
+      described(
+          "without", some_texts(faults_to_leave_out()),
+          {"[Faults that the system does not claim to survive](#leaving-out-faults).", kOfRole}),
       field("corrupts", &System::corrupts, a_flag(),
             "`true`: the swarms also flip bits between nodes."),
       field("fsync_keeps_name", &System::fsync_keeps_name, a_flag(),
             "`false`: [the strict disk](machine.md#disks), in place of ext4."),
       described("actions", map_of(either({a_text(), request})),
-                "[What an operator does](#actions), by name."),
-      field("spares", &System::most_spares, whole(0, kMostNodes - 1),
-            "Further nodes, which the action `add` makes [members](#members)."),
+                {"[What an operator does](#actions), by name.", kOfRole}),
+      field("spares", &System::most_spares, whole(0, kMaxNodes - 1),
+            {"Further nodes, which the action `add` makes [members](#members).", kOfRole}),
       described("join", some_texts(),
                 {"What a node runs in place of `run` when it joins the cluster.", kOfNode}),
-      field("rejoins", &System::rejoins, a_flag(),
-            "`true`: a removed node may be added again, with a new disk."),
+      of_role("rejoins", &Offers::rejoins, a_flag(),
+              {"`true`: a removed node may be added again, with a new disk.", kOfRole}),
       described("upgrade", upgrade, {"The commands of [the next version](#upgrades).", kOfNode})};
+}
+
+Fields<System> keys_of_roles() {
+  return {described("clients_ask", a_text(), "The role that gets the clients' requests."),
+          described("may_lose", whole(0, kMaxNodes),
+                    {"How many machines of a [role](roles.md#faults) may be lost permanently.",
+                     kOfRole})};
+}
+
+// Those of the table that have one of these bits.
+std::vector<KeyShape> keys_within(Scope scope) {
+  std::vector<KeyShape> keys;
+  for (const Fields<System>& part :
+       {keys_of_nodes(), keys_of_clients(), keys_of_faults(), keys_of_roles()})
+    for (const AnyField& one : part.fields)
+      if ((one.key.use.scope & scope) != 0) keys.push_back(one.key);
+  return keys;
+}
+
+Field<System> first_node_key() {
+  return described(
+      "node-1", object_with(keys_within(kOfNode)),
+      "This node's own `run`, `setup`, `ready`, `join` or `upgrade`, and further `files`, "
+      "`env` or `init`. Likewise for the other nodes.");
+}
+
+// Requires that the keys have "node-1".
+Shape object_with_all_nodes(std::vector<KeyShape> keys) {
+  static std::array<std::string, kMaxNodes> names;
+  const KeyShape first = *std::ranges::find(keys, "node-1", &KeyShape::key);
+  for (std::size_t n = 1; n < names.size(); ++n) {
+    if (names[n].empty()) names[n] = "node-" + std::to_string(n + 1);
+    keys.push_back({names[n], first.shape, first.use});
+  }
+  return object_with(std::move(keys));
 }
 
 }  // namespace
@@ -140,15 +190,12 @@ Fields<System> keys_of_faults() {
 const Fields<System>& system_keys() {
   static const Fields<System> table = [] {
     Fields<System> all;
-    std::vector<KeyShape> of_node;
-    for (const Fields<System>& part : {keys_of_nodes(), keys_of_clients(), keys_of_faults()})
-      for (const AnyField& one : part.fields) {
-        all.fields.push_back(one);
-        if ((one.key.use.scope & kOfNode) != 0) of_node.push_back(one.key);
-      }
-    all.add(described("node-1", object_with(of_node),
-                      "This node's own `run`, `setup`, `join` or `upgrade`, and further `files`, "
-                      "`env` or `init`. Likewise for the other nodes."));
+    for (const Fields<System>& part :
+         {keys_of_nodes(), keys_of_clients(), keys_of_faults(), keys_of_roles()})
+      all.fields.insert(all.fields.end(), part.fields.begin(), part.fields.end());
+    all.add(
+        described("roles", map_of(role_shape()), "[Different kinds of nodes](roles.md), by name."));
+    all.add(first_node_key());
     all.add(described("about", of_kind(ShapeKind::any), "A comment."));
     all.add(described(
         "$schema", a_text(),
@@ -180,12 +227,24 @@ const Fields<HttpMeanings>& http_client_keys() {
   return table;
 }
 
+const Shape& role_shape() {
+  static const Shape shape = [] {
+    std::vector<KeyShape> keys = keys_within(kOfNode | kOfRole);
+    *std::ranges::find(keys, "nodes", &KeyShape::key) = {
+        "nodes", whole(1, kMaxNodes),
+        "The number of its machines: 1, unless the top has this key."};
+    keys.push_back({"after", some_texts(), "The roles that must be ready before its first start."});
+    keys.push_back({"about", of_kind(ShapeKind::any), "A comment."});
+    keys.push_back(first_node_key().key);
+    return object_with_all_nodes(std::move(keys));
+  }();
+  return shape;
+}
+
 const Shape& system_shape() {
   static const Shape shape = [] {
-    Fields<System> all = system_keys();
-    for (const char* node : {"node-2", "node-3", "node-4", "node-5", "node-6", "node-7"})
-      all.fields.emplace_back(all["node-1"]).key.key = node;
-    return shape_of(all);
+    const Shape top = shape_of(system_keys());
+    return object_with_all_nodes({top.keys.begin(), top.keys.end()});
   }();
   return shape;
 }

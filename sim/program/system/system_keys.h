@@ -6,11 +6,11 @@
 
 namespace quorate::sim::program {
 
-inline constexpr std::int64_t kMostNodes = 7;
-
 // The bits of a key's KeyUse::scope.
 inline constexpr reading::Scope kOfNode = 1;      // it may also stand within "node-1"
 inline constexpr reading::Scope kWithClient = 2;  // it is refused without "client"
+inline constexpr reading::Scope kOfRole =
+    4;  // it may also stand within a role, as all of kOfNode may
 
 // The keys at the top; "node-1" stands for the keys of all nodes. The table itself reads numbers,
 // flags and plain texts into a System, and leaves all that has placeholders to read_system().
@@ -19,7 +19,10 @@ const reading::Fields<System>& system_keys();
 // The keys of "client", if that is an object.
 const reading::Fields<HttpMeanings>& http_client_keys();
 
-// A whole file, with the keys from "node-1" to "node-7".
+// One role.
+const reading::Shape& role_shape();
+
+// A whole file, with the keys from "node-1" to "node-16".
 const reading::Shape& system_shape();
 
 }  // namespace quorate::sim::program

@@ -67,7 +67,7 @@ TEST_CASE("system keys: a mistake is named with its place") {
            {R"("setup": 1)", "/setup: must be a text or a list, not the number 1"},
            {R"("node-4": {})", "/node-4: there is no such node: the last is node-3"},
            {R"("node-1": {"cas": true})", "/node-1/cas: there is no such key"},
-           {R"("spares": 5)", "/spares: must be from 0 to 4, not 5"},
+           {R"("spares": 14)", "/spares: must be from 0 to 13, not 14"},
            {R"("actions": {"a": {}})", "/actions/a/request: must be given"},
            {R"("test": "true", "max_writes": 5)", R"(/max_writes: this needs a "client")"},
            {http + R"("missing": [40]})", "/client/missing/0: must be from 200 to 599"},

@@ -203,6 +203,25 @@ TEST_CASE("examples: etcd's watches show one log, also after a power cut") {
   CHECK(sweep_briefly(programs, "etcd_log.json", "", kPowerCut) == 0);
 }
 
+TEST_CASE("examples: the shop charges each order once, unless its worker has the mistake") {
+  Programs programs;
+  if (!prepare(programs,
+               {.needs = "python3 redis-server redis-cli /usr/lib/postgresql/15/bin/postgres",
+                .source = "shop.py",
+                .system = "shop.json",
+                .build = "true"}))
+    return;
+  programs.write("s.json", R"({"about": "The workers die while they send the first receipts.",
+      "recover_within_ms": 30000, "faults": [{"fault": "power_cut", "node": "worker", "for_ms": 100,
+        "after": {"node": "api", "did": "reply", "wait_us": 25000}}]})");
+  const std::string test =
+      kPath + std::string(is_thorough() ? "$Q sweep --seeds 25 " : "$Q replay s.json ");
+  CHECK_MESSAGE(programs.run(test + "shop.json") == 0, programs.out, programs.err);
+  programs.run("sed 's/py worker/& charges_twice/' shop.json >mistaken.json");
+  CHECK(programs.run(test + "mistaken.json") == 1);
+  CHECK(programs.says("`finally` fails: order-"));
+}
+
 TEST_CASE("examples: gdb stops in the lesson's own code, with its lines" * Needs{"gdb"}) {
   Programs programs;
   programs.compile("lesson", "examples/lesson.c", "-g");

@@ -326,7 +326,7 @@ TEST_CASE("file system: the surroundings hear of the paths that /proc and /sys l
     std::set<std::string> paths;
   } around;
   Machine machine;
-  machine.disk = fresh_disk("node-1", 1, {});
+  machine.disk = fresh_disk("node-1", "", {});
   machine.processes[7].pid = 7;
   for (const char* path : {"/proc/self/io", "/proc/7/io", "/proc/8", "/proc/7/fd/3", "/data/none",
                            "/sys/fs/cgroup/cpu.max"})

@@ -3,5 +3,5 @@ tests += {'sim/program/tests': ['program', [
   'assertions', 'bench', 'calls', 'causes', 'clients', 'conformance', 'crashes', 'disks',
   'examples', 'file_system', 'http', 'init', 'installed_files', 'instruction_length', 'limits',
   'lives', 'lone_command', 'machines', 'network', 'own_checks', 'program_format', 'programs',
-  'results', 'runtimes', 'sabotage', 'searches', 'starts', 'swarms', 'system_file', 'warm_up',
-  'workloads']]}
+  'results', 'roles', 'runtimes', 'sabotage', 'searches', 'starts', 'swarms', 'system_file',
+  'warm_up', 'workloads']]}

@@ -75,6 +75,10 @@ TEST_CASE("program format: each key that programs read changes the runs") {
     if (key == "cluster.spares" || key == "workload.stays_percent" ||
         key.ends_with("_leader_percent"))
       continue;
+    // These need UDP: see roles_test.cc.
+    if (key == "network.lost_percent" || key == "network.late_percent" ||
+        key == "network.twice_percent")
+      continue;
     INFO(std::string(key));
     REQUIRE(changes.contains(key));
     const std::string changed = digest_with(programs, std::string(key), changes.at(key));

@@ -55,7 +55,7 @@ class AlwaysActsForCause : public Diagnostic {
     bool has_generation = false;  // it has written one since
   };
 
-  PerNode<Life> lives_{};
+  PerPeer<Life> lives_{};
 };
 
 }  // namespace quorate::sim

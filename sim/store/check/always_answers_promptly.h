@@ -96,7 +96,7 @@ class AlwaysAnswersPromptly : public Diagnostic {
   }
 
   NodeId leader_ = kLeader;      // the last node that began to serve
-  PerNode<Time> upset_until_{};  // its stream of records was interrupted
+  PerPeer<Time> upset_until_{};  // its stream of records was interrupted
   std::vector<Try> tries_;       // by client
 };
 

@@ -54,8 +54,8 @@ class AlwaysAppliedInOrder : public Diagnostic {
   }
 
  private:
-  PerNode<Lsn> applied_{};
-  PerNode<std::optional<Time>> shrank_at_{};
+  PerPeer<Lsn> applied_{};
+  PerPeer<std::optional<Time>> shrank_at_{};
 };
 
 }  // namespace quorate::sim

@@ -48,8 +48,8 @@ class AlwaysAsksFirst : public Diagnostic {
   }
 
   // Of all its campaigns: a request may leave late, to a peer that has not read for long.
-  PerNode<std::map<Generation, NodeSet>> would_elect_;
-  PerNode<Time> may_stand_at_{};
+  PerPeer<std::map<Generation, NodeSet>> would_elect_;
+  PerPeer<Time> may_stand_at_{};
 };
 
 }  // namespace quorate::sim

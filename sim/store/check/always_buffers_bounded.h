@@ -56,7 +56,7 @@ class AlwaysBuffersBounded : public Diagnostic {
   };
   void probes(NodeId leader, NodeId follower) { streams_[leader][follower].flows = false; }
 
-  PerNode<PerNode<Stream>> streams_{};
+  PerPeer<PerPeer<Stream>> streams_{};
 };
 
 }  // namespace quorate::sim

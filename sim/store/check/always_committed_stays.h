@@ -44,7 +44,7 @@ class AlwaysCommittedStays : public Guarantee {
                 note.snapshot.lsn);
   }
 
-  PerNode<Lsn> snapshot_{};  // the newest since its start
+  PerPeer<Lsn> snapshot_{};  // the newest since its start
 };
 
 }  // namespace quorate::sim

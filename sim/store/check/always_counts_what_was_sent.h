@@ -79,10 +79,10 @@ class AlwaysCountsWhatWasSent : public Diagnostic {
                 fact.lsn, holders);
   }
 
-  PerNode<PerNode<Sent>> sent_{};  // by sender and receiver
-  PerNode<NodeSet> has_lost_{};    // by leader, until their next ack
-  PerNode<Generation> generation_{};
-  PerNode<Campaign> campaign_{};
+  PerPeer<PerPeer<Sent>> sent_{};  // by sender and receiver
+  PerPeer<NodeSet> has_lost_{};    // by leader, until their next ack
+  PerPeer<Generation> generation_{};
+  PerPeer<Campaign> campaign_{};
 };
 
 }  // namespace quorate::sim

@@ -94,7 +94,7 @@ class AlwaysCrcFailureIsReshipped : public Diagnostic {
 
   std::vector<Records> owed_;
   std::vector<Records> shipped_;  // in this turn
-  PerNode<Time> half_open_until_{};
+  PerPeer<Time> half_open_until_{};
   NodeSet full_ = 0;  // their disks are, and nothing was shipped to them since
 };
 

@@ -116,8 +116,8 @@ class AlwaysGivesBack : public Diagnostic {
                 most.value());
   }
 
-  PerNode<Seen> seen_{};
-  PerNode<int> attempts_{};
+  PerPeer<Seen> seen_{};
+  PerPeer<int> attempts_{};
 };
 
 }  // namespace quorate::sim

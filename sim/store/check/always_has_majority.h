@@ -36,7 +36,7 @@ class AlwaysHasMajority : public Diagnostic {
   [[gnu::noinline]] void count_answers(NodeId node) {
     const Node* leader = running_on(node);
     if (leader == nullptr || evidence().quorum == 1) return;
-    PerNode<Time> times = answered_at_[node];
+    PerPeer<Time> times = answered_at_[node];
     const auto completes_majority = times.begin() + (evidence().quorum - 2);
     std::nth_element(times.begin(), completes_majority, times.end(), std::greater());
     // What arrived while it stood still, it has heard when it ran again.
@@ -50,8 +50,8 @@ class AlwaysHasMajority : public Diagnostic {
               silence.us() / 1000);
   }
 
-  PerNode<PerNode<Time>> answered_at_{};  // by leader and peer
-  PerNode<Time> may_lead_until_{};        // at least, as last counted
+  PerPeer<PerPeer<Time>> answered_at_{};  // by leader and peer
+  PerPeer<Time> may_lead_until_{};        // at least, as last counted
 };
 
 }  // namespace quorate::sim

@@ -61,9 +61,9 @@ class AlwaysHearsSoundPeers : public Diagnostic {
   }
 
   NodeSet forged_ = 0;
-  PerNode<NodeSet> corrupted_from_{};
-  PerNode<NodeSet> unexplained_{};  // the peers that it has hung up on in this turn ...
-  PerNode<NodeSet> gone_{};         // ... and had known by name
+  PerPeer<NodeSet> corrupted_from_{};
+  PerPeer<NodeSet> unexplained_{};  // the peers that it has hung up on in this turn ...
+  PerPeer<NodeSet> gone_{};         // ... and had known by name
 };
 
 }  // namespace quorate::sim

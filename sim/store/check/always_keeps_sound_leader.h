@@ -91,7 +91,7 @@ class AlwaysKeepsSoundLeader : public Diagnostic {
            log(peer).generation() == log(leader).generation();
   }
 
-  PerNode<NodeId> source_{};  // of the log that it adopts
+  PerPeer<NodeId> source_{};  // of the log that it adopts
   std::int64_t reigns_ = 0;
 };
 

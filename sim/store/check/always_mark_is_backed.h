@@ -46,7 +46,7 @@ class AlwaysMarkIsBacked : public Diagnostic {
               ledger().committed());
   }
 
-  PerNode<PerNode<Lsn>> marks_{};  // sent since its start, by peer
+  PerPeer<PerPeer<Lsn>> marks_{};  // sent since its start, by peer
 };
 
 }  // namespace quorate::sim

@@ -121,7 +121,7 @@ class AlwaysMemoryMatchesDisk : public Diagnostic {
   }
 
   NodeSet changed_ = 0;
-  PerNode<Known> known_{};
+  PerPeer<Known> known_{};
   std::uint64_t rehearsed_bytes_ = 0;
 };
 

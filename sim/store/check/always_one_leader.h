@@ -33,7 +33,7 @@ class AlwaysOneLeaderByVotes : public Guarantee {
               votes, world().node_count());
   }
 
-  PerNode<Generation> led_{};  // last
+  PerPeer<Generation> led_{};  // last
   std::map<Generation, NodeId> leaders_;
 };
 

@@ -43,8 +43,8 @@ class AlwaysOneVote : public Guarantee {
               generation);
   }
 
-  PerNode<Ballot> last_vote_{};
-  PerNode<PerNode<Generation>> spoke_in_{};  // by peer: messages to two may leave in any order
+  PerPeer<Ballot> last_vote_{};
+  PerPeer<PerPeer<Generation>> spoke_in_{};  // by peer: messages to two may leave in any order
 };
 
 }  // namespace quorate::sim

@@ -58,7 +58,7 @@ class AlwaysQuorumAnswers : public Diagnostic {
         ack.node, ack.lsn, ack.b);
   }
 
-  PerNode<Lsn> counted_{};
+  PerPeer<Lsn> counted_{};
   std::vector<Lsn> had_quorum_;  // and were answered with an error
 };
 

@@ -36,7 +36,7 @@ class AlwaysReadsConfirmed : public Diagnostic {
   }
 
  private:
-  PerNode<Time> confirmed_at_{};
+  PerPeer<Time> confirmed_at_{};
 };
 
 }  // namespace quorate::sim

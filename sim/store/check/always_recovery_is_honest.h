@@ -69,7 +69,7 @@ struct AlwaysRecoveryIsHonest : Diagnostic {
   }
 
  private:
-  PerNode<std::uint64_t> damages_{};
+  PerPeer<std::uint64_t> damages_{};
   NodeSet has_unsynced_cut_ = 0;
   NodeSet has_dropped_ = 0;
 };

@@ -102,10 +102,10 @@ class AlwaysRefusalHasCause : public Diagnostic {
               node, leader);
   }
 
-  PerNode<Time> changed_at_{};        // when it last began to serve, or to follow
-  PerNode<Time> corrupted_at_{};      // a frame from or to it
-  PerNode<Time> backed_up_at_{};      // its last answer from a leader whose buffers have been full
-  PerNode<Time> leaderless_since_{};  // the arrival of a request that it refused so in this turn
+  PerPeer<Time> changed_at_{};        // when it last began to serve, or to follow
+  PerPeer<Time> corrupted_at_{};      // a frame from or to it
+  PerPeer<Time> backed_up_at_{};      // its last answer from a leader whose buffers have been full
+  PerPeer<Time> leaderless_since_{};  // the arrival of a request that it refused so in this turn
 };
 
 }  // namespace quorate::sim

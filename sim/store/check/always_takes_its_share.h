@@ -57,7 +57,7 @@ class AlwaysTakesItsShare : public Diagnostic {
       near_miss("{} requests wait at {}, more than max_waits", requests, node);
   }
 
-  PerNode<std::uint64_t> forwards_{};
+  PerPeer<std::uint64_t> forwards_{};
   Lsn settled_;                       // every write after it still waits
   std::uint64_t may_be_held_up_ = 0;  // a bit per client
 };

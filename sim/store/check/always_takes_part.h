@@ -102,7 +102,7 @@ class AlwaysTakesPart : public Diagnostic {
   }
 
   NodeSet had_trouble_ = 0;  // with damage or a full disk, or needed a snapshot
-  PerNode<Campaign> campaigns_{};
+  PerPeer<Campaign> campaigns_{};
 };
 
 }  // namespace quorate::sim

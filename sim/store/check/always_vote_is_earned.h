@@ -76,9 +76,9 @@ class AlwaysVoteIsEarned : public Diagnostic {
                 peer, offer.second, offer.first, least.second, least.first);
   }
 
-  PerNode<Stage> stage_{};
-  PerNode<Position> acked_{};       // the newest ack, with the generation in which it was sent
-  PerNode<Position> best_offer_{};  // of all its requests: a vote may answer an old one
+  PerPeer<Stage> stage_{};
+  PerPeer<Position> acked_{};       // the newest ack, with the generation in which it was sent
+  PerPeer<Position> best_offer_{};  // of all its requests: a vote may answer an old one
 };
 
 }  // namespace quorate::sim

@@ -186,12 +186,12 @@ class AlwaysWorkIsUnderWay : public Diagnostic {
   NodeSet fetched_from_ = 0;  // by a fixed leader; its fetches may reach the wire in any order
   bool has_news_ = false;     // some node has had a turn since the last lull
   bool may_have_requests_ = false;
-  PerNode<NodeSet> refused_by_{};  // in its present campaign
-  PerNode<NodeId> source_{};       // of the log that it adopts
-  PerNode<Time> entered_at_{};     // its generation
-  PerNode<Time> wanted_at_{};      // a part of a snapshot, as its leader saw it
-  PerNode<Time> withheld_until_{};
-  PerNode<Time> retry_at_{};  // after its disk was full
+  PerPeer<NodeSet> refused_by_{};  // in its present campaign
+  PerPeer<NodeId> source_{};       // of the log that it adopts
+  PerPeer<Time> entered_at_{};     // its generation
+  PerPeer<Time> wanted_at_{};      // a part of a snapshot, as its leader saw it
+  PerPeer<Time> withheld_until_{};
+  PerPeer<Time> retry_at_{};  // after its disk was full
 };
 
 }  // namespace quorate::sim

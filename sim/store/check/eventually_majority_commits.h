@@ -133,7 +133,7 @@ class EventuallyMajorityCommits : public Diagnostic {
   }
 
   [[gnu::noinline]] bool has_majority_since(Time since) const {
-    PerNode<NodeSet> linked{};
+    PerPeer<NodeSet> linked{};
     for (const NodeId a : evidence().nodes) {
       if (contains(have_led_, a) && has_flickered_since(a, since)) return false;
       if (health().healthy_since(a) > since) continue;
@@ -158,7 +158,7 @@ class EventuallyMajorityCommits : public Diagnostic {
   Time stalled_at_ = Time::never();
   Time refused_at_ = Time::never();
   Time put_off_at_;  // a snapshot found no room, which is no reason to hand over
-  PerNode<Time> stood_at_{};
+  PerPeer<Time> stood_at_{};
   NodeSet have_led_ = 0;
   std::int64_t reigns_ = 0;
 };

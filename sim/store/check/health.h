@@ -137,8 +137,8 @@ class Health {
 
   const StoreEvidence* evidence_;
   std::size_t last_frame_bytes_ = 0;
-  PerNode<OfNode> nodes_{};
-  PerNode<PerNode<OfPeer>> peers_{};  // by receiver and sender
+  PerPeer<OfNode> nodes_{};
+  PerPeer<PerPeer<OfPeer>> peers_{};  // by receiver and sender
 };
 
 }  // namespace quorate::sim

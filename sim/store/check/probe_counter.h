@@ -83,8 +83,8 @@ class ProbeCounter : public Probes {
  private:
   const StoreEvidence* evidence_ = nullptr;
   Generation newest_led_;
-  PerNode<Generation> voted_in_{};
-  PerNode<Generation> adopted_in_{};
+  PerPeer<Generation> voted_in_{};
+  PerPeer<Generation> adopted_in_{};
 };
 
 }  // namespace quorate::sim

@@ -28,7 +28,7 @@ struct RunTotals {
   Backlog backlog;
   Lsn ok_lsn;  // the greatest LSN that a fixed leader has OK'd
   std::uint64_t ok_chain = 0;
-  PerNode<Lsn> ever_durable{};
+  PerPeer<Lsn> ever_durable{};
   NodeSet starting = 0;          // down, or still reading their logs
   NodeSet restarted = 0;         // have been down since they last entered a generation
   NodeSet has_chunks = 0;        // have written a chunk of a snapshot
@@ -40,7 +40,7 @@ struct RunTotals {
 struct StoreEvidence : Evidence, RunTotals {
   const StoreServers* servers = nullptr;
   const Health* health = nullptr;
-  PerNode<DiskLog> logs;
+  PerPeer<DiskLog> logs;
   Ledger ledger;
   workload::Registers registers;  // its history is kept only where leaders are elected
   std::vector<ClientLine> lines;  // by client

@@ -316,7 +316,7 @@ class Trial : public StoreWorld {
   }
   Violated violated() const { return checker.verdict().violated().value_or(Violated()); }
 
-  PerNode<Bytes> files_;
+  PerPeer<Bytes> files_;
   std::map<std::pair<std::uint32_t, std::uint64_t>, Request> requests_;  // by client and place
   std::uint32_t begun_ = 0;
 };

@@ -97,7 +97,7 @@ class StoreServers final : public Servers, public Tap {
   struct Member {
     NodeConfig config;
     std::size_t facts_done = 0;             // of a turn that is cut short
-    std::array<Acks, kMaxNodes> acks = {};  // by receiver - 1
+    std::array<Acks, kMaxPeers> acks = {};  // by receiver - 1
   };
   // What a node has said or answered in its turn; kept only while a fault waits for a moment.
   struct Said {

@@ -100,11 +100,11 @@ FaultEntry cut_of(const std::string& node, const std::string& peer = "") {
 
 }  // namespace
 
-TEST_CASE("plan: names of nodes, are leader and follower-1 to follower-9") {
+TEST_CASE("plan: names of nodes, are leader and follower-1 to follower-16") {
   CHECK(kWithFixedLeader.node_named("leader") == NodeId(1));
   CHECK(kWithFixedLeader.node_named("follower-1") == NodeId(2));
   CHECK(kWithFixedLeader.node_named("follower-6") == NodeId(7));
-  for (const std::string none : {"", "Leader", "follower", "follower-", "follower-0", "follower-10",
+  for (const std::string none : {"", "Leader", "follower", "follower-", "follower-0", "follower-17",
                                  "follower-x", "follower_1", "leader "})
     CHECK_MESSAGE(kWithFixedLeader.node_named(none).is_none(), none);
 }

@@ -405,7 +405,7 @@ TEST_CASE("run: nodes that gather, have one turn for all that comes at one time"
   for (const std::int64_t percent : {0, 100}) {
     store_keys(scenario).gathers_percent = percent;
     StoreRunner runner;
-    Time last[kMaxNodes + 1];
+    Time last[kMaxPeers + 1];
     int again = 0;
     for (bool goes_on = runner.begin(scenario, 1, sound_rules()); goes_on;) {
       goes_on = runner.advance();

@@ -1,0 +1,202 @@
+#include "sim/program/simulated/first_start.h"
+
+#include "sim/program/simulated/scheduler.h"
+#include "sim/run/cannot_run.h"
+#include "sim/workers/call_site.h"
+
+namespace quorate::sim::program {
+
+namespace {
+
+constexpr Duration kLongestSetup = milliseconds(600'000);  // of one command
+constexpr Duration kLeastForStep = milliseconds(60'000);
+constexpr std::int64_t kFailoversForStep = 40;
+constexpr Duration kLongestStepPause = milliseconds(2000);
+
+}  // namespace
+
+FirstStart::FirstStart(Testbed& bed, Kernel& kernel)
+    : bed_(bed), system_(bed.system), kernel_(kernel) {
+  kernel.attach(*this);
+  for (const auto& [role, settings] : system_.role_settings)
+    leader_patterns_.try_emplace(role, settings.leader);
+  for (Party node = 1; node <= system_.nodes.size(); ++node)
+    nodes_[node].output = ObservedOutput(system_.roles);
+}
+
+void FirstStart::finish_setup(Party node, const SystemCommand& command) {
+  run_until(kernel_.now() + kLongestSetup);
+  if (ended_.empty())
+    complain(node, "the set-up of " + system_.name_of(node) + " does not end: " + command.path);
+  if (const Exit& exit = ended_.front().second; exit.status != 0)
+    complain(node, "in the set-up, " + end_of(node, exit, system_.roles));
+  ended_.clear();
+}
+
+void FirstStart::start_roles() {
+  for (plan_stages(); !stages_.empty();) {
+    Time next = Time::never();
+    for (Stage& stage : stages_) next = std::min(next, advance(stage));
+    const auto is_over = [](const Stage& stage) { return stage.has_begun && stage.steps.empty(); };
+    if (std::erase_if(stages_, is_over) == 0) pass_time(next);
+  }
+}
+
+void FirstStart::warm_up() {
+  const Time end = kernel_.now() + milliseconds(system_.warm_up_ms);
+  do {
+    pass_time(end);
+  } while (kernel_.now() < end);
+  while (!Snapshot::is_possible(kernel_)) {
+    if (kernel_.agenda.next_at() > end + kLongestSetup)
+      throw CannotRun(
+          "the warm-up can't be saved: two processes keep sharing their memory, as after vfork()");
+    pass_time(kernel_.agenda.next_at());
+  }
+  for (const auto& [party, node] : nodes_)
+    if (node.restarts_at != Time::never()) start(party);
+}
+
+// ---- stages
+
+// `init` comes before `ready`, since it may form the cluster that `ready` asks about.
+void FirstStart::plan_stages() {
+  NodeSet founders = 0, awaited = 0;
+  for (const auto& [role, settings] : system_.role_settings) awaited |= settings.after;
+  for (const Role& role : system_.roles) {
+    founders |= role.founders;
+    stages_.push_back({role.founders, system_.role_settings.at(role.name).after});
+    std::deque<Step>& steps = stages_.back().steps;
+    for (const NodeId node : EachOf{role.founders})
+      for (const SystemCommand& command : system_.nodes[node.value() - 1].init)
+        steps.push_back({node.value(), &command, "`init`"});
+    for (const NodeId node : EachOf{role.founders})
+      if (const auto& ready = system_.nodes[node.value() - 1].ready)
+        steps.push_back({node.value(), &*ready, "`ready`"});
+    if (steps.empty() && (awaited & role.nodes) != 0) steps.emplace_back();
+  }
+  stages_.push_back({0, founders});
+  for (const SystemCommand& command : system_.last_init)
+    stages_.back().steps.push_back(
+        {first_of(system_.asked_role().nodes).value(), &command, "`init`"});
+}
+
+// Does what is due, and returns when it next has something to do.
+Time FirstStart::advance(Stage& stage) {
+  if ((stage.after & ~ready_) != 0) return Time::never();
+  if (!std::exchange(stage.has_begun, true))
+    for (const NodeId node : EachOf{stage.nodes}) start(node.value());
+  for (const Time now = kernel_.now(); !stage.steps.empty(); stage.steps.pop_front()) {
+    Step& step = stage.steps.front();
+    if (step.command == nullptr) {
+      step.limit = std::min(step.limit, now + milliseconds(system_.failover_ms));
+      if (now < step.limit) return step.limit;
+      continue;
+    }
+    if (step.limit == Time::never())
+      step.limit =
+          now + std::max(kLeastForStep, milliseconds(kFailoversForStep * system_.failover_ms));
+    if (now >= step.limit)
+      complain(step.node, "in " + step.key + ", " + step.command->path + " does not end");
+    if (now >= step.tries_at) {
+      step.tries_at = Time::never();
+      nodes_[step.node].step_lines = {};
+      bed_.start_own(kernel_, step.node, *step.command, Exit::kAction);
+    }
+    return std::min(step.tries_at, step.limit);
+  }
+  ready_ |= stage.nodes;
+  return Time::never();
+}
+
+// By its own exit, or by that of its node.
+void FirstStart::end_try(Stage& stage, const Exit& exit) {
+  Step& step = stage.steps.front();
+  if (exit.command == Exit::kAction && exit.status == 0) return stage.steps.pop_front();
+  step.tries_at = kernel_.now() + step.pause;
+  if (step.tries_at + step.pause > step.limit)
+    complain(step.node,
+             step.key + " fails again and again: " + end_of(step.node, exit, system_.roles));
+  step.pause = std::min(step.pause + step.pause, kLongestStepPause);
+}
+
+// ---- nodes
+
+void FirstStart::start(Party node) {
+  nodes_[node].restarts_at = Time::never();
+  nodes_[node].output.forget(node);
+  bed_.start_node(kernel_, node, system_.nodes[node - 1].run);
+}
+
+// Stops early when a command ends.
+void FirstStart::run_until(Time end) {
+  while (ended_.empty() && kernel_.agenda.next_at() <= end) {
+    step(kernel_);
+    call_site->at_us = kernel_.now().us();
+  }
+}
+
+// Likewise, and when a node is restarted.
+void FirstStart::pass_time(Time end) {
+  for (const auto& [party, node] : nodes_) end = std::min(end, node.restarts_at);
+  run_until(end);
+  if (ended_.empty()) kernel_.agenda.now = end;
+  for (const auto& [node, exit] : std::exchange(ended_, {})) take_exit(node, exit);
+  for (const auto& [party, node] : nodes_) {
+    if (node.restarts_at > kernel_.now()) continue;
+    // Its processes take the first pids again, so a step that has begun meanwhile must go.
+    kernel_.kill_all(kernel_.machines.at(party));
+    for (Stage& stage : stages_)
+      if (stage.runs_on(party)) stage.steps.front().tries_at = kernel_.now();
+    start(party);
+  }
+}
+
+void FirstStart::take_exit(Party node, const Exit& exit) {
+  if (exit.command != Exit::kAction) {
+    if (!system_.settings_of(NodeId(node)).restarts) {
+      const bool is_in_init =
+          !stages_.empty() && !system_.has_roles && !system_.nodes[node - 1].ready;
+      complain(node, (is_in_init ? "during `init`, " : "in the warm-up, ") +
+                         end_of(node, exit, system_.roles));
+    }
+    Node& own = nodes_[node];
+    reported_.exits.push_back({node, exit, own.output});
+    std::erase(reported_.leaders, NodeId(node));
+    kernel_.kill_all(kernel_.machines.at(node));
+    own.restarts_at =
+        kernel_.now() + milliseconds(system_.failover_ms / 2 << std::min(own.restarts++, 2));
+  }
+  for (Stage& stage : stages_)
+    if (stage.runs_on(node)) end_try(stage, exit);
+}
+
+void FirstStart::complain(Party node, const std::string& problem) {
+  std::string text = problem + gaps().caveat() + '\n';
+  for (const OutputTail* const lines : {&nodes_[node].own_lines, &nodes_[node].step_lines})
+    if (!lines->text().empty()) text += lines->text() + '\n';
+  if (!system_.has_roles && !system_.nodes[node - 1].ready) throw CannotRun(text);
+  throw FaultySystem(
+      contains(ready_, NodeId(node)) ? text : system_.name_of(node) + " is never ready: " + text);
+}
+
+// ---- what the programs do
+
+void FirstStart::child_failed(Party machine, const Exit& exit) {
+  if (exit.crash.signal != 0) reported_.exits.push_back({machine, exit, nodes_[machine].output});
+}
+
+void FirstStart::printed(Party machine, int command, std::string_view process,
+                         std::string_view line) {
+  if (leader_patterns_.at(role_of(system_.roles, NodeId(machine)).name).is_in(std::string(line)))
+    reported_.leaders.emplace_back(machine);
+  Node& node = nodes_[machine];
+  (Exit::is_of_node(command) ? node.own_lines : node.step_lines).hear(process, line);
+  node.output.hear(machine, command, process, line);
+}
+
+void FirstStart::asserted(Party machine, const std::string& process, std::string_view line) {
+  reported_.assertions.read(line, process, system_.name_of(machine));
+}
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,81 @@
+// The time before 0: the nodes' set-up, their first start in the order of `after`, and the warm-up.
+#pragma once
+
+#include <deque>
+
+#include "sim/program/simulated/testbed.h"
+#include "sim/program/system/line_pattern.h"
+
+namespace quorate::sim::program {
+
+// Its functions throw CannotRun, or FaultySystem if a role never becomes ready.
+class FirstStart final : public GapCollector {
+ public:
+  // Attaches itself to the kernel. Both must outlive it.
+  FirstStart(Testbed& bed, Kernel& kernel);
+
+  // Waits for the end of a command of `setup`, which has just been started.
+  void finish_setup(Party node, const SystemCommand& command);
+  // Starts the founders, and returns when all are ready.
+  void start_roles();
+  // Lets `warm_up_ms` pass, and then as much as a snapshot needs.
+  void warm_up();
+
+  const WarmUp& reported() const { return reported_; }
+
+ private:
+  // A command that is tried, with growing pauses, until it succeeds.
+  struct Step {
+    Party node = 0;
+    const SystemCommand* command = nullptr;  // null: it only waits for a failover
+    std::string key = {};
+    Duration pause = milliseconds(10);
+    Time limit = Time::never();  // never: it has not begun
+    Time tries_at = {};          // never: it runs
+  };
+  // The start of one role, or the `init` that follows all roles.
+  struct Stage {
+    NodeSet nodes = 0, after = 0;
+    std::deque<Step> steps = {};
+    bool has_begun = false;
+
+    bool runs_on(Party node) const {
+      return !steps.empty() && steps.front().node == node &&
+             steps.front().tries_at == Time::never();
+    }
+  };
+  // There is no trace of this time, so complaints have the last lines.
+  struct Node {
+    OutputTail own_lines, step_lines;
+    ObservedOutput output;
+    Time restarts_at = Time::never();
+    int restarts = 0;
+  };
+
+  void exited(Party machine, const Exit& exit) override { ended_.emplace_back(machine, exit); }
+  void child_failed(Party machine, const Exit& exit) override;
+  void printed(Party machine, int command, std::string_view process,
+               std::string_view line) override;
+  void asserted(Party machine, const std::string& process, std::string_view line) override;
+
+  void plan_stages();
+  Time advance(Stage& stage);
+  void start(Party node);
+  void run_until(Time end);
+  void pass_time(Time end);
+  void take_exit(Party node, const Exit& exit);
+  void end_try(Stage& stage, const Exit& exit);
+  [[noreturn]] void complain(Party node, const std::string& problem);
+
+  Testbed& bed_;
+  const System& system_;
+  Kernel& kernel_;
+  std::map<std::string, LinePattern> leader_patterns_;  // by role
+  std::map<Party, Node> nodes_;
+  std::vector<Stage> stages_;  // that are not over
+  NodeSet ready_ = 0;
+  std::vector<std::pair<Party, Exit>> ended_;
+  WarmUp reported_;
+};
+
+}  // namespace quorate::sim::program

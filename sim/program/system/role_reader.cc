@@ -1,0 +1,204 @@
+#include "sim/program/system/role_reader.h"
+
+#include "sim/program/system/line_pattern.h"
+#include "sim/program/system/system_keys.h"
+
+namespace quorate::sim::program {
+
+namespace {
+
+using namespace reading;
+
+constexpr std::size_t kLongestRoleName = 30;
+
+class RoleReader {
+ public:
+  RoleReader(const Given& file, System& system) : file_(file), system_(system) {}
+
+  void read_peers(std::int64_t founders) {
+    if (file_["clients_ask"]) file_["clients_ask"].at.complain(R"(this needs "roles")");
+    if (file_["may_lose"])
+      file_["may_lose"].at.complain(
+          R"(this needs "roles"; without them, promise "serves_without_minority")");
+    const std::int64_t most = std::max(system_.sizes.max, system_.sizes.min + system_.most_spares);
+    if (most > kMaxNodes)
+      file_["spares"].at.complain("must be " + from_to({0, kMaxNodes - system_.sizes.min}) +
+                                  ", not " + std::to_string(system_.most_spares));
+    refuse_nodes_after(most, file_);
+    add({.name = "node", .is_asked = true}, founders, system_.spares);
+  }
+
+  void read_named() {
+    const Given all = file_["roles"];
+    if (all.value->object()->empty()) all.at.complain("there must be at least one role");
+    if (system_.sizes.min < system_.sizes.max)
+      file_["nodes"].at.complain("with roles, this must be one number");
+    refuse_nodes_after(0, file_);
+    for (const auto& [name, keys] : *all.value->object()) {
+      check_name(name, all[name].at);
+      const Role role{name};
+      std::int64_t founders = file_["nodes"] ? system_.sizes.min : 1, spares = 0;
+      if (all[name]["nodes"]) read(role, "nodes", founders);
+      read(role, "spares", spares);
+      if (const std::int64_t sum = std::ssize(system_.nodes) + founders + spares; sum > kMaxNodes)
+        all[name].at.complain("this makes " + std::to_string(sum) +
+                              " machines, but a system has at most " + std::to_string(kMaxNodes));
+      refuse_nodes_after(founders + spares, all[name]);
+      add(role, founders, spares);
+    }
+    system_.sizes = {std::ssize(system_.nodes), std::ssize(system_.nodes)};
+    system_.most_spares = 0;
+    const Given ask = file_["clients_ask"];
+    const Role& asked =
+        ask ? role_called(*ask.value->text(), system_.roles, ask.at) : system_.roles.back();
+    for (Role& role : system_.roles) {
+      role.is_asked = &role == &asked;
+      read_budget(role);
+      read_after(role, {});
+    }
+    refuse_unused_defaults();
+  }
+
+ private:
+  // Leaves `to` as it is if the key is missing.
+  void read(const Role& role, std::string_view key, auto& to) const {
+    if (const Given given = key_of_role(file_, role, key))
+      read_value(*given.value, given.at,
+                 std::ranges::find(role_shape().keys, key, &KeyShape::key)->shape, to);
+  }
+
+  static void check_name(const std::string& name, const Place& at) {
+    static const LinePattern taken(
+        "-([0-9]*|leader)$|^(leader|actor|writer|subject|client|localhost)$");
+    if (!is_role_name(name))
+      at.complain("a role's name is a host name: up to " + std::to_string(kLongestRoleName) +
+                  " small letters, digits, - and _, the first a letter");
+    if (taken.is_in(name))
+      at.complain("this name would be ambiguous in scenarios or addresses; choose another");
+  }
+
+  static void refuse_nodes_after(std::int64_t last, const Given& keys) {
+    for (std::int64_t id = last + 1; id <= kMaxNodes; ++id)
+      if (const Given node = keys["node-" + std::to_string(id)])
+        node.at.complain(last == 0
+                             ? R"(this belongs within a role, whose first machine is "node-1")"
+                             : "there is no such node: the last is node-" + std::to_string(last));
+  }
+
+  void add(Role role, std::int64_t founders, std::int64_t spares) {
+    const std::size_t before = system_.nodes.size();
+    system_.nodes.resize(before + founders + spares);
+    role.nodes = first_nodes(static_cast<std::uint32_t>(founders + spares)) << before;
+    role.founders = first_nodes(static_cast<std::uint32_t>(founders)) << before;
+    RoleSettings& settings = system_.role_settings[role.name];
+    read(role, "restarts", settings.restarts);
+    read(role, "rejoins", role.offers.rejoins);
+    read(role, "leader", settings.leader);
+    if (const std::string problem = LinePattern(settings.leader).problem(); !problem.empty())
+      key_of_role(file_, role, "leader")
+          .at.complain("this is no POSIX extended regular expression: " + problem);
+    const Given without = key_of_role(file_, role, "without");
+    leave_out(without.texts(), without.at, role.offers);
+    for (const std::string& fault : file_["roles"][role.name]["without"].texts())
+      if (fault.starts_with("client_"))
+        without.at.complain(in_quotes(fault) + " strikes no role; leave it out at the top");
+    system_.roles.push_back(std::move(role));
+  }
+
+  void read_budget(Role& role) const {
+    const std::int64_t size = count_of(role.founders), most = role.is_asked ? size - 1 : size;
+    const bool crashes = role.offers.has_fault(FaultKind::crash);
+    const Given given = key_of_role(file_, role, "may_lose");
+    std::int64_t count = system_.survives_minority && crashes ? (size - 1) / 2 : 0;
+    read(role, "may_lose", count);
+    if (count > most)
+      given.at.complain("must be at most " + std::to_string(most) + " for the role " +
+                        in_quotes(role.name) + (role.is_asked ? ", which clients ask" : ""));
+    if (count > 0 && !crashes)
+      given.at.complain("this has no effect: the role " + in_quotes(role.name) +
+                        " is tested without crashes");
+    role.may_lose = static_cast<std::uint32_t>(count);
+    role.serves_without = given || system_.serves_without_minority ? role.may_lose : 0;
+  }
+
+  // `waiting`: the roles that wait for this one, each for the next.
+  void read_after(const Role& role, Words waiting) {
+    const Given after = file_["roles"][role.name]["after"];
+    NodeSet& all = system_.role_settings.at(role.name).after;
+    if (const auto first = std::ranges::find(waiting, role.name); first != waiting.end()) {
+      std::string circle;
+      for (const std::string_view name : std::span(first, waiting.end()))
+        circle.append(name) += " after ";
+      after.at.complain("this is a circle, in which no role can start: " + circle + role.name);
+    }
+    if (all != 0) return;  // it has been read for another role
+    waiting.push_back(role.name);
+    for (const std::string& name : after.texts()) {
+      const Role& earlier = role_called(name, system_.roles, after.at);
+      read_after(earlier, waiting);
+      all |= earlier.founders;
+      system_.starts_early = true;
+    }
+  }
+
+  void refuse_unused_defaults() const {
+    const Words never_replaced{"about", "env", "files", "init", "without"};
+    for (const KeyShape& key : role_shape().keys) {
+      const auto has_own = [&](const Role& role) {
+        return static_cast<bool>(file_["roles"][role.name][key.key]);
+      };
+      if (file_[key.key] && std::ranges::count(never_replaced, key.key) == 0 &&
+          std::ranges::all_of(system_.roles, has_own))
+        file_[key.key].at.complain("this has no effect: every role has its own");
+    }
+  }
+
+  const Given& file_;
+  System& system_;
+};
+
+}  // namespace
+
+std::vector<std::string> Given::texts() const {
+  std::vector<std::string> all;
+  if (value == nullptr) return all;
+  for (const JsonValue& one : value->list() != nullptr ? *value->list() : JsonList{*value})
+    all.push_back(*one.text());
+  return all;
+}
+
+Given key_of_role(const Given& file, const Role& role, std::string_view key) {
+  return file["roles"][role.name][key].or_else(file[key]);
+}
+
+void read_roles(const Given& file, std::int64_t founders, System& system) {
+  system.has_roles = static_cast<bool>(file["roles"]);
+  RoleReader reader(file, system);
+  system.has_roles ? reader.read_named() : reader.read_peers(founders);
+  system.hosts = "127.0.0.1 localhost\n";
+  for (Role& role : system.roles) {
+    role.has_leader =
+        !system.role_settings.at(role.name).leader.empty() || (role.is_asked && file["client"]);
+    for (const NodeId node : EachOf{role.nodes})
+      system.hosts += to_text(address_of(node.value())) + ' ' + role.name_of(node) +
+                      (system.has_roles && contains(role.founders, node) ? ' ' + role.name : "") +
+                      '\n';
+  }
+}
+
+bool is_role_name(std::string_view name) {
+  return !name.empty() && name.size() <= kLongestRoleName && name[0] >= 'a' &&
+         name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-_") == name.npos;
+}
+
+const Role& role_called(std::string_view name, Roles roles, const Place& at) {
+  Words known;
+  for (const Role& role : roles) {
+    if (role.name == name) return role;
+    known.push_back(role.name);
+  }
+  at.complain("there is no role " + in_quotes(name) + did_you_mean(name, known) +
+              " (roles: " + joined(known) + ')');
+}
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,36 @@
+// Reads the roles of a system file: their names, sizes and order, and all else without
+// placeholders.
+//
+// The file's structure must have been checked. All functions throw ScenarioError.
+#pragma once
+
+#include "sim/program/system/system.h"
+
+namespace quorate::sim::program {
+
+// A value of the file with its place, or the place where it is missing.
+struct Given {
+  const reading::JsonValue* value;
+  reading::Place at;
+
+  explicit operator bool() const { return value != nullptr; }
+  Given operator[](std::string_view key) const {
+    return {value == nullptr ? nullptr : find(*value->object(), key), at.key(key)};
+  }
+  Given or_else(const Given& other) const { return value != nullptr ? *this : other; }
+  // Of one text, or a list of them. Empty if it is missing.
+  std::vector<std::string> texts() const;
+};
+
+// The role's own value of that key, or else the one at the top.
+Given key_of_role(const Given& file, const Role& role, std::string_view key);
+
+// Sets the system's roles, and makes room for its nodes. Requires its promises. `founders`: of a
+// file without roles.
+void read_roles(const Given& file, std::int64_t founders, System& system);
+
+// By its characters.
+bool is_role_name(std::string_view name);
+const Role& role_called(std::string_view name, Roles roles, const reading::Place& at);
+
+}  // namespace quorate::sim::program
