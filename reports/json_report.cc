@@ -42,6 +42,7 @@ void map_violation(const JsonMapping& json, Violation& violation) {
   if (json.has("stack", !violation.stack.empty())) json["stack"].texts(violation.stack);
   if (json.has("cycle", !violation.cycle.empty())) map_cycle(json["cycle"], violation.cycle);
   if (json.has("waits", !violation.waits.empty())) map_clues(json["waits"], violation.waits);
+  if (json.has("followed", !violation.followed.empty())) json["followed"].text(violation.followed);
   if (json.has("trail", !violation.trail.empty())) map_clues(json["trail"], violation.trail);
 }
 

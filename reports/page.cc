@@ -90,6 +90,7 @@ JsonObject head_of(const Page& page) {
           {"story", page.story},
           {"stack", page.stack},
           {"waits", sim::mapped_json(page.waits, map_clues)},
+          {"followed", page.followed},
           {"trail", sim::mapped_json(page.trail, map_clues)},
           {"cycle", sim::mapped_json(page.cycle, map_cycle)},
           {"why", page.why ? why_json(*page.why) : JsonValue()}};

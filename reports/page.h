@@ -60,6 +60,7 @@ struct Page {
   std::vector<std::uint64_t> story;
   std::vector<std::string> stack;
   std::vector<Clue> waits, trail;
+  std::string followed;  // as in Violation
   std::optional<Why> why;
   Cycle cycle;  // a step leads to the events whose `request` is its operation + 1
 };

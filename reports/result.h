@@ -39,6 +39,7 @@ struct Violation {
   Cycle cycle = {};                                // of transactions that have no order
   std::vector<Clue> waits = {};                    // of the threads of a hang
   std::vector<Clue> trail = {};                    // of the value that is missed, on the disks
+  std::string followed = {};                       // or of this text, which the user has chosen
 };
 
 // The check of programs' own assertions. The place of such a failure is its message.

@@ -99,7 +99,7 @@ class Panels {
         ...head.stack.map((frame) => element('p', '', element('code', '', frame))));
     }
     this.fillClues('What the threads wait for', head.waits);
-    this.fillClues('The missing value on the disks', head.trail);
+    this.fillClues(`${head.followed || 'The missing value'} on the disks`, head.trail);
     const rows = head.story.map(event).flatMap((one) => one ? [this.row(one)] : []);
     if (rows.length > 0) {
       byId('story').append(heading('What led to it', head.has_clock ? 'times in ms' : ''), ...rows);

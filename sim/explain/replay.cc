@@ -18,12 +18,14 @@ namespace {
 // Makes the run again, now that its violation is known.
 void add_violations(const NodeKind& kind, const Scenario& scenario, const RunResult& run,
                     bool goes_on, reports::ReplayResult& result) {
-  Storyteller storyteller(scenario, *run.violated);
+  const std::string followed = kind.followed_in(run.violated->sentence);
+  Storyteller storyteller(scenario, *run.violated, followed);
   RunOptions options{.goes_on = goes_on,
                      .records_events = true,
                      .explains_messages = true,
                      .wants_autopsy = true,
-                     .followed_value = run.violated->missed_value};
+                     .followed_value = followed.empty() ? run.violated->missed_value : followed};
+  options.records_bytes = !followed.empty();
   options.on_event = [&storyteller](const RunEvent& event) { storyteller.add(event); };
   const RunResult recorded = run_one(kind, scenario, result.seed, options);
   reports::Violation first = violation_of(kind, *run.violated);
@@ -40,6 +42,7 @@ void add_violations(const NodeKind& kind, const Scenario& scenario, const RunRes
     constexpr std::size_t kFrames = 4;
     first.waits.emplace_back(wait.clue).stack = stack_lines(wait.stack, kFrames);
   }
+  first.followed = followed;
   first.trail = recorded.autopsy.trail;
   first.sentence += kind.remark_on(scenario, result.seed);
   result.violations.push_back(std::move(first));

@@ -66,6 +66,7 @@ void add_verdict(const reports::ReplayResult& result, Page& page) {
     page.stack = violation.stack;
     page.waits = violation.waits;
     page.trail = violation.trail;
+    page.followed = violation.followed;
     page.cycle = violation.cycle;
   }
   page.facts.push_back(result.cluster);

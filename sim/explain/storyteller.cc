@@ -23,6 +23,8 @@ constexpr std::size_t kLongestStoryLine = 240;
 
 // Weights. Only their order and rough distances matter.
 constexpr std::int64_t kInvolved = 300;
+constexpr std::int64_t kFollowed = 200;
+constexpr std::int64_t kLikeAFollowedLine = 50;
 constexpr std::int64_t kLastTurn = 100;
 constexpr std::int64_t kLandmark = 70;  // and above: such a line is never forgotten
 constexpr std::int64_t kPerTurnBack = 18;
@@ -82,8 +84,8 @@ bool is_liveness(const Violated& violated) { return violated.check.starts_with("
 
 }  // namespace
 
-Storyteller::Storyteller(const Scenario& scenario, Violated violated)
-    : scenario_(scenario), violated_(std::move(violated)) {
+Storyteller::Storyteller(const Scenario& scenario, Violated violated, std::string followed)
+    : scenario_(scenario), violated_(std::move(violated)), followed_(std::move(followed)) {
   if (!is_liveness(violated_))
     for (const auto& [name, number] : named_numbers(violated_.sentence)) disputed_.insert(number);
 }
@@ -99,6 +101,7 @@ void Storyteller::add(const RunEvent& event) {
   if (event.type == RunEvent::Type::fault) struck_.insert(event.fault);
   if (event.type == RunEvent::Type::state && !event.text.empty()) compare_states(event);
   if (event.is_of_node()) keep_standing(event);
+  follow_text(event);
   if (event.request != 0) follow_request(event);
   if (lines_.size() > kMostCandidates) forget_old_lines();
 }
@@ -199,6 +202,25 @@ void Storyteller::forget_old_lines() {
   for (std::size_t i = kMostCandidates / 2; i < by_distance.size(); ++i)
     lines_.erase(by_distance[i].second);
   std::erase_if(firsts_, [this](const auto& first) { return !lines_.contains(first.second); });
+}
+
+// Such lines are not folded: that something was done twice is often the point.
+void Storyteller::follow_text(const RunEvent& event) {
+  const bool is_send = event.type == RunEvent::Type::send;
+  if (!is_send && event.type != RunEvent::Type::note) return;
+  const std::optional<std::size_t> at = followed_.find_in(is_send ? event.bytes : event.text);
+  if (!at) return;
+  RunEvent told = event;
+  told.bytes.clear();
+  if (!followed_.find_in(event.words().substr(0, kLongestStoryLine / 2)))
+    told.text = is_send ? "sends to " + name_of(event.peer, scenario_) + ": " +
+                              followed_.excerpt(event.bytes, *at)
+                        : followed_.excerpt(event.text, *at);
+  firsts_.erase(event_words(event, scenario_));
+  Line& line = line_of(told);
+  line.event = std::move(told);
+  line.weight += kFollowed;
+  has_met_followed_ = line.has_followed_text = true;
 }
 
 void Storyteller::follow_request(const RunEvent& event) {
@@ -309,7 +331,10 @@ std::vector<const Storyteller::Line*> Storyteller::choose(std::size_t count) {
     left.erase(heaviest);
     for (Line* line : left)
       if (line->shape == best.shape)
-        line->weight -= kLikeAChosenLine * (line->event.words() == best.event.words() ? 2 : 1);
+        line->weight -=
+            line->has_followed_text
+                ? kLikeAFollowedLine
+                : kLikeAChosenLine * (line->event.words() == best.event.words() ? 2 : 1);
   }
   std::ranges::sort(chosen, {}, [](const Line* line) { return line->event.number; });
   return chosen;
@@ -345,7 +370,7 @@ void Storyteller::tell(reports::Violation& violation, std::uint64_t cause) {
     const bool is_last_step = told != recent_.rend() && told->step == recent_.back().step;
     const RunEvent& last = is_last_step ? *told : recent_.back();
     focus = last.number;
-    if (!is_liveness(violated_)) stress_causes(last, kLastTurn);
+    if (!is_liveness(violated_) && !has_met_followed_) stress_causes(last, kLastTurn);
   }
   if (is_liveness(violated_) && !lines_.empty()) {
     const auto stop = lines_.lower_bound(last_progress());

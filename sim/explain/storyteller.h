@@ -17,6 +17,7 @@
 #include "reports/result.h"
 #include "sim/check/verdict.h"
 #include "sim/run/run_event.h"
+#include "sim/run/sought_text.h"
 #include "sim/spec/scenario.h"
 #include "sim/world/per_node.h"
 
@@ -26,8 +27,9 @@ class Storyteller {
  public:
   static constexpr std::size_t kMostLines = 30;  // of events and up to seven standings together
 
-  // The scenario must outlive it.
-  Storyteller(const Scenario& scenario, Violated violated);
+  // The scenario must outlive it. Messages and lines that have the text `followed` count for most;
+  // that requires RunOptions::records_bytes.
+  Storyteller(const Scenario& scenario, Violated violated, std::string followed = {});
 
   // Requires the events of the violation's run, with RunOptions::explains_messages.
   void add(const RunEvent& event);
@@ -44,6 +46,7 @@ class Storyteller {
     std::uint64_t times = 1;
     Time last_at;
     std::string fallen = {};  // the name of a number that is lower after it, or in it
+    bool has_followed_text = false;
   };
   struct Standing {
     bool is_known = false;
@@ -61,6 +64,7 @@ class Storyteller {
   void offer(const RunEvent& event, std::int64_t weight);
   Line& line_of(const RunEvent& event);
   void forget_old_lines();
+  void follow_text(const RunEvent& event);
   void follow_request(const RunEvent& event);
   const RunEvent* recent(std::uint64_t number) const;
   void stress_causes(const RunEvent& last, std::int64_t weight);
@@ -73,6 +77,8 @@ class Storyteller {
 
   const Scenario& scenario_;
   Violated violated_;
+  SoughtText followed_;
+  bool has_met_followed_ = false;
   bool is_over_ = false;
   std::deque<RunEvent> recent_;
   std::map<std::uint64_t, Line> lines_;          // by number

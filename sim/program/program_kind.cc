@@ -104,6 +104,10 @@ std::string ProgramKind::remark_on(const Scenario& scenario, std::uint64_t seed)
                       : "; this needs the strict disk: the same run passes on ext4";
 }
 
+std::string ProgramKind::followed_in(const std::string& sentence) const {
+  return LinePattern(system_.follow, LinePattern::kWithMatch).match_in(sentence);
+}
+
 std::vector<NamedScenario> ProgramKind::scenarios() const { return named_scenarios(scenarios_); }
 
 }  // namespace quorate::sim::program

@@ -52,6 +52,7 @@ class ProgramKind final : public NodeKind {
     return system_.survives_minority || system_.may_lose_nodes();
   }
   std::string remark_on(const Scenario& scenario, std::uint64_t seed) const override;
+  std::string followed_in(const std::string& sentence) const override;
   const ScenarioFormat& format() const override;
   std::vector<NamedScenario> scenarios() const override;
   // Keeps the values of a shipped swarm, or of a copy of one, as short as the programs need them.

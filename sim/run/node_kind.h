@@ -108,6 +108,8 @@ class NodeKind {
   virtual std::string remark_on(const Scenario& /*scenario*/, std::uint64_t /*seed*/) const {
     return {};
   }
+  // The part of a violation's sentence that its story follows. Empty: none.
+  virtual std::string followed_in(const std::string& /*sentence*/) const { return {}; }
   // "3 nodes"
   virtual std::string describe(const Scenario& scenario, std::uint32_t nodes) const;
 

@@ -176,13 +176,23 @@ class TopicChecker {
             std::vector(ids.begin(), ids.end())};
   }
   Finding clash(const std::string& anomaly, const LogEntry& first, const LogEntry& second) const {
-    return found(anomaly, shows(first) + ", but " + shows(second), {first.witness, second.witness});
+    Finding finding =
+        found(anomaly, shows(first) + ", but " + shows(second), {first.witness, second.witness});
+    if (first.value != second.value) finding.missed_value = with_topic(first);
+    return finding;
+  }
+  std::string with_topic(const LogEntry& entry) const {
+    return std::string(LogRequest(history_[entry.witness].request).topic) + ' ' +
+           std::string(entry.value);
   }
   Finding missed(const LogEntry& entry, std::uint32_t poll, const std::string& how) const {
     const bool is_loss = history_[poll].is_final;
-    return found(is_loss ? "lost write" : "skipped offset",
-                 shows(entry) + (is_loss ? ", but the final " : ", but ") + name(poll) + ' ' + how,
-                 {entry.witness, poll}, is_loss);
+    Finding finding =
+        found(is_loss ? "lost write" : "skipped offset",
+              shows(entry) + (is_loss ? ", but the final " : ", but ") + name(poll) + ' ' + how,
+              {entry.witness, poll}, is_loss);
+    finding.missed_value = with_topic(entry);
+    return finding;
   }
 
   const History& history_;

@@ -169,13 +169,15 @@ Finding find_lost_write(const History& history, const std::vector<Key>& keys) {
       const Operation& writer = history[append.transaction];
       if (writer.fate != Fate::ok || append.place < last->length || writer.ended > reader.began)
         continue;
-      return {"always_keeps_writes",
-              "lost write",
-              "lost write, which keeps_writes forbids: T1 (" + writer.origin() + ") appended " +
-                  shown_word(append.value) + " to " + shown_word(key.name) +
-                  " and committed, but no final read has it: T2 (" + reader.origin() + ") read " +
-                  shown_word(key.name) + " = " + shown_list(last->list),
-              {append.transaction, last->transaction}};
+      Finding lost{"always_keeps_writes",
+                   "lost write",
+                   "lost write, which keeps_writes forbids: T1 (" + writer.origin() +
+                       ") appended " + shown_word(append.value) + " to " + shown_word(key.name) +
+                       " and committed, but no final read has it: T2 (" + reader.origin() +
+                       ") read " + shown_word(key.name) + " = " + shown_list(last->list),
+                   {append.transaction, last->transaction}};
+      lost.missed_value = std::string(key.name) + ' ' + std::string(append.value);
+      return lost;
     }
   }
   return {};

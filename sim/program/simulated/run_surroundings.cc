@@ -34,8 +34,7 @@ RunSurroundings::RunSurroundings(Testbed& bed, const RunContext& run, MachineEve
   gaps_ = bed.gaps();
   is_traced = run.recorder != nullptr;
   traces_calls = is_traced && shows_calls;
-  if (is_traced && !run.followed_value.empty())
-    trail_.emplace(run.followed_value, bed.system.roles);
+  if (is_traced && !run.followed_value.empty()) trail_.emplace(run.followed_value, bed.system);
   kernel_.attach(*this);
   kernel_.choice = world_.choice();
   for (auto& [node, machine] : kernel_.machines) {

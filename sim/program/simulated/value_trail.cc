@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "reports/words.h"
+#include "sim/program/system/line_pattern.h"
 
 namespace quorate::sim::program {
 
@@ -18,16 +19,20 @@ reports::Clue of_node(const std::string& name, reports::Clue event) {
 
 }  // namespace
 
-ValueTrail::ValueTrail(const std::string& value, Roles roles)
-    : roles_(roles), value_(value.substr(0, kLongestSought)) {}
+ValueTrail::ValueTrail(const std::string& value, const System& system)
+    : roles_(system.roles), value_(value.substr(0, kLongestSought)) {
+  is_written_ = LinePattern(system.follow).is_in(value);  // no request tells of such a text
+  if (is_written_ || !system.has_registers()) text_.emplace(value);
+}
 
 void ValueTrail::hear_of(const std::string& written) {
   const std::string_view begin = std::string_view(written).substr(0, kLongestSought);
-  is_written_ = is_written_ || begin == value_;
+  is_written_ = is_written_ || (text_ ? text_->find_in(written).has_value() : begin == value_);
   if (begin.size() > value_.size() && begin.starts_with(value_)) sequels_ += begin[value_.size()];
 }
 
 std::optional<std::uint64_t> ValueTrail::find(std::string_view bytes) const {
+  if (text_) return text_->find_in(bytes);
   for (std::size_t at = 0; (at = bytes.find(value_, at)) != bytes.npos; ++at)
     if (at + value_.size() == bytes.size() ||
         sequels_.find(bytes[at + value_.size()]) == sequels_.npos)
@@ -38,9 +43,9 @@ std::optional<std::uint64_t> ValueTrail::find(std::string_view bytes) const {
 std::optional<std::uint64_t> ValueTrail::find(const Contents& contents) const {
   std::string bytes;
   for (const auto& [start, page] : contents.pages()) {
-    bytes.resize(std::min<std::uint64_t>(kPage + value_.size() + 1, contents.size() - start));
+    bytes.resize(std::min<std::uint64_t>(kPage + 2 * SoughtText::kReach, contents.size() - start));
     contents.read(start, bytes);
-    if (const auto at = find(bytes); at && *at < kPage) return start + *at;
+    if (const auto at = find(bytes); at && *at < kPage + SoughtText::kReach) return start + *at;
   }
   return {};
 }

@@ -12,15 +12,17 @@
 
 #include "reports/clue.h"
 #include "sim/program/kernel/kernel.h"
+#include "sim/program/system/system.h"
+#include "sim/run/sought_text.h"
 
 namespace quorate::sim::program {
 
 class ValueTrail {
  public:
-  // The roles name the nodes, and must outlive it.
-  ValueTrail(const std::string& value, Roles roles);
+  // A value of the workload, or a text that `follow` has matched. The system must outlive it.
+  ValueTrail(const std::string& value, const System& system);
 
-  // A client sends a write of this value, or of another.
+  // A client sends a write: the value of a register, or else the words of the request.
   void hear_of(const std::string& written);
   // A power loss or a failed sync has harmed that file.
   void add_loss(Party node, InodeId file, const reports::Clue& event);
@@ -54,6 +56,7 @@ class ValueTrail {
 
   Roles roles_;
   std::string value_;
+  std::optional<SoughtText> text_;  // unless it is of a register
   bool is_written_ = false;
   std::string sequels_;  // the bytes that follow it in longer values: "c1.1" is not in "c1.12"
   std::map<Party, Node> nodes_;

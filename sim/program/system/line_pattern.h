@@ -10,10 +10,11 @@ namespace quorate::sim::program {
 
 class LinePattern {
  public:
+  static constexpr int kWithMatch = REG_EXTENDED;
+
   // An empty one is found nowhere.
-  explicit LinePattern(const std::string& pattern)
-      : is_empty_(pattern.empty()),
-        error_(::regcomp(&compiled_, pattern.c_str(), REG_EXTENDED | REG_NOSUB)) {}
+  explicit LinePattern(const std::string& pattern, int flags = REG_EXTENDED | REG_NOSUB)
+      : is_empty_(pattern.empty()), error_(::regcomp(&compiled_, pattern.c_str(), flags)) {}
   LinePattern(const LinePattern&) = delete;
   LinePattern& operator=(const LinePattern&) = delete;
   ~LinePattern() {
@@ -28,6 +29,13 @@ class LinePattern {
   }
   bool is_in(const std::string& line) const {
     return !is_empty_ && error_ == 0 && ::regexec(&compiled_, line.c_str(), 0, nullptr, 0) == 0;
+  }
+  // The first one, or the empty text. Requires kWithMatch.
+  std::string match_in(const std::string& line) const {
+    regmatch_t match{};
+    if (is_empty_ || error_ != 0 || ::regexec(&compiled_, line.c_str(), 1, &match, 0) != 0)
+      return {};
+    return {line.begin() + match.rm_so, line.begin() + match.rm_eo};
   }
 
  private:

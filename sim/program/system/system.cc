@@ -89,6 +89,8 @@ class SystemReader {
   int end_of_asked() const { return first_asked() + std::popcount(asked_nodes(system_.roles)); }
 
   void check_settings() const {
+    if (const std::string problem = LinePattern(system_.follow).problem(); !problem.empty())
+      at_.key("follow").complain("this is no POSIX extended regular expression: " + problem);
     if (system_.has_cas && !system_.has_registers())
       at_.key("cas").complain(R"(only the workload "registers" has this)");
     if (system_.speaks_http && (system_.has_cas || !system_.has_registers()))

@@ -62,6 +62,7 @@ struct System {
       last_init;  // with roles, the `init` at the top: for the first node that clients ask
   std::string hosts, client_hosts;  // for /etc/hosts, unless a node's `files` have that
 
+  std::string follow;  // a POSIX extended regular expression
   bool has_client = true;
   std::optional<SystemCommand> test, finally;  // need filled_late() for {id} and {node}
   SystemCommand client;            // without words: built in; needs filled_late() for {node}

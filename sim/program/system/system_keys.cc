@@ -107,6 +107,9 @@ Fields<System> keys_of_clients() {
       described("finally", a_text(), "A command that must succeed after the faults."),
       described("agree", a_text(),
                 {"A command that must print the same on every node after the faults.", kOfRole}),
+      field("follow", &System::follow, a_text(),
+            "A POSIX extended regular expression. If a failure's message matches it, the report "
+            "[follows the matched text](failures.md#following-a-text)."),
       field("workload", &System::workload, a_text(workloads),
             {"[What the clients ask](workloads.md): `registers`, `transactions` or `log`.",
              kWithClient}),

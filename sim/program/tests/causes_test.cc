@@ -93,6 +93,36 @@ TEST_CASE("causes: the trail has a later loss in the value's file, which may hid
   CHECK(programs.says("in the end node-1 has it in /data/log at byte 0\n"));
 }
 
+TEST_CASE("causes: the trail follows a lost entry of a log") {
+  Programs programs;
+  programs.compile("saboteur", "tests/saboteur.c");
+  programs.write("system.json", R"({"nodes": 1, "run": "./saboteur serve skips_sync",
+      "client": "resp://{address}:7000", "workload": "log"})");
+  programs.write_scenario(
+      R"({"at_ms": 500, "fault": "crash", "node": "node-1", "restart_after_ms": 1})");
+  replay(programs);
+  CHECK(programs.says("loses power: the value is gone from /data/log, as it was not synced"));
+}
+
+TEST_CASE("causes: `follow` picks one order out of messages, log lines and files") {
+  Programs programs;
+  programs.make_server(R"(const int file = creat("orders", 0644);)",
+                       R"(write(file, in, strlen(in)), dprintf(1, "charges %s", in))");
+  programs.write("buy.sh", R"(exec 3<>/dev/tcp/node-1/6379
+      for n in 7 $(seq 90); do echo order-$n >&3; read answer <&3; done
+      echo order-7 was charged twice; exit 1)");
+  programs.write("system.json",
+                 R"({"nodes": 1, "run": "./node {address}", "finally": "bash ./buy.sh",
+                                    "follow": "order-[0-9]+"})");
+  programs.write_scenario("");
+  replay(programs);
+  CHECK(programs.says("order-7 on the disks"));
+  CHECK(programs.says("in the end node-1 has it in /data/orders at byte 0"));
+  programs.write("report", programs.out);
+  programs.run("grep -c 'charges order-7$' report; grep -c 'sends to node-1: order-7\\b' report");
+  CHECK(programs.out == "2\n2\n");
+}
+
 TEST_CASE("causes: a hang opens at the reset of a connection that is never made again") {
   Programs programs;
   make_two_nodes(programs, R"(

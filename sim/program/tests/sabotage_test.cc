@@ -69,7 +69,7 @@ const std::vector<Column> kColumns{
     {R"("client": {"value": "/value", "read": "GET http://{address:1}:7000/json/{key}/-"})"},
     {R"("client": {"missing": [404, 500], "refused": [503], "confirmed": [202]})"},
     {R"("client": null, "test": "./saboteur test {address:1} {id}")"},
-    {R"("finally": "true")"},
+    {R"("finally": "true", "follow": "k[0-9]+")"},
     {R"("nodes": 3, "agree": "echo same")"},
     {R"("run": "sh -c '{here}/saboteur serve BUG; exit $?'")"},
     {R"("node-1": {"run": ["sleep 9999", "./saboteur serve BUG"]})"},
