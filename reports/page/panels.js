@@ -84,6 +84,8 @@ class Panels {
       button.dataset.lane = String(lane);
       add(button, timeline.lanes[lane]);
     });
+    const longest = Math.max(...this.run.head.lanes.map((name) => name.length));
+    document.body.style.setProperty('--longest-name', `${longest}ch`);
     byId('lanes').style.height = `${timeline.height}px`;
   }
 

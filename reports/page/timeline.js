@@ -25,7 +25,7 @@ class Timeline {
     this.chance = this.addRow(run.head.why ? 46 : 0);
     this.faults = this.addRow(run.faults.length > 0 ? 6 + 17 * (this.levels.get(-1) || 1) : 0);
     const clientHeight = clients <= 4 ? 28 : Math.min(22, mostClientPixels / clients);
-    const nodeHeight = run.head.nodes <= 3 ? 54 : 42;
+    const nodeHeight = run.head.nodes <= 3 ? 54 : Math.min(42, Math.floor(300 / run.head.nodes));
     this.lanes = run.head.lanes.map(
       (_, lane) => this.addRow(lane < run.head.nodes ? nodeHeight : clientHeight));
   }
