@@ -48,11 +48,10 @@ TEST_CASE("failed tests: each is known by its name and message") {
   for (const char* text :
        {"--- FAIL: money (0.00s)\n    a_test.go:6: begins\n    a_test.go:7: 5 lost\nFAIL",
         "=== RUN   money\n    a_test.go:7: 6 lost\n--- FAIL: money (0.01s)\nFAIL",
-        "FAIL: money (a.B.money)\n------\nTraceback (most recent call last):\n  File\n7 "
-        "lost\nFAILED",
+        "FAIL: money (a.B.money)\n------\nTraceback:\n  File\n7 lost\nFAILED",
         "FAILED a.py::money - 8 lost\n1 failed in 0.01s",
-        "---- money stdout ----\nthread 'money' panicked at a.rs:1:2:\n9 lost\ntest result: FAILED",
-        "[ RUN      ] money\na.cc:3: Failure\n10 lost\n[  FAILED  ] money (0 ms)\n1 FAILED TEST",
+        "---- money stdout ----\nthread 'money' panicked at a.rs:1:2:\n9 lost\nfailures:",
+        "[ RUN      ] money\na.cc:3: Failure\n10 lost\n[  FAILED  ] money (0 ms)",
         "1) money(Bank)\n11 lost\n\tat Bank.money(Bank.java:3)\nFAILURES!!!"})
     CHECK_MESSAGE(group(text) == "money: * lost", text);
   CHECK(group("ok 1 banner\nnot ok 2 money\n# 3 lost") == "2 money: * lost");

@@ -25,38 +25,15 @@ namespace {
 constexpr unsigned kImagesPerClient = 2;
 constexpr int kMostPreparingCalls = 100'000;
 
-constexpr long kOwnAffairs[] = {SYS_munmap,
-                                SYS_mprotect,
-                                SYS_brk,
-                                SYS_madvise,
-                                SYS_mremap,
-                                SYS_arch_prctl,
-                                SYS_rseq,
-                                SYS_prlimit64,
-                                SYS_set_tid_address,
-                                SYS_set_robust_list,
-                                SYS_getpid,
-                                SYS_gettid,
-                                SYS_getuid,
-                                SYS_geteuid,
-                                SYS_getgid,
-                                SYS_getegid,
-                                SYS_getcwd,
-                                SYS_rt_sigaction,
-                                SYS_rt_sigprocmask,
-                                SYS_sigaltstack,
-                                SYS_sched_getaffinity,
-                                SYS_uname,
-                                SYS_getppid,
-                                SYS_getpgrp,
-                                SYS_getresuid,
-                                SYS_getresgid,
-                                SYS_getgroups,
-                                SYS_getrlimit,
-                                SYS_getcpu,
-                                SYS_capget,
-                                SYS_umask,
-                                SYS_clock_getres};
+// clang-format off
+constexpr long kOwnAffairs[] = {
+    SYS_munmap, SYS_mprotect, SYS_brk, SYS_madvise, SYS_mremap, SYS_arch_prctl, SYS_rseq,
+    SYS_prlimit64, SYS_set_tid_address, SYS_set_robust_list, SYS_getpid, SYS_gettid, SYS_getuid,
+    SYS_geteuid, SYS_getgid, SYS_getegid, SYS_getcwd, SYS_rt_sigaction, SYS_rt_sigprocmask,
+    SYS_sigaltstack, SYS_sched_getaffinity, SYS_uname, SYS_getppid, SYS_getpgrp, SYS_getresuid,
+    SYS_getresgid, SYS_getgroups, SYS_getrlimit, SYS_getcpu, SYS_capget, SYS_umask,
+    SYS_clock_getres};
+// clang-format on
 
 FileRef file_at(const Machine& machine, std::string_view path) {
   return find_path(machine.disk, {}, path, true).file;

@@ -51,15 +51,15 @@ struct System {
   std::vector<Node> nodes;  // with the spares, which are the last of their role
   std::vector<Role> roles;  // a file without the key has the one role "node"
   std::map<std::string, RoleSettings> role_settings;  // by name
-  bool has_roles =
-      false;  // the key: then every run has all nodes, and the next three count no spares
+  // The file has that key. Then every run has all nodes, and the next three count no spares.
+  bool has_roles = false;
   std::int64_t spares = 0;
   // What the file allows. As it is read, a system has the fewest founders, and no spares.
   Range sizes{3, 3};
   std::int64_t most_spares = 0;
   std::function<System(std::int64_t founders, std::int64_t spares)> read_again;  // see resized()
-  std::vector<SystemCommand>
-      last_init;  // with roles, the `init` at the top: for the first node that clients ask
+  // With roles, the `init` at the top: for the first node that clients ask.
+  std::vector<SystemCommand> last_init;
   std::string hosts, client_hosts;  // for /etc/hosts, unless a node's `files` have that
 
   std::string follow;  // a POSIX extended regular expression

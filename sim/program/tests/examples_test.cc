@@ -220,6 +220,10 @@ TEST_CASE("examples: the shop charges each order once, unless its worker has the
   programs.run("sed 's/py worker/& charges_twice/' shop.json >mistaken.json");
   CHECK(programs.run(test + "mistaken.json") == 1);
   CHECK(programs.says("`finally` fails: order-"));
+  const std::size_t at = programs.out.find("fails: order-") + 7;
+  const std::string charge =
+      "charged " + programs.out.substr(at, programs.out.find(' ', at) - at) + '\n';
+  CHECK(programs.out.find(charge) < programs.out.rfind(charge));
 }
 
 TEST_CASE("examples: gdb stops in the lesson's own code, with its lines" * Needs{"gdb"}) {

@@ -125,10 +125,12 @@ static void serve(void) {
   recover();
   started_at = time(NULL);
   if (is(getenv("OLD_BUG"), "assertion")) fail_assertion("the banner has no typo");
-  if (is(bug, "aborts_at_sigterm")) signal(SIGTERM, on_sigterm);
+  if (is(bug, "aborts_at_sigterm"))
+    sigaction(SIGTERM, &(struct sigaction){.sa_handler = on_sigterm}, NULL);
   if (is(bug, "exits_at_restart") && count > 0) exit(1);
   struct pollfd listener = {socket(AF_INET, SOCK_STREAM, 0), POLLIN};
-  bind(listener.fd, &(struct sockaddr_in){AF_INET, htons(kPort)}, sizeof(struct sockaddr_in));
+  const struct sockaddr_in place = {AF_INET, htons(kPort)};
+  if (bind(listener.fd, &place, sizeof place) != 0) exit(3);
   listen(listener.fd, SOMAXCONN);
   fputs("serves\n", stderr);
   if (is(bug, "never_serves_again") && count > 0) listener.events = 0;

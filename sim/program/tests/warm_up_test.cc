@@ -6,6 +6,7 @@
 #include "sim/program/tests/programs_fixture.h"
 #include "sim/run/runs.h"
 #include "sim/scenario/scenario_json.h"
+#include "sim/workers/wall_clock.h"
 
 namespace quorate::sim::program::warm_up_test {
 
@@ -34,8 +35,7 @@ TEST_CASE("warm-ups: programs that make calls may take any processor time, even 
   settings.cpu_ms = 30;
   for (const bool makes_calls : {true, false}) {
     const auto compute = [&](std::uint64_t) {
-      while (std::clock() < CLOCKS_PER_SEC / 2 || !makes_calls)
-        call_site->slices += makes_calls ? 1 : 0;
+      while (cpu_us() < 500'000 || !makes_calls) call_site->slices += makes_calls ? 1 : 0;
       return std::string();
     };
     const auto take = [&](JobResult&& job) {
