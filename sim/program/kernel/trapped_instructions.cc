@@ -103,10 +103,8 @@ std::uint64_t& register_of(Registers& all, unsigned number) {
 // The opcode that the trap there has replaced. Empty: it is the program's own.
 std::string_view replaced_opcode(const Space& space, Address trap) {
   const auto region = space.region_at(trap);
-  if (region == space.regions().end() || region->second.path.empty()) return {};
-  const InstalledFile* const file = InstalledFile::at(region->second.path);
-  if (file == nullptr) return {};
-  const Opcodes& all = replaced_instructions_in(*file);
+  if (region == space.regions().end() || region->second.traps == nullptr) return {};
+  const Opcodes& all = *region->second.traps;
   const auto found = all.find(region->second.offset + (trap - region->first));
   return found == all.end() ? std::string_view() : found->second;
 }

@@ -258,20 +258,21 @@ Launcher::Prepared Launcher::prepare(Recipe recipe) {
   for (std::size_t readings = SIZE_MAX, step = 1;;) {
     PythonStart python(readings, false), later(readings, true);
     Prepared prepared = attempt(recipe, python);
-    prepared.knows_host_name = knows_host_name = knows_host_name || prepared.knows_host_name;
+    knows_host_name = knows_host_name || prepared.knows_host_name;
+    prepared.knows_host_name = knows_host_name;
     if (std::ranges::any_of(prepared.files, is_socket)) {
       recipe.with_sockets = false;  // one that stays open belongs into the network of the run
       continue;
     }
     if (python.readings() == 0) return prepared;
-    readings = python.find_generators(prepared.renewables);
+    readings = std::min(readings == SIZE_MAX ? python.readings_of_imports() : readings,
+                        python.find_generators(prepared.renewables));
     if (readings < python.readings()) continue;
     attempt(recipe, later, PythonStart::kLater);
     if (python.find_draws(later, prepared.renewables) &&
         python.find_times(later, prepared.renewables))
       return prepared;
     readings -= std::min(readings, std::exchange(step, 2 * step));
-    if (step == 2) readings = std::min(readings, python.readings_of_imports());
   }
 }
 
