@@ -98,8 +98,9 @@ TEST_CASE("causes: the trail follows a lost entry of a log") {
   programs.compile("saboteur", "tests/saboteur.c");
   programs.write("system.json", R"({"nodes": 1, "run": "./saboteur serve skips_sync",
       "client": "resp://{address}:7000", "workload": "log"})");
-  programs.write_scenario(
-      R"({"at_ms": 500, "fault": "crash", "node": "node-1", "restart_after_ms": 1})");
+  programs.write("s.json", R"({"about": "A test.", "workload": {"keys": 1, "writes": 20},
+      "faults": [{"at_ms": 500, "fault": "crash", "node": "node-1", "restart_after_ms": 10,
+                  "survives_percent": 0}]})");
   replay(programs);
   CHECK(programs.says("loses power: the value is gone from /data/log, as it was not synced"));
 }
