@@ -68,7 +68,7 @@ static void processes(void) {
   SEE(waitpid(child, NULL, WNOHANG) + kill(child, SIGTERM));
   SEE(status_of(child));
   SEE(kill(child, 0));
-  if ((child = fork()) == 0) abort();
+  if ((child = fork()) == 0) raise(SIGVTALRM);
   SEE(status_of(child));
   if ((child = fork()) == 0) _exit(setsid() == getpid() && setsid() == -1);
   SEE(status_of(child));

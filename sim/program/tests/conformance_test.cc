@@ -17,8 +17,7 @@ TEST_CASE("conformance: calls give the results that Linux gives, and each call i
     for (const char* how : {"-- ./node", "--isolate --no-patch -- ./node", "-- ./fixed"}) {
       CAPTURE(name);
       CAPTURE(std::string(how));
-      // One child calls abort(), which is a violation.
-      programs.run(Programs::kAlone + ("--calls --go-on " + std::string(how)) +
+      programs.run(Programs::kAlone + ("--calls " + std::string(how)) +
                    " | tee -a traces | sed -n '/^$/q; s/^[^|]*node-1: [a-z]*| //p'");
       CHECK(programs.out == real);
     }
