@@ -300,8 +300,9 @@ void OwnChecks::count_agreement() {
 
 // Among the nodes of one role. Empty: there is none.
 std::string OwnChecks::disagreement(NodeSet peers) const {
-  const std::ranges::subrange all(statements_.lower_bound(first_of(peers).value()),
-                                  statements_.upper_bound(std::bit_width(peers)));
+  const std::vector<std::pair<unsigned, const Statement&>> all(
+      statements_.lower_bound(first_of(peers).value()),
+      statements_.upper_bound(std::bit_width(peers)));
   if (all.empty()) return {};
   const std::string ms = std::to_string(run_.scenario.recover_within_ms) + " ms";
   const auto& [first, of_first] = all.front();
