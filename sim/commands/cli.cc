@@ -152,7 +152,9 @@ std::size_t text_columns(int descriptor) {
 bool shows_progress() { return is_able_terminal(STDERR_FILENO); }
 
 void show_progress(const std::string& line) {
-  if (!shows_progress()) return;
+  static bool is_shown = false;
+  if (!shows_progress() || (line.empty() && !is_shown)) return;
+  is_shown = !line.empty();
   const auto room = static_cast<std::size_t>(terminal_columns() - 1);  // some wrap at the last one
   std::cerr << '\r' << line.substr(0, room) << "\x1b[K" << std::flush;
 }
