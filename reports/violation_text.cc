@@ -92,7 +92,8 @@ std::string violation_text(const ReplayResult& run) {
     out += "\nEach of these transactions must come before the next:\n" + cycle_text(first.cycle);
   out += listed("The stack", first.stack);
   out += clues_text("What the threads wait for", first.waits);
-  out += clues_text((first.followed.empty() ? "The missing value" : printable(first.followed)) + " on the disks", first.trail);
+  const std::string text = first.followed.empty() ? "The missing value" : printable(first.followed);
+  out += clues_text(text + " on the disks", first.trail);
   if (run.why) out += why_text(*run.why);
   out += listed("What led to it", first.last_lines);
   out += listed("Where the nodes stand then", first.standings);
