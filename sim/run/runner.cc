@@ -371,7 +371,7 @@ void Runner::list_openings() {
 
 // ---- the end
 
-// There are no more events, but the end of a fault need not be one, and the last checks follow it.
+// No event is near, but the end of a fault need not be one, and the last checks follow it.
 // The store's own checks need no further step.
 bool Runner::wait_for_end_of_faults() {
   const bool has_settled = world_.now() >= faults_.over_at() && world_.happenings() > 0;
@@ -383,7 +383,12 @@ bool Runner::wait_for_end_of_faults() {
 // Requires that the clients are done.
 bool Runner::is_over() {
   using Next = event::Settling::Next;
-  if (world_.now() < faults_.over_at()) return false;
+  if (world_.now() < faults_.over_at()) {
+    // A far timer must not use up the time that the nodes have for their last answers.
+    const Time late = faults_.over_at() + milliseconds(scenario_->recover_within_ms / 4);
+    if (world_.next_at() > late) wait_for_end_of_faults();
+    return false;
+  }
   const bool may_write = clients_.draw_writes() && can_recover();
   const event::Settling settling{.gone = faults_.down_for_good(),
                                  .had_faults = faults_.struck() > 0,

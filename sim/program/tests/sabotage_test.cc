@@ -37,7 +37,7 @@ constexpr const char* kScenario =
     "reads_at_end": true, "faults": [
       {"at_ms": 200, "fault": "stop", "node": "node-1", "restart_after_ms": 5},
       {"at_ms": 500, "fault": "crash", "node": "node-1", "restart_after_ms": 5},
-      {"at_ms": 900, "fault": "slow_disk", "node": "node-1", "for_ms": 500, "by_us": 10}]})";
+      {"at_ms": 900, "fault": "slow_disk", "node": "node-1", "for_ms": 5000, "by_us": 10}]})";
 constexpr const char* kScenarioOfOldBug = R"({"about": "The clock jumps back.",
     "workload": {"writes": 3, "think_us": 40000},
     "faults": [{"at_ms": 10, "fault": "clock_step", "node": "node-1", "by_us": 50000000,
