@@ -27,7 +27,7 @@ Jump thinned(const Jump& one) {
   return {{}, {runs - passed, runs}, {one.now.failed / now_by, one.now.runs / now_by}};
 }
 
-// Of at least so many failures now, if each scenario's failures fall on its runs at random.
+// The chance that this sweep has at least the failures it had, if no scenario's rate has changed.
 double chance_of(std::span<const Jump> scenarios) {
   std::vector<double> chances{1};  // by the number of failures now
   std::ptrdiff_t seen = 0;

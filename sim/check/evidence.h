@@ -32,7 +32,7 @@ struct ClientTotals {
   Time must_succeed_from = Time::never();  // requests that begin from then on (L2)
   Duration recover_within;                 // the faults are over this long before that
   Time first_settling = Time::never();     // not put off by the writes that checks ask for
-  // When the first fault struck, the first that damages a disk, and when a node went for good.
+  // The times of the first fault, the first damaged disk, and the first permanent loss of a node.
   Time faults_from = Time::never(), damaged_from = Time::never(), lost_from = Time::never();
 };
 

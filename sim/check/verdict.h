@@ -29,7 +29,7 @@ struct Violated {
   reports::Cycle cycle = {};      // if those requests are transactions that have no order
   std::string anomaly = {};       // "write skew", or the cause of a crash; sweeps group by it
   std::string missed_value = {};  // of the write that a read should have found
-  bool is_passed_over = false;  // a known assertion, after which the run has passed all checks
+  bool is_passed_over = false;    // a known assertion, after which the run has passed all checks
 };
 
 class Verdict {
@@ -43,7 +43,7 @@ class Verdict {
   void near_miss(Violated step) {
     if (!near_miss_) near_miss_ = std::move(step);
   }
-  // A program's own, with its message as the anomaly. The run goes on after a known one.
+  // For a program's assertion: `failed.anomaly` is its message. A known one does not end the run.
   void assertion_fails(Violated failed) {
     const auto rank = [this](const Violated& one) {
       return std::ranges::find(known_assertions, one.anomaly);

@@ -134,7 +134,7 @@ TEST_CASE("clients: a circle of redirects ends") {
   }
 }
 
-TEST_CASE("clients: an endless answer meets a limit, also if the client keeps starting anew") {
+TEST_CASE("clients: an endless answer meets a limit, even if the client keeps starting again") {
   const auto end_of = [](const std::string& client, const std::string& head,
                          const std::string& piece) -> std::string {
     Dialogue read(client, kRead);

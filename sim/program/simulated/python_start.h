@@ -1,7 +1,7 @@
 // The readings of the clock and of random bytes that the image of a Python client may contain.
 //
 // Python makes such readings in each import, and `random` and `logging` keep theirs. An image
-// that ended there would leave most imports to each start. So it goes on, provided that the
+// that ended there would leave most imports to each start. So the image is taken later, if the
 // readings have left nothing in memory but values that each start can renew.
 #pragma once
 
