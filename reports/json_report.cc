@@ -41,6 +41,7 @@ void map_violation(const JsonMapping& json, Violation& violation) {
     json["standings"].texts(violation.standings);
   if (json.has("stack", !violation.stack.empty())) json["stack"].texts(violation.stack);
   if (json.has("cycle", !violation.cycle.empty())) map_cycle(json["cycle"], violation.cycle);
+  if (json.has("holds", !violation.holds.empty())) map_clues(json["holds"], violation.holds);
   if (json.has("waits", !violation.waits.empty())) map_clues(json["waits"], violation.waits);
   if (json.has("followed", !violation.followed.empty())) json["followed"].text(violation.followed);
   if (json.has("trail", !violation.trail.empty())) map_clues(json["trail"], violation.trail);

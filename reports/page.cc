@@ -89,6 +89,7 @@ JsonObject head_of(const Page& page) {
           {"focus", page.focus},
           {"story", page.story},
           {"stack", page.stack},
+          {"holds", sim::mapped_json(page.holds, map_clues)},
           {"waits", sim::mapped_json(page.waits, map_clues)},
           {"followed", page.followed},
           {"trail", sim::mapped_json(page.trail, map_clues)},

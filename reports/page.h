@@ -59,7 +59,7 @@ struct Page {
   std::uint64_t focus = 0;  // the event at which it opens; 0: none
   std::vector<std::uint64_t> story;
   std::vector<std::string> stack;
-  std::vector<Clue> waits, trail;
+  std::vector<Clue> holds, waits, trail;
   std::string followed;  // as in Violation
   std::optional<Why> why;
   Cycle cycle;  // a step leads to the events whose `request` is its operation + 1

@@ -40,6 +40,7 @@ struct Violation {
   std::vector<Clue> waits = {};                    // of the threads of a hang
   std::vector<Clue> trail = {};                    // of the value that is missed, on the disks
   std::string followed = {};                       // or of this text, which the user has chosen
+  std::vector<Clue> holds = {};                    // of threads, without which the run passes
 };
 
 // The check of programs' own assertions. The place of such a failure is its message.

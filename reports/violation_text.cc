@@ -74,6 +74,10 @@ std::string check_text(const Violation& violation) {
   return violation.check + " (" + violation.tier + ')';
 }
 
+std::string holds_text(const std::vector<Clue>& holds) {
+  return clues_text("The holds that matter", holds);
+}
+
 std::string violation_text(const ReplayResult& run) {
   if (run.violations.empty()) return {};
   const Violation& first = run.violations.front();
@@ -91,6 +95,7 @@ std::string violation_text(const ReplayResult& run) {
   if (!first.cycle.empty())
     out += "\nEach of these transactions must come before the next:\n" + cycle_text(first.cycle);
   out += listed("The stack", first.stack);
+  out += holds_text(first.holds);
   out += clues_text("What the threads wait for", first.waits);
   const std::string text = first.followed.empty() ? "The missing value" : printable(first.followed);
   out += clues_text(text + " on the disks", first.trail);

@@ -11,6 +11,9 @@ namespace quorate::reports {
 // "always_one_leader (guarantee)": the check, with its tier if it has one.
 std::string check_text(const Violation& violation);
 
+// A paragraph on Violation::holds. Empty if there are none.
+std::string holds_text(const std::vector<Clue>& holds);
+
 // The first violation of the run: its sentence, check and virtual time, why it fails, its story;
 // then the further ones in a line each; last the command that plays the run again, on a line of its
 // own. Each line is printable and ends in a line feed. Nothing for a run without a violation.

@@ -194,7 +194,8 @@ void add_system_options(Program& program) {
       command.add("--known-assertion", &to.known_assertions,
                   "programs: continue after the assertion with this message");
     if (command.name != "replay" && command.name != "sweep") continue;
-    command.add("--no-patch", &to.no_patch, "programs: change none of their code; slower");
+    command.add("--no-patch", &to.no_patch,
+                "programs: patch no calls; implies --without preemption");
     command.add("--isolate", &to.isolate, "programs: a real process for each; slower");
     if (command.name != "replay") continue;
     command.add("--calls", &to.calls, "programs: every system call in the trace").needs("--trace");
@@ -213,6 +214,7 @@ int run_with_programs(Program program, int argc, char** argv) {
   for (Command& command : program.commands)
     command.action = [&kind, &command, action = command.action] {
       auto& given = command.arguments<SystemArguments>();
+      if (given.no_patch) given.without.emplace_back("preemption");
       // gdb sees one process, and can't unwind a patched call.
       if (command.name == "replay" && *std::get<bool*>(command.option("--gdb").target))
         given.no_patch = true, given.isolate = false;

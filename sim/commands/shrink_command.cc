@@ -2,9 +2,11 @@
 #include <iostream>
 
 #include "reports/utf8.h"
+#include "reports/violation_text.h"
 #include "reports/words.h"
 #include "sim/commands/commands.h"
 #include "sim/commands/sweep_progress.h"
+#include "sim/explain/needed_holds.h"
 #include "sim/run/cannot_run.h"
 #include "sim/run/runs.h"
 #include "sim/scenario/scenario_json.h"
@@ -57,6 +59,9 @@ int run_shrink(const sim::NodeKind& sound, const RunArguments& options,
     std::cerr
         << "recover_within_ms is lowered to end the run sooner. To keep it as a test, put back "
         << ms << ".\n";
+  if (!interrupted())
+    std::cerr << reports::holds_text(
+        sim::needed_holds(tested.kind, shrunk->scenario, shrunk->scenario.seed));
   return interrupted() ? kInterrupted : kFine;
 }
 

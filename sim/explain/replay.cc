@@ -4,6 +4,7 @@
 
 #include "core/base/bad_input.h"
 #include "sim/explain/crash_stack.h"
+#include "sim/explain/needed_holds.h"
 #include "sim/explain/picture.h"
 #include "sim/explain/storyteller.h"
 #include "sim/fault/variations.h"
@@ -42,6 +43,7 @@ void add_violations(const NodeKind& kind, const Scenario& scenario, const RunRes
     constexpr std::size_t kFrames = 4;
     first.waits.emplace_back(wait.clue).stack = stack_lines(wait.stack, kFrames);
   }
+  first.holds = needed_holds(kind, scenario, result.seed);
   first.followed = followed;
   first.trail = recorded.autopsy.trail;
   first.sentence += kind.remark_on(scenario, result.seed);

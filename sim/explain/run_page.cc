@@ -64,6 +64,7 @@ void add_verdict(const reports::ReplayResult& result, Page& page) {
     page.focus = violation.event;
     page.story = violation.story_events;
     page.stack = violation.stack;
+    page.holds = violation.holds;
     page.waits = violation.waits;
     page.trail = violation.trail;
     page.followed = violation.followed;

@@ -352,6 +352,7 @@ bool Faults::strike(World& world, std::uint32_t index, Observer& observer) {
     case FaultKind::strand: strand(world, fault, observer); break;
     case FaultKind::stop:
     case FaultKind::upgrade: stop(world, fault, observer); break;
+    case FaultKind::preemption:
     case FaultKind::stall: lasts_until(until + fault.by); [[fallthrough]];
     case FaultKind::client_pause:
     case FaultKind::client_partition:

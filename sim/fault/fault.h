@@ -53,6 +53,8 @@ struct PlannedFault {
   bool is_back = false;             // clock_step
   Damage how = Damage::bit;  // damage_disk
   std::uint32_t client = 0;  // from 1, in place of `node`
+  Sites sites = Sites::many;
+  const std::vector<Hold>* holds = nullptr;  // in the scenario; null: they are drawn
   bool is_spared = false;           // it keeps its place in the plan, and never strikes
   std::uint32_t index = 0;          // that place; Faults::begin() sets it
 

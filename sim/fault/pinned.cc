@@ -43,6 +43,8 @@ FaultEntry entry_of(const PlannedFault& fault, const Topology& topology) {
   entry.name = fault.action;
   entry.back = fault.is_back;
   entry.how = fault.how;
+  entry.sites = fault.sites;
+  if (fault.holds != nullptr) entry.holds = *fault.holds;
   entry.client = fault.client;
   entry.for_ms = for_ms;
   entry.by_us = fault.by.us();
@@ -72,6 +74,7 @@ Scenario pinned(const Scenario& scenario, std::uint64_t seed) {
   result.seed = plan.world.seed;
   result.cluster.*topology.size = only(plan.world.nodes - topology.uncounted());
   result.cluster.spares = only(plan.world.spares);
+  result.clock.call_us = plan.world.clock.call_us;
 
   WorkloadSpec& workload = result.workload;
   workload.pipeline = only(plan.pipeline);

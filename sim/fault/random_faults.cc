@@ -136,6 +136,8 @@ class Drawer {
       return to.push_back(fault);
     }
     fault.by = microseconds(choice_.in(spec_.by_us, Purpose::fault_by, whom_, nth));
+    if (!spec_.sites.empty())
+      fault.sites = spec_.sites[below(spec_.sites.size(), Purpose::fault_detail, 0)];
     fault.node = NodeId(1 + below(nodes_, Purpose::fault_node, nth));
     const NodeId some_follower(2 + below(nodes_ - 1, Purpose::fault_peer, nth));
     const NodeId leader = elects_ ? kWhoLeads : NodeId(1);

@@ -10,6 +10,7 @@
 #include <string>
 #include <string_view>
 
+#include "sim/fault/fault.h"
 #include "sim/program/output/assertions.h"
 #include "sim/program/output/observed_output.h"
 #include "sim/program/system/system.h"
@@ -134,7 +135,8 @@ class Machines {
   // Damages a file, often at one of `values`. Requires that it has no processes.
   virtual void damage(NodeId node, Damage how, std::span<const std::string> values,
                       std::uint64_t noise) = 0;
-  virtual void stall(NodeId node, Duration lasts, Duration longest) = 0;
+  // The fault `stall` or `preemption`.
+  virtual void hold_threads(const PlannedFault& fault) = 0;
   // A client's fault, which sets in at one of that client's next messages.
   virtual void disturb(Party client, FaultKind how, Duration lasts) = 0;
   // The end of the client's last pause.

@@ -131,6 +131,8 @@ void SimulatedCluster::add_coverage(Coverage& to) const {
     to.observations[{Observation::Kind::missing_call, call}] = 1;
   for (const std::string& limit : around_->gaps().limits())
     to.observations[{Observation::Kind::known_limit, limit}] = 1;
+  if (around_->kernel().missed_holds > 0)
+    to.observations[{Observation::Kind::remark, "no thread has reached a listed hold"}] = 1;
   to.costs = program_costs();
   if (run().lists_build_ids) to.build_ids = bed_->build_ids(around_->kernel());
   if (options_.files_to.empty() || run().scenario->file == kTrialOfValues) return;
@@ -143,6 +145,7 @@ void SimulatedCluster::add_coverage(Coverage& to) const {
 Autopsy SimulatedCluster::autopsy() const {
   Autopsy found = ProgramCluster::autopsy();
   if (around_->trail()) found.trail = around_->trail()->clues();
+  found.holds = around_->kernel().named_holds;
   if (has_hung()) add_waits(*around_, output(), found);
   return found;
 }

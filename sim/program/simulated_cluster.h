@@ -27,6 +27,7 @@ class SimulatedCluster final : public ProgramCluster {
   void forked() override;
   std::span<const Time> instants() const override { return around_->instants(); }
   void add_coverage(Coverage& to) const override;
+  std::vector<MadeHold> made_holds() const override { return around_->kernel().holds; }
   Autopsy autopsy() const override;
   std::string breakpoints(NodeId node) const override;
 

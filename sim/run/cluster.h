@@ -57,6 +57,7 @@ class Cluster {
   virtual void passed() {}
   // At the end.
   virtual void add_coverage(Coverage& to) const = 0;
+  virtual std::vector<MadeHold> made_holds() const { return {}; }
 
   // ---- copies of a run, which fork() makes between two steps
 

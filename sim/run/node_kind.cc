@@ -5,6 +5,7 @@
 #include "core/base/bad_input.h"
 #include "reports/words.h"
 #include "sim/check/black_box_checker.h"
+#include "sim/fault/pinned.h"
 #include "sim/json/wording.h"
 #include "sim/run/warm_workers.h"
 #include "sim/scenario/scenario_json.h"
@@ -55,6 +56,15 @@ std::vector<ScenarioChange> NodeKind::simplifications() const {
 }
 
 std::span<const About> NodeKind::checks() const { return black_box_checks(); }
+
+Scenario pinned(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed) {
+  Scenario whole = pinned(scenario, seed);
+  kind.pin(whole);
+  // Without a format, any byte of a message may change, and the key would be refused.
+  if (!has_all(kind.format().features(), kRecords))
+    for (FaultEntry& fault : whole.faults) fault.part = FaultEntry().part;
+  return whole;
+}
 
 std::unique_ptr<NodeKind> mistaken_kind(const NodeKind& sound, const std::string& option,
                                         const std::string& name) {

@@ -161,6 +161,9 @@ class NodeKind {
   mutable std::shared_ptr<WarmWorkers> warm_workers_;
 };
 
+// pinned(), with the kind's own keys.
+Scenario pinned(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed);
+
 // The same nodes with the mistake of that name. Throws BadInput, which begins with `option`, if
 // there is none.
 std::unique_ptr<NodeKind> mistaken_kind(const NodeKind& sound, const std::string& option,

@@ -62,6 +62,7 @@ struct RunOptions {
   bool wants_autopsy = false;       // requires `records_events`
   std::string followed_value = {};  // on the disks, for that
   bool lists_build_ids = false;
+  bool lists_holds = false;
 };
 
 struct RunResult {
@@ -86,11 +87,12 @@ struct RunResult {
   AnswerCounts answers;
   Coverage coverage;
 
-  // These four only when asked for.
+  // These only when asked for.
   std::vector<RunEvent> events;
   std::string history;  // for `quorate check`
   std::vector<Opening> openings;
   Autopsy autopsy;
+  std::vector<MadeHold> holds;
 
   // These only of warm workers.
   std::uint32_t worker = 0;     // which has made the run, from 1

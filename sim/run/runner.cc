@@ -474,6 +474,7 @@ RunResult Runner::result() {
   result.events = std::move(events_);
   if (history_) result.history = history_->lines();
   result.openings = std::move(openings_);
+  if (options_.lists_holds) result.holds = cluster_->made_holds();
   if (options_.wants_autopsy && result.violated) result.autopsy = cluster_->autopsy();
   return result;
 }

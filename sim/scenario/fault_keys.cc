@@ -40,6 +40,43 @@ Fields<NextLeader> next_leader_keys() {
   }};
 }
 
+Fields<Hold> hold_keys() {
+  Fields<Hold> table{{
+      field("wait_us", &Hold::wait_us, whole(0, kLongestUs),
+            "it happens at the first chance, at least this long after its fault has begun"),
+      field("thread", &Hold::thread, whole(0, INT32_MAX), "the id of the thread; 0 for any"),
+      field("call", &Hold::call, text(1, 40), "of `stall`: the system call after which it is held"),
+      field("code", &Hold::code, text(1, 1000),
+            "of `preemption`: the name of a function, or a site as reports print it"),
+      field("for_us", &Hold::for_us, whole(1, kLongestUs),
+            {"how long it is held; at most the fault's `by_us`", Need::required}),
+      field("count", &Hold::count, whole(1, kMostHolds), "how many times"),
+      field("whole_process", &Hold::is_whole, of_kind(ShapeKind::flag),
+            "whether all threads of the process are held"),
+  }};
+  table.exactly_one_of = {"call", "code"};
+  return table;
+}
+
+// An empty list differs from none.
+Field<FaultEntry> holds_key() {
+  struct List {
+    std::vector<Hold> holds;
+  };
+  const Field<List> plain = items("holds", &List::holds, {0, kMostHolds}, hold_keys(),
+                                  "exactly these holds happen, and none is drawn");
+  return {plain.key,
+          [plain](const JsonValue& value, const Place& at, FaultEntry& into) {
+            List list;
+            plain.read(value, at, &list);
+            into.holds = std::move(list.holds);
+          },
+          [plain](const FaultEntry& from, bool) {
+            const List list{from.holds.value_or(List().holds)};
+            return plain.write(&list, from.holds.has_value());
+          }};
+}
+
 // Every key that some kind has.
 const Fields<FaultEntry>& all_keys() {
   static const Fields<FaultEntry> table{
@@ -95,6 +132,9 @@ const Fields<FaultEntry>& all_keys() {
             {"whether a bit of a file flips, a block turns to zeros, or the file loses its tail",
              kNamedFiles}),
       field("client", &FaultEntry::client, whole(1, kMostClients), "the client that it strikes"),
+      field("sites", &FaultEntry::sites, words(words_of<Sites>()),
+            "over how many calls or instructions the holds are spread; see the fault model"),
+      holds_key(),
   };
   return table;
 }
@@ -155,6 +195,9 @@ Fields<RandomFault> random_keys_of(const FaultRow& kind) {
         field("parts", &RandomFault::parts, some_of<CorruptPart>(),
               {"each fault draws its `part` from these; without it, from record, head and ack",
                kRecords}));
+  if (kind.takes("sites"))
+    table.add(field("sites", &RandomFault::sites, some_of<Sites>(),
+                    "a seed draws one of these for all its faults; without it, `many`"));
   if (kind.needs("name"))
     table.add(field("names", &RandomFault::names, list(action_name(), 1, 32),
                     "each action draws its name from those of these that the nodes offer; without "

@@ -92,7 +92,11 @@ Field<ClockSpec> skew_key() {
 Fields<ClockSpec> clock_keys() {
   return {{field("drift_ppm", &ClockSpec::drift_ppm, range(-kFastestDriftPpm, kFastestDriftPpm),
                  "how many millionths each node's clock runs too fast, or too slow if negative"),
-           skew_key()}};
+           skew_key(),
+           field("call_us", &ClockSpec::call_us, range(1, 1000),
+                 {"how long each system call of a node takes; a seed draws one value, each "
+                  "doubling equally often",
+                  kProcesses})}};
 }
 
 Fields<Operation> operation_keys(OperationKind kind, std::string_view about, Scope scope = 0) {

@@ -30,6 +30,7 @@ std::string_view to_text(InjectedAck ack) {
   return word_of(ack, {"duplicate", "stale", "foreign", "beyond"});
 }
 std::string_view to_text(Damage how) { return word_of(how, {"bit", "zeros", "tail"}); }
+std::string_view to_text(Sites sites) { return word_of(sites, {"many", "few", "one"}); }
 std::string_view to_text(Moment moment) {
   return word_of(moment, {"append", "sync", "ship", "ack", "reply", "commit", "vote", "election",
                           "truncation", "snapshot", "transfer", "install", "start", "repair",

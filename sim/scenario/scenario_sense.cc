@@ -100,6 +100,16 @@ void check_after(const After& after, const Place& at, const NodeNames& nodes) {
                            " is not about one record: leave it out");
 }
 
+void check_holds(const FaultEntry& fault, const Place& at) {
+  for (std::size_t i = 0; i < fault.holds->size(); ++i) {
+    const Hold& hold = (*fault.holds)[i];
+    if (hold.call.empty() == (fault.fault == FaultKind::stall))
+      at.item(i).complain("a hold of `stall` has a `call`, and one of `preemption` has `code`");
+    if (hold.for_us > fault.by_us)
+      at.item(i).key("for_us").complain("is longer than the fault's `by_us`; raise that");
+  }
+}
+
 void check_fault(const FaultEntry& fault, const Place& at, const NodeNames& nodes,
                  const Topology& topology) {
   if (fault.after) check_after(*fault.after, at.key("after"), nodes);
@@ -109,6 +119,7 @@ void check_fault(const FaultEntry& fault, const Place& at, const NodeNames& node
   else if (!fault.after)
     at.key("node").complain("\"actor\" is the node that did what `after` names; add `after`");
   if (fault.fault == FaultKind::crash) check_crash(fault, at, topology);
+  if (fault.holds) check_holds(fault, at.key("holds"));
   if (fault.among_last != 0 && fault.lsn != 0)
     at.key("among_last").complain("has no effect together with `lsn`; leave out one of them");
   if (fault.part > CorruptPart::ack && fault.lsn != 0)

@@ -1,4 +1,4 @@
-// The scenario that a search starts from, and the `about` of the one that it finds.
+// The `about` of a scenario that a search has found.
 #pragma once
 
 #include <cstdint>
@@ -11,16 +11,6 @@
 #include "sim/scenario/scenario_format.h"
 
 namespace quorate::sim {
-
-// pinned(), with the kind's own keys.
-inline Scenario pinned(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed) {
-  Scenario whole = pinned(scenario, seed);
-  kind.pin(whole);
-  // Without a format, any byte of a message may change, and the key would be refused.
-  if (!has_all(kind.format().features(), kRecords))
-    for (FaultEntry& fault : whole.faults) fault.part = FaultEntry().part;
-  return whole;
-}
 
 // "Shrunk from scenarios/a.json, seed 7, with the mistake skips_crc: what was broken."
 inline std::string about_found(const char* how, const NodeKind& kind, const Scenario& from,

@@ -19,8 +19,8 @@ class ProcessorBudget {
   bool is_limited() const { return is_limited_; }  // then runs need RunOptions::measures_cpu
   void add(const RunResult& run) { of_runs_us_ += run.cpu_us; }
   // The system knows the time of this process and of workers that have ended, the runs their own.
-  bool is_spent() const {
-    return is_limited_ && std::max(of_runs_us_, cpu_us() - before_us_) >= us_;
+  bool is_spent(std::int64_t percent = 100) const {
+    return is_limited_ && std::max(of_runs_us_, cpu_us() - before_us_) >= us_ / 100 * percent;
   }
 
  private:

@@ -48,6 +48,7 @@ enum class FaultKind {
   client_pause,
   client_partition,
   client_crash,
+  preemption,
 };
 
 struct FaultRow {
@@ -261,6 +262,7 @@ inline constexpr auto kFaultRows = std::to_array<FaultRow>({
      .word = "stall",
      .about = "for a while, single threads and processes are held at a call for up to `by_us`",
      .required = {"for_ms", "by_us"},
+     .optional = {"sites", "holds"},
      .trace = "for {for} threads of {node} are held at their calls, each time for up to {by}",
      .not_real = kOnlySimulated,
      .features = kProcesses},
@@ -305,6 +307,14 @@ inline constexpr auto kFaultRows = std::to_array<FaultRow>({
      .about = "like client_partition, but the client is also killed and started again",
      .required = {"client", "for_ms"},
      .trace = "{client} will be killed at one of its next messages, and cut off for up to {for}",
+     .not_real = kOnlySimulated,
+     .features = kProcesses},
+    {.kind = FaultKind::preemption,
+     .word = "preemption",
+     .about = "for a while, single threads are held between two instructions for up to `by_us`",
+     .required = {"for_ms", "by_us"},
+     .optional = {"sites", "holds"},
+     .trace = "for {for} threads of {node} are preempted, each time for up to {by}",
      .not_real = kOnlySimulated,
      .features = kProcesses},
 });

@@ -19,6 +19,7 @@
 
 #include "core/base/operations.h"
 #include "sim/spec/fault_kinds.h"
+#include "sim/spec/holds.h"
 #include "sim/spec/own_keys.h"
 #include "sim/spec/roles.h"
 
@@ -78,6 +79,7 @@ struct ClockSpec {
   Range drift_ppm{0, 0};
   std::int64_t skew_us = 1'000'000'000;
   bool states_default_skew = false;  // programs have another default
+  Range call_us{1, 1};
   friend bool operator==(const ClockSpec&, const ClockSpec&) = default;
 };
 
@@ -202,6 +204,8 @@ struct FaultEntry {
   bool back = false;
   Damage how = Damage::bit;
   std::int64_t client = 0;
+  Sites sites = Sites::many;
+  std::optional<std::vector<Hold>> holds = {};  // nothing: they are drawn
   friend bool operator==(const FaultEntry&, const FaultEntry&) = default;
 };
 
@@ -220,6 +224,7 @@ struct RandomFault {
   std::vector<Moment> after = {};
   std::vector<std::string> names = {};
   std::int64_t minority_gone_percent = 0;
+  std::vector<Sites> sites = {};
   friend bool operator==(const RandomFault&, const RandomFault&) = default;
 };
 

@@ -112,7 +112,8 @@ void ProgramCluster::strike(World& world, const PlannedFault& fault, std::uint32
   const NodeId node = fault.node;
   const Party client = kFirstClient + fault.client - 1;
   switch (fault.kind) {
-    case FaultKind::stall: return machines_->stall(node, fault.lasts, fault.by);
+    case FaultKind::preemption:
+    case FaultKind::stall: return machines_->hold_threads(fault);
     case FaultKind::upgrade: lives_->upgrade(node); [[fallthrough]];
     case FaultKind::stop: return lives_->stop(node);
     case FaultKind::wipe_disk: status_->damaged(node); return lives_->wipe(node);

@@ -105,4 +105,15 @@ std::size_t instruction_length(std::span<const std::uint8_t> code) {
   return at <= std::min(code.size(), kLongest) ? at : 0;
 }
 
+std::vector<std::size_t> borders_in(std::string_view function) {
+  const std::span code(reinterpret_cast<const std::uint8_t*>(function.data()), function.size());
+  std::vector<std::size_t> borders{0};
+  while (borders.back() < code.size()) {
+    const std::size_t length = instruction_length(code.subspan(borders.back()));
+    if (length == 0) return {};
+    borders.push_back(borders.back() + length);
+  }
+  return borders;
+}
+
 }  // namespace quorate::sim::program

@@ -290,4 +290,10 @@ bool RealMemory::write(Address to, std::span<const char> from) const {
   return ::process_vm_writev(helper_, &ours, 1, &theirs, 1, 0) == std::ssize(from);
 }
 
+void RealMemory::write_code(Address to, char byte) {
+  const pid_t process = is_here() ? ::getpid() : helper_;  // a copy of the simulator is another
+  if (std::exchange(code_files_are_of_, process) != process) code_files_ = files();
+  code_files_.write(to, {&byte, 1});
+}
+
 }  // namespace quorate::sim::program

@@ -47,6 +47,8 @@ class RealMemory {
   // These require that the memory is mapped, and may be read or written.
   bool read(Address from, std::span<char> to) const;
   bool write(Address to, std::span<const char> from) const;
+  // Whatever its protection. It keeps its file open, which saves three quarters of the time.
+  void write_code(Address to, char byte);
 
  private:
   struct Order;
@@ -59,6 +61,8 @@ class RealMemory {
 
   static inline Order* orders_ = nullptr;  // of all helpers
   pid_t helper_ = 0;
+  ProcessFiles code_files_{0};
+  pid_t code_files_are_of_ = 0;
   mutable int core_ = -1;   // to which the helper is bound
   Order* order_ = nullptr;  // shared with the helper
 };

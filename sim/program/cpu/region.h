@@ -9,7 +9,9 @@
 
 namespace quorate::sim::program {
 
-inline constexpr std::string_view kTrap = "\x0f\x0b";  // UD2
+// HLT. In a virtual machine its signal costs a third less than that of UD2, and unlike INT3 it is
+// left alone by gdb.
+inline constexpr std::string_view kTrap = "\xf4\xf4";
 
 // The opcodes in a file whose first two bytes kTrap replaces, by their offset.
 using Opcodes = std::map<std::uint64_t, std::string_view>;
@@ -30,6 +32,7 @@ struct Region {
   std::uint64_t version = 0;
   bool is_pristine = false;  // a part of a file that the program could never write to
   bool is_borrowed = false;  // anonymous to the program, but really a private mapping of an image
+  bool has_switch_points = false;  // then it is interchangeable with no other
 };
 using Regions = std::map<Address, Region>;
 

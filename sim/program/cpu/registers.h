@@ -57,11 +57,12 @@ struct ClockReadings {
 
 struct Stop {
   enum class Kind : std::uint8_t {
-    call,         // its number is in rax, and rip is behind the instruction
-    fault,        // rip is at the instruction
-    interrupted,  // at a point that depends on real time; it never leaves Space::run()
-    loops,        // at a point of a loop without a call, which is the same in every run
-    spins,        // it has made no call for kSpinSeconds; `address` is in its loop, or 0
+    call,          // its number is in rax, and rip is behind the instruction
+    fault,         // rip is at the instruction
+    switch_point,  // rip is at the instruction, and the point is lifted (space.h)
+    interrupted,   // at a point that depends on real time; it never leaves Space::run()
+    loops,         // at a point of a loop without a call, which is the same in every run
+    spins,         // it has made no call for kSpinSeconds; `address` is in its loop, or 0
   };
 
   Kind kind = Kind::call;

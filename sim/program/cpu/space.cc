@@ -9,6 +9,7 @@
 
 #include "sim/program/cpu/low_memory.h"
 #include "sim/program/cpu/memory_use.h"
+#include "sim/run/cannot_run.h"
 #include "sim/world/digest.h"
 
 namespace quorate::sim::program {
@@ -51,7 +52,8 @@ std::uint64_t version_by_contents(const Region& region, std::uint64_t digest_of_
 }
 
 void renew_version(Address at, Region& region) {
-  region.version = region.is_pristine ? version_by_contents(region, at) : next_version();
+  region.version = region.is_pristine && !region.has_switch_points ? version_by_contents(region, at)
+                                                                   : next_version();
 }
 
 bool is_writable(const Region& region) { return (region.protection & PROT_WRITE) != 0; }
@@ -120,11 +122,13 @@ Space::Space(const Image& image, Mechanics mechanics)
 
 Space::Space(const Space& other, RealMemory memory)
     : heap_end(other.heap_end),
+      has_new_code(other.has_new_code),
       window_(other.window_),
       mechanics_(other.mechanics_),
       memory_(std::move(memory)),
       regions_(other.regions_),
-      call_sites_(other.call_sites_) {}
+      call_sites_(other.call_sites_),
+      switch_points_(other.switch_points_) {}
 
 Space::~Space() {
   if (!memory_.is_here()) return;
@@ -183,6 +187,8 @@ Stop Space::run(Registers& registers, ClockReadings& clock, std::uint64_t most_b
   if (stop.kind == Stop::Kind::fault && stop.signal == SIGSEGV && stop.code == SEGV_ACCERR &&
       region_at(stop.address) == regions_.end())
     stop.code = SEGV_MAPERR;  // it has hit a page of the simulator's
+  if (stop.kind == Stop::Kind::fault && stop.signal == SIGSEGV && stop.code == SI_KERNEL)
+    take_trap(registers.rip, stop);
   return stop;
 }
 
@@ -195,6 +201,42 @@ void Space::patch_call(const Registers& registers) {
   if (code != regions_.end() && code->second.is_pristine &&
       (site < kLowEnd || is_within(site, 2, window_.begin(), window_.mappings())))
     call_sites_.patch(memory_, {code->first, code->second.end}, site, registers.rax);
+}
+
+// ---- switch points
+
+// The region gets a version of its own, so no other space and no later run takes it over.
+void Space::set_switch_point(Address at, char first_byte) {
+  auto& [begin, code] = *std::prev(regions_.upper_bound(at));
+  if (!std::exchange(code.has_switch_points, true)) {
+    to_change(at);
+    renew_version(begin, code);
+  }
+  switch_points_[at].first_byte = first_byte;
+  toggle_switch_point(at, true);
+}
+
+bool Space::toggle_switch_point(Address at, bool is_set) {
+  const auto point = switch_points_.find(at);
+  if (point == switch_points_.end() || std::exchange(point->second.is_set, is_set) == is_set)
+    return false;
+  loop_traps_.clear(memory_);
+  memory_.write_code(to_copy(at, 1), is_set ? kTrap[0] : point->second.first_byte);
+  return true;
+}
+
+void Space::take_trap(Address at, Stop& stop) {
+  if (toggle_switch_point(at, false)) {
+    ++switch_points_[at].stops;
+    stop.kind = Stop::Kind::switch_point;
+  } else if (char byte = 0; !switch_points_.empty() && read(at, {&byte, 1}) && byte == kTrap[0] &&
+                            region_at(at)->second.traps == nullptr) {
+    throw CannotRun("a program runs a copy of its own code; test it without `preemption`");
+  }
+}
+
+void Space::forget_switch_points(Address from, Address to) {
+  switch_points_.erase(switch_points_.lower_bound(from), switch_points_.lower_bound(to));
 }
 
 // ---- access
@@ -280,6 +322,7 @@ void Space::map_really(Address at, const Region& region, int protection) {
   const std::uint64_t size = region.end - at;
   const Address real = to_change(at);
   call_sites_.forget(at, region.end);
+  forget_switch_points(at, region.end);
   const int flags = (region.shared != 0 ? MAP_SHARED : MAP_PRIVATE) |
                     (window_.holds(at, size) || at < kLowEnd ? MAP_FIXED : MAP_FIXED_NOREPLACE);
   need(memory_.map(real, size, protection, flags, region.path, region.offset), "map");
@@ -306,7 +349,8 @@ void Space::map(Address at, Region region) {
   }
   if (is_writable(region)) region.protection |= PROT_READ;  // as on x86
   region.is_pristine = !region.path.empty() && region.shared == 0 && !is_writable(region);
-  region.is_borrowed = false;
+  region.is_borrowed = region.has_switch_points = false;
+  has_new_code = has_new_code || region.traps != nullptr;
   map_really(at, region, region.protection);
   // As Go and the JVM do in what they have reserved. Large pages spare them most of their faults.
   if (commits_heap) memory_.call(SYS_madvise, to_change(at), size, MADV_HUGEPAGE);
@@ -333,6 +377,7 @@ void Space::split_at(Address at) {
 }
 
 void Space::unmap(Address at, std::uint64_t size) {
+  forget_switch_points(at, at + size);
   split_at(at);
   split_at(at + size);
   for (auto one = regions_.lower_bound(at); one != regions_.end() && one->first < at + size;) {
@@ -344,6 +389,10 @@ void Space::unmap(Address at, std::uint64_t size) {
 // Their stubs are in no image, and their jumps do not work at another address.
 void Space::give_up_patches(Address at, Region& region) {
   if (!region.is_pristine) return;
+  for (auto point = switch_points_.lower_bound(at);
+       point != switch_points_.end() && point->first < region.end;
+       point = switch_points_.erase(point))
+    toggle_switch_point(point->first, false);
   if (at < window_.mappings() && (at < kLowEnd || at >= window_.begin()))
     map_really(at, region, region.protection);
   region.is_pristine = false;

@@ -81,7 +81,15 @@ class Space {
   // After the files of its shared regions have been replaced by copies.
   void map_shared_again();
 
-  Address heap_end = 0;  // the program break
+  // A switch point is a trap in place of the first byte of an instruction, in pristine code. It
+  // stops one thread, and is lifted by that. A fork inherits the points; make no image of them.
+  void set_switch_point(Address at, char first_byte);
+  // Sets it again, or lifts it. False: it is so already, or there is none.
+  bool toggle_switch_point(Address at, bool is_set);
+  std::int64_t stops_at(Address point) const { return switch_points_.at(point).stops; }
+
+  Address heap_end = 0;       // the program break
+  bool has_new_code = false;  // has been mapped since the user has last reset this
 
  private:
   Space(const Space& other, RealMemory memory);
@@ -93,6 +101,8 @@ class Space {
   RealMemory fork_memory() const;
   void move_to_helper();
   void claim_far(Address at, Address end) const;
+  void take_trap(Address at, Stop& stop);
+  void forget_switch_points(Address from, Address to);
   void patch_call(const Registers& registers);
   void map_really(Address at, const Region& region, int protection);
   void give_up_patches(Address at, Region& region);
@@ -111,6 +121,12 @@ class Space {
   };
   mutable std::array<Recent, 16> recent_{};
   CallSites call_sites_;
+  struct SwitchPoint {
+    char first_byte = 0;
+    bool is_set = false;
+    std::int64_t stops = 0;
+  };
+  std::map<Address, SwitchPoint> switch_points_;
   mutable LoopTraps loop_traps_;
   int traps_ = 0;  // of calls, in a helper
 };

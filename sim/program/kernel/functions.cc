@@ -25,10 +25,14 @@ void add_unwound(const InstalledFile& file, std::vector<FunctionRange>& to) {
           {frames.sh_addr + 4 * (i + 2) + static_cast<std::int32_t>(words[i + 2]), words[i + 3]});
 }
 
+std::string text_in(const std::vector<char>& bytes, std::size_t offset) {
+  const auto begin = bytes.begin() + static_cast<std::ptrdiff_t>(std::min(offset, bytes.size()));
+  return {begin, std::find(begin, bytes.end(), '\0')};
+}
+
 std::string text_at(const InstalledFile& file, std::uint64_t offset) {
   constexpr std::size_t kLongest = 1000;
-  const std::vector<char> bytes = file.items<char>(offset, kLongest);
-  return {bytes.begin(), std::ranges::find(bytes, '\0')};
+  return text_in(file.items<char>(offset, kLongest), 0);
 }
 
 // Since Go 1.18. Even a stripped program has it.
@@ -52,6 +56,18 @@ class GoTable {
   }
   FunctionRange range(std::size_t nth) const {
     return {header_.code + words_[2 * nth], words_[2 * nth + 2] - words_[2 * nth]};
+  }
+
+  std::vector<FunctionRange> ranges_if(const std::function<bool(std::string_view)>& named) const {
+    std::vector<FunctionRange> found;
+    const auto names = file_.items<char>(start_ + header_.names, header_.units - header_.names);
+    const auto table = file_.items<std::uint32_t>(start_ + header_.table,
+                                                  size() == 0 ? 0 : words_[2 * size() - 1] / 4 + 2);
+    for (std::size_t nth = 0; nth < size(); ++nth)
+      if (const std::size_t name = words_[2 * nth + 1] / 4 + 1;
+          name < table.size() && named(text_in(names, table[name])))
+        found.push_back(range(nth));
+    return found;
   }
 
   GoFrame frame(std::size_t nth, std::uint64_t address) const {
@@ -123,6 +139,19 @@ std::string demangled(const std::string& symbol) {
   return name.substr(0, name.find('('));
 }
 
+// Not of Go's standard library, nor made by its compiler.
+bool is_own_go(std::string_view function) {
+  constexpr std::string_view kStandard =
+      " archive bufio bytes cmp compress container context crypto database debug embed encoding "
+      "errors expvar flag fmt go hash html image index internal io iter log maps math mime net os "
+      "path plugin reflect regexp runtime slices sort strconv strings sync syscall testing text "
+      "time type unicode unique vendor weak ";
+  const std::string_view path = function.substr(0, function.find_first_of("[(:"));
+  const std::size_t end = path.find(path.find('/') == path.npos ? '.' : '/');
+  return end != path.npos && !path.starts_with("type.") &&
+         kStandard.find(' ' + std::string(path.substr(0, end)) + ' ') == kStandard.npos;
+}
+
 }  // namespace
 
 std::vector<FunctionRange> functions_of(const InstalledFile& file) {
@@ -135,6 +164,24 @@ std::vector<FunctionRange> functions_of(const InstalledFile& file) {
       if (ELF64_ST_TYPE(symbol.st_info) == STT_FUNC && symbol.st_shndx != SHN_UNDEF)
         all.push_back({symbol.st_value, symbol.st_size});
   return all;
+}
+
+std::vector<FunctionRange> own_functions_of(const InstalledFile& file) {
+  const GoTable go(file);
+  return go.size() == 0 ? functions_of(file) : go.ranges_if(is_own_go);
+}
+
+std::vector<FunctionRange> functions_named(const InstalledFile& file, std::string_view name) {
+  auto found = GoTable(file).ranges_if([name](std::string_view one) { return one == name; });
+  for (const auto& [table, texts] : {std::pair{".symtab", ".strtab"}, {".dynsym", ".dynstr"}}) {
+    const auto names = items_of<char>(file, file.section(texts));
+    for (const Elf64_Sym& symbol : items_of<Elf64_Sym>(file, file.section(table)))
+      if (const std::string own = text_in(names, symbol.st_name);
+          ELF64_ST_TYPE(symbol.st_info) == STT_FUNC && !own.ends_with(".cold") &&
+          demangled(own) == name)
+        found.push_back({symbol.st_value, symbol.st_size});
+  }
+  return found;
 }
 
 std::string symbol_at(const InstalledFile& file, std::uint64_t address) {

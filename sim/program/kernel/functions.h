@@ -16,6 +16,10 @@ struct FunctionRange {
 // From unwind tables, symbols and Go's table, in no order, and perhaps more than once. Those of a
 // damaged file may be anywhere. Throws CallFails.
 std::vector<FunctionRange> functions_of(const InstalledFile& file);
+// Likewise, but a program in Go has only those in Go that are not of its standard library.
+std::vector<FunctionRange> own_functions_of(const InstalledFile& file);
+// Likewise, by the name that a stack shows.
+std::vector<FunctionRange> functions_named(const InstalledFile& file, std::string_view name);
 
 // The name of the function at an address as it is linked, without its parameters. Empty: it has no
 // symbol. Throws CallFails.

@@ -16,6 +16,7 @@ enum class Activity : std::uint8_t {
   progress,  // it has moved bytes, or got something new
   idle,      // it has read the clock, looked at a file, printed a line
   poll,      // it has asked whether something has happened, or has yielded
+  pause,     // it has polled with the instruction of that name
   loop,      // it has made a pass of a loop without a call
 };
 
@@ -31,11 +32,14 @@ class Idleness {
   }
   void has_read_clock(std::int64_t times, Time from) {
     if (in_a_row_ == 0) since_ = from;
+    if (in_a_row_ == 0) pauses_ = 0;
     in_a_row_ += times;
   }
   // A wait ends at most a sixteenth later than it would have without the naps.
   Duration nap_after(Activity activity, Time now) {
     if (in_a_row_ == 0) since_ = now;
+    if (in_a_row_ == 0) pauses_ = 0;
+    if (activity == Activity::pause) ++pauses_, activity = Activity::poll;
     in_a_row_ = activity == Activity::progress ? 0 : in_a_row_ + 1;
     if (activity == Activity::poll) polls_ = std::min(polls_ + 1, 2 * kFreePolls);
     const bool waits =
@@ -43,17 +47,23 @@ class Idleness {
     const std::int64_t us = waits ? (now - since_).us() / 16 : (in_a_row_ - kFreeCalls) / 1024;
     return std::clamp(microseconds(us), Duration(), kLongestNap);
   }
-  // Whether it has polled for longer than locks do before they sleep.
-  bool is_spinning(Activity last) const {
-    constexpr std::int64_t kLongSpin = 2000, kLongLoop = 16;
-    return last == Activity::loop
-               ? in_a_row_ > kLongLoop
-               : last == Activity::poll && std::min(in_a_row_, polls_) > kLongSpin;
+  // How long it may nap, if a hold of another thread has that long to go. All of it once the thread
+  // has polled for longer than locks do before they sleep. Each pause costs a real signal, so those
+  // get slower long before that.
+  Duration nap_during(Duration hold, Activity last) const {
+    constexpr std::int64_t kLongSpin = 2000, kLongLoop = 16, kQuickPauses = 16;
+    if (last == Activity::pause)
+      return std::min(hold, microseconds(pauses_ / kQuickPauses * pauses_ / kQuickPauses));
+    const bool spins = last == Activity::loop
+                           ? in_a_row_ > kLongLoop
+                           : last == Activity::poll && std::min(in_a_row_, polls_) > kLongSpin;
+    return spins ? hold : Duration();
   }
 
  private:
   std::int64_t in_a_row_ = 0;
-  Time since_;  // the first of those
+  Time since_;               // the first of those
+  std::int64_t pauses_ = 0;  // among those
   std::int64_t polls_ = 0;
 };
 

@@ -155,6 +155,11 @@ std::size_t InstalledFile::read_real(std::uint64_t offset, std::span<char> to) c
   return count;
 }
 
+std::string_view InstalledFile::derived(const std::string& key,
+                                        const std::function<std::string()>& make) const {
+  return first_seen().get(key + '\0' + path, make);
+}
+
 std::vector<Elf64_Phdr> InstalledFile::segments() const {
   const auto header = items<Elf64_Ehdr>(0, 1);
   if (header.empty() || std::memcmp(header[0].e_ident, ELFMAG, SELFMAG) != 0) return {};

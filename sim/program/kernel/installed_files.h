@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -49,6 +50,8 @@ class InstalledFile {
   std::vector<Elf64_Phdr> segments() const;
   // Of size 0 if there is none of that name. Throws CallFails.
   Elf64_Shdr section(std::string_view name) const;
+  // Calls `make` only if no process that shares the files has done so for that key.
+  std::string_view derived(const std::string& key, const std::function<std::string()>& make) const;
 
   std::string path;  // without symbolic links; empty for the root
   std::uint32_t mode = 0;

@@ -8,8 +8,10 @@
 #include <string>
 #include <vector>
 
+#include "sim/program/kernel/holding.h"
 #include "sim/program/kernel/process.h"
 #include "sim/program/kernel/thread_list.h"
+#include "sim/run/autopsy.h"
 #include "sim/world/choice.h"
 #include "sim/world/digest.h"
 #include "sim/world/sim_clock.h"
@@ -31,13 +33,6 @@ struct SharedSegment {
   int key = 0;
   int creator = 0;
   bool is_removed = false;
-};
-
-// The fault of that name.
-struct Stall {
-  Time until;
-  Duration longest;
-  std::uint64_t one_in = 1;  // of the calls after which lateness is most likely to matter
 };
 
 struct Machine {
@@ -70,7 +65,8 @@ struct Machine {
   bool has_used_network = false;       // it has made a socket that can reach other machines
   bool has_dozers = false;             // see the scheduler
   bool has_priorities = false;         // likewise
-  Stall stall;
+  Duration call_time = microseconds(1);
+  Holding stall, preemption;
   Time held_until;  // the end of its last hold of a thread
   std::uint64_t draws = 0;
   std::uint64_t switches_drawn = 0;
@@ -171,6 +167,9 @@ class Kernel {
   std::map<std::uint64_t, Address> counting_loops;  // by the slice that gets into each
   std::uint64_t counted_passes = 0;                 // of those
   std::vector<SharedLoop> shared_loops;
+  std::vector<MadeHold> holds;
+  std::vector<Autopsy::Held> named_holds;  // only in a run that is traced
+  std::uint64_t missed_holds = 0;          // that faults list, and that have not happened yet
 
  private:
   void close_file(Machine& machine, OpenFile& file);

@@ -86,7 +86,7 @@ struct Thread {
   std::uint8_t priority = 0;  // 0: it has none
   int id = 0;
   int pid = 0;
-  Time held_until;  // by the fault `stall`
+  Time held_until;  // by the fault `stall` or `preemption`
   Wait wait;
   Registers registers;
   Idleness idleness;
@@ -156,7 +156,9 @@ struct Process {
   bool holds_parent = false;  // the child of a vfork()
 
   std::shared_ptr<Space> space;
-  std::uint64_t memory = 0;  // names that space
+  std::uint64_t memory = 0;                     // names that space
+  std::optional<std::uint32_t> sampled_for;     // the last `preemption` that has set switch points
+  std::multimap<Time, Address> resting_points;  // by the time at which they are set again
   std::vector<Address> counting_loops;
   std::size_t shared_loops_seen = 0;  // of Kernel::shared_loops
   bool tries_addresses = false;       // it has been told that one is taken, and has gone on
@@ -177,5 +179,10 @@ struct Process {
   std::map<int, SignalTimer> timers;
   std::map<Address, AioContext> aio;
 };
+
+// "postgres [107]"
+inline std::string name_of(const Process& process, const Thread& thread) {
+  return process.name + " [" + std::to_string(thread.id) + ']';
+}
 
 }  // namespace quorate::sim::program

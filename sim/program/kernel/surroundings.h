@@ -69,6 +69,8 @@ class Surroundings {
   // Moment::append: it has changed a file or a name. Moment::truncation, besides: it has renamed,
   // removed or shortened a file. Moment::syncing, Moment::sync: a sync has begun, or is complete.
   virtual void did(Party /*machine*/, Moment /*what*/) {}
+  // A thread is held. If that is after a call, it is the last one that the machine has made.
+  virtual void held(Party /*machine*/, const Hold& /*hold*/) {}
   // Whether a machine whose time has run ahead to `at` must let others act before its next call.
   virtual bool interrupts(Time /*at*/) const { return false; }
   // False: a limit of time is running, which the naps of a busy wait (idleness.h) must not use up.

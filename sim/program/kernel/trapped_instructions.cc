@@ -15,7 +15,7 @@ namespace quorate::sim::program {
 
 namespace {
 
-constexpr std::string_view kPause = "\xf3\x90", kIdentify = "\x0f\xa2", kGetState = "\x0f\x01\xd0";
+constexpr std::string_view kIdentify = "\x0f\xa2", kGetState = "\x0f\x01\xd0";
 constexpr std::string_view kRandom = "\x0f\xc7";  // and RDPID, after 0xf3
 // Go's loop that counts its pauses ends by itself, and a trap for each would be slow.
 constexpr std::string_view kCountedPause = "\xf3\x90\x83\xe8\x01\x75\xf9";
@@ -29,19 +29,6 @@ bool is_trapped(std::string_view instruction, std::size_t place, std::string_vie
          std::ranges::all_of(prefixes, [last](std::uint8_t byte) {
            return byte == 0x66 || byte >> 4 == 4 || (byte == 0xf3 && last >= 0xf8);
          });
-}
-
-// Where the instructions of a function begin, and where the last one ends. Empty if they do not
-// fill it exactly: then it has data, too.
-std::vector<std::size_t> borders_in(std::string_view function) {
-  const std::span code(reinterpret_cast<const std::uint8_t*>(function.data()), function.size());
-  std::vector<std::size_t> borders{0};
-  while (borders.back() < code.size()) {
-    const std::size_t length = instruction_length(code.subspan(borders.back()));
-    if (length == 0) return {};
-    borders.push_back(borders.back() + length);
-  }
-  return borders;
 }
 
 // The same bytes occur within other instructions and in data, so their functions are decoded.
@@ -100,7 +87,8 @@ std::uint64_t& register_of(Registers& all, unsigned number) {
   return all.*kInOrder[number];
 }
 
-// The opcode that the trap there has replaced. Empty: it is the program's own.
+}  // namespace
+
 std::string_view replaced_opcode(const Space& space, Address trap) {
   const auto region = space.region_at(trap);
   if (region == space.regions().end() || region->second.traps == nullptr) return {};
@@ -108,8 +96,6 @@ std::string_view replaced_opcode(const Space& space, Address trap) {
   const auto found = all.find(region->second.offset + (trap - region->first));
   return found == all.end() ? std::string_view() : found->second;
 }
-
-}  // namespace
 
 const Opcodes& replaced_instructions_in(const InstalledFile& file) {
   static std::map<std::string, Opcodes> known;
@@ -119,14 +105,14 @@ const Opcodes& replaced_instructions_in(const InstalledFile& file) {
 
 bool emulate_instruction(Kernel& kernel, Machine& machine, Thread& thread, const Stop& fault) {
   constexpr std::uint64_t kArithmeticFlags = 0x8d5, kCarry = 1;
+  if (fault.signal != SIGSEGV || fault.code != SI_KERNEL) return false;
   const Space& space = *machine.processes.at(thread.pid).space;
   Registers& registers = thread.registers;
   std::array<char, 5> bytes{};
   for (std::size_t i = 0; i < bytes.size(); ++i) space.read(registers.rip + i, {&bytes[i], 1});
   const std::string_view code(bytes.data(), bytes.size());
-  if (fault.signal == SIGSEGV && fault.code == SI_KERNEL) {
-    const bool is_rdtscp = code.starts_with("\x0f\x01\xf9");
-    if (!is_rdtscp && !code.starts_with("\x0f\x31")) return false;
+  const bool is_rdtscp = code.starts_with("\x0f\x01\xf9");
+  if (is_rdtscp || code.starts_with("\x0f\x31")) {
     const std::uint64_t count = 1000 * (machine.clock_at(kernel.now()) - machine.booted_at).us();
     registers.rax = count & UINT32_MAX;
     registers.rdx = count >> 32;
@@ -135,7 +121,7 @@ bool emulate_instruction(Kernel& kernel, Machine& machine, Thread& thread, const
     return true;
   }
   const std::size_t prefixes = code.find(kTrap);
-  if (fault.signal != SIGILL || prefixes > 2) return false;
+  if (prefixes > 2) return false;
   const std::string_view opcode = replaced_opcode(space, registers.rip + prefixes);
   if (opcode == kIdentify) {
     const auto words = identify_processor(static_cast<std::uint32_t>(registers.rax),

@@ -33,7 +33,7 @@ std::string breakpoints_in(const Machine& machine) {
         stops += "break_in " + hex(thread.registers.rip) + '\n';
   }
   if (stops.empty()) return {};
-  // The simulator emulates `rdtsc` and `rdrand` when they fault; the first gives SI_KERNEL.
+  // The simulator takes the faults with SI_KERNEL: emulated instructions, and switch points.
   // The signal of abort() is only simulated, so gdb would not see it.
   const std::string crashes = quietly("catch signal SIGSEGV") +
                               "condition $bpnum $_siginfo.si_code != 128\n" +

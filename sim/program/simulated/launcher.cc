@@ -141,10 +141,11 @@ bool run_preparation(Kernel& kernel, Machine& machine, Process& process, Thread&
         show_random(true);
         continue;
       }
-      // A client may use `cpuid`, but not `rdtsc`, which is a SIGSEGV, or `rdrand`, which draws.
+      // A client may use `cpuid`, but not `rdtsc`, nor `rdrand`, which draws.
       const Registers before = thread.registers;
       const std::uint64_t draws = machine.draws;
-      if ((is_linker || (is_client(machine.party) && stop.signal == SIGILL)) &&
+      if ((is_linker ||
+           (is_client(machine.party) && !replaced_opcode(space, before.rip).empty())) &&
           emulate_instruction(kernel, machine, thread, stop) && machine.draws == draws)
         continue;
       thread.registers = before;

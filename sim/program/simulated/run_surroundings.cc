@@ -2,6 +2,7 @@
 
 #include "reports/words.h"
 #include "sim/json/wording.h"
+#include "sim/program/simulated/holds.h"
 #include "sim/program/simulated/scheduler.h"
 #include "sim/run/labels.h"
 #include "sim/run/recorder.h"
@@ -40,6 +41,8 @@ RunSurroundings::RunSurroundings(Testbed& bed, const RunContext& run, MachineEve
   for (auto& [node, machine] : kernel_.machines) {
     machine.disk.is_strict = bed.system.has_strict_disk(run.scenario->disk.is_strict);
     machine.has_priorities = world_.choice().percent(33, Purpose::program_faults, 0, 0);
+    if (bed.system.answers_within_ms == 0)
+      machine.call_time = microseconds(world_.settings().clock.call_us.min);
     machine.drifts_from = origin_;
     machine.drift = SimClock(0, world_.choice().in(world_.settings().clock.drift_ppm,
                                                    Purpose::clock_drift, node - 1, 0));
@@ -100,11 +103,9 @@ std::uint64_t RunSurroundings::draw(Party machine, std::uint64_t bound) {
 
 // ---- late threads and clients that suffer
 
-void RunSurroundings::stall(NodeId node, Duration lasts, Duration longest) {
-  Kernel& all = kernel();
-  all.machines.at(node.value()).stall = {all.now() + lasts, longest,
-                                         std::uint64_t{2} << draw(node.value(), 3)};
-  events_.delayed(node, world_.now() + lasts + longest);
+void RunSurroundings::hold_threads(const PlannedFault& fault) {
+  begin_holds(kernel(), kernel_.machines.at(fault.node.value()), fault);
+  events_.delayed(fault.node, world_.now() + fault.lasts + fault.by);
 }
 
 // The fault slow_node, after a turn.

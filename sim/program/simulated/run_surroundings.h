@@ -34,8 +34,8 @@ class RunSurroundings final : public GapCollector {
 
   // The client is on that node's side of every partition.
   void place_client(Party client, Party node) { homes_[client] = node; }
-  // The fault `stall`.
-  void stall(NodeId node, Duration lasts, Duration longest);
+  // The fault `stall` or `preemption`.
+  void hold_threads(const PlannedFault& fault);
   // A client's fault, which sets in at one of that client's next messages.
   void disturb(Party client, FaultKind how, Duration lasts);
   // By the world's time.

@@ -10,6 +10,7 @@
 #include "sim/program/kernel/limits.h"
 #include "sim/program/kernel/signals.h"
 #include "sim/program/kernel/trapped_instructions.h"
+#include "sim/program/simulated/holds.h"
 #include "sim/run/cannot_run.h"
 
 namespace quorate::sim::program {
@@ -20,7 +21,6 @@ using ThreadState = Thread::State;
 
 constexpr Duration kLongestTurn = microseconds(200);
 constexpr Duration kLongestDoze = milliseconds(1);
-constexpr Duration kLongHold = milliseconds(50);  // for the story
 constexpr Wait kNoWait;
 constexpr std::uint64_t kCallsPerSwitch = 8;        // on average
 constexpr std::uint64_t kMostReadings = 64;         // of the clock, between two chances of a switch
@@ -40,14 +40,6 @@ std::string place_of(const Process& process, const Thread& thread) {
 
 bool is_nanosleep(const Thread& thread) {
   return thread.registers.rax == SYS_nanosleep || thread.registers.rax == SYS_clock_nanosleep;
-}
-
-// It has told another thread or machine something, or made something durable.
-bool is_handover(long call) {
-  constexpr long kCalls[] = {SYS_write,   SYS_writev,   SYS_pwrite64, SYS_sendto,
-                             SYS_sendmsg, SYS_sendmmsg, SYS_fsync,    SYS_fdatasync,
-                             SYS_rename,  SYS_renameat, SYS_kill};
-  return std::ranges::count(kCalls, call) > 0;
 }
 
 // It sleeps again and again, and makes no other call.
@@ -219,7 +211,12 @@ class Turn {
     if (thread.loop != 0) loops.push_back(thread.loop);
     ClockReadings clock = clock_readings(kernel_, machine_, static_cast<std::int64_t>(readings));
     const std::int64_t first_ns = clock.next_ns;
-    const Stop stop = run_within_limit(kernel_, machine_, process, thread.registers, clock, loops);
+    Holder holder(kernel_, machine_, machine_.preemption, process, thread);
+    if (holder.is_active()) holder.set_switch_points();
+    std::optional<Hold> hold;
+    Stop stop;
+    do stop = run_within_limit(kernel_, machine_, process, thread.registers, clock, loops);
+    while (stop.kind == Stop::Kind::switch_point && !(hold = holder.at_switch_point()));
     if (const std::int64_t read = (clock.next_ns - first_ns) / ClockReadings::kStepNs; read > 0) {
       process.cost->clock_readings += read;
       thread.idleness.has_read_clock(read, now_);
@@ -230,6 +227,9 @@ class Turn {
       thread.loop = 0;
       thread.has_looped = false;
       ++process.cost->calls;
+      if (!kernel_.named_holds.empty()) note_meanwhile(kernel_, machine_, thread);
+    } else if (hold) {
+      holder.hold(std::move(*hold));
     } else if (stop.kind == Stop::Kind::fault) {
       take_fault(process, thread, stop);
     } else {
@@ -238,6 +238,7 @@ class Turn {
   }
 
   void take_fault(Process& process, Thread& thread, const Stop& fault) {
+    const bool pauses = replaced_opcode(*process.space, thread.registers.rip) == kPause;
     if (!emulate_instruction(kernel_, machine_, thread, fault)) {
       // The JVM, for one, faults on purpose.
       const bool is_handled = process.actions[fault.signal].handler > kIgnored;
@@ -248,7 +249,7 @@ class Turn {
                      is_handled ? Topic::routine : Topic::other);
       send_fault(kernel_, machine_, thread, {fault.signal, fault.code, 0, fault.address});
     }
-    nap(thread, spend_microsecond(thread, Activity::poll));
+    nap(thread, spend_microsecond(thread, pauses ? Activity::pause : Activity::poll));
   }
 
   void take_loop(Process& process, Thread& thread, const Stop& stop) {
@@ -291,6 +292,9 @@ class Turn {
       thread.idleness.has_waited(thread.wait.began_at, now_);
     else if (call.polls || result == -EAGAIN || thread.wait.has_begun)
       activity = Activity::poll;
+    // Otherwise a thread that wakes up every 20 us, as in Go, would take all of a slow machine.
+    if (!is_nanosleep(thread) && number != SYS_clock_gettime)
+      now_ = now_ + microseconds(machine_.call_time.us() - 1);
     const Duration length = spend_microsecond(thread, activity);
     if (thread.state == ThreadState::ended) return false;
     thread.state = ThreadState::runs;
@@ -302,37 +306,11 @@ class Turn {
                       result == kRestarts ? std::optional(number) : std::nullopt);
     nap(thread, length);
     if (call.yields) thread.priority = 0;
-    if (now_ < machine_.stall.until && result >= 0 && process.command < Exit::kAction &&
-        maybe_hold(process, thread, number,
-                   is_handover(number) || (has_waited && !thread.has_slept)))
-      return false;
-    return thread.state == ThreadState::runs && !call.yields && !process.is_stopped;
-  }
-
-  // After a call. One hold in four is of the whole process, and one in four is of 20 us; each
-  // doubling of that is a quarter less likely. Returns whether the thread is held.
-  [[gnu::cold, gnu::noinline]] bool maybe_hold(const Process& process, Thread& thread, long call,
-                                               bool is_likely) {
-    if (draw(machine_.stall.one_in * (is_likely ? 1 : 8)) != 0) return false;
-    const auto longest_us = static_cast<std::uint64_t>(machine_.stall.longest.us());
-    std::uint64_t us = 20;
-    while (us < longest_us && draw(4) != 0) us *= 2;
-    us = std::min(us, longest_us);
-    const Duration length = microseconds(static_cast<std::int64_t>(us - draw(us / 2 + 1)));
-    const bool is_whole = draw(4) == 0;
-    machine_.held_until = std::max(machine_.held_until, now_ + length);
-    for (auto& [id, one] : machine_.threads)
-      if (&one == &thread || (is_whole && one.pid == thread.pid))
-        one.held_until = std::max(one.held_until, now_ + length);
-    if (around_.is_traced)
-      around_.note(machine_.party,
-                   process.name + (is_whole ? "" : " [" + std::to_string(thread.id) + ']') +
-                       " is held for " + reports::virtual_time(length.us()) + " after " +
-                       name_of_call(call) + "()",
-                   length < kLongestTurn ? Topic::routine
-                   : length < kLongHold  ? Topic::detail
-                                         : Topic::other);
-    return true;
+    if (Holder holder(kernel_, machine_, machine_.stall, process, thread); holder.is_active())
+      if (auto hold = holder.after_call(number, result < 0, has_waited && !thread.has_slept))
+        holder.hold(std::move(*hold));
+    return thread.state == ThreadState::runs && !call.yields && !process.is_stopped &&
+           thread.held_until <= now_;
   }
 
   // Returns how long the thread may nap.
@@ -342,8 +320,8 @@ class Turn {
     if (activity == Activity::progress && thread.skipped > Duration()) tell_skipped(thread);
     now_ = now_ + microseconds(1);
     const Duration length = thread.idleness.nap_after(activity, now_);
-    const bool awaits_held = now_ < machine_.held_until && thread.idleness.is_spinning(activity);
-    return awaits_held ? std::max(length, first_end_of_hold() - now_) : length;
+    if (now_ >= machine_.held_until || activity < Activity::poll) return length;
+    return std::max(length, thread.idleness.nap_during(first_end_of_hold() - now_, activity));
   }
 
   Time first_end_of_hold() const {
@@ -374,8 +352,8 @@ class Turn {
 
   void tell_skipped(Thread& thread) {
     around_.note(machine_.party,
-                 machine_.processes.at(thread.pid).name + " [" + std::to_string(thread.id) +
-                     "] waits busily: the simulator has skipped " +
+                 name_of(machine_.processes.at(thread.pid), thread) +
+                     " waits busily: the simulator has skipped " +
                      reports::virtual_time(std::exchange(thread.skipped, {}).us()),
                  Topic::routine);
   }

@@ -1,9 +1,9 @@
 // Lets the next thing of a kernel's agenda happen: a packet arrives, or a machine has a turn.
 //
 // In a turn the machine's threads run one at a time, and the seed may switch to another at any
-// system call, and at some readings of the clock. Computing takes no time, and a call or a reading
-// takes a microsecond. The turn ends when all threads wait, or the machine has run too far ahead of
-// the others.
+// system call, at some readings of the clock, and where a thread is held (holds.h). Computing takes
+// no time, a reading a microsecond, and a call Machine::call_time. The turn ends when all threads
+// wait, or the machine has run too far ahead of the others.
 #pragma once
 
 #include "sim/program/kernel/kernel.h"

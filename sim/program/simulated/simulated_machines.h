@@ -37,9 +37,7 @@ class SimulatedMachines final : public Machines {
   void wipe(NodeId node) override;
   void damage(NodeId node, Damage how, std::span<const std::string> values,
               std::uint64_t noise) override;
-  void stall(NodeId node, Duration lasts, Duration longest) override {
-    around_.stall(node, lasts, longest);
-  }
+  void hold_threads(const PlannedFault& fault) override { around_.hold_threads(fault); }
   void disturb(Party client, FaultKind how, Duration lasts) override {
     around_.disturb(client, how, lasts);
   }

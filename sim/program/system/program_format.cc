@@ -30,7 +30,7 @@ const Words& ProgramFormat::keys_read() {
       "network.delay", "network.split_percent", "network.short_write_percent",
       "network.lost_percent", "network.late_percent", "network.twice_percent",
       "disk.sync", "disk.page_sectors", "disk.strict",
-      "clock.drift_ppm", "clock.skew_us",
+      "clock.drift_ppm", "clock.skew_us", "clock.call_us",
       "workload.clients", "workload.keys", "workload.writes", "workload.value_bytes",
       "workload.think_us", "workload.reads_percent", "workload.cas_percent",
       "workload.asks_leader_percent", "workload.stays_percent",
@@ -47,6 +47,8 @@ bool ProgramFormat::reads(std::string_view key) const {
 std::string ProgramFormat::why_ignored(std::string_view key, const Scenario& scenario) const {
   if (key == "network.join_percent" || key == "workload.deletes_percent")
     return "it is not simulated for programs";
+  if (key == "clock.call_us" && system_.answers_within_ms > 0)
+    return "slow calls could break `answers_within_ms`";
   if (key == "cluster.spares" && system_.most_spares == 0) return "the system has no `spares`";
   if ((key == "network.lost_percent" || key == "network.late_percent" ||
        key == "network.twice_percent") &&

@@ -127,7 +127,7 @@ class Scaler {
       times(more, 1, system_.has_registers() ? 1 : 10, system_.max_writes);
     } else if (key == "value_bytes") {
       times(1, 1, 1, system_.max_value_bytes > 0 ? system_.max_value_bytes : kLongestDrawnValue);
-    } else if (key.ends_with("_ms") || key.ends_with("_us")) {
+    } else if (key.ends_with("_ms") || (key.ends_with("_us") && key != "call_us")) {
       times(failover, kFailoverOfSwarmsMs * (key == "think_us" ? more : 1), 1,
             key.ends_with("_ms") ? kLongestMs : kLongestUs);
     }

@@ -501,6 +501,7 @@ void leave_out(const std::vector<std::string>& names, const Place& at, Offers& o
   if (all.contains(crash) || !offers.has_power_losses)
     all.insert({power_cut, strand, seesaw, fail_sync});
   if (all.contains(pause)) all.insert({stall, slow_node, client_pause});
+  if (all.contains(stall)) all.insert(preemption);
   if (all.contains(partition)) all.insert({black_hole, churn, strand, seesaw, client_partition});
   for (const FaultKind kind : all) offers.without[kind] = "the system is tested without this fault";
 }

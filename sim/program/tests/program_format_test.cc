@@ -55,6 +55,7 @@ TEST_CASE("program format: each key that programs read changes the runs") {
                                                         {"disk.page_sectors", "8"},
                                                         {"disk.strict", "true"},
                                                         {"clock.drift_ppm", "100000"},
+                                                        {"clock.call_us", "20"},
                                                         {"clock.skew_us", "0"},
                                                         {"workload.clients", "2"},
                                                         {"workload.keys", "5"},

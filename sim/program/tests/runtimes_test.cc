@@ -27,8 +27,9 @@ std::string printed(Programs& programs, const std::string& source, const std::st
 }
 
 std::string digest_of_sweep(Programs& programs, const std::string& options) {
-  CHECK_MESSAGE(programs.run_without_reads("$Q sweep --system system.json " + options) == 0,
-                programs.out, programs.err);
+  CHECK_MESSAGE(
+      programs.run_without_reads("$Q sweep system.json --without preemption " + options) == 0,
+      programs.out, programs.err);
   const std::size_t at = programs.out.find("\ndigest");
   REQUIRE(at != std::string::npos);
   return programs.out.substr(at, 26);
@@ -146,7 +147,7 @@ TEST_CASE("runtimes: a thread that spins while another is held sleeps until the 
     })");
   programs.compile("node", "node.c", kHeaders);
   programs.write("system.json", R"({"nodes": 1, "run": "./node", "finally": "true"})");
-  programs.write("s.json", R"({"about": "Long holds.", "faults": [
+  programs.write("s.json", R"({"about": "Long holds.", "seed": 5, "faults": [
       {"at_ms": 1, "fault": "stall", "node": "node-1", "for_ms": 2000, "by_us": 500000}]})");
   programs.run(
       "$Q replay s.json system.json --trace | grep -o '[0-9]* thousand' | sort -n | tail -1");

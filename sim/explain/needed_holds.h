@@ -1,0 +1,15 @@
+// The holds of threads that a failure needs, for its report.
+#pragma once
+
+#include "reports/clue.h"
+#include "sim/run/node_kind.h"
+
+namespace quorate::sim {
+
+// Takes the last few holds that the scenario lists, makes the run without each, and returns those
+// without which it passes. A clue's `stack` ends with what the others did meanwhile. Makes no run
+// if the scenario lists no holds.
+std::vector<reports::Clue> needed_holds(const NodeKind& kind, const Scenario& scenario,
+                                        std::uint64_t seed);
+
+}  // namespace quorate::sim

@@ -1,0 +1,38 @@
+// The state of a machine's fault `stall` or `preemption`, on which simulated/holds.h acts.
+#pragma once
+
+#include <quorate/units.h>
+
+#include <map>
+
+#include "sim/spec/holds.h"
+
+namespace quorate::sim::program {
+
+struct Holding {
+  struct Listed {
+    Hold hold;
+    std::uint32_t nth = 0;  // in its fault
+    bool is_named = false;  // in a report
+    std::int64_t times = 0;
+  };
+
+  Time began_at, until;
+  std::uint32_t fault = 0;  // its place in the plan
+  Duration longest;
+  std::int64_t made = 0;
+  bool is_drawn = true;
+  std::multimap<Time, Listed> listed;  // that are still to happen, by their earliest time
+
+  // The rest is for drawn holds.
+  Sites sites = Sites::many;
+  std::uint64_t salt = 0;  // of the choices that are the same throughout the run
+  std::uint64_t draws = 0;
+  Duration covered;                // by at least one hold
+  std::uint64_t aim = UINT64_MAX;  // the rank of the call or instruction that it aims at
+  Time aim_seen_at;
+  std::map<long, std::int64_t> calls_by_kind;
+  std::int64_t calls = 0;
+};
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,274 @@
+#include "sim/program/simulated/holds.h"
+
+#include <sys/mman.h>
+
+#include "reports/words.h"
+#include "sim/explain/crash_stack.h"
+#include "sim/json/wording.h"
+#include "sim/program/calls/table.h"
+#include "sim/program/kernel/code_sites.h"
+#include "sim/program/kernel/unwinder.h"
+#include "sim/run/cannot_run.h"
+
+namespace quorate::sim::program {
+
+namespace {
+
+// What a run draws once.
+enum HoldSetting : std::uint8_t {
+  kHoldChance,
+  kHoldScale,
+  kHasEvenHolds,
+  kSampleShare,
+  kAimsAtSite
+};
+
+// What a preemption does, by its `sites`.
+struct Density {
+  std::size_t one_in,
+      most_points;            // of a file's sites; a run takes down to an eighth of that share
+  std::int64_t free_stops;    // of a point, before it rests
+  std::int64_t rest_percent;  // of the fault's time so far, at most
+  std::int64_t held_percent;  // likewise
+};
+constexpr Density density_of(Sites sites) {
+  return sites == Sites::many ? Density{1, 8192, 16, 25, 10}
+                              : Density{4, 512, 3, 100, sites == Sites::one ? 50 : 10};
+}
+
+// It has told another thread or machine something, or made something durable.
+bool is_handover(long call) {
+  constexpr long kCalls[] = {SYS_write,   SYS_writev,   SYS_pwrite64, SYS_sendto,
+                             SYS_sendmsg, SYS_sendmmsg, SYS_fsync,    SYS_fdatasync,
+                             SYS_rename,  SYS_renameat, SYS_kill};
+  return std::ranges::count(kCalls, call) > 0;
+}
+
+void require_call(const std::string& name) {
+  for (long call = 0; call < kCallNumbers; ++call)
+    if (name_of_call(call) == name) return;
+  throw FaultySystem("the scenario holds a thread after " + reading::in_quotes(name) +
+                     ", which is no system call; `--trace --calls` shows their names");
+}
+
+bool can_have_points(const Region& region) {
+  return region.traps != nullptr && region.is_pristine && (region.protection & PROT_EXEC) != 0;
+}
+
+// `code` is the region at `at`, and the site is one of its file.
+void set_point(Space& space, Address at, const Region& code, CodeSite site) {
+  if (site.offset - code.offset < code.end - at)
+    space.set_switch_point(at + (site.offset - code.offset), site.first_byte);
+}
+
+}  // namespace
+
+void begin_holds(Kernel& kernel, Machine& machine, const PlannedFault& fault) {
+  const bool preempts = fault.kind == FaultKind::preemption;
+  Holding& holding = (preempts ? machine.preemption : machine.stall) = {};
+  holding.began_at = kernel.now();
+  holding.until = kernel.now() + fault.lasts;
+  holding.fault = fault.index;
+  holding.longest = fault.by;
+  holding.sites = fault.sites;
+  holding.salt = kernel.choice.draw(Purpose::program_holds, 0, preempts ? 1 : 0);
+  holding.draws = holding.salt ^ mix(kernel.now().us());
+  holding.is_drawn = fault.holds == nullptr;
+  if (holding.is_drawn) return;
+  std::set<std::string> calls;
+  for (std::uint32_t nth = 0; const Hold& hold : *fault.holds) {
+    if (!preempts && calls.insert(hold.call).second) require_call(hold.call);
+    const bool is_named = fault.holds->size() - nth <= Autopsy::kMostHolds;
+    holding.listed.insert({kernel.now() + microseconds(hold.wait_us), {hold, nth++, is_named}});
+    ++kernel.missed_holds;
+  }
+}
+
+// ---- choices
+
+std::int64_t Holder::draw(std::int64_t bound) {
+  return kernel_.choice.in(Range{0, bound - 1}, Purpose::program_holds, whom_of(machine_.party),
+                           holding_.draws++);
+}
+
+std::int64_t Holder::setting(std::uint64_t which, std::uint64_t bound) const {
+  return static_cast<std::int64_t>(mix(holding_.salt + which) % bound);
+}
+
+// The run ranks all keys, and aims at the first one that the machine has met lately. So a rare call
+// is chosen as often as a frequent one, and no run aims at one that the program never makes.
+bool Holder::is_aim(std::uint64_t key) {
+  const std::uint64_t rank = mix(holding_.salt ^ mix(key));
+  if (rank > holding_.aim && now_ < holding_.aim_seen_at + microseconds(32 * holding_.longest.us()))
+    return false;
+  holding_.aim_seen_at = now_;
+  return std::exchange(holding_.aim, rank) == rank;
+}
+
+// What a program rarely does has rarely been overtaken in its own tests.
+bool Holder::is_rare(long call) {
+  return holding_.calls_by_kind[call]++ * (64 << setting(kSampleShare, 3)) <= holding_.calls++;
+}
+
+// Holds that cover all of the time only make a slow machine, on which programs miss their timeouts.
+bool Holder::can_afford(std::int64_t us, std::int64_t percent) const {
+  const Time end = now_ + microseconds(us);
+  return (holding_.covered + (end - std::clamp(machine_.held_until, now_, end))).us() <=
+         5 * holding_.longest.us() + (now_ - holding_.began_at).us() * percent / 100;
+}
+
+std::optional<Hold> Holder::take_listed(const std::function<bool(const Hold&)>& is_here) {
+  auto& all = holding_.listed;
+  for (auto one = all.begin(); one != all.end() && one->first <= now_; ++one) {
+    auto& [hold, nth, is_named, times] = one->second;
+    if ((hold.thread != 0 && hold.thread != thread_.id) || !is_here(hold)) continue;
+    if (++times == 1) --kernel_.missed_holds;
+    if (times == 1 && is_named) named_ = nth;
+    return times < hold.count ? hold : all.extract(one).mapped().hold;
+  }
+  return {};
+}
+
+// ---- after calls
+
+std::optional<Hold> Holder::after_call(long call, bool has_failed, bool was_woken) {
+  if (!holding_.is_drawn)
+    return take_listed([call](const Hold& hold) { return hold.call == name_of_call(call); });
+  if (has_failed) return {};
+  const std::int64_t longest_us = holding_.longest.us();
+  if (holding_.sites == Sites::many) {
+    const std::int64_t one_in = is_handover(call) || was_woken ? 2 : 16;
+    if (draw(one_in << setting(kHoldChance, 3)) != 0) return {};
+    std::int64_t us = 20;
+    while (us < longest_us && draw(4) != 0) us *= 2;
+    us = about(std::min(us, longest_us));
+    return Hold{.call = name_of_call(call), .for_us = us, .is_whole = draw(4) == 0};
+  }
+  // The depth of the stack tells the callers of libc apart. Go aligns stacks to 2 KiB.
+  const std::uint64_t site = setting(kAimsAtSite, 2) == 0 ? 0 : thread_.registers.rsp % 2048;
+  const bool is_chosen =
+      holding_.sites == Sites::few ? is_rare(call) : is_aim(site * kCallNumbers + call);
+  if (!is_chosen || draw(4) == 0) return {};
+  const std::int64_t us = 1 + draw(longest_us);
+  if (!can_afford(us, /*percent=*/80)) return {};
+  return Hold{.call = name_of_call(call), .for_us = us};
+}
+
+// ---- before instructions
+
+// Atomic instructions are few, so they get a sample of their own.
+void Holder::set_sample(Address at, const Region& code) {
+  const Density density = density_of(holding_.sites);
+  for (const bool only_atomic : {true, false}) {
+    if (!only_atomic && is_in_runtime({code.path})) return;
+    const auto sites = code_sites_in(*InstalledFile::at(code.path), only_atomic);
+    const std::size_t one_in =
+        std::max(density.one_in << setting(kSampleShare, 4), sites.size() / density.most_points);
+    const auto gap = [&](std::size_t nth) { return setting(mix(nth), 2 * one_in - 1); };
+    for (std::size_t nth = gap(sites.size()); nth < sites.size(); nth += 1 + gap(nth))
+      set_point(*process_.space, at, code, sites[nth]);
+  }
+}
+
+void Holder::set_switch_points() {
+  Space& space = *process_.space;
+  for (const auto& [from, listed] : holding_.listed) {
+    if (from > now_) break;
+    if (listed.hold.thread != 0 && listed.hold.thread != thread_.id) continue;
+    for (const auto& [at, code] : space.regions())
+      if (can_have_points(code))
+        if (const auto site = site_named(*InstalledFile::at(code.path), listed.hold.code))
+          set_point(space, at, code, *site);
+  }
+  auto& resting = process_.resting_points;
+  if (holding_.is_drawn && machine_.threads.size() > 1 && !process_.holds_parent) {
+    const bool is_new = std::exchange(process_.sampled_for, holding_.fault) != holding_.fault;
+    if (is_new) resting.clear();
+    if (std::exchange(space.has_new_code, false) || is_new)
+      for (const auto& [at, code] : space.regions())
+        if (can_have_points(code) && (is_new || !code.has_switch_points)) set_sample(at, code);
+    while (!resting.empty() && resting.begin()->first <= now_)
+      space.toggle_switch_point(resting.extract(resting.begin()).mapped(), true);
+  }
+  // A thread that has been held must get past its point.
+  if (space.toggle_switch_point(thread_.registers.rip, false) && holding_.is_drawn)
+    resting.emplace(now_, thread_.registers.rip);
+}
+
+std::optional<Hold> Holder::at_switch_point() {
+  if (!is_active()) return {};
+  const Address at = thread_.registers.rip;
+  const auto region = process_.space->region_at(at);
+  const std::string& path = region->second.path;
+  const std::uint64_t offset = region->second.offset + (at - region->first);
+  if (!holding_.is_drawn)
+    return take_listed([&](const Hold& hold) {
+      const std::optional<CodeSite> site = site_named(*InstalledFile::at(path), hold.code);
+      return site && site->offset == offset;
+    });
+  const bool is_aimed = holding_.sites == Sites::one;
+  const Density density = density_of(holding_.sites);
+  std::int64_t us = holding_.longest.us();
+  if (!is_aimed) us >>= setting(kHoldScale, 6) + (setting(kHasEvenHolds, 2) == 0 ? 0 : draw(8));
+  us = about(std::max<std::int64_t>(us, 1));
+  const bool may_hold = (!is_aimed || is_aim(offset)) && can_afford(us, density.held_percent);
+  // After its first stops a point rests for ever longer, so their number grows only with the
+  // logarithm of the time.
+  std::int64_t rest_us = 0;
+  if (process_.space->stops_at(at) >= density.free_stops && !(is_aimed && may_hold))
+    rest_us = draw(1000 + (now_ - holding_.began_at).us() * density.rest_percent / 100);
+  process_.resting_points.emplace(now_ + microseconds(rest_us), at);
+  if (!may_hold || draw(1 << setting(kHoldChance, 3)) != 0) return {};
+  return Hold{.code = name_of_site(path, offset), .for_us = us};
+}
+
+// ---- the hold
+
+void Holder::hold(Hold hold) {
+  const Time from = kernel_.now(), until = from + microseconds(hold.for_us);
+  holding_.covered = holding_.covered + (until - std::clamp(machine_.held_until, from, until));
+  machine_.held_until = std::max(machine_.held_until, until);
+  for (Thread* const one : machine_.all_threads())
+    if (one == &thread_ || (hold.is_whole && one->pid == thread_.pid))
+      one->held_until = std::max(one->held_until, until);
+  if (kernel_.surroundings().is_traced) tell(hold);
+  hold.wait_us = (now_ - holding_.began_at).us();
+  hold.thread = thread_.id;
+  hold.count = 1;
+  ++holding_.made;
+  kernel_.surroundings().held(machine_.party, hold);
+  kernel_.holds.push_back({holding_.fault, std::move(hold)});
+}
+
+void Holder::tell(const Hold& hold) {
+  constexpr std::int64_t kShortUs = 200, kLongUs = 50'000;
+  Surroundings& around = kernel_.surroundings();
+  const std::string who = hold.is_whole ? process_.name : name_of(process_, thread_);
+  const std::string how = " held for " + reports::virtual_time(hold.for_us) +
+                          (hold.call.empty() ? " at " + hold.code : " after " + hold.call + "()");
+  around.note(machine_.party, who + " is" + how,
+              named_                   ? Topic::trouble
+              : hold.for_us < kShortUs ? Topic::routine
+              : hold.for_us < kLongUs  ? Topic::detail
+                                       : Topic::other);
+  if (!named_) return;
+  kernel_.named_holds.push_back(
+      {.clue = {who + (kernel_.network.nodes > 1 ? " on " + machine_.name : "") + how,
+                around.last_event(machine_.party)},
+       .stack = stack_of(process_, thread_).frames,
+       .fault = holding_.fault,
+       .nth = *named_,
+       .machine = machine_.party,
+       .until = kernel_.now() + microseconds(hold.for_us)});
+}
+
+void note_meanwhile(Kernel& kernel, const Machine& machine, const Thread& thread) {
+  for (Autopsy::Held& held : kernel.named_holds) {
+    if (held.machine != machine.party || kernel.now() >= held.until) continue;
+    auto& calls = held.calls_of_others[name_of(machine.processes.at(thread.pid), thread)];
+    const std::string call = name_of_call(static_cast<long>(thread.registers.rax));
+    if (std::ranges::count(calls, call) == 0) calls.push_back(call);
+  }
+}
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,61 @@
+// Decides where threads are held, and for how long: after system calls by the fault `stall`, and
+// before instructions by `preemption`.
+//
+// A chance of a hold that is not taken leaves no trace: it takes no time, and none of the
+// scheduler's draws. So a fault that lists the holds which it has drawn gives the same run.
+#pragma once
+
+#include "sim/fault/fault.h"
+#include "sim/program/kernel/kernel.h"
+
+namespace quorate::sim::program {
+
+// The fault replaces the machine's earlier one of its kind. Throws FaultySystem.
+void begin_holds(Kernel& kernel, Machine& machine, const PlannedFault& fault);
+
+// For one thread, at the end of a call or for one slice.
+class Holder {
+ public:
+  // `holding`: one of the machine's two.
+  Holder(Kernel& kernel, Machine& machine, Holding& holding, Process& process, Thread& thread)
+      : kernel_(kernel), machine_(machine), holding_(holding), process_(process), thread_(thread) {}
+
+  bool is_active() const {
+    return now_ < holding_.until && now_ >= holding_.began_at && holding_.made < kMostHolds &&
+           process_.command < Exit::kAction && thread_.state != Thread::State::ended;
+  }
+
+  // These two require is_active(). `was_woken`: the call has waited, and was no sleep.
+  std::optional<Hold> after_call(long call, bool has_failed, bool was_woken);
+  // Before the slice. Each point stops the thread at most once in it.
+  void set_switch_points();
+  // After Stop::Kind::switch_point.
+  std::optional<Hold> at_switch_point();
+  // Carries out the hold that it has returned.
+  void hold(Hold hold);
+
+ private:
+  std::int64_t draw(std::int64_t bound);
+  std::int64_t setting(std::uint64_t which, std::uint64_t bound) const;
+  std::int64_t about(std::int64_t most_us) { return most_us - draw(most_us / 2 + 1); }
+  bool is_aim(std::uint64_t key);
+  bool is_rare(long call);
+  bool can_afford(std::int64_t us, std::int64_t percent) const;
+  std::optional<Hold> take_listed(const std::function<bool(const Hold&)>& is_here);
+  void set_sample(Address at, const Region& code);
+  void tell(const Hold& hold);
+
+  Kernel& kernel_;
+  Machine& machine_;
+  Holding& holding_;
+  Process& process_;
+  Thread& thread_;
+  const Time now_ = kernel_.now();
+  std::optional<std::uint32_t>
+      named_;  // the listed hold that it has returned, if a report wants it
+};
+
+// For Kernel::named_holds: the thread has run up to a call.
+void note_meanwhile(Kernel& kernel, const Machine& machine, const Thread& thread);
+
+}  // namespace quorate::sim::program

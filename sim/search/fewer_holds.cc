@@ -1,0 +1,84 @@
+#include "sim/search/fewer_holds.h"
+
+#include <utility>
+
+namespace quorate::sim {
+
+namespace {
+
+struct HoldReducer {
+  static constexpr std::ptrdiff_t kFew = 12;  // holds, each of which is worth several runs
+
+  bool take(std::vector<MadeHold> tried) {
+    Scenario copy = scenario;
+    for (FaultEntry& fault : copy.faults)
+      if (row_of(fault.fault).takes("holds")) fault.holds.emplace();
+    for (const auto& [fault, hold] : tried) copy.faults.at(fault).holds->push_back(hold);
+    if (!fails(copy)) return false;
+    scenario = std::move(copy);
+    holds = std::move(tried);
+    return true;
+  }
+
+  // The later holds keep their times, or else come as much sooner as the removed ones have taken.
+  bool remove(std::ptrdiff_t begin, std::ptrdiff_t end) {
+    std::vector<MadeHold> rest = holds;
+    rest.erase(rest.begin() + begin, rest.begin() + end);
+    if (take(rest)) return true;
+    std::int64_t us = 0;
+    for (std::ptrdiff_t nth = begin; nth < end; ++nth) us += holds[nth].hold.for_us;
+    bool has_moved = false;
+    for (auto later = rest.begin() + begin; later != rest.end(); ++later) {
+      has_moved = has_moved || later->hold.wait_us > 0;
+      later->hold.wait_us -= std::min(later->hold.wait_us, us);
+    }
+    return has_moved && take(rest);
+  }
+
+  void cut_off_end() {
+    for (std::ptrdiff_t least = 0; least < std::ssize(holds);) {
+      const std::ptrdiff_t kept = (least + std::ssize(holds)) / 2;
+      if (!remove(kept, std::ssize(holds))) least = kept + 1;
+    }
+  }
+
+  // From the end, until that many parts have had to stay.
+  void remove_parts(std::ptrdiff_t size, std::ptrdiff_t most_kept) {
+    for (std::ptrdiff_t end = std::ssize(holds); end > 0 && most_kept > 0; end -= size)
+      if (!remove(std::max<std::ptrdiff_t>(end - size, 0), end)) --most_kept;
+  }
+
+  void lower(std::int64_t Hold::*key, std::int64_t value) {
+    for (std::size_t nth = 0; nth < holds.size(); ++nth)
+      if (std::vector<MadeHold> copy = holds; std::exchange(copy[nth].hold.*key, value) > value)
+        take(std::move(copy));
+  }
+
+  void reduce() {
+    cut_off_end();
+    for (std::ptrdiff_t size = std::ssize(holds) / 2; size > 1; size /= 2) remove_parts(size, 3);
+    remove_parts(1, kFew);
+    if (std::ssize(holds) > kFew) return;
+    // A hold that waits for no time and no thread depends less on the others.
+    lower(&Hold::wait_us, 0);
+    lower(&Hold::thread, 0);
+    if (holds.size() > 1) remove_parts(1, kFew);
+    for (const std::int64_t us : {100, 1'000, 10'000, 100'000}) lower(&Hold::for_us, us);
+  }
+
+  Scenario scenario;
+  const std::function<bool(const Scenario&)>& fails;
+  std::vector<MadeHold> holds = {};
+};
+
+}  // namespace
+
+void reduce_holds(Scenario scenario, std::vector<MadeHold> made,
+                  const std::function<bool(const Scenario&)>& fails) {
+  HoldReducer reducer{std::move(scenario), fails};
+  if (!reducer.take({}) && reducer.take(std::move(made))) reducer.reduce();
+  const auto is_idle = [](const FaultEntry& fault) { return fault.holds && fault.holds->empty(); };
+  if (std::erase_if(reducer.scenario.faults, is_idle) > 0) fails(reducer.scenario);
+}
+
+}  // namespace quorate::sim
