@@ -49,6 +49,9 @@ class GoTable {
     // A header need not say where the code is. Without C in the program, it is all of .text.
     const Elf64_Shdr text = file.section(".text");
     if (!words_.empty() && words_.back() == text.sh_size) header_.code = text.sh_addr;
+    constexpr std::size_t kTextInModule = 22;  // runtime.moduledata has a section since Go 1.26
+    const auto module = items_of<std::uint64_t>(file, file.section(".go.module"));
+    if (header_.code == 0 && module.size() > kTextInModule) header_.code = module[kTextInModule];
   }
 
   std::size_t size() const {
