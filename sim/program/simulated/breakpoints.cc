@@ -4,6 +4,7 @@
 
 #include "reports/words.h"
 #include "sim/explain/crash_stack.h"
+#include "sim/program/kernel/unwinder.h"
 
 namespace quorate::sim::program {
 
@@ -12,7 +13,7 @@ std::string breakpoints_in(const Machine& machine) {
   const auto quietly = [](const std::string& line) {
     return "pipe " + line + " | cat >/dev/null\n";
   };
-  std::string symbols, forgetting, stops, in_runtime = "0";
+  std::string symbols, forgetting, stops, in_abort, in_runtime = "0";
   for (const auto& [pid, process] : machine.processes) {
     if (!process.space || process.space->window().number == 0) continue;
     for (const auto& [at, region] : process.space->regions()) {
@@ -28,19 +29,25 @@ std::string breakpoints_in(const Machine& machine) {
       if ((region.protection & PROT_EXEC) != 0 && is_in_runtime({region.path}))
         in_runtime += " || ($pc >= " + hex(at) + " && $pc < " + hex(region.end) + ')';
     }
-    for (const auto& [id, thread] : machine.threads)
-      if (thread.pid == pid && thread.state != Thread::State::ended)
-        stops += "break_in " + hex(thread.registers.rip) + '\n';
+    for (const auto& [id, thread] : machine.threads) {
+      if (thread.pid != pid || thread.state == Thread::State::ended) continue;
+      const std::string stop = "break_in " + hex(thread.registers.rip) + '\n';
+      stops += stop;
+      if (std::ranges::count(stack_of(process, thread).frames, "abort", &CodeAddress::function) > 0)
+        in_abort = stop;
+    }
   }
   if (stops.empty()) return {};
   // The simulator takes the faults with SI_KERNEL: emulated instructions, and switch points.
   // The signal of abort() is only simulated, so gdb would not see it.
   const std::string crashes = quietly("catch signal SIGSEGV") +
                               "condition $bpnum $_siginfo.si_code != 128\n" +
-                              quietly("break abort");
+                              quietly("break abort if $aborts = 1");
+  // No thread comes back from there to the program's own code.
+  stops = in_abort.empty() ? "set $aborts = 0\n" + stops : "set $aborts = 1\n" + in_abort;
   return quietly("handle SIGSEGV SIGILL nostop noprint pass") + symbols + stops +
-         "define arrive\ndelete\n" + crashes + "while " + in_runtime + '\n' + quietly("finish") +
-         "end\nframe\nend\n" + "define leave\n" + forgetting + "end\n";
+         "define arrive\ndelete\n" + crashes + "while !$aborts && (" + in_runtime + ")\n" +
+         quietly("finish") + "end\nframe\nend\n" + "define leave\n" + forgetting + "end\n";
 }
 
 }  // namespace quorate::sim::program
