@@ -76,6 +76,7 @@ int Call::install(OpenFile::What what, int flags) const {
 Found Call::find(int directory, Path path, int flags) const {
   const std::string name = text(path);
   Viewpoint from = viewpoint();
+  from.copies_to = &disk;
   if (directory != AT_FDCWD && !name.starts_with('/'))
     from.directory = file_as<DiskFile>(directory, ENOTDIR).file;
   if (name.empty() && (flags & AT_EMPTY_PATH) != 0) return {from.directory, ".", from.directory};
@@ -86,6 +87,17 @@ FileRef Call::find_existing(int directory, Path path, int flags) const {
   const FileRef found = find(directory, path, flags).file;
   require(static_cast<bool>(found), ENOENT);
   return found;
+}
+
+// Its directory may have been renamed, so the real path does not lead there.
+FileRef Call::for_change(FileRef file) const {
+  if (file.installed == nullptr) return file;
+  const std::string name = file.installed->path.substr(file.installed->path.rfind('/') + 1);
+  for (InodeId id = FileSystem::kRoot; id < disk.end(); ++id)
+    if (const Inode& above = disk.at(id); above.copies_on_write && !above.copied.contains(name) &&
+                                          above.under->path + '/' + name == file.installed->path)
+      return {disk.copy_up(id, name)};
+  return file;
 }
 
 // ---- time

@@ -98,6 +98,12 @@ class Call {
   // `directory` is a descriptor or AT_FDCWD. `flags`: AT_SYMLINK_NOFOLLOW, AT_EMPTY_PATH.
   Found find(int directory, Path path, int flags) const;
   FileRef find_existing(int directory, Path path, int flags) const;
+  // For a call that is about to change the file: copies it up, if its directory allows that.
+  Found for_change(Found found) const {
+    found.file = for_change(found.file);
+    return found;
+  }
+  FileRef for_change(FileRef file) const;
   Viewpoint viewpoint() const {
     return {process.directory, process.pid, &machine, &kernel.surroundings()};
   }

@@ -72,6 +72,7 @@ std::size_t part_that_fits(const Call& call, InodeId file, std::uint64_t offset,
 // `event`: of inotify.
 void name_changed(Call& call, const Found& place, InodeId file, std::uint32_t event,
                   std::uint32_t cookie = 0) {
+  call.kernel.agenda.now = call.now() + call.kernel.surroundings().name_time();
   touch(call, place.directory.inode);
   notify(call.kernel, call.machine, place.directory.inode,
          event | (S_ISDIR(call.disk.at(file).mode) ? IN_ISDIR : 0), place.name, cookie);

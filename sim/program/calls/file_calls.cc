@@ -100,8 +100,11 @@ long sys_openat(Call& call, int directory, Path path, int flags, mode_t mode) {
     require(type != S_IFLNK, ELOOP);
     require(type != S_IFSOCK, ENXIO);
     require(type != S_IFDIR || !(writes || (flags & O_CREAT) != 0), EISDIR);
-    require(opened.file.inode != 0 || !(writes || (flags & O_TRUNC) != 0), EROFS);
-    if (found.file && (writes || (flags & O_TRUNC) != 0)) require_writable(call, found.file.inode);
+    if (found.file && (writes || (flags & O_TRUNC) != 0)) {
+      opened.file = call.for_change(found.file);
+      require(opened.file.inode != 0, EROFS);
+      require_writable(call, opened.file.inode);
+    }
     if (type == S_IFIFO && opened.file.inode != 0)
       return open_pipe(call, Pipe::kNamed + opened.file.inode, flags & ~kOnlyForOpening);
   }
@@ -294,7 +297,7 @@ long sys_ftruncate(Call& call, int descriptor, long size) {
 
 long sys_truncate(Call& call, Path path, long size) {
   require(size >= 0, EINVAL);
-  const FileRef file = call.find_existing(AT_FDCWD, path, 0);
+  const FileRef file = call.for_change(call.find_existing(AT_FDCWD, path, 0));
   require(!S_ISDIR(mode_of(call.disk, file)), EISDIR);
   require(file.inode != 0, EROFS);
   resize_on_disk(call, file.inode, size);

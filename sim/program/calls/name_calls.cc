@@ -54,9 +54,9 @@ long sys_symlink(Call& call, Path target, Path path) {
 }
 
 long sys_linkat(Call& call, int old_directory, Path old_path, int directory, Path path, int flags) {
-  const FileRef file = call.find_existing(
+  const FileRef file = call.for_change(call.find_existing(
       old_directory, old_path,
-      (flags & AT_EMPTY_PATH) | ((flags & AT_SYMLINK_FOLLOW) != 0 ? 0 : kNoFollow));
+      (flags & AT_EMPTY_PATH) | ((flags & AT_SYMLINK_FOLLOW) != 0 ? 0 : kNoFollow)));
   const Found place = call.find(directory, path, kNoFollow);
   require(!place.file, EEXIST);
   require_changeable(call, place);
@@ -76,7 +76,7 @@ long sys_link(Call& call, Path old_path, Path path) {
 
 long sys_unlinkat(Call& call, int directory, Path path, int flags) {
   require((flags & ~AT_REMOVEDIR) == 0, EINVAL);
-  const Found found = call.find(directory, path, kNoFollow);
+  const Found found = call.for_change(call.find(directory, path, kNoFollow));
   require(static_cast<bool>(found.file), ENOENT);
   const bool is_directory = S_ISDIR(mode_of(call.disk, found.file));
   require(is_directory == (flags != 0), is_directory ? EISDIR : ENOTDIR);
@@ -99,8 +99,8 @@ long sys_renameat2(Call& call, int old_directory, Path old_path, int directory, 
                    unsigned flags) {
   const bool exchanges = flags == RENAME_EXCHANGE;
   require(exchanges || (flags & ~RENAME_NOREPLACE) == 0, EINVAL);
-  const Found from = call.find(old_directory, old_path, kNoFollow);
-  const Found to = call.find(directory, path, kNoFollow);
+  const Found from = call.for_change(call.find(old_directory, old_path, kNoFollow));
+  const Found to = call.for_change(call.find(directory, path, kNoFollow));
   require(!is_dots(from) && !is_dots(to), EBUSY);
   require(from.file && (to.file || !exchanges), ENOENT);
   require(!to.file || flags != RENAME_NOREPLACE, EEXIST);
@@ -129,8 +129,9 @@ long sys_rename(Call& call, Path old_path, Path path) {
 
 long sys_faccessat2(Call& call, int directory, Path path, int wanted, int flags) {
   require((wanted & ~(R_OK | W_OK | X_OK)) == 0, EINVAL);
-  const FileRef file = call.find(directory, path, flags).file;
+  FileRef file = call.find(directory, path, flags).file;
   if (!file) return -ENOENT;
+  if ((wanted & W_OK) != 0) file = call.for_change(file);
   require((wanted & W_OK) == 0 || file.inode != 0, EROFS);
   require((wanted & X_OK) == 0 || (mode_of(call.disk, file) & 0111) != 0, EACCES);
   if ((wanted & W_OK) != 0) require_writable(call, file.inode);
@@ -181,6 +182,7 @@ long sys_getcwd(Call& call, Address to, std::size_t size) {
 // ---- attributes
 
 long set_mode(Call& call, FileRef file, mode_t mode) {
+  file = call.for_change(file);
   require(file.inode != 0, EROFS);
   call.disk.edit(file.inode).mode = (mode_of(call.disk, file) & S_IFMT) | (mode & 07777);
   notify_of_file(call.kernel, call.machine, file.inode, IN_ATTRIB);
@@ -226,8 +228,9 @@ std::int64_t file_time(Call& call, timespec given, std::int64_t old_ns) {
 }
 
 long sys_utimensat(Call& call, int directory, Path path, Address times, int flags) {
-  const FileRef file = path == Path{} ? call.file_as<DiskFile>(directory, EINVAL).file
-                                      : call.find_existing(directory, path, flags);
+  const FileRef file =
+      call.for_change(path == Path{} ? call.file_as<DiskFile>(directory, EINVAL).file
+                                     : call.find_existing(directory, path, flags));
   require(file.inode != 0, EROFS);
   constexpr timespec kNow{0, UTIME_NOW};
   const auto [read, written] =

@@ -126,6 +126,25 @@ InodeId FileSystem::create(std::uint32_t mode) {
   return end() - 1;
 }
 
+InodeId FileSystem::copy_up(InodeId directory, const std::string& name) {
+  const InstalledFile& real = *at(directory).under->find(name);
+  if (real.size > kMostWritten) throw CannotRun(real.path + " is too large to be changed in a run");
+  const std::vector<char> bytes =
+      S_ISREG(real.mode) ? real.items<char>(0, real.size) : std::vector<char>();
+  const InodeId id = create(real.mode);
+  Inode &copy = edit(id), &parent = edit(directory);
+  copy.links = 1;
+  copy.parent = directory;
+  copy.name = name;
+  copy.target = real.target;
+  copy.data.write(0, {bytes.data(), bytes.size()});
+  copy.durable_data = copy.data;
+  copy.copies_on_write = S_ISDIR(real.mode);
+  if (copy.copies_on_write) copy.under = &real;
+  parent.copied.insert(name);
+  return parent.entries[name] = parent.durable_entries[name] = id;
+}
+
 // On the strict disk its name may come back beside the next file with that number. A mapped file
 // and a working directory may still be in use.
 void FileSystem::release(InodeId id) {

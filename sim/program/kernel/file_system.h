@@ -75,6 +75,8 @@ struct Inode {
   Entries entries, durable_entries;
   const InstalledFile* under = nullptr;  // a real directory, whose names show where it has none
   bool is_in_memory = false;             // as in /run: takes no room, and goes with the power
+  bool copies_on_write = false;          // so the files of `under` can be changed
+  std::set<std::string, std::less<>> copied;  // names of `under` that no longer show
 
   // A file on the disk that a program has written, unlike those that a machine begins with.
   bool is_stored() const {
@@ -133,6 +135,8 @@ class FileSystem {
   // ---- names. These check nothing.
 
   InodeId create(std::uint32_t mode);  // without a name
+  // Replaces a file of Inode::under by a durable copy.
+  InodeId copy_up(InodeId directory, const std::string& name);
   // For one that has lost its last name, and is not open. Its room and its number are free again.
   void release(InodeId id);
   void link(InodeId directory, const std::string& name, InodeId id, Time now);

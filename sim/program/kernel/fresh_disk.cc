@@ -166,6 +166,16 @@ InodeId make_folder(FileSystem& disk, std::string_view absolute_path) {
   return make_path(disk, absolute_path, S_IFDIR | 0755);
 }
 
+void make_private(FileSystem& disk, const std::string& absolute_path) {
+  Inode& folder = make_directory(disk, absolute_path);
+  if (folder.under == nullptr) return;
+  folder.copies_on_write = true;
+  for (const auto& [name, id] : folder.entries) {
+    folder.copied.insert(name);
+    if (S_ISDIR(disk.at(id).mode)) make_private(disk, absolute_path + '/' + name);
+  }
+}
+
 void put_file(FileSystem& disk, std::string_view absolute_path, std::string_view text) {
   const InodeId id =
       make_path(disk, absolute_path, S_IFREG | (text.starts_with("#!") ? 0755 : 0644));

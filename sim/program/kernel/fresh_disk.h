@@ -24,6 +24,9 @@ FileSystem fresh_disk(const std::string& host_name, std::string_view hosts,
 // Makes a folder the disk's own, so that it takes new files. The real ones in it still show.
 InodeId make_folder(FileSystem& disk, std::string_view absolute_path);
 
+// The same, but the real files in it and below it can be changed, too: they are copied on write.
+void make_private(FileSystem& disk, const std::string& absolute_path);
+
 // Makes the directories that it needs. It is not durable yet.
 void put_file(FileSystem& disk, std::string_view absolute_path, std::string_view text);
 

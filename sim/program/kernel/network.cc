@@ -391,19 +391,21 @@ bool Network::send_datagram(Socket& socket, const Endpoint& to, std::string byte
   flying.datagram.from = socket.local;
   flying.datagram.bytes = std::move(bytes);
   if (socket.state != State::open) socket.local = bound;
+  const auto fly = [&](Duration delay) {
+    flying_[++made_] = flying;
+    agenda_->add(agenda_->now + delay, Due::Kind::datagram, made_);
+    flying.ticket = 0;
+  };
   if (machine == socket.machine) {
-    receive_datagram(flying);
+    const Duration delay = socket.is_unix ? Duration() : surroundings_->loopback_delay();
+    delay == Duration() ? receive_datagram(flying) : fly(delay);
     return true;
   }
   if (surroundings_->blocked_until(socket.machine, machine) > agenda_->now) return true;
   flying.ticket = surroundings_->sends(socket.machine, machine, flying.datagram.bytes);
   const std::vector<Duration> delays = surroundings_->datagram_delays(socket.machine, machine);
   if (delays.empty() && flying.ticket != 0) surroundings_->carried(flying.ticket, false, false);
-  for (const Duration delay : delays) {
-    flying_[++made_] = flying;
-    agenda_->add(agenda_->now + delay, Due::Kind::datagram, made_);
-    flying.ticket = 0;
-  }
+  for (const Duration delay : delays) fly(delay);
   return true;
 }
 
@@ -450,6 +452,8 @@ void Network::transmit(Socket& from, Kind kind, std::string bytes) {
     segment.arrives_at = agenda_->now + surroundings_->delay(from.machine, from.remote_machine);
     if (kind == Kind::data)
       segment.ticket = surroundings_->sends(from.machine, from.remote_machine, segment.bytes);
+  } else if (kind == Kind::data && !from.is_unix && surroundings_->loopback_delay() > Duration()) {
+    segment.arrives_at = agenda_->now + surroundings_->loopback_delay();
   } else if (from.sent.empty() && kind != Kind::dial) {
     return receive(from, segment);
   }

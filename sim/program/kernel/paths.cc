@@ -80,7 +80,11 @@ FileRef entry_of(const FileSystem& disk, FileRef directory, std::string_view nam
   }
   if (const auto entry = inode.entries.find(name); entry != inode.entries.end())
     return {entry->second, nullptr, directory.pid, directory.item};
-  return {0, inode.under == nullptr ? nullptr : inode.under->find(name)};
+  if (inode.under == nullptr || inode.copied.contains(name)) return {};
+  const InstalledFile* const real = inode.under->find(name);
+  if (inode.copies_on_write && from.copies_to != nullptr && real != nullptr && S_ISDIR(real->mode))
+    return {from.copies_to->copy_up(directory.inode, std::string(name))};
+  return {0, real};
 }
 
 Found walk(const FileSystem& disk, const Viewpoint& from, FileRef start, std::string_view path,
@@ -185,7 +189,8 @@ Listing list_directory(const FileSystem& disk, FileRef directory, const Viewpoin
   }
   if (real != nullptr)
     for (const auto& [name, file] : real->entries())
-      if (file) all.try_emplace(name, FileRef{0, file});
+      if (file && (directory.inode == 0 || !disk.at(directory.inode).copied.contains(name)))
+        all.try_emplace(name, FileRef{0, file});
   return {all.begin(), all.end()};
 }
 

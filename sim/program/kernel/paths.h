@@ -42,6 +42,9 @@ struct Viewpoint {
   int pid = 0;
   const Machine* machine = nullptr;  // null: /proc shows no processes
   Surroundings* around = nullptr;    // hears of the paths that /proc and /sys lack
+  // The disk itself, if the look-up may copy up the directories on its way
+  // (Inode::copies_on_write).
+  FileSystem* copies_to = nullptr;
 };
 
 // `follows`: whether a symbolic link at the end is followed. Throws CallFails for what is wrong

@@ -35,6 +35,8 @@ class Surroundings {
   // ---- links between two machines
 
   virtual Duration delay(Party /*from*/, Party /*to*/) { return microseconds(200); }
+  // Of TCP's data and of UDP within one machine.
+  virtual Duration loopback_delay() { return {}; }
   // One for each time that a UDP datagram arrives.
   virtual std::vector<Duration> datagram_delays(Party from, Party to) { return {delay(from, to)}; }
   // Nothing gets through before that.
@@ -51,6 +53,8 @@ class Surroundings {
   // ---- disks
 
   virtual Duration sync_time(Party /*machine*/) { return microseconds(200); }
+  // What a call takes in addition for each name that it makes or removes.
+  virtual Duration name_time() { return {}; }
   virtual bool fails_sync(Party /*machine*/) { return false; }
   // Asked at each read and write of a file that the programs have stored.
   virtual bool fails_read(Party /*machine*/) { return false; }
