@@ -1,6 +1,7 @@
 #include "reports/failure_text.h"
 
 #include "reports/utf8.h"
+#include "reports/violation_text.h"
 #include "reports/words.h"
 
 namespace quorate::reports {
@@ -15,7 +16,8 @@ std::vector<std::string> named_runs(const SweepResult& sweep, GivenUp SweptScena
     for (const GivenUp::Run& run : runs.named)
       texts.push_back(printable(scenario.file + ", seed " + std::to_string(run.seed) + ": " +
                                 before_reason + run.reason) +
-                      "\n    " + printable(run.repro));
+                      "\n    " + printable(run.repro) +
+                      (run.waits.empty() ? "" : '\n' + waits_text(run.waits)));
     if (!runs.named.empty() && runs.runs > runs.named.size())
       texts.push_back(printable(scenario.file) + ": and " + grouped(runs.runs - runs.named.size()) +
                       " more");
@@ -48,6 +50,30 @@ std::string seeds_text(const BrokenSeeds& broken, std::size_t most) {
     if (next - first > 1) text += ".." + std::to_string(seeds[next - 1]);
   }
   return next < broken.runs ? text + " and " + grouped(broken.runs - next) + " more" : text;
+}
+
+std::string failed_test_text(const Failure& failure, const SweepResult& sweep) {
+  const SweptScenario& test = sweep.scenarios[failure.broken.front().scenario];
+  const std::uint64_t runs = runs_of(failure);
+  std::string text =
+      "  " + printable(test.file) + "   " +
+      (runs == test.runs && runs > 1 ? "fails with every seed (" + grouped(runs) + "): "
+                                     : grouped(runs) + " of " + counted(test.runs, "seed") +
+                                           (runs == 1 ? " fails: " : " fail: "));
+  if (!failure.first || failure.first->violations.empty())
+    return text + printable(failure.place) + '\n';
+  const Violation& first = failure.first->violations.front();
+  text += printable(first.sentence) + '\n';
+  const auto add = [&text](const std::string& line) { text += "    " + printable(line) + '\n'; };
+  const bool is_extreme = failure.extreme_runs == runs;
+  if (!first.needed_speed.empty())
+    add(is_extreme ? "depends on speed: only " + first.needed_speed + " shows it"
+                   : first.needed_speed + " causes it, but it also shows at the usual speed");
+  else if (is_extreme && runs < test.runs)
+    add("so far only a very fast or very slow machine has shown it");
+  for (const Clue& hold : first.holds) add(hold.words);
+  add(failure.first->repro);
+  return text;
 }
 
 std::string nearby_text(const KeptFailure& kept, const SweepResult& sweep) {

@@ -43,6 +43,10 @@ void map_violation(const JsonMapping& json, Violation& violation) {
   if (json.has("cycle", !violation.cycle.empty())) map_cycle(json["cycle"], violation.cycle);
   if (json.has("holds", !violation.holds.empty())) map_clues(json["holds"], violation.holds);
   if (json.has("waits", !violation.waits.empty())) map_clues(json["waits"], violation.waits);
+  if (json.has("needed_speed", !violation.needed_speed.empty())) {
+    json["needed_speed"].text(violation.needed_speed);
+    json["tolerated"].flag(violation.is_tolerated);
+  }
   if (json.has("followed", !violation.followed.empty())) json["followed"].text(violation.followed);
   if (json.has("trail", !violation.trail.empty())) map_clues(json["trail"], violation.trail);
 }
@@ -155,6 +159,7 @@ void map_given_up(const JsonMapping& json, GivenUp& given_up) {
     item["seed"].count(run.seed);
     item["reason"].text(run.reason);
     item["repro"].text(run.repro);
+    if (item.has("waits", !run.waits.empty())) map_clues(item["waits"], run.waits);
   });
 }
 
@@ -195,6 +200,8 @@ void map_failure(const JsonMapping& json, Failure& failure, const SweepResult& s
   json["check"].text(failure.check);
   json["place"].text(failure.place);
   json.derived("runs", runs_of(failure));
+  if (json.has("extreme_runs", failure.extreme_runs > 0))
+    json["extreme_runs"].count(failure.extreme_runs);
   if (is_known(failure, sweep)) json.derived("known", true);
   const JsonMapping broken = json["broken"];
   broken.list(failure.broken, map_broken, sweep);
@@ -294,6 +301,8 @@ void map_sweep(const JsonMapping& json, SweepResult& sweep) {
     map_source(json["source"], sweep.source ? *sweep.source : sweep.source.emplace());
   if (json.has("version", !sweep.version.empty())) json["version"].text(sweep.version);
   json["commit"].text_or_null(sweep.commit);
+  if (json.has("scenario_noun", sweep.scenario_noun != SweepResult().scenario_noun))
+    json["scenario_noun"].text(sweep.scenario_noun);
   json["plan"].text(sweep.plan);
   if (json.has("strategy")) json["strategy"].text(sweep.strategy);
   map_shards(json["shards"], sweep.shards);

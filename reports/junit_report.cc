@@ -128,6 +128,9 @@ TestCase scenario_case(const SweepResult& sweep, std::size_t index) {
   }
   const std::uint64_t known = known_runs(sweep, index);
   if (known > 0) test.output += "\nknown failures in " + counted(known, "run");
+  for (const Failure& failure : sweep.failures)
+    if (is_tolerated(failure) && failure.broken.front().scenario == index)
+      test.output += '\n' + failed_test_text(failure, sweep);
   if (scenario.violations == known) return test;
   test.outcome = "failure";
   test.type = "violation";

@@ -41,7 +41,12 @@ struct Violation {
   std::vector<Clue> trail = {};                    // of the value that is missed, on the disks
   std::string followed = {};                       // or of this text, which the user has chosen
   std::vector<Clue> holds = {};                    // of threads, without which the run passes
+  std::string needed_speed = {};  // "a very slow machine": that alone causes it, without any hold
+  bool is_tolerated = false;      // such a failure does not fail this sweep
 };
+
+// The check of `quorate test`. Such a failure belongs to one scenario, which is its test.
+inline constexpr const char* kTestCheck = "always_passes";
 
 // The check of programs' own assertions. The place of such a failure is its message.
 inline constexpr const char* kAssertionCheck = "always_assertions_hold";

@@ -104,7 +104,14 @@ std::optional<Jump> jump_of(const KeptFailure& kept, const SweepResult& sweep) {
   return jump_between(kept.rates, rates_of(failure_of(kept, sweep), sweep));
 }
 
+bool is_tolerated(const Failure& failure) {
+  return failure.first &&
+         std::ranges::any_of(failure.first->violations, &Violation::is_tolerated) &&
+         failure.extreme_runs == runs_of(failure);
+}
+
 bool is_known(const Failure& failure, const SweepResult& sweep) {
+  if (is_tolerated(failure)) return true;
   return std::ranges::any_of(sweep.kept, [&](const KeptFailure& kept) {
     return kept.is_known && failure.check == kept.check && failure.place == kept.place &&
            !jump_of(kept, sweep);

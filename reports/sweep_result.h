@@ -31,7 +31,8 @@ struct GivenUp {
   struct Run {
     std::uint64_t seed = 0;
     std::string reason;
-    std::string repro;  // the command that makes it again
+    std::string repro;             // the command that makes it again
+    std::vector<Clue> waits = {};  // of its threads; only the first run has them
   };
 
   std::uint64_t runs = 0;
@@ -86,6 +87,7 @@ struct Failure {
   QuickestRun quickest = {};
   std::string shrunk = {};  // the quickest run as the text of a minimal scenario; may be empty
   bool is_rare = false;     // hardly any run near that one shows it; known once it is shrunk
+  std::uint64_t extreme_runs = 0;  // on a very fast or very slow machine
 };
 
 // A file of the failure folder.
@@ -174,6 +176,7 @@ struct SweepResult {
   std::string commit;                      // empty: unknown
   std::string plan;                        // the seeds that were asked for, in words
   std::string strategy = "uniform";        // another one only in results of release 0.1
+  std::string scenario_noun = "scenario";
   Shards shards;
   std::optional<Resume> resume;
   UnshownMistake unshown;  // as in a replay
@@ -222,7 +225,9 @@ Rates rates_of(const Failure* failure, const SweepResult& sweep);
 // Nothing for a part of a sweep.
 std::optional<Jump> jump_of(const KeptFailure& kept, const SweepResult& sweep);
 
-// Its file says so, and its rate has not jumped.
+// It needs nothing but an extreme speed, has shown at no other, and the sweep allows that.
+bool is_tolerated(const Failure& failure);
+// It is tolerated; or its file says so, and its rate has not jumped.
 bool is_known(const Failure& failure, const SweepResult& sweep);
 // A known assertion, which ends no run.
 bool is_passed_over(const Failure& failure, const SweepResult& sweep);

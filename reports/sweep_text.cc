@@ -53,7 +53,7 @@ class SweepText {
            listed("Far more costly than the rest", costly_texts(sweep_)) +
            named("Not checked whether they repeat", unrepeated_runs(sweep_)) +
            named("Runs without a verdict", given_up_runs(sweep_)) + failures() + kept_stories() +
-           kept() + objections() + '\n' + verdict();
+           kept() + failed_tests() + objections() + '\n' + verdict();
   }
 
  private:
@@ -95,7 +95,7 @@ class SweepText {
   std::string rows() const {
     if (sweep_.scenarios.empty() || (folds_rows() && sweep_.violations == 0)) return {};
     Table table({Align::left, Align::right, Align::left, Align::left}, options_.colour);
-    table.row({{"scenario"}, {"runs"}, {"verdict"}, {"digest"}});
+    table.row({{sweep_.scenario_noun}, {"runs"}, {"verdict"}, {"digest"}});
     for (const SweptScenario& scenario : sweep_.scenarios)
       if (!folds_rows() || scenario.violations > 0)
         table.row({{scenario.file},
@@ -106,7 +106,7 @@ class SweepText {
   }
 
   std::string verdict() const {
-    const std::string scenarios = counted(sweep_.scenarios.size(), "scenario");
+    const std::string scenarios = counted(sweep_.scenarios.size(), printable(sweep_.scenario_noun));
     const std::uint64_t known = known_runs(sweep_);
     if (sweep_.violations > known) {
       std::uint64_t violated = 0;
@@ -172,7 +172,7 @@ class SweepText {
   void add_coverage(Table& table) const {
     std::uint64_t not_run = 0;
     for (const SweptScenario& scenario : sweep_.scenarios) not_run += scenario.runs == 0;
-    if (folds_rows() && not_run > 0) table.row("not run", counted(not_run, "scenario"));
+    if (folds_rows() && not_run > 0) table.row("not run", counted(not_run, sweep_.scenario_noun));
     const std::size_t probes = sweep_.probes.size() + observed(Kind::assertion).size();
     if (probes > 0) table.row("probes", reached_of(probes, unreached_probes_.size()) + " reached");
     if (!sweep_.fault_pairs.empty())
@@ -187,7 +187,8 @@ class SweepText {
       table.row("bound", "fewer than 1 in " + grouped(std::floor(1 / *bound), 0) +
                              " such runs fail (95 % confidence)");
     if (folds_rows() || (!options_.details && !details().empty()))
-      table.row("more", "--details lists each scenario, and what no run reached");
+      table.row("more",
+                "--details lists each " + sweep_.scenario_noun + ", and what no run reached");
   }
 
   std::string details() const {
@@ -223,18 +224,30 @@ class SweepText {
     std::string list, stories;
     for (const Failure& failure : sweep_.failures) {
       if (is_known(failure, sweep_)) continue;
+      if (failure.first) stories += story(*failure.first);
+      if (failure.check == kTestCheck) continue;
       list += '\n' + wrapped(printable(failure.place), 2, options_.columns) + "  " +
               printable(failure.check) + ", " + counted(runs_of(failure), "run") + '\n';
       for (const BrokenSeeds& broken : failure.broken)
         list += wrapped(printable(sweep_.scenarios[broken.scenario].file) + ": " +
                             seeds_text(broken, kMostSeeds),
                         4, options_.columns);
-      if (failure.first) stories += story(*failure.first);
     }
     // The story of a single broken run says it all.
-    return sweep_.violations > known_runs(sweep_) + 1
+    return sweep_.violations > known_runs(sweep_) + 1 && !list.empty()
                ? "\nBroken seeds, by check and place:\n" + list + stories
                : stories;
+  }
+
+  std::string failed_tests() const {
+    std::string failed, tolerated;
+    for (const Failure& failure : sweep_.failures)
+      if (failure.check == kTestCheck && (is_tolerated(failure) || !is_known(failure, sweep_)))
+        (is_tolerated(failure) ? tolerated : failed) += failed_test_text(failure, sweep_);
+    return (tolerated.empty()
+                ? ""
+                : "\nDependent on speed, and counted as known (--any-speed makes them fail):\n") +
+           tolerated + (failed.empty() ? "" : "\nFailed tests:\n") + failed;
   }
 
   // Of those that no seed of this sweep has shown.

@@ -69,6 +69,10 @@ std::string clues_text(const std::string& title, const std::vector<Clue>& clues)
 
 }  // namespace
 
+std::string waits_text(const std::vector<Clue>& waits) {
+  return clues_text("What the threads wait for", waits);
+}
+
 std::string check_text(const Violation& violation) {
   if (violation.tier.empty()) return violation.check;
   return violation.check + " (" + violation.tier + ')';
@@ -89,6 +93,7 @@ std::string violation_text(const ReplayResult& run) {
     facts.row("breaks", first.clause + " of the fault model: " + first.clause_says);
   facts.row("virtual time", virtual_time(first.at_us));
   if (first.stalled_at_us) facts.row("progress stops", virtual_time(*first.stalled_at_us));
+  if (!first.needed_speed.empty()) facts.row("needs", first.needed_speed);
   if (!run.page.empty()) facts.row("page", run.page);
   out += facts.text(2);
 
@@ -96,7 +101,7 @@ std::string violation_text(const ReplayResult& run) {
     out += "\nEach of these transactions must come before the next:\n" + cycle_text(first.cycle);
   out += listed("The stack", first.stack);
   out += holds_text(first.holds);
-  out += clues_text("What the threads wait for", first.waits);
+  out += waits_text(first.waits);
   const std::string text = first.followed.empty() ? "The missing value" : printable(first.followed);
   out += clues_text(text + " on the disks", first.trail);
   if (run.why) out += why_text(*run.why);

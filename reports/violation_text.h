@@ -20,4 +20,7 @@ std::string holds_text(const std::vector<Clue>& holds);
 // Of a file's name with control characters the command is not exact: they become '?'.
 std::string violation_text(const ReplayResult& run);
 
+// A paragraph on the threads of a hang. Empty without any.
+std::string waits_text(const std::vector<Clue>& waits);
+
 }  // namespace quorate::reports

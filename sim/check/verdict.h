@@ -30,6 +30,7 @@ struct Violated {
   std::string anomaly = {};       // "write skew", or the cause of a crash; sweeps group by it
   std::string missed_value = {};  // of the write that a read should have found
   bool is_passed_over = false;    // a known assertion, after which the run has passed all checks
+  bool is_at_extreme_speed = false;  // its machine was very fast or very slow
 };
 
 class Verdict {

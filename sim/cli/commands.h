@@ -16,7 +16,9 @@ void add_check(Program& program);
 void add_manual(Program& program);
 void add_init(Program& program);
 void add_run(Program& program);
-// Takes the words after -- for `init` and `run`, as the parser would split one like [a,b].
+// Also adds --test to the command `run`.
+void add_test(Program& program);
+// Takes the words after -- for `init`, `run` and `test`, as the parser would split one like [a,b].
 using CommandWords = std::vector<std::string>;
 void take_lone_command(Program& program, std::vector<std::string>& words);
 // Adds --real to the command `replay`.

@@ -1,11 +1,22 @@
 #include "sim/cli/run.h"
 
+#include "reports/utf8.h"
 #include "sim/cli/commands.h"
 #include "sim/cli/system_options.h"
 #include "sim/commands/as_typed.h"
 #include "sim/store/store_kind.h"
 
 namespace quorate::cli {
+
+namespace {
+
+// A scenario's file may follow --, too.
+bool is_program(const std::string& word) {
+  return word.starts_with("pytest") || word.starts_with("python") ||
+         (!word.ends_with(".json") && ::access(word.c_str(), X_OK) == 0);
+}
+
+}  // namespace
 
 int run(int argc, char** argv) {
   const Program bare{
@@ -19,6 +30,7 @@ int run(int argc, char** argv) {
           "in the manual. Without a system file, commands test a built-in key-value store.",
       .footer =
           "To begin:\n"
+          "  quorate test -- ./raft.test\n"
           "  quorate init -- ./server {id} {addresses}\n"
           "  quorate sweep system.json\n"
           "\n"
@@ -29,6 +41,7 @@ int run(int argc, char** argv) {
   const sim::StoreKind store;
   add_init(program);
   add_run(program);
+  add_test(program);
   for (const auto add : {add_sweep, add_replay, add_why, add_shrink, add_explore, add_merge,
                          add_scenarios, add_checks})
     add(program, store);
@@ -47,6 +60,14 @@ int run(int argc, char** argv) {
   std::vector<std::string> words(argv, argv + argc);
   take_lone_command(program, words);
   const bool names_programs = take_programs(program, words);
+  if (const auto rest = std::ranges::find(words, "--");
+      rest < words.end() - 1 && words[1] == "sweep" && is_program(rest[1])) {
+    program.command("sweep").action = [line = command_line_of({rest, words.end()})]() -> int {
+      throw BadInput(
+          "sweep takes scenarios or a system file. To sweep a test program:\n  quorate test " +
+          reports::printable(line));
+    };
+  }
   std::vector<char*> changed;
   for (std::string& word : words) changed.push_back(word.data());
   const auto count = static_cast<int>(changed.size());

@@ -21,7 +21,7 @@ namespace quorate::cli {
 namespace {
 
 struct LoneArguments {
-  std::string seed = "1";
+  std::string seed;
   std::uint64_t memory_mib = sim::program::LoneCommand().memory_mib;
 };
 
@@ -45,7 +45,7 @@ int run_lone([[maybe_unused]] const LoneArguments& given,
   const sim::program::LoneResult result = sim::program::run_alone(
       {.words = words,
        .folder = std::filesystem::current_path(),
-       .seed = parse_seed("--seed", given.seed),
+       .seed = given.seed.empty() ? 1 : parse_seed("--seed", given.seed),
        .memory_mib = given.memory_mib,
        .read = read_input,
        .is_input_at_hand = ::fstat(STDIN_FILENO, &input) == 0 && S_ISREG(input.st_mode),
@@ -90,7 +90,9 @@ void add_run(Program& program) {
 
 void take_lone_command(Program& program, std::vector<std::string>& words) {
   const auto rest = std::ranges::find(words, "--");
-  if (rest == words.end() || words.size() < 2 || (words[1] != "run" && words[1] != "init")) return;
+  if (rest == words.end() || words.size() < 2 ||
+      (words[1] != "run" && words[1] != "init" && words[1] != "test"))
+    return;
   program.command(words[1]).arguments<CommandWords>().assign(rest + 1, words.end());
   words.erase(rest, words.end());
 }

@@ -137,7 +137,7 @@ bool FailureFolder::record(reports::SweepResult& result) {
     is_written = write(kept.file, updated(before->second, kept, result)) && is_written;
   }
   for (const reports::Failure& failure : result.failures) {
-    if (kept_of(failure, result) != nullptr) continue;
+    if (kept_of(failure, result) != nullptr || is_tolerated(failure)) continue;
     std::string name = reports::failure_id(failure.check, failure.place);
     while (files_.contains(path_of(name + ".json"))) name += '_';  // somebody has edited that one
     const std::string path = path_of(name + ".json");

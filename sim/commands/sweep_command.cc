@@ -194,6 +194,7 @@ void replace_fitting(const sim::NodeKind& kind, SweepArguments& arguments, bool 
 }
 
 int run_sweep(const sim::NodeKind& sound, SweepArguments arguments) {
+  const bool has_stated_end = !arguments.seeds.empty() || !arguments.lasts.empty();
   catch_interrupts();
   const bool is_reticent = arguments.report.json && arguments.lasts.empty();
   replace_fitting(sound, arguments, is_reticent);
@@ -209,6 +210,10 @@ int run_sweep(const sim::NodeKind& sound, SweepArguments arguments) {
                             .progress = {},
                             .commit = commit,
                             .build = arguments.results.empty() ? 0 : sim::current_build()};
+  if (const auto enough = sound.traits().enough_seeds; enough && !has_stated_end)
+    options.plan.last_seed =
+        options.plan.first_seed +
+        std::min(options.plan.last_seed - options.plan.first_seed, *enough - 1);
   const bool is_shard = !arguments.shard.empty();
   check_needed_probes(arguments.report, sound.probes_of(tested.scenarios), is_shard);
   const HistoryFolder histories(arguments.history);

@@ -39,9 +39,11 @@ void add_violations(const NodeKind& kind, const Scenario& scenario, const RunRes
     first.stack = crash_stack(kind, scenario, result.seed);
   else
     first.stack = stack_lines(recorded.autopsy.crash_stack);
-  for (const Autopsy::Wait& wait : recorded.autopsy.waits) {
-    constexpr std::size_t kFrames = 4;
-    first.waits.emplace_back(wait.clue).stack = stack_lines(wait.stack, kFrames);
+  first.waits = clues_of(recorded.autopsy.waits);
+  if (recorded.autopsy.output) {
+    first.last_lines = *recorded.autopsy.output;
+    first.story_events.clear();
+    first.standings.clear();
   }
   first.holds = needed_holds(kind, scenario, result.seed);
   first.followed = followed;
@@ -123,6 +125,14 @@ reports::Violation violation_of(const NodeKind& kind, const Violated& violated) 
   return violation;
 }
 
+std::vector<reports::Clue> clues_of(const std::vector<Autopsy::Wait>& waits) {
+  constexpr std::size_t kFrames = 4;
+  std::vector<reports::Clue> clues;
+  for (const Autopsy::Wait& wait : waits)
+    clues.emplace_back(wait.clue).stack = stack_lines(wait.stack, kFrames);
+  return clues;
+}
+
 std::string place_of_fault(const Scenario& scenario, std::size_t index, FaultKind kind) {
   const bool is_drawn = index >= scenario.faults.size();
   return (is_drawn ? "/random_faults" : "/faults/" + std::to_string(index)) + ": " +
@@ -162,7 +172,7 @@ reports::ReplayResult replay(const NodeKind& kind, const Scenario& scenario, std
   const Scenario& varied = draw_plan(scenario, seed, plan);
   result.cluster = kind.describe(varied, plan.world.nodes);
   result.variations = variation_names(scenario, plan.variations);
-  result.repro = command_for(kind, "replay", scenario.file, seed) + " --trace";
+  result.repro = kind.repro(scenario.file, seed);
   add_figures(kind, scenario, run, result);
   if (differs)
     (run.has_ended_by_failure() ? run.further_violations.emplace_back() : run.violated.emplace()) =

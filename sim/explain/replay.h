@@ -6,6 +6,7 @@
 
 #include "reports/diagram.h"
 #include "reports/result.h"
+#include "sim/run/autopsy.h"
 #include "sim/run/node_kind.h"
 #include "sim/run/trace.h"
 
@@ -26,6 +27,9 @@ reports::ReplayResult replay(const NodeKind& kind, const Scenario& scenario, std
 
 // With the tier of its check and the title of its clause.
 reports::Violation violation_of(const NodeKind& kind, const Violated& violated);
+
+// Each with the innermost frames of its own code.
+std::vector<reports::Clue> clues_of(const std::vector<Autopsy::Wait>& waits);
 
 // "/faults/0: crash"; of those after the scenario's own, "/random_faults: crash".
 std::string place_of_fault(const Scenario& scenario, std::size_t index, FaultKind kind);

@@ -127,10 +127,7 @@ void SimulatedCluster::add_coverage(Coverage& to) const {
   if (!has_node_answered() && around_->last_refusal().is_set())
     if (std::string why = wrong_address(around_->kernel(), around_->last_refusal()); !why.empty())
       to.observations[{Observation::Kind::remark, std::move(why)}] = 1;
-  for (const std::string& call : around_->gaps().missing_calls)
-    to.observations[{Observation::Kind::missing_call, call}] = 1;
-  for (const std::string& limit : around_->gaps().limits())
-    to.observations[{Observation::Kind::known_limit, limit}] = 1;
+  around_->gaps().add_to(to.observations);
   if (around_->kernel().missed_holds > 0)
     to.observations[{Observation::Kind::remark, "no thread has reached a listed hold"}] = 1;
   to.costs = program_costs();

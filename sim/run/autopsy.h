@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -34,9 +35,10 @@ struct Autopsy {
 
   Stack crash_stack;
   std::vector<Held> holds;
-  std::vector<Wait> waits;           // of the threads of a cluster that hangs
-  std::vector<reports::Clue> trail;  // of RunOptions::followed_value
-  std::uint64_t focus = 0;           // the event at which things went wrong; 0: it is not known
+  std::vector<Wait> waits;                         // of the threads of a cluster that hangs
+  std::vector<reports::Clue> trail;                // of RunOptions::followed_value
+  std::optional<std::vector<std::string>> output;  // lines that take the place of the story
+  std::uint64_t focus = 0;  // the event at which things went wrong; 0: it is not known
 };
 
 }  // namespace quorate::sim

@@ -32,6 +32,10 @@ std::string NodeKind::describe(const Scenario& /*scenario*/, std::uint32_t nodes
   return reports::counted(nodes, "node");
 }
 
+std::string NodeKind::repro(const std::string& file, std::uint64_t seed) const {
+  return command_for(*this, "replay", file, seed) + " --trace";
+}
+
 WarmWorkers& NodeKind::warm_workers() const {
   if (!warm_workers_) warm_workers_ = std::make_shared<WarmWorkers>(*this);
   return *warm_workers_;

@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "reports/result.h"
 #include "reports/source_line.h"
 #include "reports/system_id.h"
 #include "sim/check/checker.h"
@@ -65,6 +66,11 @@ struct KindTraits {
   std::array<std::string_view, 2> profiles = {};          // with a fixed and with an elected leader
   // For `shrink`: takes the node with that number out of the kind's own keys.
   std::function<void(Scenario&, std::int64_t)> remove_node = [](Scenario&, std::int64_t) {};
+  std::string_view scenario_noun = "scenario";  // in a sweep's report
+  // A sweep that is not told when to stop ends early once each scenario has had this many seeds.
+  std::optional<std::uint64_t> enough_seeds = {};
+  // A sweep drops a scenario whose first runs, this many, all have no verdict.
+  std::optional<std::uint64_t> most_vain_runs = {};
 };
 
 class NodeKind {
@@ -80,6 +86,9 @@ class NodeKind {
 
   // What those commands need to name these nodes, with a space before each option.
   virtual std::string arguments() const { return {}; }
+
+  // The command that shows that run again.
+  virtual std::string repro(const std::string& file, std::uint64_t seed) const;
 
   // What tells the shards of different systems apart. Empty for nodes that are compiled in.
   virtual reports::SystemId system_id() const { return {}; }
@@ -108,6 +117,9 @@ class NodeKind {
   virtual std::string remark_on(const Scenario& /*scenario*/, std::uint64_t /*seed*/) const {
     return {};
   }
+  // Adds what a search can tell about a run that has failed in a sweep.
+  virtual void diagnose(const Scenario& /*scenario*/, const Violated& /*seen*/,
+                        reports::ReplayResult& /*story*/) const {}
   // The part of a violation's sentence that its story follows. Empty: none.
   virtual std::string followed_in(const std::string& /*sentence*/) const { return {}; }
   // "3 nodes"
@@ -125,6 +137,8 @@ class NodeKind {
   std::string profile_name(const Scenario& scenario) const {
     return std::string(traits_.profiles[scenario.elects ? 1 : 0]);
   }
+  // False: the failures that were kept from this scenario are not run now.
+  virtual bool covers(const std::string& /*scenario*/) const { return true; }
   // Completes a scenario that has been read with what only runs of these nodes can tell.
   virtual void fit(Scenario& /*scenario*/) const {}
   // Writes down what the scenario's seed draws from the kind's own keys. The rest is pinned.

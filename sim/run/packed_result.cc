@@ -24,7 +24,7 @@ namespace quorate::sim {
 
 void members(Packing& each, Violated& of) {
   each(of.check, of.clause, of.sentence, of.at, of.requests, of.cycle, of.anomaly, of.missed_value,
-       of.is_passed_over);
+       of.is_passed_over, of.is_at_extreme_speed);
 }
 void members(Packing& each, After& of) { each(of.node, of.did, of.lsn, of.from_ms, of.wait_us); }
 void members(Packing& each, Opening& of) { each(of.at, of.after); }
@@ -38,7 +38,7 @@ void members(Packing& each, Hold& of) {
 }
 void members(Packing& each, MadeHold& of) { each(of.fault, of.hold); }
 void members(Packing& each, Autopsy& of) {
-  each(of.crash_stack, of.holds, of.waits, of.trail, of.focus);
+  each(of.crash_stack, of.holds, of.waits, of.trail, of.output, of.focus);
 }
 
 void members(Packing& each, Coverage& of) {

@@ -167,6 +167,7 @@ RunResult Runner::finish() {
   } catch (const CannotRun& why) {
     RunResult none = without_verdict(why.what());
     none.is_bad_input = dynamic_cast<const FaultySystem*>(&why) != nullptr;
+    none.autopsy.waits = why.waits;
     none.ended_at = world_.now();
     none.spoils_all_runs =
         call_site->is_in_set_up || dynamic_cast<const CannotRunAny*>(&why) != nullptr;

@@ -139,6 +139,7 @@ reports::KeptFailure run_kept(const NodeKind& kind, const std::string& path,
                               const std::map<std::string, FailureFile>& folder,
                               const SweepOptions& options, const Doing& doing) {
   const FailureFile& file = folder.at(path);
+  if (!kind.covers(file.scenario)) return kept_entry(path, file);
   const Jobs& jobs = options.jobs;
   KnownFailure known = known_from(kind, path, file);
   known.search_us = search_us(options, folder.size());
@@ -190,6 +191,7 @@ bool shrink_failure(const NodeKind& kind, const std::vector<Scenario>& scenarios
                     const SweepOptions& options, const Doing& doing) {
   const reports::KeptFailure* kept = kept_of(failure, result);
   if (!failure.first || !failure.shrunk.empty() || (kept != nullptr && kept->story)) return false;
+  if (is_tolerated(failure)) return false;
   const Scenario original = with_seed(scenarios[failure.quickest.scenario], failure.quickest.seed);
   KnownFailure known{failure.check, failure.place, {}, original};
   known.search_us = search_us(options, result.failures.size());

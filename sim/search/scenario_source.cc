@@ -21,7 +21,6 @@ bool is_name(const std::string& word) { return word.find_first_of("/.") == std::
 
 // A file of that name hides one that is installed, but not one that is compiled in.
 std::optional<NamedScenario> named(const NodeKind& kind, const std::string& word) {
-  if (!is_name(word)) return {};
   std::error_code none;
   const bool is_file = fs::exists(word, none) && !fs::is_directory(word, none);
   for (NamedScenario& scenario : kind.scenarios())

@@ -53,6 +53,8 @@ class Schedule {
   // The next runs; none when the sweep is over. Those that are not reported as played come again.
   std::vector<PlannedRun> next_round(std::int64_t elapsed_us);
   void played(const PlannedRun& run, std::int64_t took_us, std::uint64_t events = 1);
+  // That scenario gets no further run. The rest of the round must be planned again.
+  void drop(std::size_t scenario) { lanes_[scenario].left = 0; }
   // An earlier process has made the first `runs` of this scenario. Call it before any round.
   void skip(std::size_t scenario, std::uint64_t runs, double took_us, std::uint64_t events);
   // The run that is about to be reported as played has failed, and the sweep should end soon. Its

@@ -33,6 +33,7 @@ auto first_run_of(const reports::Failure& failure) {
 
 void add_broken_runs(reports::Failure& sum, const reports::Failure& part) {
   if (first_run_of(part) < first_run_of(sum)) sum.first = part.first;
+  sum.extreme_runs += part.extreme_runs;
   if (part.quickest < sum.quickest) {
     sum.quickest = part.quickest;
     sum.shrunk = part.shrunk;
@@ -91,6 +92,7 @@ void add_given_up(reports::GivenUp& sum, const reports::GivenUp& part) {
   sum.runs += part.runs;
   sum.named.insert(sum.named.end(), part.named.begin(), part.named.end());
   std::ranges::stable_sort(sum.named, {}, &reports::GivenUp::Run::seed);
+  for (std::size_t i = 1; i < sum.named.size(); ++i) sum.named[i].waits.clear();
   sum.named.resize(std::min(sum.named.size(), reports::GivenUp::kMostNamed));
 }
 
@@ -116,8 +118,9 @@ void add_kept(reports::SweepResult& sum, const reports::KeptFailure& part) {
 }
 
 bool gets_story(const std::vector<reports::Failure>& failures, std::size_t index) {
-  constexpr std::size_t kMostStories = 20;
-  return index < kMostStories || failures[index - kMostStories].check != failures[index].check;
+  // Each test has failures of its own.
+  const std::size_t most = failures[index].check == reports::kTestCheck ? 500 : 20;
+  return index < most || failures[index - most].check != failures[index].check;
 }
 
 }  // namespace quorate::sim

@@ -108,6 +108,11 @@ reports::SweepResult Sweeper::run() {
     }
     if (options_.checkpoint && (is_news || checkpoints.is_due(took_us_)))
       options_.checkpoint(so_far());
+    const reports::SweptScenario& swept = tally_.swept(planned.scenario);
+    if (swept.given_up.runs == swept.runs && swept.runs == kind_.traits().most_vain_runs) {
+      schedule_.drop(planned.scenario);
+      return false;
+    }
     if (options_.progress)
       options_.progress(tally_.runs(), total,
                         tally_.violations() + (earlier_ ? earlier_->violations : 0));

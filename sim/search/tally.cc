@@ -31,6 +31,7 @@ reports::ReplayResult story_of(const NodeKind& kind, const Scenario& scenario, s
   reports::ReplayResult story;
   try {
     story = replay(kind, scenario, seed, {.history = history});
+    if (!story.violations.empty()) kind.diagnose(scenario, seen, story);
   } catch (const CannotRun&) {  // an installed file has changed since
     story.scenario = scenario.file;
     story.seed = seed;
@@ -54,6 +55,7 @@ Tally::Tally(const NodeKind& kind, const std::vector<Scenario>& scenarios, bool 
   result_.program = std::filesystem::path(kind.program()).filename().string();
   result_.source = source_in_repository(kind);
   result_.system = kind.system_id();
+  result_.scenario_noun = kind.traits().scenario_noun;
   result_.version = QUORATE_VERSION;
   result_.mistake = kind.mistake();
   for (const std::string& name : kind.probes_of(scenarios)) result_.probes.push_back({name, 0});
@@ -72,7 +74,7 @@ bool Tally::add(const PlannedRun& run, const RunResult& result) {
   reports::SweptScenario& swept = result_.scenarios[run.scenario];
   if (result.is_bad_input)
     throw BadInput(result.cannot_run + "\n\nThe whole run:\n  " +
-                   command_for(kind_, "replay", swept.file, run.seed) + " --trace");
+                   kind_.repro(swept.file, run.seed));
   Digest digest;
   digest.add(run.seed);
   digest.add(result.digest);
@@ -84,9 +86,10 @@ bool Tally::add(const PlannedRun& run, const RunResult& result) {
   ++result_.runs;
   if (!result.not_judged.empty()) ++result_.not_judged;
   if (result.is_given_up() || !result.cannot_run.empty()) {
-    const reports::GivenUp::Run named{
-        run.seed, result.cannot_run.empty() ? reports::kAtLimit : result.cannot_run,
-        command_for(kind_, "replay", swept.file, run.seed) + " --trace"};
+    reports::GivenUp::Run named{run.seed,
+                                result.cannot_run.empty() ? reports::kAtLimit : result.cannot_run,
+                                kind_.repro(swept.file, run.seed)};
+    if (swept.given_up.runs == 0) named.waits = clues_of(result.autopsy.waits);
     add_given_up(result.is_given_up() ? swept.given_up : swept.unrepeated, {1, run.seed, {named}});
   }
   spent_us_[run.scenario] += result.took_us;
@@ -103,7 +106,8 @@ bool Tally::add_broken(const PlannedRun& run, const RunResult& result) {
   const reports::Failure part{.check = violated.check,
                               .place = failure_place(violated, scenarios_[run.scenario]),
                               .broken = {{run.scenario, 1, {run.seed}}},
-                              .quickest = {result.happenings, run.scenario, run.seed}};
+                              .quickest = {result.happenings, run.scenario, run.seed},
+                              .extreme_runs = violated.is_at_extreme_speed ? 1U : 0U};
   const reports::Failure& failure = add_failure(result_, part);
   for (const reports::BrokenSeeds& broken : failure.broken)
     if (broken.scenario == run.scenario && broken.seeds.front() == run.seed)

@@ -30,6 +30,8 @@ class Tally {
   std::uint64_t runs() const { return result_.runs; }
   std::uint64_t violations() const { return result_.violations; }
 
+  const reports::SweptScenario& swept(std::size_t nth) const { return result_.scenarios[nth]; }
+
   // The first run of each scenario.
   const std::vector<reports::Resume::Sample>& samples() const { return samples_; }
 

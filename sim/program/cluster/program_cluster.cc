@@ -4,21 +4,15 @@
 #include "reports/words.h"
 #include "sim/check/eventually_serves.h"
 #include "sim/json/wording.h"
+#include "sim/program/cluster/idle_server.h"
 #include "sim/run/cannot_run.h"
 
 namespace quorate::sim::program {
 
-class ProgramCluster::NodeStub final : public Server {
+class ProgramCluster::NodeStub final : public IdleServer {
  public:
   NodeStub(const ProgramCluster& cluster, NodeId node) : cluster_(cluster), node_(node) {}
 
-  void start(Env& /*env*/) override {}
-  void accepted_peer(Env& /*env*/, SocketId /*socket*/) override {}
-  void accepted_client(Env& /*env*/, SocketId /*socket*/) override {}
-  void dialed(Env& /*env*/, SocketId /*socket*/, bool /*established*/) override {}
-  void readable(Env& /*env*/, SocketId /*socket*/) override {}
-  void writable(Env& /*env*/, SocketId /*socket*/) override {}
-  void synced(Env& /*env*/, bool /*succeeded*/) override {}
   bool halted() const override { return cluster_.status_->state(node_) == NodeState::halted; }
   std::uint64_t leads() const override {
     const NodeStatus& status = *cluster_.status_;

@@ -43,6 +43,7 @@ class CauseReader {
   }
 
   std::vector<Reported> found;
+  std::vector<Cause> goroutines;
 
  private:
   std::string_view line(std::size_t nth) const {
@@ -57,6 +58,11 @@ class CauseReader {
   void read() {
     const std::string text(line(at_)), next(trimmed(line(at_ + 1)));
     if (begins_with_any(text, {"panic: ", "fatal error: "})) return read_goroutine();
+    if (text.starts_with("goroutine ") && text.ends_with("]:")) {
+      const std::size_t state = text.find('[') + 1;
+      goroutines.push_back({text.substr(state, text.size() - 2 - state)});
+      return add_go_frames(at_ + 1, goroutines.back());
+    }
     if (text.starts_with("Traceback (most recent call last)")) return read_traceback();
     if (is_call(at_)) return read_calls();
     if ((text.starts_with("SUMMARY: ") && has_any(text, {"Sanitizer: "})) ||
@@ -92,6 +98,11 @@ class CauseReader {
     std::size_t nth = at_;
     while (nth < at_ + kLongestDump && !line(nth++).starts_with("goroutine ")) {
     }
+    add_go_frames(nth, cause);
+    add(std::move(cause), kLongestDump);
+  }
+
+  void add_go_frames(std::size_t nth, Cause& cause) const {
     for (; line(nth + 1).starts_with("\t"); nth += 2) {
       const std::string_view call = line(nth), place = line(nth + 1);
       if (!call.starts_with("panic("))
@@ -101,7 +112,6 @@ class CauseReader {
                  std::string(call.substr(0, call.ends_with(')') ? call.rfind('(') : call.npos)),
              .place = without_folder(trimmed(place.substr(0, place.find(" +0x"))))});
     }
-    add(std::move(cause), kLongestDump);
   }
 
   // Python: `File "a.py", line 3, in f`, the outermost first, and then the exception.
@@ -184,6 +194,10 @@ std::vector<Cause> LastWords::causes_of_threads() const {
   for (const CauseReader reader(lines_); const Cause& one : reader.found)
     if (one.is_of_thread) causes.push_back(one);
   return causes;
+}
+
+std::vector<Cause> goroutines_in(const std::deque<std::string>& lines) {
+  return CauseReader(lines).goroutines;
 }
 
 std::string LastWords::text() const {

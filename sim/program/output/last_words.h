@@ -42,6 +42,9 @@ class LastWords {
   std::string speaker_;
 };
 
+// Those that a Go program has dumped. The headline of each is its state: "chan receive".
+std::vector<Cause> goroutines_in(const std::deque<std::string>& lines);
+
 // The last few lines of all processes of a machine, for a complaint where there is no trace.
 class OutputTail {
  public:

@@ -15,10 +15,13 @@ namespace fs = std::filesystem;
 struct Exporter {
   void copy(InodeId id, const fs::path& to) {
     const Inode& inode = disk.at(id);
+    if (id < first_wanted && !S_ISDIR(inode.mode)) return;
     if (S_ISLNK(inode.mode)) return fs::create_symlink(target_of(inode.target, to), to);
     if (S_ISDIR(inode.mode)) {
       fs::create_directories(to);
       for (const auto& [name, entry] : inode.entries) copy(entry, to / name);
+      const bool is_old = id < first_wanted || inode.copies_on_write;
+      if (is_old && fs::is_empty(to)) return void(fs::remove(to));
     } else if (const auto [first, is_new] = copies.emplace(id, to); !is_new) {
       fs::create_hard_link(first->second, to);
     } else if (S_ISREG(inode.mode)) {
@@ -34,28 +37,35 @@ struct Exporter {
     fs::permissions(to, fs::perms((inode.mode & 0777) | (S_ISDIR(inode.mode) ? S_IRWXU : 0)));
   }
 
-  // A link into /data leads into the copy.
+  // A link into the exported folder leads into the copy.
   fs::path target_of(const fs::path& target, const fs::path& link) const {
-    const fs::path inner = target.lexically_relative(kDataFolder);
+    const fs::path inner = target.lexically_relative(from);
     if (inner.empty() || *inner.begin() == "..") return target;
     return (root / inner).lexically_relative(link.parent_path());
   }
 
   const FileSystem& disk;
-  fs::path root;
+  fs::path from, root;
+  InodeId first_wanted = 0;
   std::map<InodeId, fs::path> copies = {};
 };
 
-}  // namespace
-
-void export_data(FileSystem disk, const fs::path& to) {
+void export_folder(FileSystem& disk, std::string_view from, InodeId first, const fs::path& to) {
   disk.collect_stores({});
   try {
     fs::remove_all(to);  // or a link of an earlier copy could lead a write out of the folder
-    Exporter{disk, to}.copy(find_path(disk, {}, kDataFolder, true).file.inode, to);
+    Exporter{disk, from, to, first}.copy(find_path(disk, {}, from, true).file.inode, to);
   } catch (const fs::filesystem_error& error) {
     throw CannotRun(std::string("--files: ") + error.what());
   }
+}
+
+}  // namespace
+
+void export_data(FileSystem disk, const fs::path& to) { export_folder(disk, kDataFolder, 0, to); }
+
+void export_changes(FileSystem disk, InodeId first, const fs::path& to) {
+  export_folder(disk, "/", first, to);
 }
 
 }  // namespace quorate::sim::program

@@ -21,6 +21,12 @@ std::vector<std::string> Gaps::limits() const {
   return all;
 }
 
+void Gaps::add_to(reports::Observations& all) const {
+  using enum reports::Observation::Kind;
+  for (const std::string& call : missing_calls) all[{missing_call, call}] = 1;
+  for (const std::string& limit : limits()) all[{known_limit, limit}] = 1;
+}
+
 void GapCollector::misses_path(const std::string& path) {
   constexpr std::size_t kMostPaths = 100;
   if (gaps_.missing_paths.size() < kMostPaths) gaps_.missing_paths.insert(path);

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "reports/observation.h"
 #include "sim/program/kernel/surroundings.h"
 
 namespace quorate::sim::program {
@@ -18,6 +19,7 @@ struct Gaps {
   std::string caveat() const;
   // The limited calls and missing paths, each as "what: how it differs".
   std::vector<std::string> limits() const;
+  void add_to(reports::Observations& all) const;
 };
 
 // A calm world that collects the gaps.

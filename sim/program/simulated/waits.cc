@@ -37,29 +37,35 @@ std::string peer_of(const Socket& socket, Roles roles) {
 
 class NodeWaits {
  public:
-  NodeWaits(RunSurroundings& around, Machine& machine, Autopsy& to)
-      : around_(around), kernel_(around.kernel()), machine_(machine), to_(to) {}
+  // `start`: the kernel's time 0, by the world's clock.
+  NodeWaits(Kernel& kernel, Machine& machine, Time start, std::string prefix, Autopsy& to)
+      : kernel_(kernel), machine_(machine), start_(start), prefix_(std::move(prefix)), to_(to) {}
 
-  void add(const ObservedOutput& output) {
+  void add_processes(std::size_t most_lines_each) {
     for (auto& [pid, process] : machine_.processes) {
       if (process.status) continue;
-      add_threads(process);
+      add_threads(process, most_lines_each);
       add_deaths(process);
     }
-    add_sockets();
+  }
+
+  void add(const RunSurroundings& around, const ObservedOutput& output) {
+    constexpr std::size_t kMostLines = 6;
+    add_processes(kMostLines);
+    add_sockets(around);
     for (const Cause& cause : output.causes_of_threads(machine_.party))
       say("a thread has died of " + reading::shown(cause.headline, 200), 0, cause.frames);
   }
 
  private:
   void say(const std::string& words, std::uint64_t event = 0, std::vector<CodeAddress> stack = {}) {
-    const std::string line = machine_.name + ": " + words;
+    const std::string line = prefix_ + words;
     if (std::ranges::none_of(to_.waits, [&](const auto& wait) { return wait.clue.words == line; }))
       to_.waits.push_back({{line, event}, std::move(stack)});
   }
   std::string time_of(Time at) const {
-    return around_.in_world(at) < Time() ? "the warm-up"
-                                         : reports::virtual_time(around_.in_world(at).us());
+    const std::int64_t us = start_.us() + at.us();
+    return us < 0 ? "the warm-up" : reports::virtual_time(us);
   }
 
   // ---- what a call waits for
@@ -169,8 +175,7 @@ class NodeWaits {
     return one;
   }
 
-  void add_threads(Process& process) {
-    constexpr std::size_t kMostLines = 6;
+  void add_threads(Process& process, std::size_t most_lines) {
     std::vector<Waiters> all;
     for (auto& [id, thread] : machine_.threads) {
       if (thread.pid != process.pid || thread.state == Thread::State::ended) continue;
@@ -191,7 +196,7 @@ class NodeWaits {
     });
     std::size_t unnamed = 0;
     for (std::size_t nth = 0; nth < all.size(); ++nth) {
-      if (nth < kMostLines)
+      if (nth < most_lines)
         add_line(process, all[nth]);
       else
         unnamed += all[nth].count;
@@ -229,7 +234,7 @@ class NodeWaits {
     if (waiters.awaited.is_suspect) to_.focus = std::max(to_.focus, thread.waits_after);
   }
 
-  void add_sockets() {
+  void add_sockets(const RunSurroundings& around) {
     std::set<Party> connected;
     for (auto& [number, file] : machine_.files) {
       const SocketEnd* const end = file.as<SocketEnd>();
@@ -246,7 +251,7 @@ class NodeWaits {
         say("has not read " + reports::counted(socket.in.size(), "byte") + " from " +
             host_name_of(socket.remote_machine, kernel_.network.roles));
     }
-    for (const auto& [ends, last] : around_.last_connections()) {
+    for (const auto& [ends, last] : around.last_connections()) {
       if (ends.first != machine_.party || connected.contains(ends.second)) continue;
       say("has no connection with " + host_name_of(ends.second, kernel_.network.roles) +
               "; the last one, at " + reports::virtual_time(last.clue.at_us.value_or(0)) + ": " +
@@ -256,9 +261,10 @@ class NodeWaits {
     }
   }
 
-  RunSurroundings& around_;
   Kernel& kernel_;
   Machine& machine_;
+  const Time start_;
+  const std::string prefix_;
   Autopsy& to_;
 };
 
@@ -266,7 +272,13 @@ class NodeWaits {
 
 void add_waits(RunSurroundings& around, const ObservedOutput& output, Autopsy& to) {
   for (auto& [party, machine] : around.kernel().machines)
-    if (!is_client(party) && !machine.processes.empty()) NodeWaits(around, machine, to).add(output);
+    if (!is_client(party) && !machine.processes.empty())
+      NodeWaits(around.kernel(), machine, around.in_world({}), machine.name + ": ", to)
+          .add(around, output);
+}
+
+void add_waits(Kernel& kernel, Machine& machine, Autopsy& to) {
+  NodeWaits(kernel, machine, {}, {}, to).add_processes(SIZE_MAX);
 }
 
 }  // namespace quorate::sim::program

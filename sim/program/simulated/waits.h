@@ -10,5 +10,7 @@ namespace quorate::sim::program {
 
 // Sets Autopsy::waits, and the focus if a wait is suspicious. Requires a run that is traced.
 void add_waits(RunSurroundings& around, const ObservedOutput& output, Autopsy& to);
+// For a machine that is alone: all its threads.
+void add_waits(Kernel& kernel, Machine& machine, Autopsy& to);
 
 }  // namespace quorate::sim::program

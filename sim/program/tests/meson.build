@@ -4,4 +4,4 @@ tests += {'sim/program/tests': ['program', [
   'examples', 'file_system', 'holds', 'http', 'init', 'installed_files', 'instruction_length',
   'limits', 'lives', 'lone_command', 'machines', 'network', 'own_checks', 'program_format',
   'programs', 'results', 'roles', 'runtimes', 'sabotage', 'searches', 'starts', 'swarms',
-  'system_file', 'warm_up', 'workloads']]}
+  'system_file', 'test_command', 'warm_up', 'workloads']]}

@@ -1,0 +1,222 @@
+// quorate test -- COMMAND, and quorate run --test NAME -- COMMAND
+#include <filesystem>
+#include <iostream>
+
+#include "reports/utf8.h"
+#include "reports/violation_text.h"
+#include "reports/words.h"
+#include "sim/cli/commands.h"
+#include "sim/commands/debugger.h"
+#include "sim/commands/out_file.h"
+#include "sim/explain/crash_stack.h"
+#include "sim/explain/replay.h"
+#include "sim/json/wording.h"
+#include "sim/run/packed_result.h"
+#include "sim/run/runner.h"
+#include "sim/run/runs.h"
+#include "sim/search/failure_file.h"
+#include "sim/search/scenario_source.h"
+#if QUORATE_RUNS_PROGRAMS
+#include "sim/program/suite/test_kind.h"
+#endif
+
+namespace quorate::cli {
+
+#if QUORATE_RUNS_PROGRAMS
+
+namespace {
+
+using sim::program::TestKind;
+
+struct TestArguments {
+  TestKind kind;
+  std::string time_limit, files;
+  std::string test, variables, folder;  // of `run`
+};
+
+template <class Value>
+Value& value_of(Command& command, const std::string& option) {
+  return *std::get<Value*>(command.option(option).target);
+}
+
+TestKind& load_tests(Command& command) {
+  auto& given = command.arguments<TestArguments>();
+  const auto& words = command.arguments<CommandWords>();
+  if (words.empty()) throw BadInput(command.name + ": a command must follow --");
+  std::error_code none;
+  if (std::filesystem::exists(given.files, none) && !std::filesystem::is_empty(given.files, none))
+    throw BadInput("--files: " + given.files + " is there already, and is not empty");
+  if (!given.files.empty()) given.files = std::filesystem::absolute(given.files);
+  if (!given.folder.empty() && ::chdir(given.folder.c_str()) != 0)
+    throw BadInput("--in: there is no folder " + reports::printable(given.folder));
+  if (!given.time_limit.empty())
+    given.kind.options.time_limit =
+        microseconds(parse_duration_us(given.time_limit, "--time-limit"));
+  given.kind.load(words);
+  return given.kind;
+}
+
+// From one more run, of all selected tests together.
+bool write_coverage(const TestKind& kind) {
+  const std::string inner = "/var/tmp/coverage", &profile = kind.command().cover_profile;
+  CommandWords words = kind.command().command.words;
+  words.insert(words.begin() + 1, "-test.coverprofile=" + inner);
+  const TestKind::Outcome run = kind.run_calmly(words, inner);
+  for (const std::string& line : run.lines)
+    if (line.starts_with("coverage: ")) std::cerr << reports::printable(line) << '\n';
+  if (run.file.empty()) complain("the run of all tests together has written no coverage");
+  return !run.file.empty() &&
+         (profile.empty() || write_file("-test.coverprofile", profile, run.file));
+}
+
+void print_to(int descriptor, std::string_view bytes) {
+  (descriptor == STDOUT_FILENO ? std::cout : std::cerr) << bytes << std::flush;
+}
+
+// Unlike a warm worker, it has the kind's present options. A part begins with its descriptor.
+sim::RunResult run_in_new_process(const TestKind& kind, const sim::Scenario& test,
+                                  std::uint64_t seed) {
+  sim::WorkerSettings settings = sim::worker_settings(kind, {});
+  settings.on_part = [](std::string_view part) { print_to(part.front(), part.substr(1)); };
+  sim::RunResult result;
+  const auto run = [&](std::uint64_t) {
+    return packed(sim::Runner(kind).run(test, seed, {.wants_autopsy = true}));
+  };
+  const auto take = [&result](sim::JobResult&& job) {
+    result = sim::result_or_no_verdict(job);
+    return false;
+  };
+  sim::run_in_workers(1, run, take, settings);
+  return result;
+}
+
+bool write_files_of_tests(TestKind& kind, const std::string& folder) {
+  bool is_written = true;
+  for (const sim::Scenario& test : sim::default_scenarios(kind)) {
+    std::string name = test.file.substr(0, 200);
+    std::ranges::replace(name, '/', '_');
+    const std::uint64_t seed = kind.telling_seed(test.file);
+    kind.options.files_to = folder + '/' + name + '-' + std::to_string(seed);
+    if (interrupted()) return false;
+    const std::string why = run_in_new_process(kind, test, seed).cannot_run;
+    if (!why.empty()) complain(reports::printable(test.file + ": " + why));
+    is_written = is_written && why.empty();
+  }
+  return is_written;
+}
+
+int sweep_tests(Command& command, const std::function<int()>& sweep) {
+  TestKind& kind = load_tests(command);
+  if (kind.scenarios().empty()) {
+    complain("this program has no tests");
+    return kFine;
+  }
+  const int verdict = sweep();
+  if (interrupted()) return verdict;
+  const std::string& files = command.arguments<TestArguments>().files;
+  const bool has_files = files.empty() || write_files_of_tests(kind, files);
+  return exit_code(verdict, (!kind.command().counts_coverage || write_coverage(kind)) && has_files);
+}
+
+int run_one_test(Command& command) {
+  auto& given = command.arguments<TestArguments>();
+  given.kind.options.memory_mib = value_of<std::uint64_t>(command, "--memory-mib");
+  TestKind& kind = load_tests(command);
+  if (!kind.covers(given.test) && !sim::read_if_failure_file(given.test))
+    throw BadInput("--test: the command has no test " + sim::reading::in_quotes(given.test));
+  const sim::Scenario scenario = sim::find_scenario(kind, given.test);
+  const std::uint64_t seed =
+      RunArguments{{}, value_of<std::string>(command, "--seed"), {}}.seed_of(scenario);
+  if (given.variables.empty())
+    given.variables = scenario.cluster.own.get<sim::program::TestKeys>().variables;
+  if (!given.variables.empty() && given.variables != kind.command().fingerprint())
+    complain(
+        "warning: the environment variables differ from those of the sweep, so the run may differ, "
+        "too");
+  if (kind.options.is_debugged) {
+    const std::uint64_t event = run_in_new_process(kind, scenario, seed).violated ? 0 : 1;
+    kind.options.on_output = print_to;
+    return debug(kind, scenario, seed, event, /*goes_on=*/false);
+  }
+  kind.options.on_output = [](int descriptor, std::string_view bytes) {
+    sim::send_part(static_cast<char>(descriptor) + std::string(bytes));
+  };
+  kind.options.files_to = given.files;
+  const sim::RunResult run = run_in_new_process(kind, scenario, seed);
+  if (!run.violated && !run.is_given_up()) return kFine;
+  complain(reports::printable(
+      run.violated
+          ? "the test fails: " + run.violated->sentence
+          : "no verdict: " + (run.cannot_run.empty() ? reports::kAtLimit : run.cannot_run)));
+  std::cerr << reports::listed("The stack", sim::stack_lines(run.autopsy.crash_stack))
+            << reports::waits_text(sim::clues_of(run.autopsy.waits));
+  return run.violated ? kViolated : kUndecided;
+}
+
+void add_test_options(Command& command) {
+  auto& to = command.arguments<TestArguments>();
+  command.add("--whole", &to.kind.options.is_whole, "treat the whole command as one test");
+  command.add("--time-limit", &to.time_limit,
+              "a test fails after this much virtual time (default: no verdict after 1h)");
+  command.add("--files", &to.files, "copy the files that a test has written to this folder");
+}
+
+void add_test_to_run(Command& run) {
+  auto& to = run.arguments<TestArguments>();
+  run.add("--test", &to.test, "repeat a run of `quorate test`: a test's name, or a kept failure");
+  const std::size_t first = run.options.size();
+  add_test_options(run);
+  run.add("--variables", &to.variables, "warn unless your variables have this fingerprint");
+  run.add("--in", &to.folder, "start in this folder");
+  run.add("--gdb", &to.kind.options.is_debugged,
+          "run under gdb, and stop before the failure, or else at the start")
+      .excludes("--files");
+  for (std::size_t nth = first; nth < run.options.size(); ++nth) run.options[nth].needs("--test");
+  run.footer += "\nWith --test, its files, variables and exit codes are those of `quorate test`.";
+  run.action = [&run, &to, plain = run.action] {
+    return to.test.empty() ? plain() : run_one_test(run);
+  };
+}
+
+}  // namespace
+
+void add_test(Program& program) {
+  add_test_to_run(program.command("run"));
+  Command& command =
+      program.add("test", "Run your own tests with many seeds and report what fails");
+  TestKind& kind = command.arguments<TestArguments>().kind;
+  add_sweep(command.arguments<Program>(), kind);
+  Command& sweep = command.arguments<Program>().command("sweep");
+  value_of<bool>(sweep, "--keep-going") = true;
+  sweep.option("--seeds").help =
+      "the seeds of each test: a count, or a range like 0..99 (default: 1000, or as many as take "
+      "two minutes)";
+  sweep.option("--for").help = "run for this time, which the tests share: 30s, 10m, 2h";
+  command.add("COMMAND", &command.arguments<CommandWords>(),
+              "the test program and its arguments, after --");
+  for (const char* const name :
+       {"--seeds", "--for", "--first-seed", "--jobs", "--commit", "--failures", "--shard",
+        "--results", "--details", "--json", "--junit", "--sarif"})
+    command.options.push_back(sweep.option(name));
+  command.add("--any-speed", &kind.options.needs_any_speed,
+              "also fail for a test that fails only on a very fast or very slow machine");
+  add_test_options(command);
+  command.options.emplace_back(program.command("run").option("--memory-mib")).target =
+      &kind.options.memory_mib;
+  command.footer =
+      "The tests of Go, Rust, GoogleTest, doctest and pytest run one by one; any other\n"
+      "command is one test. Each gets your variables and a private copy of the project.\n"
+      "Exit codes: 0 passed; 1 a test has failed; 2 bad input; 4 undecided.";
+  command.action = [&command, &sweep] { return sweep_tests(command, sweep.action); };
+}
+
+#else
+
+void add_test(Program& program) {
+  program.add("test", "Run your own tests (only on Linux for x86-64)").action =
+      program.command("run").action;
+}
+
+#endif
+
+}  // namespace quorate::cli

@@ -1,0 +1,126 @@
+#include "sim/program/suite/test_cluster.h"
+
+#include "reports/words.h"
+#include "sim/program/cluster/idle_server.h"
+#include "sim/program/simulated/breakpoints.h"
+#include "sim/program/simulated/disk_export.h"
+#include "sim/program/simulated/holds.h"
+#include "sim/run/black_box_cluster.h"
+#include "sim/run/cannot_run.h"
+#include "sim/run/recorder.h"
+
+namespace quorate::sim::program {
+
+namespace {
+
+class TestCluster final : public BlackBoxCluster, FormatFaults {
+ public:
+  explicit TestCluster(const TestKind& kind)
+      : kind_(kind), options_(kind.options), framework_(kind.command().framework) {}
+
+  Checker& begin(const RunContext& run) override {
+    machine_.reset();
+    if (run.attempt == 0) exchanged_ = {};
+    autopsy_ = {};
+    test_ = run.scenario->cluster.own.get<TestKeys>().test;
+    speed_ = &speed_of(*run.scenario, run.plan->world.seed);
+    SystemCommand command = kind_.command().command;
+    if (framework_ != nullptr) framework_->select(command.words, test_);
+    machine_ = std::make_unique<TestMachine>(kind_.command(), run.plan->world.seed,
+                                             options_.memory_mib, exchanged_);
+    if (options_.on_output) machine_->on_output = options_.on_output;
+    machine_->is_traced = run.recorder != nullptr;
+    machine_->kernel().mechanics.patches_calls = !options_.is_debugged;
+    machine_->start(command, kind_.disk());
+    machine_->draw_settings(*speed_);
+    return BlackBoxCluster::begin(run);
+  }
+  HeldServer make(const ServerSettings& /*settings*/) override {
+    return std::make_unique<IdleServer>();
+  }
+  void equip(ClientsSettings& clients) override {
+    clients.writes = 0;
+    run().world->set_alarm(machine_->next_at(), World::kStrangerAlarm);
+  }
+  FormatFaults* format_faults() override { return this; }
+  void strike(World& /*world*/, const PlannedFault& fault, std::uint32_t /*index*/,
+              Observer& /*observer*/) override {
+    if (row_of(fault.kind).takes("holds"))
+      begin_holds(machine_->kernel(), machine_->machine(), fault);
+  }
+
+  void happened(const Happening& /*happening*/) override {
+    World& world = *run().world;
+    machine_->advance();
+    world.digest_decision(machine_->kernel().digest.value());
+    if (run().recorder != nullptr && options_.is_debugged)
+      run().recorder->note_routine(NodeId(1), "has a turn");
+    const Duration limit = options_.time_limit.value_or(TestKind::kUsualLimit);
+    if (!machine_->status() && machine_->next_at() <= Time() + limit)
+      return world.set_alarm(std::max(world.now(), machine_->next_at()), World::kStrangerAlarm);
+    if (!options_.files_to.empty())
+      export_changes(machine_->machine().disk, kind_.disk().end(), options_.files_to);
+    if (machine_->status() == 0) return;
+    Violated failed = machine_->status() ? machine_->failure(autopsy_) : hang(limit);
+    failed.check = reports::kTestCheck;
+    failed.at = world.now();
+    failed.anomaly = test_ + ": " + failed.anomaly;
+    failed.is_at_extreme_speed = speed_->extreme != nullptr;
+    checker().verdict().violate(std::move(failed));
+  }
+  bool goes_on_at_end(bool /*can_recover*/) override { return !machine_->status(); }
+  bool can_be_forked() const override { return false; }
+
+  void add_coverage(Coverage& to) const override {
+    InstalledFile::require_unchanged();
+    const bool is_skipped = framework_ != nullptr && machine_->status() == 0 &&
+                            machine_->has_printed(framework_->ran_nothing);
+    if (is_skipped) to.observations[{Observation::Kind::remark, test_ + " is skipped"}] = 1;
+    const std::uint64_t judged = is_skipped ? 0 : 1;
+    to.evidence["test"] = {"passed run", judged, machine_->kernel().holds.empty() ? 0 : judged,
+                           "all tests are skipped"};
+    machine_->gaps().add_to(to.observations);
+  }
+  std::vector<MadeHold> made_holds() const override { return machine_->kernel().holds; }
+  Autopsy autopsy() const override {
+    Autopsy found = autopsy_;
+    found.holds = machine_->kernel().named_holds;
+    return found;
+  }
+  std::string breakpoints(NodeId /*node*/) const override {
+    return breakpoints_in(machine_->machine());
+  }
+
+ private:
+  Violated hang(Duration limit) {
+    const bool is_deadlock = machine_->is_deadlocked();
+    machine_->add_stacks(autopsy_);
+    Violated failed;
+    failed.anomaly = is_deadlock ? "deadlock" : "time limit";
+    failed.sentence = (is_deadlock ? "deadlock: all threads wait, and nothing will wake them"
+                                   : "it has not ended after " + reports::virtual_time(limit.us()) +
+                                         " of virtual time") +
+                      machine_->gaps().caveat();
+    if (is_deadlock || options_.time_limit) return failed;
+    CannotRun endless(failed.sentence + "; --time-limit sets another limit, at which it fails");
+    endless.waits = autopsy_.waits;
+    throw endless;
+  }
+
+  const TestKind& kind_;
+  const TestOptions& options_;
+  const Framework* const framework_;
+  std::string test_;
+  const Speed* speed_ = nullptr;
+  Exchanged exchanged_;
+  std::unique_ptr<TestMachine> machine_;
+  Autopsy autopsy_;
+};
+
+}  // namespace
+
+std::unique_ptr<Cluster> make_test_cluster(const TestKind& kind) {
+  return std::make_unique<TestCluster>(kind);
+}
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,211 @@
+#include "sim/program/suite/test_kind.h"
+
+#include <sys/wait.h>
+
+#include "core/base/bad_input.h"
+#include "reports/words.h"
+#include "sim/explain/needed_holds.h"
+#include "sim/json/wording.h"
+#include "sim/program/cpu/processor.h"
+#include "sim/program/output/last_words.h"
+#include "sim/program/suite/test_cluster.h"
+#include "sim/run/cannot_run.h"
+#include "sim/run/run_again.h"
+#include "sim/run/runs.h"
+#include "sim/scenario/scenario_format.h"
+#include "sim/scenario/scenario_keys.h"
+#include "sim/search/shrink.h"
+#include "sim/workers/packing.h"
+
+namespace quorate::sim::program {
+
+void members(Packing& each, TestKind::Outcome& of) { each(of.status, of.lines, of.file); }
+
+namespace {
+
+// Holds also hide bugs, so two seeds in five have none.
+constexpr std::string_view kTestScenario = R"({
+  "about": "A test, with drawn speeds, priorities and holds.",
+  "cluster": {"nodes": 1},
+  "random_faults": {
+    "window_ms": 0,
+    "stall": {"chance_percent": 20, "for_ms": 3600000, "by_us": 4000,
+              "sites": ["many", "few", "one"]},
+    "preemption": {"chance_percent": 50, "for_ms": 3600000, "by_us": 4000,
+                   "sites": ["few", "few", "many", "one"]}}})";
+
+constexpr auto keys_of = [](auto& scenario) -> auto& {
+  return scenario.cluster.own.template get<TestKeys>();
+};
+
+ScenarioFormat::Keys test_keys() {
+  using namespace reading;
+  return {{inside<Scenario>(field("test", &TestKeys::test, text(1, TestMachine::kLongestLine)),
+                            keys_of),
+           inside<Scenario>(field("speed", &TestKeys::speed, text(1, 16)), keys_of),
+           inside<Scenario>(field("variables", &TestKeys::variables, text(1, 16)), keys_of)}};
+}
+
+}  // namespace
+
+const Speed& speed_of(const Scenario& scenario, std::uint64_t seed) {
+  const std::string& named = keys_of(scenario).speed;
+  std::int64_t drawn = Choice(seed).in(Range{0, 99}, Purpose::program_test, 0, 0);
+  for (const Speed& speed : kSpeeds)
+    if (named.empty() ? (drawn -= speed.percent) < 0 : speed.name == named) return speed;
+  return kSpeeds[0];
+}
+
+TestKind::TestKind()
+    : NodeKind("quorate", {.code = KindTraits::Code::loaded,
+                           .scenario_noun = "test",
+                           .enough_seeds = 1000,
+                           .most_vain_runs = 2}) {}
+
+// ---- the tests
+
+void TestKind::load(const Arguments& words) {
+  const Arguments& given = command_.emplace(words, options.is_whole).command.words;
+  if (const std::string missing = missing_mechanism(); !missing.empty()) throw CannotRun(missing);
+  for (const std::string& test : list_tests(given)) tests_.insert(test);
+  // Cargo also starts programs that have no tests at all.
+  if (tests_.empty() &&
+      (command_->framework->marks.empty() || !list_tests({given.front()}).empty()))
+    throw BadInput("the command selects no test");
+  // Only now, so that runs see the folder as a replay will: with the sweep's reports in it.
+  installed_files_ = InstalledFile::share();
+}
+
+std::vector<std::string> TestKind::list_tests(const Arguments& words) const {
+  if (command_->framework == nullptr) return {std::filesystem::path(words.front()).filename()};
+  return command_->framework->list(words, [&](const Arguments& more) {
+    constexpr int kNoneCollected = 5;  // pytest
+    Arguments all = words;
+    // Go reads no options after the first other word.
+    all.insert(command_->framework->marks.empty() ? all.end() : all.begin() + 1, more.begin(),
+               more.end());
+    const Outcome listed = run_calmly(all);
+    if (listed.status == 0 || WEXITSTATUS(listed.status) == kNoneCollected)
+      return Lines(listed.lines.begin(), listed.lines.end());
+    OutputTail tail;
+    for (const std::string& line : listed.lines) tail.hear("", command_->without_values(line));
+    throw BadInput("the command fails to list its tests (--whole runs it as one test)" +
+                   tail.text());
+  });
+}
+
+const FileSystem& TestKind::disk() const {
+  return disk_ ? *disk_ : disk_.emplace(command_->disk());
+}
+
+TestKind::Outcome TestKind::run_calmly(const Arguments& words, const std::string& file) const {
+  const auto run = [&](std::uint64_t) {
+    for (Exchanged exchanged;;) {
+      try {
+        TestMachine alone(*command_, 0, options.memory_mib, exchanged);
+        alone.start({command_->command.path, words, command_->command.environment}, disk());
+        alone.draw_settings(kSpeeds[0]);
+        while (!alone.status() && alone.next_at() < Time() + kUsualLimit) alone.advance();
+        if (!alone.status()) throw CannotRun("it does not end");
+        const Lines lines = alone.lines(/*hides_values=*/false);
+        const FileSystem& files = alone.machine().disk;
+        const FileRef written = file.empty() ? FileRef() : find_path(files, {}, file, true).file;
+        std::string bytes(written ? size_of(files, written) : 0, '\0');
+        if (written) read_file(files, written, 0, bytes);
+        return packed(Outcome{*alone.status(), {lines.begin(), lines.end()}, bytes});
+      } catch (const RunAgain&) {  // `exchanged` has what the next attempt needs
+      } catch (const CannotRun& why) {
+        return packed(Outcome{-1, {why.what()}, {}});
+      }
+    }
+  };
+  Outcome outcome{-1, {}, {}};
+  const auto take = [&outcome](JobResult&& job) {
+    outcome = job.death ? Outcome{-1, {sim::words(*job.death)}, {}} : unpacked<Outcome>(job.answer);
+    return false;
+  };
+  run_in_workers(1, run, take, worker_settings(*this, {}));
+  return outcome;
+}
+
+// ---- their scenarios
+
+const ScenarioFormat& TestKind::format() const {
+  static const ScenarioFormat kFormat(kProcesses | kUsersCode, true, test_keys());
+  return kFormat;
+}
+
+std::vector<NamedScenario> TestKind::scenarios() const {
+  std::vector<NamedScenario> all;
+  for (const std::string& test : tests_) all.push_back({test, kTestScenario});
+  return all;
+}
+
+void TestKind::fit(Scenario& scenario) const {
+  if (keys_of(scenario).test.empty()) keys_of(scenario).test = scenario.file;
+}
+
+void TestKind::pin(Scenario& scenario) const {
+  keys_of(scenario).speed = speed_of(scenario, scenario.seed).name;
+  keys_of(scenario).variables = command_->fingerprint();
+}
+
+std::vector<ScenarioChange> TestKind::simplifications() const {
+  return {[](Scenario& of) { keys_of(of).speed = kSpeeds[0].name; }};
+}
+
+std::unique_ptr<Cluster> TestKind::make_cluster() const { return make_test_cluster(*this); }
+
+// ---- their failures
+
+std::string TestKind::repro(const std::string& file, std::uint64_t seed) const {
+  std::string line = program() + " run --test " + reports::shell_word(file) + " --seed " +
+                     std::to_string(seed) + " --variables " + command_->fingerprint();
+  if (command_->has_moved) line += " --in " + reports::shell_word(command_->folder);
+  if (options.is_whole) line += " --whole";
+  if (options.time_limit)
+    line += " --time-limit " + std::to_string(options.time_limit->us() / 1000) + "ms";
+  if (options.memory_mib != TestOptions().memory_mib)
+    line += " --memory-mib " + std::to_string(options.memory_mib);
+  line += " --";
+  for (const std::string& word : command_->shown) line += ' ' + reports::shell_word(word);
+  return line;
+}
+
+// Without holds it must be frequent at that seed's speed, and not show in twice as many runs at the
+// usual one. A failure that does not depend on speed passes this with a chance below 3^-kHits.
+bool TestKind::needs_only_speed(const Scenario& scenario, std::uint64_t seed,
+                                const Violated& seen) const {
+  constexpr std::size_t kHits = 5, kMostRuns = 40;
+  Scenario extreme = pinned(*this, scenario, seed);
+  extreme.faults.clear();
+  Scenario usual = extreme;
+  keys_of(usual).speed = kSpeeds[0].name;
+  std::size_t hits = 0;
+  const auto order = [&](std::size_t nth) {
+    return RunOrder{nth % 3 == 2 ? extreme : usual, seed + 1 + nth, {.checks_repeats = false}};
+  };
+  run_all(*this, 3 * kMostRuns, order, {}, [&](std::size_t, const RunResult& run) {
+    return !run.violated || run.violated->anomaly != seen.anomaly ||
+           (run.violated->is_at_extreme_speed && ++hits < kHits);
+  });
+  return hits == kHits;
+}
+
+void TestKind::diagnose(const Scenario& scenario, const Violated& seen,
+                        reports::ReplayResult& story) const {
+  constexpr std::uint64_t kRunsForHolds = 60;
+  failed_seeds_.emplace(scenario.file, story.seed);
+  story.explain = story.shrink = "";
+  reports::Violation& violation = story.violations.front();
+  if (seen.is_at_extreme_speed && needs_only_speed(scenario, story.seed, seen)) {
+    violation.needed_speed = speed_of(scenario, story.seed).extreme;
+    violation.is_tolerated = !options.needs_any_speed;
+  } else if (story.faults > 0 && scenario.faults.empty()) {
+    if (const auto shrunk =
+            shrink(*this, scenario, story.seed, {.costly_runs = kRunsForHolds, .only_holds = true}))
+      violation.holds = needed_holds(*this, shrunk->scenario, story.seed);
+  }
+}
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,62 @@
+// The machine of one run of a test: its speed, its output, and how the test has ended.
+#pragma once
+
+#include "sim/check/verdict.h"
+#include "sim/program/lone_machine.h"
+#include "sim/program/suite/test_command.h"
+#include "sim/run/autopsy.h"
+
+namespace quorate::sim::program {
+
+// A run draws each time once.
+struct Speed {
+  std::string_view name;
+  std::int64_t percent;  // of the seeds
+  Range call_us, name_us, sync_us, loopback_us;
+  const char* extreme;  // for reports; null for the usual speed
+};
+// Computing takes no time, so calls take longer than real ones. Linux delays loopback only under
+// load.
+inline constexpr Speed kSpeeds[] = {
+    {"usual", 76, {3, 8}, {60, 120}, {500, 2000}, {0, 0}, nullptr},
+    {"fast", 12, {1, 1}, {0, 0}, {10, 200}, {0, 0}, "a very fast machine"},
+    {"slow", 12, {16, 64}, {200, 800}, {4000, 16000}, {100, 2000}, "a very slow machine"}};
+
+class TestMachine final : public LoneMachine {
+ public:
+  static constexpr std::size_t kLongestLine = 4000;
+
+  // `test` and `exchanged` must outlive it.
+  TestMachine(const TestCommand& test, std::uint64_t seed, std::uint64_t memory_mib,
+              Exchanged& exchanged);
+
+  // After start().
+  void draw_settings(const Speed& speed);
+  // The last of its output.
+  Lines lines(bool hides_values = true) const;
+  bool has_printed(std::string_view text) const { return output_.find(text) != output_.npos; }
+  // Of a command that has failed. Sets the sentence and the anomaly.
+  Violated failure(Autopsy& autopsy) const;
+  // Of a command that has not ended.
+  bool is_deadlocked();
+  // Adds all stacks. Go programs end by that, as they are made to print their goroutines.
+  void add_stacks(Autopsy& to);
+
+  Duration sync_time(Party /*machine*/) override { return sync_time_; }
+  Duration name_time() override { return name_time_; }
+  Duration loopback_delay() override { return loopback_delay_; }
+  Duration wall_step(Party /*machine*/) const override { return wall_step_; }
+  void exited(Party party, const Exit& exit) override { LoneMachine::exited(party, exit_ = exit); }
+
+  std::function<void(int, std::string_view)> on_output = [](int, std::string_view) {};
+
+ private:
+  void hear(std::string_view bytes) override;
+
+  const TestCommand& test_;
+  Duration name_time_, sync_time_, loopback_delay_, wall_step_;
+  std::string output_;
+  Exit exit_;
+};
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,207 @@
+// `quorate test`, and `quorate run --test`.
+#include "sim/program/tests/programs_fixture.h"
+
+namespace test_command_test {
+
+struct Suite : Programs {
+  int sweep(const std::string& arguments) { return run("$Q test --jobs 1 " + arguments); }
+  // The last one that the report prints.
+  std::string printed_command(const std::string& options = "") const {
+    const std::size_t at = out.rfind(" --test ");
+    REQUIRE_MESSAGE(at != out.npos, out, err);
+    return "$Q run " + options + out.substr(at, out.find('\n', at) - at);
+  }
+  bool mentions(const std::string& part) const { return (out + err).find(part) != out.npos; }
+  void compile_race() {
+    write("race.c", R"(#include <assert.h>
+      #include <pthread.h>
+      _Atomic int next, given;
+      void* take_number(void* none) { const int mine = next; next = mine + 1; given |= 1 << mine; }
+      int main(void) {
+        pthread_t other;
+        pthread_create(&other, 0, take_number, 0), take_number(0), pthread_join(other, 0);
+        assert(given == 3);
+      })");
+    compile("race", "race.c", "-g");
+  }
+};
+
+TEST_CASE_FIXTURE(Suite, "test: a race between two calls is found, with its hold, and replays") {
+  compile_race();
+  CHECK(sweep("--seeds 100 --junit junit.xml -- ./race") == 1);
+  CHECK(says(" of 100 seeds fail: race.c:8: Assertion `given == 3' failed."));
+  CHECK(says(" held for "));
+  CHECK(text_of("junit.xml").find("<failure message=\"race.c:8: ") != std::string::npos);
+  CHECK(run("SHLVL=9 OLDPWD=/usr " + printed_command()) == 1);
+  CHECK(err.starts_with("race: race.c:8: main: Assertion"));
+}
+
+TEST_CASE_FIXTURE(Suite, "test: gdb stops in the same run" * Needs{"gdb"}) {
+  compile_race();
+  REQUIRE(sweep("--seeds 100 -- ./race") == 1);
+  run("printf 'backtrace\\ncontinue\\nbacktrace\\n' | " + printed_command("--gdb"));
+  CHECK(says("main () at race.c:8"));
+}
+
+TEST_CASE_FIXTURE(Suite,
+                  "test: shards merge, and a failure is kept, can be known, and gets fixed") {
+  compile_main("return time(0) % 3 == 0;");
+  CHECK(run("for n in 1 2; do N=$n $Q test --seeds 20 --shard $n/2 --results r -- ./node; done "
+            ">/dev/null; $Q merge r") == 1);
+  const std::string row = out.substr(0, out.find("\n\n"));
+  CHECK(says("Failed tests:"));
+  const std::string keeping = "--seeds 20 --failures kept -- ./node";
+  CHECK(sweep(keeping) == 1);
+  CHECK(out.starts_with(row));
+  CHECK(run("OTHER=1 $Q run --test kept/*.json -- ./node") == 1);
+  CHECK(says("variables differ"));
+  CHECK(sweep("--seeds 1 --failures kept -- true") == 0);
+  CHECK(says("not played"));
+  run(R"(sed -i 's/"known": false/"known": true/' kept/*)");
+  CHECK(sweep(keeping) == 0);
+  compile_main("");
+  CHECK(sweep(keeping) == 0);
+  CHECK(says("mended"));
+}
+
+TEST_CASE_FIXTURE(Suite, "test: what needs only an extreme speed is listed apart") {
+  compile_main(R"(const int file = creat("log", 0600);
+    ualarm(900000, 0), write(file, "x", 1), fsync(file);
+    return 900000 - ualarm(0, 0) < 400;)");
+  CHECK(sweep("--seeds 30 --failures kept -- ./node") == 0);
+  CHECK(says("depends on speed: only a very fast machine shows it"));
+  CHECK(std::filesystem::is_empty(path() / "kept"));
+  CHECK(sweep("--seeds 30 --any-speed -- ./node") == 1);
+}
+
+TEST_CASE_FIXTURE(Suite, "test: a deadlock fails, and so does a test beyond its user's limit") {
+  compile_main("for (;;) argc > 1 ? sleep(100) : pause();");
+  CHECK(sweep("--seeds 2 -- ./node") == 1);
+  CHECK(says("fails with every seed (2): deadlock"));
+  CHECK(says("has waited in pause()"));
+  CHECK(sweep("-- ./node sleeps") == 4);
+  CHECK(says("2 runs without a verdict"));
+  CHECK(says("\n      main\n"));
+  CHECK(sweep("--seeds 1 --time-limit 5s -- ./node sleeps") == 1);
+  CHECK(run(printed_command()) == 1);
+  CHECK(says("has not ended after 5,000.000 ms"));
+}
+
+TEST_CASE_FIXTURE(Suite,
+                  "test: a command that is missing, floods or is given to sweep gets a message") {
+  CHECK(sweep("-- ./none") == 2);
+  CHECK(says("no executable file"));
+  CHECK(sweep("") == 2);
+  CHECK(sweep("-- yes") == 4);
+  CHECK(says("prints more than"));
+  CHECK(run("$Q sweep -- /bin/true") == 2);
+  CHECK(says(" test -- /bin/true"));
+  CHECK(run("$Q run --test other -- true") == 2);
+}
+
+TEST_CASE_FIXTURE(Suite,
+                  "test: each run has its own copy of the project, which --files writes out") {
+  run("mkdir -p .git src/data docs/old; for f in src/log src/data/a docs/b docs/old/c; do echo 1 "
+      ">$f; done");
+  write("src/t",
+        R"sh(echo 2 >>log; rm -r ../docs/old; mv data moved; chmod 700 moved/a; ln -s log link
+    seen=$(echo $(cat log moved/a ../docs/b) * ../docs/*)
+    test "$seen" = "1 2 1 1 link log moved t ../docs/b")sh");
+  CHECK(run("cd src; $Q test --seeds 2 --files ../copy -- sh -e t") == 0);
+  CHECK(text_of("src/log") + text_of("docs/old/c") == "1\n1\n");
+  run("cd copy/sh-0$(pwd -P); cat src/link; find . -type f -perm 700; find . ! -type d | wc -l");
+  CHECK(out == "1\n2\n./src/moved/a\n3\n");
+}
+
+TEST_CASE_FIXTURE(Suite, "test: it gets the caller's variables, whose values are in no report") {
+  CHECK(run("TOKEN=very-secret $Q test --seeds 1 --failures kept --junit junit.xml -- sh -c 'echo "
+            "bad $TOKEN; exit 3'") == 1);
+  CHECK(says("exit code 3: bad $TOKEN"));
+  CHECK_FALSE(mentions("very-secret"));
+  CHECK(run(printed_command()) == 1);
+  CHECK(says("variables differ"));
+  CHECK(run("grep -r very-secret kept junit.xml") == 1);
+}
+
+TEST_CASE_FIXTURE(Suite, "test: the lesson's test passes, and finds both of its mistakes") {
+  compile("late", "examples/late_ack_test.c");
+  CHECK(sweep("--seeds 50 -- ./late") == 0);
+  compile("late", "examples/late_ack_test.c", "-DQUORUM=1");
+  CHECK(sweep("--seeds 5 -- ./late") == 1);
+  CHECK(says("fails with every seed"));
+  compile("late", "examples/late_ack_test.c", "-DACKS_EARLY");
+  CHECK(sweep("--seeds 20 -- ./late") == 1);
+  CHECK(says(" of 20 seeds fail: late_ack_test.c:"));
+}
+
+TEST_CASE_FIXTURE(Suite, "test: go test, with coverage, subtests and goroutines" * Needs{"go"}) {
+  write("go.mod", "module sums\n");
+  write("sum.go", "package sums\nfunc Sum() int { return 2 }");
+  write("sum_test.go", R"(package sums
+    import "testing"
+    func TestGood(t *testing.T) { Sum() }
+    func TestStuck(t *testing.T) { select {} }
+    func TestParts(t *testing.T) {
+      defer t.Log("closing")
+      t.Run("a", func(t *testing.T) {})
+      t.Run("b", func(t *testing.T) { t.Fatal("wrong sum") })
+    })");
+  CHECK(run("GOCACHE=$(go env GOCACHE) XDG_CACHE_HOME=$PWD go test -vet=off -coverprofile profile "
+            "-run 'Good|Parts/a' -exec \"$Q test --seeds 2 --\"") == 0);
+  CHECK(says("4 runs of 2 tests"));
+  CHECK(text_of("profile").ends_with(" 1 1\n"));
+  const std::string kept = " -- quorate/*/sums.test";
+  CHECK(sweep("--seeds 2" + kept) == 1);
+  CHECK(says("TestParts   fails with every seed (2): sum_test.go:8: wrong sum"));
+  CHECK(says("sums.TestStuck at sum_test.go:4"));
+  CHECK(run("$Q run --test TestStuck --time-limit 1s" + kept + " -test.timeout 1h") == 1);
+  CHECK(says("1 goroutine [select (no cases)]"));
+  CHECK(sweep(kept + " -test.run None") == 2);
+  CHECK(sweep("--seeds 1" + kept + " -test.run Parts/none") == 4);
+  run("$Q run" + kept + " -test.run Good");
+  CHECK(err.empty());
+}
+
+TEST_CASE_FIXTURE(Suite, "test: Rust's tests" * Needs{"rustc"}) {
+  write("sums.rs", R"(#[test] fn sum() { assert!(1 > 2, "wrong sum") }
+    #[test] fn sum_of_none() {}
+    #[test] fn other() { panic!() })");
+  REQUIRE(run("rustc --test sums.rs") == 0);
+  CHECK(sweep("--seeds 2 -- ./sums sum") == 1);
+  CHECK(says("sum   fails with every seed (2): sums.rs:1: "));
+  CHECK(says("in 1 of 2 tests"));
+}
+
+TEST_CASE_FIXTURE(Suite, "test: pytest's tests" * Needs{"pytest-3"}) {
+  write("test_sums.py",
+        "def test_sum(): assert 1 > 2\ndef test_sum_of_none(): pass\ndef test_other(): assert 0\n");
+  CHECK(sweep("--seeds 1 -- pytest-3 -v test_sums.py -k 'not other'") == 1);
+  CHECK(says("::test_sum   1 of 1 seed fails: test_sums.py:1: assert 1 > 2"));
+  CHECK(says("in 1 of 2 tests"));
+}
+
+TEST_CASE_FIXTURE(Suite, "test: the tests of GoogleTest and doctest") {
+  if (run("pkgconf gtest_main") != 0) {
+    MESSAGE("skipped: GoogleTest is not installed");
+    return;
+  }
+  write("g.cc", R"(#include <gtest/gtest.h>
+    TEST(Sum, Wrong) { EXPECT_GT(1, 2); }
+    TEST(Sum, Right) {}
+    TEST(Other, Wrong) { FAIL(); })");
+  REQUIRE(run("c++ g.cc -o g $(pkgconf --libs gtest_main)") == 0);
+  CHECK(sweep("--seeds 2 -- ./g '--gtest_filter=Sum.*'") == 1);
+  CHECK(says("Sum.Wrong   fails with every seed (2): g.cc:2: Expected: (1) > (2)"));
+  CHECK(says("in 1 of 2 tests"));
+  if (!is_thorough()) return;
+  write("d.cc", R"(#include <doctest/doctest.h>
+    TEST_CASE("sum, wrong") { CHECK(1 > 2); }
+    TEST_CASE("sum") {}
+    TEST_CASE("other") { CHECK(false); })");
+  REQUIRE(run("c++ -DDOCTEST_CONFIG_IMPLEMENT_WITH_MAIN d.cc -o d") == 0);
+  CHECK(sweep("--seeds 2 -- ./d '-tc=sum*'") == 1);
+  CHECK(says("sum, wrong   fails with every seed (2): d.cc:2: CHECK( 1 > 2 ) is NOT correct"));
+  CHECK(says("in 1 of 2 tests"));
+}
+
+}  // namespace test_command_test
