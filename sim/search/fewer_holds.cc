@@ -54,11 +54,22 @@ struct HoldReducer {
         take(std::move(copy));
   }
 
+  // Several holds may only add up to one that is long enough.
+  void try_each_alone() {
+    for (std::size_t nth = holds.size(); holds.size() > 1 && nth-- > 0;) {
+      MadeHold alone = holds[nth];
+      alone.hold.wait_us = alone.hold.thread = 0;
+      alone.hold.for_us = scenario.faults[alone.fault].by_us;
+      take({alone});
+    }
+  }
+
   void reduce() {
     cut_off_end();
     for (std::ptrdiff_t size = std::ssize(holds) / 2; size > 1; size /= 2) remove_parts(size, 3);
     remove_parts(1, kFew);
     if (std::ssize(holds) > kFew) return;
+    try_each_alone();
     // A hold that waits for no time and no thread depends less on the others.
     lower(&Hold::wait_us, 0);
     lower(&Hold::thread, 0);

@@ -294,7 +294,8 @@ void plainer_faults(const NodeKind&, const Scenario& from, const Attempt& attemp
       for (const std::int64_t us : rounder(fault.at_ms * 1000 + fault.at_us))
         with([us](FaultEntry& copy) { copy.at_ms = us / 1000, copy.at_us = 0; });
     lowered(&FaultEntry::for_ms, fault.fault == FaultKind::action ? 0 : 1);
-    if (!fault.holds) lowered(&FaultEntry::by_us, 1);
+    // Otherwise several short holds of threads take the place of one long hold.
+    if (!row_of(fault.fault).takes("holds")) lowered(&FaultEntry::by_us, 1);
     for (const std::int64_t ms : lower(fault.restart_after_ms.value_or(0), 0))
       with([ms](FaultEntry& copy) { copy.restart_after_ms = ms; });
     if (fault.after) {
