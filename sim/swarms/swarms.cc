@@ -134,7 +134,7 @@ class Trimmer {
     bool is_left = has(fault.key);
     std::erase_if(std::get<JsonObject>(fault.value.held), [&](JsonMember& member) {
       auto* const words = std::get_if<JsonList>(&member.value.held);
-      if (words == nullptr) return false;
+      if (words == nullptr || member.key == "sites") return false;
       std::erase_if(*words, [&](const JsonValue& word) {
         return member.key == "after" ? std::ranges::count(events_, *word.text()) == 0
                                      : uses_ && !uses_(*word.text());
