@@ -225,6 +225,14 @@ bool Space::toggle_switch_point(Address at, bool is_set) {
   return true;
 }
 
+void Space::remove_switch_points() {
+  for (auto& [at, code] : regions_) {
+    if (!std::exchange(code.has_switch_points, false)) continue;
+    map_really(at, code, code.protection);
+    renew_version(at, code);
+  }
+}
+
 void Space::take_trap(Address at, Stop& stop) {
   if (toggle_switch_point(at, false)) {
     ++switch_points_[at].stops;
@@ -389,11 +397,8 @@ void Space::unmap(Address at, std::uint64_t size) {
 // Their stubs are in no image, and their jumps do not work at another address.
 void Space::give_up_patches(Address at, Region& region) {
   if (!region.is_pristine) return;
-  for (auto point = switch_points_.lower_bound(at);
-       point != switch_points_.end() && point->first < region.end;
-       point = switch_points_.erase(point))
-    toggle_switch_point(point->first, false);
-  if (at < window_.mappings() && (at < kLowEnd || at >= window_.begin()))
+  if (std::exchange(region.has_switch_points, false) ||
+      (at < window_.mappings() && (at < kLowEnd || at >= window_.begin())))
     map_really(at, region, region.protection);
   region.is_pristine = false;
 }

@@ -86,10 +86,12 @@ class Space {
   void set_switch_point(Address at, char first_byte);
   // Sets it again, or lifts it. False: it is so already, or there is none.
   bool toggle_switch_point(Address at, bool is_set);
+  // Then nodes share their code in low memory again, and need not move it at each turn.
+  void remove_switch_points();
   std::int64_t stops_at(Address point) const { return switch_points_.at(point).stops; }
 
   Address heap_end = 0;       // the program break
-  bool has_new_code = false;  // has been mapped since the user has last reset this
+  bool has_new_code = false;  // map() sets it; its reader resets it
 
  private:
   Space(const Space& other, RealMemory memory);

@@ -4,7 +4,9 @@
 #include <quorate/units.h>
 
 #include <map>
+#include <set>
 
+#include "sim/program/cpu/registers.h"
 #include "sim/spec/holds.h"
 
 namespace quorate::sim::program {
@@ -15,6 +17,7 @@ struct Holding {
     std::uint32_t nth = 0;  // in its fault
     bool is_named = false;  // in a report
     std::int64_t times = 0;
+    std::map<std::uint64_t, std::set<Address>> points = {};  // of its code, by Process::memory
   };
 
   Time began_at, until;
@@ -31,8 +34,6 @@ struct Holding {
   Duration covered;                // by at least one hold
   std::uint64_t aim = UINT64_MAX;  // the rank of the call or instruction that it aims at
   Time aim_seen_at;
-  std::map<long, std::int64_t> calls_by_kind;
-  std::int64_t calls = 0;
 };
 
 }  // namespace quorate::sim::program

@@ -157,7 +157,7 @@ struct Process {
 
   std::shared_ptr<Space> space;
   std::uint64_t memory = 0;                     // names that space
-  std::optional<std::uint32_t> sampled_for;     // the last `preemption` that has set switch points
+  std::optional<std::uint32_t> preempted_by;    // the fault that has set its switch points
   std::multimap<Time, Address> resting_points;  // by the time at which they are set again
   std::vector<Address> counting_loops;
   std::size_t shared_loops_seen = 0;  // of Kernel::shared_loops

@@ -44,6 +44,17 @@ bool is_handover(long call) {
   return std::ranges::count(kCalls, call) > 0;
 }
 
+bool wakes_another(const Thread& thread, long call, long result) {
+  switch (call) {
+    case SYS_kill: return static_cast<int>(thread.registers.rdi) != thread.pid;
+    case SYS_clone:
+    case SYS_tgkill: return true;
+    case SYS_futex: return result > 0;
+    case SYS_write: return result == 1 || result == 8;  // as to a pipe, or to an eventfd
+    default: return false;
+  }
+}
+
 void require_call(const std::string& name) {
   for (long call = 0; call < kCallNumbers; ++call)
     if (name_of_call(call) == name) return;
@@ -55,10 +66,12 @@ bool can_have_points(const Region& region) {
   return region.traps != nullptr && region.is_pristine && (region.protection & PROT_EXEC) != 0;
 }
 
-// `code` is the region at `at`, and the site is one of its file.
-void set_point(Space& space, Address at, const Region& code, CodeSite site) {
-  if (site.offset - code.offset < code.end - at)
-    space.set_switch_point(at + (site.offset - code.offset), site.first_byte);
+// `code` is the region at `at`, and the site is one of its file. Returns 0 if it is in another.
+Address set_point(Space& space, Address at, const Region& code, CodeSite site) {
+  const Address point = at + (site.offset - code.offset);
+  if (!is_within(point, 1, at, code.end)) return 0;
+  space.set_switch_point(point, site.first_byte);
+  return point;
 }
 
 }  // namespace
@@ -105,11 +118,6 @@ bool Holder::is_aim(std::uint64_t key) {
   return std::exchange(holding_.aim, rank) == rank;
 }
 
-// What a program rarely does has rarely been overtaken in its own tests.
-bool Holder::is_rare(long call) {
-  return holding_.calls_by_kind[call]++ * (64 << setting(kSampleShare, 3)) <= holding_.calls++;
-}
-
 // Holds that cover all of the time only make a slow machine, on which programs miss their timeouts.
 bool Holder::can_afford(std::int64_t us, std::int64_t percent) const {
   const Time end = now_ + microseconds(us);
@@ -117,11 +125,11 @@ bool Holder::can_afford(std::int64_t us, std::int64_t percent) const {
          5 * holding_.longest.us() + (now_ - holding_.began_at).us() * percent / 100;
 }
 
-std::optional<Hold> Holder::take_listed(const std::function<bool(const Hold&)>& is_here) {
+std::optional<Hold> Holder::take_listed(const std::function<bool(Holding::Listed&)>& is_here) {
   auto& all = holding_.listed;
   for (auto one = all.begin(); one != all.end() && one->first <= now_; ++one) {
-    auto& [hold, nth, is_named, times] = one->second;
-    if ((hold.thread != 0 && hold.thread != thread_.id) || !is_here(hold)) continue;
+    auto& [hold, nth, is_named, times, points] = one->second;
+    if ((hold.thread != 0 && hold.thread != thread_.id) || !is_here(one->second)) continue;
     if (++times == 1) --kernel_.missed_holds;
     if (times == 1 && is_named) named_ = nth;
     return times < hold.count ? hold : all.extract(one).mapped().hold;
@@ -131,10 +139,10 @@ std::optional<Hold> Holder::take_listed(const std::function<bool(const Hold&)>& 
 
 // ---- after calls
 
-std::optional<Hold> Holder::after_call(long call, bool has_failed, bool was_woken) {
+std::optional<Hold> Holder::after_call(long call, long result, bool was_woken) {
   if (!holding_.is_drawn)
-    return take_listed([call](const Hold& hold) { return hold.call == name_of_call(call); });
-  if (has_failed) return {};
+    return take_listed([call](const auto& one) { return one.hold.call == name_of_call(call); });
+  if (result < 0) return {};
   const std::int64_t longest_us = holding_.longest.us();
   if (holding_.sites == Sites::many) {
     const std::int64_t one_in = is_handover(call) || was_woken ? 2 : 16;
@@ -146,9 +154,9 @@ std::optional<Hold> Holder::after_call(long call, bool has_failed, bool was_woke
   }
   // The depth of the stack tells the callers of libc apart. Go aligns stacks to 2 KiB.
   const std::uint64_t site = setting(kAimsAtSite, 2) == 0 ? 0 : thread_.registers.rsp % 2048;
-  const bool is_chosen =
-      holding_.sites == Sites::few ? is_rare(call) : is_aim(site * kCallNumbers + call);
-  if (!is_chosen || draw(4) == 0) return {};
+  const bool is_chosen = holding_.sites == Sites::few ? wakes_another(thread_, call, result)
+                                                      : is_aim(site * kCallNumbers + call);
+  if (!is_chosen || draw(8) == 0) return {};
   const std::int64_t us = 1 + draw(longest_us);
   if (!can_afford(us, /*percent=*/80)) return {};
   return Hold{.call = name_of_call(call), .for_us = us};
@@ -170,42 +178,58 @@ void Holder::set_sample(Address at, const Region& code) {
   }
 }
 
-void Holder::set_switch_points() {
+void Holder::set_drawn_points(bool has_new_code) {
   Space& space = *process_.space;
-  for (const auto& [from, listed] : holding_.listed) {
+  if (has_new_code)
+    for (const auto& [at, code] : space.regions())
+      if (can_have_points(code) && !code.has_switch_points) set_sample(at, code);
+  auto& resting = process_.resting_points;
+  while (!resting.empty() && resting.begin()->first <= now_)
+    space.toggle_switch_point(resting.extract(resting.begin()).mapped(), true);
+}
+
+void Holder::set_listed_points(bool has_new_code) {
+  Space& space = *process_.space;
+  for (auto& [from, listed] : holding_.listed) {
     if (from > now_) break;
+    if (has_new_code) listed.points.erase(process_.memory);
     if (listed.hold.thread != 0 && listed.hold.thread != thread_.id) continue;
+    const auto [points, is_new] = listed.points.try_emplace(process_.memory);
+    for (const Address point : points->second) space.toggle_switch_point(point, true);
+    if (!is_new) continue;
     for (const auto& [at, code] : space.regions())
       if (can_have_points(code))
         if (const auto site = site_named(*InstalledFile::at(code.path), listed.hold.code))
-          set_point(space, at, code, *site);
+          points->second.insert(set_point(space, at, code, *site));
   }
-  auto& resting = process_.resting_points;
-  if (holding_.is_drawn && machine_.threads.size() > 1 && !process_.holds_parent) {
-    const bool is_new = std::exchange(process_.sampled_for, holding_.fault) != holding_.fault;
-    if (is_new) resting.clear();
-    if (std::exchange(space.has_new_code, false) || is_new)
-      for (const auto& [at, code] : space.regions())
-        if (can_have_points(code) && (is_new || !code.has_switch_points)) set_sample(at, code);
-    while (!resting.empty() && resting.begin()->first <= now_)
-      space.toggle_switch_point(resting.extract(resting.begin()).mapped(), true);
+}
+
+void Holder::update_points() {
+  // The child of a vfork() must leave its parent's points alone.
+  if (process_.holds_parent) return;
+  Space& space = *process_.space;
+  if (!is_active() || process_.preempted_by != holding_.fault) {
+    space.remove_switch_points();
+    process_.resting_points.clear();
+    process_.preempted_by.reset();
   }
+  if (!is_active() || (holding_.is_drawn && machine_.threads.size() == 1 && !process_.preempted_by))
+    return;
+  const bool has_new_code = std::exchange(space.has_new_code, false) || !process_.preempted_by;
+  process_.preempted_by = holding_.fault;
+  holding_.is_drawn ? set_drawn_points(has_new_code) : set_listed_points(has_new_code);
   // A thread that has been held must get past its point.
   if (space.toggle_switch_point(thread_.registers.rip, false) && holding_.is_drawn)
-    resting.emplace(now_, thread_.registers.rip);
+    process_.resting_points.emplace(now_, thread_.registers.rip);
 }
 
 std::optional<Hold> Holder::at_switch_point() {
-  if (!is_active()) return {};
+  if (!is_active() || process_.holds_parent) return {};
   const Address at = thread_.registers.rip;
-  const auto region = process_.space->region_at(at);
-  const std::string& path = region->second.path;
-  const std::uint64_t offset = region->second.offset + (at - region->first);
   if (!holding_.is_drawn)
-    return take_listed([&](const Hold& hold) {
-      const std::optional<CodeSite> site = site_named(*InstalledFile::at(path), hold.code);
-      return site && site->offset == offset;
-    });
+    return take_listed([&](auto& one) { return one.points[process_.memory].contains(at); });
+  const auto& [begin, code] = *process_.space->region_at(at);
+  const std::uint64_t offset = code.offset + (at - begin);
   const bool is_aimed = holding_.sites == Sites::one;
   const Density density = density_of(holding_.sites);
   std::int64_t us = holding_.longest.us();
@@ -219,7 +243,7 @@ std::optional<Hold> Holder::at_switch_point() {
     rest_us = draw(1000 + (now_ - holding_.began_at).us() * density.rest_percent / 100);
   process_.resting_points.emplace(now_ + microseconds(rest_us), at);
   if (!may_hold || draw(1 << setting(kHoldChance, 3)) != 0) return {};
-  return Hold{.code = name_of_site(path, offset), .for_us = us};
+  return Hold{.code = name_of_site(code.path, offset), .for_us = us};
 }
 
 // ---- the hold

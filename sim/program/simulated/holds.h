@@ -25,10 +25,12 @@ class Holder {
            process_.command < Exit::kAction && thread_.state != Thread::State::ended;
   }
 
-  // These two require is_active(). `was_woken`: the call has waited, and was no sleep.
-  std::optional<Hold> after_call(long call, bool has_failed, bool was_woken);
+  // Requires is_active(). `was_woken`: the call has waited, and was no sleep.
+  std::optional<Hold> after_call(long call, long result, bool was_woken);
   // Before the slice. Each point stops the thread at most once in it.
-  void set_switch_points();
+  void set_switch_points() {
+    if (process_.preempted_by || is_active()) update_points();
+  }
   // After Stop::Kind::switch_point.
   std::optional<Hold> at_switch_point();
   // Carries out the hold that it has returned.
@@ -39,10 +41,12 @@ class Holder {
   std::int64_t setting(std::uint64_t which, std::uint64_t bound) const;
   std::int64_t about(std::int64_t most_us) { return most_us - draw(most_us / 2 + 1); }
   bool is_aim(std::uint64_t key);
-  bool is_rare(long call);
   bool can_afford(std::int64_t us, std::int64_t percent) const;
-  std::optional<Hold> take_listed(const std::function<bool(const Hold&)>& is_here);
+  std::optional<Hold> take_listed(const std::function<bool(Holding::Listed&)>& is_here);
+  void update_points();
   void set_sample(Address at, const Region& code);
+  void set_drawn_points(bool has_new_code);
+  void set_listed_points(bool has_new_code);
   void tell(const Hold& hold);
 
   Kernel& kernel_;

@@ -212,7 +212,7 @@ class Turn {
     ClockReadings clock = clock_readings(kernel_, machine_, static_cast<std::int64_t>(readings));
     const std::int64_t first_ns = clock.next_ns;
     Holder holder(kernel_, machine_, machine_.preemption, process, thread);
-    if (holder.is_active()) holder.set_switch_points();
+    holder.set_switch_points();
     std::optional<Hold> hold;
     Stop stop;
     do stop = run_within_limit(kernel_, machine_, process, thread.registers, clock, loops);
@@ -307,7 +307,7 @@ class Turn {
     nap(thread, length);
     if (call.yields) thread.priority = 0;
     if (Holder holder(kernel_, machine_, machine_.stall, process, thread); holder.is_active())
-      if (auto hold = holder.after_call(number, result < 0, has_waited && !thread.has_slept))
+      if (auto hold = holder.after_call(number, result, has_waited && !thread.has_slept))
         holder.hold(std::move(*hold));
     return thread.state == ThreadState::runs && !call.yields && !process.is_stopped &&
            thread.held_until <= now_;

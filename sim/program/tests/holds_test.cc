@@ -37,11 +37,12 @@ TEST_CASE("holds: only preemption finds a race between two calls, and shrink nam
   Racer racer;
   racer.compile("racer", "tests/racer.c", "-g");
   racer.run_as("./racer");
+  CHECK(racer.run("$Q scenarios late_threads system.json | grep -A6 preemption | grep few") == 0);
   racer.draw("stall", "many");
   CHECK(racer.sweep(50) == 0);
   for (const char* sites : {"one", "few", "many"}) {
     racer.draw("preemption", sites);
-    REQUIRE_MESSAGE(racer.sweep(300) == 1, std::string(sites));
+    REQUIRE_MESSAGE(racer.sweep(300, "--jobs 1") == 1, std::string(sites));
   }
   CHECK(racer.shrink().size() == 1);
   CHECK(racer.says("needs racer ["));
@@ -70,6 +71,19 @@ TEST_CASE("holds: preemption reaches forks, later libraries and shared code, and
       CHECK(racer.digest() == first);
     }
   }
+}
+
+TEST_CASE("holds: a branch in the middle of a preemption leaves the points of its origin alone") {
+  Racer racer;
+  racer.compile("racer", "tests/racer.c");
+  racer.run_as("./racer");
+  racer.list("preemption", R"({"code": "race_threads", "for_us": 900},
+                              {"code": "confirm", "for_us": 2000})");
+  racer.run("$Q why s.json system.json --runs 8 --json");
+  const auto why = nlohmann::json::parse(racer.out).at("why");
+  REQUIRE(why.at("chances").size() > 1);
+  for (const auto& chance : why.at("chances"))
+    if (chance.at("at_us") >= 0) CHECK(chance.at("failed") == 8);
 }
 
 TEST_CASE("holds: a sound program with a spin lock passes") {
@@ -128,7 +142,7 @@ TEST_CASE("holds: a stripped program in Go is preempted in its own code" * Needs
   REQUIRE(racer.run("GOCACHE=$PWD/cache go build -ldflags '-s -w' seats.go") == 0);
   racer.run_as("./seats");
   racer.draw("preemption", "many");
-  REQUIRE(racer.sweep(100) == 1);
+  REQUIRE(racer.sweep(100, "--jobs 1") == 1);
   racer.shrink();
   CHECK(racer.says(", in main.book"));
 }
@@ -136,20 +150,22 @@ TEST_CASE("holds: a stripped program in Go is preempted in its own code" * Needs
 TEST_CASE("holds: aimed stalls find the one call among thousands that must not be late") {
   Racer racer;
   racer.compile_main(R"(
+    const int child = fork();
+    if (child == 0) pause();
     for (int round = 0; round < 10; ++round) {
       for (int i = 0; i < 300; ++i) getppid();
       struct timespec from, to;
-      clock_gettime(CLOCK_MONOTONIC, &from), umask(0), clock_gettime(CLOCK_MONOTONIC, &to);
+      clock_gettime(CLOCK_MONOTONIC, &from), kill(child, 0), clock_gettime(CLOCK_MONOTONIC, &to);
       if (to.tv_nsec - from.tv_nsec > 1500000) abort();
     }
     pause();)");
   racer.run_as("./node");
   for (const char* sites : {"few", "one"}) {
     racer.draw("stall", sites);
-    REQUIRE(racer.sweep(8) == 1);
+    REQUIRE(racer.sweep(8, "--jobs 1") == 1);
     const nlohmann::json holds = racer.shrink();
     CHECK(holds.size() == 1);
-    CHECK(racer.says("ms after umask(), in main"));
+    CHECK(racer.says("ms after kill(), in main"));
   }
 }
 
