@@ -22,7 +22,7 @@ std::string after(const std::string& text, std::string_view mark = "") {
 }
 
 // Go prints t.Log() just like t.Fatal(), so the source has to tell them apart.
-enum class Certainty : std::uint8_t { none, log, perhaps, sure };
+enum class Certainty : std::uint8_t { log, perhaps, sure };
 Certainty certainty_of_go(const std::string& folder, const reports::SourceLine& source,
                           const std::string& message) {
   std::ifstream file(folder + '/' + source.file);

@@ -5,6 +5,7 @@
 #include "sim/program/simulated/breakpoints.h"
 #include "sim/program/simulated/disk_export.h"
 #include "sim/program/simulated/holds.h"
+#include "sim/program/simulated/waits.h"
 #include "sim/run/black_box_cluster.h"
 #include "sim/run/cannot_run.h"
 #include "sim/run/recorder.h"
@@ -51,12 +52,18 @@ class TestCluster final : public BlackBoxCluster, FormatFaults {
 
   void happened(const Happening& /*happening*/) override {
     World& world = *run().world;
-    machine_->advance();
+    try {
+      machine_->advance();
+    } catch (CannotRun& limit) {  // such as that of a loop without a call
+      add_waits(machine_->kernel(), machine_->machine(), autopsy_);
+      limit.waits = autopsy_.waits;
+      throw;
+    }
     world.digest_decision(machine_->kernel().digest.value());
     if (run().recorder != nullptr && options_.is_debugged)
-      run().recorder->note_routine(NodeId(1), "has a turn");
+      run().recorder->note_routine(NodeId(1), "has a turn");  // gdb stops only at events
     const Duration limit = options_.time_limit.value_or(TestKind::kUsualLimit);
-    if (!machine_->status() && machine_->next_at() <= Time() + limit)
+    if (!machine_->status() && machine_->next_at() <= Time() + limit && !is_too_busy())
       return world.set_alarm(std::max(world.now(), machine_->next_at()), World::kStrangerAlarm);
     if (!options_.files_to.empty())
       export_changes(machine_->machine().disk, kind_.disk().end(), options_.files_to);
@@ -92,19 +99,25 @@ class TestCluster final : public BlackBoxCluster, FormatFaults {
   }
 
  private:
+  // The other half of the simulator's limit is left for Go to print its goroutines.
+  bool is_too_busy() const {
+    return std::max(machine_->kernel().calls, run().world->happenings()) > kMostEvents / 2;
+  }
+
   Violated hang(Duration limit) {
-    const bool is_deadlock = machine_->is_deadlocked();
+    const bool is_deadlock = machine_->is_deadlocked(), is_busy = is_too_busy();
     machine_->add_stacks(autopsy_);
     Violated failed;
     failed.anomaly = is_deadlock ? "deadlock" : "time limit";
-    failed.sentence = (is_deadlock ? "deadlock: all threads wait, and nothing will wake them"
-                                   : "it has not ended after " + reports::virtual_time(limit.us()) +
-                                         " of virtual time") +
-                      machine_->gaps().caveat();
-    if (is_deadlock || options_.time_limit) return failed;
-    CannotRun endless(failed.sentence + "; --time-limit sets another limit, at which it fails");
+    const std::string spent = is_busy ? reports::counted(kMostEvents / 2, "system call")
+                                      : reports::virtual_time(limit.us()) + " of virtual time";
+    failed.sentence = is_deadlock ? "deadlock: all threads wait, and nothing will wake them"
+                                  : "it has not ended after " + spent;
+    failed.sentence += machine_->gaps().caveat();
+    if (is_deadlock || (options_.time_limit && !is_busy)) return failed;
+    CannotRun endless(failed.sentence + "; --time-limit sets a limit at which it fails");
     endless.waits = autopsy_.waits;
-    throw endless;
+    throw CannotRun(endless);
   }
 
   const TestKind& kind_;

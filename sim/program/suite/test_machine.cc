@@ -134,6 +134,8 @@ Violated TestMachine::failure(Autopsy& autopsy) const {
 }
 
 bool TestMachine::is_deadlocked() {
+  constexpr Duration kLongestDelivery = milliseconds(100);
+  if (next_at() < kernel().now() + kLongestDelivery) return false;  // a message may be on its way
   return machine().next_timer_at == Time::never() &&
          std::ranges::all_of(machine().all_threads(), [this](const Thread* thread) {
            const Process& process = machine().processes.at(thread->pid);

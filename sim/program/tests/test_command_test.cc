@@ -87,6 +87,17 @@ TEST_CASE_FIXTURE(Suite, "test: a deadlock fails, and so does a test beyond its 
   CHECK(says("has not ended after 5,000.000 ms"));
 }
 
+TEST_CASE_FIXTURE(Suite, "test: a wait for slow loopback is no deadlock, and a spin has a stack") {
+  compile_main(R"(const int own = socket(AF_INET, SOCK_DGRAM, 0);
+    struct sockaddr_in address = {AF_INET, 99, {htonl(INADDR_LOOPBACK)}};
+    bind(own, &address, sizeof address), connect(own, &address, sizeof address);
+    for (char byte = 0;;) if (argc == 1) write(own, &byte, 1), read(own, &byte, 1);)");
+  CHECK(sweep("--seeds 30 --time-limit 20ms -- ./node") == 1);
+  CHECK(says("fails with every seed (30): it has not ended"));
+  CHECK(sweep("--seeds 1 -- ./node spins") == 4);
+  CHECK(says("is running\n      main\n"));
+}
+
 TEST_CASE_FIXTURE(Suite,
                   "test: a command that is missing, floods or is given to sweep gets a message") {
   CHECK(sweep("-- ./none") == 2);
