@@ -25,8 +25,8 @@ enum HoldSetting : std::uint8_t {
 
 // What a preemption does, by its `sites`.
 struct Density {
-  std::size_t one_in,
-      most_points;            // of a file's sites; a run takes down to an eighth of that share
+  std::size_t one_in;         // of the sites get a point; a run multiplies it by 1, 2, 4 or 8
+  std::size_t most_points;    // of one sample of one file
   std::int64_t free_stops;    // of a point, before it rests
   std::int64_t rest_percent;  // of the fault's time so far, at most
   std::int64_t held_percent;  // likewise
