@@ -41,20 +41,27 @@ void keep_in_order(Inode& file, InodeId id, const PowerLoss& loss) {
 }
 
 // The size is as it was at some point, and each block as it was at a point of its own. What was
-// written after a lost truncation went to other blocks.
-void keep_in_any_order(Inode& file, InodeId id, const PowerLoss& loss) {
-  const std::size_t count = file.unsynced.size(), sized = survivors(loss, id, count);
+// written after a lost truncation went to other blocks. Only the first `committed` changes can have
+// new blocks or a new size.
+void keep_in_any_order(Inode& file, InodeId id, const PowerLoss& loss, std::size_t committed) {
+  const std::size_t count = file.unsynced.size(), sized = survivors(loss, id, committed);
   const std::uint64_t unit = loss.unordered_bytes;
   std::uint64_t size = file.durable_data.size();
   for (std::size_t i = 0; i < count; ++i) {
     const Inode::Change& change = file.unsynced[i];
     if (change.is_resize && i >= sized) break;
     if (change.is_resize) file.durable_data.resize(size = change.offset);
-    if (i < sized) size = std::max(size, change.offset + change.bytes.size());
+    const std::uint64_t end = change.offset + change.bytes.size();
+    if (i < sized) size = std::max(size, end);
+    // Within the last page, which has its block, a write changes the size at once.
+    if (i == sized && i < committed && change.offset < page_up(size) && end > page_up(size) &&
+        survivors(loss, ~std::uint64_t{id}, 1) > 0)
+      size = page_up(size);
     for (std::uint64_t done = 0; done < change.bytes.size();) {
       const std::uint64_t at = change.offset + done;
       const std::string_view part = std::string_view(change.bytes).substr(done, unit - at % unit);
-      if (i < survivors(loss, (std::uint64_t{id} << 40) + at / unit + 1, count))
+      if ((i < committed || file.durable_data.pages().contains(page_down(at))) &&
+          i < survivors(loss, (std::uint64_t{id} << 40) + at / unit + 1, count))
         file.durable_data.write(at, part);
       done += part.size();
     }
@@ -183,6 +190,7 @@ void FileSystem::exchange(InodeId from, const std::string& old_name, InodeId to,
 
 void FileSystem::change_name(Record record) {
   edit(record.id).named_by = record.number = ++changes_made_;
+  if (at(record.id).created_by == 0) edit(record.id).created_by = record.number;
   const auto give = [&](InodeId directory, const std::string& name, InodeId id) {
     if (const InodeId replaced = std::exchange(edit(directory).entries[name], id); replaced != 0)
       --edit(replaced).links;
@@ -292,7 +300,7 @@ void FileSystem::collect_mapped_writes(InodeId id, Time now) {
 // ---- syncs
 
 // ext4 commits its journal as far as the file is in it. Any write changes the file's time, but
-// fdatasync() does not wait for that.
+// fdatasync() does not wait for that, nor for a rename.
 FileSystem::Mark FileSystem::mark(InodeId id, Scope scope, Time now) {
   collect_mapped_writes(id, now);
   const Inode& file = at(id);
@@ -302,7 +310,8 @@ FileSystem::Mark FileSystem::mark(InodeId id, Scope scope, Time now) {
   const bool commits_all = S_ISDIR(file.mode) || std::ranges::any_of(file.unsynced, commits);
   scope.begin = page_down(scope.begin);
   if (scope.end != UINT64_MAX) scope.end = page_up(scope.end);
-  return {id, changes_made_, commits_all ? changes_made_ : file.named_by, scope};
+  const std::uint64_t name = scope.is_data_only ? file.created_by : file.named_by;
+  return {id, changes_made_, commits_all ? changes_made_ : name, scope};
 }
 
 // If it fails, the size still changes: that is in the journal, which has not failed.
@@ -486,9 +495,16 @@ void FileSystem::lose_data(InodeId id, const PowerLoss& loss, Time now, std::vec
   const auto is_uncommitted = [&](const Inode::Change& change) {
     return change.is_journaled && change.number >= journal_.front().number;
   };
-  if (!is_strict && !journal_.empty())
-    file.unsynced.erase(std::ranges::find_if(file.unsynced, is_uncommitted), file.unsynced.end());
-  loss.unordered_bytes == 0 ? keep_in_order(file, id, loss) : keep_in_any_order(file, id, loss);
+  const std::size_t committed =
+      is_strict || journal_.empty()
+          ? file.unsynced.size()
+          : std::ranges::find_if(file.unsynced, is_uncommitted) - file.unsynced.begin();
+  if (loss.unordered_bytes == 0) {
+    file.unsynced.resize(committed);
+    keep_in_order(file, id, loss);
+  } else {
+    keep_in_any_order(file, id, loss, committed);
+  }
   if (const std::string words = file.links > 0 ? damage_of(file.data, file.durable_data) : "";
       !words.empty())
     lost.push_back({id, "unsynced changes of " + path_of(id) + ", which " + words});

@@ -58,6 +58,7 @@ struct Inode {
   InodeId parent = 0;  // these two: of its latest name
   std::string name;
   std::uint64_t named_by = 0;    // the number of the last change to one of its names
+  std::uint64_t created_by = 0;  // and of the first
   std::int64_t modified_ns = 0;  // by the wall clock, since the simulated epoch
   std::int64_t accessed_ns = 0;  // likewise; reading leaves it, as with the option noatime
   Special special = Special::none;

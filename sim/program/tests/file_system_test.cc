@@ -13,60 +13,13 @@
 #include "sim/program/kernel/errors.h"
 #include "sim/program/kernel/fresh_disk.h"
 #include "sim/program/kernel/kernel.h"
+#include "sim/program/tests/disk_fixture.h"
 
 namespace {
 
 using namespace quorate;
 using namespace quorate::sim::program;
-using Outcomes = std::set<std::string>;
-
-constexpr InodeId kRoot = FileSystem::kRoot;
-constexpr std::uint64_t kSector = 512;
-
-struct TestDisk : FileSystem {
-  explicit TestDisk(bool strictly = false) { is_strict = strictly; }
-
-  InodeId add(const std::string& name, std::uint32_t type = S_IFREG, InodeId directory = kRoot) {
-    const InodeId id = create(type);
-    link(directory, name, id, now);
-    return id;
-  }
-  // Each letter fills a sector.
-  void put(InodeId file, std::uint64_t sector, std::string_view letters) {
-    std::string bytes;
-    for (const char letter : letters) bytes.append(kSector, letter);
-    write(file, sector * kSector, bytes, now);
-  }
-  Mark put_directly(InodeId file, std::uint64_t sector, std::string_view letters) {
-    put(file, sector, letters);
-    return mark_direct(file, sector * kSector, letters.size() * kSector);
-  }
-  void fsync(InodeId id, Scope scope = {}) { sync(mark(id, scope, now)); }
-
-  // "d/ d/f=ab.": each name, and a letter for each sector. A sector of zeros is a dot.
-  std::string listing(InodeId directory = kRoot, const std::string& above = "") const {
-    std::string text;
-    for (const auto& [name, id] : at(directory).entries) {
-      const std::string path = above + name;
-      text += ' ' + path + (S_ISDIR(at(id).mode) ? '/' + listing(id, path + '/') : "=");
-      char letter = 0;
-      for (std::uint64_t offset = 0; read(id, offset, {&letter, 1}) == 1; offset += kSector)
-        text += letter == 0 ? '.' : letter;
-    }
-    return above.empty() ? text.erase(0, 1) : text;
-  }
-  Outcomes outcomes(PowerLoss loss = {.survives_percent = 30}) const {
-    Outcomes all;
-    for (loss.noise = 0; loss.noise < 500; ++loss.noise) {
-      TestDisk copy = *this;
-      copy.lose_power(loss, now);
-      all.insert(copy.listing());
-    }
-    return all;
-  }
-
-  Time now;
-};
+using namespace disk_fixture;
 
 // Two synced files: "f=ab g=x".
 struct TwoFiles : TestDisk {
@@ -203,6 +156,15 @@ TEST_CASE("file system: on ext4 fdatasync commits other names only if it needs t
     disk.put(file, sector, "b");
     disk.fsync(file, {is_data_only});
     CHECK(disk.outcomes().size() == (commits ? 1 : 2));
+  }
+}
+
+TEST_CASE("file system: on ext4 only fsync makes the rename of a synced file durable") {
+  for (const bool is_data_only : {false, true}) {
+    TwoFiles disk;
+    disk.rename(kRoot, "f", kRoot, "h", disk.now);
+    disk.fsync(disk.file, {is_data_only});
+    CHECK(disk.outcomes().contains("f=ab g=x") == is_data_only);
   }
 }
 
