@@ -140,6 +140,7 @@ void map_replay(const JsonMapping& json, ReplayResult& run) {
   json.derived("shown_by", or_null(run.unshown.shown_by));
   if (json.has("explain", !run.explain.empty())) json["explain"].text(run.explain);
   if (json.has("page", !run.page.empty())) json["page"].text(run.page);
+  map_confirmation(json, run.real);
   if (run.why) json.derived("why", why_json(*run.why));
 }
 

@@ -13,6 +13,7 @@
 
 #include "reports/check_result.h"
 #include "reports/clue.h"
+#include "reports/confirmation.h"
 #include "reports/cycle.h"
 #include "reports/observation.h"
 #include "reports/promise_evidence.h"
@@ -109,6 +110,7 @@ struct ReplayResult {
   std::string reason = {};                  // for `not_judged`, where that is not a limit
   Observations observations = {};
   EvidenceByPromise evidence = {};  // of a run that has passed
+  std::optional<Confirmation> real = {};
 
   bool is_given_up() const { return violations.empty() && not_judged == kTooLong; }
 };

@@ -120,6 +120,7 @@ class SarifRun {
       text += "\nCheck: " + printable(check_text(*violation));
     if (violation != nullptr && !violation->cycle.empty())
       text += "\nThe cycle:\n" + cycle_text(violation->cycle);
+    if (story && story->real) text += '\n' + headline_of(*story->real);
     if (story && !story->repro.empty()) text += "\nTo see it again: " + printable(story->repro);
 
     const SourceLine source = locate(check, place, violation, file);

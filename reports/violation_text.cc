@@ -116,6 +116,7 @@ std::string violation_text(const ReplayResult& run) {
                      virtual_time(also.at_us) + ": " + also.sentence);
   }
   out += listed("Also broken in this run", others);
+  if (run.real) out += '\n' + confirmation_text(*run.real);
   if (!run.explain.empty() && !run.repro.empty() && !run.why)
     out += "\nTo see when it became likely, and to get a page of it:\n  " + printable(run.explain) +
            '\n';

@@ -5,6 +5,10 @@
 
 #include "sim/commands/commands.h"
 
+namespace quorate::sim::program {
+class ProgramKind;
+}
+
 namespace quorate::cli {
 
 void add_bench(Program& program);
@@ -21,7 +25,15 @@ void add_test(Program& program);
 // Takes the words after -- for `init`, `run` and `test`, as the parser would split one like [a,b].
 using CommandWords = std::vector<std::string>;
 void take_lone_command(Program& program, std::vector<std::string>& words);
-// Adds --real to the command `replay`.
-void add_replay_for_real(Program& program);
+
+struct RealArguments {
+  bool is_on = false;
+  int tries = 0;
+  std::string report;
+};
+// Adds these to `replay` and `sweep`. One of the next two makes them work.
+void add_real_options(Program& program);
+void run_store_for_real(Program& program);
+void run_programs_for_real(Program& program, const sim::program::ProgramKind& kind);
 
 }  // namespace quorate::cli

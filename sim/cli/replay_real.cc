@@ -34,20 +34,22 @@ int run_for_real(const RunArguments& run, bool json) {
 
 }  // namespace
 
-void add_replay_for_real(Program& program) {
-  Command& command = program.command("replay");
-  bool& real = command.arguments<bool>();
-  Option& option =
-      command.add("--real", &real, "also run it with real processes, and compare the results");
-  for (const char* other :
-       {"--mistake", "--trace", "--go-on", "--history", "--picture", "--page", "--gdb"})
-    option.excludes(other);
+void run_store_for_real(Program& program) {
+  Command &command = program.command("replay"), &sweep = program.command("sweep");
+  sweep.action = [&sweep, action = sweep.action] {
+    if (sweep.arguments<RealArguments>().is_on)
+      throw BadInput("sweep --real needs a system of programs; the store has replay --real");
+    return action();
+  };
+  const auto& real = command.arguments<RealArguments>();
   command.footer =
       "Exit codes: 0 passed; 1 a check was violated, or --real gave another result;\n"
       "2 bad input; 4 --real can't run this scenario, so nothing was compared;\n"
       "130 interrupted.";
   command.action = [&command, &real, simulated = command.action] {
-    if (!real) return simulated();
+    if (!real.is_on) return simulated();
+    if (real.tries > 0 || !real.report.empty())
+      throw BadInput("--tries and --report need a system of programs");
     return run_for_real(command.arguments<RunArguments>(),
                         *std::get<bool*>(command.option("--json").target));
   };

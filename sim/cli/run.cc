@@ -45,7 +45,7 @@ int run(int argc, char** argv) {
   for (const auto add : {add_sweep, add_replay, add_why, add_shrink, add_explore, add_merge,
                          add_scenarios, add_checks})
     add(program, store);
-  for (const auto add : {add_replay_for_real, add_check, add_bench, add_manual, add_demo})
+  for (const auto add : {add_check, add_bench, add_manual, add_demo})
     add(program);
   add_mistakes(program, store);
   for (const auto add : {add_node, add_stress}) add(program);
@@ -54,6 +54,8 @@ int run(int argc, char** argv) {
   program.command("explore").heading = "More commands";
   program.command("demo").heading = "The built-in store";
   add_system_options(program);
+  add_real_options(program);
+  run_store_for_real(program);
   std::vector<std::string> names;
   for (const Command& command : program.commands) names.push_back(command.name);
   if (argc > 0) set_program(argv[0], names);

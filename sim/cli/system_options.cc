@@ -211,6 +211,8 @@ int run_with_programs(Program program, int argc, char** argv) {
                          add_scenarios, add_checks, add_system_bench})
     add(program, kind);
   add_system_options(program);
+  add_real_options(program);
+  run_programs_for_real(program, kind);
   for (Command& command : program.commands)
     command.action = [&kind, &command, action = command.action] {
       auto& given = command.arguments<SystemArguments>();

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "reports/confirmation.h"
 #include "sim/commands/cli.h"
 #include "sim/commands/command_line.h"
 #include "sim/run/node_kind.h"
@@ -25,6 +26,9 @@ void add_scenarios(Program& program, const sim::NodeKind& kind);
 void add_checks(Program& program, const sim::NodeKind& kind);
 // For a kind that has known mistakes.
 void add_mistakes(Program& program, const sim::NodeKind& kind);
+
+// If `sweep` finds one among its Command::arguments(), it calls it for one run of each failure.
+using Confirmer = std::function<reports::Confirmation(const sim::Scenario&, std::uint64_t seed)>;
 
 // The main() of a test program that has all of these, and sweeps by default.
 int run_test_program(const sim::NodeKind& kind, int argc, char** argv);

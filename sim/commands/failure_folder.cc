@@ -71,7 +71,8 @@ FailureFile file_of(const reports::Failure& failure, const reports::SweepResult&
       .is_rare = was_rare(failure, result),
       .shrunk = failure.shrunk,
       .build_ids = failure.first ? failure.first->build_ids : std::vector<std::string>(),
-      .rates = rates_to_keep(&failure, result)};
+      .rates = rates_to_keep(&failure, result),
+      .real = failure.first ? failure.first->real : std::nullopt};
   return with_grouping(file, result);
 }
 
@@ -81,6 +82,7 @@ FailureFile updated(FailureFile file, const reports::KeptFailure& kept,
   if (kept.story) {
     file.is_mended = false;
     file.place = kept.place;
+    if (kept.story->real) file.real = kept.story->real;
     file.rates = updated_rates(kept, result);
     if (!kept.shows_another) file = with_grouping(file, result);
     if (kept.shrunk.empty()) return file;

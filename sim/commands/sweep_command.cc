@@ -13,9 +13,11 @@
 #include "sim/commands/sweep_progress.h"
 #include "sim/json/scenario_error.h"
 #include "sim/json/wording.h"
+#include "sim/scenario/scenario_json.h"
 #include "sim/search/commit.h"
 #include "sim/search/kept_runs.h"
 #include "sim/search/result_file.h"
+#include "sim/search/scenario_source.h"
 #include "sim/search/sweep.h"
 #include "sim/workers/supervisor.h"
 
@@ -193,7 +195,35 @@ void replace_fitting(const sim::NodeKind& kind, SweepArguments& arguments, bool 
              "; with --seeds N it makes the same runs each time");
 }
 
-int run_sweep(const sim::NodeKind& sound, SweepArguments arguments) {
+void make_folders(const SweepArguments& arguments) {
+  if (!arguments.pages.empty()) make_folder("--pages", arguments.pages);
+  if (!arguments.results.empty()) make_folder("--results", arguments.results);
+}
+
+// A failure that is marked as known needs no confirmation.
+void confirm_failures(const sim::NodeKind& kind, const Confirmer& confirmer,
+                      reports::SweepResult& result) {
+  const auto confirm = [&](reports::ReplayResult& story, const std::string& shrunk) {
+    if (interrupted()) return;
+    const sim::Scenario scenario = shrunk.empty()
+                                       ? sim::find_scenario(kind, story.scenario)
+                                       : sim::read_scenario(kind.format(), shrunk, story.scenario);
+    story.real = confirmer(scenario, shrunk.empty() ? story.seed : scenario.seed);
+    if (interrupted()) story.real.reset();
+  };
+  for (reports::KeptFailure& kept : result.kept)
+    if (kept.fails_sweep()) confirm(*kept.story, kept.shrunk);
+  for (reports::Failure& failure : result.failures) {
+    if (!failure.first || is_known(failure, result)) continue;
+    if (const reports::KeptFailure* const kept = kept_of(failure, result);
+        kept && kept->fails_sweep())
+      failure.first->real = kept->story->real;
+    else
+      confirm(*failure.first, failure.shrunk);
+  }
+}
+
+int run_sweep(const sim::NodeKind& sound, SweepArguments arguments, const Confirmer& confirmer) {
   const bool has_stated_end = !arguments.seeds.empty() || !arguments.lasts.empty();
   catch_interrupts();
   const bool is_reticent = arguments.report.json && arguments.lasts.empty();
@@ -217,13 +247,11 @@ int run_sweep(const sim::NodeKind& sound, SweepArguments arguments) {
   const bool is_shard = !arguments.shard.empty();
   check_needed_probes(arguments.report, sound.probes_of(tested.scenarios), is_shard);
   const HistoryFolder histories(arguments.history);
-  if (!arguments.pages.empty()) make_folder("--pages", arguments.pages);
-  if (!arguments.results.empty()) make_folder("--results", arguments.results);
+  make_folders(arguments);
   SweepOutputs outputs(arguments.report, arguments.scenarios, is_shard);
   const std::string result_file = result_file_of(arguments, options.plan.shard);
   if (!arguments.strategy.empty() && arguments.strategy != "uniform")
     tell_strategies_are_gone("--strategy");
-
   const auto doing = [&progress](const std::string& what) { progress.doing(what); };
   std::optional<std::int64_t> seen_us;
   const sim::Supervisor supervisor([&] { return calls_off_runs(seen_us); }, doing);
@@ -256,6 +284,7 @@ int run_sweep(const sim::NodeKind& sound, SweepArguments arguments) {
       if (sim::shrink_failure(tested.kind, tested.scenarios, result, failure, options, doing))
         options.checkpoint(result);
   }
+  if (confirmer && !sweeper.is_spoiled()) confirm_failures(tested.kind, confirmer, result);
   end_progress();
   if (tested.mistaken && result.violations == 0 && !result.interrupted)
     result.unshown.shown_by = sim::command_that_shows_mistake(tested.kind);
@@ -327,7 +356,7 @@ void add_sweep(Program& program, const sim::NodeKind& kind) {
               "failure in the report: SCENARIO-SEED.jsonl, for `quorate check`");
   command.add("--pages", &to.pages,
               "write an HTML page for each failure, new or kept, to this folder");
-  command.action = [&] { return run_sweep(kind, to); };
+  command.action = [&] { return run_sweep(kind, to, command.arguments<Confirmer>()); };
 }
 
 void add_merge(Program& program, const sim::NodeKind& kind) {

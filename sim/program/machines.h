@@ -41,10 +41,13 @@ class Channel {
 
 enum class DiskError : std::uint8_t { full, failed_sync, failed_transfer };
 
-// What the machines report. Only after_turn() may act on them.
-class MachineEvents {
+// Of a client's try. `abandoned`: it has had no answer.
+enum class TryEnd : std::uint8_t { succeeded, failed, abandoned };
+
+// What the programs report, also before time 0.
+class ProgramEvents {
  public:
-  virtual ~MachineEvents() = default;
+  virtual ~ProgramEvents() = default;
 
   // `command`: as in Exit.
   virtual void printed(Party machine, int command, std::string_view process,
@@ -53,6 +56,11 @@ class MachineEvents {
   virtual void asserted(Party machine, const std::string& process, std::string_view line) = 0;
   // A command has ended, or one of its other processes has failed.
   virtual void exited(Party machine, const Exit& exit) = 0;
+};
+
+// What the machines report. Only after_turn() may act on them.
+class MachineEvents : public ProgramEvents {
+ public:
   virtual void transmitted(Party from, Party to) = 0;
   virtual void disk_error(NodeId node, DiskError error) = 0;
   // A fault holds up the node's threads until then.
@@ -146,8 +154,9 @@ class Machines {
 
   // A line of the trace, if there is one.
   virtual void note(Party machine, const std::string& text) = 0;
-  // A client is about to write this value, which a report may follow over the disks.
-  virtual void note_write(const std::string& /*value*/) {}
+  // A client is about to try a request, or that try has ended.
+  virtual void note_try(Party /*client*/, const Request& /*request*/) {}
+  virtual void note_end(Party /*client*/, TryEnd /*end*/) {}
   // Ends a sentence that blames the programs: "; the programs have asked for ...", or empty.
   virtual std::string caveat() const { return {}; }
   // Whether the programs have asked for a mechanism that the backend lacks, and many can't do

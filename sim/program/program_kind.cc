@@ -75,15 +75,19 @@ std::vector<ScenarioChange> ProgramKind::simplifications() const {
   return changes;
 }
 
-std::unique_ptr<Cluster> ProgramKind::make_cluster() const {
+std::unique_ptr<Cluster> ProgramKind::make_cluster() const { return make_cluster(nullptr); }
+
+std::unique_ptr<Cluster> ProgramKind::make_cluster(CourseRecorder* course) const {
   return std::make_unique<SimulatedCluster>(
-      system_, options_, [this](const WorldSettings& world) -> Testbed& {
+      system_, options_,
+      [this](const WorldSettings& world) -> Testbed& {
         std::unique_ptr<Size>& size = sizes_[{world.nodes, world.spares}];
         if (!size)
           size = std::make_unique<Size>(system_.resized(world.nodes - world.spares, world.spares),
                                         Mechanics{options_.patches_calls, options_.shares_process});
         return size->testbed;
-      });
+      },
+      course);
 }
 
 bool ProgramKind::allows_events(std::uint64_t count) const {

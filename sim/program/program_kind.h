@@ -24,6 +24,7 @@ struct ProgramOptions {
   std::function<void(const std::string&)> warn = [](const std::string&) {};
 };
 
+class CourseRecorder;
 class ProgramFormat;
 
 class ProgramKind final : public NodeKind {
@@ -33,6 +34,7 @@ class ProgramKind final : public NodeKind {
 
   // Required before any run. Throws CannotRun if this machine can't run programs.
   void load(System system, ProgramOptions options);
+  const System& system() const { return system_; }
   // See trial_run.h.
   void try_out() const override;
 
@@ -43,6 +45,8 @@ class ProgramKind final : public NodeKind {
   std::string arguments() const override { return options_.arguments; }
   reports::SystemId system_id() const override { return options_.id; }
   std::unique_ptr<Cluster> make_cluster() const override;
+  // One that records the course of each traced run.
+  std::unique_ptr<Cluster> make_cluster(CourseRecorder* course) const;
   std::string why_runs_may_differ() const override {
     return "Or a program executes CPUID or RDRAND in code that it generates, or that has neither "
            "symbols nor unwind tables: there the real processor answers";

@@ -47,6 +47,11 @@ Machines& SimulatedCluster::make_machines(MachineEvents& events) {
   around_.reset();
   bed_ = &testbeds_(run().plan->world);
   around_ = std::make_unique<RunSurroundings>(*bed_, run(), events, options_.traces_calls);
+  if (course_ != nullptr) {
+    *course_ = {};
+    course_->course.first_leaders = bed_->warm_up().leaders;
+    around_->record_course(*course_);
+  }
   if (run().attempt == 0) {
     counting_loops_.clear();
     for (auto& [name, cost] : program_costs()) cost = {};

@@ -14,9 +14,13 @@ class SimulatedCluster final : public ProgramCluster {
  public:
   using Testbeds = std::function<Testbed&(const WorldSettings&)>;  // for that many nodes
 
-  // The options must outlive it.
-  SimulatedCluster(const System& system, const ProgramOptions& options, Testbeds testbeds)
-      : ProgramCluster(system), options_(options), testbeds_(std::move(testbeds)) {}
+  // The options must outlive it, and so must `course`, which may be null.
+  SimulatedCluster(const System& system, const ProgramOptions& options, Testbeds testbeds,
+                   CourseRecorder* course = nullptr)
+      : ProgramCluster(system),
+        options_(options),
+        testbeds_(std::move(testbeds)),
+        course_(course) {}
 
   // As the last run has left it.
   const Kernel& last_kernel() const { return around_->kernel(); }
@@ -42,6 +46,7 @@ class SimulatedCluster final : public ProgramCluster {
 
   const ProgramOptions& options_;
   Testbeds testbeds_;
+  CourseRecorder* course_;
   Testbed* bed_ = nullptr;
   std::unique_ptr<RunSurroundings> around_;
   std::optional<SimulatedMachines> simulated_;

@@ -25,7 +25,9 @@ class Runner {
   static constexpr std::uint64_t kMostHappenings = kMostEvents;
 
   // `kind` must outlive it.
-  explicit Runner(const NodeKind& kind) : kind_(kind), cluster_(kind.make_cluster()) {}
+  explicit Runner(const NodeKind& kind) : Runner(kind, kind.make_cluster()) {}
+  Runner(const NodeKind& kind, std::unique_ptr<Cluster> cluster)
+      : kind_(kind), cluster_(std::move(cluster)) {}
   Runner(const Runner&) = delete;  // its cluster knows where its world is
   Runner& operator=(const Runner&) = delete;
 

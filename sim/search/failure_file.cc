@@ -30,6 +30,7 @@ void map_failure_file(const JsonMapping& json, FailureFile& file) {
   if (json.has("known_assertions", !file.known_assertions.empty()))
     json["known_assertions"].texts(file.known_assertions);
   if (json.has("rare", file.is_rare)) json["rare"].flag(file.is_rare);
+  reports::map_confirmation(json, file.real);
   if (json.has("shrunk", !file.shrunk.empty()))
     json["shrunk"].nested_json(file.shrunk, "the shrunk scenario");
 }

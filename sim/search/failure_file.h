@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "reports/confirmation.h"
 #include "reports/failure_rate.h"
 
 namespace quorate::sim {
@@ -30,6 +31,7 @@ struct FailureFile {
   reports::Rates rates = {};
   std::vector<std::string> known_assertions = {};  // after which its run goes on
   int grouping = 1;                                // the rules that gave it its place
+  std::optional<reports::Confirmation> real = {};  // of the last sweep with --real
 
   // Before 0.3.0 that disk was the default for programs.
   bool had_strict_disk() const { return version == "0.2.0" && !build_ids.empty(); }

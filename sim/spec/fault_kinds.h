@@ -78,7 +78,7 @@ struct FaultRow {
 };
 
 inline constexpr std::string_view kByRelay = "a relay between the nodes";
-inline constexpr std::string_view kOnlySimulated = "ordinary programs run only in the simulator";
+inline constexpr std::string_view kOnlySimulated = "it is a fault of ordinary programs";
 
 inline constexpr auto kFaultRows = std::to_array<FaultRow>({
     {.kind = FaultKind::delay,

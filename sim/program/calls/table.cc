@@ -103,6 +103,8 @@ long perform(Call& call) {
   } catch (const CallFails& failure) {
     result = -failure.error;
   }
+  if (call.kernel.surroundings().watches_calls && result != kWaits) [[unlikely]]
+    call.kernel.surroundings().called(call, number);
   if (result != kWaits && call.thread.wait.held[0].file != 0)
     call.kernel.release_held_files(call.machine, call.thread);
   return result;

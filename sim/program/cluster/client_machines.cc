@@ -69,7 +69,7 @@ void ClientMachines::send(const Request& request) {
   client.request = &request;
   client.tried_at = run_.world.now();
   client.last_exit.clear();
-  if (request.is_write()) run_.machines.note_write(request.value);
+  run_.machines.note_try(machine, request);
   client.transport->ask(request);
   run_.machines.arm();
 }
@@ -82,6 +82,7 @@ bool ClientMachines::hang_up(std::uint32_t number) {
   if (client.request == nullptr) return false;
   check_answer_time(client, false);
   has_abandoned_ = true;
+  run_.machines.note_end(kFirstClient + number, TryEnd::abandoned);
   note_reply(client, {may_have_left ? Reply::Kind::unknown : Reply::Kind::fail, "no answer"});
   client.request = nullptr;
   return may_have_left;
@@ -104,6 +105,8 @@ void ClientMachines::look(Party machine) {
                          reading::in_quotes(reply->text ? "ok " + *reply->text : "ok") +
                          "; expected " + expected);
   check_answer_time(client, reply->kind <= Reply::Kind::no);
+  run_.machines.note_end(machine,
+                         reply->kind <= Reply::Kind::no ? TryEnd::succeeded : TryEnd::failed);
   note_reply(client, *reply);
   client.request = nullptr;
   answered(request.client, answer);

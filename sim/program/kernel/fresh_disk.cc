@@ -19,16 +19,6 @@ constexpr std::string_view kUtc =
     "\0\0\0\0\0\0UTC\0"sv;
 
 constexpr std::pair<std::string_view, std::string_view> kPlainFiles[] = {
-    {"/etc/passwd", "root:x:0:0::/root:/bin/sh\nquorate:x:1000:1000::/data:/bin/sh\n"},
-    {"/etc/group", "root:x:0:\nquorate:x:1000:\n"},
-    // Without `dns` Go asks no resolver, not even the program's own. With `files` last, a name
-    // that nobody knows is unknown to glibc, and not a failure that is worth another try.
-    {"/etc/nsswitch.conf",
-     "passwd: files\ngroup: files\nhosts: files dns files\nservices: files\n"},
-    {"/etc/resolv.conf", ""},
-    {"/etc/host.conf", ""},
-    {"/etc/gai.conf", ""},
-    {"/etc/ld.so.preload", ""},
     {"/etc/localtime", kUtc},
     {"/etc/machine-id", "00000000000000000000000000000001\n"},
     {"/proc/cpuinfo",
@@ -56,15 +46,6 @@ constexpr std::pair<std::string_view, std::string_view> kPlainFiles[] = {
     {"/proc/sys/vm/overcommit_memory", "1\n"},
     {"/sys/devices/system/cpu/online", "0-1\n"},
     {"/sys/devices/system/cpu/possible", "0-1\n"},
-};
-
-constexpr std::pair<std::string_view, std::string_view> kLinks[] = {
-    {"/var/run", "/run"},
-    {"/dev/fd", "/proc/self/fd"},
-    {"/dev/stdin", "/proc/self/fd/0"},
-    {"/dev/stdout", "/proc/self/fd/1"},
-    {"/dev/stderr", "/proc/self/fd/2"},
-    {"/proc/mounts", "self/mounts"},
 };
 
 struct SpecialFile {
@@ -133,18 +114,17 @@ Inode& make_directory(FileSystem& disk, std::string_view path) {
 FileSystem fresh_disk(const std::string& host_name, std::string_view hosts,
                       const std::vector<std::string>& folders) {
   FileSystem disk;
-  for (const char* own : {"/data", "/tmp", "/var/lib", "/var/log", "/var/tmp"})
-    make_directory(disk, own);
-  for (const char* in_memory : {"/run", "/dev/shm"})
-    make_directory(disk, in_memory).is_in_memory = true;
+  for (const char* own : kDiskFolders) make_directory(disk, own);
+  for (const char* in_memory : kMemoryFolders) make_directory(disk, in_memory).is_in_memory = true;
   for (const SpecialFile& file : kSpecialFiles)
     disk.edit(make_path(disk, file.path, file.type | (S_ISCHR(file.type) ? 0666 : 0555))).special =
         file.special;
   for (const std::string_view path : kGeneratedFiles)
     disk.edit(make_path(disk, path, S_IFREG | 0444)).special = Special::generated;
-  for (const auto& [path, target] : kLinks)
+  for (const auto& [path, target] : kMachineLinks)
     disk.edit(make_path(disk, path, S_IFLNK | 0777)).target = target;
   disk.edit(FileSystem::kRoot).under = &InstalledFile::root();
+  for (const auto& [path, text] : kSettingsFiles) put_file(disk, path, text);
   for (const auto& [path, text] : kPlainFiles) put_file(disk, path, text);
   put_file(disk, kHostsFile, hosts);
   put_file(disk, "/etc/hostname", host_name + '\n');

@@ -18,6 +18,8 @@
 
 namespace quorate::sim::program {
 
+class Call;  // sim/program/calls/call.h
+
 // What a line of the trace is about.
 enum class Topic : std::uint8_t {
   other,
@@ -93,6 +95,8 @@ class Surroundings {
   virtual void child_failed(Party /*machine*/, const Exit& /*exit*/) {}
   // Nothing listens where it has tried to connect.
   virtual void refused(Party /*machine*/, const Endpoint& /*to*/) {}
+  // A call has returned. Required only if `watches_calls`.
+  virtual void called(const Call& /*call*/, long /*number*/) {}
   // A call whose row is partial or refused.
   virtual void meets_limit(long /*call*/) {}
   // A call, or a use of one, that the simulator does not have. The program gets an error.
@@ -114,6 +118,7 @@ class Surroundings {
 
   bool is_traced = false;
   bool traces_calls = false;
+  bool watches_calls = false;
 };
 
 }  // namespace quorate::sim::program

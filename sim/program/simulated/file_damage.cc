@@ -68,25 +68,27 @@ class Aim {
 
 }  // namespace
 
-std::string damage_file(FileSystem& disk, Damage how, std::span<const std::string> values,
-                        std::uint64_t noise, Time now) {
+FileDamage damage_file(FileSystem& disk, Damage how, std::span<const std::string> values,
+                       std::uint64_t noise, Time now) {
   disk.sync_all(now);
   Aim aim(disk, noise);
   std::optional<Spot> spot;
   if (!values.empty() && aim.draw(2) == 0) spot = aim.at_value(values[aim.draw(values.size())]);
   if (!spot) spot = aim.at_any_byte();
-  if (!spot) return "has stored nothing that could be damaged";
+  if (!spot) return {.words = "has stored nothing that could be damaged"};
   const auto [file, offset] = *spot;
   const std::uint64_t size = disk.at(file).data.size();
+  constexpr std::size_t kBytesToRecognise = 12;
+  FileDamage damage{disk.path_of(file), offset, std::string(kBytesToRecognise, '\0')};
+  damage.bytes.resize(disk.read(file, offset, damage.bytes));
   std::string words;
   if (how == Damage::bit) {
-    std::string byte(1, '\0');
-    disk.read(file, offset, byte);
-    byte[0] = static_cast<char>(byte[0] ^ 1 << aim.draw(8));
-    disk.write(file, offset, byte, now);
+    damage.amount = 1U << aim.draw(8);
+    disk.write(file, offset, {static_cast<char>(damage.bytes[0] ^ damage.amount)}, now);
     words = "a bit has flipped at " + reports::grouped(offset);
   } else if (how == Damage::zeros) {
     const std::uint64_t block = aim.draw(2) == 0 ? 512 : kPage, begin = offset / block * block;
+    damage.amount = block;
     disk.fill_with_zeros(file, begin, begin + block, now);
     words = "there are zeros from " + reports::grouped(begin) + " to " +
             reports::grouped(std::min(begin + block, size));
@@ -95,8 +97,9 @@ std::string damage_file(FileSystem& disk, Damage how, std::span<const std::strin
     words = "only the first " + reports::grouped(offset) + " are left";
   }
   disk.sync_all(now);
-  return "has a damaged file: " + disk.path_of(file) + " had " + reports::counted(size, "byte") +
-         ", and " + words;
+  damage.words = "has a damaged file: " + damage.path + " had " + reports::counted(size, "byte") +
+                 ", and " + words;
+  return damage;
 }
 
 }  // namespace quorate::sim::program

@@ -4,14 +4,15 @@
 #include <span>
 #include <string>
 
+#include "sim/program/course/course.h"
 #include "sim/program/kernel/file_system.h"
 #include "sim/spec/scenario.h"
 
 namespace quorate::sim::program {
 
 // Requires that no process runs on the disk. Half of the time it aims at one of `values`, where a
-// file has its bytes; otherwise at any byte but a zero. Returns what it has done, in words.
-std::string damage_file(FileSystem& disk, Damage how, std::span<const std::string> values,
-                        std::uint64_t noise, Time now);
+// file has its bytes; otherwise at any byte but a zero.
+FileDamage damage_file(FileSystem& disk, Damage how, std::span<const std::string> values,
+                       std::uint64_t noise, Time now);
 
 }  // namespace quorate::sim::program

@@ -2,6 +2,7 @@
 
 #include "reports/words.h"
 #include "sim/json/wording.h"
+#include "sim/program/calls/table.h"
 #include "sim/program/simulated/holds.h"
 #include "sim/program/simulated/scheduler.h"
 #include "sim/run/labels.h"
@@ -20,6 +21,38 @@ Time time_of(const std::map<Party, Time>& times, Party party) {
 }
 
 std::uint64_t whom_of_link(Party from, Party to) { return whom_of(from) << 16 | whom_of(to); }
+
+class SimulatedCaller final : public Caller {
+ public:
+  explicit SimulatedCaller(const Call& call) : call_(call) {}
+
+  std::uint64_t argument(std::size_t nth) const override {
+    return argument_of(call_.thread.registers, nth);
+  }
+  std::string text_at(std::uint64_t address) const override try {
+    return call_.text(Path{address});
+  } catch (const CallFails&) {
+    return {};
+  }
+  std::string path_of(int descriptor) const override {
+    const auto* const open = find<DiskFile>(descriptor);
+    return open == nullptr ? "" : program::path_of(call_.disk, open->file);
+  }
+  Party peer_of(int descriptor) const override {
+    const auto* const end = find<SocketEnd>(descriptor);
+    const Party peer = end == nullptr ? 0 : call_.kernel.network[end->socket].remote_machine;
+    return peer == call_.machine.party ? 0 : peer;
+  }
+
+ private:
+  template <class Kind>
+  const Kind* find(int descriptor) const {
+    OpenFile* const file = call_.find_file(descriptor);
+    return file == nullptr ? nullptr : file->as<Kind>();
+  }
+
+  const Call& call_;
+};
 
 }  // namespace
 
@@ -128,6 +161,7 @@ void RunSurroundings::count_message(Party client) {
   if (until <= world_.now()) return;
   Time& end = (how == FaultKind::client_pause ? held_until_ : cut_off_until_)[client];
   end = std::max(end, until);
+  record({Course::Change::Kind::disturbance, world_.now(), client, {}, {}, until});
   if (how == FaultKind::client_crash) events_.client_crashed(client);
   tell(client, (how == FaultKind::client_pause ? "is paused until " : "is cut off until ") +
                    reports::virtual_time(until.us()));
@@ -212,6 +246,7 @@ std::uint64_t RunSurroundings::sends(Party from, Party to, std::string& bytes) {
   did(from, is_client(to) ? Moment::reply : Moment::ship);
   if (!disturbances_.empty()) count_message(is_client(from) ? from : to);
   events_.transmitted(from, to);
+  if (course_ != nullptr) course_->sent(world_.now(), from, to);
   if (!is_client(from) && !is_client(to) && world_.triggers().has_corruptions()) {
     Stream stream;
     stream.bytes.append(as_bytes(bytes));
@@ -312,6 +347,16 @@ void RunSurroundings::did(Party machine, Moment what) {
   if (world_.triggers().has_moments()) world_.moment(NodeId(machine), what);
 }
 
+void RunSurroundings::called(const Call& call, long number) {
+  if (!is_client(call.machine.party) && Exit::is_of_node(call.process.command))
+    course_->called(world_.now(), call.machine.party, classify(number, SimulatedCaller(call)));
+}
+
+void RunSurroundings::held(Party /*machine*/, const Hold& hold) {
+  if (course_ != nullptr && hold.code.empty())
+    course_->held(microseconds(hold.for_us), hold.is_whole);
+}
+
 bool RunSurroundings::interrupts(Time at) const {
   return !world_.fired().empty() || in_world(at) >= world_.next_at();
 }
@@ -347,6 +392,9 @@ void RunSurroundings::note_loss(Party machine, InodeId inode, const std::string&
   const std::string line = reading::shown(text, kLongestNote);
   run_.recorder->note_routine(NodeId(machine), line, RunEvent::Salience::high);
   if (trail_) trail_->add_loss(machine, inode, {line, last_event(machine), world_.now().us()});
+  if (course_ != nullptr && !is_of_sync)
+    course_->course.changes.back().harmed.push_back(
+        path_pattern(kernel_.machines.at(machine).disk.path_of(inode)));
   // A power loss is looked at once, after all the lines of what it has taken.
   if (is_of_sync) follow_value(NodeId(machine), line);
 }

@@ -5,6 +5,7 @@
 #include <optional>
 #include <vector>
 
+#include "sim/program/course/course.h"
 #include "sim/program/simulated/testbed.h"
 #include "sim/program/simulated/value_trail.h"
 #include "sim/run/cluster.h"
@@ -63,6 +64,18 @@ class RunSurroundings final : public GapCollector {
     if (is_traced) note(machine, text, topic);
   }
 
+  // ---- for a real run that is to follow this one
+
+  // Requires a traced run. The recorder must outlive it.
+  void record_course(CourseRecorder& recorder) {
+    course_ = &recorder;
+    watches_calls = true;
+  }
+  CourseRecorder* course() const { return course_; }
+  void record(const Course::Change& change) {
+    if (course_ != nullptr) course_->changed(change);
+  }
+
   // ---- for the kernel
 
   Duration delay(Party from, Party to) override;
@@ -82,6 +95,8 @@ class RunSurroundings final : public GapCollector {
   Time paused_until(Party machine) const override;
   Duration wall_step(Party machine) const override;
   void did(Party machine, Moment what) override;
+  void called(const Call& call, long number) override;
+  void held(Party machine, const Hold& hold) override;
   bool interrupts(Time at) const override;
   bool may_skip_time() const override { return !events_.is_timed(); }
   void printed(Party machine, int command, std::string_view process,
@@ -139,6 +154,7 @@ class RunSurroundings final : public GapCollector {
   Endpoint last_refusal_;
   Connections last_connections_;
   std::optional<ValueTrail> trail_;
+  CourseRecorder* course_ = nullptr;
 };
 
 }  // namespace quorate::sim::program

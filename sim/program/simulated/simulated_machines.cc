@@ -16,6 +16,7 @@ bool runs_for_node(const Process& process) {
 
 void SimulatedMachines::start_node(NodeId node, const std::vector<SystemCommand>& commands) {
   around_.forget_connections(node);
+  around_.record({Course::Change::Kind::start, now(), node.value()});
   bed_.start_node(kernel(), node.value(), commands);
 }
 
@@ -49,6 +50,7 @@ std::unique_ptr<Channel> SimulatedMachines::connect(Party client, const Endpoint
 void SimulatedMachines::power_off(NodeId node, std::int64_t survives_percent, bool is_torn,
                                   std::uint64_t noise) {
   const auto sectors = static_cast<std::uint64_t>(world_.settings().disk.page_sectors);
+  around_.record({Course::Change::Kind::power_loss, now(), node.value()});
   kernel().lose_power(at(node.value()), {survives_percent, is_torn, 512 * sectors, noise});
   around_.follow_value(node, "loses power", true);
 }
@@ -69,8 +71,18 @@ void SimulatedMachines::wipe(NodeId node) {
 
 void SimulatedMachines::damage(NodeId node, Damage how, std::span<const std::string> values,
                                std::uint64_t noise) {
-  around_.tell(node.value(), damage_file(at(node.value()).disk, how, values, noise, kernel().now()),
-               Topic::trouble);
+  const FileDamage damage = damage_file(at(node.value()).disk, how, values, noise, kernel().now());
+  around_.tell(node.value(), damage.words, Topic::trouble);
+  around_.record({Course::Change::Kind::damage, now(), node.value(), {}, damage});
+}
+
+void SimulatedMachines::note_try(Party client, const Request& request) {
+  if (request.is_write()) around_.note_write(request.value);
+  if (CourseRecorder* const course = around_.course()) course->began(now(), client, request);
+}
+
+void SimulatedMachines::note_end(Party client, TryEnd end) {
+  if (CourseRecorder* const course = around_.course()) course->ended(now(), client, end);
 }
 
 }  // namespace quorate::sim::program

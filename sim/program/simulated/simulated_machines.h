@@ -44,7 +44,8 @@ class SimulatedMachines final : public Machines {
   Time paused_until(Party client) const override { return around_.held_until(client); }
 
   void note(Party machine, const std::string& text) override { around_.tell(machine, text); }
-  void note_write(const std::string& value) override { around_.note_write(value); }
+  void note_try(Party client, const Request& request) override;
+  void note_end(Party client, TryEnd end) override;
   std::string caveat() const override { return around_.gaps().caveat(); }
   bool may_be_unfit() const override {
     return around_.gaps().missing_calls.contains("io_uring_setup");

@@ -3,11 +3,13 @@
 #include <algorithm>
 
 #include "sim/program/cpu/processor.h"
+#include "sim/program/first_start.h"
 #include "sim/program/kernel/build_id.h"
 #include "sim/program/kernel/fresh_disk.h"
-#include "sim/program/simulated/first_start.h"
 #include "sim/program/simulated/scheduler.h"
 #include "sim/program/system/placeholders.h"
+#include "sim/run/cannot_run.h"
+#include "sim/workers/call_site.h"
 
 namespace quorate::sim::program {
 
@@ -19,6 +21,55 @@ FileSystem disk_of(const System& system, const std::string& name, std::string_vi
   if (system.has_roles) put_file(disk, "/etc/host.conf", "multi on\n");
   return disk;
 }
+
+class SimulatedFirstStart final : public FirstStart, public GapCollector {
+ public:
+  SimulatedFirstStart(Testbed& bed, Kernel& kernel)
+      : FirstStart(bed.system), bed_(bed), kernel_(kernel) {
+    kernel.attach(*this);
+  }
+
+ private:
+  void exited(Party machine, const Exit& exit) override { FirstStart::exited(machine, exit); }
+  void child_failed(Party machine, const Exit& exit) override { FirstStart::exited(machine, exit); }
+  void printed(Party machine, int command, std::string_view process,
+               std::string_view line) override {
+    FirstStart::printed(machine, command, process, line);
+  }
+  void asserted(Party machine, const std::string& process, std::string_view line) override {
+    FirstStart::asserted(machine, process, line);
+  }
+
+  Time now() const override { return kernel_.now(); }
+  void start_node(Party node, const std::vector<SystemCommand>& commands) override {
+    bed_.start_node(kernel_, node, commands);
+  }
+  void start_step(Party node, const SystemCommand& command) override {
+    bed_.start_own(kernel_, node, command, Exit::kAction);
+  }
+  void kill(Party node) override { kernel_.kill_all(kernel_.machines.at(node)); }
+  void run_until(Time end) override {
+    while (!has_exit() && kernel_.agenda.next_at() <= end) {
+      step(kernel_);
+      call_site->at_us = now().us();
+    }
+    if (!has_exit()) kernel_.agenda.now = end;
+  }
+  void settle() override {
+    const Time end = now();
+    while (!Snapshot::is_possible(kernel_)) {
+      if (kernel_.agenda.next_at() > end + kLongestSetup)
+        throw CannotRun(
+            "the warm-up can't be saved: two processes keep sharing their memory, as after "
+            "vfork()");
+      pass_time(kernel_.agenda.next_at());
+    }
+  }
+  std::string caveat() const override { return gaps().caveat(); }
+
+  Testbed& bed_;
+  Kernel& kernel_;
+};
 
 }  // namespace
 
@@ -49,7 +100,7 @@ Kernel Testbed::make_warm_kernel() {
 }
 
 void Testbed::set_up(Kernel& kernel) {
-  FirstStart first(*this, kernel);
+  SimulatedFirstStart first(*this, kernel);
   const auto count = static_cast<Party>(system.nodes.size());
   kernel.mechanics = mechanics_;
   kernel.settings = {system.date_seconds, static_cast<std::uint64_t>(system.memory_mib) << 20,

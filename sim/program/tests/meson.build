@@ -1,7 +1,7 @@
 # sim/program/tests: tests that put real programs under the executable.
 tests += {'sim/program/tests': ['program', [
   'assertions', 'bench', 'calls', 'causes', 'clients', 'conformance', 'crashes', 'disks',
-  'examples', 'file_system', 'holds', 'http', 'init', 'installed_files', 'instruction_length',
-  'limits', 'lives', 'lone_command', 'machines', 'network', 'own_checks', 'program_format',
-  'programs', 'results', 'roles', 'runtimes', 'sabotage', 'searches', 'starts', 'swarms',
-  'system_file', 'test_command', 'warm_up', 'workloads']]}
+  'examples', 'ext4', 'file_system', 'holds', 'http', 'init', 'installed_files',
+  'instruction_length', 'limits', 'lives', 'lone_command', 'machines', 'network', 'own_checks',
+  'program_format', 'programs', 'real', 'results', 'roles', 'runtimes', 'sabotage', 'searches',
+  'starts', 'swarms', 'system_file', 'test_command', 'warm_up', 'workloads']]}

@@ -3,25 +3,48 @@
 
 #include <deque>
 
-#include "sim/program/simulated/testbed.h"
+#include "sim/program/machines.h"
 #include "sim/program/system/line_pattern.h"
 
 namespace quorate::sim::program {
 
+// A backend derives from it, and tells it what the programs do.
 // Its functions throw CannotRun, or FaultySystem if a role never becomes ready.
-class FirstStart final : public GapCollector {
+class FirstStart : public ProgramEvents {
  public:
-  // Attaches itself to the kernel. Both must outlive it.
-  FirstStart(Testbed& bed, Kernel& kernel);
+  // The system must outlive it.
+  explicit FirstStart(const System& system);
 
   // Waits for the end of a command of `setup`, which has just been started.
   void finish_setup(Party node, const SystemCommand& command);
   // Starts the founders, and returns when all are ready.
   void start_roles();
-  // Lets `warm_up_ms` pass, and then as much as a snapshot needs.
+  // Lets `warm_up_ms` pass, and then as much as the backend needs.
   void warm_up();
 
   const WarmUp& reported() const { return reported_; }
+
+  void exited(Party machine, const Exit& exit) override;
+  void printed(Party machine, int command, std::string_view process,
+               std::string_view line) override;
+  void asserted(Party machine, const std::string& process, std::string_view line) override;
+
+ protected:
+  static constexpr Duration kLongestSetup = milliseconds(600'000);  // of one command
+
+  virtual Time now() const = 0;
+  virtual void start_node(Party node, const std::vector<SystemCommand>& commands) = 0;
+  virtual void start_step(Party node, const SystemCommand& command) = 0;  // as Exit::kAction
+  virtual void kill(Party node) = 0;
+  // Stops early once has_exit().
+  virtual void run_until(Time end) = 0;
+  // At the end of the warm-up. It may call pass_time().
+  virtual void settle() {}
+  virtual std::string caveat() const { return {}; }  // as in Machines
+
+  bool has_exit() const { return !ended_.empty(); }
+  // Stops early when a command ends, or a node is restarted.
+  void pass_time(Time end);
 
  private:
   // A command that is tried, with growing pauses, until it succeeds.
@@ -52,24 +75,14 @@ class FirstStart final : public GapCollector {
     int restarts = 0;
   };
 
-  void exited(Party machine, const Exit& exit) override { ended_.emplace_back(machine, exit); }
-  void child_failed(Party machine, const Exit& exit) override;
-  void printed(Party machine, int command, std::string_view process,
-               std::string_view line) override;
-  void asserted(Party machine, const std::string& process, std::string_view line) override;
-
   void plan_stages();
   Time advance(Stage& stage);
   void start(Party node);
-  void run_until(Time end);
-  void pass_time(Time end);
   void take_exit(Party node, const Exit& exit);
   void end_try(Stage& stage, const Exit& exit);
   [[noreturn]] void complain(Party node, const std::string& problem);
 
-  Testbed& bed_;
   const System& system_;
-  Kernel& kernel_;
   std::map<std::string, LinePattern> leader_patterns_;  // by role
   std::map<Party, Node> nodes_;
   std::vector<Stage> stages_;  // that are not over

@@ -1,23 +1,18 @@
-#include "sim/program/simulated/first_start.h"
+#include "sim/program/first_start.h"
 
-#include "sim/program/simulated/scheduler.h"
 #include "sim/run/cannot_run.h"
-#include "sim/workers/call_site.h"
 
 namespace quorate::sim::program {
 
 namespace {
 
-constexpr Duration kLongestSetup = milliseconds(600'000);  // of one command
 constexpr Duration kLeastForStep = milliseconds(60'000);
 constexpr std::int64_t kFailoversForStep = 40;
 constexpr Duration kLongestStepPause = milliseconds(2000);
 
 }  // namespace
 
-FirstStart::FirstStart(Testbed& bed, Kernel& kernel)
-    : bed_(bed), system_(bed.system), kernel_(kernel) {
-  kernel.attach(*this);
+FirstStart::FirstStart(const System& system) : system_(system) {
   for (const auto& [role, settings] : system_.role_settings)
     leader_patterns_.try_emplace(role, settings.leader);
   for (Party node = 1; node <= system_.nodes.size(); ++node)
@@ -25,7 +20,7 @@ FirstStart::FirstStart(Testbed& bed, Kernel& kernel)
 }
 
 void FirstStart::finish_setup(Party node, const SystemCommand& command) {
-  run_until(kernel_.now() + kLongestSetup);
+  run_until(now() + kLongestSetup);
   if (ended_.empty())
     complain(node, "the set-up of " + system_.name_of(node) + " does not end: " + command.path);
   if (const Exit& exit = ended_.front().second; exit.status != 0)
@@ -43,16 +38,11 @@ void FirstStart::start_roles() {
 }
 
 void FirstStart::warm_up() {
-  const Time end = kernel_.now() + milliseconds(system_.warm_up_ms);
+  const Time end = now() + milliseconds(system_.warm_up_ms);
   do {
     pass_time(end);
-  } while (kernel_.now() < end);
-  while (!Snapshot::is_possible(kernel_)) {
-    if (kernel_.agenda.next_at() > end + kLongestSetup)
-      throw CannotRun(
-          "the warm-up can't be saved: two processes keep sharing their memory, as after vfork()");
-    pass_time(kernel_.agenda.next_at());
-  }
+  } while (now() < end);
+  settle();
   for (const auto& [party, node] : nodes_)
     if (node.restarts_at != Time::never()) start(party);
 }
@@ -86,7 +76,7 @@ Time FirstStart::advance(Stage& stage) {
   if ((stage.after & ~ready_) != 0) return Time::never();
   if (!std::exchange(stage.has_begun, true))
     for (const NodeId node : EachOf{stage.nodes}) start(node.value());
-  for (const Time now = kernel_.now(); !stage.steps.empty(); stage.steps.pop_front()) {
+  for (const Time now = this->now(); !stage.steps.empty(); stage.steps.pop_front()) {
     Step& step = stage.steps.front();
     if (step.command == nullptr) {
       step.limit = std::min(step.limit, now + milliseconds(system_.failover_ms));
@@ -101,7 +91,7 @@ Time FirstStart::advance(Stage& stage) {
     if (now >= step.tries_at) {
       step.tries_at = Time::never();
       nodes_[step.node].step_lines = {};
-      bed_.start_own(kernel_, step.node, *step.command, Exit::kAction);
+      start_step(step.node, *step.command);
     }
     return std::min(step.tries_at, step.limit);
   }
@@ -113,7 +103,7 @@ Time FirstStart::advance(Stage& stage) {
 void FirstStart::end_try(Stage& stage, const Exit& exit) {
   Step& step = stage.steps.front();
   if (exit.command == Exit::kAction && exit.status == 0) return stage.steps.pop_front();
-  step.tries_at = kernel_.now() + step.pause;
+  step.tries_at = now() + step.pause;
   if (step.tries_at + step.pause > step.limit)
     complain(step.node,
              step.key + " fails again and again: " + end_of(step.node, exit, system_.roles));
@@ -125,29 +115,19 @@ void FirstStart::end_try(Stage& stage, const Exit& exit) {
 void FirstStart::start(Party node) {
   nodes_[node].restarts_at = Time::never();
   nodes_[node].output.forget(node);
-  bed_.start_node(kernel_, node, system_.nodes[node - 1].run);
+  start_node(node, system_.nodes[node - 1].run);
 }
 
-// Stops early when a command ends.
-void FirstStart::run_until(Time end) {
-  while (ended_.empty() && kernel_.agenda.next_at() <= end) {
-    step(kernel_);
-    call_site->at_us = kernel_.now().us();
-  }
-}
-
-// Likewise, and when a node is restarted.
 void FirstStart::pass_time(Time end) {
   for (const auto& [party, node] : nodes_) end = std::min(end, node.restarts_at);
   run_until(end);
-  if (ended_.empty()) kernel_.agenda.now = end;
   for (const auto& [node, exit] : std::exchange(ended_, {})) take_exit(node, exit);
   for (const auto& [party, node] : nodes_) {
-    if (node.restarts_at > kernel_.now()) continue;
+    if (node.restarts_at > now()) continue;
     // Its processes take the first pids again, so a step that has begun meanwhile must go.
-    kernel_.kill_all(kernel_.machines.at(party));
+    kill(party);
     for (Stage& stage : stages_)
-      if (stage.runs_on(party)) stage.steps.front().tries_at = kernel_.now();
+      if (stage.runs_on(party)) stage.steps.front().tries_at = now();
     start(party);
   }
 }
@@ -163,16 +143,15 @@ void FirstStart::take_exit(Party node, const Exit& exit) {
     Node& own = nodes_[node];
     reported_.exits.push_back({node, exit, own.output});
     std::erase(reported_.leaders, NodeId(node));
-    kernel_.kill_all(kernel_.machines.at(node));
-    own.restarts_at =
-        kernel_.now() + milliseconds(system_.failover_ms / 2 << std::min(own.restarts++, 2));
+    kill(node);
+    own.restarts_at = now() + milliseconds(system_.failover_ms / 2 << std::min(own.restarts++, 2));
   }
   for (Stage& stage : stages_)
     if (stage.runs_on(node)) end_try(stage, exit);
 }
 
 void FirstStart::complain(Party node, const std::string& problem) {
-  std::string text = problem + gaps().caveat() + '\n';
+  std::string text = problem + caveat() + '\n';
   for (const OutputTail* const lines : {&nodes_[node].own_lines, &nodes_[node].step_lines})
     if (!lines->text().empty()) text += lines->text() + '\n';
   if (!system_.has_roles && !system_.nodes[node - 1].ready) throw CannotRun(text);
@@ -182,8 +161,11 @@ void FirstStart::complain(Party node, const std::string& problem) {
 
 // ---- what the programs do
 
-void FirstStart::child_failed(Party machine, const Exit& exit) {
-  if (exit.crash.signal != 0) reported_.exits.push_back({machine, exit, nodes_[machine].output});
+void FirstStart::exited(Party machine, const Exit& exit) {
+  if (!exit.is_child)
+    ended_.emplace_back(machine, exit);
+  else if (exit.crash.signal != 0)
+    reported_.exits.push_back({machine, exit, nodes_[machine].output});
 }
 
 void FirstStart::printed(Party machine, int command, std::string_view process,

@@ -1,0 +1,45 @@
+// A system call in terms that are the same in a simulated run and in a real one.
+#pragma once
+
+#include <cstdint>
+#include <set>
+#include <string>
+
+#include "sim/world/pipe.h"
+
+namespace quorate::sim::program {
+
+struct CallClass {
+  enum class Object : std::uint8_t { none, file, node, client };
+
+  long number = 0;
+  Object object = Object::none;  // that it changes, syncs or sends to
+  std::string pattern = {};      // of a file's path
+
+  bool is_on_file() const { return object == Object::file; }
+  bool is_sync() const;
+  bool is_write() const;  // to a file
+  friend bool operator==(const CallClass&, const CallClass&) = default;
+};
+
+// A thread in a call. For a bad address or descriptor, each function returns an empty value.
+class Caller {
+ public:
+  virtual ~Caller() = default;
+
+  virtual std::uint64_t argument(std::size_t nth) const = 0;
+  virtual std::string text_at(std::uint64_t address) const = 0;
+  virtual std::string path_of(int descriptor) const = 0;
+  // The other machine, if it is a connected socket.
+  virtual Party peer_of(int descriptor) const = 0;
+};
+
+// The numbers of the calls that can have an object.
+std::set<long> calls_with_objects();
+
+CallClass classify(long number, const Caller& caller);
+
+// Relative to /data, with a * for each word that may be a counter or random: "wal/*-*.log".
+std::string path_pattern(std::string_view path);
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,211 @@
+#include "sim/program/course/real_plan.h"
+
+#include "sim/fault/pinned.h"
+#include "sim/fault/plan.h"
+
+namespace quorate::sim::program {
+
+namespace {
+
+bool is_among(FaultKind kind, std::initializer_list<FaultKind> kinds) {
+  return std::ranges::count(kinds, kind) > 0;
+}
+
+class RealPlanner {
+ public:
+  RealPlanner(const System& system, const Scenario& simulated, RealPlan& plan)
+      : system_(system), simulated_(simulated), course_(*plan.course), plan_(plan) {}
+
+  void take(const RunEvent& event) {
+    if (event.type == RunEvent::Type::lead) terms_[NodeId(event.party)] = event.term;
+    if (event.type == RunEvent::Type::down) terms_[NodeId(event.party)] = 0;
+    if (event.type == RunEvent::Type::down || event.type == RunEvent::Type::up)
+      is_down_[NodeId(event.party)] = event.type == RunEvent::Type::down;
+    if (event.type == RunEvent::Type::fault && struck_.insert(event.fault).second)
+      take_fault(simulated_.faults.at(event.fault), event);
+  }
+
+ private:
+  using enum FaultKind;
+  using Change = Course::Change;
+
+  bool has_real_form(FaultKind kind) const {
+    const bool is_of_links = (row_of(kind).takes("peer") && kind != power_cut) ||
+                             is_among(kind, {churn, client_partition});
+    return !(is_of_links && system_.shares_localhost) &&
+           !is_among(kind,
+                     {corrupt, disk_full, fail_read, clock_step, slow_node, seesaw, preemption});
+  }
+
+  void take_fault(FaultEntry fault, const RunEvent& event) {
+    if (fault.holds && fault.holds->empty()) return;
+    if (!has_real_form(fault.fault)) return plan_.left_out.push_back(event.text);
+    if (fault.fault == crash && std::exchange(is_down_[NodeId(event.peer)], true)) return;
+    plan_.writes_back = plan_.writes_back || fault.survives_percent > 0 || fault.fault == power_cut;
+    if (is_among(fault.fault, {power_cut, strand})) {
+      add_power_losses(event.at);
+      if (fault.fault == power_cut || event.peer == 0) return;
+      fault.fault = black_hole;
+    }
+    if (fault.client == 0) return add(fault, NodeId(event.peer), event.at);
+    const Party client = kFirstClient + static_cast<Party>(fault.client) - 1;
+    const Change* const start = course_.next_change(Change::Kind::disturbance, client, event.at);
+    if (start == nullptr || start->until != event.at + milliseconds(fault.for_ms)) return;
+    fault.for_ms = (start->until - start->at).us() / 1000;
+    add(fault, {}, start->at);
+  }
+
+  void add_power_losses(Time at) {
+    for (const Change& loss : course_.changes) {
+      if (loss.kind != Change::Kind::power_loss || loss.at != at) continue;
+      const Change* const start =
+          course_.next_change(Change::Kind::start, loss.machine, at + microseconds(1));
+      FaultEntry fault;
+      fault.restart_after_ms =
+          start == nullptr ? system_.failover_ms : (start->at - at).us() / 1000;
+      add(fault, NodeId(loss.machine), at);
+    }
+  }
+
+  // A real run mostly begins with the same leaders, but later elections go their own way.
+  NodeId meaning_of(NodeId node) const {
+    if (system_.settings_of(node).leader.empty() || terms_[node] == 0) return node;
+    const NodeSet peers = role_of(system_.roles, node).nodes;
+    for (const NodeId other : EachOf{peers})
+      if (terms_[other] > terms_[node]) return node;
+    return system_.has_roles ? leader_among(peers) : kWhoLeads;
+  }
+
+  void add(FaultEntry fault, NodeId node, Time at) {
+    if (!node.is_none()) {
+      const NodeId meant = meaning_of(node);
+      fault.node = meant == kWhoLeads ? "leader" : topology_of(simulated_).name_of(meant);
+      const bool ends_calls = is_among(fault.fault, {crash, pause, stop, fail_sync, fail_write});
+      if ((fault.after || ends_calls) && counted_from_[node] <= at)
+        plan_.anchors.push_back(anchor_for(node, at));
+    }
+    fault.after.reset();
+    fault.next_leader.reset();
+    fault.at_next_append = false;
+    strike_at(fault, at + microseconds(1));
+    plan_.scenario.faults.push_back(fault);
+  }
+
+  Anchor anchor_for(NodeId node, Time at) {
+    Anchor anchor{node,
+                  meaning_of(node),
+                  system_.starts_early ? 1U : 0U,
+                  plan_.scenario.faults.size(),
+                  std::exchange(counted_from_[node], at + microseconds(1)),
+                  at};
+    Time serves_from = anchor.life == 1 ? anchor.since : Time::never();
+    for (const Change& change : course_.changes) {
+      if (change.kind != Change::Kind::start || change.machine != node.value() || change.at >= at)
+        continue;
+      ++anchor.life;
+      serves_from = Time::never();
+    }
+    // A start takes much longer in reality, so only an answer shows that it is over.
+    for (const Course::Try& one : course_.tries) {
+      if (one.began >= serves_from && one.began <= at && plan_.aiming != Aiming::since_start) {
+        anchor.since = one.began;
+        anchor.is_since_try = true;
+      }
+      if (one.end != TryEnd::succeeded || one.ended > at) continue;
+      ++anchor.answers;
+      const Change* const start = course_.next_change(Change::Kind::start, node.value(), one.ended);
+      if (one.ended >= anchor.since && (start == nullptr || start->at >= at))
+        serves_from = std::min(serves_from, one.ended);
+    }
+    if (plan_.aiming != Aiming::loose || !anchor.is_since_try) count_calls(node, anchor);
+    return anchor;
+  }
+
+  void count_calls(NodeId node, Anchor& anchor) const {
+    constexpr Duration kJustBefore = milliseconds(5);  // too short for a heartbeat to be missed
+    const Change* const restart =
+        course_.next_change(Change::Kind::start, node.value(), std::max(anchor.at, Time(1)));
+    for (std::size_t nth = 0; nth < (restart ? restart->calls_before : course_.calls.size());
+         ++nth) {
+      const Course::Call& call = course_.calls[nth];
+      if (call.node != node.value() || call.at < anchor.since || call.at > anchor.at) continue;
+      if (call.what.object == CallClass::Object::node && anchor.sends != UINT32_MAX) ++anchor.sends;
+      if (!call.what.is_on_file()) continue;
+      ++count_in(anchor.calls, call.what);
+      anchor.last = call.what;
+      if (anchor.at - call.at < kJustBefore) anchor.sends = 0;
+    }
+  }
+
+  const System& system_;
+  const Scenario& simulated_;
+  const Course& course_;
+  RealPlan& plan_;
+  std::set<std::uint32_t> struck_;
+  PerNode<std::uint64_t> terms_{};
+  PerNode<bool> is_down_{};
+  PerNode<Time> counted_from_{};
+};
+
+// Without a crash or a partition a failure is a race, and each further request is another chance.
+void prolong_race(const System& system, RealPlan& plan) {
+  using enum FaultKind;
+  Scenario& scenario = plan.scenario;
+  constexpr std::int64_t kWrites = 1000, kThinkUs = 1000, kLongerMs = 5000;
+  const auto only_slows = [](const FaultEntry& fault) {
+    return is_among(fault.fault, {delay, slow_disk, stall});
+  };
+  if (!std::ranges::all_of(scenario.faults, only_slows)) return;
+  plan.paces_clients = false;
+  for (FaultEntry& fault : scenario.faults) fault.for_ms += kLongerMs;
+  Range &writes = scenario.workload.writes, &think_us = scenario.workload.think_us;
+  writes.min = writes.max = std::max(writes.max, std::min(kWrites, system.max_writes));
+  think_us.min = think_us.max = std::min(think_us.max, kThinkUs);
+}
+
+}  // namespace
+
+// After a failed sync the machine is restarted.
+bool RealPlan::has_power_loss() const {
+  return std::ranges::any_of(scenario.faults, [](const FaultEntry& fault) {
+    return (fault.fault == FaultKind::crash && !fault.kills) || fault.fault == FaultKind::fail_sync;
+  });
+}
+
+const std::vector<std::string>* RealPlan::unwritten_files(NodeId node, Time at) const {
+  const std::vector<std::string>* files = nullptr;
+  for (const Course::Change& loss : course->changes)
+    if (writes_back && loss.kind == Course::Change::Kind::power_loss &&
+        loss.at + microseconds(1) == at && (files == nullptr || loss.machine == node.value()))
+      files = &loss.harmed;
+  return files;
+}
+
+System system_of(const System& system, const Scenario& scenario) {
+  Plan plan;
+  draw_plan(scenario, scenario.seed, plan);
+  return system.resized(plan.world.nodes - plan.world.spares, plan.world.spares);
+}
+
+RealPlan plan_real_run(const System& system, const Scenario& scenario, const Course& course,
+                       const std::vector<RunEvent>& events, unsigned nth) {
+  RealPlan plan{&course, static_cast<Aiming>(nth % 3), false, true, scenario};
+  plan.scenario.faults.clear();
+  plan.scenario.expect = {};
+  RealPlanner planner(system, scenario, plan);
+  for (const RunEvent& event : events) planner.take(event);
+  if (const NetworkSpec& udp = scenario.network;
+      udp.lost_percent + udp.late_percent + udp.twice_percent > 0)
+    plan.left_out.emplace_back("datagrams that are lost, late or repeated without a fault");
+  if (nth % 6 >= 3) plan.writes_back = !plan.writes_back;
+  // Earlier holds mostly just lead up to the failure. A real thread is slower than a simulated one.
+  const auto most = std::min<std::ptrdiff_t>(plan.aiming == Aiming::loose ? 1 + nth / 3 : 16,
+                                             std::ssize(course.holds));
+  plan.holds.assign(course.holds.end() - most, course.holds.end());
+  if (plan.aiming != Aiming::loose) return plan;
+  for (Course::HeldCall& hold : plan.holds) hold.lasts = std::max(hold.lasts, milliseconds(10));
+  prolong_race(system, plan);
+  return plan;
+}
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,62 @@
+// The plan of a real run: the faults of a simulated run, each anchored in the order of its events.
+#pragma once
+
+#include <optional>
+
+#include "sim/program/course/course.h"
+#include "sim/run/run_event.h"
+
+namespace quorate::sim::program {
+
+// The point in a node's calls at which a fault strikes it.
+struct Anchor {
+  NodeId node, meant;      // the latter may be "the leader"
+  std::uint32_t life = 1;  // its starts so far
+  std::size_t fault = 0;   // of RealPlan::scenario, which strikes just after `at`
+  Time since, at;
+  bool is_since_try = false;  // otherwise since the node's previous fault, or time 0
+  std::uint32_t answers = 0;  // requests that have succeeded by then
+  CallCounts calls = {};      // on files in that time. Further ones are held
+  std::optional<CallClass> last = {};
+  // To other nodes after the last call. Further ones are held, too.
+  std::uint32_t sends = UINT32_MAX;
+};
+
+// How a try aims its faults. Real programs batch their work differently, so no one way fits all.
+enum class Aiming : std::uint8_t {
+  since_try,    // calls are counted from the last request before the fault
+  since_start,  // or from the node's start
+  // After that request a node makes only the calls that answers need. A hold strikes every call of
+  // its class. A run whose faults only slow things down gets more requests.
+  loose,
+};
+
+struct RealPlan {
+  const Course* course = nullptr;
+  Aiming aiming = Aiming::since_try;
+  // Before a power loss, the journal and the files that the simulated one spared are written back.
+  bool writes_back = false;
+  bool paces_clients = true;
+  Scenario scenario = {};  // each of its faults has a time
+  std::vector<Anchor> anchors = {};
+  std::vector<Course::HeldCall> holds = {};
+  std::vector<std::string> left_out = {};  // the faults that have no real form, in words
+
+  bool has_power_loss() const;
+  // For the power loss at that time: the files that are not written back. Null: all of them.
+  const std::vector<std::string>* unwritten_files(NodeId node, Time at) const;
+};
+
+inline Time time_of(const FaultEntry& fault) {
+  return Time() + milliseconds(fault.at_ms) + microseconds(fault.at_us);
+}
+
+// With as many nodes as that pinned scenario has.
+System system_of(const System& system, const Scenario& scenario);
+
+// `scenario` is pinned, and the system, the course and the events are of its run. The course must
+// outlive the plan. `nth`: the number of the try, from 0.
+RealPlan plan_real_run(const System& system, const Scenario& scenario, const Course& course,
+                       const std::vector<RunEvent>& events, unsigned nth);
+
+}  // namespace quorate::sim::program

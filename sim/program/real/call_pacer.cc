@@ -1,0 +1,167 @@
+#include "sim/program/real/call_pacer.h"
+
+namespace quorate::sim::program::real {
+
+namespace {
+
+constexpr Duration kRest = milliseconds(50);
+constexpr Duration kLongestSettling = milliseconds(250);
+
+}  // namespace
+
+CallPacer::CallPacer(const RealPlan& plan, Duration patience, World& world, const Rack& rack,
+                     MachineEvents& events)
+    : plan_(plan), patience_(patience), world_(world), rack_(rack), events_(events) {
+  for (const Anchor& anchor : plan.anchors) aims_.push_back({anchor});
+  for (const Course::HeldCall& hold : plan.holds) holds_.emplace_back(hold, 0);
+}
+
+// ---- calls
+
+// The disks are in memory, so a sync gets the time that the scenario gives it.
+void CallPacer::take(const TrappedCall& call) {
+  const SimDisk& disk = world_.disk(NodeId(call.node));
+  std::int64_t us = 0;
+  if (call.what.is_sync())
+    us = world_.choice().in(world_.settings().disk.sync, Purpose::sync_delay, call.node, draws_++) +
+         (rack_.now() < disk.slow_until ? disk.slow_us : 0);
+  waiting_.push_back({call, {rack_.now(), microseconds(us)}});
+  release();
+}
+
+Duration CallPacer::release() {
+  const Time now = rack_.now();
+  Duration next = kLongestPoll;
+  const auto is_due = [&](Deadline& due) {
+    const Duration left = due.left(now);
+    if (left > Duration()) next = std::min(next, left);
+    return left <= Duration();
+  };
+  waiting_.remove_if([&](Waiting& one) {
+    if (now < world_.paused_until(NodeId(one.call.node)) || !is_due(one.due)) return false;
+    one.is_held = must_hold(one.call);
+    if (!one.is_held) perform(one.call);
+    return !one.is_held;
+  });
+  stopped_.remove_if([&](auto& one) { return is_due(one.second) && release_thread(one.first); });
+  return next;
+}
+
+CallPacer::Aim* CallPacer::aim_at(Party node) {
+  const auto aim = std::ranges::find(aims_, node, &Aim::node);
+  return aim == aims_.end() ? nullptr : &*aim;
+}
+
+bool CallPacer::must_hold(const TrappedCall& call) {
+  Aim* const aim = aim_at(call.node);
+  if (aim == nullptr) return false;
+  if (call.what.object == CallClass::Object::node && aim->is_reached()) {
+    if (aim->anchor.sends == 0) return true;
+    --aim->anchor.sends;
+  }
+  if (!call.what.is_on_file() || aim->lacks(call.what)) return false;
+  if (!aim->first_held) aim->first_held = call.what;
+  return true;
+}
+
+void CallPacer::perform(const TrappedCall& call) {
+  const NodeId node(call.node);
+  if (call.what.is_on_file()) last_call_at_ = real_now();
+  if (call.what.is_write()) writers_ |= bit(node);
+  if (Aim* const aim = aim_at(call.node)) ++count_in(aim->made, call.what);
+  SimDisk& disk = world_.disk(node);
+  const bool fails_sync = call.what.is_sync() && std::exchange(disk.fails_next_sync, false);
+  if (fails_sync || (call.what.is_write() && std::exchange(disk.fails_next_write, false))) {
+    disk.lost = disk.lost || fails_sync;
+    events_.disk_error(node, fails_sync ? DiskError::failed_sync : DiskError::failed_transfer);
+    return call.resume(EIO);
+  }
+  hold_after(call);
+  call.resume();
+}
+
+// Loose holds have drawn lengths, as equal ones would keep the threads in their order.
+void CallPacer::hold_after(const TrappedCall& call) {
+  const Time now = rack_.now();
+  for (auto& [hold, made] : holds_) {
+    if (hold.node != call.node || hold.what != call.what) continue;
+    Duration lasts = hold.lasts + (std::max(hold.at, now) - now);
+    if (plan_.aiming == Aiming::loose) {
+      if (now >= stalled_until_[NodeId(call.node)]) continue;
+      const Range range{0, 2 * hold.lasts.us()};
+      lasts = microseconds(world_.choice().in(range, Purpose::program_faults, 0, draws_++));
+    } else if (now < hold.since || ++made != hold.nth) {
+      continue;
+    }
+    for (const pid_t thread : call.stop_after(hold.is_whole))
+      stopped_.emplace_back(thread, Deadline(now, lasts));
+    events_.delayed(NodeId(call.node), now + lasts);
+  }
+}
+
+void CallPacer::forget(Party node) {
+  waiting_.remove_if([node](const Waiting& one) { return one.call.node == node; });
+}
+
+std::set<pid_t> CallPacer::held_threads() const {
+  std::set<pid_t> threads;
+  for (const Waiting& one : waiting_) threads.insert(one.call.thread);
+  return threads;
+}
+
+// ---- the clock
+
+Time CallPacer::limit(const ClientsNeed& clients, Duration stood) {
+  const Time now = rack_.now();
+  aims_.remove_if([now](const Aim& aim) { return now > aim.anchor.at; });
+  Time limit = clients.limit;
+  for (Aim& aim : aims_) limit = std::min(limit, limit_of(aim, clients, stood));
+  for (auto& [hold, made] : holds_) {
+    if (plan_.aiming == Aiming::loose || made >= hold.nth) continue;
+    limit = std::min(limit, hold.at);
+    if (now < hold.at || stood < kLongestSettling) continue;
+    if (!miss_) miss_ = {hold.node, hold.what, made, hold.nth};
+    made = hold.nth;
+  }
+  if (limit > now || stood < kRest || real_now() < last_call_at_ + kRest) return limit;
+  const auto held = std::ranges::find_if(waiting_, [&](const Waiting& one) {
+    Aim* const aim = aim_at(one.call.node);
+    return one.is_held && aim != nullptr &&
+           (clients.awaits_success || (now == aim->anchor.at && !aim->is_reached()));
+  });
+  if (held != waiting_.end() && !rack_.is_busy(0)) {
+    perform(held->call);
+    waiting_.erase(held);
+  }
+  return limit;
+}
+
+// At both ends of its span, the node first finishes what it is doing.
+Time CallPacer::limit_of(Aim& aim, const ClientsNeed& clients, Duration stood) {
+  Anchor& anchor = aim.anchor;
+  const Time now = rack_.now();
+  if (aim.node == 0) {
+    const Time begin(anchor.since.us() - (anchor.is_since_try ? 1 : 0));
+    if (now < begin) return begin;
+    const NodeId leader = world_.who_leads(candidates_for(anchor.meant));
+    const Party node =
+        (means_leader(anchor.meant) && !leader.is_none() ? leader : anchor.node).value();
+    if (anchor.is_since_try &&
+        (clients.limit <= now || (stood < kLongestSettling && rack_.is_busy(node))))
+      return now;
+    aim.node = node;
+  }
+  if (aim.is_passed) return Time::never();
+  if (now < anchor.at || clients.limit <= now ||
+      (stood < patience_ && (!aim.is_reached() || rack_.is_busy(aim.node))))
+    return anchor.at;
+  aim.is_passed = true;
+  for (const auto& [call, wanted] : anchor.calls)
+    if (!miss_ && !aim.is_reached() && aim.lacks(call))
+      miss_ = {aim.node, call, count_in(aim.made, call), wanted, aim.first_held};
+  if (!miss_ && clients.answers < anchor.answers)
+    miss_ = {aim.node, {}, clients.answers, anchor.answers};
+  return Time::never();
+}
+
+}  // namespace quorate::sim::program::real

@@ -1,0 +1,83 @@
+// Decides when the trapped calls of nodes go on: by anchors, holds, and the faults of disks.
+//
+// Before a fault, a node's calls beyond those of the anchor are held, and the clock waits for the
+// anchor's last call. If all machines then come to rest, the held calls go on one by one.
+#pragma once
+
+#include "sim/program/real/client_pacer.h"
+#include "sim/program/real/rack.h"
+#include "sim/world/world.h"
+
+namespace quorate::sim::program::real {
+
+// The first anchor that a run has not reached.
+struct Miss {
+  Party node = 0;
+  std::optional<CallClass> awaited;  // nothing: answers were missing
+  std::uint32_t made = 0, wanted = 0;
+  std::optional<CallClass> instead = {};  // the first call beyond the simulated ones
+};
+void members(auto& each, Miss& of) { each(of.node, of.awaited, of.made, of.wanted, of.instead); }
+
+class CallPacer {
+ public:
+  // All must outlive it.
+  CallPacer(const RealPlan& plan, Duration patience, World& world, const Rack& rack,
+            MachineEvents& events);
+
+  void take(const TrappedCall& call);
+  // Lets go on what is due. Returns the time until more may be.
+  Duration release();
+  // The time that the clock must not pass. It has not moved for `stood`.
+  Time limit(const ClientsNeed& clients, Duration stood);
+  // The fault `stall` lasts until then.
+  void stall(NodeId node, Time until) { stalled_until_[node] = until; }
+  // Its processes are gone.
+  void forget(Party node);
+
+  std::set<pid_t> held_threads() const;
+  bool has_written(NodeId node) const { return contains(writers_, node); }
+  const std::optional<Miss>& miss() const { return miss_; }
+
+ private:
+  struct Aim {
+    Anchor anchor;
+    Party node = 0;  // 0: its calls are not counted yet
+    CallCounts made = {};
+    std::optional<CallClass> first_held = {};
+    bool is_passed = false;
+
+    bool lacks(const CallClass& call) {
+      return count_in(made, call) < count_in(anchor.calls, call);
+    }
+    bool is_reached() { return !anchor.last || !lacks(*anchor.last); }
+  };
+  struct Waiting {
+    TrappedCall call;
+    Deadline due;
+    bool is_held = false;  // by an anchor
+  };
+
+  Aim* aim_at(Party node);
+  bool must_hold(const TrappedCall& call);
+  void perform(const TrappedCall& call);
+  void hold_after(const TrappedCall& call);
+  Time limit_of(Aim& aim, const ClientsNeed& clients, Duration stood);
+
+  const RealPlan& plan_;
+  const Duration patience_;
+  World& world_;
+  const Rack& rack_;
+  MachineEvents& events_;
+  std::list<Aim> aims_;
+  std::list<std::pair<Course::HeldCall, std::uint32_t>> holds_;  // with the calls so far
+  std::list<Waiting> waiting_;
+  std::list<std::pair<pid_t, Deadline>> stopped_;
+  PerNode<Time> stalled_until_{};
+  Time last_call_at_;  // in real time
+  NodeSet writers_ = 0;
+  std::uint64_t draws_ = 0;
+  std::optional<Miss> miss_;
+};
+
+}  // namespace quorate::sim::program::real

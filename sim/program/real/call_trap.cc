@@ -1,0 +1,114 @@
+#include "sim/program/real/call_trap.h"
+
+#include <fcntl.h>
+#include <linux/filter.h>
+#include <linux/seccomp.h>
+#include <sys/ioctl.h>
+#include <sys/ptrace.h>
+#include <sys/syscall.h>
+
+#include <climits>
+#include <csignal>
+
+#include "sim/program/real/router.h"
+#include "sim/program/system/machine_paths.h"
+
+namespace quorate::sim::program::real {
+
+namespace {
+
+class TrappedThread final : public Caller {
+ public:
+  TrappedThread(const seccomp_notif& call, Party node)
+      : call_(call), folder_(proc_of(static_cast<int>(call.pid))), node_(node) {}
+
+  std::uint64_t argument(std::size_t nth) const override { return call_.data.args[nth]; }
+  std::string text_at(std::uint64_t address) const override {
+    const Fd memory(::open((folder_ / "mem").c_str(), O_RDONLY | O_CLOEXEC));
+    std::array<char, PATH_MAX + 1> text{};
+    const auto at = static_cast<off_t>(address);
+    return ::pread(memory.get(), text.data(), PATH_MAX, at) > 0 ? text.data() : "";
+  }
+  std::string path_of(int descriptor) const override {
+    const std::string path = target_of(folder_ / "fd" / std::to_string(descriptor));
+    return path.starts_with('/') ? path.substr(0, path.rfind(" (deleted)")) : "";
+  }
+  Party peer_of(int descriptor) const override {
+    constexpr std::string_view kKey = "\nTgid:";
+    const std::string status = text_of_file(folder_ / "status");
+    const std::size_t at = status.find(kKey);
+    if (at == status.npos) return 0;
+    return peer_of_socket(descriptor_of(std::atoi(&status[at + kKey.size()]), descriptor), node_);
+  }
+
+ private:
+  const seccomp_notif& call_;
+  fs::path folder_;
+  Party node_;
+};
+
+}  // namespace
+
+void install_trap(const std::set<long>& calls) {
+  // Once a call is taken, only a kill ends its wait. Older headers lack this flag of Linux 5.19.
+  constexpr unsigned kWaitKillable = 1 << 5;
+  constexpr sock_filter kAllow = BPF_STMT(BPF_RET, SECCOMP_RET_ALLOW);
+  constexpr sock_filter kNotify = BPF_STMT(BPF_RET, SECCOMP_RET_USER_NOTIF);
+  const auto load = [](std::uint32_t at) { return sock_filter BPF_STMT(BPF_LD | BPF_ABS, at); };
+  std::vector<sock_filter> code{load(offsetof(seccomp_data, nr))};
+  for (const long call : calls) {
+    if (call == SYS_tkill) continue;
+    std::vector<sock_filter> action{kNotify};
+    if (call == SYS_open || call == SYS_openat)
+      action = {load(call == SYS_open ? offsetof(seccomp_data, args[1])
+                                      : offsetof(seccomp_data, args[2])),
+                BPF_JUMP(BPF_JMP | BPF_JSET, O_CREAT | O_TRUNC, 0, 1), kNotify, kAllow};
+    code.push_back(BPF_JUMP(BPF_JMP | BPF_JEQ, static_cast<std::uint32_t>(call), 0,
+                            static_cast<std::uint8_t>(action.size())));
+    code.insert(code.end(), action.begin(), action.end());
+  }
+  code.push_back(kAllow);
+  const sock_fprog filter{static_cast<std::uint16_t>(code.size()), code.data()};
+  const pid_t self = ::getpid();
+  const long listener = ::syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER,
+                                  SECCOMP_FILTER_FLAG_NEW_LISTENER | kWaitKillable, &filter);
+  if (listener >= 0) ::syscall(SYS_tkill, self, SIGSTOP);
+  must(listener, "trap system calls, which takes Linux 5.19");
+}
+
+std::optional<TrappedCall> TrappedCall::take(const Fd& listener, Party node) {
+  seccomp_notif call{};
+  if (::ioctl(listener.get(), SECCOMP_IOCTL_NOTIF_RECV, &call) < 0) return {};
+  const TrappedThread caller(call, node);
+  if (call.data.nr == SYS_ftruncate &&
+      caller.path_of(static_cast<int>(call.data.args[0])) == kAssertionsFile) {
+    seccomp_notif_resp success{call.id, 0, 0, 0};
+    ::ioctl(listener.get(), SECCOMP_IOCTL_NOTIF_SEND, &success);
+    return {};
+  }
+  return TrappedCall{listener.get(), call.id, static_cast<pid_t>(call.pid), node,
+                     classify(call.data.nr, caller)};
+}
+
+void TrappedCall::resume(int error) const {
+  seccomp_notif_resp answer{id, 0, -error, 0};
+  if (error == 0) answer.flags = SECCOMP_USER_NOTIF_FLAG_CONTINUE;
+  ::ioctl(listener, SECCOMP_IOCTL_NOTIF_SEND, &answer);
+}
+
+std::vector<pid_t> TrappedCall::stop_after(bool is_whole) const {
+  std::vector<pid_t> threads =
+      is_whole ? numbers_in(proc_of(thread) / "task") : std::vector{thread};
+  std::erase_if(threads, [](pid_t one) {
+    return ::ptrace(PTRACE_SEIZE, one, nullptr, nullptr) < 0 ||
+           ::ptrace(PTRACE_INTERRUPT, one, nullptr, nullptr) < 0;
+  });
+  return threads;
+}
+
+bool release_thread(pid_t thread) {
+  return ::ptrace(PTRACE_DETACH, thread, nullptr, nullptr) == 0 ||
+         ::access(proc_of(thread).c_str(), F_OK) < 0;
+}
+
+}  // namespace quorate::sim::program::real

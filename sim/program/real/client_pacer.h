@@ -1,0 +1,53 @@
+// Keeps the clients of a real run in step with those of the simulated run.
+//
+// A message or an answer that comes early is held until its simulated time, and the run's clock
+// waits for one that is late. So requests overlap each other and the faults as they did.
+#pragma once
+
+#include "sim/program/course/real_plan.h"
+
+namespace quorate::sim::program::real {
+
+struct ClientsNeed {
+  Time limit = Time::never();   // that the clock must not pass
+  bool awaits_success = false;  // it stands there for a try that should succeed
+  std::uint32_t answers = 0;    // requests that have succeeded
+};
+
+class ClientPacer {
+ public:
+  // Both must outlive it.
+  ClientPacer(const System& system, const RealPlan& plan) : system_(system), plan_(plan) {}
+
+  void began(Time now, Party client, const Request& request);
+  void ended(Party client, TryEnd end);
+  // Returns when that message may leave.
+  Time sent(Time now, Party from, Party to);
+  void has_answer(Party client) { clients_[client].has_answer = true; }
+  // The test must not see what the client has received before then.
+  Time answer_due(Party client) const;
+
+  // Gives up a try for which the clock has stood too long.
+  ClientsNeed need(Time now, Duration stood);
+
+ private:
+  struct Client {
+    Dialogue dialogue;
+    const Course::Try* model = nullptr;  // null: it has no try, or runs freely
+    bool has_answer = false;
+  };
+
+  const System& system_;
+  const RealPlan& plan_;
+  std::map<Party, Client> clients_;
+  Time last_begin_;
+  std::uint32_t answers_ = 0;
+  Duration waited_in_vain_;
+};
+
+// How long the clock waits for an event that may need an election.
+inline Duration patience_for(const System& system) {
+  return milliseconds(1000 + 2 * system.failover_ms);
+}
+
+}  // namespace quorate::sim::program::real

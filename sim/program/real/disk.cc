@@ -1,0 +1,141 @@
+#include "sim/program/real/disk.h"
+
+#include <fcntl.h>
+#include <linux/loop.h>
+#include <sys/ioctl.h>
+#include <sys/mman.h>
+#include <sys/mount.h>
+
+namespace quorate::sim::program::real {
+
+namespace {
+
+constexpr off_t kDiskBytes = off_t{1} << 30;
+constexpr const char* kUseLoopDevice =
+    "mount ext4 on a loop device, which a power loss needs (run as root, or find a failure "
+    "--without power_loss,fail_sync)";
+
+Fd empty_image() {
+  Fd image(::memfd_create("quorate-disk", MFD_CLOEXEC));
+  must(::ftruncate(image.get(), kDiskBytes), "make a disk image");
+  return image;
+}
+
+Fd sparse_copy(const Fd& image) {
+  Fd copy = empty_image();
+  for (off_t from = 0; (from = ::lseek(image.get(), from, SEEK_DATA)) >= 0;) {
+    off_t to = from;
+    const off_t size = ::lseek(image.get(), from, SEEK_HOLE) - from;
+    must(::copy_file_range(image.get(), &from, copy.get(), &to, size, 0), "copy a disk image");
+  }
+  return copy;
+}
+
+// A running program may have put a link or a pipe in a file's place.
+Fd opened(const fs::path& path, int flags) {
+  return Fd(::open(path.c_str(), flags | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK, 0600));
+}
+
+}  // namespace
+
+Disk::Disk(fs::path folder, bool is_ext4) : folder_(std::move(folder)) {
+  fs::create_directories(folder_);
+  if (is_ext4) {
+    image_ = empty_image();
+    run_tool({"mkfs.ext4", "-q", "-b4096", "-Elazy_journal_init", path_to(image_)}, "e2fsprogs");
+    mount_image();
+  } else {
+    const std::string options = "size=" + std::to_string(kDiskBytes);
+    must(::mount("tmpfs", folder_.c_str(), "tmpfs", 0, options.c_str()), "mount a tmpfs");
+  }
+}
+
+void Disk::mount_image() {
+  const Fd control(must(::open("/dev/loop-control", O_RDWR | O_CLOEXEC), kUseLoopDevice));
+  loop_config config{};
+  config.fd = image_.get();
+  config.info.lo_flags = LO_FLAGS_AUTOCLEAR;
+  for (;;) {
+    device_ =
+        "loop" + std::to_string(must(::ioctl(control.get(), LOOP_CTL_GET_FREE), kUseLoopDevice));
+    const std::string path = "/dev/" + device_;
+    const Fd device(must(::open(path.c_str(), O_RDWR | O_CLOEXEC), kUseLoopDevice));
+    const int result = ::ioctl(device.get(), LOOP_CONFIGURE, &config);
+    if (result < 0 && errno == EBUSY) continue;  // another process was quicker
+    must(result, kUseLoopDevice);
+    must(::mount(path.c_str(), folder_.c_str(), "ext4", 0, "noinit_itable"), kUseLoopDevice);
+    return;
+  }
+}
+
+void Disk::sync() const { must(::syncfs(opened(folder_, O_RDONLY).get()), "sync a disk"); }
+
+std::vector<std::pair<fs::path, std::string>> Disk::files() const {
+  std::vector<std::pair<fs::path, std::string>> all;
+  for (const fs::directory_entry& entry : fs::recursive_directory_iterator(folder_))
+    if (fs::is_regular_file(entry.symlink_status()))
+      all.emplace_back(entry, path_pattern(entry.path().string().substr(folder_.string().size())));
+  std::ranges::sort(all);
+  return all;
+}
+
+void Disk::write_back(const std::vector<std::string>& except) const {
+  for (const auto& [path, pattern] : files())
+    if (std::ranges::count(except, pattern) == 0)
+      ::sync_file_range(opened(path, O_RDONLY).get(), 0, 0, SYNC_FILE_RANGE_WRITE_AND_WAIT);
+  must(::fsync(opened(folder_, O_TMPFILE | O_WRONLY).get()), "commit a journal");
+}
+
+// A copy during which the kernel has written would be a state that the disk never had.
+void Disk::lose_power() {
+  const auto statistics = [this] { return text_of_file("/sys/block/" + device_ + "/stat"); };
+  Fd copy;
+  std::string before;
+  do {
+    before = statistics();
+    copy = sparse_copy(image_);
+  } while (statistics() != before);
+  must(::umount2(folder_.c_str(), MNT_DETACH), "unmount a disk");
+  image_ = std::move(copy);
+  mount_image();
+}
+
+void Disk::save() const {
+  run_tool({"cp", "-aT", folder_, folder_.string() + ".saved"}, "coreutils");
+}
+
+void Disk::restore() const {
+  for (const fs::directory_entry& entry : fs::directory_iterator(folder_)) fs::remove_all(entry);
+  run_tool({"cp", "-aT", folder_.string() + ".saved", folder_}, "coreutils");
+  sync();
+}
+
+void Disk::damage(Damage how, const FileDamage& model) const {
+  // Whether the bytes differ, the distance, whether the name differs, the file, and the offset.
+  std::set<std::tuple<bool, std::uint64_t, bool, fs::path, std::uint64_t>> places;
+  for (const auto& [path, pattern] : files()) {
+    if (pattern != path_pattern(model.path)) continue;
+    const std::string text = text_of_file(path);
+    for (const std::uint64_t at : {text.rfind(model.bytes, model.offset),
+                                   text.find(model.bytes, model.offset), model.offset})
+      if (at < text.size())
+        places.emplace(text.compare(at, model.bytes.size(), model.bytes) != 0,
+                       std::max(at, model.offset) - std::min(at, model.offset),
+                       !path.string().ends_with(model.path), path, at);
+  }
+  if (places.empty()) return;
+  const auto& [differs, distance, is_renamed, path, at] = *places.begin();
+  std::string text = text_of_file(path);
+  if (how == Damage::bit) {
+    text[at] = static_cast<char>(text[at] ^ model.amount);
+  } else if (how == Damage::zeros) {
+    const std::uint64_t begin = at - at % model.amount;
+    std::fill_n(&text[begin], std::min(model.amount, text.size() - begin), '\0');
+  } else {
+    text.resize(at);
+  }
+  put_text(path, text);
+  sync();
+}
+
+}  // namespace quorate::sim::program::real

@@ -1,0 +1,37 @@
+// A real machine's disk of 1 GiB: a tmpfs, or ext4 in an image in memory, which can lose power.
+#pragma once
+
+#include "sim/program/course/course.h"
+#include "sim/program/real/host.h"
+
+namespace quorate::sim::program::real {
+
+// Its functions throw CannotRun.
+class Disk {
+ public:
+  // Mounts an empty one. ext4 needs root.
+  Disk(fs::path folder, bool is_ext4);
+
+  const fs::path& folder() const { return folder_; }
+  void sync() const;
+  // Does what the kernel may do at any time: writes all files but those with these patterns, and
+  // commits the journal.
+  void write_back(const std::vector<std::string>& except) const;
+  // Mounts a copy of what has reached the image. Files that are open stay on the old one.
+  void lose_power();
+  // Repeats it at the same bytes in a file of the same pattern, or else at the same offset.
+  void damage(Damage how, const FileDamage& model) const;
+  void save() const;
+  // Leaves only the files that it had at save().
+  void restore() const;
+
+ private:
+  void mount_image();
+  std::vector<std::pair<fs::path, std::string>> files() const;  // with their patterns
+
+  fs::path folder_;
+  Fd image_;
+  std::string device_;  // "loop3"
+};
+
+}  // namespace quorate::sim::program::real

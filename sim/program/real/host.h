@@ -1,0 +1,60 @@
+// Small uses of the real kernel and its tools. A refusal throws CannotRun.
+#pragma once
+
+#include <poll.h>
+
+#include <filesystem>
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/base/fd.h"
+#include "sim/world/pipe.h"
+
+namespace quorate::sim::program::real {
+
+namespace fs = std::filesystem;
+
+// The result of a call, unless it is negative. `action` follows "can't".
+int must(long result, const std::string& action);
+
+// These three return an empty value if the file can't be read, as a process may have just ended.
+std::string text_of_file(const fs::path& file);
+std::string target_of(const fs::path& link);
+std::vector<int> numbers_in(const fs::path& folder);
+
+// Makes its folders, too.
+void put_text(const fs::path& file, std::string_view text);
+
+inline fs::path proc_of(int task) { return "/proc/" + std::to_string(task); }
+// The file that a descriptor of this process names.
+inline fs::path path_to(const Fd& own) {
+  return proc_of(::getpid()) / "fd" / std::to_string(own.get());
+}
+// A pidfd; none if the process is gone.
+Fd handle_of(pid_t process);
+// A copy of another process's descriptor; none if that is closed.
+Fd descriptor_of(pid_t process, int number);
+
+// Runs a program of the system's folders, and returns its output.
+std::string run_tool(std::vector<std::string> words, const std::string& package,
+                     const std::string& input = {});
+// For execve().
+std::vector<char*> pointers_to(std::vector<std::string>& words);
+
+Time real_now();
+
+// The descriptors of one wait.
+class Poller {
+ public:
+  // `handler` gets the events that have occurred.
+  void add(const Fd& file, short events, std::function<void(short)> handler);
+  void wait(Duration longest);
+
+ private:
+  std::vector<pollfd> files_;
+  std::vector<std::function<void(short)>> handlers_;
+};
+
+}  // namespace quorate::sim::program::real

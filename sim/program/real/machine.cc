@@ -1,0 +1,172 @@
+#include "sim/program/real/machine.h"
+
+#include <fcntl.h>
+#include <sched.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+
+#include <csignal>
+
+#include "sim/program/real/call_trap.h"
+#include "sim/program/real/sandbox.h"
+#include "sim/program/system/machine_paths.h"
+#include "sim/run/cannot_run.h"
+
+namespace quorate::sim::program::real {
+
+namespace {
+
+constexpr uid_t kProgramsUser = 1000;
+constexpr int kFirstFree = STDERR_FILENO + 1;
+
+struct PipeEnds {
+  PipeEnds() {
+    std::array<int, 2> ends{};
+    must(::pipe2(ends.data(), O_CLOEXEC), "make a pipe");
+    reader = Fd(ends[0]);
+    writer = Fd(ends[1]);
+  }
+
+  Fd reader, writer;
+};
+
+Fd without_waits(Fd& end) {
+  ::fcntl(end.get(), F_SETFL, O_NONBLOCK);
+  return std::move(end);
+}
+
+void join(const Fd& owner, int spaces) { must(::setns(owner.get(), spaces), "enter a namespace"); }
+
+// Forks into the PID namespace that has just been chosen. The child's exception goes to `errors`.
+pid_t fork_into_machine(Fd errors, const std::function<void()>& child) {
+  const pid_t pid = must(::fork(), "start a process");
+  if (pid != 0) {
+    join(handle_of(::getpid()), CLONE_NEWPID);
+    return pid;
+  }
+  ::dup2(errors.get(), STDERR_FILENO);
+  try {
+    child();
+  } catch (const std::exception& error) {
+    std::fputs(error.what(), stderr);
+  }
+  ::_exit(127);
+}
+
+// The sandbox's /proc is the working folder meanwhile, as the machine's own is read-only.
+void become_program(const Fd& init, const Fd& network) {
+  const Fd self(::open("/proc/self", O_RDONLY));
+  join(network, CLONE_NEWNET);
+  join(init, CLONE_NEWNS | CLONE_NEWIPC | CLONE_NEWUTS);
+  const uid_t user = ::geteuid();
+  const gid_t group = ::getegid();
+  must(::unshare(CLONE_NEWUSER), "make a user namespace (see the sysctl user.max_user_namespaces)");
+  must(::fchdir(self.get()), "enter /proc");
+  map_user(".", kProgramsUser, user, group);
+  fs::current_path(kDataFolder);
+  ::setpgid(0, 0);
+  ::prctl(PR_SET_NO_NEW_PRIVS, 1L, 0L, 0L, 0L);
+  const rlimit no_core{0, 0};
+  ::setrlimit(RLIMIT_CORE, &no_core);
+  for (int number = 1; number < NSIG; ++number) std::signal(number, SIG_DFL);
+}
+
+}  // namespace
+
+Machine::Machine(const System& system, Party of, bool can_lose_power)
+    : party(of),
+      name(system.name_of(of)),
+      disk(fs::path(kWorkFolder) / std::to_string(of) / "disk", can_lose_power),
+      root(system, of, disk.folder().parent_path() / "root", disk.folder()) {
+  const fs::path pipe = root.outside(kAssertionsFile);
+  fs::create_directories(pipe.parent_path());
+  must(::mkfifo(pipe.c_str(), 0666), "make a pipe");
+  assertions.in = Fd(::open(pipe.c_str(), O_RDWR | O_NONBLOCK | O_CLOEXEC));
+}
+
+void Machine::boot() {
+  PipeEnds errors;
+  must(::unshare(CLONE_NEWPID), "make a PID namespace");
+  init = fork_into_machine(std::move(errors.writer), [this] {
+    must(::unshare(CLONE_NEWNS | CLONE_NEWIPC | CLONE_NEWUTS), "make a machine's namespaces");
+    must(::sethostname(name.data(), name.size()), "name a machine");
+    root.enter();
+    std::signal(SIGCHLD, SIG_IGN);  // which reaps orphans
+    ::syscall(SYS_close_range, 0, ~0U, 0);
+    for (;;) ::pause();
+  });
+  Stream complaint{party, std::move(errors.reader)};
+  complaint.receive();
+  if (!complaint.received.empty()) throw CannotRun(complaint.received);
+}
+
+Machine::Command& Machine::start(const SystemCommand& command, int number, const Fd& network,
+                                 const std::set<long>& trapped) {
+  if (init == 0) boot();
+  const bool takes_requests = is_client(party) && number == 0;
+  const bool has_channel = takes_requests || number <= Exit::kAgree;
+  PipeEnds input, output, log;
+  const Fd spaces = handle_of(init);
+  join(spaces, CLONE_NEWPID);
+  const pid_t pid = fork_into_machine(std::move(log.writer), [&] {
+    become_program(spaces, network);
+    ::dup2(takes_requests ? input.reader.get() : ::open("/dev/null", O_RDONLY), STDIN_FILENO);
+    ::dup2(has_channel ? output.writer.get() : STDERR_FILENO, STDOUT_FILENO);
+    ::syscall(SYS_close_range, kFirstFree, ~0U, 0);
+    SystemCommand own = command;
+    const std::vector<char*> words = pointers_to(own.words);
+    const std::vector<char*> variables = pointers_to(own.environment);
+    install_trap(trapped);
+    must(::execve(own.path.c_str(), words.data(), variables.data()), "execute " + own.path);
+  });
+  Command& started = commands.emplace_back();
+  started.log.in = without_waits(log.reader);
+  int status = 0;
+  ::waitpid(pid, &status, WUNTRACED);
+  if (!WIFSTOPPED(status)) {
+    started.log.receive();
+    throw CannotRun(started.log.received);
+  }
+  started.pid = pid;
+  started.user_space = target_of(proc_of(pid) / "ns/user");
+  started.listener = descriptor_of(pid, kFirstFree);
+  must(started.listener.get(), "watch a program (see the sysctl kernel.yama.ptrace_scope)");
+  started.exit.command = number;
+  started.exit.name = fs::path(command.path).filename();
+  if (has_channel)
+    started.channel = std::make_shared<Stream>(
+        Stream{party, without_waits(output.reader), without_waits(input.writer)});
+  ::kill(pid, SIGCONT);
+  return started;
+}
+
+std::vector<pid_t> Machine::processes(bool only_own) const {
+  if (commands.empty()) return {};
+  std::vector<pid_t> all = numbers_in("/proc");
+  std::erase_if(all, [&](pid_t pid) {
+    const auto command =
+        std::ranges::find(commands, target_of(proc_of(pid) / "ns/user"), &Command::user_space);
+    return command == commands.end() || (only_own && !Exit::is_of_node(command->exit.command));
+  });
+  return all;
+}
+
+void Machine::signal(int number, bool only_own) const {
+  for (const pid_t pid : processes(only_own)) ::kill(pid, number);
+}
+
+bool Machine::is_busy(const std::set<pid_t>& held) const {
+  for (const pid_t pid : processes())
+    for (const pid_t thread : numbers_in(proc_of(pid) / "task")) {
+      const std::string stat =
+          text_of_file(proc_of(pid) / "task" / std::to_string(thread) / "stat");
+      const char state = stat.empty() ? 'X' : stat[stat.rfind(')') + 2];
+      if ((state == 'R' || state == 'D') && !held.contains(thread)) return true;
+    }
+  return false;
+}
+
+}  // namespace quorate::sim::program::real

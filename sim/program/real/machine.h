@@ -1,0 +1,53 @@
+// One real machine: a disk, and commands that share PID, mount, IPC and UTS namespaces.
+//
+// Each command has a user namespace, in which it is not root, and by which its processes are known.
+#pragma once
+
+#include <list>
+
+#include "sim/program/real/disk.h"
+#include "sim/program/real/root_folder.h"
+#include "sim/program/real/stream.h"
+
+namespace quorate::sim::program::real {
+
+// Its functions throw CannotRun.
+class Machine {
+ public:
+  struct Command {
+    pid_t pid = 0;  // of its first process; 0: that has ended
+    std::string user_space;
+    Fd listener;  // of its trapped calls; closed when no process is left
+    Stream log;
+    std::shared_ptr<Stream> channel;  // of a client or `agree`
+    Exit exit;
+    bool is_reported = false;
+  };
+
+  // The system must outlive it.
+  Machine(const System& system, Party party, bool can_lose_power);
+
+  // `number`: as in Exit. `network` is a namespace.
+  Command& start(const SystemCommand& command, int number, const Fd& network,
+                 const std::set<long>& trapped);
+  // Of all commands, or of the node's own.
+  std::vector<pid_t> processes(bool only_own = false) const;
+  void signal(int number, bool only_own = false) const;
+  // Whether a thread computes or waits for a disk, other than those.
+  bool is_busy(const std::set<pid_t>& held) const;
+
+  const Party party;
+  const std::string name;
+  Disk disk;
+  RootFolder root;
+  // The first process of its namespaces, with which all others die; 0: there is none. It and the
+  // commands are children of this process, which must reap them.
+  pid_t init = 0;
+  std::list<Command> commands;
+  Stream assertions;  // from kAssertionsFile
+
+ private:
+  void boot();
+};
+
+}  // namespace quorate::sim::program::real

@@ -1,0 +1,79 @@
+// The real machines of one run, with their network and their clock.
+//
+// The clock is never faster than real time. It stands still while a command that has just started
+// computes, since a start takes almost no time in the simulator, and limits of time rely on that.
+#pragma once
+
+#include "sim/program/real/call_trap.h"
+#include "sim/program/real/machine.h"
+#include "sim/program/real/router.h"
+
+namespace quorate::sim::program::real {
+
+// Its functions throw CannotRun.
+class Rack {
+ public:
+  class Owner : public Router::Links {
+   public:
+    // A node's call, which waits until it is resumed.
+    virtual void trapped(const TrappedCall& call) = 0;
+    // `is_input`: bytes or the end have arrived. Otherwise it can send now.
+    virtual void channel_changed(Party machine, bool is_input) = 0;
+    // Those that wait in trapped calls.
+    virtual std::set<pid_t> held_threads() const = 0;
+  };
+  using Logs = std::map<std::string, std::vector<std::string>>;  // the last lines, by machine
+
+  // The system and the owner must outlive it.
+  Rack(const System& system, Owner& owner, std::set<long> trapped, bool can_lose_power);
+
+  // Made at its first use.
+  Machine& at(Party machine);
+  // Returns the stream of a client or of `agree`, and otherwise null.
+  std::shared_ptr<Stream> start(Party machine, const SystemCommand& command, int number);
+  void start_node(Party node, const std::vector<SystemCommand>& commands);
+  // Whether one of its own commands has a process, or an exit that is not reported yet.
+  bool is_running(Party node) const;
+  void kill(Party machine);
+  // `harmed` is for Disk::write_back(); null: nothing is written back.
+  void power_off(Party node, const std::vector<std::string>* harmed);
+  std::shared_ptr<Stream> connect(Party client, const Endpoint& to);
+  // Resets the node's TCP connections with that peer.
+  void cut(Party node, Party peer);
+
+  Time now() const { return now_; }
+  void reset_clock();
+  // Waits for one round of events, for at most `longest`. The clock does not pass `limit`.
+  void wait(Time limit, Duration longest = kLongestPoll);
+  // Whether a start has stopped the clock in the last wait().
+  bool awaits_start() const { return awaits_start_; }
+  void has_started(Party machine) { starts_.erase(machine); }
+  // 0: any machine.
+  bool is_busy(Party machine) const;
+  // Passes on new lines and exits, and returns the machines that had any.
+  std::set<Party> report(ProgramEvents& to);
+  const Logs& logs() const { return logs_; }
+
+ private:
+  struct Start {
+    Time until, real_until;
+  };
+
+  void watch(Poller& poller, Stream& stream);
+  bool reap(int options);
+  std::vector<std::string> take_log(const Machine& machine, Machine::Command& command);
+
+  const System& system_;
+  Owner& owner_;
+  const std::set<long> trapped_;
+  const bool can_lose_power_;
+  Router router_;
+  std::map<Party, Machine> machines_;
+  std::vector<std::shared_ptr<Stream>> streams_;
+  std::map<Party, Start> starts_;
+  Time now_;
+  bool awaits_start_ = false;
+  Logs logs_;
+};
+
+}  // namespace quorate::sim::program::real

@@ -1,0 +1,211 @@
+#include "sim/program/real/real_machines.h"
+
+#include <csignal>
+
+#include "sim/program/first_start.h"
+#include "sim/program/system/placeholders.h"
+
+namespace quorate::sim::program::real {
+
+namespace {
+
+class RealFirstStart final : public FirstStart {
+ public:
+  RealFirstStart(const System& system, Rack& rack) : FirstStart(system), rack_(rack) {}
+
+ private:
+  Time now() const override { return rack_.now(); }
+  void start_node(Party node, const std::vector<SystemCommand>& commands) override {
+    rack_.start_node(node, commands);
+  }
+  void start_step(Party node, const SystemCommand& command) override {
+    rack_.start(node, command, Exit::kAction);
+  }
+  void kill(Party node) override { rack_.kill(node); }
+  void run_until(Time end) override {
+    while (!has_exit() && now() < end) {
+      rack_.wait(end);
+      rack_.report(*this);
+    }
+  }
+
+  Rack& rack_;
+};
+
+std::set<long> calls_to_trap(const RealPlan& plan) {
+  std::set<long> calls = calls_with_objects();
+  for (const Course::HeldCall& hold : plan.holds) calls.insert(hold.what.number);
+  return calls;
+}
+
+}  // namespace
+
+RealMachines::RealMachines(const System& system, const RealPlan& plan, World& world,
+                           MachineEvents& events)
+    : system_(system),
+      plan_(plan),
+      world_(world),
+      events_(events),
+      rack_(system, *this, calls_to_trap(plan), plan.has_power_loss()),
+      clients_(system, plan),
+      calls_(plan, patience_for(system), world, rack_, events) {
+  RealFirstStart first(system, rack_);
+  for (Party node = 1; node <= system.nodes.size(); ++node) {
+    for (const SystemCommand& command : system.nodes[node - 1].setup) {
+      rack_.start(node, command, Exit::kAction);
+      first.finish_setup(node, command);
+      rack_.kill(node);
+    }
+    if (std::ranges::count(plan.scenario.faults, FaultKind::wipe_disk, &FaultEntry::fault) > 0)
+      rack_.at(node).disk.save();
+    states_[node] = {};
+  }
+  if (system.starts_early) {
+    first.start_roles();
+    first.warm_up();
+  }
+  for (Party node = 1; node <= system.nodes.size(); ++node) rack_.at(node).disk.sync();
+  warm_up_ = first.reported();
+  rack_.reset_clock();
+  moved_at_ = real_now();
+  is_warm_ = true;
+}
+
+// ---- time
+
+// The world follows the rack's clock, and always has an alarm at its reading.
+void RealMachines::arm() { world_.set_alarm(rack_.now(), World::kStrangerAlarm); }
+
+void RealMachines::run_due() {
+  if (now() < rack_.now() || world_.is_alarm_next(World::kStrangerAlarm)) return;
+  follow_pauses();
+  if (world_.turned().empty() && !deliver_news() && world_.next_at() > now()) pass_time();
+  arm();
+}
+
+void RealMachines::follow_pauses() {
+  for (auto& [machine, state] : states_)
+    if (const bool is_paused = now() < paused_until(machine);
+        std::exchange(state.is_stopped, is_paused) != is_paused)
+      rack_.at(machine).signal(is_paused ? SIGSTOP : SIGCONT);
+}
+
+bool RealMachines::deliver_news() {
+  woken_.merge(rack_.report(events_));
+  std::erase_if(answered_, [this](Party client) {
+    woken_.insert(client);
+    return now() >= clients_.answer_due(client);
+  });
+  const auto machine = std::ranges::find_if(
+      woken_, [this](Party one) { return !answered_.contains(one) && !state_of(one).is_stopped; });
+  if (machine == woken_.end()) return false;
+  events_.after_turn(woken_.extract(machine).value());
+  return true;
+}
+
+void RealMachines::pass_time() {
+  const Duration stood = real_now() - moved_at_;
+  Time limit = calls_.limit(clients_.need(now(), stood), stood);
+  limit = std::min(limit, world_.next_at());
+  for (const Party client : answered_) limit = std::min(limit, clients_.answer_due(client));
+  rack_.wait(limit, calls_.release());
+  if (limit > now() || rack_.awaits_start()) moved_at_ = real_now();
+}
+
+// ---- processes
+
+std::unique_ptr<Channel> RealMachines::start_client(Party client, NodeId node) {
+  return start(client, filled_late(system_.client, "node", to_text(address_of(node.value()))), 0);
+}
+
+std::unique_ptr<Channel> RealMachines::start(Party machine, const SystemCommand& command,
+                                             int number) {
+  if (is_client(machine)) states_[machine].has_sent = states_[machine].is_stopped = false;
+  const std::shared_ptr<Stream> stream = rack_.start(machine, command, number);
+  return stream ? channel_of(stream, [this, machine] { kill(machine); }) : nullptr;
+}
+
+void RealMachines::kill(Party machine) {
+  rack_.kill(machine);
+  calls_.forget(machine);
+}
+
+void RealMachines::note_try(Party client, const Request& request) {
+  answered_.erase(client);
+  clients_.began(now(), client, request);
+}
+
+void RealMachines::channel_changed(Party machine, bool is_input) {
+  if (!is_input || !is_client(machine)) return wake(machine);
+  clients_.has_answer(machine);
+  answered_.insert(machine);
+}
+
+// ---- network
+
+std::unique_ptr<Channel> RealMachines::connect(Party client, const Endpoint& to) {
+  return channel_of(rack_.connect(client, to), [] {});
+}
+
+std::optional<Deadline> RealMachines::admit(Party from, Party to, bool has_data, bool is_udp) {
+  states_[from].has_sent = true;
+  if (!is_warm_ || !has_data) return Deadline(rack_.now(), {});
+  events_.transmitted(from, to);
+  if (is_client(from) || is_client(to)) rack_.has_started(from);
+  Link& link = world_.link(from, to);
+  const auto draw = [&](const auto& range) {
+    return world_.choice().in(range, Purpose::delay, link.whom, link.messages++);
+  };
+  if (is_udp && (is_blocked(from, to) || (now() < link.lossy_until && draw(Range{0, 2}) == 0)))
+    return {};
+  const std::int64_t us = draw(world_.settings().network.delay) + std::exchange(link.hold_us, 0) +
+                          (now() < link.slow_until ? link.slow_us : 0);
+  return Deadline(clients_.sent(now(), from, to), microseconds(us));
+}
+
+bool RealMachines::is_blocked(Party from, Party to) const {
+  const State sender = state_of(from), receiver = state_of(to);
+  const Link& link =
+      world_.link(sender.side == 0 ? from : sender.side, receiver.side == 0 ? to : receiver.side);
+  return now() < std::max({link.blocked_until, sender.cut_off_until, receiver.cut_off_until});
+}
+
+// ---- faults
+
+RealMachines::State RealMachines::state_of(Party machine) const {
+  const auto found = states_.find(machine);
+  return found == states_.end() ? State() : found->second;
+}
+
+Time RealMachines::paused_until(Party machine) const {
+  return is_client(machine) ? state_of(machine).paused_until : world_.paused_until(NodeId(machine));
+}
+
+void RealMachines::disturb(Party client, FaultKind how, Duration lasts) {
+  State& state = states_[client];
+  Time& end = how == FaultKind::client_pause ? state.paused_until : state.cut_off_until;
+  end = std::max(end, now() + lasts);
+  if (how != FaultKind::client_crash) return;
+  events_.client_crashed(client);
+  wake(client);
+}
+
+// What survives is up to ext4.
+void RealMachines::power_off(NodeId node, std::int64_t /*survives_percent*/, bool /*is_torn*/,
+                             std::uint64_t /*noise*/) {
+  rack_.power_off(node.value(), plan_.unwritten_files(node, now()));
+  calls_.forget(node.value());
+}
+
+void RealMachines::wipe(NodeId node) { rack_.at(node.value()).disk.restore(); }
+
+void RealMachines::damage(NodeId node, Damage how, std::span<const std::string> /*values*/,
+                          std::uint64_t /*noise*/) {
+  std::size_t nth = 0;
+  for (const Course::Change& change : plan_.course->changes)
+    if (change.kind == Course::Change::Kind::damage && nth++ == damages_)
+      rack_.at(node.value()).disk.damage(how, change.damage);
+  ++damages_;
+}
+
+}  // namespace quorate::sim::program::real

@@ -1,0 +1,31 @@
+// The files that a real machine sees: its own, and the host's, which are read-only.
+#pragma once
+
+#include "sim/program/real/host.h"
+#include "sim/program/system/system.h"
+
+namespace quorate::sim::program::real {
+
+// Its functions throw CannotRun.
+class RootFolder {
+ public:
+  // Builds it in `root`. /data, /tmp and /var are in `disk`. The system must outlive it.
+  RootFolder(const System& system, Party machine, fs::path root, fs::path disk);
+
+  // Leaves only the system's `files` on the disk, and nothing in memory.
+  void empty() const;
+  void empty_memory() const;
+  // Makes it the root of this process, which must have new mount and PID namespaces.
+  void enter() const;
+  // Where the sandbox sees that absolute path of the machine.
+  fs::path outside(const fs::path& path) const;
+
+ private:
+  void show_host(const fs::path& folder) const;
+
+  const System& system_;
+  fs::path root_, disk_;
+  TextsByName files_;
+};
+
+}  // namespace quorate::sim::program::real

@@ -1,0 +1,63 @@
+// The network of real machines: each has a namespace, whose only link ends in this process.
+//
+// The router copies frames from link to link, so it can delay or hold any of them, and there is no
+// way to another network.
+#pragma once
+
+#include <deque>
+#include <map>
+
+#include "sim/program/real/deadline.h"
+#include "sim/program/system/system.h"
+
+namespace quorate::sim::program::real {
+
+// Its functions throw CannotRun.
+class Router {
+ public:
+  class Links {
+   public:
+    virtual ~Links() = default;
+    // When a packet may arrive. Nothing: it is lost.
+    virtual std::optional<Deadline> admit(Party from, Party to, bool has_data, bool is_udp) = 0;
+    virtual bool is_blocked(Party from, Party to) const = 0;
+  };
+
+  // Both must outlive it.
+  Router(const System& system, Links& links);
+
+  // Made at its first use. With System::shares_localhost all machines have the same, and no links.
+  const Fd& namespace_of(Party machine);
+  // A TCP socket of that machine, which is connecting or has failed to.
+  Fd connect(Party machine, const Endpoint& to);
+  // The machine falls silent, and will have forgotten its connections.
+  void unplug(Party machine);
+
+  void watch(Poller& poller);
+  // Sends on what is due. Returns the time until the next packet may be.
+  Duration forward(Time now);
+
+ private:
+  struct Port {
+    Fd space, socket;
+  };
+  struct Packet {
+    std::string frame;
+    Deadline due;
+  };
+
+  void plug(Party machine, Port& port);
+  void receive(Party from);
+
+  const System& system_;
+  Links& links_;
+  Fd own_space_;
+  std::map<Party, Port> ports_;
+  std::map<std::pair<Party, Party>, std::deque<Packet>> queues_;
+  int links_made_ = 0;
+};
+
+// The other machine to which a socket is connected, or 0.
+Party peer_of_socket(const Fd& socket, Party own);
+
+}  // namespace quorate::sim::program::real

@@ -1,0 +1,209 @@
+// `--real` for programs: small servers with one bug each, as real processes.
+#include "sim/program/course/call_class.h"
+#include "sim/program/tests/programs_fixture.h"
+#include "sim/program/tests/sandbox_fixture.h"
+
+namespace real_test {
+
+// It refuses to start if it has been killed between its first two syncs.
+constexpr const char* kTwoStepStart = R"(
+    if (access("a", F_OK) == 0 && access("b", F_OK) != 0) return puts("```<b>half\033 a store"), 3;
+    fsync(creat("a", 0600)), fsync(creat("b", 0600));)";
+constexpr const char* kKillAfterSync = R"({"fault": "crash", "kills": true, "node": "node-1",
+    "after": {"did": "sync"}, "restart_after_ms": 1})";
+constexpr const char* kPowerLoss =
+    R"({"fault": "crash", "node": "node-1", "at_ms": 100, "restart_after_ms": 1})";
+// The simulated kernel has no such file.
+constexpr const char* kIsReal = R"(const int is_real = access("/proc/self/ns", F_OK) == 0;)";
+
+struct RealRuns : Programs {
+  int replay(const std::string& options = "", const std::string& before = "") {
+    return run(before + "$Q replay s.json --system system.json --real --tries 1 " + options);
+  }
+  // A store with a file of values. `after_write` may sync `file`.
+  void make_store(const std::string& after_write) {
+    make_server(R"(const int file = open("values", O_RDWR | O_CREAT, 0600); fsync(file);)",
+                R"(char verb[9], key[40], value[40] = "", text[60];
+        sscanf(in, "*%*d $%*d %s $%*d %s $%*d %s", verb, key, value);
+        const int at = *key == 'k' ? 40 * (atoi(key + 1) + 1) : 0;
+        if (*verb == 'G') pread(file, value, 39, at),
+          sprintf(answer = text, *value ? "$%zu\r\n%s\r\n" : "$-1\r\n", strlen(value), value);
+        else pwrite(file, value, 40, at))" +
+                    after_write,
+                R"(, "promises": "keeps_writes")");
+  }
+  // Two idle nodes, and a shell script as `finally`.
+  void make_script(const std::string& script) {
+    write("check.sh", "test -e /proc/self/ns || exit 0\nset -ex\n" + script);
+    write("system.json",
+          R"({"nodes": 2, "run": "sleep 99", "finally": "sh ./check.sh {address:1} {here}"})");
+    write("s.json", R"({"about": "A test."})");
+  }
+};
+
+TEST_CASE("real: the pattern of a path has no counter or random word") {
+  using quorate::sim::program::path_pattern;
+  CHECK(path_pattern("/data/wal/0000-00a1.wal") == "wal/*-*.wal");
+  CHECK(path_pattern("log.9") == path_pattern("log.a"));
+  CHECK(path_pattern("/tmp/S-xKqPzW/meta.db") == "/tmp/S-*/meta.db");
+}
+
+TEST_CASE_FIXTURE(RealRuns, "real: a kill between two calls is confirmed, and reported") {
+  if (!can_make_namespaces()) return;
+  make_server(kTwoStepStart, "");
+  write_scenario(kKillAfterSync);
+  CHECK(replay("--report report.md") == 1);
+  CHECK(says("CONFIRMED with real processes in 1 of 1 try: node on node-1 has exited with code 3"));
+  CHECK(says("kill node-1, right after its 1st fsync() of a"));
+  CHECK(says("It did not fail in a run without the faults."));
+  CHECK(text_of("report.md").ends_with("\n    ==> node-1 <==\n    ```<b>half? a store\n"));
+  CHECK(run("grep half report.md | grep -v '^    '") == 1);
+}
+
+TEST_CASE_FIXTURE(RealRuns, "real: a failure of the simulated run alone is not confirmed") {
+  if (!can_make_namespaces()) return;
+  write_scenario(
+      kKillAfterSync +
+      std::string(R"(, {"fault": "clock_step", "node": "node-1", "at_ms": 0, "by_us": 5})"));
+  make_server(
+      kIsReal + std::string(R"(if (is_real) creat("c", 0600); else {)") + kTwoStepStart + '}', "");
+  CHECK(replay() == 1);
+  CHECK(
+      says("anchor not reached with real processes in 1 try: node-1 did not make its 1st creat() "
+           "of a; its first other call was creat() of c"));
+  CHECK(says("Left out, as it has no real form: the wall clock of node-1"));
+
+  make_server(
+      kIsReal + std::string(R"(if (is_real && access("a", F_OK) == 0) abort();)") + kTwoStepStart,
+      "");
+  CHECK(replay() == 1);
+  CHECK(says("not confirmed with real processes"));
+  CHECK(says("1 try failed in another way: node on node-1 was ended by signal 6"));
+}
+
+TEST_CASE_FIXTURE(RealRuns, "real: a power loss takes a write from ext4, unless it is synced") {
+  if (!can_mount_images()) return;
+  write_scenario(kPowerLoss);
+  make_store("");
+  CHECK(replay("--json") == 1);
+  CHECK(says(R"("confirmed": 1)"));
+  make_store(", fdatasync(file)");
+  CHECK(replay() == 0);
+  CHECK(says("passed with real processes in 1 try"));
+}
+
+TEST_CASE_FIXTURE(RealRuns, "real: without root a kill is confirmed, and a power loss is refused") {
+  if (!can_make_namespaces()) return;
+  const std::string user =
+      ::geteuid() == 0 ? "setpriv --reuid=65534 --regid=65534 --clear-groups " : "";
+  if (run("chmod 755 . && cp $Q quorate && " + user + "unshare -rnm true") != 0) {
+    MESSAGE("skipped: no privilege to make namespaces as another user");
+    return;
+  }
+  make_server(kTwoStepStart, "");
+  write_scenario(kKillAfterSync);
+  CHECK(replay("", "Q=./quorate; " + user) == 1);
+  CHECK(says("CONFIRMED"));
+  write_scenario(kPowerLoss);
+  CHECK(replay("", "Q=./quorate; " + user) == 4);
+  CHECK(says("which a power loss needs (run as root"));
+}
+
+TEST_CASE_FIXTURE(RealRuns, "real: a machine has only its cluster's network, and read-only files") {
+  if (!can_make_namespaces()) return;
+  make_script(R"sh(
+    test "$(ip -br link show up | sed 's/[@ ].*//' | xargs)" = 'lo eth0'
+    test -z "$(ip -4 route show table all | grep -v '^[a-z ]*127\.')"
+    test -z "$(ip -6 route show table all | grep -Ev '^[a-z]* ?(fd00|fe80|ff00|)::')"
+    test -z "$(ip route show table all | grep via)"
+    test "$(getent ahostsv4 node-2 | head -c 9) $(id -u) $PWD" = '127.0.1.2 1000 /data'
+    test -w /data -a -w /tmp -a ! -w "$2" -a ! -w /usr -a ! -w /proc/sys/kernel/pid_max
+    echo all is as it should be)sh");
+  CHECK(replay("--report -") == 0);
+  CHECK(says("    all is as it should be\n"));
+}
+
+TEST_CASE_FIXTURE(RealRuns, "real: a violation in the real run alone counts, too") {
+  if (!can_make_namespaces()) return;
+  make_script(R"(truncate -s 0 $ANTITHESIS_SDK_LOCAL_OUTPUT
+    echo '{"antithesis_assert": {"assert_type": "always", "hit": true,' \
+         '"message": "it is simulated", "condition": false}}' > $ANTITHESIS_SDK_LOCAL_OUTPUT)");
+  CHECK(replay() == 1);
+  CHECK(says("VIOLATED with real processes in 1 of 1 try: an assertion fails: it is simulated"));
+}
+
+TEST_CASE_FIXTURE(RealRuns, "real: no process or loop device outlives quorate") {
+  if (!can_mount_images()) return;
+  make_server("", "");
+  write_scenario(R"({"fault": "crash", "node": "node-1", "at_ms": 50000, "restart_after_ms": 1})");
+  for (const std::string signal : {"TERM", "KILL"}) {
+    write("end.sh", R"sh($1 replay s.json --system system.json --real & quorate=$!
+      until node=$(grep -ls "^$PWD/[n]ode" /proc/[0-9]*/cmdline); test -n "$node"
+      do sleep 0.1; done
+      loop=$(sed -n 's,^/dev/\(loop[0-9]*\) /data .*,/sys/block/\1/diskseq,p' ${node%/*}/mounts)
+      image=$(cat "$loop") && kill -$2 $quorate || exit 1
+      while test -e $node -o $(cat $loop) = $image; do sleep 0.1; done
+      wait $quorate)sh");
+    CHECK(run("timeout 100 sh end.sh $Q " + signal) == (signal == "TERM" ? 130 : 137));
+  }
+}
+
+TEST_CASE_FIXTURE(RealRuns, "real: a sweep confirms its failure, and its files say so") {
+  if (!can_make_namespaces()) return;
+  make_server(kTwoStepStart, "", R"(, "promises": [])");
+  write_scenario(kKillAfterSync);
+  const std::string sweep =
+      "$Q sweep s.json --system system.json --seeds 2 --jobs 1 --failures kept ";
+  CHECK(run(sweep + "--real --tries 1 --junit j.xml --sarif s.sarif --results results") == 1);
+  CHECK(says("CONFIRMED with real processes in 1 of 1 try"));
+  CHECK(
+      run("grep CONFIRMED j.xml && grep CONFIRMED s.sarif && $Q merge results | grep CONFIRMED") ==
+      0);
+  CHECK(run(sweep + R"(; grep '"confirmed": 1' kept/*.json)") == 0);
+  CHECK(run("$Q sweep five_records --real") == 2);
+}
+
+// node-2 keeps sending the byte in its file. node-1 exits at a silence, a reset or another byte.
+TEST_CASE_FIXTURE(RealRuns, "real: each fault of links, processes and files has its effect") {
+  if (!can_make_namespaces()) return;
+  compile_main(R"(
+    struct sockaddr_in first = {AF_INET, htons(7), inet_addr(argv[2])};
+    int link = socket(AF_INET, SOCK_STREAM, 0), file = open("f", O_RDWR | O_CREAT, 0600);
+    char byte = 'x';
+    if (*argv[1] == '2') {
+      while (connect(link, &first, sizeof first) != 0) usleep(1000);
+      for (;; usleep(10000)) {
+        pread(file, &byte, 1, 0);
+        if (pwrite(file, &byte, 1, 0) < 0) byte = 'e';
+        fsync(file), send(link, &byte, 1, MSG_NOSIGNAL);
+      }
+    }
+    if (*argv[1] == '3') pause();
+    bind(link, &first, sizeof first), listen(link, 9);
+    for (int peer, got;;) {
+      setsockopt(peer = accept(link, 0, 0), SOL_SOCKET, SO_RCVTIMEO, &(struct timeval){1}, 16);
+      while ((got = read(peer, &byte, 1)) > 0)
+        if (byte != 'x') return puts("another byte"), 3;
+      if (got < 0) return perror("read"), 3;
+    })");
+  write("system.json",
+        R"({"run": "./node {id} {address:1}", "finally": "sleep 0.2",
+          "promises": "survives_damage"})");
+  for (const std::string fault :
+       {R"("partition", "for_ms": 9000)", R"("delay", "for_ms": 9000, "by_us": 9000000)",
+        R"("pause", "for_ms": 9000)", R"("slow_disk", "for_ms": 9000, "by_us": 9000000)",
+        R"("stall", "for_ms": 9000, "by_us": 9000000,
+          "holds": [{"call": "fsync", "for_us": 9000000}])",
+        R"("cut")", R"("fail_write")",
+        R"("damage_disk"},
+          {"fault": "stop", "node": "node-2", "at_ms": 101, "restart_after_ms": 1)"}) {
+    CAPTURE(fault);
+    write("s.json",
+          R"({"about": "A test.", "faults": [{"node": "node-2", "at_ms": 100, "fault": )" + fault +
+              "}]}");
+    CHECK(replay() == 1);
+    CHECK(says("CONFIRMED"));
+  }
+}
+
+}  // namespace real_test
