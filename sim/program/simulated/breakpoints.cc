@@ -8,6 +8,10 @@
 
 namespace quorate::sim::program {
 
+[[gnu::noinline, gnu::used]] void quorate_thread_is_next(Address resumes_at) {
+  asm volatile("" : : "r"(resumes_at));
+}
+
 std::string breakpoints_in(const Machine& machine) {
   const auto hex = [](Address address) { return "0x" + reports::hex16(address); };
   const auto quietly = [](const std::string& line) {
@@ -31,7 +35,7 @@ std::string breakpoints_in(const Machine& machine) {
     }
     for (const auto& [id, thread] : machine.threads) {
       if (thread.pid != pid || thread.state == Thread::State::ended) continue;
-      const std::string stop = "break_in " + hex(thread.registers.rip) + '\n';
+      const std::string stop = " || $rdi == " + hex(thread.registers.rip);
       stops += stop;
       if (std::ranges::count(stack_of(process, thread).frames, "abort", &CodeAddress::function) > 0)
         in_abort = stop;
@@ -44,7 +48,10 @@ std::string breakpoints_in(const Machine& machine) {
                               "condition $bpnum $_siginfo.si_code != 128\n" +
                               quietly("break abort if $aborts = 1");
   // No thread comes back from there to the program's own code.
-  stops = in_abort.empty() ? "set $aborts = 0\n" + stops : "set $aborts = 1\n" + in_abort;
+  const bool aborts = !in_abort.empty();
+  stops = (aborts ? "set $aborts = 1\n" : "set $aborts = 0\n") +
+          quietly("break *quorate_thread_is_next") + "condition $bpnum 0" +
+          (aborts ? in_abort : stops) + '\n' + quietly("continue") + "delete\nbreak_in $rdi\n";
   return quietly("handle SIGSEGV SIGILL nostop noprint pass") + symbols + stops +
          "define arrive\ndelete\n" + crashes + "while !$aborts && (" + in_runtime + ")\n" +
          quietly("finish") + "end\nframe\nend\n" + "define leave\n" + forgetting + "end\n";

@@ -11,4 +11,8 @@ namespace quorate::sim::program {
 // crash. Requires that the processes share the simulator's, and that their calls are not patched.
 std::string breakpoints_in(const Machine& machine);
 
+// gdb waits here for a thread, and only then sets its breakpoint at `resumes_at`. An earlier one
+// could be overwritten by a switch point.
+extern "C" void quorate_thread_is_next(Address resumes_at);
+
 }  // namespace quorate::sim::program

@@ -10,6 +10,7 @@
 #include "sim/program/kernel/limits.h"
 #include "sim/program/kernel/signals.h"
 #include "sim/program/kernel/trapped_instructions.h"
+#include "sim/program/simulated/breakpoints.h"
 #include "sim/program/simulated/holds.h"
 #include "sim/run/cannot_run.h"
 
@@ -213,6 +214,7 @@ class Turn {
     const std::int64_t first_ns = clock.next_ns;
     Holder holder(kernel_, machine_, machine_.preemption, process, thread);
     holder.set_switch_points();
+    quorate_thread_is_next(thread.registers.rip);
     std::optional<Hold> hold;
     Stop stop;
     do stop = run_within_limit(kernel_, machine_, process, thread.registers, clock, loops);

@@ -52,6 +52,7 @@ class TestCluster final : public BlackBoxCluster, FormatFaults {
 
   void happened(const Happening& /*happening*/) override {
     World& world = *run().world;
+    const auto slices = machine_->kernel().slices;
     try {
       machine_->advance();
     } catch (CannotRun& limit) {  // such as that of a loop without a call
@@ -60,8 +61,9 @@ class TestCluster final : public BlackBoxCluster, FormatFaults {
       throw;
     }
     world.digest_decision(machine_->kernel().digest.value());
-    if (run().recorder != nullptr && options_.is_debugged)
-      run().recorder->note_routine(NodeId(1), "has a turn");  // gdb stops only at events
+    // gdb stops only at events, and only where code runs.
+    if (run().recorder != nullptr && options_.is_debugged && machine_->kernel().slices != slices)
+      run().recorder->note_routine(NodeId(1), "has a turn");
     const Duration limit = options_.time_limit.value_or(TestKind::kUsualLimit);
     if (!machine_->status() && machine_->next_at() <= Time() + limit && !is_too_busy())
       return world.set_alarm(std::max(world.now(), machine_->next_at()), World::kStrangerAlarm);
