@@ -120,9 +120,15 @@ void PythonStart::finish(const Call& next) {
   if (readings_ == 0) return;
   const Space& space = *next.process.space;
   const Registers& registers = next.thread.registers;
-  for (const auto& [at, region] : space.regions())
-    if ((region.protection & PROT_WRITE) != 0 && !is_within(registers.rsp, 1, at, region.end))
-      space.read(at, memory_[at] = std::string(region.end - at, '\0'));
+  Address begin = 0, end = 0;  // of adjacent regions, which a value may span
+  for (const auto& [at, region] : space.regions()) {
+    if ((region.protection & PROT_WRITE) == 0 || is_within(registers.rsp, 1, at, region.end))
+      continue;
+    if (std::exchange(end, region.end) != at) begin = at;
+    std::string& bytes = memory_[begin];
+    bytes.resize(end - begin);
+    space.read(at, std::span(bytes).subspan(at - begin));
+  }
   holds_reading_ = was_reading_ && !is_reading_ && registers.rax != SYS_read;
   time_ = python_time(next.kernel, next.machine);
 }
