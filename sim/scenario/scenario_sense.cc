@@ -119,6 +119,8 @@ void check_fault(const FaultEntry& fault, const Place& at, const NodeNames& node
   else if (!fault.after)
     at.key("node").complain("\"actor\" is the node that did what `after` names; add `after`");
   if (fault.fault == FaultKind::crash) check_crash(fault, at, topology);
+  if (fault.holds && fault.sites != Sites::many)
+    at.key("sites").complain("has no effect together with `holds`; leave out one of them");
   if (fault.holds) check_holds(fault, at.key("holds"));
   if (fault.among_last != 0 && fault.lsn != 0)
     at.key("among_last").complain("has no effect together with `lsn`; leave out one of them");

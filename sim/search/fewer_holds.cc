@@ -11,8 +11,10 @@ struct HoldReducer {
 
   bool take(std::vector<MadeHold> tried) {
     Scenario copy = scenario;
-    for (FaultEntry& fault : copy.faults)
+    for (FaultEntry& fault : copy.faults) {
       if (row_of(fault.fault).takes("holds")) fault.holds.emplace();
+      fault.sites = FaultEntry().sites;
+    }
     for (const auto& [fault, hold] : tried) copy.faults.at(fault).holds->push_back(hold);
     if (!fails(copy)) return false;
     scenario = std::move(copy);

@@ -110,6 +110,7 @@ TEST_CASE("holds: a scenario can hold a function, and only a needed hold is name
       {"preemption", R"({"code": "racer+0x1", "for_us": 9})", 0, "no thread has reached"},
       {"preemption", R"({"call": "kill", "for_us": 9})", 2, "has `code`"},
       {"stall", R"({"call": "kill", "for_us": 2001})", 2, "longer than the fault's `by_us`"},
+      {R"(stall", "sites": "one)", "", 2, "no effect together with `holds`"},
       {"stall", R"({"call": "kil", "for_us": 9})", 2, "is no system call"}};
   for (const auto& [fault, hold, code, words] : mistakes) {
     racer.list(fault, hold);
