@@ -125,8 +125,8 @@ void select_pytest(Arguments& words, const std::string& test) {
 const Framework* framework_of(const Arguments& words, std::string_view contents) {
   static const Framework kFrameworks[] = {
       {{}, list_pytest, select_pytest, " 1 skipped in "},
-      {{"testing.(*M).Run"}, list_go, select_go, "testing: warning: no tests to run"},
-      {{"RUST_TEST_THREADS"}, list_rust, select_rust, "test result: ok. 0 passed;"},
+      {{"testing.(*M).Run"}, list_go, select_go, "testing: warning: no tests to run", true},
+      {{"RUST_TEST_THREADS"}, list_rust, select_rust, "test result: ok. 0 passed;", true},
       {{"GTEST_SHARD_INDEX", "_ZN7testing4TestC2Ev"},
        list_gtest,
        select_gtest,

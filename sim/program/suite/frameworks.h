@@ -20,6 +20,7 @@ struct Framework {
   // Narrows the user's arguments to one of those.
   void (*select)(Arguments& given, const std::string& test);
   std::string_view ran_nothing;  // in the output, if that test is skipped
+  bool may_be_empty = false;     // its build tool also starts programs that have no tests
 };
 
 // `contents`: of the program. Null: none is recognised.

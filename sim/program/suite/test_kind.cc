@@ -53,7 +53,7 @@ const Speed& speed_of(const Scenario& scenario, std::uint64_t seed) {
   std::int64_t drawn = Choice(seed).in(Range{0, 99}, Purpose::program_test, 0, 0);
   for (const Speed& speed : kSpeeds)
     if (named.empty() ? (drawn -= speed.percent) < 0 : speed.name == named) return speed;
-  return kSpeeds[0];
+  throw FaultySystem("there is no speed " + reading::in_quotes(named));
 }
 
 TestKind::TestKind()
@@ -68,10 +68,9 @@ void TestKind::load(const Arguments& words) {
   const Arguments& given = command_.emplace(words, options.is_whole).command.words;
   if (const std::string missing = missing_mechanism(); !missing.empty()) throw CannotRun(missing);
   for (const std::string& test : list_tests(given)) tests_.insert(test);
-  // Cargo also starts programs that have no tests at all.
   if (tests_.empty() &&
-      (command_->framework->marks.empty() || !list_tests({given.front()}).empty()))
-    throw BadInput("the command selects no test");
+      (!command_->framework->may_be_empty || !list_tests({given.front()}).empty()))
+    throw BadInput("the command selects no test (--whole runs it as one)");
   // Only now, so that runs see the folder as a replay will: with the sweep's reports in it.
   installed_files_ = InstalledFile::share();
 }
@@ -79,13 +78,13 @@ void TestKind::load(const Arguments& words) {
 std::vector<std::string> TestKind::list_tests(const Arguments& words) const {
   if (command_->framework == nullptr) return {std::filesystem::path(words.front()).filename()};
   return command_->framework->list(words, [&](const Arguments& more) {
-    constexpr int kNoneCollected = 5;  // pytest
+    constexpr int kNoneCollected = 5;
+    const bool is_pytest = command_->framework->marks.empty();
     Arguments all = words;
     // Go reads no options after the first other word.
-    all.insert(command_->framework->marks.empty() ? all.end() : all.begin() + 1, more.begin(),
-               more.end());
+    all.insert(is_pytest ? all.end() : all.begin() + 1, more.begin(), more.end());
     const Outcome listed = run_calmly(all);
-    if (listed.status == 0 || WEXITSTATUS(listed.status) == kNoneCollected)
+    if (listed.status == 0 || (is_pytest && WEXITSTATUS(listed.status) == kNoneCollected))
       return Lines(listed.lines.begin(), listed.lines.end());
     OutputTail tail;
     for (const std::string& line : listed.lines) tail.hear("", command_->without_values(line));

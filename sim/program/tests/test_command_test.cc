@@ -55,6 +55,9 @@ TEST_CASE_FIXTURE(Suite,
   CHECK(out.starts_with(row));
   CHECK(run("OTHER=1 $Q run --test kept/*.json -- ./node") == 1);
   CHECK(says("variables differ"));
+  CHECK(run(R"(sed 's/"speed": "/&very /' kept/* >odd.json; $Q run --test odd.json -- ./node)") >
+        1);
+  CHECK(says("there is no speed"));
   CHECK(sweep("--seeds 1 --failures kept -- true") == 0);
   CHECK(says("not played"));
   run(R"(sed -i 's/"known": false/"known": true/' kept/*)");
@@ -124,6 +127,14 @@ TEST_CASE_FIXTURE(Suite,
   CHECK(out == "1\n2\n./src/moved/a\n3\n");
 }
 
+TEST_CASE_FIXTURE(Suite, "test: a program that only seems to have no tests does not pass") {
+  compile_main(R"(return getenv("RUST_TEST_THREADS") == 0 ? 5 : 0;)");
+  CHECK(sweep("-- ./node") == 2);
+  compile_main(R"(return getenv("GTEST_SHARD_INDEX") == 0 && argc == 1;)");
+  CHECK(sweep("-- ./node") == 2);
+  CHECK(sweep("--whole --seeds 1 -- ./node") == 1);
+}
+
 TEST_CASE_FIXTURE(Suite, "test: it gets the caller's variables, whose values are in no report") {
   CHECK(run("TOKEN=very-secret $Q test --seeds 1 --failures kept --junit junit.xml -- sh -c 'echo "
             "bad $TOKEN; exit 3'") == 1);
@@ -135,14 +146,14 @@ TEST_CASE_FIXTURE(Suite, "test: it gets the caller's variables, whose values are
 }
 
 TEST_CASE_FIXTURE(Suite, "test: the lesson's test passes, and finds both of its mistakes") {
-  compile("late", "examples/late_ack_test.c");
+  compile("late", "examples/late_ack.c");
   CHECK(sweep("--seeds 50 -- ./late") == 0);
-  compile("late", "examples/late_ack_test.c", "-DQUORUM=1");
+  compile("late", "examples/late_ack.c", "-DQUORUM=1");
   CHECK(sweep("--seeds 5 -- ./late") == 1);
   CHECK(says("fails with every seed"));
-  compile("late", "examples/late_ack_test.c", "-DACKS_EARLY");
+  compile("late", "examples/late_ack.c", "-DACKS_EARLY");
   CHECK(sweep("--seeds 20 -- ./late") == 1);
-  CHECK(says(" of 20 seeds fail: late_ack_test.c:"));
+  CHECK(says(" of 20 seeds fail: late_ack.c:"));
 }
 
 TEST_CASE_FIXTURE(Suite, "test: go test, with coverage, subtests and goroutines" * Needs{"go"}) {
