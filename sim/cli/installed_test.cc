@@ -101,8 +101,9 @@ TEST_CASE("each command line that an installed quorate prints runs from an empty
   Shell shell;
   const std::string on_path =
       "PATH='" + installation().file("/bin/quorate").parent_path().string() + "':\"$PATH\"; ";
-  const auto needs_server = [](const std::string& line) {  // the walk-through has these two
-    return line.starts_with("  quorate init ") || line.ends_with(" system.json");
+  const auto needs_program = [](const std::string& line) {  // the manual's walk-throughs have these
+    return line.starts_with("  quorate init ") || line.starts_with("  quorate test ") ||
+           line.ends_with(" system.json");
   };
   std::vector<std::string> printed;
   for (const char* typed :
@@ -111,7 +112,7 @@ TEST_CASE("each command line that an installed quorate prints runs from an empty
     shell.run(on_path + "quorate " + typed);
     std::istringstream lines(shell.out + shell.err);
     for (std::string line; std::getline(lines, line);)
-      if (line.starts_with("  quorate ") && !needs_server(line))
+      if (line.starts_with("  quorate ") && !needs_program(line))
         printed.push_back(line.substr(2, line.find("   ", 2) - 2));
   }
   CHECK(printed.size() >= 6);

@@ -176,7 +176,7 @@ Comparison compare(std::uint64_t sequences) {
   return all;
 }
 
-TEST_CASE("ext4: whatever a real power loss leaves is possible in the model") {
+TEST_CASE("ext4: apart from three known cases, the model can leave what a real power loss leaves") {
   if (!can_mount_images()) return;
   const std::uint64_t sequences = is_thorough() ? 400 : 10;
   const auto all = sim::unpacked<Comparison>(

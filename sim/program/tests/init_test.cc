@@ -198,7 +198,7 @@ TEST_CASE("the help begins with programs, ends with the store, and fits into 80 
   REQUIRE(programs.run("PATH=${Q%/*} quorate --help") == 0);
   std::size_t at = 0;
   for (const char* part : {"Linux programs", "library", "store", "\n  init ", "\n  sweep ",
-                           "\n  demo ", "To begin:\n  quorate init -- "})
+                           "\n  demo ", "To begin:\n  quorate test -- ", "\n  quorate init -- "})
     CHECK_MESSAGE((at = programs.out.find(part, at)) != std::string::npos, part);
   CHECK(programs.run("for command in '' init; do (PATH=${Q%/*} quorate $command --help); done | "
                      "grep '.\\{81\\}'") == 1);
