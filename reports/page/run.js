@@ -14,8 +14,7 @@
  *   facts: string[], command: string, debugger: string, lanes: string[], nodes: number,
  *   has_clock: boolean, first: number, is_cut_short: boolean, violated_at_us: number | null,
  *   focus: number, story: number[], stack: string[], waits: Clue[], trail: Clue[],
- *   followed: string,
- *   cycle: CycleStep[], why: Why | null}} Head
+ *   holds: Clue[], followed: string, cycle: CycleStep[], why: Why | null}} Head
  * @typedef {{words: string, event: number, at_us?: number, stack: string[]}} Clue
  */
 
