@@ -1,6 +1,6 @@
 // The real machines of one run, with their network and their clock.
 //
-// The clock is never faster than real time. It stands still while a command that has just started
+// The clock is never faster than real time. It is paused while a command that has just started
 // computes, since a start takes almost no time in the simulator, and limits of time rely on that.
 #pragma once
 
