@@ -21,9 +21,6 @@ constexpr std::size_t kFarewell = 12;  // likewise, after an exception that may 
 bool begins_with_any(std::string_view line, const reading::Words& beginnings) {
   return std::ranges::any_of(beginnings, [&](auto one) { return line.starts_with(one); });
 }
-bool has_any(std::string_view line, const reading::Words& parts) {
-  return std::ranges::any_of(parts, [&](auto one) { return line.find(one) != line.npos; });
-}
 std::string_view trimmed(std::string_view line) {
   return line.substr(std::min(line.find_first_not_of(" \t"), line.size()));
 }
@@ -175,6 +172,10 @@ bool is_own(const CodeAddress& frame) {
 }
 
 }  // namespace
+
+bool has_any(std::string_view line, const reading::Words& parts) {
+  return std::ranges::any_of(parts, [&](auto one) { return line.find(one) != line.npos; });
+}
 
 void LastWords::hear(std::string_view process, std::string_view line) {
   speaker_ = process;

@@ -10,8 +10,11 @@
 #include <vector>
 
 #include "sim/check/code_address.h"
+#include "sim/json/wording.h"
 
 namespace quorate::sim::program {
+
+bool has_any(std::string_view line, const reading::Words& parts);
 
 // A panic, an exception or a failed assertion.
 struct Cause {

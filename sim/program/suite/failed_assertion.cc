@@ -3,15 +3,11 @@
 #include <fstream>
 
 #include "reports/source_line.h"
-#include "sim/json/wording.h"
+#include "sim/program/output/last_words.h"
 
 namespace quorate::sim::program {
 
 namespace {
-
-bool has_one_of(std::string_view text, const reading::Words& parts) {
-  return std::ranges::any_of(parts, [text](auto part) { return text.find(part) != text.npos; });
-}
 
 // What follows the mark, without leading blanks.
 std::string after(const std::string& text, std::string_view mark = "") {
@@ -28,10 +24,10 @@ Certainty certainty_of_go(const std::string& folder, const reports::SourceLine& 
   std::ifstream file(folder + '/' + source.file);
   std::string code;
   for (std::uint32_t nth = 0; nth < source.line && std::getline(file, code);) ++nth;
-  if (has_one_of(code, {".Log(", ".Logf("}) || has_one_of(message, {"[DEBUG]", "[INFO]", "[WARN]"}))
+  if (has_any(code, {".Log(", ".Logf("}) || has_any(message, {"[DEBUG]", "[INFO]", "[WARN]"}))
     return Certainty::log;
-  return has_one_of(code, {".Fatal", "t.Error", "assert.", "require."}) ? Certainty::sure
-                                                                        : Certainty::perhaps;
+  return has_any(code, {".Fatal", "t.Error", "assert.", "require."}) ? Certainty::sure
+                                                                     : Certainty::perhaps;
 }
 
 }  // namespace
@@ -52,7 +48,7 @@ std::optional<FailedAssertion> failed_assertion_in(const Lines& lines, const std
     const std::string place =
         source->file.substr(source->file.rfind('/') + 1) + ':' + std::to_string(source->line);
     std::string message = after(text, place + ':');
-    if (text.starts_with("thread '") && has_one_of(text, {" panicked at "}))
+    if (text.starts_with("thread '") && has_any(text, {" panicked at "}))
       return {{place, text.ends_with(':') ? next : after(text, " panicked at "), nth}};
     if (message == "Failure") {
       message = next;
@@ -72,7 +68,7 @@ std::optional<FailedAssertion> failed_assertion_in(const Lines& lines, const std
       if (!best || known->second >= of_go[best->place]) best = {place, message, nth};
     } else if (message.starts_with("ERROR: ") || message.starts_with("FATAL ERROR: ")) {
       return {{place, after(message, "ERROR: "), nth}};
-    } else if (has_one_of(message, {"Assertion `"})) {
+    } else if (has_any(message, {"Assertion `"})) {
       return {{place, message.substr(message.find("Assertion `")), nth}};
     } else if (source->file.ends_with(".py") && !raised.empty()) {
       best = {place, std::exchange(raised, {}), nth};
