@@ -370,6 +370,7 @@ JsonValue why_json(const Why& why) {
     faults.emplace_back(JsonObject{{"at_us", fault.at_us},
                                    {"event", fault.event},
                                    {"words", fault.words},
+                                   {"runs", fault.runs},
                                    {"failed_with", fault.failed_with},
                                    {"failed_without", fault.failed_without},
                                    {"needed", fault.is_needed}});

@@ -10,15 +10,15 @@ namespace quorate::reports {
 
 namespace {
 
-std::string percent_text(std::uint64_t failed, const Why& why) {
-  return std::to_string((100 * failed + why.runs / 2) / why.runs) + " %";
+std::string percent_text(std::uint64_t failed, std::uint64_t runs) {
+  return runs == 0 ? "" : std::to_string((100 * failed + runs / 2) / runs) + " %";
 }
 
 std::string chances_text(const Why& why) {
   if (why.chances.empty()) return {};
   Table table({Align::right, Align::left, Align::right, Align::left}, false);
   for (const Chance& chance : why.chances) {
-    const std::string percent = percent_text(chance.failed, why);
+    const std::string percent = percent_text(chance.failed, why.runs);
     if (chance.at_us < 0)
       table.row({percent, {"at"}, {"the start"}});
     else if (chance.is_rise)
@@ -35,12 +35,13 @@ std::string needs_text(const Why& why) {
   table.row({{""}, {"with"}, {"without"}});
   for (const FaultNeed& fault : why.faults)
     table.row({{fault.is_needed ? "needed" : "not needed"},
-               percent_text(fault.failed_with, why),
-               percent_text(fault.failed_without, why),
+               percent_text(fault.failed_with, fault.runs),
+               percent_text(fault.failed_without, fault.runs),
                virtual_time(fault.at_us),
                fault.words});
-  const bool is_rare = std::ranges::any_of(
-      why.faults, [](const FaultNeed& fault) { return fault.is_needed && fault.failed_with == 0; });
+  const bool is_rare = std::ranges::any_of(why.faults, [](const FaultNeed& fault) {
+    return fault.is_needed && fault.runs > 0 && fault.failed_with == 0;
+  });
   return "\nThe faults, and the chance with and without each:\n" + table.text(2) +
          (is_rare ? "  At 0 %, a fault is needed if this very run does not fail without it.\n"
                   : "");

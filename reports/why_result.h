@@ -23,9 +23,10 @@ struct FaultNeed {
   std::int64_t at_us = 0;
   std::uint64_t event = 0;
   std::string words;
-  std::uint64_t failed_with = 0;  // out of Why::runs
+  std::uint64_t failed_with = 0;  // out of `runs`
   std::uint64_t failed_without = 0;
   bool is_needed = false;
+  std::uint64_t runs = 0;  // fewer than Why::runs, or none, if the search was cut short
 };
 
 struct Why {

@@ -126,7 +126,8 @@ class Panels {
 
   /** @param {Why} why */
   fillWhy(why) {
-    const percent = (/** @type {number} */ failed) => Math.round(100 * failed / why.runs);
+    const percent = (/** @type {number} */ failed, runs = why.runs) =>
+      Math.round(100 * failed / runs);
     const line = (/** @type {number} */ event, /** @type {HTMLElement[]} */ ...cells) => {
       const row = element('button', 'row', ...cells);
       row.dataset.event = String(event);
@@ -134,8 +135,10 @@ class Panels {
     };
     const time = (/** @type {number} */ at) =>
       element('span', 'time', at < 0 ? 'the start' : timeText(this.run, at));
-    byId('why').append(heading('The chance of this failure',
-      `in ${why.runs} runs that go on from there with new random choices`));
+    if (why.chances.length > 0) {
+      byId('why').append(heading('The chance of this failure',
+        `in ${why.runs} runs that go on from there with new random choices`));
+    }
     for (const chance of why.chances.filter((one) => one.at_us < 0 || one.rises)) {
       const bar = element('span', 'chance', `${percent(chance.failed)} %`);
       bar.style.setProperty('--share', `${percent(chance.failed)}%`);
@@ -145,8 +148,9 @@ class Panels {
     }
     if (why.faults.length > 0) byId('why').append(heading('The faults'));
     for (const fault of why.faults) {
-      const shares =
-        ` ${percent(fault.failed_with)} % with it, ${percent(fault.failed_without)} % without`;
+      const shares = fault.runs === 0 ? '' :
+        ` ${percent(fault.failed_with, fault.runs)} % with it,` +
+        ` ${percent(fault.failed_without, fault.runs)} % without`;
       byId('why').append(line(fault.event, time(fault.at_us),
         element(fault.needed ? 'strong' : 'span', 'who', fault.needed ? 'needed' : 'not needed'),
         element('span', 'words', fault.words, element('small', '', shares))));

@@ -22,7 +22,7 @@ class Timeline {
       const lane = span.first.lane;
       this.levels.set(lane, Math.min(Math.max(this.levels.get(lane) || 1, span.level + 1), 4));
     }
-    this.chance = this.addRow(run.head.why ? 46 : 0);
+    this.chance = this.addRow(run.head.why && run.head.why.chances.length > 0 ? 46 : 0);
     this.faults = this.addRow(run.faults.length > 0 ? 6 + 17 * (this.levels.get(-1) || 1) : 0);
     const clientHeight = clients <= 4 ? 28 : Math.min(22, mostClientPixels / clients);
     const nodeHeight = run.head.nodes <= 3 ? 54 : Math.min(42, Math.floor(300 / run.head.nodes));

@@ -32,6 +32,8 @@ struct Coverage {
   // Of programs, on request: "ID PATH" for each program and library.
   std::vector<std::string> build_ids;
   reports::ProgramCosts costs;
+  // What the run has cost besides its events, in their unit. It is the same on every machine.
+  std::uint64_t work = 0;
 };
 
 }  // namespace quorate::sim

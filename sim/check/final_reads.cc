@@ -50,9 +50,12 @@ void FinalReads::plan(const event::Settling& settling) {
   std::ranges::reverse(tasks_);
   node_ = 0;
   begin_task();
-  next_.at = now() + microseconds(kQuietFailovers * settings_.failover.us());
+  const Duration quiet = microseconds(kQuietFailovers * settings_.failover.us());
+  settled_at_ = now() + quiet;
+  next_.at = now() + microseconds(settings_.failover.us() / 4);
+  if (world().node_count() > 1) next_.at = std::max(next_.at, faults_over_at_ + quiet);
   next_.starts_anew = true;
-  overdue_at_ = next_.at + within_;
+  overdue_at_ = settled_at_ + within_;
 }
 
 void FinalReads::begin_task() {
@@ -60,7 +63,7 @@ void FinalReads::begin_task() {
   next_.read = tasks_.back().read;
   if (tasks_.back().is_of_each_node) node_ = 0;
   answers_.assign(nodes_.size(), {});
-  overdue_at_ = now() + within_;
+  overdue_at_ = std::max(now(), settled_at_) + within_;
   failures_ = misses_ = 0;
 }
 
@@ -74,7 +77,7 @@ void FinalReads::on(const event::RequestEnded& ended) {
   if (!ended.request.is_final || tasks_.empty() || !verdict().sound()) return;
   next_ = {ended.request, now()};
   if (ended.answer.outcome != Outcome::ok) {
-    next_.at = now() + microseconds(settings_.failover.us() / 4);
+    next_.at = std::max(now() + microseconds(settings_.failover.us() / 4), settled_at_);
     ++failures_;
   }
   if (tasks_.back().is_of_each_node)
@@ -95,13 +98,13 @@ void FinalReads::hear_of_any(const Answer& answer) {
   switch (evidence().workload->sequel(next_.read, answer)) {
     case Sequel::none: return next_task();
     case Sequel::more:
-      overdue_at_ = now() + within_;
+      overdue_at_ = std::max(now(), settled_at_) + within_;
       misses_ = 0;
       return;
     case Sequel::again: break;
   }
   if (++misses_ == kMissesPerVisit * kVisitsPerNode * nodes_.size()) return tasks_.clear();
-  next_.at = now() + microseconds(settings_.failover.us() / 16);
+  next_.at = std::max(now() + microseconds(settings_.failover.us() / 16), settled_at_);
   next_.starts_anew = misses_ % kMissesPerVisit == 0;
   if (next_.starts_anew) node_ = (node_ + 1) % nodes_.size();
 }

@@ -29,7 +29,7 @@ class FinalReads : public Check {
   static constexpr About kAgree{"eventually_replicas_agree", "L1", kAnyLeader,
                                 "the final reads give the same on every node"};
 
-  // Before the first. A deposed leader may serve for several failovers, with what the others lost.
+  // After the last fault. A deposed leader may serve that long, with what the others have lost.
   static constexpr std::int64_t kQuietFailovers = 6;
   // Where reads need not be answered.
   static constexpr std::uint32_t kTriesPerNode = 8;
@@ -62,6 +62,7 @@ class FinalReads : public Check {
   FinalReadsSettings settings_;
   Time faults_over_at_ = Time::never();  // when they were planned; never: they are to be planned
   Duration within_;
+  Time settled_at_;            // an earlier read that fails, or misses a write, is repeated then
   std::vector<NodeId> nodes_;  // the voters that are not gone
   NodeSet excused_ = 0;
   bool must_be_answered_ = false;

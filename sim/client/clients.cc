@@ -307,13 +307,15 @@ void Clients::hear_carrier(Client& client, const Answer& answer) {
   request.is_sent = false;
   client.sent = client.timeouts = 0;
   request.may_have_happened = request.may_have_happened || answer.outcome == Outcome::lost;
-  if (answer.outcome == Outcome::ok)
+  const bool has_had_enough = (client.failures + request.tries) % kRefusalsPerNode == 0;
+  if (answer.outcome == Outcome::ok) {
     hear(client, request, *answer.reply, answer.by);
-  else if (request.is_asked_once && !request.may_have_happened &&
-           (client.failures + 1) % kRefusalsPerNode != 0)
+  } else if (request.is_asked_once && !request.may_have_happened && !has_had_enough) {
     end(client, request, answer);
-  else
+  } else {
+    client.is_sent_away = has_had_enough && answer.outcome == Outcome::error;
     leave(client);
+  }
   fill_pipeline(client);
 }
 
@@ -416,6 +418,9 @@ void Clients::end(Client& client, Place& request, const Answer& answer) {
   if (settings_.manners.awaits_start && client.failures > 0 && !has_written_ &&
       request.is_write() && world_->now() < Time() + longest_try_ + longest_try_)
     client.script.add_write();
+  if (settings_.manners.reads_after_loss && answer.outcome == Outcome::lost && request.is_write() &&
+      draw_reads())
+    client.script.add_read();
   const Duration rest = rest_after(client, request, answer.outcome);
   if (rest.us() == 0) return;
   ++client.resting;

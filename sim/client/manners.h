@@ -35,6 +35,9 @@ struct Manners {
   // Where there are reads, every third client only reads. It never waits for a write, so it stays
   // with a leader that has lost its majority and is the first at a new one.
   bool has_readers = false;
+  // After a write without an answer the client reads: another write would hide what a crash has
+  // lost.
+  bool reads_after_loss = false;
   bool has_session_per_place = false;  // of its pipeline, so that a session has one write open
 };
 

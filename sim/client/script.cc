@@ -17,7 +17,7 @@ void Script::begin(const ClientsSettings& settings, std::uint32_t client) {
   only_reads_ = settings.workload->reads_on_demand() && (reads_percent >= 100 || is_reader);
   counts_reads_ = !settings.workload->reads_on_demand() || reads_percent >= 100;
   skip_to_own(settings.spec->operations);
-  left_ = (settings.writes + settings.clients - 1 - client) / settings.clients;
+  share_ = left_ = (settings.writes + settings.clients - 1 - client) / settings.clients;
 }
 
 void Script::skip_to_own(std::span<const Operation> rest) {
@@ -58,6 +58,8 @@ void Script::take(const Choice& choice, Request& request) {
                                                                     : Wish::any;
   settings_->workload->ask(choice, drawn_++, wish, request);
   if (request.is_write() || counts_reads_) --left_;
+  if (settings_->period > Duration() && left_ > 0 && left_ < share_)
+    due_at_ = Time(settings_->period.us() * ((share_ - left_) / settings_->burst));
 }
 
 void Script::take_for_node(const Choice& choice, Request& request, NodeId node, bool is_read) {

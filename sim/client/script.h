@@ -18,6 +18,8 @@ struct ClientsSettings : workload::Demand {
   Carrier* carrier = nullptr;  // null: they speak RESP2 over the world's pipes
   std::uint32_t writes = 0;    // of all clients together; with nothing but reads, the reads
   Duration think;              // between an answer and the request that takes its place
+  std::uint32_t burst = 1;     // writes of one client ...
+  Duration period;             // ... in this time
   std::uint32_t pipeline = 1;
   Duration write_timeout;
 };
@@ -35,7 +37,7 @@ class Script {
   const Operation* listed() const { return listed_.empty() ? nullptr : &listed_.front(); }
   // The next request must not begin earlier.
   Time due() const {
-    return listed_.empty() ? final_at_ : Time() + milliseconds(listed_.front().at_ms);
+    return listed_.empty() ? due_at_ : Time() + milliseconds(listed_.front().at_ms);
   }
 
   // Fills in what is asked next. Requires that the script is not over.
@@ -47,7 +49,7 @@ class Script {
   // It must stay until it is taken.
   void add_final(const Request& read, Time at) {
     final_ = &read;
-    final_at_ = at;
+    due_at_ = at;
   }
 
  private:
@@ -59,11 +61,12 @@ class Script {
   bool counts_reads_ = false;
   std::span<const Operation> listed_;  // from its own next one on
   std::uint32_t left_ = 0;
+  std::uint32_t share_ = 0;  // of the writes
   bool must_read_ = false;
   bool must_write_ = false;
   std::uint64_t drawn_ = 0;
   const Request* final_ = nullptr;
-  Time final_at_;
+  Time due_at_;
 };
 
 }  // namespace quorate::sim

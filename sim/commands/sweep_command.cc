@@ -47,14 +47,6 @@ struct MergeArguments {
   ReportArguments report;
 };
 
-constexpr std::int64_t kFittedUs = 120'000'000;
-constexpr std::uint64_t kMostFittedSeeds = 1'000'000;
-
-// A sweep of costly runs that is not told when to stop takes about two minutes.
-bool is_fitted(const sim::NodeKind& kind, const SweepArguments& arguments) {
-  return !kind.shares_process() && arguments.seeds.empty() && arguments.lasts.empty();
-}
-
 // Its result will be merged or kept, and nobody waits for the first violation.
 bool is_unattended(const SweepArguments& arguments) {
   return !arguments.shard.empty() || !arguments.results.empty() ||
@@ -83,9 +75,8 @@ SeedRange seeds_of(const sim::NodeKind& kind, const SweepArguments& arguments,
   std::uint64_t offset = is_timed ? sim::first_seed_of(commit) : 0;
   if (is_open) offset = parse_seed("--seeds", seeds.substr(0, seeds.size() - 2));
   if (!arguments.first_seed.empty()) offset = parse_seed("--first-seed", arguments.first_seed);
-  const std::string usual = std::to_string(is_fitted(kind, arguments)    ? kMostFittedSeeds
-                                           : arguments.scenarios.empty() ? kind.default_seeds()
-                                                                         : 1000);
+  const std::string usual =
+      std::to_string(arguments.scenarios.empty() ? kind.default_seeds() : 1000);
   const SeedRange range = is_timed ? SeedRange{} : parse_seeds(seeds.empty() ? usual : seeds);
   if (offset > sim::kLastSeed - range.last)
     throw BadInput("the seeds from " + std::to_string(offset) + " on go beyond the last one, " +
@@ -99,9 +90,7 @@ sim::SweepPlan plan_of(const sim::NodeKind& kind, const SweepArguments& argument
   sim::SweepPlan plan{seeds.first, seeds.last};
   if (!arguments.lasts.empty()) plan.lasts_us = parse_duration_us(arguments.lasts);
   const bool has_swarms = std::any_of(scenarios.begin(), scenarios.end(), sim::is_swarm);
-  // The built-in scenarios of programs have no seed of their own that must come first.
-  const bool is_plain = is_fitted(kind, arguments) && arguments.scenarios.empty();
-  plan.favours_swarms = plan.lasts_us || (arguments.seeds.empty() && has_swarms && !is_plain);
+  plan.favours_swarms = plan.lasts_us || (arguments.seeds.empty() && has_swarms);
   if (!arguments.shard.empty()) plan.shard = sim::parse_shard(arguments.shard, std::getenv);
   return plan;
 }
@@ -165,15 +154,6 @@ bool calls_off_runs(std::optional<std::int64_t>& seen_us) {
   return sim::wall_us() - *seen_us >= kGraceUs;
 }
 
-void tell_fitted(std::uint64_t first_seed, std::uint64_t last_seed) {
-  end_progress();
-  complain(
-      "without --seeds or --for, this sweep chooses its seeds for about two minutes; --seeds " +
-      (first_seed == 0 ? std::to_string(last_seed + 1)
-                       : std::to_string(first_seed) + ".." + std::to_string(last_seed)) +
-      " repeats it");
-}
-
 // Before any run, so that no worker has to warm up twice. Older files name an assertion by its
 // line.
 void add_known_assertions(const sim::NodeKind& kind, const std::string& path) {
@@ -185,9 +165,9 @@ void add_known_assertions(const sim::NodeKind& kind, const std::string& path) {
   kind.add_known_assertions(sim::known_assertions_in(kept));
 }
 
-// Each shard, and each start of an interrupted sweep, would measure another number of seeds.
-void replace_fitting(const sim::NodeKind& kind, SweepArguments& arguments, bool is_reticent) {
-  if (!is_fitted(kind, arguments) || (arguments.shard + arguments.results).empty()) return;
+// A sweep of costly runs that is not told when to stop takes two minutes.
+void set_default_time(const sim::NodeKind& kind, SweepArguments& arguments, bool is_reticent) {
+  if (kind.shares_process() || !(arguments.seeds + arguments.lasts).empty()) return;
   arguments.lasts = "2m";
   if (arguments.first_seed.empty()) arguments.first_seed = "0";
   if (!is_reticent)
@@ -227,7 +207,7 @@ int run_sweep(const sim::NodeKind& sound, SweepArguments arguments, const Confir
   const bool has_stated_end = !arguments.seeds.empty() || !arguments.lasts.empty();
   catch_interrupts();
   const bool is_reticent = arguments.report.json && arguments.lasts.empty();
-  replace_fitting(sound, arguments, is_reticent);
+  set_default_time(sound, arguments, is_reticent);
   add_known_assertions(sound, arguments.report.failures);
   if (!arguments.history.empty()) check_has_history(sound);
   WaitProgress progress(is_reticent);
@@ -255,8 +235,6 @@ int run_sweep(const sim::NodeKind& sound, SweepArguments arguments, const Confir
   const auto doing = [&progress](const std::string& what) { progress.doing(what); };
   std::optional<std::int64_t> seen_us;
   const sim::Supervisor supervisor([&] { return calls_off_runs(seen_us); }, doing);
-  if (is_fitted(sound, arguments)) options.fits_us = kFittedUs;
-  if (!is_reticent) options.fitted = std::bind_front(tell_fitted, options.plan.first_seed);
   tested.kind.try_out();
   std::vector<reports::KeptFailure> kept;
   options.progress = std::bind_front(&SweepProgress::ran, &progress);
@@ -335,7 +313,7 @@ void add_sweep(Program& program, const sim::NodeKind& kind) {
   command.add("--seeds", &to.seeds,
               "the seeds of each scenario: a range like 0..9999, a count, or 500.. with "
               "--for (default: 1000; beside swarms, other scenarios get their own and 100; of "
-              "programs, as many as take two minutes)");
+              "programs, --for 2m --first-seed 0)");
   command.add("--for", &to.lasts, "run for this time, nine tenths of it in swarms: 30s, 10m, 2h");
   command.add("--first-seed", &to.first_seed,
               "where seeds begin (default: 0; with --for, derived from the commit)");

@@ -16,9 +16,9 @@ namespace quorate::sim {
 
 namespace {
 
-// Makes the run again, now that its violation is known.
-void add_violations(const NodeKind& kind, const Scenario& scenario, const RunResult& run,
-                    bool goes_on, reports::ReplayResult& result) {
+// Makes the run again, now that its violation is known, and returns that second run.
+RunResult add_violations(const NodeKind& kind, const Scenario& scenario, const RunResult& run,
+                         bool goes_on, reports::ReplayResult& result) {
   const std::string followed = kind.followed_in(run.violated->sentence);
   Storyteller storyteller(scenario, *run.violated, followed);
   RunOptions options{.goes_on = goes_on,
@@ -28,7 +28,8 @@ void add_violations(const NodeKind& kind, const Scenario& scenario, const RunRes
                      .followed_value = followed.empty() ? run.violated->missed_value : followed};
   options.records_bytes = !followed.empty();
   options.on_event = [&storyteller](const RunEvent& event) { storyteller.add(event); };
-  const RunResult recorded = run_one(kind, scenario, result.seed, options);
+  options.lists_build_ids = true;
+  RunResult recorded = run_one(kind, scenario, result.seed, options);
   reports::Violation first = violation_of(kind, *run.violated);
   if (recorded.cannot_run.empty()) storyteller.tell(first, recorded.autopsy.focus);
   // A death in both runs. The second one has the message in the words of explain().
@@ -57,6 +58,7 @@ void add_violations(const NodeKind& kind, const Scenario& scenario, const RunRes
   const bool is_taken = ('/' + scenario.file).ends_with("/smaller.json");
   result.shrink = command_for(kind, "shrink", scenario.file, result.seed) +
                   (is_taken ? " >smallest.json" : " >smaller.json");
+  return recorded;
 }
 
 void add_figures(const NodeKind& kind, const Scenario& scenario, const RunResult& run,
@@ -86,6 +88,21 @@ void add_figures(const NodeKind& kind, const Scenario& scenario, const RunResult
     (struck == FaultFate::Struck::never ? result.never_struck : result.struck_late)
         .push_back(place_of_fault(scenario, i, fault));
   }
+}
+
+reports::ReplayResult summary_of(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed,
+                                 const RunResult& run, Plan& plan) {
+  reports::ReplayResult result;
+  result.scenario = scenario.file;
+  result.about = scenario.about;
+  result.seed = seed;
+  result.mistake = kind.mistake();
+  const Scenario& varied = draw_plan(scenario, seed, plan);
+  result.cluster = kind.describe(varied, plan.world.nodes);
+  result.variations = variation_names(scenario, plan.variations);
+  result.repro = kind.repro(scenario.file, seed);
+  add_figures(kind, scenario, run, result);
+  return result;
 }
 
 // A check may find a violation long after it happened; the window ends there.
@@ -139,6 +156,17 @@ std::string place_of_fault(const Scenario& scenario, std::size_t index, FaultKin
          std::string(to_text(kind));
 }
 
+std::optional<reports::ReplayResult> retell(const NodeKind& kind, const Scenario& scenario,
+                                            std::uint64_t seed, const RunResult& failed) {
+  Plan plan;
+  reports::ReplayResult result = summary_of(kind, scenario, seed, failed, plan);
+  const RunResult again = add_violations(kind, scenario, failed, /*goes_on=*/false, result);
+  if (!again.violated || again.digest != failed.digest || kind.repeat_sample().has_failed)
+    return {};
+  result.build_ids = again.coverage.build_ids;
+  return result;
+}
+
 reports::ReplayResult replay(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed,
                              const ReplayOptions& options) {
   const auto add_line = [&](const RunEvent& event) {
@@ -164,16 +192,7 @@ reports::ReplayResult replay(const NodeKind& kind, const Scenario& scenario, std
                        .times = run.violated || !kind.shares_process() ? 1 : 4,
                        .goes_on = options.goes_on});
   Plan plan;
-  reports::ReplayResult result;
-  result.scenario = scenario.file;
-  result.about = scenario.about;
-  result.seed = seed;
-  result.mistake = kind.mistake();
-  const Scenario& varied = draw_plan(scenario, seed, plan);
-  result.cluster = kind.describe(varied, plan.world.nodes);
-  result.variations = variation_names(scenario, plan.variations);
-  result.repro = kind.repro(scenario.file, seed);
-  add_figures(kind, scenario, run, result);
+  reports::ReplayResult result = summary_of(kind, scenario, seed, run, plan);
   if (differs)
     (run.has_ended_by_failure() ? run.further_violations.emplace_back() : run.violated.emplace()) =
         *differs;

@@ -2,12 +2,14 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 
 #include "reports/diagram.h"
 #include "reports/result.h"
 #include "sim/run/autopsy.h"
 #include "sim/run/node_kind.h"
+#include "sim/run/run_result.h"
 #include "sim/run/trace.h"
 
 namespace quorate::sim {
@@ -24,6 +26,11 @@ struct ReplayOptions {
 // Code that is not trusted runs several times: if the runs differ, that is a violation.
 reports::ReplayResult replay(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed,
                              const ReplayOptions& options = {});
+
+// Like replay() for a run that has been made and has failed, but with one more run in place of
+// three. Nothing: that run was different.
+std::optional<reports::ReplayResult> retell(const NodeKind& kind, const Scenario& scenario,
+                                            std::uint64_t seed, const RunResult& failed);
 
 // With the tier of its check and the title of its clause.
 reports::Violation violation_of(const NodeKind& kind, const Violated& violated);

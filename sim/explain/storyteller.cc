@@ -34,6 +34,7 @@ constexpr std::int64_t kFallen = 90;
 constexpr std::int64_t kReachesDisputed = 45;
 constexpr std::int64_t kNearest = 40;
 constexpr std::int64_t kStillRepeats = 45;
+constexpr std::int64_t kLastAct = 60;  // twice before the latest crash
 constexpr std::int64_t kLikeAChosenLine = 9;
 
 bool is_in_word(char c) {
@@ -101,6 +102,8 @@ void Storyteller::add(const RunEvent& event) {
   if (event.type == RunEvent::Type::fault) struck_.insert(event.fault);
   if (event.type == RunEvent::Type::state && !event.text.empty()) compare_states(event);
   if (event.is_of_node()) keep_standing(event);
+  if (event.is_of_node()) drop_banner(event);
+  if (event.type == RunEvent::Type::down) stress_last_acts(event.party);
   follow_text(event);
   if (event.request != 0) follow_request(event);
   if (lines_.size() > kMostCandidates) forget_old_lines();
@@ -167,6 +170,43 @@ void Storyteller::keep_standing(const RunEvent& event) {
   if (event.type != state) return;
   standing.state = event.words();
   standing.changed_in = event.number;
+}
+
+// The last lines before a program's first message may say what it has recovered, or why it ends.
+void Storyteller::drop_banner(const RunEvent& event) {
+  constexpr std::size_t kTellingLines = 3;
+  Standing& standing = standings_[NodeId(event.party)];
+  if (event.type == RunEvent::Type::send) standing.is_starting = false;
+  if (!standing.is_starting || !event.is_logged || event.is_alarming) return;
+  std::vector<std::uint64_t>& logged = standing.start_lines;
+  logged.push_back(event.number);
+  if (logged.size() <= kTellingLines) return;
+  if (const auto line = lines_.find(logged.front());
+      line != lines_.end() && line->second.weight < kLandmark)
+    lines_.erase(line);
+  logged.erase(logged.begin());
+}
+
+// The last requests, log lines, change and sync of a node that has just gone down.
+void Storyteller::stress_last_acts(Party node) {
+  using enum RunEvent::Type;
+  if (standings_[NodeId(node)].described) return;  // its states say more
+  // The first crash after a disputed answer may have undone it, however many others follow.
+  const RunEvent* const cause = recent(recent_.back().cause);
+  if (std::exchange(last_crash_, recent_.back().number) < last_involved_ && cause != nullptr)
+    line_of(*cause).weight += kFollowed;
+  std::map<RunEvent::Type, int> wanted{{receive, 2}, {note, 2}, {store, 1}, {sync, 1}};
+  std::vector<std::uint64_t> acts;
+  for (auto event = recent_.rbegin(); event != recent_.rend(); ++event) {
+    if (event->party != node) continue;
+    if (event->type == up) break;
+    if ((event->type == note && !event->is_logged) ||
+        (event->type == receive && !is_client(event->peer)) || --wanted[event->type] < 0)
+      continue;
+    line_of(*event).weight += kLastAct;
+    acts.push_back(event->number);
+  }
+  if (!standings_[NodeId(node)].is_starting || last_acts_.empty()) last_acts_ = std::move(acts);
 }
 
 void Storyteller::offer(const RunEvent& event, std::int64_t weight) {
@@ -363,6 +403,8 @@ std::vector<std::string> Storyteller::standings() const {
 void Storyteller::tell(reports::Violation& violation, std::uint64_t cause) {
   if (recent_.empty()) return;
   for (const auto& [request, tried] : tries_) line_of(tried).weight += kInvolved;
+  for (const std::uint64_t act : last_acts_)
+    if (const auto line = lines_.find(act); line != lines_.end()) line->second.weight += kLastAct;
   std::uint64_t focus = last_involved_;
   if (focus == 0) {
     const auto has_text = [](const RunEvent& event) { return !event.text.empty(); };

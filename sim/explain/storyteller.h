@@ -3,8 +3,9 @@
 // It knows no protocol. An event counts for more if it is a fault or a change of role, belongs to a
 // request that contradicts others, has caused the last turn, is rare in this run, shares a rare
 // word with the violation's sentence, or is close to the moment at which things went wrong. A state
-// does if one of its numbers falls, or reaches one that the sentence has. Repeated lines are folded
-// into one. Its memory does not grow with the run.
+// does if one of its numbers falls, or reaches one that the sentence has. So does what a program
+// did just before a crash, and its start-up banner is left out. Repeated lines are folded into
+// one. Its memory does not grow with the run.
 #pragma once
 
 #include <deque>
@@ -54,12 +55,16 @@ class Storyteller {
     std::uint64_t term = 0;
     std::string state;
     std::string last_note;
-    std::uint64_t changed_in = 0;            // the event of that state
-    std::optional<RunEvent> described = {};  // the last state, also from before a restart
+    std::uint64_t changed_in = 0;                 // the event of that state
+    std::optional<RunEvent> described = {};       // the last state, also from before a restart
+    bool is_starting = true;                      // it has not sent anything yet ...
+    std::vector<std::uint64_t> start_lines = {};  // ... and has logged these
   };
 
   std::int64_t weight_of(const RunEvent& event) const;
   void compare_states(const RunEvent& event);
+  void drop_banner(const RunEvent& event);
+  void stress_last_acts(Party node);
   void keep_standing(const RunEvent& event);
   void offer(const RunEvent& event, std::int64_t weight);
   Line& line_of(const RunEvent& event);
@@ -88,7 +93,9 @@ class Storyteller {
   std::set<std::uint64_t> disputed_;             // the numbers in the violation's sentence
   std::map<std::string, std::int64_t> falls_;    // by the name of the number
   PerNode<Standing> standings_;
-  std::uint64_t last_write_ = 0;  // the answer of the last one that succeeded
+  std::uint64_t last_write_ = 0;          // the answer of the last one that succeeded
+  std::vector<std::uint64_t> last_acts_;  // before the latest crash
+  std::uint64_t last_crash_ = 0;
   std::uint64_t last_start_ = 0;
   std::uint64_t last_involved_ = 0;
 };

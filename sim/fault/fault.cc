@@ -75,6 +75,12 @@ NodeId leader_now(const World& world, NodeSet among) {
   return found;
 }
 
+void keep_ends_apart(const World& world, PlannedFault& fault) {
+  if (fault.peer != fault.node || fault.kind == FaultKind::action) return;
+  const NodeSet peers = world.peers_of(fault.node) & world.nodes();
+  fault.peer = nth_of(peers, count_of(peers & first_nodes(fault.node.value())));
+}
+
 template <class Act>
 void each_link(World& world, const PlannedFault& fault, Direction direction, Act act) {
   each_pair(world, fault, [&](NodeId node, NodeId peer) {
@@ -88,6 +94,23 @@ void block(World& world, const PlannedFault& fault, bool is_lossy) {
   if (is_lossy) world.set_alarm(until, Faults::alarm_of(fault.index, Faults::kEnd));
   each_link(world, fault, fault.direction,
             [&](Link& link) { link.blocked_until = std::max(link.blocked_until, until); });
+}
+
+// Whether messages pile up for its node until it is over.
+bool holds_up_messages(FaultKind kind) {
+  return kind == FaultKind::partition || kind == FaultKind::pause || kind == FaultKind::freeze;
+}
+
+void tell_event(World& world, NodeSet nodes, Moment event) {
+  if (!world.triggers().has_moments()) return;
+  for (const NodeId node : EachOf{nodes & world.nodes()})
+    if (world.is_up(node)) world.triggers().moment(node, event);
+}
+
+void end_isolation(World& world, const PlannedFault& fault) {
+  if (!holds_up_messages(fault.kind))
+    each_pair(world, fault, [&](NodeId node, NodeId peer) { world.cut(node, peer); });
+  tell_event(world, candidates_for(fault.node) | fault.companions, Moment::recovery);
 }
 
 }  // namespace
@@ -105,6 +128,7 @@ void Faults::begin(World& world, const std::vector<PlannedFault>& faults, const 
   longest_election_ = milliseconds(scenario.offers.slowed(kLongestElectionMs));
   over_at_ = struck_over_at_ = Time();
   struck_ = 0;
+  tells_recoveries_ = std::ranges::any_of(faults, &PlannedFault::awaits_recovery);
   down_for_good_ = excused_ = 0;
   writer_at_ = Time::never();
   const auto rejoins = [](const Role& role) { return role.offers.rejoins; };
@@ -113,7 +137,7 @@ void Faults::begin(World& world, const std::vector<PlannedFault>& faults, const 
     const PlannedFault& fault = faults[i];
     faults_.push_back({fault, fault.after.has_value()});
     faults_.back().index = i;
-    if (fault.after && fault.at == Time())
+    if (fault.after && fault.at == Time() && !means_leader(fault.after->node))
       await_event(world, i);
     else
       world.set_alarm(fault.at, alarm_of(i, kStrike));
@@ -148,6 +172,7 @@ void Faults::await_event(World& world, std::uint32_t index) {
   moment.what = index;
   moment.dooms = fault.kind == FaultKind::crash && fault.wait == Duration() &&
                  (fault.node == moment.node || fault.node == kWhoActed) && !fault.is_spared;
+  if (means_leader(moment.node)) moment.node = leader_now(world, candidates_for(moment.node));
   const auto may_suffer = [&](const Role& role) {
     const Offers& offers = role.offers;
     if (!offers.has_fault(fault.kind)) return false;
@@ -173,7 +198,10 @@ const PlannedFault* Faults::fired(World& world, std::uint32_t what, Observer& ob
   }
   if (fault.awaits_event) {
     fault.awaits_event = false;
-    if (fault.node == kWhoActed) fault.node = world.triggers().actor_of(what);
+    if (fault.node == kWhoActed) {
+      fault.node = world.triggers().actor_of(what);
+      keep_ends_apart(world, fault);
+    }
     if (fault.wait > Duration()) {
       world.set_alarm(world.now() + fault.wait, alarm_of(what, kStrike));
       lasts_until(world.now() + fault.wait);
@@ -197,14 +225,17 @@ const PlannedFault* Faults::alarm(World& world, std::uint32_t what, Observer& ob
     case kRestart: restart(world, faults_[index].node, observer); return nullptr;
     case kEnd:
       if (faults_[index].kind == FaultKind::action) return retire(world, faults_[index], observer);
-      each_pair(world, faults_[index], [&](NodeId node, NodeId peer) { world.cut(node, peer); });
+      end_isolation(world, faults_[index]);
       return nullptr;
     case kRepeat: {
       PlannedFault& fault = faults_[index];
       if (fault.kind == FaultKind::churn) {
         Churn& churn = *std::ranges::find(churns_, what, &Churn::alarm);
+        const NodeSet cut_off = churn.sides().one;
         if (!churn.wake(world)) return nullptr;
         fault.sides = churn.sides();
+        if (announce) announce(fault);
+        tell_event(world, cut_off & ~churn.sides().one, Moment::recovery);
         return &fault;
       }
       if (fault.kind == FaultKind::seesaw) return tip(world, fault, observer);
@@ -271,8 +302,21 @@ bool Faults::strike(World& world, std::uint32_t index, Observer& observer) {
   fault.at = world.now();
   fault.has_struck = true;
   ++struck_;
+  if (fault.kind == FaultKind::crash && world.is_up(fault.node))
+    keep_budget(world, fault.node, fault.restart_after);
+  if (announce) announce(fault);
+  take_effect(world, fault, observer);
+  if (fault.kind != FaultKind::action && !fault.node.is_none())
+    tell_event(world, candidates_for(fault.node), Moment::fault);
+  return true;
+}
+
+void Faults::take_effect(World& world, PlannedFault& fault, Observer& observer) {
+  const std::uint32_t index = fault.index;
   const Time until = world.now() + fault.lasts;
   lasts_until(until);
+  if (tells_recoveries_ && holds_up_messages(fault.kind))
+    world.set_alarm(until, alarm_of(index, kEnd));
   switch (fault.kind) {
     case FaultKind::delay:
       each_link(world, fault, Direction::to_peer, [&](Link& link) {
@@ -296,10 +340,9 @@ bool Faults::strike(World& world, std::uint32_t index, Observer& observer) {
     case FaultKind::black_hole: block(world, fault, /*is_lossy=*/true); break;
     case FaultKind::partition: block(world, fault, /*is_lossy=*/false); break;
     case FaultKind::corrupt:
-      world.triggers().arm(
-          ArmedCorruption{fault.node,
-                          fault.peer.is_none() ? group_of(peers_in(world, fault)) : fault.peer,
-                          fault.part, fault.lsn, fault.count, index});
+      world.triggers().arm(ArmedCorruption{
+          fault.node, fault.peer.is_none() ? group_of(peers_in(world, fault)) : fault.peer,
+          fault.part, fault.lsn, fault.count, index});
       break;
     case FaultKind::inject_ack: of_format_->strike(world, fault, index, observer); break;
     case FaultKind::crash: crash(world, index, observer); break;
@@ -358,7 +401,6 @@ bool Faults::strike(World& world, std::uint32_t index, Observer& observer) {
     case FaultKind::client_partition:
     case FaultKind::client_crash: of_format_->strike(world, fault, index, observer); break;
   }
-  return true;
 }
 
 Seesaw& Faults::seesaw_of(std::uint32_t index) {
@@ -368,12 +410,13 @@ Seesaw& Faults::seesaw_of(std::uint32_t index) {
 const PlannedFault* Faults::tip(World& world, PlannedFault& fault, Observer& observer) {
   Seesaw& seesaw = seesaw_of(fault.index);
   const Seesaw::Tip tip = seesaw.wake(world);
+  fault.sides = seesaw.sides();
+  fault.restarted = tip.crashing;
+  if (tip.has_moved && announce) announce(fault);
   for (NodeSet rest = tip.crashing; rest != 0; rest &= rest - 1) {
     lose_power(world, first_of(rest), kBriefOutage, tip.number, observer);
     lasts_until(world.now() + kBriefOutage);
   }
-  fault.sides = seesaw.sides();
-  fault.restarted = tip.crashing;
   return tip.has_moved ? &fault : nullptr;
 }
 
@@ -439,9 +482,10 @@ bool Faults::prepare_action(World& world, std::uint32_t index, bool is_for_leade
 const PlannedFault* Faults::retire(World& world, PlannedFault& removal, Observer& observer) {
   const NodeId node = removal.peer;
   if (contains(down_for_good_, node) || !membership_.retire(world, node)) return nullptr;
+  removal.is_shutdown = true;
+  if (announce) announce(removal);
   if (world.is_up(node)) world.kill(node, observer);
   down_for_good_ |= bit(node);
-  removal.is_shutdown = true;
   return &removal;
 }
 
@@ -470,10 +514,7 @@ void Faults::find_leader(const World& world, PlannedFault& fault) const {
   if (!means_leader(fault.node) && !means_leader(fault.peer)) return;
   for (NodeId* const end : {&fault.node, &fault.peer})
     if (means_leader(*end)) *end = leader_now(world, candidates_for(*end));
-  if (fault.peer != fault.node || fault.kind == FaultKind::action) return;
-  // A link has two ends.
-  const NodeSet peers = world.peers_of(fault.node) & world.nodes();
-  fault.peer = nth_of(peers, count_of(peers & first_nodes(fault.node.value())));
+  keep_ends_apart(world, fault);
 }
 
 bool Faults::waits_for_next_leader(const World& world, std::uint32_t index) {
@@ -505,7 +546,6 @@ void Faults::turn_over(World& world, NodeId node) {
 void Faults::crash(World& world, std::uint32_t index, Observer& observer) {
   PlannedFault& fault = faults_[index];
   if (!world.is_up(fault.node)) return;
-  keep_budget(world, fault.node, fault.restart_after);
   if (fault.kills) {
     world.kill(fault.node, observer);
   } else {
@@ -592,6 +632,7 @@ void Faults::restart(World& world, NodeId node, Observer& observer) {
       of_format_->strike(world, faults_[damages_[i]], damages_[i], observer);
   std::erase_if(damages_, [&](std::uint32_t index) { return faults_[index].node == node; });
   world.start(node, observer);
+  tell_event(world, bit(node), Moment::recovery);
 }
 
 }  // namespace quorate::sim

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -41,25 +42,28 @@ struct PlannedFault {
   bool of_next_leader = false;
   Lsn lsn;  // of the record meant; none: any
   std::int64_t count = 1;
-  ByteCount room;                   // disk_full: so much fits still
-  std::int64_t among_last = 0;      // damage_disk
-  std::int64_t group = 1;           // of a partition: the size of the node's side ...
-  NodeSet companions = 0;           // ... and, once it has struck, the others that it strikes
-  std::optional<Sides> sides;       // churn and seesaw, once they have begun: `one` is cut off
-  NodeSet restarted = 0;            // seesaw: the nodes that lose power as it tips
-  std::string_view action;          // its name, which lives in the scenario
-  std::string_view stranded;        // a value, which only `node` and `companions` have
-  bool is_shutdown = false;         // a removal, once its subject is shut down
-  bool is_back = false;             // clock_step
-  Damage how = Damage::bit;  // damage_disk
-  std::uint32_t client = 0;  // from 1, in place of `node`
+  ByteCount room;               // disk_full: so much fits still
+  std::int64_t among_last = 0;  // damage_disk
+  std::int64_t group = 1;       // of a partition: the size of the node's side ...
+  NodeSet companions = 0;       // ... and, once it has struck, the others that it strikes
+  std::optional<Sides> sides;   // churn and seesaw, once they have begun: `one` is cut off
+  NodeSet restarted = 0;        // seesaw: the nodes that lose power as it tips
+  std::string_view action;      // its name, which lives in the scenario
+  std::string_view stranded;    // a value, which only `node` and `companions` have
+  bool is_shutdown = false;     // a removal, once its subject is shut down
+  bool is_back = false;         // clock_step
+  Damage how = Damage::bit;     // damage_disk
+  std::uint32_t client = 0;     // from 1, in place of `node`
   Sites sites = Sites::many;
   const std::vector<Hold>* holds = nullptr;  // in the scenario; null: they are drawn
-  bool is_spared = false;           // it keeps its place in the plan, and never strikes
-  std::uint32_t index = 0;          // that place; Faults::begin() sets it
+  bool is_spared = false;                    // it keeps its place in the plan, and never strikes
+  std::uint32_t index = 0;                   // that place; Faults::begin() sets it
 
   // It is known from the start when it is over, at the earliest.
   bool is_timed() const { return !after && !row_of(kind).needs_cause; }
+  bool awaits_recovery() const {
+    return after && (after->did == Moment::recovery || after->since == Moment::recovery);
+  }
 };
 
 // One line about it, for the trace.
@@ -98,6 +102,9 @@ class Faults {
 
   // Alarms of the world whose number is below this belong to the faults.
   static constexpr std::uint32_t kAlarms = 1u << 24;
+
+  // Is told of each fault before its effects. May be empty.
+  std::function<void(const PlannedFault&)> announce;
 
   // Sets the alarms for all of them. `of_format` may be null if no fault needs it.
   void begin(World& world, const std::vector<PlannedFault>& faults, const Scenario& scenario,
@@ -147,6 +154,7 @@ class Faults {
   void await_event(World& world, std::uint32_t index);
   // Returns whether it has struck: it may only have begun to wait.
   bool strike(World& world, std::uint32_t index, Observer& observer);
+  void take_effect(World& world, PlannedFault& fault, Observer& observer);
   // Some faults wait, once their time has come, for the moment in which they hurt most.
   bool waits_for_moment(World& world, std::uint32_t index);
   // Likewise for somebody else to lead, in a newer generation than at first.
@@ -182,13 +190,14 @@ class Faults {
   std::vector<std::uint32_t> damages_;  // faults that damage a record at their node's next start
   NodeId leader_;                       // what the topology means by that word
   FormatFaults* of_format_ = nullptr;
-  std::string stranded_;                // the value of the last such fault
+  std::string stranded_;                   // the value of the last such fault
   std::map<NodeId, std::uint32_t> stops_;  // of the nodes that are about to end
-  Duration longest_election_;  // that a churn waits for
-  NodeId writer_;              // the last one that was found ...
-  Time writer_at_;             // ... and when
+  Duration longest_election_;              // that a churn waits for
+  NodeId writer_;                          // the last one that was found ...
+  Time writer_at_;                         // ... and when
   Time over_at_;
-  Time struck_over_at_;  // the same without what the plan has foretold
+  Time struck_over_at_;            // the same without what the plan has foretold
+  bool tells_recoveries_ = false;  // which takes further alarms, and so changes the digest
   std::uint64_t struck_ = 0;
   NodeSet down_for_good_ = 0;
   NodeSet excused_ = 0;

@@ -22,9 +22,13 @@ FaultEntry entry_of(const PlannedFault& fault, const Topology& topology) {
   FaultEntry entry;
   entry.fault = fault.kind;
   if (fault.after)
-    entry.after = After{name_of(fault.after->node, topology), fault.after->did,
-                        static_cast<std::int64_t>(fault.after->lsn.value()), fault.at.us() / 1000,
-                        fault.wait.us()};
+    entry.after = After{name_of(fault.after->node, topology),
+                        fault.after->did,
+                        static_cast<std::int64_t>(fault.after->lsn.value()),
+                        fault.at.us() / 1000,
+                        fault.wait.us(),
+                        fault.after->since,
+                        fault.after->nth};
   else
     strike_at(entry, fault.at);
   entry.node = name_of(fault.node, topology);
@@ -71,7 +75,7 @@ Scenario pinned(const Scenario& scenario, std::uint64_t seed) {
   Plan plan;
   Scenario result = draw_plan(scenario, seed, plan);
   const Topology& topology = topology_of(result);
-  result.seed = plan.world.seed;
+  result.seed = seed;
   result.cluster.*topology.size = only(plan.world.nodes - topology.uncounted());
   result.cluster.spares = only(plan.world.spares);
   result.clock.call_us = plan.world.clock.call_us;
@@ -85,10 +89,13 @@ Scenario pinned(const Scenario& scenario, std::uint64_t seed) {
     workload.writes = only(plan.writes);
     workload.value_bytes = only(static_cast<std::int64_t>(plan.value_bytes));
     workload.think_us = only(plan.think.us());
+    workload.burst = only(plan.burst);
+    workload.period_us = plan.period.us();
   }
   result.faults.clear();
   for (const PlannedFault& fault : plan.faults) result.faults.push_back(entry_of(fault, topology));
   result.random_faults = {};
+  result.shares = 0;
   return result;
 }
 

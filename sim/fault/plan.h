@@ -21,6 +21,8 @@ struct Plan {
   std::uint32_t writes = 0;  // of all clients together (reads, where there is nothing else)
   std::size_t value_bytes = 16;
   Duration think;
+  std::uint32_t burst = 1;
+  Duration period;
   std::uint32_t pipeline = 1;
   // The random faults begin within this time.
   std::int64_t fault_window_ms = 0;

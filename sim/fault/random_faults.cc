@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <span>
+#include <utility>
 
 #include "sim/spec/topology.h"
 
@@ -22,6 +23,12 @@ constexpr std::size_t kFixedLeaderMoments = 9;
 // another action under way, a node that is just back.
 constexpr std::array kActionMoments{Moment::election, Moment::election, Moment::append,
                                     Moment::action, Moment::start};
+// What `chained_percent` draws from: the event, and the steps of its node that follow.
+constexpr std::array kUsualCauses{Moment::recovery, Moment::recovery, Moment::recovery,
+                                  Moment::election, Moment::election, Moment::fault,
+                                  Moment::action};
+constexpr std::array kUsualSteps{Moment::append, Moment::syncing, Moment::sync, Moment::ship,
+                                 Moment::reply};
 constexpr std::string_view kLeadersActions[] = {"add", "promote", "remove", "transfer"};
 
 // Whether a fault that waits for an event of a disk is just as good in any role. The one that it
@@ -148,7 +155,11 @@ class Drawer {
     } else {  // all connections have the leader at one end
       fault.peer = fault.node == leader ? some_follower : leader;
     }
-    if (spec_.fault != FaultKind::inject_ack) aim(fault, nth);
+    if (is_chained(nth))
+      chain(fault, nth);
+    else if (spec_.fault != FaultKind::inject_ack)
+      aim(fault, nth);
+    if (is_for_victim(nth)) turn_on_victim(fault);
     switch (spec_.fault) {
       case FaultKind::black_hole:
       case FaultKind::partition: return partition(fault, nth, to);
@@ -234,6 +245,63 @@ class Drawer {
     fault.peer = NodeId();
   }
 
+  // Unless its kind asks otherwise, the first fault gives the others something to follow.
+  bool is_chained(std::uint64_t nth) const {
+    const std::int64_t percent =
+        std::max(nth > 0 ? all_.chained_percent : 0, spec_.chained_percent);
+    return row_of(spec_.fault).names_node() &&
+           choice_.percent(percent, Purpose::fault_chain, whom_, nth);
+  }
+
+  // Lets the fault follow what has just happened to a node: at once, after up to 200 ms, or after
+  // up to 16 of its steps, each order of magnitude equally often. It mostly strikes that node.
+  [[gnu::noinline]] void chain(PlannedFault& fault, std::uint64_t nth) const {
+    const auto detail = [&](std::uint64_t which, std::uint64_t bound) {
+      return below(bound, Purpose::fault_chain, which * 1000 + nth);
+    };
+    const auto one_of = [&](std::uint64_t which, std::vector<Moment> given,
+                            std::span<const Moment> usual) {
+      if (given.empty())
+        std::ranges::copy_if(usual, std::back_inserter(given),
+                             [this](Moment one) { return can_happen(one); });
+      return given[detail(which, given.size())];
+    };
+    ArmedMoment& after = fault.after.emplace();
+    after.did = one_of(1, all_.chained_to, kUsualCauses);
+    fault.at = Time() + milliseconds(fault.at.us() / 1000);
+    if (!spec_.after.empty() || (after.did != Moment::fault && detail(2, 2) == 0)) {
+      after.since = std::exchange(after.did, one_of(3, spec_.after, kUsualSteps));
+      after.nth = 1 + detail(4, after.did == Moment::truncation ? 3 : 16U >> detail(5, 4));
+    } else if (detail(3, 3) != 0) {
+      fault.wait = microseconds(offers_.slowed(detail(4, 200'000U >> detail(5, 10))));
+    }
+    if (detail(6, 5) != 0) fault.node = kWhoActed;
+  }
+
+  bool is_for_victim(std::uint64_t nth) const {
+    return all_.victim_percent > 0 &&
+           choice_.percent(all_.victim_percent, Purpose::fault_victim, whom_, nth);
+  }
+
+  void turn_on_victim(PlannedFault& fault) const {
+    fault.node =
+        NodeId(1 + static_cast<std::uint32_t>(choice_.below(nodes_, Purpose::fault_victim, 0, 0)));
+    fault.peer = NodeId();
+    if (fault.after) fault.after->node = fault.node;
+  }
+
+  bool can_happen(Moment event) const {
+    if (event == Moment::action) return draws(FaultKind::action);
+    if (event == Moment::syncing) return offers_.has_files;
+    return nodes_ > 1 || (event != Moment::election && event != Moment::ship);
+  }
+
+  bool draws(FaultKind kind) const {
+    return offers_.has_fault(kind) && std::ranges::any_of(all_.faults, [&](const RandomFault& one) {
+             return one.fault == kind && one.chance_percent > 0;
+           });
+  }
+
   void action(PlannedFault fault, std::uint64_t nth, std::vector<PlannedFault>& to) const {
     std::vector<std::string_view> names;
     for (const std::string& name : spec_.names.empty() ? offers_.actions : spec_.names)
@@ -289,14 +357,22 @@ class Drawer {
     down.restart_after = fault.lasts;
     down.lasts = fault.lasts = Duration();
     fault.among_last = choice_.in(spec_.among_last, Purpose::fault_detail, whom_, nth);
+    // One kind in each run, or the repair of coarse damage would hide a flipped bit.
     constexpr std::array kDamages{Damage::bit, Damage::bit, Damage::zeros, Damage::tail};
     if (offers_.has_files && fault.kind == FaultKind::damage_disk)
-      fault.how = kDamages[below(kDamages.size(), Purpose::fault_detail, 1000 + nth)];
+      fault.how = kDamages[below(kDamages.size(), Purpose::fault_detail, 1000)];
     to.push_back(fault);
     to.push_back(down);
+    // Damaged files mostly show only if their node comes to lead, so the leader goes down next.
+    if (!offers_.has_files || role_ != nullptr || fault.after || !draws(FaultKind::crash)) return;
+    down.node = kWhoLeads;
+    down.at = down.at + *down.restart_after + milliseconds(offers_.slowed(100));
+    down.restart_after = milliseconds(offers_.slowed(200));
+    if (below(4, Purpose::fault_next_leader, nth) != 0) to.push_back(down);
   }
 
   void partition(PlannedFault fault, std::uint64_t nth, std::vector<PlannedFault>& to) const {
+    if (is_for_victim(nth)) return to.push_back(fault);
     if (fault.after && fault.after->did == Moment::candidacy) return keep_leader_unaware(fault, to);
     if (elects_ && nodes_ > 3 && below(4, Purpose::fault_split, nth) == 0)
       return split(fault, nth, to);
@@ -350,10 +426,8 @@ class Drawer {
   // its first moments, and the old one is back before it: what only those two hold is decided then.
   void next_leader(const PlannedFault& silent, std::uint64_t nth,
                    std::vector<PlannedFault>& to) const {
-    const bool names_crashes = std::ranges::any_of(all_.faults, [](const RandomFault& one) {
-      return one.fault == FaultKind::crash && one.chance_percent > 0;
-    });
-    if (!offers_.has_fault(FaultKind::crash) || !(names_crashes || offers_.has_unnamed_crashes))
+    if (offers_.has_unnamed_crashes ? !offers_.has_fault(FaultKind::crash)
+                                    : !draws(FaultKind::crash))
       return;
     if (role_ != nullptr && !role_->has_leader) return;
     if (silent.node != kWhoLeads || silent.after || below(2, Purpose::fault_next_leader, nth) == 0)

@@ -23,6 +23,10 @@ Time shared_prefix_end(const Scenario& one, const Scenario& other) {
   if (size.min != size.max || left.faults.size() != one.faults.size() ||
       right.faults.size() != other.faults.size())
     return kNone;  // some seeds leave faults out
+  if (left.period != right.period ||
+      std::ranges::any_of(left.faults, &PlannedFault::awaits_recovery) !=
+          std::ranges::any_of(right.faults, &PlannedFault::awaits_recovery))
+    return kNone;
 
   // A fault's place in the plan is a part of the digest, and keys its draws.
   Time parts_at = Time::never();

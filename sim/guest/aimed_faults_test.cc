@@ -105,6 +105,77 @@ TEST_CASE("aimed faults: a leader is seen although the next late message deposes
             .starts_with("always_one_leader"));
 }
 
+TEST_CASE("aimed faults: one link resumes after the others") {
+  for (const std::string first : {"partition", "black_hole", "pause"}) {
+    INFO(first);
+    chat(R"("faults": [{"at_ms": 100, "node": "node-3", "for_ms": 200, "fault": ")" + first + R"("},
+        {"fault": "partition", "after": {"did": "recovery"}, "node": "actor", "peer": "node-3",
+         "for_ms": 400}])");
+    CHECK(count(3, 1, 101, 700) == 0);
+    CHECK(count(3, 2, 500, 700) >= 199);
+    CHECK(count(3, 1, 900, 1000) >= 99);
+  }
+}
+
+TEST_CASE("aimed faults: one counts the steps of the node that another event has named") {
+  const auto second_fault = [](const std::string& after) {
+    const RunResult run = chat(R"("network": {"short_write_percent": 0}, "faults": [
+        {"fault": "pause", "at_ms": 400, "node": "node-3", "for_ms": 100},
+        {"fault": "pause", "node": "actor", "for_ms": 1, "after": {)" +
+                               after + "}}]");
+    const auto event = std::ranges::find(run.events, 1U, &RunEvent::fault);
+    REQUIRE(event != run.events.end());
+    return std::to_string(event->peer) + " at " + std::to_string(event->at.us() / 1000);
+  };
+  CHECK(second_fault(R"("since": "recovery", "did": "ship", "nth": 21)") == "3 at 510");
+  CHECK(second_fault(R"("did": "fault", "wait_us": 7000)") == "3 at 407");
+  CHECK(second_fault(R"("node": "leader", "did": "ship", "from_ms": 350)") == "2 at 350");
+}
+
+TEST_CASE("aimed faults: drawn chains strike, and the load lasts as long as the faults") {
+  const GuestKind kind(Testing::of<Chatter>(), "test");
+  Scenario swarm = scenario_with(kind, R"("salt": 7,
+      "workload": {"writes": 40, "burst": {"min": 1, "max": 5}},
+      "random_faults": {"window_ms": 600, "chained_percent": 60, "spreads_load": true,
+                        "pause": {"chance_percent": 100, "count": 8, "for_ms": 5}})");
+  int chains = 0;
+  for (std::uint64_t seed = 0; seed < 8; ++seed) {
+    const RunResult run = Runner(kind).run(swarm, seed);
+    const Scenario drawn =
+        read_scenario(kind.format(), write_scenario(kind.format(), pinned(swarm, seed)), "");
+    CHECK(Runner(kind).run(drawn, drawn.seed).digest == run.digest);
+    for (std::size_t i = 0; i < drawn.faults.size(); ++i)
+      chains +=
+          drawn.faults[i].after && run.fault_fates[i].struck == FaultFate::Struck::in_time ? 1 : 0;
+    const RunResult told = Runner(kind).run(swarm, seed, {.records_events = true});
+    const auto last = std::ranges::find(told.events, 40U, &RunEvent::request);
+    REQUIRE(last != told.events.end());
+    CHECK(last->at.us() >= std::ranges::max(drawn.faults, {}, &FaultEntry::at_us).at_us);
+  }
+  CHECK(chains >= 10);
+  const std::uint64_t salted = Runner(kind).run(swarm, 0).digest;
+  swarm.salt = 0;
+  CHECK(Runner(kind).run(swarm, 7).digest == salted);
+}
+
+TEST_CASE("aimed faults: each seed has one victim, and a kind can have chains of its own") {
+  const GuestKind kind(Testing::of<Chatter>(), "test");
+  const Scenario swarm = scenario_with(kind, R"("random_faults": {
+      "window_ms": 600, "victim_percent": 100,
+      "black_hole": {"chance_percent": 100, "count": 3, "for_ms": 5},
+      "pause": {"chance_percent": 100, "count": 3, "for_ms": 5, "chained_percent": 100}})");
+  std::set<std::string> victims;
+  for (std::uint64_t seed = 0; seed < 20; ++seed) {
+    const std::vector<FaultEntry> faults = pinned(swarm, seed).faults;
+    const std::string& victim = *victims.insert(faults.at(0).node).first;
+    for (const FaultEntry& fault : faults) {
+      CHECK(fault.node + fault.peer == victim);
+      CHECK(fault.after.value_or(After()).node == (fault.fault == FaultKind::pause ? victim : ""));
+    }
+  }
+  CHECK(victims.size() >= 3);
+}
+
 TEST_CASE("aimed faults: a crash ends a freeze") {
   chat(R"("faults": [{"fault": "freeze", "at_ms": 100, "node": "node-1", "for_ms": 800},
       {"fault": "crash", "at_ms": 200, "node": "node-1", "restart_after_ms": 1}])");

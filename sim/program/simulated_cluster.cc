@@ -136,6 +136,7 @@ void SimulatedCluster::add_coverage(Coverage& to) const {
   if (around_->kernel().missed_holds > 0)
     to.observations[{Observation::Kind::remark, "no thread has reached a listed hold"}] = 1;
   to.costs = program_costs();
+  to.work = around_->kernel().calls;
   if (run().lists_build_ids) to.build_ids = bed_->build_ids(around_->kernel());
   if (options_.files_to.empty() || run().scenario->file == kTrialOfValues) return;
   for (const auto& [party, machine] : around_->kernel().machines) {

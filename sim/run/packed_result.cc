@@ -43,12 +43,12 @@ void members(Packing& each, Autopsy& of) {
 
 void members(Packing& each, Coverage& of) {
   each(of.probe_counts, of.reached, of.requests, of.observations, of.evidence, of.not_looked_at,
-       of.build_ids, of.costs);
+       of.build_ids, of.costs, of.work);
 }
 void members(Packing& each, RunEvent& of) {
   each(of.type, of.at, of.party, of.peer, of.text, of.caption, of.is_damaged, of.is_routine,
        of.detail, of.lesson, of.number, of.cause, of.step, of.bytes, of.fault, of.lasts, of.term,
-       of.request, of.is_write, of.outcome, of.salience, of.is_alarming);
+       of.request, of.is_write, of.outcome, of.salience, of.is_logged, of.is_alarming);
 }
 void members(Packing& each, RunResult& of) {
   each(of.violated, of.further_violations, of.not_judged, of.digest, of.happenings, of.ended_at,

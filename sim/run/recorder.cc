@@ -128,10 +128,11 @@ void Recorder::note(NodeId node, std::string text, std::string caption, NodeId p
 void Recorder::note_logged(NodeId node, std::string_view process, std::string_view line,
                            bool is_routine) {
   constexpr std::size_t kLongest = 1000;
-  const std::string label = log_label(line);
+  const std::string label = without_timestamp(log_label(line));
   RunEvent note = new_event(Type::note, node.value());
   note.text = reading::shown(std::string(process) + "| " + label, kLongest);
   note.is_routine = is_routine;
+  note.is_logged = true;
   note.is_alarming =
       std::ranges::any_of(reading::Words{"error", "fatal", "panic", "exception", "warn"},
                           [&](std::string_view word) { return reading::has_part(label, word); });

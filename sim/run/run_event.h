@@ -65,7 +65,8 @@ struct RunEvent {
   bool is_write = false;
   Outcome outcome = Outcome::ok;  // of an answer
   Salience salience = Salience::usual;
-  bool is_alarming = false;  // of a note: a program logs an error or a warning
+  bool is_logged = false;    // of a note: a program has printed it ...
+  bool is_alarming = false;  // ... as an error or a warning
 
   const std::string& words() const { return text.empty() ? detail : text; }
   bool is_of_node() const { return party != 0 && !is_client(party); }

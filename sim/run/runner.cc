@@ -59,6 +59,7 @@ bool Runner::set_up() {
     for (const std::size_t fault : options_.branch->spared) plan_.faults.at(fault).is_spared = true;
   world_.reset(plan_.world, cluster_->prepare(*scenario_, plan_.world), plan_.clients);
   recorder_.reset();
+  faults_.announce = nullptr;
   history_.reset();
   events_.clear();
   openings_.clear();
@@ -73,6 +74,7 @@ bool Runner::set_up() {
     recorder_.emplace(*scenario_, world_, *cluster_, options_.explains_messages,
                       options_.on_event ? tell : keep);
     if (options_.records_bytes) recorder_->keep_bytes();
+    faults_.announce = [this](const PlannedFault& fault) { recorder_->struck(fault); };
   }
   if (options_.records_history) history_.emplace(world_);
   is_watched_ = options_.records_events || options_.lists_openings;
@@ -137,6 +139,8 @@ void Runner::begin_clients() {
   settings.writes = plan_.writes;
   settings.value_bytes = plan_.value_bytes;
   settings.think = plan_.think;
+  settings.burst = plan_.burst;
+  settings.period = plan_.period;
   settings.pipeline = plan_.pipeline;
   settings.write_timeout = milliseconds(scenario_->cluster.write_timeout_ms);
   cluster_->equip(settings);
@@ -343,9 +347,7 @@ void Runner::strike(std::uint32_t alarm) {
 }
 
 void Runner::record(const PlannedFault* fault) {
-  if (fault == nullptr) return;
-  checker_->fault_struck(fault->kind);
-  if (recorder_) recorder_->struck(*fault);
+  if (fault != nullptr) checker_->fault_struck(fault->kind);
 }
 
 void Runner::step_ended() {

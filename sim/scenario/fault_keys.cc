@@ -21,13 +21,18 @@ Shape some_of() {
 
 Fields<After> after_keys() {
   return {{
-      field("node", &After::node, node_name(), "the node that acts; without it, any"),
+      field("node", &After::node, node_name(),
+            "the node that acts, or `leader` for the one at `from_ms`; without it, any"),
       field("did", &After::did, words(words_of<Moment>()),
             {"what it has just done; the fault model defines each word", Need::required}),
       field("lsn", &After::lsn, whole(0, kHighestLsn), {"to which LSN; 0 for any", kRecords}),
       field("from_ms", &After::from_ms, whole(0, kLongestMs), "earlier events do not count"),
       field("wait_us", &After::wait_us, whole(0, kLongestUs),
             "how long after the event it strikes"),
+      field("since", &After::since, words(words_of<Moment>()),
+            {"an event that must come first; from then on only its node counts", kUsersCode}),
+      field("nth", &After::nth, whole(1, kMostEvents),
+            {"the fault waits for this many events of the kind `did`", kUsersCode}),
   }};
 }
 
@@ -215,6 +220,9 @@ Fields<RandomFault> random_keys_of(const FaultRow& kind) {
   if (kind.kind != FaultKind::inject_ack && !kind.needs_cause)
     table.add(field("after", &RandomFault::after, some_of<Moment>(),
                     "each fault draws one of these events, and from its time on waits for it"));
+  if (kind.kind != FaultKind::inject_ack && kind.names_node())
+    table.add(field("chained_percent", &RandomFault::chained_percent, whole(0, 100),
+                    {"raises that of `random_faults` for this kind", kUsersCode}));
   return table;
 }
 
@@ -268,7 +276,20 @@ Fields<RandomFaultsSpec> random_fault_keys() {
               kRecords}),
        field("bunched_percent", &RandomFaultsSpec::bunched_percent, whole(0, 100),
              "percentage of the faults that begin within 0.4 to 400 ms of one instant that the "
-             "seed draws, so that they overlap")}};
+             "seed draws, so that they overlap"),
+       field("chained_percent", &RandomFaultsSpec::chained_percent, whole(0, 100),
+             {"percentage of the faults that wait for an event of `chained_to`, and then for a "
+              "short time or a few steps of its node",
+              kUsersCode}),
+       field("chained_to", &RandomFaultsSpec::chained_to, some_of<Moment>(),
+             {"by default `recovery`, `election`, `fault` and `action`", kUsersCode}),
+       field("victim_percent", &RandomFaultsSpec::victim_percent, whole(0, 100),
+             {"percentage of the faults that strike one node, the same for the whole run, "
+"and wait for its events; the others can then leave it behind", kUsersCode}),
+       field("spreads_load", &RandomFaultsSpec::spreads_load, of_kind(ShapeKind::flag),
+             {"whether each seed sets `workload.period_us`, and shortens `think_us`, so that the "
+              "requests last as long as its faults",
+              kUsersCode})}};
   for (const FaultRow& kind : kFaultRows) table.add(random_fault(kind));
   return table;
 }

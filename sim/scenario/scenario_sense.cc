@@ -93,8 +93,10 @@ void check_crash(const FaultEntry& crash, const Place& at, const Topology& topol
          "next_leader", "needs nodes that elect, the node `leader`, and a time");
 }
 
-void check_after(const After& after, const Place& at, const NodeNames& nodes) {
-  if (!after.node.empty()) nodes.check_numbered(after.node, at.key("node"));
+void check_after(const After& after, const Place& at, const NodeNames& nodes,
+                 const Topology& topology) {
+  if (!after.node.empty() && !means_leader(topology.node_named(after.node)))
+    nodes.check_numbered(after.node, at.key("node"));
   if (after.lsn != 0 && after.did > Moment::commit)
     at.key("lsn").complain(in_quotes(to_text(after.did)) +
                            " is not about one record: leave it out");
@@ -112,7 +114,7 @@ void check_holds(const FaultEntry& fault, const Place& at) {
 
 void check_fault(const FaultEntry& fault, const Place& at, const NodeNames& nodes,
                  const Topology& topology) {
-  if (fault.after) check_after(*fault.after, at.key("after"), nodes);
+  if (fault.after) check_after(*fault.after, at.key("after"), nodes, topology);
   if (!row_of(fault.fault).names_node()) return;
   if (fault.node != "actor")
     nodes.check(fault.node, at.key("node"));
@@ -167,9 +169,14 @@ void check_visible_events(const Scenario& scenario, Features features, const Pla
       place.complain(in_quotes(to_text(did)) +
                      " can't be seen in these nodes (events: " + joined(seen) + ")");
   };
-  for (std::size_t i = 0; i < scenario.faults.size(); ++i)
-    if (const auto& after = scenario.faults[i].after)
-      check(after->did, at.key("faults").item(i).key("after").key("did"));
+  for (std::size_t i = 0; i < scenario.faults.size(); ++i) {
+    const std::optional<After>& after = scenario.faults[i].after;
+    if (after) check(after->did, at.key("faults").item(i).key("after").key("did"));
+    if (after && after->since)
+      check(*after->since, at.key("faults").item(i).key("after").key("since"));
+  }
+  for (const Moment cause : scenario.random_faults.chained_to)
+    check(cause, at.key("random_faults").key("chained_to"));
   for (const RandomFault& fault : scenario.random_faults.faults)
     for (const Moment did : fault.after)
       check(did, at.key("random_faults").key(to_text(fault.fault)).key("after"));
@@ -200,6 +207,7 @@ Words visible_events(Features features) {
   Words seen{"append", "sync", "ship", "reply", "election", "start", "action"};
   if (has_all(features, kNamedFiles)) seen.insert(seen.end(), {"truncation", "syncing"});
   if (has_all(features, kCalledCode)) seen.insert(seen.end(), {"probe", "snapshot", "candidacy"});
+  seen.insert(seen.end(), {"fault", "recovery"});
   return seen;
 }
 

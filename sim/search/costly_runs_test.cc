@@ -194,23 +194,32 @@ TEST_CASE("costly runs: a sweep that is called off in an endless story has its v
   CHECK_FALSE(has(text_of(result), kNotAlone));
 }
 
-TEST_CASE("costly runs: a sweep that chooses its seeds is the sweep of those seeds") {
-  const ScriptedKind kind;
-  const std::vector<Scenario> scenarios(2, kind.two_crashes);
-  std::int64_t now_us = 0;
-  std::vector<std::uint64_t> told;
-  SweepOptions options{.plan = {.last_seed = 999'999}, .jobs = {2}, .progress = {}};
-  options.wall_us = [&now_us] { return now_us; };
-  options.progress = [&now_us](std::uint64_t runs, auto, auto) { now_us = runs < 6 ? 0 : 500; };
-  options.fits_us = 120;
-  options.fitted = [&told](std::uint64_t last_seed) { told.push_back(last_seed); };
-  const reports::SweepResult fitted = sweep(kind, scenarios, options);
-  CHECK(told == std::vector<std::uint64_t>{3});  // the time is up in its fourth turn
-  const reports::SweepResult plain =
-      sweep(kind, scenarios, {.plan = {.last_seed = 3}, .jobs = {1}, .progress = {}});
-  CHECK(fitted.runs == 8);
-  CHECK(fitted.digest == plain.digest);
-  CHECK(fitted.plan == plain.plan);
+TEST_CASE("costly runs: the story of a sweep's failure takes one more run") {
+  ScriptedKind kind;
+  kind.on_start = [](const Start& start) {
+    start.require(start.nth < 2, "it starts at most twice");
+  };
+  CHECK(has(text_of(swept(kind, 1)), "FAULT: node-1"));
+  CHECK(kind.counts->runs == 2);
+}
+
+TEST_CASE("costly runs: why judges all faults first, and has no curve if it is cut short") {
+  ScriptedKind kind;
+  kind.on_start = [](const Start& start) {
+    start.require(start.world.now() < Time(45'000), "it starts early");
+  };
+  std::atomic<bool> is_over = false;
+  for (const std::uint64_t most : {2U, 36U}) {
+    is_over = false;
+    const WhyOptions options{.runs = 8, .jobs = {1, &is_over}, .progress = [&](std::uint64_t runs) {
+                               is_over = runs >= most;
+                             }};
+    const reports::Why result = why(kind, kind.two_crashes, 1, options).value();
+    REQUIRE(result.faults.size() == 2);
+    CHECK((!result.faults[0].is_needed && result.faults[1].is_needed));
+    CHECK(result.faults[1].runs == (most == 2 ? 0 : 8));
+    CHECK((result.is_cut_short && result.chances.empty()));
+  }
 }
 
 TEST_CASE("costly runs: branches share their prefix, and are the runs from the start") {

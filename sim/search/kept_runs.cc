@@ -20,7 +20,7 @@ constexpr std::uint64_t kRunsNearMended = 96;
 
 // The searches near so many failures share half of a sweep's time, or a second.
 std::optional<std::int64_t> search_us(const SweepOptions& options, std::size_t failures) {
-  const auto sweep_us = options.plan.lasts_us ? options.plan.lasts_us : options.fits_us;
+  const auto sweep_us = options.plan.lasts_us;
   if (!sweep_us) return {};
   return std::max<std::int64_t>(*sweep_us / 2, 1'000'000) / static_cast<std::int64_t>(failures);
 }

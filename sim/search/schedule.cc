@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <bit>
 #include <cmath>
+#include <set>
 
 #include "sim/fault/variations.h"
 
@@ -15,6 +16,7 @@ constexpr std::uint64_t kTestsPart = 10;  // regression tests get one part in te
 constexpr double kVariationsPerShare = 5;
 
 constexpr std::uint64_t kFirstStage = 16;  // runs
+constexpr double kSharesPerFirstRun = 5;
 constexpr double kLongestLead = 32;
 
 // At the end of a round the jobs wait for its slowest run, and the workers of the next one must set
@@ -59,7 +61,7 @@ std::uint64_t Schedule::Seeds::operator[](std::uint64_t nth) const {
 
 Schedule::Schedule(const std::vector<Scenario>& scenarios, const SweepPlan& plan, int jobs)
     : lasts_us_(plan.lasts_us),
-      takes_turns_(plan.takes_turns),
+      has_costly_runs_(plan.has_costly_runs),
       jobs_(static_cast<std::uint64_t>(jobs)),
       reached_(plan.first_seed) {
   const bool has_swarms = std::any_of(scenarios.begin(), scenarios.end(), is_swarm);
@@ -69,17 +71,16 @@ Schedule::Schedule(const std::vector<Scenario>& scenarios, const SweepPlan& plan
     const bool is_test = own && has_swarms;
     const std::uint64_t span = (plan.last_seed - plan.first_seed) / (is_test ? kTestsPart : 1);
     const Seeds seeds(lanes_.size(), own, plan.first_seed, plan.first_seed + span, plan.shard);
-    const double shares = 1 + static_cast<double>(scenario.variations.size()) / kVariationsPerShare;
+    const double shares =
+        scenario.shares > 0
+            ? static_cast<double>(scenario.shares)
+            : 1 + static_cast<double>(scenario.variations.size()) / kVariationsPerShare;
     lanes_.push_back({.seeds = seeds, .is_test = is_test, .shares = shares, .left = seeds.size()});
   }
-  if (!takes_turns_ || lasts_us_ || lanes_.empty()) return;
-  const double least = std::ranges::min(lanes_, {}, &Lane::shares).shares;
-  for (Lane& lane : lanes_)
-    lane.lead = static_cast<std::uint64_t>(std::lround(lane.shares / least));
-  are_leads_final_ = true;
 }
 
-void Schedule::add_runs(std::size_t scenario, std::uint64_t most, std::vector<PlannedRun>& round) {
+void Schedule::add_runs(std::size_t scenario, std::uint64_t most,
+                        std::vector<PlannedRun>& round) const {
   const Lane& lane = lanes_[scenario];
   for (std::uint64_t n = 0; n < std::min(most, lane.left); ++n)
     round.push_back({scenario, lane.seeds[lane.runs + n]});
@@ -87,6 +88,8 @@ void Schedule::add_runs(std::size_t scenario, std::uint64_t most, std::vector<Pl
 
 // Without a time limit a round has all the stages that can be foreseen.
 std::vector<PlannedRun> Schedule::next_round(std::int64_t elapsed_us) {
+  if (has_costly_runs_)
+    return is_out_of_time(elapsed_us) ? std::vector<PlannedRun>() : next_costly_round();
   std::vector<PlannedRun> round = next_stage(elapsed_us);
   if (lasts_us_) return round;
   Schedule ahead = *this;
@@ -99,15 +102,43 @@ std::vector<PlannedRun> Schedule::next_round(std::int64_t elapsed_us) {
   return round;
 }
 
+// A round adds half as many runs as there have been.
+std::vector<PlannedRun> Schedule::next_costly_round() const {
+  std::vector<PlannedRun> round;
+  std::uint64_t runs = 0;
+  double swarms = 0, tests = 0;
+  for (std::size_t i = 0; i < lanes_.size(); ++i) {
+    const Lane& lane = lanes_[i];
+    if (lane.counted_runs == 0)
+      add_runs(i, 1 + static_cast<std::uint64_t>(lane.shares / kSharesPerFirstRun), round);
+    runs += lane.counted_runs;
+    (lane.is_test ? tests : swarms) += lane.shares;
+  }
+  if (!round.empty()) return round;
+  // The lanes by their work per share, in the middle of their next run.
+  std::set<std::pair<double, std::size_t>> queue;
+  std::vector<std::uint64_t> planned(lanes_.size());
+  const auto enqueue = [&](std::size_t i) {
+    const Lane& lane = lanes_[i];
+    if (planned[i] == lane.left) return;
+    const std::uint64_t work = lane.work + lane.work / lane.counted_runs * (2 * planned[i] + 1) / 2;
+    const double all = lane.is_test ? tests * (kTestsPart - 1) : swarms;
+    queue.emplace(static_cast<double>(work) * all / lane.shares, i);
+  };
+  for (std::size_t i = 0; i < lanes_.size(); ++i) enqueue(i);
+  while (!queue.empty() && round.size() < std::clamp(runs / 2, kFirstStage, kRoundRunsPerJob)) {
+    const std::size_t i = queue.extract(queue.begin()).value().second;
+    round.push_back({i, lanes_[i].seeds[lanes_[i].runs + planned[i]++]});
+    enqueue(i);
+  }
+  return round;
+}
+
 std::vector<PlannedRun> Schedule::next_stage(std::int64_t elapsed_us) {
   std::vector<PlannedRun> round;
-  if (is_in_first_round() || (takes_turns_ && !lasts_us_)) {
-    std::uint64_t fewest = UINT64_MAX;
-    for (const Lane& lane : lanes_)
-      if (lane.left > 0) fewest = std::min(fewest, lane.runs / lane.lead);
+  if (is_in_first_round()) {
     for (std::size_t i = 0; i < lanes_.size(); ++i)
-      if (const Lane& lane = lanes_[i]; lane.runs / lane.lead == fewest)
-        add_runs(i, lane.lead - lane.runs % lane.lead, round);
+      if (lanes_[i].runs == 0) add_runs(i, 1, round);
     return round;
   }
   if (is_out_of_time(elapsed_us)) return round;
@@ -150,9 +181,13 @@ std::vector<double> Schedule::runs_owed(std::int64_t elapsed_us) const {
   return owed;
 }
 
-void Schedule::played(const PlannedRun& run, std::int64_t took_us, std::uint64_t events) {
+void Schedule::played(const PlannedRun& run, std::int64_t took_us, std::uint64_t work) {
   Lane& lane = lanes_[run.scenario];
-  if (lane.runs < kFirstStage) lane.first_events += events;
+  if (lane.runs < kFirstStage) lane.first_events += work;
+  // A run that has died has counted nothing.
+  lane.work += work > 0 ? work : most_work_;
+  most_work_ = std::max(most_work_, work);
+  ++lane.counted_runs;
   ++lane.runs;
   --lane.left;
   lane.spent_us += static_cast<double>(std::max<std::int64_t>(took_us, 1));
@@ -169,29 +204,11 @@ void Schedule::skip(std::size_t scenario, std::uint64_t runs, double took_us,
 }
 
 void Schedule::wind_down(std::size_t scenario) {
-  const std::uint64_t end = lasts_us_ ? kFirstStage : stage_end();
+  const std::uint64_t end = has_costly_runs_ ? 0 : lasts_us_ ? kFirstStage : stage_end();
   for (Lane& lane : lanes_)
     lane.left = std::min(lane.left, end * lane.lead - std::min(lane.runs, end * lane.lead));
   lanes_[scenario].left = 1;
   are_leads_final_ = true;
-}
-
-void Schedule::limit(std::uint64_t runs) {
-  const std::uint64_t most = longest_lead();
-  for (Lane& lane : lanes_) {
-    const std::uint64_t own = (runs * lane.lead + most - 1) / most;
-    lane.left = std::min(lane.left, own - std::min(own, lane.runs));
-  }
-}
-
-std::uint64_t Schedule::longest_lead() const {
-  return std::ranges::max(lanes_, {}, &Lane::lead).lead;
-}
-
-std::uint64_t Schedule::runs_per_turn() const {
-  std::uint64_t runs = 0;
-  for (const Lane& lane : lanes_) runs += lane.lead;
-  return runs;
 }
 
 // Once the first stage is over.

@@ -8,9 +8,11 @@
 // long the prefixes get. The first round has one run of every scenario. Without a time limit they
 // then advance together, in stages that end after 16, 32, 64, ... runs of the most expensive swarm.
 // The others run ahead, so that each gets its share of the work. The work is counted in the events
-// of the first 16 runs: unlike time, that is the same on every machine. Costly runs take
-// turns instead, since a whole sweep of them may be shorter than a stage. In a turn each scenario
-// has one run, and a swarm with many more variations than the others has several.
+// of the first 16 runs: unlike time, that is the same on every machine.
+//
+// A whole sweep of costly runs may be shorter than a stage, so they have one order, with or without
+// a time limit: the next run is of the scenario that is furthest below its share of the counted
+// work. Within a round that work is estimated, so the order does not depend on the jobs.
 #pragma once
 
 #include <cstdint>
@@ -38,7 +40,7 @@ struct SweepPlan {
   // time limit, all together of the time. Otherwise they are run like swarms.
   bool favours_swarms = false;
   Shard shard = {};
-  bool takes_turns = false;  // in place of stages
+  bool has_costly_runs = false;
 };
 
 // All that the shards of one sweep must agree on.
@@ -52,20 +54,17 @@ class Schedule {
 
   // The next runs; none when the sweep is over. Those that are not reported as played come again.
   std::vector<PlannedRun> next_round(std::int64_t elapsed_us);
-  void played(const PlannedRun& run, std::int64_t took_us, std::uint64_t events = 1);
   // That scenario gets no further run. The rest of the round must be planned again.
   void drop(std::size_t scenario) { lanes_[scenario].left = 0; }
+  // `work`: its events, and what Coverage::work adds.
+  void played(const PlannedRun& run, std::int64_t took_us, std::uint64_t work = 1);
   // An earlier process has made the first `runs` of this scenario. Call it before any round.
   void skip(std::size_t scenario, std::uint64_t runs, double took_us, std::uint64_t events);
   // The run that is about to be reported as played has failed, and the sweep should end soon. Its
   // scenario runs no further seed. The others finish their stage or, under a time limit, their
-  // first one: so none is left out, and where they end does not depend on the jobs.
+  // first one: so none is left out, and where they end does not depend on the jobs. A sweep of
+  // costly runs ends at once.
   void wind_down(std::size_t scenario);
-  // These three are for costly runs. The scenario with the longest lead gets that many runs, and
-  // the others their part of it, unless they have had more.
-  void limit(std::uint64_t runs);
-  std::uint64_t longest_lead() const;
-  std::uint64_t runs_per_turn() const;
 
   // Never before each scenario has had a run.
   bool is_out_of_time(std::int64_t elapsed_us) const;
@@ -99,12 +98,15 @@ class Schedule {
     std::uint64_t left = 0;
     std::uint64_t runs = 0;
     double spent_us = 0;
+    std::uint64_t counted_runs = 0;  // those that were not skipped ...
+    std::uint64_t work = 0;          // ... and their sum
     std::uint64_t first_events = 0;  // of its first stage
-    std::uint64_t lead = 1;          // its stages or turns are this many times as long
+    std::uint64_t lead = 1;          // its stages are this many times as long
   };
 
   std::vector<PlannedRun> next_stage(std::int64_t elapsed_us);
-  void add_runs(std::size_t scenario, std::uint64_t most, std::vector<PlannedRun>& round);
+  std::vector<PlannedRun> next_costly_round() const;
+  void add_runs(std::size_t scenario, std::uint64_t most, std::vector<PlannedRun>& round) const;
   std::vector<double> runs_owed(std::int64_t elapsed_us) const;
   bool is_in_first_round() const;
   void set_leads();
@@ -112,9 +114,10 @@ class Schedule {
   std::uint64_t stage_end() const;
 
   std::optional<std::int64_t> lasts_us_;
-  bool takes_turns_;
+  bool has_costly_runs_;
   std::uint64_t jobs_;
   std::uint64_t reached_;
+  std::uint64_t most_work_ = 1;  // of one run
   bool are_leads_final_ = false;
   std::vector<Lane> lanes_;  // by scenario
 };

@@ -124,16 +124,27 @@ TEST_CASE("without a time limit the workers start only twice") {
   }
 }
 
-TEST_CASE("in a turn of costly runs a swarm with many variations has several, also under a limit") {
-  Scenario large = swarm();
-  large.variations.resize(10);
-  for (Variation& variation : large.variations) variation.apply = [](Scenario&) {};
-  Schedule schedule({swarm(), large}, {.takes_turns = true}, 1);
-  CHECK(schedule.runs_per_turn() == 4);
-  schedule.limit(6);
-  Seeds order;
-  for (const PlannedRun& run : schedule.next_round(0)) order.push_back(run.scenario);
-  CHECK(order == Seeds{0, 1, 1, 1, 0, 1, 1, 1});
+TEST_CASE("costly swarms share the work, in one order whatever the jobs, the times and the limit") {
+  Scenario weighty = swarm();
+  weighty.shares = 3;
+  const std::uint64_t work[] = {8000, 1000, 1000, 0};  // the last one's runs die
+  const auto order = [&](int jobs, std::optional<std::int64_t> lasts_us) {
+    Schedule schedule({swarm(), swarm(), weighty, swarm()},
+                      {.lasts_us = lasts_us, .has_costly_runs = true}, jobs);
+    Seeds scenarios;
+    while (scenarios.size() < 340)
+      for (const PlannedRun& run : schedule.next_round(0)) {
+        schedule.played(run, run.scenario == 1 ? jobs : 1, work[run.scenario]);
+        scenarios.push_back(run.scenario);
+      }
+    scenarios.resize(340);
+    return scenarios;
+  };
+  const Seeds first = order(1, {});
+  CHECK(first == order(64, 1000));
+  Seeds runs(4);
+  for (const std::uint64_t scenario : first) ++runs[scenario];
+  CHECK(runs == Seeds{10, 80, 240, 10});
 }
 
 TEST_CASE("any number of shards plays each run exactly once") {

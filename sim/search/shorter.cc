@@ -18,7 +18,7 @@ bool offer_changed(const Scenario& from, const Attempt& attempt, const ScenarioC
 
 // When it strikes, or begins to wait for its moment.
 std::int64_t start_us(const FaultEntry& fault) {
-  return fault.after ? fault.after->from_ms * 1000 : fault.at_ms * 1000 + fault.at_us;
+  return fault.after ? fault.after->from_ms * 1000 : fault.time_us();
 }
 
 // `moved` maps microseconds, and keeps their order.

@@ -291,7 +291,7 @@ void plainer_faults(const NodeKind&, const Scenario& from, const Attempt& attemp
         with([&](FaultEntry& copy) { copy.*member = value; });
     };
     if (!fault.after)
-      for (const std::int64_t us : rounder(fault.at_ms * 1000 + fault.at_us))
+      for (const std::int64_t us : rounder(fault.time_us()))
         with([us](FaultEntry& copy) { copy.at_ms = us / 1000, copy.at_us = 0; });
     lowered(&FaultEntry::for_ms, fault.fault == FaultKind::action ? 0 : 1);
     // Otherwise several short holds of threads take the place of one long hold.

@@ -14,7 +14,7 @@ namespace quorate::sim {
 namespace {
 
 SweepPlan plan_for(const NodeKind& kind, SweepPlan plan) {
-  plan.takes_turns = !kind.shares_process();
+  plan.has_costly_runs = !kind.shares_process();
   return plan;
 }
 
@@ -26,7 +26,6 @@ Sweeper::Sweeper(const NodeKind& kind, const std::vector<Scenario>& scenarios,
       scenarios_(scenarios),
       options_(options),
       plan_(plan_for(kind, options.plan)),
-      is_fitted_(!options.fits_us),
       schedule_(scenarios, plan_, std::max(options.jobs.count, 1)),
       tally_(kind, scenarios, options.history) {}
 
@@ -93,19 +92,13 @@ reports::SweepResult Sweeper::run() {
   };
   const auto take = [&](std::size_t nth, const RunResult& outcome) {
     const PlannedRun& planned = round[nth];
-    const bool is_costly = plan_.takes_turns;
+    const bool is_costly = plan_.has_costly_runs;
     const bool stops =
         (outcome.violated || (outcome.is_given_up() && !is_costly)) && !options_.keep_going;
-    if (stops && !is_costly) schedule_.wind_down(planned.scenario);
-    schedule_.played(planned, outcome.took_us, outcome.happenings);
-    if (stops && is_costly) schedule_.limit(0);
+    if (stops) schedule_.wind_down(planned.scenario);
+    schedule_.played(planned, outcome.took_us, outcome.happenings + outcome.coverage.work);
     const bool is_news = tally_.add(planned, outcome);
-    bool is_over = schedule_.is_out_of_time(elapsed_us());
-    if (options_.fits_us) {
-      if (!is_fitted_ && !stops) fit_seeds(outcome);
-      total = is_fitted_ ? tally_.runs() + schedule_.runs_left() : 0;
-      is_over = schedule_.runs_left() == 0;
-    }
+    const bool is_over = schedule_.is_out_of_time(elapsed_us());
     if (options_.checkpoint && (is_news || checkpoints.is_due(took_us_)))
       options_.checkpoint(so_far());
     const reports::SweptScenario& swept = tally_.swept(planned.scenario);
@@ -116,7 +109,7 @@ reports::SweepResult Sweeper::run() {
     if (options_.progress)
       options_.progress(tally_.runs(), total,
                         tally_.violations() + (earlier_ ? earlier_->violations : 0));
-    // After a stop the rest of the round is planned anew.
+    // After a stop the rest of the round is planned again.
     return !stops && !is_over && !options_.jobs.is_interrupted();
   };
   while (!options_.jobs.is_interrupted()) {
@@ -135,37 +128,14 @@ reports::SweepResult Sweeper::run() {
     }
   }
   elapsed_us();
-  if (!is_fitted_) end_after(schedule_.reached() - plan_.first_seed + 1);
   return result(options_.jobs.is_interrupted());
-}
-
-// By the first whole turns, once they have taken a twelfth of the time.
-void Sweeper::fit_seeds(const RunResult& last) {
-  runs_us_ += std::max<std::int64_t>(last.took_us, 1);
-  const std::uint64_t per_turn = schedule_.runs_per_turn();
-  if (tally_.runs() % per_turn != 0 || took_us_ < *options_.fits_us / 12) return;
-  const std::uint64_t done = tally_.runs() / per_turn * schedule_.longest_lead();
-  const std::int64_t left_us =
-      std::max<std::int64_t>(*options_.fits_us - took_us_, 0) * std::max(options_.jobs.count, 1);
-  const std::uint64_t seeds =
-      done + done * static_cast<std::uint64_t>(left_us) / static_cast<std::uint64_t>(runs_us_);
-  std::uint64_t unit = 1;  // two digits are all that is known
-  while (seeds / unit >= 100) unit *= 10;
-  end_after(std::min(std::max(seeds / unit * unit, done), plan_.last_seed - plan_.first_seed + 1));
-}
-
-void Sweeper::end_after(std::uint64_t seeds) {
-  is_fitted_ = true;
-  plan_.last_seed = plan_.first_seed + seeds - 1;
-  schedule_.limit(seeds);
-  if (options_.fitted) options_.fitted(plan_.last_seed);
 }
 
 reports::SweepResult Sweeper::result(bool is_interrupted) {
   const SweepPlan& plan = plan_;
   reports::SweepResult sum = tally_.sum();
   sum.interrupted = is_interrupted;
-  const bool stops_undecided = !plan.takes_turns && !given_up_text(sum).empty();
+  const bool stops_undecided = !plan.has_costly_runs && !given_up_text(sum).empty();
   sum.stopped_early = (sum.violations > 0 || stops_undecided) && !options_.keep_going;
   sum.first_seed = plan.first_seed;
   sum.last_seed =

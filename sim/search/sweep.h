@@ -33,10 +33,6 @@ struct SweepOptions {
   std::function<void(reports::SweepResult)> checkpoint = {};
   std::string commit = {};
   std::uint64_t build = 0;  // see reports::Resume
-  // For costly runs and a plan of plain seeds that is not split: the sweep lowers the last seed so
-  // that it takes about this long, and tells it once. It is then the sweep of that plan.
-  std::optional<std::int64_t> fits_us = {};
-  std::function<void(std::uint64_t last_seed)> fitted = {};
 };
 
 // One sweep. All three arguments must outlive it.
@@ -59,16 +55,12 @@ class Sweeper {
 
  private:
   bool repeats(reports::SweepResult& earlier) const;
-  void fit_seeds(const RunResult& last);
-  void end_after(std::uint64_t seeds);
   reports::SweepResult result(bool is_interrupted);
 
   const NodeKind& kind_;
   const std::vector<Scenario>& scenarios_;
   const SweepOptions& options_;
   SweepPlan plan_;
-  bool is_fitted_;            // or needs no fitting
-  std::int64_t runs_us_ = 0;  // until then
   Schedule schedule_;
   Tally tally_;
   std::optional<reports::SweepResult> earlier_;

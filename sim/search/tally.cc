@@ -111,7 +111,7 @@ bool Tally::add_broken(const PlannedRun& run, const RunResult& result) {
   const reports::Failure& failure = add_failure(result_, part);
   for (const reports::BrokenSeeds& broken : failure.broken)
     if (broken.scenario == run.scenario && broken.seeds.front() == run.seed)
-      firsts_[{run.scenario, run.seed}] = violated;
+      firsts_[{run.scenario, run.seed}] = result;
   const auto index = static_cast<std::size_t>(&failure - result_.failures.data());
   return is_first_of_scenario || (runs_of(failure) == 1 && gets_story(result_.failures, index));
 }
@@ -172,13 +172,26 @@ std::vector<std::string> Tally::idle_faults(std::size_t index) const {
   return idle;
 }
 
+reports::ReplayResult Tally::story_of_first(const RunId& run) const {
+  const Scenario& scenario = scenarios_[run.first];
+  const RunResult& failed = firsts_.at(run);
+  try {
+    if (!kind_.shares_process() && !history_)
+      if (auto story = retell(kind_, scenario, run.second, failed)) {
+        kind_.diagnose(scenario, *failed.violated, *story);
+        return *story;
+      }
+  } catch (const CannotRun&) {  // story_of() meets it again
+  }
+  return story_of(kind_, scenario, run.second, *failed.violated, history_);
+}
+
 void Tally::tell_stories(reports::SweepResult& sum) {
   const auto story = [this](const RunId& run) {
-    if (!stories_.contains(run))
-      stories_[run] = story_of(kind_, scenarios_[run.first], run.second, firsts_.at(run), history_);
+    if (!stories_.contains(run)) stories_[run] = story_of_first(run);
     return stories_[run];
   };
-  for (const auto& [run, violated] : firsts_)
+  for (const auto& [run, result] : firsts_)
     if (auto& first = sum.scenarios[run.first].first; !first) first = story(run);
   for (std::size_t i = 0; i < sum.failures.size(); ++i) {
     const reports::BrokenSeeds& broken = sum.failures[i].broken.front();

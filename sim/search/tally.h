@@ -53,6 +53,7 @@ class Tally {
   bool add_broken(const PlannedRun& run, const RunResult& result);
   void count_fault_pairs(reports::SweepResult& sum) const;
   std::vector<std::string> idle_faults(std::size_t index) const;
+  reports::ReplayResult story_of_first(const RunId& run) const;
   void tell_stories(reports::SweepResult& sum);
 
   const NodeKind& kind_;
@@ -64,7 +65,7 @@ class Tally {
   std::vector<std::int64_t> spent_us_;                   // by scenario
   std::vector<Struck> struck_;                           // by scenario
   std::map<FaultKindSet, std::uint64_t> runs_by_kinds_;  // of the faults that struck
-  std::map<RunId, Violated> firsts_;  // runs that were the first of a failure in their scenario
+  std::map<RunId, RunResult> firsts_;  // runs that were the first of a failure in their scenario
   std::map<RunId, reports::ReplayResult> stories_;
   std::vector<reports::Resume::Sample> samples_;
 };

@@ -57,14 +57,13 @@ class WhySearch {
   reports::Why search() {
     constexpr std::size_t kEvenPoints = 4, kMostFaultPoints = 8, kMostPoints = 60;
     const std::size_t last = instants_.size() - 1;
+    judge_faults();
+    compare_rates(/*needed=*/true);
     for (std::size_t n = 0; n <= kEvenPoints; ++n) measure(last * n / kEvenPoints);
-    reports::Why why{options_.runs, {}, {}, false};
+    if (is_cut_short_) failed_.clear();  // too few points for a curve
+    std::size_t fault_points = 0;
     for (const auto& [fault, first] : faults_) {
-      if (std::optional<reports::FaultNeed> need = need_of(fault, first))
-        why.faults.push_back(std::move(*need));
-      if (why.faults.empty() || !why.faults.back().is_needed ||
-          why.faults.size() > kMostFaultPoints)
-        continue;
+      if (!first.is_needed || ++fault_points > kMostFaultPoints) continue;
       const auto instant = std::ranges::lower_bound(instants_, Time(first.at_us), {}, &Instant::at);
       if (instant == instants_.end()) continue;
       measure(static_cast<std::size_t>(instant - instants_.begin()) - 1);
@@ -75,9 +74,9 @@ class WhySearch {
         measure(*middle);
       else
         break;
-    why.chances = chances();
-    why.is_cut_short = is_cut_short_;
-    why.without_verdict = without_verdict_;
+    compare_rates(/*needed=*/false);
+    reports::Why why{options_.runs, chances(), {}, is_cut_short_, without_verdict_};
+    for (const auto& [fault, need] : faults_) why.faults.push_back(need);
     return why;
   }
 
@@ -150,23 +149,45 @@ class WhySearch {
     if (const auto failed = count_failures(options_.runs, branch)) failed_[instant] = *failed;
   }
 
-  // It is needed if the run itself does not fail without it, and the runs near it much more rarely.
-  std::optional<reports::FaultNeed> need_of(std::size_t fault, reports::FaultNeed need) {
-    const Time after(need.at_us - 1);
-    const auto with = count_failures(options_.runs, [&](std::uint64_t nth) {
-      return Branch{after, dice_of(nth), {}};
-    });
-    const auto without = count_failures(options_.runs, [&](std::uint64_t nth) {
-      return Branch{after, dice_of(nth), {fault}};
-    });
-    const auto itself = count_failures(1, [&](std::uint64_t) {
-      return Branch{after, {}, {fault}};
-    });
-    if (!with || !without || !itself) return {};
-    need.failed_with = *with;
-    need.failed_without = *without;
-    need.is_needed = *itself == 0 && 2 * *without <= *with;
-    return need;
+  // One run for each: a fault is not needed if the run itself also fails without it. The last ones
+  // come first, as they matter most often, and those that time leaves unjudged are dropped.
+  void judge_faults() {
+    for (auto one = faults_.rbegin(); one != faults_.rend(); ++one) {
+      const auto failed = count_failures(1, [&](std::uint64_t) {
+        return Branch{Time(one->second.at_us - 1), {}, {one->first}};
+      });
+      if (!failed) {
+        faults_.erase(faults_.begin(), one.base());
+        return;
+      }
+      one->second.is_needed = *failed == 0;
+    }
+  }
+
+  // Nor is it needed if the runs near this one fail about as often without it. The faults take
+  // turns, so that all have a result if time runs out.
+  void compare_rates(bool needed) {
+    constexpr std::uint64_t kFirstTurn = 4;
+    std::vector<std::pair<std::size_t, reports::FaultNeed>*> open;
+    for (auto& one : faults_)
+      if (one.second.runs == 0 && one.second.is_needed == needed) open.push_back(&one);
+    for (std::uint64_t made = 0, more = 0; made < options_.runs; made += more) {
+      more = std::min(std::max(2 * made, kFirstTurn), options_.runs - made);
+      for (auto* const one : open) {
+        reports::FaultNeed& need = one->second;
+        const auto failures = [&](const std::vector<std::size_t>& spared) {
+          return count_failures(more, [&](std::uint64_t nth) {
+            return Branch{Time(need.at_us - 1), dice_of(made + nth), spared};
+          });
+        };
+        const auto with = failures({}), without = failures({one->first});
+        if (!with || !without) return;
+        need.runs += more;
+        need.failed_with += *with;
+        need.failed_without += *without;
+        need.is_needed = needed && 2 * need.failed_without <= need.failed_with;
+      }
+    }
   }
 
   // By at least two standard errors of the difference.

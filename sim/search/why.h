@@ -1,4 +1,4 @@
-// Finds out when a failure became likely, and which of the run's faults it needs.
+// Finds out which of a run's faults its failure needs, and then when it became likely.
 //
 // A run can be repeated up to any instant and continued with different dice: different delays,
 // requests and random numbers, and each fault that is still to come only in half of the runs. The

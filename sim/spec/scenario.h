@@ -129,6 +129,8 @@ struct WorkloadSpec {
   std::int64_t hang_up_percent = 0;
   std::int64_t visit_every_ms = 0;
   std::int64_t gives_up_percent = 0;
+  Range burst{1, 1};
+  std::int64_t period_us = 0;
   friend bool operator==(const WorkloadSpec&, const WorkloadSpec&) = default;
 };
 
@@ -156,6 +158,8 @@ enum class Moment {
   probe,
   candidacy,
   syncing,
+  fault,
+  recovery,
 };
 
 // Strikes right after `node` did that to that LSN, within the same turn: what the node still wanted
@@ -166,6 +170,8 @@ struct After {
   std::int64_t lsn = 0;
   std::int64_t from_ms = 0;
   std::int64_t wait_us = 0;
+  std::optional<Moment> since = {};
+  std::int64_t nth = 1;
   friend bool operator==(const After&, const After&) = default;
 };
 
@@ -206,6 +212,8 @@ struct FaultEntry {
   std::int64_t client = 0;
   Sites sites = Sites::many;
   std::optional<std::vector<Hold>> holds = {};  // nothing: they are drawn
+
+  std::int64_t time_us() const { return at_ms * 1000 + at_us; }
   friend bool operator==(const FaultEntry&, const FaultEntry&) = default;
 };
 
@@ -225,6 +233,7 @@ struct RandomFault {
   std::vector<std::string> names = {};
   std::int64_t minority_gone_percent = 0;
   std::vector<Sites> sites = {};
+  std::int64_t chained_percent = 0;
   friend bool operator==(const RandomFault&, const RandomFault&) = default;
 };
 
@@ -233,6 +242,10 @@ struct RandomFaultsSpec {
   std::vector<RandomFault> faults;  // at most one entry a kind
   std::int64_t aimed_percent = 0;
   std::int64_t bunched_percent = 0;
+  std::int64_t chained_percent = 0;
+  std::vector<Moment> chained_to = {};
+  std::int64_t victim_percent = 0;
+  bool spreads_load = false;
   friend bool operator==(const RandomFaultsSpec&, const RandomFaultsSpec&) = default;
 };
 
@@ -280,6 +293,8 @@ struct Scenario {
   std::int64_t node_time_scale_ms = 0;
   std::int64_t sometimes_percent = 50;
   bool reads_at_end = false;
+  std::int64_t salt = 0;
+  std::int64_t shares = 0;
   Offers offers;  // these two are its format's, and no keys
   std::vector<Role> roles;
   std::vector<Variation> variations;

@@ -16,31 +16,35 @@ using namespace reading;
 
 struct SwarmRow {
   std::string_view name;
-  bool is_for_cheap = false, is_for_costly = false;  // in those default sweeps
+  std::int64_t shares = 0;    // in the default sweep of costly runs
+  bool is_for_cheap = false;  // it is in the other default sweep
 };
 
 // Simple ones come first: what they find is quickly read.
 constexpr SwarmRow kSwarmRows[] = {
     {"calm"},
-    {"small", true},
-    {"contention", false, true},
-    {"partitions", false, true},
-    {"crashes", false, true},
-    {"power_cuts", false, true},
-    {"stale_reads", false, true},
-    {"late_threads", false, true},
-    {"suffering_clients", false, true},
-    {"damaged_disks", false, true},
-    {"upgrades", false, true},
-    {"changing_members", false, true},
-    {"early_crashes", false, true},
-    {"crashes_in_repairs", false, true},
-    {"bad_disks", false, true},
-    {"quorums", false, true},
-    {"leader_gone", false, true},
-    {"damaged_bytes", false, true},
-    {"long_runs", false, true},
-    {"union_swarm", true, true},
+    {"small", 0, true},
+    {"early_crashes", 3},
+    {"slow_links", 2},
+    {"suffering_clients", 3},
+    {"contention", 19},
+    {"crashes", 3},
+    {"lagging_nodes", 5},
+    {"dense", 4},
+    {"quorums", 2},
+    {"partitions", 1},
+    {"late_threads", 1},
+    {"crashes_in_repairs", 1},
+    {"power_cuts", 1},
+    {"stale_reads", 1},
+    {"damaged_disks", 3},
+    {"upgrades", 1},
+    {"changing_members", 2},
+    {"bad_disks", 1},
+    {"leader_gone", 1},
+    {"damaged_bytes", 1},
+    {"long_runs", 3},
+    {"union_swarm", 2, true},
     {"slow_disks"},
     {"short_reigns"},
     {"long_partitions"},
@@ -72,6 +76,17 @@ void add_shapes(JsonObject& swarm, const JsonList& shapes) {
     if (std::ranges::count(own, name_of(shape), name_of) == 0 &&
         !(has_spares && find(*shape.object(), "cluster") != nullptr))
       place = own.insert(place, shape) + 1;
+}
+
+void make_costly(const SwarmRow& row, const JsonList& shapes, JsonObject& swarm) {
+  std::int64_t salt = 0;
+  for (const char c : row.name) salt = (salt * 257 + c) % 999'999'937;
+  swarm.insert(swarm.begin() + 1, {{"salt", salt}, {"shares", row.shares}});
+  auto& faults =
+      std::get<JsonObject>(std::ranges::find(swarm, "random_faults", &JsonMember::key)->value.held);
+  if (find(faults, "spreads_load") == nullptr)
+    faults.insert(faults.begin(), {"spreads_load", true});
+  add_shapes(swarm, shapes);
 }
 
 class Trimmer {
@@ -162,12 +177,12 @@ std::vector<Swarm> trimmed_swarms(
   for (const SwarmRow& row : kSwarmRows) {
     const std::string name(row.name);
     JsonObject swarm = file_called(name);
-    if (is_costly && name != "calm") add_shapes(swarm, variations_of(shapes));
+    if (is_costly && name != "calm") make_costly(row, variations_of(shapes), swarm);
     const bool has_point = trimmer.trim(swarm, format.shape());
     if (!has_point && !is_costly) continue;
     if (adapt) adapt(name, swarm);
     swarms.push_back(
-        {name, json_text(swarm), has_point && (is_costly ? row.is_for_costly : row.is_for_cheap)});
+        {name, json_text(swarm), has_point && (is_costly ? row.shares > 0 : row.is_for_cheap)});
   }
   return swarms;
 }

@@ -17,12 +17,17 @@ void Transactions::start(const Draw& draw, std::uint32_t /*clients*/) {
   const auto one_of = [&](std::initializer_list<std::uint64_t> choices) {
     return choices.begin()[draw(choices.size())];
   };
-  shape_.style = static_cast<Style>(draw(kStyles));
+  // Half of the runs look for what only the strongest levels forbid: write skew, or else long
+  // forks.
+  const Style telling = level_ > Isolation::snapshot_isolation ? kSkew : kBlindWrite;
+  shape_.style = draw(3) == 0 ? telling : static_cast<Style>(draw(kStyles));
   shape_.mixed_percent = one_of({0, 25, 50});
-  shape_.readers_percent = shape_.style == kBlindWrite ? 50 : one_of({5, 15, 30});
   shape_.most_steps = one_of({3, 4, 6});
-  shape_.most_appends = one_of({4, 8, 16, 32});
-  slots_.resize(one_of({2, 3, 4, 6, 8, 16}));
+  // With many readers, or few or new keys, a serializable database aborts most skewed writers.
+  const bool is_skewed = shape_.style == kSkew;
+  shape_.readers_percent = shape_.style == kBlindWrite ? 50 : one_of({5, 10, is_skewed ? 7U : 30U});
+  shape_.most_appends = is_skewed ? one_of({8, 32, 32}) : one_of({4, 8, 16, 32});
+  slots_.resize(is_skewed ? one_of({4, 6, 8}) : one_of({2, 3, 4, 6, 8, 16}));
   keys_ = 0;
   for (Slot& slot : slots_) slot = {keys_++};
   confirmed_.clear();

@@ -1,5 +1,7 @@
 #include "sim/world/triggers.h"
 
+#include <utility>
+
 namespace quorate::sim {
 
 void Triggers::reset(const Choice& choice) {
@@ -16,9 +18,16 @@ void Triggers::reset(const Choice& choice) {
 
 bool Triggers::moment(NodeId node, Moment did, Lsn first, Lsn last) {
   bool dooms = false;
+  for (ArmedMoment& armed : moments_) {
+    if (armed.since.value_or(armed.did) != did || !contains(candidates_for(armed.node), node))
+      continue;
+    if (std::exchange(armed.since, {}))
+      armed.node = node;
+    else if (armed.lsn.is_none() || (armed.lsn >= first && armed.lsn <= last))
+      --armed.nth;
+  }
   std::erase_if(moments_, [&](const ArmedMoment& armed) {
-    if (armed.did != did || !contains(candidates_for(armed.node), node)) return false;
-    if (!armed.lsn.is_none() && (armed.lsn < first || armed.lsn > last)) return false;
+    if (armed.nth > 0) return false;
     fired_.push_back(armed.what);
     if (actors_.size() <= armed.what) actors_.resize(armed.what + 1);
     actors_[armed.what] = node;

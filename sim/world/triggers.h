@@ -23,7 +23,9 @@ struct ArmedMoment {
   Moment did = Moment::append;
   Lsn lsn;  // none: the next one, whatever its LSN
   std::uint32_t what = 0;
-  bool dooms = false;  // the rest of the node's turn has no effect
+  bool dooms = false;                // the rest of the node's turn has no effect
+  std::optional<Moment> since = {};  // must come first, and then only that node counts
+  std::int64_t nth = 1;
 };
 
 // A byte that is to be changed when a frame that fits goes by.

@@ -19,6 +19,7 @@ class ProgramTransport final : public ClientTransport {
     op_ = request.op;
     const std::string line = !request.words.empty()      ? request.value
                              : op_ == OperationKind::get ? "read " + request.key
+                             : op_ == OperationKind::del ? "delete " + request.key
                              : op_ == OperationKind::cas
                                  ? "cas " + request.key + ' ' + request.from + ' ' + request.value
                                  : "write " + request.key + ' ' + request.value;

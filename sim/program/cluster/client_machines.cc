@@ -15,7 +15,8 @@ namespace {
 Answer answer_of(const Request& request, const Reply& reply) {
   if (reply.kind == Reply::Kind::fail) return {Outcome::error};
   if (reply.kind == Reply::Kind::unknown) return {Outcome::lost};
-  if (request.op == OperationKind::set && (request.words.empty() || !reply.text))
+  if (request.op == OperationKind::del ||
+      (request.op == OperationKind::set && (request.words.empty() || !reply.text)))
     return {Outcome::ok, RespReply{RespKind::simple, "OK"}};
   if (request.op == OperationKind::cas)
     return {Outcome::ok, RespReply{RespKind::integer, {}, reply.kind == Reply::Kind::ok ? 1 : 0}};
@@ -38,11 +39,12 @@ void ClientMachines::equip(ClientsSettings& clients) {
   const auto part = [&](std::int64_t per) { return microseconds(failover.us() / per); };
   clients.carrier = this;
   clients.clients = std::min(clients.clients, static_cast<std::uint32_t>(system().max_clients));
-  clients.has_del = false;
+  clients.has_del = system().has_deletes;
   clients.has_cas = system().has_cas;
   clients.manners = {.retry = Retry::if_harmless,
                      .patience = failover + failover,
                      .pause = part(16),
+                     .longest_pause = part(4),
                      .after_failure = part(4),
                      .between_looks = part(10),
                      .between_tests = part(8),
@@ -51,7 +53,8 @@ void ClientMachines::equip(ClientsSettings& clients) {
                      .times_tries = true,
                      .has_hasty = system().answers_within_ms == 0,
                      .grows_patient = true,
-                     .has_readers = true};
+                     .has_readers = true,
+                     .reads_after_loss = true};
   if (system().answers_within_ms > 0)
     clients.write_timeout = milliseconds(system().answers_within_ms) + microseconds(1);
 }
@@ -136,7 +139,7 @@ void ClientMachines::note_reply(const Client& client, const Reply& reply) {
   if (!request.is_write()) return;
   has_confirmed_write_ = true;
   has_abandoned_ = false;
-  if (request.words.empty()) confirmed_values_.push_back(request.value);
+  if (request.words.empty() && request.has_value()) confirmed_values_.push_back(request.value);
   const NodeId last = run_.status.last_to_answer();
   if (!last.is_none() && !run_.status.announces_lead(last)) run_.status.leads(last);
 }

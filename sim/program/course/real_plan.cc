@@ -32,9 +32,7 @@ class RealPlanner {
   bool has_real_form(FaultKind kind) const {
     const bool is_of_links = (row_of(kind).takes("peer") && kind != power_cut) ||
                              is_among(kind, {churn, client_partition});
-    return !(is_of_links && system_.shares_localhost) &&
-           !is_among(kind,
-                     {corrupt, disk_full, fail_read, clock_step, slow_node, seesaw, preemption});
+    return !(is_of_links && system_.shares_localhost) && row_of(kind).strikes_real_programs;
   }
 
   void take_fault(FaultEntry fault, const RunEvent& event) {

@@ -47,10 +47,6 @@ struct RealPlan {
   const std::vector<std::string>* unwritten_files(NodeId node, Time at) const;
 };
 
-inline Time time_of(const FaultEntry& fault) {
-  return Time() + milliseconds(fault.at_ms) + microseconds(fault.at_us);
-}
-
 // With as many nodes as that pinned scenario has.
 System system_of(const System& system, const Scenario& scenario);
 

@@ -17,7 +17,7 @@ void ClientPacer::began(Time now, Party party, const Request& request) {
   if (model == nullptr || model->began > now + milliseconds(system_.failover_ms / 2)) return;
   const auto has_fault = [this](Time from, Time to) {
     return std::ranges::any_of(plan_.scenario.faults, [&](const FaultEntry& fault) {
-      return time_of(fault) > from && time_of(fault) <= to;
+      return Time(fault.time_us()) > from && Time(fault.time_us()) <= to;
     });
   };
   if (!has_fault(model->ended, now) &&

@@ -77,7 +77,7 @@ void SimulatedMachines::damage(NodeId node, Damage how, std::span<const std::str
 }
 
 void SimulatedMachines::note_try(Party client, const Request& request) {
-  if (request.is_write()) around_.note_write(request.value);
+  if (request.has_value()) around_.note_write(request.value);
   if (CourseRecorder* const course = around_.course()) course->began(now(), client, request);
 }
 

@@ -89,6 +89,7 @@ class TestCluster final : public BlackBoxCluster, FormatFaults {
     to.evidence["test"] = {"passed run", judged, machine_->kernel().holds.empty() ? 0 : judged,
                            "all tests are skipped"};
     machine_->gaps().add_to(to.observations);
+    to.work = machine_->kernel().calls;
   }
   std::vector<MadeHold> made_holds() const override { return machine_->kernel().holds; }
   Autopsy autopsy() const override {

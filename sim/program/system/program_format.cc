@@ -34,7 +34,8 @@ const Words& ProgramFormat::keys_read() {
       "workload.clients", "workload.keys", "workload.writes", "workload.value_bytes",
       "workload.think_us", "workload.reads_percent", "workload.cas_percent",
       "workload.asks_leader_percent", "workload.stays_percent",
-      "workload.tests_old_leader_percent", "workload.first_key"};
+      "workload.tests_old_leader_percent", "workload.first_key",
+      "workload.deletes_percent", "workload.burst", "workload.period_us"};
   // clang-format on
   return kKeys;
 }
@@ -45,8 +46,7 @@ bool ProgramFormat::reads(std::string_view key) const {
 
 // Empty: it has an effect, or is refused.
 std::string ProgramFormat::why_ignored(std::string_view key, const Scenario& scenario) const {
-  if (key == "network.join_percent" || key == "workload.deletes_percent")
-    return "it is not simulated for programs";
+  if (key == "network.join_percent") return "it is not simulated for programs";
   if (key == "clock.call_us" && system_.answers_within_ms > 0)
     return "slow calls could break `answers_within_ms`";
   if (key == "cluster.spares" && system_.most_spares == 0) return "the system has no `spares`";
@@ -61,9 +61,12 @@ std::string ProgramFormat::why_ignored(std::string_view key, const Scenario& sce
     return "the workload draws its own values";
   if (!system_.is_linearizable &&
       (key == "workload.keys" || key == "workload.first_key" || key == "workload.reads_percent" ||
-       key == "workload.tests_old_leader_percent" || key == "workload.cas_percent"))
+       key == "workload.tests_old_leader_percent" || key == "workload.cas_percent" ||
+       key == "workload.deletes_percent"))
     return "the system does not promise `linearizable`";
   if (key == "workload.cas_percent" && !system_.has_cas) return "the system has no `cas`";
+  if (key == "workload.deletes_percent" && !system_.has_deletes)
+    return "the system has no `deletes`";
   if (key == "workload.clients" && scenario.workload.clients.min > system_.max_clients)
     return "the system's `max_clients` is " + std::to_string(system_.max_clients);
   return {};

@@ -125,7 +125,7 @@ TEST_CASE("roles: the swarms draw only what a scenario may list, within roles an
       }
     }
   }
-  for (const std::string one : {"partition api db", "partition log-leader log", "crash log-10 ",
+  for (const std::string one : {"partition api log", "partition log-leader log", "crash log-10 ",
                                 "upgrade api-2 ", "action db-1 ", "disk_full writer "})
     CHECK_MESSAGE(seen.contains(one), one);
 }

@@ -125,6 +125,8 @@ class Scaler {
       times(entry_.clients, kUsualClients, 1, system_.max_clients);
     } else if (key == "writes") {
       times(more, 1, system_.has_registers() ? 1 : 10, system_.max_writes);
+    } else if (key == "burst") {
+      times(more * kUsualClients, entry_.clients, 1, system_.max_writes);
     } else if (key == "value_bytes") {
       times(1, 1, 1, system_.max_value_bytes > 0 ? system_.max_value_bytes : kLongestDrawnValue);
     } else if (key.ends_with("_ms") || (key.ends_with("_us") && key != "call_us")) {

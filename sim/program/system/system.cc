@@ -91,15 +91,23 @@ class SystemReader {
   void check_settings() const {
     if (const std::string problem = LinePattern(system_.follow).problem(); !problem.empty())
       at_.key("follow").complain("this is no POSIX extended regular expression: " + problem);
-    if (system_.has_cas && !system_.has_registers())
-      at_.key("cas").complain(R"(only the workload "registers" has this)");
-    if (system_.speaks_http && (system_.has_cas || !system_.has_registers()))
-      at_.key(system_.has_cas ? "cas" : "workload").complain("this needs a client program");
+    if (system_.has_cas) check_operation("cas");
+    if (system_.has_deletes) check_operation("deletes");
+    if (system_.speaks_http && !system_.has_registers())
+      at_.key("workload").complain("this needs a client program");
+  }
+
+  void check_operation(const char* key) const {
+    if (!system_.has_registers())
+      at_.key(key).complain(R"(only the workload "registers" has this)");
+    if (system_.speaks_http) at_.key(key).complain("this needs a client program");
   }
 
   void check_for_idle_keys() {
-    if (system_.has_cas && !system_.is_linearizable)
-      system_.warnings.insert("`cas` has no effect: the system does not promise `linearizable`");
+    const std::string idle = " has no effect: the system does not promise `linearizable`";
+    if (system_.has_cas && !system_.is_linearizable) system_.warnings.insert("`cas`" + idle);
+    if (system_.has_deletes && !system_.is_linearizable)
+      system_.warnings.insert("`deletes`" + idle);
     if (system_.max_value_bytes > 0 && !system_.has_registers())
       at_.key("max_value_bytes").complain(R"(only the workload "registers" has this)");
     const auto has_three = [](const Role& role) { return count_of(role.founders) >= 3; };

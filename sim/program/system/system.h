@@ -74,6 +74,7 @@ struct System {
   bool shares_localhost = false;     // it names no node's address
   bool has_requests = false;         // among its actions
   bool has_cas = false;
+  bool has_deletes = false;
   bool corrupts = false;
   std::optional<bool> fsync_keeps_name;
   std::int64_t max_clients = 4;

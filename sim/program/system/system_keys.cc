@@ -115,6 +115,8 @@ Fields<System> keys_of_clients() {
              kWithClient}),
       field("cas", &System::has_cas, a_flag(),
             {"`true`: clients of linearizable registers also compare and set.", kWithClient}),
+      field("deletes", &System::has_deletes, a_flag(),
+            {"`true`: they also delete keys.", kWithClient}),
       described("promises", some_texts(promises), "[What is checked](#promises)."),
       field("answers_within_ms", &System::answers_within_ms, whole(1, kLongestSystemMs),
             {"The [promise](#promises) that a healthy node answers in this time.", kWithClient}),

@@ -63,9 +63,11 @@ TEST_CASE("program format: each key that programs read changes the runs") {
                                                         {"workload.value_bytes", "30"},
                                                         {"workload.think_us", "7"},
                                                         {"workload.reads_percent", "50"},
+                                                        {"workload.deletes_percent", "50"},
+                                                        {"workload.period_us", "90000"},
                                                         {"workload.cas_percent", "50"}};
   Programs programs;
-  make_telltale(programs, R"(, "cas": true)");
+  make_telltale(programs, R"(, "cas": true, "deletes": true)");
   const std::string plain = digest_with(programs, "", "");
   REQUIRE(plain.size() > 16);
   REQUIRE(digest_with(programs, "cluster.nodes", "1") == plain);
@@ -76,6 +78,8 @@ TEST_CASE("program format: each key that programs read changes the runs") {
     if (key == "cluster.spares" || key == "workload.stays_percent" ||
         key.ends_with("_leader_percent"))
       continue;
+    // It needs a period: see aimed_faults_test.cc.
+    if (key == "workload.burst") continue;
     // These need UDP: see roles_test.cc.
     if (key == "network.lost_percent" || key == "network.late_percent" ||
         key == "network.twice_percent")

@@ -92,6 +92,7 @@ const std::vector<Column> kColumns{
     {R"("max_calls": 1000000)"},
     {R"("workload": "log", "promises": "keeps_writes")"},
     {R"("cas": true)"},
+    {R"("deletes": true)"},
     {R"("promises": "keeps_writes")"},
     {R"("promises": "every_node_serves")"},
     {R"("nodes": 3, "promises": ["linearizable", "serves_without_minority"])",

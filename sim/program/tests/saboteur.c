@@ -75,6 +75,9 @@ static const char* execute(char words[][kWord], char* answer) {
     sprintf(end, end > answer + 1 ? "" : "OK");
   } else if (is(words[0], "GET")) {
     sprintf(answer, *value ? "$%zu\r\n%s" : "$-1", strlen(value), value);
+  } else if (is(words[0], "DEL")) {
+    sprintf(answer, ":%d", *value != 0);
+    append(words[1], "");
   } else if (is(words[0], "CAS")) {
     sprintf(answer, ":%d", is(value, words[2]));
     if (is(value, words[2])) append(words[1], words[3]);

@@ -183,7 +183,7 @@ TEST_CASE("searches: two signals end a sweep in an endless run, with its report"
       sleep 0.3; kill -TERM $B; kill -TERM $B; wait $B)sh";
   CHECK(programs.run("$Q sweep --system system.json " + scenario + signals) == 130);
   CHECK(programs.says("interrupted"));
-  CHECK(programs.says("--seeds 1 repeats it"));
+  CHECK(programs.says("the result so far"));
 }
 
 }  // namespace quorate::sim::program::searches_test

@@ -169,6 +169,30 @@ TEST_CASE("swarms: a snapshot after 200 writes is synced too late") {
   CHECK(report.find("always_keeps_writes") != std::string::npos);
 }
 
+TEST_CASE("swarms: a delete is not synced, and the story has the power loss before its effect") {
+  Programs programs;
+  const std::string report =
+      finding_in(programs, R"(
+    int file;
+    void answer(int client, char* verb, int key, char* value) {
+      if (*verb == 'G') return give(client, values[key]);
+      strcpy(values[key], *verb == 'D' ? "" : value);
+      pwrite(file, values[key], 32, 4096 * key);
+      if (*verb != 'D' || !is_wrong) fsync(file);
+      dprintf(client, *verb == 'D' ? ":1\r\n" : "+OK\r\n");
+    }
+    int main(int argc, char** argv) {
+      fsync(file = open("values", O_RDWR | O_CREAT, 0644));
+      for (int key = 0; key < 99; ++key) pread(file, values[key], 32, 4096 * key);
+      serve(argv, 0);
+    })",
+                 R"("nodes": 1, "deletes": true, "without": ["disk_full", "fail_sync"])");
+  CHECK(report.find("DEL k") != std::string::npos);
+  programs.run(
+      "$Q replay power_cuts wrong.json --trace | grep -m 1 -E 'loses? power|loses unsynced'");
+  CHECK(programs.says("FAULT"));
+}
+
 TEST_CASE("swarms: a quorum of two is wrong with five nodes, and never with three" *
           Needs{"/usr/bin/python3"}) {
   Programs programs;
@@ -211,7 +235,7 @@ TEST_CASE("swarms: each can be read for any system, and the sweep has those with
   };
   CHECK(swept(
             R"("nodes": 1, "without": ["crash", "pause"], "promises": "keeps_writes",
-              "failover_ms": 10)") == " bad_disks long_runs union_swarm ");
+              "failover_ms": 10)") == " dense bad_disks long_runs union_swarm ");
   const std::string all = swept(R"("nodes": {"min": 2, "max": 4}, "spares": 1, "corrupts": true,
       "upgrade": {"run": "./node"}, "actions": {"add": "true"}, "max_writes": 40,
       "promises": ["survives_damage", "survives_minority"])");

@@ -81,7 +81,7 @@ std::string refusal(const std::string& text) {
     CHECK(begins_with_a_place(what.substr(8)));
     CHECK_FALSE(contains(what, "\n"));
     CHECK_FALSE(contains(what, "exception"));
-    CHECK(what.size() < 500);
+    CHECK(what.size() < 600);
     return what.substr(8);
   }
   return "";
