@@ -18,6 +18,8 @@ namespace quorate::sim::program {
 
 namespace {
 
+constexpr int kSearchesPerNode = 8;
+
 // Why a client is refused at that place. Empty: it is not known.
 std::string wrong_address(Kernel& kernel, const Endpoint& asked) {
   const Party meant = machine_at(asked.ip, kernel.network.nodes);
@@ -45,6 +47,7 @@ std::string wrong_address(Kernel& kernel, const Endpoint& asked) {
 
 Machines& SimulatedCluster::make_machines(MachineEvents& events) {
   around_.reset();
+  searches_left_ = kSearchesPerNode * static_cast<int>(run().plan->world.nodes);
   bed_ = &testbeds_(run().plan->world);
   around_ = std::make_unique<RunSurroundings>(*bed_, run(), events, options_.traces_calls);
   if (course_ != nullptr) {
@@ -98,15 +101,21 @@ void SimulatedCluster::clock_stepped(NodeId node, Duration by) {
   around_->arm();
 }
 
+// If the first searches find nothing, the program stores values in another form. To give up then
+// saves a tenth of a sweep of PostgreSQL.
 Servers::Copy SimulatedCluster::holds(const World& /*world*/, NodeId node,
                                       std::string_view bytes) const {
   const FileSystem& disk = around_->kernel().machines.at(node.value()).disk;
   Copy best = Copy::none;
-  for (InodeId id = disk.end(); id-- > FileSystem::kRoot;) {
+  if (--searches_left_ < 0) return best;
+  for (InodeId id = disk.end(); best != Copy::durable && id-- > FileSystem::kRoot;) {
     const Inode& file = disk.at(id);
-    if (file.durable_data.has_in_a_page(bytes)) return Copy::durable;
-    if (!file.unsynced.empty() && file.data.has_in_a_page(bytes)) best = Copy::unsynced;
+    if (file.durable_data.has_in_a_page(bytes))
+      best = Copy::durable;
+    else if (!file.unsynced.empty() && file.data.has_in_a_page(bytes))
+      best = Copy::unsynced;
   }
+  if (best != Copy::none) searches_left_ = std::numeric_limits<int>::max();
   return best;
 }
 

@@ -27,7 +27,7 @@ class SimulatedCluster final : public ProgramCluster {
 
   void dice_changed() override { around_->kernel().choice = run().world->choice(); }
   void happened(const Happening& happening) override;
-  bool can_be_forked() const override { return !RealMemory::has_helpers(); }
+  bool can_be_forked() const override { return RealMemory::helpers() == 0; }
   void forked() override;
   std::span<const Time> instants() const override { return around_->instants(); }
   void add_coverage(Coverage& to) const override;
@@ -51,6 +51,7 @@ class SimulatedCluster final : public ProgramCluster {
   std::unique_ptr<RunSurroundings> around_;
   std::optional<SimulatedMachines> simulated_;
   std::map<std::uint64_t, Address> counting_loops_;  // that earlier attempts at this run have met
+  mutable int searches_left_ = 0;                    // see holds()
 };
 
 }  // namespace quorate::sim::program

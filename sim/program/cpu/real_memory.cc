@@ -114,7 +114,7 @@ std::int64_t RealMemory::us_in_programs() {
   return ticks_in_programs * 1'000'000 / kTicksPerSecond;
 }
 
-bool RealMemory::has_helpers() { return taken_orders.any(); }
+std::size_t RealMemory::helpers() { return taken_orders.count(); }
 
 RealMemory& RealMemory::operator=(RealMemory&& other) noexcept {
   std::swap(helper_, other.helper_);
@@ -129,7 +129,7 @@ RealMemory::~RealMemory() {
   while (real_call(SYS_wait4, helper_) == -EINTR) {
   }
   taken_orders.reset(order_ - orders_);
-  if (!has_helpers()) cores.set_free();
+  if (helpers() == 0) cores.set_free();
 }
 
 // ---- in a helper
@@ -288,12 +288,6 @@ bool RealMemory::write(Address to, std::span<const char> from) const {
   const iovec ours{const_cast<char*>(from.data()), from.size()};
   const iovec theirs{pointer_to(to), from.size()};
   return ::process_vm_writev(helper_, &ours, 1, &theirs, 1, 0) == std::ssize(from);
-}
-
-void RealMemory::write_code(Address to, char byte) {
-  const pid_t process = is_here() ? ::getpid() : helper_;  // a copy of the simulator is another
-  if (std::exchange(code_files_are_of_, process) != process) code_files_ = files();
-  code_files_.write(to, {&byte, 1});
 }
 
 }  // namespace quorate::sim::program

@@ -29,7 +29,7 @@ class RealMemory {
   ~RealMemory();
 
   bool is_here() const { return helper_ == 0; }
-  static bool has_helpers();
+  static std::size_t helpers();
   // The processor time that threads have taken here and in all helpers, by samples.
   static std::int64_t us_in_programs();
   // A helper with a copy of this memory. Of this process's windows it gets only that one.
@@ -47,8 +47,6 @@ class RealMemory {
   // These require that the memory is mapped, and may be read or written.
   bool read(Address from, std::span<char> to) const;
   bool write(Address to, std::span<const char> from) const;
-  // Whatever its protection. It keeps its file open, which saves three quarters of the time.
-  void write_code(Address to, char byte);
 
  private:
   struct Order;
@@ -61,8 +59,6 @@ class RealMemory {
 
   static inline Order* orders_ = nullptr;  // of all helpers
   pid_t helper_ = 0;
-  ProcessFiles code_files_{0};
-  pid_t code_files_are_of_ = 0;
   mutable int core_ = -1;   // to which the helper is bound
   Order* order_ = nullptr;  // shared with the helper
 };

@@ -164,13 +164,20 @@ void Space::claim_far(Address at, Address end) const {
   }
 }
 
-std::unique_ptr<Space> Space::fork() const {
+// A fork of this process must go through the mappings of all programs. So a parent that does little
+// but fork moves to a helper, which saves a tenth of a sweep of PostgreSQL.
+std::unique_ptr<Space> Space::fork() {
+  constexpr std::uint64_t kFewSlices = 32, kManyHelpers = 8;
+  if (std::exchange(slices_since_fork_, 0) < kFewSlices && memory_.is_here() &&
+      RealMemory::helpers() >= kManyHelpers)
+    move_to_helper();
   return std::unique_ptr<Space>(new Space(*this, fork_memory()));
 }
 
 Stop Space::run(Registers& registers, ClockReadings& clock, std::uint64_t most_bytes,
                 std::span<const Address> loops) {
   if (has_low() && memory_.is_here()) low_memory.bring(window_, regions_);
+  ++slices_since_fork_;
   Stop stop;
   if (loops.empty()) loop_traps_.clear(memory_);
   if (loops.empty()) stop = memory_.run(registers, clock, kTicksBeforeLoops);
@@ -205,11 +212,17 @@ void Space::patch_call(const Registers& registers) {
 
 // ---- switch points
 
+// To write the points through /proc instead would take a quarter of a sweep of Go's tests.
+void Space::unprotect(Address at, const Region& code) {
+  need(memory_.call(SYS_mprotect, to_change(at), code.end - at, code.protection | PROT_WRITE),
+       "unprotect");
+}
+
 // The region gets a version of its own, so no other space and no later run takes it over.
 void Space::set_switch_point(Address at, char first_byte) {
   auto& [begin, code] = *std::prev(regions_.upper_bound(at));
   if (!std::exchange(code.has_switch_points, true)) {
-    to_change(at);
+    unprotect(begin, code);
     renew_version(begin, code);
   }
   switch_points_[at].first_byte = first_byte;
@@ -221,7 +234,7 @@ bool Space::toggle_switch_point(Address at, bool is_set) {
   if (point == switch_points_.end() || std::exchange(point->second.is_set, is_set) == is_set)
     return false;
   loop_traps_.clear(memory_);
-  memory_.write_code(to_copy(at, 1), is_set ? kTrap[0] : point->second.first_byte);
+  memory_.write(to_copy(at, 1), {is_set ? kTrap.data() : &point->second.first_byte, 1});
   return true;
 }
 
@@ -282,6 +295,7 @@ bool Space::allows(Address at, std::uint64_t size, int protection) const {
 
 Address Space::to_change(Address at) const {
   recent_ = {};
+  reserve_ = {};
   loop_traps_.clear(memory_);
   if (at >= kLowEnd || !memory_.is_here()) return at;
   low_memory.send_home(window_);
@@ -359,7 +373,11 @@ void Space::map(Address at, Region region) {
   region.is_pristine = !region.path.empty() && region.shared == 0 && !is_writable(region);
   region.is_borrowed = region.has_switch_points = false;
   has_new_code = has_new_code || region.traps != nullptr;
-  map_really(at, region, region.protection);
+  const bool is_reserve = region.protection == PROT_NONE && region.path.empty() &&
+                          region.shared == 0 &&
+                          is_within(at, size, window_.mappings(), window_.end());
+  if (!is_reserve || reserve_ != std::pair(at, size)) map_really(at, region, region.protection);
+  if (is_reserve) reserve_ = {at, size};
   // As Go and the JVM do in what they have reserved. Large pages spare them most of their faults.
   if (commits_heap) memory_.call(SYS_madvise, to_change(at), size, MADV_HUGEPAGE);
   renew_version(at, region);
@@ -385,6 +403,11 @@ void Space::split_at(Address at) {
 }
 
 void Space::unmap(Address at, std::uint64_t size) {
+  if (reserve_ == std::pair(at, size)) {
+    regions_.erase(at);
+    recent_ = {};
+    return;
+  }
   forget_switch_points(at, at + size);
   split_at(at);
   split_at(at + size);
@@ -413,6 +436,8 @@ void Space::protect(Address at, std::uint64_t size, int protection) {
     renew_version(one->first, one->second);
   }
   need(memory_.call(SYS_mprotect, to_change(at), size, protection), "protect");
+  for (auto one = regions_.find(at); one != regions_.end() && one->first < at + size; ++one)
+    if (one->second.has_switch_points) unprotect(one->first, one->second);
 }
 
 void Space::discard(Address at, std::uint64_t size) {

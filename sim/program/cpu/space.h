@@ -46,7 +46,7 @@ class Space {
   Space& operator=(const Space&) = delete;
   ~Space();
 
-  std::unique_ptr<Space> fork() const;
+  std::unique_ptr<Space> fork();
   // `lends`: spaces from the image borrow its large regions (saved_pages.h), so no image can be
   // made of them in turn.
   Image image(bool lends) const;
@@ -83,6 +83,7 @@ class Space {
 
   // A switch point is a trap in place of the first byte of an instruction, in pristine code. It
   // stops one thread, and is lifted by that. A fork inherits the points; make no image of them.
+  // Stores to such code do not fault.
   void set_switch_point(Address at, char first_byte);
   // Sets it again, or lifts it. False: it is so already, or there is none.
   bool toggle_switch_point(Address at, bool is_set);
@@ -103,6 +104,7 @@ class Space {
   RealMemory fork_memory() const;
   void move_to_helper();
   void claim_far(Address at, Address end) const;
+  void unprotect(Address at, const Region& code);
   void take_trap(Address at, Stop& stop);
   void forget_switch_points(Address from, Address to);
   void patch_call(const Registers& registers);
@@ -122,6 +124,9 @@ class Space {
     int protection = 0;
   };
   mutable std::array<Recent, 16> recent_{};
+  // Address and size of an inaccessible mapping, if that was the last real change. It stays when it
+  // is unmapped: Go maps and unmaps one 128 times, which took a fifth of an empty test.
+  mutable std::pair<Address, std::uint64_t> reserve_;
   CallSites call_sites_;
   struct SwitchPoint {
     char first_byte = 0;
@@ -130,6 +135,7 @@ class Space {
   };
   std::map<Address, SwitchPoint> switch_points_;
   mutable LoopTraps loop_traps_;
+  std::uint64_t slices_since_fork_ = 0;
   int traps_ = 0;  // of calls, in a helper
 };
 

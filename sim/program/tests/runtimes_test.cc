@@ -109,7 +109,7 @@ TEST_CASE("runtimes: far memory needs no helper process until another space want
       const program::Address at = (0x12ULL + window % 2) << 40;
       spaces.emplace_back(program::Window{window}, program::Mechanics())
           .map(at, {.end = at + program::kGiB});
-      seen += program::RealMemory::has_helpers() ? "helper " : "here ";
+      seen += program::RealMemory::helpers() > 0 ? "helper " : "here ";
     }
     return seen;
   };
