@@ -232,6 +232,7 @@ std::optional<FileSystem::Scope> scope_of_write(int flags, int own_flags, std::u
 long sync_to_disk(Call& call, const FileSystem::Mark& mark, FileNumber opened_as, long result) {
   Wait& wait = call.thread.wait;
   wait.has_begun = true;
+  wait.began_at = call.now();
   wait.deadline = call.now() + call.kernel.surroundings().sync_time(call.machine.party);
   wait.progress = result;
   wait.mark = mark;

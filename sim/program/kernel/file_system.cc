@@ -15,6 +15,7 @@ namespace quorate::sim::program {
 namespace {
 
 constexpr std::uint64_t kSector = 512;
+constexpr Duration kKernelTick = milliseconds(4), kWriteOut = milliseconds(1);
 
 void apply(const Inode::Change& change, Contents& to) {
   change.is_resize ? to.resize(change.offset) : to.write(change.offset, change.bytes);
@@ -49,7 +50,13 @@ void keep_in_any_order(Inode& file, InodeId id, const PowerLoss& loss, std::size
   std::uint64_t size = file.durable_data.size();
   for (std::size_t i = 0; i < count; ++i) {
     const Inode::Change& change = file.unsynced[i];
-    if (change.is_resize && i >= sized) break;
+    if (change.is_resize && i >= sized) {
+      // It has cleared the rest of its last page in place.
+      if (survivors(loss, ~std::uint64_t{id} << 1, 1) > 0)
+        file.durable_data.write(change.offset,
+                                std::string(page_up(change.offset) - change.offset, '\0'));
+      break;
+    }
     if (change.is_resize) file.durable_data.resize(size = change.offset);
     const std::uint64_t end = change.offset + change.bytes.size();
     if (i < sized) size = std::max(size, end);
@@ -80,6 +87,7 @@ std::optional<std::uint64_t> first_difference(const Contents& a, const Contents&
       if (same != other->pages().end() && same->second == page) continue;
       Contents::Page there{};
       other->read(at, there);
+      if (there == *page) continue;
       const std::uint64_t differs = at + (std::ranges::mismatch(*page, there).in1 - page->begin());
       if (differs < std::min(at + kPage, first.value_or(size))) first = differs;
     }
@@ -169,9 +177,13 @@ void FileSystem::unlink(InodeId directory, const std::string& name, Time now) {
 
 void FileSystem::rename(InodeId from, const std::string& old_name, InodeId to,
                         const std::string& new_name, Time now) {
-  // ext4 writes a file out before a rename that replaces another: its option auto_da_alloc.
   Record record{0, now, at(from).entries.at(old_name), from, to, old_name, new_name};
-  if (!is_strict && at(to).entries.contains(new_name)) record.data = mark(record.id, {}, now);
+  // ext4 writes out a file that replaces another, if it lacks blocks: its option auto_da_alloc.
+  if (!is_strict && at(to).entries.contains(new_name)) {
+    const Mark data = mark(record.id, {}, now);
+    record.writes_out = std::ranges::any_of(at(record.id).unsynced, &Inode::Change::needs_blocks);
+    if (record.writes_out) record.data = data;
+  }
   change_name(std::move(record));
 }
 
@@ -258,6 +270,9 @@ void FileSystem::change_data(InodeId id, Inode::Change change) {
     file.extents.remove(change.offset, UINT64_MAX);
   apply(change, file.data);
   change.is_journaled = change.is_resize || shape() != before;
+  change.needs_blocks = shape().second > before.second;
+  const std::int64_t tick = change.at.us() / kKernelTick.us();
+  change.has_new_time = std::exchange(file.changed_in_tick, tick) != tick;
   file.unsynced.push_back(std::move(change));
 }
 
@@ -299,19 +314,20 @@ void FileSystem::collect_mapped_writes(InodeId id, Time now) {
 
 // ---- syncs
 
-// ext4 commits its journal as far as the file is in it. Any write changes the file's time, but
-// fdatasync() does not wait for that, nor for a rename.
+// ext4 commits its journal as far as the file is in it. fdatasync() does not wait for the file's
+// new time, nor for a rename.
 FileSystem::Mark FileSystem::mark(InodeId id, Scope scope, Time now) {
   collect_mapped_writes(id, now);
   const Inode& file = at(id);
-  const auto commits = [&](const auto& change) {
-    return change.is_journaled || !scope.is_data_only;
-  };
-  const bool commits_all = S_ISDIR(file.mode) || std::ranges::any_of(file.unsynced, commits);
   scope.begin = page_down(scope.begin);
   if (scope.end != UINT64_MAX) scope.end = page_up(scope.end);
+  const auto commits = [&](const auto& change) {
+    if (!change.is_resize && change.offset >= scope.end) return false;
+    return change.is_journaled || (change.has_new_time && !scope.is_data_only);
+  };
+  const bool commits_all = S_ISDIR(file.mode) || std::ranges::any_of(file.unsynced, commits);
   const std::uint64_t name = scope.is_data_only ? file.created_by : file.named_by;
-  return {id, changes_made_, commits_all ? changes_made_ : name, scope};
+  return {id, changes_made_, commits_all ? changes_made_ : name, scope, 0, now};
 }
 
 // If it fails, the size still changes: that is in the journal, which has not failed.
@@ -343,7 +359,7 @@ void FileSystem::settle(const Mark& up_to, bool fails) {
     for (const auto& [first, size] : {std::pair{one->offset, from - one->offset}, {to, end - to}})
       if (size > 0)
         left.push_back({one->at, first, one->bytes.substr(first - one->offset, size), false,
-                        one->is_journaled, one->number});
+                        one->is_journaled, one->number, one->needs_blocks});
   }
   file.unsynced.insert(file.unsynced.erase(file.unsynced.begin(), one),
                        std::make_move_iterator(left.begin()), std::make_move_iterator(left.end()));
@@ -380,8 +396,28 @@ void FileSystem::sync_directory(InodeId id, std::uint64_t up_to) {
   std::erase_if(journal_, [&](const Record& record) { return numbers.contains(record.number); });
 }
 
+// A commit does not wait for them. Such a file has its size, but until the next commit a
+// power loss that keeps pages in any order may leave zeros in it.
+void FileSystem::overtake_write_outs(const Mark& sync) {
+  for (std::size_t nth = 0; nth < journal_.size() && journal_[nth].number <= sync.journal; ++nth) {
+    Record& record = journal_[nth];
+    if (!record.writes_out || record.at + kWriteOut <= sync.began_at) continue;
+    const Mark data = std::exchange(record.data, {}).value();
+    settle({.file = data.file, .changes = data.changes, .scope = {.end = 0}});
+    Inode& file = edit(data.file);
+    for (const Inode::Change& write : file.unsynced)
+      if (write.number <= data.changes)
+        file.durable_data.resize(
+            std::max(file.durable_data.size(), write.offset + write.bytes.size()));
+    ++changes_made_;
+    add_to_journal(data, sync.began_at);
+    journal_.back().is_overtaken = true;
+  }
+}
+
 void FileSystem::sync(const Mark& up_to) {
   settle(up_to);
+  overtake_write_outs(up_to);
   if (!at(up_to.file).is_in_memory) flush_drive(up_to.changes);
   if (!is_strict)
     commit(up_to.journal);
@@ -401,7 +437,9 @@ void FileSystem::sync_all(Time now) {
 void FileSystem::close(InodeId id, Time now) {
   if (!at(id).is_rewritten) return;
   edit(id).is_rewritten = false;
-  if (!at(id).unsynced.empty()) add_to_journal({id, ++changes_made_}, now);
+  if (is_strict || at(id).unsynced.empty()) return;
+  add_to_journal({id, ++changes_made_}, now);
+  journal_.back().writes_out = true;
 }
 
 // ---- direct writes
@@ -437,8 +475,10 @@ void FileSystem::flush_drive(std::uint64_t up_to) {
 
 std::vector<Loss> FileSystem::lose_power(const PowerLoss& loss, Time now) {
   std::uint64_t committed = 0;
-  for (const Record& record : journal_)
+  for (const Record& record : journal_) {
     if (record.at + kWriteBack <= now) committed = record.number;
+    if (record.is_overtaken && loss.unordered_bytes == 0) settle(record);
+  }
   commit(committed);
   if (is_strict)
     keep_names_by_directory(loss);
@@ -505,7 +545,8 @@ void FileSystem::lose_data(InodeId id, const PowerLoss& loss, Time now, std::vec
   } else {
     keep_in_any_order(file, id, loss, committed);
   }
-  if (const std::string words = file.links > 0 ? damage_of(file.data, file.durable_data) : "";
+  const bool was_on_disk = file.links > 0 && file.parent != 0 && !file.is_in_memory;
+  if (const std::string words = was_on_disk ? damage_of(file.data, file.durable_data) : "";
       !words.empty())
     lost.push_back({id, "unsynced changes of " + path_of(id) + ", which " + words});
   file.data = file.durable_data;

@@ -49,6 +49,8 @@ struct Inode {
     bool is_resize = false;
     bool is_journaled = false;  // it changes more than the bytes
     std::uint64_t number = 0;   // among all changes of the file system
+    bool needs_blocks = false;
+    bool has_new_time = true;  // the file's time moves on only with the ticks of the kernel
   };
   using Entries = std::map<std::string, InodeId, std::less<>>;
 
@@ -66,6 +68,7 @@ struct Inode {
 
   Contents data, durable_data;
   std::vector<Change> unsynced;
+  std::int64_t changed_in_tick = -1;
   bool is_rewritten = false;  // truncated to nothing, and not closed since
   Extents extents;
   std::shared_ptr<Mirror> mirror;
@@ -122,6 +125,7 @@ class FileSystem {
     std::uint64_t journal = 0;
     Scope scope = {};
     std::uint64_t opened_as = 0;  // the number of the open file that asks for it
+    Time began_at = {};
   };
 
   FileSystem();
@@ -196,11 +200,14 @@ class FileSystem {
     std::string old_name, new_name;
     std::optional<Mark> data = {};  // is durable when the record is
     InodeId exchanged = 0;          // gets the old name
+    bool writes_out = false;        // ext4 has only begun to write `data`
+    bool is_overtaken = false;      // see overtake_write_outs()
   };
 
   void change_name(Record record);
   void change_data(InodeId id, Inode::Change change);
   void add_to_journal(const Mark& data, Time now);
+  void overtake_write_outs(const Mark& sync);
   void flush_drive(std::uint64_t up_to);
   void collect_mapped_writes(InodeId id, Time now);
   void settle(const Mark& up_to, bool fails = false);

@@ -1,7 +1,4 @@
 // The disk model against ext4: both get the same drawn calls, and then lose power.
-//
-// The calls avoid the cases in which ext4 is known to lose more (sim/docs/machine.md). The lines
-// that do so are marked "Known".
 #include <fcntl.h>
 
 #include "core/base/mix.h"
@@ -33,11 +30,7 @@ class TwinDisks {
     calls.clear();
     for (std::uint64_t left = 2 + draw(6); left > 0; --left) {
       make_call();
-      // Known: a commit does not wait for writes that ext4 has begun by itself.
-      for (const auto& [name, id] : model.at(kRoot).entries) {
-        ::sync_file_range(opened(name, O_RDONLY).get(), 0, 0, SYNC_FILE_RANGE_WAIT_BEFORE);
-        model.close(id, {});
-      }
+      for (const auto& [name, id] : model.at(kRoot).entries) model.close(id, {});
     }
   }
 
@@ -72,14 +65,12 @@ class TwinDisks {
     const std::string name(1, "fgh"[draw(3)]), other(1, "fgh"[draw(3)]);
     const std::uint64_t sector = draw(20), count = 1 + draw(10);
     if (!has(name)) return write(name, 0, 0, count);
-    // Known: O_DSYNC and O_DIRECT after an unsynced change of size.
-    const bool is_synced = model.at(id_of(name)).unsynced.empty();
     switch (draw(11)) {
       case 0: return write(name, 0, sector, count);
       case 1: return write(name, O_APPEND, model.at(id_of(name)).data.size() / kSector, count);
       case 2: return write(name, O_TRUNC, 0, count);
-      case 3: return write(name, is_synced ? O_DSYNC : 0, sector, count);
-      case 4: return write(name, is_synced ? O_DIRECT : 0, sector / 8 * 8, 8);
+      case 3: return write_through(name, O_DSYNC, sector, count);
+      case 4: return write_through(name, O_DIRECT, sector / 8 * 8, 8);
       case 5: return sync(name, false);
       case 6: return sync(name, true);
       case 7: return sync(".", false);
@@ -91,6 +82,14 @@ class TwinDisks {
     }
   }
 
+  // Between the synced and the present end of a file, ext4 may lose even a write with O_DSYNC. The
+  // model keeps that promise (sim/docs/machine.md).
+  void write_through(const std::string& name, int flag, std::uint64_t sector, std::uint64_t count) {
+    const Inode& file = model.at(id_of(name));
+    const std::uint64_t end = (sector + count) * kSector;
+    write(name, end > file.durable_data.size() && end <= file.data.size() ? 0 : flag, sector,
+          count);
+  }
   void write(const std::string& name, int flag, std::uint64_t sector, std::uint64_t count) {
     const std::map<int, std::string> flags{{0, ""},
                                            {O_APPEND, ", O_APPEND"},
@@ -106,7 +105,6 @@ class TwinDisks {
     model.put(id, sector, letters);
     if (flag == O_DSYNC) model.fsync(id, {true, begin, begin + size});
     if (flag == O_DIRECT) model.complete_direct(model.mark_direct(id, begin, size), {});
-    real::Poller().wait(milliseconds(11));  // Known: a second write within one tick of the clock
     alignas(kPage) std::array<char, 2 * kPage> bytes{};
     bytes.fill(letters.front());
     must(::pwrite(opened(name, O_WRONLY | O_CREAT | flag).get(), bytes.data(), size,
@@ -124,11 +122,6 @@ class TwinDisks {
     fs::remove(folder_ / name);
   }
   void rename(const std::string& from, const std::string& to) {
-    // Known: only a file that needs new blocks is written out before it replaces another.
-    const Inode& file = model.at(id_of(from));
-    if (has(to) && !file.unsynced.empty() &&
-        file.data.pages().size() <= file.durable_data.pages().size())
-      sync(from, true);
     calls += " rename(" + from + ", " + to + ')';
     model.rename(kRoot, from, kRoot, to, {});
     fs::rename(folder_ / from, folder_ / to);
@@ -163,7 +156,10 @@ Comparison compare(std::uint64_t sequences) {
     if (seed % 50 == 0) disk.emplace(fs::path(real::kWorkFolder) / std::to_string(seed), true);
     TwinDisks twins(*disk, seed);
     const bool commits = seed % 3 == 0;
-    if (commits) disk->write_back({"/*/f", "/*/g", "/*/h"});
+    if (commits) {
+      disk->write_back({"/*/f", "/*/g", "/*/h"});
+      twins.model.fsync(kRoot);
+    }
     const std::string left = twins.left_by_ext4();
     const std::string line = '\n' + std::to_string(seed) + ':' + twins.calls +
                              (commits ? " commit" : "") + "; ext4 leaves " + left;
@@ -176,7 +172,7 @@ Comparison compare(std::uint64_t sequences) {
   return all;
 }
 
-TEST_CASE("ext4: apart from three known cases, the model can leave what a real power loss leaves") {
+TEST_CASE("ext4: the model can leave what a real power loss leaves") {
   if (!can_mount_images()) return;
   const std::uint64_t sequences = is_thorough() ? 400 : 10;
   const auto all = sim::unpacked<Comparison>(

@@ -30,6 +30,7 @@ struct TwoFiles : TestDisk {
   }
   // A sync of `other` that flushes the drive, and perhaps commits the journal.
   void sync_other(bool commits) {
+    now = now + milliseconds(10);
     put(other, 0, "x");
     fsync(other, {.is_data_only = !commits});
   }
@@ -145,14 +146,17 @@ TEST_CASE("file system: on ext4 a file's sync keeps its name, and all names that
   CHECK(disk.outcomes() == Outcomes{"d/ d/f= e=", "d/ d/f= e= g="});
 }
 
-TEST_CASE("file system: on ext4 fdatasync commits other names only if it needs the journal") {
-  for (const auto& [is_data_only, sector, commits] :
-       {std::tuple{true, 0U, false}, {true, 1U, true}, {false, 0U, true}}) {
+TEST_CASE("file system: on ext4 a sync commits other names only if it needs the journal") {
+  for (const auto& [is_data_only, sector, later_ms, commits] : {std::tuple{true, 0U, 10, false},
+                                                                {true, 1U, 0, true},
+                                                                {false, 0U, 10, true},
+                                                                {false, 0U, 1, false}}) {
     TestDisk disk;
     const InodeId file = disk.add("f");
     disk.put(file, 0, "a");
     disk.sync_all(disk.now);
     disk.add("g");
+    disk.now = disk.now + milliseconds(later_ms);
     disk.put(file, sector, "b");
     disk.fsync(file, {is_data_only});
     CHECK(disk.outcomes().size() == (commits ? 1 : 2));
@@ -222,6 +226,17 @@ TEST_CASE("file system: on ext4 a file that was emptied is written out when it i
   CHECK(disk.outcomes() == Outcomes{"f=ab g=x", "f= g=x", "f=c g=x"});
   disk.sync_other(true);
   CHECK(disk.outcomes() == Outcomes{"f=c g=x"});
+}
+
+TEST_CASE("file system: on ext4 a commit does not wait for a file that is being written out") {
+  TwoFiles disk;
+  disk.put(disk.add("new"), 0, "c");
+  disk.rename(kRoot, "new", kRoot, "f", disk.now);
+  disk.fsync(kRoot);
+  CHECK(disk.outcomes() == Outcomes{"f=c g=x"});
+  CHECK(disk.outcomes({30, false, kPage}) == Outcomes{"f=. g=x", "f=c g=x"});
+  disk.sync_other(true);
+  CHECK(disk.outcomes({30, false, kPage}) == Outcomes{"f=c g=x"});
 }
 
 TEST_CASE("file system: on ext4 a direct overwrite is durable by any sync after its end") {
