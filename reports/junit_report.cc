@@ -149,7 +149,7 @@ TestCase scenario_case(const SweepResult& sweep, std::size_t index) {
 
 TestCase kept_case(const SweepResult& sweep, const KeptFailure& kept) {
   TestCase test{.name = kept.file, .group = "kept", .file = kept.file};
-  test.output = to_text(state_of(kept, sweep));
+  test.output = words_for(state_of(kept, sweep));
   const std::string nearby = nearby_text(kept, sweep);
   if (!nearby.empty()) test.output += ": " + nearby;
   if (kept.is_known && !kept.shows_another) {
@@ -161,7 +161,7 @@ TestCase kept_case(const SweepResult& sweep, const KeptFailure& kept) {
     test.fail_with(failure->first.value_or(ReplayResult()));
   } else if (!kept.is_played) {
     test.outcome = "skipped";
-    test.message = "not played";
+    test.message = "not run";
   } else if (state_of(kept, sweep) == KeptState::changed) {
     test.outcome = "skipped";
     test.message = nearby;

@@ -69,6 +69,17 @@ std::string_view to_text(KeptState state) {
   return "?";
 }
 
+std::string_view words_for(KeptState state) {
+  switch (state) {
+    case KeptState::still_failing: return "still failing";
+    case KeptState::failing_again: return "failing again";
+    case KeptState::mended: return "fixed";
+    case KeptState::still_mended: return "still fixed";
+    case KeptState::not_played: return "not run";
+    default: return to_text(state);
+  }
+}
+
 const Failure* failure_of(const KeptFailure& kept, const SweepResult& sweep) {
   for (const Failure& failure : sweep.failures)
     if (failure.check == kept.check && failure.place == kept.place) return &failure;

@@ -212,7 +212,8 @@ enum class KeptState {
   not_played
 };
 KeptState state_of(const KeptFailure& kept, const SweepResult& sweep);
-std::string_view to_text(KeptState state);
+std::string_view to_text(KeptState state);  // for JSON
+std::string_view words_for(KeptState state);
 
 // The counterpart with the same check and place, or null.
 const Failure* failure_of(const KeptFailure& kept, const SweepResult& sweep);

@@ -279,8 +279,7 @@ class SweepText {
         ++still_mended;
         continue;
       }
-      std::string words(to_text(state));
-      std::replace(words.begin(), words.end(), '_', ' ');
+      const std::string words(words_for(state));
       const bool is_mended = state == KeptState::mended || state == KeptState::still_mended;
       table.row({{words, is_mended      ? Paint::good
                          : one.is_known ? Paint::plain
@@ -293,7 +292,7 @@ class SweepText {
           wrapped(nearby_text(one, sweep_), 4, options_.columns));
     }
     if (still_mended > 0)
-      table.row({{"still mended", Paint::good}, {counted(still_mended, "file")}});
+      table.row({{"still fixed", Paint::good}, {counted(still_mended, "file")}});
     const bool has_new = std::ranges::any_of(sweep_.kept, &KeptFailure::is_new);
     return "\nKept failures:\n" + table.text(2) +
            (has_new ? "  To let sweeps pass in spite of one, set \"known\": true in its file.\n"

@@ -113,7 +113,7 @@ class EventuallyServes : public Check {
          .anomaly = std::string(kGroup) + (are_all_up ? "" : ", with nodes down")});
   }
 
-  Service writes_{"change"};
+  Service writes_{"write"};
   Service reads_{"read"};
 };
 

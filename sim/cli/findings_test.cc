@@ -215,7 +215,7 @@ TEST_CASE("a kept failure of commit e8e1cd2 still fails untouched, and is mended
         "still_failing");
   CHECK(night.run("cmp kept/failure.json " + released) == 0);
   CHECK(night.run("$Q sweep five.json --seeds 1 --failures kept") == 0);
-  CHECK(has(night.out, "mended  kept/failure.json  found at e8e1cd2 by an earlier quorate\n"));
+  CHECK(has(night.out, "fixed  kept/failure.json  found at e8e1cd2 by an earlier quorate\n"));
 }
 
 TEST_CASE("the reports of a test program have its name, and point into its source") {

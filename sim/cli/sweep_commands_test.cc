@@ -249,7 +249,7 @@ TEST_CASE("the job on the page has at most eight lines, and works for two nights
   CHECK(job.run(bug + script + "pull-request") == 1);
   CHECK(has(job.out, "\n  still failing  failures/always_"));
   CHECK(job.run(script + "night") == 5);  // five writes reach few probes
-  CHECK(has(job.out, "\n  mended  failures/always_"));
+  CHECK(has(job.out, "\n  fixed  failures/always_"));
 }
 
 }  // namespace sweep_commands_test

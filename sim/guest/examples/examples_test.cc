@@ -79,7 +79,7 @@ TEST_CASE("examples: shards of a test program merge to one sweep, whose failures
 
   Example log("log");
   CHECK(log.run("./log sweep small --seeds 1 --failures " + (first.path() / "kept").string()) == 0);
-  CHECK(log.says("\n  mended  "));
+  CHECK(log.says("\n  fixed  "));
 }
 
 TEST_CASE("examples: a sweep can insist on the probes that its program lists") {
