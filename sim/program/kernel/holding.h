@@ -31,7 +31,7 @@ struct Holding {
   Sites sites = Sites::many;
   std::uint64_t salt = 0;  // of the choices that are the same throughout the run
   std::uint64_t draws = 0;
-  Duration covered;                // by at least one hold
+  Duration covered;                // by at least one hold, or no longer saved for one
   std::uint64_t aim = UINT64_MAX;  // the rank of the call or instruction that it aims at
   Time aim_seen_at;
 };

@@ -90,6 +90,7 @@ struct MachineSettings {
   std::int64_t epoch_seconds = 1'767'225'600;  // the wall clock at the kernel's time 0
   std::uint64_t memory_bytes = 2 * kGiB;
   std::int64_t most_calls = kMostEvents;  // of all machines together
+  std::int64_t most_held_percent = 100;   // of the time, by the drawn holds of one fault
 };
 
 // A counting loop that other processes of that program need not find again. Each new primary of

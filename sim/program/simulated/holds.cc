@@ -119,10 +119,15 @@ bool Holder::is_aim(std::uint64_t key) {
 }
 
 // Holds that cover all of the time only make a slow machine, on which programs miss their timeouts.
-bool Holder::can_afford(std::int64_t us, std::int64_t percent) const {
+// So an idle time saves up only for a few.
+bool Holder::can_afford(std::int64_t us, std::int64_t percent) {
+  constexpr std::int64_t kSavedHolds = 5;
+  percent = std::min(percent, kernel_.settings.most_held_percent);
+  const Duration earned = microseconds((now_ - holding_.began_at).us() * percent / 100);
+  holding_.covered = std::max(holding_.covered, earned);
   const Time end = now_ + microseconds(us);
   return (holding_.covered + (end - std::clamp(machine_.held_until, now_, end))).us() <=
-         5 * holding_.longest.us() + (now_ - holding_.began_at).us() * percent / 100;
+         kSavedHolds * holding_.longest.us() + earned.us();
 }
 
 std::optional<Hold> Holder::take_listed(const std::function<bool(Holding::Listed&)>& is_here) {
@@ -150,6 +155,7 @@ std::optional<Hold> Holder::after_call(long call, long result, bool was_woken) {
     std::int64_t us = 20;
     while (us < longest_us && draw(4) != 0) us *= 2;
     us = about(std::min(us, longest_us));
+    if (!can_afford(us, /*percent=*/100)) return {};
     return Hold{.call = name_of_call(call), .for_us = us, .is_whole = draw(4) == 0};
   }
   // The depth of the stack tells the callers of libc apart. Go aligns stacks to 2 KiB.

@@ -41,7 +41,7 @@ class Holder {
   std::int64_t setting(std::uint64_t which, std::uint64_t bound) const;
   std::int64_t about(std::int64_t most_us) { return most_us - draw(most_us / 2 + 1); }
   bool is_aim(std::uint64_t key);
-  bool can_afford(std::int64_t us, std::int64_t percent) const;
+  bool can_afford(std::int64_t us, std::int64_t percent);
   std::optional<Hold> take_listed(const std::function<bool(Holding::Listed&)>& is_here);
   void update_points();
   void set_sample(Address at, const Region& code);

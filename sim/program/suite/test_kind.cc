@@ -191,6 +191,22 @@ bool TestKind::needs_only_speed(const Scenario& scenario, std::uint64_t seed,
   return hits == kHits;
 }
 
+// Then a hold that one seed needs only shifts its timing.
+bool TestKind::is_common_without_holds(Scenario scenario, const Violated& seen) const {
+  constexpr std::size_t kRuns = 16;
+  scenario.random_faults = {};
+  keys_of(scenario).speed = kSpeeds[0].name;
+  bool has_failed = false;
+  const auto order = [&](std::size_t seed) {
+    return RunOrder{scenario, seed, {.checks_repeats = false}};
+  };
+  run_all(*this, kRuns, order, {}, [&](std::size_t, const RunResult& run) {
+    has_failed = run.violated && run.violated->anomaly == seen.anomaly;
+    return !has_failed;
+  });
+  return has_failed;
+}
+
 void TestKind::diagnose(const Scenario& scenario, const Violated& seen,
                         reports::ReplayResult& story) const {
   constexpr std::uint64_t kRunsForHolds = 60;
@@ -200,7 +216,8 @@ void TestKind::diagnose(const Scenario& scenario, const Violated& seen,
   if (seen.is_at_extreme_speed && needs_only_speed(scenario, story.seed, seen)) {
     violation.needed_speed = speed_of(scenario, story.seed).extreme;
     violation.is_tolerated = !options.needs_any_speed;
-  } else if (story.faults > 0 && scenario.faults.empty()) {
+  } else if (story.faults > 0 && scenario.faults.empty() &&
+             !is_common_without_holds(scenario, seen)) {
     if (const auto shrunk =
             shrink(*this, scenario, story.seed, {.costly_runs = kRunsForHolds, .only_holds = true}))
       violation.holds = needed_holds(*this, shrunk->scenario, story.seed);

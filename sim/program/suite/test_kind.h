@@ -65,6 +65,7 @@ class TestKind final : public NodeKind {
  private:
   std::vector<std::string> list_tests(const Arguments& words) const;
   bool needs_only_speed(const Scenario& scenario, std::uint64_t seed, const Violated& seen) const;
+  bool is_common_without_holds(Scenario scenario, const Violated& seen) const;
 
   std::optional<TestCommand> command_;
   std::set<std::string> tests_;

@@ -77,6 +77,7 @@ void TestMachine::draw_settings(const Speed& speed) {
   const auto drawn = [&](const Range& range, std::uint64_t nth) {
     return kernel().choice.in(range, Purpose::program_test, 1, nth);
   };
+  kernel().settings.most_held_percent = 15;  // tests have tight timeouts
   machine().has_priorities = drawn({0, 2}, 0) == 0;
   machine().call_time = microseconds(drawn(speed.call_us, 1));
   name_time_ = microseconds(drawn(speed.name_us, 6));

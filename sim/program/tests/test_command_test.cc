@@ -36,6 +36,25 @@ TEST_CASE_FIXTURE(Suite, "test: a race between two calls is found, with its hold
   CHECK(err.starts_with("race: race.c:8: main: Assertion"));
 }
 
+TEST_CASE_FIXTURE(Suite,
+                  "test: a hold that only shifts the time of a frequent flake is not named") {
+  compile_main(R"(struct timespec now;
+    for (int n = 0; n < 99; ++n) write(1, "x", 1);
+    return clock_gettime(CLOCK_REALTIME, &now), now.tv_nsec / 1000 % 2;)");
+  CHECK(run("for n in $(seq 40); do $Q test --seeds $n..$n -- ./node; done; true") == 0);
+  CHECK(says("Failed tests:"));
+  CHECK_FALSE(mentions(" held for "));
+}
+
+TEST_CASE_FIXTURE(Suite, "test: holds do not add up to a missed timeout") {
+  compile_main(R"(struct timespec begin, end;
+    sleep(9), clock_gettime(CLOCK_MONOTONIC, &begin);
+    for (int n = 0; n < 200; ++n) write(1, "x", 1);
+    clock_gettime(CLOCK_MONOTONIC, &end);
+    return (end.tv_sec - begin.tv_sec) * 1e9 + end.tv_nsec - begin.tv_nsec > 50e6;)");
+  CHECK(sweep("--seeds 200 --any-speed -- ./node") == 0);
+}
+
 TEST_CASE_FIXTURE(Suite, "test: gdb stops in the same run" * Needs{"gdb"}) {
   compile_race();
   REQUIRE(sweep("--seeds 100 -- ./race") == 1);
@@ -59,12 +78,12 @@ TEST_CASE_FIXTURE(Suite,
         1);
   CHECK(says("there is no speed"));
   CHECK(sweep("--seeds 1 --failures kept -- true") == 0);
-  CHECK(says("not played"));
+  CHECK(says("not run"));
   run(R"(sed -i 's/"known": false/"known": true/' kept/*)");
   CHECK(sweep(keeping) == 0);
   compile_main("");
   CHECK(sweep(keeping) == 0);
-  CHECK(says("mended"));
+  CHECK(says("fixed"));
 }
 
 TEST_CASE_FIXTURE(Suite, "test: what needs only an extreme speed is listed apart") {
