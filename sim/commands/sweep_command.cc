@@ -47,6 +47,9 @@ struct MergeArguments {
   ReportArguments report;
 };
 
+// With --for, for one run. The heaviest systems need minutes.
+constexpr std::int64_t kLeastPatienceUs = 300'000'000;
+
 // Its result will be merged or kept, and nobody waits for the first violation.
 bool is_unattended(const SweepArguments& arguments) {
   return !arguments.shard.empty() || !arguments.results.empty() ||
@@ -224,6 +227,8 @@ int run_sweep(const sim::NodeKind& sound, SweepArguments arguments, const Confir
     options.plan.last_seed =
         options.plan.first_seed +
         std::min(options.plan.last_seed - options.plan.first_seed, *enough - 1);
+  options.jobs.longest_run_us =
+      std::max(options.plan.lasts_us.value_or(INT64_MAX), kLeastPatienceUs);
   const bool is_shard = !arguments.shard.empty();
   check_needed_probes(arguments.report, sound.probes_of(tested.scenarios), is_shard);
   const HistoryFolder histories(arguments.history);

@@ -37,6 +37,8 @@ struct Jobs {
   // Worker processes. 0 is for a few short runs: none if the kind is trusted, and otherwise one.
   int count = 0;
   const std::atomic<bool>* interrupted = nullptr;
+  // Of real time. A run in a warm worker that takes longer, its set-up aside, has no verdict.
+  std::int64_t longest_run_us = INT64_MAX;
 
   bool is_interrupted() const { return interrupted != nullptr && *interrupted; }
 };

@@ -91,6 +91,7 @@ void serve(Worker& self, int socket, const NodeKind& kind, const std::atomic<boo
 struct WarmWorkers::Task {
   WarmOrder order;
   std::int64_t began_us = wall_us();
+  std::int64_t set_up_at_us = began_us, longest_us = INT64_MAX;
   int attempts = 0;
   int killed_by = 0;  // the signal that has ended an earlier one
   std::uint64_t events_told = 0;
@@ -130,6 +131,7 @@ int WarmWorkers::run(std::size_t count, const std::function<RunOrder(std::size_t
       Slot* const slot = free_slot(next.options.avoids_worker);
       if (slot == nullptr) break;
       if (open.emplace_back(task_for(next))->result) continue;
+      open.back()->longest_us = jobs.longest_run_us;
       slot->task = open.back();
       try {
         send(*slot);
@@ -226,8 +228,21 @@ void WarmWorkers::wait() {
     } else if (looks) {
       slot->worker->look(kEveryMs);
       tell_progress(*slot);
+      end_if_overdue(*slot);
     }
   }
+}
+
+void WarmWorkers::end_if_overdue(Slot& slot) const {
+  const std::shared_ptr<Task> task = slot.task.lock();
+  if (!task) return;
+  if (slot.worker->call_site_now().is_in_set_up) task->set_up_at_us = looked_at_us_;
+  if (looked_at_us_ - task->set_up_at_us < task->longest_us) return;
+  task->result = without_verdict("it takes longer than the whole sweep may (--for)");
+  task->result->took_us = looked_at_us_ - task->began_us;
+  slot.task.reset();
+  slot.worker.reset();
+  slot.is_busy = false;
 }
 
 void WarmWorkers::tell_progress(const Slot& slot) const {

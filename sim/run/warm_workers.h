@@ -37,6 +37,7 @@ class WarmWorkers {
   void start(Slot& slot);
   void send(Slot& slot);
   void wait();
+  void end_if_overdue(Slot& slot) const;
   void tell_progress(const Slot& slot) const;
   void receive(Slot& slot, std::optional<JobResult> job);
 

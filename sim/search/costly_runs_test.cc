@@ -110,6 +110,16 @@ TEST_CASE("costly runs: a sweep finds chance in a run, and in the set-up") {
   CHECK_FALSE(has(text_of(result), kNotAlone));
 }
 
+TEST_CASE("costly runs: one that outlasts the sweep is given up, and the next gets a new worker") {
+  ScriptedKind kind;
+  kind.on_start = [](const Start& /*start*/) { ::pause(); };
+  const reports::SweepResult result =
+      sweep(kind, {kind.two_crashes},
+            {.plan = {.last_seed = 1}, .jobs = {.count = 1, .longest_run_us = 1}, .progress = {}});
+  CHECK(result.scenarios.at(0).given_up.runs == 2);
+  CHECK(has(text_of(result), "longer than the whole sweep may (--for)"));
+}
+
 TEST_CASE("costly runs: runs without a verdict are named in every report, and the sweep goes on") {
   ScriptedKind kind;
   kind.on_start = [](const Start& start) {
