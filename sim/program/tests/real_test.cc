@@ -206,4 +206,18 @@ TEST_CASE_FIXTURE(RealRuns, "real: each fault of links, processes and files has 
   }
 }
 
+TEST_CASE_FIXTURE(RealRuns, "real: `agree` sees what an action has done, unless a wipe undoes it") {
+  if (!can_make_namespaces()) return;
+  write("system.json", R"({"run": "sleep 99", "agree": "ls", "finally": "sleep 0.2",
+      "actions": {"mark": "touch marked"}, "promises": "survives_damage"})");
+  const std::string marks = R"({"about": "A test.", "recover_within_ms": 500, "faults": [
+      {"fault": "action", "name": "mark", "node": "node-2", "at_ms": 1})";
+  write("s.json", marks + "]}");
+  CHECK(replay() == 1);
+  CHECK(says("CONFIRMED"));
+  write("s.json", marks + R"(, {"fault": "wipe_disk", "node": "node-2", "at_ms": 99},
+      {"fault": "stop", "node": "node-2", "at_ms": 100, "restart_after_ms": 1}]})");
+  CHECK(replay() == 0);
+}
+
 }  // namespace real_test
