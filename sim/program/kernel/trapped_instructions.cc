@@ -17,8 +17,26 @@ namespace {
 
 constexpr std::string_view kIdentify = "\x0f\xa2", kGetState = "\x0f\x01\xd0";
 constexpr std::string_view kRandom = "\x0f\xc7";  // and RDPID, after 0xf3
-// Go's loop that counts its pauses ends by itself, and a trap for each would be slow.
-constexpr std::string_view kCountedPause = "\xf3\x90\x83\xe8\x01\x75\xf9";
+
+// Whether the code begins with a pause in a loop that ends by itself, where a trap for each pass
+// would only be slow: Go's, or one that counts down to a call, as Erlang's does to sched_yield().
+bool is_counted_pause(std::string_view code) {
+  if (code.starts_with("\xf3\x90\x83\xe8\x01\x75\xf9")) return true;
+  // The opcode, and a byte in that range.
+  const auto takes = [&code](std::string_view opcode, std::uint8_t least, std::uint8_t most) {
+    if (!code.starts_with(opcode) || code == opcode) return false;
+    const auto next = static_cast<std::uint8_t>(code[opcode.size()]);
+    if (next < least || next > most) return false;
+    code.remove_prefix(opcode.size() + 1);
+    return true;
+  };
+  if (!takes("\xf3", 0x90, 0x90)) return false;
+  takes("", 0x40, 0x4f);  // REX
+  const bool decrements =
+      takes("\xff", 0xc8, 0xcf) || (takes("\x83", 0xe8, 0xef) && takes("", 1, 1));
+  const bool jumps_back = takes("", 0x75, 0x75) && takes("", 0x80, 0xff);
+  return decrements && jumps_back && (code.starts_with('\xe8') || code.starts_with("\xff\x15"));
+}
 
 // Given that the opcode is in it at that place.
 bool is_trapped(std::string_view instruction, std::size_t place, std::string_view opcode) {
@@ -39,7 +57,7 @@ void find_in_segment(const InstalledFile& file, const Elf64_Phdr& segment, Opcod
   for (const std::string_view opcode : {kPause, kIdentify, kGetState, kRandom})
     for (std::size_t end = opcode.size() - 1; (end = code.find(opcode.back(), end)) != code.npos;)
       if (code.substr(0, ++end).ends_with(opcode) &&
-          !code.substr(end - opcode.size()).starts_with(kCountedPause))
+          !is_counted_pause(code.substr(end - opcode.size())))
         suspects[end - opcode.size()] = opcode;
   if (suspects.empty()) return;
   for (const auto [address, size] : functions_of(file)) {

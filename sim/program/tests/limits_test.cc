@@ -38,6 +38,19 @@ TEST_CASE("limits: neither untouched memory nor that of other nodes counts") {
   CHECK(programs.run("$Q replay calm system.json") == 0);
 }
 
+TEST_CASE("limits: pauses count as calls, unless their loop counts down to a call") {
+  Programs programs;
+  programs.write("system.json",
+                 R"({"nodes": 1, "run": "./node", "finally": "sleep 1", "max_calls": 3000})");
+  for (const auto& [loop, code] : {std::pair{"dec %r13d; jne 1b", 0},
+                                   {"sub $1, %r13; jne 1b", 0},
+                                   {"dec %r13d; jne 1b; nop", 4}}) {
+    programs.compile_main(R"(time(0); asm("mov $9000, %r13d; 1: pause; )" + std::string(loop) +
+                          R"(; call sched_yield"); pause();)");
+    CHECK(programs.run("$Q replay calm system.json") == code);
+  }
+}
+
 TEST_CASE("limits: the warm-up and the run each have max_calls, which the message names") {
   Programs programs;
   programs.compile_main(
