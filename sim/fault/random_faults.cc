@@ -155,10 +155,7 @@ class Drawer {
     } else {  // all connections have the leader at one end
       fault.peer = fault.node == leader ? some_follower : leader;
     }
-    if (is_chained(nth))
-      chain(fault, nth);
-    else if (spec_.fault != FaultKind::inject_ack)
-      aim(fault, nth);
+    if (spec_.fault != FaultKind::inject_ack) aim(fault, nth);
     if (is_for_victim(nth)) turn_on_victim(fault);
     switch (spec_.fault) {
       case FaultKind::black_hole:
@@ -225,6 +222,7 @@ class Drawer {
   // Ties the fault to an event. It mostly strikes the node that acted; half of the time at once,
   // and otherwise within a wait of 0.1 to 100 ms, each order of magnitude equally often.
   void aim(PlannedFault& fault, std::uint64_t nth) const {
+    if (is_chained(nth)) return chain(fault, nth);
     std::span<const Moment> moments = spec_.after;
     if (moments.empty() && choice_.percent(all_.aimed_percent, Purpose::fault_aim, whom_, nth))
       moments = std::span(kMoments).first(elects_ ? kMoments.size() : kFixedLeaderMoments);

@@ -17,8 +17,7 @@ void Transactions::start(const Draw& draw, std::uint32_t /*clients*/) {
   const auto one_of = [&](std::initializer_list<std::uint64_t> choices) {
     return choices.begin()[draw(choices.size())];
   };
-  // Half of the runs look for what only the strongest levels forbid: write skew, or else long
-  // forks.
+  // Half of the runs look for write skew, or where that is allowed for long forks.
   const Style telling = level_ > Isolation::snapshot_isolation ? kSkew : kBlindWrite;
   shape_.style = draw(3) == 0 ? telling : static_cast<Style>(draw(kStyles));
   shape_.mixed_percent = one_of({0, 25, 50});

@@ -165,7 +165,7 @@ void Space::claim_far(Address at, Address end) const {
 }
 
 // A fork of this process must go through the mappings of all programs. So a parent that does little
-// but fork moves to a helper, which saves a tenth of a sweep of PostgreSQL.
+// but fork moves to a helper, which saves 7 % of a sweep of PostgreSQL.
 std::unique_ptr<Space> Space::fork() {
   constexpr std::uint64_t kFewSlices = 32, kManyHelpers = 8;
   if (std::exchange(slices_since_fork_, 0) < kFewSlices && memory_.is_here() &&

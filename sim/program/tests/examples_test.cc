@@ -91,7 +91,7 @@ TEST_CASE("examples: the lesson's solution passes, and a sweep finds each of its
   CHECK(programs.says("passed: " + std::to_string(14 * seeds) + " runs"));
   for (const auto& [mistake, scenario, check] :
        {std::array<const char*, 3>{"hasty", "leader_gone", "always_keeps_writes"},
-        {"counts_crc", "leader_gone", "always_keeps_writes"},
+        {"counts_crc", "leader_gone", "eventually_serves"},
         {"no_reship", "damaged_bytes", "eventually_serves"},
         {"restarts", "partitions", "always_answers_in_time"}}) {
     CHECK(programs.run("sed 's/lesson leader/& " + std::string(mistake) +
