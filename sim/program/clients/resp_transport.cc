@@ -13,8 +13,8 @@ Reply meaning_of(const RespReply& reply, const Request& request) {
     return {unknown, text};
   }
   if (reply.kind == RespKind::array) return {ok, "(an array)"};  // which no workload accepts
-  if (reply.kind == RespKind::integer)
-    return request.words.empty() ? Reply{reply.integer == 0 ? no : ok}
+  if (reply.kind == RespKind::integer)  // Kvrocks answers the CAS of a missing key with -1
+    return request.words.empty() ? Reply{reply.integer > 0 ? ok : no}
                                  : Reply{ok, std::to_string(reply.integer)};
   const bool is_bare = reply.kind == RespKind::simple ? text == "OK" : reply.kind == RespKind::nil;
   return is_bare ? Reply() : Reply{ok, text};

@@ -22,13 +22,14 @@ struct Dialogue {
 
   ScriptedMachines::Peer& peer() { return machines.peers.back(); }
 
-  // "ok VALUE", "fail", "unknown"; or "waits for SERVER".
+  // "ok VALUE", "no", "fail", "unknown"; or "waits for SERVER".
   std::string after(const std::string& bytes) {
     peer().answer += bytes;
     std::optional<Reply> reply = transport->reply();
     if (!reply) reply = transport->reply();  // in the turn that a redirect has asked for
     if (!reply) return "waits for " + to_text(peer().server);
     if (reply->kind == Reply::Kind::ok) return reply->text ? "ok " + *reply->text : "ok";
+    if (reply->kind == Reply::Kind::no) return "no";
     return reply->kind == Reply::Kind::fail ? "fail" : "unknown";
   }
 
@@ -159,6 +160,12 @@ TEST_CASE("clients: an endless answer meets a limit, even if the client keeps st
   CHECK(end_of(http(), ok, std::string(9999, 'x')).ends_with("limit of 4 MiB"));
   CHECK(end_of(kResp, "$999999\r\n", "x").ends_with(pieces));
   CHECK(end_of(kResp, "*60000\r\n", ":1\r\n") == "the answer does not fit");
+}
+
+TEST_CASE("resp: only a positive number says that a CAS has swapped") {
+  CHECK(Dialogue(kResp, OperationKind::cas).after(":1\r\n") == "ok");
+  CHECK(Dialogue(kResp, OperationKind::cas).after(":0\r\n") == "no");
+  CHECK(Dialogue(kResp, OperationKind::cas).after(":-1\r\n") == "no");
 }
 
 TEST_CASE(
