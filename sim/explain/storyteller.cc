@@ -116,7 +116,7 @@ std::int64_t Storyteller::weight_of(const RunEvent& event) const {
   const bool is_by_fault = cause != nullptr && cause->type == fault;
   switch (event.type) {
     case fault: return struck_.contains(event.fault) ? 50 : 130;  // one may have many events
-    case lead: return event.term != 0 ? 90 : 30;
+    case lead: return !standings_[NodeId(2)].is_known ? 0 : event.term != 0 ? 90 : 30;
     case up: return event.step == 0 ? 0 : 35;
     case down: return is_by_fault ? 0 : 60;
     case state: {

@@ -135,16 +135,32 @@ void RegisterHistory::name(const RegisterAnomaly& anomaly, Finding& finding) con
     if (std::ranges::count(finding.operations, anomaly.found) == 0)
       finding.operations.push_back(anomaly.found);
   }
+  if (anomaly.found == linear::kNone && *read.seen() != linear::kNull) text += damage_to(read);
   if (anomaly.newer == linear::kNone) return;
   const linear::Operation& newer = history_.operations[anomaly.newer];
-  text +=
-      ", although " +
-      (newer.kind == OperationKind::get ? client(anomaly.newer) + " had read " + shown(newer.value)
-                                        : "the write of " + shown(newer.value) + " by " +
-                                              client(anomaly.newer) + " was confirmed") +
-      " at " + when(spans_[anomaly.newer].ended_at);
+  const std::string write =
+      newer.value == linear::kNull ? "the deletion" : "the write of " + shown(newer.value);
+  text += ", although " +
+          (newer.kind == OperationKind::get
+               ? client(anomaly.newer) + " had read " + shown(newer.value)
+               : write + " by " + client(anomaly.newer) + " was confirmed") +
+          " at " + when(spans_[anomaly.newer].ended_at);
   if (newer.value != linear::kNull && anomaly.kind != RegisterAnomaly::Kind::came_back)
     finding.missed_value = values_.text(newer.value - kFirstValue);
+}
+
+// Empty unless the excerpt of the value that was read looks like that of a written one.
+std::string RegisterHistory::damage_to(const linear::Operation& read) const {
+  const std::string_view seen = values_.text(*read.seen() - kFirstValue);
+  for (const linear::Operation& write : history_.operations) {
+    if (write.kind == OperationKind::get || write.value == linear::kNull) continue;
+    const std::string_view written = values_.text(write.value - kFirstValue);
+    if (written == seen || excerpt(written) != excerpt(seen)) continue;
+    const auto same = std::ranges::mismatch(seen, written).in1 - seen.begin();
+    return ", which differs from the written value at byte " + reports::grouped(same) + " of " +
+           reports::grouped(written.size());
+  }
+  return {};
 }
 
 std::string RegisterHistory::shown(linear::Value wanted) const {

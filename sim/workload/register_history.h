@@ -51,6 +51,7 @@ class RegisterHistory {
   std::vector<linear::OpId> likely_operations() const;
   void name(const RegisterAnomaly& anomaly, Finding& finding) const;
   std::string words(linear::OpId op) const;
+  std::string damage_to(const linear::Operation& read) const;
   std::string shown(linear::Value value) const;
 
   static constexpr linear::Value kFirstValue = linear::kNull + 1;

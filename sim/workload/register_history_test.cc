@@ -143,6 +143,12 @@ TEST_CASE("register_history: a write that comes back, was refused, or was never 
   CHECK(Told().set(1, "a", Outcome::error).get(2, "a").name() ==
         "a refused write that has happened");
   CHECK(Told().set(1, "abc").get(2, "ab").name() == "a value that nobody wrote");
+  const std::string head(99, 'a');
+  CHECK(Told()
+            .set(1, head + "bc")
+            .get(2, head + "xc")
+            .history.check()
+            .sentence.ends_with("differs from the written value at byte 99 of 101"));
 }
 
 TEST_CASE("register_history: one that is too hard to judge, is undecided and accuses nobody") {

@@ -84,6 +84,9 @@ class CauseReader {
     for (const char* const mark : {"# ==> ", "# Guru Meditation: "})  // Redis and its forks
       if (const std::size_t begin = text.find(mark); begin != text.npos)
         add({.headline = text.substr(begin + 2), .is_assertion = true}, kLongestDump);
+    if (has_any(text, {"InnoDB"}) &&
+        has_any(text, {"[FATAL]", "Assertion failure", "Failing assertion"}))
+      add({.headline = text.substr(text.find("InnoDB")), .exit_code = 128 + SIGABRT}, kLongestDump);
   }
 
   // Go: the function, and then an indented line with its file.
@@ -171,6 +174,20 @@ bool is_own(const CodeAddress& frame) {
          !has_any(frame.function, {"Panic", "panic", "Fatal"});
 }
 
+// A real run has another date than a simulated one, and so has a clock that was set back. If `text`
+// ends with a month, it gets that of the default date, which kept failures have.
+void unify_date(std::string& text) {
+  const auto unify = [&text](std::size_t from_end, std::string_view names) {
+    if (text.size() < from_end) return false;
+    const std::size_t at = text.size() - from_end;
+    const bool is_one = names.find(text.substr(at, 3) + ' ') != names.npos;
+    if (is_one) text.replace(at, 3, names, 0, 3);
+    return is_one;
+  };
+  if (unify(3, "Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec "))
+    unify(7, "Thu Fri Sat Sun Mon Tue Wed ");
+}
+
 }  // namespace
 
 bool has_any(std::string_view line, const reading::Words& parts) {
@@ -209,9 +226,17 @@ std::string LastWords::text() const {
         reading::Words{"error", "exception", "fatal", "panic", "fail", "can't", "cannot", "bad "},
         [&](std::string_view word) { return reading::has_part(line, word); });
   };
-  const auto end = lines_.rbegin() + std::min(kFewLines, std::ssize(lines_));
-  const auto telling = std::find_if(lines_.rbegin(), end, tells_of_error);
-  return log_label(telling == end ? lines_.back() : *telling);
+  // Many programs print their options after any error.
+  const auto usage = std::find(lines_.rbegin(), lines_.rend(), "Usage:");
+  const auto begin = usage == lines_.rend() ? lines_.rbegin() : usage;
+  const auto end = begin + std::min(kFewLines, lines_.rend() - begin);
+  const auto telling = std::find_if(begin, end, tells_of_error);
+  if (telling == end) return log_label(lines_.back());
+  // MySQL and MariaDB end each chain of errors with this one.
+  const auto is_error = [](const std::string& line) { return has_any(line, {"[ERROR]"}); };
+  if (is_error(*telling) && telling->ends_with("Aborting"))
+    return *std::ranges::find_if(lines_, is_error);
+  return log_label(*telling);
 }
 
 void OutputTail::hear(std::string_view process, std::string_view line) {
@@ -232,6 +257,7 @@ std::string without_numbers(std::string_view text) {
   std::string group;
   for (std::string word; group.size() < kLongest && words >> word;) {
     if (word.find_first_of("0123456789") != word.npos) word = "*";
+    if (word == "*") unify_date(group);
     if (word != "*" || !group.ends_with('*')) group += (group.empty() ? "" : " ") + word;
   }
   return group;

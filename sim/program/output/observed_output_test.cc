@@ -70,4 +70,15 @@ TEST_CASE("crashes: two messages from one line of a wrapper are two groups") {
   CHECK(group("entry 1 is missing") != group("a typo"));
 }
 
+TEST_CASE("crashes: neither the date nor what follows the cause makes the group") {
+  const auto group = [](const std::string& text) {
+    return after(text).crash_of(1, with_code(1)).group;
+  };
+  CHECK(group("1:M 31 Dec 2025 23:59:59 # Bad file") == "kv ends: * Jan * # Bad file");
+  CHECK(group("[Wed Dec 31 23:59:59] bad") == group("[Thu Jan 1 00:00:00] bad"));
+  CHECK(group("Error: no log\nUsage:\n-a\n-b\n-c\n-d\n--error-log") == "kv ends: Error: no log");
+  CHECK(group("[ERROR] no page\n[Note] a\n[ERROR] Aborting") == "kv ends: [ERROR] no page");
+  CHECK(group("[FATAL] InnoDB: no page\n1\n2\n3\n4\nMax open files") == "InnoDB: no page");
+}
+
 }  // namespace quorate::sim::program::observed_output_test
