@@ -57,7 +57,7 @@ class SystemReader {
   System read() {
     read_promises();
     read_roles(file_, founders_, system_);
-    system_.folders.push_back(folder_);
+    add_with_linked_folders(folder_, system_.folders);
     for (int id = 1; id <= std::ssize(system_.nodes); ++id) read_node(id);
     read_client_side();
     for (Role& role : system_.roles) {

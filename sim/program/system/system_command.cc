@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstdlib>
 #include <fstream>
+#include <set>
 #include <sstream>
 #include <utility>
 
@@ -170,6 +171,19 @@ void add_folders_of(const fs::path& file, std::vector<std::string>& to) {
                               std::distance(folder.begin(), folder.end()) > 3;
     to.push_back(is_in_prefix ? folder.parent_path() : folder);
   }
+}
+
+void add_with_linked_folders(const fs::path& folder, std::vector<std::string>& to) {
+  std::set<std::string> targets;  // sorted, unlike a directory
+  std::error_code none;
+  for (const fs::directory_entry& entry : fs::directory_iterator(folder, none)) {
+    if (!entry.is_symlink(none) || !entry.is_directory(none)) continue;
+    const fs::path target = fs::canonical(entry, none);
+    // A folder at the top, such as /data, may be the node's own.
+    if (std::distance(target.begin(), target.end()) > 2) targets.insert(target);
+  }
+  to.push_back(folder);
+  to.insert(to.end(), targets.begin(), targets.end());
 }
 
 }  // namespace quorate::sim::program

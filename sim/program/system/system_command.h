@@ -35,5 +35,7 @@ SystemCommand find_command(std::vector<std::string> words, TextsByName variables
 
 // Adds the real folders that a node must see in order to use that file.
 void add_folders_of(const std::filesystem::path& file, std::vector<std::string>& to);
+// Adds that folder, and those to which its links lead, such as an environment with libraries.
+void add_with_linked_folders(const std::filesystem::path& folder, std::vector<std::string>& to);
 
 }  // namespace quorate::sim::program
