@@ -168,7 +168,11 @@ class Drawer {
         fault.peer = leader;
         if (fault.ack == InjectedAck::stale) return stale_ack(fault, nth, to);
         break;
-      case FaultKind::crash: draw_crash(fault, nth); break;
+      case FaultKind::crash:
+        draw_crash(fault, nth);
+        if (spec_.relapses && fault.restart_after && offers_.has_power_losses)
+          return with_relapse(fault, nth, to);
+        break;
       case FaultKind::power_cut:  // mostly of all machines
         if (nodes_ == 1 || below(4, Purpose::fault_detail, nth) != 0) fault.peer = NodeId();
         break;
@@ -467,6 +471,22 @@ class Drawer {
                below(4, Purpose::fault_restart, nth) == 0) {
       fault.restart_after.reset();
     }
+  }
+
+  // A killed node recovers from the page cache, and may take what it finds there as durable.
+  void with_relapse(PlannedFault crash, std::uint64_t nth, std::vector<PlannedFault>& to) const {
+    crash.torn = crash.at_next_append = false;
+    crash.survives_percent = 0;
+    crash.wait = Duration();
+    crash.kills = true;
+    to.push_back(crash);
+    crash.kills = false;
+    crash.node = kWhoActed;
+    ArmedMoment& after = crash.after.emplace();
+    after.since = Moment::recovery;
+    after.did = Moment::reply;
+    after.nth = 1 + below(6, Purpose::fault_chain, nth);
+    to.push_back(crash);
   }
 
   // If the crash waits for an event, that is one of its victim, which is then likely to lead.

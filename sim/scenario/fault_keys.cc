@@ -217,6 +217,10 @@ Fields<RandomFault> random_keys_of(const FaultRow& kind) {
                     {"how often the first (nodes - 1) / 2 crashes are permanent, so that only a "
                      "majority is left; they spare node-1, which may be a fixed leader",
                      kElectedLeader}));
+  if (kind.kind == FaultKind::crash)
+    table.add(field(
+        "relapses", &RandomFault::relapses, of_kind(ShapeKind::flag),
+        {"each crash is a kill, and a power loss follows the first answers after it", kUsersCode}));
   if (kind.kind != FaultKind::inject_ack && !kind.needs_cause)
     table.add(field("after", &RandomFault::after, some_of<Moment>(),
                     "each fault draws one of these events, and from its time on waits for it"));
@@ -285,7 +289,8 @@ Fields<RandomFaultsSpec> random_fault_keys() {
              {"by default `recovery`, `election`, `fault` and `action`", kUsersCode}),
        field("victim_percent", &RandomFaultsSpec::victim_percent, whole(0, 100),
              {"percentage of the faults that strike one node, the same for the whole run, "
-"and wait for its events; the others can then leave it behind", kUsersCode}),
+              "and wait for its events; the others can then leave it behind",
+              kUsersCode}),
        field("spreads_load", &RandomFaultsSpec::spreads_load, of_kind(ShapeKind::flag),
              {"whether each seed sets `workload.period_us`, and shortens `think_us`, so that the "
               "requests last as long as its faults",

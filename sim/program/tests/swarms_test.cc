@@ -280,4 +280,32 @@ TEST_CASE(
   CHECK(sweep(R"(, "max_value_bytes": 500)") == 1);
 }
 
+TEST_CASE("swarms: a server that recovers without a sync loses what it has shown") {
+  Programs programs;
+  programs.make_server(R"(const int file = open("values", O_RDWR | O_CREAT, 0600);
+      if (getenv("SYNCS")) fsync(file);)",
+                       R"(char verb[9], key[40], value[40] = "", text[60];
+      int lines = 0;
+      for (int n = 0; lines < (in[1] == '3' ? 7 : 5); lines += in[n++] == '\n')
+        if (n == 60 || (!in[n] && recv(client, in + n, 1, 0) <= 0)) break;
+      if (lines < (in[1] == '3' ? 7 : 5)) break;
+      sscanf(in, "*%*d $%*d %s $%*d %s $%*d %s", verb, key, value);
+      const int at = *key == 'k' ? 64 * (atoi(key + 1) + 1) : 0;
+      if (*verb == 'G') pread(file, value, 39, at),
+        sprintf(answer = text, *value ? "$%zu\r\n%s\r\n" : "$-1\r\n", strlen(value), value);
+      else pwrite(file, value, 40, at), fsync(file);)",
+                       R"(, "max_clients": 1, "max_value_bytes": 16, "env": {"SYNCS": ""})");
+  CHECK(programs.run("$Q sweep system.json early_crashes --seeds 30") == 0);
+  CHECK(programs.run(
+            "sed -i s/SYNCS/X/ system.json; $Q sweep system.json early_crashes --seeds 30") == 1);
+}
+
+TEST_CASE("swarms: nodes see a folder to which a link beside the system file leads") {
+  Programs programs;
+  programs.run("mkdir system far; echo text >far/file; ln -s ../far system/near");
+  programs.write("system/s.json",
+                 R"({"nodes": 1, "run": "sleep 999", "finally": "sh -c 'cat {here}/near/file'"})");
+  CHECK(programs.run("$Q replay calm --system system/s.json") == 0);
+}
+
 }  // namespace quorate::sim::program::swarms_test

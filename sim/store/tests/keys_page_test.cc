@@ -19,10 +19,9 @@ constexpr const char* kOpening = R"(# The keys of a scenario
 
 <!-- Generated from sim/scenario/scenario_keys.cc; hacking.md says how. Do not edit. -->
 
-[Scenarios](scenarios.md#values) explains the kinds of value. A key serves programs, replicas and
-the built-in store, unless its line says otherwise; `ack_quorum` and `replicated_log` are the
-store's two profiles. Keys that only the store has are just named here.
-[The schema](../../scenarios/schema/scenario.schema.json) describes those, and has all limits.
+Each key has its [kind of value](scenarios.md#values), unless that is a number or a boolean, and
+its default. This page is for programs and replicas. [The
+schema](../../scenarios/schema/scenario.schema.json) has all limits, and the keys of the store.
 )";
 
 std::string quoted(std::string_view word) { return '`' + std::string(word) + '`'; }
@@ -40,7 +39,8 @@ bool serves_users(const KeyShape& key) {
 std::string keys_of(const Shape& object) {
   std::string keys;
   for (const KeyShape& key : object.keys) {
-    if (key.key == object.family || std::ranges::count(object.exactly_one_of, key.key) > 0)
+    if (!serves_users(key) || key.key == object.family ||
+        std::ranges::count(object.exactly_one_of, key.key) > 0)
       continue;
     const std::string word(key.key);
     keys += (keys.empty() ? "" : ", ") + (key.use.need == Need::required ? word : '(' + word + ')');
@@ -51,12 +51,12 @@ std::string keys_of(const Shape& object) {
 std::string value_of(const Shape& shape, std::string_view key) {
   switch (shape.kind) {
     case ShapeKind::whole:
-    case ShapeKind::seed: return "number";
+    case ShapeKind::seed:
+    case ShapeKind::flag: return "";
     case ShapeKind::range: return "range";
     case ShapeKind::delay: return "delay";
     case ShapeKind::word: return "one of " + joined(shape.words);
     case ShapeKind::text: return shape.form == TextForm::node ? "node" : "text";
-    case ShapeKind::flag: return "boolean";
     case ShapeKind::list:
       return shape.items[0].kind == ShapeKind::word ? "list"
                                                     : value_of(shape.items[0], key) + " list";
@@ -77,10 +77,16 @@ std::string default_of(const JsonValue& value) {
 }
 
 std::string line_of(const KeyShape& key, const Shape& object) {
-  std::string line = "- " + quoted(key.key) + " (" + value_of(key.shape, key.key);
-  if (key.use.need == Need::required) line += "; required";
-  if (has_default(key, object)) line += "; default " + default_of(key.by_default);
-  return line + "): " + meaning_of(key) + '\n';
+  std::string facts = value_of(key.shape, key.key);
+  const auto add = [&facts](const std::string& fact) {
+    facts += (facts.empty() ? "" : "; ") + fact;
+  };
+  if (key.use.need == Need::required) add("required");
+  if (has_default(key, object)) add(default_of(key.by_default));
+  if (const Kinds kinds = kinds_with(key); kinds.replicas != kinds.programs)
+    add(kinds.replicas ? "only replicas" : "only programs");
+  return "- " + quoted(key.key) + (facts.empty() ? "" : " (" + facts + ')') + ": " +
+         std::string(key.use.about) + '\n';
 }
 
 class PageWriter {
@@ -95,7 +101,6 @@ class PageWriter {
                 "\nThe keys:\n\n";
       page += each.lines + each.rules;
       if (!each.as_at_top.empty()) page += "\nAs in the scenario: " + each.as_at_top + ".\n";
-      if (!each.of_store.empty()) page += "\nOnly for the store: " + each.of_store + ".\n";
     }
     return page;
   }
@@ -103,7 +108,7 @@ class PageWriter {
  private:
   struct Section {
     std::string_view title;
-    std::string kinds = {}, lines = {}, rules = {}, as_at_top = {}, of_store = {};
+    std::string kinds = {}, lines = {}, rules = {}, as_at_top = {};
   };
 
   // The kinds of an object share a section, and most of its lines.
@@ -132,12 +137,13 @@ class PageWriter {
   // The meanings of the faults are in faults.md.
   void add_kind(std::string_view name, const Shape& object, Section& to) {
     const KeyShape& kind = object.keys.front();
+    if (!serves_users(kind)) return;
     to.kinds += "- " + quoted(name) + ": " + keys_of(object) +
                 (kind.key == "fault" ? "" : "; " + meaning_of(kind)) + '\n';
-    add_keys(object, to, serves_users(kind));
+    add_keys(object, to);
   }
 
-  void add_keys(const Shape& object, Section& to, bool is_for_users = true) {
+  void add_keys(const Shape& object, Section& to) {
     if (!object.exactly_one_of.empty())
       add_once(to.rules, "\nGive exactly one of " + joined(object.exactly_one_of) + ".\n");
     if (!object.alone.empty())
@@ -151,9 +157,8 @@ class PageWriter {
                      link_to(key.shape.family) +
                      ". That needs `for_ms` and `by_us` if the [listed fault](#faults) does.\n");
         add_keys(key.shape, section(key.shape.family));
-      } else if (!is_for_users || !serves_users(key)) {
-        if (to.lines.find("- " + quoted(key.key)) == std::string::npos)
-          add_name(to.of_store, key.key);
+      } else if (!serves_users(key)) {
+        continue;
       } else if (sections_.front().lines.find(key.use.about) != std::string::npos) {
         add_name(to.as_at_top, key.key);
       } else {
