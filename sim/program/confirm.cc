@@ -67,8 +67,16 @@ bool repeats(const RunResult& real, const RunResult& simulated, const Scenario& 
   return (failure_place(*simulated.violated, scenario) + ',').starts_with(place + ',');
 }
 
-// Empty unless dpkg knows the file.
+// Empty unless conda or dpkg knows the file.
 std::string package_of(const std::string& file) try {
+  std::error_code none;
+  for (std::filesystem::path prefix = file; prefix.has_relative_path();
+       prefix = prefix.parent_path())
+    for (const auto& list : std::filesystem::directory_iterator(prefix / "conda-meta", none))
+      if (real::text_of_file(list).find('"' + file.substr(prefix.string().size() + 1) + '"') !=
+          file.npos)
+        return ", of " + list.path().stem().string();
+  if (file.find(".so") != file.npos) return {};  // too many to ask dpkg for each
   const std::string owner = real::run_tool({"dpkg-query", "-S", file}, "dpkg");
   return real::run_tool(
       {"dpkg-query", "-Wf, of ${Package} ${Version}", owner.substr(0, owner.find(':'))}, "dpkg");
@@ -153,9 +161,7 @@ reports::Setting setting_of(const ProgramKind& kind, const reports::ReplayResult
   for (const std::string& entry : run.build_ids) {
     const std::size_t gap = entry.find(' ');
     const std::string file = entry.substr(gap + 1);
-    const bool is_library = file.find(".so") != file.npos;  // too many to ask dpkg for each
-    setting.versions.push_back(file + (is_library ? "" : package_of(file)) + ", build id " +
-                               entry.substr(0, gap));
+    setting.versions.push_back(file + package_of(file) + ", build id " + entry.substr(0, gap));
   }
   for (Party node = 1; node <= system.nodes.size(); ++node) {
     const std::string name = system.name_of(node) + " (" + to_text(address_of(node)) + "): ";

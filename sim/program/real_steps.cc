@@ -92,6 +92,23 @@ std::string client_step(const PlannedFault& fault, const Course& course) {
   return text;
 }
 
+std::string write_back_words(const HarmedFiles& harmed) {
+  std::set<std::string> patterns;
+  std::string torn;
+  for (const auto& [path, pages] : harmed) {
+    patterns.insert(path_pattern(path));
+    if (!pages.empty())
+      torn += "; of " + path + " the drive has overwritten only " +
+              reports::counted(pages.size(), "page") + " of 4 KiB, the first at byte " +
+              reports::grouped(pages.front());
+  }
+  return "; by then ext4 has written back its journal and all files" +
+         (harmed.empty()
+              ? ""
+              : " but " + reading::joined(reading::Words(patterns.begin(), patterns.end()))) +
+         torn;
+}
+
 // By their times.
 std::multimap<Time, std::string> fault_steps(const System& system, const RealPlan& plan) {
   std::multimap<Time, std::string> steps;
@@ -114,10 +131,7 @@ std::multimap<Time, std::string> fault_steps(const System& system, const RealPla
     std::string text = (fault.kills ? "kill " : "cut the power of ") + node + when;
     if (const auto* const files =
             fault.kills ? nullptr : plan.unwritten_files(fault.node, fault.at))
-      text += "; by then ext4 has written back its journal and all files" +
-              (files->empty()
-                   ? ""
-                   : " but " + reading::joined(reading::Words(files->begin(), files->end())));
+      text += write_back_words(*files);
     steps.emplace(fault.at, text);
     if (fault.restart_after)
       steps.emplace(fault.at + *fault.restart_after,

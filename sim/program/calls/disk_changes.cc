@@ -254,8 +254,7 @@ bool finish_sync(Kernel& kernel, Machine& machine, const FileSystem::Mark& mark)
   fails ? fail_sync(machine, mark) : machine.disk.sync(mark);
   const bool is_told = machine.disk.edit(mark.file).untold.erase(mark.opened_as) > 0;
   if (around.is_traced && fails)
-    around.note_loss(machine.party, mark.file, "fails to sync " + machine.disk.path_of(mark.file),
-                     true);
+    around.note_loss(machine.party, {mark.file, machine.disk.path_of(mark.file)}, true);
   else if (around.is_traced)
     around.note(
         machine.party,

@@ -20,6 +20,13 @@ struct FileDamage {
   std::string words = {};
 };
 
+// A file that has lost unsynced changes in a power loss.
+struct HarmedFile {
+  std::string path;
+  std::vector<std::uint64_t> kept_pages = {};  // the offsets of overwrites that it has not lost
+};
+using HarmedFiles = std::vector<HarmedFile>;
+
 // Counts a client's requests, and the turns that it and the nodes take in its present try.
 struct Dialogue {
   void begin_try(const Request& request) {
@@ -66,7 +73,7 @@ struct Course {
     Kind kind = Kind::start;
     Time at;
     Party machine = 0;
-    std::vector<std::string> harmed = {};  // by a power loss: the patterns of those files
+    HarmedFiles harmed = {};
     FileDamage damage = {};
     Time until = {};  // the end of a client's fault, which has just set in
     std::size_t calls_before = 0;
@@ -112,6 +119,7 @@ void members(auto& each, CallClass& of) { each(of.number, of.object, of.pattern)
 void members(auto& each, FileDamage& of) {
   each(of.path, of.offset, of.bytes, of.amount, of.words);
 }
+void members(auto& each, HarmedFile& of) { each(of.path, of.kept_pages); }
 void members(auto& each, Course::Try& of) {
   each(of.client, of.request, of.words, of.began, of.ended, of.end, of.turns);
 }

@@ -170,8 +170,8 @@ bool RealPlan::has_power_loss() const {
   });
 }
 
-const std::vector<std::string>* RealPlan::unwritten_files(NodeId node, Time at) const {
-  const std::vector<std::string>* files = nullptr;
+const HarmedFiles* RealPlan::unwritten_files(NodeId node, Time at) const {
+  const HarmedFiles* files = nullptr;
   for (const Course::Change& loss : course->changes)
     if (writes_back && loss.kind == Course::Change::Kind::power_loss &&
         loss.at + microseconds(1) == at && (files == nullptr || loss.machine == node.value()))

@@ -44,7 +44,7 @@ struct RealPlan {
 
   bool has_power_loss() const;
   // For the power loss at that time: the files that are not written back. Null: all of them.
-  const std::vector<std::string>* unwritten_files(NodeId node, Time at) const;
+  const HarmedFiles* unwritten_files(NodeId node, Time at) const;
 };
 
 // With as many nodes as that pinned scenario has.

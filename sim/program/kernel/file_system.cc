@@ -94,6 +94,15 @@ std::optional<std::uint64_t> first_difference(const Contents& a, const Contents&
   return first;
 }
 
+std::vector<std::uint64_t> overwritten_pages(const Contents& before, const Contents& after) {
+  std::vector<std::uint64_t> offsets;
+  for (const auto& [at, page] : before.pages())
+    if (const auto later = after.pages().find(at);
+        later != after.pages().end() && later->second != page)
+      offsets.push_back(at);
+  return offsets;
+}
+
 // What a power loss has made of a file. Empty: it has left all of it.
 std::string damage_of(const Contents& before, const Contents& after) {
   std::string words;
@@ -539,6 +548,7 @@ void FileSystem::lose_data(InodeId id, const PowerLoss& loss, Time now, std::vec
       is_strict || journal_.empty()
           ? file.unsynced.size()
           : std::ranges::find_if(file.unsynced, is_uncommitted) - file.unsynced.begin();
+  const Contents synced = file.unsynced.empty() ? Contents() : file.durable_data;
   if (loss.unordered_bytes == 0) {
     file.unsynced.resize(committed);
     keep_in_order(file, id, loss);
@@ -548,7 +558,8 @@ void FileSystem::lose_data(InodeId id, const PowerLoss& loss, Time now, std::vec
   const bool was_on_disk = file.links > 0 && file.parent != 0 && !file.is_in_memory;
   if (const std::string words = was_on_disk ? damage_of(file.data, file.durable_data) : "";
       !words.empty())
-    lost.push_back({id, "unsynced changes of " + path_of(id) + ", which " + words});
+    lost.push_back({id, "unsynced changes of " + path_of(id) + ", which " + words,
+                    overwritten_pages(synced, file.durable_data)});
   file.data = file.durable_data;
   file.unsynced.clear();
   for (const auto& [offset, page] : file.data.pages())  // a removal or truncation may be undone

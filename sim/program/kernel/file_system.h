@@ -100,10 +100,11 @@ struct PowerLoss {
   std::uint64_t noise = 0;
 };
 
-// What a power loss has taken from a file.
+// What a power loss or a failed sync has taken from a file.
 struct Loss {
   InodeId file = 0;
   std::string words;
+  std::vector<std::uint64_t> kept_pages = {};  // the offsets of unsynced overwrites that survive
 };
 
 class FileSystem {

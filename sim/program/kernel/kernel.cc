@@ -415,9 +415,8 @@ void Kernel::lose_power(Machine& machine, const PowerLoss& loss) {
   for (auto& [pid, process] : machine.processes) process.aio.clear();
   kill_all(machine);
   machine.segments.clear();
-  for (const auto& [file, what] : machine.disk.lose_power(loss, now()))
-    if (surroundings_->is_traced)
-      surroundings_->note_loss(machine.party, file, "loses " + what, false);
+  for (const Loss& one : machine.disk.lose_power(loss, now()))
+    if (surroundings_->is_traced) surroundings_->note_loss(machine.party, one, false);
 }
 
 }  // namespace quorate::sim::program

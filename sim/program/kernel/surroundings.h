@@ -18,6 +18,7 @@
 
 namespace quorate::sim::program {
 
+struct Loss;
 class Call;  // sim/program/calls/call.h
 
 // What a line of the trace is about.
@@ -105,9 +106,8 @@ class Surroundings {
   virtual void misses_path(const std::string& /*path*/) {}
   // A line of the trace. Required only if `is_traced`.
   virtual void note(Party /*machine*/, const std::string& /*text*/, Topic /*topic*/) {}
-  // Likewise: a failed sync, or else a power loss, has harmed that file.
-  virtual void note_loss(Party /*machine*/, std::uint32_t /*inode*/, const std::string& /*text*/,
-                         bool /*is_of_sync*/) {}
+  // Likewise: a failed sync, or else a power loss, has harmed a file.
+  virtual void note_loss(Party /*machine*/, const Loss& /*loss*/, bool /*is_of_sync*/) {}
   // Likewise: a connection between two machines has been made, or has ended.
   virtual void note_connection(Party machine, Party /*remote*/, const std::string& text,
                                bool /*is_reset*/) {

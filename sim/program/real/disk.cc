@@ -1,6 +1,7 @@
 #include "sim/program/real/disk.h"
 
 #include <fcntl.h>
+#include <linux/fs.h>
 #include <linux/loop.h>
 #include <sys/ioctl.h>
 #include <sys/mman.h>
@@ -34,6 +35,19 @@ Fd sparse_copy(const Fd& image) {
 // A running program may have put a link or a pipe in a file's place.
 Fd opened(const fs::path& path, int flags) {
   return Fd(::open(path.c_str(), flags | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK, 0600));
+}
+
+// Puts pages from the cache where ext4 would write them. The kernel can't be asked for just these,
+// as it writes large folios whole. A block that is new belongs to no file of the image.
+void write_pages(const Fd& file, const std::vector<std::uint64_t>& offsets, const Fd& image) {
+  constexpr off_t kBlock = 4096;
+  for (const std::uint64_t offset : offsets) {
+    std::array<char, kBlock> page{};
+    auto block = static_cast<int>(offset / kBlock);
+    if (::pread(file.get(), page.data(), kBlock, block * kBlock) > 0 &&
+        ::ioctl(file.get(), FIBMAP, &block) == 0 && block != 0)
+      must(::pwrite(image.get(), page.data(), kBlock, block * kBlock), "write to a disk image");
+  }
 }
 
 }  // namespace
@@ -79,15 +93,16 @@ std::vector<std::pair<fs::path, std::string>> Disk::files() const {
   return all;
 }
 
-void Disk::write_back(const std::vector<std::string>& except) const {
+void Disk::write_back(const HarmedFiles& except) const {
+  const auto pattern_of = [](const HarmedFile& file) { return path_pattern(file.path); };
   for (const auto& [path, pattern] : files())
-    if (std::ranges::count(except, pattern) == 0)
+    if (std::ranges::count(except, pattern, pattern_of) == 0)
       ::sync_file_range(opened(path, O_RDONLY).get(), 0, 0, SYNC_FILE_RANGE_WRITE_AND_WAIT);
   must(::fsync(opened(folder_, O_TMPFILE | O_WRONLY).get()), "commit a journal");
 }
 
 // A copy during which the kernel has written would be a state that the disk never had.
-void Disk::lose_power() {
+void Disk::lose_power(const HarmedFiles& torn) {
   const auto statistics = [this] { return text_of_file("/sys/block/" + device_ + "/stat"); };
   Fd copy;
   std::string before;
@@ -95,6 +110,8 @@ void Disk::lose_power() {
     before = statistics();
     copy = sparse_copy(image_);
   } while (statistics() != before);
+  for (const HarmedFile& file : torn)
+    write_pages(opened(folder_.string() + file.path, O_RDONLY), file.kept_pages, copy);
   must(::umount2(folder_.c_str(), MNT_DETACH), "unmount a disk");
   image_ = std::move(copy);
   mount_image();

@@ -14,11 +14,12 @@ class Disk {
 
   const fs::path& folder() const { return folder_; }
   void sync() const;
-  // Does what the kernel may do at any time: writes all files but those with these patterns, and
+  // Does what the kernel may do at any time: writes all files but those named like these, and
   // commits the journal.
-  void write_back(const std::vector<std::string>& except) const;
-  // Mounts a copy of what has reached the image. Files that are open stay on the old one.
-  void lose_power();
+  void write_back(const HarmedFiles& except) const;
+  // Mounts a copy of what has reached the image. Files that are open stay on the old one. The
+  // power fails while the drive overwrites the `torn` files, so their kept pages are new.
+  void lose_power(const HarmedFiles& torn = {});
   // Repeats it at the same bytes in a file of the same pattern, or else at the same offset.
   void damage(Damage how, const FileDamage& model) const;
   void save() const;

@@ -69,13 +69,13 @@ void Rack::kill(Party party) {
 }
 
 // The processes die last, as ext4 writes some files out when they are closed.
-void Rack::power_off(Party node, const std::vector<std::string>* harmed) {
+void Rack::power_off(Party node, const HarmedFiles* harmed) {
   Machine& machine = at(node);
   machine.signal(SIGSTOP);
   for (const Time end = real_now() + milliseconds(1000); is_busy(node) && real_now() < end;)
     Poller().wait(milliseconds(1));
   if (harmed != nullptr) machine.disk.write_back(*harmed);
-  machine.disk.lose_power();
+  machine.disk.lose_power(harmed != nullptr ? *harmed : HarmedFiles());
   router_.unplug(node);
   kill(node);
   machine.root.empty_memory();

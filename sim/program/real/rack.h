@@ -35,8 +35,8 @@ class Rack {
   // Whether one of its own commands has a process, or an exit that is not reported yet.
   bool is_running(Party node) const;
   void kill(Party machine);
-  // `harmed` is for Disk::write_back(); null: nothing is written back.
-  void power_off(Party node, const std::vector<std::string>* harmed);
+  // `harmed` is for the Disk; null: nothing is written back.
+  void power_off(Party node, const HarmedFiles* harmed);
   std::shared_ptr<Stream> connect(Party client, const Endpoint& to);
   // Resets the node's TCP connections with that peer.
   void cut(Party node, Party peer);

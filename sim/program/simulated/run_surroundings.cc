@@ -387,14 +387,14 @@ void RunSurroundings::note(Party machine, const std::string& text, Topic topic) 
   follow_value(node, line);
 }
 
-void RunSurroundings::note_loss(Party machine, InodeId inode, const std::string& text,
-                                bool is_of_sync) {
-  const std::string line = reading::shown(text, kLongestNote);
+void RunSurroundings::note_loss(Party machine, const Loss& loss, bool is_of_sync) {
+  const std::string line =
+      reading::shown((is_of_sync ? "fails to sync " : "loses ") + loss.words, kLongestNote);
   run_.recorder->note_routine(NodeId(machine), line, RunEvent::Salience::high);
-  if (trail_) trail_->add_loss(machine, inode, {line, last_event(machine), world_.now().us()});
+  if (trail_) trail_->add_loss(machine, loss.file, {line, last_event(machine), world_.now().us()});
   if (course_ != nullptr && !is_of_sync)
     course_->course.changes.back().harmed.push_back(
-        path_pattern(kernel_.machines.at(machine).disk.path_of(inode)));
+        {kernel_.machines.at(machine).disk.path_of(loss.file), loss.kept_pages});
   // A power loss is looked at once, after all the lines of what it has taken.
   if (is_of_sync) follow_value(NodeId(machine), line);
 }

@@ -110,7 +110,7 @@ class RunSurroundings final : public GapCollector {
     events_.asserted(machine, process, line);
   }
   void note(Party machine, const std::string& text, Topic topic) override;
-  void note_loss(Party machine, InodeId inode, const std::string& text, bool is_of_sync) override;
+  void note_loss(Party machine, const Loss& loss, bool is_of_sync) override;
   void note_connection(Party machine, Party remote, const std::string& text,
                        bool is_reset) override;
   std::uint64_t last_event(Party machine) const override;

@@ -157,7 +157,7 @@ Comparison compare(std::uint64_t sequences) {
     TwinDisks twins(*disk, seed);
     const bool commits = seed % 3 == 0;
     if (commits) {
-      disk->write_back({"/*/f", "/*/g", "/*/h"});
+      disk->write_back({{"/0/f"}, {"/0/g"}, {"/0/h"}});
       twins.model.fsync(kRoot);
     }
     const std::string left = twins.left_by_ext4();

@@ -92,6 +92,21 @@ TEST_CASE_FIXTURE(RealRuns, "real: a power loss takes a write from ext4, unless 
   CHECK(says("passed with real processes in 1 try"));
 }
 
+TEST_CASE_FIXTURE(RealRuns, "real: a power loss tears an overwrite where the simulated one did") {
+  if (!can_mount_images()) return;
+  make_server(R"(static char block[1 << 18]; const int file = open("block", O_RDWR | O_CREAT, 0600);
+      if (read(file, block, sizeof block) > 0 && memcmp(block, block + 1, sizeof block - 1))
+        return puts("torn"), 3;
+      pwrite(file, memset(block, 1, sizeof block), sizeof block, 0), fsync(file);
+      pwrite(file, memset(block, 2, sizeof block), sizeof block, 0);)",
+              "");
+  write("s.json", R"({"about": "A test.", "disk": {"page_sectors": 8}, "faults": [{"fault": "crash",
+      "node": "node-1", "at_ms": 100, "restart_after_ms": 1, "survives_percent": 50}]})");
+  CHECK(replay() == 1);
+  CHECK(says("CONFIRMED"));
+  CHECK(says("of /data/block the drive has overwritten only"));
+}
+
 TEST_CASE_FIXTURE(RealRuns, "real: without root a kill is confirmed, and a power loss is refused") {
   if (!can_make_namespaces()) return;
   const std::string user =
