@@ -36,13 +36,28 @@ static bool run(const char* statement, const char* key, const char* value) {
   return PQresultStatus(result) == PGRES_COMMAND_OK || PQresultStatus(result) == PGRES_TUPLES_OK;
 }
 
+// With -DUPDATES, odd values first try other paths of the server: a plain UPDATE and INSERT.
+static bool append(const char* key, const char* value) {
+#ifdef UPDATES
+  const char* const update = "UPDATE lists SET list = list || ',' || $2 WHERE name = $1";
+  if (strtol(value, NULL, 10) % 2 == 0) return run(kAppend, key, value);
+  if (!run(update, key, value)) return false;
+  if (*PQcmdTuples(result) != '0') return true;
+  if (!run("SAVEPOINT s", NULL, NULL)) return false;
+  if (run("INSERT INTO lists VALUES ($1, $2)", key, value)) return run("RELEASE s", NULL, NULL);
+  if (!run("ROLLBACK TO s", NULL, NULL) || !run(update, key, value)) return false;
+  if (*PQcmdTuples(result) != '0') return true;
+#endif
+  return run(kAppend, key, value);
+}
+
 // `request` is like "txn read k1 append k2 7". Each read adds a word to `lists`.
 static bool run_steps(char* request, FILE* lists) {
   strtok(request, " \n");
   for (const char* verb; (verb = strtok(NULL, " \n")) != NULL;) {
     const char* const key = strtok(NULL, " \n");
     if (strcmp(verb, "append") == 0) {
-      if (!run(kAppend, key, strtok(NULL, " \n"))) return false;
+      if (!append(key, strtok(NULL, " \n"))) return false;
     } else {
       if (!run(kRead, key, NULL)) return false;
       fprintf(lists, " %s", PQntuples(result) > 0 ? PQgetvalue(result, 0, 0) : "-");
