@@ -312,10 +312,10 @@ TEST_CASE("the command lines of each page end as it says and print what it quote
   CHECK(examples >= 30);
 }
 
-TEST_CASE("the picture in README.md is the one that its command draws") {
+TEST_CASE("the picture in the lesson is the one that its command draws") {
   Folder folder;
   int pictures = 0;
-  for (const Example& example : examples_of("README.md")) {
+  for (const Example& example : examples_of("sim/docs/store/lesson.md")) {
     const std::size_t option = example.arguments.find("--picture ");
     if (option == std::string::npos || example.quoted.empty()) continue;
     std::istringstream rest(example.arguments.substr(option));

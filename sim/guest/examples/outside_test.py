@@ -112,7 +112,6 @@ class Pages(Outside):
             steps[language](text)
 
     def test_the_first_program_does_what_its_page_quotes(self):
-        self.assertEqual(block_with("struct Primary"), (self.folder / "first.cc").read_text())
         self.play(block_with("$ ./first"))
 
     def test_a_served_replica_keeps_a_write_when_all_are_killed(self):

@@ -11,22 +11,20 @@ namespace {
 
 std::string page_of_calls() {
   std::map<std::string, std::string> partial;  // names, by their note
-  std::string complete, refused;
+  std::string refused;
   for (long number = 0; number < kCallNumbers; ++number) {
     const CallRow* const found = row_of_call(number);
-    if (found == nullptr) continue;
-    (found->support == CallRow::Support::complete  ? complete
-     : found->support == CallRow::Support::refused ? refused
-                                                   : partial[found->note]) +=
+    if (found == nullptr || found->support == CallRow::Support::complete) continue;
+    (found->support == CallRow::Support::refused ? refused : partial[found->note]) +=
         name_of_call(number) + ' ';
   }
   std::string page = R"(# System calls
 
-The calls that [ordinary programs](programs.md) can make. This page is generated from the table in
-`sim/program/calls`. `sweep --details` names the partial and refused calls that programs have made.
+This page is generated from the table in `sim/program/calls`, whose other calls are complete.
+`sweep --details` names the partial and refused calls that [programs](programs.md) have made.
 
-A call that is not on this page fails with ENOSYS. A rare command or flag of a complete call, as of
-`ioctl` or `prctl`, may fail, too. A sweep names both as calls that the simulator lacks.
+A call that is not in that table fails with ENOSYS. A rare command or flag, as of `ioctl` or
+`prctl`, may fail, too. A sweep names both as calls that the simulator lacks.
 
 ## Partial
 
@@ -36,8 +34,7 @@ A call that is not on this page fails with ENOSYS. A rare command or flag of a c
   for (const auto& [note, names] : partial) page += "| " + names + "| " + note + " |\n";
   return page +
          "\n## Refused\n\nThese fail with ENOSYS, as on a Linux that is older or was built " +
-         "without them.\n\n" + reports::wrapped(refused, 0, 100) + "\n## Complete\n\n" +
-         reports::wrapped(complete, 0, 100);
+         "without them.\n\n" + reports::wrapped(refused, 0, 100);
 }
 
 }  // namespace

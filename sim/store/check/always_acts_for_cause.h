@@ -1,5 +1,9 @@
 // Asks for the reason of each costly step. The cluster gets over a needless stop, election or
 // write, so no other check would notice.
+//
+// S22: A node stops only after an I/O error, or if it has no disk space for the generation that it
+// must enter at its start. It syncs only if something is not yet durable, and its start does not
+// disrupt an elected leader unless its log was damaged.
 #pragma once
 
 #include "sim/store/check/store_check.h"

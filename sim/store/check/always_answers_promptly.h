@@ -1,5 +1,8 @@
 // Counts the round trips and syncs that a try may take once it is the first of its connection. It
 // sees nodes that are busy without getting on, which are never at rest (L4).
+//
+// L5: A healthy leader that is in touch with a quorum of healthy, up-to-date followers answers
+// within a few round trips and syncs, unless one of these nodes is taking a snapshot.
 #pragma once
 
 #include <vector>

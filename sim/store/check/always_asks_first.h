@@ -1,4 +1,7 @@
 // Compares each request for votes with the pre-votes that were granted on the wires.
+//
+// S16: A node stands for election in a new generation only after a majority, including itself, has
+// granted it a pre-vote. It asks at most once per election timeout.
 #pragma once
 
 #include <bit>

@@ -1,4 +1,8 @@
 // Looks at a node's buffers after each of its turns, and at how much it ships.
+//
+// S9: In each direction, a connection buffers at most 2 MiB + 2 × the longest value. A frame
+// carries either one record or at most `ship_bytes` of records. A leader ships nothing more to a
+// follower whose window is full.
 #pragma once
 
 #include <algorithm>

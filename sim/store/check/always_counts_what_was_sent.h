@@ -1,5 +1,8 @@
 // Looks for the message behind each ack and vote that a node counts, and behind each answer that it
 // sends to a forwarded request.
+//
+// S27: A node counts only acks and votes that its peers have sent in its current generation, and
+// counts each once.
 #pragma once
 
 #include <algorithm>

@@ -1,5 +1,8 @@
 // Waits for the ship that must follow a reported CRC failure, for as long as that connection
 // stands. A follower whose disk is full is owed nothing until the leader tries again.
+//
+// S8: If a follower reports a CRC failure, the leader ships that record again at once, as long as
+// the connection is up and the leader runs.
 #pragma once
 
 #include <algorithm>

@@ -1,5 +1,9 @@
 // Looks at nodes whose logs have been at rest for a while. A log that is never compacted, or a node
 // that never goes to sleep, does no harm in a run of seconds and much in a week.
+//
+// S29: Once its log stops changing, a node finishes its background work and drops the records that
+// a snapshot has replaced. It closes the connections of silent peers, and of clients that have
+// gone.
 #pragma once
 
 #include <algorithm>

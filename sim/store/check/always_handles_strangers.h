@@ -1,4 +1,7 @@
 // Judges each visit of the stranger to a node that has been running all that time.
+//
+// S21: A node answers `PING`, `INFO` and unknown commands at once and in order. It closes a
+// connection after a malformed request, and that of a peer that is no member.
 #pragma once
 
 #include "sim/store/check/store_check.h"

@@ -1,5 +1,8 @@
 // Times the answers that a leader gets. One that leads on without a majority serves a past that the
 // others have left.
+//
+// S17: A leader steps down if no majority has answered for `election_timeout_ms` +
+// `peer_silence_ms` + 400 ms. The 400 ms allow for answers in flight and slow clocks.
 #pragma once
 
 #include <algorithm>

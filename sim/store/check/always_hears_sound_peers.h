@@ -1,5 +1,8 @@
 // Asks for the reason of each hang-up. Nodes dial again and go on, so a frame that one of them
 // writes or reads wrongly would otherwise only cost time.
+//
+// S20: A node never reports damage in a frame that arrived intact, and does not close a working
+// connection without a reason.
 #pragma once
 
 #include "sim/store/check/store_check.h"

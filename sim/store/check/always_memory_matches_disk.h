@@ -1,5 +1,9 @@
 // Compares a node's own picture of its log with the evidence, after each turn that did more than
 // append records. Where the file has become hard to read, it also rehearses a power cut.
+//
+// S25: Its log in memory ends at the same record as its file, and is in the file's generation. It
+// never treats a record as durable or committed before it is. It remembers its last vote and which
+// committed records it has lost, also after a restart.
 #pragma once
 
 #include <utility>

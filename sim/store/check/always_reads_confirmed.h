@@ -1,5 +1,8 @@
 // Looks for the messages without which no node can know that a read is current. A stale read needs
 // a second leader and a write at just the right moment; an unconfirmed one needs neither.
+//
+// S28: Between the arrival of a read and its answer, a majority confirms the elected leader. A
+// leader serves only after an entry of its own generation is committed.
 #pragma once
 
 #include <algorithm>

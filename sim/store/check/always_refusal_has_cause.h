@@ -1,4 +1,8 @@
 // Judges each refused try. A client that retries elsewhere would hide a node that refuses all.
+//
+// S19: A node gives one of its errors only if the cause exists: `DISKFULL`, for example, only if a
+// disk was full since the request arrived. This applies to each attempt, whatever the result of a
+// retry.
 #pragma once
 
 #include <algorithm>

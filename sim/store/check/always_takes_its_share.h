@@ -1,5 +1,8 @@
 // Counts the requests that wait at a node. Too many cost memory, and too few a round trip for each
 // write of a pipeline; no answer would show either.
+//
+// S23: At most `max_waits` requests wait at a fixed leader, or at a follower that has forwarded
+// them. Well below that, a fixed leader does not hold up a write.
 #pragma once
 
 #include <algorithm>

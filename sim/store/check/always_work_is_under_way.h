@@ -1,6 +1,11 @@
 // Looks at the cluster whenever only a timer can move it on. Two nodes are at rest if no byte is on
 // its way between them and no sync runs: then neither may be waiting for the other. This needs no
 // time bound, and so holds with any timeouts and under any fault.
+//
+// L4: If nothing is in flight between a leader and a connected follower, and the follower has no
+// sync running, then the follower has acknowledged the leader's whole log. If such followers are a
+// quorum, no request waits. A node may wait for a timer after a full disk, a full socket or a lost
+// election.
 #pragma once
 
 #include <algorithm>
