@@ -168,11 +168,7 @@ class Drawer {
         fault.peer = leader;
         if (fault.ack == InjectedAck::stale) return stale_ack(fault, nth, to);
         break;
-      case FaultKind::crash:
-        draw_crash(fault, nth);
-        if (spec_.relapses && fault.restart_after && offers_.has_power_losses)
-          return with_relapse(fault, nth, to);
-        break;
+      case FaultKind::crash: return add_crash(fault, nth, to);
       case FaultKind::power_cut:  // mostly of all machines
         if (nodes_ == 1 || below(4, Purpose::fault_detail, nth) != 0) fault.peer = NodeId();
         break;
@@ -473,8 +469,11 @@ class Drawer {
     }
   }
 
-  // A killed node recovers from the page cache, and may take what it finds there as durable.
-  void with_relapse(PlannedFault crash, std::uint64_t nth, std::vector<PlannedFault>& to) const {
+  void add_crash(PlannedFault crash, std::uint64_t nth, std::vector<PlannedFault>& to) const {
+    draw_crash(crash, nth);
+    if (!spec_.relapses || !crash.restart_after || !offers_.has_power_losses)
+      return to.push_back(crash);
+    // A killed node recovers from the page cache, and may take what it finds there as durable.
     crash.torn = crash.at_next_append = false;
     crash.survives_percent = 0;
     crash.wait = Duration();
