@@ -137,7 +137,9 @@ class Pages(Outside):
                 Primary::on_request(host, id, command);
               }
             };
-            TEST(Picky, Fails) { EXPECT_EQ(sweep<Picky>({.seeds = 1, .scenario = "small"}), ""); }""")
+            TEST(Picky, Fails) {
+              EXPECT_EQ(sweep<Picky>({.seeds = 1, .scenario = "small"}), "");
+            }""")
         self.shell("g++ mine.cc $(pkg-config --cflags --libs quorate gtest_main)")
         self.assertIn("QUORATE_REPLAY=small:", self.shell("./a.out --gtest_filter='Primary*'", 1))
         self.assertIn("host.self()", self.shell("./a.out --gtest_filter='Picky*'", 1))
@@ -193,7 +195,8 @@ class Linking(Outside):
 
     def digest(self, link: str) -> str:
         self.shell(link)
-        return json.loads(self.shell("./a.out sweep small --seeds 0..2 --json 2>err; true"))["digest"]
+        result = self.shell("./a.out sweep small --seeds 0..2 --json 2>err; true")
+        return json.loads(result)["digest"]
 
     def assert_works(self, link: str) -> None:
         self.assertEqual(self.digest(link), self.digest(f"g++ {self.compile()} {LIBS}"))
@@ -219,7 +222,9 @@ class Linking(Outside):
             #include <cstdlib>
             #define JSON_ASSERT(condition) std::abort()
             #include <nlohmann/json.hpp>
-            bool is_json(const char* from, const char* to) { return nlohmann::json::accept(from, to); }
+            bool is_json(const char* from, const char* to) {
+              return nlohmann::json::accept(from, to);
+            }
             namespace CLI {  // of another version
             struct App { void parse(int, const char* const*); ~App(); };
             void App::parse(int, const char* const*) { std::abort(); }
@@ -261,7 +266,8 @@ class Linking(Outside):
         (self.folder / "load.cc").write_text("""
             #include <dlfcn.h>
             int main(int argc, char** argv) {
-              return ((int (*)(int, char**))dlsym(dlopen("./libmine.so", RTLD_NOW), "main"))(argc, argv);
+              void* library = dlopen("./libmine.so", RTLD_NOW);
+              return ((int (*)(int, char**))dlsym(library, "main"))(argc, argv);
             }""")
         self.assert_refused("g++ load.cc -ldl", "the real clock")
 
@@ -283,7 +289,7 @@ class Linking(Outside):
             self.assertGreater(standard(flags), "202002L")
 
 
-# Before the compiler: notes its command, and takes the object file from our own build if that has it.
+# Before the compiler: notes its command, and takes the object file from our build if that has it.
 LAUNCHER = """#!/bin/sh
 echo "$*" >>'{commands}'
 for word; do
