@@ -1,6 +1,6 @@
 // Compares each request for votes with the pre-votes that were granted on the wires.
 //
-// S16: A node stands for election in a new generation only after a majority, including itself, has
+// S16: A node becomes a candidate in a new generation only after a majority, including itself, has
 // granted it a pre-vote. It asks at most once per election timeout.
 #pragma once
 

@@ -1,7 +1,7 @@
 // Asks for the cause whenever a node gives up on its leader, a leader on its office, or either on a
 // connection. The cluster recovers from each of these, so a needless one would only cost time.
 //
-// L7: A node that is in touch with the leader neither stands for election nor supports a candidate,
+// L7: A node that is in touch with the leader neither becomes a candidate nor supports one,
 // and a leader steps down only for a cause. A follower does depose a leader that has been unable to
 // commit, once another node asks for votes. If no election succeeds then, reads stop too.
 #pragma once

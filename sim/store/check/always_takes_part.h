@@ -1,7 +1,7 @@
 // Compares each refused vote with the voter's disk. Few runs have an election after a node has
 // healed, so at the end a copy of each such node is put through one.
 //
-// L6: A node whose log is intact connects to its peers, and stands for election when it hears no
+// L6: A node whose log is intact connects to its peers, and becomes a candidate when it hears no
 // leader. It refuses a vote only for a reason that its disk confirms, or because it hears a leader.
 #pragma once
 

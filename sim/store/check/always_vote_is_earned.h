@@ -1,7 +1,7 @@
 // Compares each vote, and each pre-vote, with the request for it and with the voter's disk. Few
 // elections fall within a repair, so a copy of the node is put through one at each of its stages.
 //
-// S26: A node that has lost records neither votes nor stands for election, not even in a pre-vote.
+// S26: A node that has lost records neither votes nor becomes a candidate, not even in a pre-vote.
 // A vote reports all records that the voter has acknowledged. Under `most_up_to_date`, a node never
 // votes for a candidate whose log is older than its own.
 #pragma once
