@@ -298,6 +298,13 @@ TEST_CASE("swarms: a server that recovers without a sync loses what it has shown
   CHECK(programs.run("$Q sweep system.json early_crashes --seeds 30") == 0);
   CHECK(programs.run(
             "sed -i s/SYNCS/X/ system.json; $Q sweep system.json early_crashes --seeds 30") == 1);
+  CHECK(programs.run("$Q scenarios early_crashes system.json | grep 'relapses.: true'") == 0);
+  // One crash alone can't show it. The window lets it strike after the file's creation.
+  programs.write("s.json", R"({"about": "A test.", "workload": {"writes": 20, "reads_percent": 70},
+      "random_faults": {"window_ms": 20,
+        "crash": {"chance_percent": 100, "after": ["append"], "relapses": true}}})");
+  CHECK(programs.run("$Q sweep system.json s.json --seeds 60") == 1);
+  CHECK(programs.run("sed -i s/true/false/ s.json; $Q sweep system.json s.json --seeds 60") == 0);
 }
 
 TEST_CASE("swarms: nodes see a folder to which a link beside the system file leads") {
