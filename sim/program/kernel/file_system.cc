@@ -76,6 +76,24 @@ void keep_in_any_order(Inode& file, InodeId id, const PowerLoss& loss, std::size
   file.durable_data.resize(size);
 }
 
+// Linux writes whole pages, so a write also saves what a failed sync has left in its pages.
+void add_failed_pages(Inode& file, Inode::Change& write) {
+  if (file.failed_pages.empty() || write.bytes.empty()) return;
+  const auto cached = [&file](std::uint64_t begin, std::uint64_t end) {
+    std::string bytes(end - begin, '\0');
+    file.data.read(begin, bytes);
+    return bytes;
+  };
+  const std::uint64_t first = page_down(write.offset), end = write.offset + write.bytes.size();
+  if (file.failed_pages.contains(page_down(end - 1)))
+    write.bytes += cached(end, std::clamp(file.data.size(), end, page_up(end)));
+  if (file.failed_pages.contains(first)) {
+    write.bytes.insert(0, cached(first, write.offset));
+    write.offset = first;
+  }
+  file.failed_pages.erase(file.failed_pages.lower_bound(first), file.failed_pages.lower_bound(end));
+}
+
 // Nothing: they are equal as far as both go.
 std::optional<std::uint64_t> first_difference(const Contents& a, const Contents& b) {
   std::optional<std::uint64_t> first;
@@ -282,6 +300,7 @@ void FileSystem::change_data(InodeId id, Inode::Change change) {
   change.needs_blocks = shape().second > before.second;
   const std::int64_t tick = change.at.us() / kKernelTick.us();
   change.has_new_time = std::exchange(file.changed_in_tick, tick) != tick;
+  add_failed_pages(file, change);
   file.unsynced.push_back(std::move(change));
 }
 
@@ -361,10 +380,13 @@ void FileSystem::settle(const Mark& up_to, bool fails) {
       left.push_back(std::move(*one));
       continue;
     }
-    if (fails)
+    if (fails) {
       durable.resize(std::max(durable.size(), to));
-    else
+      for (std::uint64_t page = page_down(from); page < to; page += kPage)
+        file.failed_pages.insert(page);
+    } else {
       durable.write(from, std::string_view(one->bytes).substr(from - one->offset, to - from));
+    }
     for (const auto& [first, size] : {std::pair{one->offset, from - one->offset}, {to, end - to}})
       if (size > 0)
         left.push_back({one->at, first, one->bytes.substr(first - one->offset, size), false,
@@ -434,7 +456,11 @@ void FileSystem::sync(const Mark& up_to) {
     sync_directory(up_to.file, up_to.journal);
 }
 
-void FileSystem::fail_sync(const Mark& up_to) { settle(up_to, true); }
+void FileSystem::fail_sync(const Mark& up_to) {
+  settle(up_to, true);
+  Inode& file = edit(up_to.file);
+  for (Inode::Change& later : file.unsynced) add_failed_pages(file, later);
+}
 
 void FileSystem::sync_all(Time now) {
   commit(changes_made_);
@@ -562,6 +588,7 @@ void FileSystem::lose_data(InodeId id, const PowerLoss& loss, Time now, std::vec
                     overwritten_pages(synced, file.durable_data)});
   file.data = file.durable_data;
   file.unsynced.clear();
+  file.failed_pages.clear();
   for (const auto& [offset, page] : file.data.pages())  // a removal or truncation may be undone
     file.extents.add(offset, std::min(offset + kPage, file.data.size()));
 }

@@ -68,6 +68,7 @@ struct Inode {
 
   Contents data, durable_data;
   std::vector<Change> unsynced;
+  std::set<std::uint64_t> failed_pages;  // clean since a failed sync, though the disk lacks them
   std::int64_t changed_in_tick = -1;
   bool is_rewritten = false;  // truncated to nothing, and not closed since
   Extents extents;
@@ -182,7 +183,7 @@ class FileSystem {
   // That write has reached the drive's cache.
   void complete_direct(const Mark& write, Time now);
   void close(InodeId id, Time now);
-  // Readers go on seeing these changes, but they never reach the disk.
+  // Readers still see these changes, but only a later write to their page takes them to the disk.
   void fail_sync(const Mark& up_to);
   void sync_all(Time now);
   // Requires drop_mirrors(). Returns a sentence for each thing that is lost.

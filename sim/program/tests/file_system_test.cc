@@ -93,12 +93,26 @@ TEST_CASE("file system: a failed sync leaves zeros, which readers see only after
   TestDisk disk;
   const InodeId file = disk.add("f");
   disk.fsync(kRoot);
-  disk.put(file, 0, "a");
+  disk.put(file, 0, "aaaaaaaa");
   disk.fail_sync(disk.mark(file, {}, disk.now));
-  disk.put(file, 1, "b");
+  disk.put(file, 8, "b");
   disk.fsync(file);
-  CHECK(disk.listing() == "f=ab");
-  CHECK(disk.outcomes() == Outcomes{"f=.b"});
+  CHECK(disk.listing() == "f=aaaaaaaab");
+  CHECK(disk.outcomes() == Outcomes{"f=........b"});
+}
+
+TEST_CASE("file system: a write during or after a failed sync saves the rest of its page") {
+  for (const bool is_during : {false, true}) {
+    TestDisk disk;
+    const InodeId file = disk.add("f");
+    disk.put(file, 7, "aaaa");
+    const FileSystem::Mark begun = disk.mark(file, {}, disk.now);
+    if (is_during) disk.put(file, 9, "b");
+    disk.fail_sync(begun);
+    if (!is_during) disk.put(file, 9, "b");
+    disk.fsync(file);
+    CHECK(disk.outcomes() == Outcomes{"f=........aba"});
+  }
 }
 
 TEST_CASE("file system: changes are written back after 35 seconds") {
