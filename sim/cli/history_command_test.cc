@@ -97,7 +97,7 @@ TEST_CASE("history: of elected leaders, is judged as the run's own judge does it
     if (!is_thorough() && rule == ElectionRule::adopt) break;
     CAPTURE(to_text(rule));
     Verdicts sound;
-    sound.play(sim::elected_swarm(rule), 1, some_of(100));
+    sound.play(sim::elected_swarm(rule), 1, some_of(100U));
     CHECK(sound.differ == "");
     CHECK(sound.sound == some_of(100));
     Verdicts wrong;
@@ -127,7 +127,7 @@ TEST_CASE("history: of the classics that show what was not so, is not linearizab
 // several requests under way have a process for each.
 TEST_CASE("history: of one leader for good, is linearizable, with pipelines, dels and timeouts") {
   Verdicts verdicts;
-  verdicts.play(sim::general_swarm(), 1, some_of(200));
+  verdicts.play(sim::general_swarm(), 1, some_of(200U));
   CHECK(verdicts.differ == "");
   CHECK(verdicts.sound == some_of(200));
   sim::Scenario scenario = sim::read_scenario_file(path_of("pipelined_writes"));

@@ -28,7 +28,8 @@ struct HoldReducer {
     rest.erase(rest.begin() + begin, rest.begin() + end);
     if (take(rest)) return true;
     std::int64_t us = 0;
-    for (std::ptrdiff_t nth = begin; nth < end; ++nth) us += holds[nth].hold.for_us;
+    for (auto one = holds.begin() + begin; one != holds.begin() + end; ++one)
+      us += one->hold.for_us;
     bool has_moved = false;
     for (auto later = rest.begin() + begin; later != rest.end(); ++later) {
       has_moved = has_moved || later->hold.wait_us > 0;

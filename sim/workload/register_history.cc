@@ -156,7 +156,8 @@ std::string RegisterHistory::damage_to(const linear::Operation& read) const {
     if (write.kind == OperationKind::get || write.value == linear::kNull) continue;
     const std::string_view written = values_.text(write.value - kFirstValue);
     if (written == seen || excerpt(written) != excerpt(seen)) continue;
-    const auto same = std::ranges::mismatch(seen, written).in1 - seen.begin();
+    const auto same =
+        static_cast<std::size_t>(std::ranges::mismatch(seen, written).in1 - seen.begin());
     return ", which differs from the written value at byte " + reports::grouped(same) + " of " +
            reports::grouped(written.size());
   }

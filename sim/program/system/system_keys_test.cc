@@ -53,7 +53,7 @@ TEST_CASE("system keys: each refuses values of the wrong type, and numbers beyon
     const std::string name(key.key), place = "s: /" + name;
     for (const std::string& value : std::vector<std::string>{
              "null", "[null]", R"({"run": null})", std::to_string(key.shape.limits.min - 1),
-             std::to_string(key.shape.limits.max + 1ULL)})
+             std::to_string(static_cast<std::uint64_t>(key.shape.limits.max) + 1)})
       CHECK_THROWS_WITH(system_of('"' + name + "\": " + value), doctest::Contains(place.c_str()));
   }
 }
