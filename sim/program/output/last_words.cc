@@ -28,6 +28,12 @@ std::string without_folder(std::string_view path) {
   return std::string(path.substr(path.rfind('/') + 1));
 }
 
+// As glog and its ports write it: "F0131 23:59:59.000 file.go:12] no header".
+bool is_fatal_log(std::string_view line) {
+  return line.starts_with('F') && line.find_first_not_of("0123456789", 1) == line.find(' ') &&
+         line.find(' ') > 4 && line.find(' ') != line.npos;
+}
+
 // Finds the causes among lines.
 class CauseReader {
  public:
@@ -79,6 +85,7 @@ class CauseReader {
       return add({"uncaught " + text.substr(text.rfind(" of ") + 4) +
                   (next.starts_with("what():") ? ": " + std::string(trimmed(next.substr(7))) : "")},
                  kLongestDump);
+    if (is_fatal_log(text)) return add({log_label(text)}, kLongestDump);
     if (has_any(text, {": Assertion `"}) && text.ends_with(" failed."))
       return add({text}, kLongestDump);
     for (const char* const mark : {"# ==> ", "# Guru Meditation: "})  // Redis and its forks
@@ -223,7 +230,8 @@ std::string LastWords::text() const {
   if (const std::optional<Cause> found = cause()) return found->headline;
   const auto tells_of_error = [](const std::string& line) {
     return std::ranges::any_of(
-        reading::Words{"error", "exception", "fatal", "panic", "fail", "can't", "cannot", "bad "},
+        reading::Words{"error", "exception", "fatal", "panic", "fail", "can't", "cannot", "unable",
+                       "bad "},
         [&](std::string_view word) { return reading::has_part(line, word); });
   };
   // Many programs print their options after any error.

@@ -78,6 +78,9 @@ TEST_CASE("crashes: neither the date nor what follows the cause makes the group"
   CHECK(group("[Wed Dec 31 23:59:59] bad") == group("[Thu Jan 1 00:00:00] bad"));
   CHECK(group("Error: no log\nUsage:\n-a\n-b\n-c\n-d\n--error-log") == "kv ends: Error: no log");
   CHECK(group("[ERROR] no page\n[Note] a\n[ERROR] Aborting") == "kv ends: [ERROR] no page");
+  CHECK(group("# Unable to open it\nmonotonic clock") == "kv ends: # Unable to open it");
+  CHECK(group("F0101 00:00:17.000 v.go:9 no header\ngoroutine 1 [running]:\nf()\n\tv.go:9 +0xd3") ==
+        "* no header");
   CHECK(group("[FATAL] InnoDB: no page\n1\n2\n3\n4\nMax open files") == "InnoDB: no page");
 }
 
