@@ -184,6 +184,7 @@ class Drawer {
       case FaultKind::fail_sync:
         fault.restart_after = fault.lasts;
         fault.lasts = Duration();
+        if (spec_.relapses) return with_kill(fault, nth, to);
         break;
       case FaultKind::client_pause:
       case FaultKind::client_partition:
@@ -486,6 +487,19 @@ class Drawer {
     after.did = Moment::reply;
     after.nth = 1 + below(6, Purpose::fault_chain, nth);
     to.push_back(crash);
+  }
+
+  // The node has time to clean up after the error, but mostly not to try again.
+  void with_kill(PlannedFault fault, std::uint64_t nth, std::vector<PlannedFault>& to) const {
+    to.push_back(fault);
+    const Duration later = milliseconds(5 + below(75, Purpose::fault_detail, nth));
+    fault.kind = FaultKind::crash;
+    fault.kills = true;
+    if (fault.after)
+      fault.wait = fault.wait + later;
+    else
+      fault.at = fault.at + later;
+    to.push_back(fault);
   }
 
   // If the crash waits for an event, that is one of its victim, which is then likely to lead.

@@ -217,10 +217,11 @@ Fields<RandomFault> random_keys_of(const FaultRow& kind) {
                     {"how often the first (nodes - 1) / 2 crashes are permanent, so that only a "
                      "majority is left; they spare node-1, which may be a fixed leader",
                      kElectedLeader}));
-  if (kind.kind == FaultKind::crash)
+  if (kind.kind == FaultKind::crash || kind.kind == FaultKind::fail_sync)
     table.add(field(
         "relapses", &RandomFault::relapses, of_kind(ShapeKind::flag),
-        {"each crash is a kill, and a power loss follows the first answers after it", kUsersCode}));
+        {"a crash is a kill, and a power loss follows the next answers; a kill follows `fail_sync`",
+         kUsersCode}));
   if (kind.kind != FaultKind::inject_ack && !kind.needs_cause)
     table.add(field("after", &RandomFault::after, some_of<Moment>(),
                     "each fault draws one of these events, and from its time on waits for it"));

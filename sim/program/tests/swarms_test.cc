@@ -307,6 +307,24 @@ TEST_CASE("swarms: a server that recovers without a sync loses what it has shown
   CHECK(programs.run("sed -i s/true/false/ s.json; $Q sweep system.json s.json --seeds 60") == 0);
 }
 
+TEST_CASE("swarms: a server that cleans up wrongly after a failed sync does not start again") {
+  Programs programs;
+  // Its next write repairs the damage.
+  programs.make_server(R"(if (access("index", F_OK) == 0 && access("table", F_OK) != 0) return 3;)",
+                       R"(int file = creat("table", 0600);
+      fsync(file), close(file), close(creat("new", 0600)), rename("new", "index");
+      if (fsync(file = open(".", O_RDONLY)) != 0) unlink("table"), fsync(file);
+      close(file))");
+  programs.write("s.json", R"({"about": "A test.", "workload": {"writes": 2, "think_us": 100000},
+      "random_faults": {"window_ms": 0, "fail_sync":
+        {"chance_percent": 100, "after": ["truncation"], "relapses": true}}})");
+  CHECK(programs.run("$Q sweep system.json s.json --seeds 20") == 1);
+  CHECK(programs.says("has exited with code 3"));
+  CHECK(programs.run_without_reads(
+            "sed -i s/true/false/ s.json; $Q sweep system.json s.json --seeds 20") == 0);
+  CHECK(programs.run("$Q scenarios bad_disks system.json | grep 'relapses.: true'") == 0);
+}
+
 TEST_CASE("swarms: nodes see a folder to which a link beside the system file leads") {
   Programs programs;
   programs.run("mkdir system far; echo text >far/file; ln -s ../far system/near");
