@@ -48,6 +48,17 @@ std::string code_block(const std::string& text) {
   return block;
 }
 
+// Or else its end.
+std::vector<std::string> around_last_fault(const std::vector<std::string>& trace) {
+  constexpr std::ptrdiff_t kEachSide = 15;
+  const auto last = std::find_if(trace.rbegin(), trace.rend(), [](const std::string& line) {
+    return line.find(" ms  FAULT: ") != line.npos;
+  });
+  const auto middle = last == trace.rend() ? trace.end() : last.base();
+  return {middle - std::min(kEachSide, middle - trace.begin()),
+          middle + std::min(kEachSide, trace.end() - middle)};
+}
+
 }  // namespace
 
 std::string verdict_of(const Confirmation& real) {
@@ -69,9 +80,9 @@ std::string headline_of(const Confirmation& real) {
          ": " + printable(real.seen);
 }
 
-std::string confirmation_text(const Confirmation& real) {
-  return headline_of(real) + '\n' + lines_text(real.steps, "  ", true) +
-         lines_text(remarks_on(real));
+std::string confirmation_text(const Confirmation& real, bool with_trace) {
+  return (with_trace ? lines_text(real.trace) + '\n' : "") + headline_of(real) + '\n' +
+         lines_text(real.steps, "  ", true) + lines_text(remarks_on(real));
 }
 
 std::string maintainers_report(const ReplayResult& run, const Setting& setting) {
@@ -90,7 +101,8 @@ std::string maintainers_report(const ReplayResult& run, const Setting& setting) 
       "\n## Steps\n\nEach machine starts with an empty `/data` as its working folder. Time 0 is "
       "the start of the\nclients. `strace -f -e inject=` or a debugger can hold or kill a "
       "program at a call.\n" +
-      code_block(lines_text(real.steps, "", true)) + "\n## Versions\n" +
+      code_block(lines_text(real.steps, "", true)) + "\n## From the trace of the real run\n" +
+      code_block(lines_text(around_last_fault(real.trace))) + "\n## Versions\n" +
       code_block(lines_text(setting.versions)) + "\n## Configuration\n";
   for (const auto& [title, file] : setting.files)
     text += code_block("==> " + title + " <==\n" + file);

@@ -24,7 +24,9 @@ struct Confirmation {
   // These are of one try: one that confirms, or else one that fails, or else the first.
   std::string seen = {};  // its violation
   std::vector<std::string> steps = {};
-  std::map<std::string, std::vector<std::string>> logs = {};  // by machine; not in JSON
+  // Neither of these is in JSON.
+  std::vector<std::string> trace = {};  // its faults, requests, and calls on files
+  std::map<std::string, std::vector<std::string>> logs = {};  // by machine
 
   friend bool operator==(const Confirmation&, const Confirmation&) = default;
 };
@@ -41,8 +43,8 @@ struct Setting {
 std::string verdict_of(const Confirmation& real);
 // One printable line, without its end.
 std::string headline_of(const Confirmation& real);
-// The headline, the steps and the remarks.
-std::string confirmation_text(const Confirmation& real);
+// The headline, the steps and the remarks; on request after the trace.
+std::string confirmation_text(const Confirmation& real, bool with_trace = false);
 // In Markdown, for the programs' maintainers. Requires that the run has `real`.
 std::string maintainers_report(const ReplayResult& run, const Setting& setting);
 

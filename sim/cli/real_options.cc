@@ -27,8 +27,8 @@ void add_real_options(Program& program) {
            "programs: write a report for their maintainers to this Markdown file")
       .needs("--real");
   for (const Option& other : replay.options)
-    for (const char* name : {"--mistake", "--trace", "--go-on", "--history", "--picture", "--page",
-                             "--gdb", "--files"})
+    for (const char* name : {"--mistake", "--who", "--show", "--numbers", "--from", "--to",
+                             "--go-on", "--history", "--picture", "--page", "--gdb", "--files"})
       if (other.name == name) replay.option("--real").excludes(name);
 }
 
@@ -38,7 +38,7 @@ namespace {
 
 reports::Confirmation confirm_with_progress(const sim::program::ProgramKind& kind, Command& command,
                                             const sim::Scenario& scenario, std::uint64_t seed) {
-  WaitProgress progress(/*is_reticent=*/*std::get<bool*>(command.option("--json").target));
+  WaitProgress progress(/*is_reticent=*/command.is_set("--json"));
   return confirm(kind, scenario, seed,
                  {static_cast<unsigned>(command.arguments<RealArguments>().tries), &interrupted(),
                   [&progress](const std::string& what) { progress.doing(what); }});
@@ -48,11 +48,12 @@ int replay_programs_for_real(const sim::program::ProgramKind& kind, Command& com
   const auto& run = command.arguments<RunArguments>();
   const sim::Scenario scenario = UnderTest(kind, {run.file}, {}).scenarios.front();
   const std::uint64_t seed = run.seed_of(scenario);
+  if (command.is_set("--trace") && command.is_set("--json"))
+    throw BadInput("the trace of a real run is not in JSON; leave out --trace or --json");
   std::optional<OutFile> file;
   if (const std::string& path = command.arguments<RealArguments>().report; !path.empty())
     file.emplace("--report", path, std::vector{run.file, kind.source() ? kind.source()->file : ""});
-  const Report form = report_as(*std::get<bool*>(command.option("--json").target),
-                                file && file->is_standard_output());
+  const Report form = report_as(command.is_set("--json"), file && file->is_standard_output());
   reports::ReplayResult result = sim::replay(kind, scenario, seed);
   catch_interrupts();
   const reports::Confirmation& real =
@@ -61,9 +62,10 @@ int replay_programs_for_real(const sim::program::ProgramKind& kind, Command& com
   if (interrupted()) return kInterrupted;
   if (file) file->text() << maintainers_report(result, setting_of(kind, result));
   const bool is_saved = !file || file->close();
-  const bool is_printed = form == Report::json
-                              ? print_result(result, form)
-                              : form != Report::text || print(confirmation_text(real));
+  const bool is_printed =
+      form == Report::json
+          ? print_result(result, form)
+          : form != Report::text || print(confirmation_text(real, command.is_set("--trace")));
   if (!result.violations.empty() || real.failed_otherwise > 0) return kViolated;
   return exit_code(real.undecided == real.tries ? kUndecided : kFine, is_saved && is_printed);
 }

@@ -48,10 +48,9 @@ void run_store_for_real(Program& program) {
       "130 interrupted.";
   command.action = [&command, &real, simulated = command.action] {
     if (!real.is_on) return simulated();
-    if (real.tries > 0 || !real.report.empty())
-      throw BadInput("--tries and --report need a system of programs");
-    return run_for_real(command.arguments<RunArguments>(),
-                        *std::get<bool*>(command.option("--json").target));
+    if (real.tries > 0 || !real.report.empty() || command.is_set("--trace"))
+      throw BadInput("with --real, --tries, --report and --trace need a system of programs");
+    return run_for_real(command.arguments<RunArguments>(), command.is_set("--json"));
   };
 }
 

@@ -218,7 +218,7 @@ int run_with_programs(Program program, int argc, char** argv) {
       auto& given = command.arguments<SystemArguments>();
       if (given.no_patch) given.without.emplace_back("preemption");
       // gdb sees one process, and can't unwind a patched call.
-      if (command.name == "replay" && *std::get<bool*>(command.option("--gdb").target))
+      if (command.name == "replay" && command.is_set("--gdb"))
         given.no_patch = true, given.isolate = false;
       load(kind, given);
       return action();

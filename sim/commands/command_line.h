@@ -95,6 +95,7 @@ struct Command {
 
   Option& add(const std::string& option, Option::Target target, const std::string& option_help);
   Option& option(const std::string& option_name);  // which must exist
+  bool is_set(const std::string& flag) { return *std::get<bool*>(option(flag).target); }
 
   // The command's one object of that type, made on first use: a place for the options' targets.
   template <class Arguments>

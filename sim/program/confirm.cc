@@ -11,6 +11,7 @@
 #include "sim/run/packed_result.h"
 #include "sim/run/runner.h"
 #include "sim/run/runs.h"
+#include "sim/run/trace.h"
 #include "sim/search/failure_place.h"
 #include "sim/search/shrink.h"
 
@@ -128,6 +129,9 @@ reports::Confirmation confirm(const ProgramKind& kind, const Scenario& given, st
       all.seen = run.result.violated.value_or(Violated()).sentence;
       all.steps = steps_of(system, plan);
       all.logs = run.logs;
+      all.trace.clear();
+      for (const RunEvent& event : run.result.events)
+        if (!event.text.empty()) all.trace.push_back(trace_line(event, scenario));
     }
     all.confirmed += confirms ? 1 : 0;
     all.failed_otherwise += run.result.violated && !confirms ? 1 : 0;
@@ -137,7 +141,8 @@ reports::Confirmation confirm(const ProgramKind& kind, const Scenario& given, st
       continue;
     }
     if (run.miss && all.missed.empty()) all.missed = words_of(system, *run.miss);
-    was_reached = was_reached || confirms || (!run.miss && plan.aiming != Aiming::loose);
+    was_reached =
+        was_reached || confirms || (plan.aiming == Aiming::loose ? !plan.paces_clients : !run.miss);
   }
   if (was_reached) all.missed.clear();
   all.left_out = plan.left_out;

@@ -3,6 +3,7 @@
 #include "sim/program/cluster/program_cluster.h"
 #include "sim/program/real/real_machines.h"
 #include "sim/program/real/sandbox.h"
+#include "sim/program/real_steps.h"
 #include "sim/run/cannot_run.h"
 #include "sim/run/packed_result.h"
 #include "sim/run/runner.h"
@@ -24,7 +25,13 @@ class RealCluster final : public ProgramCluster {
 
  private:
   Machines& make_machines(MachineEvents& events) override {
-    return machines.emplace(system_, plan_, *run().world, events);
+    const auto note_call = [this](Party node, const CallClass& call, int error) {
+      run().recorder->note_routine(NodeId(node),
+                                   words_of(call) + (error == 0     ? ""
+                                                     : error == EIO ? " gets EIO"
+                                                                    : " gets ENOSPC"));
+    };
+    return machines.emplace(system_, plan_, *run().world, events, note_call);
   }
 
   const System& system_;
@@ -37,7 +44,7 @@ std::string run_here(const ProgramKind& kind, const RealPlan& plan, bool needs_s
   auto cluster = std::make_unique<RealCluster>(system, plan);
   const std::optional<real::RealMachines>& machines = cluster->machines;
   Runner runner(kind, std::move(cluster));
-  runner.begin(plan.scenario, plan.scenario.seed);
+  runner.begin(plan.scenario, plan.scenario.seed, {.records_events = true});
   const std::vector<NodeId>&leaders = machines->warm_up().leaders,
         &wanted = plan.course->first_leaders;
   if (needs_same_leader && !leaders.empty() && !wanted.empty() && leaders.back() != wanted.back())

@@ -18,12 +18,6 @@ std::string ordinal(std::uint32_t number) {
          kEndings[number % 10 > 3 || number % 100 / 10 == 1 ? 0 : number % 10];
 }
 
-std::string words_of(const CallClass& call) {
-  constexpr std::array kObjects{"", " of ", " to another node", " to a client"};
-  return name_of_call(call.number) + "()" + kObjects[static_cast<std::size_t>(call.object)] +
-         call.pattern;
-}
-
 std::string line_of(const SystemCommand& command) {
   std::string line;
   for (const std::string& word :
@@ -109,6 +103,12 @@ std::string write_back_words(const HarmedFiles& harmed) {
          torn;
 }
 
+std::string refusal_words(const Course& course) {
+  std::set<std::string> calls;
+  for (const Course::Call& call : course.refusals) calls.insert(words_of(call.what));
+  return "; ENOSPC is returned by " + reading::joined(reading::Words(calls.begin(), calls.end()));
+}
+
 // By their times.
 std::multimap<Time, std::string> fault_steps(const System& system, const RealPlan& plan) {
   std::multimap<Time, std::string> steps;
@@ -122,9 +122,10 @@ std::multimap<Time, std::string> fault_steps(const System& system, const RealPla
                                  ? moment_of(*anchor)
                                  : ", from " + reports::virtual_time(fault.at.us() - 1) + " on";
     if (fault.kind != FaultKind::crash) {
-      steps.emplace(fault.at, (fault.client == 0 ? describe(fault, topology)
-                                                 : client_step(fault, *plan.course)) +
-                                  when);
+      steps.emplace(
+          fault.at,
+          (fault.client == 0 ? describe(fault, topology) : client_step(fault, *plan.course)) +
+              when + (fault.kind == FaultKind::disk_full ? refusal_words(*plan.course) : ""));
       continue;
     }
     const std::string node = topology.name_of(fault.node);
@@ -171,6 +172,12 @@ Steps steps_of(const System& system, const RealPlan& plan) {
   if (system.has_client) steps.emplace_back("let the clients finish, and read their data back");
   if (system.finally) steps.push_back("run: " + line_of(*system.finally));
   return steps;
+}
+
+std::string words_of(const CallClass& call) {
+  constexpr std::array kObjects{"", " of ", " to another node", " to a client"};
+  return name_of_call(call.number) + "()" + kObjects[static_cast<std::size_t>(call.object)] +
+         call.pattern;
 }
 
 std::string words_of(const System& system, const real::Miss& miss) {

@@ -8,6 +8,7 @@ namespace quorate::sim::program {
 // `system` has the size of the plan's cluster.
 std::vector<std::string> steps_of(const System& system, const RealPlan& plan);
 
+std::string words_of(const CallClass& call);
 std::string words_of(const System& system, const real::Miss& miss);
 
 }  // namespace quorate::sim::program

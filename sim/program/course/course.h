@@ -82,6 +82,7 @@ struct Course {
   std::vector<NodeId> first_leaders;  // as in WarmUp
   std::vector<Try> tries;
   std::vector<Call> calls;
+  std::vector<Call> refusals;  // those of them that have found the disk full
   std::vector<HeldCall> holds;
   std::vector<Change> changes;
 
@@ -102,6 +103,8 @@ class CourseRecorder {
   void changed(const Course::Change& change) {
     course.changes.emplace_back(change).calls_before = course.calls.size();
   }
+  // The call that is being made finds the disk full.
+  void refuses() { is_refused_ = true; }
   // After the last call.
   void held(Duration lasts, bool is_whole);
 
@@ -112,6 +115,7 @@ class CourseRecorder {
   std::map<Party, std::size_t> open_tries_;
   std::map<Party, CallCounts> counts_;  // since the latest try began
   Course::Call last_call_;
+  bool is_refused_ = false;
 };
 
 // For sim/workers/packing.h.
@@ -131,7 +135,7 @@ void members(auto& each, Course::Change& of) {
   each(of.kind, of.at, of.machine, of.harmed, of.damage, of.until, of.calls_before);
 }
 void members(auto& each, Course& of) {
-  each(of.first_leaders, of.tries, of.calls, of.holds, of.changes);
+  each(of.first_leaders, of.tries, of.calls, of.refusals, of.holds, of.changes);
 }
 
 }  // namespace quorate::sim::program

@@ -23,6 +23,8 @@ class RealPlanner {
       is_down_[NodeId(event.party)] = event.type == RunEvent::Type::down;
     if (event.type == RunEvent::Type::fault && struck_.insert(event.fault).second)
       take_fault(simulated_.faults.at(event.fault), event);
+    while (refusals_ < course_.refusals.size() && course_.refusals[refusals_].at <= event.at)
+      add_full_disk(course_.refusals[refusals_++]);
   }
 
  private:
@@ -38,6 +40,10 @@ class RealPlanner {
   void take_fault(FaultEntry fault, const RunEvent& event) {
     if (fault.holds && fault.holds->empty()) return;
     if (!has_real_form(fault.fault)) return plan_.left_out.push_back(event.text);
+    if (fault.fault == disk_full) {
+      full_until_[NodeId(event.peer)] = event.at + milliseconds(fault.for_ms);
+      return;
+    }
     if (fault.fault == crash && std::exchange(is_down_[NodeId(event.peer)], true)) return;
     plan_.writes_back = plan_.writes_back || fault.survives_percent > 0 || fault.fault == power_cut;
     if (is_among(fault.fault, {power_cut, strand})) {
@@ -65,6 +71,17 @@ class RealPlanner {
     }
   }
 
+  // It has no room from the start, so it begins where the simulated one has run out of room.
+  void add_full_disk(const Course::Call& refused) {
+    const NodeId node(refused.node);
+    const Time until = std::exchange(full_until_[node], Time());
+    if (until <= refused.at) return;
+    FaultEntry fault;
+    fault.fault = disk_full;
+    fault.for_ms = (until - refused.at).us() / 1000 + 1;
+    add(fault, node, Time(std::max<std::int64_t>(refused.at.us() - 1, 0)));
+  }
+
   // A real run mostly begins with the same leaders, but later elections go their own way.
   NodeId meaning_of(NodeId node) const {
     if (system_.settings_of(node).leader.empty() || terms_[node] == 0) return node;
@@ -78,7 +95,8 @@ class RealPlanner {
     if (!node.is_none()) {
       const NodeId meant = meaning_of(node);
       fault.node = meant == kWhoLeads ? "leader" : topology_of(simulated_).name_of(meant);
-      const bool ends_calls = is_among(fault.fault, {crash, pause, stop, fail_sync, fail_write});
+      const bool ends_calls =
+          is_among(fault.fault, {crash, pause, stop, disk_full, fail_sync, fail_write});
       if ((fault.after || ends_calls) && counted_from_[node] <= at)
         plan_.anchors.push_back(anchor_for(node, at));
     }
@@ -142,23 +160,39 @@ class RealPlanner {
   std::set<std::uint32_t> struck_;
   PerNode<std::uint64_t> terms_{};
   PerNode<bool> is_down_{};
-  PerNode<Time> counted_from_{};
+  PerNode<Time> counted_from_{}, full_until_{};
+  std::size_t refusals_ = 0;  // that it has taken
 };
 
-// Without a crash or a partition a failure is a race, and each further request is another chance.
-void prolong_race(const System& system, RealPlan& plan) {
+// Without a crash or a partition a failure is a race.
+bool is_race(const Scenario& scenario) {
   using enum FaultKind;
-  Scenario& scenario = plan.scenario;
-  constexpr std::int64_t kWrites = 1000, kThinkUs = 1000, kLongerMs = 5000;
-  const auto only_slows = [](const FaultEntry& fault) {
+  return std::ranges::all_of(scenario.faults, [](const FaultEntry& fault) {
     return is_among(fault.fault, {delay, slow_disk, stall});
-  };
-  if (!std::ranges::all_of(scenario.faults, only_slows)) return;
+  });
+}
+
+// Each further request is another chance.
+void prolong_race(const System& system, RealPlan& plan) {
+  constexpr std::int64_t kWrites = 3000, kThinkUs = 1000, kLongerMs = 8000;
+  Scenario& scenario = plan.scenario;
   plan.paces_clients = false;
   for (FaultEntry& fault : scenario.faults) fault.for_ms += kLongerMs;
   Range &writes = scenario.workload.writes, &think_us = scenario.workload.think_us;
   writes.min = writes.max = std::max(writes.max, std::min(kWrites, system.max_writes));
   think_us.min = think_us.max = std::min(think_us.max, kThinkUs);
+}
+
+// The last hold of each class, the latest first. Earlier holds mostly just lead up to the failure.
+std::vector<Course::HeldCall> last_holds(const Course& course) {
+  constexpr std::size_t kClasses = 3;
+  std::vector<Course::HeldCall> holds;
+  for (auto one = course.holds.rbegin(); one != course.holds.rend(); ++one)
+    if (holds.size() < kClasses && std::ranges::none_of(holds, [one](const auto& later) {
+          return later.node == one->node && later.what == one->what;
+        }))
+      holds.push_back(*one);
+  return holds;
 }
 
 }  // namespace
@@ -168,6 +202,10 @@ bool RealPlan::has_power_loss() const {
   return std::ranges::any_of(scenario.faults, [](const FaultEntry& fault) {
     return (fault.fault == FaultKind::crash && !fault.kills) || fault.fault == FaultKind::fail_sync;
   });
+}
+
+bool RealPlan::lacks_room_for(const CallClass& call) const {
+  return std::ranges::count(course->refusals, call, &Course::Call::what) > 0;
 }
 
 const HarmedFiles* RealPlan::unwritten_files(NodeId node, Time at) const {
@@ -196,13 +234,24 @@ RealPlan plan_real_run(const System& system, const Scenario& scenario, const Cou
       udp.lost_percent + udp.late_percent + udp.twice_percent > 0)
     plan.left_out.emplace_back("datagrams that are lost, late or repeated without a fault");
   if (nth % 6 >= 3) plan.writes_back = !plan.writes_back;
-  // Earlier holds mostly just lead up to the failure. A real thread is slower than a simulated one.
-  const auto most = std::min<std::ptrdiff_t>(plan.aiming == Aiming::loose ? 1 + nth / 3 : 16,
-                                             std::ssize(course.holds));
-  plan.holds.assign(course.holds.end() - most, course.holds.end());
-  if (plan.aiming != Aiming::loose) return plan;
+  // The programs' timers do not wait with the run's clock, so their work may overtake the requests.
+  plan.paces_clients = nth < 6 || plan.aiming != Aiming::since_start;
+  // Real threads do not keep to a long list of holds.
+  constexpr std::ptrdiff_t kMostHolds = 16;
+  const bool is_tangled = is_race(plan.scenario) && std::ssize(course.holds) > kMostHolds;
+  if (is_tangled && nth > 0) plan.aiming = Aiming::loose;
+  if (plan.aiming != Aiming::loose) {
+    plan.holds.assign(course.holds.end() - std::min(kMostHolds, std::ssize(course.holds)),
+                      course.holds.end());
+    return plan;
+  }
+  // One class after the other, and then all. A real thread is slower than a simulated one.
+  plan.holds = last_holds(course);
+  if (const std::size_t turn = (is_tangled ? nth - 1 : nth / 3) % (plan.holds.size() + 1);
+      turn < plan.holds.size())
+    plan.holds = {plan.holds[turn]};
   for (Course::HeldCall& hold : plan.holds) hold.lasts = std::max(hold.lasts, milliseconds(10));
-  prolong_race(system, plan);
+  if (is_race(plan.scenario)) prolong_race(system, plan);
   return plan;
 }
 

@@ -5,27 +5,35 @@ namespace quorate::sim::program::real {
 namespace {
 
 constexpr Duration kRest = milliseconds(50);
+constexpr Duration kShortestStop = milliseconds(1);
 constexpr Duration kLongestSettling = milliseconds(250);
 
 }  // namespace
 
-CallPacer::CallPacer(const RealPlan& plan, Duration patience, World& world, const Rack& rack,
-                     MachineEvents& events)
-    : plan_(plan), patience_(patience), world_(world), rack_(rack), events_(events) {
+CallPacer::CallPacer(const RealPlan& plan, Duration patience, World& world, Rack& rack,
+                     MachineEvents& events, CallListener listener)
+    : plan_(plan),
+      patience_(patience),
+      world_(world),
+      rack_(rack),
+      events_(events),
+      listener_(std::move(listener)) {
   for (const Anchor& anchor : plan.anchors) aims_.push_back({anchor});
   for (const Course::HeldCall& hold : plan.holds) holds_.emplace_back(hold, 0);
 }
 
 // ---- calls
 
-// The disks are in memory, so a sync gets the time that the scenario gives it.
+// The disks are in memory, so a sync gets the time that the scenario gives it. It is made halfway,
+// so a power loss can come before it, and another thread's write between it and its return.
 void CallPacer::take(const TrappedCall& call) {
   const SimDisk& disk = world_.disk(NodeId(call.node));
   std::int64_t us = 0;
   if (call.what.is_sync())
     us = world_.choice().in(world_.settings().disk.sync, Purpose::sync_delay, call.node, draws_++) +
          (rack_.now() < disk.slow_until ? disk.slow_us : 0);
-  waiting_.push_back({call, {rack_.now(), microseconds(us)}});
+  const std::int64_t after_us = us < kShortestStop.us() ? 0 : us / 2;
+  waiting_.push_back({call, {rack_.now(), microseconds(us - after_us)}, microseconds(after_us)});
   release();
 }
 
@@ -40,7 +48,7 @@ Duration CallPacer::release() {
   waiting_.remove_if([&](Waiting& one) {
     if (now < world_.paused_until(NodeId(one.call.node)) || !is_due(one.due)) return false;
     one.is_held = must_hold(one.call);
-    if (!one.is_held) perform(one.call);
+    if (!one.is_held) perform(one);
     return !one.is_held;
   });
   stopped_.remove_if([&](auto& one) { return is_due(one.second) && release_thread(one.first); });
@@ -64,23 +72,39 @@ bool CallPacer::must_hold(const TrappedCall& call) {
   return true;
 }
 
-void CallPacer::perform(const TrappedCall& call) {
-  const NodeId node(call.node);
+void CallPacer::perform(const Waiting& waiting) {
+  const TrappedCall& call = waiting.call;
   if (call.what.is_on_file()) last_call_at_ = real_now();
-  if (call.what.is_write()) writers_ |= bit(node);
+  if (call.what.is_write()) writers_ |= bit(NodeId(call.node));
   if (Aim* const aim = aim_at(call.node)) ++count_in(aim->made, call.what);
-  SimDisk& disk = world_.disk(node);
-  const bool fails_sync = call.what.is_sync() && std::exchange(disk.fails_next_sync, false);
-  if (fails_sync || (call.what.is_write() && std::exchange(disk.fails_next_write, false))) {
-    disk.lost = disk.lost || fails_sync;
-    events_.disk_error(node, fails_sync ? DiskError::failed_sync : DiskError::failed_transfer);
-    return call.resume(EIO);
-  }
+  const int error = error_for(call);
+  if (call.what.is_on_file()) listener_(call.node, call.what, error);
+  if (error != 0) return call.resume(error);
   hold_after(call);
+  if (waiting.returns_after > Duration()) stop_after(call, false, waiting.returns_after);
   call.resume();
 }
 
-// Loose holds have drawn lengths, as equal ones would keep the threads in their order.
+int CallPacer::error_for(const TrappedCall& call) {
+  const NodeId node(call.node);
+  SimDisk& disk = world_.disk(node);
+  if (call.what.is_sync() && std::exchange(disk.fails_next_sync, false)) {
+    disk.lost = true;
+    rack_.at(call.node).disk.drop_dirty_pages(call.file());
+    events_.disk_error(node, DiskError::failed_sync);
+    return EIO;
+  }
+  if (call.what.is_write() && std::exchange(disk.fails_next_write, false)) {
+    events_.disk_error(node, DiskError::failed_transfer);
+    return EIO;
+  }
+  if (rack_.now() >= disk.full_until || !plan_.lacks_room_for(call.what)) return 0;
+  events_.disk_error(node, DiskError::full);
+  return ENOSPC;
+}
+
+// Loose holds have drawn lengths, as equal ones would keep the threads in their order. Many are
+// short, as some races need the thread back before another one has finished.
 void CallPacer::hold_after(const TrappedCall& call) {
   const Time now = rack_.now();
   for (auto& [hold, made] : holds_) {
@@ -88,15 +112,22 @@ void CallPacer::hold_after(const TrappedCall& call) {
     Duration lasts = hold.lasts + (std::max(hold.at, now) - now);
     if (plan_.aiming == Aiming::loose) {
       if (now >= stalled_until_[NodeId(call.node)]) continue;
-      const Range range{0, 2 * hold.lasts.us()};
-      lasts = microseconds(world_.choice().in(range, Purpose::program_faults, 0, draws_++));
+      const auto draw = [this](std::int64_t most) {
+        return world_.choice().in(Range{0, most}, Purpose::program_faults, 0, draws_++);
+      };
+      const std::int64_t longest = 2 * hold.lasts.us() >> draw(3);
+      lasts = microseconds(draw(longest));
     } else if (now < hold.since || ++made != hold.nth) {
       continue;
     }
-    for (const pid_t thread : call.stop_after(hold.is_whole))
-      stopped_.emplace_back(thread, Deadline(now, lasts));
+    stop_after(call, hold.is_whole, lasts);
     events_.delayed(NodeId(call.node), now + lasts);
   }
+}
+
+void CallPacer::stop_after(const TrappedCall& call, bool is_whole, Duration lasts) {
+  for (const pid_t thread : call.stop_after(is_whole))
+    stopped_.emplace_back(thread, Deadline(rack_.now(), lasts));
 }
 
 void CallPacer::forget(Party node) {
@@ -130,7 +161,7 @@ Time CallPacer::limit(const ClientsNeed& clients, Duration stood) {
            (clients.awaits_success || (now == aim->anchor.at && !aim->is_reached()));
   });
   if (held != waiting_.end() && !rack_.is_busy(0)) {
-    perform(held->call);
+    perform(*held);
     waiting_.erase(held);
   }
   return limit;

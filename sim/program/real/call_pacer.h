@@ -19,11 +19,14 @@ struct Miss {
 };
 void members(auto& each, Miss& of) { each(of.node, of.awaited, of.made, of.wanted, of.instead); }
 
+// Hears of each call on a file as it is made, or made to fail with that error.
+using CallListener = std::function<void(Party node, const CallClass& call, int error)>;
+
 class CallPacer {
  public:
   // All must outlive it.
-  CallPacer(const RealPlan& plan, Duration patience, World& world, const Rack& rack,
-            MachineEvents& events);
+  CallPacer(const RealPlan& plan, Duration patience, World& world, Rack& rack,
+            MachineEvents& events, CallListener listener);
 
   void take(const TrappedCall& call);
   // Lets go on what is due. Returns the time until more may be.
@@ -55,20 +58,25 @@ class CallPacer {
   struct Waiting {
     TrappedCall call;
     Deadline due;
-    bool is_held = false;  // by an anchor
+    Duration returns_after;  // once it is made
+    bool is_held = false;    // by an anchor
   };
 
   Aim* aim_at(Party node);
   bool must_hold(const TrappedCall& call);
-  void perform(const TrappedCall& call);
+  void perform(const Waiting& waiting);
+  // Lets a fault of the disk strike the call. 0: none does.
+  int error_for(const TrappedCall& call);
   void hold_after(const TrappedCall& call);
+  void stop_after(const TrappedCall& call, bool is_whole, Duration lasts);
   Time limit_of(Aim& aim, const ClientsNeed& clients, Duration stood);
 
   const RealPlan& plan_;
   const Duration patience_;
   World& world_;
-  const Rack& rack_;
+  Rack& rack_;
   MachineEvents& events_;
+  const CallListener listener_;
   std::list<Aim> aims_;
   std::list<std::pair<Course::HeldCall, std::uint32_t>> holds_;  // with the calls so far
   std::list<Waiting> waiting_;

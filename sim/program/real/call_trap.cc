@@ -86,8 +86,12 @@ std::optional<TrappedCall> TrappedCall::take(const Fd& listener, Party node) {
     ::ioctl(listener.get(), SECCOMP_IOCTL_NOTIF_SEND, &success);
     return {};
   }
-  return TrappedCall{listener.get(), call.id, static_cast<pid_t>(call.pid), node,
-                     classify(call.data.nr, caller)};
+  return TrappedCall{listener.get(),
+                     call.id,
+                     static_cast<pid_t>(call.pid),
+                     node,
+                     classify(call.data.nr, caller),
+                     static_cast<int>(call.data.args[0])};
 }
 
 void TrappedCall::resume(int error) const {
@@ -104,6 +108,11 @@ std::vector<pid_t> TrappedCall::stop_after(bool is_whole) const {
            ::ptrace(PTRACE_INTERRUPT, one, nullptr, nullptr) < 0;
   });
   return threads;
+}
+
+Fd TrappedCall::file() const {
+  const fs::path link = proc_of(thread) / "fd" / std::to_string(descriptor);
+  return Fd(::open(link.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
 }
 
 bool release_thread(pid_t thread) {

@@ -19,12 +19,15 @@ struct TrappedCall {
   void resume(int error = 0) const;
   // Before resume(): makes its thread, or all of its process, stop after the call. Returns them.
   std::vector<pid_t> stop_after(bool is_whole) const;
+  // For a call on a descriptor: that file, opened for reading.
+  Fd file() const;
 
   int listener = -1;
   std::uint64_t id = 0;
   pid_t thread = 0;
   Party node = 0;
   CallClass what;
+  int descriptor = -1;  // its first argument
 };
 
 // False: the thread has yet to stop.

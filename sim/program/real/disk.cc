@@ -1,6 +1,7 @@
 #include "sim/program/real/disk.h"
 
 #include <fcntl.h>
+#include <linux/fiemap.h>
 #include <linux/fs.h>
 #include <linux/loop.h>
 #include <sys/ioctl.h>
@@ -12,6 +13,8 @@ namespace quorate::sim::program::real {
 namespace {
 
 constexpr off_t kDiskBytes = off_t{1} << 30;
+constexpr std::size_t kBlock = 4096;
+using Block = std::array<char, kBlock>;
 constexpr const char* kUseLoopDevice =
     "mount ext4 on a loop device, which a power loss needs (run as root, or find a failure "
     "--without power_loss,fail_sync)";
@@ -37,17 +40,39 @@ Fd opened(const fs::path& path, int flags) {
   return Fd(::open(path.c_str(), flags | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK, 0600));
 }
 
-// Puts pages from the cache where ext4 would write them. The kernel can't be asked for just these,
-// as it writes large folios whole. A block that is new belongs to no file of the image.
-void write_pages(const Fd& file, const std::vector<std::uint64_t>& offsets, const Fd& image) {
-  constexpr off_t kBlock = 4096;
-  for (const std::uint64_t offset : offsets) {
-    std::array<char, kBlock> page{};
-    auto block = static_cast<int>(offset / kBlock);
-    if (::pread(file.get(), page.data(), kBlock, block * kBlock) > 0 &&
-        ::ioctl(file.get(), FIBMAP, &block) == 0 && block != 0)
-      must(::pwrite(image.get(), page.data(), kBlock, block * kBlock), "write to a disk image");
+// For each block of the file that ext4 has written: its offset in the file, and that in the image.
+std::map<off_t, off_t> written_blocks(const Fd& file) {
+  alignas(fiemap) std::array<char, sizeof(fiemap) + sizeof(fiemap_extent)> room{};
+  fiemap& query = *new (room.data()) fiemap();
+  query.fm_length = FIEMAP_MAX_OFFSET;
+  query.fm_extent_count = 1;
+  const fiemap_extent& extent = query.fm_extents[0];
+  std::map<off_t, off_t> blocks;
+  while (::ioctl(file.get(), FS_IOC_FIEMAP, &query) == 0 && query.fm_mapped_extents > 0) {
+    if ((extent.fe_flags & (FIEMAP_EXTENT_UNKNOWN | FIEMAP_EXTENT_UNWRITTEN)) == 0)
+      for (std::uint64_t at = 0; at < extent.fe_length; at += kBlock)
+        blocks.emplace(extent.fe_logical + at, extent.fe_physical + at);
+    query.fm_start = extent.fe_logical + extent.fe_length;
   }
+  return blocks;
+}
+
+Block block_at(const Fd& file, off_t offset) {
+  Block block{};
+  must(::pread(file.get(), block.data(), kBlock, offset), "read a block");
+  return block;
+}
+
+void put_block(const Fd& image, off_t offset, const Block& block) {
+  must(::pwrite(image.get(), block.data(), kBlock, offset), "write to a disk image");
+}
+
+// Puts pages from the cache where ext4 would write them. The kernel can't be asked for just these,
+// as it writes large folios whole.
+void write_pages(const Fd& file, const std::vector<std::uint64_t>& offsets, const Fd& image) {
+  for (const auto& [in_file, in_image] : written_blocks(file))
+    if (std::ranges::binary_search(offsets, static_cast<std::uint64_t>(in_file)))
+      put_block(image, in_image, block_at(file, in_file));
 }
 
 }  // namespace
@@ -115,6 +140,17 @@ void Disk::lose_power(const HarmedFiles& torn) {
   must(::umount2(folder_.c_str(), MNT_DETACH), "unmount a disk");
   image_ = std::move(copy);
   mount_image();
+}
+
+// The image can't refuse a write, so it takes the pages and then gets its old blocks back.
+void Disk::drop_dirty_pages(const Fd& file) const {
+  if (!fs::is_regular_file(path_to(file))) return;
+  std::map<off_t, Block> old;
+  for (const auto& [in_file, in_image] : written_blocks(file))
+    old[in_file] = block_at(image_, in_image);
+  ::sync_file_range(file.get(), 0, 0, SYNC_FILE_RANGE_WRITE_AND_WAIT);
+  for (const auto& [in_file, in_image] : written_blocks(file))
+    put_block(image_, in_image, old[in_file]);
 }
 
 void Disk::save() const {

@@ -20,6 +20,8 @@ class Disk {
   // Mounts a copy of what has reached the image. Files that are open stay on the old one. The
   // power fails while the drive overwrites the `torn` files, so their kept pages are new.
   void lose_power(const HarmedFiles& torn = {});
+  // What a failed write-back leaves of that open file: clean pages, which the image lacks.
+  void drop_dirty_pages(const Fd& file) const;
   // Repeats it at the same bytes in a file of the same pattern, or else at the same offset.
   void damage(Damage how, const FileDamage& model) const;
   void save() const;

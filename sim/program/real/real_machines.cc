@@ -41,14 +41,14 @@ std::set<long> calls_to_trap(const RealPlan& plan) {
 }  // namespace
 
 RealMachines::RealMachines(const System& system, const RealPlan& plan, World& world,
-                           MachineEvents& events)
+                           MachineEvents& events, CallListener listener)
     : system_(system),
       plan_(plan),
       world_(world),
       events_(events),
       rack_(system, *this, calls_to_trap(plan), plan.has_power_loss()),
       clients_(system, plan),
-      calls_(plan, patience_for(system), world, rack_, events) {
+      calls_(plan, patience_for(system), world, rack_, events, std::move(listener)) {
   RealFirstStart first(system, rack_);
   for (Party node = 1; node <= system.nodes.size(); ++node) {
     for (const SystemCommand& command : system.nodes[node - 1].setup) {
@@ -133,6 +133,12 @@ void RealMachines::kill(Party machine) {
 void RealMachines::note_try(Party client, const Request& request) {
   answered_.erase(client);
   clients_.began(now(), client, request);
+}
+
+// A simulated client has a turn when it is ended. A real one that waits in vain would have none.
+void RealMachines::note_end(Party client, TryEnd end) {
+  clients_.ended(client, end);
+  if (end == TryEnd::abandoned) wake(client);
 }
 
 void RealMachines::channel_changed(Party machine, bool is_input) {

@@ -9,7 +9,8 @@ namespace quorate::sim::program::real {
 class RealMachines final : public Machines, Rack::Owner {
  public:
   // Sets the nodes up, and warms them up. All must outlive it.
-  RealMachines(const System& system, const RealPlan& plan, World& world, MachineEvents& events);
+  RealMachines(const System& system, const RealPlan& plan, World& world, MachineEvents& events,
+               CallListener listener);
 
   const Rack::Logs& logs() const { return rack_.logs(); }
   const std::optional<Miss>& miss() const { return calls_.miss(); }
@@ -50,9 +51,9 @@ class RealMachines final : public Machines, Rack::Owner {
   void disturb(Party client, FaultKind how, Duration lasts) override;
   Time paused_until(Party machine) const override;
 
-  void note(Party /*machine*/, const std::string& /*text*/) override {}  // there is no trace
+  void note(Party /*machine*/, const std::string& /*text*/) override {}
   void note_try(Party client, const Request& request) override;
-  void note_end(Party client, TryEnd end) override { clients_.ended(client, end); }
+  void note_end(Party client, TryEnd end) override;
 
  private:
   struct State {

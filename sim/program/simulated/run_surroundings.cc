@@ -324,6 +324,7 @@ bool RunSurroundings::takes_room(Party machine, std::uint64_t bytes) {
     return true;
   }
   events_.disk_error(NodeId(machine), DiskError::full);
+  if (course_ != nullptr) course_->refuses();
   tell(machine, "finds its disk full", Topic::trouble);
   return false;
 }

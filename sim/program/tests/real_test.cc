@@ -107,6 +107,48 @@ TEST_CASE_FIXTURE(RealRuns, "real: a power loss tears an overwrite where the sim
   CHECK(says("of /data/block the drive has overwritten only"));
 }
 
+TEST_CASE_FIXTURE(RealRuns, "real: what a failed sync had to write is not saved by the next one") {
+  if (!can_mount_images()) return;
+  make_server(R"(char byte = 'x'; const int file = open("f", O_RDWR | O_CREAT, 0600);
+      if (read(file, &byte, 1) > 0) return printf("the byte is %d\n", byte), 3;
+      fsync(file), usleep(50000), write(file, &byte, 1), fsync(file), fsync(file);)",
+              "");
+  write_scenario(R"({"fault": "fail_sync", "node": "node-1", "at_ms": 30}, )" +
+                 std::string(kPowerLoss));
+  CHECK(replay("--trace") == 1);
+  CHECK(says("node-1: fsync() of f gets EIO\n"));
+  CHECK(says("CONFIRMED with real processes in 1 of 1 try"));
+  CHECK(says("the byte is 0"));
+}
+
+TEST_CASE_FIXTURE(RealRuns, "real: a node that is silent after an error of its disk is restarted") {
+  if (!can_mount_images()) return;
+  make_server(R"(int file = creat("log", 0600);)", "if (fsync(file) != 0) pause()");
+  write("client.sh", R"(exec 3<>/dev/tcp/$1/6379
+      while read -r _; do echo >&3; read -r _ <&3 && echo ok || exit; done)");
+  write("system.json", R"({"nodes": 1, "run": "./node", "client": "bash ./client.sh {address}",
+      "promises": [], "failover_ms": 50})");
+  write_scenario(R"({"fault": "fail_sync", "node": "node-1", "at_ms": 25})");
+  CHECK(replay() == 0);
+  CHECK(says("passed with real processes in 1 try"));
+}
+
+TEST_CASE_FIXTURE(RealRuns, "real: a full disk refuses the call that the simulated one refused") {
+  if (!can_make_namespaces()) return;
+  make_server(R"(const int file = creat("f", 0600);
+      for (int nth = 1; nth < 9; ++nth)
+        if (usleep(10000), write(file, (char[4096]){0}, 4096) < 0)
+          dprintf(2, "no room: %d\n", nth), *(volatile int*)0 = 0;)",
+              "");
+  write_scenario(
+      R"({"fault": "disk_full", "node": "node-1", "at_ms": 5, "for_ms": 900, "room_bytes": 8192})");
+  CHECK(replay("--report -") == 1);
+  CHECK(says("CONFIRMED"));
+  CHECK(says("; ENOSPC is returned by write() of f\n"));
+  CHECK(says("node-1: write() of f gets ENOSPC\n"));
+  CHECK(says("\n    no room: 3\n"));
+}
+
 TEST_CASE_FIXTURE(RealRuns, "real: without root a kill is confirmed, and a power loss is refused") {
   if (!can_make_namespaces()) return;
   const std::string user =
