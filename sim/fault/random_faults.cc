@@ -181,11 +181,7 @@ class Drawer {
         take_in_turn(fault, nth);
         [[fallthrough]];
       case FaultKind::stop:
-      case FaultKind::fail_sync:
-        fault.restart_after = fault.lasts;
-        fault.lasts = Duration();
-        if (spec_.relapses) return with_kill(fault, nth, to);
-        break;
+      case FaultKind::fail_sync: return add_halt(fault, nth, to);
       case FaultKind::client_pause:
       case FaultKind::client_partition:
       case FaultKind::client_crash:
@@ -489,9 +485,12 @@ class Drawer {
     to.push_back(crash);
   }
 
-  // The node has time to clean up after the error, but mostly not to try again.
-  void with_kill(PlannedFault fault, std::uint64_t nth, std::vector<PlannedFault>& to) const {
+  // For a fault that may end its node, `for_ms` is the time until the restart.
+  void add_halt(PlannedFault fault, std::uint64_t nth, std::vector<PlannedFault>& to) const {
+    fault.restart_after = std::exchange(fault.lasts, Duration());
     to.push_back(fault);
+    if (!spec_.relapses) return;
+    // The node has time to clean up after a failed sync, but mostly not to try again.
     const Duration later = milliseconds(5 + below(75, Purpose::fault_detail, nth));
     fault.kind = FaultKind::crash;
     fault.kills = true;
