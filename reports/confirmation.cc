@@ -1,5 +1,7 @@
 #include "reports/confirmation.h"
 
+#include <algorithm>
+
 #include <sstream>
 
 #include "reports/json_parts.h"

@@ -8,6 +8,7 @@
 #include "sim/fault/pinned.h"
 #include "sim/json/wording.h"
 #include "sim/run/warm_workers.h"
+#include "sim/scenario/scenario_format.h"
 #include "sim/scenario/scenario_json.h"
 
 namespace quorate::sim {
