@@ -41,7 +41,8 @@ void CourseRecorder::called(Time at, Party node, const CallClass& call) {
   last_call_ = {at, node, call};
   ++count_in(counts_[node], call);
   if (call.object != CallClass::Object::none) course.calls.push_back(last_call_);
-  if (std::exchange(is_refused_, false)) course.refusals.push_back(last_call_);
+  // The call of an action is not reported here, so its refusal may still be noted.
+  if (std::exchange(is_refused_, false) && call.is_on_file()) course.refusals.push_back(last_call_);
 }
 
 void CourseRecorder::held(Duration lasts, bool is_whole) {
