@@ -185,7 +185,7 @@ TEST_CASE_FIXTURE(Asserting, "assertions: a known one hides no other of the same
   }
 }
 
-TEST_CASE_FIXTURE(Asserting, "assertions: SARIF points to the line") {
+TEST_CASE_FIXTURE(Asserting, "assertions: SARIF points to the line" * Needs{"git"}) {
   write_system("cat failed >$OUT");
   REQUIRE(run("git init -q . && mkdir raft && touch raft/log.go && git add raft") == 0);
   CHECK(sweep("--sarif found.sarif") == 1);
