@@ -27,8 +27,9 @@ void add_real_options(Program& program) {
            "programs: write a report for their maintainers to this Markdown file")
       .needs("--real");
   for (const Option& other : replay.options)
-    for (const char* name : {"--mistake", "--who", "--show", "--numbers", "--from", "--to",
-                             "--go-on", "--history", "--picture", "--page", "--gdb", "--files"})
+    for (const char* name :
+         {"--mistake", "--who", "--show", "--numbers", "--from", "--to", "--calls", "--go-on",
+          "--history", "--picture", "--page", "--gdb", "--files"})
       if (other.name == name) replay.option("--real").excludes(name);
 }
 
@@ -62,10 +63,9 @@ int replay_programs_for_real(const sim::program::ProgramKind& kind, Command& com
   if (interrupted()) return kInterrupted;
   if (file) file->text() << maintainers_report(result, setting_of(kind, result));
   const bool is_saved = !file || file->close();
-  const bool is_printed =
-      form == Report::json
-          ? print_result(result, form)
-          : form != Report::text || print(confirmation_text(real, command.is_set("--trace")));
+  const bool is_printed = form == Report::json
+                              ? print_result(result, form)
+                              : print_as(form, confirmation_text(real, command.is_set("--trace")));
   if (!result.violations.empty() || real.failed_otherwise > 0) return kViolated;
   return exit_code(real.undecided == real.tries ? kUndecided : kFine, is_saved && is_printed);
 }

@@ -27,6 +27,12 @@ inline Report report_as(bool as_json, bool is_output_taken) {
 }
 
 // False: standard output can't be written any more, see print().
+inline bool print_as(Report report, const std::string& text) {
+  if (report != Report::text_on_standard_error) return print(text);
+  std::cerr << text;
+  return true;
+}
+
 template <class Result>
 bool print_result(const Result& result, Report report, bool details = false) {
   std::ostringstream out;
@@ -35,10 +41,7 @@ bool print_result(const Result& result, Report report, bool details = false) {
     reports::write_json(out, result);
   else
     reports::write_text(out, result, {has_colours(descriptor), text_columns(descriptor), details});
-  const std::string text = report == Report::json ? out.str() : as_typed(out.str());
-  if (report != Report::text_on_standard_error) return print(text);
-  std::cerr << text;
-  return true;
+  return print_as(report, report == Report::json ? out.str() : as_typed(out.str()));
 }
 template <class Result>
 bool print_result(const Result& result, bool as_json) {

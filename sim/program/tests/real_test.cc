@@ -119,6 +119,7 @@ TEST_CASE_FIXTURE(RealRuns, "real: what a failed sync had to write is not saved 
   CHECK(says("node-1: fsync() of f gets EIO\n"));
   CHECK(says("CONFIRMED with real processes in 1 of 1 try"));
   CHECK(says("the byte is 0"));
+  CHECK(replay("--trace --calls") == 2);
 }
 
 TEST_CASE_FIXTURE(RealRuns, "real: a node that is silent after an error of its disk is restarted") {
@@ -147,6 +148,8 @@ TEST_CASE_FIXTURE(RealRuns, "real: a full disk refuses the call that the simulat
   CHECK(says("; ENOSPC is returned by write() of f\n"));
   CHECK(says("node-1: write() of f gets ENOSPC\n"));
   CHECK(says("\n    no room: 3\n"));
+  CHECK(out.starts_with("# A test with real processes"));
+  CHECK(err.find("CONFIRMED") != std::string::npos);
 }
 
 TEST_CASE_FIXTURE(RealRuns, "real: without root a kill is confirmed, and a power loss is refused") {
