@@ -5,8 +5,9 @@
 #include <sys/ioctl.h>
 #include <sys/mman.h>
 #include <sys/socket.h>
-
 #include <sys/utsname.h>
+#include <unistd.h>
+
 #include <algorithm>
 #include <csignal>
 #include <cstring>
@@ -35,8 +36,11 @@ constexpr long kOwnAffairs[] = {
     SYS_clock_getres};
 // clang-format on
 
-FileRef file_at(const Machine& machine, std::string_view path) {
+// Nothing if it is not there, or a folder on the way to it is not.
+FileRef file_at(const Machine& machine, std::string_view path) try {
   return find_path(machine.disk, {}, path, true).file;
+} catch (const CallFails&) {
+  return {};
 }
 
 Special special_of(const Call& call, FileRef file) {
@@ -202,6 +206,14 @@ Started open_standard_files(Kernel& kernel, Machine& machine, Process& process, 
   return started;
 }
 
+std::string why_not_executed(const Machine& machine, const std::string& path, int error) {
+  if (error == ENOEXEC) return "it is neither a program for Linux on x86-64 nor a script with #!";
+  if (error != ENOENT) return std::strerror(error);
+  if (path.starts_with('/') && !file_at(machine, path) && ::access(path.c_str(), X_OK) == 0)
+    return "a link on the way to it lies in a folder that nodes do not see; use its real path";
+  return "it, or its interpreter, is not there";
+}
+
 Started start_anew(Kernel& kernel, Machine& machine, const Command& command, int number) {
   const int pid = ++machine.last_pid;
   Process& process = machine.processes[pid];
@@ -213,10 +225,7 @@ Started start_anew(Kernel& kernel, Machine& machine, const Command& command, int
     load(kernel, machine, process, thread, command);
   } catch (const CallFails& failure) {
     throw CannotRun(command.path + " can't be executed: " +
-                    (failure.error == ENOEXEC
-                         ? "it is neither a program for Linux on x86-64 nor a script with #!"
-                     : failure.error == ENOENT ? "it, or its interpreter, is not there"
-                                               : std::strerror(failure.error)));
+                    why_not_executed(machine, command.path, failure.error));
   }
   return open_standard_files(kernel, machine, process, number);
 }
