@@ -78,9 +78,11 @@ const std::vector<Column> kColumns{
     {R"("init": "true")"},
     {R"("ready": "true")"},
     // What one role is excused for, another is not.
-    {R"("clients_ask": "node", "may_lose": 0, "roles": {"node": {"after": "helper"},
+    {R"("clients_ask": "node", "roles": {"node": {"after": "helper"},
         "helper": {"nodes": 2, "run": "sleep 9999", "restarts": true, "may_lose": 1}})",
      R"({"at_ms": 50, "fault": "crash", "node": "helper-2"})"},
+    {R"("nodes": 3, "may_lose": 1, "roles": {"node": {}})",
+     R"({"at_ms": 50, "fault": "crash", "node": "node-2"})"},
     {R"("warm_up_ms": 100)"},
     {R"("restarts": true)",
      "",
