@@ -1,7 +1,6 @@
 #include "reports/confirmation.h"
 
 #include <algorithm>
-
 #include <sstream>
 
 #include "reports/json_parts.h"

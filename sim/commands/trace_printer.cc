@@ -1,7 +1,5 @@
 #include "sim/commands/trace_printer.h"
 
-#include <iostream>
-
 #include "reports/json_report.h"
 #include "reports/utf8.h"
 
@@ -26,10 +24,7 @@ bool TracePrinter::finish(const reports::ReplayResult& result) {
 }
 
 bool TracePrinter::flush() {
-  if (report_ == Report::text_on_standard_error)
-    std::cerr << pending_;
-  else
-    is_written_ = is_written_ && print(pending_);
+  is_written_ = is_written_ && print_as(report_, pending_);
   pending_.clear();
   return is_written_;
 }
