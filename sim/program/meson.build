@@ -12,19 +12,18 @@ subdir('real')
 subdir('suite')
 subdir('tests')
 program_sources = files(
-  'bench.cc', 'calm_cluster.cc', 'first_start.cc', 'lone_command.cc', 'lone_machine.cc',
-  'program_kind.cc', 'simulated_cluster.cc', 'survey.cc', 'trial_run.cc')
+  'bench.cc', 'calm_cluster.cc', 'confirm.cc', 'first_start.cc', 'lone_command.cc',
+  'lone_machine.cc', 'program_kind.cc', 'real_run.cc', 'real_steps.cc', 'simulated_cluster.cc',
+  'survey.cc', 'trial_run.cc')
 
 # The interface of system calls mixes signed and unsigned numbers throughout.
 program_args = cpp.get_supported_arguments('-Wno-sign-conversion')
 # Under the sanitizers, which build with -O1, cold code would not be optimised at all.
 program_effort = level == '1' ? warm : cold
 program_dep = declare_dependency(dependencies: harness_dep, link_with: [
-  static_library('real_programs', real_plan_sources, real_machines_sources,
-    files('confirm.cc', 'real_run.cc', 'real_steps.cc'),
-    kwargs: program_effort, cpp_args: program_args + version_arg, dependencies: base_dep),
   static_library('linux_hot', cpu_hot_sources, kernel_hot_sources, calls_hot_sources,
     simulated_hot_sources, kwargs: hot, cpp_args: program_args, dependencies: base_dep),
   static_library('program', system_sources, output_sources, clients_sources, cluster_sources,
     course_sources, cpu_sources, kernel_sources, calls_sources, simulated_sources, program_sources,
-    suite_sources, kwargs: program_effort, cpp_args: program_args, dependencies: base_dep)])
+    suite_sources, real_machines_sources, kwargs: program_effort,
+    cpp_args: program_args + version_arg, dependencies: base_dep)])

@@ -1,3 +1,2 @@
 # sim/program/course: the order of a simulated run's events, for a real run to follow.
-course_sources = files('call_class.cc', 'course.cc')
-real_plan_sources = files('real_plan.cc')
+course_sources = files('call_class.cc', 'course.cc', 'real_plan.cc')
