@@ -108,6 +108,9 @@ TEST_CASE("manners: a dash stands for standard output, and the report gives way"
   CHECK(folder.said("passed: five.json, seed 1\n"));
   CHECK(folder.run("$Q replay five.json --history - | $Q check -") == 0);
   CHECK(folder.has("linearizable: standard input"));
+  CHECK(folder.run("$Q replay five.json --history - --trace") == 0);
+  CHECK(folder.out.starts_with("{"));
+  CHECK(folder.said(" client-1"));
   CHECK(folder.run("$Q sweep five.json --seeds 3 --junit -") == 0);
   CHECK(folder.out.starts_with("<?xml"));
   CHECK(folder.run("$Q replay five.json --picture - --json") == 2);
