@@ -8,6 +8,8 @@ namespace quorate::reports {
 struct SystemId {
   std::string fingerprint;  // of the keys of its file; empty: it is not known
   std::string without;      // the faults that the command line leaves out
+  // Of `quorate test`: its command, and the options that change its runs.
+  std::string arguments = {};
 };
 
 }  // namespace quorate::reports

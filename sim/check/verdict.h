@@ -19,6 +19,13 @@
 
 namespace quorate::sim {
 
+// A further failure of the same run under the same check: another failed check or subtest, or the
+// way in which the process has ended. The fields mean the same as in Violated.
+struct FurtherFailure {
+  std::string anomaly;  // never empty
+  std::string sentence;
+};
+
 struct Violated {
   std::string check;     // always_..., eventually_..., expect_..., or invariant
   std::string clause;    // of the fault model, on which that rests; empty for the last two
@@ -31,6 +38,7 @@ struct Violated {
   std::string missed_value = {};  // of the write that a read should have found
   bool is_passed_over = false;    // a known assertion, after which the run has passed all checks
   bool is_at_extreme_speed = false;  // its machine was very fast or very slow
+  std::vector<FurtherFailure> also = {};  // the run is known only if each of these is, too
 };
 
 class Verdict {
