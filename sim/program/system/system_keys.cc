@@ -44,50 +44,54 @@ Shape object_with(std::vector<KeyShape> keys) {
 Fields<System> keys_of_nodes() {
   return {
       described("run", some_texts(),
-                {"Required: a [command](#commands), or a list of commands that share one machine.",
+                {"Required. The [command](#commands) that starts a node, or a list of commands "
+                 "that run side by side on its machine.",
                  kOfNode}),
       field("nodes", &System::sizes, range(1, kMaxNodes),
             {R"(The number of nodes. With `{"min": 3, "max": 5}` each run has 3 to 5.)", kOfRole}),
-      described(
-          "files", map_of(some_texts()),
-          {"Names with a text or a list of lines. They are on each node's disk before it starts.",
-           kOfNode}),
-      described("setup", some_texts(),
-                {"Commands that run once on each node, before `run` and without faults.", kOfNode}),
-      described(
-          "init", some_texts(),
-          {"Commands that run once, on node 1, when the servers have started: for example to form "
-           "the cluster. Each is tried until it exits with 0, for a minute or 40 failovers.",
-           kOfNode}),
-      described("ready", a_text(),
-                {"A command that is tried on each node until it exits with 0, after `init` and for "
-                 "as long. Only then do clients and faults begin.",
+      described("files", map_of(some_texts()),
+                {"Files to put on each node's disk before it starts: for each path a text, or a "
+                 "list of lines.",
                  kOfNode}),
-      described("env", map_of(a_text()),
-                {"Variables. The programs do not get those of your shell.", kOfNode}),
+      described("setup", some_texts(),
+                {"Commands that prepare each node's disk, such as `initdb`. They run once, before "
+                 "`run`, and without faults.",
+                 kOfNode}),
+      described("init", some_texts(),
+                {"Commands that run once on node 1 after the servers have started, for example to "
+                 "form the cluster. Each is retried until it exits with 0, for up to max(60 s, 40 "
+                 "× `failover_ms`).",
+                 kOfNode}),
+      described("ready", a_text(),
+                {"A health check. After `init` it is retried on each node until it exits with 0, "
+                 "with the same time limit as `init`. Only then do clients and faults begin.",
+                 kOfNode}),
+      described(
+          "env", map_of(a_text()),
+          {"Environment variables. The programs do not inherit those of your shell.", kOfNode}),
       of_role("restarts", &RoleSettings::restarts, a_flag(),
-              {"`true`: a node that ends on purpose is started again. Otherwise that violates "
-               "`always_alive`.",
+              {"`true`: a node that [exits or aborts](#how-a-process-may-end) is started again, as "
+               "by a supervisor. Otherwise its end violates `always_alive`.",
                kOfRole}),
-      of_role(
-          "leader", &RoleSettings::leader, a_text(),
-          {"A POSIX extended regular expression: the node that has printed it last is the leader. "
-           "By default the leader is the node that has last confirmed a write. This only aims "
-           "faults and clients.",
-           kOfRole}),
+      of_role("leader", &RoleSettings::leader, a_text(),
+              {"A POSIX extended regular expression for the line that a node prints when it "
+               "becomes leader. Without it, the node that last confirmed a write counts as the "
+               "leader. It only tells faults and clients where to aim; no check depends on it.",
+               kOfRole}),
       field("failover_ms", &System::failover_ms, whole(10, 60'000),
-            "How long a failover takes. Faults and clients are in proportion to it. A sweep "
-            "measures the failovers, and says so if this value is off by a factor of three."),
+            "How long the system takes to serve again after it loses its leader. The length of "
+            "faults and the timeouts of clients [scale with it](#time-limits). A sweep measures "
+            "the real time, and warns if this value is off by a factor of three."),
       field("warm_up_ms", &System::warm_up_ms, whole(0, kLongestSystemMs),
-            "The nodes run this long after `init`, without faults or clients, and identically for "
-            "every seed. Then their disks are synced."),
+            "How long the nodes run after `init` before clients and faults begin. This warm-up is "
+            "the same for every seed, and the disks are synced at its end."),
       field("date", &System::date, a_text(),
             "The day on which the machines start. Certificates must be valid on it."),
       field("memory_mib", &System::memory_mib, whole(16, 1 << 20),
-            "The most memory of each node and client. Only touched pages count."),
+            "The memory limit of each node and each client. Only pages that were touched count."),
       field("max_calls", &System::max_calls, whole(1000, 1'000'000'000'000),
-            "The most system calls of all programs in a run, and likewise in the warm-up. See "
-            "[Limits](#limits).")};
+            "The [limit](#limits) on the system calls of one run, for all programs together. The "
+            "warm-up has the same limit, and is counted separately.")};
 }
 
 Fields<System> keys_of_clients() {
@@ -98,35 +102,46 @@ Fields<System> keys_of_clients() {
       if (std::ranges::count(promises, promise) == 0) promises.push_back(promise);
   }
   return {
-      described(
-          "client", either({a_text(), shape_of(http_client_keys())}),
-          "`resp://HOST:PORT`, two [HTTP requests](#http), or the command of [your own "
-          "client](#your-own-client). Required unless there is `test`, `finally` or `agree`."),
+      described("client", either({a_text(), shape_of(http_client_keys())}),
+                "How requests reach the system: [`resp://HOST:PORT`](#resp), two [HTTP "
+                "requests](#http), or the command of [your own client](#your-own-client). Required "
+                "unless there is `test`, `finally` or `agree`."),
       described("test", a_text(),
-                "[Your own test](workloads.md#your-own-test), which runs in place of clients."),
-      described("finally", a_text(), "A command that must succeed after the faults."),
+                "The command of [your own test](workloads.md#your-own-test). Several copies of it "
+                "run during the faults, in place of clients."),
+      described("finally", a_text(),
+                "A command that runs once after the faults, and must exit with 0."),
       described("agree", a_text(),
-                {"A command that must print the same on every node after the faults.", kOfRole}),
+                {"A command that runs on every node after the faults, and must print the same on "
+                 "all of them.",
+                 kOfRole}),
       field("follow", &System::follow, a_text(),
-            "A POSIX extended regular expression. If a failure's message matches it, the report "
-            "[follows the matched text](failures.md#following-a-text)."),
+            "A POSIX extended regular expression for your ids, such as `order-[0-9]+`. If a "
+            "failure's message has such an id, the report [follows "
+            "it](failures.md#following-a-text) through messages, logs and disks."),
       field("workload", &System::workload, a_text(workloads),
             {"[What the clients ask](workloads.md): `registers`, `transactions` or `log`.",
              kWithClient}),
       field("cas", &System::has_cas, a_flag(),
-            {"`true`: clients of linearizable registers also compare and set.", kWithClient}),
-      field("deletes", &System::has_deletes, a_flag(),
-            {"`true`: they also delete keys.", kWithClient}),
-      described("promises", some_texts(promises), "[What is checked](#promises)."),
+            {"`true`: the clients also send compare-and-set requests. Only for linearizable "
+             "registers.",
+             kWithClient}),
+      field(
+          "deletes", &System::has_deletes, a_flag(),
+          {"`true`: the clients also delete keys. Only for linearizable registers.", kWithClient}),
+      described("promises", some_texts(promises),
+                "[The guarantees to check](#promises): one name, or a list. The default depends on "
+                "the workload."),
       field("answers_within_ms", &System::answers_within_ms, whole(1, kLongestSystemMs),
             {"The [promise](#promises) that a healthy node answers in this time.", kWithClient}),
       field("max_clients", &System::max_clients, whole(1, reading::kMostClients),
-            "The most clients of a run. For `transactions` the default is 16, and for `log` 8."),
+            "The largest number of clients in a run. For `transactions` the default is 16, and for "
+            "`log` 8."),
       field("max_writes", &System::max_writes, whole(1, kMostWrites),
-            {"The most writes of a run in the swarms.", kWithClient}),
+            {"The largest number of writes in a run of the built-in swarms.", kWithClient}),
       field("max_value_bytes", &System::max_value_bytes, whole(1, kLongestDrawnValue),
-            {"The longest value in the swarms. By default quorate probes which size the system "
-             "accepts: 16, 1,000 or 20,000 bytes.",
+            {"The longest value that the built-in swarms write. By default it is 20,000 or 1,000 "
+             "bytes, if values of three times that size work without faults, and otherwise 16.",
              kWithClient})};
 }
 
@@ -141,13 +156,18 @@ Fields<System> keys_of_faults() {
           "without", some_texts(faults_to_leave_out()),
           {"[Faults that the system does not claim to survive](#leaving-out-faults).", kOfRole}),
       field("corrupts", &System::corrupts, a_flag(),
-            "`true`: the swarms also flip bits between nodes."),
+            "`true`: the swarms also flip bits in messages between nodes."),
       field("fsync_keeps_name", &System::fsync_keeps_name, a_flag(),
-            "`false`: [the strict disk](machine.md#disks), in place of ext4."),
-      described("actions", map_of(either({a_text(), request})),
-                {"[What an operator does](#actions), by name.", kOfRole}),
+            "`false` selects [the strict disk](machine.md#disks), which guarantees only what POSIX "
+            "does. By default disks behave like ext4."),
+      described(
+          "actions", map_of(either({a_text(), request})),
+          {"[Commands of an operator](#actions), by name, which the swarms run amid the faults.",
+           kOfRole}),
       field("spares", &System::most_spares, whole(0, kMaxNodes - 1),
-            {"Further nodes, which the action `add` makes [members](#members).", kOfRole}),
+            {"The number of extra nodes that start outside the cluster. The action `add` makes "
+             "them [members](#members).",
+             kOfRole}),
       described("join", some_texts(),
                 {"What a node runs in place of `run` when it joins the cluster.", kOfNode}),
       of_role("rejoins", &Offers::rejoins, a_flag(),
@@ -156,10 +176,11 @@ Fields<System> keys_of_faults() {
 }
 
 Fields<System> keys_of_roles() {
-  return {described("clients_ask", a_text(), "The role that gets the clients' requests."),
-          described("may_lose", whole(0, kMaxNodes),
-                    {"How many machines of a [role](roles.md#faults) may be lost permanently.",
-                     kOfRole})};
+  return {
+      described("clients_ask", a_text(), "The [role](roles.md) that gets the clients' requests."),
+      described(
+          "may_lose", whole(0, kMaxNodes),
+          {"How many machines of a [role](roles.md#faults) may be lost permanently.", kOfRole})};
 }
 
 // Those of the table that have one of these bits.
@@ -173,10 +194,10 @@ std::vector<KeyShape> keys_within(Scope scope) {
 }
 
 Field<System> first_node_key() {
-  return described(
-      "node-1", object_with(keys_within(kOfNode)),
-      "This node's own `run`, `setup`, `ready`, `join` or `upgrade`, and further `files`, "
-      "`env` or `init`. Likewise for the other nodes.");
+  return described("node-1", object_with(keys_within(kOfNode)),
+                   "Settings for node 1 alone; `node-2` and so on work alike. Its `run`, `setup`, "
+                   "`ready`, `join` and `upgrade` replace the common ones. Its `files`, `env` and "
+                   "`init` are added to them.");
 }
 
 // Requires that the keys have "node-1".
@@ -218,8 +239,8 @@ const Fields<HttpMeanings>& http_client_keys() {
       described<HttpMeanings>("read", a_text(),
                               {"The request that reads `{key}`.", Need::required}),
       described<HttpMeanings>("value", a_text(),
-                              "The path of the value in a JSON answer. Without it the value is the "
-                              "whole body, less a final line feed."),
+                              "Where the value is in a JSON answer, such as `/node/value`. Without "
+                              "this key the value is the whole body, without its final line feed."),
       described<HttpMeanings>(
           "headers", map_of(a_text()),
           R"(Sent with each request, such as `{"Authorization": "Bearer test"}`.)"),
@@ -237,8 +258,9 @@ const Shape& role_shape() {
     std::vector<KeyShape> keys = keys_within(kOfNode | kOfRole);
     *std::ranges::find(keys, "nodes", &KeyShape::key) = {
         "nodes", whole(1, kMaxNodes),
-        "The number of its machines: 1, unless the top has this key."};
-    keys.push_back({"after", some_texts(), "The roles that must be ready before its first start."});
+        "The number of the role's machines. The default is the top-level `nodes`, or else 1."};
+    keys.push_back(
+        {"after", some_texts(), "The roles that must be ready before this role first starts."});
     keys.push_back({"about", of_kind(ShapeKind::any), "A comment."});
     keys.push_back(first_node_key().key);
     return object_with_all_nodes(std::move(keys));
