@@ -91,7 +91,7 @@ void CalmCluster::exited(Party machine, const Exit& exit) {
   exits.emplace(machine, end_of(machine, exit, bed_.system.roles));
 }
 
-void CalmCluster::printed(Party machine, int /*command*/, std::string_view process,
+void CalmCluster::printed(Party machine, CommandId /*command*/, std::string_view process,
                           std::string_view line) {
   output_[machine].hear(process, line);
 }

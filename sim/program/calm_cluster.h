@@ -41,7 +41,7 @@ class CalmCluster final : GapCollector {
 
   void did(Party /*machine*/, Moment what) override { moments.insert(what); }
   void exited(Party machine, const Exit& exit) override;
-  void printed(Party machine, int command, std::string_view process,
+  void printed(Party machine, CommandId command, std::string_view process,
                std::string_view line) override;
 
   Testbed& bed_;

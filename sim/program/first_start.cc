@@ -102,7 +102,7 @@ Time FirstStart::advance(Stage& stage) {
 // By its own exit, or by that of its node.
 void FirstStart::end_try(Stage& stage, const Exit& exit) {
   Step& step = stage.steps.front();
-  if (exit.command == Exit::kAction && exit.status == 0) return stage.steps.pop_front();
+  if (!exit.command.is_of_node() && exit.status == 0) return stage.steps.pop_front();
   step.tries_at = now() + step.pause;
   if (step.tries_at + step.pause > step.limit)
     complain(step.node,
@@ -133,7 +133,7 @@ void FirstStart::pass_time(Time end) {
 }
 
 void FirstStart::take_exit(Party node, const Exit& exit) {
-  if (exit.command != Exit::kAction) {
+  if (exit.command.is_of_node()) {
     if (!system_.settings_of(NodeId(node)).restarts) {
       const bool is_in_init =
           !stages_.empty() && !system_.has_roles && !system_.nodes[node - 1].ready;
@@ -168,12 +168,12 @@ void FirstStart::exited(Party machine, const Exit& exit) {
     reported_.exits.push_back({machine, exit, nodes_[machine].output});
 }
 
-void FirstStart::printed(Party machine, int command, std::string_view process,
+void FirstStart::printed(Party machine, CommandId command, std::string_view process,
                          std::string_view line) {
   if (leader_patterns_.at(role_of(system_.roles, NodeId(machine)).name).is_in(std::string(line)))
     reported_.leaders.emplace_back(machine);
   Node& node = nodes_[machine];
-  (Exit::is_of_node(command) ? node.own_lines : node.step_lines).hear(process, line);
+  (command.is_of_node() ? node.own_lines : node.step_lines).hear(process, line);
   node.output.hear(machine, command, process, line);
 }
 

@@ -25,7 +25,7 @@ class FirstStart : public ProgramEvents {
   const WarmUp& reported() const { return reported_; }
 
   void exited(Party machine, const Exit& exit) override;
-  void printed(Party machine, int command, std::string_view process,
+  void printed(Party machine, CommandId command, std::string_view process,
                std::string_view line) override;
   void asserted(Party machine, const std::string& process, std::string_view line) override;
 
@@ -34,7 +34,7 @@ class FirstStart : public ProgramEvents {
 
   virtual Time now() const = 0;
   virtual void start_node(Party node, const std::vector<SystemCommand>& commands) = 0;
-  virtual void start_step(Party node, const SystemCommand& command) = 0;  // as Exit::kAction
+  virtual void start_step(Party node, const SystemCommand& command) = 0;
   virtual void kill(Party node) = 0;
   // Stops early once has_exit().
   virtual void run_until(Time end) = 0;

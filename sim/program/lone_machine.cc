@@ -38,7 +38,7 @@ void LoneMachine::start(const SystemCommand& command, FileSystem disk) {
   kernel_.counting_loops = exchanged_.counting_loops;
   machine_ = &kernel_.add_machine(1, std::move(disk));
   const Command once{command.path, command.words, command.environment, /*is_unique=*/true};
-  pid_ = Launcher().start(kernel_, *machine_, once, 0).pid;
+  pid_ = Launcher().start(kernel_, *machine_, once, {}).pid;
   Process& process = machine_->processes.at(pid_);
   process.directory = {make_folder(machine_->disk, lone_.folder)};
   for (int descriptor = STDIN_FILENO; descriptor <= STDERR_FILENO; ++descriptor) {

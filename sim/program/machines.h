@@ -49,8 +49,7 @@ class ProgramEvents {
  public:
   virtual ~ProgramEvents() = default;
 
-  // `command`: as in Exit.
-  virtual void printed(Party machine, int command, std::string_view process,
+  virtual void printed(Party machine, CommandId command, std::string_view process,
                        std::string_view line) = 0;
   // A line of kAssertionsFile.
   virtual void asserted(Party machine, const std::string& process, std::string_view line) = 0;
@@ -112,10 +111,10 @@ class Machines {
   virtual void start_node(NodeId node, const std::vector<SystemCommand>& commands) = 0;
   // System::client, on an empty machine. `node`: the value of {node}, or none.
   virtual std::unique_ptr<Channel> start_client(Party client, NodeId node) = 0;
-  // `number`: as in Exit. A client's machine is emptied first. Returns the output of `agree`, and
+  // A client's machine is emptied first. Returns the output of `agree`, and
   // otherwise null.
   virtual std::unique_ptr<Channel> start(Party machine, const SystemCommand& command,
-                                         int number) = 0;
+                                         CommandId id) = 0;
   // These two concern all processes of the node's own commands.
   virtual void signal(NodeId node, int number) = 0;
   virtual bool is_running(NodeId node) const = 0;

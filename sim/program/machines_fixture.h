@@ -39,7 +39,7 @@ class ScriptedMachines : public Machines {
     return connect(client, {});
   }
   std::unique_ptr<Channel> start(Party machine, const SystemCommand& /*command*/,
-                                 int /*number*/) override {
+                                 CommandId /*id*/) override {
     return connect(machine, {});
   }
   void signal(NodeId node, int number) override {

@@ -2,14 +2,18 @@
 
 namespace quorate::sim::program {
 
-Judgement judge_end(Owner owner, Ending ending, const Circumstances& node) {
+Judgement judge_end(const ProcessEnd& end, const Circumstances& node) {
+  const Owner owner = end.owner;
+  const Ending ending = end.ending;
+  if (owner == Owner::test)
+    return ending == Ending::success ? Judgement::ordinary : Judgement::violation;
   const bool is_assertion = ending == Ending::failed_assertion;
-  const bool matters =
-      owner == Owner::node || ending == Ending::accident || (owner == Owner::child && is_assertion);
+  const bool matters = owner == Owner::node || ending == Ending::memory_fault ||
+                       (owner == Owner::child && is_assertion);
   const bool obeys = node.is_stopping && (ending == Ending::success || ending == Ending::killed);
   if (!matters || obeys) return Judgement::ordinary;
   if (node.is_damaged) return Judgement::damage;
-  if (ending == Ending::accident || ending == Ending::broken_pipe) return Judgement::violation;
+  if (ending == Ending::memory_fault || ending == Ending::broken_pipe) return Judgement::violation;
   if (node.is_stopping && !is_assertion) return Judgement::sigterm;
   if (node.may_be_removed) return Judgement::removal;
   // It may give up because nobody knows it yet, but it must not panic.

@@ -9,12 +9,6 @@
 
 namespace quorate::sim::program {
 
-enum class Owner : std::uint8_t {
-  node,   // the main process of one of a node's commands
-  child,  // any other process of those commands
-  tool,   // a process of a client, an action or a user's check, whose caller reads its exit code
-};
-
 // Of the node on whose machine the process has run.
 struct Circumstances {
   bool is_damaged = false;      // under `survives_damage`
@@ -37,7 +31,7 @@ enum class Judgement : std::uint8_t {
   restarts,
 };
 
-Judgement judge_end(Owner owner, Ending ending, const Circumstances& node);
+Judgement judge_end(const ProcessEnd& end, const Circumstances& node);
 
 // For the summary: "after an error of its disk". Empty if it is no excuse.
 std::string_view reason_of(Judgement excuse);

@@ -9,8 +9,8 @@ namespace quorate::sim::program::end_rules_test {
 // "x": `restarts`).
 std::string row_of(Owner owner, const Circumstances& node) {
   std::string row;
-  for (int ending = 0; ending <= static_cast<int>(Ending::accident); ++ending)
-    row += ".Vdsrnex"[static_cast<int>(judge_end(owner, static_cast<Ending>(ending), node))];
+  for (int ending = 0; ending <= static_cast<int>(Ending::memory_fault); ++ending)
+    row += ".Vdsrnex"[static_cast<int>(judge_end({owner, static_cast<Ending>(ending)}, node))];
   return row;
 }
 
@@ -34,7 +34,7 @@ TEST_CASE("ends: the table") {
     // clang-format on
     CHECK(row_of(Owner::node, row.circumstances) == row.of_node);
     CHECK(row_of(Owner::child, row.circumstances) == row.of_child);
-    CHECK(row_of(Owner::tool, row.circumstances) == row.of_tool);
+    CHECK(row_of(Owner::client, row.circumstances) == row.of_tool);
   }
 }
 

@@ -10,11 +10,6 @@ namespace {
 
 constexpr std::int64_t kFailoversToStop = 10;
 
-Owner owner_of(Party machine, const Exit& exit) {
-  if (is_client(machine) || !Exit::is_of_node(exit.command)) return Owner::tool;
-  return exit.is_child ? Owner::child : Owner::node;
-}
-
 }  // namespace
 
 NodeLives::NodeLives(const ProgramRun& run)
@@ -123,11 +118,10 @@ void NodeLives::look() {
 }
 
 Judgement NodeLives::judge(Party machine, const Exit& exit, const ObservedOutput& output) {
-  const Owner owner = owner_of(machine, exit);
-  // A client may leave its errors to its runtime, as an exit only means an unknown outcome.
-  const auto cause = owner == Owner::tool ? std::nullopt : output.cause_of(machine, exit);
-  const Judgement judgement =
-      judge_end(owner, ending_of(exit, cause), run_.status.circumstances(machine));
+  const ProcessEnd end = output.process_end(machine, exit);
+  // The failure of a test has a check of its own.
+  if (end.owner == Owner::test && end.ending != Ending::memory_fault) return Judgement::ordinary;
+  const Judgement judgement = judge_end(end, run_.status.circumstances(machine));
   if (judgement == Judgement::violation) {
     const ObservedOutput::Failure crash = output.crash_of(machine, exit);
     if (run_.checker.verdict().sound() && crash_stack_.empty()) crash_stack_ = crash.stack;
@@ -141,7 +135,7 @@ Judgement NodeLives::judge(Party machine, const Exit& exit, const ObservedOutput
 
 void NodeLives::judge_exit(Party machine, const Exit& exit) {
   const Judgement judgement = judge(machine, exit, run_.output);
-  if (owner_of(machine, exit) == Owner::node)
+  if (owner_of(exit) == Owner::node)
     end_life(NodeId(machine), judgement, run_.output.words_of(machine, exit));
   else if (exit.is_child && judgement != Judgement::ordinary)
     run_.machines.note(machine, "a child: " + run_.output.words_of(machine, exit));

@@ -21,8 +21,8 @@ void Operator::act(NodeId node, const Action& action) {
     open.transport = make_transport(run_.machines, kMachine);
     open.transport->ask(open.request);
   } else {
-    open.command = next_command_++;
-    run_.machines.start(node.value(), command, open.command);
+    open.command = ++last_command_;
+    run_.machines.start(node.value(), command, {CommandKind::action, open.command});
   }
   run_.machines.arm();
 }
@@ -41,8 +41,8 @@ void Operator::look() {
 
 void Operator::has_ended(NodeId node, const Exit& exit) {
   run_.machines.note(node.value(), run_.output.words_of(node.value(), exit));
-  const auto open = std::ranges::find(open_, exit.command, &Open::command);
-  if (open == open_.end()) return;  // of `init`
+  const auto open = std::ranges::find(open_, exit.command.number, &Open::command);
+  if (open == open_.end()) return;
   settle(*open, exit.status == 0);
   open_.erase(open);
 }

@@ -38,7 +38,7 @@ class Operator {
   struct Open {
     std::string name;
     NodeId subject;
-    int command = 0;  // as in Exit; 0: it is a request
+    int command = 0;  // the number in its CommandId; 0: it is a request
     Request request = {};
     std::unique_ptr<ClientTransport> transport = {};
   };
@@ -49,7 +49,7 @@ class Operator {
   NodeLives& lives_;
   std::list<Open> open_;
   std::set<std::pair<std::string, std::string>> succeeded_;  // names of roles and actions
-  int next_command_ = Exit::kAction;
+  int last_command_ = 0;
 };
 
 }  // namespace quorate::sim::program

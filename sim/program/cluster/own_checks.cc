@@ -103,7 +103,7 @@ void OwnChecks::start(Party machine, const SystemCommand& command, std::uint64_t
   run_.machines.start(machine,
                       filled_late(filled_late(command, "id", std::to_string(id)), "node",
                                   to_text(address_of(node))),
-                      Exit::kTest);
+                      {CommandKind::test});
   run_.machines.arm();
 }
 
@@ -153,9 +153,9 @@ bool OwnChecks::look(Party machine) {
 }
 
 bool OwnChecks::take(Party machine, const Exit& exit) {
-  if (exit.command != Exit::kTest) {
-    if (exit.command != round_number_ || !statements_.contains(machine))
-      return exit.command <= Exit::kAgree;
+  if (exit.command.kind != CommandKind::test) {
+    if (exit.command.kind != CommandKind::agree) return false;
+    if (exit.command.number != round_number_ || !statements_.contains(machine)) return true;
     Statement& statement = statements_.at(machine);
     run_.machines.note(machine,
                        "`agree` prints: " +
@@ -237,7 +237,7 @@ void OwnChecks::judge_recovery(Time faults_over_at, bool can_recover, bool is_ov
 void OwnChecks::judge_finally(bool is_disturbed, bool is_overdue) {
   if (!finally_error_ && !is_overdue) return;
   const Party machine = run_.world.stranger();
-  const auto last = run_.output.take(machine, Exit::kTest);
+  const auto last = run_.output.take(machine, {CommandKind::test});
   has_hung_ = !finally_error_ && !is_disturbed;
   if (finally_error_ && finally_error_->sentence.empty())
     run_.count(audited_);
@@ -258,11 +258,11 @@ void OwnChecks::judge_finally(bool is_disturbed, bool is_overdue) {
 void OwnChecks::compare_nodes(bool is_overdue) {
   if (statements_.empty() && now() >= round_at_) {
     round_at_ = now();
-    --round_number_;
+    ++round_number_;
     for (Party node = 1; node <= system_.nodes.size(); ++node)
       if (system_.nodes[node - 1].agree && contains(run_.status.healthy_nodes(), NodeId(node)))
-        statements_[node].command =
-            run_.machines.start(node, *system_.nodes[node - 1].agree, round_number_);
+        statements_[node].command = run_.machines.start(node, *system_.nodes[node - 1].agree,
+                                                        {CommandKind::agree, round_number_});
     run_.machines.arm();
     if (statements_.empty() && is_overdue) return enter(Stage::done);
   }

@@ -87,7 +87,7 @@ class OwnChecks {
   bool has_tried_again_ = false;           // a copy has used the network in Stage::recovery
   std::optional<Failure> finally_error_;   // as in Statement
   std::map<Party, Statement> statements_;  // of the round that has begun at `round_at_`
-  int round_number_ = Exit::kAgree;        // counts down, so that late exits are known
+  int round_number_ = 0;                   // so that late exits are known
   reports::PromiseEvidence tested_{"start", 0, 0, "no copy has ended, or got a byte from a node"};
   reports::PromiseEvidence audited_{"check"};
   reports::PromiseEvidence compared_{"comparison"};

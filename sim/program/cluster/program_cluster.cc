@@ -153,7 +153,7 @@ bool ProgramCluster::is_ending() const {
                              : own_checks_->is_ending();
 }
 
-void ProgramCluster::printed(Party machine, int command, std::string_view process,
+void ProgramCluster::printed(Party machine, CommandId command, std::string_view process,
                              std::string_view line) {
   if (!is_client(machine) &&
       leader_patterns_.at(status_->role(NodeId(machine)).name).is_in(std::string(line)))
@@ -217,7 +217,7 @@ void ProgramCluster::take_exit(Party machine, const Exit& exit) {
   if (!own_checks_->take(machine, exit)) {
     if (is_client(machine))
       clients_->has_ended(machine, exit);
-    else if (exit.command >= Exit::kAction)
+    else if (exit.command.kind == CommandKind::action)
       operator_->has_ended(NodeId(machine), exit);
     else if (machines_->may_be_unfit() && !clients_->has_confirmed_write())
       throw CannotRun(output_.words_of(machine, exit) + machines_->caveat());

@@ -65,7 +65,7 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
   void strike(World& world, const PlannedFault& fault, std::uint32_t index,
               Observer& observer) override;
 
-  void printed(Party machine, int command, std::string_view process,
+  void printed(Party machine, CommandId command, std::string_view process,
                std::string_view line) override;
   void asserted(Party machine, const std::string& process, std::string_view line) override;
   void exited(Party machine, const Exit& exit) override { exits_.emplace_back(machine, exit); }

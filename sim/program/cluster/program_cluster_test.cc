@@ -20,10 +20,11 @@ class Puppets final : public ScriptedMachines {
  public:
   using ScriptedMachines::ScriptedMachines;
 
-  std::unique_ptr<Channel> start(Party machine, const SystemCommand& command, int number) override {
+  std::unique_ptr<Channel> start(Party machine, const SystemCommand& command,
+                                 CommandId id) override {
     auto channel = connect(machine, {});
     if (command.words.front() == "echo") peers.back().answer = command.words.back();
-    ending_.emplace_back(machine, Exit{number, command.words.front() == "false" ? 256 : 0, "", {}});
+    ending_.emplace_back(machine, Exit{id, command.words.front() == "false" ? 256 : 0, "", {}});
     world->set_alarm(world->now() + microseconds(1), World::kStrangerAlarm);
     return channel;
   }
@@ -92,8 +93,8 @@ class Trial final : NodeKind {
 };
 
 void aborts(MachineEvents& events) {
-  events.printed(1, 0, "kv", "fatal: entry 17");
-  events.exited(1, {0, SIGABRT, "kv", {{}, SIGABRT}});
+  events.printed(1, {}, "kv", "fatal: entry 17");
+  events.exited(1, {{}, SIGABRT, "kv", {{}, SIGABRT}});
 }
 void fills_disk(MachineEvents& events) { events.disk_error(NodeId(1), DiskError::full); }
 
@@ -161,7 +162,7 @@ TEST_CASE("cluster: `restarts` and `agree` hold within a role") {
   const Trial of_db(kRoles, "", {{100, aborts}});
   CHECK(of_db.result.violated.value().sentence.find("kv on db-1") != std::string::npos);
   const Trial of_api(kRoles, "", {{100, [](MachineEvents& events) {
-                                     events.exited(16, {0, 256, "kv", {}});
+                                     events.exited(16, {{}, 256, "kv", {}});
                                    }}});
   CHECK(of_api.check().empty());
   CHECK(starts_of(of_api, "api-3") == 2);
@@ -172,9 +173,9 @@ TEST_CASE("cluster: `restarts` and `agree` hold within a role") {
 
 TEST_CASE("cluster: each role has its own leader, and loses no more than it may") {
   const auto elect = [](MachineEvents& events) {
-    events.printed(11, 0, "kv", "leads");
-    events.printed(14, 0, "kv", "is first");
-    events.printed(15, 0, "kv", "leads");
+    events.printed(11, {}, "kv", "leads");
+    events.printed(14, {}, "kv", "is first");
+    events.printed(15, {}, "kv", "leads");
   };
   const Trial trial(kRoles, R"({"at_ms": 10, "fault": "crash", "node": "log-leader"},
       {"at_ms": 20, "fault": "crash", "node": "log-1"},

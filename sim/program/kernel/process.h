@@ -12,6 +12,7 @@
 #include "sim/program/cpu/space.h"
 #include "sim/program/kernel/idleness.h"
 #include "sim/program/kernel/open_file.h"
+#include "sim/program/output/command_id.h"
 #include "sim/program/output/stack.h"
 
 namespace quorate::sim::program {
@@ -143,7 +144,7 @@ struct Process {
   int parent = kInit;
   int group = 0;
   int session = 0;
-  int command = 0;            // among those of its machine: the one that it descends from
+  CommandId command;          // among those of its machine: the one that it descends from
   bool is_main = false;       // its end is the end of that command
   std::optional<int> status;  // as wait() gives it, once it has ended
   Stack crash, crash_of_child;

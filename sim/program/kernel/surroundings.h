@@ -85,8 +85,7 @@ class Surroundings {
 
   // ---- what the programs do
 
-  // `command`: as in Exit.
-  virtual void printed(Party /*machine*/, int /*command*/, std::string_view /*process*/,
+  virtual void printed(Party /*machine*/, CommandId /*command*/, std::string_view /*process*/,
                        std::string_view /*line*/) {}
   // A line of kAssertionsFile.
   virtual void asserted(Party /*machine*/, const std::string& /*process*/,

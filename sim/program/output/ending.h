@@ -16,8 +16,27 @@ enum class Ending : std::uint8_t {
   killed,            // by a signal that is no crash, such as SIGTERM
   broken_pipe,       // by SIGPIPE
   failed_assertion,  // also abort(), and a panic of its own
-  accident,          // a segfault or the like, even if a handler or a runtime has made it an exit
+  memory_fault,      // a segfault or the like, even if a handler or a runtime has made it an exit
 };
+
+enum class Owner : std::uint8_t {
+  node,   // the main process of one of a node's commands
+  child,  // any other process of those commands
+  // Any process of one of these three. Whoever has started the command reads its exit code.
+  client,
+  action,
+  check,  // `ready`, `agree` and the steps of the first start; also a child of a test
+  test,   // the main process of `test`, of `finally`, or of a run of `quorate test`
+};
+
+// All that judge_end() may know about a process that has ended.
+struct ProcessEnd {
+  Owner owner = Owner::node;
+  Ending ending = Ending::success;
+  std::optional<Cause> cause = {};  // with which its output ends
+};
+
+Owner owner_of(const Exit& exit);
 
 // `cause`: with which its output ends. It counts only if it fits the exit.
 Ending ending_of(const Exit& exit, const std::optional<Cause>& cause);

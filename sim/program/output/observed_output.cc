@@ -29,7 +29,7 @@ std::string end_of(Party machine, const Exit& exit, Roles roles) {
   return reading::shown(exit.name, 16) + " on " + host_name_of(machine, roles) + how_it_ended(exit);
 }
 
-void ObservedOutput::hear(Party machine, int command, std::string_view process,
+void ObservedOutput::hear(Party machine, CommandId command, std::string_view process,
                           std::string_view line) {
   if (line.find_first_not_of("= \t\r") != line.npos)
     last_lines_[{machine, command}].hear(process, line);
@@ -39,7 +39,7 @@ void ObservedOutput::forget(Party machine) {
   std::erase_if(last_lines_, [&](const auto& entry) { return entry.first.first == machine; });
 }
 
-std::optional<std::string> ObservedOutput::take(Party machine, int command) {
+std::optional<std::string> ObservedOutput::take(Party machine, CommandId command) {
   const auto last = last_lines_.extract({machine, command});
   return last ? std::optional(last.mapped().text()) : std::nullopt;
 }
@@ -53,6 +53,14 @@ const LastWords* ObservedOutput::last_words(Party machine, const Exit& exit) con
 std::optional<Cause> ObservedOutput::cause_of(Party machine, const Exit& exit) const {
   const LastWords* const last = last_words(machine, exit);
   return last == nullptr ? std::nullopt : last->cause();
+}
+
+ProcessEnd ObservedOutput::process_end(Party machine, const Exit& exit) const {
+  const Owner owner = owner_of(exit);
+  // A client may leave its errors to its runtime, as an exit only means an unknown outcome.
+  const bool is_under_test = owner == Owner::node || owner == Owner::child;
+  std::optional<Cause> cause = cause_of(machine, exit);
+  return {owner, ending_of(exit, is_under_test ? cause : std::nullopt), std::move(cause)};
 }
 
 std::string ObservedOutput::words_of(Party machine, const Exit& exit) const {

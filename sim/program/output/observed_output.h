@@ -11,7 +11,6 @@
 
 namespace quorate::sim::program {
 
-// `command` is as in Exit.
 class ObservedOutput {
  public:
   // An exit as a violation.
@@ -24,10 +23,10 @@ class ObservedOutput {
   // The roles name the machines, and must outlive it.
   explicit ObservedOutput(Roles roles = {}) : roles_(roles) {}
 
-  void hear(Party machine, int command, std::string_view process, std::string_view line);
+  void hear(Party machine, CommandId command, std::string_view process, std::string_view line);
   void forget(Party machine);
   // Forgets the command's lines, and returns their LastWords::text() if there were any.
-  std::optional<std::string> take(Party machine, int command);
+  std::optional<std::string> take(Party machine, CommandId command);
 
   // "redis-server on node-1 has exited with code 1; it has said: ..."
   std::string words_of(Party machine, const Exit& exit) const;
@@ -36,6 +35,7 @@ class ObservedOutput {
   Failure crash_of(Party machine, const Exit& exit) const;
   // Of one of the user's checks. `whose` precedes the name of its process.
   Failure failed_check(Party machine, const Exit& exit, const std::string& whose) const;
+  ProcessEnd process_end(Party machine, const Exit& exit) const;
   std::optional<Cause> cause_of(Party machine, const Exit& exit) const;
   std::vector<Cause> causes_of_threads(Party machine) const;
 
@@ -44,7 +44,7 @@ class ObservedOutput {
   const LastWords* last_words(Party machine, const Exit& exit) const;
 
   Roles roles_;
-  std::map<std::pair<Party, int>, LastWords> last_lines_;
+  std::map<std::pair<Party, CommandId>, LastWords> last_lines_;
 };
 
 // "kv on node-1 has exited with code 1"

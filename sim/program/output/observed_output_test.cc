@@ -10,11 +10,11 @@ namespace quorate::sim::program::observed_output_test {
 ObservedOutput after(const std::string& text) {
   ObservedOutput output;
   std::istringstream lines(text);
-  for (std::string line; std::getline(lines, line);) output.hear(1, 0, "kv", line);
+  for (std::string line; std::getline(lines, line);) output.hear(1, {}, "kv", line);
   return output;
 }
 
-Exit with_code(int code) { return {0, code << 8, "kv", {}}; }
+Exit with_code(int code) { return {{}, code << 8, "kv", {}}; }
 
 Ending ending(const std::string& text, const Exit& exit) {
   return ending_of(exit, after(text).cause_of(1, exit));
@@ -24,10 +24,10 @@ TEST_CASE("endings: what a process has printed counts only if it fits its exit")
   const std::string traceback = "Traceback (most recent call last):\n  File \"a\", line 1, in f\n";
   CHECK(ending("SUMMARY: 0 keys loaded", with_code(0)) == Ending::success);
   CHECK(ending("SUMMARY: 0 keys loaded", with_code(1)) == Ending::code_one);
-  CHECK(ending("SUMMARY: AddressSanitizer: SEGV", with_code(1)) == Ending::accident);
+  CHECK(ending("SUMMARY: AddressSanitizer: SEGV", with_code(1)) == Ending::memory_fault);
   CHECK(ending("corrupted log, giving up", with_code(1)) == Ending::code_one);
-  CHECK(ending("corrupted size vs. prev_size", {0, SIGABRT, "kv", {}}) == Ending::accident);
-  CHECK(ending("panic: runtime error: nil", with_code(2)) == Ending::accident);
+  CHECK(ending("corrupted size vs. prev_size", {{}, SIGABRT, "kv", {}}) == Ending::memory_fault);
+  CHECK(ending("panic: runtime error: nil", with_code(2)) == Ending::memory_fault);
   CHECK(ending("panic: runtime error: nil", with_code(1)) == Ending::code_one);
   CHECK(ending("panic: no log", with_code(2)) == Ending::failed_assertion);
   CHECK(ending("thread 'main' panicked at a.rs:1:2:\nno", with_code(101)) ==
@@ -36,9 +36,9 @@ TEST_CASE("endings: what a process has printed counts only if it fits its exit")
   CHECK(ending(traceback + "CancelledError", with_code(1)) == Ending::code_one);
   CHECK(ending("java.lang.AssertionError\n\tat A.f(A.java:1)", with_code(143)) == Ending::killed);
   CHECK(ending("", with_code(255)) == Ending::other_code);
-  CHECK(ending("", {0, 0, "kv", {{}, SIGSEGV}}) == Ending::accident);
-  CHECK(ending("panic: no log", {0, 2 << 8, "kv", {}, true}) == Ending::failed_assertion);
-  CHECK(ending("panic: no log", {0, 2 << 8, "ls", {}, true}) == Ending::other_code);
+  CHECK(ending("", {{}, 0, "kv", {{}, SIGSEGV}}) == Ending::memory_fault);
+  CHECK(ending("panic: no log", {{}, 2 << 8, "kv", {}, true}) == Ending::failed_assertion);
+  CHECK(ending("panic: no log", {{}, 2 << 8, "ls", {}, true}) == Ending::other_code);
 }
 
 TEST_CASE("failed tests: each is known by its name and message") {

@@ -103,11 +103,10 @@ void Machine::boot() {
   if (!complaint.received.empty()) throw CannotRun(complaint.received);
 }
 
-Machine::Command& Machine::start(const SystemCommand& command, int number, const Fd& network,
+Machine::Command& Machine::start(const SystemCommand& command, CommandId id, const Fd& network,
                                  const std::set<long>& trapped) {
   if (init == 0) boot();
-  const bool takes_requests = is_client(party) && number == 0;
-  const bool has_channel = takes_requests || number <= Exit::kAgree;
+  const bool takes_requests = id.has_input_channel(), has_channel = id.has_output_channel();
   PipeEnds input, output, log;
   const Fd spaces = handle_of(init);
   join(spaces, CLONE_NEWPID);
@@ -134,7 +133,7 @@ Machine::Command& Machine::start(const SystemCommand& command, int number, const
   started.user_space = target_of(proc_of(pid) / "ns/user");
   started.listener = descriptor_of(pid, kFirstFree);
   must(started.listener.get(), "watch a program (see the sysctl kernel.yama.ptrace_scope)");
-  started.exit.command = number;
+  started.exit.command = id;
   started.exit.name = fs::path(command.path).filename();
   if (has_channel)
     started.channel = std::make_shared<Stream>(
@@ -149,7 +148,7 @@ std::vector<pid_t> Machine::processes(bool only_own) const {
   std::erase_if(all, [&](pid_t pid) {
     const auto command =
         std::ranges::find(commands, target_of(proc_of(pid) / "ns/user"), &Command::user_space);
-    return command == commands.end() || (only_own && !Exit::is_of_node(command->exit.command));
+    return command == commands.end() || (only_own && !command->exit.command.is_of_node());
   });
   return all;
 }

@@ -27,8 +27,8 @@ class Machine {
   // The system must outlive it.
   Machine(const System& system, Party party, bool can_lose_power);
 
-  // `number`: as in Exit. `network` is a namespace.
-  Command& start(const SystemCommand& command, int number, const Fd& network,
+  // `network` is a namespace.
+  Command& start(const SystemCommand& command, CommandId id, const Fd& network,
                  const std::set<long>& trapped);
   // Of all commands, or of the node's own.
   std::vector<pid_t> processes(bool only_own = false) const;

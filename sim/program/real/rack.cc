@@ -31,15 +31,14 @@ Machine& Rack::at(Party machine) {
 
 // ---- processes
 
-std::shared_ptr<Stream> Rack::start(Party machine, const SystemCommand& command, int number) {
+std::shared_ptr<Stream> Rack::start(Party machine, const SystemCommand& command, CommandId id) {
   if (is_client(machine)) {
     kill(machine);
     at(machine).root.empty();
   }
-  const bool is_node = !is_client(machine) && Exit::is_of_node(number);
   const Machine::Command& started =
-      at(machine).start(command, number, router_.namespace_of(machine),
-                        is_node ? trapped_ : std::set<long>{SYS_ftruncate});
+      at(machine).start(command, id, router_.namespace_of(machine),
+                        id.is_of_node() ? trapped_ : std::set<long>{SYS_ftruncate});
   starts_[machine] = {now_ + milliseconds(1000), real_now() + kLongestStart};
   if (started.channel) streams_.push_back(started.channel);
   return started.channel;
@@ -47,12 +46,12 @@ std::shared_ptr<Stream> Rack::start(Party machine, const SystemCommand& command,
 
 void Rack::start_node(Party node, const std::vector<SystemCommand>& commands) {
   int number = 0;
-  for (const SystemCommand& command : commands) start(node, command, number++);
+  for (const SystemCommand& command : commands) start(node, command, {CommandKind::node, number++});
 }
 
 bool Rack::is_running(Party node) const {
   return std::ranges::any_of(machines_.at(node).commands, [](const Machine::Command& command) {
-    return Exit::is_of_node(command.exit.command) && (command.listener || !command.is_reported);
+    return command.exit.command.is_of_node() && (command.listener || !command.is_reported);
   });
 }
 

@@ -30,7 +30,7 @@ class Rack {
   // Made at its first use.
   Machine& at(Party machine);
   // Returns the stream of a client or of `agree`, and otherwise null.
-  std::shared_ptr<Stream> start(Party machine, const SystemCommand& command, int number);
+  std::shared_ptr<Stream> start(Party machine, const SystemCommand& command, CommandId id);
   void start_node(Party node, const std::vector<SystemCommand>& commands);
   // Whether one of its own commands has a process, or an exit that is not reported yet.
   bool is_running(Party node) const;

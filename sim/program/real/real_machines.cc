@@ -19,7 +19,7 @@ class RealFirstStart final : public FirstStart {
     rack_.start_node(node, commands);
   }
   void start_step(Party node, const SystemCommand& command) override {
-    rack_.start(node, command, Exit::kAction);
+    rack_.start(node, command, {CommandKind::step});
   }
   void kill(Party node) override { rack_.kill(node); }
   void run_until(Time end) override {
@@ -52,7 +52,7 @@ RealMachines::RealMachines(const System& system, const RealPlan& plan, World& wo
   RealFirstStart first(system, rack_);
   for (Party node = 1; node <= system.nodes.size(); ++node) {
     for (const SystemCommand& command : system.nodes[node - 1].setup) {
-      rack_.start(node, command, Exit::kAction);
+      rack_.start(node, command, {CommandKind::step});
       first.finish_setup(node, command);
       rack_.kill(node);
     }
@@ -115,13 +115,14 @@ void RealMachines::pass_time() {
 // ---- processes
 
 std::unique_ptr<Channel> RealMachines::start_client(Party client, NodeId node) {
-  return start(client, filled_late(system_.client, "node", to_text(address_of(node.value()))), 0);
+  return start(client, filled_late(system_.client, "node", to_text(address_of(node.value()))),
+               {CommandKind::client});
 }
 
 std::unique_ptr<Channel> RealMachines::start(Party machine, const SystemCommand& command,
-                                             int number) {
+                                             CommandId id) {
   if (is_client(machine)) states_[machine].has_sent = states_[machine].is_stopped = false;
-  const std::shared_ptr<Stream> stream = rack_.start(machine, command, number);
+  const std::shared_ptr<Stream> stream = rack_.start(machine, command, id);
   return stream ? channel_of(stream, [this, machine] { kill(machine); }) : nullptr;
 }
 

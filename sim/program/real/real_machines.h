@@ -28,7 +28,8 @@ class RealMachines final : public Machines, Rack::Owner {
     rack_.start_node(node.value(), commands);
   }
   std::unique_ptr<Channel> start_client(Party client, NodeId node) override;
-  std::unique_ptr<Channel> start(Party machine, const SystemCommand& command, int number) override;
+  std::unique_ptr<Channel> start(Party machine, const SystemCommand& command,
+                                 CommandId id) override;
   void signal(NodeId node, int number) override { rack_.at(node.value()).signal(number, true); }
   bool is_running(NodeId node) const override { return rack_.is_running(node.value()); }
   void kill(Party machine) override;

@@ -22,7 +22,7 @@ class Holder {
 
   bool is_active() const {
     return now_ < holding_.until && now_ >= holding_.began_at && holding_.made < kMostHolds &&
-           process_.command < Exit::kAction && thread_.state != Thread::State::ended;
+           !process_.command.is_operators() && thread_.state != Thread::State::ended;
   }
 
   // Requires is_active(). `was_woken`: the call has waited, and was no sleep.

@@ -182,7 +182,7 @@ Window window_for(const Kernel& kernel, const Machine& machine, unsigned nth, un
   })};
 }
 
-Started open_standard_files(Kernel& kernel, Machine& machine, Process& process, int number) {
+Started open_standard_files(Kernel& kernel, Machine& machine, Process& process, CommandId id) {
   const auto add = [&](OpenFile::What what, int flags) {
     kernel.install(machine, process, kernel.open(machine, std::move(what), flags), false);
   };
@@ -193,12 +193,11 @@ Started open_standard_files(Kernel& kernel, Machine& machine, Process& process, 
     return pipe;
   };
   Started started{process.pid};
-  const bool takes_requests = is_client(machine.party) && number == 0;
-  if (takes_requests)
+  if (id.has_input_channel())
     started.input = add_pipe(O_RDONLY);
   else
     add(DiskFile{file_at(machine, "/dev/null")}, O_RDONLY);
-  if (takes_requests || number <= Exit::kAgree)
+  if (id.has_output_channel())
     started.output = add_pipe(O_WRONLY);
   else
     add(Log(), O_WRONLY);
@@ -214,7 +213,7 @@ std::string why_not_executed(const Machine& machine, const std::string& path, in
   return "it, or its interpreter, is not there";
 }
 
-Started start_anew(Kernel& kernel, Machine& machine, const Command& command, int number) {
+Started start_anew(Kernel& kernel, Machine& machine, const Command& command, CommandId id) {
   const int pid = ++machine.last_pid;
   Process& process = machine.processes[pid];
   Thread& thread = machine.threads[pid];
@@ -227,13 +226,13 @@ Started start_anew(Kernel& kernel, Machine& machine, const Command& command, int
     throw CannotRun(command.path + " can't be executed: " +
                     why_not_executed(machine, command.path, failure.error));
   }
-  return open_standard_files(kernel, machine, process, number);
+  return open_standard_files(kernel, machine, process, id);
 }
 
 }  // namespace
 
 Launcher::Prepared Launcher::attempt(const Recipe& recipe, PythonStart& python, Duration late) {
-  const auto& [kernel, machine, command, number, window, seed, with_sockets] = recipe;
+  const auto& [kernel, machine, command, id, window, seed, with_sockets] = recipe;
   Surroundings calm;
   Kernel scratch;
   scratch.attach(calm);
@@ -246,7 +245,7 @@ Launcher::Prepared Launcher::attempt(const Recipe& recipe, PythonStart& python, 
   copy.first_window = window.number;
   copy.end_of_windows = window.number + 1;
   copy.last_pid = machine.last_pid;
-  const int pid = start_anew(scratch, copy, command, number).pid;
+  const int pid = start_anew(scratch, copy, command, id).pid;
   Process& process = copy.processes.at(pid);
   Thread& thread = copy.threads.at(pid);
   const bool knows_host_name =
@@ -290,7 +289,7 @@ const Launcher::Prepared& Launcher::image_for(const Recipe& recipe) {
   const auto key = [&](bool knows_host_name) {
     return Key{recipe.command.words,
                recipe.command.environment,
-               recipe.number,
+               recipe.id,
                recipe.machine.last_pid,
                recipe.window.number,
                recipe.seed,
@@ -304,20 +303,20 @@ const Launcher::Prepared& Launcher::image_for(const Recipe& recipe) {
   return kept = std::move(made);
 }
 
-Started Launcher::start(Kernel& kernel, Machine& machine, const Command& command, int number,
+Started Launcher::start(Kernel& kernel, Machine& machine, const Command& command, CommandId id,
                         Party aim) {
   Started started;
   // An action starts with any pid, so its images would rarely be used twice.
-  if (command.is_unique || number <= Exit::kAgree || number >= Exit::kAction ||
+  if (command.is_unique || id.kind == CommandKind::agree || id.is_operators() ||
       !command.path.starts_with('/') || file_at(machine, command.path).installed == nullptr) {
-    started = start_anew(kernel, machine, command, number);
+    started = start_anew(kernel, machine, command, id);
   } else {
     const bool draws = is_client(machine.party) && aim == 0;
     const auto drawn = static_cast<unsigned>(draws ? kernel.draw(machine) % kImagesPerClient : 0);
     const Window window = aim == 0 ? window_for(kernel, machine, drawn, kImagesPerClient)
                                    : window_for(kernel, machine, aim - 1, kernel.network.nodes);
     const std::uint64_t seed = window.number == 0 ? drawn : window.number;
-    const Prepared& prepared = image_for({kernel, machine, command, number, window, seed});
+    const Prepared& prepared = image_for({kernel, machine, command, id, window, seed});
     const int pid = ++machine.last_pid;
     machine.threads[pid] = prepared.thread;
     Process& process = machine.processes[pid] = prepared.process;
@@ -326,7 +325,7 @@ Started Launcher::start(Kernel& kernel, Machine& machine, const Command& command
     draw_random_bytes(kernel, machine, *process.space);
     prepared.renewables.renew(kernel, machine, *process.space);
     const std::vector<Descriptor> were = std::exchange(process.descriptors, {});
-    started = open_standard_files(kernel, machine, process, number);
+    started = open_standard_files(kernel, machine, process, id);
     for (int one = STDERR_FILENO + 1; one < std::ssize(were); ++one)
       if (const auto file = prepared.files.find(were[one].file); file != prepared.files.end())
         kernel.install(machine, process,
@@ -334,7 +333,7 @@ Started Launcher::start(Kernel& kernel, Machine& machine, const Command& command
                        were[one].closes_at_exec, one);
   }
   Process& process = machine.processes.at(started.pid);
-  process.command = number;
+  process.command = id;
   process.is_main = true;
   ++process.cost->starts;
   kernel.agenda.stir(machine.party);

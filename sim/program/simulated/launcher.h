@@ -28,9 +28,9 @@ struct Started {
 // For kernels whose machines all begin with the same disks, and that have the same Mechanics.
 class Launcher {
  public:
-  // `number` comes back in the Exit. `aim`: the node that a client's command names, or 0. Throws
+  // `id` comes back in the Exit. `aim`: the node that a client's command names, or 0. Throws
   // CannotRun, also if the command can't be executed.
-  Started start(Kernel& kernel, Machine& machine, const Command& command, int number,
+  Started start(Kernel& kernel, Machine& machine, const Command& command, CommandId id,
                 Party aim = 0);
   // Adds the paths of the files that have code in one of its images.
   void list_code(std::set<std::string>& to) const;
@@ -48,15 +48,15 @@ class Launcher {
     const Kernel& kernel;
     const Machine& machine;
     const Command& command;
-    int number;
+    CommandId id;
     Window window;
     std::uint64_t seed = 0;
     bool with_sockets = true;
   };
-  // Words, environment, number, pid, window, the image's seed, and the machine whose name it knows,
+  // Words, environment, id, pid, window, the image's seed, and the machine whose name it knows,
   // or 0.
-  using Key = std::tuple<std::vector<std::string>, std::vector<std::string>, int, int, unsigned,
-                         std::uint64_t, Party>;
+  using Key = std::tuple<std::vector<std::string>, std::vector<std::string>, CommandId, int,
+                         unsigned, std::uint64_t, Party>;
 
   const Prepared& image_for(const Recipe& recipe);
   static Prepared prepare(Recipe recipe);

@@ -349,7 +349,7 @@ void RunSurroundings::did(Party machine, Moment what) {
 }
 
 void RunSurroundings::called(const Call& call, long number) {
-  if (!is_client(call.machine.party) && Exit::is_of_node(call.process.command))
+  if (call.process.command.is_of_node())
     course_->called(world_.now(), call.machine.party, classify(number, SimulatedCaller(call)));
 }
 
@@ -362,12 +362,12 @@ bool RunSurroundings::interrupts(Time at) const {
   return !world_.fired().empty() || in_world(at) >= world_.next_at();
 }
 
-void RunSurroundings::printed(Party machine, int command, std::string_view process,
+void RunSurroundings::printed(Party machine, CommandId command, std::string_view process,
                               std::string_view line) {
   events_.printed(machine, command, process, line);
   call_site->at_us = in_world(kernel_.now()).us();  // a turn that prints much is no hang
   if (is_traced && !line.empty())
-    run_.recorder->note_logged(NodeId(machine), process, line, is_client(machine) && command == 0);
+    run_.recorder->note_logged(NodeId(machine), process, line, command.kind == CommandKind::client);
 }
 
 void RunSurroundings::note(Party machine, const std::string& text, Topic topic) {

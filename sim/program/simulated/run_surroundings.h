@@ -99,7 +99,7 @@ class RunSurroundings final : public GapCollector {
   void held(Party machine, const Hold& hold) override;
   bool interrupts(Time at) const override;
   bool may_skip_time() const override { return !events_.is_timed(); }
-  void printed(Party machine, int command, std::string_view process,
+  void printed(Party machine, CommandId command, std::string_view process,
                std::string_view line) override;
   void exited(Party machine, const Exit& exit) override { events_.exited(machine, exit); }
   void child_failed(Party machine, const Exit& exit) override { events_.exited(machine, exit); }

@@ -9,7 +9,7 @@ namespace quorate::sim::program {
 namespace {
 
 bool runs_for_node(const Process& process) {
-  return !process.status && Exit::is_of_node(process.command);
+  return !process.status && process.command.is_of_node();
 }
 
 }  // namespace
@@ -25,8 +25,8 @@ std::unique_ptr<Channel> SimulatedMachines::start_client(Party client, NodeId no
 }
 
 std::unique_ptr<Channel> SimulatedMachines::start(Party machine, const SystemCommand& command,
-                                                  int number) {
-  const Started started = bed_.start_own(kernel(), machine, command, number);
+                                                  CommandId id) {
+  const Started started = bed_.start_own(kernel(), machine, command, id);
   return started.output == 0 ? nullptr : pipe_channel(around_, machine, started);
 }
 

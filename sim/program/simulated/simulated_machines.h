@@ -21,7 +21,8 @@ class SimulatedMachines final : public Machines {
 
   void start_node(NodeId node, const std::vector<SystemCommand>& commands) override;
   std::unique_ptr<Channel> start_client(Party client, NodeId node) override;
-  std::unique_ptr<Channel> start(Party machine, const SystemCommand& command, int number) override;
+  std::unique_ptr<Channel> start(Party machine, const SystemCommand& command,
+                                 CommandId id) override;
   void signal(NodeId node, int number) override;
   bool is_running(NodeId node) const override;
   void kill(Party machine) override { kernel().kill_all(at(machine)); }

@@ -32,7 +32,7 @@ class SimulatedFirstStart final : public FirstStart, public GapCollector {
  private:
   void exited(Party machine, const Exit& exit) override { FirstStart::exited(machine, exit); }
   void child_failed(Party machine, const Exit& exit) override { FirstStart::exited(machine, exit); }
-  void printed(Party machine, int command, std::string_view process,
+  void printed(Party machine, CommandId command, std::string_view process,
                std::string_view line) override {
     FirstStart::printed(machine, command, process, line);
   }
@@ -45,7 +45,7 @@ class SimulatedFirstStart final : public FirstStart, public GapCollector {
     bed_.start_node(kernel_, node, commands);
   }
   void start_step(Party node, const SystemCommand& command) override {
-    bed_.start_own(kernel_, node, command, Exit::kAction);
+    bed_.start_own(kernel_, node, command, {CommandKind::step});
   }
   void kill(Party node) override { kernel_.kill_all(kernel_.machines.at(node)); }
   void run_until(Time end) override {
@@ -114,7 +114,7 @@ void Testbed::set_up(Kernel& kernel) {
     for (const auto& [path, text] : system.nodes[node - 1].files)
       put_file(machine.disk, path, text);
     for (const SystemCommand& command : system.nodes[node - 1].setup) {
-      launcher_.start(kernel, machine, {command.path, command.words, command.environment}, 0);
+      launcher_.start(kernel, machine, {command.path, command.words, command.environment}, {});
       first.finish_setup(node, command);
       kernel.kill_all(machine);
     }
@@ -138,7 +138,8 @@ void Testbed::start_node(Kernel& kernel, Party node, const std::vector<SystemCom
   machine.last_pid = Kernel::kFirstPid - 1 + machine.starts++ % 2 * kPidsApart;
   int number = 0;
   for (const SystemCommand& command : commands)
-    launcher_.start(kernel, machine, {command.path, command.words, command.environment}, number++);
+    launcher_.start(kernel, machine, {command.path, command.words, command.environment},
+                    {CommandKind::node, number++});
 }
 
 Machine& Testbed::fresh_client(Kernel& kernel, Party client) const {
@@ -151,18 +152,18 @@ Machine& Testbed::fresh_client(Kernel& kernel, Party client) const {
   return machine;
 }
 
-Started Testbed::start_own(Kernel& kernel, Party party, const SystemCommand& command, int number) {
+Started Testbed::start_own(Kernel& kernel, Party party, const SystemCommand& command,
+                           CommandId id) {
   Machine& machine = is_client(party) ? fresh_client(kernel, party) : kernel.machines.at(party);
   return launcher_.start(kernel, machine,
-                         {command.path, command.words, command.environment, command.is_unique},
-                         number);
+                         {command.path, command.words, command.environment, command.is_unique}, id);
 }
 
 Started Testbed::start_client(Kernel& kernel, Party client, Party node) {
   Machine& machine = fresh_client(kernel, client);
   const SystemCommand command = filled_late(system.client, "node", to_text(address_of(node)));
-  return launcher_.start(kernel, machine, {command.path, command.words, command.environment}, 0,
-                         node);
+  return launcher_.start(kernel, machine, {command.path, command.words, command.environment},
+                         {CommandKind::client}, node);
 }
 
 std::vector<std::string> Testbed::build_ids(const Kernel& kernel) const {

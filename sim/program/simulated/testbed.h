@@ -29,8 +29,8 @@ class Testbed {
   const FileSystem& blank_disk(Party node) const { return blank_disks_.at(node); }
   // On a machine that is new, or whose processes are gone. `node`: the value of {node}, or 0.
   Started start_client(Kernel& kernel, Party client, Party node);
-  // `number`: as in Exit. A client's machine starts afresh.
-  Started start_own(Kernel& kernel, Party party, const SystemCommand& command, int number);
+  // A client's machine starts afresh.
+  Started start_own(Kernel& kernel, Party party, const SystemCommand& command, CommandId id);
   // Of the programs that it has started or that run now, and of their libraries: "ID PATH".
   std::vector<std::string> build_ids(const Kernel& kernel) const;
 
