@@ -22,15 +22,17 @@ Shape some_of() {
 Fields<After> after_keys() {
   return {{
       field("node", &After::node, node_name(),
-            "the node that acts, or `leader` for the one at `from_ms`; without it, any"),
+            "the node whose event counts; `leader` is the node that leads at `from_ms`; without "
+            "it, any node"),
       field("did", &After::did, words(words_of<Moment>()),
-            {"what it has just done; the fault model defines each word", Need::required}),
-      field("lsn", &After::lsn, whole(0, kHighestLsn), {"to which LSN; 0 for any", kRecords}),
+            {"the event; the fault model defines each word", Need::required}),
+      field("lsn", &After::lsn, whole(0, kHighestLsn),
+            {"the LSN of the record that the event is about; 0 for any", kRecords}),
       field("from_ms", &After::from_ms, whole(0, kLongestMs), "earlier events do not count"),
       field("wait_us", &After::wait_us, whole(0, kLongestUs),
             "how long after the event it strikes"),
       field("since", &After::since, words(words_of<Moment>()),
-            {"an event that must come first; from then on only its node counts", kUsersCode}),
+            {"an event that must come first; `did` must then happen at the same node", kUsersCode}),
       field("nth", &After::nth, whole(1, kMostEvents),
             {"the fault waits for this many events of the kind `did`", kUsersCode}),
   }};
@@ -48,13 +50,16 @@ Fields<NextLeader> next_leader_keys() {
 Fields<Hold> hold_keys() {
   Fields<Hold> table{{
       field("wait_us", &Hold::wait_us, whole(0, kLongestUs),
-            "it happens at the first chance, at least this long after its fault has begun"),
+            "the hold happens at the first chance that comes at least this long after its fault "
+            "has begun"),
       field("thread", &Hold::thread, whole(0, INT32_MAX), "the id of the thread; 0 for any"),
-      field("call", &Hold::call, text(1, 40), "of `stall`: the system call after which it is held"),
+      field("call", &Hold::call, text(1, 40),
+            "for `stall`: the system call after which the thread is held"),
       field("code", &Hold::code, text(1, 1000),
-            "of `preemption`: the name of a function, or a site as reports print it"),
+            "for `preemption`: the name of a function, or an instruction as reports print it, such "
+            "as `vote+0x1240`"),
       field("for_us", &Hold::for_us, whole(1, kLongestUs),
-            {"how long it is held; at most the fault's `by_us`", Need::required}),
+            {"how long the thread is held; at most the fault's `by_us`", Need::required}),
       field("count", &Hold::count, whole(1, kMostHolds), "how many times"),
       field("whole_process", &Hold::is_whole, of_kind(ShapeKind::flag),
             "whether all threads of the process are held"),
@@ -69,7 +74,7 @@ Field<FaultEntry> holds_key() {
     std::vector<Hold> holds;
   };
   const Field<List> plain = items("holds", &List::holds, {0, kMostHolds}, hold_keys(),
-                                  "exactly these holds happen, and none is drawn");
+                                  "a list of thread holds, in place of drawn ones");
   return {plain.key,
           [plain](const JsonValue& value, const Place& at, FaultEntry& into) {
             List list;
@@ -86,15 +91,15 @@ Field<FaultEntry> holds_key() {
 const Fields<FaultEntry>& all_keys() {
   static const Fields<FaultEntry> table{
       field("node", &FaultEntry::node, node_name(),
-            "the node that it strikes; of a link, the sending side; with `after`, `actor` is the "
-            "node that acted"),
+            "the node that it strikes, or the sending side of a link; with `after`, `actor` is the "
+            "node whose event set the fault off"),
       field("peer", &FaultEntry::peer, node_name(),
-            "the other side of the link, not `node` again; without it, all are meant"),
+            "the other side of the link; without it, all other nodes"),
       field("for_ms", &FaultEntry::for_ms, whole(1, kLongestMs), "how long it lasts"),
       field("by_us", &FaultEntry::by_us, whole(1, kLongestUs),
-            "by how many microseconds; see the kind"),
+            "a delay or an interval; the fault model says which for each kind"),
       field("restart_after_ms", &FaultEntry::restart_after_ms, whole(0, kLongestMs),
-            "when the node starts again; without it, it stays down"),
+            "how long the node stays down; without it, permanently"),
       field("survives_percent", &FaultEntry::survives_percent, whole(0, 100),
             "how much of the unsynced bytes survives"),
       field("torn", &FaultEntry::torn, of_kind(ShapeKind::flag),
@@ -105,8 +110,8 @@ const Fields<FaultEntry>& all_keys() {
       field("at_next_append", &FaultEntry::at_next_append, of_kind(ShapeKind::flag),
             "whether it waits for the node's next append and strikes in the middle of it"),
       part("next_leader", &FaultEntry::next_leader, next_leader_keys(),
-           "of `leader`, where nodes elect: strike the next one that is elected, in a newer "
-           "generation"),
+           "with an elected `leader` as the node: wait for the next election, and strike its "
+           "winner"),
       field("direction", &FaultEntry::direction, words(words_of<Direction>()),
             "the direction that is blocked"),
       field("part", &FaultEntry::part, words(words_of<CorruptPart>()),
@@ -122,23 +127,23 @@ const Fields<FaultEntry>& all_keys() {
             "how much the file may still grow; an append that doesn't fit is refused whole; 0: "
             "nothing fits"),
       field("group", &FaultEntry::group, whole(1, kMaxNodes - 1),
-            "how many nodes are on the side of `node`; the seed picks its companions"),
+            "how many nodes are cut off together, including `node`; the seed picks the others"),
       field("among_last", &FaultEntry::among_last, whole(0, kHighestLsn),
-            "the record is one of the last N that can be damaged, notes and snapshots included; 0: "
-            "any; not for programs"),
+            "the damage strikes one of the last N records that can be damaged, including snapshots "
+            "and internal records; 0: any record; not for programs"),
       field("name", &FaultEntry::name, action_name(), "the action, one that the nodes offer"),
       field("subject", &FaultEntry::peer, node_name(),
             "the node that the action is about; without it, a suitable one is drawn"),
       field("shutdown_after_ms", &FaultEntry::for_ms, whole(0, kLongestMs),
-            "of `remove`: this much later the subject is shut down permanently, if it is no voter "
-            "any more; 0: never"),
+            "for the action `remove`: this much later the subject is shut down permanently, if it "
+            "is no longer a voter; 0: never"),
       field("back", &FaultEntry::back, of_kind(ShapeKind::flag), "whether the clock is set back"),
       field("how", &FaultEntry::how, words(words_of<Damage>()),
             {"whether a bit of a file flips, a block turns to zeros, or the file loses its tail",
              kNamedFiles}),
       field("client", &FaultEntry::client, whole(1, kMostClients), "the client that it strikes"),
       field("sites", &FaultEntry::sites, words(words_of<Sites>()),
-            "over how many calls or instructions the holds are spread; see the fault model"),
+            "over how many calls or instructions the thread holds are spread; see the fault model"),
       holds_key(),
   };
   return table;
@@ -158,7 +163,7 @@ Fields<FaultEntry> keys_of(const FaultRow& kind) {
       field("at_us", &FaultEntry::at_us, whole(0, kLongestUs),
             "when it strikes, to the microsecond"),
       part("after", &FaultEntry::after, after_keys(),
-           "strike right after this event, in the same turn: a crash loses the rest of that turn"),
+           "strike right after this event, in place of a fixed time"),
   }};
   if (kind.names_node()) table.add(key_named("node", Need::required));
   for (const std::string_view key : kind.required)
@@ -181,7 +186,7 @@ Fields<RandomFault> random_keys_of(const FaultRow& kind) {
                     {"how long each lasts", Need::required}));
   if (kind.takes("restart_after_ms") || kind.shows_at_start)
     table.add(field("for_ms", &RandomFault::for_ms, range(0, kLongestMs),
-                    "how long the node stays down"));
+                    "for a fault after which the node restarts: how long it stays down"));
   if (kind.needs("by_us"))
     table.add(field("by_us", &RandomFault::by_us, range(1, kLongestUs),
                     {"as in `faults`", Need::required}));
@@ -193,8 +198,8 @@ Fields<RandomFault> random_keys_of(const FaultRow& kind) {
                     "as in `faults`; each fault draws its own"));
   if (kind.kind == FaultKind::damage_disk)
     table.add(field("elsewhere_percent", &RandomFault::elsewhere_percent, whole(0, 100),
-                    "how often one draws its own node, which may exceed the budget "
-                    "(B3); otherwise all strike one"));
+                    "for `damage_disk`: percentage of the faults that draw their own node, which "
+                    "may exceed the budget (B3); all others strike the same node"));
   if (kind.takes("part"))
     table.add(
         field("parts", &RandomFault::parts, some_of<CorruptPart>(),
@@ -205,29 +210,32 @@ Fields<RandomFault> random_keys_of(const FaultRow& kind) {
                     "a seed draws one of these for all its faults; without it, `many`"));
   if (kind.needs("name"))
     table.add(field("names", &RandomFault::names, list(action_name(), 1, 32),
-                    "each action draws its name from those of these that the nodes offer; without "
-                    "it, from all that they offer"));
+                    "for `action`: the actions to draw from, as far as the nodes offer them; "
+                    "without it, all that they offer"));
   if (kind.kind == FaultKind::crash)
-    table.add(field(
-        "leader_gone_percent", &RandomFault::leader_gone_percent, whole(0, 100),
-        {"how often one of the crashes takes the leader down permanently, if a majority is left",
-         kElectedLeader}));
+    table.add(field("leader_gone_percent", &RandomFault::leader_gone_percent, whole(0, 100),
+                    {"for `crash`: percentage of seeds in which one crash takes the leader down "
+                     "permanently, if a majority is left",
+                     kElectedLeader}));
   if (kind.kind == FaultKind::crash)
     table.add(field("minority_gone_percent", &RandomFault::minority_gone_percent, whole(0, 100),
-                    {"how often the first (nodes - 1) / 2 crashes are permanent, so that only a "
-                     "majority is left; they spare node-1, which may be a fixed leader",
+                    {"for `crash`: percentage of seeds in which the first (nodes - 1) / 2 crashes "
+                     "are permanent, so that only a majority is left; they spare node-1, which may "
+                     "be a fixed leader",
                      kElectedLeader}));
   if (kind.kind == FaultKind::crash || kind.kind == FaultKind::fail_sync)
-    table.add(field(
-        "relapses", &RandomFault::relapses, of_kind(ShapeKind::flag),
-        {"a crash is a kill, and a power loss follows the next answers; a kill follows `fail_sync`",
-         kUsersCode}));
+    table.add(field("relapses", &RandomFault::relapses, of_kind(ShapeKind::flag),
+                    {"for `crash`: the node is killed, restarts, answers 1 to 6 requests, and then "
+                     "loses power; for `fail_sync`: the node is killed 5 to 80 ms later",
+                     kUsersCode}));
   if (kind.kind != FaultKind::inject_ack && !kind.needs_cause)
     table.add(field("after", &RandomFault::after, some_of<Moment>(),
-                    "each fault draws one of these events, and from its time on waits for it"));
+                    "events, as in `did`; each fault draws one, and strikes at the first such "
+                    "event after its drawn time"));
   if (kind.kind != FaultKind::inject_ack && kind.names_node())
-    table.add(field("chained_percent", &RandomFault::chained_percent, whole(0, 100),
-                    {"raises that of `random_faults` for this kind", kUsersCode}));
+    table.add(
+        field("chained_percent", &RandomFault::chained_percent, whole(0, 100),
+              {"a higher `chained_percent` for this kind than `random_faults` has", kUsersCode}));
   return table;
 }
 
@@ -277,7 +285,7 @@ Fields<RandomFaultsSpec> random_fault_keys() {
       {field("window_ms", &RandomFaultsSpec::window_ms, range(0, kLongestMs),
              "the faults begin within this time from the start"),
        field("aimed_percent", &RandomFaultsSpec::aimed_percent, whole(0, 100),
-             {"percentage of the faults without `after` that wait for a drawn event all the same",
+             {"percentage of the faults without `after` that wait for a randomly chosen event",
               kRecords}),
        field("bunched_percent", &RandomFaultsSpec::bunched_percent, whole(0, 100),
              "percentage of the faults that begin within 0.4 to 400 ms of one instant that the "
@@ -287,10 +295,12 @@ Fields<RandomFaultsSpec> random_fault_keys() {
               "short time or a few steps of its node",
               kUsersCode}),
        field("chained_to", &RandomFaultsSpec::chained_to, some_of<Moment>(),
-             {"by default `recovery`, `election`, `fault` and `action`", kUsersCode}),
+             {"the events for `chained_percent`; by default `recovery`, `election`, `fault` and "
+              "`action`",
+              kUsersCode}),
        field("victim_percent", &RandomFaultsSpec::victim_percent, whole(0, 100),
-             {"percentage of the faults that strike one node, the same for the whole run, "
-              "and wait for its events; the others can then leave it behind",
+             {"percentage of the faults that aim at one victim, the same node for the whole run, "
+              "and wait for its events; so that node can fall far behind",
               kUsersCode}),
        field("spreads_load", &RandomFaultsSpec::spreads_load, of_kind(ShapeKind::flag),
              {"whether each seed sets `workload.period_us`, and shortens `think_us`, so that the "

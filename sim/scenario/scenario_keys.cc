@@ -42,15 +42,17 @@ Fields<NetworkSpec> network_keys() {
              "once; otherwise the node learns of it later",
              kRawSockets}),
       field("late_percent", &NetworkSpec::late_percent, percent(),
-            {"how often a message comes late, after others; of programs, only UDP between nodes",
+            {"how often a message arrives after later ones; for programs, only UDP between nodes",
              kDatagrams}),
-      field("twice_percent", &NetworkSpec::twice_percent, percent(),
-            {"how often a message comes once more, later; likewise", kDatagrams}),
+      field(
+          "twice_percent", &NetworkSpec::twice_percent, percent(),
+          {"how often a message arrives a second time, later; for programs, only UDP between nodes",
+           kDatagrams}),
       field("lost_percent", &NetworkSpec::lost_percent, percent(),
             {"how often a UDP datagram between nodes is lost", kProcesses}),
       field("stale_percent", &NetworkSpec::stale_percent, percent(),
-            {"how often a message is kept, and comes once more just after its receiver has next "
-             "won an election or restarted; a node keeps up to 16",
+            {"how often a copy of a message is kept, and is delivered just after its receiver next "
+             "wins an election or restarts; up to 16 are kept for each node",
              kLooseMessages}),
   }};
 }
@@ -63,8 +65,8 @@ Fields<DiskSpec> disk_keys() {
             "the size of a page in sectors of 512 bytes: after a power loss each unsynced page is "
             "there or reads as zeros, in any order; 0: bytes reach the disk in order"),
       field("strict", &DiskSpec::is_strict, of_kind(ShapeKind::flag),
-            {"whether a file's fsync leaves its name unsynced, unless the system file has the key "
-             "fsync_keeps_name",
+            {"whether the disk keeps only what POSIX promises, so that a file's fsync leaves its "
+             "name unsynced; `fsync_keeps_name` in the system file overrides this",
              kNamedFiles}),
   }};
 }
@@ -94,8 +96,8 @@ Fields<ClockSpec> clock_keys() {
                  "how many millionths each node's clock runs too fast, or too slow if negative"),
            skew_key(),
            field("call_us", &ClockSpec::call_us, range(1, 1000),
-                 {"how long each system call of a node takes; a seed draws one value, each "
-                  "doubling equally often",
+                 {"how long each system call of a node takes; each seed draws one value, on a "
+                  "logarithmic scale",
                   kProcesses})}};
 }
 
@@ -104,13 +106,13 @@ Fields<Operation> operation_keys(OperationKind kind, std::string_view about, Sco
       field("op", &Operation::op, words({to_text(kind)}),
             {about, kind == OperationKind::set ? Need::optional : Need::required, scope}),
       field("at_ms", &Operation::at_ms, whole(0, kLongestMs),
-            "when, at the earliest: a client has one request at a time, or as many as `pipeline` "
-            "says"),
+            "the earliest time at which it is sent; a client first waits for its previous answer, "
+            "unless `pipeline` allows more requests"),
       field("client", &Operation::client, whole(1, kMostClients), "which client asks: 1, 2, ..."),
       field("key", &Operation::key, text(1, kLongestKey), {"the key", Need::required}),
       field("node", &Operation::node, text(1, kLongestText),
-            {"the only node to ask, once; without it any node, again and again until there is an "
-             "answer",
+            {"send the request once, to this node; without it, the client tries any nodes until "
+             "one answers",
              kElectedClients}),
   }};
   if (kind == OperationKind::cas)
@@ -132,7 +134,8 @@ Variants<Operation> operations() {
       {operation_keys(OperationKind::set, "write `value`"),
        operation_keys(OperationKind::get, "read the key"),
        operation_keys(OperationKind::del, "delete the key"),
-       operation_keys(OperationKind::cas, "write `value` if the key holds `from`", kElectedClients),
+       operation_keys(OperationKind::cas, "write `value` if the key's value is `from`",
+                      kElectedClients),
        operation_keys(OperationKind::incr, "add `by` to the key's integer", kFullClients),
        operation_keys(OperationKind::append, "append `value` to the key's value", kFullClients)}};
 }
@@ -151,19 +154,20 @@ Fields<WorkloadSpec> connection_keys() {
             {"percentage of clients that know the leader and ask it; the others stay with any node "
              "as long as it answers",
              kElectedLeader}),
-      field("stays_percent", &WorkloadSpec::stays_percent, percent(),
-            {"percentage of clients that stay with their node as long as they can connect; those "
-             "of replicas also leave when it sends them elsewhere, and those of programs after "
-             "four refusals",
-             kElectedLeader}),
+      field(
+          "stays_percent", &WorkloadSpec::stays_percent, percent(),
+          {"percentage of clients that stay with their node as long as they can connect; a client "
+           "of replicas also leaves when it is redirected, and one of programs after four refusals",
+           kElectedLeader}),
       field("tests_old_leader_percent", &WorkloadSpec::tests_old_leader_percent, percent(),
             {"percentage of seeds in which client 2 asks only while two nodes claim to lead: it "
              "writes at the newer leader, and then reads at the older one",
              kUsersCode}),
-      field("gives_up_percent", &WorkloadSpec::gives_up_percent, percent(),
-            {"percentage of clients that do not retry a write which a node has held for a while "
-             "and then sent elsewhere; a retry would hide that it has happened after all",
-             kCalledCode}),
+      field(
+          "gives_up_percent", &WorkloadSpec::gives_up_percent, percent(),
+          {"percentage of clients that do not retry a write which a node has redirected only after "
+           "a wait; if the node has carried the write out all the same, a retry would hide that",
+           kCalledCode}),
       field("half_close_percent", &WorkloadSpec::half_close_percent, percent(),
             {"how often a client shuts its sending side after it has sent; it reads the answers "
              "and then connects again",
@@ -183,22 +187,24 @@ Fields<WorkloadSpec> workload_keys() {
   Fields<WorkloadSpec> table{{
       field("clients", &WorkloadSpec::clients, range(1, kMostClients), "how many clients"),
       field("keys", &WorkloadSpec::keys, range(1, kMostKeys), "how many keys they write to"),
-      field("first_key", &WorkloadSpec::first_key, range(0, WorkloadSpec::kRotatedKeys - 1),
-            {"the number of the first key; k19 is followed by k0", kProcesses}),
-      field("writes", &WorkloadSpec::writes, range(0, kMostWrites),
-            "how many writes, of all clients together; how many gets, when `reads_percent` is 100. "
-            "One more follows if none has succeeded since the last fault (ack_quorum)"),
+      field(
+          "first_key", &WorkloadSpec::first_key, range(0, WorkloadSpec::kRotatedKeys - 1),
+          {"the number of the first key: with 18, the keys are k18, k19, k0, k1, ...", kProcesses}),
+      field(
+          "writes", &WorkloadSpec::writes, range(0, kMostWrites),
+          "how many writes all clients make together, or how many reads if `reads_percent` is 100; "
+          "with a fixed leader, one more write follows if none has succeeded since the last fault"),
       field("value_bytes", &WorkloadSpec::value_bytes, range(0, kLongestDrawnValue),
             "length of a value; all values differ if they are long enough"),
       field("key_bytes", &WorkloadSpec::key_bytes, range(0, kLongestKey),
             {"the length to which a key is padded; each key draws its own", kFullClients}),
       field("repeats_percent", &WorkloadSpec::repeats_percent, percent(),
-            {"percentage of values that are one of two which all clients write, so that a key "
-             "often holds the value already",
+            {"percentage of values that are drawn from only two, so that a write often leaves its "
+             "key unchanged",
              kFullClients}),
       field("varied_lengths_percent", &WorkloadSpec::varied_lengths_percent, percent(),
-            {"percentage of values that draw their own length up to `value_bytes`: often 0, or "
-             "next to a power of two; an eighth as many requests have the empty key",
+            {"percentage of values that draw their own length up to `value_bytes`, often 0 or next "
+             "to a power of two; an eighth of this percentage of the requests has the empty key",
              kFullClients}),
       field("records_percent", &WorkloadSpec::records_percent, percent(),
             {"percentage of values that also contain a whole, valid log record", kFullClients}),
@@ -209,30 +215,30 @@ Fields<WorkloadSpec> workload_keys() {
       field("think_us", &WorkloadSpec::think_us, range(0, kLongestUs),
             "a client's pause between an answer and its next request"),
       field("burst", &WorkloadSpec::burst, range(1, kMostWrites),
-            {"how many writes each client makes in one period", kUsersCode}),
+            {"how many writes each client makes in one `period_us`", kUsersCode}),
       field("period_us", &WorkloadSpec::period_us, whole(0, kLongestUs),
-            {"a client's burst number N begins no earlier than N times this", kUsersCode}),
+            {"a client begins its N-th burst no earlier than N * `period_us`", kUsersCode}),
       field("reads_percent", &WorkloadSpec::reads_percent, percent(),
-            "percentage of gets among the requests"),
+            "percentage of reads among the requests"),
       field("deletes_percent", &WorkloadSpec::deletes_percent, percent(),
             "percentage of deletions among the writes"),
-      field("cas_percent", &WorkloadSpec::cas_percent, percent(),
-            {"percentage of the other writes that compare first", kElectedLeader}),
+      field(
+          "cas_percent", &WorkloadSpec::cas_percent, percent(),
+          {"percentage of compare-and-set among the writes that are no deletions", kElectedLeader}),
       field("incr_percent", &WorkloadSpec::incr_percent, percent(),
-            {"percentage of the remaining writes that increment; most values are integers then, "
-             "some of them about to overflow",
+            {"percentage of INCR among the writes that are no DEL or CAS; most values are integers "
+             "then, some of them about to overflow",
              kFullClients}),
       field("append_percent", &WorkloadSpec::append_percent, percent(),
-            {"percentage of the writes remaining after that which append", kFullClients}),
+            {"percentage of APPEND among the writes that are no DEL, CAS or INCR", kFullClients}),
       field("setnx_percent", &WorkloadSpec::setnx_percent, percent(),
-            {"percentage of the writes remaining after that which take effect only if the key is "
-             "absent",
+            {"percentage of SETNX among the writes that are no DEL, CAS, INCR or APPEND",
              kElectedLeader | kFullClients}),
   }};
   const Fields<WorkloadSpec> connection = connection_keys();
   table.fields.insert(table.fields.end(), connection.fields.begin(), connection.fields.end());
   table.add(items("operations", &WorkloadSpec::operations, {1, kMostOperations}, operations(),
-                  {"the requests one by one", kCommonClients}));
+                  {"a list of the requests, in place of drawn ones", kCommonClients}));
   table.alone = "operations";
   table.beside = {"pipeline"};
   return table;
@@ -264,15 +270,15 @@ Fields<ClusterSpec> common_cluster_keys(std::int64_t most_nodes) {
       field("followers", &ClusterSpec::followers, range(1, kMostFollowers),
             {"F, the number of followers", kFixedLeader}),
       field("nodes", &ClusterSpec::nodes, range(1, most_nodes),
-            {"how many nodes; programs may have 16", kElectedLeader}),
+            {"how many nodes: up to 7, or for programs up to 16", kElectedLeader}),
       field("names", &ClusterSpec::names,
             list(text(1, kLongestName, TextForm::name), 1, most_nodes),
-            {"what node-1, node-2, ... is called in this file and in its trace: a capital letter, "
-             "letters and digits",
+            {"other names for node-1, node-2, ..., in this file and in its trace; each is a "
+             "capital letter, followed by letters and digits",
              kElectedLeader}),
       field("spares", &ClusterSpec::spares, range(0, most_nodes - 1),
-            {"how many of the nodes, the last ones, begin outside the configuration, if the nodes "
-             "offer the action `add`; one node never does",
+            {"how many of the last nodes begin outside the cluster, and wait for the action `add`; "
+             "it needs nodes that offer this action, and at least one node begins as a member",
              kActions}),
       field("write_timeout_ms", &ClusterSpec::write_timeout_ms, whole(1, kLongestMs),
             "how long a write waits for its quorum before its client gets a timeout"),
@@ -288,11 +294,13 @@ Fields<Scenario> scenario_keys(std::vector<Field<Scenario>> own,
       field("seed", &Scenario::seed, of_kind(ShapeKind::seed),
             "the seed of `quorate replay`, unless one is given"),
       field("salt", &Scenario::salt, whole(0, kLargestAmount),
-            {"is added to each seed, so that similar scenarios draw different runs", kUsersCode}),
+            {"a number that is added to each seed, so that similar scenarios draw different runs",
+             kUsersCode}),
       field("shares", &Scenario::shares, whole(0, 1000),
-            {"its weight in a sweep; 0: 1 + `variations` / 5", kUsersCode}),
-      part("cluster", &Scenario::cluster, cluster,
-           "one leader and its followers; or nodes that elect one of them"),
+            {"the scenario's weight when a sweep divides its time; 0 means 1 + (number of "
+             "variations) / 5",
+             kUsersCode}),
+      part("cluster", &Scenario::cluster, cluster, "the nodes and their settings"),
       part("network", &Scenario::network, network_keys(), "the links between the nodes"),
       part("disk", &Scenario::disk, disk_keys(), "each node's disk"),
       part("clock", &Scenario::clock, clock_keys(), "each node's clock"),
@@ -304,11 +312,12 @@ Fields<Scenario> scenario_keys(std::vector<Field<Scenario>> own,
       field("recover_within_ms", &Scenario::recover_within_ms, whole(1, kLongestMs),
             "how soon the cluster must have recovered after the last fault has ended"),
       field("restart_all_after_ms", &Scenario::restart_all_after_ms, whole(0, kLongestMs),
-            "a node that a fault would leave down permanently starts again after this long; for "
-            "protocols in which not every majority of the nodes is enough"),
+            "if given, no node stays down permanently: it starts again after this long; for "
+            "protocols that can't serve with just any majority"),
       field("time_scale_ms", &Scenario::time_scale_ms, whole(0, kLongestMs),
-            {"the election timeout for which the durations of this file are written: the nodes' "
-             "clocks run as much faster as their own timeout is longer; 0: they don't",
+            {"the election timeout for which the durations of this file are written; the nodes' "
+             "clocks run faster by the factor (their own timeout) / `time_scale_ms`; 0: at normal "
+             "speed",
              kCalledCode}),
       field("node_time_scale_ms", &Scenario::node_time_scale_ms, whole(0, kLongestMs),
             {"the nodes' own election timeout, for `time_scale_ms`; 0: it is "
@@ -317,7 +326,7 @@ Fields<Scenario> scenario_keys(std::vector<Field<Scenario>> own,
       field("sometimes_percent", &Scenario::sometimes_percent, percent(),
             {"percentage of the names given to `sometimes()` that a seed turns on", kCalledCode}),
       part("expect", &Scenario::expect, expect_keys(),
-           "the expected result, with every seed; the protocol's own checks always run"),
+           "the result that every seed must have, in addition to passing the checks"),
   }};
   table.fields.insert(table.fields.begin() + 2, own.begin(), own.end());
   return with_variations(table);

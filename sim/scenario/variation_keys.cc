@@ -11,11 +11,12 @@ namespace {
 const Fields<Variation>& own_keys() {
   static const Fields<Variation> table{{
       field("name", &Variation::name, text(1, 40, TextForm::sentence),
-            {"what reports call it; no two are the same", Need::required}),
+            {"its name in reports, which must be unique", Need::required}),
       field("chance_percent", &Variation::chance_percent, whole(0, 100),
             {"percentage of seeds in which it is on", Need::required}),
       field("alone", &Variation::alone, of_kind(ShapeKind::flag),
-            "whether it turns all others off; of several such that a seed draws, the first counts"),
+            "whether it turns all other variations off; if a seed draws several of this kind, only "
+            "the first applies"),
       unused_field<Variation>("about", text(1, 500, TextForm::sentence), "what it is good for"),
   }};
   return table;
@@ -54,23 +55,22 @@ Fields<Scenario> with_variations(Fields<Scenario> table) {
   entry.set_keys(std::move(all));
   const Shape shape = list(entry, 0, kMostVariations);
   const auto keys = std::make_shared<const Fields<Scenario>>(table);
-  table.add(
-      {{"variations", shape,
-        "changes of which each seed draws some; a key that one gives replaces the scenario's and "
-        "that of an earlier variation"},
-       [shape, keys](const JsonValue& value, const Place& at, Scenario& into) {
-         const JsonList& entries = need_list(value, at, shape);
-         for (std::size_t i = 0; i < entries.size(); ++i)
-           into.variations.push_back(
-               read_variation(entries[i], at.item(i), shape.items.front(), keys));
-       },
-       [](const Scenario& from, bool) -> std::optional<JsonValue> {
-         if (from.variations.empty()) return {};
-         JsonList entries;
-         for (const Variation& variation : from.variations)
-           entries.push_back(parse_json(variation.json, from.file));
-         return JsonValue{std::move(entries)};
-       }});
+  table.add({{"variations", shape,
+              "changes to this scenario, each of which is on in some of the seeds; they apply in "
+              "order, and each replaces the keys that it gives"},
+             [shape, keys](const JsonValue& value, const Place& at, Scenario& into) {
+               const JsonList& entries = need_list(value, at, shape);
+               for (std::size_t i = 0; i < entries.size(); ++i)
+                 into.variations.push_back(
+                     read_variation(entries[i], at.item(i), shape.items.front(), keys));
+             },
+             [](const Scenario& from, bool) -> std::optional<JsonValue> {
+               if (from.variations.empty()) return {};
+               JsonList entries;
+               for (const Variation& variation : from.variations)
+                 entries.push_back(parse_json(variation.json, from.file));
+               return JsonValue{std::move(entries)};
+             }});
   return table;
 }
 

@@ -40,22 +40,21 @@ Fields<ClusterSpec> cluster_keys() {
       common["nodes"],
       common["spares"],
       own("election", &StoreKeys::election, words(words_of<ElectionRule>()),
-          {"who may win: one whose log is the most up-to-date of its majority, or anyone, who "
-           "then takes over the best log of its majority",
+          {"which node may win: only one whose log is the most up-to-date among its voters, or any "
+           "node, which then adopts the best log of its voters",
            kElectedLeader}),
       own("election_timeout_ms", &StoreKeys::election_timeout_ms, range(1, kLongestMs),
-          {"each node draws its own: a node that hears from no leader for this time, and up to "
-           "twice as long, stands for election; a leader that hears from no majority for this "
-           "time steps down; more than heartbeat_ms",
+          {"each node draws its own T; it becomes a candidate after T to 2 T without a leader, and "
+           "as a leader it steps down after T without a majority; must exceed `heartbeat_ms`",
            kElectedLeader}),
       own("eager_percent", &StoreKeys::eager_percent, whole(0, 100),
-          {"percentage of seeds with one node that stands after the shortest election timeout, "
-           "though as a leader it steps down after its own",
+          {"percentage of seeds in which one node becomes a candidate after the shortest election "
+           "timeout; as a leader it still uses its own timeout",
            kElectedLeader}),
       own("stands_after_ms", &StoreKeys::stands_after_ms,
           list(whole(1, kLongestMs), 1, kMostFollowers + 1),
-          {"after how many milliseconds without a leader node-1, node-2, ... stands for "
-           "election, instead of a drawn time; two nodes with the same time may compete for ever",
+          {"for node-1, node-2, ...: the time without a leader after which it becomes a candidate, "
+           "in place of a drawn time; two nodes with the same time may compete for ever",
            kElectedLeader}),
       common["names"],
       own("snapshot_bytes", &StoreKeys::snapshot_bytes, range(0, kMostLogBytes),
@@ -74,7 +73,7 @@ Fields<ClusterSpec> cluster_keys() {
       own("heartbeat_ms", &StoreKeys::heartbeat_ms, whole(1, kLongestMs),
           {"interval between heartbeats of an idle node", kAnyLeader}),
       own("peer_silence_ms", &StoreKeys::peer_silence_ms, range(1, kLongestMs),
-          {"a connection that is silent for this time is closed; more than heartbeat_ms",
+          {"a connection that is silent for this time is closed; must exceed `heartbeat_ms`",
            kAnyLeader}),
       own("ship_bytes", &StoreKeys::ship_bytes, range(1, kMostShipBytes),
           {"the most bytes of records in a frame, unless one record is larger; eight times as "
@@ -85,8 +84,9 @@ Fields<ClusterSpec> cluster_keys() {
            "a low value makes a small state behave like a large one",
            kAnyLeader}),
       own("first_lsn", &StoreKeys::first_lsn, range(1, kHighestFirstLsn),
-          {"the LSN of the first record; above 1 every node begins with a snapshot of the empty "
-           "state, in a generation that is as high, as if the cluster had run for long",
+          {"the LSN of the first record; with more than 1, every node begins with a snapshot of "
+           "the empty state and an equally high generation, as in a cluster that has run for a "
+           "long time",
            kAnyLeader}),
       own("gathers_percent", &StoreKeys::gathers_percent, whole(0, 100),
           {"percentage of seeds whose nodes handle everything that arrives at one time in one "

@@ -1,5 +1,6 @@
 // The table of system calls, as the manual and a sweep show it.
 #include <map>
+#include <set>
 
 #include "reports/words.h"
 #include "sim/program/calls/table.h"
@@ -11,20 +12,29 @@ namespace {
 
 std::string page_of_calls() {
   std::map<std::string, std::string> partial;  // names, by their note
-  std::string refused;
+  std::string refused, complete;
+  std::set<std::string> complete_names;
   for (long number = 0; number < kCallNumbers; ++number) {
     const CallRow* const found = row_of_call(number);
-    if (found == nullptr || found->support == CallRow::Support::complete) continue;
-    (found->support == CallRow::Support::refused ? refused : partial[found->note]) +=
-        name_of_call(number) + ' ';
+    if (found == nullptr) continue;
+    const std::string name = name_of_call(number) + ' ';
+    switch (found->support) {
+      case CallRow::Support::complete: complete_names.insert(name); break;
+      case CallRow::Support::partial: partial[found->note] += name; break;
+      case CallRow::Support::refused: refused += name; break;
+    }
   }
+  for (const std::string& name : complete_names) complete += name;
   std::string page = R"(# System calls
 
-This page is generated from the table in `sim/program/calls`, whose other calls are complete.
-`sweep --details` names the partial and refused calls that [programs](programs.md) have made.
+<!-- Generated from the table in sim/program/calls; hacking.md says how. Do not edit. -->
 
-A call that is not in that table fails with ENOSYS. A rare command or flag, as of `ioctl` or
-`prctl`, may fail, too. A sweep names both as calls that the simulator lacks.
+These are the system calls that [programs](programs.md) can make on [the simulated
+machine](machine.md). `sweep --details` names the partial and refused ones that yours have made.
+
+A call that is not on this page, such as `ptrace`, fails with ENOSYS. A rare command or flag of a
+complete call, as of `ioctl` or `prctl`, may fail, too. A sweep names both as calls that the
+simulator lacks.
 
 ## Partial
 
@@ -34,7 +44,8 @@ A call that is not in that table fails with ENOSYS. A rare command or flag, as o
   for (const auto& [note, names] : partial) page += "| " + names + "| " + note + " |\n";
   return page +
          "\n## Refused\n\nThese fail with ENOSYS, as on a Linux that is older or was built " +
-         "without them.\n\n" + reports::wrapped(refused, 0, 100);
+         "without them.\n\n" + reports::wrapped(refused, 0, 100) + "\n## Complete\n\n" +
+         reports::wrapped(complete, 0, 100);
 }
 
 }  // namespace
