@@ -58,6 +58,17 @@ bool is_jump(std::span<const Jump> scenarios, double level) {
 
 }  // namespace
 
+Rates named_as_in(const Rates& now, Rates before) {
+  for (const auto& [name, rate] : now) {
+    if (rate.fingerprint == 0 || before.contains(name)) continue;
+    const auto same = std::ranges::find_if(before, [&now, sought = rate.fingerprint](auto& old) {
+      return old.second.fingerprint == sought && !now.contains(old.first);
+    });
+    if (same != before.end()) before[name] = before.extract(same).mapped();
+  }
+  return before;
+}
+
 std::optional<Jump> jump_between(const Rates& before, const Rates& now) {
   constexpr double kLevel = 0.001;  // once for the sum, and once for all single scenarios
   std::vector<Jump> scenarios;

@@ -11,10 +11,15 @@ namespace quorate::reports {
 struct Rate {
   std::uint64_t failed = 0;
   std::uint64_t runs = 0;
+  std::uint64_t fingerprint = 0;  // of its scenario, which another path may lead to; 0: not known
   friend bool operator==(const Rate&, const Rate&) = default;
 };
 
 using Rates = std::map<std::string, Rate>;  // by scenario
+
+// `before`, with the name that `now` has for each scenario that has another path but the same
+// contents.
+Rates named_as_in(const Rates& now, Rates before);
 
 struct Jump {
   std::string scenario;  // empty: all that both sweeps have

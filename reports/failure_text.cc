@@ -77,6 +77,7 @@ std::string failed_test_text(const Failure& failure, const SweepResult& sweep) {
 }
 
 std::string nearby_text(const KeptFailure& kept, const SweepResult& sweep) {
+  if (kept.shows_another) return kept.is_known ? "" : "its run now fails in another way";
   if (kept.nearby_runs == 0) return {};
   if (kept.story) return "no longer the same run; the failure was found again near it";
   if (failure_of(kept, sweep) != nullptr)
@@ -104,8 +105,9 @@ std::string known_text(const KeptFailure& kept, const SweepResult& sweep) {
   if (kept.shows_another) return known + ", but its run now fails in another way";
   if (const Failure* const failure = failure_of(kept, sweep)) {
     std::uint64_t uncompared = 0;
-    for (const auto& [scenario, rate] : rates_of(failure, sweep))
-      uncompared += kept.rates.contains(scenario) ? 0 : rate.failed;
+    const Rates now = rates_of(failure, sweep), before = named_as_in(now, kept.rates);
+    for (const auto& [scenario, rate] : now)
+      uncompared += before.contains(scenario) ? 0 : rate.failed;
     return known + "; " + counted(runs_of(*failure), "run") + " failed this way" +
            (uncompared == 0 ? ""
                             : ", " + grouped(uncompared) + " in scenarios without an earlier rate");

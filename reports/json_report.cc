@@ -200,6 +200,7 @@ void map_failure(const JsonMapping& json, Failure& failure, const SweepResult& s
   json.derived("id", failure_id(failure.check, failure.place));
   json["check"].text(failure.check);
   json["place"].text(failure.place);
+  if (json.has("message", !failure.message.empty())) json["message"].text(failure.message);
   json.derived("runs", runs_of(failure));
   if (json.has("extreme_runs", failure.extreme_runs > 0))
     json["extreme_runs"].count(failure.extreme_runs);
@@ -223,6 +224,7 @@ void map_kept(const JsonMapping& json, KeptFailure& kept, const SweepResult& swe
   if (json.reads()) kept.is_new = state == to_text(KeptState::is_new);
   json["check"].text(kept.check);
   json["place"].text(kept.place);
+  if (json.has("message", !kept.message.empty())) json["message"].text(kept.message);
   json["commit"].text_or_null(kept.commit);
   json["was_mended"].flag(kept.was_mended);
   json["played"].flag(kept.is_played);
@@ -240,6 +242,28 @@ void map_kept(const JsonMapping& json, KeptFailure& kept, const SweepResult& swe
   if (json.has("cut_short", kept.is_cut_short)) json["cut_short"].flag(kept.is_cut_short);
   map_rates(json, kept.rates);
   if (kept.is_known && jump_of(kept, sweep)) json.derived("jumped", true);
+}
+
+void map_joint(const JsonMapping& json, JointFailures& joint, const SweepResult& sweep) {
+  json["scenario"].count(joint.scenario, 0, sweep.scenarios.size() - 1);
+  json["check"].text(joint.check);
+  json["places"].texts(joint.places);
+  json["runs"].count(joint.runs);
+}
+
+void map_failures(const JsonMapping& json, SweepResult& sweep) {
+  if (json.has("grouping", sweep.grouping > 0)) json["grouping"].count(sweep.grouping, 1);
+  json["failures"].list(sweep.failures, map_failure, sweep);
+  if (json.has("joint_failures", !sweep.joint_failures.empty()))
+    json["joint_failures"].list(sweep.joint_failures, map_joint, sweep);
+  json["kept"].list(sweep.kept, map_kept, sweep);
+  if (json.has("known_files", sweep.known_files.has_value()))
+    json["known_files"].texts(sweep.known_files ? *sweep.known_files : sweep.known_files.emplace());
+  RunsWithFaults& runs = sweep.runs_with_faults;
+  if (!json.has("runs_with_faults", runs.finished + runs.ended_by_failure > 0)) return;
+  const JsonMapping with_faults = json["runs_with_faults"];
+  with_faults["finished"].count(runs.finished);
+  with_faults["ended_by_failure"].count(runs.ended_by_failure);
 }
 
 void map_source(const JsonMapping& json, SourceLine& source) {
@@ -298,6 +322,8 @@ void map_sweep(const JsonMapping& json, SweepResult& sweep) {
     system["fingerprint"].text(sweep.system.fingerprint);
     system["without"].text_or_null(sweep.system.without);
   }
+  if (json.has("arguments", !sweep.system.arguments.empty()))
+    json["arguments"].text(sweep.system.arguments);
   if (json.has("source", sweep.source.has_value()))
     map_source(json["source"], sweep.source ? *sweep.source : sweep.source.emplace());
   if (json.has("version", !sweep.version.empty())) json["version"].text(sweep.version);
@@ -312,8 +338,7 @@ void map_sweep(const JsonMapping& json, SweepResult& sweep) {
   json["needed_probes"].texts(sweep.needed_probes);
   json["fault_pairs"].list(sweep.fault_pairs, map_fault_pair);
   json.derived("failure_rate_below", failure_rate_bound(sweep));
-  json["failures"].list(sweep.failures, map_failure, sweep);
-  json["kept"].list(sweep.kept, map_kept, sweep);
+  map_failures(json, sweep);
   if (json.has("requests", !sweep.requests.empty()))
     json["requests"].list(sweep.requests, map_requests);
   if (json.has("not_looked_at",
@@ -331,6 +356,8 @@ void map_rates(const JsonMapping& parent, Rates& rates) {
     json["scenario"].text(name);
     json["runs"].count(rate.runs, 0, INT64_MAX);
     json["failed"].count(rate.failed, 0, rate.runs);
+    if (json.has("fingerprint", rate.fingerprint != 0))
+      json["fingerprint"].digest(rate.fingerprint);
   });
 }
 

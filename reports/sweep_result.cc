@@ -3,11 +3,43 @@
 #include <algorithm>
 #include <cctype>
 #include <cmath>
+#include <set>
 
 #include "reports/utf8.h"
 #include "reports/words.h"
 
 namespace quorate::reports {
+
+namespace {
+
+std::uint64_t runs_in(const Failure& failure, std::optional<std::size_t> scenario) {
+  std::uint64_t runs = 0;
+  for (const BrokenSeeds& broken : failure.broken)
+    if (scenario.value_or(broken.scenario) == broken.scenario) runs += broken.runs;
+  return runs;
+}
+
+// "all runs with faults". Empty if enough have come to their end.
+std::string all_that_failures_ended(const SweepResult& sweep) {
+  if (sweep.violations == 0) return {};
+  std::uint64_t ended = 0;
+  for (std::size_t i = 0; i < sweep.scenarios.size(); ++i) ended += ended_runs(sweep, i);
+  std::set<std::size_t> tests;
+  for (const Failure& failure : sweep.failures)
+    if (const std::size_t test = failure.broken.front().scenario;
+        failure.check == kTestCheck && ended_runs(sweep, test) == sweep.scenarios[test].runs)
+      tests.insert(test);
+
+  if (ended == sweep.runs) return "all runs";
+  if (!tests.empty())
+    return "all runs of the test " + sweep.scenarios[*tests.begin()].file +
+           (tests.size() == 1 ? "" : " and of " + counted(tests.size() - 1, "other"));
+  const RunsWithFaults& with_faults = sweep.runs_with_faults;
+  return with_faults.ended_by_failure > 0 && with_faults.finished == 0 ? "all runs with faults"
+                                                                       : "";
+}
+
+}  // namespace
 
 bool is_whole(const SweepResult& sweep) {
   return sweep.shards.included.size() == sweep.shards.count && !sweep.interrupted &&
@@ -92,27 +124,41 @@ const KeptFailure* kept_of(const Failure& failure, const SweepResult& sweep) {
   return nullptr;
 }
 
-std::uint64_t runs_of(const Failure& failure) {
-  std::uint64_t runs = 0;
-  for (const BrokenSeeds& broken : failure.broken) runs += broken.runs;
-  return runs;
+std::uint64_t runs_of(const Failure& failure) { return runs_in(failure, {}); }
+
+// The path of a scenario that has a name is that of a file of quorate, or of the program.
+const std::string& rate_name(const SweptScenario& scenario) {
+  const std::size_t slash = scenario.file.rfind('/');
+  const bool is_path =
+      slash != std::string::npos && ('/' + scenario.path).ends_with(scenario.file.substr(slash));
+  return is_path ? scenario.path : scenario.file;
 }
 
 Rates rates_of(const Failure* failure, const SweepResult& sweep) {
   Rates rates;
-  for (const SweptScenario& scenario : sweep.scenarios)
-    if (scenario.runs > 0) rates[scenario.file].runs += scenario.runs;
+  const auto add_runs = [&rates](const SweptScenario& scenario, std::uint64_t fingerprint) {
+    if (scenario.runs == 0) return;
+    Rate& rate = rates[rate_name(scenario)];
+    rate.runs += scenario.runs;
+    rate.fingerprint = fingerprint;
+  };
+  if (failure != nullptr && failure->check == kTestCheck)
+    add_runs(sweep.scenarios[failure->broken.front().scenario], 0);
+  else
+    for (const SweptScenario& scenario : sweep.scenarios) add_runs(scenario, scenario.fingerprint);
   if (failure == nullptr) return rates;
   for (const BrokenSeeds& broken : failure->broken) {
-    Rate& rate = rates[sweep.scenarios[broken.scenario].file];
+    Rate& rate = rates[rate_name(sweep.scenarios[broken.scenario])];
     rate.failed = std::min(rate.failed + broken.runs, rate.runs);
   }
   return rates;
 }
 
 std::optional<Jump> jump_of(const KeptFailure& kept, const SweepResult& sweep) {
-  if (!is_whole(sweep)) return {};
-  return jump_between(kept.rates, rates_of(failure_of(kept, sweep), sweep));
+  const Failure* const failure = failure_of(kept, sweep);
+  if (failure == nullptr || !is_whole(sweep)) return {};
+  const Rates now = rates_of(failure, sweep);
+  return jump_between(named_as_in(now, kept.rates), now);
 }
 
 bool is_tolerated(const Failure& failure) {
@@ -135,10 +181,29 @@ bool is_passed_over(const Failure& failure, const SweepResult& sweep) {
 
 std::uint64_t known_runs(const SweepResult& sweep, std::optional<std::size_t> scenario) {
   std::uint64_t runs = 0;
+  std::set<std::pair<std::string_view, std::string_view>> known;
+  for (const Failure& failure : sweep.failures) {
+    const std::uint64_t its_runs = runs_in(failure, scenario);
+    if (its_runs == 0 || !is_known(failure, sweep)) continue;
+    runs += its_runs;
+    known.emplace(failure.check, failure.place);
+  }
+  // So far such a run counts once for each of its known failures.
+  for (const JointFailures& joint : sweep.joint_failures) {
+    if (scenario.value_or(joint.scenario) != joint.scenario) continue;
+    std::uint64_t too_often = 0;
+    for (const std::string& place : joint.places) too_often += known.count({joint.check, place});
+    if (too_often > 0 && too_often == joint.places.size()) --too_often;
+    runs -= std::min(runs, too_often * joint.runs);
+  }
+  return runs;
+}
+
+std::uint64_t ended_runs(const SweepResult& sweep, std::size_t scenario) {
+  std::uint64_t runs = sweep.scenarios[scenario].violations;
   for (const Failure& failure : sweep.failures)
-    if (is_known(failure, sweep))
-      for (const BrokenSeeds& broken : failure.broken)
-        runs += scenario.value_or(broken.scenario) == broken.scenario ? broken.runs : 0;
+    if (runs > 0 && is_passed_over(failure, sweep))
+      runs -= std::min(runs, runs_in(failure, scenario));
   return runs;
 }
 
@@ -194,10 +259,8 @@ std::string given_up_text(const SweepResult& sweep) {
 
 std::string unjudged_text(const SweepResult& sweep) {
   if (!is_whole(sweep) || sweep.violations > known_runs(sweep)) return {};
-  const auto goes_on = [&sweep](const Failure& one) { return is_passed_over(one, sweep); };
-  if (sweep.runs > 0 && sweep.violations == sweep.runs &&
-      std::ranges::none_of(sweep.failures, goes_on))
-    return "known failures have ended all runs, and may hide any other bug";
+  if (const std::string ended = all_that_failures_ended(sweep); !ended.empty())
+    return printable("known failures have ended " + ended + ", and may hide any other bug");
   std::string text;
   for (const auto& [promise, evidence] : sweep.evidence)
     if (evidence.is_needed && evidence.judged == 0)

@@ -76,7 +76,7 @@ struct QuickestRun {
   friend auto operator<=>(const QuickestRun&, const QuickestRun&) = default;
 };
 
-// All runs that broke the same check at the same place.
+// All runs that broke the same check at the same place. A run may belong to several of these.
 struct Failure {
   std::string check;
   // "src/log.cc:17" where the violation names a line of code; else its sentence without the parts
@@ -88,6 +88,20 @@ struct Failure {
   std::string shrunk = {};  // the quickest run as the text of a minimal scenario; may be empty
   bool is_rare = false;     // hardly any run near that one shows it; known once it is shrunk
   std::uint64_t extreme_runs = 0;  // on a very fast or very slow machine
+  std::string message = {};        // its sentence in the shrunk run, or else in the quickest
+};
+
+// The runs of one scenario that had just these failures, two or more.
+struct JointFailures {
+  std::size_t scenario = 0;
+  std::string check;
+  std::vector<std::string> places;  // sorted
+  std::uint64_t runs = 0;
+};
+
+struct RunsWithFaults {
+  std::uint64_t finished = 0;          // a fault has struck, and all checks were made
+  std::uint64_t ended_by_failure = 0;  // before or after their faults
 };
 
 // A file of the failure folder.
@@ -108,10 +122,11 @@ struct KeptFailure {
   bool is_given_up = false;       // its own run has no verdict; then it is not played
   std::string reason = {};        // for that, where it is not a limit
   bool is_known = false;          // as its file says: the failure does not fail a sweep
-  bool shows_another = false;     // the story of a known one is of a failure that is not known
+  bool shows_another = false;     // its story is of another failure, which is not known
   std::string known_reason = {};  // the user's words
   Rates rates = {};               // of earlier sweeps
   bool is_cut_short = false;      // the time was up before the runs near it could show a fix
+  std::string message = {};       // of its failure, if a run has shown that at its place
 
   bool fails_sweep() const { return story && (!is_known || shows_another); }
 };
@@ -185,6 +200,11 @@ struct SweepResult {
   std::vector<RequestCount> requests;      // sorted
   Observations observations;
   EvidenceByPromise evidence;  // none in results of 0.3.0
+  // Results of earlier releases have none of these.
+  std::vector<JointFailures> joint_failures;  // sorted
+  RunsWithFaults runs_with_faults;
+  std::optional<std::vector<std::string>> known_files;  // sorted, without their folder
+  int grouping = 0;  // the rules that gave its failures their places
 };
 
 // The first of these that applies.
@@ -221,7 +241,9 @@ const KeptFailure* kept_of(const Failure& failure, const SweepResult& sweep);
 
 std::uint64_t runs_of(const Failure& failure);
 
-// In each scenario that has runs. `failure` may be null.
+// The key of a scenario's rate, which does not depend on how its path was typed.
+const std::string& rate_name(const SweptScenario& scenario);
+// In each scenario that has runs, or in its own test. `failure` may be null.
 Rates rates_of(const Failure* failure, const SweepResult& sweep);
 // Nothing for a part of a sweep.
 std::optional<Jump> jump_of(const KeptFailure& kept, const SweepResult& sweep);
@@ -232,8 +254,10 @@ bool is_tolerated(const Failure& failure);
 bool is_known(const Failure& failure, const SweepResult& sweep);
 // A known assertion, which ends no run.
 bool is_passed_over(const Failure& failure, const SweepResult& sweep);
-// The violated runs, of all scenarios or of one, whose failures are known.
+// The violated runs, of all scenarios or of one, of which each failure is known.
 std::uint64_t known_runs(const SweepResult& sweep, std::optional<std::size_t> scenario = {});
+// The runs of a scenario that a failure has ended. Passed-over assertions do not count.
+std::uint64_t ended_runs(const SweepResult& sweep, std::size_t scenario);
 
 // All its shards have finished.
 bool is_whole(const SweepResult& sweep);
@@ -257,7 +281,8 @@ std::string never_answered(const SweepResult& sweep);
 std::string given_up_text(const SweepResult& sweep);
 
 // A sentence on the promises of which nothing was checked, or on known failures that have ended all
-// runs. Either leaves a sweep undecided. Empty without any, and for a part of a sweep.
+// runs, all with faults or all of one test. Either leaves a sweep undecided. Empty without any, and
+// for a part of a sweep.
 std::string unjudged_text(const SweepResult& sweep);
 
 // The greatest failure rate at which this many clean runs still have a chance of 5 %. Where there

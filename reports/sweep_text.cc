@@ -1,7 +1,9 @@
 // A sweep as text: scenarios, totals, what was not tested, failures, and last the verdict.
 #include <algorithm>
 #include <cmath>
+#include <set>
 #include <string>
+#include <utility>
 
 #include "reports/cost_text.h"
 #include "reports/failover_text.h"
@@ -222,9 +224,13 @@ class SweepText {
   std::string failures() const {
     constexpr std::size_t kMostSeeds = 1000;
     std::string list, stories;
+    std::set<std::pair<std::string, std::uint64_t>> told;  // a story names all failures of its run
+    std::uint64_t runs = 0;                                // once for each of their failures
     for (const Failure& failure : sweep_.failures) {
       if (is_known(failure, sweep_)) continue;
-      if (failure.first) stories += story(*failure.first);
+      runs += runs_of(failure);
+      if (failure.first && told.emplace(failure.first->scenario, failure.first->seed).second)
+        stories += story(*failure.first);
       if (failure.check == kTestCheck) continue;
       list += '\n' + wrapped(printable(failure.place), 2, options_.columns) + "  " +
               printable(failure.check) + ", " + counted(runs_of(failure), "run") + '\n';
@@ -234,9 +240,8 @@ class SweepText {
                         4, options_.columns);
     }
     // The story of a single broken run says it all.
-    return sweep_.violations > known_runs(sweep_) + 1 && !list.empty()
-               ? "\nBroken seeds, by check and place:\n" + list + stories
-               : stories;
+    return runs > 1 && !list.empty() ? "\nBroken seeds, by check and place:\n" + list + stories
+                                     : stories;
   }
 
   std::string failed_tests() const {
@@ -254,7 +259,7 @@ class SweepText {
   std::string kept_stories() const {
     std::string text;
     for (const KeptFailure& one : sweep_.kept)
-      if (one.fails_sweep() && (one.is_known || failure_of(one, sweep_) == nullptr))
+      if (one.fails_sweep() && (one.shows_another || failure_of(one, sweep_) == nullptr))
         text += story(*one.story);
     return text;
   }
@@ -296,7 +301,10 @@ class SweepText {
     const bool has_new = std::ranges::any_of(sweep_.kept, &KeptFailure::is_new);
     return "\nKept failures:\n" + table.text(2) +
            (has_new ? "  To let sweeps pass in spite of one, set \"known\": true in its file.\n"
-                    : "");
+                    : "") +
+           (has_new && !sweep_.joint_failures.empty()
+                ? "  A run with several failures has a file for each, and all must be known.\n"
+                : "");
   }
 
   // Why a sweep would not pass even without a violation.

@@ -148,6 +148,9 @@ int run_one_test(Command& command) {
       run.violated
           ? "the test fails: " + run.violated->sentence
           : "no verdict: " + (run.cannot_run.empty() ? reports::kAtLimit : run.cannot_run)));
+  if (run.violated)
+    for (const sim::FurtherFailure& also : run.violated->also)
+      complain(reports::printable("it also fails: " + also.sentence));
   std::cerr << reports::listed("The stack", sim::stack_lines(run.autopsy.crash_stack))
             << reports::waits_text(sim::clues_of(run.autopsy.waits));
   return run.violated ? kViolated : kUndecided;
@@ -207,6 +210,7 @@ void add_test(Program& program) {
       "The tests of Go, Rust, GoogleTest, doctest and pytest run one by one; any other\n"
       "command is one test. Each gets your variables and a private copy of the project.\n"
       "Exit codes: 0 passed; 1 a test has failed; 2 bad input; 4 undecided.";
+  command.prepare = sweep.prepare;
   command.action = [&command, &sweep] { return sweep_tests(command, sweep.action); };
 }
 

@@ -72,7 +72,9 @@ int parse_and_run(const Program& program, std::vector<std::string> words) {
   if (names_command) check_is_command(program, words.front());
   const Parsed parsed = parse_command_line(program, words);
   switch (parsed.outcome) {
-    case Parsed::Outcome::run: return parsed.command->action();
+    case Parsed::Outcome::run:
+      if (parsed.command->prepare) parsed.command->prepare();
+      return parsed.command->action();
     case Parsed::Outcome::version: return exit_code(kFine, print(QUORATE_VERSION "\n"));
     case Parsed::Outcome::help:
       return exit_code(kFine, print(as_typed(parsed.command ? help_of(program, *parsed.command)

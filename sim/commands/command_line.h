@@ -87,10 +87,11 @@ struct Option {
 struct Command {
   std::string name;
   std::string help;
-  std::string heading = {};          // in the program's help, of this command and the next ones
-  std::string footer = {};           // printed after the options, with its own line breaks
-  std::deque<Option> options = {};   // in the order of the help
-  std::function<int()> action = {};  // returns the exit code; may throw, see run_program()
+  std::string heading = {};            // in the program's help, of this command and the next ones
+  std::string footer = {};             // printed after the options, with its own line breaks
+  std::deque<Option> options = {};     // in the order of the help
+  std::function<int()> action = {};    // returns the exit code; may throw, see run_program()
+  std::function<void()> prepare = {};  // runs before the action, and whatever is wrapped around it
   std::map<std::type_index, std::shared_ptr<void>> storage = {};
 
   Option& add(const std::string& option, Option::Target target, const std::string& option_help);

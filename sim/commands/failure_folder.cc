@@ -1,5 +1,7 @@
 #include "sim/commands/failure_folder.h"
 
+#include <strings.h>
+
 #include <filesystem>
 #include <utility>
 
@@ -24,43 +26,60 @@ bool was_rare(const reports::Failure& failure, const reports::SweepResult& resul
 }
 
 // A run that something else has ended might have shown the failure, too, so it does not count.
-reports::Rates rates_to_keep(const reports::Failure* failure, const reports::SweepResult& result) {
+reports::Rates rates_to_keep(const FailureFile& file, const reports::SweepResult& result) {
+  const reports::Failure* const failure = failure_of(kept_entry({}, file), result);
   reports::Rates rates = rates_of(failure, result);
-  const auto leave_out = [&rates](const std::string& scenario, std::uint64_t runs) {
-    reports::Rate& rate = rates[scenario];
-    rate.runs -= std::min(runs, rate.runs - rate.failed);
-  };
-  for (const reports::SweptScenario& one : result.scenarios) leave_out(one.file, one.given_up.runs);
-  for (const reports::Failure& other : result.failures)
-    if (&other != failure && !is_passed_over(other, result))
-      for (const reports::BrokenSeeds& broken : other.broken)
-        leave_out(result.scenarios[broken.scenario].file, broken.runs);
+  if (file.check == reports::kTestCheck)
+    std::erase_if(rates, [&file](const auto& one) { return one.first != file.scenario; });
+  const bool ends_runs = failure != nullptr && !is_passed_over(*failure, result);
+  std::map<std::string, std::uint64_t> cut_short;
+  for (std::size_t i = 0; i < result.scenarios.size(); ++i)
+    if (const std::string& name = rate_name(result.scenarios[i]); rates.contains(name))
+      cut_short[name] += result.scenarios[i].given_up.runs + ended_runs(result, i);
+  for (auto& [name, rate] : rates) {
+    const std::uint64_t by_others =
+        cut_short[name] - std::min(cut_short[name], ends_runs ? rate.failed : 0);
+    rate.runs -= std::min(by_others, rate.runs - rate.failed);
+  }
   std::erase_if(rates, [](const auto& one) { return one.second.runs == 0; });
   return rates;
 }
 
 // A rate gives way only to a much better measured one, so that it can't creep up.
-reports::Rates updated_rates(const reports::KeptFailure& kept, const reports::SweepResult& result) {
+reports::Rates updated_rates(const FailureFile& file, const reports::KeptFailure& kept,
+                             const reports::SweepResult& result) {
   constexpr std::uint64_t kMuchMore = 4;
-  reports::Rates rates = kept.rates;
-  if (rates.empty() && !kept.is_known) return rates;  // an older file stays as it is
+  if (kept.rates.empty() && !kept.is_known) return {};  // an older file stays as it is
   const bool has_jumped = jump_of(kept, result).has_value();
-  if (!is_whole(result) || (has_jumped && kept.is_known)) return rates;
-  for (const auto& [scenario, rate] : rates_to_keep(failure_of(kept, result), result))
+  if (!is_whole(result) || (has_jumped && kept.is_known)) return kept.rates;
+  const reports::Rates now = rates_to_keep(file, result);
+  reports::Rates rates = named_as_in(now, kept.rates);
+  for (const auto& [scenario, rate] : now)
     if (has_jumped || rate.runs / kMuchMore >= rates[scenario].runs) rates[scenario] = rate;
   return rates;
 }
 
-// For a file whose place is of this sweep. The programs' results of 0.3.0 name no system.
-FailureFile with_grouping(FailureFile file, const reports::SweepResult& result) {
-  file.grouping = result.system.fingerprint.empty() ? 1 : FailureFile::kPresentGrouping;
-  file.known_assertions = known_assertions_in(result.kept);
+// Earlier results do not state theirs. The programs' results of 0.3.0 name no system.
+int grouping_of(const reports::SweepResult& result) {
+  if (result.grouping > 0) return result.grouping;
+  return result.system.fingerprint.empty() ? 1 : FailureFile::kNamedGrouping;
+}
+
+// Only a line can shift, and only then does the message have to identify the failure.
+void set_place(FailureFile& file, const std::string& place, const std::string& message,
+               const reports::SweepResult& result) {
+  file.place = place;
+  file.message = names_line(place) ? message : "";
+  file.grouping = grouping_of(result);
+}
+
+void set_known_assertions(FailureFile& file, const reports::SweepResult& result) {
+  file.known_assertions = KnownFailures(result.kept).assertions();
   std::erase(file.known_assertions, file.place);
-  return file;
 }
 
 FailureFile file_of(const reports::Failure& failure, const reports::SweepResult& result) {
-  const FailureFile file{
+  FailureFile file{
       .check = failure.check,
       .place = failure.place,
       .scenario = result.scenarios[failure.quickest.scenario].file,
@@ -71,20 +90,25 @@ FailureFile file_of(const reports::Failure& failure, const reports::SweepResult&
       .is_rare = was_rare(failure, result),
       .shrunk = failure.shrunk,
       .build_ids = failure.first ? failure.first->build_ids : std::vector<std::string>(),
-      .rates = rates_to_keep(&failure, result),
       .real = failure.first ? failure.first->real : std::nullopt};
-  return with_grouping(file, result);
+  set_place(file, failure.place, failure.message, result);
+  set_known_assertions(file, result);
+  file.rates = rates_to_keep(file, result);
+  return file;
 }
 
 // What a file that is there already should hold after this sweep.
 FailureFile updated(FailureFile file, const reports::KeptFailure& kept,
                     const reports::SweepResult& result) {
+  if (kept.shows_another) return file;
   if (kept.story) {
+    const bool stays_old = file.rates.empty() && !file.is_known && kept.shrunk.empty();
+    if (kept.place != file.place || (!kept.message.empty() && !stays_old))
+      set_place(file, kept.place, kept.message, result);
+    set_known_assertions(file, result);
     file.is_mended = false;
-    file.place = kept.place;
     if (kept.story->real) file.real = kept.story->real;
-    file.rates = updated_rates(kept, result);
-    if (!kept.shows_another) file = with_grouping(file, result);
+    file.rates = updated_rates(file, kept, result);
     if (kept.shrunk.empty()) return file;
     file.shrunk = kept.shrunk;
     file.is_rare = kept.is_rare;
@@ -94,7 +118,8 @@ FailureFile updated(FailureFile file, const reports::KeptFailure& kept,
     if (renewed.shrunk.empty()) renewed.shrunk = file.shrunk;
     renewed.is_known = file.is_known;
     renewed.reason = file.reason;
-    renewed.rates = updated_rates(kept, result);
+    renewed.other_keys = file.other_keys;
+    renewed.rates = updated_rates(renewed, kept, result);
     return renewed;
   } else if (!result.interrupted && result.shards.missing.empty()) {
     file.is_mended = file.is_mended || state_of(kept, result) == reports::KeptState::mended;
@@ -109,7 +134,8 @@ FailureFolder::FailureFolder(std::string path) : path_(std::move(path)) {
   for (std::filesystem::directory_iterator entry(path_, error), end; entry != end;
        entry.increment(error)) {
     const std::filesystem::path file = entry->path().lexically_normal();
-    if (file.extension() == ".json" && !file.filename().string().starts_with('.'))
+    if (::strcasecmp(file.extension().c_str(), ".json") == 0 &&
+        !file.filename().string().starts_with('.'))
       files_[file.string()] = read_failure_file(file.string());
   }
   if (error && error != std::errc::no_such_file_or_directory)
@@ -135,7 +161,7 @@ bool FailureFolder::record(reports::SweepResult& result) {
     if (before == files_.end()) continue;
     kept.is_known = before->second.is_known;
     kept.known_reason = before->second.reason;
-    kept.rates = before->second.rates;
+    kept.rates = rates_in(before->second);
     is_written = write(kept.file, updated(before->second, kept, result)) && is_written;
   }
   for (const reports::Failure& failure : result.failures) {

@@ -5,7 +5,6 @@
 // writer, whether the shards share the folder or each has a copy. No file is ever deleted.
 #pragma once
 
-#include <map>
 #include <string>
 
 #include "reports/sweep_result.h"
@@ -15,11 +14,12 @@ namespace quorate::sim {
 
 class FailureFolder {
  public:
-  // Reads its *.json; a folder that does not exist is empty. Throws BadInput and ScenarioError.
+  // Reads its *.json, in any case; a folder that does not exist is empty. Throws BadInput and
+  // ScenarioError.
   explicit FailureFolder(std::string path);
 
-  // By path, as they were before this sweep.
-  const std::map<std::string, FailureFile>& files() const { return files_; }
+  // As they were before this sweep.
+  const FailureFiles& files() const { return files_; }
 
   // Writes the failures that are new and adds them to `result.kept`; marks the fixed ones; renews
   // a file whose run passes although its failure was met again. May be called again with a later
@@ -31,8 +31,8 @@ class FailureFolder {
   bool write(const std::string& path, const FailureFile& file);
 
   std::string path_;
-  std::map<std::string, FailureFile> files_;
-  std::map<std::string, FailureFile> on_disk_;
+  FailureFiles files_;
+  FailureFiles on_disk_;
 };
 
 }  // namespace quorate::sim

@@ -7,6 +7,7 @@
 #include <cerrno>
 #include <cstdio>
 #include <filesystem>
+#include <fstream>
 #include <system_error>
 #include <utility>
 
@@ -70,6 +71,12 @@ int can_write(const std::string& path) {
   return ::access(folder.empty() ? "." : folder.c_str(), W_OK | X_OK) == 0 ? 0 : errno;
 }
 
+bool names_stream(const std::string& path) {
+  std::error_code none;
+  return path == "-" || path.starts_with("/dev/std") || path.starts_with("/dev/fd/") ||
+         path.starts_with("/proc/") || fs::is_other(path, none);
+}
+
 std::string reason(int error) { return std::generic_category().message(error); }
 
 }  // namespace
@@ -87,11 +94,7 @@ OutFile::OutFile(const std::string& option, const std::string& path,
     throw BadInput(option + ": can't write " + path + ": " + reason(error));
 }
 
-bool OutFile::is_stream() const {
-  std::error_code none;
-  return is_standard_output() || path_.starts_with("/dev/std") || path_.starts_with("/dev/fd/") ||
-         path_.starts_with("/proc/") || fs::is_other(path_, none);
-}
+bool OutFile::is_stream() const { return names_stream(path_); }
 
 bool OutFile::close() {
   const std::string text = std::exchange(text_, {}).str();
@@ -102,6 +105,19 @@ bool write_file(const std::string& option, const std::string& path, const std::s
   const int error = replace(path, text);
   if (error != 0) complain(option + ": " + path + " could not be written whole: " + reason(error));
   return error == 0;
+}
+
+void remove_old_file(const std::string& option, const std::string& path, std::string_view mark) {
+  constexpr std::size_t kHeadBytes = 200;
+  std::error_code none;
+  if (names_stream(path) || !fs::is_regular_file(path, none)) return;
+  std::string head(kHeadBytes, '\0');
+  std::ifstream(path, std::ios::binary).read(head.data(), std::ssize(head));
+  if (head.find(mark) == head.npos) return;
+  // A link stays, and so does a file in a folder that can't be changed: these are emptied.
+  if (!fs::is_symlink(path, none) && ::unlink(path.c_str()) == 0) return;
+  if (const int error = write_into(path, ""); error != 0)
+    throw BadInput(option + ": can't replace " + path + ": " + reason(error));
 }
 
 void check_is_svg(const std::string& path) {

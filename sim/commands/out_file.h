@@ -7,6 +7,7 @@
 
 #include <sstream>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "core/base/bad_input.h"
@@ -35,6 +36,10 @@ class OutFile {
   std::string path_;
   std::ostringstream text_;
 };
+
+// Removes what an earlier command has written there, if it has `mark` near its beginning. So a
+// mistyped option costs no other file, and no stream is touched. Throws BadInput.
+void remove_old_file(const std::string& option, const std::string& path, std::string_view mark);
 
 // For --picture. Throws BadInput if the name promises another format: no program would open it.
 void check_is_svg(const std::string& path);

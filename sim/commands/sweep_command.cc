@@ -87,6 +87,10 @@ SeedRange seeds_of(const sim::NodeKind& kind, const SweepArguments& arguments,
   return {offset + range.first, is_timed ? sim::kLastSeed : offset + range.last};
 }
 
+sim::Shard shard_of(const SweepArguments& arguments) {
+  return arguments.shard.empty() ? sim::Shard() : sim::parse_shard(arguments.shard, std::getenv);
+}
+
 sim::SweepPlan plan_of(const sim::NodeKind& kind, const SweepArguments& arguments,
                        const std::string& commit, const std::vector<sim::Scenario>& scenarios) {
   const SeedRange seeds = seeds_of(kind, arguments, commit);
@@ -94,7 +98,7 @@ sim::SweepPlan plan_of(const sim::NodeKind& kind, const SweepArguments& argument
   if (!arguments.lasts.empty()) plan.lasts_us = parse_duration_us(arguments.lasts);
   const bool has_swarms = std::any_of(scenarios.begin(), scenarios.end(), sim::is_swarm);
   plan.favours_swarms = plan.lasts_us || (arguments.seeds.empty() && has_swarms);
-  if (!arguments.shard.empty()) plan.shard = sim::parse_shard(arguments.shard, std::getenv);
+  plan.shard = shard_of(arguments);
   return plan;
 }
 
@@ -120,6 +124,14 @@ std::string result_file_of(const SweepArguments& arguments, sim::Shard shard) {
   if (std::filesystem::equivalent(arguments.results, arguments.report.failures, none))
     throw BadInput("--results and --failures name the same folder; each needs its own");
   return (std::filesystem::path(arguments.results) / sim::result_file_name(shard)).string();
+}
+
+// An interrupted result stays, to be continued. A merge never takes that for a pass.
+void remove_old_outputs(const SweepArguments& arguments) {
+  remove_old_reports(arguments.report);
+  if (arguments.results.empty()) return;
+  const std::string file = result_file_of(arguments, shard_of(arguments));
+  if (sim::is_finished_result(file)) remove_old_file("--results", file, "{");
 }
 
 std::optional<reports::SweepResult> interrupted_result(const sim::NodeKind& kind,
@@ -161,11 +173,9 @@ bool calls_off_runs(std::optional<std::int64_t>& seen_us) {
 // line.
 void add_known_assertions(const sim::NodeKind& kind, const std::string& path) {
   if (path.empty()) return;
-  const sim::FailureFolder folder(path);
-  std::vector<reports::KeptFailure> kept;
-  for (const auto& [name, file] : folder.files())
-    if (file.grouping >= sim::FailureFile::kPresentGrouping) kept.push_back(kept_entry(name, file));
-  kind.add_known_assertions(sim::known_assertions_in(kept));
+  sim::FailureFiles files = sim::FailureFolder(path).files();
+  std::erase_if(files, [](const auto& one) { return one.second.is_grouped_by_sentence(); });
+  kind.add_known_assertions(sim::KnownFailures(kept_entries(files)).assertions());
 }
 
 // A sweep of costly runs that is not told when to stop takes two minutes.
@@ -241,7 +251,8 @@ int run_sweep(const sim::NodeKind& sound, SweepArguments arguments, const Confir
   std::optional<std::int64_t> seen_us;
   const sim::Supervisor supervisor([&] { return calls_off_runs(seen_us); }, doing);
   tested.kind.try_out();
-  std::vector<reports::KeptFailure> kept;
+  std::vector<reports::KeptFailure> kept = kept_entries(outputs.failure_files());
+  options.known = sim::KnownFailures(kept);
   options.progress = std::bind_front(&SweepProgress::ran, &progress);
   options.checkpoint = [&](reports::SweepResult so_far) {
     so_far.kept = kept;
@@ -252,20 +263,17 @@ int run_sweep(const sim::NodeKind& sound, SweepArguments arguments, const Confir
   if (!result_file.empty()) continue_or_clear(tested.kind, sweeper, result_file);
   outputs.save(sweeper.so_far(), /*result_file=*/{});  // or a killed sweep would leave old reports
 
-  if (outputs.failures())
-    for (const auto& [path, file] : outputs.failures()->files())
-      if (kept.emplace_back(
-                  sim::run_kept(tested.kind, path, outputs.failures()->files(), options, doing))
-              .story)
-        options.checkpoint(sweeper.so_far());
-  tested.kind.add_known_assertions(sim::known_assertions_in(kept));
+  kept = sim::run_kept(tested.kind, outputs.failure_files(), options, doing, [&](auto& so_far) {
+    kept = so_far;
+    options.checkpoint(sweeper.so_far());
+  });
+  options.known = sim::KnownFailures(kept);
+  tested.kind.add_known_assertions(options.known.assertions());
   reports::SweepResult result = sweeper.run();
   result.kept = kept;
-  if (outputs.failures() && !result.failures.empty() && !sweeper.is_spoiled()) {
+  if (!arguments.report.failures.empty() && !result.failures.empty() && !sweeper.is_spoiled()) {
     options.checkpoint(result);
-    for (reports::Failure& failure : result.failures)
-      if (sim::shrink_failure(tested.kind, tested.scenarios, result, failure, options, doing))
-        options.checkpoint(result);
+    sim::shrink_failures(tested.kind, tested.scenarios, result, options, doing);
   }
   if (confirmer && !sweeper.is_spoiled()) confirm_failures(tested.kind, confirmer, result);
   end_progress();
@@ -275,6 +283,17 @@ int run_sweep(const sim::NodeKind& sound, SweepArguments arguments, const Confir
       sweeper.is_spoiled() || write_pages(arguments.pages, tested.kind, result, is_reticent);
   const bool is_written = histories.write(result) && has_pages;
   return exit_code(outputs.write(result, result_file), is_written);
+}
+
+// What is known decides how far the shards' runs have gone, so it can't be changed afterwards.
+void check_same_known_failures(const reports::SweepResult& merged, const std::string& folder,
+                               const sim::FailureFiles& files) {
+  if (folder.empty() || !merged.known_files) return;
+  const std::string why =
+      sim::known_difference(sim::KnownFailures(kept_entries(files)).files(), *merged.known_files);
+  if (!why.empty())
+    throw BadInput("--failures: " + folder + " differs from what the shards had: " + why +
+                   "; run them again with this folder, or a copy of it");
 }
 
 int run_merge(const sim::NodeKind& kind, const MergeArguments& arguments) {
@@ -287,7 +306,9 @@ int run_merge(const sim::NodeKind& kind, const MergeArguments& arguments) {
     check_needed_probes(arguments.report, kind.probes_of({}), /*is_shard=*/false);
   std::vector<std::string> inputs;
   for (const sim::ShardResult& part : parts) inputs.push_back(part.file);
-  return SweepOutputs(arguments.report, inputs, /*is_shard=*/false).write(result);
+  SweepOutputs outputs(arguments.report, inputs, /*is_shard=*/false);
+  check_same_known_failures(result, arguments.report.failures, outputs.failure_files());
+  return outputs.write(result);
 }
 
 void add_report_options(Command& command, ReportArguments& to) {
@@ -339,6 +360,7 @@ void add_sweep(Program& program, const sim::NodeKind& kind) {
               "failure in the report: SCENARIO-SEED.jsonl, for `quorate check`");
   command.add("--pages", &to.pages,
               "write an HTML page for each failure, new or kept, to this folder");
+  command.prepare = [&to] { remove_old_outputs(to); };
   command.action = [&] { return run_sweep(kind, to, command.arguments<Confirmer>()); };
 }
 
@@ -352,6 +374,7 @@ void add_merge(Program& program, const sim::NodeKind& kind) {
   command.footer =
       "Exit code 4: no violation, but a shard did not finish, a run was given up,\nor a promise "
       "has no evidence.";
+  command.prepare = [&to] { remove_old_reports(to.report); };
   command.action = [&] { return run_merge(kind, to); };
 }
 

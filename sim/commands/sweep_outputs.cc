@@ -37,6 +37,11 @@ void add_needed_probes(const ReportArguments& arguments, reports::SweepResult& r
 
 }  // namespace
 
+void remove_old_reports(const ReportArguments& arguments) {
+  remove_old_file("--junit", arguments.junit, "<testsuites");
+  remove_old_file("--sarif", arguments.sarif, "/sarif-");
+}
+
 SweepOutputs::SweepOutputs(ReportArguments arguments, std::vector<std::string> inputs,
                            bool is_shard)
     : arguments_(std::move(arguments)),
@@ -48,6 +53,11 @@ SweepOutputs::SweepOutputs(ReportArguments arguments, std::vector<std::string> i
   if (arguments_.failures.empty()) return;
   failures_.emplace(arguments_.failures);
   if (!is_shard) make_folder("--failures", arguments_.failures);
+}
+
+const sim::FailureFiles& SweepOutputs::failure_files() const {
+  static const sim::FailureFiles kNone;
+  return failures_ ? failures_->files() : kNone;
 }
 
 void SweepOutputs::save(reports::SweepResult result, const std::string& result_file) {

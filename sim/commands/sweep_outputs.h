@@ -23,13 +23,17 @@ struct ReportArguments {
   std::string sarif;
 };
 
+// Before anything else can fail, so that no report of an earlier sweep passes for this one's.
+void remove_old_reports(const ReportArguments& arguments);
+
 class SweepOutputs {
  public:
   // Finds out before the work whether all can be written; `inputs` must not be among it. A shard
   // leaves the failure folder to the merge. Throws BadInput and ScenarioError.
   SweepOutputs(ReportArguments arguments, std::vector<std::string> inputs, bool is_shard);
 
-  const std::optional<sim::FailureFolder>& failures() const { return failures_; }
+  // As they were before this sweep. None without a folder.
+  const sim::FailureFiles& failure_files() const;
 
   // Writes a result so far to all the files that a later one can replace, and prints no report.
   void save(reports::SweepResult result, const std::string& result_file);

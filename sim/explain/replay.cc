@@ -30,7 +30,8 @@ RunResult add_violations(const NodeKind& kind, const Scenario& scenario, const R
   options.on_event = [&storyteller](const RunEvent& event) { storyteller.add(event); };
   options.lists_build_ids = true;
   RunResult recorded = run_one(kind, scenario, result.seed, options);
-  reports::Violation first = violation_of(kind, *run.violated);
+  result.violations = violations_of(kind, *run.violated);
+  reports::Violation& first = result.violations.front();
   if (recorded.cannot_run.empty()) storyteller.tell(first, recorded.autopsy.focus);
   // A death in both runs. The second one has the message in the words of explain().
   if (run.happenings == 0 && recorded.happenings == 0 && recorded.violated &&
@@ -50,7 +51,6 @@ RunResult add_violations(const NodeKind& kind, const Scenario& scenario, const R
   first.followed = followed;
   first.trail = recorded.autopsy.trail;
   first.sentence += kind.remark_on(scenario, result.seed);
-  result.violations.push_back(std::move(first));
   for (const Violated& further : run.further_violations)
     result.violations.push_back(violation_of(kind, further));
   result.explain = command_for(kind, "why", scenario.file, result.seed) + " --page why.html";
@@ -140,6 +140,12 @@ reports::Violation violation_of(const NodeKind& kind, const Violated& violated) 
   for (const About& check : kind.checks())
     if (check.name == violated.check) violation.tier = to_text(check.tier);
   return violation;
+}
+
+std::vector<reports::Violation> violations_of(const NodeKind& kind, const Violated& violated) {
+  std::vector<reports::Violation> all(1 + violated.also.size(), violation_of(kind, violated));
+  for (std::size_t i = 1; i < all.size(); ++i) all[i].sentence = violated.also[i - 1].sentence;
+  return all;
 }
 
 std::vector<reports::Clue> clues_of(const std::vector<Autopsy::Wait>& waits) {

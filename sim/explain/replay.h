@@ -35,6 +35,9 @@ std::optional<reports::ReplayResult> retell(const NodeKind& kind, const Scenario
 // With the tier of its check and the title of its clause.
 reports::Violation violation_of(const NodeKind& kind, const Violated& violated);
 
+// That violation, and one for each of its further failures.
+std::vector<reports::Violation> violations_of(const NodeKind& kind, const Violated& violated);
+
 // Each with the innermost frames of its own code.
 std::vector<reports::Clue> clues_of(const std::vector<Autopsy::Wait>& waits);
 

@@ -447,6 +447,8 @@ RunResult Runner::result() {
   if (const auto& last = checker_->verdict().violated()) broken.add(*last);
   for (Violated one : broken.all()) {
     one.sentence = with_names(one.sentence, scenario_->cluster.names);
+    for (FurtherFailure& also : one.also)
+      also.sentence = with_names(also.sentence, scenario_->cluster.names);
     (result.violated ? result.further_violations.emplace_back() : result.violated.emplace()) = one;
   }
   result.not_judged = is_given_up_ && !result.violated ? kTooLong : checker_->verdict().not_judged;

@@ -2,6 +2,7 @@
 // the test that runs at each of its starts. Its runs are made by warm workers.
 #pragma once
 
+#include <atomic>
 #include <functional>
 #include <utility>
 

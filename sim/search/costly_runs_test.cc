@@ -293,37 +293,13 @@ TEST_CASE("costly runs: an exception of the simulator is no violation, and ends 
 
 TEST_CASE("costly runs: the search near a failure ends when its time is up") {
   const ScriptedKind kind;
-  KnownFailure fixed{"invariant", "gone", kind.two_crashes, {}};
+  SoughtFailure fixed{{"invariant", "gone"}, kind.two_crashes, {}};
   const auto search = [&] { return search_nearby(kind, fixed, 5, {}, [](const std::string&) {}); };
   const NearbySearch whole = search();
   CHECK((whole.runs == 5 && !whole.is_cut_short));
   fixed.search_us = 0;
   const NearbySearch cut = search();
   CHECK((cut.runs == 1 && cut.is_cut_short));
-}
-
-TEST_CASE("costly runs: a known failure of 0.3.0 gets the place of what it replays, once") {
-  ScriptedKind kind;
-  FailureFile file;
-  file.check = "always_alive";
-  file.place = "log.c:7";
-  file.scenario = "gone.json";
-  file.version = "0.3.0";
-  file.shrunk = write_scenario(kind.format(), kind.two_crashes);
-  file.is_known = true;
-  std::string sentence = "log.c:9: it fails";
-  bool moves = true;
-  SUBCASE("a crash") {}
-  SUBCASE("a crash that has moved already") { file.grouping = 2, moves = false; }
-  SUBCASE("an assertion at its line") { file.check = reports::kAssertionCheck, sentence[6] = '7'; }
-  SUBCASE("an assertion at another line") { file.check = reports::kAssertionCheck, moves = false; }
-  kind.on_start = [&](const Start& start) {
-    start.verdict.violate({file.check, "", sentence, Time(), {}, {}, "new name"});
-  };
-  const reports::KeptFailure kept =
-      run_kept(kind, "f", {{"f", file}}, {}, [](const std::string&) {});
-  CHECK(kept.place == (moves ? "new name" : "log.c:7"));
-  CHECK(kept.fails_sweep() == !moves);
 }
 
 }  // namespace quorate::sim::costly_runs_test

@@ -1,11 +1,14 @@
 #include "sim/search/failure_file.h"
 
+#include <algorithm>
 #include <filesystem>
+#include <string_view>
 
 #include "reports/json_parts.h"
 #include "reports/utf8.h"
 #include "sim/json/json_mapping.h"
 #include "sim/json/json_text.h"
+#include "sim/search/failure_place.h"
 
 namespace quorate::sim {
 
@@ -13,9 +16,16 @@ namespace {
 
 bool is_failure_file(const JsonMapping& json) { return json.has("check") && json.has("scenario"); }
 
+// All that map_failure_file() may read.
+constexpr std::string_view kFailureKeys[] = {
+    "check",   "place",  "message",          "grouping",  "scenario", "seed",
+    "mistake", "commit", "version",          "build_ids", "mended",   "known",
+    "reason",  "rates",  "known_assertions", "rare",      "real",     "shrunk"};
+
 void map_failure_file(const JsonMapping& json, FailureFile& file) {
   json["check"].text(file.check);
   json["place"].text(file.place);
+  if (json.has("message", !file.message.empty())) json["message"].text(file.message);
   if (json.has("grouping", file.grouping > 1)) json["grouping"].count(file.grouping, 1);
   json["scenario"].text(file.scenario);
   json["seed"].count(file.seed);
@@ -35,25 +45,55 @@ void map_failure_file(const JsonMapping& json, FailureFile& file) {
     json["shrunk"].nested_json(file.shrunk, "the shrunk scenario");
 }
 
+FailureFile failure_file_of(const reading::JsonValue& whole, const JsonMapping& json) {
+  FailureFile file;
+  map_failure_file(json, file);
+  reading::JsonObject others = *whole.object();
+  std::erase_if(others, [](const reading::JsonMember& member) {
+    return std::ranges::count(kFailureKeys, member.key) > 0;
+  });
+  if (!others.empty()) file.other_keys = reading::json_line(others);
+  return file;
+}
+
 }  // namespace
+
+std::string rate_name(const FailureFile& file, const std::string& scenario) {
+  return file.check == reports::kTestCheck ? scenario : plain_path(scenario);
+}
+
+reports::Rates rates_in(const FailureFile& file) {
+  reports::Rates rates;
+  for (const auto& [scenario, rate] : file.rates) {
+    if (file.check == reports::kTestCheck && scenario != file.scenario) continue;
+    reports::Rate& best = rates[rate_name(file, scenario)];
+    if (rate.runs > best.runs) best = rate;
+  }
+  return rates;
+}
 
 FailureFile read_failure_file(const std::string& path) {
   const reading::JsonValue whole = reading::parse_json(reading::bytes_of_json_file(path), path);
   const JsonMapping json(whole, reading::Place(path));
   json.require(is_failure_file(json),
                "this is not a kept failure; give --failures a folder of its own");
-  FailureFile file;
-  map_failure_file(json, file);
-  return file;
+  return failure_file_of(whole, json);
 }
 
 std::string failure_file_text(const FailureFile& file) {
   FailureFile plain = file;
-  for (std::string* text :
-       {&plain.check, &plain.place, &plain.scenario, &plain.mistake, &plain.commit, &plain.version})
+  for (std::string* text : {&plain.check, &plain.place, &plain.message, &plain.scenario,
+                            &plain.mistake, &plain.commit, &plain.version})
     *text = reports::printable(*text);
   for (std::string& id : plain.build_ids) id = reports::printable(id);
-  return reading::json_text(mapped_json(plain, map_failure_file));
+  reading::JsonValue json = mapped_json(plain, map_failure_file);
+  if (file.other_keys.empty()) return reading::json_text(json);
+  // They follow the reason, which is the user's, too.
+  const reading::JsonValue others = reading::parse_json(file.other_keys, "the other keys");
+  auto& members = std::get<reading::JsonObject>(json.held);
+  members.insert(std::ranges::find(members, "reason", &reading::JsonMember::key) + 1,
+                 others.object()->begin(), others.object()->end());
+  return reading::json_text(json);
 }
 
 std::optional<FailureFile> read_if_failure_file(const std::string& path) {
@@ -64,9 +104,7 @@ std::optional<FailureFile> read_if_failure_file(const std::string& path) {
   const reading::JsonValue whole = reading::parse_json(text, path);
   const JsonMapping json(whole, reading::Place(path));
   if (!is_failure_file(json)) return {};
-  FailureFile file;
-  map_failure_file(json, file);
-  return file;
+  return failure_file_of(whole, json);
 }
 
 }  // namespace quorate::sim

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -12,8 +13,10 @@
 namespace quorate::sim {
 
 struct FailureFile {
-  // After 0.3.0, programs' assertions, crashes and failed tests got other places.
-  static constexpr int kPresentGrouping = 2;
+  // The rules by which failures get their places. 2: programs' assertions, crashes and failed tests
+  // have names. 3: names have their role and program, or the way in which a value was lost.
+  static constexpr int kNamedGrouping = 2;
+  static constexpr int kPresentGrouping = 3;
 
   std::string check;
   std::string place;
@@ -32,15 +35,27 @@ struct FailureFile {
   std::vector<std::string> known_assertions = {};  // after which its run goes on
   int grouping = 1;                                // the rules that gave it its place
   std::optional<reports::Confirmation> real = {};  // of the last sweep with --real
+  std::string message = {};     // in the run that it replays; only if the place names a line
+  std::string other_keys = {};  // its user's, or a later release's, as the text of a JSON object
 
   // Before 0.3.0 that disk was the default for programs.
   bool had_strict_disk() const { return version == "0.2.0" && !build_ids.empty(); }
-  // Before 0.3.0 the crashes of a program had one place, and so had histories without an order.
-  bool has_coarse_place() const {
-    return grouping < kPresentGrouping && (version.empty() || version == "0.2.0");
+  // Release 0.4.0 gave the failures of tests names, but wrote no `grouping` for them.
+  bool is_grouped_by_sentence() const {
+    return grouping < kNamedGrouping && (version.empty() || version < "0.4");
   }
+  // Before 0.3.0 the crashes of a program had one place, and so had histories without an order.
+  bool has_coarse_place() const { return is_grouped_by_sentence() && version != "0.3.0"; }
   friend bool operator==(const FailureFile&, const FailureFile&) = default;
 };
+
+using FailureFiles = std::map<std::string, FailureFile>;  // by path
+
+// The name under which a sweep looks for the rate of a scenario that the file names so.
+std::string rate_name(const FailureFile& file, const std::string& scenario);
+// Its rates, by those names. Earlier releases wrote paths as they were typed, and gave a test's
+// failure a rate for every other test.
+reports::Rates rates_in(const FailureFile& file);
 
 // Throws ScenarioError with file, place and cause.
 FailureFile read_failure_file(const std::string& path);

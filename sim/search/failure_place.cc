@@ -87,11 +87,29 @@ std::string failure_place(const Violated& violated, const Scenario& scenario) {
   return reports::printable(file) + ':' + std::to_string(source->line);
 }
 
+std::vector<Violated> failures_in(const Violated& violated) {
+  Violated one = violated;
+  one.also.clear();
+  std::vector<Violated> all{one};
+  for (const FurtherFailure& further : violated.also) {
+    one.anomaly = further.anomaly;
+    one.sentence = further.sentence;
+    all.push_back(one);
+  }
+  return all;
+}
+
 std::string project_path(const std::string& path) {
   const std::string normal = std::filesystem::path(path).lexically_normal().string();
   std::error_code error;
   const std::string folder = (std::filesystem::current_path(error) / "").string();
   return !error && normal.starts_with(folder) ? normal.substr(folder.size()) : normal;
+}
+
+std::string plain_path(const std::string& path) {
+  std::error_code error;
+  const std::string inner = project_path(std::filesystem::absolute(path, error).string());
+  return error || inner.starts_with('/') ? project_path(path) : inner;
 }
 
 }  // namespace quorate::sim

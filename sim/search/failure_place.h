@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "reports/sweep_result.h"
 #include "sim/check/verdict.h"
@@ -16,9 +17,14 @@ namespace quorate::sim {
 //   "* wrote * to its log although it had arrived damaged".
 std::string failure_place(const Violated& violated, const Scenario& scenario);
 
+// Each failure of a run as a violation of its own: the first, and then those of Violated::also.
+std::vector<Violated> failures_in(const Violated& violated);
+
 using reports::is_expectation;
 
 // Without "." and "..", and relative if it is below the working directory: as a code host knows it.
 std::string project_path(const std::string& path);
+// The same for a path that is relative to the working directory, and may lead back into it.
+std::string plain_path(const std::string& path);
 
 }  // namespace quorate::sim

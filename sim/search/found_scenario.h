@@ -22,4 +22,13 @@ inline std::string about_found(const char* how, const NodeKind& kind, const Scen
                         kLongest);
 }
 
+// The sentence in that text. Empty for a scenario that no search has found.
+inline std::string sentence_of(const Scenario& found) {
+  const std::string& about = found.about;
+  const std::size_t colon = about.find(": ", about.find(", seed "));
+  if (colon == about.npos) return {};
+  const std::string sentence = about.substr(colon + 2);
+  return sentence.ends_with('.') ? sentence.substr(0, sentence.size() - 1) : sentence;
+}
+
 }  // namespace quorate::sim

@@ -5,9 +5,13 @@
 #include <utility>
 
 #include "sim/check/eventually_serves.h"
+#include "sim/json/json_text.h"
 #include "sim/json/scenario_error.h"
+#include "sim/scenario/scenario_format.h"
 #include "sim/scenario/scenario_json.h"
 #include "sim/search/failure_place.h"
+#include "sim/search/failure_story.h"
+#include "sim/search/found_scenario.h"
 #include "sim/search/scenario_source.h"
 #include "sim/search/shrink.h"
 
@@ -25,87 +29,214 @@ std::optional<std::int64_t> search_us(const SweepOptions& options, std::size_t f
   return std::max<std::int64_t>(*sweep_us / 2, 1'000'000) / static_cast<std::int64_t>(failures);
 }
 
-KnownFailure known_from(const NodeKind& kind, const std::string& path, const FailureFile& file) {
-  KnownFailure known{file.check, file.place, {}, {}, file.has_coarse_place()};
-  known.has_old_place = (!kind.shares_process() || file.check == EventuallyServes::kAbout.name) &&
-                        file.grouping < FailureFile::kPresentGrouping;
-  if (!file.shrunk.empty()) known.shrunk = read_scenario(kind.format(), file.shrunk, path);
-  try {
-    known.original = with_seed(find_scenario(kind, file.scenario), file.seed);
-  } catch (const ScenarioError&) {
-    known.original.reset();  // renamed or removed since then
-  }
-  for (std::optional<Scenario>* const run : {&known.shrunk, &known.original})
-    if (*run && file.had_strict_disk()) (*run)->disk.is_strict = true;
-  return known;
+RecordedFailure::Rules rules_of(const NodeKind& kind, const FailureFile& file) {
+  using enum RecordedFailure::Rules;
+  if (file.grouping >= FailureFile::kPresentGrouping) return present;
+  if (file.has_coarse_place()) return coarse;
+  const bool was_named_later =
+      !kind.shares_process() || file.check == EventuallyServes::kAbout.name;
+  return was_named_later && file.is_grouped_by_sentence() ? sentences : shorter_names;
 }
 
-std::optional<FailingRun> run_again(const NodeKind& kind, const std::optional<Scenario>& scenario,
-                                    const Jobs& jobs, reports::KeptFailure& kept) {
-  std::optional<FailingRun> failing;
-  const auto order = [&](std::size_t) { return RunOrder{*scenario, scenario->seed}; };
-  run_all(kind, scenario ? 1 : 0, order, jobs, [&](std::size_t, const RunResult& result) {
-    if (result.violated) failing = {*scenario, *result.violated};
-    kept.is_given_up = kept.is_given_up || result.is_given_up();
-    if (result.is_given_up()) kept.reason = result.cannot_run;
-    return false;
-  });
-  return failing;
-}
-
-std::optional<FailingRun> search_near(const NodeKind& kind, const FailureFile& file,
-                                      const KnownFailure& known, const Jobs& jobs,
-                                      const Doing& doing, reports::KeptFailure& kept) {
-  NearbySearch search =
-      search_nearby(kind, known, file.is_mended ? kRunsNearMended : kNearbyRuns, jobs, doing);
-  if (search.found || !jobs.is_interrupted()) kept.nearby_runs = search.runs;
-  const auto rate = file.rates.find(file.scenario);
-  kept.is_cut_short =
-      search.is_cut_short &&
-      (rate == file.rates.end() || is_rare(rate->second.failed, rate->second.runs, search.runs));
-  return std::move(search.found);
-}
-
-bool is_known_in(const std::map<std::string, FailureFile>& folder, const FailingRun& run) {
-  const std::string place = failure_place(run.violated, run.scenario);
-  return std::ranges::any_of(folder, [&](const auto& one) {
-    return one.second.is_known && one.second.check == run.violated.check &&
-           one.second.place == place;
-  });
-}
-
-// Where a check rests on a clause, shrinking keeps only the check.
-bool is_own(const KnownFailure& known, const FailingRun& run) {
-  return known.matches(run.violated, run.scenario) ||
-         (run.violated.check == known.check && !run.violated.clause.empty());
-}
-
-// The place that 0.3.0 gave a crash or a failed test can't be derived any more.
-bool may_have_moved(const KnownFailure& known, const Violated& violated) {
-  return known.has_old_place && violated.check == known.check && violated.clause.empty() &&
-         violated.requests.empty() && violated.check != reports::kAssertionCheck;
-}
-
-struct Minimal {
-  Shrunk shrunk;
-  bool is_rare = false;
-};
-
-// Nothing after an interrupt: a file that is half shrunk would stay so.
-std::optional<Minimal> minimal_of(const NodeKind& kind, const Scenario& failing, KnownFailure known,
-                                  const Jobs& jobs, const Doing& doing) {
-  // A copy of a wrong expectation would go on failing after the scenario has been corrected.
-  if (is_expectation(known.check) || jobs.is_interrupted()) return {};
-  const auto tell = [&](const std::string& is, std::uint64_t /*runs*/) {
-    doing("shrinking a failure of " + known.check + ": " + is + " left");
+// The system, or one of its roles, is now tested without a fault of this scenario.
+bool has_left_out_fault(const ScenarioFormat& format, const reading::JsonValue& scenario) {
+  const auto member = [](const reading::JsonValue& of, const char* key) {
+    return of.object() != nullptr ? reading::find(*of.object(), key) : nullptr;
   };
-  std::optional<Shrunk> shrunk = shrink(kind, failing, failing.seed, {jobs.interrupted, tell});
-  if (!shrunk) return {};
-  known.shrunk = shrunk->scenario;
-  const bool is_seldom = is_rare(kind, known, jobs, doing);
-  if (jobs.is_interrupted()) return {};
-  return Minimal{std::move(*shrunk), is_seldom};
+  const reading::JsonValue* const faults = member(scenario, "faults");
+  if (faults == nullptr || faults->list() == nullptr) return false;
+  std::vector<Offers> all{format.offers()};
+  for (const Role& role : format.roles()) all.push_back(role.offers);
+  return std::ranges::any_of(*faults->list(), [&](const reading::JsonValue& fault) {
+    const reading::JsonValue* const word = member(fault, "fault");
+    if (word == nullptr || word->text() == nullptr) return false;
+    const auto row = std::ranges::find(kFaultRows, *word->text(), &FaultRow::word);
+    return row != kFaultRows.end() && std::ranges::any_of(all, [&](const Offers& offers) {
+             return offers.without.contains(row->kind);
+           });
+  });
 }
+
+// Without any run if this sweep can't show the failure.
+SoughtFailure sought_by(const NodeKind& kind, const std::string& path, const FailureFile& file) {
+  SoughtFailure sought{{file.check, file.place, file.message, rules_of(kind, file)}, {}, {}};
+  if (!kind.covers(file.scenario)) return sought;
+  try {
+    if (!file.shrunk.empty()) sought.shrunk = read_scenario(kind.format(), file.shrunk, path);
+  } catch (const ScenarioError&) {
+    if (has_left_out_fault(kind.format(), reading::parse_json(file.shrunk, path))) return sought;
+    throw;
+  }
+  if (sought.shrunk && file.message.empty()) sought.record.message = sentence_of(*sought.shrunk);
+  try {
+    sought.original = with_seed(find_scenario(kind, file.scenario), file.seed);
+  } catch (const ScenarioError&) {
+    sought.original.reset();  // renamed or removed since then
+  }
+  for (std::optional<Scenario>* const run : {&sought.shrunk, &sought.original})
+    if (*run && file.had_strict_disk()) (*run)->disk.is_strict = true;
+  return sought;
+}
+
+std::optional<Shrunk> shrunk_run(const NodeKind& kind, const Scenario& failing,
+                                 const std::string& check, const Jobs& jobs, const Doing& doing) {
+  // A copy of a wrong expectation would go on failing after the scenario has been corrected.
+  if (is_expectation(check) || jobs.is_interrupted()) return {};
+  const auto tell = [&](const std::string& is, std::uint64_t /*runs*/) {
+    doing("shrinking a failure of " + check + ": " + is + " left");
+  };
+  return shrink(kind, failing, failing.seed, {jobs.interrupted, tell});
+}
+
+// The sought failure, as a shrunk run shows it.
+Violated failure_in(const Shrunk& shrunk, const SoughtFailure& sought) {
+  return sought.record.find_in(shrunk.violated, shrunk.scenario).value_or(shrunk.violated);
+}
+
+// One kept file in one sweep.
+class KeptRuns {
+ public:
+  // All must outlive it. It fills in `kept`.
+  KeptRuns(const NodeKind& kind, const FailureFile& file, reports::KeptFailure& kept,
+           const SweepOptions& options, const Doing& doing)
+      : kind_(kind),
+        file_(file),
+        kept_(kept),
+        options_(options),
+        doing_(doing),
+        sought_(sought_by(kind, kept.file, file)) {}
+
+  // Makes the file's own runs, until one shows its failure.
+  void replay(const std::vector<KeptRuns>& folder) {
+    if (!can_run()) return;
+    doing_("running " + kept_.file);
+    sought_.search_us = search_us(options_, folder.size());
+    for (const KeptRuns& other : folder)
+      if (&other != this && names_line(file_.place) && sought_.record.is_twin_of(other.record()))
+        sought_.record.places_of_twins.push_back(other.kept_.place);
+    run(sought_.shrunk);
+    has_failing_shrunk_ = own_.has_value();
+    if (!own_) run(sought_.original);
+  }
+
+  // Its place is settled after replay() if this is 0, and may still move if it is 1.
+  int turn() const { return own_ ? 0 : others_.empty() ? 1 : 2; }
+
+  // A known failure in its run must not keep a fixed one failing, nor a known one hide a new one.
+  void conclude(const KnownFailures& known) {
+    if (!own_ && !new_failure(known) && can_run() && !kept_.is_given_up) search_near(known);
+    const std::optional<Shown> other = own_ && !file_.is_known ? std::nullopt : new_failure(known);
+    if (!own_ && !other) return;
+    kept_.is_played = true;
+    kept_.is_given_up = false;
+    kept_.reason.clear();
+    kept_.shows_another = other.has_value();
+    if (other)
+      tell(*other);
+    else if (!shrink_own())
+      tell(*own_);
+  }
+
+ private:
+  struct Shown {
+    FailingRun run;
+    Violated failure;  // one of that run
+  };
+
+  const RecordedFailure& record() const { return sought_.record; }
+  bool can_run() const {
+    return (sought_.shrunk || sought_.original) && !options_.jobs.is_interrupted();
+  }
+
+  void run(const std::optional<Scenario>& scenario) {
+    const auto order = [&](std::size_t) { return RunOrder{*scenario, scenario->seed}; };
+    run_all(kind_, scenario ? 1 : 0, order, options_.jobs, [&](std::size_t, const RunResult& run) {
+      if (run.violated) add({*scenario, run});
+      kept_.is_given_up = kept_.is_given_up || run.is_given_up();
+      if (run.is_given_up()) kept_.reason = run.cannot_run;
+      return false;
+    });
+  }
+
+  void add(FailingRun run) {
+    const Violated violated = *run.result.violated;
+    if (const std::optional<Violated> own = record().find_in(violated, run.scenario)) {
+      kept_.place = sought_.record.place = failure_place(*own, run.scenario);
+      kept_.message = own->sentence;
+      if (!violated.also.empty()) others_.push_back(run);
+      own_ = {std::move(run), *own};
+    } else if (sought_.is_as_shrunk(kind_, violated)) {
+      own_ = {std::move(run), violated};
+    } else {
+      others_.push_back(std::move(run));
+    }
+  }
+
+  std::optional<Shown> new_failure(KnownFailures known) const {
+    known.add(kept_.check, kept_.place);  // which the search may just have moved
+    for (const FailingRun& run : others_)
+      if (std::optional<Violated> one = known.first_new(*run.result.violated, run.scenario))
+        return Shown{run, std::move(*one)};
+    return {};
+  }
+
+  void search_near(const KnownFailures& known) {
+    const Jobs& jobs = options_.jobs;
+    sought_.known = known;
+    const std::uint64_t runs = is_expectation(file_.check) ? 0
+                               : file_.is_mended           ? kRunsNearMended
+                                                           : kNearbyRuns;
+    NearbySearch search = search_nearby(kind_, sought_, runs, jobs, doing_);
+    kept_.is_played = search.found || !jobs.is_interrupted();
+    if (kept_.is_played) kept_.nearby_runs = search.runs;
+    const auto rate = kept_.rates.find(rate_name(file_, file_.scenario));
+    kept_.is_cut_short =
+        search.is_cut_short &&
+        (rate == kept_.rates.end() || is_rare(rate->second.failed, rate->second.runs, search.runs));
+    if (search.found) add(std::move(*search.found));
+  }
+
+  // True if the file gets a new shrunk run, whose story is then told.
+  bool shrink_own() {
+    // Before 0.2.0 an interrupted sweep wrote as `shrunk` whatever it had by then.
+    if (!own_ || (has_failing_shrunk_ && !file_.version.empty())) return false;
+    const Jobs& jobs = options_.jobs;
+    std::optional<Shrunk> shrunk = shrunk_run(kind_, own_->run.scenario, file_.check, jobs, doing_);
+    if (!shrunk || (has_failing_shrunk_ && shrunk->is == shrunk->was)) return false;
+    sought_.shrunk = shrunk->scenario;
+    const bool is_seldom = is_rare(kind_, sought_, jobs, doing_);
+    if (jobs.is_interrupted()) return false;  // a file that is half shrunk would stay so
+
+    const Violated failure = failure_in(*shrunk, sought_);
+    Scenario& scenario = shrunk->scenario;
+    kept_.shrunk = write_scenario(kind_.format(), scenario);
+    kept_.is_rare = is_seldom;
+    if (!kept_.message.empty()) kept_.message = failure.sentence;
+    scenario.file = kept_.file;
+    kept_.story =
+        story_about(kind_, scenario, failure, file_.is_known,
+                    story_of(kind_, scenario, scenario.seed, shrunk->violated, options_.history));
+    return true;
+  }
+
+  void tell(const Shown& shown) {
+    const Scenario& scenario = shown.run.scenario;
+    reports::ReplayResult& story = kept_.story.emplace(
+        story_about(kind_, scenario, shown.failure, file_.is_known && !kept_.shows_another,
+                    story_of(kind_, scenario, scenario.seed, shown.run.result, options_.history)));
+    if (!shown.run.is_in_file) story.repro = story.shrink = "";
+  }
+
+  const NodeKind& kind_;
+  const FailureFile& file_;
+  reports::KeptFailure& kept_;
+  const SweepOptions& options_;
+  const Doing& doing_;
+  SoughtFailure sought_;
+  std::optional<Shown> own_;        // the file's failure
+  std::vector<FailingRun> others_;  // the runs that have any other failure
+  bool has_failing_shrunk_ = false;
+};
 
 }  // namespace
 
@@ -119,87 +250,61 @@ reports::KeptFailure kept_entry(const std::string& path, const FailureFile& file
           .is_rare = file.is_rare,
           .is_known = file.is_known,
           .known_reason = file.reason,
-          .rates = file.rates};
+          .rates = rates_in(file)};
 }
 
-std::vector<std::string> known_assertions_in(const std::vector<reports::KeptFailure>& kept) {
-  std::multimap<std::uint64_t, std::string> by_rate;
-  for (const reports::KeptFailure& one : kept) {
-    if (!one.is_known || one.check != reports::kAssertionCheck) continue;
-    std::uint64_t failed = 0, runs = 0;
-    for (const auto& [scenario, rate] : one.rates) failed += rate.failed, runs += rate.runs;
-    by_rate.emplace(runs == 0 ? 0 : 1'000'000 * failed / runs, one.place);
-  }
-  std::vector<std::string> messages;
-  for (const auto& [rate, message] : by_rate) messages.push_back(message);
-  return messages;
-}
-
-reports::KeptFailure run_kept(const NodeKind& kind, const std::string& path,
-                              const std::map<std::string, FailureFile>& folder,
-                              const SweepOptions& options, const Doing& doing) {
-  const FailureFile& file = folder.at(path);
-  if (!kind.covers(file.scenario)) return kept_entry(path, file);
-  const Jobs& jobs = options.jobs;
-  KnownFailure known = known_from(kind, path, file);
-  known.search_us = search_us(options, folder.size());
-  reports::KeptFailure kept = kept_entry(path, file);
-  if ((!known.shrunk && !known.original) || jobs.is_interrupted()) return kept;
-
-  doing("running " + path);
-  // A known failure in its run must not keep a fixed one failing.
-  const auto run = [&](const std::optional<Scenario>& scenario) {
-    std::optional<FailingRun> one = run_again(kind, scenario, jobs, kept);
-    if (one && !file.is_known && !is_own(known, *one) && is_known_in(folder, *one)) one.reset();
-    return one;
-  };
-  std::optional<FailingRun> failing = run(known.shrunk);
-  const bool has_failing_shrunk = failing.has_value();
-  if (!failing) failing = run(known.original);
-  if (kept.is_given_up && !failing) return kept;
-  kept.is_given_up = false;
-  kept.reason.clear();
-  const bool has_moved = failing && may_have_moved(known, failing->violated);
-  if (!failing && !is_expectation(file.check))
-    failing = search_near(kind, file, known, jobs, doing, kept);
-  kept.is_played = failing || !jobs.is_interrupted();
-  if (!failing) return kept;
-
-  if (has_moved || known.matches(failing->violated, failing->scenario))
-    kept.place = known.place = failure_place(failing->violated, failing->scenario);
-  kept.shows_another = file.is_known && !is_own(known, *failing) && !is_known_in(folder, *failing);
-
-  // Before 0.2.0 an interrupted sweep wrote as `shrunk` whatever it had by then.
-  const bool is_finished = has_failing_shrunk && !file.version.empty();
-  std::optional<Minimal> minimal;
-  if (!is_finished && failing->violated.check == file.check)
-    minimal = minimal_of(kind, failing->scenario, known, jobs, doing);
-  if (minimal && (!has_failing_shrunk || minimal->shrunk.is != minimal->shrunk.was)) {
-    kept.shrunk = write_scenario(kind.format(), minimal->shrunk.scenario);
-    kept.is_rare = minimal->is_rare;
-    failing = {std::move(minimal->shrunk.scenario), minimal->shrunk.violated};
-    failing->scenario.file = path;
-  }
-  kept.story =
-      story_of(kind, failing->scenario, failing->scenario.seed, failing->violated, options.history);
-  if (!failing->is_in_file) kept.story->repro = kept.story->shrink = "";
+std::vector<reports::KeptFailure> kept_entries(const FailureFiles& folder) {
+  std::vector<reports::KeptFailure> kept;
+  for (const auto& [path, file] : folder) kept.push_back(kept_entry(path, file));
   return kept;
 }
 
-bool shrink_failure(const NodeKind& kind, const std::vector<Scenario>& scenarios,
-                    const reports::SweepResult& result, reports::Failure& failure,
-                    const SweepOptions& options, const Doing& doing) {
-  const reports::KeptFailure* kept = kept_of(failure, result);
-  if (!failure.first || !failure.shrunk.empty() || (kept != nullptr && kept->story)) return false;
-  if (is_tolerated(failure)) return false;
-  const Scenario original = with_seed(scenarios[failure.quickest.scenario], failure.quickest.seed);
-  KnownFailure known{failure.check, failure.place, {}, original};
-  known.search_us = search_us(options, result.failures.size());
-  const std::optional<Minimal> minimal = minimal_of(kind, original, known, options.jobs, doing);
-  if (!minimal) return false;
-  failure.shrunk = write_scenario(kind.format(), minimal->shrunk.scenario);
-  failure.is_rare = minimal->is_rare;
-  return true;
+std::vector<reports::KeptFailure> run_kept(
+    const NodeKind& kind, const FailureFiles& folder, const SweepOptions& options,
+    const Doing& doing,
+    const std::function<void(const std::vector<reports::KeptFailure>&)>& on_failure) {
+  std::vector<reports::KeptFailure> kept = kept_entries(folder);
+  std::vector<KeptRuns> files;
+  for (reports::KeptFailure& one : kept)
+    files.emplace_back(kind, folder.at(one.file), one, options, doing);
+  for (KeptRuns& file : files) file.replay(files);
+
+  // Whether a run has a new failure depends on the places of all files, so these are settled first.
+  std::multimap<int, std::size_t> by_turn;
+  for (std::size_t i = 0; i < files.size(); ++i) by_turn.emplace(files[i].turn(), i);
+  KnownFailures known(kept);
+  for (const auto& [turn, i] : by_turn) {
+    const std::string place = kept[i].place;
+    files[i].conclude(known);
+    if (kept[i].place != place) known = KnownFailures(kept);
+    if (kept[i].fails_sweep()) on_failure(kept);
+  }
+  return kept;
+}
+
+void shrink_failures(const NodeKind& kind, const std::vector<Scenario>& scenarios,
+                     reports::SweepResult& result, const SweepOptions& options,
+                     const Doing& doing) {
+  std::map<reports::QuickestRun, std::optional<Shrunk>> by_run;  // which may have several failures
+  for (reports::Failure& failure : result.failures) {
+    const reports::KeptFailure* const kept = kept_of(failure, result);
+    if (!failure.first || !failure.shrunk.empty() || (kept != nullptr && kept->story)) continue;
+    if (is_tolerated(failure)) continue;
+    const Scenario original =
+        with_seed(scenarios[failure.quickest.scenario], failure.quickest.seed);
+    const auto [entry, is_new] = by_run.try_emplace(failure.quickest);
+    std::optional<Shrunk>& shrunk = entry->second;
+    if (is_new) shrunk = shrunk_run(kind, original, failure.check, options.jobs, doing);
+    if (!shrunk) continue;
+    SoughtFailure sought{{failure.check, failure.place}, shrunk->scenario, original};
+    sought.search_us = search_us(options, result.failures.size());
+    const bool is_seldom = is_rare(kind, sought, options.jobs, doing);
+    if (options.jobs.is_interrupted()) return;  // a file that is half shrunk would stay so
+    failure.shrunk = write_scenario(kind.format(), shrunk->scenario);
+    failure.message = failure_in(*shrunk, sought).sentence;
+    failure.is_rare = is_seldom;
+    if (options.checkpoint) options.checkpoint(result);
+  }
 }
 
 }  // namespace quorate::sim

@@ -1,7 +1,7 @@
 // The runs that a folder of kept failures needs: trying a kept failure again, and shrinking.
 #pragma once
 
-#include <map>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -12,23 +12,21 @@
 
 namespace quorate::sim {
 
-// What is known of a file before it is run.
+// What is known of files before they are run.
 reports::KeptFailure kept_entry(const std::string& path, const FailureFile& file);
+std::vector<reports::KeptFailure> kept_entries(const FailureFiles& folder);
 
-// For NodeKind::add_known_assertions(). The rarest comes first, so that no other hides its rate.
-std::vector<std::string> known_assertions_in(const std::vector<reports::KeptFailure>& kept);
+// Makes the runs of each file and, if they do not show its failure, searches near them (nearby.h).
+// Shrinks the run that fails unless the file has it already. `on_failure` gets the entries so far
+// whenever one more fails the sweep. Throws ScenarioError if a shrunk scenario is not valid.
+std::vector<reports::KeptFailure> run_kept(
+    const NodeKind& kind, const FailureFiles& folder, const SweepOptions& options,
+    const Doing& doing,
+    const std::function<void(const std::vector<reports::KeptFailure>&)>& on_failure);
 
-// Makes the runs of that file of the folder and, if they pass, searches near them (nearby.h).
-// Shrinks the run that fails unless the file has it already. Throws ScenarioError if its shrunk
-// scenario is not valid.
-reports::KeptFailure run_kept(const NodeKind& kind, const std::string& path,
-                              const std::map<std::string, FailureFile>& folder,
-                              const SweepOptions& options, const Doing& doing);
-
-// Fills in `shrunk` and `is_rare` of `failure`, which is one of `result`, if its file will need
-// them. False if it has not: an interrupt leaves all of the work to a later sweep.
-bool shrink_failure(const NodeKind& kind, const std::vector<Scenario>& scenarios,
-                    const reports::SweepResult& result, reports::Failure& failure,
-                    const SweepOptions& options, const Doing& doing);
+// Fills in `shrunk`, `message` and `is_rare` of the failures whose files will need them, and gives
+// the result to `options.checkpoint` after each. An interrupt leaves the rest to a later sweep.
+void shrink_failures(const NodeKind& kind, const std::vector<Scenario>& scenarios,
+                     reports::SweepResult& result, const SweepOptions& options, const Doing& doing);
 
 }  // namespace quorate::sim

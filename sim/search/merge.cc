@@ -1,7 +1,9 @@
 #include "sim/search/merge.h"
 
 #include <algorithm>
+#include <iterator>
 #include <map>
+#include <tuple>
 
 #include "core/base/bad_input.h"
 #include "reports/words.h"
@@ -53,6 +55,14 @@ void add_scenario(reports::SweptScenario& sum, const reports::SweptScenario& par
 
 }  // namespace
 
+std::string known_difference(const std::vector<std::string>& one,
+                             const std::vector<std::string>& other) {
+  std::vector<std::string> files;
+  std::ranges::set_symmetric_difference(one, other, std::back_inserter(files));
+  if (files.empty()) return {};
+  return reading::shown(files.front(), 200) + " is a known failure in only one of them";
+}
+
 std::string sweep_difference(const reports::SweepResult& one, const reports::SweepResult& other) {
   std::string difference;
   const auto same = [&](const std::string& what, const std::string& here,
@@ -71,6 +81,8 @@ std::string sweep_difference(const reports::SweepResult& one, const reports::Swe
     same("the fingerprint of the system", one.system.fingerprint, other.system.fingerprint);
     same("--without", one.system.without, other.system.without);
   }
+  if (!one.system.arguments.empty() && !other.system.arguments.empty())
+    same("the command", one.system.arguments, other.system.arguments);
   same("the commit", one.commit, other.commit);
   same("the mistake", one.mistake, other.mistake);
   same("the plan", one.plan, other.plan);
@@ -84,12 +96,16 @@ std::string sweep_difference(const reports::SweepResult& one, const reports::Swe
     same("the fingerprint of " + here.file, reports::hex16(here.fingerprint),
          reports::hex16(there.fingerprint));
   }
+  if (difference.empty() && one.known_files && other.known_files)
+    return known_difference(*one.known_files, *other.known_files);
   return difference;
 }
 
 void add_part(reports::SweepResult& sum, const reports::SweepResult& part) {
   if (sum.version.empty()) sum.version = part.version;
-  if (sum.system.fingerprint.empty()) sum.system = part.system;
+  if (sum.system.fingerprint.empty() && sum.system.arguments.empty()) sum.system = part.system;
+  if (!sum.known_files) sum.known_files = part.known_files;
+  sum.grouping = std::min(sum.grouping, part.grouping);
   if (sum.runs == 0) sum.not_looked_at = part.not_looked_at;
   if (part.runs > 0) keep_common(sum.not_looked_at, part.not_looked_at);
   for (const reports::Probe& probe : part.probes) add_probe(sum, probe);
@@ -102,6 +118,8 @@ void add_part(reports::SweepResult& sum, const reports::SweepResult& part) {
   sum.runs += part.runs;
   sum.violations += part.violations;
   sum.not_judged += part.not_judged;
+  sum.runs_with_faults.finished += part.runs_with_faults.finished;
+  sum.runs_with_faults.ended_by_failure += part.runs_with_faults.ended_by_failure;
   sum.digest += part.digest;
   sum.seconds += part.seconds;
   if (part.unshown.shown_by.empty()) sum.unshown = {};
@@ -109,19 +127,22 @@ void add_part(reports::SweepResult& sum, const reports::SweepResult& part) {
     add_scenario(sum.scenarios[i], part.scenarios[i]);
   for (const reports::FaultPair& pair : part.fault_pairs) add_fault_pair(sum, pair);
   for (const reports::Failure& failure : part.failures) add_failure(sum, failure);
+  for (const reports::JointFailures& joint : part.joint_failures) add_joint_failures(sum, joint);
   for (const reports::KeptFailure& kept : part.kept) add_kept(sum, kept);
   for (std::size_t i = 0; i < sum.failures.size(); ++i) {
     if (gets_story(sum.failures, i)) continue;
     sum.failures[i].first.reset();
     sum.failures[i].shrunk.clear();
+    sum.failures[i].message.clear();
     sum.failures[i].is_rare = false;
   }
 }
 
 reports::SweepResult merge(const std::vector<ShardResult>& parts) {
-  // Results without a version or a system go with any, so all are compared with one that has them.
+  // What an older result does not state goes with any, so all are compared with the newest.
   const ShardResult& model = *std::ranges::min_element(parts, {}, [](const ShardResult& part) {
-    return std::pair(part.result.version.empty(), part.result.system.fingerprint.empty());
+    return std::tuple(!part.result.known_files, part.result.version.empty(),
+                      part.result.system.fingerprint.empty());
   });
   for (const ShardResult& part : parts)
     if (const std::string why = sweep_difference(model.result, part.result); !why.empty())

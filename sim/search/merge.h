@@ -20,6 +20,10 @@ reports::SweepResult merge(const std::vector<ShardResult>& parts);
 // "the commit is c1 in one and c2 in the other"; empty if both are parts of the same sweep.
 std::string sweep_difference(const reports::SweepResult& one, const reports::SweepResult& other);
 
+// The same for two sorted lists of the files of known failures.
+std::string known_difference(const std::vector<std::string>& one,
+                             const std::vector<std::string>& other);
+
 // Adds other runs of the same sweep. Leaves `shards` as it is.
 void add_part(reports::SweepResult& sum, const reports::SweepResult& part);
 

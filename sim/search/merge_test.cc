@@ -70,7 +70,8 @@ reports::SweepResult swept(const Arithmetic& nodes, Shard shard, std::uint64_t s
   for (FaultEntry& fault : scenario.faults) fault.node = "leader";
   const std::vector<Scenario> scenarios{scenario, scenario};
   Schedule schedule(scenarios, {.last_seed = seeds - 1, .shard = shard}, 1);
-  Tally tally(nodes, scenarios, false);
+  const KnownFailures none;
+  Tally tally(nodes, scenarios, none, false);
   for (std::vector<PlannedRun> round; !(round = schedule.next_round(0)).empty();)
     for (const PlannedRun& run : round) {
       schedule.played(run, 1);

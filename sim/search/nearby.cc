@@ -1,5 +1,6 @@
 #include "sim/search/nearby.h"
 
+#include <algorithm>
 #include <vector>
 
 #include "sim/search/failure_place.h"
@@ -14,13 +15,22 @@ namespace {
 constexpr std::uint64_t kEnoughHits = 5;
 constexpr std::uint64_t kSortsOfRun = 3;
 
+bool shrinks_by_check(const NodeKind& kind, const Violated& violated) {
+  return !violated.clause.empty() || kind.is_trusted();
+}
+
+// That of a lost value, which shrinking does keep.
+std::string cause_in(const std::string& place) {
+  return place.ends_with(')') ? place.substr(std::min(place.rfind('('), place.size())) : "";
+}
+
 // Ends after `hits` failing runs, and has the last of them; with fewer it has none.
-NearbySearch search_for_hits(const NodeKind& kind, const KnownFailure& failure, std::uint64_t runs,
+NearbySearch search_for_hits(const NodeKind& kind, const SoughtFailure& failure, std::uint64_t runs,
                              std::uint64_t hits, const Jobs& jobs, const Doing& doing) {
   struct Sort {
     Scenario scenario;
     bool is_in_file;
-    bool compares_place;  // shrinking keeps only the check
+    bool compares_place;  // shrinking may keep only the check
   };
   std::vector<Sort> sorts;
   if (failure.shrunk) sorts.push_back({*failure.shrunk, true, false});
@@ -36,19 +46,21 @@ NearbySearch search_for_hits(const NodeKind& kind, const KnownFailure& failure, 
   };
   const std::int64_t began_us = wall_us();
   run_all(kind, runs, order, jobs, [&](std::size_t nth, const RunResult& result) {
-    doing("searching near a failure of " + failure.check + ": run " +
+    doing("searching near a failure of " + failure.record.check + ": run " +
           std::to_string(++search.runs));
     const Sort& sort = sorts[nth % sorts.size()];
     const std::optional<Violated>& violated = result.violated;
-    const bool is_hit = violated && (sort.compares_place || violated->is_passed_over
-                                         ? failure.matches(*violated, sort.scenario)
-                                         : violated->check == failure.check);
+    const bool is_hit =
+        violated && violated->check == failure.record.check &&
+        (failure.record.find_in(*violated, sort.scenario) ||
+         (!sort.compares_place && !violated->is_passed_over && shrinks_by_check(kind, *violated) &&
+          failure.known.first_new(*violated, sort.scenario)));
     if (!is_hit || --hits > 0) {
       search.is_cut_short =
           search.runs < runs && failure.search_us && wall_us() - began_us >= *failure.search_us;
       return !search.is_cut_short;
     }
-    search.found = {sort.scenario, *result.violated, sort.is_in_file};
+    search.found = {sort.scenario, result, sort.is_in_file};
     search.found->scenario.seed = order(nth).seed;
     return false;
   });
@@ -57,20 +69,21 @@ NearbySearch search_for_hits(const NodeKind& kind, const KnownFailure& failure, 
 
 }  // namespace
 
-bool KnownFailure::matches(const Violated& violated, const Scenario& scenario) const {
-  if (violated.check != check) return false;
-  if (has_coarse_place && !violated.anomaly.empty()) return true;
-  const Violated unnamed{violated.check, {}, violated.sentence, {}};
-  return failure_place(violated, scenario) == place ||
-         (has_old_place && failure_place(unnamed, scenario) == place);
+bool SoughtFailure::is_as_shrunk(const NodeKind& kind, const Violated& violated) const {
+  if (!shrunk || violated.check != record.check || !shrinks_by_check(kind, violated)) return false;
+  const auto pattern = [this](const std::string& sentence) {
+    return failure_place({record.check, {}, sentence, {}}, *shrunk);
+  };
+  return pattern(violated.sentence) == pattern(sentence_of(*shrunk)) &&
+         cause_in(failure_place(violated, *shrunk)) == cause_in(record.place);
 }
 
-NearbySearch search_nearby(const NodeKind& kind, const KnownFailure& failure, std::uint64_t runs,
+NearbySearch search_nearby(const NodeKind& kind, const SoughtFailure& failure, std::uint64_t runs,
                            const Jobs& jobs, const Doing& doing) {
   return search_for_hits(kind, failure, runs, 1, jobs, doing);
 }
 
-bool is_rare(const NodeKind& kind, const KnownFailure& failure, const Jobs& jobs,
+bool is_rare(const NodeKind& kind, const SoughtFailure& failure, const Jobs& jobs,
              const Doing& doing) {
   return !search_for_hits(kind, failure, kNearbyRuns, kEnoughHits, jobs, doing).found;
 }

@@ -11,6 +11,8 @@
 #include <string>
 
 #include "sim/run/runs.h"
+#include "sim/search/known_failures.h"
+#include "sim/search/recorded_failure.h"
 
 namespace quorate::sim {
 
@@ -21,22 +23,21 @@ inline constexpr std::uint64_t kNearbyRuns = 1500;
 using Doing = std::function<void(const std::string& what)>;
 
 // A failure, and the runs that showed it: each scenario with its own seed.
-struct KnownFailure {
-  std::string check;
-  std::string place;
+struct SoughtFailure {
+  RecordedFailure record;
   std::optional<Scenario> shrunk;
   std::optional<Scenario> original;
-  bool has_coarse_place = false;  // as in FailureFile: then any anomaly of its check counts
-  bool has_old_place = false;     // of programs, by the grouping of 0.3.0
   std::optional<std::int64_t> search_us = {};  // the longest that a search near it may take
+  KnownFailures known = {};                    // a search passes over these
 
-  // By check and place.
-  bool matches(const Violated& violated, const Scenario& scenario) const;
+  // Shrinking may keep only the check. Then the shrunk run has another place than the failure, and
+  // this tells whether a violation is the one that it had when it was written.
+  bool is_as_shrunk(const NodeKind& kind, const Violated& violated) const;
 };
 
 struct FailingRun {
   Scenario scenario;  // with the seed of the run
-  Violated violated;
+  RunResult result;
   bool is_in_file = true;  // `scenario.file` names it, so a command can repeat the run
 };
 
@@ -48,11 +49,11 @@ struct NearbySearch {
 
 // Makes at most `runs` runs. Without a limit of time, the result does not depend on the number of
 // jobs.
-NearbySearch search_nearby(const NodeKind& kind, const KnownFailure& failure, std::uint64_t runs,
+NearbySearch search_nearby(const NodeKind& kind, const SoughtFailure& failure, std::uint64_t runs,
                            const Jobs& jobs, const Doing& doing);
 
 // Whether so few of the nearby runs fail that, after a change, all might pass by chance.
-bool is_rare(const NodeKind& kind, const KnownFailure& failure, const Jobs& jobs,
+bool is_rare(const NodeKind& kind, const SoughtFailure& failure, const Jobs& jobs,
              const Doing& doing);
 
 // The same, judged only by how many of the runs of its scenario have failed.

@@ -62,6 +62,20 @@ reports::SweepResult parse_result(const NodeKind& kind, std::string_view text,
   return sweep;
 }
 
+bool is_finished_result(const std::string& file) {
+  std::error_code none;
+  if (!std::filesystem::is_regular_file(file, none)) return false;
+  try {
+    const reading::JsonValue whole = reading::parse_json(
+        reading::bytes_of_json_file(file, kLargestResult), file, kLargestResult);
+    bool is_interrupted = false;
+    JsonMapping(whole, reading::Place(file))["interrupted"].flag(is_interrupted);
+    return !is_interrupted;
+  } catch (const ScenarioError&) {
+    return false;
+  }
+}
+
 std::vector<ShardResult> read_results(const NodeKind& kind, const std::vector<std::string>& paths) {
   std::vector<ShardResult> results;
   for (const std::string& path : paths) {

@@ -19,6 +19,9 @@ std::string result_file_name(Shard shard);
 reports::SweepResult parse_result(const NodeKind& kind, std::string_view text,
                                   const std::string& name);
 
+// False unless the file is a result of a sweep that has come to its end.
+bool is_finished_result(const std::string& file);
+
 // Reads these files, and the shard-*.json in these folders and below them. An empty file is left
 // out: it is what `--json >FILE` leaves of a shard that died. Throws ScenarioError, or BadInput if
 // there is no result at all.

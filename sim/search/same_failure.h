@@ -1,6 +1,8 @@
 // Whether two runs fail in the same way, for the searches that start from one failure.
 #pragma once
 
+#include <algorithm>
+
 #include "reports/sweep_result.h"
 #include "sim/run/broken_checks.h"
 #include "sim/run/node_kind.h"
@@ -10,10 +12,13 @@ namespace quorate::sim {
 
 // Mostly the check decides. What a scenario expects of its answers is one check for many things,
 // and with fewer requests it is soon missed in another way: there the words count, too. So do those
-// of a crash or a failed assertion, but for their data.
+// of a crash or a failed assertion, but for their data. Further failures must all be the same.
 inline bool is_same_failure(const NodeKind& kind, const Scenario& scenario, const Violated& one,
                             const Violated& other) {
   if (one.check != other.check) return false;
+  if (!std::ranges::is_permutation(one.also, other.also, {}, &FurtherFailure::anomaly,
+                                   &FurtherFailure::anomaly))
+    return false;
   if (is_expectation(one.check)) return one.sentence == other.sentence;
   if (!one.clause.empty() || kind.is_trusted()) return true;
   if (!one.anomaly.empty() || !other.anomaly.empty()) return one.anomaly == other.anomaly;

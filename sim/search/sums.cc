@@ -37,6 +37,7 @@ void add_broken_runs(reports::Failure& sum, const reports::Failure& part) {
   if (part.quickest < sum.quickest) {
     sum.quickest = part.quickest;
     sum.shrunk = part.shrunk;
+    sum.message = part.message;
     sum.is_rare = part.is_rare;
   }
   const auto key = [](const auto& one) { return one.scenario; };
@@ -99,6 +100,12 @@ void add_given_up(reports::GivenUp& sum, const reports::GivenUp& part) {
 void add_fault_pair(reports::SweepResult& sum, const reports::FaultPair& part) {
   const auto key = [](const auto& pair) { return std::tie(pair.one, pair.other); };
   insert_or_add(sum.fault_pairs, part, key,
+                [](auto& to, const auto& from) { to.runs += from.runs; });
+}
+
+void add_joint_failures(reports::SweepResult& sum, const reports::JointFailures& part) {
+  const auto key = [](const auto& one) { return std::tie(one.scenario, one.check, one.places); };
+  insert_or_add(sum.joint_failures, part, key,
                 [](auto& to, const auto& from) { to.runs += from.runs; });
 }
 

@@ -17,6 +17,7 @@ void add_requests(reports::SweepResult& sum, const reports::RequestCount& part);
 void add_longest(reports::LongestRun& sum, const reports::LongestRun& part);
 void add_given_up(reports::GivenUp& sum, const reports::GivenUp& part);
 void add_fault_pair(reports::SweepResult& sum, const reports::FaultPair& part);
+void add_joint_failures(reports::SweepResult& sum, const reports::JointFailures& part);
 
 // Returns the failure of `sum` that holds it now.
 const reports::Failure& add_failure(reports::SweepResult& sum, const reports::Failure& part);

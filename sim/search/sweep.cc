@@ -27,7 +27,7 @@ Sweeper::Sweeper(const NodeKind& kind, const std::vector<Scenario>& scenarios,
       options_(options),
       plan_(plan_for(kind, options.plan)),
       schedule_(scenarios, plan_, std::max(options.jobs.count, 1)),
-      tally_(kind, scenarios, options.history) {}
+      tally_(kind, scenarios, options.known, options.history) {}
 
 std::string Sweeper::continue_from(reports::SweepResult earlier) {
   const reports::SweepResult own = so_far();
@@ -142,6 +142,7 @@ reports::SweepResult Sweeper::result(bool is_interrupted) {
       plan.lasts_us || is_interrupted || is_spoiled_ ? schedule_.reached() : plan.last_seed;
   sum.jobs = jobs_;
   sum.commit = options_.commit;
+  sum.known_files = options_.known.files();
   sum.plan = plan_text(plan);
   sum.shards = {.count = plan.shard.count, .included = {plan.shard.number}};
   sum.seconds = static_cast<double>(took_us_) / 1e6;

@@ -33,6 +33,7 @@ struct SweepOptions {
   std::function<void(reports::SweepResult)> checkpoint = {};
   std::string commit = {};
   std::uint64_t build = 0;  // see reports::Resume
+  KnownFailures known = {};
 };
 
 // One sweep. All three arguments must outlive it.

@@ -1,14 +1,16 @@
 #include "sim/search/tally.h"
 
+#include <algorithm>
 #include <filesystem>
+#include <set>
 
 #include "core/base/bad_input.h"
 #include "sim/explain/replay.h"
 #include "sim/fault/variations.h"
-#include "sim/run/cannot_run.h"
-#include "sim/run/runs.h"
 #include "sim/scenario/scenario_json.h"
+#include "sim/search/failure_file.h"
 #include "sim/search/failure_place.h"
+#include "sim/search/failure_story.h"
 #include "sim/search/repository_path.h"
 #include "sim/search/scenario_source.h"
 #include "sim/search/sums.h"
@@ -26,28 +28,11 @@ FaultKindSet possible_faults(const Scenario& scenario) {
 
 }  // namespace
 
-reports::ReplayResult story_of(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed,
-                               const Violated& seen, bool history) {
-  reports::ReplayResult story;
-  try {
-    story = replay(kind, scenario, seed, {.history = history});
-    if (!story.violations.empty()) kind.diagnose(scenario, seen, story);
-  } catch (const CannotRun&) {  // an installed file has changed since
-    story.scenario = scenario.file;
-    story.seed = seed;
-    story.not_judged = kTooLong;
-  }
-  if (!story.violations.empty()) return story;
-  reports::Violation& violation = story.violations.emplace_back(violation_of(kind, seen));
-  if (story.not_judged == kTooLong) return story;  // it was interrupted, or its worker has died
-  if (!seen.sentence.ends_with(kNotAlone)) violation.sentence += kNotAlone;
-  story.repro.clear();
-  return story;
-}
-
-Tally::Tally(const NodeKind& kind, const std::vector<Scenario>& scenarios, bool history)
+Tally::Tally(const NodeKind& kind, const std::vector<Scenario>& scenarios,
+             const KnownFailures& known, bool history)
     : kind_(kind),
       scenarios_(scenarios),
+      known_(known),
       history_(history),
       probe_counts_(kind.traits().counted_probes.size()),
       spent_us_(scenarios.size()),
@@ -57,13 +42,14 @@ Tally::Tally(const NodeKind& kind, const std::vector<Scenario>& scenarios, bool 
   result_.system = kind.system_id();
   result_.scenario_noun = kind.traits().scenario_noun;
   result_.version = QUORATE_VERSION;
+  result_.grouping = FailureFile::kPresentGrouping;
   result_.mistake = kind.mistake();
   for (const std::string& name : kind.probes_of(scenarios)) result_.probes.push_back({name, 0});
   for (const Scenario& scenario : scenarios) {
     reports::SweptScenario& swept = result_.scenarios.emplace_back();
     swept.file = scenario.file;
     swept.about = scenario.about;
-    swept.path = project_path(scenario_path(kind, scenario.file));
+    swept.path = plain_path(scenario_path(kind, scenario.file));
     swept.fingerprint = reports::fingerprint_of(write_scenario(kind.format(), scenario));
     swept.is_swarm = is_swarm(scenario);
     runs_by_kinds_[possible_faults(scenario)] = 0;  // these could meet
@@ -102,18 +88,28 @@ bool Tally::add(const PlannedRun& run, const RunResult& result) {
 bool Tally::add_broken(const PlannedRun& run, const RunResult& result) {
   ++result_.violations;
   const bool is_first_of_scenario = ++result_.scenarios[run.scenario].violations == 1;
-  const Violated& violated = *result.violated;
-  const reports::Failure part{.check = violated.check,
-                              .place = failure_place(violated, scenarios_[run.scenario]),
-                              .broken = {{run.scenario, 1, {run.seed}}},
-                              .quickest = {result.happenings, run.scenario, run.seed},
-                              .extreme_runs = violated.is_at_extreme_speed ? 1U : 0U};
-  const reports::Failure& failure = add_failure(result_, part);
-  for (const reports::BrokenSeeds& broken : failure.broken)
-    if (broken.scenario == run.scenario && broken.seeds.front() == run.seed)
-      firsts_[{run.scenario, run.seed}] = result;
-  const auto index = static_cast<std::size_t>(&failure - result_.failures.data());
-  return is_first_of_scenario || (runs_of(failure) == 1 && gets_story(result_.failures, index));
+  std::set<std::string> places;
+  bool is_news = false;
+  for (const Violated& one : failures_in(*result.violated)) {
+    const reports::Failure part{.check = one.check,
+                                .place = failure_place(one, scenarios_[run.scenario]),
+                                .broken = {{run.scenario, 1, {run.seed}}},
+                                .quickest = {result.happenings, run.scenario, run.seed},
+                                .extreme_runs = one.is_at_extreme_speed ? 1U : 0U,
+                                .message = one.sentence};
+    if (!places.insert(part.place).second) continue;
+    const reports::Failure& failure = add_failure(result_, part);
+    for (const reports::BrokenSeeds& broken : failure.broken)
+      if (broken.scenario == run.scenario && broken.seeds.front() == run.seed)
+        firsts_.try_emplace({run.scenario, run.seed}, First{result});
+    const auto index = static_cast<std::size_t>(&failure - result_.failures.data());
+    const bool is_first = runs_of(failure) == 1 && gets_story(result_.failures, index);
+    is_news = is_news || ((is_first_of_scenario || is_first) && !known_.has(one.check, part.place));
+  }
+  if (places.size() > 1)
+    add_joint_failures(result_,
+                       {run.scenario, result.violated->check, {places.begin(), places.end()}, 1});
+  return is_news;
 }
 
 void Tally::add_faults(const PlannedRun& run, const RunResult& result) {
@@ -132,6 +128,14 @@ void Tally::add_faults(const PlannedRun& run, const RunResult& result) {
   // A seed that draws fewer nodes has left these out.
   for (std::size_t i = result.fault_fates.size(); i < listed; ++i) struck.listed[i] = true;
   ++runs_by_kinds_[kinds];
+
+  // A run whose process has died does not say which faults it has drawn.
+  const bool has_drawn = result.happenings > 0 ? !result.fault_fates.empty()
+                                               : possible_faults(scenarios_[run.scenario]) != 0;
+  if (result.has_ended_by_failure())
+    result_.runs_with_faults.ended_by_failure += has_drawn ? 1 : 0;
+  else if (result.faults > 0 && !result.is_given_up())
+    ++result_.runs_with_faults.finished;
 }
 
 void Tally::add_coverage(const Coverage& coverage) {
@@ -172,31 +176,30 @@ std::vector<std::string> Tally::idle_faults(std::size_t index) const {
   return idle;
 }
 
-reports::ReplayResult Tally::story_of_first(const RunId& run) const {
+const reports::ReplayResult& Tally::story(const RunId& run, const std::string& place) {
+  First& first = firsts_.at(run);
+  if (const auto told = first.stories_by_place.find(place); told != first.stories_by_place.end())
+    return told->second;
   const Scenario& scenario = scenarios_[run.first];
-  const RunResult& failed = firsts_.at(run);
-  try {
-    if (!kind_.shares_process() && !history_)
-      if (auto story = retell(kind_, scenario, run.second, failed)) {
-        kind_.diagnose(scenario, *failed.violated, *story);
-        return *story;
-      }
-  } catch (const CannotRun&) {  // story_of() meets it again
-  }
-  return story_of(kind_, scenario, run.second, *failed.violated, history_);
+  if (!first.story) first.story = story_of(kind_, scenario, run.second, first.result, history_);
+  const std::vector<Violated> failures = failures_in(*first.result.violated);
+  const Violated& failure = *std::ranges::find(
+      failures, place, [&](const Violated& one) { return failure_place(one, scenario); });
+  return first.stories_by_place[place] =
+             story_about(kind_, scenario, failure, known_.has(failure.check, place), *first.story);
 }
 
 void Tally::tell_stories(reports::SweepResult& sum) {
-  const auto story = [this](const RunId& run) {
-    if (!stories_.contains(run)) stories_[run] = story_of_first(run);
-    return stories_[run];
-  };
-  for (const auto& [run, result] : firsts_)
-    if (auto& first = sum.scenarios[run.first].first; !first) first = story(run);
+  for (const auto& [run, first] : firsts_)
+    if (auto& told = sum.scenarios[run.first].first; !told)
+      told = story(run, failure_place(*first.result.violated, scenarios_[run.first]));
   for (std::size_t i = 0; i < sum.failures.size(); ++i) {
-    const reports::BrokenSeeds& broken = sum.failures[i].broken.front();
+    reports::Failure& failure = sum.failures[i];
+    const reports::BrokenSeeds& broken = failure.broken.front();
     if (gets_story(sum.failures, i))
-      sum.failures[i].first = story({broken.scenario, broken.seeds.front()});
+      failure.first = story({broken.scenario, broken.seeds.front()}, failure.place);
+    else
+      failure.message.clear();  // it gets no file
   }
 }
 

@@ -3,6 +3,8 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -10,21 +12,19 @@
 #include "sim/fault/variations.h"
 #include "sim/run/node_kind.h"
 #include "sim/run/run_result.h"
+#include "sim/search/known_failures.h"
 #include "sim/search/schedule.h"
 
 namespace quorate::sim {
 
-// Makes the run again, for its story. If it passes this time, the story has the violation that was
-// `seen`, with kNotAlone. If it has no verdict this time, the story has nothing but that violation.
-reports::ReplayResult story_of(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed,
-                               const Violated& seen, bool history);
-
 class Tally {
  public:
-  // Both must outlive it. `history`: stories have their clients' history.
-  Tally(const NodeKind& kind, const std::vector<Scenario>& scenarios, bool history);
+  // All must outlive it. `history`: stories have their clients' history.
+  Tally(const NodeKind& kind, const std::vector<Scenario>& scenarios, const KnownFailures& known,
+        bool history);
 
-  // True if the run brings a new story: it is the first to fail in its scenario or in its way.
+  // True if the run brings a new story: it is the first to fail in its scenario or in its way,
+  // which is not known.
   bool add(const PlannedRun& run, const RunResult& result);
 
   std::uint64_t runs() const { return result_.runs; }
@@ -48,16 +48,24 @@ class Tally {
     std::vector<bool> listed;  // by index into its `faults`
   };
 
+  // A run that was the first of a failure in its scenario.
+  struct First {
+    RunResult result;
+    std::optional<reports::ReplayResult> story = {};
+    std::map<std::string, reports::ReplayResult> stories_by_place = {};
+  };
+
   void add_faults(const PlannedRun& run, const RunResult& result);
   void add_coverage(const Coverage& coverage);
   bool add_broken(const PlannedRun& run, const RunResult& result);
   void count_fault_pairs(reports::SweepResult& sum) const;
   std::vector<std::string> idle_faults(std::size_t index) const;
-  reports::ReplayResult story_of_first(const RunId& run) const;
+  const reports::ReplayResult& story(const RunId& run, const std::string& place);
   void tell_stories(reports::SweepResult& sum);
 
   const NodeKind& kind_;
   const std::vector<Scenario>& scenarios_;
+  const KnownFailures& known_;
   reports::SweepResult result_;
   bool history_;
   bool has_coverage_ = false;
@@ -65,8 +73,7 @@ class Tally {
   std::vector<std::int64_t> spent_us_;                   // by scenario
   std::vector<Struck> struck_;                           // by scenario
   std::map<FaultKindSet, std::uint64_t> runs_by_kinds_;  // of the faults that struck
-  std::map<RunId, RunResult> firsts_;  // runs that were the first of a failure in their scenario
-  std::map<RunId, reports::ReplayResult> stories_;
+  std::map<RunId, First> firsts_;
   std::vector<reports::Resume::Sample> samples_;
 };
 

@@ -14,6 +14,7 @@
 #include "sim/run/runs.h"
 #include "sim/scenario/scenario_format.h"
 #include "sim/scenario/scenario_keys.h"
+#include "sim/search/failure_place.h"
 #include "sim/search/shrink.h"
 #include "sim/workers/packing.h"
 
@@ -44,6 +45,11 @@ ScenarioFormat::Keys test_keys() {
                             keys_of),
            inside<Scenario>(field("speed", &TestKeys::speed, text(1, 16)), keys_of),
            inside<Scenario>(field("variables", &TestKeys::variables, text(1, 16)), keys_of)}};
+}
+
+bool shows_failure(const RunResult& run, const Violated& seen) {
+  return run.violated &&
+         std::ranges::count(failures_in(*run.violated), seen.anomaly, &Violated::anomaly) > 0;
 }
 
 }  // namespace
@@ -161,13 +167,29 @@ std::string TestKind::repro(const std::string& file, std::uint64_t seed) const {
   std::string line = program() + " run --test " + reports::shell_word(file) + " --seed " +
                      std::to_string(seed) + " --variables " + command_->fingerprint();
   if (command_->has_moved) line += " --in " + reports::shell_word(command_->folder);
+  return line + run_arguments(command_->shown);
+}
+
+// Shards may have the project in different folders.
+reports::SystemId TestKind::system_id() const {
+  Arguments words = command_->shown;
+  for (std::string& word : words)
+    if (word.starts_with('/') || word.starts_with('.')) word = plain_path(word);
+  return {
+      {},
+      {},
+      std::string(options.needs_any_speed ? "test --any-speed" : "test") + run_arguments(words)};
+}
+
+std::string TestKind::run_arguments(const Arguments& words) const {
+  std::string line;
   if (options.is_whole) line += " --whole";
   if (options.time_limit)
     line += " --time-limit " + std::to_string(options.time_limit->us() / 1000) + "ms";
   if (options.memory_mib != TestOptions().memory_mib)
     line += " --memory-mib " + std::to_string(options.memory_mib);
   line += " --";
-  for (const std::string& word : command_->shown) line += ' ' + reports::shell_word(word);
+  for (const std::string& word : words) line += ' ' + reports::shell_word(word);
   return line;
 }
 
@@ -185,8 +207,7 @@ bool TestKind::needs_only_speed(const Scenario& scenario, std::uint64_t seed,
     return RunOrder{nth % 3 == 2 ? extreme : usual, seed + 1 + nth, {.checks_repeats = false}};
   };
   run_all(*this, 3 * kMostRuns, order, {}, [&](std::size_t, const RunResult& run) {
-    return !run.violated || run.violated->anomaly != seen.anomaly ||
-           (run.violated->is_at_extreme_speed && ++hits < kHits);
+    return !shows_failure(run, seen) || (run.violated->is_at_extreme_speed && ++hits < kHits);
   });
   return hits == kHits;
 }
@@ -201,7 +222,7 @@ bool TestKind::is_common_without_holds(Scenario scenario, const Violated& seen) 
     return RunOrder{scenario, seed, {.checks_repeats = false}};
   };
   run_all(*this, kRuns, order, {}, [&](std::size_t, const RunResult& run) {
-    has_failed = run.violated && run.violated->anomaly == seen.anomaly;
+    has_failed = shows_failure(run, seen);
     return !has_failed;
   });
   return has_failed;

@@ -50,6 +50,7 @@ class TestKind final : public NodeKind {
   std::uint64_t telling_seed(const std::string& test) const { return failed_seeds_[test]; }
 
   std::string repro(const std::string& file, std::uint64_t seed) const override;
+  reports::SystemId system_id() const override;
   std::unique_ptr<Cluster> make_cluster() const override;
   void diagnose(const Scenario& scenario, const Violated& seen,
                 reports::ReplayResult& story) const override;
@@ -64,6 +65,8 @@ class TestKind final : public NodeKind {
 
  private:
   std::vector<std::string> list_tests(const Arguments& words) const;
+  // The options that change a run, and the command, with a space before each.
+  std::string run_arguments(const Arguments& words) const;
   bool needs_only_speed(const Scenario& scenario, std::uint64_t seed, const Violated& seen) const;
   bool is_common_without_holds(Scenario scenario, const Violated& seen) const;
 

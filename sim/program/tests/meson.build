@@ -2,6 +2,6 @@
 tests += {'sim/program/tests': ['program', [
   'assertions', 'bench', 'calls', 'causes', 'clients', 'conformance', 'crashes', 'disks',
   'examples', 'ext4', 'file_system', 'holds', 'http', 'init', 'installed_files',
-  'instruction_length', 'limits', 'lives', 'lone_command', 'machines', 'network', 'own_checks',
-  'program_format', 'programs', 'real', 'results', 'roles', 'runtimes', 'sabotage', 'searches',
-  'starts', 'swarms', 'system_file', 'test_command', 'warm_up', 'workloads']]}
+  'instruction_length', 'known', 'limits', 'lives', 'lone_command', 'machines', 'network',
+  'own_checks', 'program_format', 'programs', 'real', 'results', 'roles', 'runtimes', 'sabotage',
+  'searches', 'starts', 'swarms', 'system_file', 'test_command', 'warm_up', 'workloads']]}

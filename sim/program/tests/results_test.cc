@@ -1,9 +1,11 @@
-// The results that sweeps of programs leave: shards and kept failures, also those of release 0.3.0.
+// The results that sweeps of programs leave: shards and kept failures, also those of earlier
+// releases.
 #include "sim/program/tests/programs_fixture.h"
 
 namespace results_test {
 
 constexpr const char* kCopyReleased = "cp -r '" QUORATE_SOURCE_ROOT "/sim/cli/released/0.3.0/.' .";
+constexpr const char* kCopyRoles = "cp -r '" QUORATE_SOURCE_ROOT "/sim/cli/released/0.4.0/.' .";
 constexpr const char* kMarkKnown = R"(sed -i 's/"known": false/"known": true/' failures/*)";
 
 TEST_CASE_FIXTURE(Programs, "results: shards and a history of 0.3.0 keep their verdicts") {
@@ -26,6 +28,65 @@ TEST_CASE_FIXTURE(Programs, "results: a failure that 0.3.0 has kept replays, and
   CHECK(run("$Q sweep calm --system system.json --seeds 1 --jobs 1 --failures failures") == 0);
   CHECK(says("still failing"));
   CHECK(says("a lost write: known;"));
+}
+
+TEST_CASE_FIXTURE(Programs, "results: shards of commit 0f74f2e keep their verdict") {
+  REQUIRE(run(kCopyRoles) == 0);
+  CHECK(run("$Q merge results") == 1);
+  CHECK(says("VIOLATED: 3 of 6 runs"));
+  CHECK(run("$Q merge results --system system.json --failures known") == 0);
+}
+
+TEST_CASE_FIXTURE(Programs, "results: a lost write that commit 0f74f2e has kept stays known" *
+                                Needs{"python3"}) {
+  REQUIRE(run(kCopyRoles) == 0);
+  CHECK(run("$Q replay failures/*.json --system system.json") == 1);
+  const std::string sweep = "$Q sweep calm --system system.json --seeds 1 --jobs 1 ";
+  CHECK(run(sweep + "--failures known") == 0);
+  CHECK((says("still failing") && says("known (the log is not synced)")));
+  REQUIRE(run("sed -i 's/log.flush()/&; os.fsync(log)/' store.py") == 0);
+  CHECK(run("$Q sweep crashes power_cuts --system system.json --seeds 1 --jobs 1") == 0);
+}
+
+TEST_CASE_FIXTURE(Programs, "results: a failed test that commit 0f74f2e has kept can be known") {
+  REQUIRE(run(kCopyRoles + std::string(" && rm -r failures && mv test_failures failures")) == 0);
+  compile("late_ack", "late_ack.c", "-g -DACKS_EARLY");
+  const std::string sweep = "$Q test --seeds 20 --jobs 1 --failures failures -- ./late_ack";
+  CHECK(run(sweep) == 1);
+  CHECK(says("still failing"));
+  REQUIRE(run(kMarkKnown) == 0);
+  CHECK(run(sweep + " && [ $(ls failures | wc -l) = 1 ]") == 0);
+}
+
+TEST_CASE_FIXTURE(Programs, "results: a sweep that can't start leaves no earlier pass behind") {
+  write("system.json", R"({"nodes": 1, "run": "sleep 99", "finally": "true"})");
+  REQUIRE(run("cp /bin/true program") == 0);
+  const std::string reports = " --junit junit --sarif sarif";
+  const std::string options = " --seeds 1 --jobs 1 --results r" + reports;
+  std::string command = "$Q sweep calm --system system.json" + options;
+  SUBCASE("of programs") {}
+  SUBCASE("of tests") { command = "$Q test" + options + " -- ./program"; }
+  REQUIRE(run(command + " && $Q merge r --junit merged") == 0);
+  write("system.json", "{");
+  REQUIRE(run("rm program") == 0);
+  CHECK(run(command) == 2);
+  CHECK(run("$Q merge r --junit merged") == 2);
+  CHECK(run("ls junit sarif merged r/*") != 0);
+  CHECK(out.empty());
+  // A file that is no report stays.
+  CHECK(run("$Q sweep calm --system system.json --junit system.json") == 2);
+  CHECK(text_of("system.json") == "{");
+}
+
+TEST_CASE_FIXTURE(Programs, "results: merge refuses shards of tests with different arguments") {
+  REQUIRE(run("cp /bin/true program") == 0);
+  const std::string shard = "$Q test --seeds 2 --jobs 1 --results r --shard ";
+  REQUIRE(run(shard + "1/2 -- ./program") == 0);
+  CHECK(run(shard + "2/2 -- $PWD/program && $Q merge r") == 0);
+  for (const char* other : {"2/2 -- ./program quick", "2/2 --time-limit 1s -- ./program"}) {
+    CHECK(run(shard + other + " && $Q merge r") == 2);
+    CHECK(says("belong to different sweeps: the command is"));
+  }
 }
 
 TEST_CASE_FIXTURE(Programs, "results: merge joins the shards of one system, from any folder") {
