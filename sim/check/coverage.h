@@ -15,6 +15,13 @@ namespace quorate::sim {
 using reports::Observation;
 using reports::Observations;
 
+// What has become of the drill of a run (sim/docs/drills.md).
+enum class DrillFate : std::uint8_t {
+  pending,  // or the run has none
+  struck,
+  no_data,  // its machines have written nothing that they could lose
+};
+
 struct Coverage {
   struct Requests {
     std::uint64_t asked = 0;
@@ -34,6 +41,7 @@ struct Coverage {
   reports::ProgramCosts costs;
   // What the run has cost besides its events, in their unit. It is the same on every machine.
   std::uint64_t work = 0;
+  DrillFate drill = DrillFate::pending;
 };
 
 }  // namespace quorate::sim

@@ -142,6 +142,8 @@ class Machines {
   // Damages a file, often at one of `values`. Requires that it has no processes.
   virtual void damage(NodeId node, Damage how, std::span<const std::string> values,
                       std::uint64_t noise) = 0;
+  // For a drill: from now on no byte passes between this node and any other machine.
+  virtual void cut_off(NodeId node) = 0;
   // The fault `stall` or `preemption`.
   virtual void hold_threads(const PlannedFault& fault) = 0;
   // A client's fault, which sets in at one of that client's next messages.
@@ -158,9 +160,8 @@ class Machines {
   virtual void note_end(Party /*client*/, TryEnd /*end*/) {}
   // Ends a sentence that blames the programs: "; the programs have asked for ...", or empty.
   virtual std::string caveat() const { return {}; }
-  // Whether the programs have asked for a mechanism that the backend lacks, and many can't do
-  // without.
-  virtual bool may_be_unfit() const { return false; }
+  // Whether a program has asked for io_uring in vain. Most do without it, but some give up.
+  virtual bool has_refused_io_uring() const { return false; }
 };
 
 }  // namespace quorate::sim::program

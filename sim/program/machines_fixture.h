@@ -59,6 +59,7 @@ class ScriptedMachines : public Machines {
   void power_on(NodeId /*node*/) override {}
   void wipe(NodeId node) override { record(node.value(), "is wiped"); }
   void damage(NodeId, Damage, std::span<const std::string>, std::uint64_t) override {}
+  void cut_off(NodeId node) override { record(node.value(), "is cut off"); }
   void hold_threads(const PlannedFault&) override {}
   void disturb(Party, FaultKind, Duration) override {}
   Time paused_until(Party /*client*/) const override { return {}; }

@@ -5,9 +5,9 @@
 #include "sim/program/cpu/processor.h"
 #include "sim/program/kernel/installed_files.h"
 #include "sim/program/simulated_cluster.h"
+#include "sim/program/system/drill_scenarios.h"
 #include "sim/program/system/program_format.h"
 #include "sim/program/system/scaled_swarms.h"
-#include "sim/program/trial_run.h"
 #include "sim/run/cannot_run.h"
 #include "sim/run/runs.h"
 #include "sim/scenario/scenario_json.h"
@@ -48,7 +48,31 @@ void ProgramKind::load(System system, ProgramOptions options) {
   if (system_.test) checks_.insert(checks_.end(), {kTestPasses, EventuallyServes::kAbout});
   if (system_.finally) checks_.push_back(kFinallyPasses);
   if (system_.has_agree()) checks_.push_back(kAgreesAtEnd);
-  checks_.push_back(kAssertionsHold);
+  checks_.insert(checks_.end(), {kEventuallyUp, kAssertionsHold});
+  plan_drills();
+}
+
+void ProgramKind::plan_drills() {
+  const std::map<std::string, std::string> own_checks{{kTestPasses.name, "`test`"},
+                                                      {kFinallyPasses.name, "`finally`"},
+                                                      {kAgreesAtEnd.name, "`agree`"},
+                                                      {kEventuallyUp.name, kEventuallyUp.name}};
+  std::vector<std::string> passing;
+  if (system_.has_client) passing.emplace_back("the client's requests still succeed");
+  if (system_.test || system_.finally)
+    passing.emplace_back(!system_.finally ? "`test` still exits with 0"
+                         : !system_.test  ? "`finally` still exits with 0"
+                                          : "`test` and `finally` still exit with 0");
+  if (system_.has_agree()) passing.emplace_back("the nodes still `agree`");
+  std::string unnoticed;
+  for (const std::string& clause : passing)
+    unnoticed += (unnoticed.empty() ? "" : ", and ") + clause;
+  drills_.clear();
+  for (auto& [scenario, report] : drill_scenarios(system_, scenarios_.front())) {
+    report.detail = unnoticed;
+    drills_.push_back({scenario.name, report, own_checks});
+    scenarios_.push_back(std::move(scenario));
+  }
 }
 
 const ScenarioFormat& ProgramKind::format() const { return *format_; }
@@ -59,12 +83,23 @@ Scenario ProgramKind::calm() const {
 
 void ProgramKind::try_out() const { make_trial_run(*this, system_, calm()); }
 
+const ValueSizes& ProgramKind::value_sizes() const {
+  const bool are_open =
+      system_.max_value_bytes == 0 && system_.has_registers() && system_.has_client;
+  if (!value_sizes_)
+    value_sizes_ = are_open ? try_value_sizes(*this, calm()) : ValueSizes{INT64_MAX};
+  return *value_sizes_;
+}
+
+bool ProgramKind::adds_to_default(const std::string& scenario) const {
+  return scenario == scenarios_.front().name && value_sizes().crashing;
+}
+
 void ProgramKind::fit(Scenario& scenario) const {
-  if (system_.max_value_bytes > 0 || !system_.has_registers() || !system_.has_client ||
-      std::ranges::count(scenario.variations, "large_values", &Variation::name) == 0)
-    return;
-  if (longest_safe_value_ == 0) longest_safe_value_ = longest_safe_value(*this, calm());
-  scenario.offers.most_value_bytes = longest_safe_value_;
+  if (adds_to_default(scenario.file))
+    scenario.workload.value_bytes = {*value_sizes().crashing, *value_sizes().crashing};
+  if (std::ranges::count(scenario.variations, "large_values", &Variation::name) > 0)
+    scenario.offers.most_value_bytes = value_sizes().longest;
 }
 
 std::vector<ScenarioChange> ProgramKind::simplifications() const {

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "sim/program/system/system.h"
+#include "sim/program/trial_run.h"
 #include "sim/run/node_kind.h"
 #include "sim/swarms/swarms.h"
 
@@ -60,14 +61,20 @@ class ProgramKind final : public NodeKind {
   const ScenarioFormat& format() const override;
   std::vector<NamedScenario> scenarios() const override;
   // Keeps the values of a shipped swarm, or of a copy of one, as short as the programs need them.
+  // If a long value has crashed them, `calm` gets values of that size, and the default sweep has
+  // it.
   void fit(Scenario& scenario) const override;
+  bool adds_to_default(const std::string& scenario) const override;
   std::vector<ScenarioChange> simplifications() const override;
   std::span<const About> checks() const override { return checks_; }
+  std::vector<PlannedDrill> drills() const override { return drills_; }
 
  private:
   struct Size;
 
   Scenario calm() const;
+  const ValueSizes& value_sizes() const;
+  void plan_drills();
 
   System system_;
   ProgramOptions options_;
@@ -75,7 +82,8 @@ class ProgramKind final : public NodeKind {
   std::unique_ptr<ProgramFormat> format_;
   std::vector<Swarm> scenarios_;
   std::vector<About> checks_;
-  mutable std::int64_t longest_safe_value_ = 0;  // 0: it has not been tried out
+  std::vector<PlannedDrill> drills_;
+  mutable std::optional<ValueSizes> value_sizes_;  // once they have been tried out
   // By nodes and spares. Only in a worker.
   mutable std::map<std::pair<std::uint32_t, std::uint32_t>, std::unique_ptr<Size>> sizes_;
 };

@@ -8,6 +8,7 @@
 #include "reports/words.h"
 #include "sim/check/always_alive.h"
 #include "sim/json/wording.h"
+#include "sim/program/cluster/end_rules.h"
 #include "sim/program/output/assertions.h"
 #include "sim/run/cannot_run.h"
 #include "sim/run/runs.h"
@@ -50,8 +51,9 @@ class TrialRun {
       throw CannotRun(run.cannot_run + " (" + calm_.file + ", seed " + std::to_string(calm_.seed) +
                       ')');
     const std::string message = explained(
-        (system_.has_client ? "even without faults no write is confirmed"
-                            : "even without faults the run fails before a node has answered") +
+        (never_stays_up(run)  ? "even without faults a machine does not stay up and ready"
+         : system_.has_client ? "even without faults no write is confirmed"
+                              : "even without faults the run fails before a node has answered") +
         (run.violated ? ": " + run.violated->sentence : ""));
     const auto missing = texts_of(run.coverage.observations, Observation::Kind::missing_call);
     if (!missing.empty())
@@ -61,8 +63,13 @@ class TrialRun {
   }
 
  private:
+  static bool never_stays_up(const RunResult& run) {
+    return run.violated && run.violated->check == kEventuallyUp.name;
+  }
+
   // False: a sweep would only show that the system file or a command is wrong.
   bool works(const RunResult& run) const {
+    if (never_stays_up(run)) return false;
     if (is_confirmed_ || (run.violated && run.violated->check == kAssertionsHold.name)) return true;
     // A signal has struck machine code: unlike an exception, that rarely comes of a wrong command.
     const std::vector<CodeAddress>& crash = run.autopsy.crash_stack;
@@ -112,23 +119,32 @@ class TrialRun {
 
 }  // namespace
 
-std::int64_t longest_safe_value(const NodeKind& kind, Scenario calm) {
+ValueSizes try_value_sizes(const NodeKind& kind, Scenario calm) {
   constexpr std::int64_t kMargin = 3;  // a `cas` has two values
-  std::int64_t safe = 16;
   calm.file = kTrialOfValues;
-  for (const std::int64_t bytes : {std::int64_t{1000}, kLargeValueBytes}) {
-    calm.workload.value_bytes = {kMargin * bytes, kMargin * bytes};
-    try {
-      const RunResult run = run_one(kind, calm, calm.seed, {.checks_repeats = false});
+  const auto run_with = [&](std::int64_t bytes) {
+    calm.workload.value_bytes = {bytes, bytes};
+    return run_one(kind, calm, calm.seed, {.checks_repeats = false});
+  };
+  // judge_end() has not excused the end of a process, or a program's own assertion has failed.
+  const auto has_crashed = [](const RunResult& run) {
+    return run.has_ended_by_failure() && (run.violated->check == AlwaysAlive::kAbout.name ||
+                                          run.violated->check == kAssertionsHold.name);
+  };
+  ValueSizes sizes;
+  try {
+    for (const std::int64_t bytes : {std::int64_t{1000}, kLargeValueBytes}) {
+      const RunResult run = run_with(kMargin * bytes);
+      if (has_crashed(run) && !has_crashed(run_with(1))) return {kLargeValueBytes, kMargin * bytes};
       if (run.has_ended_by_failure() || run.is_given_up() ||
           std::cmp_less(run.answers.ok, calm.workload.writes.max))
         break;
-    } catch (const CannotRun&) {
-      break;  // the next run says why
+      sizes.longest = bytes;
     }
-    safe = bytes;
+  } catch (const CannotRun&) {
+    return sizes;  // the next run says why
   }
-  return safe;
+  return sizes;
 }
 
 void make_trial_run(const NodeKind& kind, const System& system, const Scenario& calm) {

@@ -12,8 +12,13 @@ void make_trial_run(const NodeKind& kind, const System& system, const Scenario& 
 
 inline constexpr std::string_view kTrialOfValues = "a trial of large values";  // as Scenario::file
 
-// The length up to which values are safe, from runs of `calm` with much longer ones: a program that
-// was never meant for large values is not to be blamed for them. At most kLargeValueBytes.
-std::int64_t longest_safe_value(const NodeKind& kind, Scenario calm);
+struct ValueSizes {
+  std::int64_t longest = 16;                  // that the swarms may draw; at most kLargeValueBytes
+  std::optional<std::int64_t> crashing = {};  // a size that has crashed a program
+};
+
+// From runs of `calm` with much longer values. A program that was never meant for those may refuse
+// or mangle them, and is not blamed for it. But a crash is a bug, and no limit.
+ValueSizes try_value_sizes(const NodeKind& kind, Scenario calm);
 
 }  // namespace quorate::sim::program

@@ -31,6 +31,12 @@ struct RunContext {
   std::span<const std::string> known_assertions = {};  // as in NodeKind
 };
 
+// What the faults have left. A late fault, which waits for an event, changes it again.
+struct Aftermath {
+  Time faults_over_at;
+  bool can_recover = true;  // enough nodes are left for the cluster to serve
+};
+
 class Cluster {
  public:
   virtual ~Cluster() = default;
@@ -51,8 +57,8 @@ class Cluster {
   // For `explore`: times within the last step, if that has taken time, at which a fault may strike.
   virtual std::span<const Time> instants() const { return {}; }
   // Called after each step once the faults are over and the clients are done. Returns whether the
-  // run must continue. `can_recover`: enough nodes are left for the cluster to serve.
-  virtual bool goes_on_at_end(bool /*can_recover*/) { return false; }
+  // run must continue.
+  virtual bool goes_on_at_end(const Aftermath& /*aftermath*/) { return false; }
   // The run is over, and no check has objected. The nodes get no further turn.
   virtual void passed() {}
   // At the end.

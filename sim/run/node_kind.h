@@ -6,12 +6,14 @@
 
 #include <array>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <span>
 #include <string>
 #include <vector>
 
+#include "reports/drill.h"
 #include "reports/result.h"
 #include "reports/source_line.h"
 #include "reports/system_id.h"
@@ -43,6 +45,15 @@ struct KnownMistake {
   bool needs_elections = false;
   std::function<Scenario()> swarm = {};  // in which to search for it; empty: the default sweep
   std::function<std::string()> shown_by = {};  // the command of a run in which a check catches it
+};
+
+// A drill that a sweep makes before it passes (sim/search/drills.h).
+struct PlannedDrill {
+  std::string scenario;   // one of NodeKind::scenarios()
+  reports::Drill report;  // as it reads if no check notices
+  // The checks that the user has written, with the key of each. They run after Drill::promise has
+  // had its chance.
+  std::map<std::string, std::string> own_checks = {};
 };
 
 using ScenarioChange = std::function<void(Scenario&)>;
@@ -131,6 +142,8 @@ class NodeKind {
   virtual const ScenarioFormat& format() const;
   // In the order in which a sweep of all of them runs them.
   virtual std::vector<NamedScenario> scenarios() const = 0;
+  // Whether a run has shown that the default sweep needs this scenario, too.
+  virtual bool adds_to_default(const std::string& /*scenario*/) const { return false; }
   // Of each default scenario, in a sweep that is given neither scenarios nor seeds.
   virtual std::uint64_t default_seeds() const { return 1000; }
   // Where a kind has several protocols: the name of this scenario's.
@@ -153,6 +166,7 @@ class NodeKind {
   virtual std::vector<std::string> probes_of(const std::vector<Scenario>& /*scenarios*/) const {
     return {};
   }
+  virtual std::vector<PlannedDrill> drills() const { return {}; }
   // Whether `quorate check` can read the history of its clients.
   virtual bool has_known_history() const { return true; }
 

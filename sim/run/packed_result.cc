@@ -44,7 +44,7 @@ void members(Packing& each, Autopsy& of) {
 
 void members(Packing& each, Coverage& of) {
   each(of.probe_counts, of.reached, of.requests, of.observations, of.evidence, of.not_looked_at,
-       of.build_ids, of.costs, of.work);
+       of.build_ids, of.costs, of.work, of.drill);
 }
 void members(Packing& each, RunEvent& of) {
   each(of.type, of.at, of.party, of.peer, of.text, of.caption, of.is_damaged, of.is_routine,

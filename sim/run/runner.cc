@@ -405,7 +405,7 @@ bool Runner::is_over() {
   const Next next = checker_->settle(settling);
   if (next == Next::wait) return false;
   if (next == Next::end) {
-    if (!cluster_->goes_on_at_end(can_recover())) return true;
+    if (!cluster_->goes_on_at_end({faults_.over_at(), can_recover()})) return true;
     has_gone_on_at_end_ = true;
     return false;
   }

@@ -87,7 +87,8 @@ Scenario find_scenario(const NodeKind& kind, const std::string& word) {
 std::vector<Scenario> default_scenarios(const NodeKind& kind) {
   std::vector<Scenario> scenarios;
   for (const NamedScenario& named : kind.scenarios())
-    if (named.is_default) scenarios.push_back(find_scenario(kind, named.name));
+    if (named.is_default || kind.adds_to_default(named.name))
+      scenarios.push_back(find_scenario(kind, named.name));
   return scenarios;
 }
 

@@ -29,7 +29,8 @@ ClientMachines::ClientMachines(const ProgramRun& run)
     : run_(run),
       clients_(run.plan.clients),
       is_on_trial_(run.scenario.reads_at_end && !run.system.speaks_resp() &&
-                   run.plan.faults.empty() && run.plan.world.seed == run.scenario.seed) {
+                   run.plan.faults.empty() && !drill_of(run.scenario) &&
+                   run.plan.world.seed == run.scenario.seed) {
   for (const Role& role : run.system.roles)
     if (role.has_leader) failovers.emplace_back(run, role);
 }
@@ -137,7 +138,7 @@ void ClientMachines::note_reply(const Client& client, const Reply& reply) {
   }
   if (request.is_final || request.is_write()) failing_since_ = Time::never();
   if (!request.is_write()) return;
-  has_confirmed_write_ = true;
+  run_.status.write_confirmed();
   has_abandoned_ = false;
   if (request.words.empty() && request.has_value()) confirmed_values_.push_back(request.value);
   const NodeId last = run_.status.last_to_answer();
@@ -151,7 +152,7 @@ void ClientMachines::has_ended(Party machine, const Exit& exit) {
   run_.machines.note(machine, words);
   if (exit.status != 0)
     ++run_.observations[{Observation::Kind::client_failure, run_.output.summary_of(machine, exit)}];
-  if (is_on_trial_ && !has_confirmed_write_ && exit.status != 0 &&
+  if (is_on_trial_ && !run_.status.has_confirmed_write() && exit.status != 0 &&
       !run_.machines.has_used_network(machine))
     throw FaultyClient("before it has tried to reach a node, " + words + run_.machines.caveat());
 }
@@ -229,7 +230,7 @@ void ClientMachines::check_for_slip(const Client& client, const Reply& reply) {
     written_.emplace(request.key, request.value);
     constexpr std::uint32_t kMostAmbiguousWrites = 20;
     const std::string status = std::to_string(reply.ambiguous_status);
-    if (reply.ambiguous_status != 0 && !has_confirmed_write_ &&
+    if (reply.ambiguous_status != 0 && !run_.status.has_confirmed_write() &&
         ++ambiguous_writes_ == kMostAmbiguousWrites)
       throw FaultyClient(
           "its writes get " +
@@ -265,7 +266,8 @@ void ClientMachines::check_for_slip(const Client& client, const Reply& reply) {
 
 void ClientMachines::add_coverage(Coverage& to) const {
   if (system().answers_within_ms > 0) to.evidence["answers_within_ms"] = timed_;
-  if (is_on_trial_ && has_abandoned_ && !has_confirmed_write_ && !system().client.words.empty())
+  if (is_on_trial_ && has_abandoned_ && !run_.status.has_confirmed_write() &&
+      !system().client.words.empty())
     to.observations[{Observation::Kind::remark,
                      "A client must flush its standard output after each answer"}] = 1;
 }

@@ -41,7 +41,6 @@ class ClientMachines final : public Carrier {
   // Whether the nodes are working against a limit of time, so that none must be skipped.
   bool is_timed() const;
   void add_coverage(Coverage& to) const;
-  bool has_confirmed_write() const { return has_confirmed_write_; }
   // Of registers, the oldest first.
   const std::vector<std::string>& confirmed_values() const { return confirmed_values_; }
   // Since when requests have failed, and none has succeeded. Time::never(): the last one has.
@@ -67,9 +66,9 @@ class ClientMachines final : public Carrier {
   const ProgramRun run_;
   std::map<Party, NodeId> answerers_;  // the last node to send something to each client
   std::vector<Client> clients_;
-  bool has_confirmed_write_ = false;
   std::vector<std::string> confirmed_values_;
-  bool has_abandoned_ = false;  // a request, since the last such write: a node may be busy with it
+  bool has_abandoned_ =
+      false;  // a request, since the last confirmed write: a node may be busy with it
   Time failing_since_ = Time::never();
   reports::PromiseEvidence timed_{"answer", 0, 0, "no node that was well has answered"};
   // In the first run without faults a bad answer is taken for a slip of the user's client.

@@ -2,25 +2,48 @@
 
 namespace quorate::sim::program {
 
-Judgement judge_end(const ProcessEnd& end, const Circumstances& node) {
-  const Owner owner = end.owner;
-  const Ending ending = end.ending;
-  if (owner == Owner::test)
-    return ending == Ending::success ? Judgement::ordinary : Judgement::violation;
+namespace {
+
+// Of a node's command, or of a child that has crashed.
+Judgement judge_node(Owner owner, Ending ending, const Circumstances& node) {
   const bool is_assertion = ending == Ending::failed_assertion;
-  const bool matters = owner == Owner::node || ending == Ending::memory_fault ||
-                       (owner == Owner::child && is_assertion);
-  const bool obeys = node.is_stopping && (ending == Ending::success || ending == Ending::killed);
-  if (!matters || obeys) return Judgement::ordinary;
+  if (node.is_stopping && (ending == Ending::success || ending == Ending::killed))
+    return Judgement::ordinary;
   if (node.is_damaged) return Judgement::damage;
   if (ending == Ending::memory_fault || ending == Ending::broken_pipe) return Judgement::violation;
   if (node.is_stopping && !is_assertion) return Judgement::sigterm;
   if (node.may_be_removed) return Judgement::removal;
+  if (node.may_need_io_uring && owner == Owner::node && !node.had_disk_error)
+    return Judgement::no_verdict;
   // It may give up because nobody knows it yet, but it must not panic.
-  if (node.is_newcomer && (ending == Ending::success || ending == Ending::code_one))
-    return Judgement::newcomer;
+  const bool may_retry =
+      node.is_newcomer && (ending == Ending::success || ending == Ending::code_one);
+  if (may_retry && !node.is_overdue) return Judgement::newcomer;
   if (node.had_disk_error) return Judgement::disk_error;
-  return node.restarts ? Judgement::restarts : Judgement::violation;
+  if (!node.restarts) return may_retry ? Judgement::keeps_ending : Judgement::violation;
+  const bool has_failed = owner == Owner::node && ending != Ending::success;
+  return node.is_overdue && has_failed ? Judgement::keeps_ending : Judgement::restarts;
+}
+
+}  // namespace
+
+Judgement judge_end(const ProcessEnd& end, const Circumstances& now) {
+  const bool is_memory_fault = end.ending == Ending::memory_fault;
+  switch (end.owner) {
+    case Owner::node: return judge_node(end.owner, end.ending, now);
+    case Owner::child:
+      return is_memory_fault || end.ending == Ending::failed_assertion
+                 ? judge_node(end.owner, end.ending, now)
+                 : Judgement::ordinary;
+    case Owner::test:
+      if (end.ending == Ending::success) return Judgement::ordinary;
+      return now.is_disturbed && !is_memory_fault ? Judgement::late_fault : Judgement::violation;
+    case Owner::client:
+    case Owner::action:
+    case Owner::check: break;
+  }
+  if (!is_memory_fault) return Judgement::ordinary;
+  return now.is_damaged ? Judgement::damage : Judgement::violation;
 }
 
 std::string_view reason_of(Judgement excuse) {
@@ -31,7 +54,10 @@ std::string_view reason_of(Judgement excuse) {
     case Judgement::newcomer: return "while it was joining";
     case Judgement::disk_error: return "after an error of its disk";
     case Judgement::restarts: return "under `restarts`";
+    case Judgement::late_fault: return "during a late fault, and was repeated";
     case Judgement::ordinary:
+    case Judgement::keeps_ending:
+    case Judgement::no_verdict:
     case Judgement::violation: break;
   }
   return {};

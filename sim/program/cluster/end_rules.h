@@ -5,33 +5,56 @@
 #include <cstdint>
 #include <string_view>
 
+#include "sim/check/check.h"
 #include "sim/program/output/ending.h"
 
 namespace quorate::sim::program {
 
-// Of the node on whose machine the process has run.
+inline constexpr About kEventuallyUp{
+    "eventually_up", "", kAnyLeader,
+    "after the faults every machine that is not lost stays up, and its `ready` succeeds again"};
+
+// The excuses that are in force when a process ends, each with the event that ends it. All but the
+// last are of the node on whose machine it has run.
 struct Circumstances {
-  bool is_damaged = false;      // under `survives_damage`
-  bool is_stopping = false;     // it has got SIGTERM
-  bool may_be_removed = false;  // its removal was asked for, whatever the answer
-  bool is_newcomer = false;     // it joins, and is not yet a voter that has answered a client
-  bool had_disk_error = false;  // in its present life
-  bool restarts = false;        // the key
+  // Its disk is damaged, under `survives_damage`. Until it gets an empty disk.
+  bool is_damaged = false;
+  // It has got SIGTERM. Until its next start.
+  bool is_stopping = false;
+  // Its removal was asked for, whatever the answer. Until it is added again.
+  bool may_be_removed = false;
+  // It joins, as a spare or with an empty disk. Until it is a voter that has answered a client or
+  // has stayed up, or is overdue.
+  bool is_newcomer = false;
+  // Until its next start.
+  bool had_disk_error = false;
+  // The key. Until it is overdue.
+  bool restarts = false;
+  // It has not stayed up within `recover_within_ms` after the faults. This is no excuse.
+  bool is_overdue = false;
+  // A program was refused io_uring. Until the system has shown that it does without.
+  bool may_need_io_uring = false;
+  // A late fault has struck while `finally` ran. Until that is started again.
+  bool is_disturbed = false;
 };
 
-// All but the first two are excuses.
 enum class Judgement : std::uint8_t {
   ordinary,
   violation,
+  keeps_ending,  // a violation of kEventuallyUp
+  no_verdict,    // the simulator may be to blame
+  // The others are excuses.
   damage,
   sigterm,
   removal,
   newcomer,
   disk_error,
   restarts,
+  late_fault,
 };
 
-Judgement judge_end(const ProcessEnd& end, const Circumstances& node);
+// No other code may excuse the end of a process.
+Judgement judge_end(const ProcessEnd& end, const Circumstances& now);
 
 // For the summary: "after an error of its disk". Empty if it is no excuse.
 std::string_view reason_of(Judgement excuse);

@@ -3,6 +3,7 @@
 #include <csignal>
 
 #include "sim/check/always_alive.h"
+#include "sim/run/cannot_run.h"
 
 namespace quorate::sim::program {
 
@@ -81,8 +82,15 @@ void NodeLives::stop(NodeId node) {
 void NodeLives::wipe(NodeId node) {
   end_processes(node);
   run_.machines.wipe(node);
-  run_.status.wiped(node);
   if (is(node, NodeState::up)) run_.status.enter(node, NodeState::resting);
+  run_.status.wiped(node);
+}
+
+void NodeLives::reset(NodeId node) {
+  if (!is(node, NodeState::up) && !is(node, NodeState::resting)) return;
+  end_processes(node);
+  run_.machines.wipe(node);
+  launch(node);
 }
 
 void NodeLives::invite(NodeId node, Duration within) {
@@ -122,13 +130,18 @@ Judgement NodeLives::judge(Party machine, const Exit& exit, const ObservedOutput
   // The failure of a test has a check of its own.
   if (end.owner == Owner::test && end.ending != Ending::memory_fault) return Judgement::ordinary;
   const Judgement judgement = judge_end(end, run_.status.circumstances(machine));
-  if (judgement == Judgement::violation) {
-    const ObservedOutput::Failure crash = output.crash_of(machine, exit);
+  if (judgement == Judgement::no_verdict)
+    throw CannotRun(output.words_of(machine, exit) + run_.machines.caveat());
+  if (judgement == Judgement::violation || judgement == Judgement::keeps_ending) {
+    ObservedOutput::Failure crash = output.crash_of(machine, exit);
+    if (judgement == Judgement::keeps_ending)
+      crash.sentence = run_.system.name_of(machine) +
+                       " keeps ending, and has not stayed up within " +
+                       std::to_string(run_.scenario.recover_within_ms) + " ms: " + crash.sentence;
     if (run_.checker.verdict().sound() && crash_stack_.empty()) crash_stack_ = crash.stack;
-    run_.violate(AlwaysAlive::kAbout, crash);
+    run_.violate(judgement == Judgement::violation ? AlwaysAlive::kAbout : kEventuallyUp, crash);
   } else if (judgement != Judgement::ordinary) {
-    ++run_.observations[{Observation::Kind::excused_end, std::string(reason_of(judgement)),
-                         output.summary_of(machine, exit)}];
+    run_.count_excuse(judgement, output.summary_of(machine, exit));
   }
   return judgement;
 }
@@ -136,18 +149,36 @@ Judgement NodeLives::judge(Party machine, const Exit& exit, const ObservedOutput
 void NodeLives::judge_exit(Party machine, const Exit& exit) {
   const Judgement judgement = judge(machine, exit, run_.output);
   if (owner_of(exit) == Owner::node)
-    end_life(NodeId(machine), judgement, run_.output.words_of(machine, exit));
+    end_life(NodeId(machine), judgement, exit);
   else if (exit.is_child && judgement != Judgement::ordinary)
     run_.machines.note(machine, "a child: " + run_.output.words_of(machine, exit));
 }
 
+// A life must clearly outlast the last one that has failed, or a command that gives up after a
+// timeout at each start would seem to be up.
+bool NodeLives::is_steady(NodeId node, Time faults_over_at) const {
+  const Life& life = all_[node];
+  if (life.job_began_at >= faults_over_at) return true;
+  const Duration margin = std::min(microseconds(life.failed_after.us() * 3 / 2),
+                                   milliseconds(run_.scenario.recover_within_ms / 2));
+  return is(node, NodeState::up) &&
+         run_.world.now() >= run_.status.started_at(node) + failover_ + margin;
+}
+
 // A halt counts as a fault, and so puts off the time by which the cluster must serve again. A rest
 // does not, or a node that ends at each start would never be found.
-void NodeLives::end_life(NodeId node, Judgement judgement, const std::string& words) {
+void NodeLives::end_life(NodeId node, Judgement judgement, const Exit& exit) {
   constexpr int kRestartsAsFaults = 5;
   Life& life = all_[node];
+  const std::string words = run_.output.words_of(node.value(), exit);
   if (!is(node, NodeState::up)) return run_.machines.note(node.value(), words);
-  if (judgement == Judgement::violation || judgement == Judgement::disk_error ||
+  const Time began_at = run_.status.started_at(node);
+  const bool is_job = judgement == Judgement::restarts && exit.status == 0;
+  life.job_began_at = is_job ? std::optional(began_at) : std::nullopt;
+  const bool may_recur = judgement == Judgement::restarts || judgement == Judgement::newcomer;
+  life.failed_after = may_recur && !is_job ? run_.world.now() - began_at : Duration();
+  if (judgement == Judgement::violation || judgement == Judgement::keeps_ending ||
+      judgement == Judgement::disk_error ||
       (judgement == Judgement::restarts && ++life.restarts <= kRestartsAsFaults))
     return halt(node, words);
   run_.machines.note(node.value(), words);

@@ -23,6 +23,8 @@ class NodeLives {
   void upgrade(NodeId node) { all_[node].is_upgraded = true; }
   // Leaves the files of its set-up. From then on it runs `join`.
   void wipe(NodeId node);
+  // For a drill: starts it again at once, with only the files of its set-up, and with no excuse.
+  void reset(NodeId node);
   // A spare, or a node that has left, is to start within that time.
   void invite(NodeId node, Duration within);
   // Halts the node, if it has had an error of its disk at or before that time.
@@ -36,6 +38,10 @@ class NodeLives {
   void judge_exit(Party machine, const Exit& exit);
   // The same without an effect on any life, as for the exits of the warm-up.
   Judgement judge(Party machine, const Exit& exit, const ObservedOutput& output);
+  // Whether its last life has ended with 0 under `restarts`.
+  bool is_periodic_job(NodeId node) const { return all_[node].job_began_at.has_value(); }
+  // Whether it has shown, after the faults that ended then, that it stays up or is a periodic job.
+  bool is_steady(NodeId node, Time faults_over_at) const;
   // Of the first exit that was a violation.
   const std::vector<CodeAddress>& crash_stack() const { return crash_stack_; }
 
@@ -45,13 +51,17 @@ class NodeLives {
     bool is_invited = true;
     bool is_upgraded = false;
     int rests = 0, restarts = 0;
+    // Of its last life that has ended by itself: how long it was if it failed, and when it began if
+    // it has exited with 0 under `restarts`.
+    Duration failed_after;
+    std::optional<Time> job_began_at;
   };
 
   bool is(NodeId node, NodeState state) const { return run_.status.state(node) == state; }
   void launch(NodeId node);
   void end_processes(NodeId node);
   void enter(NodeId node, NodeState state, Duration lasts);
-  void end_life(NodeId node, Judgement judgement, const std::string& words);
+  void end_life(NodeId node, Judgement judgement, const Exit& exit);
   void halt(NodeId node, const std::string& why);
 
   const ProgramRun run_;

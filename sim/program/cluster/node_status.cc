@@ -15,17 +15,20 @@ NodeStatus::NodeStatus(const System& system, const World& world) : system_(syste
 }
 
 void NodeStatus::enter(NodeId node, NodeState state) {
-  all_[node].had_long_life = has_stayed_up(node);
+  all_[node].longest_life = std::max(all_[node].longest_life, present_life(node));
   all_[node].state = state;
   if (state != NodeState::up) return;
   all_[node].started_at = world_.now();
   all_[node].disk_error_at = Time::never();
 }
 
-bool NodeStatus::has_stayed_up(NodeId node) const {
-  const Node& own = all_[node];
-  return own.had_long_life || (own.state == NodeState::up &&
-                               world_.now() >= own.started_at + milliseconds(system_.failover_ms));
+Duration NodeStatus::present_life(NodeId node) const {
+  return state(node) == NodeState::up ? world_.now() - started_at(node) : Duration();
+}
+
+bool NodeStatus::has_stayed_up(NodeId node, std::int64_t failovers) const {
+  return std::max(all_[node].longest_life, present_life(node)) >=
+         milliseconds(failovers * system_.failover_ms);
 }
 
 // ---- role
@@ -46,8 +49,16 @@ void NodeStatus::lost_processes(NodeId node) {
 }
 
 void NodeStatus::wiped(NodeId node) {
-  all_[node].has_answered = false;
-  all_[node].joins = true;
+  Node& own = all_[node];
+  own.joins = true;
+  own.longest_life = {};
+  own.has_answered = own.is_damaged = own.has_lost_data = false;
+}
+
+bool NodeStatus::addition_asked(NodeId node, bool may_leave_again) {
+  if (!std::exchange(all_[node].is_removed, false)) return false;
+  all_[node].may_be_removed = may_leave_again;
+  return true;
 }
 
 void NodeStatus::removed(NodeId node) {
@@ -75,14 +86,52 @@ bool NodeStatus::is_well_since(NodeId node, Time since) const {
                        world_.paused_until(node), disk.slow_until + microseconds(disk.slow_us)});
 }
 
+NodeSet NodeStatus::current_voters(const Role& of) const {
+  return Voters(world_, of.nodes).current();
+}
+
+NodeSet NodeStatus::working_nodes() const {
+  NodeSet nodes = 0;
+  for (const Role& one : system_.roles)
+    for (const NodeId node : EachOf{current_voters(one)})
+      if (const Node& own = all_[node]; world_.is_up(node) && !own.is_damaged &&
+                                        !own.may_be_removed &&
+                                        !(own.has_lost_data && is_newcomer(node)))
+        nodes |= bit(node);
+  return nodes;
+}
+
 NodeSet NodeStatus::healthy_nodes() const {
   NodeSet nodes = 0;
-  for (const Role& one : system_.roles) nodes |= Voters(world_, one.nodes).current();
-  for (Party n = 1; n <= world_.node_count(); ++n)
-    if (const NodeId node(n);
-        !world_.is_up(node) || all_[node].is_damaged || all_[node].may_be_removed)
-      nodes &= ~bit(node);
+  for (const NodeId node : EachOf{working_nodes()})
+    nodes |= all_[node].has_lost_data ? 0 : bit(node);
   return nodes;
+}
+
+bool NodeStatus::has_healthy_majorities() const {
+  const NodeSet healthy = healthy_nodes();
+  return std::ranges::all_of(system_.roles, [&](const Role& one) {
+    const NodeSet voters = current_voters(one);
+    const std::uint32_t missing = count_of(voters & ~healthy);
+    return 2 * missing < count_of(voters) || missing <= one.may_lose;
+  });
+}
+
+// A node that clients might ask, but never do, gets longer to give up than one that they can't ask.
+bool NodeStatus::is_newcomer(NodeId node) const {
+  constexpr std::int64_t kFailoversUnasked = 10;
+  const Node& own = all_[node];
+  const bool is_settled =
+      own.has_answered || has_stayed_up(node, role(node).is_asked ? kFailoversUnasked : 1);
+  return own.joins && !(is_settled && contains(current_voters(role(node)), node));
+}
+
+// A confirmed write shows that the system does without. Where nobody writes, a life that has gone
+// on for a failover after the refusal does.
+bool NodeStatus::may_need_io_uring(NodeId node) const {
+  if (io_uring_refused_at_ == Time::never() || has_confirmed_write_) return false;
+  return system_.has_client || !has_stayed_up(node) ||
+         world_.now() < io_uring_refused_at_ + milliseconds(system_.failover_ms);
 }
 
 Circumstances NodeStatus::circumstances(Party machine) const {
@@ -92,11 +141,11 @@ Circumstances NodeStatus::circumstances(Party machine) const {
   return {.is_damaged = own.is_damaged,
           .is_stopping = own.state == NodeState::stopping,
           .may_be_removed = own.may_be_removed,
-          .is_newcomer =
-              own.joins && !((own.has_answered || (!role(node).is_asked && has_stayed_up(node))) &&
-                             contains(Voters(world_, role(node).nodes).current(), node)),
+          .is_newcomer = is_newcomer(node),
           .had_disk_error = own.disk_error_at != Time::never(),
-          .restarts = system_.settings_of(node).restarts};
+          .restarts = system_.settings_of(node).restarts,
+          .is_overdue = own.is_overdue,
+          .may_need_io_uring = may_need_io_uring(node)};
 }
 
 }  // namespace quorate::sim::program

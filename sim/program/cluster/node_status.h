@@ -30,8 +30,8 @@ class NodeStatus {
   // NodeState::up begins a new life.
   void enter(NodeId node, NodeState state);
   Time started_at(NodeId node) const { return all_[node].started_at; }
-  // Whether one of its lives has lasted a failover.
-  bool has_stayed_up(NodeId node) const;
+  // Whether one of its lives on its present disk has lasted that many failovers.
+  bool has_stayed_up(NodeId node, std::int64_t failovers = 1) const;
 
   // ---- role
 
@@ -47,8 +47,9 @@ class NodeStatus {
   void became_voter(NodeId node) { voters_ |= bit(node); }
   void removal_asked(NodeId node) { all_[node].may_be_removed = true; }
   void removed(NodeId node);
-  // Returns whether it had been removed.
-  bool addition_asked(NodeId node) { return std::exchange(all_[node].is_removed, false); }
+  // Returns whether it had been removed. `may_leave_again`: a request for its removal is still
+  // open.
+  bool addition_asked(NodeId node, bool may_leave_again);
 
   // These two are none once that node has lost its processes.
   NodeId leader(const Role& of) const { return reigns_[first_of(of.nodes)].leader; }
@@ -61,10 +62,15 @@ class NodeStatus {
   // Whether it runs `join`: it is a spare, or was wiped.
   bool joins(NodeId node) const { return all_[node].joins; }
 
-  // ---- excuses
+  // ---- excuses: Circumstances has the event that ends each
 
   void disk_error(NodeId node, DiskError error);
   void damaged(NodeId node) { all_[node].is_damaged = true; }
+  // A fault has wiped its disk. It counts as lost, since it may refuse to rejoin.
+  void lost_data(NodeId node) { all_[node].has_lost_data = true; }
+  void set_overdue(NodeId node, bool is_overdue) { all_[node].is_overdue = is_overdue; }
+  void io_uring_refused() { io_uring_refused_at_ = std::min(io_uring_refused_at_, world_.now()); }
+  void write_confirmed() { has_confirmed_write_ = true; }
   // It need not answer in time before that.
   void delayed(NodeId node, Time until);
 
@@ -72,8 +78,15 @@ class NodeStatus {
   Time disk_error_at(NodeId node) const { return all_[node].disk_error_at; }
   // Whether it has had no reason to be slow from then on.
   bool is_well_since(NodeId node, Time since) const;
-  // The voters that are up, and are neither damaged nor perhaps removed.
+  bool has_confirmed_write() const { return has_confirmed_write_; }
+  // The voters whose machines are up, and that are not damaged, wiped by a fault or perhaps
+  // removed.
   NodeSet healthy_nodes() const;
+  // Those, and the wiped ones that have joined again.
+  NodeSet working_nodes() const;
+  // Whether the healthy nodes of each role are a majority of its voters, or lack no more than the
+  // role may lose.
+  bool has_healthy_majorities() const;
   // A client's machine has none.
   Circumstances circumstances(Party machine) const;
 
@@ -82,17 +95,24 @@ class NodeStatus {
     NodeState state = NodeState::down;
     Time started_at, delayed_until;
     Time disk_error_at = Time::never();
-    bool had_long_life = false;
+    Duration longest_life;  // that has ended, since it was last wiped
     bool joins = false;
     bool has_answered = false;  // a client, since it was last wiped
     bool is_damaged = false;
     bool may_be_removed = false;
     bool is_removed = false;
+    bool has_lost_data = false;
+    bool is_overdue = false;
   };
   struct Reign {
     NodeId leader;
     std::uint64_t term = 0;
   };
+
+  Duration present_life(NodeId node) const;
+  NodeSet current_voters(const Role& of) const;
+  bool is_newcomer(NodeId node) const;
+  bool may_need_io_uring(NodeId node) const;
 
   const System& system_;
   const World& world_;
@@ -101,6 +121,8 @@ class NodeStatus {
   NodeId last_to_answer_;
   std::uint64_t term_ = 0;
   NodeSet voters_ = 0;
+  Time io_uring_refused_at_ = Time::never();
+  bool has_confirmed_write_ = false;
 };
 
 }  // namespace quorate::sim::program

@@ -8,7 +8,10 @@ void Operator::act(NodeId node, const Action& action) {
   const NodeId subject = action.node == 0 ? node : NodeId(action.node);  // "snapshot" has none
   if (action.name == "remove") run_.status.removal_asked(subject);
   if (action.name == "add") {
-    if (run_.status.addition_asked(subject) && role.offers.rejoins) lives_.wipe(subject);
+    const bool is_removal_open = std::ranges::any_of(
+        open_, [&](const Open& one) { return one.name == "remove" && one.subject == subject; });
+    if (run_.status.addition_asked(subject, is_removal_open) && role.offers.rejoins)
+      lives_.wipe(subject);
     // The command may not end before its subject runs.
     lives_.invite(subject, milliseconds(system.failover_ms / 2));
   }

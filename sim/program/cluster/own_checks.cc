@@ -9,49 +9,16 @@
 
 namespace quorate::sim::program {
 
-namespace {
-
-// Where two outputs first differ, other than by each node's own address or name. npos: nowhere.
-std::size_t first_difference(std::string_view one, Party of_one, std::string_view other,
-                             Party of_other, Roles roles) {
-  const std::pair<std::string, std::string> own[] = {
-      {to_text(address_of(of_one)), to_text(address_of(of_other))},
-      {host_name_of(of_one, roles), host_name_of(of_other, roles)}};
-  const auto begins_with = [](std::string_view text, const std::string& name) {
-    return text.starts_with(name) && text.substr(name.size(), 1).find_first_of("0123456789") != 0;
-  };
-  for (std::string_view rest = one; !rest.empty() || !other.empty();) {
-    if (rest.substr(0, 1) != other.substr(0, 1)) return one.size() - rest.size();
-    const auto* const names = std::ranges::find_if(own, [&](const auto& both) {
-      return begins_with(rest, both.first) && begins_with(other, both.second);
-    });
-    rest.remove_prefix(names == std::end(own) ? 1 : names->first.size());
-    other.remove_prefix(names == std::end(own) ? 1 : names->second.size());
-  }
-  return std::string_view::npos;
-}
-
-// In quotes: the line in which that byte is, or the part of it around the byte.
-std::string excerpt(std::string_view text, std::size_t at) {
-  constexpr std::size_t kAround = 60;
-  at = std::min(at, text.size());
-  const std::size_t line = text.substr(0, at).rfind('\n') + 1;
-  const std::size_t begin = std::max(line, at - std::min(at, kAround));
-  return (begin > line ? "\"..." : "\"") +
-         reading::shown(text.substr(begin, text.find('\n', at) - begin), 2 * kAround) + '"';
-}
-
-}  // namespace
-
-OwnChecks::OwnChecks(const ProgramRun& run)
+OwnChecks::OwnChecks(const ProgramRun& run, const NodeLives& lives, Drill& drill)
     : run_(run),
       system_(run.system),
       failover_(milliseconds(system_.failover_ms)),
-      recover_within_(milliseconds(run.scenario.recover_within_ms)) {}
+      recover_within_(milliseconds(run.scenario.recover_within_ms)),
+      drill_(drill),
+      recovery_(run, lives),
+      agreement_(run) {}
 
 void OwnChecks::begin(std::uint32_t copies) {
-  if (!system_.has_own_checks()) return;
-  enter(Stage::faults);
   copies = std::min(std::max(copies, 2U), static_cast<std::uint32_t>(system_.max_clients));
   for (Party machine = kFirstClient; system_.test && machine < kFirstClient + copies; ++machine)
     start_later(copies_[machine], 1000);
@@ -67,6 +34,18 @@ void OwnChecks::enter(Stage stage) {
   stage_began_at_ = now();
 }
 
+// So that goes_on() is asked even while all programs sleep.
+void OwnChecks::tick() {
+  if (now() < ticks_at_) return;
+  ticks_at_ = now() + microseconds(failover_.us() / 2);
+  run_.world.set_alarm(ticks_at_, World::kStrangerAlarm);
+}
+
+// In this stage, and since the faults.
+bool OwnChecks::has_waited(Duration so_long) const {
+  return now() >= std::max(stage_began_at_, aftermath_.faults_over_at) + so_long;
+}
+
 // ---- commands on clients' machines
 
 void OwnChecks::start_later(Copy& copy, std::int64_t most_us) {
@@ -75,13 +54,9 @@ void OwnChecks::start_later(Copy& copy, std::int64_t most_us) {
 }
 
 void OwnChecks::wake() {
-  if (stage_ == Stage::done) return;
-  if (now() >= ticks_at_) {  // so that goes_on() is asked even while all programs sleep
-    ticks_at_ = now() + microseconds(failover_.us() / 2);
-    run_.world.set_alarm(ticks_at_, World::kStrangerAlarm);
-  }
+  if (is_ending() || (stage_ == Stage::faults && system_.has_own_checks())) tick();
   for (auto& [machine, copy] : copies_) {
-    if ((stage_ != Stage::faults && stage_ != Stage::recovery) || copy.starts_at > now()) continue;
+    if ((stage_ != Stage::faults && stage_ != Stage::serving) || copy.starts_at > now()) continue;
     copy = {.id = ++last_id_};
     start(machine, *system_.test, copy.id);
   }
@@ -126,11 +101,19 @@ OwnChecks::Failure OwnChecks::failure_of(Party machine, const Exit& exit,
 
 // A copy that has tried the network in vain has only seen that the nodes are down.
 void OwnChecks::count_copy(Party machine, bool has_ended) {
-  if (copies_.at(machine).was_answered || (has_ended && !run_.machines.has_used_network(machine)))
+  if (copies_.at(machine).was_answered || (has_ended && !run_.machines.has_used_network(machine))) {
     run_.count(tested_);
-  else if (has_ended)
+    count_survival();
+  } else if (has_ended) {
     tested_.why_none =
         "no node has sent it a byte; is its port right, or do they need a `warm_up_ms`?";
+  }
+}
+
+// One of the user's checks has passed now.
+void OwnChecks::count_survival() {
+  checks_after_loss_ += now() >= run_.checker.evidence().lost_from ? 1 : 0;
+  checks_after_damage_ += now() >= run_.checker.evidence().damaged_from ? 1 : 0;
 }
 
 void OwnChecks::answered(Party machine) {
@@ -141,89 +124,86 @@ void OwnChecks::answered(Party machine) {
 }
 
 bool OwnChecks::look(Party machine) {
-  if (stage_ == Stage::recovery && copies_.contains(machine) && copies_.at(machine).id != 0)
+  if (stage_ == Stage::serving && copies_.contains(machine) && copies_.at(machine).id != 0)
     has_tried_again_ = has_tried_again_ || run_.machines.has_used_network(machine);
-  if (const auto statement = statements_.find(machine); statement != statements_.end()) {
-    Channel& command = *statement->second.command;
-    if (command.received().empty()) return false;
-    statement->second.output += command.received();
-    command.consume(command.received().size());
-  }
+  agreement_.look(machine);
   return copies_.contains(machine) || machine == run_.world.stranger();
 }
 
 bool OwnChecks::take(Party machine, const Exit& exit) {
-  if (exit.command.kind != CommandKind::test) {
-    if (exit.command.kind != CommandKind::agree) return false;
-    if (exit.command.number != round_number_ || !statements_.contains(machine)) return true;
-    Statement& statement = statements_.at(machine);
-    run_.machines.note(machine,
-                       "`agree` prints: " +
-                           statement.output.substr(0, statement.output.find_last_not_of('\n') + 1));
-    statement.error = failure_of(machine, exit, "").sentence;
-  } else if (stage_ >= Stage::finally) {
-    finally_error_ = failure_of(machine, exit, "");
-  } else {
-    Copy& copy = copies_.at(machine);
-    const Failure failure = failure_of(machine, exit, "copy " + std::to_string(copy.id) + ": ");
-    if (exit.status != 0)
-      run_.violate(kTestPasses, {"the test fails: " + failure.sentence, failure.group});
-    count_copy(machine, true);
-    start_later(copy, failover_.us() / 2);
+  if (exit.command.kind != CommandKind::test)
+    return recovery_.take(machine, exit) || agreement_.take(machine, exit);
+  const ProcessEnd end = run_.output.process_end(machine, exit);
+  if (stage_ == Stage::finally) {
+    audit_ = {end, failure_of(machine, exit, ""), run_.output.summary_of(machine, exit)};
+    return true;
   }
+  Copy& copy = copies_.at(machine);
+  Failure failure = failure_of(machine, exit, "copy " + std::to_string(copy.id) + ": ");
+  if (judge_end(end, {}) == Judgement::violation) {
+    failure.sentence.insert(0, "the test fails: ");
+    run_.violate(kTestPasses, failure);
+  }
+  count_copy(machine, true);
+  const Duration pause = stage_ == Stage::serving ? run_.pause_of_wait(stage_began_at_)
+                                                  : microseconds(failover_.us() / 2);
+  start_later(copy, pause.us());
   return true;
 }
 
 // ---- the end
 
-bool OwnChecks::goes_on(bool can_recover) {
-  const Time deadline = run_.checker.evidence().must_succeed_from;
-  const Time faults_over_at(can_recover ? deadline.us() - recover_within_.us() : 0);
-  const auto has_waited = [&](Duration so_long) {
-    return now() >= std::max(stage_began_at_, faults_over_at) + so_long;
-  };
-  // The runner does not wait for faults that an event sets off.
+// The runner does not wait for faults that an event sets off. Clients have had their final reads.
+bool OwnChecks::are_faults_past() const {
   const auto is_past = [&](const PlannedFault& fault) { return now() >= fault.at + failover_; };
-  if (stage_ == Stage::faults && now() >= Time() + failover_ &&
-      std::ranges::all_of(run_.plan.faults, is_past))
-    enter(Stage::last_copies);
-  if (stage_ == Stage::recovery)
-    judge_recovery(faults_over_at, can_recover, has_waited(recover_within_));
-  if (stage_ == Stage::last_copies)
-    end_copies(faults_over_at, can_recover, has_waited(recover_within_));
-  if (stage_ >= Stage::quiet && stage_ != Stage::done && !can_recover) {
-    run_.remark("too few nodes were left to recover, so nothing was checked at the end");
+  return !system_.has_own_checks() || (now() >= Time() + failover_ && !drill_.needs_copies() &&
+                                       std::ranges::all_of(run_.plan.faults, is_past));
+}
+
+bool OwnChecks::goes_on(const Aftermath& aftermath) {
+  aftermath_ = {std::max(aftermath.faults_over_at, drill_.struck_at()), aftermath.can_recover};
+  // `finally` is left to end first, so that it leaves nothing half done.
+  const bool is_outdated = stage_ >= Stage::recovery && stage_ != Stage::finally &&
+                           aftermath_.faults_over_at > judged_after_;
+  if (is_outdated || (stage_ == Stage::faults && are_faults_past())) enter(Stage::last_copies);
+  if (stage_ == Stage::serving) judge_serving();
+  if (stage_ == Stage::last_copies) end_copies();
+  if (stage_ == Stage::recovery) await_recovery();
+  if (stage_ == Stage::finally) judge_finally();
+  if (stage_ == Stage::agree && agreement_.compare(has_waited(recover_within_))) {
+    if (agreement_.has_evidence()) count_survival();
     enter(Stage::done);
   }
-  if (stage_ == Stage::quiet &&
-      has_waited(microseconds(FinalReads::kQuietFailovers * failover_.us()))) {
-    enter(system_.finally ? Stage::finally : Stage::agree);
-    if (system_.finally) start(run_.world.stranger(), *system_.finally, ++last_id_);
-  }
-  if (stage_ == Stage::finally)
-    judge_finally(faults_over_at >= stage_began_at_, has_waited(recover_within_));
-  if (stage_ == Stage::agree) compare_nodes(has_waited(recover_within_));
+  if (is_ending()) tick();
   return stage_ != Stage::done && run_.checker.verdict().sound();
 }
 
-void OwnChecks::end_copies(Time faults_over_at, bool can_recover, bool is_overdue) {
+void OwnChecks::end_copies() {
   for (auto& [machine, copy] : copies_) {
-    if (copy.id != 0 && !is_overdue) return;
+    if (copy.id != 0 && !has_waited(recover_within_)) return;
     if (std::exchange(copy.id, 0) == 0) continue;
     count_copy(machine, false);
     stop(machine,
          "a copy of the test still ran `recover_within_ms` after the faults, and was killed");
   }
-  if (!can_recover || answered_at_.value_or(Time::never()) >= faults_over_at)
-    return enter(system_.finally || system_.has_agree() ? Stage::quiet : Stage::done);
+  drill_.strike_at_last();
+  // Further copies could write again what a drill has just taken.
+  if (aftermath_.can_recover && answered_at_.value_or(Time::never()) < aftermath_.faults_over_at &&
+      !drill_.has_struck_last()) {
+    enter(Stage::serving);
+    for (auto& [machine, copy] : copies_) start_later(copy, 1000);
+    return;
+  }
+  judged_after_ = aftermath_.faults_over_at =
+      std::max(aftermath_.faults_over_at, drill_.struck_at());
+  recovery_.begin();
   enter(Stage::recovery);
-  for (auto& [machine, copy] : copies_) start_later(copy, 1000);
 }
 
 // The nodes have answered the test before, but not since the last fault.
-void OwnChecks::judge_recovery(Time faults_over_at, bool can_recover, bool is_overdue) {
-  if (can_recover && answered_at_ < faults_over_at) {
-    if (!is_overdue) return;
+void OwnChecks::judge_serving() {
+  if (aftermath_.can_recover && answered_at_ < aftermath_.faults_over_at) {
+    if (!has_waited(recover_within_)) return;
     if (has_tried_again_)
       run_.checker.violate(EventuallyServes::kAbout,
                            "no node answers the test for " +
@@ -234,100 +214,77 @@ void OwnChecks::judge_recovery(Time faults_over_at, bool can_recover, bool is_ov
   enter(Stage::last_copies);
 }
 
-void OwnChecks::judge_finally(bool is_disturbed, bool is_overdue) {
-  if (!finally_error_ && !is_overdue) return;
+// A system that has lost nodes and need not serve without them need not be ready either. But
+// `survives_minority` says that its data is still there, and that is for `finally` to check.
+void OwnChecks::await_recovery() {
+  const bool has_last_checks = system_.finally || system_.has_agree();
+  if (aftermath_.can_recover) {
+    if (!recovery_.is_complete(aftermath_.faults_over_at, has_waited(recover_within_))) return;
+  } else if (!system_.finally || !system_.survives_minority ||
+             !run_.status.has_healthy_majorities()) {
+    if (has_last_checks)
+      run_.remark("too few nodes were left to recover, so nothing was checked at the end");
+    return enter(Stage::done);
+  }
+  if (!has_last_checks) return enter(Stage::done);
+  if (!has_waited(microseconds(FinalReads::kQuietFailovers * failover_.us()))) return;
+  audit_.reset();
+  agreement_.begin();
+  enter(system_.finally ? Stage::finally : Stage::agree);
+  if (system_.finally) start(run_.world.stranger(), *system_.finally, ++last_id_);
+}
+
+void OwnChecks::judge_finally() {
+  if (!audit_ && !has_waited(recover_within_)) return;
   const Party machine = run_.world.stranger();
   const auto last = run_.output.take(machine, {CommandKind::test});
-  has_hung_ = !finally_error_ && !is_disturbed;
-  if (finally_error_ && finally_error_->sentence.empty())
+  const bool is_disturbed = aftermath_.faults_over_at > judged_after_;
+  const Judgement judgement =
+      audit_ ? judge_end(audit_->end, {.is_disturbed = is_disturbed}) : Judgement::ordinary;
+  if (judgement == Judgement::violation) {
+    audit_->failure.sentence.insert(0, "`finally` fails: ");
+    run_.violate(kFinallyPasses, audit_->failure);
+  } else if (is_disturbed) {
+    if (judgement != Judgement::ordinary) run_.count_excuse(judgement, audit_->summary);
+    stop(machine, "a late fault struck while `finally` ran, so it was run again");
+    return enter(Stage::last_copies);
+  } else if (audit_) {
     run_.count(audited_);
-  else if (is_disturbed)
-    stop(machine, "a late fault struck while `finally` ran, so its failure was not counted");
-  else if (!finally_error_)
+    count_survival();
+  } else {
+    has_hung_ = true;
     run_.checker.violate(kFinallyPasses,
                          "`finally` does not end within " +
                              std::to_string(run_.scenario.recover_within_ms) + " ms" +
                              (last ? "; it has said: " + reading::shown(*last, 300) : ""));
-  else
-    run_.violate(kFinallyPasses,
-                 {"`finally` fails: " + finally_error_->sentence, finally_error_->group});
-  enter(system_.has_agree() ? Stage::agree : Stage::done);
-}
-
-// In rounds, so that only outputs of the same moment are compared. Pauses grow with the wait.
-void OwnChecks::compare_nodes(bool is_overdue) {
-  if (statements_.empty() && now() >= round_at_) {
-    round_at_ = now();
-    ++round_number_;
-    for (Party node = 1; node <= system_.nodes.size(); ++node)
-      if (system_.nodes[node - 1].agree && contains(run_.status.healthy_nodes(), NodeId(node)))
-        statements_[node].command = run_.machines.start(node, *system_.nodes[node - 1].agree,
-                                                        {CommandKind::agree, round_number_});
-    run_.machines.arm();
-    if (statements_.empty() && is_overdue) return enter(Stage::done);
   }
-  for (auto& [node, statement] : statements_)
-    if (!statement.error && run_.status.started_at(NodeId(node)) > round_at_)
-      statement.error = system_.name_of(node) + " was restarted meanwhile";
-  const auto runs = [](const auto& entry) { return !entry.second.error; };
-  if (statements_.empty() ||
-      (std::ranges::any_of(statements_, runs) && now() < round_at_ + recover_within_))
-    return;
-  std::string problem;
-  for (const Role& role : system_.roles)
-    if (problem.empty()) problem = disagreement(role.nodes);
-  if (!problem.empty() && is_overdue) {
-    has_hung_ = std::ranges::any_of(statements_, runs);
-    run_.checker.violate(kAgreesAtEnd, problem);
-  }
-  if (problem.empty()) count_agreement();
-  round_at_ = now() + microseconds((now() - stage_began_at_).us() / 2);
-  statements_.clear();
-  if (problem.empty() || is_overdue) enter(Stage::done);
-}
-
-void OwnChecks::count_agreement() {
-  compared_.why_none = "it has run on only one node";
-  const Role* before = nullptr;
-  for (const auto& [node, statement] : statements_) {
-    const Role* const role = &run_.status.role(NodeId(node));
-    if (std::exchange(before, role) != role) continue;
-    if (statement.output.find_first_not_of(" \t\r\n") != std::string::npos)
-      return run_.count(compared_);
-    compared_.why_none = "it has printed nothing on its standard output";
-  }
-}
-
-// Among the nodes of one role. Empty: there is none.
-std::string OwnChecks::disagreement(NodeSet peers) const {
-  const std::vector<std::pair<unsigned, const Statement&>> all(
-      statements_.lower_bound(first_of(peers).value()),
-      statements_.upper_bound(std::bit_width(peers)));
-  if (all.empty()) return {};
-  const std::string ms = std::to_string(run_.scenario.recover_within_ms) + " ms";
-  const auto& [first, of_first] = all.front();
-  std::size_t at = std::string::npos;
-  for (const auto& [node, statement] : all) {
-    if (!statement.error)
-      return "`agree` does not end on " + system_.name_of(node) + " within " + ms;
-    if (!statement.error->empty()) return "`agree` keeps failing: " + *statement.error;
-    at = std::min(at,
-                  first_difference(of_first.output, first, statement.output, node, system_.roles));
-  }
-  if (at == std::string::npos) return {};
-  std::string text = "the nodes still disagree " + ms + " after the faults:";
-  for (const auto& [node, statement] : all)
-    text += (node == first ? " " : ", ") + system_.name_of(node) + " prints " +
-            excerpt(statement.output, at);
-  return text;
+  agreement_.begin();
+  enter(system_.has_agree() && aftermath_.can_recover ? Stage::agree : Stage::done);
 }
 
 void OwnChecks::add_coverage(Coverage& to) const {
   if (system_.test) to.evidence["test"] = tested_;
   if (system_.finally) to.evidence["finally"] = audited_;
-  if (system_.has_agree()) to.evidence["agree"] = compared_;
+  if (system_.has_agree()) agreement_.add_evidence(to.evidence);
   if (system_.test && !answered_at_)
     to.not_looked_at.emplace_back("what the test asks: no node has sent it a byte");
+  if (system_.test && !system_.finally)
+    to.not_looked_at.emplace_back(
+        "that the system serves again: even an error counts as an answer to `test`; add a "
+        "`finally` that must succeed");
+  if (system_.has_client) return;  // then its answers are the evidence for these
+  const auto add = [&](const char* promise, std::uint64_t checks, Time from,
+                       const std::string& fault) {
+    const bool has_struck = from != Time::never();
+    if (system_.promises.contains(promise))
+      to.evidence[promise] = {"check", checks, checks,
+                              (has_struck ? "no check has run after " : "no run had ") + fault,
+                              has_struck};
+  };
+  const Evidence& evidence = run_.checker.evidence();
+  for (const char* promise : {"survives_minority", "serves_without_minority"})
+    add(promise, checks_after_loss_, evidence.lost_from, "the permanent loss of a node");
+  add("survives_damage", checks_after_damage_, evidence.damaged_from, "damage to a disk");
 }
 
 }  // namespace quorate::sim::program

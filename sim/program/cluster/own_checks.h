@@ -1,15 +1,18 @@
-// The user's own test: a system's commands `test`, `finally` and `agree`, during one run.
+// What runs beside the clients and after them: a system's commands `test`, `finally` and `agree`,
+// and the recovery of its nodes.
 //
-// Copies of `test` run during the faults. After those a node must answer one more copy. Then the
-// nodes get a few failovers of quiet; then `finally` runs, and then `agree`. A fault that waits for
-// an event may strike even then, and a command that it has disturbed is not judged.
+// Copies of `test` run during the faults, and after those a node must answer one more copy. Then
+// the nodes must be up and ready, and get a few failovers of quiet. Then `finally` runs, and then
+// `agree`. A fault that waits for an event may strike even then; all that follows the faults is
+// then repeated.
 #pragma once
 
 #include <map>
 #include <string>
-#include <vector>
 
-#include "sim/program/cluster/program_run.h"
+#include "sim/program/cluster/agreement.h"
+#include "sim/program/cluster/drill.h"
+#include "sim/program/cluster/recovery.h"
 
 namespace quorate::sim::program {
 
@@ -18,13 +21,11 @@ inline constexpr About kTestPasses{"always_test_passes", "", kAnyLeader,
 inline constexpr About kFinallyPasses{
     "always_finally_passes", "", kAnyLeader,
     "after the faults the command `finally` exits with 0 within `recover_within_ms`"};
-inline constexpr About kAgreesAtEnd{
-    "always_agrees_at_end", "", kAnyLeader,
-    "after the faults the command `agree` prints the same on all nodes within `recover_within_ms`"};
 
 class OwnChecks {
  public:
-  explicit OwnChecks(const ProgramRun& run);
+  // `lives` and `drill` must outlive it.
+  OwnChecks(const ProgramRun& run, const NodeLives& lives, Drill& drill);
 
   // Before the first step: how many copies of `test` the scenario asks for.
   void begin(std::uint32_t copies);
@@ -37,60 +38,65 @@ class OwnChecks {
   // After look(). False: it is not the exit of one of its commands.
   bool take(Party machine, const Exit& exit);
   // See Cluster::goes_on_at_end().
-  bool goes_on(bool can_recover);
-  // Whether the faults are over, and a command is yet to judge the nodes.
+  bool goes_on(const Aftermath& aftermath);
+  // Whether the faults are over, and the nodes are yet to be judged.
   bool is_ending() const { return stage_ != Stage::faults && stage_ != Stage::done; }
-  // Whether `finally` or `agree` has failed the run by not ending.
-  bool has_hung() const { return has_hung_; }
+  // Whether `ready`, `finally` or `agree` has failed the run by not ending.
+  bool has_hung() const { return has_hung_ || recovery_.has_hung() || agreement_.has_hung(); }
   void add_coverage(Coverage& to) const;
 
  private:
   using Failure = ObservedOutput::Failure;
-  enum class Stage : std::uint8_t { faults, last_copies, recovery, quiet, finally, agree, done };
+  enum class Stage : std::uint8_t { faults, last_copies, serving, recovery, finally, agree, done };
   // On a client's machine.
   struct Copy {
     Time starts_at = Time::never();
     std::uint64_t id = 0;  // 0: it does not run
     bool was_answered = false;
   };
-  // Of `agree` on one node.
-  struct Statement {
-    std::unique_ptr<Channel> command;
-    std::string output = {};
-    std::optional<std::string> error = {};  // nothing: it runs; empty: it has exited with 0
+  // Of `finally`. It is judged once no fault is in force.
+  struct Audit {
+    ProcessEnd end;
+    Failure failure;
+    std::string summary;
   };
 
   Time now() const { return run_.world.now(); }
   std::uint64_t draw(std::uint64_t bound);
   void enter(Stage stage);
+  void tick();
+  bool has_waited(Duration so_long) const;
   void start_later(Copy& copy, std::int64_t most_us);
   void start(Party machine, const SystemCommand& command, std::uint64_t id);
   void stop(Party machine, const std::string& remark);
   Failure failure_of(Party machine, const Exit& exit, const std::string& whose);
   void count_copy(Party machine, bool has_ended);
-  void end_copies(Time faults_over_at, bool can_recover, bool is_overdue);
-  void judge_recovery(Time faults_over_at, bool can_recover, bool is_overdue);
-  void judge_finally(bool is_disturbed, bool is_overdue);
-  void compare_nodes(bool is_overdue);
-  std::string disagreement(NodeSet peers) const;
-  void count_agreement();
+  void count_survival();
+  bool are_faults_past() const;
+  void end_copies();
+  void judge_serving();
+  void await_recovery();
+  void judge_finally();
 
   const ProgramRun run_;
   const System& system_;
   const Duration failover_, recover_within_;
-  Stage stage_ = Stage::done;
+  Drill& drill_;
+  Recovery recovery_;
+  Agreement agreement_;
+  Stage stage_ = Stage::faults;
+  Aftermath aftermath_;  // a drill counts as a fault here
+  Time judged_after_;    // the end of the faults, as it was when Stage::recovery began
   bool has_hung_ = false;
-  Time stage_began_at_, ticks_at_, round_at_;
+  Time stage_began_at_, ticks_at_;
   std::map<Party, Copy> copies_;
   std::uint64_t last_id_ = 0, draws_ = 0;
-  std::optional<Time> answered_at_;        // when a node last sent something to a copy
-  bool has_tried_again_ = false;           // a copy has used the network in Stage::recovery
-  std::optional<Failure> finally_error_;   // as in Statement
-  std::map<Party, Statement> statements_;  // of the round that has begun at `round_at_`
-  int round_number_ = 0;                   // so that late exits are known
+  std::optional<Time> answered_at_;  // when a node last sent something to a copy
+  bool has_tried_again_ = false;     // a copy has used the network in Stage::serving
+  std::optional<Audit> audit_;       // nothing: it has not ended
   reports::PromiseEvidence tested_{"start", 0, 0, "no copy has ended, or got a byte from a node"};
   reports::PromiseEvidence audited_{"check"};
-  reports::PromiseEvidence compared_{"comparison"};
+  std::uint64_t checks_after_loss_ = 0, checks_after_damage_ = 0;
 };
 
 }  // namespace quorate::sim::program

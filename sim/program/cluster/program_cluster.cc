@@ -5,7 +5,6 @@
 #include "sim/check/eventually_serves.h"
 #include "sim/json/wording.h"
 #include "sim/program/cluster/idle_server.h"
-#include "sim/run/cannot_run.h"
 
 namespace quorate::sim::program {
 
@@ -44,7 +43,7 @@ Checker& ProgramCluster::begin(const RunContext& run) {
   const bool needs_reads = system.promises.contains("keeps_writes") ||
                            system.promises.contains("every_node_serves") || !system.has_registers();
   checker().read_finally(
-      {.are_wanted = needs_reads || run.scenario->reads_at_end,
+      {.are_wanted = system.has_client && (needs_reads || run.scenario->reads_at_end),
        .must_be_answered = needs_reads,
        .need_no_majority = system.promises.contains("keeps_writes") && system.has_registers(),
        .every_node_serves = system.promises.contains("every_node_serves"),
@@ -60,7 +59,8 @@ Checker& ProgramCluster::begin(const RunContext& run) {
   clients_.emplace(shared);
   lives_.emplace(shared);
   operator_.emplace(shared, *lives_);
-  own_checks_.emplace(shared);
+  drill_.emplace(shared, *lives_);
+  own_checks_.emplace(shared, *lives_, *drill_);
   exits_.clear();
   crashed_clients_.clear();
   for (const Role& role : system.roles)
@@ -110,7 +110,7 @@ void ProgramCluster::strike(World& world, const PlannedFault& fault, std::uint32
     case FaultKind::stall: return machines_->hold_threads(fault);
     case FaultKind::upgrade: lives_->upgrade(node); [[fallthrough]];
     case FaultKind::stop: return lives_->stop(node);
-    case FaultKind::wipe_disk: status_->damaged(node); return lives_->wipe(node);
+    case FaultKind::wipe_disk: lives_->wipe(node); return status_->lost_data(node);
     case FaultKind::damage_disk: {
       status_->damaged(node);
       // Not keyed by the fault's place in the plan, so that `shrink` can drop other faults.
@@ -132,20 +132,26 @@ void ProgramCluster::act(NodeId node, Server& /*server*/, Env& /*env*/, const Ac
 
 void ProgramCluster::happened(const Happening& /*happening*/) {
   for (FailoverClock& clock : clients_->failovers) clock.look();
+  drill_->look(has_node_answered_);
   own_checks_->wake();
   lives_->look();
   machines_->run_due();
-  for (Party n = 1; own_checks_->is_ending() && n <= run().world->node_count(); ++n)
-    lives_->restart_after_error(
-        NodeId(n), run().world->now(),
-        "is stopped by an operator before the last checks: its disk has had an error");
+  if (own_checks_->is_ending()) restart_before_last_checks();
+}
+
+void ProgramCluster::restart_before_last_checks() {
+  for (const NodeId node : EachOf{run().world->nodes()})
+    if (system().has_own_checks() || system().nodes[node.value() - 1].ready)
+      lives_->restart_after_error(
+          node, run().world->now(),
+          "is stopped by an operator before the last checks: its disk has had an error");
 }
 
 // The fault `stop` is not over before its node has ended.
-bool ProgramCluster::goes_on_at_end(bool can_recover) {
+bool ProgramCluster::goes_on_at_end(const Aftermath& aftermath) {
   for (Party node = 1; node <= run().world->node_count(); ++node)
     if (status_->state(NodeId(node)) == NodeState::stopping) return true;
-  return own_checks_->goes_on(can_recover);
+  return own_checks_->goes_on(aftermath);
 }
 
 bool ProgramCluster::is_ending() const {
@@ -179,6 +185,7 @@ void ProgramCluster::transmitted(Party from, Party to) {
 bool ProgramCluster::after_turn(Party machine) {
   if (machine == Operator::kMachine) operator_->look();
   judge_assertions();
+  if (machines_->has_refused_io_uring()) status_->io_uring_refused();
   const bool is_of_test = own_checks_->look(machine);
   for (const auto& [where, exit] : std::exchange(exits_, {})) take_exit(where, exit);
   if (is_client(machine) && !is_of_test) {
@@ -219,8 +226,6 @@ void ProgramCluster::take_exit(Party machine, const Exit& exit) {
       clients_->has_ended(machine, exit);
     else if (exit.command.kind == CommandKind::action)
       operator_->has_ended(NodeId(machine), exit);
-    else if (machines_->may_be_unfit() && !clients_->has_confirmed_write())
-      throw CannotRun(output_.words_of(machine, exit) + machines_->caveat());
   }
   lives_->judge_exit(machine, exit);
   if (is_client(machine)) output_.forget(machine);
@@ -307,6 +312,7 @@ void ProgramCluster::add_coverage(Coverage& to) const {
   to.observations.merge(Observations(assertions_.observations));
   clients_->add_coverage(to);
   own_checks_->add_coverage(to);
+  to.drill = drill_->fate();
 }
 
 Autopsy ProgramCluster::autopsy() const {

@@ -24,7 +24,7 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
   void equip(ClientsSettings& clients) override;
   FormatFaults* format_faults() override { return this; }
   void happened(const Happening& happening) override;
-  bool goes_on_at_end(bool can_recover) override;
+  bool goes_on_at_end(const Aftermath& aftermath) override;
   void add_coverage(Coverage& to) const override;
   std::string asked_words(const Request& request, bool is_try) const override;
   std::string lead_words(Generation /*term*/) const override { return "seems to lead now"; }
@@ -80,6 +80,7 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
   void judge_assertions();
   void take_exit(Party machine, const Exit& exit);
   void restart_wedged_nodes();
+  void restart_before_last_checks();
   void follow_leader(const Role& role);
   void add_what_was_left_out(const Role& role, std::vector<std::string>& to) const;
   void add_what_was_left_out(std::vector<std::string>& to) const;
@@ -93,6 +94,7 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
   std::optional<ClientMachines> clients_;
   std::optional<NodeLives> lives_;
   std::optional<Operator> operator_;
+  std::optional<Drill> drill_;
   std::optional<OwnChecks> own_checks_;
   std::vector<std::pair<Party, Exit>> exits_;  // these two wait for the end of the turn
   std::vector<Party> crashed_clients_;

@@ -22,6 +22,18 @@ struct ProgramRun {
   void remark(std::string sentence) const {
     observations[{Observation::Kind::remark, std::move(sentence)}] = 1;
   }
+  // For the summary. `summary`: see ObservedOutput::summary_of().
+  void count_excuse(Judgement excuse, std::string summary) const {
+    ++observations[{Observation::Kind::excused_end, std::string(reason_of(excuse)),
+                    std::move(summary)}];
+  }
+  // Between two tries of something that has `recover_within_ms` from `began_at` on. Pauses grow
+  // with the wait, so that a long one stays cheap, and shrink again towards its limit.
+  Duration pause_of_wait(Time began_at) const {
+    const std::int64_t waited_us = (world.now() - began_at).us();
+    const std::int64_t left_us = 1000 * scenario.recover_within_ms - waited_us;
+    return microseconds(std::max(1000 * system.failover_ms / 2, std::min(waited_us, left_us) / 3));
+  }
   // One more thing has been judged now.
   void count(reports::PromiseEvidence& evidence) const {
     ++evidence.judged;

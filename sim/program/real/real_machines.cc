@@ -3,6 +3,7 @@
 #include <csignal>
 
 #include "sim/program/first_start.h"
+#include "sim/program/system/drill_keys.h"
 #include "sim/program/system/placeholders.h"
 
 namespace quorate::sim::program::real {
@@ -56,7 +57,8 @@ RealMachines::RealMachines(const System& system, const RealPlan& plan, World& wo
       first.finish_setup(node, command);
       rack_.kill(node);
     }
-    if (std::ranges::count(plan.scenario.faults, FaultKind::wipe_disk, &FaultEntry::fault) > 0)
+    if (std::ranges::count(plan.scenario.faults, FaultKind::wipe_disk, &FaultEntry::fault) > 0 ||
+        drill_of(plan.scenario) == DrillKind::data_loss)
       rack_.at(node).disk.save();
     states_[node] = {};
   }

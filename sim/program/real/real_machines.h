@@ -45,6 +45,7 @@ class RealMachines final : public Machines, Rack::Owner {
   void wipe(NodeId node) override;
   void damage(NodeId node, Damage how, std::span<const std::string> values,
               std::uint64_t noise) override;
+  void cut_off(NodeId node) override { states_[node.value()].cut_off_until = Time::never(); }
   void hold_threads(const PlannedFault& fault) override {
     calls_.stall(fault.node, now() + fault.lasts);
   }

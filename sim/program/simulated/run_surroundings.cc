@@ -153,6 +153,11 @@ void RunSurroundings::disturb(Party client, FaultKind how, Duration lasts) {
   disturbances_[client] = {how, world_.now() + lasts};
 }
 
+void RunSurroundings::cut_off(NodeId node) {
+  constexpr Duration kLongerThanAnyRun = milliseconds(std::int64_t{365} * 86'400'000);
+  cut_off_until_[node.value()] = world_.now() + kLongerThanAnyRun;
+}
+
 // A message that the client sends or gets. So the fault mostly sets in within a request.
 void RunSurroundings::count_message(Party client) {
   const auto armed = disturbances_.find(client);
@@ -211,6 +216,7 @@ std::vector<Duration> RunSurroundings::datagram_delays(Party from, Party to) {
 }
 
 Time RunSurroundings::blocked_until(Party from, Party to) const {
+  if (from == to) return {};
   const auto side_of = [this](Party party) {
     const auto home = homes_.find(party);
     return home == homes_.end() ? party : home->second;

@@ -39,6 +39,8 @@ class RunSurroundings final : public GapCollector {
   void hold_threads(const PlannedFault& fault);
   // A client's fault, which sets in at one of that client's next messages.
   void disturb(Party client, FaultKind how, Duration lasts);
+  // Permanently.
+  void cut_off(NodeId node);
   // By the world's time.
   Time held_until(Party client) const;
   Time in_world(Time of_kernel) const { return Time() + (of_kernel - origin_); }

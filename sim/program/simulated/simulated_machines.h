@@ -38,6 +38,7 @@ class SimulatedMachines final : public Machines {
   void wipe(NodeId node) override;
   void damage(NodeId node, Damage how, std::span<const std::string> values,
               std::uint64_t noise) override;
+  void cut_off(NodeId node) override { around_.cut_off(node); }
   void hold_threads(const PlannedFault& fault) override { around_.hold_threads(fault); }
   void disturb(Party client, FaultKind how, Duration lasts) override {
     around_.disturb(client, how, lasts);
@@ -48,7 +49,7 @@ class SimulatedMachines final : public Machines {
   void note_try(Party client, const Request& request) override;
   void note_end(Party client, TryEnd end) override;
   std::string caveat() const override { return around_.gaps().caveat(); }
-  bool may_be_unfit() const override {
+  bool has_refused_io_uring() const override {
     return around_.gaps().missing_calls.contains("io_uring_setup");
   }
 

@@ -77,7 +77,7 @@ class TestCluster final : public BlackBoxCluster, FormatFaults {
     failed.is_at_extreme_speed = speed_->extreme != nullptr;
     checker().verdict().violate(std::move(failed));
   }
-  bool goes_on_at_end(bool /*can_recover*/) override { return !machine_->status(); }
+  bool goes_on_at_end(const Aftermath& /*aftermath*/) override { return !machine_->status(); }
   bool can_be_forked() const override { return false; }
 
   void add_coverage(Coverage& to) const override {

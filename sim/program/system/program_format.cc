@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "sim/json/json_text.h"
+#include "sim/program/system/drill_keys.h"
+#include "sim/program/system/role_reader.h"
 #include "sim/scenario/scenario_keys.h"
 #include "sim/swarms/swarms.h"
 
@@ -13,13 +15,28 @@ using namespace reading;
 constexpr const char* kHasNoRecords =
     "the records in the files of programs are unknown; leave it out";
 
+namespace {
+
+std::vector<Field<Scenario>> scenario_keys_of_programs() {
+  const auto of_drill = [](auto& scenario) -> auto& {
+    return scenario.cluster.own.template get<DrillKeys>();
+  };
+  return {field("reads_at_end", &Scenario::reads_at_end, of_kind(ShapeKind::flag),
+                "whether a client ends the run by reading the written keys and a missing one"),
+          inside<Scenario>(field("drill", &DrillKeys::drill, text(0, kUnlimited),
+                                 "breaks the system on purpose: `cut_off` or `data_loss`"),
+                           of_drill),
+          inside<Scenario>(field("drill_role", &DrillKeys::role, text(0, kUnlimited),
+                                 "the role that `drill` strikes; by default all machines"),
+                           of_drill)};
+}
+
+}  // namespace
+
 ProgramFormat::ProgramFormat(const System& system, std::function<void(const std::string&)> warn)
     : ScenarioFormat(
           kProgramFeatures, true,
-          {.top = {field(
-               "reads_at_end", &Scenario::reads_at_end, of_kind(ShapeKind::flag),
-               "whether a client ends the run by reading the written keys and a missing one")},
-           .cluster = common_cluster_keys(kMaxNodes)}),
+          {.top = scenario_keys_of_programs(), .cluster = common_cluster_keys(kMaxNodes)}),
       system_(system),
       warn_(std::move(warn)) {}
 
@@ -130,6 +147,7 @@ std::string ProgramFormat::refusal(Features missing) const {
 
 void ProgramFormat::check(const Scenario& scenario, const Place& whole) const {
   check_keys(scenario, scenario.file, whole);
+  check_drill(scenario, whole);
   for (std::size_t i = 0; i < scenario.faults.size(); ++i)
     check_fault(scenario.faults[i], scenario, whole.key("faults").item(i));
   for (std::size_t i = 0; i < scenario.variations.size(); ++i) {
@@ -139,6 +157,13 @@ void ProgramFormat::check(const Scenario& scenario, const Place& whole) const {
     scenario.variations[i].apply(alone);
     check_keys(alone, scenario.file, whole.key("variations").item(i));
   }
+}
+
+void ProgramFormat::check_drill(const Scenario& scenario, const Place& whole) const {
+  const DrillKeys& keys = drill_keys_of(scenario);
+  if (keys == DrillKeys()) return;
+  if (!drill_of(scenario)) whole.key("drill").complain(R"(must be "cut_off" or "data_loss")");
+  if (!keys.role.empty()) role_called(keys.role, system_.roles, whole.key("drill_role"));
 }
 
 void ProgramFormat::check_fault(const FaultEntry& fault, const Scenario& scenario,

@@ -31,6 +31,7 @@ class ProgramFormat final : public ScenarioFormat {
 
  private:
   Offers offers_of(const Role& role) const;
+  void check_drill(const Scenario& scenario, const reading::Place& whole) const;
   void check_fault(const FaultEntry& fault, const Scenario& scenario,
                    const reading::Place& at) const;
   void check_size(const Scenario& scenario, const reading::Place& at) const;

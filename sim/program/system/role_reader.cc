@@ -92,6 +92,8 @@ class RoleReader {
     role.founders = first_nodes(static_cast<std::uint32_t>(founders)) << before;
     RoleSettings& settings = system_.role_settings[role.name];
     read(role, "restarts", settings.restarts);
+    read(role, "agree_exactly", settings.agrees_exactly);
+    if (const Given drills = key_of_role(file_, role, "drills")) read_drills(drills, settings);
     read(role, "rejoins", role.offers.rejoins);
     read(role, "leader", settings.leader);
     if (const std::string problem = LinePattern(settings.leader).problem(); !problem.empty())
@@ -103,6 +105,21 @@ class RoleReader {
       if (fault.starts_with("client_"))
         without.at.complain(in_quotes(fault) + " strikes no role; leave it out at the top");
     system_.roles.push_back(std::move(role));
+  }
+
+  void read_drills(const Given& drills, RoleSettings& to) const {
+    to.drills.clear();
+    for (const std::string& name : drills.texts()) {
+      const auto* const kind = std::ranges::find_if(
+          kDrillKinds, [&](DrillKind one) { return reports::to_text(one) == name; });
+      if (kind == kDrillKinds.end())
+        drills.at.complain("there is no drill " + in_quotes(name) +
+                           " (drills: cut_off, data_loss)");
+      to.drills.insert(*kind);
+    }
+    if (!system_.has_roles && !to.drills.contains(DrillKind::cut_off))
+      drills.at.complain(
+          R"(some check must notice that the whole system is gone, so "cut_off" can't be left out)");
   }
 
   void read_budget(Role& role) const {

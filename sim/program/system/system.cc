@@ -108,6 +108,12 @@ class SystemReader {
     if (system_.has_cas && !system_.is_linearizable) system_.warnings.insert("`cas`" + idle);
     if (system_.has_deletes && !system_.is_linearizable)
       system_.warnings.insert("`deletes`" + idle);
+    for (const Role& role : system_.roles)
+      if (const Given exactly = file_["roles"][role.name]["agree_exactly"];
+          exactly && !system_.nodes[first_of(role.nodes).value() - 1].agree)
+        exactly.at.complain(R"(this needs "agree")");
+    if (given("agree_exactly") != nullptr && !system_.has_agree())
+      at_.key("agree_exactly").complain(R"(this needs "agree")");
     if (system_.max_value_bytes > 0 && !system_.has_registers())
       at_.key("max_value_bytes").complain(R"(only the workload "registers" has this)");
     const auto has_three = [](const Role& role) { return count_of(role.founders) >= 3; };

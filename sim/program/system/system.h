@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "sim/json/json_value.h"
+#include "sim/program/system/drill_keys.h"
 #include "sim/program/system/http.h"
 #include "sim/program/system/system_command.h"
 #include "sim/spec/scenario.h"
@@ -33,7 +34,9 @@ inline constexpr std::array kSystemPromises{"survives_minority", "serves_without
 struct RoleSettings {
   std::string leader;  // a POSIX extended regular expression
   bool restarts = false;
+  bool agrees_exactly = false;
   NodeSet after = 0;  // these nodes are ready before its first start
+  std::set<DrillKind> drills{kDrillKinds.begin(), kDrillKinds.end()};
 };
 
 struct System {

@@ -64,7 +64,8 @@ Fields<System> keys_of_nodes() {
                  kOfNode}),
       described("ready", a_text(),
                 {"A health check. After `init` it is retried on each node until it exits with 0, "
-                 "with the same time limit as `init`. Only then do clients and faults begin.",
+                 "with the same time limit as `init`. Only then do clients and faults begin. "
+                 "After the faults it [must succeed again](#after-the-faults).",
                  kOfNode}),
       described(
           "env", map_of(a_text()),
@@ -114,6 +115,14 @@ Fields<System> keys_of_clients() {
       described("agree", a_text(),
                 {"A command that runs on every node after the faults, and must print the same on "
                  "all of them.",
+                 kOfRole}),
+      of_role("agree_exactly", &RoleSettings::agrees_exactly, a_flag(),
+              {"`true`: the outputs of `agree` may not even differ in each node's own address or "
+               "name. Set it if the command prints which node leads.",
+               kOfRole}),
+      described("drills", some_texts({to_text(DrillKind::cut_off), to_text(DrillKind::data_loss)}),
+                {"The [drills](drills.md) of a role; by default both. `[]` says that no check "
+                 "depends on the role.",
                  kOfRole}),
       field("follow", &System::follow, a_text(),
             "A POSIX extended regular expression for your ids, such as `order-[0-9]+`. If a "

@@ -1,0 +1,38 @@
+// A drill: a run in which the system is broken on purpose, to see whether its checks notice.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+namespace quorate::reports {
+
+struct Drill {
+  enum class Kind : std::uint8_t { cut_off, data_loss };
+  enum class Outcome : std::uint8_t {
+    noticed,
+    unnoticed,
+    no_data,   // left out, since the machines have written nothing
+    not_made,  // no run has come to a verdict on it
+  };
+
+  Kind kind = Kind::cut_off;
+  std::string role;        // empty: the whole system
+  bool is_needed = false;  // a sweep is undecided unless it is noticed
+  std::string promise;     // that must notice it; empty: any check may
+  Outcome outcome = Outcome::not_made;
+  // If it is noticed, the check or key that has done so. Otherwise a clause that says what has
+  // happened instead.
+  std::string detail = {};
+  std::uint64_t runs = 0;
+  std::string repro = {};  // the command that replays the run which `detail` is about
+
+  bool is_missed() const { return outcome == Outcome::unnoticed || outcome == Outcome::not_made; }
+};
+
+// As in scenarios, system files and JSON.
+constexpr std::string_view to_text(Drill::Kind kind) {
+  return kind == Drill::Kind::cut_off ? "cut_off" : "data_loss";
+}
+
+}  // namespace quorate::reports

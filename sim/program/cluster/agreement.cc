@@ -1,0 +1,190 @@
+#include "sim/program/cluster/agreement.h"
+
+#include <algorithm>
+
+#include "sim/json/wording.h"
+
+namespace quorate::sim::program {
+
+namespace {
+
+// Where two outputs first differ. npos: nowhere.
+std::size_t first_difference(std::string_view one, std::string_view other) {
+  return one == other ? std::string_view::npos
+                      : std::ranges::mismatch(one, other).in1 - one.begin();
+}
+
+// Likewise, but other than by each node's own address or name.
+std::size_t first_difference(std::string_view one, Party of_one, std::string_view other,
+                             Party of_other, Roles roles) {
+  const std::pair<std::string, std::string> own[] = {
+      {to_text(address_of(of_one)), to_text(address_of(of_other))},
+      {host_name_of(of_one, roles), host_name_of(of_other, roles)}};
+  const auto begins_with = [](std::string_view text, const std::string& name) {
+    return text.starts_with(name) && text.substr(name.size(), 1).find_first_of("0123456789") != 0;
+  };
+  for (std::string_view rest = one; !rest.empty() || !other.empty();) {
+    if (rest.substr(0, 1) != other.substr(0, 1)) return one.size() - rest.size();
+    const auto* const names = std::ranges::find_if(own, [&](const auto& both) {
+      return begins_with(rest, both.first) && begins_with(other, both.second);
+    });
+    rest.remove_prefix(names == std::end(own) ? 1 : names->first.size());
+    other.remove_prefix(names == std::end(own) ? 1 : names->second.size());
+  }
+  return std::string_view::npos;
+}
+
+// In quotes: the line in which that byte is, or the part of it around the byte.
+std::string excerpt(std::string_view text, std::size_t at) {
+  constexpr std::size_t kAround = 60;
+  at = std::min(at, text.size());
+  const std::size_t line = text.substr(0, at).rfind('\n') + 1;
+  const std::size_t begin = std::max(line, at - std::min(at, kAround));
+  return (begin > line ? "\"..." : "\"") +
+         reading::shown(text.substr(begin, text.find('\n', at) - begin), 2 * kAround) + '"';
+}
+
+}  // namespace
+
+void Agreement::begin() {
+  began_at_ = round_at_ = run_.world.now();
+  statements_.clear();
+}
+
+void Agreement::begin_round() {
+  round_at_ = run_.world.now();
+  ++round_;
+  for (const NodeId node : EachOf{run_.status.working_nodes()})
+    if (const auto& agree = run_.system.nodes[node.value() - 1].agree)
+      statements_[node.value()].command =
+          run_.machines.start(node.value(), *agree, {CommandKind::agree, round_});
+  run_.machines.arm();
+}
+
+void Agreement::look(Party machine) {
+  const auto statement = statements_.find(machine);
+  if (statement == statements_.end()) return;
+  Channel& command = *statement->second.command;
+  if (command.received().empty()) return;
+  statement->second.output += command.received();
+  command.consume(command.received().size());
+}
+
+bool Agreement::take(Party machine, const Exit& exit) {
+  if (exit.command.kind != CommandKind::agree) return false;
+  if (exit.command.number != round_ || !statements_.contains(machine)) return true;
+  Statement& statement = statements_.at(machine);
+  run_.machines.note(
+      machine,
+      "`agree` prints: " + statement.output.substr(0, statement.output.find_last_not_of('\n') + 1));
+  run_.machines.note(machine, end_of(machine, exit, run_.system.roles));
+  statement.error = exit.status == 0 ? ""
+                                     : run_.output.failed_check(machine, exit, "").sentence +
+                                           run_.machines.caveat();
+  return true;
+}
+
+// Pauses between rounds grow with the wait.
+bool Agreement::compare(bool is_overdue) {
+  const Time now = run_.world.now();
+  if (statements_.empty() && now >= round_at_) {
+    begin_round();
+    if (statements_.empty() && is_overdue) return true;
+  }
+  for (auto& [node, statement] : statements_)
+    if (!statement.error && run_.status.started_at(NodeId(node)) > round_at_)
+      statement.error = run_.system.name_of(node) + " was restarted meanwhile";
+  const bool is_running =
+      std::ranges::any_of(statements_, [](const auto& entry) { return !entry.second.error; });
+  if (statements_.empty() ||
+      (is_running && now < round_at_ + milliseconds(run_.scenario.recover_within_ms)))
+    return false;
+  std::string problem;
+  for (const Role& role : run_.system.roles)
+    if (problem.empty()) problem = disagreement(role);
+  if (problem.empty()) {
+    count_agreement();
+  } else if (is_overdue) {
+    has_hung_ = is_running;
+    run_.checker.violate(kAgreesAtEnd, problem);
+  }
+  round_at_ = now + microseconds((now - began_at_).us() / 2);
+  statements_.clear();
+  return problem.empty() || is_overdue;
+}
+
+Agreement::Statements Agreement::statements_of(const Role& role) const {
+  Statements all;
+  for (const auto& [node, statement] : statements_)
+    if (contains(role.nodes, NodeId(node))) all.emplace_back(node, &statement);
+  return all;
+}
+
+// Empty: there is none.
+std::string Agreement::disagreement(const Role& role) const {
+  const System& system = run_.system;
+  const Statements all = statements_of(role);
+  if (all.empty()) return {};
+  const std::string ms = std::to_string(run_.scenario.recover_within_ms) + " ms";
+  const auto& [first, of_first] = all.front();
+  std::size_t at = std::string::npos;
+  for (const auto& [node, statement] : all) {
+    if (!statement->error)
+      return "`agree` does not end on " + system.name_of(node) + " within " + ms;
+    if (!statement->error->empty()) return "`agree` keeps failing: " + *statement->error;
+    const std::string &one = of_first->output, &other = statement->output;
+    at = std::min(at, system.role_settings.at(role.name).agrees_exactly
+                          ? first_difference(one, other)
+                          : first_difference(one, first, other, node, system.roles));
+  }
+  if (at == std::string::npos) return {};
+  std::string text = "the nodes still disagree " + ms + " after the faults:";
+  for (const auto& [node, statement] : all)
+    text += (node == first ? " " : ", ") + system.name_of(node) + " prints " +
+            excerpt(statement->output, at);
+  return text;
+}
+
+void Agreement::count_agreement() {
+  bool has_compared = false;
+  for (const Role& role : run_.system.roles) {
+    const Statements all = statements_of(role);
+    if (all.empty()) continue;
+    const std::string& output = all.front().second->output;
+    reports::PromiseEvidence& evidence =
+        by_role_.try_emplace(role.name, reports::PromiseEvidence{"comparison"}).first->second;
+    if (all.size() > 1 && output.find_first_not_of(" \t\r\n") != std::string::npos) {
+      run_.count(evidence);
+      has_compared = true;
+    } else {
+      evidence.why_none = all.size() == 1 ? "it has run on only one node"
+                                          : "it has printed nothing on its standard output";
+      if (all.size() > 1 || of_any_role_.why_none.empty())
+        of_any_role_.why_none = evidence.why_none;
+    }
+    if (std::ranges::any_of(all, [&](const auto& one) { return one.second->output != output; }))
+      run_.remark(
+          "the outputs of `agree`" + (run_.system.has_roles ? " on " + role.name : "") +
+          " differed in each node's own address or name, which is forgiven; if they say which "
+          R"(node leads, set "agree_exactly": true)");
+  }
+  if (has_compared) run_.count(of_any_role_);
+}
+
+// If several roles compare their nodes, one is no evidence for another.
+void Agreement::add_evidence(reports::EvidenceByPromise& to) const {
+  const System& system = run_.system;
+  to["agree"] = of_any_role_;
+  const auto compares = [&](const Role& role) {
+    return count_of(role.founders) > 1 && system.nodes[first_of(role.nodes).value() - 1].agree;
+  };
+  if (std::ranges::count_if(system.roles, compares) < 2) return;
+  for (const Role& role : system.roles) {
+    if (!compares(role)) continue;
+    const auto own = by_role_.find(role.name);
+    to["agree on " + role.name] =
+        own == by_role_.end() ? reports::PromiseEvidence{"comparison"} : own->second;
+  }
+}
+
+}  // namespace quorate::sim::program

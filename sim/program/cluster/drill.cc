@@ -1,0 +1,90 @@
+#include "sim/program/cluster/drill.h"
+
+namespace quorate::sim::program {
+
+namespace {
+
+// How long copies of `test` go on starting after a drill.
+constexpr std::int64_t kFailoversAfterDrill = 2;
+
+}  // namespace
+
+// A cut comes early, so that work is left to do. A loss of data comes last in every other seed,
+// as later writes may cover it up; but copies of `test` can only notice one that comes while they
+// run.
+Drill::Drill(const ProgramRun& run, NodeLives& lives)
+    : run_(run),
+      lives_(lives),
+      kind_(drill_of(run.scenario)),
+      failover_(milliseconds(run.system.failover_ms)) {
+  if (!kind_) return;
+  const System& system = run.system;
+  const std::string& named = drill_keys_of(run.scenario).role;
+  for (const Role& role : system.roles)
+    if (named.empty() || named == role.name) nodes_ |= role.founders;
+  const bool is_turn_of_last = (run.plan.world.seed - run.scenario.seed) % 2 == 0;
+  is_last_ = kind_ == DrillKind::data_loss && (system.test ? system.finally && is_turn_of_last
+                                                           : !system.has_client || is_turn_of_last);
+  copies_work_until_ =
+      Time() + failover_ +
+      microseconds(run.world.choice().in(Range{0, failover_.us()}, Purpose::program_test, 2, 0));
+}
+
+bool Drill::has_data() const {
+  for (const NodeId node : EachOf{nodes_})
+    if (run_.status.role(node).offers.has_fault(FaultKind::crash) &&
+        run_.machines.has_written(node))
+      return true;
+  return false;
+}
+
+// The system must have worked before, or a test would only find it down from the start.
+bool Drill::is_due(bool has_node_answered) const {
+  const Evidence& evidence = run_.checker.evidence();
+  if (run_.system.has_client) {
+    if (evidence.first_settling != Time::never()) return true;  // the final reads are next
+    return !is_last_ && run_.status.has_confirmed_write() &&
+           (kind_ == DrillKind::cut_off || 2 * evidence.answers.ok >= run_.plan.writes);
+  }
+  if (is_last_) return false;
+  return !run_.system.test || (has_node_answered && run_.world.now() >= copies_work_until_);
+}
+
+void Drill::look(bool has_node_answered) {
+  if (is_pending() && is_due(has_node_answered) && (kind_ == DrillKind::cut_off || has_data()))
+    strike();
+  if (is_pending() && !has_node_answered)
+    copies_work_until_ = std::max(
+        copies_work_until_, std::min(run_.world.now() + failover_,
+                                     Time() + milliseconds(run_.scenario.recover_within_ms / 4)));
+}
+
+void Drill::strike_at_last() {
+  if (!is_pending()) return;
+  if (kind_ == DrillKind::data_loss && !has_data())
+    fate_ = DrillFate::no_data;
+  else
+    strike();
+}
+
+bool Drill::needs_copies() const {
+  if (!kind_ || !run_.system.test) return false;
+  const Time from = is_pending() ? copies_work_until_ : struck_at_;
+  return run_.world.now() < from + microseconds(kFailoversAfterDrill * failover_.us());
+}
+
+void Drill::strike() {
+  fate_ = DrillFate::struck;
+  struck_at_ = run_.world.now();
+  for (const NodeId node : EachOf{nodes_}) {
+    if (kind_ == DrillKind::cut_off) {
+      run_.machines.note(node.value(), "DRILL: is cut off from all other machines, for good");
+      run_.machines.cut_off(node);
+    } else {
+      run_.machines.note(node.value(), "DRILL: is killed, and loses its data");
+      lives_.reset(node);
+    }
+  }
+}
+
+}  // namespace quorate::sim::program

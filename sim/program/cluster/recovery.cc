@@ -1,0 +1,59 @@
+#include "sim/program/cluster/recovery.h"
+
+namespace quorate::sim::program {
+
+void Recovery::begin() {
+  began_at_ = run_.world.now();
+  readiness_.clear();
+  first_try_ = last_try_ + 1;
+  for (const NodeId node : EachOf{run_.world.nodes()}) run_.status.set_overdue(node, false);
+}
+
+bool Recovery::is_complete(Time faults_over_at, bool is_overdue) {
+  bool is_complete = true;
+  for (const NodeId node : EachOf{run_.status.healthy_nodes()}) {
+    const bool is_steady = lives_.is_steady(node, faults_over_at);
+    run_.status.set_overdue(node, is_overdue && !is_steady);
+    // A node that keeps ending is reported as that, and not by its `ready`.
+    is_complete = is_ready(node, is_overdue && is_steady) && is_steady && is_complete;
+  }
+  return is_complete;
+}
+
+// A spare has never had to be ready.
+bool Recovery::is_ready(NodeId node, bool is_overdue) {
+  const std::optional<SystemCommand>& ready = run_.system.nodes[node.value() - 1].ready;
+  if (!ready || !contains(run_.world.founders(), node)) return true;
+  Readiness& own = readiness_[node.value()];
+  if (const Time began_at = run_.status.started_at(node); own.life_began_at != began_at)
+    own = {began_at, {}, own.has_succeeded && lives_.is_periodic_job(node), std::move(own.failure)};
+  if (own.has_succeeded) return true;
+  const Time now = run_.world.now();
+  const std::int64_t limit_ms = run_.scenario.recover_within_ms;
+  if (is_overdue) {
+    has_hung_ = !own.failure;
+    run_.violate(kEventuallyUp, {run_.system.name_of(node.value()) + " is not ready again within " +
+                                     std::to_string(limit_ms) + " ms: " +
+                                     (own.failure ? own.failure->sentence : "`ready` does not end"),
+                                 run_.status.role(node).name + " is not ready again"});
+  } else if (now >= own.tries_at) {
+    own.tries_at = now + milliseconds(limit_ms / 4);  // if this try hangs
+    run_.machines.note(node.value(), "starts `ready`");
+    run_.machines.start(node.value(), *ready, {CommandKind::step, ++last_try_});
+    run_.machines.arm();
+  }
+  return false;
+}
+
+bool Recovery::take(Party machine, const Exit& exit) {
+  if (exit.command.kind != CommandKind::step) return false;
+  run_.machines.note(machine, "`ready`: " + run_.output.words_of(machine, exit));
+  if (exit.command.number < first_try_) return true;
+  Readiness& own = readiness_[machine];
+  own.has_succeeded = own.has_succeeded || exit.status == 0;
+  if (exit.status != 0) own.failure = run_.output.failed_check(machine, exit, "");
+  own.tries_at = run_.world.now() + run_.pause_of_wait(began_at_);
+  return true;
+}
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,45 @@
+// The check that follows the faults: every healthy node stays up, and its `ready` succeeds again.
+#pragma once
+
+#include <map>
+#include <optional>
+
+#include "sim/program/cluster/node_lives.h"
+
+namespace quorate::sim::program {
+
+class Recovery {
+ public:
+  // `lives` must outlive it.
+  Recovery(const ProgramRun& run, const NodeLives& lives) : run_(run), lives_(lives) {}
+
+  // Forgets what the nodes have shown, since another fault has struck.
+  void begin();
+  // After each step. Once `is_overdue`, a node that is not ready, or that ends with an error again,
+  // violates kEventuallyUp.
+  bool is_complete(Time faults_over_at, bool is_overdue);
+  // False: it is not the exit of `ready`.
+  bool take(Party machine, const Exit& exit);
+  // Whether `ready` has failed the run by not ending.
+  bool has_hung() const { return has_hung_; }
+
+ private:
+  // The tries of `ready` on one node.
+  struct Readiness {
+    Time life_began_at = Time::never();  // the life that the others are of
+    Time tries_at = {};
+    bool has_succeeded = false;
+    std::optional<ObservedOutput::Failure> failure = {};  // the last one, of any life
+  };
+
+  bool is_ready(NodeId node, bool is_overdue);
+
+  const ProgramRun run_;
+  const NodeLives& lives_;
+  Time began_at_;
+  std::map<Party, Readiness> readiness_;
+  int first_try_ = 1, last_try_ = 0;  // the numbers of the commands since begin()
+  bool has_hung_ = false;
+};
+
+}  // namespace quorate::sim::program
