@@ -90,6 +90,28 @@ void map_evidence(const JsonMapping& json, std::string& promise, PromiseEvidence
   json["reason"].text_or_null(evidence.why_none);
 }
 
+// An enumerator as its word; the words are in the order of the enumerators.
+template <class Enum>
+void map_word(const JsonMapping& json, Enum& value, const std::vector<std::string_view>& words) {
+  std::string word(words[static_cast<std::size_t>(value)]);
+  json.text(word);
+  const auto found = std::ranges::find(words, word);
+  json.require(found != words.end(), "this word is not known");
+  value = static_cast<Enum>(found - words.begin());
+}
+
+void map_drill(const JsonMapping& json, Drill& drill) {
+  map_word(json["drill"], drill.kind,
+           {to_text(Drill::Kind::cut_off), to_text(Drill::Kind::data_loss)});
+  json["role"].text_or_null(drill.role);
+  map_word(json["outcome"], drill.outcome, {"noticed", "unnoticed", "no_data", "not_made"});
+  json["detail"].text_or_null(drill.detail);
+  json["needed"].flag(drill.is_needed);
+  json["promise"].text_or_null(drill.promise);
+  json["runs"].count(drill.runs);
+  json["repro"].text(drill.repro);
+}
+
 // Of a replay or a sweep.
 template <class Result>
 void map_coverage(const JsonMapping& json, Result& result) {
@@ -336,6 +358,8 @@ void map_sweep(const JsonMapping& json, SweepResult& sweep) {
   if (json.has("resume", sweep.resume.has_value()))
     map_resume(json["resume"], sweep.resume ? *sweep.resume : sweep.resume.emplace(), sweep);
   json["needed_probes"].texts(sweep.needed_probes);
+  if (json.has("drills", !sweep.drills.empty())) json["drills"].list(sweep.drills, map_drill);
+  if (json.has("needs_drills", sweep.needs_drills)) json["needs_drills"].flag(sweep.needs_drills);
   json["fault_pairs"].list(sweep.fault_pairs, map_fault_pair);
   json.derived("failure_rate_below", failure_rate_bound(sweep));
   map_failures(json, sweep);

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "reports/drill_text.h"
 #include "reports/failure_text.h"
 #include "reports/violation_text.h"
 #include "reports/words.h"
@@ -169,10 +170,22 @@ TestCase kept_case(const SweepResult& sweep, const KeptFailure& kept) {
   return test;
 }
 
+TestCase drill_case(const SweepResult& sweep, const Drill& drill) {
+  TestCase test{.name = event_of(drill), .group = "drills"};
+  test.output = outcome_of(drill) + '\n' + drill.repro;
+  if (drill.outcome == Drill::Outcome::noticed) return test;
+  test.message = outcome_of(drill);
+  test.outcome = "skipped";
+  if (drill.is_missed() && sweep.needs_drills) test.outcome = "failure";
+  if (drill.is_missed() && drill.is_needed) test.outcome = "error";
+  return test;
+}
+
 std::vector<TestCase> cases_of(const SweepResult& sweep) {
   std::vector<TestCase> tests;
   for (std::size_t i = 0; i < sweep.scenarios.size(); ++i) tests.push_back(scenario_case(sweep, i));
   for (const KeptFailure& kept : sweep.kept) tests.push_back(kept_case(sweep, kept));
+  for (const Drill& drill : sweep.drills) tests.push_back(drill_case(sweep, drill));
   const auto object = [&tests](const char* name, const char* outcome, const std::string& why) {
     if (!why.empty()) tests.push_back({.name = name, .outcome = outcome, .message = why});
   };
@@ -188,6 +201,7 @@ std::vector<TestCase> cases_of(const SweepResult& sweep) {
     tests.push_back({.name = line, .outcome = "skipped", .message = line, .details = run});
   }
   object("needed probes are reached", "failure", missed_probes_text(sweep));
+  if (sweep.drills.empty()) object("drills are made", "failure", demanded_drills_text(sweep));
   return tests;
 }
 

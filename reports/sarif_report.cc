@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "reports/drill_text.h"
 #include "reports/failure_text.h"
 #include "reports/source_line.h"
 #include "reports/utf8.h"
@@ -150,7 +151,8 @@ class SarifRun {
     const std::string interrupted = sweep_.interrupted ? "the sweep was interrupted" : "";
     for (const std::string& note :
          {missing_shards_text(sweep_.shards), interrupted, never_answered(sweep_),
-          given_up_text(sweep_), unjudged_text(sweep_), missed_probes_text(sweep_)})
+          given_up_text(sweep_), unjudged_text(sweep_), missed_probes_text(sweep_),
+          needed_drills_text(sweep_), demanded_drills_text(sweep_)})
       if (!note.empty())
         notes.emplace_back(Json{{"level", "error"}, {"message", sarif_message(note)}});
     const bool is_successful = notes.empty();

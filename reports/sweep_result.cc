@@ -5,6 +5,7 @@
 #include <cmath>
 #include <set>
 
+#include "reports/drill_text.h"
 #include "reports/utf8.h"
 #include "reports/words.h"
 
@@ -61,9 +62,11 @@ SweepVerdict verdict_of(const SweepResult& sweep) {
   if (!sweep.shards.missing.empty()) return SweepVerdict::incomplete;
   if (sweep.interrupted) return SweepVerdict::interrupted;
   if (!never_answered(sweep).empty()) return SweepVerdict::worthless;
-  if (!given_up_text(sweep).empty() || !unjudged_text(sweep).empty())
+  if (!given_up_text(sweep).empty() || !unjudged_text(sweep).empty() ||
+      !needed_drills_text(sweep).empty())
     return SweepVerdict::undecided;
-  return missed_probes(sweep).empty() ? SweepVerdict::passed : SweepVerdict::probes_missed;
+  if (!missed_probes(sweep).empty()) return SweepVerdict::probes_missed;
+  return demanded_drills_text(sweep).empty() ? SweepVerdict::passed : SweepVerdict::drills_missed;
 }
 
 std::string_view to_text(SweepVerdict verdict) {
@@ -74,6 +77,7 @@ std::string_view to_text(SweepVerdict verdict) {
     case SweepVerdict::worthless: return "worthless";
     case SweepVerdict::undecided: return "undecided";
     case SweepVerdict::probes_missed: return "probes_missed";
+    case SweepVerdict::drills_missed: return "drills_missed";
     case SweepVerdict::passed: return "passed";
   }
   return "?";

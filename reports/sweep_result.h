@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "reports/drill.h"
 #include "reports/failure_rate.h"
 #include "reports/result.h"
 #include "reports/source_line.h"
@@ -203,6 +204,8 @@ struct SweepResult {
   // Results of earlier releases have none of these.
   std::vector<JointFailures> joint_failures;  // sorted
   RunsWithFaults runs_with_faults;
+  std::vector<Drill> drills;  // only shard 1 makes them, and only if it has found nothing
+  bool needs_drills = false;  // the sweep does not pass unless each is noticed
   std::optional<std::vector<std::string>> known_files;  // sorted, without their folder
   int grouping = 0;  // the rules that gave its failures their places
 };
@@ -215,6 +218,7 @@ enum class SweepVerdict {
   worthless,
   undecided,
   probes_missed,
+  drills_missed,
   passed
 };
 SweepVerdict verdict_of(const SweepResult& sweep);

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "reports/cost_text.h"
+#include "reports/drill_text.h"
 #include "reports/failover_text.h"
 #include "reports/failure_text.h"
 #include "reports/table.h"
@@ -55,7 +56,7 @@ class SweepText {
            listed("Far more costly than the rest", costly_texts(sweep_)) +
            named("Not checked whether they repeat", unrepeated_runs(sweep_)) +
            named("Runs without a verdict", given_up_runs(sweep_)) + failures() + kept_stories() +
-           kept() + failed_tests() + objections() + '\n' + verdict();
+           kept() + failed_tests() + drills() + objections() + '\n' + verdict();
   }
 
  private:
@@ -107,6 +108,16 @@ class SweepText {
     return table.text(0) + '\n';
   }
 
+  std::string drills() const {
+    return verdict_of(sweep_) == SweepVerdict::violated ? ""
+                                                        : drills_text(sweep_, options_.details);
+  }
+
+  std::string with_missed_drills(std::string line) const {
+    const std::string missed = missed_drills_text(sweep_);
+    return missed.empty() ? line : line.insert(line.size() - 1, ", but " + missed);
+  }
+
   std::string verdict() const {
     const std::string scenarios = counted(sweep_.scenarios.size(), printable(sweep_.scenario_noun));
     const std::uint64_t known = known_runs(sweep_);
@@ -123,7 +134,7 @@ class SweepText {
                              (known == 0 ? "" : " but known failures in " + grouped(known)) + '\n';
     const std::string passed = painted("passed", Paint::good, options_.colour);
     switch (verdict_of(sweep_)) {
-      case SweepVerdict::passed: return passed + ": " + runs;
+      case SweepVerdict::passed: return passed + ": " + with_missed_drills(runs);
       case SweepVerdict::interrupted: return passed + " so far: " + runs;
       case SweepVerdict::violated: return alarm("VIOLATED") + "by a kept failure; in " + runs;
       default: return alarm("INCONCLUSIVE") + runs;
@@ -315,6 +326,8 @@ class SweepText {
     return line("WORTHLESS", never_answered(sweep_)) + line("UNDECIDED", given_up_text(sweep_)) +
            line("UNDECIDED", unjudged_text(sweep_)) +
            line("PROBES MISSED", sweep_.stopped_early ? "" : missed_probes_text(sweep_)) +
+           line("UNDECIDED", needed_drills_text(sweep_)) +
+           line("DRILLS MISSED", demanded_drills_text(sweep_)) +
            line("INCOMPLETE", missing_shards_text(sweep_.shards));
   }
 

@@ -15,6 +15,7 @@
 #include "sim/json/wording.h"
 #include "sim/scenario/scenario_json.h"
 #include "sim/search/commit.h"
+#include "sim/search/drills.h"
 #include "sim/search/kept_runs.h"
 #include "sim/search/result_file.h"
 #include "sim/search/scenario_source.h"
@@ -118,6 +119,14 @@ void check_needed_probes(const ReportArguments& arguments, const std::vector<std
                      sim::reading::did_you_mean_one_of(name, known));
 }
 
+void check_needed_drills(const sim::NodeKind& kind, const ReportArguments& arguments,
+                         bool is_shard) {
+  if (!arguments.needs_drills) return;
+  if (is_shard)
+    throw BadInput("--need-drills: only one shard makes the drills; give it to `merge`");
+  if (kind.drills().empty()) throw BadInput("--need-drills: only a system of programs has drills");
+}
+
 std::string result_file_of(const SweepArguments& arguments, sim::Shard shard) {
   if (arguments.results.empty()) return {};
   std::error_code none;
@@ -216,6 +225,17 @@ void confirm_failures(const sim::NodeKind& kind, const Confirmer& confirmer,
   }
 }
 
+// Only where the sweep would otherwise pass. An interrupt leaves it unfinished.
+void add_drills(const sim::NodeKind& kind, const sim::SweepOptions& options,
+                reports::SweepResult& result) {
+  const reports::SweepVerdict verdict = verdict_of(result);
+  if (options.plan.shard.number != 1 || verdict != reports::SweepVerdict::passed) return;
+  result.drills = sim::make_drills(kind, options.known, options.jobs);
+  if (!options.jobs.is_interrupted() || result.drills.empty()) return;
+  result.drills.clear();
+  result.interrupted = true;
+}
+
 int run_sweep(const sim::NodeKind& sound, SweepArguments arguments, const Confirmer& confirmer) {
   const bool has_stated_end = !arguments.seeds.empty() || !arguments.lasts.empty();
   catch_interrupts();
@@ -241,6 +261,7 @@ int run_sweep(const sim::NodeKind& sound, SweepArguments arguments, const Confir
       std::max(options.plan.lasts_us.value_or(INT64_MAX), kLeastPatienceUs);
   const bool is_shard = !arguments.shard.empty();
   check_needed_probes(arguments.report, sound.probes_of(tested.scenarios), is_shard);
+  check_needed_drills(sound, arguments.report, is_shard);
   const HistoryFolder histories(arguments.history);
   make_folders(arguments);
   SweepOutputs outputs(arguments.report, arguments.scenarios, is_shard);
@@ -271,6 +292,8 @@ int run_sweep(const sim::NodeKind& sound, SweepArguments arguments, const Confir
   tested.kind.add_known_assertions(options.known.assertions());
   reports::SweepResult result = sweeper.run();
   result.kept = kept;
+  if (!tested.kind.drills().empty()) doing("making the drills");
+  add_drills(tested.kind, options, result);
   if (!arguments.report.failures.empty() && !result.failures.empty() && !sweeper.is_spoiled()) {
     options.checkpoint(result);
     sim::shrink_failures(tested.kind, tested.scenarios, result, options, doing);
@@ -314,6 +337,9 @@ int run_merge(const sim::NodeKind& kind, const MergeArguments& arguments) {
 void add_report_options(Command& command, ReportArguments& to) {
   command.add("--need-probes", &to.needs_all_probes, "exit code 5 if a probe was never reached");
   command.add("--need-probe", &to.needed_probes, "the same for this probe only");
+  command.add("--need-drills", &to.needs_drills,
+              "exit with 5 unless the checks notice every drill, in which quorate breaks a system "
+              "of programs on purpose");
   command.add("--details", &to.details,
               "list every scenario, and the probes and faults that the report otherwise counts");
   command.add("--json", &to.json, "print one JSON object");

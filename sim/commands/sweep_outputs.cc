@@ -20,6 +20,7 @@ int exit_code_of(reports::SweepVerdict verdict) {
     case reports::SweepVerdict::incomplete:
     case reports::SweepVerdict::undecided: return kUndecided;
     case reports::SweepVerdict::interrupted: return kInterrupted;
+    case reports::SweepVerdict::drills_missed:
     case reports::SweepVerdict::probes_missed: return kProbesMissed;
     case reports::SweepVerdict::passed: return kFine;
   }
@@ -76,6 +77,7 @@ int SweepOutputs::write(reports::SweepResult& result, const std::string& result_
 
 bool SweepOutputs::write_files(reports::SweepResult& result, const std::string& result_file) {
   add_needed_probes(arguments_, result);
+  result.needs_drills = result.needs_drills || arguments_.needs_drills;
   const bool is_recorded = !failures_ || is_shard_ || failures_->record(result);
   if (result_file.empty()) return is_recorded;
   std::ostringstream json;

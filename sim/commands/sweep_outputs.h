@@ -16,6 +16,7 @@ namespace quorate::cli {
 struct ReportArguments {
   std::string failures;
   bool needs_all_probes = false;
+  bool needs_drills = false;
   std::vector<std::string> needed_probes;
   bool details = false;
   bool json = false;
