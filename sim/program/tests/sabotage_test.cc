@@ -1,5 +1,5 @@
 // The table of sabotage: no key, client or known failure lets a gross bug pass, and none makes a
-// sound server fail. The rows are the bugs of saboteur.c.
+// sound server fail. The rows are the bugs of saboteur.c. generated_systems_test.cc combines keys.
 #include <nlohmann/json.hpp>
 
 #include "sim/program/system/system_keys.h"
@@ -21,7 +21,7 @@ const std::map<std::string, std::string> kBugs{
     {"child_segfaults", "always_alive"},
     {"aborts", "always_alive"},
     {"aborts_at_sigterm", "always_alive"},
-    {"exits_at_restart", "always_alive eventually_serves"},
+    {"exits_at_restart", "always_alive eventually_serves eventually_up"},
     {"never_serves_again", "eventually_serves always_answers_in_time"},
     {"fails_assertion", "always_assertions_hold"}};
 
@@ -69,8 +69,8 @@ const std::vector<Column> kColumns{
     {R"("client": {"value": "/value", "read": "GET http://{address:1}:7000/json/{key}/-"})"},
     {R"("client": {"missing": [404, 500], "refused": [503], "confirmed": [202]})"},
     {R"("client": null, "test": "./saboteur test {address:1} {id}")"},
-    {R"("finally": "true", "follow": "k[0-9]+")"},
-    {R"("nodes": 3, "agree": "echo same")"},
+    {R"("finally": "true", "drills": "cut_off", "follow": "k[0-9]+")"},
+    {R"("nodes": 3, "agree": "echo same", "agree_exactly": true)"},
     {R"("run": "sh -c '{here}/saboteur serve BUG; exit $?'")"},
     {R"("node-1": {"run": ["sleep 9999", "./saboteur serve BUG"]})"},
     {R"("files": {"log": ""})"},
@@ -109,19 +109,18 @@ const std::vector<Column> kColumns{
     {R"("without": "pause")"},
     {R"("nodes": 3, "corrupts": true)"},
     {R"("fsync_keeps_name": false)"},
-    {R"("nodes": 2, "spares": 1, "join": "false", "actions": {"add": "true"})", action(10, "add")},
+    {R"("nodes": 2, "spares": 1, "join": "sleep 9999", "actions": {"add": "true"})",
+     action(10, "add")},
     {R"("nodes": 3, "rejoins": true, "actions": {"add": "true", "remove": "true"})",
      action(10, "remove") + ',' + action(100, "add")},
     {R"("upgrade": {"run": "./saboteur serve BUG"})",
      R"({"at_ms": 100, "fault": "upgrade", "node": "node-1", "restart_after_ms": 5})"}};
 
-Json system_with(const std::vector<Column>& columns) {
+Json system_with(const Column& column) {
   Json system = Json::parse(kSystem);
-  for (const Column& column : columns) {
-    const Json keys = Json::parse('{' + column.keys + '}');
-    if (keys.value("client", Json()).is_object()) system["client"] = Json::parse(kHttp);
-    system.merge_patch(keys);
-  }
+  const Json keys = Json::parse('{' + column.keys + '}');
+  if (keys.value("client", Json()).is_object()) system["client"] = Json::parse(kHttp);
+  system.merge_patch(keys);
   return system;
 }
 
@@ -132,17 +131,13 @@ class Table : public Programs {
     write("old.json", kScenarioOfOldBug);
   }
 
-  // Tries each row with all these columns at once. False: quorate refuses them together.
-  bool holds(const std::vector<Column>& columns, const std::string& how = "s.json --seeds 4") {
-    const Json system = system_with(columns);
+  // Tries each row. False: quorate refuses the column.
+  bool holds(const Column& column, const std::string& how = "s.json --seeds 4") {
+    const Json system = system_with(column);
     CAPTURE(system.dump());
     Json scenario = Json::parse(kScenario);
-    std::map<std::string, std::string> excused;
-    for (const Column& column : columns) {
-      for (const Json& fault : Json::parse('[' + column.faults + ']'))
-        scenario["faults"].push_back(fault);
-      excused.insert(column.excused.begin(), column.excused.end());
-    }
+    for (const Json& fault : Json::parse('[' + column.faults + ']'))
+      scenario["faults"].push_back(fault);
     if (system.contains("spares"))
       scenario["cluster"] = {{"nodes", system["nodes"].get<int>() + 1}, {"spares", 1}};
     write("s.json", scenario.dump());
@@ -159,8 +154,8 @@ class Table : public Programs {
     for (const auto& row : kBugs) {
       CAPTURE(row.first);
       const int code = sweep(system, row.first, options + " --json");
-      if (excused.contains(row.first))
-        CHECK((code == 0 && says(excused.at(row.first))));
+      if (column.excused.contains(row.first))
+        CHECK((code == 0 && says(column.excused.at(row.first))));
       else
         CHECK_MESSAGE((code == 1 && is_caught_by(row.second)), code, err);
     }
@@ -190,7 +185,7 @@ TEST_CASE("sabotage: every key of a system file has a column") {
   const auto check = [](const auto& table, const std::string& within) {
     for (const auto& field : table.fields) {
       const Json::json_pointer key(within + std::string(field.key.key));
-      const auto has_it = [&](const Column& column) { return system_with({column}).contains(key); };
+      const auto has_it = [&](const Column& column) { return system_with(column).contains(key); };
       CHECK_MESSAGE(std::ranges::any_of(kColumns, has_it), key.to_string());
     }
   };
@@ -199,21 +194,13 @@ TEST_CASE("sabotage: every key of a system file has a column") {
 }
 
 TEST_CASE_FIXTURE(Table, "sabotage: each bug is caught in each column") {
-  for (const Column& column : kColumns) CHECK_MESSAGE(holds({column}), column.keys, err);
+  for (const Column& column : kColumns) CHECK_MESSAGE(holds(column), column.keys, err);
 }
 
 TEST_CASE_FIXTURE(Table, "sabotage: by the default sweep" * doctest::test_suite("thorough")) {
   // The swarms would aim the other columns' faults at node 1, too, which has the only copy.
   for (const Column& column : kColumns)
-    if (column.faults.empty()) CHECK_MESSAGE(holds({column}, "--seeds 8"), column.keys, err);
-}
-
-TEST_CASE_FIXTURE(Table, "sabotage: in each pair of columns" * doctest::test_suite("thorough")) {
-  std::size_t pairs = 0, refused = 0;
-  for (auto one = kColumns.begin(); one != kColumns.end(); ++one)
-    for (auto other = one + 1; other != kColumns.end(); ++other, ++pairs)
-      refused += holds({*one, *other}) ? 0 : 1;
-  CHECK(refused < pairs / 10);
+    if (column.faults.empty()) CHECK_MESSAGE(holds(column, "--seeds 8"), column.keys, err);
 }
 
 }  // namespace quorate::sim::program::sabotage_test

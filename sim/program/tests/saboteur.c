@@ -1,10 +1,14 @@
-// The subject of sabotage_test.cc: a small, sound store, in which one gross bug can be switched on.
+// The subject of the tests of sabotage: a small, sound store, in which one gross bug can be
+// switched on.
 //
 //   saboteur serve BUG      speaks RESP and HTTP on port 7000
+//   saboteur forward ADDRESS passes both on to that store, and answers with errors without it
 //   saboteur client ADDRESS is a client of quorate's line protocol
 //   saboteur test ADDRESS ID checks by itself that it reads what it has written
 //
 // The variable OLD_BUG adds an unrelated failure. TIMER lets the server wake up while it is idle.
+// NOISY lets it log harmless lines that look like crashes. PLANTED names a bug that strikes
+// PLANTED_MS after each start, or with LATER only after a restart.
 #define _GNU_SOURCE
 #include <arpa/inet.h>
 #include <assert.h>
@@ -42,6 +46,47 @@ static void fail_assertion(const char* message) {
 
 static void segfault(void) { *(volatile int*)NULL = 0; }
 static void on_sigterm(int number) { assert(number == 0); }
+
+static void* strike_later(void* planted) {
+  usleep(1000 * atoi(getenv("PLANTED_MS")));
+  if (is(planted, "segfaults") || (is(planted, "child_segfaults") && fork() == 0)) segfault();
+  if (is(planted, "aborts")) abort();
+  if (is(planted, "exits")) exit(1);
+  if (is(planted, "fails_assertion")) fail_assertion("no job is lost");
+  if (is(planted, "freezes")) pthread_mutex_lock(&mutex);
+  return NULL;
+}
+
+static void plant_bug(void) {
+  if (getenv("NOISY") != NULL)
+    fputs("net.c:40: ERROR: connection refused, retrying\npanic: recovered, all is well\n", stderr);
+  if (getenv("PLANTED") == NULL) return;
+  const int was_restarted = access("started", F_OK) == 0;
+  fsync(open("started", O_WRONLY | O_CREAT, 0644));
+  pthread_t thread;
+  if (was_restarted || getenv("LATER") == NULL)
+    pthread_create(&thread, NULL, strike_later, getenv("PLANTED"));
+}
+
+static int listen_on_port(void) {
+  const int listener = socket(AF_INET, SOCK_STREAM, 0);
+  const struct sockaddr_in place = {AF_INET, htons(kPort)};
+  if (bind(listener, &place, sizeof place) != 0) exit(3);
+  listen(listener, SOMAXCONN);
+  return listener;
+}
+
+// Returns -1 if it fails.
+static int dial(const char* address, int timeout_us) {
+  const int server = socket(AF_INET, SOCK_STREAM, 0);
+  const struct sockaddr_in place = {AF_INET, htons(kPort), {inet_addr(address)}};
+  for (int option = SO_RCVTIMEO; option <= SO_SNDTIMEO; ++option)
+    setsockopt(server, SOL_SOCKET, option, &(struct timeval){0, timeout_us},
+               sizeof(struct timeval));
+  if (connect(server, &place, sizeof place) == 0) return server;
+  close(server);
+  return -1;
+}
 
 // ---- the store
 
@@ -131,11 +176,9 @@ static void serve(void) {
   if (is(bug, "aborts_at_sigterm"))
     sigaction(SIGTERM, &(struct sigaction){.sa_handler = on_sigterm}, NULL);
   if (is(bug, "exits_at_restart") && count > 0) exit(1);
-  struct pollfd listener = {socket(AF_INET, SOCK_STREAM, 0), POLLIN};
-  const struct sockaddr_in place = {AF_INET, htons(kPort)};
-  if (bind(listener.fd, &place, sizeof place) != 0) exit(3);
-  listen(listener.fd, SOMAXCONN);
+  struct pollfd listener = {listen_on_port(), POLLIN};
   fputs("serves\n", stderr);
+  plant_bug();
   if (is(bug, "never_serves_again") && count > 0) listener.events = 0;
   for (pthread_t thread;;) {
     if (poll(&listener, 1, getenv("TIMER") != NULL ? 100 : -1) <= 0) continue;
@@ -144,23 +187,61 @@ static void serve(void) {
   }
 }
 
+// ---- a service in front of it
+
+static const char* store_address;
+
+static void* relay(void* connection) {
+  enum { kPatienceMs = 150 };
+  struct pollfd ends[] = {{fileno(connection), POLLIN}, {-1, POLLIN}};
+  char bytes[kLine], first = 0;
+  int is_waiting = 0;
+  pthread_mutex_lock(&mutex);  // for the bug "freezes"
+  pthread_mutex_unlock(&mutex);
+  while (poll(ends, 2, is_waiting ? kPatienceMs : -1) > 0) {
+    const int from = ends[1].revents != 0;
+    const int size = (int)read(ends[from].fd, bytes, sizeof bytes);
+    if (size <= 0) break;
+    is_waiting = from == 0;
+    if (first == 0) {
+      first = bytes[0];
+      ends[1].fd = dial(store_address, 1000 * kPatienceMs);
+    }
+    int sent = 0, more = 1;
+    while (sent < size && (more = (int)write(ends[!from].fd, bytes + sent, size - sent)) > 0)
+      sent += more;
+    if (sent < size) break;
+  }
+  if (is_waiting)
+    dprintf(ends[0].fd, first == '*' ? "-ERR no store\r\n"
+                                     : "HTTP/1.1 502 No Store\r\nContent-Length: 0\r\n\r\n");
+  close(ends[1].fd);
+  fclose(connection);
+  return NULL;
+}
+
+static void forward(const char* address) {
+  store_address = address;
+  const int listener = listen_on_port();
+  plant_bug();
+  for (pthread_t thread;; pthread_detach(thread))
+    pthread_create(&thread, NULL, relay, fdopen(accept(listener, NULL, NULL), "r"));
+}
+
 // ---- its clients
 
 // Returns the body of the answer, or null if there is none.
 static const char* ask(const char* address, const char* method, const char* key,
                        const char* value) {
   static char answer[kLine];
-  const int server = socket(AF_INET, SOCK_STREAM, 0);
-  struct sockaddr_in place = {AF_INET, htons(kPort), {inet_addr(address)}};
-  for (int option = SO_RCVTIMEO; option <= SO_SNDTIMEO; ++option)
-    setsockopt(server, SOL_SOCKET, option, &(struct timeval){0, 300000}, sizeof(struct timeval));
+  const int server = dial(address, 300000);
   memset(answer, 0, kLine);
-  if (connect(server, &place, sizeof place) == 0 &&
-      dprintf(server, "%s /text/%s/%s HTTP/1.1\r\n\r\n", method, key, value) > 0)
+  if (server >= 0 && dprintf(server, "%s /text/%s/%s HTTP/1.1\r\n\r\n", method, key, value) > 0)
     recv(server, answer, kLine - 1, MSG_WAITALL);
   close(server);
   const char* const body = strstr(answer, "\r\n\r\n");
-  return body != NULL && atoi(strchr(answer, ':') + 1) == strlen(body + 4) ? body + 4 : NULL;
+  if (body == NULL || strstr(answer, " 200 ") == NULL) return NULL;
+  return atoi(strchr(answer, ':') + 1) == strlen(body + 4) ? body + 4 : NULL;
 }
 
 static void be_client(const char* address) {
@@ -184,6 +265,7 @@ static int be_test(const char* address, const char* id) {
 int main(int argc, char** argv) {
   signal(SIGPIPE, SIG_IGN);
   if (argc == 4) return be_test(argv[2], argv[3]);
+  if (is(argv[1], "forward")) forward(argv[2]);
   bug = argv[2];
   is(argv[1], "serve") ? serve() : be_client(argv[2]);
 }

@@ -1,0 +1,135 @@
+// After the faults every machine must come back, and no excuse lasts for ever.
+#include "sim/program/tests/programs_fixture.h"
+
+namespace quorate::sim::program::recovery_test {
+
+class Recovery : public Programs {
+ public:
+  // Replays a scenario with these faults and further keys.
+  int replay(const std::string& system, const std::string& faults, const std::string& more = "") {
+    write("system.json", system);
+    write("s.json", R"({"about": "A test.", "recover_within_ms": 8000, "faults": [)" + faults +
+                        ']' + more + '}');
+    return run("$Q replay s.json --system system.json");
+  }
+};
+
+constexpr const char* kCrash =
+    R"({"at_ms": 100, "fault": "crash", "node": "node-1", "kills": true, "restart_after_ms": 5})";
+
+// One node that does `again` at each start but the first.
+std::string node_that(const std::string& again, const std::string& keys) {
+  return R"({"nodes": 1, "run": "sh -c 'if [ -e started ]; then )" + again +
+         R"(; fi; touch started; exec sleep 9999'", )" + keys + '}';
+}
+
+TEST_CASE_FIXTURE(Recovery, "recovery: `restarts` does not excuse a command that keeps failing") {
+  const std::string keys = R"("restarts": true, "finally": "true")";
+  for (const char* again : {"exit 1", "sleep 1; exit 1", "kill -ABRT $$"}) {
+    CAPTURE(again);
+    CHECK(replay(node_that(again, keys), kCrash) == 1);
+    CHECK(says("eventually_up"));
+    CHECK(says("node-1 keeps ending"));
+  }
+  // A periodic job, and a command that fails twelve times and then stays up.
+  for (const char* again : {"exit 0", "echo >>n; [ $(wc -l <n) -gt 12 ] || exit 1"})
+    CHECK_MESSAGE(replay(node_that(again, keys), kCrash) == 0, again, out);
+}
+
+TEST_CASE_FIXTURE(Recovery,
+                  "recovery: a role that never stays up is a mistake of the system file") {
+  write("system.json", R"({"finally": "true", "roles": {"db": {"run": "sleep 9999"},
+      "worker": {"run": "sh -c 'echo bad config; exit 1'", "restarts": true}}})");
+  CHECK(run("$Q sweep system.json --seeds 1") == 2);
+  CHECK(says("worker-1 keeps ending"));
+  CHECK(says("bad config"));
+}
+
+TEST_CASE_FIXTURE(Recovery, "recovery: `ready` must succeed again, and only then `finally` runs") {
+  const std::string keys = R"("ready": "test ! -e busy", "finally": "true")";
+  CHECK(replay(node_that("touch busy", keys), kCrash) == 1);
+  CHECK(says("node-1 is not ready again within 8000 ms"));
+  CHECK(replay(node_that("touch busy; sleep 7; rm busy", keys), kCrash) == 0);
+  CHECK(run("$Q replay s.json --system system.json --trace | grep 'starts `finally`'") == 0);
+  CHECK(std::stod(out) > 7000);
+}
+
+TEST_CASE_FIXTURE(Recovery, "recovery: the crash that `finally` provokes does not excuse it") {
+  make_server("", "abort()");
+  CHECK(replay(R"({"nodes": 1, "run": "./node", "restarts": true,
+      "finally": "bash -c 'exec 3<>/dev/tcp/{node}/6379; echo >&3; read -r -u 3'"})",
+               "") == 1);
+  CHECK(says("always_finally_passes"));
+}
+
+TEST_CASE_FIXTURE(Recovery, "recovery: `finally` runs after the loss of a minority") {
+  const auto system = [](const std::string& finally) {
+    return R"({"run": "sleep 9999", "promises": "survives_minority", "finally": ")" + finally +
+           "\"}";
+  };
+  const std::string loss = R"({"at_ms": 10, "fault": "crash", "node": "node-2"})";
+  CHECK(replay(system("false"), loss) == 1);
+  CHECK(replay(system("false"), loss + R"(, {"at_ms": 20, "fault": "crash", "node": "node-3"})") ==
+        0);
+  CHECK(replay(system("true"), loss) == 0);
+  CHECK(run("$Q sweep s.json --system system.json --seeds 1 | grep 'survives_minority: 1 '") == 0);
+}
+
+TEST_CASE_FIXTURE(Recovery, "recovery: a node that is added again, or wiped, may not crash") {
+  const auto action = [](const std::string& at_ms, const std::string& name) {
+    return R"({"fault": "action", "node": "node-1", "subject": "node-3", "at_ms": )" + at_ms +
+           R"(, "name": ")" + name + "\"}";
+  };
+  const auto system = [](const std::string& join) {
+    return R"({"run": "sleep 9999", "finally": "true", "rejoins": true, "join": "sh -c ')" + join +
+           R"('", "actions": {"add": "true", "remove": "true"},
+           "promises": ["survives_damage", "serves_without_minority"]})";
+  };
+  const std::string rejoin = action("10", "remove") + ',' + action("100", "add");
+  const std::string wipe = R"({"at_ms": 50, "fault": "wipe_disk", "node": "node-3"},
+      {"at_ms": 50, "fault": "crash", "node": "node-3", "restart_after_ms": 5})";
+  for (const std::string& faults : {rejoin, wipe}) {
+    CHECK(replay(system("sleep 1; kill -ABRT $$"), faults) == 1);
+    CHECK(replay(system("sleep 9999"), faults) == 0);
+  }
+  // A voter must come up, but a node that has lost its data may decline.
+  CHECK(replay(system("exit 1"), rejoin) == 1);
+  CHECK(replay(system("exit 1"), wipe) == 0);
+}
+
+TEST_CASE_FIXTURE(Recovery,
+                  "recovery: a probe for io_uring excuses no segfault, and not for long") {
+  compile_main(R"(
+    syscall(425, 8, 0);
+    if (*argv[1] == 's') *(volatile int*)0 = 0;
+    return sleep(atoi(argv[1])), 1;)");
+  const auto ends = [&](const std::string& how) {
+    return replay(R"({"nodes": 1, "finally": "true", "run": "./node )" + how + "\"}", "");
+  };
+  CHECK(ends("0") == 4);
+  CHECK(ends("1") == 1);
+  CHECK(ends("segfault") == 1);
+}
+
+TEST_CASE_FIXTURE(Recovery, "recovery: a crash on a long value is a violation, and no limit") {
+  make_server("", R"(if (strstr(in, "$3000")) *(volatile int*)0 = 0)", R"(, "without": "crash")");
+  CHECK(run("$Q sweep system.json --seeds 1") == 1);
+  CHECK(says("Segmentation fault"));
+  CHECK(run("$Q replay calm --system system.json") == 1);
+}
+
+TEST_CASE_FIXTURE(Recovery,
+                  "recovery: `agree` says what it has forgiven, and counts for each role") {
+  const std::string split = R"({"run": "sleep 9999", "agree": "echo the leader is {address}")";
+  CHECK(replay(split + R"(, "agree_exactly": true})", "") == 1);
+  CHECK(replay(split + '}', "") == 0);
+  run("$Q sweep s.json --system system.json --seeds 1");
+  CHECK(says("differed in each node's own address"));
+  CHECK(replay(R"({"run": "sleep 9999", "nodes": 2,
+      "roles": {"mute": {"agree": "true"}, "loud": {"agree": "echo same"}}})",
+               "") == 0);
+  CHECK(run("$Q sweep s.json --system system.json --seeds 1") == 4);
+  CHECK(says("agree on mute has judged nothing"));
+}
+
+}  // namespace quorate::sim::program::recovery_test
