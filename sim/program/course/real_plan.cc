@@ -1,11 +1,59 @@
 #include "sim/program/course/real_plan.h"
 
+#include <array>
+
 #include "sim/fault/pinned.h"
 #include "sim/fault/plan.h"
 
 namespace quorate::sim::program {
 
 namespace {
+
+// How one try departs from the simulated run. No single way repeats every failure for real.
+struct TryRules {
+  Aiming aiming;
+  // A power loss writes files back if the simulated one kept no unsynced data, and vice versa.
+  bool inverts_write_back = false;
+  // The programs' timers go on while paced clients wait, so their work may overtake the requests.
+  bool paces_clients = true;
+};
+
+constexpr TryRules kFromRequest{Aiming::since_try};
+constexpr TryRules kFromStart{Aiming::since_start};
+constexpr TryRules kLoose{Aiming::loose};
+constexpr TryRules kFromRequestOtherLoss{.aiming = Aiming::since_try, .inverts_write_back = true};
+constexpr TryRules kFromStartOtherLoss{.aiming = Aiming::since_start, .inverts_write_back = true};
+constexpr TryRules kLooseOtherLoss{.aiming = Aiming::loose, .inverts_write_back = true};
+constexpr TryRules kUnpaced{.aiming = Aiming::since_start, .paces_clients = false};
+constexpr TryRules kUnpacedOtherLoss{
+    .aiming = Aiming::since_start, .inverts_write_back = true, .paces_clients = false};
+
+// The tries in their order. The later ones are repeated for as long as more are asked for.
+constexpr std::array kFirstTries{kFromRequest,          kFromStart,          kLoose,
+                                 kFromRequestOtherLoss, kFromStartOtherLoss, kLooseOtherLoss};
+constexpr std::array kLaterTries{kFromRequest,          kUnpaced,          kLoose,
+                                 kFromRequestOtherLoss, kUnpacedOtherLoss, kLooseOtherLoss};
+
+// Real threads do not keep to a long list of holds, so a try repeats only this many of the last.
+constexpr std::ptrdiff_t kMostRealHolds = 16;
+// A real thread is slower than a simulated one, so a shorter hold would change nothing.
+constexpr Duration kShortestLooseHold = milliseconds(10);
+
+// A race with more holds than a try can repeat is aimed loosely after the first try.
+TryRules rules_of_try(unsigned nth, bool has_many_holds) {
+  TryRules rules = nth < kFirstTries.size()
+                       ? kFirstTries[nth]
+                       : kLaterTries[(nth - kFirstTries.size()) % kLaterTries.size()];
+  if (has_many_holds && nth > 0) rules.aiming = Aiming::loose;
+  return rules;
+}
+
+std::size_t loose_tries_before(unsigned nth, bool has_many_holds) {
+  std::size_t count = 0;
+  for (unsigned earlier = 0; earlier < nth; ++earlier)
+    if (rules_of_try(earlier, has_many_holds).aiming == Aiming::loose) ++count;
+  return count;
+}
 
 bool is_among(FaultKind kind, std::initializer_list<FaultKind> kinds) {
   return std::ranges::count(kinds, kind) > 0;
@@ -71,7 +119,7 @@ class RealPlanner {
     }
   }
 
-  // It has no room from the start, so it begins where the simulated one has run out of room.
+  // A real full disk refuses calls at once, so the fault begins at the first simulated ENOSPC.
   void add_full_disk(const Course::Call& refused) {
     const NodeId node(refused.node);
     const Time until = std::exchange(full_until_[node], Time());
@@ -161,10 +209,10 @@ class RealPlanner {
   PerNode<std::uint64_t> terms_{};
   PerNode<bool> is_down_{};
   PerNode<Time> counted_from_{}, full_until_{};
-  std::size_t refusals_ = 0;  // that it has taken
+  std::size_t refusals_ = 0;  // of the course, so far
 };
 
-// Without a crash or a partition a failure is a race.
+// A failure is a race if all its faults only slow things down.
 bool is_race(const Scenario& scenario) {
   using enum FaultKind;
   return std::ranges::all_of(scenario.faults, [](const FaultEntry& fault) {
@@ -172,7 +220,7 @@ bool is_race(const Scenario& scenario) {
   });
 }
 
-// Each further request is another chance.
+// Gives a race more requests, closer together and under longer faults, as each is another chance.
 void prolong_race(const System& system, RealPlan& plan) {
   constexpr std::int64_t kWrites = 3000, kThinkUs = 1000, kLongerMs = 8000;
   Scenario& scenario = plan.scenario;
@@ -225,7 +273,8 @@ System system_of(const System& system, const Scenario& scenario) {
 
 RealPlan plan_real_run(const System& system, const Scenario& scenario, const Course& course,
                        const std::vector<RunEvent>& events, unsigned nth) {
-  RealPlan plan{&course, static_cast<Aiming>(nth % 3), false, true, scenario};
+  // Only the planned faults tell whether it is a race, so the anchors follow the usual rules.
+  RealPlan plan{&course, rules_of_try(nth, /*has_many_holds=*/false).aiming, false, true, scenario};
   plan.scenario.faults.clear();
   plan.scenario.expect = {};
   RealPlanner planner(system, scenario, plan);
@@ -233,24 +282,22 @@ RealPlan plan_real_run(const System& system, const Scenario& scenario, const Cou
   if (const NetworkSpec& udp = scenario.network;
       udp.lost_percent + udp.late_percent + udp.twice_percent > 0)
     plan.left_out.emplace_back("datagrams that are lost, late or repeated without a fault");
-  if (nth % 6 >= 3) plan.writes_back = !plan.writes_back;
-  // The programs' timers do not wait with the run's clock, so their work may overtake the requests.
-  plan.paces_clients = nth < 6 || plan.aiming != Aiming::since_start;
-  // Real threads do not keep to a long list of holds.
-  constexpr std::ptrdiff_t kMostHolds = 16;
-  const bool is_tangled = is_race(plan.scenario) && std::ssize(course.holds) > kMostHolds;
-  if (is_tangled && nth > 0) plan.aiming = Aiming::loose;
+  const bool has_many_holds = is_race(plan.scenario) && std::ssize(course.holds) > kMostRealHolds;
+  const TryRules rules = rules_of_try(nth, has_many_holds);
+  plan.aiming = rules.aiming;
+  plan.writes_back = plan.writes_back != rules.inverts_write_back;
+  plan.paces_clients = rules.paces_clients;
   if (plan.aiming != Aiming::loose) {
-    plan.holds.assign(course.holds.end() - std::min(kMostHolds, std::ssize(course.holds)),
+    plan.holds.assign(course.holds.end() - std::min(kMostRealHolds, std::ssize(course.holds)),
                       course.holds.end());
     return plan;
   }
-  // One class after the other, and then all. A real thread is slower than a simulated one.
+  // The loose tries hold one class of calls after the other, and then all of them.
   plan.holds = last_holds(course);
-  if (const std::size_t turn = (is_tangled ? nth - 1 : nth / 3) % (plan.holds.size() + 1);
+  if (const std::size_t turn = loose_tries_before(nth, has_many_holds) % (plan.holds.size() + 1);
       turn < plan.holds.size())
     plan.holds = {plan.holds[turn]};
-  for (Course::HeldCall& hold : plan.holds) hold.lasts = std::max(hold.lasts, milliseconds(10));
+  for (Course::HeldCall& hold : plan.holds) hold.lasts = std::max(hold.lasts, kShortestLooseHold);
   if (is_race(plan.scenario)) prolong_race(system, plan);
   return plan;
 }
