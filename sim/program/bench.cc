@@ -17,6 +17,7 @@ namespace quorate::sim::program {
 
 namespace {
 
+// The fastest of several rounds is the least disturbed by other work on the machine.
 double least_us(const auto& work) {
   constexpr int kRounds = 11;
   std::int64_t least = INT64_MAX;
@@ -44,7 +45,7 @@ const Kernel& kernel_of(const Runner& runner) {
   return static_cast<const SimulatedCluster&>(runner.cluster()).last_kernel();
 }
 
-// Of a whole run. Nothing if a write fails.
+// The cost of a whole run with that many writes. Nothing if a write fails.
 WriteCost cost_of_run(const NodeKind& kind, std::int64_t writes) {
   Scenario scenario = read_scenario(kind.format(), kind.scenarios().front().text, "bench");
   scenario.workload.writes = {writes, writes};

@@ -19,6 +19,8 @@ namespace quorate::sim::program {
 
 namespace {
 
+// The first tries aim in each way once. While none confirms the failure, all of the table in
+// real_plan.cc are made.
 constexpr unsigned kUsualTries = 3, kMostTries = 12;
 constexpr Duration kTimeToShrink = milliseconds(20'000);   // of a processor
 constexpr Duration kTimeForTries = milliseconds(100'000);  // no further one begins after that
@@ -68,7 +70,7 @@ bool repeats(const RunResult& real, const RunResult& simulated, const Scenario& 
   return (failure_place(*simulated.violated, scenario) + ',').starts_with(place + ',');
 }
 
-// Empty unless conda or dpkg knows the file.
+// The package that has installed the file. Empty unless conda or dpkg knows it.
 std::string package_of(const std::string& file) try {
   std::error_code none;
   for (std::filesystem::path prefix = file; prefix.has_relative_path();

@@ -99,7 +99,7 @@ Time FirstStart::advance(Stage& stage) {
   return Time::never();
 }
 
-// By its own exit, or by that of its node.
+// A try ends when its command exits, or when its node does.
 void FirstStart::end_try(Stage& stage, const Exit& exit) {
   Step& step = stage.steps.front();
   if (!exit.command.is_of_node() && exit.status == 0) return stage.steps.pop_front();

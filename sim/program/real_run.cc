@@ -56,6 +56,7 @@ std::string run_here(const ProgramKind& kind, const RealPlan& plan, bool needs_s
 
 RealRun make_real_run(const ProgramKind& kind, const RealPlan& plan, Duration limit,
                       const std::atomic<bool>* interrupted) try {
+  // For this long, a warm-up is repeated if it elects a different leader from the simulated one.
   constexpr Duration kTimeForWarmUps = milliseconds(12'000);
   const Time begin = real::real_now(), end = begin + limit;
   for (;;) {

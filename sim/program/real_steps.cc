@@ -109,7 +109,7 @@ std::string refusal_words(const Course& course) {
   return "; ENOSPC is returned by " + reading::joined(reading::Words(calls.begin(), calls.end()));
 }
 
-// By their times.
+// The steps that repeat the faults, by their times.
 std::multimap<Time, std::string> fault_steps(const System& system, const RealPlan& plan) {
   std::multimap<Time, std::string> steps;
   Plan drawn;

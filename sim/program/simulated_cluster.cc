@@ -18,9 +18,10 @@ namespace quorate::sim::program {
 
 namespace {
 
+// Searches of the disks for a written value that may all fail, before holds() gives up.
 constexpr int kSearchesPerNode = 8;
 
-// Why a client is refused at that place. Empty: it is not known.
+// Why a client is refused at that address. Empty if the cause is not known.
 std::string wrong_address(Kernel& kernel, const Endpoint& asked) {
   const Party meant = machine_at(asked.ip, kernel.network.nodes);
   for (auto& [node, machine] : kernel.machines) {

@@ -19,7 +19,9 @@ namespace {
 using namespace reading;
 
 constexpr Duration kLongestStart = milliseconds(60'000);
-constexpr Duration kSettling = milliseconds(5000);  // for further ports, and for an election
+constexpr Duration kSettling = milliseconds(5000);        // for further ports, and for an election
+constexpr Duration kTimeToReplicate = milliseconds(200);  // between a write and its read
+constexpr int kClientRounds = 3;  // of trying all clients, as a server may listen before it serves
 
 // The usual shapes of a key-value API, as values of the key `client`.
 JsonList http_clients(const std::string& authority) {
@@ -91,7 +93,7 @@ class Surveyor {
   }
   bool has_tcp_port() const { return std::ranges::any_of(sockets(), is_tcp_port); }
 
-  // With {id} for a digit, if the last node has its own there.
+  // The port, with {id} in place of a digit if the last node has its own number there.
   std::string port_text(const Socket& socket) const {
     const auto last = static_cast<Party>(bare_.nodes.size());
     std::string text = std::to_string(socket.local.port);
@@ -182,7 +184,7 @@ class Surveyor {
     }
   }
 
-  // At any node. Each write has a new value, so that no read finds that of another client.
+  // Whether any node confirms a write. Each has a new value, so no read finds an earlier one.
   bool confirms_write(const System& system) {
     return std::ranges::any_of(system.nodes, [&](const System::Node& node) {
       value_ = 'v' + std::to_string(++writes_);
@@ -194,7 +196,7 @@ class Surveyor {
 
   // Adds the key `value` to the client if it needs that.
   bool reads_back(const System::Node& node, JsonValue& client) try {
-    cluster_->wait(milliseconds(200));
+    cluster_->wait(kTimeToReplicate);
     if (client.object() == nullptr)
       return ask_resp(node.server, {"GET", "k1"}).ends_with(value_ + "\r\n");
     const std::string body = ask_http(node.http_read).body;
@@ -206,7 +208,8 @@ class Surveyor {
     return false;
   }
 
-  // For a client whose write was read back.
+  // Adds the keys `confirmed` and `missing` to a client whose write was read back, if it needs
+  // them.
   void add_statuses(const System::Node& node, JsonObject& client) {
     if (last_write_.is_ambiguous())
       client.push_back({"confirmed", std::vector{last_write_.status}});
@@ -226,7 +229,8 @@ class Surveyor {
     port.answer = answer.empty() || is_http ? response.status_line
                                             : answer.substr(0, answer.find_first_of("\r\n"));
     if (is_http) clients = http_clients(port.authority);
-    for (int round = 0; round < 3 && !port.protocol.empty(); ++round, cluster_->wait(kSettling))
+    for (int round = 0; round < kClientRounds && !port.protocol.empty();
+         ++round, cluster_->wait(kSettling))
       for (JsonValue& client : clients) {
         const System system = system_with(client);
         if (!confirms_write(system)) continue;
@@ -239,11 +243,14 @@ class Surveyor {
       }
   }
 
-  // Negative: none is confirmed.
+  // Negative if no write is confirmed. The patience grows with the time that has passed, so the
+  // result is about equally precise for fast and for slow systems.
   std::int64_t ms_until_write(const System& system) {
+    constexpr Duration kFirstPatience = milliseconds(20);
+    constexpr std::int64_t kPatienceDivisor = 8;
     const Time start = cluster_->now();
     for (Duration past; past < kLongestStart; past = cluster_->now() - start) {
-      cluster_->patience = microseconds(20'000 + past.us() / 8);
+      cluster_->patience = kFirstPatience + microseconds(past.us() / kPatienceDivisor);
       if (confirms_write(system)) return (cluster_->now() - start).us() / 1000;
       cluster_->wait(cluster_->patience);
     }
@@ -263,7 +270,7 @@ class Surveyor {
                      : cluster_->moments.contains(Moment::append) ? unsynced
                      : found_.data_file.empty()                   ? memory
                                                                   : buffered;
-    // One of them is the leader when its turn comes.
+    // Each node is killed in turn, so one of the kills hits the leader.
     for (Party node = 1; node <= system.nodes.size() && found_.failover_ms >= 0; ++node) {
       cluster_->kill(node);
       const std::int64_t ms = ms_until_write(system);

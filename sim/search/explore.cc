@@ -85,7 +85,7 @@ class Explorer {
       require_verdict(result, order(nth).scenario);
       if (!result.violated) return true;
       const Scenario& broken = order(nth).scenario;
-      // What breaks without the mistake, too, is not what is looked for.
+      // A failure that also happens without the mistake does not count.
       const NodeKind* const sound = kind_.without_mistake();
       if (sound != nullptr && run_one(*sound, broken, broken.seed).violated) return true;
       explored_.broken = {broken, *result.violated};
@@ -113,7 +113,7 @@ std::vector<FaultKind> fault_kinds_of(const NodeKind& kind) {
 Explored explore(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed,
                  const ExploreOptions& options) {
   Scenario whole = pinned(kind, scenario, seed);
-  whole.expect = {};  // that was said of the run as it is
+  whole.expect = {};  // the expectations describe the run without further faults
   Explored explored = Explorer(kind, std::move(whole), options).explore();
   if (explored.broken)
     explored.broken->scenario.about =

@@ -7,7 +7,10 @@ namespace quorate::sim {
 namespace {
 
 struct HoldReducer {
-  static constexpr std::ptrdiff_t kFew = 12;  // holds, each of which is worth several runs
+  // Up to this many holds, each is worth several runs of its own.
+  static constexpr std::ptrdiff_t kFew = 12;
+  // Once this many parts of one size have had to stay, smaller parts are tried.
+  static constexpr std::ptrdiff_t kMostKeptParts = 3;
 
   bool take(std::vector<MadeHold> tried) {
     Scenario copy = scenario;
@@ -45,7 +48,7 @@ struct HoldReducer {
     }
   }
 
-  // From the end, until that many parts have had to stay.
+  // Removes parts of that size, the last first, until `most_kept` of them have had to stay.
   void remove_parts(std::ptrdiff_t size, std::ptrdiff_t most_kept) {
     for (std::ptrdiff_t end = std::ssize(holds); end > 0 && most_kept > 0; end -= size)
       if (!remove(std::max<std::ptrdiff_t>(end - size, 0), end)) --most_kept;
@@ -57,7 +60,7 @@ struct HoldReducer {
         take(std::move(copy));
   }
 
-  // Several holds may only add up to one that is long enough.
+  // Several short holds may only stand in for one long hold, so each is tried at full length.
   void try_each_alone() {
     for (std::size_t nth = holds.size(); holds.size() > 1 && nth-- > 0;) {
       MadeHold alone = holds[nth];
@@ -69,7 +72,8 @@ struct HoldReducer {
 
   void reduce() {
     cut_off_end();
-    for (std::ptrdiff_t size = std::ssize(holds) / 2; size > 1; size /= 2) remove_parts(size, 3);
+    for (std::ptrdiff_t size = std::ssize(holds) / 2; size > 1; size /= 2)
+      remove_parts(size, kMostKeptParts);
     remove_parts(1, kFew);
     if (std::ssize(holds) > kFew) return;
     try_each_alone();

@@ -13,7 +13,7 @@ namespace {
 
 // Where this many failing runs are expected, there is none in less than 1 % of all searches.
 constexpr std::uint64_t kEnoughHits = 5;
-constexpr std::uint64_t kSortsOfRun = 3;
+constexpr std::uint64_t kSortsOfRun = 3;  // which nearby.h lists
 
 bool shrinks_by_check(const NodeKind& kind, const Violated& violated) {
   return !violated.clause.empty() || kind.is_trusted();
@@ -24,7 +24,7 @@ std::string cause_in(const std::string& place) {
   return place.ends_with(')') ? place.substr(std::min(place.rfind('('), place.size())) : "";
 }
 
-// Ends after `hits` failing runs, and has the last of them; with fewer it has none.
+// Stops after `hits` failing runs, and returns the last of them. With fewer, it returns none.
 NearbySearch search_for_hits(const NodeKind& kind, const SoughtFailure& failure, std::uint64_t runs,
                              std::uint64_t hits, const Jobs& jobs, const Doing& doing) {
   struct Sort {

@@ -12,7 +12,10 @@ namespace quorate::sim {
 
 namespace {
 
-constexpr std::int64_t kLasts_ms[] = {5, 500};
+// Each fault is tried briefly and at length. Neither length is scaled by a system's failover time,
+// so in a slow system no fault lasts long enough for a failover.
+constexpr std::int64_t kLengthsMs[] = {5, 500};
+constexpr std::int64_t kWakeUpEveryUs = 1000;
 
 // The faults of one opening, written down one after the other.
 class Menu {
@@ -62,7 +65,7 @@ class Menu {
   }
 
  private:
-  // With each subject, but for the actions whose subject is a node that is still empty, or none.
+  // Tries each action with each subject, unless it chooses its subject itself or has none.
   void add_each_action(FaultEntry fault) {
     for (const std::string& name : actions_) {
       fault.name = name;
@@ -80,10 +83,11 @@ class Menu {
 
   void add_each_length(FaultEntry fault) {
     const FaultRow& row = row_of(fault.fault);
-    for (const std::int64_t ms : kLasts_ms) {
+    for (const std::int64_t ms : kLengthsMs) {
       if (row.takes("restart_after_ms")) fault.restart_after_ms = ms;
       if (row.takes("for_ms")) fault.for_ms = ms;
-      if (row.takes("by_us")) fault.by_us = fault.fault == FaultKind::wake_up ? 1000 : ms * 1000;
+      if (row.takes("by_us"))
+        fault.by_us = fault.fault == FaultKind::wake_up ? kWakeUpEveryUs : ms * 1000;
       if (!all_.empty() && all_.back() == fault) return;  // this kind has no length
       all_.push_back(fault);
       if (row.takes("back")) all_.emplace_back(fault).back = true;

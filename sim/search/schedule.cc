@@ -15,8 +15,12 @@ constexpr std::uint64_t kTestsPart = 10;  // regression tests get one part in te
 // A swarm with variations stands for many swarms: it gets a further share for this many of them.
 constexpr double kVariationsPerShare = 5;
 
-constexpr std::uint64_t kFirstStage = 16;  // runs
+// The runs of each scenario from which its cost is estimated.
+constexpr std::uint64_t kFirstStage = 16;
+// In the first round of costly runs, a swarm gets one further run for this many shares.
 constexpr double kSharesPerFirstRun = 5;
+// Cheap swarms run ahead, or the slowest would take most of the time until a finding. This limits
+// their runs for each run of the most expensive swarm.
 constexpr double kLongestLead = 32;
 
 // At the end of a round the jobs wait for its slowest run, and the workers of the next one must set
@@ -102,7 +106,7 @@ std::vector<PlannedRun> Schedule::next_round(std::int64_t elapsed_us) {
   return round;
 }
 
-// A round adds half as many runs as there have been.
+// Each round adds half as many runs as have been made.
 std::vector<PlannedRun> Schedule::next_costly_round() const {
   std::vector<PlannedRun> round;
   std::uint64_t runs = 0;
@@ -154,8 +158,8 @@ std::vector<PlannedRun> Schedule::next_stage(std::int64_t elapsed_us) {
   return round;
 }
 
-// By lane. Under a time limit: as many runs as bring it up to its share of the time at the end of
-// the round. The shares are of time, not of runs, or the slowest swarm would take nearly all of it.
+// The runs that each lane should get. Under a time limit, these bring it up to its share of the
+// time by the end of the round. With shares of runs, the slowest swarm would take nearly all time.
 std::vector<double> Schedule::runs_owed(std::int64_t elapsed_us) const {
   double swarms = 0, tests = 0, total_us = 0;
   for (const Lane& lane : lanes_) {
@@ -211,7 +215,7 @@ void Schedule::wind_down(std::size_t scenario) {
   are_leads_final_ = true;
 }
 
-// Once the first stage is over.
+// Decides how far each swarm runs ahead, once the first stage is over.
 void Schedule::set_leads() {
   const auto is_measured = [](const Lane& lane) {
     return lane.left == 0 || lane.runs >= kFirstStage;

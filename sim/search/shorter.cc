@@ -9,14 +9,20 @@ namespace quorate::sim {
 
 namespace {
 
-// True: no more are wanted.
+// The sizes of the changes. The boldest comes first, as the first copy that still
+// fails is taken.
+constexpr std::int64_t kRemainingPercents[] = {25, 50, 75};
+constexpr std::int64_t kRemainingFaultPercents[] = {30, 70};
+constexpr std::int64_t kRemovedGapPercents[] = {90, 50};
+
+// Returns true if no further copies are wanted.
 bool offer_changed(const Scenario& from, const Attempt& attempt, const ScenarioChange& change) {
   Scenario copy = from;
   change(copy);
   return copy != from && attempt(copy);
 }
 
-// When it strikes, or begins to wait for its moment.
+// When the fault strikes, or begins to wait for its moment.
 std::int64_t start_us(const FaultEntry& fault) {
   return fault.after ? fault.after->from_ms * 1000 : fault.time_us();
 }
@@ -34,7 +40,7 @@ void move_starts(Scenario& scenario, const std::function<std::int64_t(std::int64
     operation.at_ms = moved(operation.at_ms * 1000) / 1000;
 }
 
-// What is at least 1 stays so.
+// Never rounds a positive number down to 0.
 std::int64_t part_of(std::int64_t whole, std::int64_t percent) {
   return std::max(whole * percent / 100, std::min<std::int64_t>(whole, 1));
 }
@@ -48,9 +54,9 @@ void shorten_fault(FaultEntry& fault, std::int64_t percent) {
   if (fault.restart_after_ms) fault.restart_after_ms = part_of(*fault.restart_after_ms, percent);
 }
 
-// The faults alone, and with the clients' work in proportion.
+// Makes all faults earlier and shorter, with and without fewer writes in proportion.
 void compress_time(const NodeKind&, const Scenario& from, const Attempt& attempt) {
-  for (const std::int64_t percent : {25, 50, 75})
+  for (const std::int64_t percent : kRemainingPercents)
     for (const bool with_writes : {true, false})
       if (offer_changed(from, attempt, [&](Scenario& copy) {
             move_starts(copy, [percent](std::int64_t us) { return us * percent / 100'000 * 1000; });
@@ -61,7 +67,7 @@ void compress_time(const NodeKind&, const Scenario& from, const Attempt& attempt
         return;
 }
 
-// All that begins after a gap comes earlier.
+// Shortens one of the longest gaps: all that begins after it comes earlier.
 void close_gaps(const NodeKind&, const Scenario& from, const Attempt& attempt) {
   constexpr std::int64_t kLeastGapUs = 4'000;
   constexpr std::size_t kMostGaps = 8;
@@ -74,7 +80,7 @@ void close_gaps(const NodeKind&, const Scenario& from, const Attempt& attempt) {
   std::ranges::stable_sort(gaps, {}, [](const Range& gap) { return gap.min - gap.max; });
   gaps.resize(std::min(gaps.size(), kMostGaps));
   for (const Range& gap : gaps)
-    for (const std::int64_t percent : {90, 50}) {
+    for (const std::int64_t percent : kRemovedGapPercents) {
       const std::int64_t by_us = (gap.max - gap.min) * percent / 100'000 * 1000;
       if (offer_changed(from, attempt, [&](Scenario& copy) {
             move_starts(copy, [&](std::int64_t us) { return us >= gap.max ? us - by_us : us; });
@@ -85,7 +91,7 @@ void close_gaps(const NodeKind&, const Scenario& from, const Attempt& attempt) {
 
 void end_faults_sooner(const NodeKind&, const Scenario& from, const Attempt& attempt) {
   for (std::size_t i = 0; i < from.faults.size(); ++i)
-    for (const std::int64_t percent : {30, 70})
+    for (const std::int64_t percent : kRemainingFaultPercents)
       if (offer_changed(from, attempt,
                         [&](Scenario& copy) { shorten_fault(copy.faults[i], percent); }))
         return;
@@ -94,7 +100,7 @@ void end_faults_sooner(const NodeKind&, const Scenario& from, const Attempt& att
 // Fewer requests, over the same time or a shorter one.
 void ask_less(const NodeKind&, const Scenario& from, const Attempt& attempt) {
   if (!from.workload.operations.empty()) return;
-  for (const std::int64_t percent : {25, 50, 75})
+  for (const std::int64_t percent : kRemainingPercents)
     for (const bool keeps_time : {false, true})
       if (offer_changed(from, attempt, [&](Scenario& copy) {
             WorkloadSpec& work = copy.workload;
@@ -114,10 +120,11 @@ void only_other_seeds(const NodeKind&, const Scenario& from, const Attempt& atte
 
 }  // namespace
 
-const std::vector<Simplification> kShortenings{{compress_time, 20},
-                                               {ask_less, 20},
-                                               {close_gaps, 10},
-                                               {end_faults_sooner, 10},
-                                               {only_other_seeds, 100}};
+// A shortening that offers many copies tries fewer seeds with each.
+const std::vector<Simplification> kShortenings{{compress_time, kUsualOtherSeeds},
+                                               {ask_less, kUsualOtherSeeds},
+                                               {close_gaps, kUsualOtherSeeds / 2},
+                                               {end_faults_sooner, kUsualOtherSeeds / 2},
+                                               {only_other_seeds, 5 * kUsualOtherSeeds}};
 
 }  // namespace quorate::sim

@@ -29,8 +29,8 @@ class Changed {
       if (objection_to(fault, topology_of(copy))) return;
     is_over_ = copy != from_ && attempt_(copy);
   }
-  // The list of that size without a part of it: each of the largest, then of half that size, and so
-  // on to each item.
+  // Offers the list without one part at a time: first parts of the size `largest`, then of half
+  // that size, and so on down to single items.
   template <class Items>
   void without_parts(std::size_t size, std::size_t largest, Items items) {
     for (std::size_t part = largest; part > 0; part /= 2)
@@ -66,7 +66,7 @@ std::int64_t number_of(const std::string& name) {
   return dash == std::string::npos ? 0 : std::stoll(name.substr(dash + 1));
 }
 
-// Those behind the one that is gone move up.
+// Nodes with a higher number than the removed one get the next lower number.
 void rename(std::string& name, std::int64_t gone) {
   const std::int64_t number = number_of(name);
   if (number > gone) name = name.substr(0, name.find('-') + 1) + std::to_string(number - 1);
@@ -154,9 +154,10 @@ void less_work(const NodeKind&, const Scenario& from, const Attempt& attempt) {
 
 // ---- easier to read
 
-// Where every message and every sync takes as long as any other, the times of a trace tell what
-// follows from what; and where nothing is drawn, any seed shows it.
+// With constant delays, the times of a trace show what follows from what. And if nothing is drawn,
+// every seed shows the failure.
 void plainer_world(const NodeKind& kind, const Scenario& from, const Attempt& attempt) {
+  constexpr std::int64_t kPlainDelayUs = 200, kPlainSyncUs = 100;  // round, for the reader
   Changed changed(from, attempt);
   const auto even = [&](Delay& (*of)(Scenario&), const Delay& now, std::int64_t us, Delay usual) {
     const Delay all_alike{{us, us}, Distribution::uniform};
@@ -164,9 +165,9 @@ void plainer_world(const NodeKind& kind, const Scenario& from, const Attempt& at
     changed.with([&](Scenario& copy) { of(copy) = all_alike; });
     if (!(now == usual)) changed.with([&](Scenario& copy) { of(copy) = usual; });
   };
-  even([](Scenario& copy) -> Delay& { return copy.network.delay; }, from.network.delay, 200,
-       NetworkSpec().delay);
-  even([](Scenario& copy) -> Delay& { return copy.disk.sync; }, from.disk.sync, 100,
+  even([](Scenario& copy) -> Delay& { return copy.network.delay; }, from.network.delay,
+       kPlainDelayUs, NetworkSpec().delay);
+  even([](Scenario& copy) -> Delay& { return copy.disk.sync; }, from.disk.sync, kPlainSyncUs,
        DiskSpec().sync);
   for (const auto member :
        {&NetworkSpec::split_percent, &NetworkSpec::join_percent, &NetworkSpec::short_write_percent,
@@ -261,14 +262,14 @@ void numbered_leaders(const NodeKind&, const Scenario& from, const Attempt& atte
   }
 }
 
-// Any seed may do by now: then the first.
+// By now the scenario may fail with any seed, and a small one is easier to read.
 void smaller_seed(const NodeKind&, const Scenario& from, const Attempt& attempt) {
   Changed changed(from, attempt);
-  for (std::uint64_t seed = 1; seed < std::min<std::uint64_t>(from.seed, 20); ++seed)
+  for (std::uint64_t seed = 1; seed < std::min<std::uint64_t>(from.seed, kUsualOtherSeeds); ++seed)
     changed.with([seed](Scenario& copy) { copy.seed = seed; });
 }
 
-// The next round time before and behind, if this one is less round.
+// The round times just before and after this one, in each unit of which it is no multiple.
 std::vector<std::int64_t> rounder(std::int64_t us) {
   std::vector<std::int64_t> found;
   for (const std::int64_t unit : {100'000, 10'000, 1'000}) {
@@ -320,8 +321,14 @@ void plainer_faults(const NodeKind&, const Scenario& from, const Attempt& attemp
 }  // namespace
 
 const std::vector<Simplification> kSimplifications{
-    {fewer_faults, 20},  {fewer_nodes, 20},   {fewer_requests, 20},
-    {less_work, 20},     {plainer_world, 20}, {shorter_texts, 0},
-    {plainer_faults, 0}, {smaller_seed, 0},   {numbered_leaders, 0}};
+    {fewer_faults, kUsualOtherSeeds},
+    {fewer_nodes, kUsualOtherSeeds},
+    {fewer_requests, kUsualOtherSeeds},
+    {less_work, kUsualOtherSeeds},
+    {plainer_world, kUsualOtherSeeds},
+    {shorter_texts, 0},
+    {plainer_faults, 0},
+    {smaller_seed, 0},
+    {numbered_leaders, 0}};
 
 }  // namespace quorate::sim

@@ -1,8 +1,7 @@
-// What is simpler than this scenario? Copies of it, each with one thing less, or with one thing
-// that is easier to read.
+// Simpler copies of a scenario: each has one thing less, or one thing that is easier to read.
 //
-// Data for shrink.h, which keeps those that still break. Each step goes down or towards one fixed
-// value and none leads back, so whoever takes steps for as long as there are any comes to an end.
+// shrink.h keeps those that still fail. Each step lowers a value or moves it towards a fixed one,
+// and no step undoes another, so every sequence of steps ends.
 #pragma once
 
 #include <cstdint>
@@ -13,15 +12,17 @@
 
 namespace quorate::sim {
 
-// Gets one simpler scenario, which it may keep. True: no more are wanted.
+// Gets one simpler scenario, which it may keep. Returns true if no more are wanted.
 using Attempt = std::function<bool(Scenario& simpler)>;
+
+inline constexpr std::uint64_t kUsualOtherSeeds = 20;  // see Simplification::other_seeds
 
 struct Simplification {
   // Offers the copies one at a time, the boldest first. Requires a scenario as pinned() gives it;
   // so are the copies.
   void (*offer)(const NodeKind&, const Scenario&, const Attempt&);
-  // After such a change so much else comes at another time that the same bug may well show with
-  // another seed: so many more are worth a try.
+  // Further seeds to try with each copy. A change that shifts the timing of a run may move the bug
+  // to a different seed.
   std::uint64_t other_seeds = 0;
 };
 

@@ -4,8 +4,11 @@ namespace quorate::sim::program::real {
 
 namespace {
 
+// Without a call for this long, the nodes count as being at rest.
 constexpr Duration kRest = milliseconds(50);
+// A shorter sync is not split into a part before the call and a part after it.
 constexpr Duration kShortestStop = milliseconds(1);
+// How long the clock waits for a call that it expects, or for a busy node.
 constexpr Duration kLongestSettling = milliseconds(250);
 
 }  // namespace
@@ -115,7 +118,8 @@ void CallPacer::hold_after(const TrappedCall& call) {
       const auto draw = [this](std::int64_t most) {
         return world_.choice().in(Range{0, most}, Purpose::program_faults, 0, draws_++);
       };
-      const std::int64_t longest = 2 * hold.lasts.us() >> draw(3);
+      constexpr std::int64_t kMostHalvings = 3;
+      const std::int64_t longest = 2 * hold.lasts.us() >> draw(kMostHalvings);
       lasts = microseconds(draw(longest));
     } else if (now < hold.since || ++made != hold.nth) {
       continue;
@@ -167,7 +171,7 @@ Time CallPacer::limit(const ClientsNeed& clients, Duration stood) {
   return limit;
 }
 
-// At both ends of its span, the node first finishes what it is doing.
+// At both ends of the aim's span, the clock waits for the node to finish what it is doing.
 Time CallPacer::limit_of(Aim& aim, const ClientsNeed& clients, Duration stood) {
   Anchor& anchor = aim.anchor;
   const Time now = rack_.now();

@@ -2,7 +2,8 @@
 
 namespace quorate::sim::program::real {
 
-// A try that failed after the last fault is no model, or holding it could fake a hung cluster.
+// Paces the request by its counterpart in the simulated run, unless that failed after the last
+// fault: holding such a request back could fake a hung cluster.
 void ClientPacer::began(Time now, Party party, const Request& request) {
   Client& client = clients_[party];
   client.dialogue.begin_try(request);

@@ -7,7 +7,7 @@
 
 namespace quorate::sim::program::real {
 
-// It goes by the run's clock, which keeps the simulated order. That clock may be waiting for the
+// A deadline by the run's clock, which keeps the simulated order. That clock may be waiting for the
 // very thing that is delayed, so a somewhat longer real time ends the delay, too.
 class Deadline {
  public:
@@ -16,12 +16,14 @@ class Deadline {
   // Zero or less: it has passed.
   Duration left(Time now) {
     if (now < begin_) return begin_ + lasts_ - now;
-    const Duration grace = std::min(lasts_ + lasts_, milliseconds(200));
+    const Duration grace = std::min(lasts_ + lasts_, kLongestGrace);
     real_end_ = std::min(real_end_, real_now() + lasts_ + grace);
     return std::min(begin_ + lasts_ - now, real_end_ - real_now());
   }
 
  private:
+  static constexpr Duration kLongestGrace = milliseconds(200);  // of that longer real time
+
   Time begin_;
   Duration lasts_;
   Time real_end_ = Time::never();

@@ -10,7 +10,10 @@ namespace quorate::sim::program::real {
 
 namespace {
 
-constexpr Duration kLongestStart = milliseconds(30'000);  // in real time
+// The run's clock waits while a program that has just started is busy, up to these limits.
+constexpr Duration kLongestStart = milliseconds(30'000);       // in real time
+constexpr Duration kLongestStartOnClock = milliseconds(1000);  // by the run's clock
+constexpr Duration kTimeToStop = milliseconds(1000);  // for SIGSTOP to take effect, in real time
 constexpr std::size_t kLogLines = 20, kLogColumns = 300;
 
 }  // namespace
@@ -39,7 +42,7 @@ std::shared_ptr<Stream> Rack::start(Party machine, const SystemCommand& command,
   const Machine::Command& started =
       at(machine).start(command, id, router_.namespace_of(machine),
                         id.is_of_node() ? trapped_ : std::set<long>{SYS_ftruncate});
-  starts_[machine] = {now_ + milliseconds(1000), real_now() + kLongestStart};
+  starts_[machine] = {now_ + kLongestStartOnClock, real_now() + kLongestStart};
   if (started.channel) streams_.push_back(started.channel);
   return started.channel;
 }
@@ -71,7 +74,7 @@ void Rack::kill(Party party) {
 void Rack::power_off(Party node, const HarmedFiles* harmed) {
   Machine& machine = at(node);
   machine.signal(SIGSTOP);
-  for (const Time end = real_now() + milliseconds(1000); is_busy(node) && real_now() < end;)
+  for (const Time end = real_now() + kTimeToStop; is_busy(node) && real_now() < end;)
     Poller().wait(milliseconds(1));
   if (harmed != nullptr) machine.disk.write_back(*harmed);
   machine.disk.lose_power(harmed != nullptr ? *harmed : HarmedFiles());

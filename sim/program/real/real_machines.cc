@@ -138,7 +138,7 @@ void RealMachines::note_try(Party client, const Request& request) {
   clients_.began(now(), client, request);
 }
 
-// A simulated client has a turn when it is ended. A real one that waits in vain would have none.
+// Gives the client a turn when its try is ended, as a simulated client has one then.
 void RealMachines::note_end(Party client, TryEnd end) {
   clients_.ended(client, end);
   if (end == TryEnd::abandoned) wake(client);
@@ -199,7 +199,7 @@ void RealMachines::disturb(Party client, FaultKind how, Duration lasts) {
   wake(client);
 }
 
-// What survives is up to ext4.
+// The real ext4 decides which unsynced data survives.
 void RealMachines::power_off(NodeId node, std::int64_t /*survives_percent*/, bool /*is_torn*/,
                              std::uint64_t /*noise*/) {
   rack_.power_off(node.value(), plan_.unwritten_files(node, now()));

@@ -26,7 +26,8 @@ void bind_at(const fs::path& from, const fs::path& to) {
        "mount " + from.string());
 }
 
-// The sandbox has made it read-only. Sockets and pipes lead to the host's processes, and stay out.
+// Binds a file that the sandbox has made read-only. Sockets and pipes lead to the host, and are
+// left out.
 void show_read_only(const fs::path& from, const fs::path& to) {
   std::error_code none;
   const fs::file_status status = fs::symlink_status(from, none);

@@ -21,7 +21,7 @@ std::string breakpoints_in(const Machine& machine) {
   for (const auto& [pid, process] : machine.processes) {
     if (!process.space || process.space->window().number == 0) continue;
     for (const auto& [at, region] : process.space->regions()) {
-      // A name that gdb would take apart goes without symbols.
+      // A file gets no symbols if gdb would split its name.
       if (region.path.empty() || region.shared != 0 ||
           region.path.find_first_of("\"\\|\n") != std::string::npos)
         continue;
@@ -47,7 +47,7 @@ std::string breakpoints_in(const Machine& machine) {
   const std::string crashes = quietly("catch signal SIGSEGV") +
                               "condition $bpnum $_siginfo.si_code != 128\n" +
                               quietly("break abort if $aborts = 1");
-  // No thread comes back from there to the program's own code.
+  // No thread returns from abort() to the program's own code.
   const bool aborts = !in_abort.empty();
   stops = (aborts ? "set $aborts = 1\n" : "set $aborts = 0\n") +
           quietly("break *quorate_thread_is_next") + "condition $bpnum 0" +

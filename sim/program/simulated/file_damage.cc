@@ -37,7 +37,7 @@ class Aim {
     return one_of(spots);
   }
 
-  // Of three files that are drawn, however short they are, it takes the one that has changed last.
+  // Draws three files, regardless of their sizes, and takes the one that has changed last.
   std::optional<Spot> at_any_byte() {
     std::vector<Spot> spots;
     for (const InodeId file : files_) {
@@ -87,7 +87,9 @@ FileDamage damage_file(FileSystem& disk, Damage how, std::span<const std::string
     disk.write(file, offset, {static_cast<char>(damage.bytes[0] ^ damage.amount)}, now);
     words = "a bit has flipped at " + reports::grouped(offset);
   } else if (how == Damage::zeros) {
-    const std::uint64_t block = aim.draw(2) == 0 ? 512 : kPage, begin = offset / block * block;
+    constexpr std::uint64_t kSectorBytes = 512;
+    const std::uint64_t block = aim.draw(2) == 0 ? kSectorBytes : kPage,
+                        begin = offset / block * block;
     damage.amount = block;
     disk.fill_with_zeros(file, begin, begin + block, now);
     words = "there are zeros from " + reports::grouped(begin) + " to " +

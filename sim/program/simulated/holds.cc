@@ -14,7 +14,10 @@ namespace quorate::sim::program {
 
 namespace {
 
-// What a run draws once.
+// The odds in this file decide only how soon a race is found. Changing one gives each seed with
+// drawn holds a different run.
+
+// The settings that a run draws once, so that runs differ in the rate and length of their holds.
 enum HoldSetting : std::uint8_t {
   kHoldChance,
   kHoldScale,
@@ -22,21 +25,57 @@ enum HoldSetting : std::uint8_t {
   kSampleShare,
   kAimsAtSite
 };
+constexpr std::uint64_t kChanceLevels = 3;  // a run divides its chance of a hold by 1, 2 or 4
+constexpr std::uint64_t kScaleLevels = 6;   // its longest preemption by 1, 2, ... or 32
+constexpr std::uint64_t kSampleLevels = 4;  // its sample of instructions by 1, 2, 4 or 8
 
-// What a preemption does, by its `sites`.
+// A stall at `many` sites prefers the calls after which another thread may act on what this one
+// has half done: a handover, or the end of a wait.
+constexpr std::int64_t kHoldsHandoverOneIn = 2;
+constexpr std::int64_t kHoldsOtherCallOneIn = 16;
+// Its holds double in length until a draw stops them, so most are short and a few are very long.
+constexpr std::int64_t kShortestStallUs = 20;
+constexpr std::int64_t kStopsDoublingOneIn = 4;
+constexpr std::int64_t kHoldsProcessOneIn = 4;  // the other holds stop only one thread
+
+// A stall at `few` sites or at `one` skips some of its chances, so that the same call is also made
+// without a hold.
+constexpr std::int64_t kSkipsAimedHoldOneIn = 8;
+// Go aligns stacks to this, so only the rest of a stack pointer tells the depth of the stack.
+constexpr std::uint64_t kStackAlignment = 2048;
+// An aim that is not met for this many of the longest holds is given up.
+constexpr std::int64_t kAimLastsHolds = 32;
+
+// The share of a fault's time that its holds may cover.
+constexpr std::int64_t kRandomStallPercent = 100;
+constexpr std::int64_t kAimedStallPercent = 80;
+
+// In a run with uneven preemptions, each is further divided by 1, 2, ... or 128.
+constexpr std::int64_t kUnevenLevels = 8;
+// A switch point may rest this long even at the start of its fault.
+constexpr std::int64_t kFirstRestUs = 1000;
+
+// How a preemption samples instructions and spends its time. Each stop at a switch point costs a
+// trap, so points are limited in number, and rest after their first stops.
 struct Density {
-  std::size_t one_in;         // of the sites get a point; a run multiplies it by 1, 2, 4 or 8
+  std::size_t one_in;         // of the instructions get a point, before kSampleShare divides them
   std::size_t most_points;    // of one sample of one file
   std::int64_t free_stops;    // of a point, before it rests
   std::int64_t rest_percent;  // of the fault's time so far, at most
   std::int64_t held_percent;  // likewise
 };
+constexpr Density kDense{
+    .one_in = 1, .most_points = 8192, .free_stops = 16, .rest_percent = 25, .held_percent = 10};
+constexpr Density kSparse{
+    .one_in = 4, .most_points = 512, .free_stops = 3, .rest_percent = 100, .held_percent = 10};
+constexpr Density kAtOneSite{
+    .one_in = 4, .most_points = 512, .free_stops = 3, .rest_percent = 100, .held_percent = 50};
+
 constexpr Density density_of(Sites sites) {
-  return sites == Sites::many ? Density{1, 8192, 16, 25, 10}
-                              : Density{4, 512, 3, 100, sites == Sites::one ? 50 : 10};
+  return sites == Sites::many ? kDense : sites == Sites::one ? kAtOneSite : kSparse;
 }
 
-// It has told another thread or machine something, or made something durable.
+// Whether the call tells another thread or machine something, or makes something durable.
 bool is_handover(long call) {
   constexpr long kCalls[] = {SYS_write,   SYS_writev,   SYS_pwrite64, SYS_sendto,
                              SYS_sendmsg, SYS_sendmmsg, SYS_fsync,    SYS_fdatasync,
@@ -44,13 +83,16 @@ bool is_handover(long call) {
   return std::ranges::count(kCalls, call) > 0;
 }
 
+// An aimed stall holds only these calls: holding all rare calls drowned the one that mattered. A
+// write is guessed to be a wake-up by its size, and a wrong guess only adds a hold.
 bool wakes_another(const Thread& thread, long call, long result) {
+  constexpr long kPipeWakeUpBytes = 1, kEventfdBytes = 8;
   switch (call) {
     case SYS_kill: return static_cast<int>(thread.registers.rdi) != thread.pid;
     case SYS_clone:
     case SYS_tgkill: return true;
     case SYS_futex: return result > 0;
-    case SYS_write: return result == 1 || result == 8;  // as to a pipe, or to an eventfd
+    case SYS_write: return result == kPipeWakeUpBytes || result == kEventfdBytes;
     default: return false;
   }
 }
@@ -112,14 +154,15 @@ std::int64_t Holder::setting(std::uint64_t which, std::uint64_t bound) const {
 // is chosen as often as a frequent one, and no run aims at one that the program never makes.
 bool Holder::is_aim(std::uint64_t key) {
   const std::uint64_t rank = mix(holding_.salt ^ mix(key));
-  if (rank > holding_.aim && now_ < holding_.aim_seen_at + microseconds(32 * holding_.longest.us()))
+  if (rank > holding_.aim &&
+      now_ < holding_.aim_seen_at + microseconds(kAimLastsHolds * holding_.longest.us()))
     return false;
   holding_.aim_seen_at = now_;
   return std::exchange(holding_.aim, rank) == rank;
 }
 
 // Holds that cover all of the time only make a slow machine, on which programs miss their timeouts.
-// So an idle time saves up only for a few.
+// So holds have a budget that grows with the time, and unused budget is capped at a few holds.
 bool Holder::can_afford(std::int64_t us, std::int64_t percent) {
   constexpr std::int64_t kSavedHolds = 5;
   percent = std::min(percent, kernel_.settings.most_held_percent);
@@ -150,21 +193,24 @@ std::optional<Hold> Holder::after_call(long call, long result, bool was_woken) {
   if (result < 0) return {};
   const std::int64_t longest_us = holding_.longest.us();
   if (holding_.sites == Sites::many) {
-    const std::int64_t one_in = is_handover(call) || was_woken ? 2 : 16;
-    if (draw(one_in << setting(kHoldChance, 3)) != 0) return {};
-    std::int64_t us = 20;
-    while (us < longest_us && draw(4) != 0) us *= 2;
+    const std::int64_t one_in =
+        is_handover(call) || was_woken ? kHoldsHandoverOneIn : kHoldsOtherCallOneIn;
+    if (draw(one_in << setting(kHoldChance, kChanceLevels)) != 0) return {};
+    std::int64_t us = kShortestStallUs;
+    while (us < longest_us && draw(kStopsDoublingOneIn) != 0) us *= 2;
     us = about(std::min(us, longest_us));
-    if (!can_afford(us, /*percent=*/100)) return {};
-    return Hold{.call = name_of_call(call), .for_us = us, .is_whole = draw(4) == 0};
+    if (!can_afford(us, kRandomStallPercent)) return {};
+    return Hold{
+        .call = name_of_call(call), .for_us = us, .is_whole = draw(kHoldsProcessOneIn) == 0};
   }
-  // The depth of the stack tells the callers of libc apart. Go aligns stacks to 2 KiB.
-  const std::uint64_t site = setting(kAimsAtSite, 2) == 0 ? 0 : thread_.registers.rsp % 2048;
+  // The depth of the stack tells the callers of libc apart.
+  const std::uint64_t site =
+      setting(kAimsAtSite, 2) == 0 ? 0 : thread_.registers.rsp % kStackAlignment;
   const bool is_chosen = holding_.sites == Sites::few ? wakes_another(thread_, call, result)
                                                       : is_aim(site * kCallNumbers + call);
-  if (!is_chosen || draw(8) == 0) return {};
+  if (!is_chosen || draw(kSkipsAimedHoldOneIn) == 0) return {};
   const std::int64_t us = 1 + draw(longest_us);
-  if (!can_afford(us, /*percent=*/80)) return {};
+  if (!can_afford(us, kAimedStallPercent)) return {};
   return Hold{.call = name_of_call(call), .for_us = us};
 }
 
@@ -176,8 +222,8 @@ void Holder::set_sample(Address at, const Region& code) {
   for (const bool only_atomic : {true, false}) {
     if (!only_atomic && is_in_runtime({code.path})) return;
     const auto sites = code_sites_in(*InstalledFile::at(code.path), only_atomic);
-    const std::size_t one_in =
-        std::max(density.one_in << setting(kSampleShare, 4), sites.size() / density.most_points);
+    const std::size_t one_in = std::max(density.one_in << setting(kSampleShare, kSampleLevels),
+                                        sites.size() / density.most_points);
     const auto gap = [&](std::size_t nth) { return setting(mix(nth), 2 * one_in - 1); };
     for (std::size_t nth = gap(sites.size()); nth < sites.size(); nth += 1 + gap(nth))
       set_point(*process_.space, at, code, sites[nth]);
@@ -239,16 +285,18 @@ std::optional<Hold> Holder::at_switch_point() {
   const bool is_aimed = holding_.sites == Sites::one;
   const Density density = density_of(holding_.sites);
   std::int64_t us = holding_.longest.us();
-  if (!is_aimed) us >>= setting(kHoldScale, 6) + (setting(kHasEvenHolds, 2) == 0 ? 0 : draw(8));
+  if (!is_aimed)
+    us >>= setting(kHoldScale, kScaleLevels) +
+           (setting(kHasEvenHolds, 2) == 0 ? 0 : draw(kUnevenLevels));
   us = about(std::max<std::int64_t>(us, 1));
   const bool may_hold = (!is_aimed || is_aim(offset)) && can_afford(us, density.held_percent);
   // After its first stops a point rests for ever longer, so their number grows only with the
   // logarithm of the time.
   std::int64_t rest_us = 0;
   if (process_.space->stops_at(at) >= density.free_stops && !(is_aimed && may_hold))
-    rest_us = draw(1000 + (now_ - holding_.began_at).us() * density.rest_percent / 100);
+    rest_us = draw(kFirstRestUs + (now_ - holding_.began_at).us() * density.rest_percent / 100);
   process_.resting_points.emplace(now_ + microseconds(rest_us), at);
-  if (!may_hold || draw(1 << setting(kHoldChance, 3)) != 0) return {};
+  if (!may_hold || draw(1 << setting(kHoldChance, kChanceLevels)) != 0) return {};
   return Hold{.code = name_of_site(code.path, offset), .for_us = us};
 }
 
@@ -271,6 +319,7 @@ void Holder::hold(Hold hold) {
 }
 
 void Holder::tell(const Hold& hold) {
+  // The longer a hold is, the more the story makes of it.
   constexpr std::int64_t kShortUs = 200, kLongUs = 50'000;
   Surroundings& around = kernel_.surroundings();
   const std::string who = hold.is_whole ? process_.name : name_of(process_, thread_);

@@ -36,7 +36,7 @@ constexpr long kOwnAffairs[] = {
     SYS_clock_getres};
 // clang-format on
 
-// Nothing if it is not there, or a folder on the way to it is not.
+// Returns nothing if the file, or a folder on the way to it, is missing.
 FileRef file_at(const Machine& machine, std::string_view path) try {
   return find_path(machine.disk, {}, path, true).file;
 } catch (const CallFails&) {
@@ -67,7 +67,7 @@ bool is_preparation(Call& call, bool with_sockets) {
     const Path path{argument(nth)};
     if (of_client || call.text(path).empty() || call.text(path) == "/etc/ld.so.preload")
       return true;
-    // Up to the last part that is there: ld.so looks into many folders that are not.
+    // Only the part of the path that exists counts: ld.so looks into many missing folders.
     for (std::string name = call.text(path); directory == AT_FDCWD && name.starts_with('/');) {
       try {
         const Found found = find_path(call.disk, call.viewpoint(), name, true);
@@ -103,7 +103,7 @@ bool is_preparation(Call& call, bool with_sockets) {
       case SYS_close: return first > STDERR_FILENO;
       case SYS_fstat:
       case SYS_lseek: return true;
-      // Python's modules `selectors` and `urllib3` try what the system has.
+      // Python's modules `selectors` and `urllib3` probe for these calls.
       case SYS_epoll_create1: return of_client;
       case SYS_socket: return of_client && first == AF_INET6 && with_sockets;
       case SYS_bind: return of_client;

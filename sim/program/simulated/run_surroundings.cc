@@ -14,6 +14,16 @@ namespace quorate::sim::program {
 namespace {
 
 constexpr std::size_t kLongestNote = 1000;
+// In this share of the runs, threads are chosen by priority instead of at random.
+constexpr int kPrioritiesPercent = 33;
+// The fault of a client sets in at one of its next messages, so mostly within a request.
+constexpr int kDisturbsAtMessageOneIn = 4;
+// The fault fail_read does not always strike the first read, which is often of a small file.
+constexpr int kFailsReadOneIn = 3;
+constexpr int kDropsDatagramOneIn = 3;  // as the fault `drop` is specified
+// A datagram is late by up to a failover, divided by 1, 2, ... or 512.
+constexpr int kLatenessLevels = 10;
+constexpr std::uint64_t kDrawsPerDatagram = 8;  // at most, so that no two datagrams share a draw
 
 Time time_of(const std::map<Party, Time>& times, Party party) {
   const auto found = times.find(party);
@@ -73,7 +83,8 @@ RunSurroundings::RunSurroundings(Testbed& bed, const RunContext& run, MachineEve
   kernel_.choice = world_.choice();
   for (auto& [node, machine] : kernel_.machines) {
     machine.disk.is_strict = bed.system.has_strict_disk(run.scenario->disk.is_strict);
-    machine.has_priorities = world_.choice().percent(33, Purpose::program_faults, 0, 0);
+    machine.has_priorities =
+        world_.choice().percent(kPrioritiesPercent, Purpose::program_faults, 0, 0);
     if (bed.system.answers_within_ms == 0)
       machine.call_time = microseconds(world_.settings().clock.call_us.min);
     machine.drifts_from = origin_;
@@ -141,7 +152,7 @@ void RunSurroundings::hold_threads(const PlannedFault& fault) {
   events_.delayed(fault.node, world_.now() + fault.lasts + fault.by);
 }
 
-// The fault slow_node, after a turn.
+// Applies the fault slow_node after a node's turn.
 void RunSurroundings::keep_busy(NodeId node, std::uint64_t nth) {
   const Duration busy = world_.draw_turn(node, nth);
   if (busy == Duration()) return;
@@ -158,10 +169,10 @@ void RunSurroundings::cut_off(NodeId node) {
   cut_off_until_[node.value()] = world_.now() + kLongerThanAnyRun;
 }
 
-// A message that the client sends or gets. So the fault mostly sets in within a request.
+// Called for each message that the client sends or gets.
 void RunSurroundings::count_message(Party client) {
   const auto armed = disturbances_.find(client);
-  if (armed == disturbances_.end() || draw(client, 4) != 0) return;
+  if (armed == disturbances_.end() || draw(client, kDisturbsAtMessageOneIn) != 0) return;
   const auto [how, until] = disturbances_.extract(armed).mapped();
   if (until <= world_.now()) return;
   Time& end = (how == FaultKind::client_pause ? held_until_ : cut_off_until_)[client];
@@ -188,20 +199,20 @@ Duration RunSurroundings::delay(Party from, Party to) {
                       (world_.now() < link.slow_until ? link.slow_us : 0));
 }
 
-// Clients are spared, as they need no retries. A datagram is late by up to a failover, each order
-// of magnitude equally often.
+// One delay for each copy of the datagram that arrives. The datagrams of clients always arrive
+// once, so that clients need no retries.
 std::vector<Duration> RunSurroundings::datagram_delays(Party from, Party to) {
   std::vector<Duration> delays{delay(from, to)};
   if (is_client(from) || is_client(to)) return delays;
   const Link& link = world_.link(from, to);
-  auto drawn = [&, nth = 8 * link.messages](std::int64_t bound) mutable {
+  auto drawn = [&, nth = kDrawsPerDatagram * link.messages](std::int64_t bound) mutable {
     return world_.choice().in(Range{0, bound - 1}, Purpose::message_lost, link.whom, nth++);
   };
-  if (world_.now() < link.lossy_until && drawn(3) == 0) return {};
+  if (world_.now() < link.lossy_until && drawn(kDropsDatagramOneIn) == 0) return {};
   if (!contains(lossy_, NodeId(from)) || !contains(lossy_, NodeId(to)) || events_.is_ending())
     return delays;
   const auto later = [&](const char* how) {
-    const Duration by = microseconds(1 + drawn(failover_.us() >> drawn(10)));
+    const Duration by = microseconds(1 + drawn(failover_.us() >> drawn(kLatenessLevels)));
     if (is_traced)
       note(from,
            "a datagram to " + kernel_.machines.at(to).name + how + reports::virtual_time(by.us()),
@@ -287,12 +298,12 @@ bool RunSurroundings::fails_sync(Party machine) {
   return disk.lost = true;
 }
 
-// Not always the first read, which is often of a small file beside the data.
 bool RunSurroundings::fails_read(Party machine) {
   if (is_client(machine)) return false;
   has_read_data_ = has_read_data_ || kernel_.machines.at(machine).starts > 1;
   bool& is_armed = world_.disk(NodeId(machine)).fails_next_read;
-  return is_armed && draw(machine, 3) == 0 && fails_with_error(machine, is_armed, "read");
+  return is_armed && draw(machine, kFailsReadOneIn) == 0 &&
+         fails_with_error(machine, is_armed, "read");
 }
 
 bool RunSurroundings::fails_write(Party machine) {
@@ -316,7 +327,7 @@ std::optional<std::uint64_t> RunSurroundings::room(Party machine) {
   return left.bytes;
 }
 
-// Where the fault has left no room at all, somebody else takes what is freed.
+// If the fault has left no room at all, freed space does not become available.
 void RunSurroundings::gives_room(Party machine, std::uint64_t bytes) {
   if (room(machine) && !world_.disk(NodeId(machine)).full_at.is_none())
     rooms_[NodeId(machine)].bytes += bytes;
@@ -402,7 +413,7 @@ void RunSurroundings::note_loss(Party machine, const Loss& loss, bool is_of_sync
   if (course_ != nullptr && !is_of_sync)
     course_->course.changes.back().harmed.push_back(
         {kernel_.machines.at(machine).disk.path_of(loss.file), loss.kept_pages});
-  // A power loss is looked at once, after all the lines of what it has taken.
+  // After a power loss the value is looked for only once, when all lost data has been noted.
   if (is_of_sync) follow_value(NodeId(machine), line);
 }
 

@@ -20,16 +20,21 @@ namespace {
 
 using ThreadState = Thread::State;
 
+// After this, other machines and the faults get their turn.
 constexpr Duration kLongestTurn = microseconds(200);
-constexpr Duration kLongestDoze = milliseconds(1);
+constexpr Duration kLongestDoze = milliseconds(1);  // see catch_up_on_dozing()
 constexpr Wait kNoWait;
-constexpr std::uint64_t kCallsPerSwitch = 8;        // on average
+// Another thread may be chosen after this many calls, on average. With priorities that is sooner,
+// so that a thread which wakes a more urgent one is mostly overtaken at once.
+constexpr std::uint64_t kCallsPerSwitch = 8;
+constexpr std::uint64_t kCallsPerSwitchByPriority = 2;
 constexpr std::uint64_t kMostReadings = 64;         // of the clock, between two chances of a switch
-constexpr std::uint64_t kSwitchesPerPriority = 32;  // on average
+constexpr std::uint64_t kSwitchesPerPriority = 32;  // on average, until a thread draws a new one
+// Each counting loop that is found makes the run begin again, so their number is limited.
 constexpr std::size_t kMostCountingLoops = 8;
-constexpr std::uint64_t kMostCountedPasses = 50'000;
+constexpr std::uint64_t kMostCountedPasses = 50'000;  // then the loop is taken to be endless
 
-// As addr2line takes it, if code is at the same offset in the file as in memory.
+// FILE+OFFSET, which addr2line takes if code is at the same offset in the file as in memory.
 std::string place_of(const Process& process, const Thread& thread) {
   const Address rip = thread.registers.rip;
   const auto region = process.space->region_at(rip);
@@ -43,7 +48,7 @@ bool is_nanosleep(const Thread& thread) {
   return thread.registers.rax == SYS_nanosleep || thread.registers.rax == SYS_clock_nanosleep;
 }
 
-// It sleeps again and again, and makes no other call.
+// Whether the thread sleeps again and again, and makes no other call.
 bool dozes(const Thread& thread) {
   return thread.has_slept && thread.state == ThreadState::waits && is_nanosleep(thread);
 }
@@ -180,11 +185,12 @@ class Turn {
 
   bool must_end() const { return now_ >= ends_at_ || around_.interrupts(now_); }
 
-  // False: the turn must end. With priorities, a thread that wakes a more urgent one is mostly
-  // overtaken at once, and stays behind until it or the other draws a new priority.
+  // Returns false if the turn must end. A thread that a more urgent one has overtaken stays behind
+  // until either draws a new priority.
   bool run_for_a_while(Thread& thread) {
     Process& process = machine_.processes.at(thread.pid);
-    const std::uint64_t calls_per_switch = machine_.has_priorities ? 2 : kCallsPerSwitch;
+    const std::uint64_t calls_per_switch =
+        machine_.has_priorities ? kCallsPerSwitchByPriority : kCallsPerSwitch;
     if (machine_.has_priorities && draw(kSwitchesPerPriority) == 0) thread.priority = 0;
     for (;;) {
       constexpr std::uint64_t kOutcomes = kCallsPerSwitch * kMostReadings;
@@ -205,7 +211,7 @@ class Turn {
     if (const auto met = kernel_.counting_loops.find(++kernel_.slices);
         met != kernel_.counting_loops.end())
       add_counting_loop(kernel_, process, met->second);
-    // Once it has a second thread, its libraries are mostly there.
+    // Once a process has a second thread, it has mostly loaded its libraries.
     while (process.shared_loops_seen < kernel_.shared_loops.size() && thread.id != thread.pid)
       adopt_loop(process, kernel_.shared_loops[process.shared_loops_seen++]);
     std::vector<Address> loops = process.counting_loops;

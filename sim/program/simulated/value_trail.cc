@@ -121,7 +121,7 @@ std::vector<reports::Clue> ValueTrail::clues() const {
   constexpr std::size_t kFirstSteps = 2, kLastSteps = 4, kLastLosses = 3;  // of each node
   std::vector<reports::Clue> all, ends;
   for (const auto& [party, node] : nodes_) {
-    // A torn record may hide the ones behind it.
+    // A torn record may hide the ones after it.
     std::vector<reports::Clue> losses;
     for (const auto& [file, loss] : node.losses)
       if (node.holders.contains(file)) losses.push_back(loss);

@@ -21,7 +21,7 @@ struct Awaited {
   bool is_suspect = false;  // it looks as if that will never come
 };
 
-// Threads that wait alike.
+// Threads that wait for the same thing.
 struct Waiters {
   const Thread* first = nullptr;
   std::string call;  // empty: they run
@@ -190,7 +190,7 @@ class NodeWaits {
       else
         ++alike->count;
     }
-    // Those that wait for nothing that has a name are mostly the runtime's own.
+    // Threads whose wait has no name come last: they are mostly the runtime's own.
     std::ranges::stable_sort(all, std::greater(), [](const Waiters& one) {
       return std::pair(one.awaited.is_suspect, !one.awaited.words.empty());
     });

@@ -63,7 +63,7 @@ std::optional<std::string> Placeholders::value_of(std::string_view name, int id,
   if (subject != 0 && name == "address:subject") return value_of("address", subject, at);
   if (name.starts_with("address:")) return address_named(name.substr(8), own, at);
   if (std::optional<std::string> list = list_of(name, own, at)) return list;
-  // It may be a variable of a script, so it can't be refused.
+  // An unknown name may be a variable of a script, so it only gets a warning.
   if (const std::string_view meant = placeholder_like(name);
       !meant.empty() && name.substr(0, name.find_first_of(":(")) != meant)
     near_misses.insert(in_braces(name) + " is no placeholder, and stays as it is; did you mean " +

@@ -61,7 +61,7 @@ bool ProgramFormat::reads(std::string_view key) const {
   return std::ranges::count(keys_read(), key) > 0 && why_ignored(key).empty();
 }
 
-// Empty: it has an effect, or is refused.
+// Empty if the key has an effect, or is refused.
 std::string ProgramFormat::why_ignored(std::string_view key, const Scenario& scenario) const {
   if (key == "network.join_percent") return "it is not simulated for programs";
   if (key == "clock.call_us" && system_.answers_within_ms > 0)

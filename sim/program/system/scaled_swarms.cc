@@ -12,8 +12,17 @@ namespace {
 
 using namespace reading;
 
-// Of the registers that the swarms are written for.
+// The swarms are written for registers, with this many requests and clients.
 constexpr std::int64_t kUsualRequests = 50, kUsualClients = 4;
+// The time in which a cluster must recover, in failovers and within these limits.
+constexpr std::int64_t kFailoversToRecover = 40;
+constexpr std::int64_t kLeastRecoveryMs = 30'000, kMostRecoveryMs = 600'000;
+// The delays of network and disk never end, so they grow with failover_ms only up to here, and stay
+// as short as real ones.
+constexpr std::int64_t kFailoverOfFullDelaysMs = 600;
+constexpr std::int64_t kSectorsPerPage = 8;  // Linux writes pages of 4 KiB, not sectors
+constexpr std::int64_t kMostDriftPpm = 500;
+constexpr std::int64_t kLongestWriteTimeoutMs = 60'000;
 
 // Replaces a number, or both ends of a range.
 void change(JsonValue& value, const std::function<std::int64_t(std::int64_t)>& by) {
@@ -59,17 +68,21 @@ class Scaler {
   // How many requests of the system's workload stand for one of the swarm's. Anomalies of isolation
   // take thousands of transactions, but only where threads are late are those worth their time.
   std::int64_t requests_for_one(const std::string& swarm) const {
-    const std::int64_t per = swarm == "contention" || swarm == "late_threads" ? 1 : 8;
-    return swarm == "calm" ? 1
-                           : std::max<std::int64_t>(entry_.requests.max / kUsualRequests / per,
-                                                    system_.has_registers() ? 1 : 4);
+    constexpr std::int64_t kDivisorWithoutLateThreads = 8, kLeastWithoutRegisters = 4;
+    const std::int64_t per =
+        swarm == "contention" || swarm == "late_threads" ? 1 : kDivisorWithoutLateThreads;
+    return swarm == "calm"
+               ? 1
+               : std::max<std::int64_t>(entry_.requests.max / kUsualRequests / per,
+                                        system_.has_registers() ? 1 : kLeastWithoutRegisters);
   }
 
   // A swarm, or one of its variations. `more`: see requests_for_one().
   void scale(JsonObject& all, std::int64_t more) const {
     for (auto& [key, value] : all) {
       if (key == "recover_within_ms")
-        value = std::clamp<std::int64_t>(40 * system_.failover_ms, 30'000, 600'000);
+        value = std::clamp<std::int64_t>(kFailoversToRecover * system_.failover_ms,
+                                         kLeastRecoveryMs, kMostRecoveryMs);
       if (auto* const variations = std::get_if<JsonList>(&value.held))
         for (JsonValue& one : *variations) scale(std::get<JsonObject>(one.held), more);
       auto* const part = std::get_if<JsonObject>(&value.held);
@@ -113,14 +126,14 @@ class Scaler {
     if (inner != nullptr && find(*inner, "chance_percent") != nullptr) {
       for (auto& [name, of_fault] : *inner) scale(name, of_fault, more);
     } else if (key == "delay" || key == "sync") {
-      // These never end, so they stay as short as real networks and disks are.
-      times(std::min<std::int64_t>(failover, 600), 600, 1, kLongestUs);
+      times(std::min(failover, kFailoverOfFullDelaysMs), kFailoverOfFullDelaysMs, 1, kLongestUs);
     } else if (key == "page_sectors") {
-      if (value.number()->as_int64() != 8) value = 0;  // Linux writes pages of 4 KiB, not sectors
+      if (value.number()->as_int64() != kSectorsPerPage) value = 0;
     } else if (key == "drift_ppm") {
-      change(value, [](std::int64_t ppm) { return std::clamp<std::int64_t>(ppm, -500, 500); });
+      change(value,
+             [](std::int64_t ppm) { return std::clamp(ppm, -kMostDriftPpm, kMostDriftPpm); });
     } else if (key == "write_timeout_ms") {
-      times(2 * failover, kFailoverOfSwarmsMs, failover, 60'000);
+      times(2 * failover, kFailoverOfSwarmsMs, failover, kLongestWriteTimeoutMs);
     } else if (key == "clients") {
       times(entry_.clients, kUsualClients, 1, system_.max_clients);
     } else if (key == "writes") {

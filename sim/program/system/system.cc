@@ -248,7 +248,7 @@ class SystemReader {
       of_role["agree"].at.complain("this takes two or more nodes");
   }
 
-  // All whose placeholders are of the role that clients ask.
+  // Reads all keys whose placeholders refer to the role that clients ask.
   void read_client_side() {
     const Given hosts = file_["files"][kHostsFile];
     system_.client_hosts = system_.hosts;
