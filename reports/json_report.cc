@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "reports/json_parts.h"
+#include "reports/violation_text.h"
 #include "sim/json/json_mapping.h"
 
 namespace quorate::reports {
@@ -409,7 +410,7 @@ void map_clues(const JsonMapping& json, std::vector<Clue>& clues) {
 JsonValue answers_json(const Answers& answers) { return mapped_json(answers, map_answers); }
 
 JsonValue why_json(const Why& why) {
-  JsonList chances, faults;
+  JsonList chances, faults, groups;
   for (const Chance& chance : why.chances)
     chances.emplace_back(JsonObject{{"at_us", chance.at_us},
                                     {"failed", chance.failed},
@@ -421,13 +422,25 @@ JsonValue why_json(const Why& why) {
     faults.emplace_back(JsonObject{{"at_us", fault.at_us},
                                    {"event", fault.event},
                                    {"words", fault.words},
-                                   {"runs", fault.runs},
-                                   {"failed_with", fault.failed_with},
-                                   {"failed_without", fault.failed_without},
-                                   {"needed", fault.is_needed}});
+                                   {"kind", fault.kind},
+                                   {"runs", fault.failed.runs},
+                                   {"failed_with", fault.failed.with},
+                                   {"failed_without", fault.failed.without},
+                                   {"needed", fault.is_needed},
+                                   {"group", fault.group > 0 ? fault.group : JsonValue()}});
+  for (const FaultGroup& group : why.groups)
+    groups.emplace_back(JsonObject{{"kinds", group.kinds},
+                                   {"words", group_sentences(group)},
+                                   {"struck", group.struck},
+                                   {"later", group.later},
+                                   {"runs", group.failed.runs},
+                                   {"failed_with", group.failed.with},
+                                   {"failed_without", group.failed.without}});
   return JsonObject{{"runs", why.runs},
                     {"chances", chances},
                     {"faults", faults},
+                    {"groups", groups},
+                    {"fails_without_faults", why.fails_without_faults},
                     {"cut_short", why.is_cut_short},
                     {"without_verdict", why.without_verdict}};
 }
@@ -463,7 +476,8 @@ void write_json(std::ostream& out, const ScenariosResult& listed) {
     list.emplace_back(JsonObject{{"name", scenario.name},
                                  {"profile", scenario.profile},
                                  {"about", scenario.about},
-                                 {"file", scenario.file}});
+                                 {"file", scenario.file},
+{"default", scenario.is_default}});
   put_json(out, list);
 }
 

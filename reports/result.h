@@ -154,6 +154,7 @@ struct ListedScenario {
   std::string profile;
   std::string about;
   std::string file;
+  bool is_default = false;  // a sweep that names no scenario runs it
 };
 
 // The scenarios that come with quorate, or those of them that were asked for.
@@ -161,6 +162,7 @@ struct ScenariosResult {
   std::string folder;  // of their files; empty: they are built in
   std::vector<ListedScenario> scenarios;
   std::string program = "quorate";  // that runs them
+  std::string arguments = {};       // that name the nodes, with a space before each
 };
 
 struct DemoWrite {

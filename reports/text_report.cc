@@ -1,5 +1,6 @@
 #include "reports/text_report.h"
 
+#include <algorithm>
 #include <string>
 
 #include "reports/table.h"
@@ -64,13 +65,16 @@ void write_text(std::ostream& out, const ReplayResult& run, TextOptions options)
 void write_text(std::ostream& out, const ScenariosResult& listed, TextOptions options) {
   std::string text;
   for (const ListedScenario& scenario : listed.scenarios)
-    text += printable(scenario.name) + '\n' +
+    text += printable(scenario.name) + (scenario.is_default ? " (default)\n" : "\n") +
             wrapped(printable(scenario.about), 2, options.columns) + '\n';
   text += counted(listed.scenarios.size(), "scenario") +
           (listed.folder.empty() ? ", built in" : " in " + printable(listed.folder)) + '\n';
+  if (std::ranges::any_of(listed.scenarios, &ListedScenario::is_default))
+    text += "A sweep that names no scenario runs the default ones.\n";
   if (!listed.scenarios.empty())
     text += "Run one by its name:\n  " + shell_word(printable(listed.program)) + " replay " +
-            shell_word(printable(listed.scenarios.front().name)) + '\n';
+            shell_word(printable(listed.scenarios.front().name)) + printable(listed.arguments) +
+            '\n';
   put(out, text);
 }
 

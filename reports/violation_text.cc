@@ -34,17 +34,22 @@ std::string needs_text(const Why& why) {
   Table table({Align::left, Align::right, Align::right, Align::right, Align::left}, false);
   table.row({{""}, {"with"}, {"without"}});
   for (const FaultNeed& fault : why.faults)
-    table.row({{fault.is_needed ? "needed" : "not needed"},
-               percent_text(fault.failed_with, fault.runs),
-               percent_text(fault.failed_without, fault.runs),
+    table.row({{fault.is_needed   ? "needed"
+                : fault.group > 0 ? "replaceable"
+                                  : "not needed"},
+               percent_text(fault.failed.with, fault.failed.runs),
+               percent_text(fault.failed.without, fault.failed.runs),
                virtual_time(fault.at_us),
                fault.words});
   const bool is_rare = std::ranges::any_of(why.faults, [](const FaultNeed& fault) {
-    return fault.is_needed && fault.runs > 0 && fault.failed_with == 0;
+    return fault.is_needed && fault.failed.runs > 0 && fault.failed.with == 0;
   });
-  return "\nThe faults, and the chance with and without each:\n" + table.text(2) +
-         (is_rare ? "  At 0 %, a fault is needed if this very run does not fail without it.\n"
-                  : "");
+  std::string text = "\nThe faults, and the chance with and without each:\n" + table.text(2);
+  if (is_rare) text += "  At 0 %, a fault is needed if this very run does not fail without it.\n";
+  for (const FaultGroup& group : why.groups)
+    text += '\n' + wrapped(group_sentences(group), 0, kTextColumns);
+  if (why.fails_without_faults) text += "\nIt needs no fault: it also fails without all of them.\n";
+  return text;
 }
 
 std::string why_text(const Why& why) {
@@ -52,7 +57,7 @@ std::string why_text(const Why& why) {
          (why.without_verdict == 0 ? ""
                                    : '\n' + counted(why.without_verdict, "run") +
                                          " had no verdict, and counted as not failing.\n") +
-         (why.is_cut_short ? "\nThe search was cut short; `why --for` gives it more time.\n" : "");
+         (why.is_cut_short ? "\nThe search was cut short; --for gives it more time.\n" : "");
 }
 
 std::string clues_text(const std::string& title, const std::vector<Clue>& clues) {
@@ -69,6 +74,17 @@ std::string clues_text(const std::string& title, const std::vector<Clue>& clues)
 }
 
 }  // namespace
+
+std::string group_sentences(const FaultGroup& group) {
+  std::string kinds;
+  for (const std::string& kind : group.kinds) kinds += (kinds.empty() ? "" : " or ") + kind;
+  std::string text = "It needs a fault of the kind " + kinds + ", but no particular one: " +
+                     counted(group.struck + group.later, "fault") + " can replace each other";
+  if (group.later > 0) text += ", including " + grouped(group.later) + " that had not struck yet";
+  if (group.failed.with == 0) return text + ". This run does not fail without them.";
+  return text + ". The chance is " + percent_text(group.failed.with, group.failed.runs) +
+         " with them, and " + percent_text(group.failed.without, group.failed.runs) + " without.";
+}
 
 std::string waits_text(const std::vector<Clue>& waits) {
   return clues_text("What the threads wait for", waits);

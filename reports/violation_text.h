@@ -20,6 +20,9 @@ std::string holds_text(const std::vector<Clue>& holds);
 // Of a file's name with control characters the command is not exact: they become '?'.
 std::string violation_text(const ReplayResult& run);
 
+// What the failure needs of these faults, and how often it happens with and without them.
+std::string group_sentences(const FaultGroup& group);
+
 // A paragraph on the threads of a hang. Empty without any.
 std::string waits_text(const std::vector<Clue>& waits);
 

@@ -200,6 +200,16 @@ class Pages(unittest.TestCase):
         self.assertEqual(browser.value("document.documentElement.scrollWidth <= innerWidth"), True)
         browser.resize(1400, 900)
 
+    def test_it_names_the_kind_of_the_faults_that_can_replace_each_other(self) -> None:
+        faults = [{"fault": "corrupt", "at_ms": at_ms, "node": "leader", "peer": "follower-1"}
+                  for at_ms in (50, 200)]
+        (self.folder / "two.json").write_text(json.dumps(
+            {"about": "x", "workload": {"writes": 40, "think_us": 10000}, "faults": faults}))
+        why = self.show("why", "two.json", "--mistake=counts_crc_failure", "--runs=8")["why"]
+        self.assertEqual(why["groups"][0]["kinds"], ["corrupt"])
+        self.assertEqual(self.browser.texts("#why .who"), ["replaceable"])
+        self.assertIn(why["groups"][0]["words"], self.browser.texts("#why .caption"))
+
     def test_a_message_leads_to_its_sending_and_a_write_is_followed(self) -> None:
         trace = self.replay("five_records", address="#from=9900&to=12000")
         browser = self.browser

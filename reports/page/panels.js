@@ -151,9 +151,15 @@ class Panels {
       const shares = fault.runs === 0 ? '' :
         ` ${percent(fault.failed_with, fault.runs)} % with it,` +
         ` ${percent(fault.failed_without, fault.runs)} % without`;
+      const need = fault.needed ? 'needed' : fault.group ? 'replaceable' : 'not needed';
       byId('why').append(line(fault.event, time(fault.at_us),
-        element(fault.needed ? 'strong' : 'span', 'who', fault.needed ? 'needed' : 'not needed'),
+        element(fault.needed || fault.group ? 'strong' : 'span', 'who', need),
         element('span', 'words', fault.words, element('small', '', shares))));
+    }
+    for (const group of why.groups) byId('why').append(element('p', 'caption', group.words));
+    if (why.fails_without_faults) {
+      byId('why').append(
+        element('p', 'caption', 'It needs no fault: it also fails without all of them.'));
     }
     if (why.cut_short) byId('why').append(element('p', 'caption', 'The search was cut short.'));
   }

@@ -88,6 +88,16 @@ TEST_CASE("why: the chance jumps at the fault that is needed, with any number of
   CHECK(has(shell.err, "nothing to explain"));
 }
 
+TEST_CASE("why: it says so if the run also fails without all of its faults") {
+  Shell shell;
+  shell.write("a.json", R"({"about": "x", "workload": {"writes": 5}, "faults": [
+      {"fault": "slow_disk", "at_ms": 0, "node": "follower-1", "for_ms": 20, "by_us": 100},
+      {"fault": "slow_disk", "at_ms": 0, "node": "follower-2", "for_ms": 20, "by_us": 100}]})");
+  REQUIRE(shell.run("$Q why a.json --mistake ok_before_quorum --runs 8 --jobs 1") == 0);
+  CHECK(has(shell.out, "\nIt needs no fault: it also fails without all of them.\n"));
+  CHECK(!has(shell.out, "replace"));
+}
+
 TEST_CASE("shrink: a fault late in a long run comes early in a short one") {
   Shell shell;
   shell.write("a.json", kTwoFaults);

@@ -17,11 +17,13 @@ struct ScenariosArguments {
   bool json = false;
 };
 
-int list_scenarios(const sim::NodeKind& kind, const ScenariosArguments& options) {
+int list_scenarios(const sim::NodeKind& kind, const ScenariosArguments& options,
+                   bool has_default_sweep) {
   const std::vector<sim::NamedScenario> all = kind.scenarios();
   if (all.empty()) throw BadInput("the scenarios that come with quorate are not installed");
   reports::ScenariosResult result;
   result.program = kind.program();
+  result.arguments = kind.arguments();
   result.folder = std::filesystem::path(all.front().file).parent_path().string();
   sim::reading::Words known;
   for (const auto& [name, text, file, is_default] : all) {
@@ -36,7 +38,8 @@ int list_scenarios(const sim::NodeKind& kind, const ScenariosArguments& options)
     const std::string told = name + '\n' + profile + '\n' + scenario.about;
     if (std::all_of(options.words.begin(), options.words.end(),
                     [&](const std::string& word) { return sim::reading::has_part(told, word); }))
-      result.scenarios.push_back({name, profile, scenario.about, file});
+      result.scenarios.push_back(
+          {name, profile, scenario.about, file, is_default && has_default_sweep});
   }
   if (result.scenarios.empty()) {
     const std::string word = options.words.empty() ? "" : options.words.front();
@@ -50,13 +53,15 @@ int list_scenarios(const sim::NodeKind& kind, const ScenariosArguments& options)
 }  // namespace
 
 void add_scenarios(Program& program, const sim::NodeKind& kind) {
-  Command& command = program.add("scenarios", "List the scenarios that any command finds by name");
+  Command& command = program.add("scenarios", "List the scenarios that come with quorate");
   auto& options = command.arguments<ScenariosArguments>();
   command.add("WORD", &options.words,
-              "only those with this word (all of them, if several) in name, profile or "
-              "sentence; a built-in one that is named alone is printed as JSON");
+              "list only the scenarios that have all these words in their name, profile or "
+              "description; the exact name of a built-in one prints its JSON");
   command.add("--json", &options.json, "print one JSON array");
-  command.action = [&] { return list_scenarios(kind, options); };
+  command.action = [&] {
+    return list_scenarios(kind, options, program.default_command == "sweep");
+  };
 }
 
 }  // namespace quorate::cli

@@ -227,9 +227,51 @@ TEST_CASE("costly runs: why judges all faults first, and has no curve if it is c
     const reports::Why result = why(kind, kind.two_crashes, 1, options).value();
     REQUIRE(result.faults.size() == 2);
     CHECK((!result.faults[0].is_needed && result.faults[1].is_needed));
-    CHECK(result.faults[1].runs == (most == 2 ? 0 : 8));
+    CHECK(result.faults[1].failed.runs == (most == 2 ? 0 : 8));
     CHECK((result.is_cut_short && result.chances.empty()));
   }
+}
+
+TEST_CASE("costly runs: why names the kind of the faults that can replace each other") {
+  ScriptedKind kind;
+  std::uint32_t most_starts = 1;
+  kind.on_start = [&most_starts](const Start& start) {
+    start.require(start.nth < most_starts, "it starts too often");
+  };
+  Scenario scenario = kind.two_crashes;
+  FaultEntry slow_disk = scenario.faults[0];
+  slow_disk.fault = FaultKind::slow_disk;
+  slow_disk.restart_after_ms.reset();
+  slow_disk.at_ms = slow_disk.for_ms = slow_disk.by_us = 1;
+  scenario.faults.insert(scenario.faults.begin(), slow_disk);
+  reports::FaultGroup expected{{"power_loss"}, /*struck=*/1, /*later=*/1};
+  SUBCASE("one of them has not struck yet") {}
+  SUBCASE("they are of two kinds") {
+    scenario.faults.back().kills = true;
+    expected.kinds.emplace_back("kill");
+  }
+  SUBCASE("any two of three are enough") {
+    most_starts = 2;
+    scenario.faults.push_back(scenario.faults.back());
+    scenario.faults.back().at_ms = 60;
+    expected.struck = 2;
+  }
+  reports::ReplayResult run = replay(kind, scenario, 1);
+  const reports::Why& found = run.why.emplace(why(kind, scenario, 1, {.runs = 8}).value());
+  REQUIRE(found.groups.size() == 1);
+  const reports::FaultGroup& group = found.groups[0];
+  CHECK(group.kinds == expected.kinds);
+  CHECK((group.struck == expected.struck && group.later == expected.later));
+  CHECK((group.failed.with == 8 && group.failed.without == 0));
+  for (const reports::FaultNeed& fault : found.faults)
+    CHECK((!fault.is_needed && fault.group == (fault.kind == "slow_disk" ? 0 : 1)));
+  std::ostringstream text, json;
+  reports::write_text(text, run, {});
+  reports::write_json(json, run);
+  CHECK(has(text.str(), "\n  replaceable  100 %    100 %  10.000 ms  node-1 loses power"));
+  CHECK(has(text.str(), "\nIt needs a fault of the kind power_loss"));
+  CHECK(has(json.str(), R"("group": 1)"));
+  CHECK(has(json.str(), R"(The chance is 100 % with them, and 0 % without.")"));
 }
 
 TEST_CASE("costly runs: branches share their prefix, and are the runs from the start") {

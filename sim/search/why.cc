@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <utility>
 
 #include "sim/fault/plan.h"
@@ -14,6 +15,33 @@ namespace quorate::sim {
 namespace {
 
 constexpr Time kBeforeTheStart{-1};
+
+// The curve of the chance begins with even steps, so that bisection has rises to start from. The
+// other two limits bound the work, as each point costs WhyOptions::runs runs.
+constexpr std::size_t kEvenSteps = 4;
+constexpr std::size_t kMostFaultsOnCurve = 8;
+constexpr std::size_t kMostPoints = 60;
+// A branch that is far longer than the failing run is given up, and counts as not failing.
+constexpr std::uint64_t kLongestBranchFactor = 4;
+constexpr std::uint64_t kLongestBranchExtraSteps = 20'000;
+// Each fault that is still to come strikes in half of the runs, so a needed one doubles the chance.
+constexpr int kLaterFaultPercent = 50;
+// Runs for each suspect in the first turn: few, so that all get a result before the time is up.
+constexpr std::uint64_t kFirstTurnRuns = 4;
+
+using FaultSet = std::vector<std::size_t>;  // places in the plan, in ascending order
+
+// One fault, or several together, that the failure may need.
+struct Suspect {
+  FaultSet faults;
+  bool is_needed = false;
+  reports::FailureCounts failed = {};
+};
+
+std::string kind_word(const PlannedFault& fault) {
+  if (fault.kind == FaultKind::crash) return fault.kills ? "kill" : "power_loss";
+  return std::string(row_of(fault.kind).word);
+}
 
 // Which event of an instant says most about it. 0: no instant is worth a point for this one.
 int rank_of(const RunEvent& event) {
@@ -44,6 +72,7 @@ class WhySearch {
   bool record() {
     Plan plan;
     draw_plan(scenario_, seed_, plan);
+    for (const PlannedFault& fault : plan.faults) kinds_.push_back(kind_word(fault));
     struck_at_.assign(plan.faults.size(), Time::never());
     RunOptions options{.records_events = true, .explains_messages = true};
     options.on_event = [this](const RunEvent& event) { add(event); };
@@ -55,29 +84,15 @@ class WhySearch {
   }
 
   reports::Why search() {
-    constexpr std::size_t kEvenPoints = 4, kMostFaultPoints = 8, kMostPoints = 60;
-    const std::size_t last = instants_.size() - 1;
     judge_faults();
-    compare_rates(/*needed=*/true);
-    for (std::size_t n = 0; n <= kEvenPoints; ++n) measure(last * n / kEvenPoints);
-    if (is_cut_short_) failed_.clear();  // too few points for a curve
-    std::size_t fault_points = 0;
-    for (const auto& [fault, first] : faults_) {
-      if (!first.is_needed || ++fault_points > kMostFaultPoints) continue;
-      const auto instant = std::ranges::lower_bound(instants_, Time(first.at_us), {}, &Instant::at);
-      if (instant == instants_.end()) continue;
-      measure(static_cast<std::size_t>(instant - instants_.begin()) - 1);
-      measure(static_cast<std::size_t>(instant - instants_.begin()));
+    find_groups();
+    if (compare_rates(/*needed=*/true)) {  // a cleared fault may belong to a group
+      find_groups();
+      compare_rates(/*needed=*/true);
     }
-    while (failed_.size() < kMostPoints && !is_cut_short_)
-      if (const std::optional<std::size_t> middle = middle_of_steepest())
-        measure(*middle);
-      else
-        break;
+    measure_curve();
     compare_rates(/*needed=*/false);
-    reports::Why why{options_.runs, chances(), {}, is_cut_short_, without_verdict_};
-    for (const auto& [fault, need] : faults_) why.faults.push_back(need);
-    return why;
+    return result();
   }
 
  private:
@@ -88,12 +103,16 @@ class WhySearch {
     std::string words = {};
   };
 
+  struct StruckFault : Suspect {
+    reports::FaultNeed shown;
+  };
+
   void add(const RunEvent& event) {
     steps_ = event.step;
     if (event.type == RunEvent::Type::fault && struck_at_[event.fault] == Time::never()) {
       struck_at_[event.fault] = event.at;
-      faults_.emplace_back(event.fault,
-                           reports::FaultNeed{event.at.us(), event.number, event.text});
+      faults_.push_back(
+          {{{event.fault}}, {event.at.us(), event.number, event.text, kinds_[event.fault]}});
     }
     const int rank = rank_of(event);
     if (rank == 0) return;
@@ -102,16 +121,15 @@ class WhySearch {
       instants_.back() = {event.at, rank, event.number, event_words(event, scenario_)};
   }
 
-  // Of the runs that `branch` gives for 0, 1, ... Nothing: the time is up.
+  // Makes the runs that `branch` gives for 0, 1, ... Returns nothing if the time is up.
   std::optional<std::uint64_t> count_failures(std::uint64_t runs,
                                               const std::function<Branch(std::uint64_t)>& branch) {
-    constexpr std::uint64_t kLeeway = 20'000;  // steps
     const auto order = [&](std::size_t nth) {
       return RunOrder{scenario_,
                       seed_,
                       {.checks_repeats = false,
                        .branch = branch(nth),
-                       .most_happenings = 4 * steps_ + kLeeway,
+                       .most_happenings = kLongestBranchFactor * steps_ + kLongestBranchExtraSteps,
                        .measures_cpu = budget_.is_limited()}};
     };
     std::uint64_t made = 0, failed = 0;
@@ -130,7 +148,7 @@ class WhySearch {
     return is_cut_short_ ? std::nullopt : std::optional(failed);
   }
 
-  // The nth run has the same dice from every point, which makes the curve smoother.
+  // The nth run has the same random choices from every point, which makes the curve smoother.
   std::uint64_t dice_of(std::uint64_t nth) const {
     return Choice(seed_).draw(Purpose::redraw, 0, nth);
   }
@@ -142,55 +160,158 @@ class WhySearch {
       Branch made{after, dice_of(nth), {}};
       for (std::size_t fault = 0; fault < struck_at_.size(); ++fault)
         if (struck_at_[fault] > after &&
-            Choice(*made.dice).percent(50, Purpose::fault_on, fault, 0))
+            Choice(*made.dice).percent(kLaterFaultPercent, Purpose::fault_on, fault, 0))
           made.spared.push_back(fault);
       return made;
     };
     if (const auto failed = count_failures(options_.runs, branch)) failed_[instant] = *failed;
   }
 
-  // One run for each: a fault is not needed if the run itself also fails without it. The last ones
-  // come first, as they matter most often, and those that time leaves unjudged are dropped.
+  void measure_curve() {
+    const std::size_t last = instants_.size() - 1;
+    for (std::size_t n = 0; n <= kEvenSteps; ++n) measure(last * n / kEvenSteps);
+    if (is_cut_short_) failed_.clear();  // too few points for a curve
+    std::size_t on_curve = 0;
+    for (const StruckFault& fault : faults_) {
+      if (!is_accounted_for(fault.faults.front()) || ++on_curve > kMostFaultsOnCurve) continue;
+      const auto instant =
+          std::ranges::lower_bound(instants_, Time(fault.shown.at_us), {}, &Instant::at);
+      if (instant == instants_.end()) continue;
+      measure(static_cast<std::size_t>(instant - instants_.begin()) - 1);
+      measure(static_cast<std::size_t>(instant - instants_.begin()));
+    }
+    while (failed_.size() < kMostPoints && !is_cut_short_)
+      if (const std::optional<std::size_t> middle = middle_of_steepest())
+        measure(*middle);
+      else
+        break;
+  }
+
+  Time first_strike(const FaultSet& faults) const {
+    Time first = Time::never();
+    for (const std::size_t fault : faults) first = std::min(first, struck_at_[fault]);
+    return first;
+  }
+
+  Time just_before(const FaultSet& faults) const { return Time(first_strike(faults).us() - 1); }
+
+  // Repeats the failing run without these faults. Returns nothing if the time is up.
+  std::optional<bool> fails_without(const FaultSet& faults) {
+    const auto failed = count_failures(1, [&](std::uint64_t) {
+      return Branch{just_before(faults), {}, faults};
+    });
+    if (!failed) return {};
+    if (faults.size() == kinds_.size()) fails_without_faults_ = *failed > 0;
+    return *failed > 0;
+  }
+
+  // One run for each: a fault is not needed if the run also fails without it. The last ones come
+  // first, as they matter most often, and those that time leaves unjudged are dropped.
   void judge_faults() {
     for (auto one = faults_.rbegin(); one != faults_.rend(); ++one) {
-      const auto failed = count_failures(1, [&](std::uint64_t) {
-        return Branch{Time(one->second.at_us - 1), {}, {one->first}};
-      });
-      if (!failed) {
+      const std::optional<bool> fails = fails_without(one->faults);
+      if (!fails) {
         faults_.erase(faults_.begin(), one.base());
         return;
       }
-      one->second.is_needed = *failed == 0;
+      one->is_needed = !*fails;
     }
   }
 
-  // Nor is it needed if the runs near this one fail about as often without it. The faults take
-  // turns, so that all have a result if time runs out.
-  void compare_rates(bool needed) {
-    constexpr std::uint64_t kFirstTurn = 4;
-    std::vector<std::pair<std::size_t, reports::FaultNeed>*> open;
-    for (auto& one : faults_)
-      if (one.second.runs == 0 && one.second.is_needed == needed) open.push_back(&one);
+  // Whether the fault is needed, alone or in a group.
+  bool is_accounted_for(std::size_t fault) const {
+    const auto needs = [fault](const Suspect& suspect) {
+      return suspect.is_needed && std::ranges::binary_search(suspect.faults, fault);
+    };
+    return std::ranges::any_of(faults_, needs) || std::ranges::any_of(groups_, needs);
+  }
+
+  // The faults of these kinds that are not known to be needed. Those that had not struck yet count
+  // too: a run that goes on past the failure may fail at the next one.
+  FaultSet open_faults_of(const std::set<std::string>& kinds) const {
+    FaultSet faults;
+    for (std::size_t fault = 0; fault < kinds_.size(); ++fault)
+      if (kinds.contains(kinds_[fault]) && !is_accounted_for(fault)) faults.push_back(fault);
+    return faults;
+  }
+
+  // Whether they are several faults, not yet tried together, without which the run passes.
+  bool is_new_group(const FaultSet& faults) {
+    if (faults.size() < 2 || first_strike(faults) == Time::never() ||
+        std::ranges::count(groups_, faults, &Suspect::faults) > 0)
+      return false;
+    return !fails_without(faults).value_or(true);
+  }
+
+  // Faults that can replace each other are not needed one by one. So this leaves out all of one
+  // kind, and then all that remain, of which it puts back each kind that makes no difference.
+  void find_groups() {
+    std::set<std::string> kinds(kinds_.begin(), kinds_.end());
+    for (const std::string& kind : kinds)
+      if (const FaultSet faults = open_faults_of({kind}); is_new_group(faults))
+        groups_.push_back({faults, /*is_needed=*/true});
+    std::erase_if(kinds, [this](const auto& kind) { return open_faults_of({kind}).empty(); });
+    if (kinds.size() < 2 || !is_new_group(open_faults_of(kinds))) return;
+    for (const std::string& kind : std::set(kinds)) {
+      kinds.erase(kind);
+      if (kinds.size() < 2 || !is_new_group(open_faults_of(kinds))) kinds.insert(kind);
+    }
+    if (!is_cut_short_) groups_.push_back({open_faults_of(kinds), /*is_needed=*/true});
+  }
+
+  // A suspect is cleared if the runs near this one fail more than half as often without it. The
+  // suspects take turns, so that all have a result if time runs out. Returns whether it has cleared
+  // any.
+  bool compare_rates(bool needed) {
+    std::vector<Suspect*> open;
+    for (Suspect& one : faults_) open.push_back(&one);
+    for (Suspect& one : groups_) open.push_back(&one);
+    std::erase_if(open,
+                  [needed](auto* one) { return one->failed.runs > 0 || one->is_needed != needed; });
     for (std::uint64_t made = 0, more = 0; made < options_.runs; made += more) {
-      more = std::min(std::max(2 * made, kFirstTurn), options_.runs - made);
-      for (auto* const one : open) {
-        reports::FaultNeed& need = one->second;
-        const auto failures = [&](const std::vector<std::size_t>& spared) {
+      more = std::min(std::max(2 * made, kFirstTurnRuns), options_.runs - made);
+      for (Suspect* const one : open) {
+        const auto failures = [&](const FaultSet& spared) {
           return count_failures(more, [&](std::uint64_t nth) {
-            return Branch{Time(need.at_us - 1), dice_of(made + nth), spared};
+            return Branch{just_before(one->faults), dice_of(made + nth), spared};
           });
         };
-        const auto with = failures({}), without = failures({one->first});
-        if (!with || !without) return;
-        need.runs += more;
-        need.failed_with += *with;
-        need.failed_without += *without;
-        need.is_needed = needed && 2 * need.failed_without <= need.failed_with;
+        const auto with = failures({}), without = failures(one->faults);
+        if (!with || !without) return false;
+        one->failed.runs += more;
+        one->failed.with += *with;
+        one->failed.without += *without;
+        one->is_needed = needed && 2 * one->failed.without <= one->failed.with;
       }
     }
+    return needed && !std::ranges::all_of(open, &Suspect::is_needed);
   }
 
-  // By at least two standard errors of the difference.
+  reports::Why result() const {
+    reports::Why why{options_.runs, chances(),       {}, {}, fails_without_faults_,
+                     is_cut_short_, without_verdict_};
+    for (const StruckFault& fault : faults_) {
+      why.faults.push_back(fault.shown);
+      why.faults.back().failed = fault.failed;
+      why.faults.back().is_needed = fault.is_needed;
+    }
+    for (const Suspect& suspect : groups_) {
+      if (!suspect.is_needed) continue;
+      reports::FaultGroup& group = why.groups.emplace_back();
+      for (const std::size_t fault : suspect.faults) {
+        if (std::ranges::count(group.kinds, kinds_[fault]) == 0)
+          group.kinds.push_back(kinds_[fault]);
+        ++(struck_at_[fault] == Time::never() ? group.later : group.struck);
+      }
+      group.failed = suspect.failed;
+      for (std::size_t nth = 0; nth < faults_.size(); ++nth)
+        if (std::ranges::includes(suspect.faults, faults_[nth].faults))
+          why.faults[nth].group = why.groups.size();
+    }
+    return why;
+  }
+
+  // Whether the count has risen by at least two standard errors of the difference.
   bool is_higher(std::uint64_t after, std::uint64_t before) const {
     const std::uint64_t runs = 2 * options_.runs, failed = before + after;
     return after > before &&
@@ -231,14 +352,16 @@ class WhySearch {
   const WhyOptions& options_;
   ProcessorBudget budget_{options_.lasts_us, options_.jobs.count};
 
-  // Of the run itself:
+  // Of the failing run:
   Violated violated_;
   std::uint64_t steps_ = 0;
   std::vector<Instant> instants_{{kBeforeTheStart}};
-  std::vector<Time> struck_at_;  // by fault of the plan
-  std::vector<std::pair<std::size_t, reports::FaultNeed>>
-      faults_;  // in the order in which they struck
+  std::vector<std::string> kinds_;   // by fault of the plan
+  std::vector<Time> struck_at_;      // likewise
+  std::vector<StruckFault> faults_;  // in the order in which they struck
 
+  std::vector<Suspect> groups_;  // also those that the rates have cleared
+  bool fails_without_faults_ = false;
   std::map<std::size_t, std::uint64_t> failed_;  // by instant
   std::uint64_t made_ = 0;                       // runs
   std::uint64_t without_verdict_ = 0;

@@ -1,6 +1,7 @@
-// Finds out which of a run's faults its failure needs, and then when it became likely.
+// Finds out which of a run's faults its failure needs, alone or as one of several that can replace
+// each other, and then when the failure became likely.
 //
-// A run can be repeated up to any instant and continued with different dice: different delays,
+// A run can be repeated up to any instant and continued with new random choices: different delays,
 // requests and random numbers, and each fault that is still to come only in half of the runs. The
 // share of them that fail in the same way is the chance of the failure at that instant. It is
 // measured around each fault, and then by bisection wherever it rises.
