@@ -93,8 +93,8 @@ void add_bench(Program& program) {
   auto& options = command.arguments<BenchArguments>();
   command.add("--json", &options.json, "print one JSON object");
   command.add("--real", &options.real,
-              "measure a real cluster on loopback, next to plain processes without a protocol");
-  command.add("--seconds", &options.seconds, "the length of a round (default: 1)")
+              "measure a real cluster of the store on loopback, beside plain processes");
+  command.add("--seconds", &options.seconds, "the length of each round in seconds (default: 1)")
       .within(0.01, 3600.0)
       .needs("--real");
   command.add("--rounds", &options.plan.rounds, "the number of rounds (default: 5)")
@@ -107,7 +107,7 @@ void add_bench(Program& program) {
       .needs("--real");
   command
       .add("--folder", &options.folder,
-           "where the logs are written, to choose the disk (default: $TMPDIR or /tmp)")
+           "write the logs to this folder, to measure its disk (default: $TMPDIR or /tmp)")
       .needs("--real");
   command.action = [&options] {
     return options.real ? bench_real(options) : bench_simulated(options);

@@ -73,20 +73,18 @@ void add_check(Program& program) {
            "the history (JSON, EDN, Jepsen's text; gzip), or - for standard input")
       .required();
   command
-      .add("--promise", &options.promises,
-           "what the history must keep, such as snapshot_isolation (default for transactions: "
-           "serializable)")
-      .value_name = "WORD";
+      .add("--promise NAME", &options.promises,
+           "the promise to check, such as snapshot_isolation (default for transactions: "
+           "serializable)");
   command
-      .add("--initial", &options.initial,
-           "the value that every register begins with (default: null)")
-      .value_name = "VALUE";
+      .add("--initial VALUE", &options.initial,
+           "the value that every register begins with (default: null)");
   command
       .add("--memory-mib", &options.memory_mib,
-           "the most memory for the search, besides the history (default: 512)")
+           "the most memory that the search may use, besides the history itself (default: 512)")
       .within(1, 1 << 20);
   command.add("--all-keys", &options.all_keys,
-              "finish the hard keys even if another key has failed");
+              "go on checking the other keys after one has failed");
   command.add("--page", &options.page,
               "also write the history as an interactive page to this HTML file");
   command.add("--json", &options.json, "print one JSON object");
@@ -94,13 +92,14 @@ void add_check(Program& program) {
       "One event per line, in the order in which they happened:\n"
       "  {\"process\": 0, \"type\": \"invoke\", \"f\": \"write\", \"key\": \"k1\", \"value\": 3}\n"
       "  {\"process\": 0, \"type\": \"ok\", \"f\": \"write\", \"key\": \"k1\", \"value\": 3}\n"
-      "type: invoke, ok, fail (it did not happen), info (nobody knows). f: read, write, cas; the\n"
-      "value of a cas is [from, to]; if it found another value, its ok has \"swapped\": false.\n"
-      "f may also be incr or append; its ok has the sum or the length as \"result\".\n"
-      "Jepsen's and Maelstrom's histories of registers, list-append and kafka are read as they\n"
-      "are, and so are Porcupine's. sim/docs/histories.md has the details.\n"
-      "Exit codes: 0 passed, 1 violated, 2 bad input, 4 undecided: the search was given up, or\n"
-      "answers are missing.";
+      "The type is invoke, ok, fail (it did not happen) or info (it may have happened).\n"
+      "f is read, write, cas, incr or append. The value of a cas is [from, to]; if it\n"
+      "found another value, its ok has \"swapped\": false. The ok of an incr or append\n"
+      "has the sum or the length as \"result\".\n"
+      "Jepsen's and Maelstrom's histories of registers, list-append and kafka are read\n"
+      "as they are, and so are Porcupine's. histories.md in the manual has the details.\n"
+      "Exit codes: 0 passed; 1 violated; 2 bad input; 4 undecided: the search was given\n"
+      "up, or answers are missing.";
   command.action = [&options] { return run(options); };
 }
 

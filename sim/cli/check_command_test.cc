@@ -235,7 +235,7 @@ TEST_CASE("check command: help, tells the format and the exit codes") {
   Histories shell;
   CHECK(shell.run("$Q check --help") == 0);
   for (const std::string word : {"FILE", "--json", "--memory-mib", "invoke", "swapped",
-                                 "sim/docs/histories.md", "4 undecided"})
+                                 "histories.md", "4 undecided"})
     CHECK_MESSAGE(shell.out.find(word) != std::string::npos, word);
 }
 

@@ -130,6 +130,15 @@ TEST_CASE("commands: something is violated, and the exit code is 1") {
   CHECK(shell.err == "");
 }
 
+TEST_CASE("commands: the help of each fits into 80 columns, and names what its options take") {
+  Shell shell;
+  REQUIRE(shell.run("PATH=${Q%/*}:$PATH; for command in $(quorate manual man | "
+                    "sed -n 's/^.SS quorate \\([a-z]*\\) .*/\\1/p'); do quorate $command --help; "
+                    "done >help") == 0);
+  CHECK(shell.run("grep -e '--junit FILE' help && grep -e '--for DURATION' help") == 0);
+  CHECK_MESSAGE(shell.run("grep -e '.\\{81\\}' -e ' TEXT' -e 'e+[0-9]' help") == 1, shell.out);
+}
+
 TEST_CASE(
     "commands: help, is on standard output, with all that can be typed, and the exit code is 0") {
   Scenarios shell;

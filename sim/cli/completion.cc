@@ -1,5 +1,6 @@
 #include "sim/cli/completion.h"
 
+#include <algorithm>
 #include <vector>
 
 #include "reports/words.h"
@@ -36,11 +37,9 @@ Values values_of(const Option& option) {
   if (!option.choices.empty()) return {Completes::words, spaced(option.choices)};
   const bool is_scenario = option.help.find("scenario") != std::string::npos;
   if (name == "--scenario" || (name == "FILE" && is_scenario)) return {Completes::scenarios, {}};
-  const bool is_free = option.value_name == "N" || name == "WORD" || name == "--seed" ||
-                       name == "--seeds" || name == "--for" || name == "--id" ||
-                       name == "--first-seed" || name == "--commit" || name == "--shard" ||
-                       name == "--need-probe";
-  return {is_free ? Completes::nothing : Completes::files, {}};
+  const std::string& value = option.is_positional() ? name : option.value_name;
+  constexpr std::string_view kPaths[] = {"FILE", "FOLDER", "RESULTS", "COMMAND", "CLIENT", "TEST"};
+  return {std::ranges::count(kPaths, value) > 0 ? Completes::files : Completes::nothing, {}};
 }
 
 // ---- bash

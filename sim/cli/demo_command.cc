@@ -130,24 +130,26 @@ void add_demo(Program& program) {
   command
       .add("--followers", &options.followers, "number of followers (default: 2; 4 with --rejoin)")
       .within(1, 31);
-  command.add("--delay-ack", &options.delay_ack,
-              "follower-2=500ms: delay the acks of that follower");
+  command.add("--delay-ack NAME=DURATION", &options.delay_ack,
+              "delay the acks of one follower, as in follower-2=500ms");
   command.add("--kill", &options.plan.kill, "kill this many followers before the first write")
       .within(0, 31);
-  command.add("--quorum", &options.quorum,
+  command.add("--quorum RULE", &options.quorum,
               "followers_majority (the default): F / 2 + 1 of the F followers; "
               "majority_of_all: a majority of all nodes, including the leader");
   command.add("--corrupt", &options.plan.corrupt,
               "flip a bit of one record on its way to follower-1");
   command
-      .add("--rejoin", &options.plan.rejoin, "stop the last follower, write on, and start it again")
+      .add("--rejoin", &options.plan.rejoin,
+           "stop the last follower, go on writing, and start it again")
       .excludes("--kill");
   for (Option& of_the_lesson : command.options) of_the_lesson.excludes("--failover");
   command.add("--failover", &options.failover,
               "let nodes elect their leader, and kill it in the middle of a write");
   command.add("--json", &options.json, "print one JSON object");
   command.footer =
-      "A write waits up to 1000 ms for its quorum. No process, file or port is left behind.\n"
+      "A write waits up to 1000 ms for its quorum.\n"
+      "No process, file or port is left behind.\n"
       "Exit codes: 0 success; 1 unexpected result; 2 bad input; 130 interrupted.";
   command.action = [&options] { return run(options); };
 }

@@ -163,17 +163,18 @@ void add_init(Program& program) {
   auto& given = command.arguments<InitArguments>();
   auto& words = command.arguments<CommandWords>();
   command.add("COMMAND", &words, "the server and its arguments, after --");
-  command.add("--out", &given.file, "the file to write, which must be new (default: system.json)")
-      .value_name = "FILE";
+  command.add("--out FILE", &given.file,
+              "the file to write, which must be new (default: system.json)");
   command
       .add("--nodes", &given.nodes,
            "the number of nodes (default: 3 if the command has {id}, {address} or {addresses}, "
            "otherwise 1)")
       .within(1, sim::kMaxNodes);
   command.footer =
-      "The command runs only in the simulator, in an empty folder; {here} is the system\n"
-      "file's. quorate sees where it listens, and tries a write and a read in RESP and\n"
-      "HTTP. If neither works, it also writes a client in Python for you to fill in.";
+      "The command runs only in the simulator, in an empty folder; {here} stands for\n"
+      "the folder of the system file. quorate sees where the server listens, and tries\n"
+      "a write and a read in RESP and HTTP. If neither works, it also writes a client\n"
+      "in Python for you to fill in.";
   command.action = [&] {
 #if QUORATE_RUNS_PROGRAMS
     return init(given, words);

@@ -135,7 +135,7 @@ TEST_CASE("the man page tells each command and each option that --help does") {
     ++commands;
   }
   CHECK(commands >= 11);
-  CHECK(page.find("\n\\fB\\-\\-seeds\\fR \\fITEXT\\fR\n") != std::string::npos);
+  CHECK(page.find("\n\\fB\\-\\-seeds\\fR \\fISEEDS\\fR\n") != std::string::npos);
   if (shell.run("command -v groff") != 0) MESSAGE("skipped: groff is not installed");
   CHECK(shell.run("command -v groff || exit 0; groff -man -ww -Tascii '" +
                   installation().file("/quorate.1").string() + "' >/dev/null") == 0);

@@ -24,7 +24,7 @@ std::string troff(const std::string& text) {
   return escaped;
 }
 
-// "\fB--seeds\fR \fITEXT\fR"
+// "\fB--page\fR \fIFILE\fR"
 std::string troff_name(const Option& option) {
   std::string text = (option.is_positional() ? "\\fI" : "\\fB") + troff(option.name) + "\\fR";
   if (!option.value_name.empty()) text += " \\fI" + troff(option.value_name) + "\\fR";
@@ -54,13 +54,18 @@ std::string man_page(const Program& program) {
   for (const Command& command : program.commands) page += section_of(program, command);
   page +=
       ".SH EXIT STATUS\n"
-      "0: all is well. 1: a check was violated. 2: bad input, or no room for the output.\n"
-      "3: a bug in quorate. 130: interrupted. Where a command has others, it says so above.\n"
+      ".TP\n0\nPassed, or done.\n"
+      ".TP\n1\nA check was violated.\n"
+      ".TP\n2\nBad input, or the output could not be written.\n"
+      ".TP\n3\nA bug in quorate.\n"
+      ".TP\n4\nUndecided: no check was violated, but something could not be run or checked.\n"
+      ".TP\n130\nInterrupted.\n"
+      ".PP\nA command with other exit codes lists them above.\n"
       ".SH FILES\n.TP\n" +
       troff(QUORATE_DATA_FOLDER "/scenarios") +
       "\nThe scenarios, and their JSON schema.\n"
       ".TP\n" +
-      troff(QUORATE_PAGES_FOLDER) + "\nREADME.md and the pages that it lists.\n";
+      troff(QUORATE_PAGES_FOLDER) + "\nThe manual. README.md lists its pages.\n";
   return page;
 }
 

@@ -10,7 +10,7 @@ void add_manual(Program& program) {
   Command& command = program.add("manual", "Print the man page, or the completion for a shell");
   auto& form = command.arguments<std::string>();
   command.add("FORM", &form, "man, bash or zsh").required().one_of({"man", "bash", "zsh"});
-  command.footer = "To have completion without an installation: eval \"$(quorate manual bash)\"";
+  command.footer = "For completion without installing quorate: eval \"$(quorate manual bash)\"";
   command.action = [&form, &program] {
     const std::string text = form == "man"    ? man_page(program)
                              : form == "bash" ? bash_completion(program)

@@ -165,35 +165,44 @@ void add_node(Program& program) {
   Command& command = program.add("node", "Run one member of a cluster on real sockets");
   auto& options = command.arguments<NodeArguments>();
   command
-      .add("--config", &options.config,
+      .add("--config FILE", &options.config,
            "the cluster file: the members, their addresses and folders")
       .required();
   command
-      .add("--id", &options.id, "the name of this member: leader, follower-1, ..., or node-1, ...")
+      .add("--id NAME", &options.id,
+           "the name of this member: leader, follower-1, ..., or node-1, ...")
       .required();
   command.add("--facts", &options.facts, "print every event, not only changes of state");
   command.add("--facts-fd", &options.facts_fd, "for a parent").hidden();
   command.add("--few-facts", &options.few_facts, "for a parent").hidden();
   command.add("--stands-after-us", &options.stands_after_us, "for a parent").hidden();
   command.footer =
-      "Clients of Redis talk to it: redis-cli -p PORT SET key value. It knows\n"
-      "  SET key value, GET key, DEL key, PING, ECHO, QUIT, INFO;\n"
-      "  SETNX key value      1: written, 0: the key is there;\n"
-      "  CAS key from to      1: it was `from` and is `to` now, 0: it was not;\n"
-      "  INCR key, INCRBY key amount, APPEND key value  as in Redis;\n"
-      "  ONCE client sequence <any of these writes>  (profile replicated_log) takes effect once,\n"
-      "    however often it is sent. A client counts its sequence up from 1. The nodes remember\n"
-      "    1024 clients; a new one needs a number above all that were forgotten (NOSESSION names\n"
-      "    it), so take it from a clock.\n"
-      "A member has a name, and `peers` and `clients`: where the others and the clients find it.\n"
-      "Names are looked up again whenever a connection fails. It may have `data`, its folder, and\n"
-      "`listen_peers` and `listen_clients`, where it listens if that is another address, as\n"
-      "0.0.0.0:7101.\n"
-      "Beside `members` the file may say cluster, quorum, write_timeout_ms, heartbeat_ms,\n"
-      "peer_silence_ms, synced, max_clients, profile (ack_quorum; replicated_log), and for\n"
-      "replicated_log election (most_up_to_date; adopt), election_timeout_ms, snapshot_bytes\n"
-      "(4194304: a snapshot is taken when the log has grown by so much; 0: never) and\n"
-      "log_kept_bytes (1048576: of the log before it so much stays).\n"
+      "Any Redis client can talk to it, as in redis-cli -p PORT SET key value.\n"
+      "  SET, GET, DEL, INCR, INCRBY, APPEND, PING, ECHO, QUIT, INFO   as in Redis\n"
+      "  SETNX key value    answers 1 if it has written, 0 if the key exists\n"
+      "  CAS key from to    answers 1 if it has replaced `from` by `to`, otherwise 0\n"
+      "  ONCE client sequence WRITE\n"
+      "      applies that write once, however often it is sent (profile\n"
+      "      replicated_log). Each client counts its sequence up from 1. The nodes\n"
+      "      remember 1024 clients. A new client needs a higher number than all that\n"
+      "      were forgotten (NOSESSION names it), so take the number from a clock.\n"
+      "\n"
+      "Keys of each of the cluster file's `members`:\n"
+      "  name, peers, clients   its name, and where members and clients reach it;\n"
+      "                         host names are looked up again if a connection fails\n"
+      "  data                   its folder\n"
+      "  listen_peers, listen_clients\n"
+      "                         where it listens, if that differs: 0.0.0.0:7101\n"
+      "Optional keys of the file:\n"
+      "  cluster, quorum, write_timeout_ms, heartbeat_ms, peer_silence_ms, synced,\n"
+      "  max_clients, and profile (ack_quorum or replicated_log)\n"
+      "With the profile replicated_log:\n"
+      "  election               most_up_to_date or adopt\n"
+      "  election_timeout_ms\n"
+      "  snapshot_bytes         take a snapshot each time the log has grown by this\n"
+      "                         much (default: 4194304; 0: never)\n"
+      "  log_kept_bytes         log to keep before a snapshot (default: 1048576)\n"
+      "\n"
       "SIGTERM, SIGINT and SIGHUP stop it.\n"
       "Exit codes: 0 stopped by a signal; 2 it can't start (a bad configuration, a\n"
       "port that is taken, a folder that is missing or in use); 3 its disk has failed\n"

@@ -13,18 +13,22 @@ void add_real_options(Program& program) {
   for (const std::string name : {"replay", "sweep"}) {
     Command& command = program.command(name);
     auto& to = command.arguments<RealArguments>();
-    command.add("--real", &to.is_on,
-                name == "replay"
-                    ? "also run it with real processes, and compare the results"
-                    : "programs: repeat one failure of each group with real processes");
-    command.add("--tries", &to.tries, "programs: the number of real runs (default: 3 to 12)")
+    command.add(
+        "--real", &to.is_on,
+        name == "replay"
+            ? "also run it with real processes, and compare the results"
+            : "try to repeat one failure of each group with real processes; only for programs");
+    command
+        .add("--tries", &to.tries,
+             "number of real runs of programs (default: 3, or up to 12 until one confirms the "
+             "failure)")
         .within(1, 1000)
         .needs("--real");
   }
   Command& replay = program.command("replay");
   replay
-      .add("--report", &replay.arguments<RealArguments>().report,
-           "programs: write a report for their maintainers to this Markdown file")
+      .add("--report FILE", &replay.arguments<RealArguments>().report,
+           "write a bug report for the programs' maintainers to this Markdown file")
       .needs("--real");
   for (const Option& other : replay.options)
     for (const char* name :

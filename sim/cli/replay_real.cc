@@ -44,8 +44,7 @@ void run_store_for_real(Program& program) {
   const auto& real = command.arguments<RealArguments>();
   command.footer =
       "Exit codes: 0 passed; 1 a check was violated, or --real gave another result;\n"
-      "2 bad input; 4 --real can't run this scenario, so nothing was compared;\n"
-      "130 interrupted.";
+      "2 bad input; 4 undecided, or --real can't run this scenario; 130 interrupted.";
   command.action = [&command, &real, simulated = command.action] {
     if (!real.is_on) return simulated();
     if (real.tries > 0 || !real.report.empty() || command.is_set("--trace"))

@@ -76,8 +76,8 @@ void add_run(Program& program) {
   auto& given = command.arguments<LoneArguments>();
   auto& words = command.arguments<CommandWords>();
   command.add("COMMAND", &words, "the program and its arguments, after --");
-  command.add("--seed", &given.seed, "of its random numbers and of its threads' turns (default: 1)")
-      .value_name = "N";
+  command.add("--seed N", &given.seed,
+              "the seed that decides its random numbers and the order of its threads (default: 1)");
   command.add("--memory-mib", &given.memory_mib, "the most memory that it may use (default: 2048)")
       .within(16, 1 << 20);
   command.footer =

@@ -88,17 +88,19 @@ void add_stress(Program& program) {
       .within(1, 31);
   command
       .add("--clients", &options.plan.clients,
-           "connections, one write in flight on each (default: 16)")
+           "number of connections, each with one write in flight (default: 16)")
       .within(1, 1000);
   command
       .add("--value-bytes", &options.plan.value_bytes,
            "minimum size of a value; a snapshot holds 300 of them")
       .within(0, 10'000);
-  command.add("--leader-too", &options.plan.leader_too, "kill the leader, too, every fourth time");
+  command.add("--leader-too", &options.plan.leader_too, "make every fourth kill hit the leader");
   command.add("--elected", &options.plan.elects,
-              "let --followers + 1 nodes elect their leader; any of them may be killed");
+              "let the nodes elect their leader, and kill any of them; "
+              "there is one node more than --followers");
   command
-      .add("--election", &options.election, "the election rule: most_up_to_date (default) or adopt")
+      .add("--election RULE", &options.election,
+           "the election rule: most_up_to_date (default) or adopt")
       .one_of({"most_up_to_date", "adopt"})
       .needs("--elected");
   command
@@ -107,8 +109,8 @@ void add_stress(Program& program) {
            "0: never)")
       .within(0, 1'000'000'000)
       .needs("--elected");
-  command.add("--seed", &options.seed, "the seed of the kills (default: 1)");
-  command.add("--allowance", &options.allowance,
+  command.add("--seed N", &options.seed, "the seed of the kills (default: 1)");
+  command.add("--allowance DURATION", &options.allowance,
               "how late an answer may be after its deadline of 1000 ms, since a busy machine "
               "delays processes (default: 500ms)");
   command.add("--redis-benchmark", &options.redis_benchmark, "also run redis-benchmark");
@@ -116,7 +118,8 @@ void add_stress(Program& program) {
   command.footer =
       "Ctrl-C ends the kills; the writes up to then are checked.\n"
       "Nothing is left behind except, after a failure, the folder with the logs.\n"
-      "Exit codes: 0 passed; 1 a check failed; 2 bad input; 130 interrupted, no failure so far.";
+      "Exit codes: 0 passed; 1 a check failed; 2 bad input;\n"
+      "130 interrupted, with no failure so far.";
   command.action = [&options] { return run(options); };
 }
 

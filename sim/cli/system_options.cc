@@ -178,28 +178,36 @@ void add_system_options(Program& program) {
   for (Command& command : program.commands) {
     if (!is_for_programs(command.name)) continue;
     auto& to = command.arguments<SystemArguments>();
-    command.add("--system", &to.file, "test the ordinary programs that this file describes");
+    command.add("--system FILE", &to.file, "test the programs that this system file describes");
     command
         .add("--client", &to.client,
-             "in place of that file: resp://{address}:PORT, or a client's command")
+             "describe a system without a file: its client is resp://{address}:PORT, or a command")
         .excludes("--system");
-    command.add("--run", &to.run, "with --client: each node's command; it may also follow --")
+    command
+        .add("--run COMMAND", &to.run,
+             "the command that each node runs, for --client; it may also follow --")
         .excludes("--system");
     command.add("--nodes", &to.nodes, "the number of nodes (default: 3)")
         .within(1, sim::kMaxNodes)
         .needs("--client");
-    command.add("--without", &to.without, "programs: leave out these faults, such as crash,pause")
+    command
+        .add("--without FAULT", &to.without,
+             "test programs without these faults, such as crash,pause")
         .comma_separated();
     if (command.name == "replay" || command.name == "shrink" || command.name == "why")
-      command.add("--known-assertion", &to.known_assertions,
-                  "programs: continue after the assertion with this message");
+      command.add("--known-assertion MESSAGE", &to.known_assertions,
+                  "go on when a program's assertion with this message fails");
     if (command.name != "replay" && command.name != "sweep") continue;
     command.add("--no-patch", &to.no_patch,
-                "programs: patch no calls; implies --without preemption");
-    command.add("--isolate", &to.isolate, "programs: a real process for each; slower");
+                "do not patch the system calls in the programs' code; slower, and implies "
+                "--without preemption");
+    command.add("--isolate", &to.isolate,
+                "run each simulated process in a real process of its own; slower");
     if (command.name != "replay") continue;
-    command.add("--calls", &to.calls, "programs: every system call in the trace").needs("--trace");
-    command.add("--files", &to.files, "programs: write each node's /data to this folder");
+    command.add("--calls", &to.calls, "add the programs' system calls to the trace")
+        .needs("--trace");
+    command.add("--files FOLDER", &to.files,
+                "after a run of programs, copy each node's /data to this folder");
   }
 }
 

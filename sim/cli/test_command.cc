@@ -159,23 +159,27 @@ int run_one_test(Command& command) {
 void add_test_options(Command& command) {
   auto& to = command.arguments<TestArguments>();
   command.add("--whole", &to.kind.options.is_whole, "treat the whole command as one test");
-  command.add("--time-limit", &to.time_limit,
-              "a test fails after this much virtual time (default: no verdict after 1h)");
-  command.add("--files", &to.files, "copy the files that a test has written to this folder");
+  command.add("--time-limit DURATION", &to.time_limit,
+              "fail a test that takes more virtual time than this (default: give the run up after "
+              "1h, as undecided)");
+  command.add("--files FOLDER", &to.files, "copy the files that a test has written to this folder");
 }
 
 void add_test_to_run(Command& run) {
   auto& to = run.arguments<TestArguments>();
-  run.add("--test", &to.test, "repeat a run of `quorate test`: a test's name, or a kept failure");
+  run.add(
+      "--test", &to.test,
+      "repeat a run of `quorate test`; give the name of the test, or the file of a kept failure");
   const std::size_t first = run.options.size();
   add_test_options(run);
-  run.add("--variables", &to.variables, "warn unless your variables have this fingerprint");
-  run.add("--in", &to.folder, "start in this folder");
+  run.add("--variables HASH", &to.variables,
+          "warn if your environment variables differ from those of the reported run");
+  run.add("--in FOLDER", &to.folder, "start in this folder");
   run.add("--gdb", &to.kind.options.is_debugged,
           "run under gdb, and stop before the failure, or else at the start")
       .excludes("--files");
   for (std::size_t nth = first; nth < run.options.size(); ++nth) run.options[nth].needs("--test");
-  run.footer += "\nWith --test, its files, variables and exit codes are those of `quorate test`.";
+  run.footer += "\nWith --test, files, variables and exit codes are as in `quorate test`.";
   run.action = [&run, &to, plain = run.action] {
     return to.test.empty() ? plain() : run_one_test(run);
   };
@@ -192,9 +196,9 @@ void add_test(Program& program) {
   Command& sweep = command.arguments<Program>().command("sweep");
   value_of<bool>(sweep, "--keep-going") = true;
   sweep.option("--seeds").help =
-      "the seeds of each test: a count, or a range like 0..99 (default: 1000, or as many as take "
-      "two minutes)";
-  sweep.option("--for").help = "run for this time, which the tests share: 30s, 10m, 2h";
+      "the seeds to run each test with: a count, or a range such as 0..99 (default: 1000, for at "
+      "most two minutes)";
+  sweep.option("--for").help = "run for this long in all, such as 30s, 10m or 2h";
   command.add("COMMAND", &command.arguments<CommandWords>(),
               "the test program and its arguments, after --");
   for (const char* const name :
@@ -202,13 +206,13 @@ void add_test(Program& program) {
         "--results", "--details", "--json", "--junit", "--sarif"})
     command.options.push_back(sweep.option(name));
   command.add("--any-speed", &kind.options.needs_any_speed,
-              "also fail for a test that fails only on a very fast or very slow machine");
+              "also count failures that need a very fast or very slow machine");
   add_test_options(command);
   command.options.emplace_back(program.command("run").option("--memory-mib")).target =
       &kind.options.memory_mib;
   command.footer =
       "The tests of Go, Rust, GoogleTest, doctest and pytest run one by one; any other\n"
-      "command is one test. Each gets your variables and a private copy of the project.\n"
+      "command is one test. Each gets your environment and a copy of the project.\n"
       "Exit codes: 0 passed; 1 a test has failed; 2 bad input; 4 undecided.";
   command.prepare = sweep.prepare;
   command.action = [&command, &sweep] { return sweep_tests(command, sweep.action); };

@@ -112,7 +112,9 @@ int run_and_complain(const Program& program, int argc, char** argv) {
 
 Option& Command::add(const std::string& option, Option::Target target,
                      const std::string& option_help) {
-  return options.emplace_back(Option{option, target, option_help});
+  const std::size_t space = option.find(' ');
+  return options.emplace_back(Option{option.substr(0, space), target, option_help,
+                                     space == option.npos ? "" : option.substr(space + 1)});
 }
 
 Option& Command::option(const std::string& option_name) {

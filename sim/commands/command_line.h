@@ -4,6 +4,7 @@
 //   auto& to = command.arguments<ReplayArguments>();
 //   command.add("FILE", &to.file, "the scenario").required();
 //   command.add("--jobs", &to.jobs, "number of workers").within(1, 1024);
+//   command.add("--page FILE", &to.page, "write the run to this HTML file");
 //   command.action = [&to] { return replay(to); };
 //
 // The parser, --help, the man page and the shells' completions all read this data. To extend a
@@ -37,7 +38,7 @@ struct Option {
   std::string name;  // "--seed", or "FILE" for a positional argument
   Target target;
   std::string help;
-  std::string value_name = {};            // in the help; by default N or TEXT
+  std::string value_name = {};            // in the help; by default N, or the name in capitals
   std::optional<Range> range = {};        // inclusive
   std::vector<std::string> choices = {};  // if not empty, the only values that it accepts
   std::vector<std::string> needed = {};   // names of options that must be given with it
@@ -94,6 +95,7 @@ struct Command {
   std::function<void()> prepare = {};  // runs before the action, and whatever is wrapped around it
   std::map<std::type_index, std::shared_ptr<void>> storage = {};
 
+  // `option` is its name, which a space and the name of its value may follow.
   Option& add(const std::string& option, Option::Target target, const std::string& option_help);
   Option& option(const std::string& option_name);  // which must exist
   bool is_set(const std::string& flag) { return *std::get<bool*>(option(flag).target); }

@@ -18,6 +18,7 @@ struct BakeArguments {
   std::string dish;
   std::vector<std::string> spices;
   int minutes = 20;
+  int grams = 500;
   std::string oven;
   bool is_covered = false;
   bool is_raw = false;
@@ -34,8 +35,9 @@ struct Kitchen {
   Kitchen() {
     bake.add("DISH", &given.dish, "what to bake");
     bake.add("--spice", &given.spices, "what to add").comma_separated();
-    bake.add("--minutes", &given.minutes, "how long (default: 20)").within(1, 1'000'000);
-    bake.add("--oven", &given.oven, "which oven").one_of({"gas", "wood"});
+    bake.add("--minutes", &given.minutes, "how long (default: 20)").within(1, 600);
+    bake.add("--grams", &given.grams, "how much").within(10, 1e9);
+    bake.add("--oven FUEL", &given.oven, "which oven").one_of({"gas", "wood"});
     bake.add("--covered", &given.is_covered, "with a lid").needs("--oven");
     bake.add("--raw", &given.is_raw, "do not heat it").excludes("--minutes");
     bake.add("--old", &given.is_old, "has no effect").hidden();
@@ -122,10 +124,11 @@ TEST_CASE("command line: the help gives ranges and relations, and omits hidden o
     shown += option.name + "|" + option.value_name + "|" + option.help + "\n";
   CHECK(shown ==
         "DISH||what to bake\n"
-        "--spice|TEXT|what to add\n"
-        "--minutes|N|how long (default: 20; 1 to 1000000; not with --raw)\n"
-        "--oven|TEXT|which oven\n"
-        "--covered||with a lid (with --oven)\n"
+        "--spice|SPICE|what to add\n"
+        "--minutes|N|how long (default: 20; 1 to 600; not with --raw)\n"
+        "--grams|N|how much (at least 10)\n"
+        "--oven|FUEL|which oven\n"
+        "--covered||with a lid (needs --oven)\n"
         "--raw||do not heat it (not with --minutes)\n");
 }
 

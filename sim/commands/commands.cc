@@ -55,7 +55,7 @@ std::uint64_t RunArguments::seed_of(const sim::Scenario& scenario) const {
 RunArguments& add_run_arguments(Command& command, const sim::NodeKind& kind) {
   auto& to = command.arguments<RunArguments>();
   command.add("FILE", &to.file, scenario_help(kind)).required();
-  command.add("--seed", &to.seed, "the seed of the run (default: the scenario's own)");
+  command.add("--seed N", &to.seed, "the seed of the run (default: the scenario's own)");
   add_mistake_option(command, kind, to.mistake);
   return to;
 }
@@ -66,7 +66,7 @@ std::string scenario_help(const sim::NodeKind& kind) {
 
 void add_mistake_option(Command& command, const sim::NodeKind& kind, std::string& to) {
   if (!kind.known_mistakes().empty())
-    command.add("--mistake", &to,
+    command.add("--mistake NAME", &to,
                 "switch on a known mistake (`" + kind.program() + " mistakes` lists them)");
 }
 

@@ -98,10 +98,11 @@ void add_explore(Program& program, const sim::NodeKind& kind) {
       "explore", "Try each fault at each moment of one run; print the first failure as a scenario");
   const RunArguments& run = add_run_arguments(command, kind);
   auto& options = command.arguments<ExploreArguments>();
-  command.add("--faults", &options.faults, "the most faults in one run (default: 1)").within(0, 9);
+  command.add("--faults", &options.faults, "combine up to this many faults in one run (default: 1)")
+      .within(0, 9);
   command
-      .add("--only", &options.only,
-           "only these kinds, separated by commas: " +
+      .add("--only FAULT", &options.only,
+           "try only these kinds of fault, separated by commas: " +
                sim::reading::joined(words_of(sim::fault_kinds_of(kind))))
       .comma_separated();
   add_jobs_option(command, options.jobs);

@@ -1,8 +1,10 @@
 #include "sim/commands/help_text.h"
 
 #include <algorithm>
+#include <cctype>
 #include <sstream>
 
+#include "reports/words.h"
 #include "sim/commands/as_typed.h"
 #include "sim/commands/cli.h"
 
@@ -21,24 +23,40 @@ void add_note(std::string& sentence, const std::string& note) {
     sentence += " (" + note + ")";
 }
 
+// An upper limit that only guards against overflow tells the reader nothing.
+std::string range_text(const Option::Range& range) {
+  constexpr double kAsGoodAsNoLimit = 1e6;
+  std::ostringstream text;
+  if (range.most < kAsGoodAsNoLimit)
+    text << range.least << " to " << range.most;
+  else if (range.least > 1)
+    text << "at least " << range.least;
+  return text.str();
+}
+
+std::string default_value_name(const Option& option) {
+  if (!std::holds_alternative<std::string*>(option.target) &&
+      !std::holds_alternative<std::vector<std::string>*>(option.target))
+    return "N";
+  std::string name = option.name.substr(option.name.find_first_not_of('-'));
+  for (char& letter : name) letter = static_cast<char>(std::toupper(letter));
+  return name;
+}
+
 Option as_shown(const Command& command, Option option) {
-  std::ostringstream range;
-  range.precision(15);
-  if (option.range) range << option.range->least << " to " << option.range->most;
+  if (option.range) add_note(option.help, range_text(*option.range));
   std::string with, not_with;
   for (const Option& other : command.options) {
     if (other.is_hidden) continue;
     if (std::ranges::count(option.needed, other.name) > 0)
-      with += (with.empty() ? "with " : ", ") + other.name;
+      with += (with.empty() ? "needs " : ", ") + other.name;
     if (std::ranges::count(option.excluded, other.name) > 0 ||
         std::ranges::count(other.excluded, option.name) > 0)
       not_with += (not_with.empty() ? "not with " : ", ") + other.name;
   }
-  for (const std::string& note : {range.str(), with, not_with}) add_note(option.help, note);
-  const bool is_text = std::holds_alternative<std::string*>(option.target) ||
-                       std::holds_alternative<std::vector<std::string>*>(option.target);
+  for (const std::string& note : {with, not_with}) add_note(option.help, note);
   if (option.value_name.empty() && !option.is_flag() && !option.is_positional())
-    option.value_name = is_text ? "TEXT" : "N";
+    option.value_name = default_value_name(option);
   return option;
 }
 
@@ -95,8 +113,7 @@ std::string help_of(const Program& program) {
     const bool is_default = command.name == program.default_command;
     text += row(command.name, command.help + (is_default ? " (the default command)" : ""));
   }
-  return text + options_heading() +
-         row("--version", "Display program version information and exit") +
+  return text + options_heading() + row("--version", "print the version") +
          paragraph(program.footer);
 }
 
@@ -110,9 +127,9 @@ std::string help_of(const Program& program, const Command& command) {
     else
       named += row(typed, option.help + (option.is_required ? " (required)" : ""));
   }
-  return command.help + "\n\nUsage: " + usage_of(program, command) + "\n" +
-         (positional.empty() ? "" : "\n") + positional + options_heading() + named +
-         paragraph(command.footer);
+  return reports::wrapped(command.help, 0, text_columns(STDOUT_FILENO)) +
+         "\nUsage: " + usage_of(program, command) + "\n" + (positional.empty() ? "" : "\n") +
+         positional + options_heading() + named + paragraph(command.footer);
 }
 
 }  // namespace quorate::cli

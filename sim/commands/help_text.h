@@ -9,7 +9,7 @@
 
 namespace quorate::cli {
 
-inline constexpr const char* kHelpOptionHelp = "Print this help message and exit";
+inline constexpr const char* kHelpOptionHelp = "print this help";
 
 // The options that are not hidden. In each, `help` also gives the range and the options that it
 // needs or excludes, and `value_name` is set if a value follows the option's name.

@@ -125,21 +125,20 @@ void add_mistakes(Program& program, const sim::NodeKind& kind) {
   Command& command =
       program.add("mistakes", "List the known mistakes, or test that each is caught");
   auto& options = command.arguments<MistakesArguments>();
-  command.add(
-      "WORD", &options.words,
-      "only those with this word (all of them, if several) in name, profile, rule, sentence or "
-      "source");
+  command.add("WORD", &options.words,
+              "list only the mistakes that have all these words in their name, profile, rule, "
+              "description or source");
   command.add("--find", &options.find, "run scenarios with each mistake until a check catches it");
-  command.add("--only", &options.only, "search for this mistake only")
+  command.add("--only NAME", &options.only, "search for this mistake only")
       .needs("--find")
       .excludes("WORD");
   command
-      .add("--scenario", &options.scenario,
+      .add("--scenario FILE", &options.scenario,
            "the scenario to search in (default: the built-in swarms)")
       .needs("--find");
   add_strategy_option(command, options.strategy);
   command.add("--strategies", &options.compares, "has no effect").hidden();
-  command.add("--first-seed", &options.first_seed, "the first seed (default: 0)").needs("--find");
+  command.add("--first-seed N", &options.first_seed, "the first seed (default: 0)").needs("--find");
   command
       .add("--max-seeds", &options.max_seeds,
            "give up a mistake after this many seeds (default: 10000)")
@@ -147,7 +146,7 @@ void add_mistakes(Program& program, const sim::NodeKind& kind) {
       .within(1, 1'000'000'000);
   command
       .add("--starts", &options.starts,
-           "repeat the search this many times, with other seeds, and show the median "
+           "repeat the search this many times, with different seeds, and show the median "
            "(default: 1)")
       .needs("--find")
       .within(1, 1'000);
@@ -157,8 +156,8 @@ void add_mistakes(Program& program, const sim::NodeKind& kind) {
       .needs("--find")
       .excludes("--json");
   command.footer =
-      "With --starts: the median of an even number is the greater of the two in the\n"
-      "middle, and a mistake that half of the searches miss counts as not found.";
+      "With --starts, a mistake counts as not found if half of the searches miss it.\n"
+      "For an even number of searches, the median is the greater of the middle two.";
   command.action = [&] { return run_mistakes(kind, options); };
 }
 

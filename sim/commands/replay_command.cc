@@ -146,25 +146,31 @@ void add_replay(Program& program, const sim::NodeKind& kind) {
       program.add("replay", "Run one scenario with one seed and report what happened");
   const RunArguments& run = add_run_arguments(command, kind);
   auto& options = command.arguments<ReplayArguments>();
-  command.add("--trace", &options.trace, "print each event on a line");
-  command.add("--who", &options.who, "in the trace, only these nodes and clients: node-1,client-2")
+  const std::vector<std::string> kinds = sim::TraceFilter::known_kinds();
+  command.add("--trace", &options.trace, "print the events of the run, one per line");
+  command
+      .add("--who NAME", &options.who,
+           "trace only these nodes and clients, such as node-1,client-2")
       .comma_separated()
       .needs("--trace");
   command
-      .add("--show", &options.filter.kinds,
-           "in the trace, only these kinds of event (default: usual)")
-      .one_of(sim::TraceFilter::known_kinds())
+      .add("--show KIND", &options.filter.kinds,
+           "trace only these kinds of event: " +
+               sim::reading::joined(sim::reading::Words(kinds.begin(), kinds.end())) +
+               " (default: usual)")
+      .one_of(kinds)
       .comma_separated()
       .needs("--trace");
-  command.add("--numbers", &options.filter.has_numbers, "in the trace, the number of each event")
+  command.add("--numbers", &options.filter.has_numbers, "number the events of the trace")
       .needs("--trace");
-  command.add("--from", &options.from,
-              "trace, picture and page begin at this time: 1204.5ms, 1.2s");
-  command.add("--to", &options.to, "they end at this time");
-  command.add("--page", &options.page, "write the run as an interactive page to this HTML file");
-  command.add("--history", &options.history,
+  command.add("--from TIME", &options.from,
+              "begin the trace, picture or page at this time of the run, such as 1204.5ms or 1.2s");
+  command.add("--to TIME", &options.to, "end the trace, picture or page at this time");
+  command.add("--page FILE", &options.page,
+              "write the run as an interactive page to this HTML file");
+  command.add("--history FILE", &options.history,
               "write the clients' requests and answers to this file, for `quorate check`");
-  command.add("--picture", &options.picture,
+  command.add("--picture FILE", &options.picture,
               "draw the run, with the messages between clients and nodes, as this SVG file");
   command.add("--go-on", &options.goes_on,
               "continue after a violated check, to see what follows from it (with --trace, "
@@ -173,7 +179,9 @@ void add_replay(Program& program, const sim::NodeKind& kind) {
                             "run under gdb, and stop in the node's code at the violation");
   for (const char* other : {"--trace", "--history", "--picture", "--page", "--json"})
     gdb.excludes(other);
-  command.add("--event", &options.event, "stop at the event with this number instead")
+  command
+      .add("--event", &options.event,
+           "stop at this event instead; --trace --numbers shows the numbers")
       .within(1, 1e15)
       .needs("--gdb");
   command.add("--json", &options.json, "print one JSON object");

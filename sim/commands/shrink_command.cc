@@ -70,12 +70,12 @@ int run_shrink(const sim::NodeKind& sound, const RunArguments& options,
 void add_shrink(Program& program, const sim::NodeKind& kind) {
   Command& command = program.add(
       "shrink",
-      "Reduce a failing run to a small scenario and a short run that fail in the same way");
+      "Reduce a failing run to a small scenario that fails in the same way, and print that");
   const RunArguments& options = add_run_arguments(command, kind);
   auto& limits = command.arguments<ShrinkArguments>();
-  command.add("--for", &limits.lasts,
-              "search for this processor time in each job: 30s, 10m (default: a fixed amount of "
-              "work, with the same result everywhere)");
+  command.add("--for DURATION", &limits.lasts,
+              "stop when each job has used this much processor time, such as 30s (default: a fixed "
+              "amount of work, which gives the same result on every machine)");
   command.add("--jobs", &limits.jobs, "number of worker processes (default: 1)").within(1, 1024);
   command.action = [&] { return run_shrink(kind, options, limits); };
 }

@@ -335,16 +335,18 @@ int run_merge(const sim::NodeKind& kind, const MergeArguments& arguments) {
 }
 
 void add_report_options(Command& command, ReportArguments& to) {
-  command.add("--need-probes", &to.needs_all_probes, "exit code 5 if a probe was never reached");
-  command.add("--need-probe", &to.needed_probes, "the same for this probe only");
+  command.add("--need-probes", &to.needs_all_probes,
+              "exit with code 5 if any probe was never reached");
+  command.add("--need-probe NAME", &to.needed_probes,
+              "exit with code 5 if this probe was never reached");
   command.add("--need-drills", &to.needs_drills,
-              "exit with 5 unless the checks notice every drill, in which quorate breaks a system "
-              "of programs on purpose");
+              "exit with code 5 unless the checks notice every drill, in which quorate breaks a "
+              "system of programs on purpose");
   command.add("--details", &to.details,
-              "list every scenario, and the probes and faults that the report otherwise counts");
+              "list every scenario, probe and fault, where the summary only counts them");
   command.add("--json", &to.json, "print one JSON object");
-  command.add("--junit", &to.junit, "also write JUnit XML to this file");
-  command.add("--sarif", &to.sarif, "also write SARIF to this file");
+  command.add("--junit FILE", &to.junit, "also write JUnit XML to this file");
+  command.add("--sarif FILE", &to.sarif, "also write SARIF to this file");
 }
 
 }  // namespace
@@ -353,48 +355,57 @@ void add_sweep(Program& program, const sim::NodeKind& kind) {
   Command& command = program.add("sweep", "Run scenarios with many seeds and report what fails");
   auto& to = command.arguments<SweepArguments>();
   if (!kind.shares_process())
-    command.add("FILE", &to.scenarios, scenario_help(kind) + " (default: all of them)");
+    command.add("FILE", &to.scenarios,
+                scenario_help(kind) + " (default: those that it marks as default)");
   else if (program.default_command == command.name)
     command.add("FILE", &to.scenarios,
-                scenario_help(kind) + " (default: the default ones, with " +
+                scenario_help(kind) + " (default: those that it marks as default, with " +
                     std::to_string(kind.default_seeds()) + " seeds each)");
   else
     command.add("FILE", &to.scenarios, scenario_help(kind)).required();
   add_jobs_option(command, to.jobs);
   add_mistake_option(command, kind, to.mistake);
   command.add("--seeds", &to.seeds,
-              "the seeds of each scenario: a range like 0..9999, a count, or 500.. with "
-              "--for (default: 1000; beside swarms, other scenarios get their own and 100; of "
-              "programs, --for 2m --first-seed 0)");
-  command.add("--for", &to.lasts, "run for this time, nine tenths of it in swarms: 30s, 10m, 2h");
-  command.add("--first-seed", &to.first_seed,
-              "where seeds begin (default: 0; with --for, derived from the commit)");
+              "the seeds to run each scenario with: a count such as 100, a range such as 500..799, "
+              "or with --for an open range such as 500..");
+  command.add("--for DURATION", &to.lasts, "run for this long, such as 30s, 10m or 2h");
+  command.add("--first-seed N", &to.first_seed,
+              "begin with this seed (default: 0; with --for, derived from the commit)");
   add_strategy_option(command, to.strategy);
   command.add("--commit", &to.commit, "the commit under test (default: git's HEAD)");
-  command.add("--keep-going", &to.keep_going,
-              "do not stop after the first violation (implied by the next three)");
-  command.add("--failures", &to.report.failures,
-              "run the failures in this folder first, and keep new ones there");
-  command.add("--shard", &to.shard,
-              "run one part of the sweep: 3/16; auto/16 and auto ask Slurm, GNU parallel, "
-              "Kubernetes, GitLab, CircleCI or Buildkite");
-  command.add("--results", &to.results,
-              "write the result to this folder, for `merge`; an interrupted one is continued");
+  command.add(
+      "--keep-going", &to.keep_going,
+      "do not stop after the first violation (implied by --failures, --shard and --results)");
+  command.add("--failures FOLDER", &to.report.failures,
+              "keep new failures in this folder, and first replay those that are there");
+  command.add("--shard PART", &to.shard,
+              "run one part of the sweep, such as 3/16; auto/16 and auto take the numbers from "
+              "Slurm, GNU parallel, Kubernetes, GitLab, CircleCI or Buildkite");
+  command.add("--results FOLDER", &to.results,
+              "write the result to this folder, for `merge`; if it has the result of an "
+              "interrupted sweep, continue that");
   add_report_options(command, to.report);
-  command.add("--history", &to.history,
-              "write the clients' requests and answers to this folder, one file for each "
-              "failure in the report: SCENARIO-SEED.jsonl, for `quorate check`");
-  command.add("--pages", &to.pages,
+  command.add("--history FOLDER", &to.history,
+              "for each reported failure, write the clients' requests and answers to "
+              "SCENARIO-SEED.jsonl in this folder, for `quorate check`");
+  command.add("--pages FOLDER", &to.pages,
               "write an HTML page for each failure, new or kept, to this folder");
   command.prepare = [&to] { remove_old_outputs(to); };
+  command.footer =
+      "Without --seeds or --for, programs are swept for two minutes, and other nodes\n"
+      "with 1000 seeds. ci.md in the manual says how the scenarios share them.\n"
+      "Exit codes: 0 passed; 1 a check was violated; 2 bad input; 4 undecided.";
   command.action = [&] { return run_sweep(kind, to, command.arguments<Confirmer>()); };
 }
 
 void add_merge(Program& program, const sim::NodeKind& kind) {
   Command& command = program.add("merge", "Join the results of a sweep's shards into one verdict");
   auto& to = command.arguments<MergeArguments>();
-  command.add("RESULTS", &to.results, "folders of `sweep --results`, or files").required();
-  command.add("--failures", &to.report.failures,
+  command
+      .add("RESULTS", &to.results,
+           "the folders that `sweep --results` has written, or files from them")
+      .required();
+  command.add("--failures FOLDER", &to.report.failures,
               "keep new failures in this folder, and mark those that no longer fail");
   add_report_options(command, to.report);
   command.footer =

@@ -42,16 +42,18 @@ int run_why(const sim::NodeKind& sound, const RunArguments& run, const WhyArgume
 }  // namespace
 
 void add_why(Program& program, const sim::NodeKind& kind) {
-  Command& command = program.add(
-      "why", "Tell when a run's failure became likely, and which of its faults it needs");
+  Command& command =
+      program.add("why", "Find out which faults a failure needs, and when it became likely");
   const RunArguments& run = add_run_arguments(command, kind);
   auto& options = command.arguments<WhyArguments>();
-  command.add("--runs", &options.runs, "the runs that go on from each point (default: 48)")
+  command
+      .add("--runs", &options.runs,
+           "number of runs from which each chance is estimated (default: 48)")
       .within(8, 10'000);
-  command.add("--for", &options.lasts,
-              "search for this processor time in each job: 30s, 10m (default: 1m)");
+  command.add("--for DURATION", &options.lasts,
+              "stop when each job has used this much processor time, such as 30s (default: 1m)");
   add_jobs_option(command, options.jobs);
-  command.add("--page", &options.page, "also write the run and the result to this HTML file");
+  command.add("--page FILE", &options.page, "also write the run and the result to this HTML file");
   command.add("--json", &options.json, "print one JSON object");
   command.footer = "Exit codes: 0 explained; 2 bad input, or the run does not fail.";
   command.action = [&] { return run_why(kind, run, options); };
