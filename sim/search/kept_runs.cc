@@ -29,8 +29,8 @@ std::optional<std::int64_t> search_us(const SweepOptions& options, std::size_t f
   return std::max<std::int64_t>(*sweep_us / 2, 1'000'000) / static_cast<std::int64_t>(failures);
 }
 
-RecordedFailure::Rules rules_of(const NodeKind& kind, const FailureFile& file) {
-  using enum RecordedFailure::Rules;
+RecordedFailure::Naming naming_of(const NodeKind& kind, const FailureFile& file) {
+  using enum RecordedFailure::Naming;
   if (file.grouping >= FailureFile::kPresentGrouping) return present;
   if (file.has_coarse_place()) return coarse;
   const bool was_named_later =
@@ -59,7 +59,7 @@ bool has_left_out_fault(const ScenarioFormat& format, const reading::JsonValue& 
 
 // Without any run if this sweep can't show the failure.
 SoughtFailure sought_by(const NodeKind& kind, const std::string& path, const FailureFile& file) {
-  SoughtFailure sought{{file.check, file.place, file.message, rules_of(kind, file)}, {}, {}};
+  SoughtFailure sought{{file.check, file.place, file.message, naming_of(kind, file)}, {}, {}};
   if (!kind.covers(file.scenario)) return sought;
   try {
     if (!file.shrunk.empty()) sought.shrunk = read_scenario(kind.format(), file.shrunk, path);

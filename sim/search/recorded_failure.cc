@@ -14,7 +14,7 @@ namespace quorate::sim {
 
 namespace {
 
-using Rules = RecordedFailure::Rules;
+using Naming = RecordedFailure::Naming;
 
 constexpr const char* kDecimalDigits = "0123456789";
 
@@ -84,11 +84,11 @@ bool has_phrases_of(std::string place, const std::string& text) {
 // sentence, but a line that only the sentence names may be that of any frame.
 bool is_renamed(const RecordedFailure& record, const Violated& one, const Scenario& scenario) {
   const std::string place = failure_place(one, scenario);
-  if (record.rules == Rules::present) return false;
+  if (record.naming == Naming::present) return false;
   if (one.anomaly.empty()) return place.starts_with(record.place + " (");  // the cause of a loss
-  if (record.rules == Rules::coarse) return true;
+  if (record.naming == Naming::coarse) return true;
   const bool is_of_process = one.clause.empty() && one.check != reports::kAssertionCheck;
-  if (record.rules == Rules::sentences) {
+  if (record.naming == Naming::sentences) {
     if (failure_place({one.check, {}, one.sentence, {}}, scenario) == record.place) return true;
     if (is_of_process && !record.message.empty() &&
         without_digits(record.message) == without_digits(one.sentence))

@@ -17,7 +17,7 @@ namespace quorate::sim {
 
 struct RecordedFailure {
   // The rules that gave it its place. What is true of each is also true of those after it.
-  enum class Rules : std::uint8_t {
+  enum class Naming : std::uint8_t {
     present,
     shorter_names,  // without role and program, or the way in which a value was lost
     sentences,      // programs' failures were grouped by their sentences
@@ -27,7 +27,7 @@ struct RecordedFailure {
   std::string check;
   std::string place;
   std::string message = {};  // its sentence in the run that the file replays; empty: not recorded
-  Rules rules = Rules::present;
+  Naming naming = Naming::present;
   std::vector<std::string> places_of_twins = {};  // see is_twin_of()
 
   // The one among the failures of a run that is this failure.

@@ -6,7 +6,7 @@
 
 namespace quorate::sim::recorded_failure_test {
 
-using enum RecordedFailure::Rules;
+using enum RecordedFailure::Naming;
 
 // The place that the record takes in a run with these failures. Empty: none is its own.
 std::string taken(const RecordedFailure& record, const std::vector<FurtherFailure>& failures,
@@ -40,8 +40,8 @@ TEST_CASE("recorded failure: it follows its message to another line of the same 
 TEST_CASE("recorded failure: it takes no other message, file, test or ending") {
   RecordedFailure record = sum_is_wrong();
   const std::string same = "step == 1 fails for 0x7ffe10";
-  for (const auto rules : {present, shorter_names}) {
-    record.rules = rules;
+  for (const auto naming : {present, shorter_names}) {
+    record.naming = naming;
     CHECK(taken(record, {failed_at("sum.cc:8", "step == 2 fails for 0x7ffe10")}).empty());
     CHECK(taken(record, {failed_at("product.cc:7", same)}).empty());
     CHECK(taken(record, {{"Products: sum.cc:7", "sum.cc:7: " + same}}).empty());
@@ -65,7 +65,7 @@ TEST_CASE("recorded failure: an older name is recognised in a longer one, and on
   CHECK(taken(crash, {renamed}) == renamed.anomaly);
   CHECK(taken(crash, {{"db, kv: Segmentation fault, in trim_all", sentence}}).empty());
   CHECK(taken(crash, {{"db, kv: Aborted, in trim", "db-1 has ended: Aborted"}}).empty());
-  crash.rules = present;
+  crash.naming = present;
   CHECK(taken(crash, {renamed}).empty());
 
   const RecordedFailure exit{"always_alive", "exit code 1: no room for * keys", {}, shorter_names};

@@ -32,9 +32,9 @@ TEST_CASE_FIXTURE(Programs, "results: a failure that 0.3.0 has kept replays, and
 
 TEST_CASE_FIXTURE(Programs, "results: shards of commit 0f74f2e keep their verdict") {
   REQUIRE(run(kCopyRoles) == 0);
-  CHECK(run("$Q merge results") == 1);
+  CHECK(run("$Q merge results/*") == 1);
   CHECK(says("VIOLATED: 3 of 6 runs"));
-  CHECK(run("$Q merge results --system system.json --failures known") == 0);
+  CHECK(run("$Q merge results/* --system system.json --failures known") == 0);
 }
 
 TEST_CASE_FIXTURE(Programs, "results: a lost write that commit 0f74f2e has kept stays known" *
