@@ -120,15 +120,6 @@ bool is_in_namespace(const StackFrame& frame, std::string_view name) {
 
 }  // namespace
 
-bool is_in_runtime(const CodeAddress& code) {
-  const std::string name = std::filesystem::path(code.file).filename();
-  return std::ranges::any_of(std::array{"libc.", "ld-", "libstdc++.", "libc++", "libgcc_s."},
-                             [&](const char* library) { return name.starts_with(library); }) ||
-         std::ranges::any_of(
-             std::array{"runtime.", "runtime/", "syscall.", "internal/"},
-             [&](const char* package) { return code.function.starts_with(package); });
-}
-
 std::vector<std::string> stack_lines(std::span<const CodeAddress> innermost_first,
                                      std::size_t most) {
   constexpr std::size_t kLongestFunction = 90;

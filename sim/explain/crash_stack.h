@@ -6,15 +6,12 @@
 #include <string>
 #include <vector>
 
-#include "sim/check/code_address.h"
+#include "sim/endings/code_address.h"
 #include "sim/run/node_kind.h"
 
 namespace quorate::sim {
 
 inline constexpr std::size_t kCrashFrames = 10;
-
-// Whether it is in the libraries of C and C++, or in the runtime of Go.
-bool is_in_runtime(const CodeAddress& code);
 
 // A line for each frame of the node's own code: "Log::at(unsigned long) at log.cc:12". Names and
 // lines come from addr2line; without it a line has the file and the address that it would take.

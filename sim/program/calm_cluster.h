@@ -4,6 +4,7 @@
 #include <functional>
 
 #include "sim/program/output/observed_output.h"
+#include "sim/program/output/output_tail.h"
 #include "sim/program/simulated/testbed.h"
 
 namespace quorate::sim::program {

@@ -4,6 +4,7 @@
 #include <deque>
 
 #include "sim/program/machines.h"
+#include "sim/program/output/output_tail.h"
 #include "sim/program/system/line_pattern.h"
 
 namespace quorate::sim::program {

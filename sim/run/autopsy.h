@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "reports/clue.h"
-#include "sim/check/code_address.h"
+#include "sim/endings/code_address.h"
 
 namespace quorate::sim {
 

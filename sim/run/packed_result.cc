@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "sim/check/always_alive.h"
+#include "sim/endings/output.h"
 #include "sim/run/runs.h"
 
 namespace quorate::reports {
@@ -76,11 +77,15 @@ RunResult result_of(const JobResult& job) {
     result.ended_at = Time(job.death->place.at_us);
   } else {
     result = unpacked<RunResult>(job.answer);
-    sentence = complaint(job.output);
   }
+  const endings::Causes checks = complaints(job.output);
+  if (!job.death && !checks.empty()) sentence = checks.front().headline;
   const About& alive = AlwaysAlive::kAbout;
-  if (!sentence.empty() && !result.violated)
-    result.violated = {alive.name, alive.clause, std::move(sentence), result.ended_at};
+  if (sentence.empty() || result.violated) return result;
+  result.violated = {alive.name, alive.clause, sentence, result.ended_at};
+  for (const endings::Cause& check : checks)
+    if (check.source != endings::source_in(sentence))
+      result.violated->also.push_back({check.source, check.headline});
   return result;
 }
 

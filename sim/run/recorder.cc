@@ -3,9 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "reports/labels.h"
 #include "reports/words.h"
+#include "sim/endings/log_lines.h"
 #include "sim/json/wording.h"
-#include "sim/run/labels.h"
 #include "sim/run/trace.h"
 #include "sim/workers/workers.h"
 #include "sim/world/node_names.h"
@@ -128,14 +129,12 @@ void Recorder::note(NodeId node, std::string text, std::string caption, NodeId p
 void Recorder::note_logged(NodeId node, std::string_view process, std::string_view line,
                            bool is_routine) {
   constexpr std::size_t kLongest = 1000;
-  const std::string label = without_timestamp(log_label(line));
+  const std::string label = reports::without_timestamp(reports::log_label(line));
   RunEvent note = new_event(Type::note, node.value());
   note.text = reading::shown(std::string(process) + "| " + label, kLongest);
   note.is_routine = is_routine;
   note.is_logged = true;
-  note.is_alarming =
-      std::ranges::any_of(reading::Words{"error", "fatal", "panic", "exception", "warn"},
-                          [&](std::string_view word) { return reading::has_part(label, word); });
+  note.is_alarming = endings::is_alarming(label);
   add_of_party(std::move(note));
 }
 
@@ -326,7 +325,7 @@ void Recorder::add_messages(const std::vector<Carried>& news) {
 std::uint64_t Recorder::send(Party from, Party to, std::string_view bytes, bool is_damaged) {
   MessageWords words{.text = {}, .is_damaged = is_damaged};
   if (explains_messages_) {
-    words.text = reading::shown(message_label(bytes), kLongestMessage);
+    words.text = reading::shown(reports::message_label(bytes), kLongestMessage);
     words.is_routine = !is_client(from) && !is_client(to) &&
                        cluster_.message_words(NodeId(from), NodeId(to), as_bytes(bytes)).is_routine;
   }

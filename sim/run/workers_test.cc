@@ -108,7 +108,7 @@ TEST_CASE(
           "Assertion `n > 0' failed. [killed by signal 6 (Aborted)]");
     CHECK(outcomes[11].death->cause == Death::Cause::exit);
     CHECK(outcomes[11].death->code == 3);
-    CHECK(says(words(*outcomes[12].death), "what():  no such entry"));
+    CHECK(says(words(*outcomes[12].death), "uncaught 'std::out_of_range': no such entry"));
   }
 }
 

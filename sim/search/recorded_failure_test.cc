@@ -72,6 +72,8 @@ TEST_CASE("recorded failure: an older name is recognised in a longer one, and on
   CHECK(!taken(exit, {{"db: exit code 1", "exit code 1: no room for 7 keys"}}).empty());
   CHECK(taken(exit, {{"db: exit code 1", "exit code 1: bad config"}}).empty());
   CHECK(taken(exit, {{"db: exit code 12", "exit code 12: no room for 1 keys"}}).empty());
+  const RecordedFailure dated{"always_alive", "kv ends: * Jan * # Bad file", {}, shorter_names};
+  CHECK(!taken(dated, {{"kv (db): exit code 1: * # Bad file", "it has said: # Bad file"}}).empty());
 
   const RecordedFailure lost{"always_linearizable", "a lost write", {}, shorter_names};
   CHECK(!taken(lost, {{"a lost write (not synced)", ""}}, "S1").empty());

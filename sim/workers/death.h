@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 
+#include "sim/endings/cause.h"
 #include "sim/workers/call_site.h"
 
 namespace quorate::sim {
@@ -23,7 +24,7 @@ struct Death {
   int code = 0;               // the signal or the exit code
   std::int64_t after_ms = 0;  // of endless, slow and asleep: the limit
   CallSite place;
-  std::string last_words;  // the assertion, the sanitizer's summary, or the last line
+  std::string last_words;  // see last_words()
 
   bool is_timeout() const {
     return cause == Cause::endless || cause == Cause::slow || cause == Cause::asleep;
@@ -33,12 +34,12 @@ struct Death {
 // In one line: "node-1 in on_timer() at 5.000 ms: log.cc:12: ... Assertion `n > 0' failed."
 std::string words(const Death& death);
 
-// The lines of a program's output that tell why it died. Without any such line the last that is not
-// blank.
-std::string last_words(std::string_view output);
+// What the worker's output says about that death: an assertion, a sanitizer's summary, or the
+// message with which it has given up. Sweeps group by it, so it is empty rather than a guess.
+std::string last_words(const Death& death, std::string_view output);
 
-// What a program has reported and survived: a sanitizer's finding, a failed EXPECT or CHECK of a
-// test framework. Empty: nothing.
-std::string complaint(std::string_view output);
+// What a worker has reported and may have survived: undefined behaviour, or a failed EXPECT or
+// CHECK of a test framework. Each has its source.
+endings::Causes complaints(std::string_view output);
 
 }  // namespace quorate::sim

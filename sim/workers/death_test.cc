@@ -3,47 +3,53 @@
 
 #include <doctest/doctest.h>
 
+#include <csignal>
+
 using namespace quorate::sim;
 
-TEST_CASE(
-    "death: the last words are a sanitizer's, an assertion's, or those "
-    "of an exception") {
-  CHECK(last_words("") == "");
-  CHECK(last_words("log: one\nlog: two\n\n") == "log: two");
-  CHECK(last_words("t: a.cc:3: int f(): Assertion `x' failed.\nlog: more\n") ==
+namespace death_test {
+
+std::string said(int signal, std::string_view output) {
+  Death death;
+  death.cause = signal == 0 ? Death::Cause::exit : Death::Cause::signal;
+  death.code = signal;
+  return last_words(death, output);
+}
+
+TEST_CASE("death: the last words are a report that fits the end, or the message before an exit") {
+  CHECK(said(SIGABRT, "") == "");
+  CHECK(said(0, "log: one\nlog: two\n\n") == "log: two");
+  CHECK(said(SIGABRT, "t: a.cc:3: int f(): Assertion `x' failed.\nlog: more\n") ==
         "t: a.cc:3: int f(): Assertion `x' failed.");
-  CHECK(last_words("terminate called after throwing an instance of 'std::out_of_range'\n"
-                   "  what():  vector::at\n") ==
-        "terminate called after throwing an instance of 'std::out_of_range', "
-        "what():  vector::at");
-  CHECK(last_words("==7==ERROR: AddressSanitizer: heap-use-after-free on address 0x602\n"
-                   "SUMMARY: AddressSanitizer: heap-use-after-free a.cc:3 in "
-                   "f()\n==7==ABORTING\n") ==
-        "AddressSanitizer: heap-use-after-free a.cc:3 in f()");
-  CHECK(last_words("a.cc:3:5: runtime error: division by zero\nSUMMARY: "
-                   "UndefinedBehavior...\n") == "a.cc:3:5: runtime error: division by zero");
+  CHECK(said(0, "a.cc:3:5: runtime error: division by zero\nSUMMARY: Undefined...\n") ==
+        "a.cc:3: runtime error: division by zero");
+}
+
+TEST_CASE("death: neither a log line nor a failed check takes the place of a segfault") {
+  CHECK(said(SIGSEGV, "net.c:40: ERROR: connection refused\n") == "");
+  CHECK(said(SIGSEGV, "a.cc:9: Failure\nValue of: x\n") == "");
+  CHECK(said(SIGABRT, "a.cc:9: Failure\nValue of: x\n") == "");
 }
 
 TEST_CASE("death: a failed REQUIRE is told by its line, not by the exception that it throws") {
-  CHECK(last_words("a.cc:9: FATAL ERROR: REQUIRE( x == 1 ) is NOT correct!\n"
-                   "  values: REQUIRE( 2 == 1 )\n\nterminate called after throwing an instance of "
-                   "'doctest::detail::TestFailureException'\n")
-            .starts_with("a.cc:9: FATAL ERROR: REQUIRE( x == 1 ) is NOT correct!"));
+  CHECK(said(SIGABRT,
+             "a.cc:9: FATAL ERROR: REQUIRE( x == 1 ) is NOT correct!\n"
+             "  values: REQUIRE( 2 == 1 )\n\nterminate called after throwing an instance of "
+             "'doctest::detail::TestFailureException'\n") ==
+        "a.cc:9: REQUIRE( x == 1 ) is NOT correct! values: REQUIRE( 2 == 1 )");
 }
 
-TEST_CASE("death: what a program has reported and survived, is a complaint") {
-  CHECK(complaint("log: a runtime error: none\nall is well\n") == "");
-  CHECK(complaint("log\na.cc:3:5: runtime error: division by zero\nlog\n") ==
-        "a.cc:3:5: runtime error: division by zero");
-  CHECK(complaint("a.cc:9: Failure\nExpected equality of these values:\n  1\n  "
-                  "2\n\n") == "a.cc:9: Failure; Expected equality of these values:; 1; 2");
-  CHECK(complaint("a.cc:9: ERROR: CHECK( x == 1 ) is NOT correct!\n  values: "
-                  "CHECK( 2 == 1 )\n") ==
-        "a.cc:9: ERROR: CHECK( x == 1 ) is NOT correct!; values: CHECK( 2 == 1 "
-        ")");
-  CHECK(complaint("a.cc:9: FAILED:\n  CHECK( x == 1 )\nwith expansion:\n  2 == 1\n") ==
-        "a.cc:9: FAILED:; CHECK( x == 1 ); with expansion:; 2 == 1");
+TEST_CASE("death: each check that a program has failed and survived is a complaint") {
+  CHECK(complaints("log: a runtime error: none\nnot ok 1\nnet.c:4: ERROR: refused\n\n").empty());
+  const endings::Causes both = complaints(
+      "log\na.cc:3:5: runtime error: division by zero\n"
+      "src/a.cc:9: Failure\nExpected equality of these values:\n  1\n  2\n\n");
+  REQUIRE(both.size() == 2);
+  CHECK(both[0].headline == "a.cc:3: runtime error: division by zero");
+  CHECK(both[1].headline == "src/a.cc:9: Expected equality of these values: 1 2");
 }
+
+}  // namespace death_test
 
 TEST_CASE("death: a place is told in one line, whatever the message") {
   CallSite place;

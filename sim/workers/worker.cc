@@ -266,9 +266,9 @@ void Worker::bury(std::vector<JobResult>& outcomes) {
   outcome.untaken_output = output(slot_->output_taken);
   Death death;
   death.place = slot_->place;
-  death.last_words = last_words(outcome.output);
   death.cause = WIFSIGNALED(status) ? Death::Cause::signal : Death::Cause::exit;
   death.code = WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status);
+  death.last_words = last_words(death, outcome.output);
   if (death.place.refused != nullptr) death.cause = Death::Cause::refused;
   if (ended_for_) death.cause = *ended_for_;
   death.after_ms = death.cause == Death::Cause::asleep ? settings_.asleep_ms : settings_.cpu_ms;

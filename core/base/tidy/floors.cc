@@ -33,6 +33,7 @@ constexpr std::array kFloors{
     Floor{"sim/history/", 10, true},
     Floor{"sim/fault/", 10, true},
     Floor{"sim/client/", 10, true},
+    Floor{"sim/endings/", 10, true},
     Floor{"sim/check/", 11, true},
     Floor{"sim/workers/", 11, true},
     Floor{"sim/run/", 12, true},

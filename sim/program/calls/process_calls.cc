@@ -11,6 +11,7 @@
 #include "sim/program/calls/table.h"
 #include "sim/program/kernel/loader.h"
 #include "sim/program/kernel/signals.h"
+#include "sim/program/kernel/unwinder.h"
 
 namespace quorate::sim::program {
 
@@ -159,6 +160,10 @@ long sys_exit(Call& call, int code) {
 
 long sys_exit_group(Call& call, int code) {
   note_handled_crash(call.process, call.thread);
+  // The stack tells apart the exits of a program that says nothing about them.
+  if (Process& own = call.process;
+      code != 0 && own.is_main && own.crash.signal == 0 && own.command.kind != CommandKind::client)
+    own.crash.frames = stack_of(own, call.thread).frames;
   call.kernel.end_process(call.machine, call.process, W_EXITCODE(code & 0xff, 0));
   return kSetsRegisters;
 }

@@ -79,7 +79,7 @@ bool Agreement::take(Party machine, const Exit& exit) {
       "`agree` prints: " + statement.output.substr(0, statement.output.find_last_not_of('\n') + 1));
   run_.machines.note(machine, end_of(machine, exit, run_.system.roles));
   statement.error = exit.status == 0 ? ""
-                                     : run_.output.failed_check(machine, exit, "").sentence +
+                                     : run_.output.failure_of(machine, exit, "").sentence +
                                            run_.machines.caveat();
   return true;
 }

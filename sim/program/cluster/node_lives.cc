@@ -133,7 +133,7 @@ Judgement NodeLives::judge(Party machine, const Exit& exit, const ObservedOutput
   if (judgement == Judgement::no_verdict)
     throw CannotRun(output.words_of(machine, exit) + run_.machines.caveat());
   if (judgement == Judgement::violation || judgement == Judgement::keeps_ending) {
-    ObservedOutput::Failure crash = output.crash_of(machine, exit);
+    ObservedOutput::Failure crash = output.failure_of(machine, exit);
     if (judgement == Judgement::keeps_ending)
       crash.sentence = run_.system.name_of(machine) +
                        " keeps ending, and has not stayed up within " +

@@ -78,7 +78,7 @@ void OwnChecks::start(Party machine, const SystemCommand& command, std::uint64_t
   run_.machines.start(machine,
                       filled_late(filled_late(command, "id", std::to_string(id)), "node",
                                   to_text(address_of(node))),
-                      {CommandKind::test});
+                      is_copy ? CommandId{CommandKind::test} : kFinally);
   run_.machines.arm();
 }
 
@@ -94,7 +94,7 @@ OwnChecks::Failure OwnChecks::failure_of(Party machine, const Exit& exit,
                                          const std::string& whose) {
   run_.machines.note(machine, whose + end_of(machine, exit, system_.roles));
   if (exit.status == 0) return {};
-  Failure failure = run_.output.failed_check(machine, exit, whose);
+  Failure failure = run_.output.failure_of(machine, exit, whose);
   failure.sentence += run_.machines.caveat();
   return failure;
 }
@@ -139,11 +139,9 @@ bool OwnChecks::take(Party machine, const Exit& exit) {
     return true;
   }
   Copy& copy = copies_.at(machine);
-  Failure failure = failure_of(machine, exit, "copy " + std::to_string(copy.id) + ": ");
-  if (judge_end(end, {}) == Judgement::violation) {
-    failure.sentence.insert(0, "the test fails: ");
-    run_.violate(kTestPasses, failure);
-  }
+  const Failure failure = failure_of(machine, exit, "copy " + std::to_string(copy.id) + ": ");
+  if (judge_end(end, {}) == Judgement::violation)
+    run_.violate(kTestPasses, failure.after("the test fails: "));
   count_copy(machine, true);
   const Duration pause = stage_ == Stage::serving ? run_.pause_of_wait(stage_began_at_)
                                                   : microseconds(failover_.us() / 2);
@@ -237,13 +235,11 @@ void OwnChecks::await_recovery() {
 void OwnChecks::judge_finally() {
   if (!audit_ && !has_waited(recover_within_)) return;
   const Party machine = run_.world.stranger();
-  const auto last = run_.output.take(machine, {CommandKind::test});
   const bool is_disturbed = aftermath_.faults_over_at > judged_after_;
   const Judgement judgement =
       audit_ ? judge_end(audit_->end, {.is_disturbed = is_disturbed}) : Judgement::ordinary;
   if (judgement == Judgement::violation) {
-    audit_->failure.sentence.insert(0, "`finally` fails: ");
-    run_.violate(kFinallyPasses, audit_->failure);
+    run_.violate(kFinallyPasses, audit_->failure.after("`finally` fails: "));
   } else if (is_disturbed) {
     if (judgement != Judgement::ordinary) run_.count_excuse(judgement, audit_->summary);
     stop(machine, "a late fault struck while `finally` ran, so it was run again");
@@ -253,10 +249,10 @@ void OwnChecks::judge_finally() {
     count_survival();
   } else {
     has_hung_ = true;
-    run_.checker.violate(kFinallyPasses,
-                         "`finally` does not end within " +
-                             std::to_string(run_.scenario.recover_within_ms) + " ms" +
-                             (last ? "; it has said: " + reading::shown(*last, 300) : ""));
+    run_.violate(kFinallyPasses,
+                 run_.output.hang_of(machine, kFinally,
+                                     "`finally` does not end within " +
+                                         std::to_string(run_.scenario.recover_within_ms) + " ms"));
   }
   agreement_.begin();
   enter(system_.has_agree() && aftermath_.can_recover ? Stage::agree : Stage::done);

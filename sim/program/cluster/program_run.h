@@ -44,7 +44,8 @@ struct ProgramRun {
                                .clause = check.clause,
                                .sentence = failure.sentence,
                                .at = world.now(),
-                               .anomaly = failure.group});
+                               .anomaly = failure.group,
+                               .also = failure.also});
   }
 };
 

@@ -51,7 +51,7 @@ bool Recovery::take(Party machine, const Exit& exit) {
   if (exit.command.number < first_try_) return true;
   Readiness& own = readiness_[machine];
   own.has_succeeded = own.has_succeeded || exit.status == 0;
-  if (exit.status != 0) own.failure = run_.output.failed_check(machine, exit, "");
+  if (exit.status != 0) own.failure = run_.output.failure_of(machine, exit, "");
   own.tries_at = run_.world.now() + run_.pause_of_wait(began_at_);
   return true;
 }

@@ -30,4 +30,6 @@ struct CommandId {
   friend auto operator<=>(const CommandId&, const CommandId&) = default;
 };
 
+inline constexpr CommandId kFinally{CommandKind::test, 1};
+
 }  // namespace quorate::sim::program

@@ -4,8 +4,8 @@
 #include <cstdint>
 #include <optional>
 
+#include "sim/endings/last_words.h"
 #include "sim/program/output/exit.h"
-#include "sim/program/output/last_words.h"
 
 namespace quorate::sim::program {
 
@@ -33,15 +33,15 @@ enum class Owner : std::uint8_t {
 struct ProcessEnd {
   Owner owner = Owner::node;
   Ending ending = Ending::success;
-  std::optional<Cause> cause = {};  // with which its output ends
+  std::optional<endings::Cause> cause = {};  // as in LastWords
 };
 
 Owner owner_of(const Exit& exit);
 
-// `cause`: with which its output ends. It counts only if it fits the exit.
-Ending ending_of(const Exit& exit, const std::optional<Cause>& cause);
+// Shells and the JVM pass a signal on as 128 + its number, which counts as that signal.
+endings::Termination termination_of(const Exit& exit);
 
-// Whether the signal ends a process that has not chosen to end.
-bool is_wild(int signal);
+// The cause counts only if it fits the exit, and can only make the ending graver.
+Ending ending_of(const Exit& exit, const std::optional<endings::Cause>& cause);
 
 }  // namespace quorate::sim::program

@@ -12,7 +12,9 @@ struct Exit {
   CommandId command;  // that it descends from
   int status = 0;     // as wait() gives it
   std::string name;   // of its process
-  Stack crash;        // its own, or that of a child whose signal it has passed on, as a shell does
+  // Its own, or that of a child whose signal it has passed on, as a shell does. Without a signal:
+  // where it has exited with an error, if the backend knows that.
+  Stack crash;
   bool is_child = false;  // otherwise the command has ended with it
 };
 

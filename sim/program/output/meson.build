@@ -1,6 +1,5 @@
 # sim/program/output: what programs print.
 output_sources = files(
-  'assertion_line.cc', 'assertions.cc', 'ending.cc', 'failed_tests.cc', 'last_words.cc',
-  'observed_output.cc')
+  'assertion_line.cc', 'assertions.cc', 'ending.cc', 'observed_output.cc', 'output_tail.cc')
 
 tests += {'sim/program/output': ['program', ['observed_output']]}

@@ -4,13 +4,16 @@
 
 #include <cstring>
 
+#include "sim/endings/formats.h"
+#include "sim/endings/groups.h"
 #include "sim/json/wording.h"
-#include "sim/program/output/failed_tests.h"
 #include "sim/program/system/addresses.h"
 
 namespace quorate::sim::program {
 
 namespace {
+
+constexpr std::size_t kLongestProgramName = 16, kLongestCause = 300;
 
 std::string how_it_ended(const Exit& exit) {
   const int signal = exit.crash.signal != 0 ? exit.crash.signal : WTERMSIG(exit.status);
@@ -19,48 +22,97 @@ std::string how_it_ended(const Exit& exit) {
              : " was ended by signal " + std::to_string(signal) + " (" + ::strsignal(signal) + ')';
 }
 
-std::string what_it_said(const LastWords* last) {
-  return last == nullptr ? "" : "; it has said: " + reading::shown(last->text(), 200);
+std::string what_it_said(const endings::LastWords& said) {
+  return said.quote.empty() ? "" : "; it has said: " + reading::shown(said.quote, 200);
+}
+
+bool is_users_check(CommandId command) {
+  return command.kind == CommandKind::test || command.kind == CommandKind::agree;
+}
+
+// `end`: the words for the end of the process that has printed it.
+ObservedOutput::Failure failure_of_check(const endings::Cause& check, const std::string& end) {
+  const std::string test = check.test.empty() ? "" : check.test + ": ";
+  return {reading::shown(test + check.headline, kLongestCause) + " (" + end + ')',
+          test + (check.source.empty() ? "" : check.place() + ": ") +
+              endings::without_numbers(check.message)};
+}
+
+ObservedOutput::Failure failure_of_end(const endings::LastWords& said, const Exit& exit,
+                                       const std::string& end) {
+  const int signal = exit.crash.signal;
+  ObservedOutput::Failure failure{
+      .sentence = end,
+      .group = endings::group_of_end(said, termination_of(exit), exit.crash.frames),
+      .stack = signal == 0 ? std::vector<CodeAddress>() : exit.crash.frames};
+  if (said.cause && said.is_certain && !said.cause->frames.empty())
+    failure.stack = said.cause->frames;
+  if (said.is_certain || (signal == 0 && is_users_check(exit.command) && !said.quote.empty())) {
+    failure.sentence = reading::shown(said.quote, kLongestCause) + " (" + end + ')';
+    return failure;
+  }
+  failure.sentence += endings::in_functions(failure.stack, endings::kFunctionsOfGroup);
+  if (signal == SIGPIPE)
+    failure.sentence +=
+        ": it has written to a closed connection or pipe, and does not ignore SIGPIPE";
+  // What a program has said before a wild access is mostly about something else.
+  if (!endings::is_wild(signal)) failure.sentence += what_it_said(said);
+  return failure;
+}
+
+// Requires a failure. `prefix` goes before each group.
+ObservedOutput::Failure first_with_others(std::vector<ObservedOutput::Failure> all,
+                                          const std::string& prefix) {
+  ObservedOutput::Failure first = std::move(all.front());
+  first.group.insert(0, prefix);
+  for (std::size_t nth = 1; nth < all.size(); ++nth)
+    first.also.push_back({prefix + all[nth].group, all[nth].sentence});
+  return first;
 }
 
 }  // namespace
 
 std::string end_of(Party machine, const Exit& exit, Roles roles) {
-  return reading::shown(exit.name, 16) + " on " + host_name_of(machine, roles) + how_it_ended(exit);
+  return reading::shown(exit.name, kLongestProgramName) + " on " + host_name_of(machine, roles) +
+         how_it_ended(exit);
+}
+
+ObservedOutput::Failure ObservedOutput::Failure::after(const std::string& words) const {
+  Failure longer = *this;
+  longer.sentence.insert(0, words);
+  for (FurtherFailure& further : longer.also) further.sentence.insert(0, words);
+  return longer;
 }
 
 void ObservedOutput::hear(Party machine, CommandId command, std::string_view process,
                           std::string_view line) {
-  if (line.find_first_not_of("= \t\r") != line.npos)
-    last_lines_[{machine, command}].hear(process, line);
+  // A server's crash may be followed by a long dump. A check's first failure must not get lost.
+  constexpr std::size_t kLongestDump = 2000, kLongestReport = 100'000;  // lines
+  Printed& printed = printed_[{machine, command}];
+  if (line.find_first_not_of("= \t\r") != line.npos) printed.speaker = process;
+  if (printed.lines.size() > (is_users_check(command) ? kLongestReport : kLongestDump))
+    printed.lines.pop_front();
+  printed.lines.emplace_back(line);
 }
 
 void ObservedOutput::forget(Party machine) {
-  std::erase_if(last_lines_, [&](const auto& entry) { return entry.first.first == machine; });
+  std::erase_if(printed_, [&](const auto& entry) { return entry.first.first == machine; });
 }
 
-std::optional<std::string> ObservedOutput::take(Party machine, CommandId command) {
-  const auto last = last_lines_.extract({machine, command});
-  return last ? std::optional(last.mapped().text()) : std::nullopt;
-}
-
-const LastWords* ObservedOutput::last_words(Party machine, const Exit& exit) const {
-  const auto found = last_lines_.find({machine, exit.command});
-  if (found == last_lines_.end()) return nullptr;
-  return !exit.is_child || found->second.speaker() == exit.name ? &found->second : nullptr;
-}
-
-std::optional<Cause> ObservedOutput::cause_of(Party machine, const Exit& exit) const {
-  const LastWords* const last = last_words(machine, exit);
-  return last == nullptr ? std::nullopt : last->cause();
+endings::LastWords ObservedOutput::last_words(Party machine, const Exit& exit) const {
+  const auto found = printed_.find({machine, exit.command});
+  if (found == printed_.end() || (exit.is_child && found->second.speaker != exit.name)) return {};
+  return endings::last_words(
+      endings::Output(found->second.lines), termination_of(exit),
+      exit.command.is_of_node() ? endings::Speaker::server : endings::Speaker::test);
 }
 
 ProcessEnd ObservedOutput::process_end(Party machine, const Exit& exit) const {
   const Owner owner = owner_of(exit);
   // A client may leave its errors to its runtime, as an exit only means an unknown outcome.
-  const bool is_under_test = owner == Owner::node || owner == Owner::child;
-  std::optional<Cause> cause = cause_of(machine, exit);
-  return {owner, ending_of(exit, is_under_test ? cause : std::nullopt), std::move(cause)};
+  if (owner != Owner::node && owner != Owner::child) return {owner, ending_of(exit, {})};
+  std::optional<endings::Cause> cause = last_words(machine, exit).cause;
+  return {owner, ending_of(exit, cause), std::move(cause)};
 }
 
 std::string ObservedOutput::words_of(Party machine, const Exit& exit) const {
@@ -70,7 +122,7 @@ std::string ObservedOutput::words_of(Party machine, const Exit& exit) const {
 // The line in "client.c:12" stays.
 std::string ObservedOutput::summary_of(Party machine, const Exit& exit) const {
   const std::string words = what_it_said(last_words(machine, exit));
-  std::string result = reading::shown(exit.name, 16) + how_it_ended(exit);
+  std::string result = reading::shown(exit.name, kLongestProgramName) + how_it_ended(exit);
   for (std::size_t at = 0; at < words.size();) {
     const std::size_t end = std::min(words.find_first_not_of("0123456789", at), words.size());
     const bool varies = end > at && !(words[at - 1] == ':' && words[at - 2] >= 'a');
@@ -80,54 +132,51 @@ std::string ObservedOutput::summary_of(Party machine, const Exit& exit) const {
   return result;
 }
 
-ObservedOutput::Failure ObservedOutput::crash_of(Party machine, const Exit& exit) const {
-  const LastWords* const last = last_words(machine, exit);
-  const std::optional<Cause> cause = cause_of(machine, exit);
-  const int signal = exit.crash.signal;
-  // What a program has said before a wild access is mostly about something else.
-  if (cause && (!is_wild(signal) || cause->is_accident)) {
-    const std::vector<CodeAddress>& stack =
-        cause->frames.empty() ? exit.crash.frames : cause->frames;
-    return {reading::shown(cause->headline, 300) + " (" + end_of(machine, exit, roles_) + ')',
-            crash_group(cause->headline, stack, 1), stack};
-  }
-  if (signal == 0) {
-    const std::string name = reading::shown(exit.name, 16) + " ends";
-    const bool is_silent = last == nullptr;
-    return {words_of(machine, exit),
-            is_silent ? "" : crash_group(name + ": " + last->text(), {}, 0),
-            {}};
-  }
-  const std::string group = crash_group(::strsignal(signal), exit.crash.frames, 2);
-  std::string sentence =
-      end_of(machine, exit, roles_) + group.substr(std::strlen(::strsignal(signal)));
-  if (signal == SIGPIPE)
-    sentence += ": it has written to a closed connection or pipe, and does not ignore SIGPIPE";
-  if (!is_wild(signal)) sentence += what_it_said(last);
-  return {sentence, group, exit.crash.frames};
+std::string ObservedOutput::group_prefix(Party machine, CommandId command,
+                                         const std::string& program) const {
+  std::string role = is_client(machine) ? "client"
+                     : roles_.empty()   ? "node"
+                                        : role_of(roles_, NodeId(machine)).name;
+  if (command.kind == CommandKind::test) role = command == kFinally ? "finally" : "test";
+  if (command.kind == CommandKind::agree) role = "agree on " + role;
+  if (command.is_operators()) role = "operator on " + role;
+  return reading::shown(program, kLongestProgramName) + " (" + role + "): ";
 }
 
-// The group names every test that has failed, so that a known one hides no other.
-ObservedOutput::Failure ObservedOutput::failed_check(Party machine, const Exit& exit,
-                                                     const std::string& whose) const {
-  const LastWords* const last = last_words(machine, exit);
+ObservedOutput::Failure ObservedOutput::failure_of(Party machine, const Exit& exit,
+                                                   const std::string& whose) const {
+  const endings::LastWords said = last_words(machine, exit);
   const std::string end = whose + end_of(machine, exit, roles_);
-  if (last == nullptr) return {end, summary_of(machine, exit)};
-  std::string words, group;
-  for (auto [name, message] : failed_tests_in(last->lines())) {
-    if (message.empty()) message = last->cause().value_or(Cause{"no message"}).headline;
-    words += (words.empty() ? "" : "; ") + name + ": " + message;
-    group += (group.empty() ? "" : "; ") + name + ": " + without_numbers(message);
-  }
-  if (words.empty()) group = without_numbers(words = last->text());
-  return {reading::shown(words, 300) + " (" + end + ')', group};
+  const bool has_checks = is_users_check(exit.command);
+  std::vector<Failure> all;
+  if (!has_checks || !said.are_checks_all) all.push_back(failure_of_end(said, exit, end));
+  if (has_checks)
+    for (const endings::Cause& check : said.failed_checks)
+      all.push_back(failure_of_check(check, end));
+  return first_with_others(std::move(all), group_prefix(machine, exit.command, exit.name));
 }
 
-std::vector<Cause> ObservedOutput::causes_of_threads(Party machine) const {
-  std::vector<Cause> all;
-  for (const auto& [whose, lines] : last_lines_)
+ObservedOutput::Failure ObservedOutput::hang_of(Party machine, CommandId command,
+                                                const std::string& sentence) const {
+  const auto found = printed_.find({machine, command});
+  const Printed printed = found == printed_.end() ? Printed() : found->second;
+  const endings::LastWords said =
+      endings::last_words(endings::Output(printed.lines), {}, endings::Speaker::test);
+  Failure hang{sentence + what_it_said(said), endings::without_numbers(sentence)};
+  for (const endings::Cause& check : said.failed_checks) {
+    const Failure failure = failure_of_check(check, sentence);
+    hang.also.push_back(
+        {group_prefix(machine, command, printed.speaker) + failure.group, failure.sentence});
+  }
+  return hang;
+}
+
+endings::Causes ObservedOutput::causes_of_threads(Party machine) const {
+  endings::Causes all;
+  for (const auto& [whose, printed] : printed_)
     if (whose.first == machine)
-      std::ranges::move(lines.causes_of_threads(), std::back_inserter(all));
+      for (endings::Cause& cause : endings::causes_in(endings::Output(printed.lines)))
+        if (cause.is_of_thread) all.push_back(std::move(cause));
   return all;
 }
 

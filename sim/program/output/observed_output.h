@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 
+#include "sim/check/verdict.h"
 #include "sim/program/output/ending.h"
 #include "sim/spec/roles.h"
 #include "sim/world/pipe.h"
@@ -13,11 +14,15 @@ namespace quorate::sim::program {
 
 class ObservedOutput {
  public:
-  // An exit as a violation.
+  // An end as a violation: the gravest of its failures, and the others.
   struct Failure {
     std::string sentence;  // begins with the cause, if the program has printed one
-    std::string group;     // see crash_group()
+    std::string group;     // begins with the program and its role: "kv (db): Aborted, in merge"
     std::vector<CodeAddress> stack = {};
+    std::vector<FurtherFailure> also = {};
+
+    // With those words before each sentence.
+    Failure after(const std::string& words) const;
   };
 
   // The roles name the machines, and must outlive it.
@@ -25,26 +30,31 @@ class ObservedOutput {
 
   void hear(Party machine, CommandId command, std::string_view process, std::string_view line);
   void forget(Party machine);
-  // Forgets the command's lines, and returns their LastWords::text() if there were any.
-  std::optional<std::string> take(Party machine, CommandId command);
 
+  ProcessEnd process_end(Party machine, const Exit& exit) const;
   // "redis-server on node-1 has exited with code 1; it has said: ..."
   std::string words_of(Party machine, const Exit& exit) const;
   // The same without the machine and the numbers, so that a sweep counts like ends together.
   std::string summary_of(Party machine, const Exit& exit) const;
-  Failure crash_of(Party machine, const Exit& exit) const;
-  // Of one of the user's checks. `whose` precedes the name of its process.
-  Failure failed_check(Party machine, const Exit& exit, const std::string& whose) const;
-  ProcessEnd process_end(Party machine, const Exit& exit) const;
-  std::optional<Cause> cause_of(Party machine, const Exit& exit) const;
-  std::vector<Cause> causes_of_threads(Party machine) const;
+  // `whose` precedes the name of its process.
+  Failure failure_of(Party machine, const Exit& exit, const std::string& whose = {}) const;
+  // Of one of the user's checks that does not end, as `sentence` says.
+  Failure hang_of(Party machine, CommandId command, const std::string& sentence) const;
+  endings::Causes causes_of_threads(Party machine) const;
 
  private:
-  // Null: it has printed nothing, or is a child, and the last line is not its own.
-  const LastWords* last_words(Party machine, const Exit& exit) const;
+  struct Printed {
+    endings::Lines lines;
+    std::string speaker;  // the name of the process that has printed the last words
+  };
+
+  // Nothing for a child, if the last words are not its own.
+  endings::LastWords last_words(Party machine, const Exit& exit) const;
+  // "kv (db): "
+  std::string group_prefix(Party machine, CommandId command, const std::string& program) const;
 
   Roles roles_;
-  std::map<std::pair<Party, CommandId>, LastWords> last_lines_;
+  std::map<std::pair<Party, CommandId>, Printed> printed_;
 };
 
 // "kv on node-1 has exited with code 1"

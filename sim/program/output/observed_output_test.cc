@@ -7,17 +7,17 @@
 
 namespace quorate::sim::program::observed_output_test {
 
-ObservedOutput after(const std::string& text) {
+ObservedOutput after(const std::string& text, CommandId command = {}) {
   ObservedOutput output;
   std::istringstream lines(text);
-  for (std::string line; std::getline(lines, line);) output.hear(1, {}, "kv", line);
+  for (std::string line; std::getline(lines, line);) output.hear(1, command, "kv", line);
   return output;
 }
 
 Exit with_code(int code) { return {{}, code << 8, "kv", {}}; }
 
 Ending ending(const std::string& text, const Exit& exit) {
-  return ending_of(exit, after(text).cause_of(1, exit));
+  return after(text).process_end(1, exit).ending;
 }
 
 TEST_CASE("endings: what a process has printed counts only if it fits its exit") {
@@ -41,47 +41,47 @@ TEST_CASE("endings: what a process has printed counts only if it fits its exit")
   CHECK(ending("panic: no log", {{}, 2 << 8, "ls", {}, true}) == Ending::other_code);
 }
 
-TEST_CASE("failed tests: each is known by its name and message") {
-  const auto group = [](const std::string& text) {
-    return after(text).failed_check(1, with_code(1), "").group;
-  };
-  for (const char* text :
-       {"--- FAIL: money (0.00s)\n    a_test.go:6: begins\n    a_test.go:7: 5 lost\nFAIL",
-        "=== RUN   money\n    a_test.go:7: 6 lost\n--- FAIL: money (0.01s)\nFAIL",
-        "FAIL: money (a.B.money)\n------\nTraceback:\n  File\n7 lost\nFAILED",
-        "FAILED a.py::money - 8 lost\n1 failed in 0.01s",
-        "---- money stdout ----\nthread 'money' panicked at a.rs:1:2:\n9 lost\nfailures:",
-        "[ RUN      ] money\na.cc:3: Failure\n10 lost\n[  FAILED  ] money (0 ms)",
-        "1) money(Bank)\n11 lost\n\tat Bank.money(Bank.java:3)\nFAILURES!!!"})
-    CHECK_MESSAGE(group(text) == "money: * lost", text);
-  CHECK(group("ok 1 banner\nnot ok 2 money\n# 3 lost") == "2 money: * lost");
-  CHECK(group("--- FAIL: a (0s)\n    a.go:1: typo\n--- FAIL: b (0s)\n    a.go:1: lost") ==
-        "a: typo; b: lost");
-  CHECK(group("check.c:9: a typo") != group("check.c:9: money is lost"));
+std::string groups_of(const ObservedOutput::Failure& failure) {
+  std::string groups = failure.group;
+  for (const FurtherFailure& further : failure.also) groups += " | " + further.anomaly;
+  return groups;
 }
 
-TEST_CASE("crashes: two messages from one line of a wrapper are two groups") {
-  const auto group = [](const std::string& message) {
-    return after("thread 'main' panicked at must.rs:4:5:\n" + message)
-        .crash_of(1, with_code(101))
-        .group;
+TEST_CASE("groups: each names its program and its role") {
+  const Role roles[] = {{.name = "db", .nodes = 0b01}, {.name = "api", .nodes = 0b10}};
+  const ObservedOutput output(roles);
+  const auto group = [&](Party machine, CommandId command) {
+    return output.failure_of(machine, {command, SIGABRT, "kv", {}}).group;
   };
-  CHECK(group("entry 1 is missing") == group("entry 2 is missing"));
-  CHECK(group("entry 1 is missing") != group("a typo"));
+  CHECK(group(1, {}) == "kv (db): Aborted");
+  CHECK(group(2, {}) == "kv (api): Aborted");
+  CHECK(group(2, {CommandKind::action}) == "kv (operator on api): Aborted");
+  CHECK(group(kFirstClient, {CommandKind::client}) == "kv (client): Aborted");
+  CHECK(group(kFirstClient, {CommandKind::test}) == "kv (test): Aborted");
+  CHECK(group(kFirstClient, kFinally) == "kv (finally): Aborted");
 }
 
-TEST_CASE("crashes: neither the date nor what follows the cause makes the group") {
+TEST_CASE("groups: a check has one for each of its failures, and a signal or a hang comes first") {
+  const ObservedOutput output = after(
+      "--- FAIL: a (0s)\n    a.go:1: a typo\n--- FAIL: b (0s)\n    a.go:2: 5 lost\nFAIL", kFinally);
+  const std::string both = "kv (finally): a: a.go:1: a typo | kv (finally): b: a.go:2: * lost";
+  CHECK(groups_of(output.failure_of(1, {kFinally, 1 << 8, "kv", {}})) == both);
+  CHECK(groups_of(output.failure_of(1, {kFinally, SIGSEGV, "kv", {}})) ==
+        "kv (finally): Segmentation fault | " + both);
+  CHECK(groups_of(output.hang_of(1, kFinally, "no end in 5 ms")) == "no end in * ms | " + both);
+}
+
+TEST_CASE("groups: a server's exit is named by its cause, and not by what follows that") {
   const auto group = [](const std::string& text) {
-    return after(text).crash_of(1, with_code(1)).group;
+    return after(text).failure_of(1, with_code(1)).group.substr(sizeof "kv (node):");
   };
-  CHECK(group("1:M 31 Dec 2025 23:59:59 # Bad file") == "kv ends: * Jan * # Bad file");
-  CHECK(group("[Wed Dec 31 23:59:59] bad") == group("[Thu Jan 1 00:00:00] bad"));
-  CHECK(group("Error: no log\nUsage:\n-a\n-b\n-c\n-d\n--error-log") == "kv ends: Error: no log");
-  CHECK(group("[ERROR] no page\n[Note] a\n[ERROR] Aborting") == "kv ends: [ERROR] no page");
-  CHECK(group("# Unable to open it\nmonotonic clock") == "kv ends: # Unable to open it");
+  CHECK(group("Error: no log\nUsage:\n -a\n -b\n -c\n -d\n --error-log") == "Error: no log");
+  CHECK(group("[ERROR] no page\n[Note] a\n[ERROR] Aborting") == "[ERROR] no page");
   CHECK(group("F0101 00:00:17.000 v.go:9 no header\ngoroutine 1 [running]:\nf()\n\tv.go:9 +0xd3") ==
         "* no header");
-  CHECK(group("[FATAL] InnoDB: no page\n1\n2\n3\n4\nMax open files") == "InnoDB: no page");
+  CHECK(group("1:M 01 Jan 2026 00:00:00.413 # Unable to open it\n"
+              "1:M 01 Jan 2026 00:00:00.413 * monotonic clock") ==
+        "exit code 1: * # Unable to open it");
 }
 
 }  // namespace quorate::sim::program::observed_output_test

@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "sim/check/code_address.h"
+#include "sim/endings/code_address.h"
 
 namespace quorate::sim::program {
 

@@ -99,8 +99,7 @@ bool Rack::reap(int options) {
     command->pid = 0;
     command->exit.name = name.substr(0, name.find('\n'));
     command->exit.status = signal != 0 ? signal : status;
-    if (is_wild(signal) || signal == SIGABRT || signal == SIGILL || signal == SIGTRAP)
-      command->exit.crash.signal = signal;
+    if (endings::is_wild(signal) || endings::is_abort(signal)) command->exit.crash.signal = signal;
   }
   return true;
 }

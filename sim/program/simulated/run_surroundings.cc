@@ -5,7 +5,6 @@
 #include "sim/program/calls/table.h"
 #include "sim/program/simulated/holds.h"
 #include "sim/program/simulated/scheduler.h"
-#include "sim/run/labels.h"
 #include "sim/run/recorder.h"
 #include "sim/workers/call_site.h"
 

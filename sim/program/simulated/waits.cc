@@ -53,7 +53,7 @@ class NodeWaits {
     constexpr std::size_t kMostLines = 6;
     add_processes(kMostLines);
     add_sockets(around);
-    for (const Cause& cause : output.causes_of_threads(machine_.party))
+    for (const endings::Cause& cause : output.causes_of_threads(machine_.party))
       say("a thread has died of " + reading::shown(cause.headline, 200), 0, cause.frames);
   }
 

@@ -1,6 +1,7 @@
 #include "sim/program/suite/test_cluster.h"
 
 #include "reports/words.h"
+#include "sim/program/cluster/end_rules.h"
 #include "sim/program/cluster/idle_server.h"
 #include "sim/program/simulated/breakpoints.h"
 #include "sim/program/simulated/disk_export.h"
@@ -69,13 +70,10 @@ class TestCluster final : public BlackBoxCluster, FormatFaults {
       return world.set_alarm(std::max(world.now(), machine_->next_at()), World::kStrangerAlarm);
     if (!options_.files_to.empty())
       export_changes(machine_->machine().disk, kind_.disk().end(), options_.files_to);
-    if (machine_->status() == 0) return;
-    Violated failed = machine_->status() ? machine_->failure(autopsy_) : hang(limit);
-    failed.check = reports::kTestCheck;
-    failed.at = world.now();
-    failed.anomaly = test_ + ": " + failed.anomaly;
-    failed.is_at_extreme_speed = speed_->extreme != nullptr;
-    checker().verdict().violate(std::move(failed));
+    if (!machine_->status())
+      violate(hang(limit));
+    else if (judge_end(machine_->process_end(), {}) == Judgement::violation)
+      violate(machine_->failures(autopsy_));
   }
   bool goes_on_at_end(const Aftermath& /*aftermath*/) override { return !machine_->status(); }
   bool can_be_forked() const override { return false; }
@@ -107,18 +105,34 @@ class TestCluster final : public BlackBoxCluster, FormatFaults {
     return std::max(machine_->kernel().calls, run().world->happenings()) > kMostEvents / 2;
   }
 
-  Violated hang(Duration limit) {
+  // The gravest comes first.
+  void violate(std::vector<FurtherFailure> failures) {
+    for (FurtherFailure& failure : failures) failure.anomaly.insert(0, test_ + ": ");
+    checker().verdict().violate({.check = std::string(reports::kTestCheck),
+                                 .clause = {},
+                                 .sentence = failures.front().sentence + machine_->gaps().caveat(),
+                                 .at = run().world->now(),
+                                 .anomaly = failures.front().anomaly,
+                                 .is_at_extreme_speed = speed_->extreme != nullptr,
+                                 .also = {failures.begin() + 1, failures.end()}});
+  }
+
+  std::vector<FurtherFailure> hang(Duration limit) {
     const bool is_deadlock = machine_->is_deadlocked(), is_busy = is_too_busy();
+    std::vector<FurtherFailure> failures = machine_->failed_checks();
     machine_->add_stacks(autopsy_);
-    Violated failed;
-    failed.anomaly = is_deadlock ? "deadlock" : "time limit";
     const std::string spent = is_busy ? reports::counted(kMostEvents / 2, "system call")
                                       : reports::virtual_time(limit.us()) + " of virtual time";
-    failed.sentence = is_deadlock ? "deadlock: all threads wait, and nothing will wake them"
-                                  : "it has not ended after " + spent;
-    failed.sentence += machine_->gaps().caveat();
-    if (is_deadlock || (options_.time_limit && !is_busy)) return failed;
-    CannotRun endless(failed.sentence + "; --time-limit sets a limit at which it fails");
+    const FurtherFailure hang =
+        is_deadlock
+            ? FurtherFailure{"deadlock", "deadlock: all threads wait, and nothing will wake them"}
+            : FurtherFailure{"time limit", "it has not ended after " + spent};
+    if (is_deadlock || (options_.time_limit && !is_busy)) {
+      failures.insert(failures.begin(), hang);
+      return failures;
+    }
+    CannotRun endless(hang.sentence + machine_->gaps().caveat() +
+                      "; --time-limit sets a limit at which it fails");
     endless.waits = autopsy_.waits;
     throw CannotRun(endless);
   }

@@ -7,7 +7,7 @@
 #include "sim/explain/needed_holds.h"
 #include "sim/json/wording.h"
 #include "sim/program/cpu/processor.h"
-#include "sim/program/output/last_words.h"
+#include "sim/program/output/output_tail.h"
 #include "sim/program/suite/test_cluster.h"
 #include "sim/run/cannot_run.h"
 #include "sim/run/run_again.h"

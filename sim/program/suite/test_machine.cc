@@ -1,19 +1,15 @@
 #include "sim/program/suite/test_machine.h"
 
-#include <sys/wait.h>
-
-#include <cstring>
+#include <csignal>
 #include <sstream>
 
 #include "reports/words.h"
-#include "sim/explain/crash_stack.h"
+#include "sim/endings/formats.h"
+#include "sim/endings/groups.h"
 #include "sim/json/wording.h"
 #include "sim/program/kernel/signals.h"
 #include "sim/program/kernel/unwinder.h"
-#include "sim/program/output/failed_tests.h"
-#include "sim/program/output/last_words.h"
 #include "sim/program/simulated/waits.h"
-#include "sim/program/suite/failed_assertion.h"
 #include "sim/run/cannot_run.h"
 
 namespace quorate::sim::program {
@@ -36,8 +32,8 @@ std::vector<std::string> excerpt_of(const Lines& lines, std::size_t line) {
 }
 
 void add_goroutines(const Lines& lines, Autopsy& to) {
-  std::map<std::string, std::pair<Cause, std::uint64_t>> groups;  // by state and stack
-  for (Cause& one : goroutines_in(lines)) {
+  std::map<std::string, std::pair<endings::Cause, std::uint64_t>> groups;  // by state and stack
+  for (endings::Cause& one : endings::goroutines_in(endings::Output(lines))) {
     std::erase_if(one.frames, [](const CodeAddress& code) {
       return is_in_runtime(code) || code.function.starts_with("created by ");
     });
@@ -49,6 +45,22 @@ void add_goroutines(const Lines& lines, Autopsy& to) {
     to.waits.push_back(
         {{reports::counted(group.second, "goroutine") + " [" + group.first.headline + ']'},
          group.first.frames});
+}
+
+FurtherFailure failure_of_test(const endings::LastWords& said, endings::Termination end,
+                               const std::vector<CodeAddress>& frames) {
+  FurtherFailure failure{endings::group_of_end(said, end, frames), said.quote};
+  if (said.cause && said.is_certain) {
+    if (!said.cause->source.empty())
+      failure = {said.cause->place(), said.cause->place() + ": " + said.cause->message};
+  } else if (end.signal != 0) {
+    failure.sentence = failure.anomaly + (said.message.empty() ? "" : ": " + said.message);
+  } else {
+    failure.sentence = "exit code " + std::to_string(end.exit_code) +
+                       (said.quote.empty() ? "" : ": " + said.quote);
+  }
+  failure.sentence = reading::shown(failure.sentence, kLongestOutputLine);
+  return failure;
 }
 
 // Go's monitor wakes up once a minute, even in a deadlock.
@@ -101,37 +113,51 @@ Lines TestMachine::lines(bool hides_values) const {
   return all;
 }
 
-Violated TestMachine::failure(Autopsy& autopsy) const {
-  const Lines all = lines();
-  LastWords last;
-  for (const std::string& line : all) last.hear(exit_.name, line);
-  Violated failed;
-  std::size_t line = all.size();
-  autopsy.crash_stack = exit_.crash.frames;
-  if (const std::optional<FailedAssertion> assertion = failed_assertion_in(all, test_.folder)) {
-    failed.sentence = assertion->place + ": " + assertion->message;
-    failed.anomaly = assertion->place;
-    line = assertion->line;
-  } else if (const auto tests = failed_tests_in(all);
-             !tests.empty() && test_.framework == nullptr && !tests.begin()->second.empty()) {
-    failed.sentence = tests.begin()->first + ": " + tests.begin()->second;
-  } else if (const std::optional<Cause> cause = last.cause()) {
-    failed.sentence = cause->headline;
-    if (!cause->frames.empty()) autopsy.crash_stack = cause->frames;
-    if (goroutines_in(all).size() > 1) add_goroutines(all, autopsy);
-    line = std::ranges::find(all, cause->headline) - all.begin();
-  } else if (!WIFEXITED(exit_.status)) {
-    failed.sentence = failed.anomaly =
-        crash_group(::strsignal(WTERMSIG(exit_.status)), exit_.crash.frames, 1);
-  } else {
-    failed.anomaly = "exit code " + std::to_string(WEXITSTATUS(exit_.status));
-    failed.sentence = failed.anomaly + (all.empty() ? "" : ": " + last.text());
-    if (!all.empty()) failed.anomaly += ": " + without_numbers(last.text());
+ProcessEnd TestMachine::process_end() const { return {Owner::test, ending_of(exit_, {})}; }
+
+std::vector<FurtherFailure> TestMachine::named(const endings::Causes& checks) const {
+  std::vector<FurtherFailure> failures;
+  for (const endings::Cause& check : checks) {
+    // A test that runs alone has its name already.
+    const bool is_named = test_.framework != nullptr && check.test.find('/') == std::string::npos;
+    const std::string part = is_named ? "" : check.test;
+    FurtherFailure failure{
+        (part.empty() ? "" : part + ": ") +
+            (check.source.empty() ? endings::without_numbers(check.message) : check.place()),
+        reading::shown(check.place() + check.headline.substr(check.source.size()),
+                       kLongestOutputLine) +
+            (part.empty() ? "" : " (in " + reading::shown(part, kLongestOutputLine) + ')')};
+    if (std::ranges::count(failures, failure.anomaly, &FurtherFailure::anomaly) == 0)
+      failures.push_back(std::move(failure));
   }
-  if (failed.anomaly.empty()) failed.anomaly = crash_group(failed.sentence, autopsy.crash_stack, 1);
-  failed.sentence = reading::shown(failed.sentence, kLongestOutputLine) + gaps().caveat();
+  return failures;
+}
+
+std::vector<FurtherFailure> TestMachine::failed_checks() const {
+  const Lines all = lines();
+  return named(endings::failed_checks_in(endings::Output(all, test_.folder)));
+}
+
+std::vector<FurtherFailure> TestMachine::failures(Autopsy& autopsy) const {
+  const Lines all = lines();
+  const endings::Output output(all, test_.folder);
+  const endings::Termination end = termination_of(exit_);
+  const endings::LastWords said = endings::last_words(output, end, endings::Speaker::test);
+  std::vector<FurtherFailure> failures = named(said.failed_checks);
+  std::size_t line = all.size();
+  if (end.signal != 0) autopsy.crash_stack = exit_.crash.frames;
+  if (said.are_checks_all) {
+    line = said.failed_checks.front().line;
+  } else {
+    failures.insert(failures.begin(), failure_of_test(said, end, exit_.crash.frames));
+    if (said.cause && said.is_certain) {
+      line = said.cause->line;
+      if (!said.cause->frames.empty()) autopsy.crash_stack = said.cause->frames;
+      if (endings::goroutines_in(output).size() > 1) add_goroutines(all, autopsy);
+    }
+  }
   autopsy.output = excerpt_of(all, line);
-  return failed;
+  return failures;
 }
 
 bool TestMachine::is_deadlocked() {

@@ -3,6 +3,7 @@
 
 #include "sim/check/verdict.h"
 #include "sim/program/lone_machine.h"
+#include "sim/program/output/ending.h"
 #include "sim/program/suite/test_command.h"
 #include "sim/run/autopsy.h"
 
@@ -35,9 +36,12 @@ class TestMachine final : public LoneMachine {
   // The last of its output.
   Lines lines(bool hides_values = true) const;
   bool has_printed(std::string_view text) const { return output_.find(text) != output_.npos; }
-  // Of a command that has failed. Sets the sentence and the anomaly.
-  Violated failure(Autopsy& autopsy) const;
-  // Of a command that has not ended.
+  // Of a command that has ended.
+  ProcessEnd process_end() const;
+  // Of a command that has failed: at least one, and the gravest first.
+  std::vector<FurtherFailure> failures(Autopsy& autopsy) const;
+  // These two are of a command that has not ended.
+  std::vector<FurtherFailure> failed_checks() const;
   bool is_deadlocked();
   // Adds all stacks. Go programs end by that, as they are made to print their goroutines.
   void add_stacks(Autopsy& to);
@@ -52,6 +56,7 @@ class TestMachine final : public LoneMachine {
 
  private:
   void hear(std::string_view bytes) override;
+  std::vector<FurtherFailure> named(const endings::Causes& checks) const;
 
   const TestCommand& test_;
   Duration name_time_, sync_time_, loopback_delay_, wall_step_;

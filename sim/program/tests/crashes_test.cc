@@ -2,7 +2,6 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
-#include "sim/program/output/last_words.h"
 #include "sim/program/tests/programs_fixture.h"
 
 namespace crashes_test {
@@ -101,15 +100,16 @@ void check_reports_of_known(FiveBugs& programs) {
 
 TEST_CASE("crashes: five bugs make five groups, and only one that is not known fails the sweep") {
   FiveBugs programs;
-  const std::set<std::string> five{"Aborted, in merge, called by misbehave",
-                                   "Segmentation fault, in trim, called by misbehave",
-                                   "a stale read", "a value that nobody wrote", "node.c:42"};
+  const std::set<std::string> five{"node (node): Aborted, in merge, called by misbehave",
+                                   "node (node): Segmentation fault, in trim, called by misbehave",
+                                   "node (node): node.c:42: Assertion `way == * failed.",
+                                   "a stale read", "a value that nobody wrote"};
   CHECK(Json(places_of(programs.sweep(1), false)) == Json(five));
   const std::string mark = R"(sed -i 's/"known": false/"known": true/' )";
   REQUIRE(programs.run(mark + "$(grep -L 'in merge' kept/*)") == 0);
   const Json second = programs.sweep(1);
   CHECK(places_of(second, false) ==
-        std::set<std::string>{"Aborted, in merge, called by misbehave"});
+        std::set<std::string>{"node (node): Aborted, in merge, called by misbehave"});
   CHECK(places_of(second, true).size() == 4);
   check_reports_of_known(programs);
 
@@ -126,16 +126,30 @@ TEST_CASE("crashes: five bugs make five groups, and only one that is not known f
   CHECK(programs.says("no longer occurs"));
 }
 
-TEST_CASE("crashes: a group has no numbers, and only the program's own functions") {
-  using quorate::sim::program::crash_group;
-  CHECK(crash_group("panic: index [17] 0xc0 out of range for node-2",
-                    {{.file = "/a", .function = "runtime.gopanic"},
-                     {.file = "/a", .function = "log.Panicf"},
-                     {.file = "/a", .function = "main.load"},
-                     {.file = "/a", .address = 0x1f},
-                     {.file = "/a", .function = "main.main"}},
-                    2) == "panic: index * out of range for *, in main.load, called by a+0x1f");
-  CHECK(crash_group("a: log.c:17: load: Assertion `n' failed.", {}, 1).empty());
+TEST_CASE("crashes: exits without a message are told apart by their functions, not by the log") {
+  Programs programs;
+  programs.write("node.c", Programs::kStore + std::string(R"(
+    #include <sys/random.h>
+    void load(void) { exit(1); }
+    void elect(void) { exit(1); }
+    void* give_up(void* unused) {
+      const char* const news[] = {"compacts", "panic: a peer is slow", "WARN can't sync", "idle"};
+      unsigned char way;
+      while (!*values[1]) usleep(100);
+      usleep(30000), getrandom(&way, 1, 0);
+      fprintf(stderr, "%s\n%s\n%s\n", news[way % 4], "INFO a tick", news[way % 4]);
+      way / 4 % 2 ? load() : elect();
+    }
+    int main(void) { pthread_create(&(pthread_t){0}, 0, give_up, 0), serve(); })"));
+  programs.compile("node", "node.c", "-g");
+  programs.write("system.json",
+                 R"({"nodes": 1, "run": "./node", "client": "resp://{address}:6379"})");
+  programs.write("s.json", R"({"about": "A test.", "workload": {"clients": 1, "keys": 1,
+                               "writes": 30, "think_us": 2000}})");
+  CHECK(programs.run("$Q sweep s.json --system system.json --seeds 20 --keep-going --json") == 1);
+  CHECK(Json(places_of(Json::parse(programs.out), false)) ==
+        Json{"node (node): exit code 1, in elect, called by give_up",
+             "node (node): exit code 1, in load, called by give_up"});
 }
 
 TEST_CASE("crashes: C, by the first fault, also behind a handler or a shell") {

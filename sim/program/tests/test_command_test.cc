@@ -12,6 +12,11 @@ struct Suite : Programs {
     return "$Q run " + options + out.substr(at, out.find('\n', at) - at);
   }
   bool mentions(const std::string& part) const { return (out + err).find(part) != out.npos; }
+  // Sweeps with the failures that have been found so far as known ones.
+  int sweep_after_known(const std::string& arguments) {
+    run(R"(sed -i 's/"known": false/"known": true/' kept/*)");
+    return sweep("--failures kept " + arguments);
+  }
   void compile_race() {
     write("race.c", R"(#include <assert.h>
       #include <pthread.h>
@@ -84,6 +89,39 @@ TEST_CASE_FIXTURE(Suite,
   compile_main("");
   CHECK(sweep(keeping) == 0);
   CHECK(says("fixed"));
+}
+
+TEST_CASE_FIXTURE(Suite, "test: a harmless error in the log names no failure") {
+  const std::string flake = R"(fputs("net.c:40: ERROR: connection refused, retrying\n", stderr);
+    if (time(0) % 4 == 0) return fputs("the old flake\n", stderr), 1;)";
+  compile_main(flake);
+  CHECK(sweep("--seeds 30 --failures kept -- ./node") == 1);
+  CHECK(says("seeds fail: exit code 1: the old flake\n"));
+  CHECK(sweep_after_known("--seeds 30 -- ./node") == 0);
+  compile_main(flake + "if (time(0) % 4 == 1) *(volatile int*)0 = 1;");
+  CHECK(sweep_after_known("--seeds 30 -- ./node") == 1);
+  CHECK(says("Segmentation fault, in main"));
+}
+
+TEST_CASE_FIXTURE(Suite, "test: a known check hides no other check, and no way of ending") {
+  const std::string check = R"(setbuf(stdout, 0);
+    if (time(0) % 2) return 0;
+    puts("a.cc:3: Failure\na typo\n");)",
+                    summary = R"(return puts(" 1 FAILED TEST"), 1;)";
+  compile_main(check + summary);
+  CHECK(sweep("--seeds 8 --failures kept -- ./node") == 1);
+  CHECK(sweep_after_known("--seeds 8 -- ./node") == 0);
+  run("cp -r kept first");
+  for (const auto& [code, words] : std::map<std::string, std::string>{
+           {R"(puts("a.cc:4: Failure\nmoney is lost\n");)", "a.cc:4: money is lost"},
+           {"*(volatile int*)0 = 1;", "Segmentation fault, in main"},
+           {"pause();", "deadlock"},
+           {R"(puts("no database"), exit(1);)", "exit code 1: no database"}}) {
+    compile_main(check + code + summary);
+    run("rm -r kept; cp -r first kept");
+    CHECK_MESSAGE(sweep("--seeds 8 --failures kept -- ./node") == 1, code);
+    CHECK(says(words));
+  }
 }
 
 TEST_CASE_FIXTURE(Suite, "test: what needs only an extreme speed is listed apart") {
@@ -193,7 +231,7 @@ TEST_CASE_FIXTURE(Suite, "test: go test, with coverage, subtests and goroutines"
   CHECK(text_of("profile").ends_with(" 1 1\n"));
   const std::string kept = " -- quorate/*/sums.test";
   CHECK(sweep("--seeds 2" + kept) == 1);
-  CHECK(says("TestParts   fails with every seed (2): sum_test.go:8: wrong sum"));
+  CHECK(says("TestParts   fails with every seed (2): sum_test.go:8: wrong sum (in TestParts/b)"));
   CHECK(says("sums.TestStuck at sum_test.go:4"));
   CHECK(run("$Q run --test TestStuck --time-limit 1s" + kept + " -test.timeout 1h") == 1);
   CHECK(says("1 goroutine [select (no cases)]"));

@@ -13,4 +13,7 @@ struct CodeAddress {
   std::string place = {};     // "log.go:12"; if it is known, addr2line is not asked
 };
 
+// Whether it is in the libraries of C and C++, or in the runtime of Go.
+bool is_in_runtime(const CodeAddress& code);
+
 }  // namespace quorate::sim

@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-namespace quorate::sim {
+namespace quorate::reports {
 
 // - RESP: `SET k1 a`, `-ERR no`.
 // - HTTP: the method and path, or the status, and then the body.
@@ -20,4 +20,4 @@ std::string log_label(std::string_view line);
 // Without a time at its beginning, or a date and time near it.
 std::string without_timestamp(std::string line);
 
-}  // namespace quorate::sim
+}  // namespace quorate::reports

@@ -1,4 +1,4 @@
-#include "sim/run/labels.h"
+#include "reports/labels.h"
 
 #include <regex.h>
 
@@ -8,14 +8,14 @@
 #include "reports/words.h"
 #include "sim/json/wording.h"
 
-namespace quorate::sim {
+namespace quorate::reports {
 
 namespace {
 
 constexpr std::size_t kMostLabelled = 4000;  // bytes
 
 bool is_printable(char c) { return c >= ' ' && c <= '~'; }
-bool is_among(std::string_view word, const reading::Words& words) {
+bool is_among(std::string_view word, const sim::reading::Words& words) {
   return std::ranges::count(words, word) > 0;
 }
 void add_word(std::string& to, std::string_view word) {
@@ -32,9 +32,10 @@ std::string_view take_string(std::string_view& text) {
 }
 
 // No parser, since the text may be cut anywhere.
-std::string json_label(std::string_view text, const reading::Words& left_out) {
-  const reading::Words naming{"level", "severity", "msg",     "message", "type",   "t",    "kind",
-                              "op",    "cmd",      "command", "method",  "action", "event"};
+std::string json_label(std::string_view text, const sim::reading::Words& left_out) {
+  const sim::reading::Words naming{"level",  "severity", "msg",  "message", "type",
+                                   "t",      "kind",     "op",   "cmd",     "command",
+                                   "method", "action",   "event"};
   std::string names, rest;
   std::string_view key;
   while (!text.empty()) {
@@ -65,7 +66,7 @@ std::string json_label(std::string_view text, const reading::Words& left_out) {
 
 std::string binary_label(std::string_view bytes, std::size_t size) {
   constexpr std::size_t kFewBytes = 20, kShortestText = 4;
-  if (size <= kFewBytes) return reading::spelled_out(bytes);
+  if (size <= kFewBytes) return sim::reading::spelled_out(bytes);
   std::string texts;
   while (!bytes.empty()) {
     const auto length =
@@ -164,4 +165,4 @@ std::string without_timestamp(std::string line) {
   return line.replace(begin, rest - begin, begin == 0 || line[begin - 1] == ' ' ? "" : " ");
 }
 
-}  // namespace quorate::sim
+}  // namespace quorate::reports

@@ -1,9 +1,9 @@
 // The labels of messages and log lines.
-#include "sim/run/labels.h"
+#include "reports/labels.h"
 
 #include <doctest/doctest.h>
 
-using namespace quorate::sim;
+using namespace quorate::reports;
 using namespace std::string_literals;
 
 TEST_CASE("labels: JSON begins with what names it, wherever that stands, and however it is cut") {

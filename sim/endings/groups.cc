@@ -1,0 +1,65 @@
+#include "sim/endings/groups.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "reports/words.h"
+#include "sim/endings/formats.h"
+
+namespace quorate::sim::endings {
+
+namespace {
+
+// False for a frame that only reports the crash, such as that of abort().
+bool is_own_frame(const CodeAddress& frame) {
+  for (const Format& format : formats())
+    for (const std::string_view reporter : format.reporters)
+      if (frame.function.starts_with(reporter)) return false;
+  return !(frame.file + frame.place).empty() && !is_in_runtime(frame) &&
+         !has_any(frame.function, {"Panic", "panic", "Fatal"});
+}
+
+// A real run has another date than a simulated one, and so has a clock that was set back.
+bool is_part_of_date(std::string_view word) {
+  constexpr std::string_view kNames =
+      " Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec Mon Tue Wed Thu Fri Sat Sun ";
+  if (word.starts_with('[')) word.remove_prefix(1);
+  return word.size() == 3 && has_any(kNames, {' ' + std::string(word) + ' '});
+}
+
+}  // namespace
+
+std::string without_numbers(std::string_view text) {
+  constexpr std::size_t kLongest = 120;
+  std::string group;
+  while (group.size() < kLongest && !(text = trimmed(text)).empty()) {
+    std::string_view word = text.substr(0, text.find_first_of(" \t\r"));
+    text.remove_prefix(word.size());
+    if (word.find_first_of("0123456789") != word.npos || is_part_of_date(word)) word = "*";
+    if (word != "*" || !group.ends_with('*')) group.append(group.empty() ? "" : " ").append(word);
+  }
+  return group;
+}
+
+std::string in_functions(const std::vector<CodeAddress>& frames, std::size_t count) {
+  std::string words;
+  for (const CodeAddress& frame : frames) {
+    if (!is_own_frame(frame)) continue;
+    if (count-- == 0) break;
+    words += (words.empty() ? ", in " : ", called by ") +
+             (frame.function.empty()
+                  ? without_folder(frame.file) + '+' + reports::hex_offset(frame.address)
+                  : frame.function);
+  }
+  return words;
+}
+
+std::string group_of(const Cause& cause, const std::vector<CodeAddress>& frames) {
+  // The source alone may be that of a wrapper, which all assertions share.
+  if (!cause.source.empty()) return cause.place() + ": " + without_numbers(cause.message);
+  const std::string source = source_in(cause.headline), text = without_numbers(cause.headline);
+  if (!source.empty()) return without_folder(source) + ": " + text;
+  return text + in_functions(cause.frames.empty() ? frames : cause.frames, 1);
+}
+
+}  // namespace quorate::sim::endings

@@ -1,0 +1,181 @@
+#include "sim/endings/last_words.h"
+
+#include <algorithm>
+#include <csignal>
+#include <cstring>
+#include <map>
+#include <set>
+
+#include "reports/labels.h"
+#include "sim/endings/formats.h"
+#include "sim/endings/groups.h"
+#include "sim/endings/log_lines.h"
+
+namespace quorate::sim::endings {
+
+namespace {
+
+// A process that has printed more lines than that after a report has survived it.
+constexpr std::size_t kLongestShutdown = 12;
+
+// The last lines that may be a reason to end, as opposed to the chatter of a running program.
+class FinalLines {
+ public:
+  // The program has outlived all lines before `begin`.
+  FinalLines(const Output& output, std::size_t begin, Speaker speaker)
+      : output_(output), speaker_(speaker) {
+    constexpr std::size_t kFewLines = 5;  // other threads may still log after the reason
+    const std::set<std::string> chatter = recurring_lines();
+    for (std::size_t at = output.size(), seen = 0; at-- > begin && seen < kFewLines;) {
+      if (is_blank(at) || is_farewell(output[at])) continue;
+      ++seen;
+      if (!is_routine(output[at]) && !chatter.contains(shape_of(at))) lines_.push_back(at);
+    }
+  }
+
+  // Among the lines from that one on: the last, after the error that it may only conclude.
+  std::string message(std::size_t from = 0) const {
+    if (lines_.empty() || lines_.front() < from) return {};
+    const auto error = std::ranges::find_if(
+        lines_, [&](std::size_t at) { return at >= from && tells_of_error(output_[at]); });
+    if (error == lines_.end()) return speaker_ == Speaker::test ? label(lines_.front()) : "";
+    return label(*error) + (error == lines_.begin() ? "" : "; " + label(lines_.front()));
+  }
+
+  std::string last_line() const {
+    for (std::size_t at = output_.size(); at-- > 0;)
+      if (!is_blank(at)) return label(at);
+    return {};
+  }
+
+ private:
+  bool is_blank(std::size_t at) const {
+    return output_[at].find_first_not_of("=- \t\r") == std::string_view::npos;
+  }
+  std::string label(std::size_t at) const {
+    return reports::without_timestamp(reports::log_label(trimmed(output_[at])));
+  }
+  std::string shape_of(std::size_t at) const {
+    return without_numbers(reports::log_label(output_[at]));
+  }
+
+  // Those that have come again after other lines: the program has outlived them before.
+  std::set<std::string> recurring_lines() const {
+    constexpr std::size_t kRemembered = 200;  // lines
+    std::set<std::string> seen, recurring;
+    std::string previous;
+    for (std::size_t at = output_.size() - std::min(output_.size(), kRemembered);
+         at < output_.size(); ++at) {
+      if (is_blank(at)) continue;
+      std::string shape = shape_of(at);
+      if (shape != previous && !seen.insert(shape).second) recurring.insert(shape);
+      previous = std::move(shape);
+    }
+    return recurring;
+  }
+
+  const Output& output_;
+  Speaker speaker_;
+  std::vector<std::size_t> lines_;  // the last first
+};
+
+Causes distinct_checks(const Causes& causes) {
+  // A loop may fail a check a million times, each time with other words.
+  constexpr std::size_t kMostWordings = 3;
+  Causes checks;
+  std::map<std::pair<std::string, std::string>, std::set<std::string>> seen;  // by test and source
+  for (const Cause& cause : causes) {
+    if (cause.kind != Cause::Kind::failed_check) continue;
+    std::set<std::string>& messages = seen[{cause.test, cause.source}];
+    if (messages.size() < kMostWordings && messages.insert(without_numbers(cause.message)).second)
+      checks.push_back(cause);
+  }
+  return checks;
+}
+
+// A signal admits only a report that explains this very signal.
+bool is_admitted(const Cause& cause, Termination end) {
+  if (is_wild(end.signal))
+    return end.signal != SIGPIPE && cause.kind == Cause::Kind::memory_fault &&
+           cause.certainty == Certainty::certain;
+  return end.signal == 0 ? end.exit_code != 0 : fits(cause, end);
+}
+
+void find_cause(const Causes& crashes, const Output& output, const FinalLines& final_lines,
+                Termination end, LastWords& words) {
+  for (auto cause = crashes.rbegin(); cause != crashes.rend(); ++cause) {
+    if (!is_admitted(*cause, end)) continue;
+    const bool is_near = cause->end + kLongestShutdown >= output.size();
+    const bool is_last = is_near && final_lines.message(cause->end).empty();
+    const bool is_fit = fits(*cause, end);
+    switch (cause->certainty) {
+      case Certainty::certain: words.is_certain = is_fit || is_last; break;
+      case Certainty::likely: words.is_certain = is_last; break;
+      case Certainty::possible: words.is_certain = is_fit && is_last; break;
+    }
+    if (words.is_certain || (is_near && !words.cause)) words.cause = *cause;
+    if (words.is_certain) return;
+  }
+}
+
+}  // namespace
+
+bool is_wild(int signal) {
+  return signal == SIGSEGV || signal == SIGBUS || signal == SIGFPE || signal == SIGPIPE;
+}
+
+bool is_abort(int signal) { return signal == SIGABRT || signal == SIGILL || signal == SIGTRAP; }
+
+bool fits(const Cause& cause, Termination end) {
+  if (is_abort(end.signal) || (is_wild(end.signal) && end.exit_code == 0)) return cause.may_abort;
+  return end.exit_code != 0 && (end.signal == 0 || is_wild(end.signal)) &&
+         (cause.exit_code == end.exit_code || cause.exit_code == kAnyExitCode);
+}
+
+Causes failed_checks_in(const Output& output) { return distinct_checks(causes_in(output)); }
+
+LastWords last_words(const Output& output, Termination end, Speaker speaker) {
+  Causes crashes = causes_in(output);
+  LastWords words{.failed_checks = distinct_checks(crashes)};
+  std::optional<std::size_t> summary;  // of the last failed check
+  for (const Cause& cause : crashes)
+    if (cause.kind == Cause::Kind::failed_check) summary = cause.summary;
+  // A framework that has summed up its tests has caught their panics and exceptions.
+  std::erase_if(crashes, [&](const Cause& cause) {
+    const bool is_check = std::ranges::count(words.failed_checks, cause.line, &Cause::line) > 0;
+    return cause.kind == Cause::Kind::failed_check ||
+           (summary > cause.line && (is_check || cause.certainty != Certainty::certain));
+  });
+  std::size_t outlived = 0;  // the end of the last exception that was logged as a warning
+  for (const Cause& crash : crashes)
+    if (crash.certainty == Certainty::possible && !crash.frames.empty()) outlived = crash.end;
+  const FinalLines final_lines(output, outlived, speaker);
+  find_cause(crashes, output, final_lines, end, words);
+  words.are_checks_all = summary && end.signal == 0 && end.exit_code != 0 && !words.is_certain;
+  if (words.is_certain) {
+    words.quote = words.cause->headline;
+    return words;
+  }
+  words.quote =
+      final_lines.message(words.failed_checks.empty() ? 0 : words.failed_checks.back().end);
+  if (end.signal == 0 ? end.exit_code != 0 : is_abort(end.signal)) words.message = words.quote;
+  if (words.cause && !has_any(words.quote, {words.cause->headline}))
+    words.quote += (words.quote.empty() ? "" : "; before that: ") + words.cause->headline;
+  if (words.quote.empty()) words.quote = final_lines.last_line();
+  return words;
+}
+
+std::string group_of_end(const LastWords& words, Termination end,
+                         const std::vector<CodeAddress>& frames) {
+  if (words.cause && words.is_certain)
+    return group_of(*words.cause, end.signal != 0 ? frames : std::vector<CodeAddress>());
+  if (end.signal != 0) return ::strsignal(end.signal) + in_functions(frames, kFunctionsOfGroup);
+  const std::string code = "exit code " + std::to_string(end.exit_code);
+  if (!words.message.empty()) return code + ": " + without_numbers(words.message);
+  // An address would change with each build.
+  std::vector<CodeAddress> named = frames;
+  std::erase_if(named, [](const CodeAddress& frame) { return frame.function.empty(); });
+  return code + in_functions(named, kFunctionsOfGroup);
+}
+
+}  // namespace quorate::sim::endings

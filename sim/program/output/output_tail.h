@@ -1,0 +1,20 @@
+// The last few lines of all processes of a machine, for a complaint where there is no trace.
+#pragma once
+
+#include <deque>
+#include <string>
+#include <string_view>
+
+namespace quorate::sim::program {
+
+class OutputTail {
+ public:
+  void hear(std::string_view process, std::string_view line);
+  // Each line is indented, and follows a line break.
+  std::string text() const;
+
+ private:
+  std::deque<std::string> lines_;
+};
+
+}  // namespace quorate::sim::program
