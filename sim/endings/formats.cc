@@ -19,10 +19,10 @@ std::span<const Format> formats() {
       {"sanitizers", read_sanitizers},
       // Test frameworks.
       {"cargo_test", read_cargo_test, {}, {"error: test failed, to rerun"}},
-      {"catch2", read_catch2},
-      {"doctest", read_doctest},
+      {"catch2", read_catch2, {"Catch::"}},
+      {"doctest", read_doctest, {"doctest::"}},
       {"go_test", read_go_test, {"testing."}, {"FAIL\t"}},
-      {"googletest", read_googletest},
+      {"googletest", read_googletest, {"testing::", "void testing::", "bool testing::"}},
       {"junit", read_junit, {"org.junit."}},
       {"pytest", read_pytest},
       {"tap", read_tap},

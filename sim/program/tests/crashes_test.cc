@@ -123,7 +123,7 @@ TEST_CASE("crashes: five bugs make five groups, and only one that is not known f
               "sed -i 's|./node|./node fixed|' system.json && rm $(grep -L 'in merge' kept/*)") ==
           0);
   CHECK(programs.run(FiveBugs::kSweep) == 0);
-  CHECK(programs.says("no longer occurs"));
+  CHECK(programs.says("known, but it no longer"));
 }
 
 TEST_CASE("crashes: exits without a message are told apart by their functions, not by the log") {
