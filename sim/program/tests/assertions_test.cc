@@ -36,7 +36,7 @@ class Asserting : public Programs {
                           line_of("reachability", "a node starts", "m") + '\n');
     write("met", line_of("reachability", "a node starts", "chm") + '\n');
   }
-  void write_system(const std::string& script, const std::string& keys = R"("finally": "true")") {
+  void write_system(const std::string& script, const std::string& keys = kKnocks) {
     write("node.sh", "cd \"$1\"; OUT=$ANTITHESIS_OUTPUT_DIR/sdk.jsonl\n" + script + "\nsleep 999");
     write("system.json", R"({"nodes": 1, "run": "sh ./node.sh {here}", )" + keys + '}');
   }
@@ -135,8 +135,7 @@ TEST_CASE_FIXTURE(Asserting, "assertions: any command may assert, also before ti
     CHECK(sweep() == 1);
     CHECK(says("an assertion fails: the log grows"));
   }
-  write_system("cat failed >$OUT",
-               R"("finally": "true", "env": {"ANTITHESIS_OUTPUT_DIR": "/tmp"})");
+  write_system("cat failed >$OUT", kKnocks + R"(, "env": {"ANTITHESIS_OUTPUT_DIR": "/tmp"})");
   CHECK(sweep() == 0);
 }
 

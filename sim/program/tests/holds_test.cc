@@ -7,7 +7,7 @@ namespace holds_test {
 
 struct Racer : Programs {
   void run_as(const std::string& command, const std::string& keys = R"("nodes": 1)") {
-    write("system.json", R"({"finally": "true", "run": ")" + command + "\", " + keys + '}');
+    write("system.json", '{' + kKnocks + R"(, "run": ")" + command + "\", " + keys + '}');
   }
   void draw(const std::string& fault, const std::string& sites) {
     write("s.json", R"({"about": "Drawn holds.", "random_faults": {")" + fault +

@@ -27,7 +27,8 @@ void make_nodes(Programs& programs, const std::string& answer, const std::string
       else if (*value) reply("200 OK"), usleep(2000), dprintf(client, "%s\n", value);
       else reply("404 Not Found");
     })");
-  programs.write("system.json", R"({"run": "./node {id}", )" + std::string(kClient) + keys + '}');
+  programs.write("system.json", R"({"run": "./node {id}", "max_value_bytes": 16, )" +
+                                    std::string(kClient) + keys + '}');
 }
 
 TEST_CASE("http: a sweep follows redirects to the leader, and finds a follower that reads itself") {

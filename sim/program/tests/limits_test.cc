@@ -57,7 +57,7 @@ TEST_CASE("limits: the warm-up and the run each have max_calls, which the messag
       "for (int n = 0; n < 4000; ++n) umask(time(0)), n == 2000 && usleep(20000); pause();");
   const auto sweep = [&](const std::string& keys) {
     programs.write("system.json",
-                   R"({"nodes": 1, "run": "./node", "finally": "true", )" + keys + '}');
+                   R"({"nodes": 1, "run": "./node", )" + Programs::kKnocks + ',' + keys + '}');
     return programs.run("$Q sweep calm --system system.json --seeds 1");
   };
   CHECK(sweep(R"("max_calls": 3000)") == 4);

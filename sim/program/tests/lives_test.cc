@@ -53,14 +53,16 @@ TEST_CASE("damage: a node of the minority finds its file damaged, and may then e
   for (const auto& [fault, found] :
        {std::pair{R"("damage_disk")", "whole, no zeros, 1 others"},
         {R"("damage_disk", "how": "zeros")", "whole, many zeros, 0 others"},
-        {R"("damage_disk", "how": "tail")", "short, no zeros, 0 others"},
-        {R"("wipe_disk")", "starts with `join`"}}) {
+        {R"("damage_disk", "how": "tail")", "short, no zeros, 0 others"}}) {
     CHECK(replay(programs, at_restart("node-2", fault) + ',' + at_restart("node-3", fault, 200)) ==
           0);
     CHECK(programs.says(found));
     CHECK(programs.says("node on node-2 was ended by signal 11"));
     CHECK(lacks(programs, "node on node-3 was ended"));
   }
+  // An empty disk is no damaged one.
+  CHECK(replay(programs, at_restart("node-2", R"("wipe_disk")")) == 1);
+  CHECK((programs.says("starts with `join`") && programs.says("was ended by signal 11")));
 }
 
 TEST_CASE("damage: a read and a write get EIO") {
@@ -165,7 +167,7 @@ TEST_CASE("members: a removal that has failed shuts nothing down, but its node n
   CHECK(lacks(programs, "has left"));
 }
 
-TEST_CASE("members: a spare may give up, but not once it is a voter that has answered") {
+TEST_CASE("members: a spare may give up, but not for ever once it is a voter") {
   Programs programs;
   const auto verdict = [&](const std::string& gives_up, const std::string& add) {
     make_system(programs, "if (*argv[1] == 'j') " + gives_up, "");
@@ -178,9 +180,10 @@ TEST_CASE("members: a spare may give up, but not once it is a voter that has ans
     return programs.run_without_reads("$Q sweep s.json system.json --seeds 4");
   };
   const std::string later = "signal(SIGALRM, end), alarm(2)";
-  CHECK(verdict("exit(1)", "true") == 0);
-  CHECK(lacks(programs, "has never succeeded"));
+  CHECK(verdict("exit(1)", "false") == 0);
   CHECK(programs.says("no spare has ever stayed up"));
+  CHECK(verdict("exit(1)", "true") == 1);
+  CHECK(programs.says("node-2 keeps ending"));
   CHECK(verdict(later, "false") == 0);
   CHECK(lacks(programs, "no spare has ever stayed up"));
   CHECK(programs.says(R"(the action "add": it has never succeeded)"));

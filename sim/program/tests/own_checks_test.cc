@@ -179,18 +179,25 @@ TEST_CASE_FIXTURE(Own, "own checks: `finally` follows a client's requests, in a 
   CHECK(text_of("run.svg").find(">client-2<") != std::string::npos);
 }
 
-TEST_CASE_FIXTURE(Own, "own checks: the end is not judged if a fault excuses it") {
+TEST_CASE_FIXTURE(
+    Own, "own checks: the end is judged if the promises allow it, and again after a late fault") {
   const std::string gone = R"({"at_ms": 10, "fault": "crash", "node": "node-2"})";
   const std::string keys = R"("finally": "false", "agree": "false", "promises": )";
-  CHECK(replay(keys + R"("survives_minority")", gone) == 0);
+  CHECK(replay(R"("agree": "false", "promises": "survives_minority")", gone) == 0);
   CHECK(says("too few nodes were left to recover"));
   CHECK(replay(keys + R"("serves_without_minority")", gone) == 1);
 
-  CHECK(replay(R"("run": "sh -c 'sleep 3; echo >file; sleep 999'",
-                  "finally": "sh -c 'sleep 2; false'")",
-               R"({"fault": "crash", "node": "node-1", "after": {"node": "node-1", "did": "append"},
-                   "restart_after_ms": 9})") == 0);
-  CHECK(says("a late fault struck while `finally` ran"));
+  // Its first start has the id 1.
+  const auto with_finally = [this](const std::string& test) {
+    return replay(R"("run": "sh -c 'sleep 3; echo >file; sleep 999'",
+                     "finally": "sh -c 'sleep 2; [ )" +
+                      test + R"( ]'")",
+                  R"({"fault": "crash", "node": "node-1", "restart_after_ms": 9,
+                      "after": {"node": "node-1", "did": "append"}})");
+  };
+  CHECK(with_finally("{id} = 1") == 1);
+  CHECK(with_finally("{id} != 1") == 0);
+  CHECK(says("a late fault struck while `finally` ran, so it was run again"));
 }
 
 TEST_CASE_FIXTURE(Own, "own checks: a node whose disk has failed is restarted before the end") {

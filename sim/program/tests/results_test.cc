@@ -59,7 +59,7 @@ TEST_CASE_FIXTURE(Programs, "results: a failed test that commit 0f74f2e has kept
 }
 
 TEST_CASE_FIXTURE(Programs, "results: a sweep that can't start leaves no earlier pass behind") {
-  write("system.json", R"({"nodes": 1, "run": "sleep 99", "finally": "true"})");
+  write("system.json", R"({"nodes": 1, "run": "sleep 99", )" + kKnocks + '}');
   REQUIRE(run("cp /bin/true program") == 0);
   const std::string reports = " --junit junit --sarif sarif";
   const std::string options = " --seeds 1 --jobs 1 --results r" + reports;
@@ -91,9 +91,10 @@ TEST_CASE_FIXTURE(Programs, "results: merge refuses shards of tests with differe
 
 TEST_CASE_FIXTURE(Programs, "results: merge joins the shards of one system, from any folder") {
   run("mkdir there");
-  write("a.json", R"({"nodes": 1, "run": "sleep 99", "finally": "ls )" + path().string() + "\"}");
-  write("there/b.json", R"({"finally": "ls {here}", "run":"sleep 99", "nodes":1})");
-  write("other.json", R"({"nodes": 1, "run": "sleep 98", "finally": "ls {here}"})");
+  write("a.json", R"({"nodes": 1, "run": "sleep 99", "setup": "ls )" + path().string() + "\"," +
+                      kKnocks + '}');
+  write("there/b.json", R"({"setup": "ls {here}", "run":"sleep 99", "nodes":1,)" + kKnocks + '}');
+  write("other.json", R"({"nodes": 1, "run": "sleep 98", "setup": "ls {here}",)" + kKnocks + '}');
   const std::string shard = "$Q sweep calm --seeds 2 --results r --shard ";
   REQUIRE(run(shard + "1/2 --system a.json && " + shard + "2/2 --system there/b.json") == 0);
   CHECK(run("$Q merge r --system a.json") == 0);
@@ -112,8 +113,8 @@ TEST_CASE_FIXTURE(Programs,
   const auto sweep = [this](const std::string& least_nodes) {
     write("system.json",
           R"({"nodes": {"min": 1, "max": 7}, "run": "sleep 99",
-                             "finally": "sh ./count.sh {addresses}"})");
-    write("count.sh", "IFS=,; set -- $1; [ $# -ge " + least_nodes + " ]");
+                             "finally": "bash ./count.sh {addresses}"})");
+    write("count.sh", "IFS=,; set -- $1; true 2>&- </dev/tcp/$1/1; [ $# -ge " + least_nodes + " ]");
     return run("$Q sweep s.json --system system.json --seeds 20 --jobs 1 --failures failures");
   };
   CHECK(sweep("2") == 1);

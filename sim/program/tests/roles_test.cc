@@ -28,8 +28,9 @@ TEST_CASE_FIXTURE(Deployment,
                   "roles: a role starts when those before it are ready, or restarts until then") {
   make_slow_server();
   const auto with = [&](const std::string& keys) {
-    return replay(R"("finally": "true", "roles": {"api": {"run": "./node {address:db} stays")" +
-                  keys + R"(}, "db": {"run": "./node", "ready": "./node {address}"}})");
+    return replay(
+        R"("finally": "./node {address:db}", "roles": {"api": {"run": "./node {address:db} stays")" +
+        keys + R"(}, "db": {"run": "./node", "ready": "./node {address}"}})");
   };
   CHECK(with(R"(, "after": "db")") == 0);
   CHECK(with("") == 2);
