@@ -225,13 +225,35 @@ void confirm_failures(const sim::NodeKind& kind, const Confirmer& confirmer,
   }
 }
 
+sim::SweepOptions options_of(const sim::NodeKind& kind, const SweepArguments& arguments,
+                             const std::vector<sim::Scenario>& scenarios, bool has_stated_end) {
+  const std::string commit = commit_of(arguments);
+  sim::SweepOptions options{.plan = plan_of(kind, arguments, commit, scenarios),
+                            .jobs = {arguments.jobs, &interrupted()},
+                            .keep_going = arguments.keep_going || is_unattended(arguments),
+                            .history = !arguments.history.empty(),
+                            .progress = {},
+                            .commit = commit,
+                            .build = arguments.results.empty() ? 0 : sim::current_build()};
+  if (const auto enough = kind.traits().enough_seeds; enough && !has_stated_end)
+    options.plan.last_seed =
+        options.plan.first_seed +
+        std::min(options.plan.last_seed - options.plan.first_seed, *enough - 1);
+  options.jobs.longest_run_us =
+      std::max(options.plan.lasts_us.value_or(INT64_MAX), kLeastPatienceUs);
+  return options;
+}
+
 // Only where the sweep would otherwise pass. An interrupt leaves it unfinished.
 void add_drills(const sim::NodeKind& kind, const sim::SweepOptions& options,
+                const std::function<void(const std::string&)>& doing,
                 reports::SweepResult& result) {
-  const reports::SweepVerdict verdict = verdict_of(result);
-  if (options.plan.shard.number != 1 || verdict != reports::SweepVerdict::passed) return;
+  if (kind.drills().empty() || options.plan.shard.number != 1 ||
+      verdict_of(result) != reports::SweepVerdict::passed)
+    return;
+  doing("making the drills");
   result.drills = sim::make_drills(kind, options.known, options.jobs);
-  if (!options.jobs.is_interrupted() || result.drills.empty()) return;
+  if (!options.jobs.is_interrupted()) return;
   result.drills.clear();
   result.interrupted = true;
 }
@@ -244,21 +266,12 @@ int run_sweep(const sim::NodeKind& sound, SweepArguments arguments, const Confir
   add_known_assertions(sound, arguments.report.failures);
   if (!arguments.history.empty()) check_has_history(sound);
   WaitProgress progress(is_reticent);
+  const auto doing = [&progress](const std::string& what) { progress.doing(what); };
+  std::optional<std::int64_t> seen_us;
+  const sim::Supervisor supervisor([&] { return calls_off_runs(seen_us); }, doing);
+  // Reading a scenario may already take runs.
   const UnderTest tested(sound, arguments.scenarios, arguments.mistake);
-  const std::string commit = commit_of(arguments);
-  sim::SweepOptions options{.plan = plan_of(sound, arguments, commit, tested.scenarios),
-                            .jobs = {arguments.jobs, &interrupted()},
-                            .keep_going = arguments.keep_going || is_unattended(arguments),
-                            .history = !arguments.history.empty(),
-                            .progress = {},
-                            .commit = commit,
-                            .build = arguments.results.empty() ? 0 : sim::current_build()};
-  if (const auto enough = sound.traits().enough_seeds; enough && !has_stated_end)
-    options.plan.last_seed =
-        options.plan.first_seed +
-        std::min(options.plan.last_seed - options.plan.first_seed, *enough - 1);
-  options.jobs.longest_run_us =
-      std::max(options.plan.lasts_us.value_or(INT64_MAX), kLeastPatienceUs);
+  sim::SweepOptions options = options_of(sound, arguments, tested.scenarios, has_stated_end);
   const bool is_shard = !arguments.shard.empty();
   check_needed_probes(arguments.report, sound.probes_of(tested.scenarios), is_shard);
   check_needed_drills(sound, arguments.report, is_shard);
@@ -268,9 +281,6 @@ int run_sweep(const sim::NodeKind& sound, SweepArguments arguments, const Confir
   const std::string result_file = result_file_of(arguments, options.plan.shard);
   if (!arguments.strategy.empty() && arguments.strategy != "uniform")
     tell_strategies_are_gone("--strategy");
-  const auto doing = [&progress](const std::string& what) { progress.doing(what); };
-  std::optional<std::int64_t> seen_us;
-  const sim::Supervisor supervisor([&] { return calls_off_runs(seen_us); }, doing);
   tested.kind.try_out();
   std::vector<reports::KeptFailure> kept = kept_entries(outputs.failure_files());
   options.known = sim::KnownFailures(kept);
@@ -292,8 +302,7 @@ int run_sweep(const sim::NodeKind& sound, SweepArguments arguments, const Confir
   tested.kind.add_known_assertions(options.known.assertions());
   reports::SweepResult result = sweeper.run();
   result.kept = kept;
-  if (!tested.kind.drills().empty()) doing("making the drills");
-  add_drills(tested.kind, options, result);
+  add_drills(tested.kind, options, doing, result);
   if (!arguments.report.failures.empty() && !result.failures.empty() && !sweeper.is_spoiled()) {
     options.checkpoint(result);
     sim::shrink_failures(tested.kind, tested.scenarios, result, options, doing);
