@@ -9,7 +9,7 @@ namespace history_file_test {
 
 using namespace quorate::cli;
 using namespace quorate::sim::linear;
-using linear::Fate;
+using quorate::sim::linear::Fate;
 using quorate::OperationKind;
 
 namespace {

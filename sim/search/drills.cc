@@ -7,23 +7,23 @@ namespace quorate::sim {
 
 namespace {
 
-using Outcome = reports::Drill::Outcome;
+using DrillOutcome = reports::Drill::Outcome;
 
 // A check may need some luck, such as a copy of a test that is between its write and its read. Each
 // further seed costs a run for every drill that no check can notice.
 constexpr std::uint64_t kSeedsPerDrill = 4;
 constexpr std::size_t kLongestQuote = 200;
 
-struct Finding {
-  Outcome outcome;
+struct DrillFinding {
+  DrillOutcome outcome;
   std::string detail = {};
   bool is_new_bug = false;  // which the sweep has missed
 };
 
-Finding finding_of(const PlannedDrill& drill, const Scenario& scenario, const RunResult& run,
-                   const KnownFailures& known) {
+DrillFinding finding_of(const PlannedDrill& drill, const Scenario& scenario, const RunResult& run,
+                        const KnownFailures& known) {
   if (run.is_given_up())
-    return {Outcome::not_made,
+    return {DrillOutcome::not_made,
             "its run has no verdict: " +
                 reading::shown(run.cannot_run.empty() ? reports::kAtLimit : run.cannot_run,
                                kLongestQuote)};
@@ -31,29 +31,30 @@ Finding finding_of(const PlannedDrill& drill, const Scenario& scenario, const Ru
       run.violated ? known.first_new(*run.violated, scenario) : std::nullopt;
   if (run.coverage.drill != DrillFate::struck) {
     if (fresh)
-      return {Outcome::not_made,
+      return {DrillOutcome::not_made,
               "its run fails even without it: " + reading::shown(fresh->sentence, kLongestQuote),
               true};
-    if (run.coverage.drill == DrillFate::no_data) return {Outcome::no_data};
-    return {Outcome::not_made, "a known failure ends its run too early"};
+    if (run.coverage.drill == DrillFate::no_data) return {DrillOutcome::no_data};
+    return {DrillOutcome::not_made, "a known failure ends its run too early"};
   }
   if (!fresh)
-    return {Outcome::unnoticed, run.has_ended_by_failure()
-                                    ? "it shows only as a known failure of " + run.violated->check
-                                    : drill.report.detail};
+    return {DrillOutcome::unnoticed,
+            run.has_ended_by_failure()
+                ? "it shows only as a known failure of " + run.violated->check
+                : drill.report.detail};
   const auto own = drill.own_checks.find(fresh->check);
-  if (own == drill.own_checks.end()) return {Outcome::noticed, fresh->check};
-  if (drill.report.promise.empty()) return {Outcome::noticed, own->second};
-  return {Outcome::unnoticed, "only " + own->second + " fails, and no request of the client"};
+  if (own == drill.own_checks.end()) return {DrillOutcome::noticed, fresh->check};
+  if (drill.report.promise.empty()) return {DrillOutcome::noticed, own->second};
+  return {DrillOutcome::unnoticed, "only " + own->second + " fails, and no request of the client"};
 }
 
 // Which of the findings of several seeds is reported.
-int weight_of(Outcome outcome) {
+int weight_of(DrillOutcome outcome) {
   switch (outcome) {
-    case Outcome::no_data: return 0;
-    case Outcome::not_made: return 1;
-    case Outcome::unnoticed: return 2;
-    case Outcome::noticed: break;
+    case DrillOutcome::no_data: return 0;
+    case DrillOutcome::not_made: return 1;
+    case DrillOutcome::unnoticed: return 2;
+    case DrillOutcome::noticed: break;
   }
   return 3;
 }
@@ -80,7 +81,7 @@ std::vector<reports::Drill> make_drills(const NodeKind& kind, const KnownFailure
     run_all(kind, round.size(), order, jobs, [&](std::size_t i, RunResult& run) {
       const RunOrder made = order(i);
       reports::Drill& drill = drills[round[i]];
-      const Finding found = finding_of(planned[round[i]], made.scenario, run, known);
+      const DrillFinding found = finding_of(planned[round[i]], made.scenario, run, known);
       if (++drill.runs == 1 || found.is_new_bug ||
           weight_of(found.outcome) > weight_of(drill.outcome)) {
         drill.outcome = found.outcome;
