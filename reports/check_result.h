@@ -59,13 +59,15 @@ struct CheckResult {
   // Keys whose search was stopped because another key is not linearizable.
   std::vector<std::string> unfinished = {};
   std::optional<CheckedWorkload> workload = {};  // nothing for registers
+  // Of a history without a violation: a kind of request that it tries, but that never succeeds.
+  std::string missing_evidence = {};
 
   // Without any answer every history is linearizable, and nothing is shown by that.
   std::uint64_t answered() const { return operations - unknown - failed; }
   bool is_violated() const { return workload ? !workload->check.empty() : !contradictions.empty(); }
   bool is_decided() const {
-    return is_violated() ||
-           (undecided.empty() && answered() > 0 && (!workload || workload->sentence.empty()));
+    return is_violated() || (undecided.empty() && answered() > 0 && missing_evidence.empty() &&
+                             (!workload || workload->sentence.empty()));
   }
   std::string verdict() const {
     if (!is_decided()) return "undecided";

@@ -139,6 +139,8 @@ void write_text(std::ostream& out, const CheckResult& check, TextOptions options
     text += "\nNo operation ended with ok, so there is no answer to check.\n";
   else if (check.workload && !check.workload->sentence.empty())
     text += '\n' + wrapped(printable(check.workload->sentence), 0, kTextColumns);
+  else if (!check.missing_evidence.empty())
+    text += '\n' + wrapped(check.missing_evidence, 0, kTextColumns);
   if (check.workload && !check.workload->cycle.empty())
     text += '\n' + cycle_text(check.workload->cycle);
   for (const CheckedKey& key : check.contradictions) text += contradiction_of(key);

@@ -201,6 +201,7 @@ Json json_of(const CheckResult& check) {
             {"memory_mib", check.memory_mib},
             {"answered", check.answered()},
             {"notes", check.notes}};
+  if (!check.missing_evidence.empty()) json.push_back({"missing_evidence", check.missing_evidence});
   if (const auto& found = check.workload)
     json.insert(json.end(), {{"workload", found->name},
                              {"promises", found->promises},

@@ -23,9 +23,15 @@ struct AlwaysLinearizable : Check {
   static void report(workload::Finding finding, Verdict& verdict) {
     if (!finding.is_violation()) return;
     const char* const clause = finding.check == kAbout.name ? kAbout.clause : "";
-    verdict.violate({std::move(finding.check), clause, std::move(finding.sentence), finding.at,
-                     std::move(finding.operations), std::move(finding.cycle),
-                     std::move(finding.name), std::move(finding.missed_value)});
+    verdict.violate({.check = std::move(finding.check),
+                     .clause = clause,
+                     .sentence = std::move(finding.sentence),
+                     .at = finding.at,
+                     .requests = std::move(finding.operations),
+                     .cycle = std::move(finding.cycle),
+                     .anomaly = std::move(finding.name),
+                     .missed_value = std::move(finding.missed_value),
+                     .is_loss = finding.is_loss});
   }
 };
 

@@ -76,6 +76,11 @@ void BlackBoxChecker::read_finally(const FinalReadsSettings& settings) {
   final_reads_.attach(FinalReads::kEveryNode, evidence_, verdict_);
 }
 
+void BlackBoxChecker::check_each_kind(const std::vector<WriteKind>& others) {
+  list_->EventuallyServes::tell_apart(others);
+  counter_->tell_apart(others);
+}
+
 void BlackBoxChecker::on_settling(const event::Settling& settling) {
   may_compare_states_ = settling.may_write;
   if (!final_reads_.are_under_way(settling)) tell(settling);

@@ -12,6 +12,7 @@
 #include "sim/check/coverage.h"
 #include "sim/check/final_reads.h"
 #include "sim/check/promise_counter.h"
+#include "sim/check/write_kinds.h"
 #include "sim/workload/catalogue.h"
 
 namespace quorate::sim {
@@ -37,6 +38,9 @@ class BlackBoxChecker final : public Checker {
   void read_finally(const FinalReadsSettings& settings);
   // Then the coverage has evidence for these promises, and for those of the workload.
   void count_evidence(workload::Promises named) { counter_.emplace(evidence_, std::move(named)); }
+  // Each of these kinds must succeed again after the faults, and has evidence of its own, as do
+  // reads and plain writes. Requires count_evidence().
+  void check_each_kind(const std::vector<WriteKind>& others);
   void carried_out(NodeId node, std::uint64_t index, std::string_view command);
   void wrote(NodeId from, NodeId to, std::size_t bytes);
   // At the end of a run.

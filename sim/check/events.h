@@ -62,7 +62,8 @@ struct Settling {
   NodeSet excused = 0;    // they may refuse all work
   NodeSet leaving = 0;    // their removal has been asked for, so they may be out
   mutable Next next = Next::end;
-  mutable const FinalRead* final_read = nullptr;  // it stays until its request has ended
+  mutable const FinalRead* final_read = nullptr;      // it stays until its request has ended
+  mutable workload::Wish wish = workload::Wish::any;  // the kind of that write
 
   // The end of `within`, counted from when the clients were done for the first time.
   Time first_deadline(const Evidence& evidence) const {

@@ -1,7 +1,8 @@
 // Measures how long writes go without a success once the faults are over, and likewise reads. That
 // is while clients are still at work, and after that: a client reads until a read that began after
 // the last fault succeeds, and then does the same with writes. The read comes first, since a write
-// may repair what holds up reads, and hides a value that was lost.
+// may repair what holds up reads, and hides a value that was lost. Where kinds of write are told
+// apart, each kind that has succeeded in the run is measured by itself, and is asked for last.
 //
 // Only a request that is tried after the deadline shows that the cluster has missed it. An earlier
 // one may have been lost just before the cluster recovered.
@@ -9,8 +10,10 @@
 
 #include <algorithm>
 #include <utility>
+#include <vector>
 
 #include "sim/check/check.h"
+#include "sim/check/write_kinds.h"
 
 namespace quorate::sim {
 
@@ -20,6 +23,12 @@ class EventuallyServes : public Check {
                                 "changes and reads succeed again when the faults are over"};
   // Chance decides whether an outage shows first in a read or in a write, so both are one group.
   static constexpr const char* kGroup = "requests do not succeed after the last fault";
+
+  // Before the first request.
+  void tell_apart(const std::vector<WriteKind>& kinds) {
+    for (const WriteKind& kind : kinds) others_.push_back({kind.noun, kind.op, kind.wish});
+    if (!kinds.empty()) writes_.wish = workload::Wish::write;
+  }
 
   void on(const event::RequestBegan& began) {
     if (Service* const service = service_of(began.request)) ++service->open;
@@ -47,8 +56,10 @@ class EventuallyServes : public Check {
   void on(const event::Settling& settling) const {
     if (settling.may_read && !reads_.works_since(settling.faults_over_at))
       settling.next = event::Settling::Next::read;
-    else if (settling.may_write && !writes_.works_since(settling.faults_over_at))
+    else if (const Service* const due = settling.may_write ? next_write(settling) : nullptr) {
       settling.next = event::Settling::Next::write;
+      settling.wish = due->wish;
+    }
   }
 
  private:
@@ -63,6 +74,8 @@ class EventuallyServes : public Check {
   // One kind of request.
   struct Service {
     const char* noun = "";
+    OperationKind op = OperationKind::set;
+    workload::Wish wish = workload::Wish::any;
     Outage outage = {};  // since the last fault or the last success, whichever is later
     Time deadline = Time::never();
     Time counted_to = {};
@@ -73,10 +86,27 @@ class EventuallyServes : public Check {
     bool works_since(Time time) const { return !has_last_failed && served_at >= time; }
   };
 
+  bool is_other(const Service& service) const {
+    return &service != &reads_ && &service != &writes_;
+  }
+  // A system whose other kind of write never succeeds lacks evidence, whatever the faults.
+  bool is_required(const Service& service) const {
+    return !is_other(service) || service.served_at >= Time();
+  }
+
+  // Null: all kinds of write work again.
+  const Service* next_write(const event::Settling& settling) const {
+    if (!writes_.works_since(settling.faults_over_at)) return &writes_;
+    for (const Service& other : others_)
+      if (is_required(other) && !other.works_since(settling.faults_over_at)) return &other;
+    return nullptr;
+  }
+
   // With its outage brought up to date. Null for a read at one given node, which need not serve it.
   Service* service_of(const Request& request) {
     if (!request.is_write() && !request.pinned.is_none()) return nullptr;
-    Service& service = request.is_write() ? writes_ : reads_;
+    const auto other = std::ranges::find(others_, request.op, &Service::op);
+    Service& service = other != others_.end() ? *other : request.is_write() ? writes_ : reads_;
     count_time(service);
     return &service;
   }
@@ -96,6 +126,12 @@ class EventuallyServes : public Check {
   }
 
   void report(const Service& service) const {
+    if (!is_required(service)) return;
+    // If plain writes fail as well, this is an outage like any other.
+    const bool fails_alone = is_other(service) && !writes_.has_last_failed &&
+                             writes_.served_at + evidence().recover_within >= service.deadline;
+    const std::string group =
+        fails_alone ? format("no {} succeeds after the last fault", service.noun) : kGroup;
     const std::vector<NodeId>& all = evidence().nodes;
     const auto up = std::ranges::count_if(all, [this](NodeId node) { return world().is_up(node); });
     const std::string hint =
@@ -110,11 +146,12 @@ class EventuallyServes : public Check {
          .sentence = format("no {} succeeds for {} ms after the last fault{}", service.noun,
                             evidence().recover_within.us() / 1000, are_all_up ? "" : hint),
          .at = now(),
-         .anomaly = std::string(kGroup) + (are_all_up ? "" : ", with nodes down")});
+         .anomaly = group + (are_all_up ? "" : ", with nodes down")});
   }
 
   Service writes_{"write"};
-  Service reads_{"read"};
+  Service reads_{"read", OperationKind::get};
+  std::vector<Service> others_;
 };
 
 }  // namespace quorate::sim

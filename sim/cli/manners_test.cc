@@ -106,7 +106,8 @@ TEST_CASE("manners: a dash stands for standard output, and the report gives way"
   CHECK(folder.run("$Q replay five.json --picture -") == 0);
   CHECK((folder.out.starts_with("<svg") || folder.out.starts_with("<?xml")));
   CHECK(folder.said("passed: five.json, seed 1\n"));
-  CHECK(folder.run("$Q replay five.json --history - | $Q check -") == 0);
+  folder.write("reads.json", R"({"about": "x", "workload": {"writes": 9, "reads_percent": 50}})");
+  CHECK(folder.run("$Q replay reads.json --history - | $Q check -") == 0);
   CHECK(folder.has("linearizable: standard input"));
   CHECK(folder.run("$Q replay five.json --history - --trace") == 0);
   CHECK(folder.out.starts_with("{"));
@@ -155,7 +156,8 @@ TEST_CASE("manners: a file that is written anew keeps its rights, and a link sta
 
 TEST_CASE("manners: a byte order mark and the line ends of Windows change nothing") {
   Folder folder;
-  const std::string scenario = "{\"about\": \"x\",\r\n \"workload\": {\"writes\": 5}}\r\n";
+  const std::string scenario =
+      "{\"about\": \"x\",\r\n \"workload\": {\"writes\": 9, \"reads_percent\": 50}}\r\n";
   folder.write("plain.json", scenario);
   folder.write("marked.json", "\xEF\xBB\xBF" + scenario);
   CHECK(folder.run("$Q replay plain.json --history plain.jsonl | grep digest") == 0);

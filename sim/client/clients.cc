@@ -97,8 +97,8 @@ bool Clients::draw_reads() const {
          settings_.spec->reads_percent > 0 && (settings_.carrier == nullptr || has_read_);
 }
 
-void Clients::write_once_more() {
-  clients_.front().script.add_write();
+void Clients::write_once_more(workload::Wish wish) {
+  clients_.front().script.add_write(wish);
   ask_once_more(clients_.front());
 }
 

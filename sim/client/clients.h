@@ -44,8 +44,8 @@ class Clients {
   bool draw_writes() const;
   bool draw_reads() const;
   // One more request, by the first client. These require all_done().
-  void write_once_more();  // and draw_writes()
-  void read_once_more();   // and draw_reads()
+  void write_once_more(workload::Wish wish);  // and draw_writes()
+  void read_once_more();                      // and draw_reads()
   // `read` must stay until it has begun. With `starts_anew` all clients hang up first.
   void read_finally(const Request& read, Time at, bool starts_anew);
 

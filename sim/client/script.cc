@@ -31,9 +31,9 @@ bool Script::is_over(bool others_write) const {
   return watches() ? !others_write : left_ == 0 && !must_read_;
 }
 
-void Script::add_write() {
+void Script::add_write(Wish wish) {
   ++left_;
-  must_write_ = counts_reads_;
+  next_wish_ = counts_reads_ && wish == Wish::any ? Wish::write : wish;
 }
 
 void Script::take(const Choice& choice, Request& request) {
@@ -53,9 +53,9 @@ void Script::take(const Choice& choice, Request& request) {
     return skip_to_own(listed_.subspan(1));
   }
   request.pinned = NodeId();
-  const Wish wish = std::exchange(must_read_, false) || only_reads_ ? Wish::read
-                    : std::exchange(must_write_, false)             ? Wish::write
-                                                                    : Wish::any;
+  const Wish wish = std::exchange(must_read_, false) || only_reads_
+                        ? Wish::read
+                        : std::exchange(next_wish_, Wish::any);
   settings_->workload->ask(choice, drawn_++, wish, request);
   if (request.is_write() || counts_reads_) --left_;
   if (settings_->period > Duration() && left_ > 0 && left_ < share_)

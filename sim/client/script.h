@@ -44,7 +44,7 @@ class Script {
   void take(const Choice& choice, Request& request);
   // Outside the script: a write or a read for that node alone.
   void take_for_node(const Choice& choice, Request& request, NodeId node, bool is_read);
-  void add_write();
+  void add_write(workload::Wish wish = workload::Wish::any);
   void add_read() { must_read_ = true; }
   // It must stay until it is taken.
   void add_final(const Request& read, Time at) {
@@ -63,7 +63,7 @@ class Script {
   std::uint32_t left_ = 0;
   std::uint32_t share_ = 0;  // of the writes
   bool must_read_ = false;
-  bool must_write_ = false;
+  workload::Wish next_wish_ = workload::Wish::any;
   std::uint64_t drawn_ = 0;
   const Request* final_ = nullptr;
   Time due_at_;

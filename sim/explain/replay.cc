@@ -188,7 +188,8 @@ reports::ReplayResult replay(const NodeKind& kind, const Scenario& scenario, std
                            .on_event = add_line,
                            .records_history = options.history,
                            .checks_repeats = false,
-                           .lists_build_ids = true});
+                           .lists_build_ids = true,
+                           .finds_cause_of_loss = false});
   if (run.is_bad_input) throw BadInput(run.cannot_run);
   std::optional<Violated> differs;
   if (!kind.is_trusted() && run.happenings > 0)  // a run that has died has no digest

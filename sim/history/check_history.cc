@@ -8,6 +8,7 @@
 #include "core/base/bad_input.h"
 #include "reports/history_lines.h"
 #include "sim/history/history_line.h"
+#include "sim/history/missing_evidence.h"
 #include "sim/history/requests.h"
 #include "sim/history/why.h"
 #include "sim/json/json_text.h"
@@ -170,6 +171,7 @@ reports::CheckResult check_history(const HistoryFile& file, std::uint64_t memory
   }
   if (file.workload != "registers") {
     result.workload = check_requests(file, promises);
+    if (!result.is_violated()) result.missing_evidence = missing_evidence(file);
     return result;
   }
   if (promises.contains("keeps_writes"))
@@ -181,6 +183,7 @@ reports::CheckResult check_history(const HistoryFile& file, std::uint64_t memory
   const Strings strings{[&bytes](Value value) { return std::string_view(bytes[value]); }};
   judge.take(file.history, bytes.empty() ? nullptr : &strings);
   check_in_turns(file, judge, options, result);
+  if (!result.is_violated()) result.missing_evidence = missing_evidence(file);
   return result;
 }
 

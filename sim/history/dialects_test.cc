@@ -213,7 +213,7 @@ TEST_CASE("dialects: a field that is null is not there") {
   is_read_like_plain(done(":f :write :key 7 :value 1" + unused, ":f :write :key nil :value nil") +
                      done(":f :cas :key 7 :value [1 2]", ":f nil :value nil" + unused) +
                      done(":f :read :key 7", ":value ?" + unused));
-  says(done(":f :write :value [7 1]", ":f :write :value nil"), "linearizable: h");
+  says(done(":f :write :value [7 1]", ":f :write :value nil"), "undecided: h");  // no read
 }
 
 TEST_CASE("dialects: an answer in a field that is not read accuses nobody") {

@@ -114,7 +114,7 @@ TEST_CASE("requests: reads of nil leave open whether keys are registers or lists
   says(txn("[[:w 1 7]]") + txn("[[:append 1 8]]"), "line 3: /value: this is a list-append");
   says(txn("[[:append 1 7]]") + txn("[[:w 1 8]]"), "line 3: /value: expected [:r key list] or");
   says(event(0, "invoke", ":f :write :value 1 :request \"txn\"") + event(0, "ok", ":f :write"),
-       "linearizable: h");
+       "undecided: h operations 1");
 }
 
 TEST_CASE("requests: the promise decides, and the report names it") {
@@ -140,7 +140,7 @@ TEST_CASE("requests: a promise that does not fit the history is refused") {
   says(send(1, 0), "--promise: \"serializable\" is a promise of", {"serializable"});
   says(write, "--promise: \"serializable\" is a promise of", {"serializable"});
   says(write, "--promise: ", {"keeps_writes"});
-  says(write, "linearizable: h", {"linearizable"});
+  says(write, "No read has succeeded", {"linearizable"});
 }
 
 TEST_CASE("requests: a history without an answer, or without a poll of some send, is undecided") {

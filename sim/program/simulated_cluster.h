@@ -33,6 +33,8 @@ class SimulatedCluster final : public ProgramCluster {
   void add_coverage(Coverage& to) const override;
   std::vector<MadeHold> made_holds() const override { return around_->kernel().holds; }
   Autopsy autopsy() const override;
+  bool follows_values() const override { return true; }
+  std::string cause_of_loss() const override { return words_for(around_->trail()->cause()); }
   std::string breakpoints(NodeId node) const override;
 
   void cut(NodeId a, NodeId b) override;

@@ -92,6 +92,9 @@ class Cluster {
                                   Duration took) const = 0;
   // At the end of a run that has a violation.
   virtual Autopsy autopsy() const { return {}; }
+  // Whether it can follow RunContext::followed_value. If so, at the end: what has become of it.
+  virtual bool follows_values() const { return false; }
+  virtual std::string cause_of_loss() const { return {}; }
 
   // Lines for gdb, between two steps: they make it stop where that node's code runs next.
   // `break_in ADDRESS` sets a breakpoint without a word; `arrive`, if they define it, runs at the

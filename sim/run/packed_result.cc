@@ -26,7 +26,7 @@ namespace quorate::sim {
 void members(Packing& each, FurtherFailure& of) { each(of.anomaly, of.sentence); }
 void members(Packing& each, Violated& of) {
   each(of.check, of.clause, of.sentence, of.at, of.requests, of.cycle, of.anomaly, of.missed_value,
-       of.is_passed_over, of.is_at_extreme_speed, of.also);
+       of.is_passed_over, of.is_at_extreme_speed, of.also, of.is_loss, of.cause_of_loss);
 }
 void members(Packing& each, After& of) { each(of.node, of.did, of.lsn, of.from_ms, of.wait_us); }
 void members(Packing& each, Opening& of) { each(of.at, of.after); }
@@ -62,7 +62,7 @@ void members(Packing& each, Branch& of) { each(of.after, of.dice, of.spared); }
 void members(Packing& each, RunOptions& of) {
   each(of.goes_on, of.records_events, of.explains_messages, of.records_history, of.lists_openings,
        of.records_bytes, of.branch, of.most_happenings, of.wants_autopsy, of.lists_build_ids,
-       of.followed_value, of.lists_holds);
+       of.followed_value, of.lists_holds, of.finds_cause_of_loss);
 }
 
 RunResult result_of(const JobResult& job) {

@@ -63,6 +63,9 @@ struct RunOptions {
   std::string followed_value = {};  // on the disks, for that
   bool lists_build_ids = false;
   bool lists_holds = false;
+  // A run that loses a value is made again, to follow that value and set Violated::cause_of_loss.
+  // Never with `goes_on` or `records_events`.
+  bool finds_cause_of_loss = true;
 };
 
 struct RunResult {

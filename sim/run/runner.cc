@@ -159,15 +159,35 @@ RunResult Runner::run(const Scenario& scenario, std::uint64_t seed, RunOptions o
   return finish();
 }
 
-RunResult Runner::finish() {
+void Runner::run_to_end() {
   constexpr std::uint64_t kStepsPerSignOfLife = 256;
+  while (goes_on_ && !is_given_up_ && reach_branch() && advance(kStepsPerSignOfLife)) {
+    call_site->at_us = world_.now().us();
+    is_given_up_ = world_.happenings() > options_.most_happenings || is_abandoned();
+  }
+  end();
+}
+
+// Which value to follow is known only afterwards. So runs that lose nothing pay nothing for it.
+void Runner::add_cause_of_loss(Violated& violated) {
+  if (!violated.is_loss || !cluster_->follows_values() || !options_.finds_cause_of_loss ||
+      options_.goes_on || options_.records_events)
+    return;
+  RunOptions following{.records_events = true, .on_event = [](const RunEvent&) {}};
+  following.branch = options_.branch;
+  following.is_abandoned = options_.is_abandoned;
+  following.followed_value = violated.missed_value;
+  begin(*given_, seed_, std::move(following));
+  run_to_end();
+  violated.cause_of_loss = cluster_->cause_of_loss();
+}
+
+RunResult Runner::finish() {
   try {
-    while (goes_on_ && !is_given_up_ && reach_branch() && advance(kStepsPerSignOfLife)) {
-      call_site->at_us = world_.now().us();
-      is_given_up_ = world_.happenings() > options_.most_happenings || is_abandoned();
-    }
-    end();
-    return result();
+    run_to_end();
+    RunResult made = result();
+    if (made.violated) add_cause_of_loss(*made.violated);
+    return made;
   } catch (const CannotRun& why) {
     RunResult none = without_verdict(why.what());
     none.is_bad_input = dynamic_cast<const FaultySystem*>(&why) != nullptr;
@@ -413,7 +433,7 @@ bool Runner::is_over() {
   if (const event::FinalRead* const last = settling.final_read)
     clients_.read_finally(last->read, last->at, last->starts_anew);
   else
-    next == Next::write ? clients_.write_once_more() : clients_.read_once_more();
+    next == Next::write ? clients_.write_once_more(settling.wish) : clients_.read_once_more();
   if (recorder_) recorder_->step_ended({});  // the next step may already consume the request
   return false;
 }

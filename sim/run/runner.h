@@ -69,6 +69,8 @@ class Runner {
   bool set_up();
   void plan_restarts(Plan& plan) const;
   bool turn_into(const Scenario& scenario);
+  void run_to_end();
+  void add_cause_of_loss(Violated& violated);
   bool is_abandoned() const;
   bool reach_branch();  // false: the run is over
   void change_dice();

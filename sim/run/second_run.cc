@@ -50,7 +50,8 @@ RunOptions options_of(const SecondRun& run, std::vector<RunEvent>& events) {
           .on_event = keep,
           .records_bytes = run.records_bytes,
           .checks_repeats = false,
-          .avoids_worker = run.avoids_worker};
+          .avoids_worker = run.avoids_worker,
+          .finds_cause_of_loss = false};
 }
 
 // Sends an empty part, which says that the run has begun, and then the result.

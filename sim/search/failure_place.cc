@@ -74,9 +74,7 @@ std::string pattern_of(const std::string& sentence, const Scenario& scenario) {
   return pattern.empty() ? "*" : pattern.substr(1);
 }
 
-}  // namespace
-
-std::string failure_place(const Violated& violated, const Scenario& scenario) {
+std::string place_without_cause(const Violated& violated, const Scenario& scenario) {
   if (is_expectation(violated.check))
     return reports::printable(std::filesystem::path(scenario.file).stem().string());
   if (!violated.anomaly.empty()) return reports::printable(violated.anomaly);
@@ -85,6 +83,13 @@ std::string failure_place(const Violated& violated, const Scenario& scenario) {
   std::string file = project_path(source->file);
   while (file.starts_with("../")) file.erase(0, 3);  // a compiler names it from the build folder
   return reports::printable(file) + ':' + std::to_string(source->line);
+}
+
+}  // namespace
+
+std::string failure_place(const Violated& violated, const Scenario& scenario) {
+  return place_without_cause(violated, scenario) +
+         (violated.cause_of_loss.empty() ? "" : " (" + violated.cause_of_loss + ')');
 }
 
 std::vector<Violated> failures_in(const Violated& violated) {

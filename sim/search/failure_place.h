@@ -15,6 +15,7 @@ namespace quorate::sim {
 // - Of a sentence that names a line of code, that line: "src/log.cc:17".
 // - Else the main clause of the sentence, with a * for nodes, numbers, commands and quoted text:
 //   "* wrote * to its log although it had arrived damaged".
+// The cause of a lost value follows in parentheses: "a lost write (not synced)".
 std::string failure_place(const Violated& violated, const Scenario& scenario);
 
 // Each failure of a run as a violation of its own: the first, and then those of Violated::also.

@@ -12,10 +12,11 @@ namespace quorate::sim {
 
 // Mostly the check decides. What a scenario expects of its answers is one check for many things,
 // and with fewer requests it is soon missed in another way: there the words count, too. So do those
-// of a crash or a failed assertion, but for their data. Further failures must all be the same.
+// of a crash or a failed assertion, but for their data. Further failures must all be the same, and
+// so must the cause of a lost value.
 inline bool is_same_failure(const NodeKind& kind, const Scenario& scenario, const Violated& one,
                             const Violated& other) {
-  if (one.check != other.check) return false;
+  if (one.check != other.check || one.cause_of_loss != other.cause_of_loss) return false;
   if (!std::ranges::is_permutation(one.also, other.also, {}, &FurtherFailure::anomaly,
                                    &FurtherFailure::anomaly))
     return false;

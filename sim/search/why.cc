@@ -130,7 +130,8 @@ class WhySearch {
                       {.checks_repeats = false,
                        .branch = branch(nth),
                        .most_happenings = kLongestBranchFactor * steps_ + kLongestBranchExtraSteps,
-                       .measures_cpu = budget_.is_limited()}};
+                       .measures_cpu = budget_.is_limited(),
+                       .finds_cause_of_loss = false}};
     };
     std::uint64_t made = 0, failed = 0;
     run_all(kind_, is_cut_short_ ? 0 : runs, order, options_.jobs,

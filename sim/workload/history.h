@@ -47,6 +47,7 @@ struct Finding {
   Time at = {};                   // in a run: when the last of those ended
   std::string missed_value = {};  // of the write that a read should have found
   bool is_undecided = false;      // nothing was found, but a search was given up
+  bool is_loss = false;           // `missed_value` is gone, and not only missed by one read
 
   bool is_violation() const { return !check.empty(); }
 };

@@ -87,7 +87,8 @@ Finding KeptWrites::finding(bool is_whole) const {
                           reports::virtual_time(write.confirmed_at.us()) + ", and is lost",
               .operations = {write.number, write.last_read},
               .at = write.read_at,
-              .missed_value = write.value};
+              .missed_value = write.value,
+              .is_loss = true};
   return is_linearizable_ ? Registers::finding(is_whole) : Finding();
 }
 

@@ -178,7 +178,8 @@ class TopicChecker {
   Finding clash(const std::string& anomaly, const LogEntry& first, const LogEntry& second) const {
     Finding finding =
         found(anomaly, shows(first) + ", but " + shows(second), {first.witness, second.witness});
-    if (first.value != second.value) finding.missed_value = with_topic(first);
+    finding.is_loss = first.value != second.value;
+    if (finding.is_loss) finding.missed_value = with_topic(first);
     return finding;
   }
   std::string with_topic(const LogEntry& entry) const {
@@ -192,6 +193,7 @@ class TopicChecker {
               shows(entry) + (is_loss ? ", but the final " : ", but ") + name(poll) + ' ' + how,
               {entry.witness, poll}, is_loss);
     finding.missed_value = with_topic(entry);
+    finding.is_loss = is_loss;
     return finding;
   }
 

@@ -147,6 +147,8 @@ void RegisterHistory::name(const RegisterAnomaly& anomaly, Finding& finding) con
           " at " + when(spans_[anomaly.newer].ended_at);
   if (newer.value != linear::kNull && anomaly.kind != RegisterAnomaly::Kind::came_back)
     finding.missed_value = values_.text(newer.value - kFirstValue);
+  finding.is_loss =
+      !finding.missed_value.empty() && anomaly.kind == RegisterAnomaly::Kind::lost_write;
 }
 
 // Empty unless the excerpt of the value that was read looks like that of a written one.

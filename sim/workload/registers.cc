@@ -32,6 +32,8 @@ void Registers::prepare(const Choice& /*choice*/, const Demand& demand) {
 void Registers::ask(const Choice& choice, std::uint64_t nth, Wish wish, Request& request) {
   request.op = wish == Wish::any    ? draw_kind(choice, request.client, nth)
                : wish == Wish::read ? OperationKind::get
+               : wish == Wish::cas  ? OperationKind::cas
+               : wish == Wish::del  ? OperationKind::del
                                     : OperationKind::set;
   const std::uint64_t key =
       key_number(request.pinned.is_none()

@@ -177,6 +177,7 @@ Finding find_lost_write(const History& history, const std::vector<Key>& keys) {
                        ") read " + shown_word(key.name) + " = " + shown_list(last->list),
                    {append.transaction, last->transaction}};
       lost.missed_value = std::string(key.name) + ' ' + std::string(append.value);
+      lost.is_loss = true;
       return lost;
     }
   }

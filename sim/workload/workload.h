@@ -29,7 +29,8 @@ struct Demand {
   const ValueFormat* values = nullptr;  // null: nothing is known of how values are stored
 };
 
-enum class Wish : std::uint8_t { any, read, write };
+// `write` is a plain write. Only registers have `cas` and `del`.
+enum class Wish : std::uint8_t { any, read, write, cas, del };
 
 // What follows the success of a final read.
 enum class Sequel : std::uint8_t {

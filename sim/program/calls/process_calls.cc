@@ -9,6 +9,7 @@
 #include <climits>
 
 #include "sim/program/calls/table.h"
+#include "sim/program/kernel/limits.h"
 #include "sim/program/kernel/loader.h"
 #include "sim/program/kernel/signals.h"
 #include "sim/program/kernel/unwinder.h"
@@ -17,7 +18,6 @@ namespace quorate::sim::program {
 
 namespace {
 
-constexpr std::size_t kMostThreads = 2048;  // of a machine
 constexpr std::uint64_t kWaitsPerStrayWake = 256;
 
 // ---- beginnings
@@ -62,7 +62,7 @@ long sys_clone(Call& call, std::uint64_t flags, Address stack, Address parent_id
   if ((flags & ~kKnown) != 0 || (flags & CSIGNAL) > kSignals ||
       (is_thread && (~flags & (kOfThreads | CLONE_VM)) != 0))
     call.lacks("clone() for anything but a thread, fork() or vfork()", EINVAL);
-  require(call.machine.threads.size() < kMostThreads, EAGAIN);
+  check_room_for_thread(call.machine);
   require((flags & CLONE_SETTLS) == 0 || tls < std::uint64_t{1} << 47, EPERM);
   const int id = ++call.machine.last_pid;
   const Process& process = is_thread ? call.process : copy_process(call, id, flags);

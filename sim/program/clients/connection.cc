@@ -17,22 +17,13 @@ void Connection::send(const Endpoint& to, std::string request) {
 }
 
 Channel& Connection::exchange() {
-  constexpr std::size_t kMostPieces = 100'000;
   const std::size_t count = channel_->send(unsent_);
   unsent_.erase(0, count);
   has_sent_ = has_sent_ || count > 0;
-  const std::size_t size = channel_->received().size();
-  if (size > std::exchange(received_, size)) ++pieces_;
-  if (size > kLongestAnswer || pieces_ > kMostPieces)
+  if (channel_->received().size() > kLongestAnswer)
     throw CannotRun("an answer of " + to_text(server_) +
-                    " has no end within the client's limit of " +
-                    (size > kLongestAnswer ? "4 MiB" : "100,000 pieces"));
+                    " has no end within the client's limit of 4 MiB");
   return *channel_;
-}
-
-void Connection::consume(std::size_t count) {
-  channel_->consume(count);
-  received_ = pieces_ = 0;
 }
 
 bool Connection::close() {

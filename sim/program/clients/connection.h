@@ -11,10 +11,10 @@ class Connection {
 
   // Begins a request. Connects unless it has a usable connection to that place.
   void send(const Endpoint& to, std::string request);
-  // Sends what the connection has room for. Throws CannotRun if answers have no end.
+  // Sends what the connection has room for. Throws CannotRun if an answer is too long.
   Channel& exchange();
   // Takes a whole answer.
-  void consume(std::size_t count);
+  void consume(std::size_t count) { channel_->consume(count); }
   const Endpoint& server() const { return server_; }
   bool has_sent() const { return has_sent_; }  // any part of the request
   // Returns has_sent().
@@ -31,8 +31,6 @@ class Connection {
   Endpoint server_;
   std::string unsent_;
   bool has_sent_ = false;
-  std::size_t received_ = 0;  // bytes, at the last exchange
-  std::size_t pieces_ = 0;    // that have arrived since the last whole answer, on any connection
 };
 
 }  // namespace quorate::sim::program

@@ -20,6 +20,27 @@ Reply meaning_of(const RespReply& reply, const Request& request) {
   return is_bare ? Reply() : Reply{ok, text};
 }
 
+const char* name_of_type(RespKind kind) {
+  switch (kind) {
+    case RespKind::simple: return "a simple string";
+    case RespKind::integer: return "an integer";
+    case RespKind::bulk: return "a bulk string";
+    case RespKind::nil: return "nil";
+    case RespKind::array: return "an array";
+    default: return "an error";
+  }
+}
+
+std::string misfit_words(const RespReply& reply, const Request& request) {
+  using Expected = OperationRow::Reply;
+  const Expected expected = row_of(request.op).reply;
+  return std::string(verb_of(request)) + " is answered with " + name_of_type(reply.kind) +
+         ", but the client needs " +
+         (expected == Expected::ok      ? "+OK"
+          : expected == Expected::count ? "an integer"
+                                        : "a bulk string or nil");
+}
+
 // Where the error "MOVED SLOT HOST:PORT", or ASK, points. Without a host it is that of `asked`.
 std::optional<Endpoint> redirect_of(const RespReply& reply, const Endpoint& asked, Roles roles) {
   if (reply.kind != RespKind::error ||
@@ -57,8 +78,12 @@ class RespTransport final : public ClientTransport {
       connection_.consume(scan.consumed);
       return reply();
     }
-    if (!connection_.has_sent() || !fits(parsed, *request_))
-      return connection_.give_up("the answer does not fit");
+    if (!connection_.has_sent()) return connection_.give_up("the answer comes before the request");
+    if (!fits(parsed, *request_)) {
+      Reply misfit = connection_.give_up(misfit_words(parsed, *request_));
+      misfit.is_misfit = true;
+      return misfit;
+    }
     Reply result = meaning_of(parsed, *request_);
     const std::optional<Endpoint> next = redirect_of(parsed, connection_.server(), system_.roles);
     const bool needs_asking = parsed.text.starts_with("ASK ");

@@ -26,6 +26,7 @@ struct Reply {
   // Signs that the system file may describe an HTTP server wrongly:
   int ambiguous_status = 0;    // of a write that is unknown, since `confirmed` lacks this status
   std::string unmatched = {};  // a body that counts as no value, since `value` finds nothing in it
+  bool is_misfit = false;  // a RESP answer of the wrong type; `text` names it, and holds no data
 };
 
 // One request at a time. Functions throw CannotRun.

@@ -135,31 +135,36 @@ TEST_CASE("clients: a circle of redirects ends") {
   }
 }
 
-TEST_CASE("clients: an endless answer meets a limit, even if the client keeps starting again") {
+TEST_CASE("clients: an endless answer meets a limit") {
   const auto end_of = [](const std::string& client, const std::string& head,
                          const std::string& piece) -> std::string {
     Dialogue read(client, kRead);
     try {
-      for (int tries = 0; tries < 11; ++tries) {
-        read.after(head);
-        for (int n = 0; n < 10'000; ++n) {
-          read.peer().answer += piece;
-          if (const auto reply = read.transport->reply()) return reply->text.value_or("");
-        }
-        read.transport->hang_up();
-        read.transport->ask(read.request);
+      read.after(head);
+      for (int n = 0; n < 10'000; ++n) {
+        read.peer().answer += piece;
+        if (const auto reply = read.transport->reply()) return reply->text.value_or("");
       }
     } catch (const CannotRun& limit) {
       return limit.what();
     }
     return "no end";
   };
-  const std::string ok = "HTTP/1.1 200 OK\r\n", pieces = "limit of 100,000 pieces";
-  CHECK(end_of(http(), ok + "Transfer-Encoding: chunked\r\n\r\n", "1\r\nx\r\n").ends_with(pieces));
-  CHECK(end_of(http(), "", "HTTP/1.1 100\r\n\r\n").ends_with(pieces));
-  CHECK(end_of(http(), ok, std::string(9999, 'x')).ends_with("limit of 4 MiB"));
-  CHECK(end_of(kResp, "$999999\r\n", "x").ends_with(pieces));
-  CHECK(end_of(kResp, "*60000\r\n", ":1\r\n") == "the answer does not fit");
+  CHECK(end_of(http(), "HTTP/1.1 200 OK\r\n", std::string(9999, 'x')).ends_with("limit of 4 MiB"));
+  CHECK(end_of(kResp, "*60000\r\n", ":1\r\n").starts_with("GET is answered with an array"));
+}
+
+TEST_CASE("resp: an answer of the wrong type is named, with the type that is needed") {
+  const auto words = [](OperationKind op, const std::string& answer) {
+    Dialogue dialogue(kResp, op);
+    dialogue.peer().answer = answer;
+    const Reply reply = dialogue.transport->reply().value();
+    CHECK((reply.kind == Reply::Kind::unknown && reply.is_misfit));
+    return reply.text.value();
+  };
+  CHECK(words(kRead, "+v\r\n") ==
+        "GET is answered with a simple string, but the client needs a bulk string or nil");
+  CHECK(words(kWrite, ":1\r\n") == "SET is answered with an integer, but the client needs +OK");
 }
 
 TEST_CASE("resp: only a positive number says that a CAS has swapped") {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "reports/words.h"
 #include "sim/check/final_reads.h"
 #include "sim/json/wording.h"
 #include "sim/program/cluster/operator.h"
@@ -23,7 +24,26 @@ Answer answer_of(const Request& request, const Reply& reply) {
   return {Outcome::ok, reply.text ? RespReply{RespKind::bulk, *reply.text} : RespReply()};
 }
 
+// Whether the simulator's own delays could make a sound node miss `answers_within_ms`: disks or
+// network are slower than by default, and may use up half of the limit. A request may wait for a
+// sync of each client, and for four round trips: to connect, to ask, to forward and to replicate.
+bool is_too_slow_to_time(const ProgramRun& run) {
+  constexpr std::int64_t kHops = 8;
+  const std::int64_t sync_us = run.world.settings().disk.sync.us.max;
+  const std::int64_t hop_us = run.world.settings().network.delay.us.max;
+  if (sync_us <= DiskSpec().sync.us.max && hop_us <= NetworkSpec().delay.us.max) return false;
+  const std::int64_t clients = std::min<std::int64_t>(run.plan.clients, run.system.max_clients);
+  return clients * sync_us + kHops * hop_us > 1000 * run.system.answers_within_ms / 2;
+}
+
 }  // namespace
+
+std::vector<WriteKind> other_writes_of(const System& system) {
+  std::vector<WriteKind> kinds;
+  if (system.is_linearizable && system.has_cas) kinds.push_back(kCasWrites);
+  if (system.is_linearizable && system.has_deletes) kinds.push_back(kDeleteWrites);
+  return kinds;
+}
 
 ClientMachines::ClientMachines(const ProgramRun& run)
     : run_(run),
@@ -33,6 +53,8 @@ ClientMachines::ClientMachines(const ProgramRun& run)
                    run.plan.world.seed == run.scenario.seed) {
   for (const Role& role : run.system.roles)
     if (role.has_leader) failovers.emplace_back(run, role);
+  has_slow_hardware_ = is_too_slow_to_time(run);
+  if (has_slow_hardware_) timed_.why_none = "disks or the network were too slow for this limit";
 }
 
 void ClientMachines::equip(ClientsSettings& clients) {
@@ -92,12 +114,27 @@ bool ClientMachines::hang_up(std::uint32_t number) {
   return may_have_left;
 }
 
+void ClientMachines::heard_from(Party machine, NodeId node) {
+  // An endless answer in small pieces would take minutes to reach the limit of bytes, and each try
+  // times out before that.
+  constexpr std::uint64_t kMostPieces = 100'000;
+  answerers_[machine] = node;
+  const std::size_t number = machine - kFirstClient;
+  const bool is_built_in = system().speaks_resp() || system().speaks_http;
+  if (is_built_in && number < clients_.size() && clients_[number].request != nullptr &&
+      ++clients_[number].pieces > kMostPieces)
+    throw CannotRun("an answer of " + system().name_of(node.value()) +
+                    " has no end within the client's limit of " + reports::grouped(kMostPieces) +
+                    " pieces");
+}
+
 void ClientMachines::look(Party machine) {
   Client& client = clients_[machine - kFirstClient];
   if (client.request == nullptr || run_.machines.paused_until(machine) > run_.machines.now())
     return;
   std::optional<Reply> reply = client.transport->reply();
   if (!reply) return;
+  client.pieces = 0;
   const Request& request = *client.request;
   check_value_path(request, *reply);
   Answer answer = answer_of(request, *reply);
@@ -130,6 +167,7 @@ void ClientMachines::note_reply(const Client& client, const Reply& reply) {
   if (request.is_write())
     for (FailoverClock& clock : failovers)
       clock.tried_write(request.node, client.tried_at, reply.kind <= Reply::Kind::no);
+  if (reply.is_misfit) run_.remark(reply.text.value_or(""));
   if (reply.kind > Reply::Kind::no) {
     failing_since_ = std::min(failing_since_, client.tried_at);
     return run_.machines.note(
@@ -192,7 +230,8 @@ bool ClientMachines::must_be_answered_in_time(const Client& client) {
 
 void ClientMachines::check_answer_time(const Client& client, bool has_succeeded) {
   const std::int64_t limit_ms = system().answers_within_ms;
-  if (limit_ms == 0 || has_abandoned_ || !must_be_answered_in_time(client)) return;
+  if (limit_ms == 0 || has_slow_hardware_ || has_abandoned_ || !must_be_answered_in_time(client))
+    return;
   if (run_.world.now() <= client.tried_at + milliseconds(limit_ms)) {
     if (has_succeeded) run_.count(timed_);
     return;

@@ -7,6 +7,7 @@
 #include <set>
 #include <vector>
 
+#include "sim/check/write_kinds.h"
 #include "sim/client/carrier.h"
 #include "sim/client/script.h"
 #include "sim/program/clients/transport.h"
@@ -17,6 +18,9 @@ namespace quorate::sim::program {
 
 inline constexpr About kAnswersInTime{"always_answers_in_time", "", kAnyLeader,
                                       "nodes that are well answer within `answers_within_ms`"};
+
+// The kinds of write that its clients ask beside plain ones.
+std::vector<WriteKind> other_writes_of(const System& system);
 
 class ClientMachines final : public Carrier {
  public:
@@ -31,7 +35,8 @@ class ClientMachines final : public Carrier {
     return run_.machines.paused_until(kFirstClient + client);
   }
 
-  void heard_from(Party machine, NodeId node) { answerers_[machine] = node; }
+  // The node has sent it something. Throws CannotRun if an answer has no end.
+  void heard_from(Party machine, NodeId node);
   // That machine has had a turn. Throws CannotRun if its client is faulty.
   void look(Party machine);
   // Its program has ended by itself. Before look(). Throws CannotRun if it will never work.
@@ -53,7 +58,8 @@ class ClientMachines final : public Carrier {
     std::unique_ptr<ClientTransport> transport;  // null: it has not asked yet
     const Request* request = nullptr;            // of its open try
     Time tried_at;
-    std::string last_exit;  // in words, if its program has ended during this try
+    std::uint64_t pieces = 0;  // that nodes have sent since its last reply, over all tries
+    std::string last_exit;     // in words, if its program has ended during this try
   };
 
   const System& system() const { return run_.system; }
@@ -70,6 +76,7 @@ class ClientMachines final : public Carrier {
   bool has_abandoned_ =
       false;  // a request, since the last confirmed write: a node may be busy with it
   Time failing_since_ = Time::never();
+  bool has_slow_hardware_ = false;  // then `answers_within_ms` does not apply
   reports::PromiseEvidence timed_{"answer", 0, 0, "no node that was well has answered"};
   // In the first run without faults a bad answer is taken for a slip of the user's client.
   bool is_on_trial_ = false;

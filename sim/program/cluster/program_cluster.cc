@@ -40,6 +40,7 @@ Checker& ProgramCluster::begin(const RunContext& run) {
   if (!system.serves_without_minority) checker().need_all_nodes();
   checker().judge_early();
   if (system.has_client) checker().count_evidence(system.promises);
+  if (system.has_client) checker().check_each_kind(other_writes_of(system));
   const bool needs_reads = system.promises.contains("keeps_writes") ||
                            system.promises.contains("every_node_serves") || !system.has_registers();
   checker().read_finally(

@@ -132,6 +132,29 @@ static void datagrams_and_unix(void) {
   SEE(read(near, buffer, 9) + read(near, buffer, 9));
 }
 
+// How many of a burst of datagrams wait in the receiver. `buffer_bytes` 0: the default.
+static int kept_of_burst(int buffer_bytes, int count, int size) {
+  const int receiver = bound(SOCK_DGRAM), sender = socket(AF_INET, SOCK_DGRAM, 0);
+  if (buffer_bytes > 0) with_option(receiver, SOL_SOCKET, SO_RCVBUF, buffer_bytes);
+  int kept = 0;
+  for (int round = 0; round < 2; ++round) {  // reading makes room again
+    for (int n = 0; n < count; ++n) sendto(sender, buffer, size, 0, PLACE);
+    usleep(20000);
+    for (kept = 0; recv(receiver, buffer, 1, MSG_DONTWAIT) > 0;) ++kept;
+  }
+  close(receiver), close(sender);
+  return kept;
+}
+
+// Versions of Linux differ by a datagram or two.
+static void full_udp_buffers(void) {
+  SEE(kept_of_burst(1, 1, 60000));
+  SEE(abs(kept_of_burst(4096, 100, 1000) - 3) <= 1);
+  SEE(abs(kept_of_burst(50000, 100, 1000) - 43) <= 2);
+  SEE(kept_of_burst(200000, 300, 1));
+  SEE(kept_of_burst(0, 50, 1000));
+}
+
 static void messages(void) {
   int ends[2];
   struct iovec parts[] = {{"one", 3}, {"three", 5}}, room = {buffer, 4};
@@ -254,6 +277,7 @@ int main(void) {
   one_listener_for_a_port();
   reset_with_unsent_bytes();
   datagrams_and_unix();
+  full_udp_buffers();
   messages();
   pipes_and_waits();
   passing(SOCK_STREAM);

@@ -17,6 +17,14 @@ void check_output_and_files(const Machine& machine) {
   if (machine.disk.end() > kMostFiles) throw beyond(" makes more than ", kMostFiles, " files");
 }
 
+void check_room_for_thread(const Machine& machine) {
+  // Each switch looks at all threads, so starting n of them takes n * n steps.
+  constexpr std::size_t kMostThreads = 4096;
+  if (machine.threads.size() >= kMostThreads)
+    throw CannotRun(machine.name + " has more than " + reports::grouped(kMostThreads) +
+                    " threads at once, which is the simulator's limit");
+}
+
 void throw_too_many_calls(const Kernel& kernel, const Machine& machine, const Thread& last) {
   throw CannotRun("the programs make more than " + reports::grouped(kernel.calls - 1) +
                   " system calls in " + (call_site->is_in_set_up ? "the warm-up" : "one run") +

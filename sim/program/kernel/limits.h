@@ -10,6 +10,7 @@
 namespace quorate::sim::program {
 
 void check_output_and_files(const Machine& machine);
+void check_room_for_thread(const Machine& machine);
 void check_memory(const Kernel& kernel, const Machine& machine);
 [[noreturn]] void throw_too_many_calls(const Kernel& kernel, const Machine& machine,
                                        const Thread& last);

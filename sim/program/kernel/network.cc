@@ -6,6 +6,7 @@
 #include <poll.h>
 
 #include <algorithm>
+#include <bit>
 #include <cstring>
 
 #include "core/base/mix.h"
@@ -18,8 +19,9 @@ namespace {
 
 using State = Socket::State;
 
-constexpr int kDefaultBuffer = 64 << 10;  // of each direction; Linux doubles what it is given
-constexpr std::size_t kMostDatagrams = 256;
+constexpr int kDefaultBuffer = 64 << 10;     // of each direction; Linux doubles what it is given
+constexpr int kDefaultUdpBuffer = 212'992;   // net.core.rmem_default
+constexpr std::size_t kMostDatagrams = 256;  // that wait in a Unix socket
 constexpr Duration kDialTimeout = milliseconds(127'000);  // tcp_syn_retries = 6
 constexpr int kSendTimeoutMs = 924'600;                   // tcp_retries2 = 15
 
@@ -47,6 +49,20 @@ Duration patience_of(const Socket& socket) {
                                              : milliseconds(kSendTimeoutMs);
 }
 
+// What a datagram takes of its receiver's SO_RCVBUF, as SO_MEMINFO shows on the loopback device of
+// Linux: a block that also holds the headers, and the record that describes it.
+std::size_t charge_for(const Datagram& datagram) {
+  constexpr std::size_t kHeaders = 379, kSmallBlock = 576, kLargestBlock = 16 << 10, kRecord = 256;
+  const std::size_t size = datagram.bytes.size(), needed = size + kHeaders;
+  if (needed >= kLargestBlock) return size + kSmallBlock + kRecord;
+  return (needed <= kSmallBlock ? kSmallBlock : std::bit_ceil(needed)) + kRecord;
+}
+
+// An empty buffer takes a datagram of any size.
+bool has_room_for(const Socket& udp, const Datagram& datagram) {
+  return udp.datagrams.empty() || udp.charged + charge_for(datagram) <= udp.buffer_size(SO_RCVBUF);
+}
+
 }  // namespace
 
 int Socket::option(int level, int name, int otherwise) const {
@@ -63,7 +79,11 @@ int Socket::tcp_option(int name) const {
 }
 
 std::size_t Socket::buffer_size(int name) const {
-  return 2 * std::clamp<std::size_t>(option(SOL_SOCKET, name, kDefaultBuffer), 2304, 4 << 20);
+  constexpr std::size_t kLeast = 2304, kMost = 4 << 20;
+  if (name == SO_RCVBUF && !is_stream && !is_unix)
+    return 2 * std::clamp<std::size_t>(option(SOL_SOCKET, name, kDefaultUdpBuffer / 2), kLeast / 2,
+                                       kMost);
+  return 2 * std::clamp<std::size_t>(option(SOL_SOCKET, name, kDefaultBuffer), kLeast, kMost);
 }
 
 void Network::attach(Agenda& agenda, Surroundings& surroundings) {
@@ -414,10 +434,11 @@ void Network::receive_datagram(const Flying& flying) {
                           surroundings_->blocked_until(flying.from, flying.to) <= agenda_->now;
   Socket* const there =
       is_reached ? bound_to(flying.to, false, flying.destination, flying.datagram.from) : nullptr;
-  const bool is_taken = there != nullptr && there->datagrams.size() < kMostDatagrams;
+  const bool is_taken = there != nullptr && has_room_for(*there, flying.datagram);
   if (flying.ticket != 0) surroundings_->carried(flying.ticket, is_taken, false);
   if (is_taken) {
     there->datagrams.push_back(flying.datagram);
+    there->charged += charge_for(flying.datagram);
     return tell(*there);
   }
   const auto sender = sockets_.find(flying.sender);
@@ -431,6 +452,7 @@ void Network::receive_datagram(const Flying& flying) {
 void Network::consume(Socket& socket, std::size_t count) {
   if (!socket.is_stream) {
     if (socket.datagrams.size() == kMostDatagrams) agenda_->stir(socket.machine);
+    if (!socket.is_unix) socket.charged -= charge_for(socket.datagrams.front());
     socket.datagrams.erase(socket.datagrams.begin());
     return;
   }

@@ -65,6 +65,7 @@ struct Socket {
   Buffer in;
   std::vector<Parcel> parcels;
   std::vector<Datagram> datagrams;
+  std::size_t charged = 0;  // UDP: the bytes of SO_RCVBUF that those take
   std::vector<SocketNumber> backlog;
   std::size_t most_backlog = 0;
   int error = 0;              // not reported yet

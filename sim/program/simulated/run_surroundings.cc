@@ -434,10 +434,17 @@ std::uint64_t RunSurroundings::last_event(Party machine) const {
   return is_client(machine) ? 0 : run_.recorder->last_event(NodeId(machine));
 }
 
-void RunSurroundings::follow_value(NodeId node, const std::string& words, bool is_power_loss) {
+void RunSurroundings::follow_value(NodeId node, const std::string& words, ValueTrail::Actor actor) {
   if (!trail_ || is_client(node.value())) return;
   const reports::Clue event{words, last_event(node.value()), world_.now().us()};
-  trail_->look(kernel_.machines.at(node.value()), event, is_power_loss);
+  trail_->look(kernel_.machines.at(node.value()), event, actor);
+}
+
+void RunSurroundings::tell_of_damage(NodeId node, const std::string& words) {
+  if (!is_traced) return;
+  const std::string line = reading::shown(words, kLongestNote);
+  run_.recorder->note_routine(node, line, RunEvent::Salience::high);
+  follow_value(node, line, ValueTrail::Actor::damage);
 }
 
 }  // namespace quorate::sim::program

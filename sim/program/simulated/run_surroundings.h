@@ -56,11 +56,12 @@ class RunSurroundings final : public GapCollector {
   const Connections& last_connections() const { return last_connections_; }
   void forget_connections(NodeId node);
   const std::optional<ValueTrail>& trail() const { return trail_; }
-  void note_write(const std::string& value) {
-    if (trail_) trail_->hear_of(value);
-  }
+  std::optional<ValueTrail>& trail() { return trail_; }
   // For the trail, if there is one: the node has done that, and its disk may have changed by it.
-  void follow_value(NodeId node, const std::string& words, bool is_power_loss = false);
+  void follow_value(NodeId node, const std::string& words,
+                    ValueTrail::Actor actor = ValueTrail::Actor::program);
+  // Likewise, and for the trace: a fault has damaged or wiped that disk.
+  void tell_of_damage(NodeId node, const std::string& words);
   // A line of the trace, if there is one.
   void tell(Party machine, const std::string& text, Topic topic = Topic::other) {
     if (is_traced) note(machine, text, topic);

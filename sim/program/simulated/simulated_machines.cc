@@ -52,7 +52,7 @@ void SimulatedMachines::power_off(NodeId node, std::int64_t survives_percent, bo
   const auto sectors = static_cast<std::uint64_t>(world_.settings().disk.page_sectors);
   around_.record({Course::Change::Kind::power_loss, now(), node.value()});
   kernel().lose_power(at(node.value()), {survives_percent, is_torn, 512 * sectors, noise});
-  around_.follow_value(node, "loses power", true);
+  around_.follow_value(node, "loses power", ValueTrail::Actor::power_loss);
 }
 
 void SimulatedMachines::power_on(NodeId node) {
@@ -66,22 +66,23 @@ void SimulatedMachines::wipe(NodeId node) {
   const bool is_strict = disk.is_strict;
   disk = bed_.blank_disk(node.value());
   disk.is_strict = is_strict;
-  around_.tell(node.value(), "has an empty disk now", Topic::trouble);
+  around_.tell_of_damage(node, "has an empty disk now");
 }
 
 void SimulatedMachines::damage(NodeId node, Damage how, std::span<const std::string> values,
                                std::uint64_t noise) {
   const FileDamage damage = damage_file(at(node.value()).disk, how, values, noise, kernel().now());
-  around_.tell(node.value(), damage.words, Topic::trouble);
+  around_.tell_of_damage(node, damage.words);
   around_.record({Course::Change::Kind::damage, now(), node.value(), {}, damage});
 }
 
 void SimulatedMachines::note_try(Party client, const Request& request) {
-  if (request.has_value()) around_.note_write(request.value);
+  if (around_.trail()) around_.trail()->hear_of(client, request);
   if (CourseRecorder* const course = around_.course()) course->began(now(), client, request);
 }
 
 void SimulatedMachines::note_end(Party client, TryEnd end) {
+  if (around_.trail() && end == TryEnd::succeeded) around_.trail()->hear_of_success(client);
   if (CourseRecorder* const course = around_.course()) course->ended(now(), client, end);
 }
 

@@ -19,15 +19,38 @@ reports::Clue of_node(const std::string& name, reports::Clue event) {
 
 }  // namespace
 
+const char* words_for(LossCause cause) {
+  switch (cause) {
+    case LossCause::never_confirmed: return "never confirmed";
+    case LossCause::never_stored: return "not seen in any file";
+    case LossCause::still_stored: return "still in a file";
+    case LossCause::not_synced: return "not synced";
+    case LossCause::failed_sync: return "its sync had failed";
+    case LossCause::directory_not_synced: return "its directory was not synced";
+    case LossCause::renamed_over: return "lost with a rename";
+    case LossCause::removed: return "its file was removed";
+    case LossCause::truncated: return "its file was truncated";
+    case LossCause::overwritten: return "overwritten";
+    case LossCause::damaged: return "lost with a damaged disk";
+  }
+  return "?";
+}
+
 ValueTrail::ValueTrail(const std::string& value, const System& system)
     : roles_(system.roles), value_(value.substr(0, kLongestSought)) {
   is_written_ = LinePattern(system.follow).is_in(value);  // no request tells of such a text
   if (is_written_ || !system.has_registers()) text_.emplace(value);
 }
 
-void ValueTrail::hear_of(const std::string& written) {
+void ValueTrail::hear_of(Party client, const Request& request) {
+  writers_.erase(client);
+  if (!request.has_value()) return;
+  const std::string& written = request.value;  // of a register, or else the words of the request
   const std::string_view begin = std::string_view(written).substr(0, kLongestSought);
-  is_written_ = is_written_ || (text_ ? text_->find_in(written).has_value() : begin == value_);
+  if (text_ ? text_->find_in(written).has_value() : begin == value_) {
+    is_written_ = true;
+    writers_.insert(client);
+  }
   if (begin.size() > value_.size() && begin.starts_with(value_)) sequels_ += begin[value_.size()];
 }
 
@@ -60,7 +83,7 @@ ValueTrail::File ValueTrail::state_of(const FileSystem& disk, InodeId id) const 
   const Held held = find(inode.durable_data)                      ? Held::synced
                     : std::ranges::any_of(inode.unsynced, covers) ? Held::unsynced
                                                                   : Held::only_cached;
-  return {{}, held, *offset, disk.path_of(id)};
+  return {{}, held, *offset, inode.data.size(), disk.path_of(id)};
 }
 
 std::string ValueTrail::change_of(const File& before, const File& after, const std::string& deed,
@@ -83,11 +106,26 @@ std::string ValueTrail::change_of(const File& before, const File& after, const s
          (before.held == Held::unsynced ? ", as it was not synced" : ", as its sync had failed");
 }
 
+LossCause ValueTrail::cause_of(const File& before, const FileSystem& disk, InodeId id,
+                               Actor actor) {
+  if (actor == Actor::damage) return LossCause::damaged;
+  if (actor == Actor::power_loss)
+    return before.held == Held::synced     ? LossCause::directory_not_synced
+           : before.held == Held::unsynced ? LossCause::not_synced
+                                           : LossCause::failed_sync;
+  const Inode& inode = disk.at(id);
+  if (inode.links == 0)
+    return disk.at(inode.parent).entries.contains(inode.name) ? LossCause::renamed_over
+                                                              : LossCause::removed;
+  return inode.data.size() < before.size ? LossCause::truncated : LossCause::overwritten;
+}
+
 void ValueTrail::add_loss(Party node, InodeId file, const reports::Clue& event) {
   nodes_[node].losses.emplace_back(file, of_node(host_name_of(node, roles_), event));
 }
 
-void ValueTrail::look(const Machine& machine, const reports::Clue& event, bool is_power_loss) {
+void ValueTrail::look(const Machine& machine, const reports::Clue& event, Actor actor) {
+  const bool is_power_loss = actor == Actor::power_loss;
   Node& node = nodes_[machine.party];
   if (!is_written_) return;
   for (InodeId id = FileSystem::kRoot; id < machine.disk.end(); ++id) node.files.try_emplace(id);
@@ -104,6 +142,8 @@ void ValueTrail::look(const Machine& machine, const reports::Clue& event, bool i
     file.step = before.step;
     if (file.held != Held::no) node.holders.insert(id);
     if (file.held == before.held) continue;
+    if (file.held == Held::no)
+      node.last_gone = {times_gone_++, cause_of(before, machine.disk, id, actor)};
     if (before.held == Held::unsynced && file.held == Held::synced && !is_power_loss) {
       node.steps[file.step].words += " until " + reports::virtual_time(event.at_us.value_or(0));
       continue;
@@ -143,6 +183,17 @@ std::vector<reports::Clue> ValueTrail::clues() const {
       all, {}, [](const reports::Clue& one) { return std::pair(one.at_us, one.event); });
   all.insert(all.end(), ends.begin(), ends.end());
   return all;
+}
+
+LossCause ValueTrail::cause() const {
+  if (!is_confirmed_) return LossCause::never_confirmed;
+  std::optional<Gone> first;
+  for (const auto& [party, node] : nodes_) {
+    for (const auto& [id, file] : node.files)
+      if (file.held != Held::no) return LossCause::still_stored;
+    if (node.last_gone && (!first || node.last_gone->nth < first->nth)) first = node.last_gone;
+  }
+  return first ? first->cause : LossCause::never_stored;
 }
 
 }  // namespace quorate::sim::program

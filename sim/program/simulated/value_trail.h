@@ -14,33 +14,62 @@
 #include "sim/program/kernel/kernel.h"
 #include "sim/program/system/system.h"
 #include "sim/run/sought_text.h"
+#include "sim/workload/request.h"
 
 namespace quorate::sim::program {
 
+// Why a value is lost. Sweeps group lost values by it, so its words must stay as they are.
+enum class LossCause : std::uint8_t {
+  never_confirmed,  // a read has shown it, but its write was never answered
+  never_stored,
+  still_stored,
+  not_synced,  // these three by a power loss
+  failed_sync,
+  directory_not_synced,
+  renamed_over,  // these four by the program
+  removed,
+  truncated,
+  overwritten,
+  damaged,
+};
+const char* words_for(LossCause cause);
+
 class ValueTrail {
  public:
+  enum class Actor : std::uint8_t { program, power_loss, damage };
+
   // A value of the workload, or a text that `follow` has matched. The system must outlive it.
   ValueTrail(const std::string& value, const System& system);
 
-  // A client sends a write: the value of a register, or else the words of the request.
-  void hear_of(const std::string& written);
+  // A client tries a request.
+  void hear_of(Party client, const Request& request);
+  // That client's last try has succeeded.
+  void hear_of_success(Party client) { is_confirmed_ = is_confirmed_ || writers_.contains(client); }
   // A power loss or a failed sync has harmed that file.
   void add_loss(Party node, InodeId file, const reports::Clue& event);
   // The machine's disk may have changed by `event`, whose words say what the node has done.
-  void look(const Machine& machine, const reports::Clue& event, bool is_power_loss);
+  void look(const Machine& machine, const reports::Clue& event, Actor actor);
   // In the order of their times, and then what each node has in the end.
   std::vector<reports::Clue> clues() const;
+  // Requires that a read has shown the value to be lost. If several nodes have lost it, the first
+  // loss counts: the others may be its consequence.
+  LossCause cause() const;
 
  private:
   enum class Held : std::uint8_t { no, unsynced, synced, only_cached };
   struct File {
     std::tuple<std::uint64_t, std::uint64_t, std::size_t, std::uint32_t> stamp;  // changes with it
     Held held = Held::no;
-    std::uint64_t offset = 0;
+    std::uint64_t offset = 0, size = 0;  // of the value; of the file
     std::string path;
     std::size_t step = 0;  // that has made it so
   };
+  struct Gone {
+    std::uint64_t nth = 0;  // among the losses of all nodes
+    LossCause cause = LossCause::never_stored;
+  };
   struct Node {
+    std::optional<Gone> last_gone;  // from any of its files
     std::map<InodeId, File> files;
     std::vector<reports::Clue> steps;
     std::vector<std::pair<InodeId, reports::Clue>>
@@ -52,12 +81,15 @@ class ValueTrail {
   std::optional<std::uint64_t> find(const Contents& contents) const;
   static std::string change_of(const File& before, const File& after, const std::string& deed,
                                bool is_power_loss);
+  static LossCause cause_of(const File& before, const FileSystem& disk, InodeId id, Actor actor);
   File state_of(const FileSystem& disk, InodeId id) const;
 
   Roles roles_;
   std::string value_;
   std::optional<SoughtText> text_;  // unless it is of a register
-  bool is_written_ = false;
+  bool is_written_ = false, is_confirmed_ = false;
+  std::set<Party> writers_;  // the clients whose last try writes it
+  std::uint64_t times_gone_ = 0;
   std::string sequels_;  // the bytes that follow it in longer values: "c1.1" is not in "c1.12"
   std::map<Party, Node> nodes_;
 };

@@ -1,6 +1,7 @@
 # sim/program/system: the system file, and the scenarios that suit it.
 system_sources = files(
-  'addresses.cc', 'drill_scenarios.cc', 'http.cc', 'placeholders.cc', 'program_format.cc',
-  'role_reader.cc', 'scaled_swarms.cc', 'system.cc', 'system_command.cc', 'system_keys.cc')
+  'addresses.cc', 'drill_scenarios.cc', 'http.cc', 'line_pattern.cc', 'placeholders.cc',
+  'program_format.cc', 'role_reader.cc', 'scaled_swarms.cc', 'system.cc', 'system_command.cc',
+  'system_keys.cc')
 
-tests += {'sim/program/system': ['program', ['http', 'role_reader', 'system_keys']]}
+tests += {'sim/program/system': ['program', ['http', 'line_pattern', 'role_reader', 'system_keys']]}

@@ -63,12 +63,31 @@ std::optional<std::string> Placeholders::value_of(std::string_view name, int id,
   if (subject != 0 && name == "address:subject") return value_of("address", subject, at);
   if (name.starts_with("address:")) return address_named(name.substr(8), own, at);
   if (std::optional<std::string> list = list_of(name, own, at)) return list;
-  // An unknown name may be a variable of a script, so it only gets a warning.
-  if (const std::string_view meant = placeholder_like(name);
-      !meant.empty() && name.substr(0, name.find_first_of(":(")) != meant)
+  warn_of_near_miss(name);
+  return {};
+}
+
+std::string Placeholders::machines_like(std::string_view name) const {
+  std::string small(name);
+  for (char& letter : small)
+    letter = static_cast<char>(std::tolower(static_cast<unsigned char>(letter)));
+  return nodes_called(small, system_.roles) != 0 ? small : "";
+}
+
+// An unknown name may be a variable of a script, so it only gets a warning.
+void Placeholders::warn_of_near_miss(std::string_view name) {
+  std::string meant(placeholder_like(name));
+  if (meant == name.substr(0, name.find_first_of(":("))) meant.clear();
+  // The role first, as in {db:address} and {db.address}.
+  if (const std::size_t gap = name.find_first_of(":."); gap != name.npos) {
+    const std::string whose = machines_like(name.substr(0, gap));
+    const std::string_view what = placeholder_like(name.substr(gap + 1));
+    if (!whose.empty() && (what.starts_with("address") || what == "each"))
+      meant = std::string(what) + ':' + whose + (what == "each" ? ":TEXT" : "");
+  }
+  if (!meant.empty())
     near_misses.insert(in_braces(name) + " is no placeholder, and stays as it is; did you mean " +
                        in_braces(meant) + '?');
-  return {};
 }
 
 // A number within the own role, a machine, or a role of one machine.
@@ -113,6 +132,15 @@ std::optional<std::string> Placeholders::list_of(std::string_view name, const Ro
       role = &role_called(rest.substr(1, end - 1), system_.roles, at);
       rest.remove_prefix(end);
     }
+  }
+  if (role == nullptr && kind == "each" && system_.has_roles) {
+    const std::string_view first = rest.substr(1, rest.find(':', 1) - 1);
+    const std::string meant = machines_like(first);
+    if (std::ranges::count(system_.roles, meant, &Role::name) > 0 &&
+        !rest.substr(1 + first.size()).starts_with("://"))
+      near_misses.insert(in_braces(name) + " names no role, so " + reading::in_quotes(first) +
+                         " is a part of its text; did you mean " +
+                         in_braces("each:" + meant + ":TEXT") + '?');
   }
   const bool uses_own = has_used_own_role || role == nullptr;
   if (role == nullptr) role = &own;

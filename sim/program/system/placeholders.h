@@ -34,6 +34,9 @@ class Placeholders {
 
  private:
   std::optional<std::string> value_of(std::string_view name, int id, const reading::Place& at);
+  // The role or machine that has this name in small letters; empty: there is none.
+  std::string machines_like(std::string_view name) const;
+  void warn_of_near_miss(std::string_view name);
   std::string address_named(std::string_view whose, const Role& own, const reading::Place& at);
   // Nothing: `name` is no form of {each} or {addresses}.
   std::optional<std::string> list_of(std::string_view name, const Role& own,

@@ -89,7 +89,8 @@ class SystemReader {
   int end_of_asked() const { return first_asked() + std::popcount(asked_nodes(system_.roles)); }
 
   void check_settings() const {
-    if (const std::string problem = LinePattern(system_.follow).problem(); !problem.empty())
+    if (const std::string problem = LinePattern(system_.follow, LinePattern::kWithMatch).problem();
+        !problem.empty())
       at_.key("follow").complain("this is no POSIX extended regular expression: " + problem);
     if (system_.has_cas) check_operation("cas");
     if (system_.has_deletes) check_operation("deletes");

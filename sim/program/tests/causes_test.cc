@@ -6,17 +6,17 @@
 namespace causes_test {
 namespace {
 
-// Keeps one key in a file. `store` and `recover` see `file`, and the value is in `kept`.
+// Keeps only k0, in a file. `store` and `recover` see `file`, and the value is in `kept`.
 void make_store(Programs& programs, const std::string& recover, const std::string& store,
                 const std::string& keys = "") {
   programs.make_server(R"(
       char kept[99] = "", reply[199];
       int file = open("log", O_RDWR | O_CREAT, 0644);)" +
                            recover + "; pread(file, kept, 98, 0);",
-                       R"(if (sscanf(in, "*3 $3 SET $%*d %*s $%*d %s", kept) == 1) {
+                       R"(if (sscanf(in, "*3 $3 SET $2 k0 $%*d %s", kept) == 1) {
          pwrite(file, kept, 98, 0);)" +
                            store + R"(;
-       } else {
+       } else if (!strstr(in, "SET")) {
          const int has = *kept && strstr(in, "k0");
          sprintf(reply, has ? "$%zu\r\n%s\r\n" : "$-1\r\n", strlen(kept), kept);
          answer = reply;
@@ -56,28 +56,80 @@ void replay(Programs& programs, const std::string& options = "") {
 
 }  // namespace
 
-TEST_CASE("causes: a lost write is followed to what took it") {
+TEST_CASE("causes: a lost write is followed to what took it, and is grouped by that") {
   struct Case {
-    std::string recover, store, keys, faults, says;
+    std::string recover, store, keys, faults, says, group;
   };
   for (const Case& one : std::vector<Case>{
            {"fsync(file)", "", "", "",
-            "node-1: loses power: the value is gone from /data/log, as it was not synced"},
+            "node-1: loses power: the value is gone from /data/log, as it was not synced",
+            "not synced"},
            {"", "fsync(file)", R"(, "fsync_keeps_name": false)", "",
-            "/data/log is gone with the value, as its directory was not synced"},
+            "/data/log is gone with the value, as its directory was not synced",
+            "its directory was not synced"},
            {"ftruncate(file, 0)", "fsync(file)", "", "",
-            "sets the size of /data/log to 0: the value is gone\n"},
+            "sets the size of /data/log to 0: the value is gone\n", "its file was truncated"},
+           {R"(pwrite(file, kept, 98, 0))", "fsync(file)", "", "", "at 0: the value is gone\n",
+            "overwritten"},
+           {R"(unlink("log"), file = open("log", O_RDWR | O_CREAT, 0644))", "fsync(file)", "", "",
+            "removes /data/log: the value is gone\n", "its file was removed"},
+           {"lseek(file, 0, SEEK_END) && close(file)", "fsync(file)", "", "",
+            "in the end node-1 has it in /data/log", "still in a file"},
            {R"(creat("new", 0644), rename("new", "log"), file = open("log", O_RDWR))",
-            "fsync(file)", "", "", "renames /data/new to /data/log: the value is gone\n"},
+            "fsync(file)", "", "", "renames /data/new to /data/log: the value is gone\n",
+            "lost with a rename"},
            {"sync()", "fsync(file)", "", R"({"at_ms": 0, "fault": "fail_sync", "node": "node-1"},)",
-            "the value is gone from /data/log, as its sync had failed"},
-           {R"(file = open("/dev/null", O_RDWR))", "", "", "", "no node has had it in a file"}}) {
+            "the value is gone from /data/log, as its sync had failed", "its sync had failed"},
+           {R"(file = open("/dev/null", O_RDWR))", "", "", "", "no node has had it in a file",
+            "not seen in any file"}}) {
     Programs programs;
     make_store(programs, one.recover, one.store, kPromise + one.keys);
     lose_write(programs, one.faults);
     replay(programs);
     CHECK(programs.says(one.says));
+    CHECK(programs.run("$Q sweep s.json --system system.json --seeds 1 --json") == 1);
+    CHECK(programs.says("and is lost (" + one.group + ")\""));
   }
+}
+
+TEST_CASE("causes: a lost value that only a read has shown was never confirmed") {
+  Programs programs;
+  // In its first life it answers only one write.
+  make_store(programs, "int writes = lseek(file, 0, SEEK_END) > 0 ? -99 : 0",
+             "if (++writes > 1) break; fsync(file)");
+  programs.write("s.json", R"({"about": "A test.", "network": {"split_percent": 0},
+      "workload": {"clients": 1, "keys": 1, "writes": 5, "reads_percent": 30}, "faults": [
+      {"at_ms": 2000, "fault": "crash", "node": "node-1", "restart_after_ms": 10,
+       "survives_percent": 0}]})");
+  CHECK(programs.run("$Q sweep s.json --system system.json --seeds 1 --json") == 1);
+  CHECK(programs.says("a lost write (never confirmed)"));
+}
+
+TEST_CASE("causes: a known loss hides no loss of another kind, and shrinking keeps its kind") {
+  Programs programs;
+  const auto sweep = [&](const std::string& recover, const std::string& store) {
+    make_store(programs, recover, store, kPromise);
+    return programs.run("$Q sweep s.json --system system.json --seeds 2 --failures kept --json");
+  };
+  lose_write(programs);
+  REQUIRE(sweep("", "") == 1);
+  CHECK(programs.says("(not synced)"));
+  REQUIRE(programs.run(R"(sed -i 's/"known": false/"known": true/' kept/*)") == 0);
+  CHECK_MESSAGE(sweep("", "") == 4, programs.out);  // the known failure ends all runs
+  CHECK(sweep("ftruncate(file, 0)", "fsync(file)") == 1);
+  CHECK(programs.says("(its file was truncated)"));
+
+  // Without the power loss this one would lose the value by its truncation.
+  make_store(programs, "ftruncate(file, 0)", "", kPromise);
+  programs.write("s.json", R"({"about": "A test.", "network": {"split_percent": 0},
+      "reads_at_end": true, "workload": {"clients": 1, "keys": 1, "writes": 1, "reads_percent": 0},
+      "faults": [
+      {"at_ms": 500, "fault": "crash", "node": "node-1", "restart_after_ms": 10,
+       "survives_percent": 0},
+      {"at_ms": 600, "fault": "stop", "node": "node-1", "restart_after_ms": 10}]})");
+  programs.run("$Q shrink s.json --system system.json >small.json");
+  CHECK(programs.run("$Q sweep small.json --system system.json --seeds 1 --json") == 1);
+  CHECK(programs.says("(not synced)"));
 }
 
 TEST_CASE("causes: the trail has a later loss in the value's file, which may hide the value") {
@@ -114,7 +166,7 @@ TEST_CASE("causes: `follow` picks one order out of messages, log lines and files
       echo order-7 was charged twice; exit 1)");
   programs.write("system.json",
                  R"({"nodes": 1, "run": "./node {address}", "finally": "bash ./buy.sh",
-                                    "follow": "order-[0-9]+"})");
+                                    "follow": "order-\\d+"})");
   programs.write_scenario("");
   replay(programs);
   CHECK(programs.says("order-7 on the disks"));

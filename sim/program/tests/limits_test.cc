@@ -18,13 +18,25 @@ TEST_CASE("limits: the run ends without a verdict, and the node and its limit ar
          "prints more than 1,000,000 lines"},
         {"for (;;) write(2, text, sizeof text);", "prints more than 256 MiB"},
         {"for (int n = 0;; ++n) sprintf(text, \"%d\", n), close(creat(text, 0644));",
-         "makes more than 200,000 files"}}) {
+         "makes more than 200,000 files"},
+        {"\n#include <linux/sched.h>\n int clone(); for (;;) clone(pause, malloc(256) + 256, "
+         "CLONE_THREAD | CLONE_VM | CLONE_SIGHAND | CLONE_FS | CLONE_FILES, 0);",
+         "has more than 4,096 threads"}}) {
     const std::string takes = body;
     INFO(takes);
     programs.compile_main("static char text[1 << 16];" + takes + "for (;;) umask(0);");
     CHECK(programs.run("$Q replay calm system.json") == 4);
     CHECK(programs.says("node-2 " + std::string(limit)));
   }
+}
+
+TEST_CASE("limits: an answer that never ends, in pieces that are too small for its other limit") {
+  Programs programs;
+  programs.make_server("", R"(dprintf(client, "$999999\r\n");
+                              while (send(client, "x", 1, MSG_NOSIGNAL) > 0) continue)");
+  CHECK(programs.run("$Q replay calm system.json") == 4);
+  CHECK(
+      programs.says("an answer of node-1 has no end within the client's limit of 100,000 pieces"));
 }
 
 TEST_CASE("limits: neither untouched memory nor that of other nodes counts") {

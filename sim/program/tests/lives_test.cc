@@ -258,6 +258,29 @@ TEST_CASE("late threads: `stall` and `slow_node` make answers late, and excuse t
   }
 }
 
+TEST_CASE("answers in time: a slow disk or network of the simulator accuses no node") {
+  Programs programs;
+  const auto replay_with = [&](const std::string& on_request, const std::string& hardware) {
+    programs.make_server(R"(const int file = creat("log", 0644);)", on_request,
+                         R"(, "answers_within_ms": 20)");
+    programs.write("s.json", R"({"about": "A test.",
+        "workload": {"clients": 1, "writes": 9, "think_us": 100000}, )" +
+                                 hardware + '}');
+    return programs.run("$Q replay s.json system.json");
+  };
+  const std::string store = "write(file, in, 9), fsync(file), fsync(file)";
+  const std::string whole = R"("network": {"split_percent": 0}, )";
+  for (const std::string& slow :
+       {whole + R"("disk": {"sync": 12000})",
+        std::string(R"("network": {"split_percent": 0, "delay": 6000})")}) {
+    CHECK(replay_with(store, slow) == 0);
+    CHECK(programs.says("disks or the network were too slow for this limit"));
+  }
+  CHECK(replay_with(store, whole + R"("disk": {"sync": 1000})") == 0);
+  CHECK(programs.out.find("answers_within_ms: nothing") == std::string::npos);
+  CHECK(replay_with("usleep(20000)", whole + R"("disk": {"sync": 1000})") == 1);
+}
+
 TEST_CASE("answers in time: a node that is down excuses no other, with any aimed client") {
   Programs programs;
   programs.make_server("", R"(if (*in != '*') answer = "HTTP/1.1 204 OK\r\n\r\n";

@@ -4,5 +4,5 @@ tests += {'sim/program/tests': ['program', [
   'examples', 'ext4', 'file_system', 'generated_systems', 'holds', 'http', 'init',
   'installed_files', 'instruction_length', 'known', 'limits', 'lives', 'lone_command', 'machines',
   'network', 'own_checks', 'printed_commands', 'program_format', 'programs', 'real', 'recovery',
-  'results', 'roles', 'runtimes', 'sabotage', 'searches', 'starts', 'swarms', 'system_file',
-  'test_command', 'warm_up', 'workloads']]}
+  'request_kinds', 'results', 'roles', 'runtimes', 'sabotage', 'searches', 'starts', 'swarms',
+  'system_file', 'test_command', 'warm_up', 'workloads']]}

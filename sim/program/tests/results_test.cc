@@ -27,7 +27,7 @@ TEST_CASE_FIXTURE(Programs, "results: a failure that 0.3.0 has kept replays, and
   REQUIRE((run(kCopyReleased) == 0 && run(kMarkKnown) == 0));
   CHECK(run("$Q sweep calm --system system.json --seeds 1 --jobs 1 --failures failures") == 0);
   CHECK(says("still failing"));
-  CHECK(says("a lost write: known;"));
+  CHECK((says("a lost write") && says(": known;")));
 }
 
 TEST_CASE_FIXTURE(Programs, "results: shards of commit 0f74f2e keep their verdict") {

@@ -62,6 +62,22 @@ TEST_CASE("system file: a misspelt placeholder is named") {
   CHECK(programs.says("echo| {addres}"));
 }
 
+TEST_CASE("system file: a role in the wrong place of a placeholder, or in capitals, is named") {
+  Programs programs;
+  const auto trace = [&](const std::string& words) {
+    trace_with(programs, R"("roles": {"db": {"run": "echo )" + words + R"("}})");
+  };
+  for (const auto& [words, meant] : {std::pair{"{db:address}", "{address:db}"},
+                                     {"{DB-1.address}", "{address:db-1}"},
+                                     {"{each:DB:{address}}", "{each:db:TEXT}"},
+                                     {"{each:db}", "{each:db:TEXT}"}}) {
+    trace(words);
+    CHECK(programs.says("did you mean \"" + std::string(meant) + "\"?"));
+  }
+  trace("{each:db:{address}} {each:DB://{address}} {host:address} '${db:address}' {db:5432}");
+  CHECK(programs.err == "");
+}
+
 TEST_CASE("system file: variables are those of the system, of the node and of the command") {
   Programs programs;
   trace_with(programs, R"("nodes": 2, "env": {"A": "n{id}", "B": "all", "C": "all"},

@@ -1,0 +1,85 @@
+// Each kind of request must succeed, and must succeed again after the faults.
+#include <nlohmann/json.hpp>
+
+#include "sim/program/tests/programs_fixture.h"
+
+namespace request_kinds_test {
+
+constexpr const char* kRegisters = R"("cas": true, "deletes": true)";
+constexpr const char* kLog = R"("workload": "log")";
+constexpr const char* kTransactions = R"("workload": "transactions")";
+
+// The clock steps forward when the clients are done, so only their last requests come after it.
+class Refusing : public Programs {
+ public:
+  Refusing() { compile("refuser", "tests/refuser.c"); }
+
+  int sweep(const std::string& keys, const std::string& arguments, int writes = 60) {
+    write("system.json", R"({"nodes": 1, "client": "resp://{address}:7000", "run": "./refuser )" +
+                             arguments + "\", " + keys + '}');
+    const std::string mix = R"(, "keys": 2, "reads_percent": 30, "cas_percent": 30,
+                               "deletes_percent": 20)";
+    write("s.json", R"({"about": "A test.", "recover_within_ms": 3000, "faults": [
+        {"at_ms": 2000, "fault": "clock_step", "node": "node-1", "by_us": 50000000}],
+        "workload": {"clients": 2, "writes": )" +
+                        std::to_string(writes) + (keys == kRegisters ? mix : "") + "}}");
+    return run("$Q sweep s.json --system system.json --jobs 1 --seeds 2 --json");
+  }
+  nlohmann::json result() const { return nlohmann::json::parse(out); }
+  nlohmann::json evidence(const std::string& name) const {
+    const nlohmann::json all = result().at("evidence");
+    const auto one = std::find_if(all.begin(), all.end(),
+                                  [&](auto& entry) { return entry.at("promise") == name; });
+    REQUIRE_MESSAGE(one != all.end(), name);
+    return *one;
+  }
+};
+
+TEST_CASE_FIXTURE(Refusing, "kinds of request: one that stops working is a violation") {
+  struct Row {
+    std::string keys, kind, sentence, group = "requests do not succeed after the last fault";
+  };
+  for (const Row& row :
+       std::vector<Row>{{kRegisters, "GET", "no read"},
+                        {kRegisters, "SET", "no write"},
+                        {kRegisters, "CAS", "no cas", "no cas succeeds after the last fault"},
+                        {kRegisters, "DEL", "no delete", "no delete succeeds after the last fault"},
+                        {kLog, "poll", "no read"},
+                        {kLog, "send", "no write"},
+                        {kTransactions, "reader", "no read"},
+                        {kTransactions, "writer", "no write"}}) {
+    CAPTURE(row.kind);
+    REQUIRE_MESSAGE(sweep(row.keys, row.kind + " 40") == 1, out, err);
+    const nlohmann::json failures = result().at("failures");
+    REQUIRE(failures.size() == 1);
+    CHECK(failures[0].at("check") == "eventually_serves");
+    CHECK(failures[0].at("place") == row.group);
+    CHECK(says(row.sentence + " succeeds for 3000 ms after the last fault"));
+  }
+}
+
+TEST_CASE_FIXTURE(Refusing, "kinds of request: a sound system has evidence for each") {
+  for (const char* keys : {kLog, kTransactions, kRegisters}) {
+    REQUIRE_MESSAGE(sweep(keys, "nothing 0") == 0, out, err);
+    CHECK(evidence("eventually_serves (read)").at("judged") > 0);
+  }
+  for (const std::string kind : {" (read)", " (cas)", " (delete)"})
+    for (const std::string promise : {"linearizable", "eventually_serves"})
+      CHECK(evidence(promise + kind).at("after_fault") > 0);
+}
+
+TEST_CASE_FIXTURE(Refusing, "kinds of request: one that never succeeds leaves no pass") {
+  for (const auto& [kind, noun] : {std::pair{"CAS", "cas"}, {"DEL", "delete"}}) {
+    CHECK_MESSAGE(sweep(kRegisters, kind + std::string(" 0"), 20) == 4, out, err);
+    CHECK(evidence("linearizable").at("judged") > 0);
+    CHECK(says("no " + std::string(noun) + " has succeeded"));
+  }
+}
+
+TEST_CASE_FIXTURE(Programs, "kinds of request: the summary names an answer of the wrong type") {
+  make_server("", "");
+  CHECK(run("$Q sweep calm --system system.json --seeds 1") == 4);
+  CHECK(says("GET is answered with a simple string, but the client needs a bulk string or nil"));
+}
+
+}  // namespace request_kinds_test
