@@ -26,16 +26,20 @@ constexpr std::uint64_t kLongestBranchFactor = 4;
 constexpr std::uint64_t kLongestBranchExtraSteps = 20'000;
 // Each fault that is still to come strikes in half of the runs, so a needed one doubles the chance.
 constexpr int kLaterFaultPercent = 50;
-// Runs for each suspect in the first turn: few, so that all get a result before the time is up.
+// The suspects take turns with ever more runs, so that all have a result when the time is up.
 constexpr std::uint64_t kFirstTurnRuns = 4;
+constexpr std::uint64_t kTurnGrowth = 3;
 
 using FaultSet = std::vector<std::size_t>;  // places in the plan, in ascending order
 
 // One fault, or several together, that the failure may need.
 struct Suspect {
   FaultSet faults;
-  bool is_needed = false;
+  bool is_decisive = false;  // the failing run itself passes without them
   reports::FailureCounts failed = {};
+
+  // They are cleared if the runs near that one fail more than half as often without them.
+  bool is_needed() const { return is_decisive && 2 * failed.without <= failed.with; }
 };
 
 std::string kind_word(const PlannedFault& fault) {
@@ -85,13 +89,14 @@ class WhySearch {
 
   reports::Why search() {
     judge_faults();
-    find_groups();
-    if (compare_rates(/*needed=*/true)) {  // a cleared fault may belong to a group
-      find_groups();
-      compare_rates(/*needed=*/true);
+    for (const std::uint64_t runs : turns()) {
+      find_groups();  // after each turn, as a fault that it has cleared may belong to a group
+      compare_rates(/*decisive=*/true, runs);
     }
+    find_groups();
+    compare_rates(/*decisive=*/true, options_.runs);
     measure_curve();
-    compare_rates(/*needed=*/false);
+    for (const std::uint64_t runs : turns()) compare_rates(/*decisive=*/false, runs);
     return result();
   }
 
@@ -215,16 +220,17 @@ class WhySearch {
         faults_.erase(faults_.begin(), one.base());
         return;
       }
-      one->is_needed = !*fails;
+      one->is_decisive = !*fails;
     }
   }
 
   // Whether the fault is needed, alone or in a group.
   bool is_accounted_for(std::size_t fault) const {
     const auto needs = [fault](const Suspect& suspect) {
-      return suspect.is_needed && std::ranges::binary_search(suspect.faults, fault);
+      return suspect.is_needed() && std::ranges::binary_search(suspect.faults, fault);
     };
-    return std::ranges::any_of(faults_, needs) || std::ranges::any_of(groups_, needs);
+    return std::ranges::any_of(faults_, needs) ||
+           std::ranges::any_of(groups_, [&](const Suspect* group) { return needs(*group); });
   }
 
   // The faults of these kinds that are not known to be needed. Those that had not struck yet count
@@ -236,56 +242,60 @@ class WhySearch {
     return faults;
   }
 
-  // Whether they are several faults, not yet tried together, without which the run passes.
-  bool is_new_group(const FaultSet& faults) {
-    if (faults.size() < 2 || first_strike(faults) == Time::never() ||
-        std::ranges::count(groups_, faults, &Suspect::faults) > 0)
-      return false;
-    return !fails_without(faults).value_or(true);
+  // Null unless these kinds have several open faults, and the failure needs one of them.
+  Suspect* needed_group(const std::set<std::string>& kinds) {
+    const FaultSet faults = open_faults_of(kinds);
+    if (faults.size() < 2 || first_strike(faults) == Time::never()) return nullptr;
+    if (!tried_.contains(faults)) {
+      const std::optional<bool> fails = fails_without(faults);
+      if (!fails) return nullptr;
+      tried_[faults] = {faults, /*is_decisive=*/!*fails};
+    }
+    Suspect& group = tried_[faults];
+    return group.is_needed() ? &group : nullptr;
   }
 
   // Faults that can replace each other are not needed one by one. So this leaves out all of one
   // kind, and then all that remain, of which it puts back each kind that makes no difference.
   void find_groups() {
+    groups_.clear();
     std::set<std::string> kinds(kinds_.begin(), kinds_.end());
     for (const std::string& kind : kinds)
-      if (const FaultSet faults = open_faults_of({kind}); is_new_group(faults))
-        groups_.push_back({faults, /*is_needed=*/true});
-    std::erase_if(kinds, [this](const auto& kind) { return open_faults_of({kind}).empty(); });
-    if (kinds.size() < 2 || !is_new_group(open_faults_of(kinds))) return;
+      if (Suspect* const group = needed_group({kind})) groups_.push_back(group);
+    if (needed_group(kinds) == nullptr) return;
     for (const std::string& kind : std::set(kinds)) {
       kinds.erase(kind);
-      if (kinds.size() < 2 || !is_new_group(open_faults_of(kinds))) kinds.insert(kind);
+      if (needed_group(kinds) == nullptr) kinds.insert(kind);
     }
-    if (!is_cut_short_) groups_.push_back({open_faults_of(kinds), /*is_needed=*/true});
+    groups_.push_back(needed_group(kinds));
   }
 
-  // A suspect is cleared if the runs near this one fail more than half as often without it. The
-  // suspects take turns, so that all have a result if time runs out. Returns whether it has cleared
-  // any.
-  bool compare_rates(bool needed) {
-    std::vector<Suspect*> open;
-    for (Suspect& one : faults_) open.push_back(&one);
-    for (Suspect& one : groups_) open.push_back(&one);
-    std::erase_if(open,
-                  [needed](auto* one) { return one->failed.runs > 0 || one->is_needed != needed; });
-    for (std::uint64_t made = 0, more = 0; made < options_.runs; made += more) {
-      more = std::min(std::max(2 * made, kFirstTurnRuns), options_.runs - made);
-      for (Suspect* const one : open) {
-        const auto failures = [&](const FaultSet& spared) {
-          return count_failures(more, [&](std::uint64_t nth) {
-            return Branch{just_before(one->faults), dice_of(made + nth), spared};
-          });
-        };
-        const auto with = failures({}), without = failures(one->faults);
-        if (!with || !without) return false;
-        one->failed.runs += more;
-        one->failed.with += *with;
-        one->failed.without += *without;
-        one->is_needed = needed && 2 * one->failed.without <= one->failed.with;
-      }
+  // How many runs each suspect has had after each turn.
+  std::vector<std::uint64_t> turns() const {
+    std::vector<std::uint64_t> all;
+    for (std::uint64_t runs = kFirstTurnRuns; runs < options_.runs; runs *= kTurnGrowth)
+      all.push_back(runs);
+    all.push_back(options_.runs);
+    return all;
+  }
+
+  // Brings the decisive suspects, or the others, up to that many runs with and without them.
+  void compare_rates(bool decisive, std::uint64_t runs) {
+    std::vector<Suspect*> suspects;
+    for (Suspect& fault : faults_) suspects.push_back(&fault);
+    suspects.insert(suspects.end(), groups_.begin(), groups_.end());
+    for (Suspect* const one : suspects) {
+      const std::uint64_t made = one->failed.runs;
+      if (one->is_decisive != decisive || made >= runs) continue;
+      const auto failures = [&](const FaultSet& spared) {
+        return count_failures(runs - made, [&](std::uint64_t nth) {
+          return Branch{just_before(one->faults), dice_of(made + nth), spared};
+        });
+      };
+      const auto with = failures({}), without = failures(one->faults);
+      if (!with || !without) return;
+      one->failed = {runs, one->failed.with + *with, one->failed.without + *without};
     }
-    return needed && !std::ranges::all_of(open, &Suspect::is_needed);
   }
 
   reports::Why result() const {
@@ -294,19 +304,19 @@ class WhySearch {
     for (const StruckFault& fault : faults_) {
       why.faults.push_back(fault.shown);
       why.faults.back().failed = fault.failed;
-      why.faults.back().is_needed = fault.is_needed;
+      why.faults.back().is_needed = fault.is_needed();
     }
-    for (const Suspect& suspect : groups_) {
-      if (!suspect.is_needed) continue;
+    for (const Suspect* const suspect : groups_) {
+      if (!suspect->is_needed()) continue;
       reports::FaultGroup& group = why.groups.emplace_back();
-      for (const std::size_t fault : suspect.faults) {
+      for (const std::size_t fault : suspect->faults) {
         if (std::ranges::count(group.kinds, kinds_[fault]) == 0)
           group.kinds.push_back(kinds_[fault]);
         ++(struck_at_[fault] == Time::never() ? group.later : group.struck);
       }
-      group.failed = suspect.failed;
+      group.failed = suspect->failed;
       for (std::size_t nth = 0; nth < faults_.size(); ++nth)
-        if (std::ranges::includes(suspect.faults, faults_[nth].faults))
+        if (std::ranges::includes(suspect->faults, faults_[nth].faults))
           why.faults[nth].group = why.groups.size();
     }
     return why;
@@ -361,7 +371,8 @@ class WhySearch {
   std::vector<Time> struck_at_;      // likewise
   std::vector<StruckFault> faults_;  // in the order in which they struck
 
-  std::vector<Suspect> groups_;  // also those that the rates have cleared
+  std::map<FaultSet, Suspect> tried_;  // each set of several faults that has been left out
+  std::vector<Suspect*> groups_;       // those of them that find_groups() has chosen
   bool fails_without_faults_ = false;
   std::map<std::size_t, std::uint64_t> failed_;  // by instant
   std::uint64_t made_ = 0;                       // runs
