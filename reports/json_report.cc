@@ -89,6 +89,8 @@ void map_evidence(const JsonMapping& json, std::string& promise, PromiseEvidence
   json["runs"].count(evidence.runs);
   json["needed"].flag(evidence.is_needed);
   json["reason"].text_or_null(evidence.why_none);
+  if (json.has("faults_are_holds", evidence.faults_are_holds))
+    json["faults_are_holds"].flag(evidence.faults_are_holds);
 }
 
 // An enumerator as its word; the words are in the order of the enumerators.

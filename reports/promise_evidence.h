@@ -14,7 +14,8 @@ struct PromiseEvidence {
   std::string why_none = {};      // if none was judged: "no read has succeeded"
   // A sweep that has judged none is undecided. False if the run lacks the fault that it takes.
   bool is_needed = true;
-  std::uint64_t runs = 0;  // that have judged any; the runner sets it
+  std::uint64_t runs = 0;         // that have judged any; the runner sets it
+  bool faults_are_holds = false;  // the only faults that the runs can have are holds of threads
 
   std::string reason() const {
     return why_none.empty() ? "no run that could show it has come to its end" : why_none;

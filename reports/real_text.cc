@@ -15,7 +15,8 @@ struct Verdict {
 Verdict verdict_on(const RealReplayResult& replay) {
   if (replay.outcome == "agrees") return {"the real and the simulated run agree", Paint::good};
   if (replay.outcome == "differs") return {"THE REAL AND THE SIMULATED RUN DIFFER", Paint::bad};
-  if (replay.outcome == "holds") return {"the runs differ, but every guarantee holds", Paint::good};
+  if (replay.outcome == "holds")
+    return {"the runs differ, but every guarantee is kept", Paint::good};
   if (replay.outcome == "broken" && replay.plays == 0)
     return {"THE SIMULATED RUN VIOLATES A CHECK", Paint::bad};
   if (replay.outcome == "broken") return {"A GUARANTEE IS BROKEN", Paint::bad};

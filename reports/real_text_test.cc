@@ -62,7 +62,7 @@ TEST_CASE("reports: elected leaders, what is owed is told whether or not the wor
   RealReplayResult holds = agrees;
   holds.outcome = "holds";
   holds.parting = {"record", "the record LSN=2 of node-1", "set x", "a first entry"};
-  CHECK(text_of(holds).find("the runs differ, but every guarantee holds\n") != std::string::npos);
+  CHECK(text_of(holds).find("the runs differ, but every guarantee is kept\n") != std::string::npos);
   CHECK(text_of(holds).find("The first difference: the record LSN=2") != std::string::npos);
   RealReplayResult broken = agrees;
   broken.outcome = "broken";

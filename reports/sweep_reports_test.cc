@@ -108,11 +108,14 @@ TEST_CASE("reports: a scenario or a run that costs far more than its like is poi
                                .events = 100'000,
                                .longest = {3000, 7}});
   SweptScenario& last = sweep.scenarios.back();
-  CHECK_FALSE(text_has(sweep, "costly"));
+  CHECK_FALSE(text_has(sweep, "costly", {.details = true}));
   last.longest.events = 50'500;
-  CHECK(text_has(sweep, "\n  c, seed 7: 50,500 events, 101 times the mean of its other runs\n"));
+  CHECK(text_has(sweep, "\n  c, seed 7: 50,500 events, 101 times the mean of its other runs\n",
+                 {.details = true}));
+  CHECK_FALSE(text_has(sweep, "costly"));
   last.events = 800'000;
-  CHECK(text_has(sweep, "rest:\n  c: 80 % of all events; 8,000 per run, 8 times the median"));
+  CHECK(text_has(sweep, "rest:\n  c: 80 % of all events; 8,000 per run, 8 times the median",
+                 {.details = true}));
   CHECK_FALSE(text_has(sweep, "of it in"));
   last.seconds = 6;
   CHECK(text_has(sweep, "; 75 % of it in c\n"));
@@ -134,7 +137,7 @@ TEST_CASE("reports: none of them passes a sweep with missing shards") {
   sweep.shards = {4, {1, 3}, {2, 4}};
   CHECK(sarif_run(sweep)["invocations"][0]["executionSuccessful"] == false);
   CHECK(junit_has(sweep, "<error message=\"shards 2,4 of 4 did not finish\"/>"));
-  CHECK(text_has(sweep, "\nINCONCLUSIVE: 1,000 runs"));
+  CHECK(text_has(sweep, "\nINCOMPLETE: 1,000 runs"));
 }
 
 TEST_CASE("reports: none of them passes a sweep with a run that was given up") {
@@ -163,13 +166,14 @@ TEST_CASE("reports: faults that never met or never struck are counted, and liste
   CHECK_FALSE(text_has(sweep, "--details"));
   sweep.fault_pairs = {{"crash", "cut", 3}, {"crash", "pause", 0}};
   sweep.scenarios[0].idle_faults = {"/faults/2: cut"};
-  CHECK(text_has(sweep, "1 of 2 pairs of kinds met"));
-  CHECK(text_has(sweep, "1 fault never struck"));
+  CHECK(text_has(sweep, "1 of 2 pairs of kinds have struck"));
+  CHECK(text_has(sweep, "1 fault came after the last answer"));
   CHECK(text_has(sweep, "--details"));
   CHECK_FALSE(text_has(sweep, "crash+pause"));
   CHECK_FALSE(text_has(sweep, "/faults/2"));
-  CHECK(text_has(sweep, "Faults that met in no run:\n  crash+pause\n", {.details = true}));
-  CHECK(text_has(sweep, "last answer:\n  a: /faults/2: cut\n", {.details = true}));
+  CHECK(text_has(sweep, "Kinds of fault that never struck in the same run:\n  crash+pause\n",
+                 {.details = true}));
+  CHECK(text_has(sweep, "or never:\n  a: /faults/2: cut\n", {.details = true}));
   CHECK_FALSE(text_has(sweep, "--details", {.details = true}));
 }
 

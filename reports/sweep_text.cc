@@ -1,5 +1,6 @@
 // A sweep as text: scenarios, totals, what was not tested, failures, and last the verdict.
 #include <algorithm>
+#include <cctype>
 #include <cmath>
 #include <set>
 #include <string>
@@ -23,6 +24,13 @@ constexpr std::size_t kMostEnds = 5;
 
 std::string reached_of(std::size_t all, std::size_t missed) {
   return grouped(all - missed) + " of " + grouped(all);
+}
+
+// "PROBES MISSED" for the verdict that JSON calls "probes_missed".
+std::string word_for(SweepVerdict verdict) {
+  std::string word(to_text(verdict));
+  for (char& letter : word) letter = letter == '_' ? ' ' : static_cast<char>(std::toupper(letter));
+  return word;
 }
 
 class SweepText {
@@ -53,7 +61,6 @@ class SweepText {
            listed("No violation, but worth knowing", remarks_) +
            failover_text(sweep_.observations, options_.columns) +
            ends_text(sweep_.observations, options_.details ? SIZE_MAX : kMostEnds) +
-           listed("Far more costly than the rest", costly_texts(sweep_)) +
            named("Not checked whether they repeat", unrepeated_runs(sweep_)) +
            named("Runs without a verdict", given_up_runs(sweep_)) + failures() + kept_stories() +
            kept() + failed_tests() + drills() + objections() + '\n' + verdict();
@@ -81,7 +88,7 @@ class SweepText {
     if (violations_in(scenario) > 0)
       return {"VIOLATED in " + counted(violations_in(scenario), "run"), Paint::bad};
     if (scenario.given_up.runs > 0)
-      return {"GIVEN UP in " + counted(scenario.given_up.runs, "run"), Paint::bad};
+      return {"UNDECIDED in " + counted(scenario.given_up.runs, "run"), Paint::bad};
     if (scenario.runs == 0) return {"not run"};
     if (scenario.violations > 0)
       return {"known failures in " + counted(scenario.violations, "run")};
@@ -137,7 +144,7 @@ class SweepText {
       case SweepVerdict::passed: return passed + ": " + with_missed_drills(runs);
       case SweepVerdict::interrupted: return passed + " so far: " + runs;
       case SweepVerdict::violated: return alarm("VIOLATED") + "by a kept failure; in " + runs;
-      default: return alarm("INCONCLUSIVE") + runs;
+      default: return alarm(word_for(verdict_of(sweep_))) + runs;
     }
   }
 
@@ -146,7 +153,7 @@ class SweepText {
     if (sweep_.interrupted) table.row("interrupted", "the result so far");
     if (sweep_.stopped_early)
       table.row("stopped", std::string("after the first ") +
-                               (sweep_.violations > 0 ? "violation" : "run that was given up") +
+                               (sweep_.violations > 0 ? "violation" : "run without a verdict") +
                                "; --keep-going runs the rest");
     table.row("seeds", std::to_string(sweep_.first_seed) + ".." + std::to_string(sweep_.last_seed));
     if (sweep_.strategy != "uniform")
@@ -190,31 +197,32 @@ class SweepText {
     if (probes > 0) table.row("probes", reached_of(probes, unreached_probes_.size()) + " reached");
     if (!sweep_.fault_pairs.empty())
       table.row("faults", reached_of(sweep_.fault_pairs.size(), unmet_pairs_.size()) +
-                              " pairs of kinds met in one run");
+                              " pairs of kinds have struck in the same run");
     if (!idle_faults_.empty())
-      table.row("idle",
-                counted(idle_faults_.size(), "fault") + " never struck before the last answer");
-    if (const std::size_t limits = observed(Kind::known_limit).size(); limits > 0)
-      table.row("limits", grouped(limits) + " met, such as partial calls or absent files");
+      table.row("too late",
+                counted(idle_faults_.size(), "fault") + " came after the last answer, or never");
     if (const std::optional<double> bound = failure_rate_bound(sweep_); bound && *bound < 0.5)
       table.row("bound", "fewer than 1 in " + grouped(std::floor(1 / *bound), 0) +
                              " such runs fail (95 % confidence)");
-    if (folds_rows() || (!options_.details && !details().empty()))
-      table.row("more",
-                "--details lists each " + sweep_.scenario_noun + ", and what no run reached");
+    if (!folds_rows() && (options_.details || details().empty())) return;
+    table.row("more", "--details lists each " + sweep_.scenario_noun + ", and what no run reached");
+    if (!observed(Kind::known_limit).empty())
+      table.row("", "It also names the calls and files that are only partly simulated.");
   }
 
   std::string details() const {
     const std::string unused =
-        listed("Faults that never struck before the last answer", idle_faults_) +
+        listed("Faults that came after the last answer, or never", idle_faults_) +
         listed("Calls and files that the simulator has only in part or not at all",
-               observed(Kind::known_limit));
+               observed(Kind::known_limit)) +
+        listed("Far more costly than the rest", costly_texts(sweep_));
     // A sweep that stopped at a violation had no time to reach everything.
     if (sweep_.stopped_early) return unused;
     std::string text = listed("Probes that no run reached", unreached_probes_), pairs;
     for (const std::string& pair : unmet_pairs_) pairs += printable(pair) + ' ';
     if (!pairs.empty() && sweep_.violations == 0)
-      text += "\nFaults that met in no run:\n" + wrapped(pairs, 2, options_.columns);
+      text += "\nKinds of fault that never struck in the same run:\n" +
+              wrapped(pairs, 2, options_.columns);
     return text + unused;
   }
 
@@ -251,8 +259,7 @@ class SweepText {
                         4, options_.columns);
     }
     // The story of a single broken run says it all.
-    return runs > 1 && !list.empty() ? "\nBroken seeds, by check and place:\n" + list + stories
-                                     : stories;
+    return runs > 1 && !list.empty() ? "\nThe seeds of each failure:\n" + list + stories : stories;
   }
 
   std::string failed_tests() const {

@@ -53,7 +53,7 @@ std::string reached_by(const ReplayResult& run) {
 void write_text(std::ostream& out, const ReplayResult& run, TextOptions options) {
   std::string text = run.violations.empty() ? painted("passed", Paint::good, options.colour)
                                             : painted("VIOLATED", Paint::bad, options.colour);
-  if (run.is_given_up()) text = painted("INCONCLUSIVE", Paint::bad, options.colour);
+  if (run.is_given_up()) text = painted("UNDECIDED", Paint::bad, options.colour);
   text += ": " + printable(run.scenario) + ", seed " + std::to_string(run.seed) + '\n';
   text += wrapped(printable(run.about), 2, options.columns) + '\n' + figures_of(run) +
           reached_by(run) + evidence_text(run.evidence, 1) + ends_text(run.observations, SIZE_MAX) +

@@ -26,7 +26,9 @@ std::string evidence_text(const EvidenceByPromise& all, std::uint64_t runs) {
                     (one.judged == 0
                          ? "nothing; " + one.reason()
                          : counted(one.judged, one.unit) + ", " + grouped(one.after_fault) +
-                               " of them after a fault" + in_runs));
+                               (one.faults_are_holds ? " of them with a held thread"
+                                                     : " of them after a fault") +
+                               in_runs));
   }
   return listed("Evidence", lines);
 }

@@ -96,7 +96,7 @@ std::string check_text(const Violation& violation) {
 }
 
 std::string holds_text(const std::vector<Clue>& holds) {
-  return clues_text("The holds that matter", holds);
+  return clues_text("The holds of threads that matter", holds);
 }
 
 std::string violation_text(const ReplayResult& run) {
@@ -123,7 +123,7 @@ std::string violation_text(const ReplayResult& run) {
   out += clues_text(text + " on the disks", first.trail);
   if (run.why) out += why_text(*run.why);
   out += listed("What led to it", first.last_lines);
-  out += listed("Where the nodes stand then", first.standings);
+  out += listed("The states of the nodes", first.standings);
   std::vector<std::string> others;
   for (std::size_t i = 1; i < run.violations.size(); ++i) {
     const Violation& also = run.violations[i];

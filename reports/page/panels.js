@@ -100,7 +100,7 @@ class Panels {
       byId('stack').append(heading('The stack'),
         ...head.stack.map((frame) => element('p', '', element('code', '', frame))));
     }
-    this.fillClues('The holds that matter', head.holds);
+    this.fillClues('The holds of threads that matter', head.holds);
     this.fillClues('What the threads wait for', head.waits);
     this.fillClues(`${head.followed || 'The missing value'} on the disks`, head.trail);
     const rows = head.story.map(event).flatMap((one) => one ? [this.row(one)] : []);

@@ -8,7 +8,7 @@ namespace quorate::sim {
 struct AlwaysInvariant : Check {
   static constexpr About kAbout{
       "always_invariant", "", kAnyLeader,
-      "`Testing::invariant` holds after each call, and no replica calls `broken()`"};
+      "`Testing::invariant` is true after each call, and no replica calls `broken()`"};
 };
 
 }  // namespace quorate::sim

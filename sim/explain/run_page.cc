@@ -48,7 +48,7 @@ Page::Event page_event(const RunEvent& event, std::size_t nodes) {
 
 void add_verdict(const reports::ReplayResult& result, Page& page) {
   page.has_failed = !result.violations.empty();
-  page.verdict = page.has_failed ? "VIOLATED" : result.is_given_up() ? "INCONCLUSIVE" : "passed";
+  page.verdict = page.has_failed ? "VIOLATED" : result.is_given_up() ? "UNDECIDED" : "passed";
   page.title = result.scenario + ", seed " + std::to_string(result.seed);
   page.sentence = result.about;
   page.why = result.why;

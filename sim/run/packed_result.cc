@@ -16,7 +16,7 @@ void members(sim::Packing& each, Observation& of) {
   each(of.kind, of.text, of.last_words, of.took_ms, of.stated_ms);
 }
 void members(sim::Packing& each, PromiseEvidence& of) {
-  each(of.unit, of.judged, of.after_fault, of.why_none, of.is_needed, of.runs);
+  each(of.unit, of.judged, of.after_fault, of.why_none, of.is_needed, of.runs, of.faults_are_holds);
 }
 
 }  // namespace quorate::reports

@@ -86,6 +86,7 @@ class TestCluster final : public BlackBoxCluster, FormatFaults {
     const std::uint64_t judged = is_skipped ? 0 : 1;
     to.evidence["test"] = {"passed run", judged, machine_->kernel().holds.empty() ? 0 : judged,
                            "all tests are skipped"};
+    to.evidence["test"].faults_are_holds = true;
     machine_->gaps().add_to(to.observations);
     to.work = machine_->kernel().calls;
   }

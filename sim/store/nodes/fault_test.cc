@@ -207,7 +207,7 @@ TEST_CASE("fault: hold of a record, holds the message that carries it, and so al
   CHECK(drama.heard.times("follower-1: appended LSN=8") == 1);
   CHECK(drama.heard.times("follower-1: appended LSN=9") == 0);
   CHECK(drama.heard.times("follower-2: appended LSN=9") == 1);
-  CHECK(drama.told == "the message with LSN=9 from leader to follower-1 is held for 40 ms\n");
+  CHECK(drama.told == "the message with LSN=9 from leader to follower-1 is delayed by 40 ms\n");
   CHECK(drama.faults.over_at() == Time() + microseconds(held_at + 40'000));
   CHECK(drama.until(60).heard.times("follower-1: appended LSN=9") == 1);
 }
