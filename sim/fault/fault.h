@@ -66,8 +66,8 @@ struct PlannedFault {
   }
 };
 
-// One line about it, for the trace.
-std::string describe(const PlannedFault& fault, const Topology& topology);
+// One line about it, for the trace. `names_leader`: the nodes are known to have a leader.
+std::string describe(const PlannedFault& fault, const Topology& topology, bool names_leader = true);
 
 // The faults that need a kind of node's own formats or processes: inject_ack, those of kProcesses,
 // damage, and those that aim at a record.

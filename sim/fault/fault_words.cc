@@ -86,7 +86,7 @@ std::string sides_text(const Sides& sides, const Topology& topology) {
 
 }  // namespace
 
-std::string describe(const PlannedFault& fault, const Topology& topology) {
+std::string describe(const PlannedFault& fault, const Topology& topology, bool names_leader) {
   if (fault.restarted != 0)
     return sides_text(*fault.sides, topology) + "; a brief loss of power for " +
            names_of(fault.restarted, topology);
@@ -94,6 +94,8 @@ std::string describe(const PlannedFault& fault, const Topology& topology) {
   if (fault.is_shutdown)
     return topology.name_of(fault.peer) + " has left, and is shut down for good";
   std::string text(row_of(fault.kind).trace);
+  if (fault.kind == FaultKind::churn && !names_leader)
+    text = "for {for} one node after another is cut off";
   for (std::size_t open = 0; (open = text.find('{', open)) != std::string::npos;) {
     const std::size_t size = text.find('}', open) - open + 1;
     const std::string filled = filled_in(text.substr(open + 1, size - 2), fault, topology);

@@ -183,6 +183,8 @@ void Recorder::add_role(NodeId node) {
   const bool has_changed = std::exchange(known.term, term) != term;
   if (!world_.is_up(node)) {
     if (std::exchange(known.is_up, false)) add(new_event(Type::down, node.value(), "is down"));
+  } else if (has_changed && !cluster_.names_leader(node)) {
+    if (!term.is_none()) add(new_event(Type::lead, node.value(), "confirms the writes now"));
   } else if (has_changed) {
     RunEvent lead = new_event(Type::lead, node.value(),
                               term.is_none() ? "leads no longer" : cluster_.lead_words(term));
@@ -235,7 +237,8 @@ void Recorder::used_disk(NodeId node, bool is_sync, std::string text) {
 
 void Recorder::struck(const PlannedFault& fault) {
   RunEvent event = new_event(Type::fault, 0);
-  event.text = event.caption = describe(fault, topology_of(scenario_));
+  const bool names_leader = fault.kind != FaultKind::churn || cluster_.names_leader(fault.node);
+  event.text = event.caption = describe(fault, topology_of(scenario_), names_leader);
   event.fault = fault.index;
   if (!fault.sides) event.lasts = fault.restart_after.value_or(fault.lasts);
   if (fault.kind != FaultKind::churn && fault.kind != FaultKind::seesaw &&

@@ -60,7 +60,7 @@ struct RunEvent {
 
   std::uint32_t fault = 0;    // of a fault: its place in the plan ...
   Duration lasts = {};        // ... and for how long it is in force
-  std::uint64_t term = 0;     // of a lead; 0: the node leads no longer
+  std::uint64_t term = 0;     // of a lead; 0: the node is not known to lead
   std::uint32_t request = 0;  // of a request or answer: from 1, in the order in which they began
   bool is_write = false;
   Outcome outcome = Outcome::ok;  // of an answer

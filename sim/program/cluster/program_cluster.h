@@ -27,6 +27,7 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
   bool goes_on_at_end(const Aftermath& aftermath) override;
   void add_coverage(Coverage& to) const override;
   std::string asked_words(const Request& request, bool is_try) const override;
+  bool names_leader(NodeId node) const override { return status_->announces_lead(node); }
   std::string lead_words(Generation /*term*/) const override { return "seems to lead now"; }
   Autopsy autopsy() const override;
 

@@ -224,6 +224,20 @@ TEST_CASE("programs: a client in Python imports its modules before the run" *
   CHECK(programs.out.find("__pycache__") == std::string::npos);
 }
 
+TEST_CASE("programs: without the key `leader`, no report speaks of a leader") {
+  Programs programs;
+  programs.make_server("", R"(if (strstr(in, "GET")) answer = "$-1\r\n")");
+  programs.write("s.json", R"({"about": "A test.", "network": {"split_percent": 0},
+      "workload": {"writes": 9, "keys": 1, "reads_percent": 50, "think_us": 10000}, "faults": [
+      {"at_ms": 5, "fault": "churn", "node": "node-1", "for_ms": 5, "by_us": 1000}]})");
+  REQUIRE(programs.run("sed -i 's/\"nodes\": 1/\"nodes\": 3/' system.json") == 0);
+  CHECK(programs.run("$Q replay s.json --system system.json --trace --show all") == 1);
+  CHECK(programs.says("confirms the writes now"));
+  CHECK(programs.says("for 5 ms one node after another is cut off"));
+  for (const char* word : {"(leads)", "to lead", "leads no", "leader is"})
+    CHECK_MESSAGE(programs.out.find(word) == std::string::npos, word);
+}
+
 TEST_CASE("programs: a node that starts again does not lead until it shows that it does") {
   Programs programs;
   programs.make_server(R"(if (open("began", O_CREAT | O_EXCL, 0644) >= 0) puts("I lead");
