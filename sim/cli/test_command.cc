@@ -80,7 +80,7 @@ sim::RunResult run_in_new_process(const TestKind& kind, const sim::Scenario& tes
   settings.on_part = [](std::string_view part) { print_to(part.front(), part.substr(1)); };
   sim::RunResult result;
   const auto run = [&](std::uint64_t) {
-    return packed(sim::Runner(kind).run(test, seed, {.wants_autopsy = true}));
+    return packed(sim::Runner(kind).run(test, seed, {.wants_failure_details = true}));
   };
   const auto take = [&result](sim::JobResult&& job) {
     result = sim::result_or_no_verdict(job);
@@ -151,8 +151,8 @@ int run_one_test(Command& command) {
   if (run.violated)
     for (const sim::FurtherFailure& also : run.violated->also)
       complain(reports::printable("it also fails: " + also.sentence));
-  std::cerr << reports::listed("The stack", sim::stack_lines(run.autopsy.crash_stack))
-            << reports::waits_text(sim::clues_of(run.autopsy.waits));
+  std::cerr << reports::listed("The stack", sim::stack_lines(run.failure_details.crash_stack))
+            << reports::waits_text(sim::clues_of(run.failure_details.waits));
   return run.violated ? kViolated : kUndecided;
 }
 

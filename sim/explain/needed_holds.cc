@@ -9,7 +9,7 @@ namespace quorate::sim {
 
 namespace {
 
-reports::Clue clue_of(const Autopsy::Held& held, const Hold& listed) {
+reports::Clue clue_of(const FailureDetails::Held& held, const Hold& listed) {
   constexpr std::size_t kMostOthers = 6;
   reports::Clue clue = held.clue;
   const auto own = std::ranges::find_if(held.stack, [](const CodeAddress& code) {
@@ -38,13 +38,14 @@ std::vector<reports::Clue> needed_holds(const NodeKind& kind, const Scenario& sc
     return {};
   const Scenario whole = pinned(kind, scenario, seed);  // whose faults are numbered as in the plan
   std::vector<Time> times{Time()};                      // by event
-  RunOptions options{.records_events = true, .checks_repeats = false, .wants_autopsy = true};
+  RunOptions options{
+      .records_events = true, .checks_repeats = false, .wants_failure_details = true};
   options.on_event = [&times](const RunEvent& event) { times.push_back(event.at); };
   options.lists_holds = true;
   const RunResult run = run_one(kind, whole, whole.seed, options);
-  const std::size_t tried = std::min(run.autopsy.holds.size(), Autopsy::kMostHolds);
+  const std::size_t tried = std::min(run.failure_details.holds.size(), FailureDetails::kMostHolds);
   std::vector<reports::Clue> clues;
-  for (const Autopsy::Held& held : std::span(run.autopsy.holds).last(tried)) {
+  for (const FailureDetails::Held& held : std::span(run.failure_details.holds).last(tried)) {
     Scenario without = whole;
     std::vector<Hold>& list = without.faults.at(held.fault).holds.value();
     reports::Clue clue = clue_of(held, list.at(held.nth));

@@ -24,7 +24,7 @@ RunResult add_violations(const NodeKind& kind, const Scenario& scenario, const R
   RunOptions options{.goes_on = goes_on,
                      .records_events = true,
                      .explains_messages = true,
-                     .wants_autopsy = true,
+                     .wants_failure_details = true,
                      .followed_value = followed.empty() ? run.violated->missed_value : followed};
   options.records_bytes = !followed.empty();
   options.on_event = [&storyteller](const RunEvent& event) { storyteller.add(event); };
@@ -32,7 +32,7 @@ RunResult add_violations(const NodeKind& kind, const Scenario& scenario, const R
   RunResult recorded = run_one(kind, scenario, result.seed, options);
   result.violations = violations_of(kind, *run.violated);
   reports::Violation& first = result.violations.front();
-  if (recorded.cannot_run.empty()) storyteller.tell(first, recorded.autopsy.focus);
+  if (recorded.cannot_run.empty()) storyteller.tell(first, recorded.failure_details.focus);
   // A death in both runs. The second one has the message in the words of explain().
   if (run.happenings == 0 && recorded.happenings == 0 && recorded.violated &&
       recorded.died_of_signal == run.died_of_signal && recorded.ended_at == run.ended_at)
@@ -40,16 +40,16 @@ RunResult add_violations(const NodeKind& kind, const Scenario& scenario, const R
   if (run.died_of_signal != 0)
     first.stack = crash_stack(kind, scenario, result.seed);
   else
-    first.stack = stack_lines(recorded.autopsy.crash_stack);
-  first.waits = clues_of(recorded.autopsy.waits);
-  if (recorded.autopsy.output) {
-    first.last_lines = *recorded.autopsy.output;
+    first.stack = stack_lines(recorded.failure_details.crash_stack);
+  first.waits = clues_of(recorded.failure_details.waits);
+  if (recorded.failure_details.output) {
+    first.last_lines = *recorded.failure_details.output;
     first.story_events.clear();
     first.standings.clear();
   }
   first.holds = needed_holds(kind, scenario, result.seed);
   first.followed = followed;
-  first.trail = recorded.autopsy.trail;
+  first.trail = recorded.failure_details.trail;
   first.sentence += kind.remark_on(scenario, result.seed);
   for (const Violated& further : run.further_violations)
     result.violations.push_back(violation_of(kind, further));
@@ -148,10 +148,10 @@ std::vector<reports::Violation> violations_of(const NodeKind& kind, const Violat
   return all;
 }
 
-std::vector<reports::Clue> clues_of(const std::vector<Autopsy::Wait>& waits) {
+std::vector<reports::Clue> clues_of(const std::vector<FailureDetails::Wait>& waits) {
   constexpr std::size_t kFrames = 4;
   std::vector<reports::Clue> clues;
-  for (const Autopsy::Wait& wait : waits)
+  for (const FailureDetails::Wait& wait : waits)
     clues.emplace_back(wait.clue).stack = stack_lines(wait.stack, kFrames);
   return clues;
 }

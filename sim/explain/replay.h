@@ -7,7 +7,7 @@
 
 #include "reports/diagram.h"
 #include "reports/result.h"
-#include "sim/run/autopsy.h"
+#include "sim/run/failure_details.h"
 #include "sim/run/node_kind.h"
 #include "sim/run/run_result.h"
 #include "sim/run/trace.h"
@@ -39,7 +39,7 @@ reports::Violation violation_of(const NodeKind& kind, const Violated& violated);
 std::vector<reports::Violation> violations_of(const NodeKind& kind, const Violated& violated);
 
 // Each with the innermost frames of its own code.
-std::vector<reports::Clue> clues_of(const std::vector<Autopsy::Wait>& waits);
+std::vector<reports::Clue> clues_of(const std::vector<FailureDetails::Wait>& waits);
 
 // "/faults/0: crash"; of those after the scenario's own, "/random_faults: crash".
 std::string place_of_fault(const Scenario& scenario, std::size_t index, FaultKind kind);

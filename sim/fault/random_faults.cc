@@ -468,7 +468,7 @@ class Drawer {
 
   void add_crash(PlannedFault crash, std::uint64_t nth, std::vector<PlannedFault>& to) const {
     draw_crash(crash, nth);
-    if (!spec_.relapses || !crash.restart_after || !offers_.has_power_losses)
+    if (!spec_.then_loses_power || !crash.restart_after || !offers_.has_power_losses)
       return to.push_back(crash);
     // A killed node recovers from the page cache, and may take what it finds there as durable.
     crash.torn = crash.at_next_append = false;
@@ -489,7 +489,7 @@ class Drawer {
   void add_halt(PlannedFault fault, std::uint64_t nth, std::vector<PlannedFault>& to) const {
     fault.restart_after = std::exchange(fault.lasts, Duration());
     to.push_back(fault);
-    if (!spec_.relapses) return;
+    if (!spec_.then_loses_power) return;
     // The node has time to clean up after a failed sync, but mostly not to try again.
     const Duration later = milliseconds(5 + below(75, Purpose::fault_detail, nth));
     fault.kind = FaultKind::crash;

@@ -29,16 +29,16 @@ constexpr Duration kLongestTry = milliseconds(180'000);    // beyond twice the s
 
 struct Simulated {
   RunResult result;
-  Course course;
+  RecordedRun recorded;
 };
-void members(auto& each, Simulated& of) { each(of.result, of.course); }
+void members(auto& each, Simulated& of) { each(of.result, of.recorded); }
 
 Simulated simulate(const ProgramKind& kind, const Scenario& scenario) {
   const auto job = [&](std::uint64_t) {
-    CourseRecorder recorder;
+    RunRecorder recorder;
     Runner runner(kind, kind.make_cluster(&recorder));
     RunResult result = runner.run(scenario, scenario.seed, {.records_events = true});
-    return packed(Simulated{std::move(result), std::move(recorder.course)});
+    return packed(Simulated{std::move(result), std::move(recorder.recorded)});
   };
   Simulated run{without_verdict("the simulated run has not ended"), {}};
   const auto take = [&run](JobResult&& done) {
@@ -121,7 +121,8 @@ reports::Confirmation confirm(const ProgramKind& kind, const Scenario& given, st
   while (goes_on() && !is_interrupted()) {
     options.doing("try " + std::to_string(all.tries + 1) + " with real processes");
     if (all.confirmed == 0)
-      plan = plan_real_run(system, scenario, simulated.course, simulated.result.events, all.tries);
+      plan =
+          plan_real_run(system, scenario, simulated.recorded, simulated.result.events, all.tries);
     const RealRun run = make_real_run(kind, plan, limit, options.interrupted);
     has_started = has_started || run.has_started;
     if (!has_started && (all.tries > 0 || options.tries == 1))
@@ -151,7 +152,7 @@ reports::Confirmation confirm(const ProgramKind& kind, const Scenario& given, st
   all.fails_without_faults = all.confirmed > 0 ? std::optional(true) : std::nullopt;
   if (all.confirmed == 0 || plan.scenario.faults.empty()) return all;
   options.doing("a real run without the faults");
-  RealPlan calm{.course = plan.course, .paces_clients = false, .scenario = plan.scenario};
+  RealPlan calm{.recorded = plan.recorded, .paces_clients = false, .scenario = plan.scenario};
   calm.scenario.faults.clear();
   const RunResult control = make_real_run(kind, calm, limit, options.interrupted).result;
   all.fails_without_faults = repeats(control, simulated.result, scenario);

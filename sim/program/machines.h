@@ -98,7 +98,7 @@ class Machines {
   // ---- time
 
   virtual Time now() const = 0;
-  // Sets World::kStrangerAlarm for what the machines do next. Call it after acting on them.
+  // Sets World::kBackendAlarm for what the machines do next. Call it after acting on them.
   virtual void arm() = 0;
   // At that alarm: lets all happen that is due.
   virtual void run_due() = 0;

@@ -3,7 +3,7 @@ subdir('system')
 subdir('output')
 subdir('clients')
 subdir('cluster')
-subdir('course')
+subdir('recorded')
 subdir('cpu')
 subdir('kernel')
 subdir('calls')
@@ -24,6 +24,6 @@ program_dep = declare_dependency(dependencies: harness_dep, link_with: [
   static_library('linux_hot', cpu_hot_sources, kernel_hot_sources, calls_hot_sources,
     simulated_hot_sources, kwargs: hot, cpp_args: program_args, dependencies: base_dep),
   static_library('program', system_sources, output_sources, clients_sources, cluster_sources,
-    course_sources, cpu_sources, kernel_sources, calls_sources, simulated_sources, program_sources,
-    suite_sources, real_machines_sources, kwargs: program_effort,
+    recorded_sources, cpu_sources, kernel_sources, calls_sources, simulated_sources,
+    program_sources, suite_sources, real_machines_sources, kwargs: program_effort,
     cpp_args: program_args + version_arg, dependencies: base_dep)])

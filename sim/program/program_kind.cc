@@ -112,7 +112,7 @@ std::vector<ScenarioChange> ProgramKind::simplifications() const {
 
 std::unique_ptr<Cluster> ProgramKind::make_cluster() const { return make_cluster(nullptr); }
 
-std::unique_ptr<Cluster> ProgramKind::make_cluster(CourseRecorder* course) const {
+std::unique_ptr<Cluster> ProgramKind::make_cluster(RunRecorder* run_recorder) const {
   return std::make_unique<SimulatedCluster>(
       system_, options_,
       [this](const WorldSettings& world) -> Testbed& {
@@ -122,7 +122,7 @@ std::unique_ptr<Cluster> ProgramKind::make_cluster(CourseRecorder* course) const
                                         Mechanics{options_.patches_calls, options_.shares_process});
         return size->testbed;
       },
-      course);
+      run_recorder);
 }
 
 bool ProgramKind::allows_events(std::uint64_t count) const {

@@ -25,7 +25,7 @@ struct ProgramOptions {
   std::function<void(const std::string&)> warn = [](const std::string&) {};
 };
 
-class CourseRecorder;
+class RunRecorder;
 class ProgramFormat;
 
 class ProgramKind final : public NodeKind {
@@ -46,8 +46,8 @@ class ProgramKind final : public NodeKind {
   std::string arguments() const override { return options_.arguments; }
   reports::SystemId system_id() const override { return options_.id; }
   std::unique_ptr<Cluster> make_cluster() const override;
-  // One that records the course of each traced run.
-  std::unique_ptr<Cluster> make_cluster(CourseRecorder* course) const;
+  // One that records each traced run, for a real run to follow.
+  std::unique_ptr<Cluster> make_cluster(RunRecorder* run_recorder) const;
   std::string why_runs_may_differ() const override {
     return "Or a program executes CPUID or RDRAND in code that it generates, or that has neither "
            "symbols nor unwind tables: there the real processor answers";

@@ -46,7 +46,7 @@ std::string run_here(const ProgramKind& kind, const RealPlan& plan, bool needs_s
   Runner runner(kind, std::move(cluster));
   runner.begin(plan.scenario, plan.scenario.seed, {.records_events = true});
   const std::vector<NodeId>&leaders = machines->warm_up().leaders,
-        &wanted = plan.course->first_leaders;
+        &wanted = plan.recorded->first_leaders;
   if (needs_same_leader && !leaders.empty() && !wanted.empty() && leaders.back() != wanted.back())
     return {};
   return packed(RealRun{runner.finish(), machines->miss(), machines->logs()});

@@ -40,7 +40,7 @@ void add_starts(const System& system, Steps& to) {
 std::string clients_step(const System& system, const RealPlan& plan) {
   constexpr std::size_t kShown = 4;
   reading::Words first;
-  for (const Course::Try& one : plan.course->tries)
+  for (const RecordedRun::Try& one : plan.recorded->tries)
     if (first.size() < kShown && std::ranges::count(first, one.words) == 0)
       first.push_back(one.words);
   const WorkloadSpec& load = plan.scenario.workload;
@@ -70,13 +70,13 @@ std::string moment_of(Anchor anchor) {
          (anchor.life > 1 ? " (after its " + ordinal(anchor.life) + " start)" : "");
 }
 
-std::string client_step(const PlannedFault& fault, const Course& course) {
+std::string client_step(const PlannedFault& fault, const RecordedRun& recorded) {
   std::string text = (fault.kind == FaultKind::client_pause   ? "pause client-"
                       : fault.kind == FaultKind::client_crash ? "kill and cut off client-"
                                                               : "cut off client-") +
                      std::to_string(fault.client) + " for " +
                      std::to_string(fault.lasts.us() / 1000) + " ms";
-  for (const Course::Try& one : course.tries)
+  for (const RecordedRun::Try& one : recorded.tries)
     if (one.client == kFirstClient + fault.client - 1 && one.began < fault.at &&
         one.ended >= fault.at)
       text += ", after " +
@@ -103,9 +103,9 @@ std::string write_back_words(const HarmedFiles& harmed) {
          torn;
 }
 
-std::string refusal_words(const Course& course) {
+std::string refusal_words(const RecordedRun& recorded) {
   std::set<std::string> calls;
-  for (const Course::Call& call : course.refusals) calls.insert(words_of(call.what));
+  for (const RecordedRun::Call& call : recorded.refusals) calls.insert(words_of(call.what));
   return "; ENOSPC is returned by " + reading::joined(reading::Words(calls.begin(), calls.end()));
 }
 
@@ -124,8 +124,8 @@ std::multimap<Time, std::string> fault_steps(const System& system, const RealPla
     if (fault.kind != FaultKind::crash) {
       steps.emplace(
           fault.at,
-          (fault.client == 0 ? describe(fault, topology) : client_step(fault, *plan.course)) +
-              when + (fault.kind == FaultKind::disk_full ? refusal_words(*plan.course) : ""));
+          (fault.client == 0 ? describe(fault, topology) : client_step(fault, *plan.recorded)) +
+              when + (fault.kind == FaultKind::disk_full ? refusal_words(*plan.recorded) : ""));
       continue;
     }
     const std::string node = topology.name_of(fault.node);
@@ -139,10 +139,10 @@ std::multimap<Time, std::string> fault_steps(const System& system, const RealPla
                     "start " + (means_leader(fault.node) ? "that node" : node) + " again, " +
                         std::to_string(fault.restart_after->us() / 1000) + " ms after its end");
   }
-  for (const Course::Change& change : plan.course->changes)
-    if (change.kind == Course::Change::Kind::damage)
+  for (const RecordedRun::Change& change : plan.recorded->changes)
+    if (change.kind == RecordedRun::Change::Kind::damage)
       steps.emplace(change.at, system.name_of(change.machine) + ' ' + change.damage.words);
-  for (const Course::HeldCall& hold : plan.holds)
+  for (const RecordedRun::HeldCall& hold : plan.holds)
     steps.emplace(hold.at,
                   "on " + system.name_of(hold.node) + ", hold the " +
                       (hold.is_whole ? "process" : "thread") + " for about " +
@@ -160,7 +160,7 @@ Steps steps_of(const System& system, const RealPlan& plan) {
   Steps steps;
   add_starts(system, steps);
   if (system.starts_early) {
-    const std::vector<NodeId>& leaders = plan.course->first_leaders;
+    const std::vector<NodeId>& leaders = plan.recorded->first_leaders;
     steps.push_back(
         "wait until the system serves" +
         (leaders.empty() ? "" : " (here " + system.name_of(leaders.back().value()) + " leads)") +

@@ -47,21 +47,21 @@ std::string wrong_address(Kernel& kernel, const Endpoint& asked) {
 }  // namespace
 
 Machines& SimulatedCluster::make_machines(MachineEvents& events) {
-  around_.reset();
+  hooks_.reset();
   searches_left_ = kSearchesPerNode * static_cast<int>(run().plan->world.nodes);
   bed_ = &testbeds_(run().plan->world);
-  around_ = std::make_unique<RunSurroundings>(*bed_, run(), events, options_.traces_calls);
-  if (course_ != nullptr) {
-    *course_ = {};
-    course_->course.first_leaders = bed_->warm_up().leaders;
-    around_->record_course(*course_);
+  hooks_ = std::make_unique<RunHooks>(*bed_, run(), events, options_.traces_calls);
+  if (run_recorder_ != nullptr) {
+    *run_recorder_ = {};
+    run_recorder_->recorded.first_leaders = bed_->warm_up().leaders;
+    hooks_->record_run(*run_recorder_);
   }
   if (run().attempt == 0) {
     counting_loops_.clear();
     for (auto& [name, cost] : program_costs()) cost = {};
   }
-  around_->kernel().counting_loops.insert(counting_loops_.begin(), counting_loops_.end());
-  return simulated_.emplace(*bed_, *around_, *run().world);
+  hooks_->kernel().counting_loops.insert(counting_loops_.begin(), counting_loops_.end());
+  return simulated_.emplace(*bed_, *hooks_, *run().world);
 }
 
 void SimulatedCluster::happened(const Happening& happening) try {
@@ -74,7 +74,7 @@ void SimulatedCluster::happened(const Happening& happening) try {
 void SimulatedCluster::forked() {
   claim_processor();
   Mirror::unshare_all();
-  for (auto& [party, machine] : around_->kernel().machines)
+  for (auto& [party, machine] : hooks_->kernel().machines)
     for (auto& [pid, process] : machine.processes)
       if (process.space) process.space->map_shared_again();
 }
@@ -82,31 +82,31 @@ void SimulatedCluster::forked() {
 // ---- faults
 
 void SimulatedCluster::cut(NodeId a, NodeId b) {
-  around_->kernel().network.cut(a.value(), b.value());
-  around_->arm();
+  hooks_->kernel().network.cut(a.value(), b.value());
+  hooks_->arm();
 }
 
 // Half of the pauses are a SIGSTOP, the others a stall of the whole machine.
 void SimulatedCluster::paused(NodeId node) {
-  Kernel& kernel = around_->kernel();
+  Kernel& kernel = hooks_->kernel();
   Machine& machine = kernel.machines.at(node.value());
   if (kernel.draw(machine) % 2 == 0) return;
   for (auto& [id, thread] : machine.threads) interrupt_by_stop(thread);
   kernel.agenda.stir(node.value());
-  around_->arm();
+  hooks_->arm();
 }
 
 void SimulatedCluster::clock_stepped(NodeId node, Duration by) {
-  Kernel& kernel = around_->kernel();
+  Kernel& kernel = hooks_->kernel();
   kernel.follow_wall_clock(kernel.machines.at(node.value()), by);
-  around_->arm();
+  hooks_->arm();
 }
 
 // If the first searches find nothing, the program stores values in another form. To give up then
 // saves a tenth of a sweep of PostgreSQL.
 Servers::Copy SimulatedCluster::holds(const World& /*world*/, NodeId node,
                                       std::string_view bytes) const {
-  const FileSystem& disk = around_->kernel().machines.at(node.value()).disk;
+  const FileSystem& disk = hooks_->kernel().machines.at(node.value()).disk;
   Copy best = Copy::none;
   if (--searches_left_ < 0) return best;
   for (InodeId id = disk.end(); best != Copy::durable && id-- > FileSystem::kRoot;) {
@@ -123,15 +123,14 @@ Servers::Copy SimulatedCluster::holds(const World& /*world*/, NodeId node,
 // ---- reports
 
 void SimulatedCluster::add_unused_parts_of_disks(std::vector<std::string>& to) const {
-  if (!around_->has_shortened_file())
+  if (!hooks_->has_shortened_file())
     to.emplace_back(
         "snapshots and compaction: no file was renamed, removed or shortened; lower their "
         "thresholds, or raise max_writes");
   const auto has_mapped_data = [](const auto& entry) {
     return entry.second.starts > 1 && entry.second.disk.has_mirrors();
   };
-  if (!around_->has_read_data() &&
-      std::ranges::none_of(around_->kernel().machines, has_mapped_data))
+  if (!hooks_->has_read_data() && std::ranges::none_of(hooks_->kernel().machines, has_mapped_data))
     to.emplace_back("recovery: no node has read its files after a restart");
 }
 
@@ -139,32 +138,32 @@ void SimulatedCluster::add_coverage(Coverage& to) const {
   InstalledFile::require_unchanged();
   ProgramCluster::add_coverage(to);
   add_unused_parts_of_disks(to.not_looked_at);
-  if (!has_node_answered() && around_->last_refusal().is_set())
-    if (std::string why = wrong_address(around_->kernel(), around_->last_refusal()); !why.empty())
+  if (!has_node_answered() && hooks_->last_refusal().is_set())
+    if (std::string why = wrong_address(hooks_->kernel(), hooks_->last_refusal()); !why.empty())
       to.observations[{Observation::Kind::remark, std::move(why)}] = 1;
-  around_->gaps().add_to(to.observations);
-  if (around_->kernel().missed_holds > 0)
+  hooks_->gaps().add_to(to.observations);
+  if (hooks_->kernel().missed_holds > 0)
     to.observations[{Observation::Kind::remark, "no thread has reached a listed hold"}] = 1;
   to.costs = program_costs();
-  to.work = around_->kernel().calls;
-  if (run().lists_build_ids) to.build_ids = bed_->build_ids(around_->kernel());
+  to.work = hooks_->kernel().calls;
+  if (run().lists_build_ids) to.build_ids = bed_->build_ids(hooks_->kernel());
   if (options_.files_to.empty() || run().scenario->file == kTrialOfValues) return;
-  for (const auto& [party, machine] : around_->kernel().machines) {
+  for (const auto& [party, machine] : hooks_->kernel().machines) {
     if (is_client(party)) continue;
     export_data(machine.disk, std::filesystem::path(options_.files_to) / machine.name);
   }
 }
 
-Autopsy SimulatedCluster::autopsy() const {
-  Autopsy found = ProgramCluster::autopsy();
-  if (around_->trail()) found.trail = around_->trail()->clues();
-  found.holds = around_->kernel().named_holds;
-  if (has_hung()) add_waits(*around_, output(), found);
+FailureDetails SimulatedCluster::failure_details() const {
+  FailureDetails found = ProgramCluster::failure_details();
+  if (hooks_->trail()) found.trail = hooks_->trail()->clues();
+  found.holds = hooks_->kernel().named_holds;
+  if (has_hung()) add_waits(*hooks_, output(), found);
   return found;
 }
 
 std::string SimulatedCluster::breakpoints(NodeId node) const {
-  return breakpoints_in(around_->kernel().machines.at(node.value()));
+  return breakpoints_in(hooks_->kernel().machines.at(node.value()));
 }
 
 }  // namespace quorate::sim::program

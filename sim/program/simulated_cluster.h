@@ -14,27 +14,27 @@ class SimulatedCluster final : public ProgramCluster {
  public:
   using Testbeds = std::function<Testbed&(const WorldSettings&)>;  // for that many nodes
 
-  // The options must outlive it, and so must `course`, which may be null.
+  // The options must outlive it, and so must `run_recorder`, which may be null.
   SimulatedCluster(const System& system, const ProgramOptions& options, Testbeds testbeds,
-                   CourseRecorder* course = nullptr)
+                   RunRecorder* run_recorder = nullptr)
       : ProgramCluster(system),
         options_(options),
         testbeds_(std::move(testbeds)),
-        course_(course) {}
+        run_recorder_(run_recorder) {}
 
   // As the last run has left it.
-  const Kernel& last_kernel() const { return around_->kernel(); }
+  const Kernel& last_kernel() const { return hooks_->kernel(); }
 
-  void dice_changed() override { around_->kernel().choice = run().world->choice(); }
+  void dice_changed() override { hooks_->kernel().choice = run().world->choice(); }
   void happened(const Happening& happening) override;
   bool can_be_forked() const override { return RealMemory::helpers() == 0; }
   void forked() override;
-  std::span<const Time> instants() const override { return around_->instants(); }
+  std::span<const Time> instants() const override { return hooks_->instants(); }
   void add_coverage(Coverage& to) const override;
-  std::vector<MadeHold> made_holds() const override { return around_->kernel().holds; }
-  Autopsy autopsy() const override;
+  std::vector<MadeHold> made_holds() const override { return hooks_->kernel().holds; }
+  FailureDetails failure_details() const override;
   bool follows_values() const override { return true; }
-  std::string cause_of_loss() const override { return words_for(around_->trail()->cause()); }
+  std::string cause_of_loss() const override { return words_for(hooks_->trail()->cause()); }
   std::string breakpoints(NodeId node) const override;
 
   void cut(NodeId a, NodeId b) override;
@@ -48,9 +48,9 @@ class SimulatedCluster final : public ProgramCluster {
 
   const ProgramOptions& options_;
   Testbeds testbeds_;
-  CourseRecorder* course_;
+  RunRecorder* run_recorder_;
   Testbed* bed_ = nullptr;
-  std::unique_ptr<RunSurroundings> around_;
+  std::unique_ptr<RunHooks> hooks_;
   std::optional<SimulatedMachines> simulated_;
   std::map<std::uint64_t, Address> counting_loops_;  // that earlier attempts at this run have met
   mutable int searches_left_ = 0;                    // see holds()

@@ -7,14 +7,14 @@
 #include <stdexcept>
 #include <string>
 
-#include "sim/run/autopsy.h"
+#include "sim/run/failure_details.h"
 
 namespace quorate::sim {
 
 struct CannotRun : std::runtime_error {
   using runtime_error::runtime_error;
 
-  std::vector<Autopsy::Wait> waits;  // of the threads of a run that does not end
+  std::vector<FailureDetails::Wait> waits;  // of the threads of a run that does not end
 };
 
 // Its cause spoils every further run, so it ends the command from anywhere in a run.

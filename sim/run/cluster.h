@@ -12,7 +12,7 @@
 #include "sim/check/coverage.h"
 #include "sim/client/script.h"
 #include "sim/fault/plan.h"
-#include "sim/run/autopsy.h"
+#include "sim/run/failure_details.h"
 #include "sim/run/run_event.h"
 
 namespace quorate::sim {
@@ -94,7 +94,7 @@ class Cluster {
   virtual std::string ended_words(const Request& request, const Answer& answer,
                                   Duration took) const = 0;
   // At the end of a run that has a violation.
-  virtual Autopsy autopsy() const { return {}; }
+  virtual FailureDetails failure_details() const { return {}; }
   // Whether it can follow RunContext::followed_value. If so, at the end: what has become of it.
   virtual bool follows_values() const { return false; }
   virtual std::string cause_of_loss() const { return {}; }

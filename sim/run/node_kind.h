@@ -81,7 +81,7 @@ struct KindTraits {
   // A sweep that is not told when to stop ends early once each scenario has had this many seeds.
   std::optional<std::uint64_t> enough_seeds = {};
   // A sweep drops a scenario whose first runs, this many, all have no verdict.
-  std::optional<std::uint64_t> most_vain_runs = {};
+  std::optional<std::uint64_t> most_undecided_runs = {};
 };
 
 class NodeKind {

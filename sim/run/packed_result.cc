@@ -31,15 +31,15 @@ void members(Packing& each, Violated& of) {
 void members(Packing& each, After& of) { each(of.node, of.did, of.lsn, of.from_ms, of.wait_us); }
 void members(Packing& each, Opening& of) { each(of.at, of.after); }
 void members(Packing& each, CodeAddress& of) { each(of.file, of.address, of.function, of.place); }
-void members(Packing& each, Autopsy::Wait& of) { each(of.clue, of.stack); }
-void members(Packing& each, Autopsy::Held& of) {
+void members(Packing& each, FailureDetails::Wait& of) { each(of.clue, of.stack); }
+void members(Packing& each, FailureDetails::Held& of) {
   each(of.clue, of.stack, of.fault, of.nth, of.machine, of.until, of.calls_of_others);
 }
 void members(Packing& each, Hold& of) {
   each(of.wait_us, of.thread, of.call, of.code, of.for_us, of.count, of.is_whole);
 }
 void members(Packing& each, MadeHold& of) { each(of.fault, of.hold); }
-void members(Packing& each, Autopsy& of) {
+void members(Packing& each, FailureDetails& of) {
   each(of.crash_stack, of.holds, of.waits, of.trail, of.output, of.focus);
 }
 
@@ -56,13 +56,13 @@ void members(Packing& each, RunResult& of) {
   each(of.violated, of.further_violations, of.not_judged, of.digest, of.happenings, of.ended_at,
        of.took_us, of.nodes, of.faults, of.fault_fates, of.committed, of.answers, of.coverage,
        of.events, of.history, of.openings, of.cannot_run, of.cpu_us, of.is_of_copy, of.warm_up_us,
-       of.spoils_all_runs, of.is_bad_input, of.is_own_bug, of.autopsy, of.holds);
+       of.spoils_all_runs, of.is_bad_input, of.is_own_bug, of.failure_details, of.holds);
 }
 void members(Packing& each, Branch& of) { each(of.after, of.dice, of.spared); }
 void members(Packing& each, RunOptions& of) {
   each(of.goes_on, of.records_events, of.explains_messages, of.records_history, of.lists_openings,
-       of.records_bytes, of.branch, of.most_happenings, of.wants_autopsy, of.lists_build_ids,
-       of.followed_value, of.lists_holds, of.finds_cause_of_loss);
+       of.records_bytes, of.branch, of.most_happenings, of.wants_failure_details,
+       of.lists_build_ids, of.followed_value, of.lists_holds, of.finds_cause_of_loss);
 }
 
 RunResult result_of(const JobResult& job) {

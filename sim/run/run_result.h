@@ -13,7 +13,7 @@
 #include "sim/check/coverage.h"
 #include "sim/check/evidence.h"
 #include "sim/check/verdict.h"
-#include "sim/run/autopsy.h"
+#include "sim/run/failure_details.h"
 #include "sim/run/run_event.h"
 
 namespace quorate::sim {
@@ -58,9 +58,9 @@ struct RunOptions {
   std::uint64_t most_happenings = UINT64_MAX;  // soon after that the run is given up as too long
   const std::atomic<bool>* is_abandoned = nullptr;  // likewise soon after this is true
   bool measures_cpu = false;
-  std::uint32_t avoids_worker = 0;  // another warm worker than this one makes the run
-  bool wants_autopsy = false;       // requires `records_events`
-  std::string followed_value = {};  // on the disks, for that
+  std::uint32_t avoids_worker = 0;     // another warm worker than this one makes the run
+  bool wants_failure_details = false;  // requires `records_events`
+  std::string followed_value = {};     // on the disks, for that
   bool lists_build_ids = false;
   bool lists_holds = false;
   // A run that loses a value is made again, to follow that value and set Violated::cause_of_loss.
@@ -94,7 +94,7 @@ struct RunResult {
   std::vector<RunEvent> events;
   std::string history;  // for `quorate check`
   std::vector<Opening> openings;
-  Autopsy autopsy;
+  FailureDetails failure_details;
   std::vector<MadeHold> holds;
 
   // These only of warm workers.

@@ -191,7 +191,7 @@ RunResult Runner::finish() {
   } catch (const CannotRun& why) {
     RunResult none = without_verdict(why.what());
     none.is_bad_input = dynamic_cast<const FaultySystem*>(&why) != nullptr;
-    none.autopsy.waits = why.waits;
+    none.failure_details.waits = why.waits;
     none.ended_at = world_.now();
     none.spoils_all_runs =
         call_site->is_in_set_up || dynamic_cast<const CannotRunAny*>(&why) != nullptr;
@@ -500,7 +500,8 @@ RunResult Runner::result() {
   if (history_) result.history = history_->lines();
   result.openings = std::move(openings_);
   if (options_.lists_holds) result.holds = cluster_->made_holds();
-  if (options_.wants_autopsy && result.violated) result.autopsy = cluster_->autopsy();
+  if (options_.wants_failure_details && result.violated)
+    result.failure_details = cluster_->failure_details();
   return result;
 }
 

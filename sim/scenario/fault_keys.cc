@@ -224,7 +224,7 @@ Fields<RandomFault> random_keys_of(const FaultRow& kind) {
                      "be a fixed leader",
                      kElectedLeader}));
   if (kind.kind == FaultKind::crash || kind.kind == FaultKind::fail_sync)
-    table.add(field("relapses", &RandomFault::relapses, of_kind(ShapeKind::flag),
+    table.add(field("relapses", &RandomFault::then_loses_power, of_kind(ShapeKind::flag),
                     {"for `crash`: the node is killed, restarts, answers 1 to 6 requests, and then "
                      "loses power; for `fail_sync`: the node is killed 5 to 80 ms later",
                      kUsersCode}));

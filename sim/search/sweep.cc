@@ -102,7 +102,7 @@ reports::SweepResult Sweeper::run() {
     if (options_.checkpoint && (is_news || checkpoints.is_due(took_us_)))
       options_.checkpoint(so_far());
     const reports::SweptScenario& swept = tally_.swept(planned.scenario);
-    if (swept.given_up.runs == swept.runs && swept.runs == kind_.traits().most_vain_runs) {
+    if (swept.given_up.runs == swept.runs && swept.runs == kind_.traits().most_undecided_runs) {
       schedule_.drop(planned.scenario);
       return false;
     }

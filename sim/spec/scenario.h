@@ -234,7 +234,7 @@ struct RandomFault {
   std::int64_t minority_gone_percent = 0;
   std::vector<Sites> sites = {};
   std::int64_t chained_percent = 0;
-  bool relapses = false;
+  bool then_loses_power = false;
   friend bool operator==(const RandomFault&, const RandomFault&) = default;
 };
 

@@ -52,7 +52,7 @@ constexpr std::array kFloors{
     Floor{"sim/program/output/", 17},
     Floor{"sim/program/machines", 18},
     Floor{"sim/program/first_start", 19},
-    Floor{"sim/program/course/", 19},
+    Floor{"sim/program/recorded/", 19},
     Floor{"sim/program/clients/", 19},
     Floor{"sim/program/cluster/", 20},
     Floor{"sim/program/real/", 21},

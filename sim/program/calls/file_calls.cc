@@ -245,9 +245,9 @@ long put_file_system(const Call& call, Address to) {
   status.f_type = EXT4_SUPER_MAGIC;
   status.f_bsize = status.f_frsize = kPage;
   status.f_blocks = 64 * kGiB / kPage;
-  Surroundings& around = call.kernel.surroundings();
-  const std::optional<std::uint64_t> room = around.room(call.machine.party);
-  if (room) around.takes_room(call.machine.party, *room + 1);  // it may give up over what it sees
+  KernelHooks& hooks = call.kernel.hooks();
+  const std::optional<std::uint64_t> room = hooks.room(call.machine.party);
+  if (room) hooks.takes_room(call.machine.party, *room + 1);  // it may give up over what it sees
   status.f_bfree = status.f_bavail = room.value_or(60 * kGiB) / kPage;
   status.f_files = status.f_ffree = 1 << 20;
   status.f_namelen = NAME_MAX;
@@ -408,7 +408,7 @@ long sys_fsync(Call& call, int descriptor) {
 }
 
 long sys_sync(Call& call) {
-  const Time done = call.now() + call.kernel.surroundings().sync_time(call.machine.party);
+  const Time done = call.now() + call.kernel.hooks().sync_time(call.machine.party);
   if (call.wait(Until::deadline, done) == kWaits) return kWaits;
   call.disk.sync_all(call.now());
   if (call.is_traced()) call.note("has synced its whole disk", Topic::sync);

@@ -97,14 +97,13 @@ long perform(Call& call) {
   try {
     const CallRow* const found = row_of_call(number);
     if (found == nullptr) call.lacks(name_of_call(number), ENOSYS);
-    if (found->support != CallRow::Support::complete)
-      call.kernel.surroundings().meets_limit(number);
+    if (found->support != CallRow::Support::complete) call.kernel.hooks().meets_limit(number);
     result = call.thread.wait.has_failed ? -EINTR : found->perform(call);
   } catch (const CallFails& failure) {
     result = -failure.error;
   }
-  if (call.kernel.surroundings().watches_calls && result != kWaits) [[unlikely]]
-    call.kernel.surroundings().called(call, number);
+  if (call.kernel.hooks().watches_calls && result != kWaits) [[unlikely]]
+    call.kernel.hooks().called(call, number);
   if (result != kWaits && call.thread.wait.held[0].file != 0)
     call.kernel.release_held_files(call.machine, call.thread);
   return result;

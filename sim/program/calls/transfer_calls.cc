@@ -109,7 +109,7 @@ long read_from(Call& call, int descriptor, const Buffers& to, Offset offset) {
     require_aligned(file, at, to.size());
     const InodeId inode = on_disk->file.inode;
     require(inode == 0 || !call.disk.at(inode).is_stored() ||
-                !call.kernel.surroundings().fails_read(call.machine.party),
+                !call.kernel.hooks().fails_read(call.machine.party),
             EIO);
     to.scatter(0, bytes);
     if (call.machine.has_watches) notify_of_file(call.kernel, call.machine, inode, IN_ACCESS);

@@ -59,7 +59,7 @@ void NodeLives::enter(NodeId node, NodeState state, Duration lasts) {
   run_.status.enter(node, state);
   all_[node].due = run_.world.now() + lasts;
   run_.status.delayed(node, all_[node].due);
-  run_.world.set_alarm(all_[node].due, World::kStrangerAlarm);
+  run_.world.set_alarm(all_[node].due, World::kBackendAlarm);
 }
 
 void NodeLives::halt(NodeId node, const std::string& why) {

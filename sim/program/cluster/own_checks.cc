@@ -38,7 +38,7 @@ void OwnChecks::enter(Stage stage) {
 void OwnChecks::tick() {
   if (now() < ticks_at_) return;
   ticks_at_ = now() + microseconds(failover_.us() / 2);
-  run_.world.set_alarm(ticks_at_, World::kStrangerAlarm);
+  run_.world.set_alarm(ticks_at_, World::kBackendAlarm);
 }
 
 // In this stage, and since the faults.
@@ -50,7 +50,7 @@ bool OwnChecks::has_waited(Duration so_long) const {
 
 void OwnChecks::start_later(Copy& copy, std::int64_t most_us) {
   copy = {now() + microseconds(most_us / 8 + static_cast<std::int64_t>(draw(most_us * 7 / 8)))};
-  run_.world.set_alarm(copy.starts_at, World::kStrangerAlarm);
+  run_.world.set_alarm(copy.starts_at, World::kBackendAlarm);
 }
 
 void OwnChecks::wake() {

@@ -316,8 +316,8 @@ void ProgramCluster::add_coverage(Coverage& to) const {
   to.drill = drill_->fate();
 }
 
-Autopsy ProgramCluster::autopsy() const {
-  Autopsy found;
+FailureDetails ProgramCluster::failure_details() const {
+  FailureDetails found;
   found.crash_stack = lives_->crash_stack();
   return found;
 }

@@ -29,7 +29,7 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
   std::string asked_words(const Request& request, bool is_try) const override;
   bool names_leader(NodeId node) const override { return status_->announces_lead(node); }
   std::string lead_words(Generation /*term*/) const override { return "seems to lead now"; }
-  Autopsy autopsy() const override;
+  FailureDetails failure_details() const override;
 
   HeldServer make(const ServerSettings& settings) override;
   void loses_power(NodeId node, std::int64_t survives_percent, bool is_torn,

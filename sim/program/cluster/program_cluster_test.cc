@@ -25,7 +25,7 @@ class Puppets final : public ScriptedMachines {
     auto channel = connect(machine, {});
     if (command.words.front() == "echo") peers.back().answer = command.words.back();
     ending_.emplace_back(machine, Exit{id, command.words.front() == "false" ? 256 : 0, "", {}});
-    world->set_alarm(world->now() + microseconds(1), World::kStrangerAlarm);
+    world->set_alarm(world->now() + microseconds(1), World::kBackendAlarm);
     return channel;
   }
   void run_due() override {
@@ -80,7 +80,7 @@ class Trial final : NodeKind {
       puppets.world = run().world;
       puppets.events = &events;
       for (const auto& [ms, step] : puppets.script)
-        run().world->set_alarm(Time() + milliseconds(ms), World::kStrangerAlarm);
+        run().world->set_alarm(Time() + milliseconds(ms), World::kBackendAlarm);
       return puppets;
     }
     Puppets& puppets;

@@ -11,7 +11,7 @@
 #include "sim/program/kernel/holding.h"
 #include "sim/program/kernel/process.h"
 #include "sim/program/kernel/thread_list.h"
-#include "sim/run/autopsy.h"
+#include "sim/run/failure_details.h"
 #include "sim/world/choice.h"
 #include "sim/world/digest.h"
 #include "sim/world/sim_clock.h"
@@ -105,9 +105,9 @@ class Kernel {
   static constexpr int kFirstPid = 100;
 
   // Required before anything else, and again for a copy.
-  void attach(Surroundings& around);
+  void attach(KernelHooks& hooks);
   Time now() const { return agenda.now; }
-  Surroundings& surroundings() const { return *surroundings_; }
+  KernelHooks& hooks() const { return *hooks_; }
   Machine& add_machine(Party party, FileSystem disk);
   std::uint64_t draw(Machine& machine) const {
     return choice.draw(Purpose::program_dice, whom_of(machine.party), machine.draws++);
@@ -150,7 +150,7 @@ class Kernel {
   // `status`: as wait() gives it.
   void end_process(Machine& machine, Process& process, int status);
   static void bury(Machine& machine);
-  // Ends all its processes at once; none of them is reported to the surroundings.
+  // Ends all its processes at once; none of them is reported to the hooks.
   void kill_all(Machine& machine);
   void lose_power(Machine& machine, const PowerLoss& loss);
   // Its wall clock has been set: moves the deadlines that refer to that clock.
@@ -169,8 +169,8 @@ class Kernel {
   std::uint64_t counted_passes = 0;                 // of those
   std::vector<SharedLoop> shared_loops;
   std::vector<MadeHold> holds;
-  std::vector<Autopsy::Held> named_holds;  // only in a run that is traced
-  std::uint64_t missed_holds = 0;          // that faults list, and that have not happened yet
+  std::vector<FailureDetails::Held> named_holds;  // only in a run that is traced
+  std::uint64_t missed_holds = 0;  // that faults list, and that have not happened yet
 
  private:
   void close_file(Machine& machine, OpenFile& file);
@@ -178,7 +178,7 @@ class Kernel {
   void tell_parent(Machine& machine, Process& process);
   void end_command(Machine& machine, const Process& process);
 
-  Surroundings* surroundings_ = nullptr;
+  KernelHooks* hooks_ = nullptr;
 };
 
 Limit limit_of(const Process& process, int resource);

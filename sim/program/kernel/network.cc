@@ -86,9 +86,9 @@ std::size_t Socket::buffer_size(int name) const {
   return 2 * std::clamp<std::size_t>(option(SOL_SOCKET, name, kDefaultBuffer), kLeast, kMost);
 }
 
-void Network::attach(Agenda& agenda, Surroundings& surroundings) {
+void Network::attach(Agenda& agenda, KernelHooks& hooks) {
   agenda_ = &agenda;
-  surroundings_ = &surroundings;
+  hooks_ = &hooks;
 }
 
 void Network::tell(Socket& socket) {
@@ -98,12 +98,12 @@ void Network::tell(Socket& socket) {
 }
 
 void Network::note(const Socket& socket, const char* what, bool is_reset) const {
-  if (!surroundings_->is_traced || socket.machine == socket.remote_machine) return;
-  surroundings_->note_connection(socket.machine, socket.remote_machine,
-                                 "connection " + std::to_string(socket.local.port) + " - " +
-                                     host_name_of(socket.remote_machine, roles) + ':' +
-                                     std::to_string(socket.remote.port) + ' ' + what,
-                                 is_reset);
+  if (!hooks_->is_traced || socket.machine == socket.remote_machine) return;
+  hooks_->note_connection(socket.machine, socket.remote_machine,
+                          "connection " + std::to_string(socket.local.port) + " - " +
+                              host_name_of(socket.remote_machine, roles) + ':' +
+                              std::to_string(socket.remote.port) + ' ' + what,
+                          is_reset);
 }
 
 // Before the reader takes that many bytes.
@@ -111,12 +111,11 @@ void Network::note_part(Socket& reader, const Socket& writer, std::size_t count)
   reader.has_read_part =
       count == reader.in.size() && !writer.sent.empty() && writer.sent.front().is_rest;
   if (reader.has_read_part)
-    surroundings_->note(reader.machine,
-                        "has read only a part of a message from " +
-                            host_name_of(writer.machine, roles) + "; the other " +
-                            reports::counted(writer.sent.front().bytes.size(), "byte") +
-                            " will come later",
-                        is_client(reader.machine) ? Topic::routine : Topic::detail);
+    hooks_->note(reader.machine,
+                 "has read only a part of a message from " + host_name_of(writer.machine, roles) +
+                     "; the other " + reports::counted(writer.sent.front().bytes.size(), "byte") +
+                     " will come later",
+                 is_client(reader.machine) ? Topic::routine : Topic::detail);
 }
 
 // ---- addresses
@@ -223,8 +222,8 @@ void Network::listen(Socket& socket, int backlog) {
           EADDRINUSE);
   socket.state = State::listening;
   socket.most_backlog = std::min(static_cast<unsigned>(backlog), 4096U) + 1;
-  if (surroundings_->is_traced)
-    surroundings_->note(socket.machine, "listens on " + to_text(socket.local), Topic::routine);
+  if (hooks_->is_traced)
+    hooks_->note(socket.machine, "listens on " + to_text(socket.local), Topic::routine);
 }
 
 bool Network::connect(Socket& socket, const Endpoint& to) {
@@ -369,15 +368,14 @@ void Network::send(Socket& socket, std::string bytes, std::vector<FileNumber> fi
     peer.parcels.push_back({peer.in.size(), bytes.size(), std::move(files)});
   }
   if (std::exchange(socket.has_read_part, false) && is_client(socket.remote_machine))
-    surroundings_->note(
-        socket.machine,
-        "answers " + host_name_of(socket.remote_machine, roles) +
-            " after reading only the first piece of a request that has arrived in two",
-        Topic::trouble);
+    hooks_->note(socket.machine,
+                 "answers " + host_name_of(socket.remote_machine, roles) +
+                     " after reading only the first piece of a request that has arrived in two",
+                 Topic::trouble);
   const std::size_t ahead =
       socket.machine == socket.remote_machine
           ? 0
-          : surroundings_->split(socket.machine, socket.remote_machine, bytes.size());
+          : hooks_->split(socket.machine, socket.remote_machine, bytes.size());
   if (ahead > 0) transmit(socket, Kind::data, bytes.substr(0, ahead));
   bytes.erase(0, ahead);
   transmit(socket, Kind::data, std::move(bytes));
@@ -417,25 +415,25 @@ bool Network::send_datagram(Socket& socket, const Endpoint& to, std::string byte
     flying.ticket = 0;
   };
   if (machine == socket.machine) {
-    const Duration delay = socket.is_unix ? Duration() : surroundings_->loopback_delay();
+    const Duration delay = socket.is_unix ? Duration() : hooks_->loopback_delay();
     delay == Duration() ? receive_datagram(flying) : fly(delay);
     return true;
   }
-  if (surroundings_->blocked_until(socket.machine, machine) > agenda_->now) return true;
-  flying.ticket = surroundings_->sends(socket.machine, machine, flying.datagram.bytes);
-  const std::vector<Duration> delays = surroundings_->datagram_delays(socket.machine, machine);
-  if (delays.empty() && flying.ticket != 0) surroundings_->carried(flying.ticket, false, false);
+  if (hooks_->blocked_until(socket.machine, machine) > agenda_->now) return true;
+  flying.ticket = hooks_->sends(socket.machine, machine, flying.datagram.bytes);
+  const std::vector<Duration> delays = hooks_->datagram_delays(socket.machine, machine);
+  if (delays.empty() && flying.ticket != 0) hooks_->carried(flying.ticket, false, false);
   for (const Duration delay : delays) fly(delay);
   return true;
 }
 
 void Network::receive_datagram(const Flying& flying) {
-  const bool is_reached = !is_unpowered(flying.to) &&
-                          surroundings_->blocked_until(flying.from, flying.to) <= agenda_->now;
+  const bool is_reached =
+      !is_unpowered(flying.to) && hooks_->blocked_until(flying.from, flying.to) <= agenda_->now;
   Socket* const there =
       is_reached ? bound_to(flying.to, false, flying.destination, flying.datagram.from) : nullptr;
   const bool is_taken = there != nullptr && has_room_for(*there, flying.datagram);
-  if (flying.ticket != 0) surroundings_->carried(flying.ticket, is_taken, false);
+  if (flying.ticket != 0) hooks_->carried(flying.ticket, is_taken, false);
   if (is_taken) {
     there->datagrams.push_back(flying.datagram);
     there->charged += charge_for(flying.datagram);
@@ -458,7 +456,7 @@ void Network::consume(Socket& socket, std::size_t count) {
   }
   Socket& writer = sockets_.at(socket.peer);
   const bool was_full = room(writer) == 0;
-  if (surroundings_->is_traced) note_part(socket, writer, count);
+  if (hooks_->is_traced) note_part(socket, writer, count);
   socket.in.consume(count);
   std::erase_if(socket.parcels, [count](const auto& parcel) { return parcel.offset < count; });
   for (Socket::Parcel& parcel : socket.parcels) parcel.offset -= count;
@@ -471,11 +469,11 @@ void Network::transmit(Socket& from, Kind kind, std::string bytes) {
   Socket::Segment segment{kind, agenda_->now, std::move(bytes)};
   const bool is_local = from.machine == from.remote_machine;
   if (!is_local) {
-    segment.arrives_at = agenda_->now + surroundings_->delay(from.machine, from.remote_machine);
+    segment.arrives_at = agenda_->now + hooks_->delay(from.machine, from.remote_machine);
     if (kind == Kind::data)
-      segment.ticket = surroundings_->sends(from.machine, from.remote_machine, segment.bytes);
-  } else if (kind == Kind::data && !from.is_unix && surroundings_->loopback_delay() > Duration()) {
-    segment.arrives_at = agenda_->now + surroundings_->loopback_delay();
+      segment.ticket = hooks_->sends(from.machine, from.remote_machine, segment.bytes);
+  } else if (kind == Kind::data && !from.is_unix && hooks_->loopback_delay() > Duration()) {
+    segment.arrives_at = agenda_->now + hooks_->loopback_delay();
   } else if (from.sent.empty() && kind != Kind::dial) {
     return receive(from, segment);
   }
@@ -516,7 +514,7 @@ bool Network::hold(Socket& from) {
   const Party to = from.remote_machine;
   const bool knocks =
       from.sent.front().kind == Kind::dial || from.sent.front().kind == Kind::confirm;
-  const Time blocked = to == from.machine ? Time() : surroundings_->blocked_until(from.machine, to);
+  const Time blocked = to == from.machine ? Time() : hooks_->blocked_until(from.machine, to);
   const Socket* const listener = knocks ? bound_to(to, true, from.remote, from.local) : nullptr;
   const bool is_full = listener != nullptr && listener->backlog.size() >= listener->most_backlog;
   if (blocked <= now && !is_unpowered(to) && !is_full) return false;
@@ -528,7 +526,7 @@ bool Network::hold(Socket& from) {
   }
   // The wait doubles, as that of a retransmission does.
   const Duration wait = std::clamp(now - from.held_since, milliseconds(200), milliseconds(3200));
-  const Time again = blocked > now ? blocked + surroundings_->delay(from.machine, to) : now + wait;
+  const Time again = blocked > now ? blocked + hooks_->delay(from.machine, to) : now + wait;
   from.sent.front().arrives_at = std::min(again, gives_up_at);
   return true;
 }
@@ -538,7 +536,7 @@ void Network::receive(Socket& from, const Socket::Segment& segment) {
   Socket& to = sockets_.at(from.peer);
   if (segment.kind == Kind::confirm && !to.has_lost_power) admit(to);
   const bool is_gone = to.is_closed || to.state == State::broken || to.has_lost_power;
-  if (segment.ticket != 0) surroundings_->carried(segment.ticket, !is_gone, to.is_queued);
+  if (segment.ticket != 0) hooks_->carried(segment.ticket, !is_gone, to.is_queued);
   if (is_gone) {
     const bool resets = segment.kind != Kind::end && segment.kind != Kind::reset;
     if (resets && (to.sent.empty() || to.sent.back().kind != Kind::reset))
@@ -602,7 +600,7 @@ void Network::admit(Socket& made) {
 
 void Network::drop_sent(Socket& socket) {
   for (const Socket::Segment& segment : std::exchange(socket.sent, {}))
-    if (segment.ticket != 0) surroundings_->carried(segment.ticket, false, false);
+    if (segment.ticket != 0) hooks_->carried(segment.ticket, false, false);
   socket.sent_bytes = 0;
   socket.held_since = Time::never();
 }
@@ -610,7 +608,7 @@ void Network::drop_sent(Socket& socket) {
 void Network::break_off(Socket& socket, int error) {
   drop_sent(socket);
   if (socket.is_closed || socket.state == State::broken) return;
-  if (error == ECONNREFUSED) surroundings_->refused(socket.machine, socket.remote);
+  if (error == ECONNREFUSED) hooks_->refused(socket.machine, socket.remote);
   const bool is_reset = error != ECONNREFUSED && error != ETIMEDOUT;
   note(socket, is_reset ? "is reset" : error == ETIMEDOUT ? "times out" : "is refused", is_reset);
   socket.state = State::broken;
@@ -640,8 +638,8 @@ void Network::probe(Socket& socket) {
   if (now < socket.heard_at + idle || !socket.sent.empty()) {
     socket.unanswered_probes = 0;
     socket.keepalive_at = (socket.sent.empty() ? socket.heard_at : now) + idle;
-  } else if (is_unpowered(there) || surroundings_->blocked_until(socket.machine, there) > now ||
-             surroundings_->blocked_until(there, socket.machine) > now) {
+  } else if (is_unpowered(there) || hooks_->blocked_until(socket.machine, there) > now ||
+             hooks_->blocked_until(there, socket.machine) > now) {
     if (socket.unanswered_probes++ >= socket.tcp_option(TCP_KEEPCNT))
       return break_off(socket, ETIMEDOUT);
     socket.keepalive_at = now + keepalive_option(socket, TCP_KEEPINTVL);
@@ -669,7 +667,7 @@ void Network::lose_power(Party machine) {
     if (socket.machine != machine) continue;
     socket.has_lost_power = true;
     if (socket.held_since != Time::never() ||
-        surroundings_->blocked_until(machine, socket.remote_machine) > agenda_->now)
+        hooks_->blocked_until(machine, socket.remote_machine) > agenda_->now)
       drop_sent(socket);
   }
 }

@@ -13,7 +13,7 @@
 
 #include "core/base/buffer.h"
 #include "sim/program/kernel/agenda.h"
-#include "sim/program/kernel/surroundings.h"
+#include "sim/program/kernel/kernel_hooks.h"
 #include "sim/program/system/addresses.h"
 
 namespace quorate::sim::program {
@@ -98,7 +98,7 @@ struct Socket {
 class Network {
  public:
   // Required before anything else, and again for a copy.
-  void attach(Agenda& agenda, Surroundings& surroundings);
+  void attach(Agenda& agenda, KernelHooks& hooks);
   // All machines have one 127.0.0.1: a port there belongs to the machine that has bound it.
   bool shares_localhost = false;
   std::uint32_t nodes = 0;
@@ -178,7 +178,7 @@ class Network {
   void forget_if_done(SocketNumber number);
 
   Agenda* agenda_ = nullptr;
-  Surroundings* surroundings_ = nullptr;
+  KernelHooks* hooks_ = nullptr;
   std::map<SocketNumber, Socket> sockets_;
   std::vector<std::uint32_t> changes_;
   std::map<std::uint64_t, Flying> flying_;

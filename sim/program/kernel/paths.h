@@ -11,7 +11,7 @@ namespace quorate::sim::program {
 
 struct Machine;
 struct OpenFile;
-class Surroundings;
+class KernelHooks;
 
 // All processes and descriptors share one inode in /proc, which has this name: /proc/0/fd/0.
 inline constexpr std::string_view kAnyNumber = "0";
@@ -41,7 +41,7 @@ struct Viewpoint {
   FileRef directory;  // where a relative path begins
   int pid = 0;
   const Machine* machine = nullptr;  // null: /proc shows no processes
-  Surroundings* around = nullptr;    // hears of the paths that /proc and /sys lack
+  KernelHooks* hooks = nullptr;      // hears of the paths that /proc and /sys lack
   // The disk itself, if the look-up may copy up the directories on its way
   // (Inode::copies_on_write).
   FileSystem* copies_to = nullptr;

@@ -22,7 +22,7 @@ CallPacer::CallPacer(const RealPlan& plan, Duration patience, World& world, Rack
       events_(events),
       listener_(std::move(listener)) {
   for (const Anchor& anchor : plan.anchors) aims_.push_back({anchor});
-  for (const Course::HeldCall& hold : plan.holds) holds_.emplace_back(hold, 0);
+  for (const RecordedRun::HeldCall& hold : plan.holds) holds_.emplace_back(hold, 0);
 }
 
 // ---- calls

@@ -78,7 +78,7 @@ class CallPacer {
   MachineEvents& events_;
   const CallListener listener_;
   std::list<Aim> aims_;
-  std::list<std::pair<Course::HeldCall, std::uint32_t>> holds_;  // with the calls so far
+  std::list<std::pair<RecordedRun::HeldCall, std::uint32_t>> holds_;  // with the calls so far
   std::list<Waiting> waiting_;
   std::list<std::pair<pid_t, Deadline>> stopped_;
   PerNode<Time> stalled_until_{};

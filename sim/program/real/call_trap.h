@@ -1,8 +1,8 @@
 // System calls of real programs that wait for this process, by seccomp's user notification.
 #pragma once
 
-#include "sim/program/course/call_class.h"
 #include "sim/program/real/host.h"
+#include "sim/program/recorded/call_class.h"
 
 namespace quorate::sim::program::real {
 

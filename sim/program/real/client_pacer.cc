@@ -10,8 +10,8 @@ void ClientPacer::began(Time now, Party party, const Request& request) {
   client.has_answer = false;
   last_begin_ = now;
   if (!plan_.paces_clients || waited_in_vain_.us() > 2 * patience_for(system_).us()) return;
-  const Course::Try* model = nullptr;
-  for (const Course::Try& one : plan_.course->tries)
+  const RecordedRun::Try* model = nullptr;
+  for (const RecordedRun::Try& one : plan_.recorded->tries)
     if (one.client == party && one.request == client.dialogue.requests &&
         (model == nullptr || model->ended <= now))
       model = &one;
@@ -43,7 +43,7 @@ Time ClientPacer::sent(Time now, Party from, Party to) {
 
 // An answer must not share its time with the start of a request, which may have come before it.
 Time ClientPacer::answer_due(Party party) const {
-  const Course::Try* const model = clients_.at(party).model;
+  const RecordedRun::Try* const model = clients_.at(party).model;
   const bool may_wait =
       model != nullptr && model->end != TryEnd::abandoned && system_.answers_within_ms == 0;
   return std::max(last_begin_ + microseconds(1), may_wait ? model->ended : Time());
@@ -54,7 +54,7 @@ ClientsNeed ClientPacer::need(Time now, Duration stood) {
   ClientsNeed need{.answers = answers_};
   for (auto& [party, client] : clients_) {
     if (client.model == nullptr) continue;
-    const Course::Try& model = *client.model;
+    const RecordedRun::Try& model = *client.model;
     Time due = Time::never();
     if (client.dialogue.turns < model.turns.size() && !client.has_answer &&
         !system_.shares_localhost)

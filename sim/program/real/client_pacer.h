@@ -4,7 +4,7 @@
 // waits for one that is late. So requests overlap each other and the faults as they did.
 #pragma once
 
-#include "sim/program/course/real_plan.h"
+#include "sim/program/recorded/real_plan.h"
 
 namespace quorate::sim::program::real {
 
@@ -33,7 +33,7 @@ class ClientPacer {
  private:
   struct Client {
     Dialogue dialogue;
-    const Course::Try* model = nullptr;  // null: it has no try, or runs freely
+    const RecordedRun::Try* model = nullptr;  // null: it has no try, or runs freely
     bool has_answer = false;
   };
 

@@ -1,8 +1,8 @@
 // A real machine's disk of 1 GiB: a tmpfs, or ext4 in an image in memory, which can lose power.
 #pragma once
 
-#include "sim/program/course/course.h"
 #include "sim/program/real/host.h"
+#include "sim/program/recorded/recorded_run.h"
 
 namespace quorate::sim::program::real {
 

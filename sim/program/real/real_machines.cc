@@ -35,7 +35,7 @@ class RealFirstStart final : public FirstStart {
 
 std::set<long> calls_to_trap(const RealPlan& plan) {
   std::set<long> calls = calls_with_objects();
-  for (const Course::HeldCall& hold : plan.holds) calls.insert(hold.what.number);
+  for (const RecordedRun::HeldCall& hold : plan.holds) calls.insert(hold.what.number);
   return calls;
 }
 
@@ -76,10 +76,10 @@ RealMachines::RealMachines(const System& system, const RealPlan& plan, World& wo
 // ---- time
 
 // The world follows the rack's clock, and always has an alarm at its reading.
-void RealMachines::arm() { world_.set_alarm(rack_.now(), World::kStrangerAlarm); }
+void RealMachines::arm() { world_.set_alarm(rack_.now(), World::kBackendAlarm); }
 
 void RealMachines::run_due() {
-  if (now() < rack_.now() || world_.is_alarm_next(World::kStrangerAlarm)) return;
+  if (now() < rack_.now() || world_.is_alarm_next(World::kBackendAlarm)) return;
   follow_pauses();
   if (world_.turned().empty() && !deliver_news() && world_.next_at() > now()) pass_time();
   arm();
@@ -211,8 +211,8 @@ void RealMachines::wipe(NodeId node) { rack_.at(node.value()).disk.restore(); }
 void RealMachines::damage(NodeId node, Damage how, std::span<const std::string> /*values*/,
                           std::uint64_t /*noise*/) {
   std::size_t nth = 0;
-  for (const Course::Change& change : plan_.course->changes)
-    if (change.kind == Course::Change::Kind::damage && nth++ == damages_)
+  for (const RecordedRun::Change& change : plan_.recorded->changes)
+    if (change.kind == RecordedRun::Change::Kind::damage && nth++ == damages_)
       rack_.at(node.value()).disk.damage(how, change.damage);
   ++damages_;
 }

@@ -12,12 +12,12 @@ namespace {
 
 class SocketChannel final : public Channel {
  public:
-  SocketChannel(RunSurroundings& around, Party client, const Endpoint& to)
-      : around_(around), number_(network().open(client, false, true).number) {
+  SocketChannel(RunHooks& hooks, Party client, const Endpoint& to)
+      : hooks_(hooks), number_(network().open(client, false, true).number) {
     // An answer stays in the socket until it is whole, so the buffer is as large as it can be.
     socket().options[{SOL_SOCKET, SO_RCVBUF}] = std::string(sizeof(int), '\x7f');
     network().connect(socket(), to);
-    for (const auto& [party, machine] : around.kernel().machines)
+    for (const auto& [party, machine] : hooks.kernel().machines)
       if (!is_client(party)) starts_[NodeId(party)] = machine.starts;
   }
 
@@ -33,25 +33,25 @@ class SocketChannel final : public Channel {
     const Socket& own = socket();
     if (!own.is_read_shut) return State::open;
     if (own.state != Socket::State::open || is_client(own.remote_machine)) return State::broken;
-    const Machine& node = around_.kernel().machines.at(own.remote_machine);
+    const Machine& node = hooks_.kernel().machines.at(own.remote_machine);
     const bool has_crashed = node.starts != starts_[NodeId(node.party)] || node.processes.empty();
     return has_crashed ? State::broken : State::closed;
   }
   void close() override { network().close(socket()); }
 
  private:
-  Network& network() const { return around_.kernel().network; }
+  Network& network() const { return hooks_.kernel().network; }
   Socket& socket() const { return network()[number_]; }
 
-  RunSurroundings& around_;
+  RunHooks& hooks_;
   SocketNumber number_;
   PerNode<int> starts_{};  // Machine::starts, when it connected
 };
 
 class PipeChannel final : public Channel {
  public:
-  PipeChannel(RunSurroundings& around, Party machine, const Started& command)
-      : around_(around), party_(machine), command_(command) {}
+  PipeChannel(RunHooks& hooks, Party machine, const Started& command)
+      : hooks_(hooks), party_(machine), command_(command) {}
 
   std::size_t send(std::string_view bytes) override {
     Pipe& input = machine().pipes.at(command_.input);
@@ -70,30 +70,29 @@ class PipeChannel final : public Channel {
     output().bytes.consume(count);
   }
   State state() const override { return output().writers > 0 ? State::open : State::closed; }
-  void close() override { around_.kernel().kill_all(machine()); }
+  void close() override { hooks_.kernel().kill_all(machine()); }
 
  private:
-  Machine& machine() const { return around_.kernel().machines.at(party_); }
+  Machine& machine() const { return hooks_.kernel().machines.at(party_); }
   Pipe& output() const { return machine().pipes.at(command_.output); }
   void tell_of(Pipe& pipe) {
     ++pipe.news;
-    around_.kernel().agenda.stir(party_);
+    hooks_.kernel().agenda.stir(party_);
   }
 
-  RunSurroundings& around_;
+  RunHooks& hooks_;
   Party party_;
   Started command_;
 };
 
 }  // namespace
 
-std::unique_ptr<Channel> socket_channel(RunSurroundings& around, Party client, const Endpoint& to) {
-  return std::make_unique<SocketChannel>(around, client, to);
+std::unique_ptr<Channel> socket_channel(RunHooks& hooks, Party client, const Endpoint& to) {
+  return std::make_unique<SocketChannel>(hooks, client, to);
 }
 
-std::unique_ptr<Channel> pipe_channel(RunSurroundings& around, Party machine,
-                                      const Started& command) {
-  return std::make_unique<PipeChannel>(around, machine, command);
+std::unique_ptr<Channel> pipe_channel(RunHooks& hooks, Party machine, const Started& command) {
+  return std::make_unique<PipeChannel>(hooks, machine, command);
 }
 
 }  // namespace quorate::sim::program

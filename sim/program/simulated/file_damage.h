@@ -4,8 +4,8 @@
 #include <span>
 #include <string>
 
-#include "sim/program/course/course.h"
 #include "sim/program/kernel/file_system.h"
+#include "sim/program/recorded/recorded_run.h"
 #include "sim/spec/scenario.h"
 
 namespace quorate::sim::program {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "reports/observation.h"
-#include "sim/program/kernel/surroundings.h"
+#include "sim/program/kernel/kernel_hooks.h"
 
 namespace quorate::sim::program {
 
@@ -23,7 +23,7 @@ struct Gaps {
 };
 
 // A calm world that collects the gaps.
-class GapCollector : public Surroundings {
+class GapCollector : public KernelHooks {
  public:
   const Gaps& gaps() const { return gaps_; }
 

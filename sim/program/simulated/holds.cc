@@ -133,7 +133,7 @@ void begin_holds(Kernel& kernel, Machine& machine, const PlannedFault& fault) {
   std::set<std::string> calls;
   for (std::uint32_t nth = 0; const Hold& hold : *fault.holds) {
     if (!preempts && calls.insert(hold.call).second) require_call(hold.call);
-    const bool is_named = fault.holds->size() - nth <= Autopsy::kMostHolds;
+    const bool is_named = fault.holds->size() - nth <= FailureDetails::kMostHolds;
     holding.listed.insert({kernel.now() + microseconds(hold.wait_us), {hold, nth++, is_named}});
     ++kernel.missed_holds;
   }
@@ -309,31 +309,31 @@ void Holder::hold(Hold hold) {
   for (Thread* const one : machine_.all_threads())
     if (one == &thread_ || (hold.is_whole && one->pid == thread_.pid))
       one->held_until = std::max(one->held_until, until);
-  if (kernel_.surroundings().is_traced) tell(hold);
+  if (kernel_.hooks().is_traced) tell(hold);
   hold.wait_us = (now_ - holding_.began_at).us();
   hold.thread = thread_.id;
   hold.count = 1;
   ++holding_.made;
-  kernel_.surroundings().held(machine_.party, hold);
+  kernel_.hooks().held(machine_.party, hold);
   kernel_.holds.push_back({holding_.fault, std::move(hold)});
 }
 
 void Holder::tell(const Hold& hold) {
   // The longer a hold is, the more the story makes of it.
   constexpr std::int64_t kShortUs = 200, kLongUs = 50'000;
-  Surroundings& around = kernel_.surroundings();
+  KernelHooks& hooks = kernel_.hooks();
   const std::string who = hold.is_whole ? process_.name : name_of(process_, thread_);
   const std::string how = " held for " + reports::virtual_time(hold.for_us) +
                           (hold.call.empty() ? " at " + hold.code : " after " + hold.call + "()");
-  around.note(machine_.party, who + " is" + how,
-              named_                   ? Topic::trouble
-              : hold.for_us < kShortUs ? Topic::routine
-              : hold.for_us < kLongUs  ? Topic::detail
-                                       : Topic::other);
+  hooks.note(machine_.party, who + " is" + how,
+             named_                   ? Topic::trouble
+             : hold.for_us < kShortUs ? Topic::routine
+             : hold.for_us < kLongUs  ? Topic::detail
+                                      : Topic::other);
   if (!named_) return;
   kernel_.named_holds.push_back(
       {.clue = {who + (kernel_.network.nodes > 1 ? " on " + machine_.name : "") + how,
-                around.last_event(machine_.party)},
+                hooks.last_event(machine_.party)},
        .stack = stack_of(process_, thread_).frames,
        .fault = holding_.fault,
        .nth = *named_,
@@ -342,7 +342,7 @@ void Holder::tell(const Hold& hold) {
 }
 
 void note_meanwhile(Kernel& kernel, const Machine& machine, const Thread& thread) {
-  for (Autopsy::Held& held : kernel.named_holds) {
+  for (FailureDetails::Held& held : kernel.named_holds) {
     if (held.machine != machine.party || kernel.now() >= held.until) continue;
     auto& calls = held.calls_of_others[name_of(machine.processes.at(thread.pid), thread)];
     const std::string call = name_of_call(static_cast<long>(thread.registers.rax));

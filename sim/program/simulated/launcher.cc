@@ -233,7 +233,7 @@ Started start_anew(Kernel& kernel, Machine& machine, const Command& command, Com
 
 Launcher::Prepared Launcher::attempt(const Recipe& recipe, PythonStart& python, Duration late) {
   const auto& [kernel, machine, command, id, window, seed, with_sockets] = recipe;
-  Surroundings calm;
+  KernelHooks calm;
   Kernel scratch;
   scratch.attach(calm);
   scratch.mechanics = kernel.mechanics;

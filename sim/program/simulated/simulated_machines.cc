@@ -15,19 +15,19 @@ bool runs_for_node(const Process& process) {
 }  // namespace
 
 void SimulatedMachines::start_node(NodeId node, const std::vector<SystemCommand>& commands) {
-  around_.forget_connections(node);
-  around_.record({Course::Change::Kind::start, now(), node.value()});
+  hooks_.forget_connections(node);
+  hooks_.record({RecordedRun::Change::Kind::start, now(), node.value()});
   bed_.start_node(kernel(), node.value(), commands);
 }
 
 std::unique_ptr<Channel> SimulatedMachines::start_client(Party client, NodeId node) {
-  return pipe_channel(around_, client, bed_.start_client(kernel(), client, node.value()));
+  return pipe_channel(hooks_, client, bed_.start_client(kernel(), client, node.value()));
 }
 
 std::unique_ptr<Channel> SimulatedMachines::start(Party machine, const SystemCommand& command,
                                                   CommandId id) {
   const Started started = bed_.start_own(kernel(), machine, command, id);
-  return started.output == 0 ? nullptr : pipe_channel(around_, machine, started);
+  return started.output == 0 ? nullptr : pipe_channel(hooks_, machine, started);
 }
 
 void SimulatedMachines::signal(NodeId node, int number) {
@@ -44,15 +44,15 @@ bool SimulatedMachines::is_running(NodeId node) const {
 }
 
 std::unique_ptr<Channel> SimulatedMachines::connect(Party client, const Endpoint& to) {
-  return socket_channel(around_, client, to);
+  return socket_channel(hooks_, client, to);
 }
 
 void SimulatedMachines::power_off(NodeId node, std::int64_t survives_percent, bool is_torn,
                                   std::uint64_t noise) {
   const auto sectors = static_cast<std::uint64_t>(world_.settings().disk.page_sectors);
-  around_.record({Course::Change::Kind::power_loss, now(), node.value()});
+  hooks_.record({RecordedRun::Change::Kind::power_loss, now(), node.value()});
   kernel().lose_power(at(node.value()), {survives_percent, is_torn, 512 * sectors, noise});
-  around_.follow_value(node, "loses power", ValueTrail::Actor::power_loss);
+  hooks_.follow_value(node, "loses power", ValueTrail::Actor::power_loss);
 }
 
 void SimulatedMachines::power_on(NodeId node) {
@@ -66,24 +66,26 @@ void SimulatedMachines::wipe(NodeId node) {
   const bool is_strict = disk.is_strict;
   disk = bed_.blank_disk(node.value());
   disk.is_strict = is_strict;
-  around_.tell_of_damage(node, "has an empty disk now");
+  hooks_.tell_of_damage(node, "has an empty disk now");
 }
 
 void SimulatedMachines::damage(NodeId node, Damage how, std::span<const std::string> values,
                                std::uint64_t noise) {
   const FileDamage damage = damage_file(at(node.value()).disk, how, values, noise, kernel().now());
-  around_.tell_of_damage(node, damage.words);
-  around_.record({Course::Change::Kind::damage, now(), node.value(), {}, damage});
+  hooks_.tell_of_damage(node, damage.words);
+  hooks_.record({RecordedRun::Change::Kind::damage, now(), node.value(), {}, damage});
 }
 
 void SimulatedMachines::note_try(Party client, const Request& request) {
-  if (around_.trail()) around_.trail()->hear_of(client, request);
-  if (CourseRecorder* const course = around_.course()) course->began(now(), client, request);
+  if (hooks_.trail()) hooks_.trail()->hear_of(client, request);
+  if (RunRecorder* const run_recorder = hooks_.run_recorder())
+    run_recorder->began(now(), client, request);
 }
 
 void SimulatedMachines::note_end(Party client, TryEnd end) {
-  if (around_.trail() && end == TryEnd::succeeded) around_.trail()->hear_of_success(client);
-  if (CourseRecorder* const course = around_.course()) course->ended(now(), client, end);
+  if (hooks_.trail() && end == TryEnd::succeeded) hooks_.trail()->hear_of_success(client);
+  if (RunRecorder* const run_recorder = hooks_.run_recorder())
+    run_recorder->ended(now(), client, end);
 }
 
 }  // namespace quorate::sim::program

@@ -1,22 +1,22 @@
 // Machines on the simulated Linux.
 #pragma once
 
-#include "sim/program/simulated/run_surroundings.h"
+#include "sim/program/simulated/run_hooks.h"
 
 namespace quorate::sim::program {
 
 class SimulatedMachines final : public Machines {
  public:
   // All must outlive it.
-  SimulatedMachines(Testbed& bed, RunSurroundings& around, const World& world)
-      : bed_(bed), around_(around), world_(world) {}
+  SimulatedMachines(Testbed& bed, RunHooks& hooks, const World& world)
+      : bed_(bed), hooks_(hooks), world_(world) {}
 
   const System& system() const override { return bed_.system; }
   const WarmUp& warm_up() const override { return bed_.warm_up(); }
 
   Time now() const override { return world_.now(); }
-  void arm() override { around_.arm(); }
-  void run_due() override { around_.catch_up(); }
+  void arm() override { hooks_.arm(); }
+  void run_due() override { hooks_.catch_up(); }
   void wake(Party machine) override { kernel().agenda.stir(machine); }
 
   void start_node(NodeId node, const std::vector<SystemCommand>& commands) override;
@@ -28,7 +28,7 @@ class SimulatedMachines final : public Machines {
   void kill(Party machine) override { kernel().kill_all(at(machine)); }
 
   std::unique_ptr<Channel> connect(Party client, const Endpoint& to) override;
-  void place_client(Party client, Party beside) override { around_.place_client(client, beside); }
+  void place_client(Party client, Party beside) override { hooks_.place_client(client, beside); }
   bool has_used_network(Party machine) const override { return at(machine).has_used_network; }
 
   bool has_written(NodeId node) const override { return at(node.value()).has_written; }
@@ -38,27 +38,27 @@ class SimulatedMachines final : public Machines {
   void wipe(NodeId node) override;
   void damage(NodeId node, Damage how, std::span<const std::string> values,
               std::uint64_t noise) override;
-  void cut_off(NodeId node) override { around_.cut_off(node); }
-  void hold_threads(const PlannedFault& fault) override { around_.hold_threads(fault); }
+  void cut_off(NodeId node) override { hooks_.cut_off(node); }
+  void hold_threads(const PlannedFault& fault) override { hooks_.hold_threads(fault); }
   void disturb(Party client, FaultKind how, Duration lasts) override {
-    around_.disturb(client, how, lasts);
+    hooks_.disturb(client, how, lasts);
   }
-  Time paused_until(Party client) const override { return around_.held_until(client); }
+  Time paused_until(Party client) const override { return hooks_.held_until(client); }
 
-  void note(Party machine, const std::string& text) override { around_.tell(machine, text); }
+  void note(Party machine, const std::string& text) override { hooks_.tell(machine, text); }
   void note_try(Party client, const Request& request) override;
   void note_end(Party client, TryEnd end) override;
-  std::string caveat() const override { return around_.gaps().caveat(); }
+  std::string caveat() const override { return hooks_.gaps().caveat(); }
   bool has_refused_io_uring() const override {
-    return around_.gaps().missing_calls.contains("io_uring_setup");
+    return hooks_.gaps().missing_calls.contains("io_uring_setup");
   }
 
  private:
-  Kernel& kernel() const { return around_.kernel(); }
+  Kernel& kernel() const { return hooks_.kernel(); }
   Machine& at(Party machine) const { return kernel().machines.at(machine); }
 
   Testbed& bed_;
-  RunSurroundings& around_;
+  RunHooks& hooks_;
   const World& world_;
 };
 

@@ -38,7 +38,7 @@ std::string peer_of(const Socket& socket, Roles roles) {
 class NodeWaits {
  public:
   // `start`: the kernel's time 0, by the world's clock.
-  NodeWaits(Kernel& kernel, Machine& machine, Time start, std::string prefix, Autopsy& to)
+  NodeWaits(Kernel& kernel, Machine& machine, Time start, std::string prefix, FailureDetails& to)
       : kernel_(kernel), machine_(machine), start_(start), prefix_(std::move(prefix)), to_(to) {}
 
   void add_processes(std::size_t most_lines_each) {
@@ -49,10 +49,10 @@ class NodeWaits {
     }
   }
 
-  void add(const RunSurroundings& around, const ObservedOutput& output) {
+  void add(const RunHooks& hooks, const ObservedOutput& output) {
     constexpr std::size_t kMostLines = 6;
     add_processes(kMostLines);
-    add_sockets(around);
+    add_sockets(hooks);
     for (const endings::Cause& cause : output.causes_of_threads(machine_.party))
       say("a thread has died of " + reading::shown(cause.headline, 200), 0, cause.frames);
   }
@@ -234,7 +234,7 @@ class NodeWaits {
     if (waiters.awaited.is_suspect) to_.focus = std::max(to_.focus, thread.waits_after);
   }
 
-  void add_sockets(const RunSurroundings& around) {
+  void add_sockets(const RunHooks& hooks) {
     std::set<Party> connected;
     for (auto& [number, file] : machine_.files) {
       const SocketEnd* const end = file.as<SocketEnd>();
@@ -251,7 +251,7 @@ class NodeWaits {
         say("has not read " + reports::counted(socket.in.size(), "byte") + " from " +
             host_name_of(socket.remote_machine, kernel_.network.roles));
     }
-    for (const auto& [ends, last] : around.last_connections()) {
+    for (const auto& [ends, last] : hooks.last_connections()) {
       if (ends.first != machine_.party || connected.contains(ends.second)) continue;
       say("has no connection with " + host_name_of(ends.second, kernel_.network.roles) +
               "; the last one, at " + reports::virtual_time(last.clue.at_us.value_or(0)) + ": " +
@@ -265,19 +265,19 @@ class NodeWaits {
   Machine& machine_;
   const Time start_;
   const std::string prefix_;
-  Autopsy& to_;
+  FailureDetails& to_;
 };
 
 }  // namespace
 
-void add_waits(RunSurroundings& around, const ObservedOutput& output, Autopsy& to) {
-  for (auto& [party, machine] : around.kernel().machines)
+void add_waits(RunHooks& hooks, const ObservedOutput& output, FailureDetails& to) {
+  for (auto& [party, machine] : hooks.kernel().machines)
     if (!is_client(party) && !machine.processes.empty())
-      NodeWaits(around.kernel(), machine, around.in_world({}), machine.name + ": ", to)
-          .add(around, output);
+      NodeWaits(hooks.kernel(), machine, hooks.in_world({}), machine.name + ": ", to)
+          .add(hooks, output);
 }
 
-void add_waits(Kernel& kernel, Machine& machine, Autopsy& to) {
+void add_waits(Kernel& kernel, Machine& machine, FailureDetails& to) {
   NodeWaits(kernel, machine, {}, {}, to).add_processes(SIZE_MAX);
 }
 

@@ -3,14 +3,14 @@
 #pragma once
 
 #include "sim/program/output/observed_output.h"
-#include "sim/program/simulated/run_surroundings.h"
-#include "sim/run/autopsy.h"
+#include "sim/program/simulated/run_hooks.h"
+#include "sim/run/failure_details.h"
 
 namespace quorate::sim::program {
 
-// Sets Autopsy::waits, and the focus if a wait is suspicious. Requires a run that is traced.
-void add_waits(RunSurroundings& around, const ObservedOutput& output, Autopsy& to);
+// Sets FailureDetails::waits, and the focus if a wait is suspicious. Requires a run that is traced.
+void add_waits(RunHooks& hooks, const ObservedOutput& output, FailureDetails& to);
 // For a machine that is alone: all its threads.
-void add_waits(Kernel& kernel, Machine& machine, Autopsy& to);
+void add_waits(Kernel& kernel, Machine& machine, FailureDetails& to);
 
 }  // namespace quorate::sim::program

@@ -23,7 +23,7 @@ class TestCluster final : public BlackBoxCluster, FormatFaults {
   Checker& begin(const RunContext& run) override {
     machine_.reset();
     if (run.attempt == 0) exchanged_ = {};
-    autopsy_ = {};
+    failure_details_ = {};
     test_ = run.scenario->cluster.own.get<TestKeys>().test;
     speed_ = &speed_of(*run.scenario, run.plan->world.seed);
     SystemCommand command = kind_.command().command;
@@ -42,7 +42,7 @@ class TestCluster final : public BlackBoxCluster, FormatFaults {
   }
   void equip(ClientsSettings& clients) override {
     clients.writes = 0;
-    run().world->set_alarm(machine_->next_at(), World::kStrangerAlarm);
+    run().world->set_alarm(machine_->next_at(), World::kBackendAlarm);
   }
   FormatFaults* format_faults() override { return this; }
   void strike(World& /*world*/, const PlannedFault& fault, std::uint32_t /*index*/,
@@ -57,8 +57,8 @@ class TestCluster final : public BlackBoxCluster, FormatFaults {
     try {
       machine_->advance();
     } catch (CannotRun& limit) {  // such as that of a loop without a call
-      add_waits(machine_->kernel(), machine_->machine(), autopsy_);
-      limit.waits = autopsy_.waits;
+      add_waits(machine_->kernel(), machine_->machine(), failure_details_);
+      limit.waits = failure_details_.waits;
       throw;
     }
     world.digest_decision(machine_->kernel().digest.value());
@@ -67,13 +67,13 @@ class TestCluster final : public BlackBoxCluster, FormatFaults {
       run().recorder->note_routine(NodeId(1), "has a turn");
     const Duration limit = options_.time_limit.value_or(TestKind::kUsualLimit);
     if (!machine_->status() && machine_->next_at() <= Time() + limit && !is_too_busy())
-      return world.set_alarm(std::max(world.now(), machine_->next_at()), World::kStrangerAlarm);
+      return world.set_alarm(std::max(world.now(), machine_->next_at()), World::kBackendAlarm);
     if (!options_.files_to.empty())
       export_changes(machine_->machine().disk, kind_.disk().end(), options_.files_to);
     if (!machine_->status())
       violate(hang(limit));
     else if (judge_end(machine_->process_end(), {}) == Judgement::violation)
-      violate(machine_->failures(autopsy_));
+      violate(machine_->failures(failure_details_));
   }
   bool goes_on_at_end(const Aftermath& /*aftermath*/) override { return !machine_->status(); }
   bool can_be_forked() const override { return false; }
@@ -91,8 +91,8 @@ class TestCluster final : public BlackBoxCluster, FormatFaults {
     to.work = machine_->kernel().calls;
   }
   std::vector<MadeHold> made_holds() const override { return machine_->kernel().holds; }
-  Autopsy autopsy() const override {
-    Autopsy found = autopsy_;
+  FailureDetails failure_details() const override {
+    FailureDetails found = failure_details_;
     found.holds = machine_->kernel().named_holds;
     return found;
   }
@@ -121,7 +121,7 @@ class TestCluster final : public BlackBoxCluster, FormatFaults {
   std::vector<FurtherFailure> hang(Duration limit) {
     const bool is_deadlock = machine_->is_deadlocked(), is_busy = is_too_busy();
     std::vector<FurtherFailure> failures = machine_->failed_checks();
-    machine_->add_stacks(autopsy_);
+    machine_->add_stacks(failure_details_);
     const std::string spent = is_busy ? reports::counted(kMostEvents / 2, "system call")
                                       : reports::virtual_time(limit.us()) + " of virtual time";
     const FurtherFailure hang =
@@ -134,7 +134,7 @@ class TestCluster final : public BlackBoxCluster, FormatFaults {
     }
     CannotRun endless(hang.sentence + machine_->gaps().caveat() +
                       "; --time-limit sets a limit at which it fails");
-    endless.waits = autopsy_.waits;
+    endless.waits = failure_details_.waits;
     throw CannotRun(endless);
   }
 
@@ -145,7 +145,7 @@ class TestCluster final : public BlackBoxCluster, FormatFaults {
   const Speed* speed_ = nullptr;
   Exchanged exchanged_;
   std::unique_ptr<TestMachine> machine_;
-  Autopsy autopsy_;
+  FailureDetails failure_details_;
 };
 
 }  // namespace

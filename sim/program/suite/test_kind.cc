@@ -66,7 +66,7 @@ TestKind::TestKind()
     : NodeKind("quorate", {.code = KindTraits::Code::loaded,
                            .scenario_noun = "test",
                            .enough_seeds = 1000,
-                           .most_vain_runs = 2}) {}
+                           .most_undecided_runs = 2}) {}
 
 // ---- the tests
 

@@ -31,7 +31,7 @@ std::vector<std::string> excerpt_of(const Lines& lines, std::size_t line) {
   return excerpt;
 }
 
-void add_goroutines(const Lines& lines, Autopsy& to) {
+void add_goroutines(const Lines& lines, FailureDetails& to) {
   std::map<std::string, std::pair<endings::Cause, std::uint64_t>> groups;  // by state and stack
   for (endings::Cause& one : endings::goroutines_in(endings::Output(lines))) {
     std::erase_if(one.frames, [](const CodeAddress& code) {
@@ -138,25 +138,25 @@ std::vector<FurtherFailure> TestMachine::failed_checks() const {
   return named(endings::failed_checks_in(endings::Output(all, test_.folder)));
 }
 
-std::vector<FurtherFailure> TestMachine::failures(Autopsy& autopsy) const {
+std::vector<FurtherFailure> TestMachine::failures(FailureDetails& failure_details) const {
   const Lines all = lines();
   const endings::Output output(all, test_.folder);
   const endings::Termination end = termination_of(exit_);
   const endings::LastWords said = endings::last_words(output, end, endings::Speaker::test);
   std::vector<FurtherFailure> failures = named(said.failed_checks);
   std::size_t line = all.size();
-  if (end.signal != 0) autopsy.crash_stack = exit_.crash.frames;
+  if (end.signal != 0) failure_details.crash_stack = exit_.crash.frames;
   if (said.are_checks_all) {
     line = said.failed_checks.front().line;
   } else {
     failures.insert(failures.begin(), failure_of_test(said, end, exit_.crash.frames));
     if (said.cause && said.is_certain) {
       line = said.cause->line;
-      if (!said.cause->frames.empty()) autopsy.crash_stack = said.cause->frames;
-      if (endings::goroutines_in(output).size() > 1) add_goroutines(all, autopsy);
+      if (!said.cause->frames.empty()) failure_details.crash_stack = said.cause->frames;
+      if (endings::goroutines_in(output).size() > 1) add_goroutines(all, failure_details);
     }
   }
-  autopsy.output = excerpt_of(all, line);
+  failure_details.output = excerpt_of(all, line);
   return failures;
 }
 
@@ -171,7 +171,7 @@ bool TestMachine::is_deadlocked() {
          });
 }
 
-void TestMachine::add_stacks(Autopsy& to) {
+void TestMachine::add_stacks(FailureDetails& to) {
   const Lines before = lines();
   to.output = excerpt_of(before, before.size());
   add_waits(kernel(), machine(), to);

@@ -5,7 +5,7 @@
 #include "sim/program/lone_machine.h"
 #include "sim/program/output/ending.h"
 #include "sim/program/suite/test_command.h"
-#include "sim/run/autopsy.h"
+#include "sim/run/failure_details.h"
 
 namespace quorate::sim::program {
 
@@ -39,12 +39,12 @@ class TestMachine final : public LoneMachine {
   // Of a command that has ended.
   ProcessEnd process_end() const;
   // Of a command that has failed: at least one, and the gravest first.
-  std::vector<FurtherFailure> failures(Autopsy& autopsy) const;
+  std::vector<FurtherFailure> failures(FailureDetails& failure_details) const;
   // These two are of a command that has not ended.
   std::vector<FurtherFailure> failed_checks() const;
   bool is_deadlocked();
   // Adds all stacks. Go programs end by that, as they are made to print their goroutines.
-  void add_stacks(Autopsy& to);
+  void add_stacks(FailureDetails& to);
 
   Duration sync_time(Party /*machine*/) override { return sync_time_; }
   Duration name_time() override { return name_time_; }

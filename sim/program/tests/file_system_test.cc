@@ -311,18 +311,18 @@ TEST_CASE("file system: an exchange of two names is atomic") {
   CHECK(disk.outcomes() == Outcomes{"f=a g=b", "f=b g=a"});
 }
 
-TEST_CASE("file system: the surroundings hear of the paths that /proc and /sys lack") {
-  struct : sim::program::Surroundings {
+TEST_CASE("file system: the hooks hear of the paths that /proc and /sys lack") {
+  struct : sim::program::KernelHooks {
     void misses_path(const std::string& path) override { paths.insert(path); }
     std::set<std::string> paths;
-  } around;
+  } hooks;
   Machine machine;
   machine.disk = fresh_disk("node-1", "", {});
   machine.processes[7].pid = 7;
   for (const char* path : {"/proc/self/io", "/proc/7/io", "/proc/8", "/proc/7/fd/3", "/data/none",
                            "/sys/fs/cgroup/cpu.max"})
-    CHECK_FALSE(find_path(machine.disk, {{}, 7, &machine, &around}, path, true).file);
-  CHECK_THROWS_AS(find_path(machine.disk, {{}, 7, &machine, &around}, "/sys/kernel/mm", true),
+    CHECK_FALSE(find_path(machine.disk, {{}, 7, &machine, &hooks}, path, true).file);
+  CHECK_THROWS_AS(find_path(machine.disk, {{}, 7, &machine, &hooks}, "/sys/kernel/mm", true),
                   CallFails);
-  CHECK(around.paths == Outcomes{"/proc/PID/io", "/sys/fs/cgroup/cpu.max", "/sys/kernel/mm"});
+  CHECK(hooks.paths == Outcomes{"/proc/PID/io", "/sys/fs/cgroup/cpu.max", "/sys/kernel/mm"});
 }

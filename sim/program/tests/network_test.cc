@@ -13,7 +13,7 @@ namespace quorate::sim::program {
 namespace {
 
 // Two machines. Each way takes 200 us, and machine 2 listens.
-struct TwoMachines : Surroundings {
+struct TwoMachines : KernelHooks {
   using State = Socket::State;
 
   TwoMachines() {

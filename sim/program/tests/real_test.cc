@@ -1,5 +1,5 @@
 // `--real` for programs: small servers with one bug each, as real processes.
-#include "sim/program/course/call_class.h"
+#include "sim/program/recorded/call_class.h"
 #include "sim/program/tests/programs_fixture.h"
 #include "sim/program/tests/sandbox_fixture.h"
 

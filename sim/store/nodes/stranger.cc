@@ -17,7 +17,7 @@ void Stranger::begin(World& world, const StoreServers& servers, Duration mean_pa
   visits_ = 0;
   if (mean_pause == Duration()) return;
   rest();
-  world.set_alarm(due_at_, World::kStrangerAlarm);
+  world.set_alarm(due_at_, World::kBackendAlarm);
 }
 
 const VisitReport* Stranger::happened(const Happening& event) {
@@ -37,7 +37,7 @@ const VisitReport* Stranger::woken() {
     else
       ended = std::exchange(reads_, true) ? leave() : read();
   }
-  world_->set_alarm(due_at_, World::kStrangerAlarm);
+  world_->set_alarm(due_at_, World::kBackendAlarm);
   return ended;
 }
 

@@ -14,7 +14,7 @@
 
 namespace quorate::sim {
 
-struct Autopsy {
+struct FailureDetails {
   using Stack = std::vector<CodeAddress>;  // the innermost frame first
 
   struct Wait {

@@ -5,14 +5,14 @@
 #include <optional>
 #include <vector>
 
-#include "sim/program/course/course.h"
+#include "sim/program/recorded/recorded_run.h"
 #include "sim/program/simulated/testbed.h"
 #include "sim/program/simulated/value_trail.h"
 #include "sim/run/cluster.h"
 
 namespace quorate::sim::program {
 
-class RunSurroundings final : public GapCollector {
+class RunHooks final : public GapCollector {
  public:
   // In a traced run: the last news of a node's connections with another node.
   struct ConnectionNews {
@@ -22,7 +22,7 @@ class RunSurroundings final : public GapCollector {
   using Connections = std::map<std::pair<Party, Party>, ConnectionNews>;
 
   // The run and `events` must outlive it. Throws CannotRun.
-  RunSurroundings(Testbed& bed, const RunContext& run, MachineEvents& events, bool shows_calls);
+  RunHooks(Testbed& bed, const RunContext& run, MachineEvents& events, bool shows_calls);
 
   // The kernel at the world's time. Call arm() after acting on it.
   Kernel& kernel();
@@ -70,13 +70,13 @@ class RunSurroundings final : public GapCollector {
   // ---- for a real run that is to follow this one
 
   // Requires a traced run. The recorder must outlive it.
-  void record_course(CourseRecorder& recorder) {
-    course_ = &recorder;
+  void record_run(RunRecorder& recorder) {
+    run_recorder_ = &recorder;
     watches_calls = true;
   }
-  CourseRecorder* course() const { return course_; }
-  void record(const Course::Change& change) {
-    if (course_ != nullptr) course_->changed(change);
+  RunRecorder* run_recorder() const { return run_recorder_; }
+  void record(const RecordedRun::Change& change) {
+    if (run_recorder_ != nullptr) run_recorder_->changed(change);
   }
 
   // ---- for the kernel
@@ -157,7 +157,7 @@ class RunSurroundings final : public GapCollector {
   Endpoint last_refusal_;
   Connections last_connections_;
   std::optional<ValueTrail> trail_;
-  CourseRecorder* course_ = nullptr;
+  RunRecorder* run_recorder_ = nullptr;
 };
 
 }  // namespace quorate::sim::program

@@ -3,7 +3,7 @@
 
 #include <optional>
 
-#include "sim/program/course/course.h"
+#include "sim/program/recorded/recorded_run.h"
 #include "sim/run/run_event.h"
 
 namespace quorate::sim::program {
@@ -32,14 +32,14 @@ enum class Aiming : std::uint8_t {
 };
 
 struct RealPlan {
-  const Course* course = nullptr;
+  const RecordedRun* recorded = nullptr;
   Aiming aiming = Aiming::since_try;
   // Before a power loss, the journal and the files that the simulated one spared are written back.
   bool writes_back = false;
   bool paces_clients = true;
   Scenario scenario = {};  // each of its faults has a time
   std::vector<Anchor> anchors = {};
-  std::vector<Course::HeldCall> holds = {};
+  std::vector<RecordedRun::HeldCall> holds = {};
   std::vector<std::string> left_out = {};  // the faults that have no real form, in words
 
   bool has_power_loss() const;
@@ -52,9 +52,9 @@ struct RealPlan {
 // With as many nodes as that pinned scenario has.
 System system_of(const System& system, const Scenario& scenario);
 
-// `scenario` is pinned, and the system, the course and the events are of its run. The course must
+// `scenario` is pinned, and `system`, `recorded` and `events` are of its run. `recorded` must
 // outlive the plan. `nth`: the number of the try, from 0.
-RealPlan plan_real_run(const System& system, const Scenario& scenario, const Course& course,
+RealPlan plan_real_run(const System& system, const Scenario& scenario, const RecordedRun& recorded,
                        const std::vector<RunEvent>& events, unsigned nth);
 
 }  // namespace quorate::sim::program

@@ -1,4 +1,4 @@
-#include "sim/program/course/real_plan.h"
+#include "sim/program/recorded/real_plan.h"
 
 #include <array>
 
@@ -62,7 +62,7 @@ bool is_among(FaultKind kind, std::initializer_list<FaultKind> kinds) {
 class RealPlanner {
  public:
   RealPlanner(const System& system, const Scenario& simulated, RealPlan& plan)
-      : system_(system), simulated_(simulated), course_(*plan.course), plan_(plan) {}
+      : system_(system), simulated_(simulated), recorded_(*plan.recorded), plan_(plan) {}
 
   void take(const RunEvent& event) {
     if (event.type == RunEvent::Type::lead) terms_[NodeId(event.party)] = event.term;
@@ -71,13 +71,13 @@ class RealPlanner {
       is_down_[NodeId(event.party)] = event.type == RunEvent::Type::down;
     if (event.type == RunEvent::Type::fault && struck_.insert(event.fault).second)
       take_fault(simulated_.faults.at(event.fault), event);
-    while (refusals_ < course_.refusals.size() && course_.refusals[refusals_].at <= event.at)
-      add_full_disk(course_.refusals[refusals_++]);
+    while (refusals_ < recorded_.refusals.size() && recorded_.refusals[refusals_].at <= event.at)
+      add_full_disk(recorded_.refusals[refusals_++]);
   }
 
  private:
   using enum FaultKind;
-  using Change = Course::Change;
+  using Change = RecordedRun::Change;
 
   bool has_real_form(FaultKind kind) const {
     const bool is_of_links = (row_of(kind).takes("peer") && kind != power_cut) ||
@@ -101,17 +101,17 @@ class RealPlanner {
     }
     if (fault.client == 0) return add(fault, NodeId(event.peer), event.at);
     const Party client = kFirstClient + static_cast<Party>(fault.client) - 1;
-    const Change* const start = course_.next_change(Change::Kind::disturbance, client, event.at);
+    const Change* const start = recorded_.next_change(Change::Kind::disturbance, client, event.at);
     if (start == nullptr || start->until != event.at + milliseconds(fault.for_ms)) return;
     fault.for_ms = (start->until - start->at).us() / 1000;
     add(fault, {}, start->at);
   }
 
   void add_power_losses(Time at) {
-    for (const Change& loss : course_.changes) {
+    for (const Change& loss : recorded_.changes) {
       if (loss.kind != Change::Kind::power_loss || loss.at != at) continue;
       const Change* const start =
-          course_.next_change(Change::Kind::start, loss.machine, at + microseconds(1));
+          recorded_.next_change(Change::Kind::start, loss.machine, at + microseconds(1));
       FaultEntry fault;
       fault.restart_after_ms =
           start == nullptr ? system_.failover_ms : (start->at - at).us() / 1000;
@@ -120,7 +120,7 @@ class RealPlanner {
   }
 
   // A real full disk refuses calls at once, so the fault begins at the first simulated ENOSPC.
-  void add_full_disk(const Course::Call& refused) {
+  void add_full_disk(const RecordedRun::Call& refused) {
     const NodeId node(refused.node);
     const Time until = std::exchange(full_until_[node], Time());
     if (until <= refused.at) return;
@@ -163,21 +163,22 @@ class RealPlanner {
                   std::exchange(counted_from_[node], at + microseconds(1)),
                   at};
     Time serves_from = anchor.life == 1 ? anchor.since : Time::never();
-    for (const Change& change : course_.changes) {
+    for (const Change& change : recorded_.changes) {
       if (change.kind != Change::Kind::start || change.machine != node.value() || change.at >= at)
         continue;
       ++anchor.life;
       serves_from = Time::never();
     }
     // A start takes much longer in reality, so only an answer shows that it is over.
-    for (const Course::Try& one : course_.tries) {
+    for (const RecordedRun::Try& one : recorded_.tries) {
       if (one.began >= serves_from && one.began <= at && plan_.aiming != Aiming::since_start) {
         anchor.since = one.began;
         anchor.is_since_try = true;
       }
       if (one.end != TryEnd::succeeded || one.ended > at) continue;
       ++anchor.answers;
-      const Change* const start = course_.next_change(Change::Kind::start, node.value(), one.ended);
+      const Change* const start =
+          recorded_.next_change(Change::Kind::start, node.value(), one.ended);
       if (one.ended >= anchor.since && (start == nullptr || start->at >= at))
         serves_from = std::min(serves_from, one.ended);
     }
@@ -188,10 +189,10 @@ class RealPlanner {
   void count_calls(NodeId node, Anchor& anchor) const {
     constexpr Duration kJustBefore = milliseconds(5);  // too short for a heartbeat to be missed
     const Change* const restart =
-        course_.next_change(Change::Kind::start, node.value(), std::max(anchor.at, Time(1)));
-    for (std::size_t nth = 0; nth < (restart ? restart->calls_before : course_.calls.size());
+        recorded_.next_change(Change::Kind::start, node.value(), std::max(anchor.at, Time(1)));
+    for (std::size_t nth = 0; nth < (restart ? restart->calls_before : recorded_.calls.size());
          ++nth) {
-      const Course::Call& call = course_.calls[nth];
+      const RecordedRun::Call& call = recorded_.calls[nth];
       if (call.node != node.value() || call.at < anchor.since || call.at > anchor.at) continue;
       if (call.what.object == CallClass::Object::node && anchor.sends != UINT32_MAX) ++anchor.sends;
       if (!call.what.is_on_file()) continue;
@@ -203,13 +204,13 @@ class RealPlanner {
 
   const System& system_;
   const Scenario& simulated_;
-  const Course& course_;
+  const RecordedRun& recorded_;
   RealPlan& plan_;
   std::set<std::uint32_t> struck_;
   PerNode<std::uint64_t> terms_{};
   PerNode<bool> is_down_{};
   PerNode<Time> counted_from_{}, full_until_{};
-  std::size_t refusals_ = 0;  // of the course, so far
+  std::size_t refusals_ = 0;  // of the recorded run, so far
 };
 
 // A failure is a race if all its faults only slow things down.
@@ -232,10 +233,10 @@ void prolong_race(const System& system, RealPlan& plan) {
 }
 
 // The last hold of each class, the latest first. Earlier holds mostly just lead up to the failure.
-std::vector<Course::HeldCall> last_holds(const Course& course) {
+std::vector<RecordedRun::HeldCall> last_holds(const RecordedRun& recorded) {
   constexpr std::size_t kClasses = 3;
-  std::vector<Course::HeldCall> holds;
-  for (auto one = course.holds.rbegin(); one != course.holds.rend(); ++one)
+  std::vector<RecordedRun::HeldCall> holds;
+  for (auto one = recorded.holds.rbegin(); one != recorded.holds.rend(); ++one)
     if (holds.size() < kClasses && std::ranges::none_of(holds, [one](const auto& later) {
           return later.node == one->node && later.what == one->what;
         }))
@@ -253,13 +254,13 @@ bool RealPlan::has_power_loss() const {
 }
 
 bool RealPlan::lacks_room_for(const CallClass& call) const {
-  return std::ranges::count(course->refusals, call, &Course::Call::what) > 0;
+  return std::ranges::count(recorded->refusals, call, &RecordedRun::Call::what) > 0;
 }
 
 const HarmedFiles* RealPlan::unwritten_files(NodeId node, Time at) const {
   const HarmedFiles* files = nullptr;
-  for (const Course::Change& loss : course->changes)
-    if (writes_back && loss.kind == Course::Change::Kind::power_loss &&
+  for (const RecordedRun::Change& loss : recorded->changes)
+    if (writes_back && loss.kind == RecordedRun::Change::Kind::power_loss &&
         loss.at + microseconds(1) == at && (files == nullptr || loss.machine == node.value()))
       files = &loss.harmed;
   return files;
@@ -271,10 +272,11 @@ System system_of(const System& system, const Scenario& scenario) {
   return system.resized(plan.world.nodes - plan.world.spares, plan.world.spares);
 }
 
-RealPlan plan_real_run(const System& system, const Scenario& scenario, const Course& course,
+RealPlan plan_real_run(const System& system, const Scenario& scenario, const RecordedRun& recorded,
                        const std::vector<RunEvent>& events, unsigned nth) {
   // Only the planned faults tell whether it is a race, so the anchors follow the usual rules.
-  RealPlan plan{&course, rules_of_try(nth, /*has_many_holds=*/false).aiming, false, true, scenario};
+  RealPlan plan{&recorded, rules_of_try(nth, /*has_many_holds=*/false).aiming, false, true,
+                scenario};
   plan.scenario.faults.clear();
   plan.scenario.expect = {};
   RealPlanner planner(system, scenario, plan);
@@ -282,22 +284,23 @@ RealPlan plan_real_run(const System& system, const Scenario& scenario, const Cou
   if (const NetworkSpec& udp = scenario.network;
       udp.lost_percent + udp.late_percent + udp.twice_percent > 0)
     plan.left_out.emplace_back("datagrams that are lost, late or repeated without a fault");
-  const bool has_many_holds = is_race(plan.scenario) && std::ssize(course.holds) > kMostRealHolds;
+  const bool has_many_holds = is_race(plan.scenario) && std::ssize(recorded.holds) > kMostRealHolds;
   const TryRules rules = rules_of_try(nth, has_many_holds);
   plan.aiming = rules.aiming;
   plan.writes_back = plan.writes_back != rules.inverts_write_back;
   plan.paces_clients = rules.paces_clients;
   if (plan.aiming != Aiming::loose) {
-    plan.holds.assign(course.holds.end() - std::min(kMostRealHolds, std::ssize(course.holds)),
-                      course.holds.end());
+    plan.holds.assign(recorded.holds.end() - std::min(kMostRealHolds, std::ssize(recorded.holds)),
+                      recorded.holds.end());
     return plan;
   }
   // The loose tries hold one class of calls after the other, and then all of them.
-  plan.holds = last_holds(course);
+  plan.holds = last_holds(recorded);
   if (const std::size_t turn = loose_tries_before(nth, has_many_holds) % (plan.holds.size() + 1);
       turn < plan.holds.size())
     plan.holds = {plan.holds[turn]};
-  for (Course::HeldCall& hold : plan.holds) hold.lasts = std::max(hold.lasts, kShortestLooseHold);
+  for (RecordedRun::HeldCall& hold : plan.holds)
+    hold.lasts = std::max(hold.lasts, kShortestLooseHold);
   if (is_race(plan.scenario)) prolong_race(system, plan);
   return plan;
 }

@@ -1,4 +1,4 @@
-// The course of a simulated run: the events whose order a real run tries to repeat.
+// A recorded simulated run: the events whose order a real run tries to repeat.
 //
 // Times are those of the run's World, and each list is in their order.
 #pragma once
@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/program/course/call_class.h"
 #include "sim/program/machines.h"
+#include "sim/program/recorded/call_class.h"
 
 namespace quorate::sim::program {
 
@@ -45,7 +45,7 @@ struct Dialogue {
   std::size_t turns = 0;
 };
 
-struct Course {
+struct RecordedRun {
   struct Try {
     Party client = 0;
     std::uint32_t request = 0;  // among those of its client, from 1
@@ -94,27 +94,27 @@ using CallCounts = std::vector<std::pair<CallClass, std::uint32_t>>;  // in the 
 // Adds an entry if there is none.
 std::uint32_t& count_in(CallCounts& counts, const CallClass& call);
 
-class CourseRecorder {
+class RunRecorder {
  public:
   void began(Time at, Party client, const Request& request);
   void ended(Time at, Party client, TryEnd end);
   void sent(Time at, Party from, Party to);
   void called(Time at, Party node, const CallClass& call);
-  void changed(const Course::Change& change) {
-    course.changes.emplace_back(change).calls_before = course.calls.size();
+  void changed(const RecordedRun::Change& change) {
+    recorded.changes.emplace_back(change).calls_before = recorded.calls.size();
   }
   // The call that is being made finds the disk full.
   void refuses() { is_refused_ = true; }
   // After the last call.
   void held(Duration lasts, bool is_whole);
 
-  Course course;
+  RecordedRun recorded;
 
  private:
   std::map<Party, Dialogue> dialogues_;
   std::map<Party, std::size_t> open_tries_;
   std::map<Party, CallCounts> counts_;  // since the latest try began
-  Course::Call last_call_;
+  RecordedRun::Call last_call_;
   bool is_refused_ = false;
 };
 
@@ -124,17 +124,17 @@ void members(auto& each, FileDamage& of) {
   each(of.path, of.offset, of.bytes, of.amount, of.words);
 }
 void members(auto& each, HarmedFile& of) { each(of.path, of.kept_pages); }
-void members(auto& each, Course::Try& of) {
+void members(auto& each, RecordedRun::Try& of) {
   each(of.client, of.request, of.words, of.began, of.ended, of.end, of.turns);
 }
-void members(auto& each, Course::Call& of) { each(of.at, of.node, of.what); }
-void members(auto& each, Course::HeldCall& of) {
+void members(auto& each, RecordedRun::Call& of) { each(of.at, of.node, of.what); }
+void members(auto& each, RecordedRun::HeldCall& of) {
   each(of.at, of.node, of.what, of.since, of.nth, of.lasts, of.is_whole);
 }
-void members(auto& each, Course::Change& of) {
+void members(auto& each, RecordedRun::Change& of) {
   each(of.kind, of.at, of.machine, of.harmed, of.damage, of.until, of.calls_before);
 }
-void members(auto& each, Course& of) {
+void members(auto& each, RecordedRun& of) {
   each(of.first_leaders, of.tries, of.calls, of.refusals, of.holds, of.changes);
 }
 

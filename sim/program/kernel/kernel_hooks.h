@@ -31,9 +31,9 @@ enum class Topic : std::uint8_t {
   trouble,  // it often is the cause of a failure
 };
 
-class Surroundings {
+class KernelHooks {
  public:
-  virtual ~Surroundings() = default;
+  virtual ~KernelHooks() = default;
 
   // ---- links between two machines
 

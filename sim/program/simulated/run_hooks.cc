@@ -1,4 +1,4 @@
-#include "sim/program/simulated/run_surroundings.h"
+#include "sim/program/simulated/run_hooks.h"
 
 #include "reports/words.h"
 #include "sim/json/wording.h"
@@ -65,8 +65,7 @@ class SimulatedCaller final : public Caller {
 
 }  // namespace
 
-RunSurroundings::RunSurroundings(Testbed& bed, const RunContext& run, MachineEvents& events,
-                                 bool shows_calls)
+RunHooks::RunHooks(Testbed& bed, const RunContext& run, MachineEvents& events, bool shows_calls)
     : run_(run),
       world_(*run.world),
       events_(events),
@@ -94,7 +93,7 @@ RunSurroundings::RunSurroundings(Testbed& bed, const RunContext& run, MachineEve
 }
 
 // Programs that the warm-up has started see a step of the wall clock, and none of the other clocks.
-void RunSurroundings::set_clocks_apart() {
+void RunHooks::set_clocks_apart() {
   constexpr std::int64_t kUsualSkewUs = 5000;
   const ClockSpec& spec = world_.settings().clock;
   const bool is_stated = spec.states_default_skew || spec.skew_us != ClockSpec().skew_us;
@@ -107,19 +106,19 @@ void RunSurroundings::set_clocks_apart() {
   }
 }
 
-Kernel& RunSurroundings::kernel() {
+Kernel& RunHooks::kernel() {
   kernel_.agenda.now = in_kernel(world_.now());
   return kernel_;
 }
 
-void RunSurroundings::arm() {
+void RunHooks::arm() {
   const Time next = kernel_.agenda.next_at();
   if (next >= armed_for_) return;
   armed_for_ = next;
-  world_.set_alarm(std::max(world_.now(), in_world(next)), World::kStrangerAlarm);
+  world_.set_alarm(std::max(world_.now(), in_world(next)), World::kBackendAlarm);
 }
 
-void RunSurroundings::catch_up() {
+void RunHooks::catch_up() {
   const Time now = in_kernel(world_.now());
   if (armed_for_ <= now) armed_for_ = Time::never();
   call_site->at_us = world_.now().us();
@@ -140,57 +139,55 @@ void RunSurroundings::catch_up() {
   arm();
 }
 
-std::uint64_t RunSurroundings::draw(Party machine, std::uint64_t bound) {
+std::uint64_t RunHooks::draw(Party machine, std::uint64_t bound) {
   return world_.choice().below(bound, Purpose::program_faults, whom_of(machine), draws_++);
 }
 
 // ---- late threads and clients that suffer
 
-void RunSurroundings::hold_threads(const PlannedFault& fault) {
+void RunHooks::hold_threads(const PlannedFault& fault) {
   begin_holds(kernel(), kernel_.machines.at(fault.node.value()), fault);
   events_.delayed(fault.node, world_.now() + fault.lasts + fault.by);
 }
 
 // Applies the fault slow_node after a node's turn.
-void RunSurroundings::keep_busy(NodeId node, std::uint64_t nth) {
+void RunHooks::keep_busy(NodeId node, std::uint64_t nth) {
   const Duration busy = world_.draw_turn(node, nth);
   if (busy == Duration()) return;
   held_until_[node.value()] = world_.now() + busy;
   events_.delayed(node, world_.now() + busy);
 }
 
-void RunSurroundings::disturb(Party client, FaultKind how, Duration lasts) {
+void RunHooks::disturb(Party client, FaultKind how, Duration lasts) {
   disturbances_[client] = {how, world_.now() + lasts};
 }
 
-void RunSurroundings::cut_off(NodeId node) {
+void RunHooks::cut_off(NodeId node) {
   constexpr Duration kLongerThanAnyRun = milliseconds(std::int64_t{365} * 86'400'000);
   cut_off_until_[node.value()] = world_.now() + kLongerThanAnyRun;
 }
 
 // Called for each message that the client sends or gets.
-void RunSurroundings::count_message(Party client) {
+void RunHooks::count_message(Party client) {
   const auto armed = disturbances_.find(client);
   if (armed == disturbances_.end() || draw(client, kDisturbsAtMessageOneIn) != 0) return;
   const auto [how, until] = disturbances_.extract(armed).mapped();
   if (until <= world_.now()) return;
   Time& end = (how == FaultKind::client_pause ? held_until_ : cut_off_until_)[client];
   end = std::max(end, until);
-  record({Course::Change::Kind::disturbance, world_.now(), client, {}, {}, until});
+  record({RecordedRun::Change::Kind::disturbance, world_.now(), client, {}, {}, until});
   if (how == FaultKind::client_crash) events_.client_crashed(client);
   tell(client, (how == FaultKind::client_pause ? "is paused until " : "is cut off until ") +
                    reports::virtual_time(until.us()));
 }
 
-Time RunSurroundings::held_until(Party client) const { return time_of(held_until_, client); }
+Time RunHooks::held_until(Party client) const { return time_of(held_until_, client); }
 
 // ---- links
 
-std::uint64_t RunSurroundings::draw_for(Party from, Party to) {
-  return world_.link(from, to).messages++;
-}
+std::uint64_t RunHooks::draw_for(Party from, Party to) { return world_.link(from, to).messages++; }
 
-Duration RunSurroundings::delay(Party from, Party to) {
+Duration RunHooks::delay(Party from, Party to) {
   Link& link = world_.link(from, to);
   return microseconds(world_.choice().in(world_.settings().network.delay, Purpose::delay,
                                          whom_of_link(from, to), draw_for(from, to)) +
@@ -200,7 +197,7 @@ Duration RunSurroundings::delay(Party from, Party to) {
 
 // One delay for each copy of the datagram that arrives. The datagrams of clients always arrive
 // once, so that clients need no retries.
-std::vector<Duration> RunSurroundings::datagram_delays(Party from, Party to) {
+std::vector<Duration> RunHooks::datagram_delays(Party from, Party to) {
   std::vector<Duration> delays{delay(from, to)};
   if (is_client(from) || is_client(to)) return delays;
   const Link& link = world_.link(from, to);
@@ -225,7 +222,7 @@ std::vector<Duration> RunSurroundings::datagram_delays(Party from, Party to) {
   return delays;
 }
 
-Time RunSurroundings::blocked_until(Party from, Party to) const {
+Time RunHooks::blocked_until(Party from, Party to) const {
   if (from == to) return {};
   const auto side_of = [this](Party party) {
     const auto home = homes_.find(party);
@@ -235,7 +232,7 @@ Time RunSurroundings::blocked_until(Party from, Party to) const {
                              time_of(cut_off_until_, from), time_of(cut_off_until_, to)}));
 }
 
-std::size_t RunSurroundings::split(Party from, Party to, std::size_t size) {
+std::size_t RunHooks::split(Party from, Party to, std::size_t size) {
   const std::uint64_t whom = whom_of_link(from, to), nth = draw_for(from, to);
   const Choice& choice = world_.choice();
   if (!choice.percent(world_.settings().network.split_percent, Purpose::message_fate, whom, nth))
@@ -243,7 +240,7 @@ std::size_t RunSurroundings::split(Party from, Party to, std::size_t size) {
   return choice.below(size, Purpose::split_at, whom, nth);
 }
 
-std::size_t RunSurroundings::takes(Party from, Party to, std::size_t size) {
+std::size_t RunHooks::takes(Party from, Party to, std::size_t size) {
   const std::uint64_t whom = whom_of_link(from, to), nth = draw_for(from, to);
   const Choice& choice = world_.choice();
   if (size < 2 || !choice.percent(world_.settings().network.short_write_percent,
@@ -257,12 +254,12 @@ std::size_t RunSurroundings::takes(Party from, Party to, std::size_t size) {
   return taken;
 }
 
-std::uint64_t RunSurroundings::sends(Party from, Party to, std::string& bytes) {
+std::uint64_t RunHooks::sends(Party from, Party to, std::string& bytes) {
   bool is_damaged = false;
   did(from, is_client(to) ? Moment::reply : Moment::ship);
   if (!disturbances_.empty()) count_message(is_client(from) ? from : to);
   events_.transmitted(from, to);
-  if (course_ != nullptr) course_->sent(world_.now(), from, to);
+  if (run_recorder_ != nullptr) run_recorder_->sent(world_.now(), from, to);
   if (!is_client(from) && !is_client(to) && world_.triggers().has_corruptions()) {
     Stream stream;
     stream.bytes.append(as_bytes(bytes));
@@ -275,21 +272,21 @@ std::uint64_t RunSurroundings::sends(Party from, Party to, std::string& bytes) {
   return is_traced ? run_.recorder->send(from, to, bytes, is_damaged) : 0;
 }
 
-void RunSurroundings::carried(std::uint64_t ticket, bool has_arrived, bool is_queued) {
+void RunHooks::carried(std::uint64_t ticket, bool has_arrived, bool is_queued) {
   run_.recorder->carry(ticket, has_arrived, is_queued);
 }
 
 // ---- disks
 
-Duration RunSurroundings::sync_time(Party machine) {
-  if (is_client(machine)) return Surroundings::sync_time(machine);
+Duration RunHooks::sync_time(Party machine) {
+  if (is_client(machine)) return KernelHooks::sync_time(machine);
   const SimDisk& disk = world_.disk(NodeId(machine));
   return microseconds(world_.choice().in(world_.settings().disk.sync, Purpose::sync_delay, machine,
                                          syncs_[NodeId(machine)]++) +
                       (world_.now() < disk.slow_until ? disk.slow_us : 0));
 }
 
-bool RunSurroundings::fails_sync(Party machine) {
+bool RunHooks::fails_sync(Party machine) {
   if (is_client(machine)) return false;
   SimDisk& disk = world_.disk(NodeId(machine));
   if (!std::exchange(disk.fails_next_sync, false)) return false;
@@ -297,7 +294,7 @@ bool RunSurroundings::fails_sync(Party machine) {
   return disk.lost = true;
 }
 
-bool RunSurroundings::fails_read(Party machine) {
+bool RunHooks::fails_read(Party machine) {
   if (is_client(machine)) return false;
   has_read_data_ = has_read_data_ || kernel_.machines.at(machine).starts > 1;
   bool& is_armed = world_.disk(NodeId(machine)).fails_next_read;
@@ -305,19 +302,19 @@ bool RunSurroundings::fails_read(Party machine) {
          fails_with_error(machine, is_armed, "read");
 }
 
-bool RunSurroundings::fails_write(Party machine) {
+bool RunHooks::fails_write(Party machine) {
   return !is_client(machine) &&
          fails_with_error(machine, world_.disk(NodeId(machine)).fails_next_write, "write");
 }
 
-bool RunSurroundings::fails_with_error(Party machine, bool& is_armed, const char* verb) {
+bool RunHooks::fails_with_error(Party machine, bool& is_armed, const char* verb) {
   if (!std::exchange(is_armed, false)) return false;
   events_.disk_error(NodeId(machine), DiskError::failed_transfer);
   tell(machine, std::string("gets EIO for a ") + verb, Topic::trouble);
   return true;
 }
 
-std::optional<std::uint64_t> RunSurroundings::room(Party machine) {
+std::optional<std::uint64_t> RunHooks::room(Party machine) {
   if (is_client(machine)) return {};
   const SimDisk& disk = world_.disk(NodeId(machine));
   if (world_.now() >= disk.full_until) return {};
@@ -327,12 +324,12 @@ std::optional<std::uint64_t> RunSurroundings::room(Party machine) {
 }
 
 // If the fault has left no room at all, freed space does not become available.
-void RunSurroundings::gives_room(Party machine, std::uint64_t bytes) {
+void RunHooks::gives_room(Party machine, std::uint64_t bytes) {
   if (room(machine) && !world_.disk(NodeId(machine)).full_at.is_none())
     rooms_[NodeId(machine)].bytes += bytes;
 }
 
-bool RunSurroundings::takes_room(Party machine, std::uint64_t bytes) {
+bool RunHooks::takes_room(Party machine, std::uint64_t bytes) {
   const std::optional<std::uint64_t> left = room(machine);
   if (!left) return true;
   if (bytes <= *left) {
@@ -340,53 +337,54 @@ bool RunSurroundings::takes_room(Party machine, std::uint64_t bytes) {
     return true;
   }
   events_.disk_error(NodeId(machine), DiskError::full);
-  if (course_ != nullptr) course_->refuses();
+  if (run_recorder_ != nullptr) run_recorder_->refuses();
   tell(machine, "finds its disk full", Topic::trouble);
   return false;
 }
 
 // ---- processors and programs
 
-Time RunSurroundings::paused_until(Party machine) const {
+Time RunHooks::paused_until(Party machine) const {
   const Time of_node = is_client(machine) ? Time() : world_.paused_until(NodeId(machine));
   return in_kernel(std::max(of_node, held_until(machine)));
 }
 
-Duration RunSurroundings::wall_step(Party machine) const {
+Duration RunHooks::wall_step(Party machine) const {
   const NodeId node(machine);
   return is_client(machine) ? Duration() : skews_[node] + world_.clock(node).wall_step();
 }
 
-void RunSurroundings::did(Party machine, Moment what) {
+void RunHooks::did(Party machine, Moment what) {
   if (is_client(machine)) return;
   has_shortened_file_ = has_shortened_file_ || what == Moment::truncation;
   if (what != Moment::syncing) instants_.push_back(in_world(kernel_.now()) + microseconds(1));
   if (world_.triggers().has_moments()) world_.moment(NodeId(machine), what);
 }
 
-void RunSurroundings::called(const Call& call, long number) {
+void RunHooks::called(const Call& call, long number) {
   if (call.process.command.is_of_node())
-    course_->called(world_.now(), call.machine.party, classify(number, SimulatedCaller(call)));
+    run_recorder_->called(world_.now(), call.machine.party,
+                          classify(number, SimulatedCaller(call)));
 }
 
-void RunSurroundings::held(Party /*machine*/, const Hold& hold) {
-  if (course_ != nullptr && hold.code.empty())
-    course_->held(microseconds(hold.for_us), hold.is_whole);
+void RunHooks::held(Party /*machine*/, const Hold& hold) {
+  if (run_recorder_ != nullptr && hold.code.empty())
+    run_recorder_->held(microseconds(hold.for_us), hold.is_whole);
 }
 
-bool RunSurroundings::interrupts(Time at) const {
+bool RunHooks::interrupts(Time at) const {
   return !world_.fired().empty() || in_world(at) >= world_.next_at();
 }
 
-void RunSurroundings::printed(Party machine, CommandId command, std::string_view process,
-                              std::string_view line) {
+void RunHooks::printed(Party machine, CommandId command, std::string_view process,
+                       std::string_view line) {
   events_.printed(machine, command, process, line);
   call_site->at_us = in_world(kernel_.now()).us();  // a turn that prints much is no hang
   if (is_traced && !line.empty())
     run_.recorder->note_logged(NodeId(machine), process, line, command.kind == CommandKind::client);
 }
 
-void RunSurroundings::note(Party machine, const std::string& text, Topic topic) {
+void RunHooks::note(Party machine, const std::string& text, Topic topic) {
   const std::string line = reading::shown(text, kLongestNote);
   const NodeId node(machine);
   Recorder& recorder = *run_.recorder;
@@ -404,20 +402,20 @@ void RunSurroundings::note(Party machine, const std::string& text, Topic topic) 
   follow_value(node, line);
 }
 
-void RunSurroundings::note_loss(Party machine, const Loss& loss, bool is_of_sync) {
+void RunHooks::note_loss(Party machine, const Loss& loss, bool is_of_sync) {
   const std::string line =
       reading::shown((is_of_sync ? "fails to sync " : "loses ") + loss.words, kLongestNote);
   run_.recorder->note_routine(NodeId(machine), line, RunEvent::Salience::high);
   if (trail_) trail_->add_loss(machine, loss.file, {line, last_event(machine), world_.now().us()});
-  if (course_ != nullptr && !is_of_sync)
-    course_->course.changes.back().harmed.push_back(
+  if (run_recorder_ != nullptr && !is_of_sync)
+    run_recorder_->recorded.changes.back().harmed.push_back(
         {kernel_.machines.at(machine).disk.path_of(loss.file), loss.kept_pages});
   // After a power loss the value is looked for only once, when all lost data has been noted.
   if (is_of_sync) follow_value(NodeId(machine), line);
 }
 
-void RunSurroundings::note_connection(Party machine, Party remote, const std::string& text,
-                                      bool is_reset) {
+void RunHooks::note_connection(Party machine, Party remote, const std::string& text,
+                               bool is_reset) {
   const bool is_of_nodes = !is_client(machine) && !is_client(remote);
   note(machine, text, is_of_nodes ? Topic::detail : Topic::routine);
   if (is_of_nodes)
@@ -425,22 +423,22 @@ void RunSurroundings::note_connection(Party machine, Party remote, const std::st
                                             is_reset};
 }
 
-void RunSurroundings::forget_connections(NodeId node) {
+void RunHooks::forget_connections(NodeId node) {
   std::erase_if(last_connections_,
                 [&](const auto& entry) { return entry.first.first == node.value(); });
 }
 
-std::uint64_t RunSurroundings::last_event(Party machine) const {
+std::uint64_t RunHooks::last_event(Party machine) const {
   return is_client(machine) ? 0 : run_.recorder->last_event(NodeId(machine));
 }
 
-void RunSurroundings::follow_value(NodeId node, const std::string& words, ValueTrail::Actor actor) {
+void RunHooks::follow_value(NodeId node, const std::string& words, ValueTrail::Actor actor) {
   if (!trail_ || is_client(node.value())) return;
   const reports::Clue event{words, last_event(node.value()), world_.now().us()};
   trail_->look(kernel_.machines.at(node.value()), event, actor);
 }
 
-void RunSurroundings::tell_of_damage(NodeId node, const std::string& words) {
+void RunHooks::tell_of_damage(NodeId node, const std::string& words) {
   if (!is_traced) return;
   const std::string line = reading::shown(words, kLongestNote);
   run_.recorder->note_routine(node, line, RunEvent::Salience::high);

@@ -1,4 +1,4 @@
-#include "sim/program/course/call_class.h"
+#include "sim/program/recorded/call_class.h"
 
 #include <fcntl.h>
 #include <sys/syscall.h>
