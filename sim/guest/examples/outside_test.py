@@ -213,7 +213,7 @@ class Linking(Outside):
                 if not OURS.match(name) and not (kind in "WVu" and STANDARD.match(name))}
 
     def test_the_archives_define_only_what_the_page_lists(self) -> None:
-        table = (PAGES / "linking.md").read_text().split("| stand-ins |")[1]
+        table = (PAGES / "linking.md").read_text().split("| functions |")[1]
         self.assertEqual(self.foreign_symbols("libquorate.a"), set(re.findall(r"`(\w+)`", table)))
         self.assertEqual(self.foreign_symbols("libquorate-serve.a"), set())
 

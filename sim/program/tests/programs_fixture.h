@@ -16,7 +16,7 @@ class Programs : public Shell {
   // The least check that notices the drill `cut_off`: a node refuses the connection, but one that
   // is cut off lets it hang.
   static inline const std::string kKnocks =
-      R"("finally": "bash -c 'true 2>&- </dev/tcp/{node}/1; true'")";
+      R"("finally": "bash -c 'true </dev/tcp/{node}/1; true'")";
 
   // The beginning of a C file. Its serve() answers SET and GET from memory, on port 6379.
   static constexpr const char* kStore = R"(

@@ -114,7 +114,7 @@ TEST_CASE_FIXTURE(Programs,
     write("system.json",
           R"({"nodes": {"min": 1, "max": 7}, "run": "sleep 99",
                              "finally": "bash ./count.sh {addresses}"})");
-    write("count.sh", "IFS=,; set -- $1; true 2>&- </dev/tcp/$1/1; [ $# -ge " + least_nodes + " ]");
+    write("count.sh", "IFS=,; set -- $1; true </dev/tcp/$1/1; [ $# -ge " + least_nodes + " ]");
     return run("$Q sweep s.json --system system.json --seeds 20 --jobs 1 --failures failures");
   };
   CHECK(sweep("2") == 1);
