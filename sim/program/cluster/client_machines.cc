@@ -48,9 +48,9 @@ std::vector<WriteKind> other_writes_of(const System& system) {
 ClientMachines::ClientMachines(const ProgramRun& run)
     : run_(run),
       clients_(run.plan.clients),
-      is_on_trial_(run.scenario.reads_at_end && !run.system.speaks_resp() &&
-                   run.plan.faults.empty() && !drill_of(run.scenario) &&
-                   run.plan.world.seed == run.scenario.seed) {
+      is_preflight_(run.scenario.reads_at_end && !run.system.speaks_resp() &&
+                    run.plan.faults.empty() && !drill_of(run.scenario) &&
+                    run.plan.world.seed == run.scenario.seed) {
   for (const Role& role : run.system.roles)
     if (role.has_leader) failovers.emplace_back(run, role);
   has_slow_hardware_ = is_too_slow_to_time(run);
@@ -163,7 +163,7 @@ void ClientMachines::kill(Party machine) {
 
 void ClientMachines::note_reply(const Client& client, const Reply& reply) {
   const Request& request = *client.request;
-  if (is_on_trial_) check_for_slip(client, reply);
+  if (is_preflight_) check_for_slip(client, reply);
   if (request.is_write())
     for (FailoverClock& clock : failovers)
       clock.tried_write(request.node, client.tried_at, reply.kind <= Reply::Kind::no);
@@ -190,13 +190,13 @@ void ClientMachines::has_ended(Party machine, const Exit& exit) {
   run_.machines.note(machine, words);
   if (exit.status != 0)
     ++run_.observations[{Observation::Kind::client_failure, run_.output.summary_of(machine, exit)}];
-  if (is_on_trial_ && !run_.status.has_confirmed_write() && exit.status != 0 &&
+  if (is_preflight_ && !run_.status.has_confirmed_write() && exit.status != 0 &&
       !run_.machines.has_used_network(machine))
     throw FaultyClient("before it has tried to reach a node, " + words + run_.machines.caveat());
 }
 
-// To skip nothing for all of `recover_within_ms` would take too long. A stretch in its middle lets
-// a loop that only seems to wait come to its end.
+// Time-skipping is off for two seconds in the middle of `recover_within_ms`, so that a loop which
+// only seems to wait can end. To turn it off for all of that time would take too long.
 bool ClientMachines::is_timed() const {
   constexpr Duration kStretch = milliseconds(2000);
   Time since = Time::never();
@@ -259,8 +259,8 @@ void ClientMachines::check_value_path(const Request& request, Reply& reply) {
     reply = {Reply::Kind::unknown, problem};
 }
 
-// Only the checker can tell whether a value is stale, but one that nobody wrote is a slip. A client
-// that says `fail` to every read of a register may just not have any.
+// A value that was never written means a faulty client; whether one is stale is for the checker. A
+// client that says `fail` to every read of a register may simply not support reads.
 void ClientMachines::check_for_slip(const Client& client, const Reply& reply) {
   const Request& request = *client.request;
   const bool is_missing = request.key == workload::Registers::kMissingKey;
@@ -305,7 +305,7 @@ void ClientMachines::check_for_slip(const Client& client, const Reply& reply) {
 
 void ClientMachines::add_coverage(Coverage& to) const {
   if (system().answers_within_ms > 0) to.evidence["answers_within_ms"] = timed_;
-  if (is_on_trial_ && has_abandoned_ && !run_.status.has_confirmed_write() &&
+  if (is_preflight_ && has_abandoned_ && !run_.status.has_confirmed_write() &&
       !system().client.words.empty())
     to.observations[{Observation::Kind::remark,
                      "A client must flush its standard output after each answer"}] = 1;

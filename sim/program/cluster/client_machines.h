@@ -79,7 +79,7 @@ class ClientMachines final : public Carrier {
   bool has_slow_hardware_ = false;  // then `answers_within_ms` does not apply
   reports::PromiseEvidence timed_{"answer", 0, 0, "no node that was well has answered"};
   // In the first run without faults a bad answer is taken for a slip of the user's client.
-  bool is_on_trial_ = false;
+  bool is_preflight_ = false;
   std::set<std::pair<std::string, std::string>> written_;  // keys and values
   std::uint32_t failed_final_reads_ = 0;                   // in a row
   std::uint32_t ambiguous_writes_ = 0;

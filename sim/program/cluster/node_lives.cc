@@ -113,7 +113,7 @@ void NodeLives::look() {
     if (life.due == Time::never()) continue;
     const bool is_due = run_.world.now() >= life.due;
     if (is(node, NodeState::resting) && is_due) {
-      end_processes(node);  // an operator's
+      end_processes(node);  // kills what is left of actions and of `ready`
       launch(node);
     } else if (is(node, NodeState::stopping) && run_.world.now() >= run_.world.paused_until(node)) {
       const bool runs = run_.machines.is_running(node);

@@ -279,11 +279,10 @@ void ProgramCluster::add_what_was_left_out(const Role& role, std::vector<std::st
   }
   add((system.most_spares > 0 || role.nodes != role.founders) && !has_spare_run, "new members",
       "no spare has ever stayed up");
-  add(!leaders_[first_of(role.nodes)].has_changed && size > 1 &&
-          (role.has_leader || !system.has_roles),
-      "a change of leader",
-      role.has_leader ? "none was seen; is failover_ms long enough?"
-                      : "without `client` it takes the key `leader`");
+  add(!leaders_[first_of(role.nodes)].has_changed && size > 1 && role.has_leader,
+      status_->announces_lead(first_of(role.nodes)) ? "a change of leader"
+                                                    : "another node taking over the writes",
+      "none was seen; is failover_ms long enough?");
   for (const std::string& name : role.offers.actions)
     add(!operator_->has_carried_out(role, name), "the action " + reading::in_quotes(name),
         "it has never succeeded");

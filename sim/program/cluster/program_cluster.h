@@ -17,7 +17,7 @@ namespace quorate::sim::program {
 
 class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEvents {
  public:
-  // Of any size.
+  // `system` may have any number of nodes.
   explicit ProgramCluster(const System& system);
 
   Checker& begin(const RunContext& run) override;
