@@ -124,8 +124,8 @@ const Fields<FaultEntry>& all_keys() {
             {"the LSN of the record meant; 0 for any", kRecords}),
       field("count", &FaultEntry::count, whole(1, kMostRandomFaults), "how many times"),
       field("room_bytes", &FaultEntry::room_bytes, whole(0, kMostRoomBytes),
-            "how much the file may still grow; an append that doesn't fit is refused whole; 0: "
-            "nothing fits"),
+            "how much the node's files may still grow; 0: nothing fits; an append that doesn't "
+            "fit is refused whole, but for programs the part that fits is written"),
       field("group", &FaultEntry::group, whole(1, kMaxNodes - 1),
             "how many nodes are cut off together, including `node`; the seed picks the others"),
       field("among_last", &FaultEntry::among_last, whole(0, kHighestLsn),

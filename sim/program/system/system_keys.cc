@@ -111,7 +111,8 @@ Fields<System> keys_of_clients() {
                 "The command of [your own test](workloads.md#your-own-test). Several copies of it "
                 "run during the faults, in place of clients."),
       described("finally", a_text(),
-                "A command that runs once after the faults, and must exit with 0."),
+                "A command that runs after the faults, and must exit with 0. It is run again if "
+                "a late fault strikes meanwhile, so it must be safe to repeat."),
       described("agree", a_text(),
                 {"A command that runs on every node after the faults, and must print the same on "
                  "all of them.",

@@ -32,9 +32,9 @@ std::string page_of_calls() {
 These are the system calls that [programs](programs.md) can make on [the simulated
 machine](machine.md). `sweep --details` names the partial and refused ones that yours have made.
 
-A call that is not on this page, such as `ptrace`, fails with ENOSYS. A rare command or flag of a
-complete call, as of `ioctl` or `prctl`, may fail, too. A sweep names both as calls that the
-simulator lacks.
+A call that is not on this page, such as `ptrace` or `io_uring_setup`, fails with ENOSYS. A rare
+command or flag of a complete call, as of `ioctl` or `prctl`, may fail, too. A sweep names both as
+calls that the simulator lacks.
 
 ## Partial
 
