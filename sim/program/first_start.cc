@@ -45,6 +45,9 @@ void FirstStart::warm_up() {
   settle();
   for (const auto& [party, node] : nodes_)
     if (node.restarts_at != Time::never()) start(party);
+  std::erase_if(reported_.failed_after, [this](const auto& failed) {
+    return now() - nodes_[failed.first].started_at > failed.second + failed.second;
+  });
 }
 
 // ---- stages
@@ -114,6 +117,7 @@ void FirstStart::end_try(Stage& stage, const Exit& exit) {
 
 void FirstStart::start(Party node) {
   nodes_[node].restarts_at = Time::never();
+  nodes_[node].started_at = now();
   nodes_[node].output.forget(node);
   start_node(node, system_.nodes[node - 1].run);
 }
@@ -142,6 +146,7 @@ void FirstStart::take_exit(Party node, const Exit& exit) {
     }
     Node& own = nodes_[node];
     reported_.exits.push_back({node, exit, own.output});
+    if (exit.status != 0) reported_.failed_after[node] = now() - own.started_at;
     std::erase(reported_.leaders, NodeId(node));
     kill(node);
     own.restarts_at = now() + milliseconds(system_.failover_ms / 2 << std::min(own.restarts++, 2));

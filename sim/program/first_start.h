@@ -72,6 +72,7 @@ class FirstStart : public ProgramEvents {
   struct Node {
     OutputTail own_lines, step_lines;
     ObservedOutput output;
+    Time started_at;
     Time restarts_at = Time::never();
     int restarts = 0;
   };

@@ -5,6 +5,7 @@
 // throw CannotRun.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <span>
 #include <string>
@@ -84,6 +85,8 @@ struct WarmUp {
 
   std::vector<NodeId> leaders;  // the nodes that have printed their role's `leader`, in that order
   Assertions assertions;
+  // Of the nodes that may still keep ending: how long their last start had lasted when it failed.
+  std::map<Party, Duration> failed_after;
   std::vector<End> exits;  // that have not ended the warm-up, and are yet to be judged
 };
 

@@ -221,6 +221,9 @@ long sys_ioctl(Call& call, int descriptor, unsigned request, Address argument) {
           call.kernel.network[call.file_as<SocketEnd>(descriptor, ENOTTY).socket];
       return call.put(argument, static_cast<int>(socket.sent_bytes));
     }
+    case FIOASYNC:
+      if (call.get<int>(argument) != 0) call.lacks("ioctl(FIOASYNC)", ENOTTY);
+      return 0;
     default:
       if (_IOC_TYPE(request) == kOfTerminals || file.as<DiskFile>() != nullptr) return -ENOTTY;
       if (const std::optional<long> result = ask_about_interface(call, request, argument))

@@ -92,7 +92,7 @@ bool Agreement::compare(bool is_overdue) {
     if (statements_.empty() && is_overdue) return true;
   }
   for (auto& [node, statement] : statements_)
-    if (!statement.error && run_.status.started_at(NodeId(node)) > round_at_)
+    if (!statement.error && run_.status.emptied_at(NodeId(node)) > round_at_)
       statement.error = run_.system.name_of(node) + " was restarted meanwhile";
   const bool is_running =
       std::ranges::any_of(statements_, [](const auto& entry) { return !entry.second.error; });

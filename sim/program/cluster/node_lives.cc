@@ -17,6 +17,10 @@ NodeLives::NodeLives(const ProgramRun& run)
     : run_(run), failover_(milliseconds(run.system.failover_ms)) {
   for (const NodeId spare : EachOf{run.world.nodes() & ~run.world.founders()})
     all_[spare].is_invited = false;
+  for (const NodeId node : EachOf{run.world.nodes()})
+    all_[node].steadiness = {failover_, milliseconds(run.scenario.recover_within_ms / 2)};
+  for (const auto& [node, interval] : run.machines.warm_up().failed_after)
+    all_[NodeId(node)].steadiness.failed_after(interval);
 }
 
 void NodeLives::start(NodeId node) {
@@ -113,6 +117,7 @@ void NodeLives::look() {
     if (life.due == Time::never()) continue;
     const bool is_due = run_.world.now() >= life.due;
     if (is(node, NodeState::resting) && is_due) {
+      if (are_jobs_suspended_ && is_periodic_job(node)) continue;
       end_processes(node);  // kills what is left of actions and of `ready`
       launch(node);
     } else if (is(node, NodeState::stopping) && run_.world.now() >= run_.world.paused_until(node)) {
@@ -148,21 +153,19 @@ Judgement NodeLives::judge(Party machine, const Exit& exit, const ObservedOutput
 
 void NodeLives::judge_exit(Party machine, const Exit& exit) {
   const Judgement judgement = judge(machine, exit, run_.output);
-  if (owner_of(exit) == Owner::node)
-    end_life(NodeId(machine), judgement, exit);
-  else if (exit.is_child && judgement != Judgement::ordinary)
+  const NodeId node(machine);
+  if (owner_of(exit) == Owner::node) return end_life(node, judgement, exit);
+  if (exit.is_child && judgement != Judgement::ordinary)
     run_.machines.note(machine, "a child: " + run_.output.words_of(machine, exit));
+  if (judgement == Judgement::restarts)
+    all_[node].steadiness.child_failed(run_.status.started_at(node), run_.world.now());
 }
 
-// A life must clearly outlast the last one that has failed, or a command that gives up after a
-// timeout at each start would seem to be up.
 bool NodeLives::is_steady(NodeId node, Time faults_over_at) const {
-  const Life& life = all_[node];
-  if (life.job_began_at >= faults_over_at) return true;
-  const Duration margin = std::min(microseconds(life.failed_after.us() * 3 / 2),
-                                   milliseconds(run_.scenario.recover_within_ms / 2));
-  return is(node, NodeState::up) &&
-         run_.world.now() >= run_.status.started_at(node) + failover_ + margin;
+  const Steadiness& own = all_[node].steadiness;
+  return own.is_job_since(faults_over_at) ||
+         (is(node, NodeState::up) &&
+          own.has_run_long_enough(run_.status.started_at(node), run_.world.now()));
 }
 
 // A halt counts as a fault, and so puts off the time by which the cluster must serve again. A rest
@@ -172,11 +175,11 @@ void NodeLives::end_life(NodeId node, Judgement judgement, const Exit& exit) {
   Life& life = all_[node];
   const std::string words = run_.output.words_of(node.value(), exit);
   if (!is(node, NodeState::up)) return run_.machines.note(node.value(), words);
-  const Time began_at = run_.status.started_at(node);
-  const bool is_job = judgement == Judgement::restarts && exit.status == 0;
-  life.job_began_at = is_job ? std::optional(began_at) : std::nullopt;
-  const bool may_recur = judgement == Judgement::restarts || judgement == Judgement::newcomer;
-  life.failed_after = may_recur && !is_job ? run_.world.now() - began_at : Duration();
+  if (judgement == Judgement::restarts || judgement == Judgement::newcomer)
+    life.steadiness.ended(run_.status.started_at(node), run_.world.now(),
+                          judgement == Judgement::restarts && exit.status == 0);
+  else
+    life.steadiness.forget();
   if (judgement == Judgement::violation || judgement == Judgement::keeps_ending ||
       judgement == Judgement::disk_error ||
       (judgement == Judgement::restarts && ++life.restarts <= kRestartsAsFaults))

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "sim/program/cluster/program_run.h"
+#include "sim/program/cluster/steadiness.h"
 
 namespace quorate::sim::program {
 
@@ -27,6 +28,9 @@ class NodeLives {
   void reset(NodeId node);
   // A spare, or a node that has left, is to start within that time.
   void invite(NodeId node, Duration within);
+  // While they are suspended, periodic jobs are not started again. Each start of a node kills all
+  // else on its machine.
+  void suspend_jobs(bool is_so) { are_jobs_suspended_ = is_so; }
   // Halts the node, if it has had an error of its disk at or before that time.
   void restart_after_error(NodeId node, Time before, const std::string& why);
 
@@ -39,9 +43,13 @@ class NodeLives {
   // The same without an effect on any life, as for the exits of the warm-up.
   Judgement judge(Party machine, const Exit& exit, const ObservedOutput& output);
   // Whether its last life has ended with 0 under `restarts`.
-  bool is_periodic_job(NodeId node) const { return all_[node].job_began_at.has_value(); }
+  bool is_periodic_job(NodeId node) const { return all_[node].steadiness.is_job_since(Time()); }
   // Whether it has shown, after the faults that ended then, that it stays up or is a periodic job.
   bool is_steady(NodeId node, Time faults_over_at) const;
+  // Whether it is not steady, and has failed more than once in a row.
+  bool keeps_failing(NodeId node, Time faults_over_at) const {
+    return all_[node].steadiness.has_failed_repeatedly() && !is_steady(node, faults_over_at);
+  }
   // Of the first exit that was a violation.
   const std::vector<CodeAddress>& crash_stack() const { return crash_stack_; }
 
@@ -51,10 +59,7 @@ class NodeLives {
     bool is_invited = true;
     bool is_upgraded = false;
     int rests = 0, restarts = 0;
-    // Of its last life that has ended by itself: how long it was if it failed, and when it began if
-    // it has exited with 0 under `restarts`.
-    Duration failed_after;
-    std::optional<Time> job_began_at;
+    Steadiness steadiness;
   };
 
   bool is(NodeId node, NodeState state) const { return run_.status.state(node) == state; }
@@ -67,6 +72,7 @@ class NodeLives {
   const ProgramRun run_;
   const Duration failover_;
   PerNode<Life> all_{};
+  bool are_jobs_suspended_ = false;
   std::vector<CodeAddress> crash_stack_;
 };
 

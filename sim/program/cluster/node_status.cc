@@ -44,6 +44,7 @@ void NodeStatus::answered_client(NodeId node) {
 }
 
 void NodeStatus::lost_processes(NodeId node) {
+  all_[node].emptied_at = world_.now();
   if (leader(role(node)) == node) reigns_[first_of(role(node).nodes)].leader = {};
   if (last_to_answer_ == node) last_to_answer_ = {};
 }

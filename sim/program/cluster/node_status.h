@@ -30,6 +30,8 @@ class NodeStatus {
   // NodeState::up begins a new life.
   void enter(NodeId node, NodeState state);
   Time started_at(NodeId node) const { return all_[node].started_at; }
+  // When all processes of its machine were last killed.
+  Time emptied_at(NodeId node) const { return all_[node].emptied_at; }
   // Whether one of its lives on its present disk has lasted that many failovers.
   bool has_stayed_up(NodeId node, std::int64_t failovers = 1) const;
 
@@ -93,7 +95,7 @@ class NodeStatus {
  private:
   struct Node {
     NodeState state = NodeState::down;
-    Time started_at, delayed_until;
+    Time started_at, emptied_at, delayed_until;
     Time disk_error_at = Time::never();
     Duration longest_life;  // that has ended, since it was last wiped
     bool joins = false;

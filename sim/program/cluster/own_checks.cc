@@ -9,11 +9,12 @@
 
 namespace quorate::sim::program {
 
-OwnChecks::OwnChecks(const ProgramRun& run, const NodeLives& lives, Drill& drill)
+OwnChecks::OwnChecks(const ProgramRun& run, NodeLives& lives, Drill& drill)
     : run_(run),
       system_(run.system),
       failover_(milliseconds(system_.failover_ms)),
       recover_within_(milliseconds(run.scenario.recover_within_ms)),
+      lives_(lives),
       drill_(drill),
       recovery_(run, lives),
       agreement_(run) {}
@@ -32,6 +33,7 @@ std::uint64_t OwnChecks::draw(std::uint64_t bound) {
 void OwnChecks::enter(Stage stage) {
   stage_ = stage;
   stage_began_at_ = now();
+  lives_.suspend_jobs(stage == Stage::agree);
 }
 
 // So that goes_on() is asked even while all programs sleep.
@@ -152,10 +154,12 @@ bool OwnChecks::take(Party machine, const Exit& exit) {
 // ---- the end
 
 // The runner does not wait for faults that an event sets off. Clients have had their final reads.
-bool OwnChecks::are_faults_past() const {
+bool OwnChecks::are_faults_past() {
   const auto is_past = [&](const PlannedFault& fault) { return now() >= fault.at + failover_; };
-  return !system_.has_own_checks() || (now() >= Time() + failover_ && !drill_.needs_copies() &&
-                                       std::ranges::all_of(run_.plan.faults, is_past));
+  if (!system_.has_own_checks()) return true;
+  if (now() < Time() + failover_ || !std::ranges::all_of(run_.plan.faults, is_past)) return false;
+  return !drill_.needs_copies() && !(system_.test && aftermath_.can_recover &&
+                                     recovery_.needs_load(aftermath_.faults_over_at));
 }
 
 bool OwnChecks::goes_on(const Aftermath& aftermath) {

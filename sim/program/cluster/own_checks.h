@@ -25,7 +25,7 @@ inline constexpr About kFinallyPasses{
 class OwnChecks {
  public:
   // `lives` and `drill` must outlive it.
-  OwnChecks(const ProgramRun& run, const NodeLives& lives, Drill& drill);
+  OwnChecks(const ProgramRun& run, NodeLives& lives, Drill& drill);
 
   // Before the first step: how many copies of `test` the scenario asks for.
   void begin(std::uint32_t copies);
@@ -72,7 +72,7 @@ class OwnChecks {
   Failure failure_of(Party machine, const Exit& exit, const std::string& whose);
   void count_copy(Party machine, bool has_ended);
   void count_survival();
-  bool are_faults_past() const;
+  bool are_faults_past();
   void end_copies();
   void judge_serving();
   void await_recovery();
@@ -81,6 +81,7 @@ class OwnChecks {
   const ProgramRun run_;
   const System& system_;
   const Duration failover_, recover_within_;
+  NodeLives& lives_;
   Drill& drill_;
   Recovery recovery_;
   Agreement agreement_;

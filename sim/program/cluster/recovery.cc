@@ -20,10 +20,21 @@ bool Recovery::is_complete(Time faults_over_at, bool is_overdue) {
   return is_complete;
 }
 
-// A spare has never had to be ready.
+bool Recovery::needs_load(Time faults_over_at) {
+  const bool is_overdue =
+      run_.world.now() >= faults_over_at + milliseconds(run_.scenario.recover_within_ms);
+  bool is_needed = false;
+  for (const NodeId node : EachOf{run_.status.healthy_nodes()}) {
+    const bool keeps_failing = lives_.keeps_failing(node, faults_over_at);
+    run_.status.set_overdue(node, is_overdue && keeps_failing);
+    is_needed = is_needed || keeps_failing;
+  }
+  return is_needed;
+}
+
 bool Recovery::is_ready(NodeId node, bool is_overdue) {
   const std::optional<SystemCommand>& ready = run_.system.nodes[node.value() - 1].ready;
-  if (!ready || !contains(run_.world.founders(), node)) return true;
+  if (!ready) return true;
   Readiness& own = readiness_[node.value()];
   if (const Time began_at = run_.status.started_at(node); own.life_began_at != began_at)
     own = {began_at, {}, own.has_succeeded && lives_.is_periodic_job(node), std::move(own.failure)};
@@ -32,10 +43,12 @@ bool Recovery::is_ready(NodeId node, bool is_overdue) {
   const std::int64_t limit_ms = run_.scenario.recover_within_ms;
   if (is_overdue) {
     has_hung_ = !own.failure;
-    run_.violate(kEventuallyUp, {run_.system.name_of(node.value()) + " is not ready again within " +
-                                     std::to_string(limit_ms) + " ms: " +
-                                     (own.failure ? own.failure->sentence : "`ready` does not end"),
-                                 run_.status.role(node).name + " is not ready again"});
+    const ObservedOutput::Failure hang{
+        "`ready` does not end", "`ready` of " + run_.status.role(node).name + " does not end"};
+    run_.violate(kEventuallyUp,
+                 own.failure.value_or(hang).after(run_.system.name_of(node.value()) +
+                                                  " is not ready again within " +
+                                                  std::to_string(limit_ms) + " ms: "));
   } else if (now >= own.tries_at) {
     own.tries_at = now + milliseconds(limit_ms / 4);  // if this try hangs
     run_.machines.note(node.value(), "starts `ready`");

@@ -18,6 +18,9 @@ class Recovery {
   // After each step. Once `is_overdue`, a node that is not ready, or that ends with an error again,
   // violates kEventuallyUp.
   bool is_complete(Time faults_over_at, bool is_overdue);
+  // Before begin(), while copies of `test` still start. Whether they must go on, since a node keeps
+  // failing: it may do so only under load, and would seem to recover without it.
+  bool needs_load(Time faults_over_at);
   // False: it is not the exit of `ready`.
   bool take(Party machine, const Exit& exit);
   // Whether `ready` has failed the run by not ending.

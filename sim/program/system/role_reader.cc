@@ -119,7 +119,7 @@ class RoleReader {
     }
     if (!system_.has_roles && !to.drills.contains(DrillKind::cut_off))
       drills.at.complain(
-          R"(some check must notice that the whole system is gone, so "cut_off" can't be left out)");
+          R"(a check must notice that the whole system is gone, so "cut_off" must stay)");
   }
 
   void read_budget(Role& role) const {

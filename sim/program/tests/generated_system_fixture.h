@@ -26,7 +26,8 @@ class GeneratedSystem {
   Json sound, buggy;
   Json scenario = Json::parse(R"({"about": "A stop, two crashes, and a long tail.",
       "recover_within_ms": 6000, "reads_at_end": true, "faults": [],
-      "workload": {"clients": 2, "keys": 6, "writes": 12, "reads_percent": 50, "think_us": 40000}})");
+      "workload": {"clients": 2, "keys": 6, "writes": 12, "reads_percent": 50,
+                   "think_us": 40000}})");
   std::string store;       // the machine that has the data
   std::string buggy_role;  // empty without roles
   bool has_known_failure = false;

@@ -24,8 +24,11 @@ std::string node_that(const std::string& again, const std::string& keys) {
 }
 
 TEST_CASE_FIXTURE(Recovery, "recovery: `restarts` does not excuse a command that keeps failing") {
+  compile_main("abort();");
   const std::string keys = R"("restarts": true, "finally": "true")";
-  for (const char* again : {"exit 1", "sleep 1; exit 1", "kill -ABRT $$"}) {
+  for (const char* again :
+       {"exit 1", "sleep 1; exit 1", "kill -ABRT $$", "{here}/node | cat; exit 0",
+        "while :; do {here}/node; sleep 0.1; done"}) {
     CAPTURE(again);
     CHECK(replay(node_that(again, keys), kCrash) == 1);
     CHECK(says("eventually_up"));
@@ -43,6 +46,43 @@ TEST_CASE_FIXTURE(Recovery,
   CHECK(run("$Q sweep system.json --seeds 1") == 2);
   CHECK(says("worker-1 keeps ending"));
   CHECK(says("bad config"));
+}
+
+TEST_CASE_FIXTURE(Recovery, "recovery: the ends of the warm-up count") {
+  CHECK(replay(R"({"nodes": 1, "run": "sh -c 'sleep 3; exit 1'", "restarts": true,
+                   "warm_up_ms": 7000, "finally": "true"})",
+               "") == 1);
+}
+
+TEST_CASE_FIXTURE(Recovery, "recovery: a node that fails only under load gets more of it") {
+  const std::string system = R"({"nodes": 1, "run": "./node", "restarts": true,
+      "test": "bash -c 'echo >/dev/tcp/{node}/6379; true'"})";
+  make_server("", "abort()");
+  CHECK(replay(system, "") == 1);
+  CHECK(says("node-1 keeps ending"));
+  make_server(R"(int n = open("n", O_CREAT | O_WRONLY | O_APPEND, 0644); write(n, "x", 1);)",
+              "if (lseek(n, 0, SEEK_CUR) < 9) abort()");
+  CHECK(replay(system, "") == 0);
+}
+
+TEST_CASE_FIXTURE(Recovery, "recovery: a periodic job does not cut `agree` short") {
+  CHECK(replay(R"({"nodes": 2, "run": "sleep 0.1", "restarts": true,
+                   "agree": "sh -c 'sleep 1; echo same'"})",
+               "") == 0);
+}
+
+TEST_CASE_FIXTURE(Recovery,
+                  "recovery: a new voter must be ready, and is grouped by why it is not") {
+  const auto place_with = [this](const std::string& code) {
+    write("ready.sh", "[ ! -e new ] || exit " + code);
+    CHECK(replay(R"({"nodes": 1, "spares": 1, "run": "sleep 9999", "actions": {"add": "true"},
+        "join": "sh -c 'touch new; sleep 9999'", "ready": "sh ./ready.sh", "finally": "true"})",
+                 R"({"at_ms": 10, "fault": "action", "name": "add", "node": "node-1"})",
+                 R"(, "cluster": {"nodes": 2, "spares": 1})") == 1);
+    run("$Q sweep s.json --system system.json --seeds 1 --json | grep '\"place\"'");
+    return out;
+  };
+  CHECK(place_with("1") != place_with("7"));
 }
 
 TEST_CASE_FIXTURE(Recovery, "recovery: `ready` must succeed again, and only then `finally` runs") {

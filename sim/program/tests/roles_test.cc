@@ -29,7 +29,8 @@ TEST_CASE_FIXTURE(Deployment,
   make_slow_server();
   const auto with = [&](const std::string& keys) {
     return replay(
-        R"("finally": "./node {address:db}", "roles": {"api": {"run": "./node {address:db} stays")" +
+        R"("finally": "./node {address:db}",
+        "roles": {"api": {"run": "./node {address:db} stays")" +
         keys + R"(}, "db": {"run": "./node", "ready": "./node {address}"}})");
   };
   CHECK(with(R"(, "after": "db")") == 0);

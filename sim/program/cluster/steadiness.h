@@ -1,0 +1,68 @@
+// Tells a node that stays up from one that keeps ending, by the ends that were excused.
+//
+// After a failure a node must run clearly longer than it had run before that failure. Otherwise a
+// command that gives up after a timeout at each start would seem to be up.
+#pragma once
+
+#include <quorate/units.h>
+
+#include <algorithm>
+#include <optional>
+
+namespace quorate::sim::program {
+
+class Steadiness {
+ public:
+  Steadiness() = default;
+  // A node must run for `least`, and after a failure for at most `most_margin` more.
+  Steadiness(Duration least, Duration most_margin) : least_(least), most_margin_(most_margin) {}
+
+  // `started_at` is always the beginning of the node's present life.
+
+  // A child has crashed, and the node's commands go on.
+  void child_failed(Time started_at, Time now) {
+    failed_after(now - calm_since(started_at));
+    child_failed_at_ = now;
+  }
+  // A shell or a pipe may turn a child's crash into an exit with 0, which then is no success.
+  void ended(Time started_at, Time now, bool has_succeeded) {
+    if (child_failed_at_ >= started_at) {
+      interval_ = now - started_at;
+    } else if (has_succeeded) {
+      forget();
+      job_began_at_ = started_at;
+    } else {
+      failed_after(now - started_at);
+    }
+  }
+  void failed_after(Duration interval) {
+    failures_in_a_row_ = interval >= needed() ? 1 : failures_in_a_row_ + 1;
+    interval_ = interval;
+    job_began_at_.reset();
+  }
+  // It has ended for a reason that a restart removes.
+  void forget() { *this = Steadiness(least_, most_margin_); }
+
+  bool has_run_long_enough(Time started_at, Time now) const {
+    return now >= calm_since(started_at) + needed();
+  }
+  // Its last life has ended with 0, and had begun at or after that time.
+  bool is_job_since(Time time) const { return job_began_at_ >= time; }
+  // It has failed again before it had run long enough.
+  bool has_failed_repeatedly() const { return failures_in_a_row_ > 1; }
+
+ private:
+  Time calm_since(Time started_at) const {
+    return std::max(started_at, child_failed_at_.value_or(started_at));
+  }
+  Duration needed() const {
+    return least_ + std::min(microseconds(interval_.us() * 3 / 2), most_margin_);
+  }
+
+  Duration least_, most_margin_;
+  Duration interval_;  // that it had run for before its last failure
+  int failures_in_a_row_ = 0;
+  std::optional<Time> child_failed_at_, job_began_at_;
+};
+
+}  // namespace quorate::sim::program
