@@ -46,6 +46,8 @@ class Clients {
   // One more request, by the first client. These require all_done().
   void write_once_more(workload::Wish wish);  // and draw_writes()
   void read_once_more();                      // and draw_reads()
+  // Before one of those two: only that node is to be asked.
+  void aim_at(NodeId node) { clients_.front().script.aim_at(node); }
   // `read` must stay until it has begun. With `starts_anew` all clients hang up first.
   void read_finally(const Request& read, Time at, bool starts_anew);
 

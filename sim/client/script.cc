@@ -52,7 +52,7 @@ void Script::take(const Choice& choice, Request& request) {
     request.pinned = kWithElections.node_named(next->node);
     return skip_to_own(listed_.subspan(1));
   }
-  request.pinned = NodeId();
+  request.pinned = std::exchange(next_node_, NodeId());
   const Wish wish = std::exchange(must_read_, false) || only_reads_
                         ? Wish::read
                         : std::exchange(next_wish_, Wish::any);

@@ -46,6 +46,8 @@ class Script {
   void take_for_node(const Choice& choice, Request& request, NodeId node, bool is_read);
   void add_write(workload::Wish wish = workload::Wish::any);
   void add_read() { must_read_ = true; }
+  // The next request is for that node alone.
+  void aim_at(NodeId node) { next_node_ = node; }
   // It must stay until it is taken.
   void add_final(const Request& read, Time at) {
     final_ = &read;
@@ -64,6 +66,7 @@ class Script {
   std::uint32_t share_ = 0;  // of the writes
   bool must_read_ = false;
   workload::Wish next_wish_ = workload::Wish::any;
+  NodeId next_node_;
   std::uint64_t drawn_ = 0;
   const Request* final_ = nullptr;
   Time due_at_;

@@ -37,6 +37,14 @@ struct Aftermath {
   bool can_recover = true;  // enough nodes are left for the cluster to serve
 };
 
+// Requests that a cluster needs after those of its scenario, and before the last checks.
+struct ExtraLoad {
+  enum class Next : std::uint8_t { none, wait, write, read };
+
+  Next next = Next::none;  // with `wait` the cluster has set an alarm
+  NodeId node = {};        // none: any
+};
+
 class Cluster {
  public:
   virtual ~Cluster() = default;
@@ -56,6 +64,9 @@ class Cluster {
   virtual void happened(const Happening& /*happening*/) {}
   // For `explore`: times within the last step, if that has taken time, at which a fault may strike.
   virtual std::span<const Time> instants() const { return {}; }
+  // Called before goes_on_at_end(), and before the checker's own last requests, if the cluster must
+  // serve.
+  virtual ExtraLoad extra_load(Time /*faults_over_at*/) { return {}; }
   // Called after each step once the faults are over and the clients are done. Returns whether the
   // run must continue.
   virtual bool goes_on_at_end(const Aftermath& /*aftermath*/) { return false; }

@@ -403,6 +403,20 @@ bool Runner::wait_for_end_of_faults() {
   return true;
 }
 
+bool Runner::adds_extra_load() {
+  using enum ExtraLoad::Next;
+  const ExtraLoad load = cluster_->extra_load(faults_.over_at());
+  if (load.next == none || load.next == wait) return load.next == wait;
+  clients_done_ = false;
+  clients_.aim_at(load.node);
+  if (load.next == read && clients_.draw_reads())
+    clients_.read_once_more();
+  else
+    clients_.write_once_more(workload::Wish::any);
+  if (recorder_) recorder_->step_ended({});
+  return true;
+}
+
 // Requires that the clients are done.
 bool Runner::is_over() {
   using Next = event::Settling::Next;
@@ -413,6 +427,7 @@ bool Runner::is_over() {
     return false;
   }
   const bool may_write = clients_.draw_writes() && can_recover();
+  if (may_write && adds_extra_load()) return false;
   const event::Settling settling{.gone = faults_.down_for_good(),
                                  .had_faults = faults_.struck() > 0,
                                  .may_write = may_write,

@@ -91,6 +91,7 @@ class Runner {
   bool goes_on_after_violation();
   [[gnu::cold, gnu::noinline]] void give_up();
   [[gnu::cold, gnu::noinline]] bool wait_for_end_of_faults();  // false: the run is over
+  bool adds_extra_load();
   bool is_over();
   Coverage coverage() const;
 

@@ -92,6 +92,7 @@ void ClientMachines::send(const Request& request) {
         run_.world.choice().percent(50, Purpose::program_client, request.client, 0))
       run_.machines.place_client(machine, request.node.value());
   }
+  if (request.is_final) run_.status.final_read_began();
   client.request = &request;
   client.tried_at = run_.world.now();
   client.last_exit.clear();

@@ -42,7 +42,7 @@ bool Drill::has_data() const {
 bool Drill::is_due(bool has_node_answered) const {
   const Evidence& evidence = run_.checker.evidence();
   if (run_.system.has_client) {
-    if (evidence.first_settling != Time::never()) return true;  // the final reads are next
+    if (run_.status.has_final_read_begun()) return true;  // and no node has seen it yet
     return !is_last_ && run_.status.has_confirmed_write() &&
            (kind_ == DrillKind::cut_off || 2 * evidence.answers.ok >= run_.plan.writes);
   }

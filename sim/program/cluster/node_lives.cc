@@ -151,7 +151,10 @@ Judgement NodeLives::judge(Party machine, const Exit& exit, const ObservedOutput
   return judgement;
 }
 
-void NodeLives::judge_exit(Party machine, const Exit& exit) {
+void NodeLives::judge_exit(Party machine, Exit exit) {
+  // Whether a daemon fails just before or just after its parent exits is a matter of scheduling.
+  if (owner_of(exit) == Owner::node && exit.status == 0 && is(NodeId(machine), NodeState::up))
+    exit.status = exit.status_of_orphan;
   const Judgement judgement = judge(machine, exit, run_.output);
   const NodeId node(machine);
   if (owner_of(exit) == Owner::node) return end_life(node, judgement, exit);
@@ -166,6 +169,16 @@ bool NodeLives::is_steady(NodeId node, Time faults_over_at) const {
   return own.is_job_since(faults_over_at) ||
          (is(node, NodeState::up) &&
           own.has_run_long_enough(run_.status.started_at(node), run_.world.now()));
+}
+
+bool NodeLives::needs_load(NodeId node, Time load_began_at, Time faults_over_at) const {
+  constexpr std::int64_t kFailoversOfLoad = 2;  // several requests, even if each starts a program
+  const Steadiness& own = all_[node].steadiness;
+  if (!own.has_failed()) return false;
+  const Time since = std::max(load_began_at, own.calm_since(run_.status.started_at(node)));
+  return !is(node, NodeState::up) ||
+         run_.world.now() < since + microseconds(kFailoversOfLoad * failover_.us()) ||
+         (own.has_failed_repeatedly() && !is_steady(node, faults_over_at));
 }
 
 // A halt counts as a fault, and so puts off the time by which the cluster must serve again. A rest

@@ -39,17 +39,15 @@ class NodeLives {
   // At each alarm of the stranger, and after each turn of a node.
   void look();
   // Of any process on any machine. If a node's own command has ended, so does the node's life.
-  void judge_exit(Party machine, const Exit& exit);
+  void judge_exit(Party machine, Exit exit);
   // The same without an effect on any life, as for the exits of the warm-up.
   Judgement judge(Party machine, const Exit& exit, const ObservedOutput& output);
   // Whether its last life has ended with 0 under `restarts`.
   bool is_periodic_job(NodeId node) const { return all_[node].steadiness.is_job_since(Time()); }
   // Whether it has shown, after the faults that ended then, that it stays up or is a periodic job.
   bool is_steady(NodeId node, Time faults_over_at) const;
-  // Whether it is not steady, and has failed more than once in a row.
-  bool keeps_failing(NodeId node, Time faults_over_at) const {
-    return all_[node].steadiness.has_failed_repeatedly() && !is_steady(node, faults_over_at);
-  }
+  // Whether it has failed, and has not yet stayed up under the load that has begun then.
+  bool needs_load(NodeId node, Time load_began_at, Time faults_over_at) const;
   // Of the first exit that was a violation.
   const std::vector<CodeAddress>& crash_stack() const { return crash_stack_; }
 

@@ -72,6 +72,7 @@ class NodeStatus {
   void lost_data(NodeId node) { all_[node].has_lost_data = true; }
   void set_overdue(NodeId node, bool is_overdue) { all_[node].is_overdue = is_overdue; }
   void io_uring_refused() { io_uring_refused_at_ = std::min(io_uring_refused_at_, world_.now()); }
+  void final_read_began() { has_final_read_begun_ = true; }
   void write_confirmed() { has_confirmed_write_ = true; }
   // It need not answer in time before that.
   void delayed(NodeId node, Time until);
@@ -80,6 +81,7 @@ class NodeStatus {
   Time disk_error_at(NodeId node) const { return all_[node].disk_error_at; }
   // Whether it has had no reason to be slow from then on.
   bool is_well_since(NodeId node, Time since) const;
+  bool has_final_read_begun() const { return has_final_read_begun_; }
   bool has_confirmed_write() const { return has_confirmed_write_; }
   // The voters whose machines are up, and that are not damaged, wiped by a fault or perhaps
   // removed.
@@ -124,7 +126,7 @@ class NodeStatus {
   std::uint64_t term_ = 0;
   NodeSet voters_ = 0;
   Time io_uring_refused_at_ = Time::never();
-  bool has_confirmed_write_ = false;
+  bool has_confirmed_write_ = false, has_final_read_begun_ = false;
 };
 
 }  // namespace quorate::sim::program

@@ -159,7 +159,25 @@ bool OwnChecks::are_faults_past() {
   if (!system_.has_own_checks()) return true;
   if (now() < Time() + failover_ || !std::ranges::all_of(run_.plan.faults, is_past)) return false;
   return !drill_.needs_copies() && !(system_.test && aftermath_.can_recover &&
-                                     recovery_.needs_load(aftermath_.faults_over_at));
+                                     recovery_.nodes_needing_load(aftermath_.faults_over_at) != 0);
+}
+
+// Twice in a failover, each node gets a write and a read; one that clients do not ask is reached
+// through the others. A further write for any node shows that the system as a whole still serves.
+ExtraLoad OwnChecks::extra_load(Time faults_over_at) {
+  using enum ExtraLoad::Next;
+  const NodeSet nodes = system_.has_client ? recovery_.nodes_needing_load(faults_over_at) : 0;
+  if (nodes == 0) return {};
+  const std::uint64_t nth = extra_requests_ % (2 * count_of(nodes) + 1);
+  if (nth == 0) {
+    if (now() < loads_at_) return {wait};
+    loads_at_ = now() + microseconds(failover_.us() / 2);
+    run_.world.set_alarm(loads_at_, World::kBackendAlarm);
+  }
+  ++extra_requests_;
+  if (nth == 0) return {write};
+  const NodeId node = nth_of(nodes, (nth - 1) / 2);
+  return {nth % 2 == 1 ? write : read, run_.status.role(node).is_asked ? node : NodeId()};
 }
 
 bool OwnChecks::goes_on(const Aftermath& aftermath) {

@@ -37,7 +37,8 @@ class OwnChecks {
   void answered(Party machine);
   // After look(). False: it is not the exit of one of its commands.
   bool take(Party machine, const Exit& exit);
-  // See Cluster::goes_on_at_end().
+  // See Cluster::extra_load() and Cluster::goes_on_at_end().
+  ExtraLoad extra_load(Time faults_over_at);
   bool goes_on(const Aftermath& aftermath);
   // Whether the faults are over, and the nodes are yet to be judged.
   bool is_ending() const { return stage_ != Stage::faults && stage_ != Stage::done; }
@@ -89,9 +90,9 @@ class OwnChecks {
   Aftermath aftermath_;  // a drill counts as a fault here
   Time judged_after_;    // the end of the faults, as it was when Stage::recovery began
   bool has_hung_ = false;
-  Time stage_began_at_, ticks_at_;
+  Time stage_began_at_, ticks_at_, loads_at_;
   std::map<Party, Copy> copies_;
-  std::uint64_t last_id_ = 0, draws_ = 0;
+  std::uint64_t last_id_ = 0, draws_ = 0, extra_requests_ = 0;
   std::optional<Time> answered_at_;  // when a node last sent something to a copy
   bool has_tried_again_ = false;     // a copy has used the network in Stage::serving
   std::optional<Audit> audit_;       // nothing: it has not ended

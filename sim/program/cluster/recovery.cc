@@ -20,16 +20,18 @@ bool Recovery::is_complete(Time faults_over_at, bool is_overdue) {
   return is_complete;
 }
 
-bool Recovery::needs_load(Time faults_over_at) {
-  const bool is_overdue =
-      run_.world.now() >= faults_over_at + milliseconds(run_.scenario.recover_within_ms);
-  bool is_needed = false;
-  for (const NodeId node : EachOf{run_.status.healthy_nodes()}) {
-    const bool keeps_failing = lives_.keeps_failing(node, faults_over_at);
-    run_.status.set_overdue(node, is_overdue && keeps_failing);
-    is_needed = is_needed || keeps_failing;
-  }
-  return is_needed;
+NodeSet Recovery::nodes_needing_load(Time faults_over_at) {
+  load_began_at_ = std::min(load_began_at_, run_.world.now());
+  const bool is_overdue = run_.world.now() >= std::max(load_began_at_, faults_over_at) +
+                                                  milliseconds(run_.scenario.recover_within_ms);
+  const NodeSet before = std::exchange(loaded_, 0);
+  // After the limit no further node is taken on, or a failure in each final read would never end.
+  for (const NodeId node : EachOf{is_overdue ? before : run_.world.nodes()})
+    if (lives_.needs_load(node, load_began_at_, faults_over_at)) loaded_ |= bit(node);
+  if (loaded_ != 0) loaded_ &= run_.status.healthy_nodes();
+  for (const NodeId node : EachOf{before | loaded_})
+    run_.status.set_overdue(node, is_overdue && contains(loaded_, node));
+  return loaded_;
 }
 
 bool Recovery::is_ready(NodeId node, bool is_overdue) {

@@ -18,9 +18,9 @@ class Recovery {
   // After each step. Once `is_overdue`, a node that is not ready, or that ends with an error again,
   // violates kEventuallyUp.
   bool is_complete(Time faults_over_at, bool is_overdue);
-  // Before begin(), while copies of `test` still start. Whether they must go on, since a node keeps
-  // failing: it may do so only under load, and would seem to recover without it.
-  bool needs_load(Time faults_over_at);
+  // Before begin(). The nodes for which requests or copies of `test` must go on: a node that has
+  // failed may do so only under load, and would seem to recover without it.
+  NodeSet nodes_needing_load(Time faults_over_at);
   // False: it is not the exit of `ready`.
   bool take(Party machine, const Exit& exit);
   // Whether `ready` has failed the run by not ending.
@@ -40,6 +40,8 @@ class Recovery {
   const ProgramRun run_;
   const NodeLives& lives_;
   Time began_at_;
+  Time load_began_at_ = Time::never();
+  NodeSet loaded_ = 0;  // what nodes_needing_load() has returned last
   std::map<Party, Readiness> readiness_;
   int first_try_ = 1, last_try_ = 0;  // the numbers of the commands since begin()
   bool has_hung_ = false;

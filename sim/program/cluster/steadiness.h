@@ -48,13 +48,15 @@ class Steadiness {
   }
   // Its last life has ended with 0, and had begun at or after that time.
   bool is_job_since(Time time) const { return job_began_at_ >= time; }
+  // The later of its start and the last crash of a child.
+  Time calm_since(Time started_at) const {
+    return std::max(started_at, child_failed_at_.value_or(started_at));
+  }
+  bool has_failed() const { return failures_in_a_row_ > 0; }
   // It has failed again before it had run long enough.
   bool has_failed_repeatedly() const { return failures_in_a_row_ > 1; }
 
  private:
-  Time calm_since(Time started_at) const {
-    return std::max(started_at, child_failed_at_.value_or(started_at));
-  }
   Duration needed() const {
     return least_ + std::min(microseconds(interval_.us() * 3 / 2), most_margin_);
   }

@@ -31,6 +31,14 @@ unsigned poll_pipe(const Pipe& pipe, const PipeEnd& end, int access) {
   return (access != O_WRONLY ? for_reader : 0) | (access != O_RDONLY ? for_writer : 0);
 }
 
+// Tells the main process of its command, if it has failed.
+void note_orphan(Machine& machine, const Process& orphan) {
+  if (orphan.status.value_or(0) == 0) return;
+  for (auto& [pid, process] : machine.processes)
+    if (process.is_main && process.command == orphan.command)
+      process.status_of_orphan = *orphan.status;
+}
+
 }  // namespace
 
 Limit limit_of(const Process& process, int resource) {
@@ -329,9 +337,11 @@ void Kernel::end_process(Machine& machine, Process& process, int status) {
   for (auto& [pid, child] : machine.processes) {
     if (child.parent != process.pid) continue;
     child.parent = Process::kInit;
+    note_orphan(machine, child);
     if (child.parent_death_signal != 0)
       send_signal(*this, machine, child, {child.parent_death_signal, SI_USER, process.pid});
   }
+  if (process.parent == Process::kInit && !process.is_main) note_orphan(machine, process);
   tell_parent(machine, process);
   if (process.is_main)
     end_command(machine, process);
@@ -362,7 +372,8 @@ void Kernel::end_command(Machine& machine, const Process& process) {
     other.is_main = true;
     return;
   }
-  hooks_->exited(machine.party, {process.command, *process.status, process.name, process.crash});
+  hooks_->exited(machine.party, {process.command, *process.status, process.name, process.crash,
+                                 false, process.status_of_orphan});
 }
 
 void Kernel::bury(Machine& machine) {

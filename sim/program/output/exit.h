@@ -16,6 +16,9 @@ struct Exit {
   // where it has exited with an error, if the backend knows that.
   Stack crash;
   bool is_child = false;  // otherwise the command has ended with it
+  // Of the last descendant that has failed without a parent to wait for it, as a daemon does that
+  // ends before the command which has started it. 0: there is none.
+  int status_of_orphan = 0;
 };
 
 }  // namespace quorate::sim::program

@@ -57,6 +57,8 @@ Swarm scenario_of(const System& system, const reports::Drill& drill, const Swarm
     auto& workload =
         std::get<JsonObject>(std::ranges::find(keys, "workload", &JsonMember::key)->value.held);
     set_member(workload, "writes", std::min(kWritesOfDrill, system.max_writes));
+    // With one key, any later write would cover up a loss.
+    if (system.is_linearizable) set_member(workload, "keys", kWritesOfDrill);
     set_member(workload, "think_us", 1000 * system.failover_ms / kWritesOfDrill);
   }
   return {"drill_" + kind + (drill.role.empty() ? "" : '_' + drill.role), json_text(whole), false};

@@ -80,6 +80,14 @@ TEST_CASE_FIXTURE(Drills, "drills: a role that no check needs is named, unless i
   CHECK(last_line().ends_with("no violation\n"));
 }
 
+TEST_CASE_FIXTURE(Drills, "drills: the writes that follow a job's restarts cover up no loss") {
+  for (const std::string seconds : {"0.01", "0.05", "0.1"})
+    CHECK(sweep(R"("clients_ask": "db", "client": "resp://{address}:7000", "roles": {"db": {},
+        "job": {"restarts": true, "drills": [], "run": "sleep )" +
+                    seconds + "\"}}",
+                "--need-drills") == 0);
+}
+
 TEST_CASE_FIXTURE(Drills, "drills: a known failure notices nothing") {
   write("system.json", R"({"run": "./store serve none", )" + std::string(kClient) + '}');
   REQUIRE(run("$Q sweep drill_cut_off --system system.json --seeds 1 --failures kept") == 1);

@@ -28,7 +28,7 @@ TEST_CASE_FIXTURE(Recovery, "recovery: `restarts` does not excuse a command that
   const std::string keys = R"("restarts": true, "finally": "true")";
   for (const char* again :
        {"exit 1", "sleep 1; exit 1", "kill -ABRT $$", "{here}/node | cat; exit 0",
-        "while :; do {here}/node; sleep 0.1; done"}) {
+        "sh -c \\\"exit 1\\\" & exec sleep 0.1", "while :; do {here}/node; sleep 0.1; done"}) {
     CAPTURE(again);
     CHECK(replay(node_that(again, keys), kCrash) == 1);
     CHECK(says("eventually_up"));
@@ -63,6 +63,25 @@ TEST_CASE_FIXTURE(Recovery, "recovery: a node that fails only under load gets mo
   make_server(R"(int n = open("n", O_CREAT | O_WRONLY | O_APPEND, 0644); write(n, "x", 1);)",
               "if (lseek(n, 0, SEEK_CUR) < 9) abort()");
   CHECK(replay(system, "") == 0);
+}
+
+TEST_CASE_FIXTURE(Recovery, "recovery: clients go on asking a node that has failed") {
+  compile("store", "tests/saboteur.c");
+  const auto with_second = [this](const std::string& second) {
+    return replay(R"({"clients_ask": "api", "client": "resp://{address}:7000", "roles": {
+        "db": {"run": "./store serve none"},
+        "api": {"nodes": 2, "run": "./store forward {address:db}", "restarts": true,
+                "node-2": {"run": ")" +
+                      second + "\"}}}}",
+                  "", R"(, "workload": {"clients": 4, "writes": 8, "think_us": 20000})");
+  };
+  compile_main(R"(const int own = socket(AF_INET, SOCK_STREAM, 0);
+      if (argc > 1 && open("once", O_CREAT | O_EXCL, 0644) < 0) execv(argv[1], argv + 1);
+      bind(own, &(struct sockaddr_in){AF_INET, htons(7000)}, 16), listen(own, 9), accept(own, 0, 0);
+      abort();)");
+  CHECK(with_second("./node") == 1);
+  CHECK(says("api-2 keeps ending"));
+  CHECK(with_second("./node ./store forward {address:db}") == 0);
 }
 
 TEST_CASE_FIXTURE(Recovery, "recovery: a periodic job does not cut `agree` short") {

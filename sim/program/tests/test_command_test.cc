@@ -119,7 +119,8 @@ TEST_CASE_FIXTURE(Suite, "test: a known check hides no other check, and no way o
            {R"(puts("no database"), exit(1);)", "exit code 1: no database"}}) {
     compile_main(check + code + summary);
     run("rm -r kept; cp -r first kept");
-    CHECK_MESSAGE(sweep("--seeds 8 --failures kept -- ./node") == 1, code);
+    const int exit_code = sweep("--seeds 8 --failures kept -- ./node");
+    CHECK_MESSAGE(exit_code == 1, text_of("node.c"));
     CHECK(says(words));
   }
 }
