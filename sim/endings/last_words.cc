@@ -36,8 +36,11 @@ class FinalLines {
   // Among the lines from that one on: the last, after the error that it may only conclude.
   std::string message(std::size_t from = 0) const {
     if (lines_.empty() || lines_.front() < from) return {};
-    const auto error = std::ranges::find_if(
-        lines_, [&](std::size_t at) { return at >= from && tells_of_error(output_[at]); });
+    const auto is_error = [&](std::size_t at) { return at >= from && tells_of_error(output_[at]); };
+    // An exit flushes old lines from the program's buffers, and these may follow its reason.
+    auto error = std::ranges::find_if(
+        lines_, [&](std::size_t at) { return is_error(at) && !is_mere_negation(output_[at]); });
+    if (error == lines_.end()) error = std::ranges::find_if(lines_, is_error);
     if (error == lines_.end()) return speaker_ == Speaker::test ? label(lines_.front()) : "";
     return label(*error) + (error == lines_.begin() ? "" : "; " + label(lines_.front()));
   }

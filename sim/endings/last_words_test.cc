@@ -53,6 +53,12 @@ TEST_CASE("last words: a report names an exit unless the process has given up fo
   CHECK_FALSE(said(outlived, kExit).cause);
 }
 
+TEST_CASE("last words: an old line that the exit has flushed does not hide the reason") {
+  const std::string flushed = "clock: the flag is not present\n";
+  CHECK(group("Bad file format\n" + flushed, kExit).starts_with("exit code 1: Bad file format"));
+  CHECK(group("Unable to open\n" + flushed, kExit).starts_with("exit code 1: Unable to open"));
+}
+
 TEST_CASE("last words: the message before an exit tells two exits apart, whatever is logged") {
   for (const std::string before : {"", "INFO up\n", "error: refused, retrying\n",
                                    "tick 1\nread failed\ntick 2\nread failed\n"})

@@ -96,6 +96,14 @@ bool tells_of_error(std::string_view line) {
          (level == LogLevel::error || std::ranges::any_of(words, is_word_of_failure));
 }
 
+bool is_mere_negation(std::string_view line) {
+  const std::vector<LogWord> words = log_words(line);
+  return log_level(line, words) != LogLevel::error &&
+         std::ranges::all_of(words, [](const LogWord& word) {
+           return !is_word_of_failure(word) || is_one_of(word, {"no", "not"});
+         });
+}
+
 bool is_farewell(std::string_view line) {
   constexpr std::size_t kLongestFarewell = 4;  // words
   for (const Format& format : formats())

@@ -14,6 +14,8 @@ bool is_warning(std::string_view line);
 bool is_routine(std::string_view line);
 // It has the level of an error, or a word such as "cannot", and is not routine.
 bool tells_of_error(std::string_view line);
+// It tells of an error only by "no" or "not", as many a harmless line does.
+bool is_mere_negation(std::string_view line);
 // It only says that the program ends: "Exiting JVM with code 1".
 bool is_farewell(std::string_view line);
 // A story should show it.
