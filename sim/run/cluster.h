@@ -41,8 +41,9 @@ struct Aftermath {
 struct ExtraLoad {
   enum class Next : std::uint8_t { none, wait, write, read };
 
-  Next next = Next::none;  // with `wait` the cluster has set an alarm
-  NodeId node = {};        // none: any
+  Next next = Next::none;                       // with `wait` the cluster has set an alarm
+  NodeId node = {};                             // none: any
+  workload::Wish wish = workload::Wish::write;  // of a write
 };
 
 class Cluster {

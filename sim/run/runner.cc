@@ -412,7 +412,7 @@ bool Runner::adds_extra_load() {
   if (load.next == read && clients_.draw_reads())
     clients_.read_once_more();
   else
-    clients_.write_once_more(workload::Wish::any);
+    clients_.write_once_more(load.wish);
   if (recorder_) recorder_->step_ended({});
   return true;
 }

@@ -76,6 +76,10 @@ long sys_mmap(Call& call, Address wish, std::uint64_t length, int protection, in
     if (file.inode != 0 && call.disk.at(file.inode).special == Special::zero) file = {};
     require(!file || S_ISREG(mode_of(call.disk, file)), ENODEV);
     require(!is_shared || (flags & MAP_SYNC) == 0, EOPNOTSUPP);  // no persistent memory
+    // Stores into such a mapping are no calls, so the right to make them counts as a write.
+    if (is_shared && (protection & PROT_WRITE) != 0 && file.inode != 0 &&
+        !call.disk.at(file.inode).is_in_memory)
+      call.machine.has_written = true;
     if (is_shared && file.inode != 0)
       call.disk.edit(file.inode).mapped_by = call.file(descriptor).number;
   }

@@ -160,8 +160,9 @@ void NodeLives::judge_exit(Party machine, Exit exit) {
   if (owner_of(exit) == Owner::node) return end_life(node, judgement, exit);
   if (exit.is_child && judgement != Judgement::ordinary)
     run_.machines.note(machine, "a child: " + run_.output.words_of(machine, exit));
-  if (judgement == Judgement::restarts)
-    all_[node].steadiness.child_failed(run_.status.started_at(node), run_.world.now());
+  if (judgement != Judgement::restarts) return;
+  all_[node].steadiness.child_failed(run_.status.started_at(node), run_.world.now());
+  failed_at_ = run_.world.now();
 }
 
 bool NodeLives::is_steady(NodeId node, Time faults_over_at) const {
@@ -171,14 +172,21 @@ bool NodeLives::is_steady(NodeId node, Time faults_over_at) const {
           own.has_run_long_enough(run_.status.started_at(node), run_.world.now()));
 }
 
-bool NodeLives::needs_load(NodeId node, Time load_began_at, Time faults_over_at) const {
+// A test may sleep between its requests, so time counts only from the first that the node gets. But
+// clients that choose their node themselves may never come back to this one.
+bool NodeLives::needs_load(NodeId node, Time load_began_at, Time faults_over_at) {
   constexpr std::int64_t kFailoversOfLoad = 2;  // several requests, even if each starts a program
-  const Steadiness& own = all_[node].steadiness;
-  if (!own.has_failed()) return false;
-  const Time since = std::max(load_began_at, own.calm_since(run_.status.started_at(node)));
-  return !is(node, NodeState::up) ||
-         run_.world.now() < since + microseconds(kFailoversOfLoad * failover_.us()) ||
-         (own.has_failed_repeatedly() && !is_steady(node, faults_over_at));
+  Life& life = all_[node];
+  if (!life.steadiness.has_failed()) return false;
+  if (!is(node, NodeState::up)) return true;
+  const Time since =
+      std::max(load_began_at, life.steadiness.calm_since(run_.status.started_at(node)));
+  const std::optional<Time> asked_at = run_.status.asked_at(node);
+  if (life.loaded_at <= since && asked_at > since) life.loaded_at = *asked_at;
+  const Duration patience = milliseconds(asked_at ? run_.scenario.recover_within_ms / 4 : 0);
+  const Time from = life.loaded_at > since ? life.loaded_at : since + patience;
+  return run_.world.now() < from + microseconds(kFailoversOfLoad * failover_.us()) ||
+         (life.steadiness.has_failed_repeatedly() && !is_steady(node, faults_over_at));
 }
 
 // A halt counts as a fault, and so puts off the time by which the cluster must serve again. A rest
@@ -188,6 +196,7 @@ void NodeLives::end_life(NodeId node, Judgement judgement, const Exit& exit) {
   Life& life = all_[node];
   const std::string words = run_.output.words_of(node.value(), exit);
   if (!is(node, NodeState::up)) return run_.machines.note(node.value(), words);
+  if (judgement == Judgement::restarts && exit.status != 0) failed_at_ = run_.world.now();
   if (judgement == Judgement::restarts || judgement == Judgement::newcomer)
     life.steadiness.ended(run_.status.started_at(node), run_.world.now(),
                           judgement == Judgement::restarts && exit.status == 0);

@@ -47,7 +47,9 @@ class NodeLives {
   // Whether it has shown, after the faults that ended then, that it stays up or is a periodic job.
   bool is_steady(NodeId node, Time faults_over_at) const;
   // Whether it has failed, and has not yet stayed up under the load that has begun then.
-  bool needs_load(NodeId node, Time load_began_at, Time faults_over_at) const;
+  bool needs_load(NodeId node, Time load_began_at, Time faults_over_at);
+  // Whether `restarts` has excused an error or a crash on any node, at or after that time.
+  bool has_failed_since(Time time) const { return failed_at_ >= time; }
   // Of the first exit that was a violation.
   const std::vector<CodeAddress>& crash_stack() const { return crash_stack_; }
 
@@ -58,6 +60,7 @@ class NodeLives {
     bool is_upgraded = false;
     int rests = 0, restarts = 0;
     Steadiness steadiness;
+    Time loaded_at;  // see needs_load()
   };
 
   bool is(NodeId node, NodeState state) const { return run_.status.state(node) == state; }
@@ -70,6 +73,7 @@ class NodeLives {
   const ProgramRun run_;
   const Duration failover_;
   PerNode<Life> all_{};
+  std::optional<Time> failed_at_;
   bool are_jobs_suspended_ = false;
   std::vector<CodeAddress> crash_stack_;
 };

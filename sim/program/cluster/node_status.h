@@ -43,6 +43,7 @@ class NodeStatus {
 
   // It has printed that, or has confirmed a write.
   void leads(NodeId node);
+  void asked_by_client(NodeId node) { all_[node].asked_at = world_.now(); }
   void answered_client(NodeId node);
   void lost_processes(NodeId node);
   void wiped(NodeId node);
@@ -53,6 +54,8 @@ class NodeStatus {
   // open.
   bool addition_asked(NodeId node, bool may_leave_again);
 
+  // When a client's machine has last sent it something.
+  std::optional<Time> asked_at(NodeId node) const { return all_[node].asked_at; }
   // These two are none once that node has lost its processes.
   NodeId leader(const Role& of) const { return reigns_[first_of(of.nodes)].leader; }
   NodeId last_to_answer() const { return last_to_answer_; }
@@ -99,6 +102,7 @@ class NodeStatus {
     NodeState state = NodeState::down;
     Time started_at, emptied_at, delayed_until;
     Time disk_error_at = Time::never();
+    std::optional<Time> asked_at;
     Duration longest_life;  // that has ended, since it was last wiped
     bool joins = false;
     bool has_answered = false;  // a client, since it was last wiped

@@ -5,6 +5,7 @@
 #include "sim/check/eventually_serves.h"
 #include "sim/check/final_reads.h"
 #include "sim/json/wording.h"
+#include "sim/program/cluster/client_machines.h"
 #include "sim/program/system/placeholders.h"
 
 namespace quorate::sim::program {
@@ -162,22 +163,27 @@ bool OwnChecks::are_faults_past() {
                                      recovery_.nodes_needing_load(aftermath_.faults_over_at) != 0);
 }
 
-// Twice in a failover, each node gets a write and a read; one that clients do not ask is reached
+// Twice in a failover, each node gets each kind of request; one that clients do not ask is reached
 // through the others. A further write for any node shows that the system as a whole still serves.
 ExtraLoad OwnChecks::extra_load(Time faults_over_at) {
   using enum ExtraLoad::Next;
   const NodeSet nodes = system_.has_client ? recovery_.nodes_needing_load(faults_over_at) : 0;
   if (nodes == 0) return {};
-  const std::uint64_t nth = extra_requests_ % (2 * count_of(nodes) + 1);
-  if (nth == 0) {
+  if (extra_requests_.empty()) {
     if (now() < loads_at_) return {wait};
     loads_at_ = now() + microseconds(failover_.us() / 2);
     run_.world.set_alarm(loads_at_, World::kBackendAlarm);
+    extra_requests_.push_back({write});
+    for (const NodeId node : EachOf{nodes}) {
+      const NodeId aim = run_.status.role(node).is_asked ? node : NodeId();
+      extra_requests_.insert(extra_requests_.end(), {{write, aim}, {read, aim}});
+      for (const WriteKind& kind : other_writes_of(system_))
+        extra_requests_.push_back({write, aim, kind.wish});
+    }
   }
-  ++extra_requests_;
-  if (nth == 0) return {write};
-  const NodeId node = nth_of(nodes, (nth - 1) / 2);
-  return {nth % 2 == 1 ? write : read, run_.status.role(node).is_asked ? node : NodeId()};
+  const ExtraLoad next = extra_requests_.front();
+  extra_requests_.pop_front();
+  return next;
 }
 
 bool OwnChecks::goes_on(const Aftermath& aftermath) {
@@ -206,14 +212,18 @@ void OwnChecks::end_copies() {
     stop(machine,
          "a copy of the test still ran `recover_within_ms` after the faults, and was killed");
   }
-  drill_.strike_at_last();
-  // Further copies could write again what a drill has just taken.
-  if (aftermath_.can_recover && answered_at_.value_or(Time::never()) < aftermath_.faults_over_at &&
-      !drill_.has_struck_last()) {
-    enter(Stage::serving);
+  const auto start_more = [this](Stage stage) {
+    enter(stage);
     for (auto& [machine, copy] : copies_) start_later(copy, 1000);
-    return;
+  };
+  // Further copies could write again what a drill has just taken.
+  if (system_.test && aftermath_.can_recover && !drill_.has_struck_last()) {
+    if (recovery_.nodes_needing_load(aftermath_.faults_over_at) != 0)
+      return start_more(Stage::faults);
+    if (answered_at_.value_or(Time::never()) < aftermath_.faults_over_at)
+      return start_more(Stage::serving);
   }
+  drill_.strike_at_last();
   judged_after_ = aftermath_.faults_over_at =
       std::max(aftermath_.faults_over_at, drill_.struck_at());
   recovery_.begin();
@@ -248,10 +258,20 @@ void OwnChecks::await_recovery() {
   }
   if (!has_last_checks) return enter(Stage::done);
   if (!has_waited(microseconds(FinalReads::kQuietFailovers * failover_.us()))) return;
-  audit_.reset();
+  if (system_.finally) return start_finally();
   agreement_.begin();
-  enter(system_.finally ? Stage::finally : Stage::agree);
-  if (system_.finally) start(run_.world.stranger(), *system_.finally, ++last_id_);
+  enter(Stage::agree);
+}
+
+// It is repeated while nodes fail under it, and they have `recover_within_ms` to stop that.
+void OwnChecks::start_finally() {
+  first_audit_at_ = std::min(first_audit_at_, now());
+  if (now() >= std::max(first_audit_at_, aftermath_.faults_over_at) + recover_within_)
+    for (const NodeId node : EachOf{run_.status.healthy_nodes()})
+      run_.status.set_overdue(node, true);
+  audit_.reset();
+  enter(Stage::finally);
+  start(run_.world.stranger(), *system_.finally, ++last_id_);
 }
 
 void OwnChecks::judge_finally() {
@@ -265,6 +285,9 @@ void OwnChecks::judge_finally() {
   } else if (is_disturbed) {
     if (judgement != Judgement::ordinary) run_.count_excuse(judgement, audit_->summary);
     stop(machine, "a late fault struck while `finally` ran, so it was run again");
+    return enter(Stage::last_copies);
+  } else if (audit_ && aftermath_.can_recover && lives_.has_failed_since(stage_began_at_)) {
+    run_.machines.note(machine, "a node has failed while `finally` ran, so it is run again");
     return enter(Stage::last_copies);
   } else if (audit_) {
     run_.count(audited_);

@@ -7,6 +7,7 @@
 // then repeated.
 #pragma once
 
+#include <deque>
 #include <map>
 #include <string>
 
@@ -77,6 +78,7 @@ class OwnChecks {
   void end_copies();
   void judge_serving();
   void await_recovery();
+  void start_finally();
   void judge_finally();
 
   const ProgramRun run_;
@@ -89,13 +91,15 @@ class OwnChecks {
   Stage stage_ = Stage::faults;
   Aftermath aftermath_;  // a drill counts as a fault here
   Time judged_after_;    // the end of the faults, as it was when Stage::recovery began
+  Time first_audit_at_ = Time::never();
   bool has_hung_ = false;
   Time stage_began_at_, ticks_at_, loads_at_;
   std::map<Party, Copy> copies_;
-  std::uint64_t last_id_ = 0, draws_ = 0, extra_requests_ = 0;
-  std::optional<Time> answered_at_;  // when a node last sent something to a copy
-  bool has_tried_again_ = false;     // a copy has used the network in Stage::serving
-  std::optional<Audit> audit_;       // nothing: it has not ended
+  std::uint64_t last_id_ = 0, draws_ = 0;
+  std::deque<ExtraLoad> extra_requests_;  // of the present round
+  std::optional<Time> answered_at_;       // when a node last sent something to a copy
+  bool has_tried_again_ = false;          // a copy has used the network in Stage::serving
+  std::optional<Audit> audit_;            // nothing: it has not ended
   reports::PromiseEvidence tested_{"start", 0, 0, "no copy has ended, or got a byte from a node"};
   reports::PromiseEvidence audited_{"check"};
   std::uint64_t checks_after_loss_ = 0, checks_after_damage_ = 0;

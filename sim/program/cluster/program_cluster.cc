@@ -174,6 +174,7 @@ void ProgramCluster::asserted(Party machine, const std::string& process, std::st
 }
 
 void ProgramCluster::transmitted(Party from, Party to) {
+  if (is_client(from) && !is_client(to)) status_->asked_by_client(NodeId(to));
   if (is_client(from)) return;
   (is_client(to) ? has_node_answered_ : have_nodes_talked_) = true;
   if (!is_client(to)) return;

@@ -11,7 +11,7 @@ namespace quorate::sim::program {
 class Recovery {
  public:
   // `lives` must outlive it.
-  Recovery(const ProgramRun& run, const NodeLives& lives) : run_(run), lives_(lives) {}
+  Recovery(const ProgramRun& run, NodeLives& lives) : run_(run), lives_(lives) {}
 
   // Forgets what the nodes have shown, since another fault has struck.
   void begin();
@@ -38,7 +38,7 @@ class Recovery {
   bool is_ready(NodeId node, bool is_overdue);
 
   const ProgramRun run_;
-  const NodeLives& lives_;
+  NodeLives& lives_;
   Time began_at_;
   Time load_began_at_ = Time::never();
   NodeSet loaded_ = 0;  // what nodes_needing_load() has returned last

@@ -88,6 +88,15 @@ TEST_CASE_FIXTURE(Drills, "drills: the writes that follow a job's restarts cover
                 "--need-drills") == 0);
 }
 
+TEST_CASE_FIXTURE(Drills, "drills: a store that writes through a mapping has data to lose") {
+  compile_main(R"(
+      *(char*)mmap(0, 1, PROT_WRITE, MAP_SHARED, open("data", O_RDWR), 0) = 1;
+      pause();)");
+  CHECK(sweep(kKnocks +
+              R"(, "nodes": 1, "setup": "truncate -s 1 data", "node-1": {"run": "./node"})") == 0);
+  CHECK(last_line().ends_with("would not notice if the system lost its data\n"));
+}
+
 TEST_CASE_FIXTURE(Drills, "drills: a known failure notices nothing") {
   write("system.json", R"({"run": "./store serve none", )" + std::string(kClient) + '}');
   REQUIRE(run("$Q sweep drill_cut_off --system system.json --seeds 1 --failures kept") == 1);

@@ -60,6 +60,10 @@ TEST_CASE_FIXTURE(Recovery, "recovery: a node that fails only under load gets mo
   make_server("", "abort()");
   CHECK(replay(system, "") == 1);
   CHECK(says("node-1 keeps ending"));
+  for (const std::string check : {R"("test": "bash -c 'sleep 1; )", R"("finally": "bash -c ')"})
+    CHECK(replay(R"({"nodes": 1, "run": "./node", "restarts": true, )" + check +
+                     R"(echo >/dev/tcp/{node}/6379; sleep 0.5'"})",
+                 "") == 1);
   make_server(R"(int n = open("n", O_CREAT | O_WRONLY | O_APPEND, 0644); write(n, "x", 1);)",
               "if (lseek(n, 0, SEEK_CUR) < 9) abort()");
   CHECK(replay(system, "") == 0);
@@ -82,6 +86,16 @@ TEST_CASE_FIXTURE(Recovery, "recovery: clients go on asking a node that has fail
   CHECK(with_second("./node") == 1);
   CHECK(says("api-2 keeps ending"));
   CHECK(with_second("./node ./store forward {address:db}") == 0);
+}
+
+TEST_CASE_FIXTURE(Recovery, "recovery: that load has each kind of request") {
+  make_server("", R"(if (strstr(in, "DEL")) send(client, ":0\r\n", 4, 0), abort();
+                     if (strstr(in, "GET")) answer = "-ERR\r\n")");
+  CHECK(replay(R"({"nodes": 1, "run": "./node", "client": "resp://{address}:6379",
+                   "restarts": true, "deletes": true})",
+               "", R"(, "network": {"split_percent": 0},
+                   "workload": {"writes": 20, "deletes_percent": 10})") == 1);
+  CHECK(says("node-1 keeps ending"));
 }
 
 TEST_CASE_FIXTURE(Recovery, "recovery: a periodic job does not cut `agree` short") {
