@@ -43,6 +43,7 @@ class ScriptedKind final : public NodeKind {
   std::function<void()> on_set_up = [] {};
   std::function<void(const Start&)> on_start = [](const Start& /*start*/) {};
   bool can_be_forked = true;
+  std::uint64_t work = 0;  // of each run, as Coverage::work
   SharedMemory<Counts> counts;
   // The node starts at 0, 15 and 45 ms.
   const Scenario two_crashes = read_scenario(format(), R"({"about": "Two crashes.",
@@ -83,6 +84,10 @@ class ScriptedKind final : public NodeKind {
       kind_.on_start(
           {*run().world, checker().verdict(), run().plan->world.seed, run().attempt, starts_++});
       return std::make_unique<Node>();
+    }
+    void add_coverage(Coverage& to) const override {
+      BlackBoxCluster::add_coverage(to);
+      to.work = kind_.work;
     }
     bool can_be_forked() const override { return kind_.can_be_forked; }
     void forked() override { ++kind_.counts->copies; }

@@ -344,4 +344,35 @@ TEST_CASE("costly runs: the search near a failure ends when its time is up") {
   CHECK((cut.runs == 1 && cut.is_cut_short));
 }
 
+constexpr std::uint64_t kLongRun = 1'000'000;  // of work, such as system calls
+
+TEST_CASE("costly runs: the work within runs counts towards the end of a shrink") {
+  const auto runs_with = [](std::uint64_t work) {
+    ScriptedKind kind;
+    kind.work = work;
+    kind.on_start = [](const Start& start) {
+      start.require(start.nth < 2, "the node starts at most twice");
+    };
+    return shrink(kind, kind.two_crashes, 1, {.costly_runs = 12}).value().runs;
+  };
+  CHECK(runs_with(0) > 24);
+  const std::uint64_t of_long_runs = runs_with(kLongRun);
+  CHECK((of_long_runs >= 12 && of_long_runs <= 13));
+}
+
+TEST_CASE("costly runs: the longer they are, the fewer tell whether a failure is rare") {
+  ScriptedKind kind;
+  std::uint64_t expected_runs = 200, runs = 0;
+  SUBCASE("short ones") { expected_runs = kNearbyRuns; }
+  SUBCASE("long ones") { kind.work = kLongRun; }
+  SUBCASE("ones that meet a limit") {
+    kind.on_start = [](const Start& /*start*/) { throw CannotRun("too many calls"); };
+  }
+  SoughtFailure sought{{"invariant", "once only"}, kind.two_crashes, {}};
+  sought.shrunk->faults.clear();
+  sought.shrunk->workload.writes = {1, 1};
+  CHECK(is_rare(kind, sought, {}, [&runs](const std::string&) { ++runs; }));
+  CHECK(runs == expected_runs);
+}
+
 }  // namespace quorate::sim::costly_runs_test

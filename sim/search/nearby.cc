@@ -5,6 +5,7 @@
 
 #include "sim/search/failure_place.h"
 #include "sim/search/found_scenario.h"
+#include "sim/search/work_budget.h"
 #include "sim/workers/wall_clock.h"
 
 namespace quorate::sim {
@@ -14,6 +15,9 @@ namespace {
 // Where this many failing runs are expected, there is none in less than 1 % of all searches.
 constexpr std::uint64_t kEnoughHits = 5;
 constexpr std::uint64_t kSortsOfRun = 3;  // which nearby.h lists
+// The WorkBudget of is_rare(). It allows all nearby runs of a small server, and of any other system
+// as many as its shrinking has had. Ending sooner can only call a failure rare, never fixed.
+constexpr std::uint64_t kWorkForRarity = kNearbyRuns * 1'000, kLeastRunsForRarity = 200;
 
 bool shrinks_by_check(const NodeKind& kind, const Violated& violated) {
   return !violated.clause.empty() || kind.is_trusted();
@@ -26,7 +30,8 @@ std::string cause_in(const std::string& place) {
 
 // Stops after `hits` failing runs, and returns the last of them. With fewer, it returns none.
 NearbySearch search_for_hits(const NodeKind& kind, const SoughtFailure& failure, std::uint64_t runs,
-                             std::uint64_t hits, const Jobs& jobs, const Doing& doing) {
+                             std::uint64_t hits, std::optional<WorkBudget> work, const Jobs& jobs,
+                             const Doing& doing) {
   struct Sort {
     Scenario scenario;
     bool is_in_file;
@@ -56,9 +61,10 @@ NearbySearch search_for_hits(const NodeKind& kind, const SoughtFailure& failure,
          (!sort.compares_place && !violated->is_passed_over && shrinks_by_check(kind, *violated) &&
           failure.known.first_new(*violated, sort.scenario)));
     if (!is_hit || --hits > 0) {
+      if (work) work->add(result);
       search.is_cut_short =
           search.runs < runs && failure.search_us && wall_us() - began_us >= *failure.search_us;
-      return !search.is_cut_short;
+      return !search.is_cut_short && !(work && work->is_spent());
     }
     search.found = {sort.scenario, result, sort.is_in_file};
     search.found->scenario.seed = order(nth).seed;
@@ -80,12 +86,14 @@ bool SoughtFailure::is_as_shrunk(const NodeKind& kind, const Violated& violated)
 
 NearbySearch search_nearby(const NodeKind& kind, const SoughtFailure& failure, std::uint64_t runs,
                            const Jobs& jobs, const Doing& doing) {
-  return search_for_hits(kind, failure, runs, 1, jobs, doing);
+  return search_for_hits(kind, failure, runs, 1, {}, jobs, doing);
 }
 
 bool is_rare(const NodeKind& kind, const SoughtFailure& failure, const Jobs& jobs,
              const Doing& doing) {
-  return !search_for_hits(kind, failure, kNearbyRuns, kEnoughHits, jobs, doing).found;
+  std::optional<WorkBudget> work;
+  if (!kind.shares_process()) work.emplace(kWorkForRarity, kLeastRunsForRarity);
+  return !search_for_hits(kind, failure, kNearbyRuns, kEnoughHits, work, jobs, doing).found;
 }
 
 bool is_rare(std::uint64_t failed, std::uint64_t runs, std::uint64_t nearby_runs) {

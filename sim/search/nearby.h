@@ -52,7 +52,7 @@ struct NearbySearch {
 NearbySearch search_nearby(const NodeKind& kind, const SoughtFailure& failure, std::uint64_t runs,
                            const Jobs& jobs, const Doing& doing);
 
-// Whether so few of the nearby runs fail that, after a change, all might pass by chance.
+// Whether so few nearby runs fail, within a budget of work, that later all might pass by chance.
 bool is_rare(const NodeKind& kind, const SoughtFailure& failure, const Jobs& jobs,
              const Doing& doing);
 
