@@ -14,7 +14,8 @@ class GeneratedSystem {
  public:
   using Json = nlohmann::json;
 
-  explicit GeneratedSystem(std::uint64_t seed) : choice_(seed) {
+  explicit GeneratedSystem(std::uint64_t seed)
+      : choice_(seed), ping_(seed % kSystemsPerScript == 0 ? "./ping" : "./saboteur ping") {
     draw_machines();
     draw_checks();
     draw_changes_of_peers();
@@ -34,6 +35,9 @@ class GeneratedSystem {
   bool is_sharded = false;
 
  private:
+  // Few systems ping with a shell script, as its processes are most of what their runs cost.
+  static constexpr std::uint64_t kSystemsPerScript = 20;
+
   struct Machine {
     std::string role;
     int number = 1;
@@ -95,7 +99,7 @@ class GeneratedSystem {
                                            "read": "GET http://{address:1}:7000/text/{key}/-"})";
     const std::string resp = R"("client": "resp://{address:1}:7000")";
     const std::string test = R"("test": "./saboteur test {address:1} {id}")";
-    const std::string ping = R"("finally": "./ping {address:1}")";
+    const std::string ping = R"("finally": ")" + ping_ + R"( {address:1}")";
     add(sound, one_of<std::string>(
                    {http, resp, resp + R"(, "cas": true, "deletes": true)",
                     resp + R"(, "workload": "log")", resp + R"(, "promises": ["keeps_writes"])",
@@ -103,7 +107,7 @@ class GeneratedSystem {
                     R"("client": "./saboteur client {address:1}")", test, test, ping}));
     if (is_drawn(30)) add(sound, ping);
     if (is_drawn(30)) add(keys_of(sound, peers_), R"("agree": "echo same", "agree_exactly": true)");
-    if (is_drawn(30)) add(sound, R"("ready": "./ping {address}")");
+    if (is_drawn(30)) add(sound, R"("ready": ")" + ping_ + R"( {address}")");
     if (sound.contains("client") && is_drawn(30)) add(sound, R"("max_writes": 30)");
     if (sound.contains("client") && !sound.contains("workload") && is_drawn(70))
       add(sound, R"("max_value_bytes": 20)");
@@ -186,6 +190,7 @@ class GeneratedSystem {
   }
 
   Choice choice_;
+  std::string ping_;  // ends once the store answers
   std::uint64_t draws_ = 0;
   std::string peers_ = "node";     // the role of three
   std::vector<Machine> machines_;  // that are not lost; the store comes first

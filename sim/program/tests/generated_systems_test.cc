@@ -1,5 +1,10 @@
 // No combination of keys, checks, known failures and shards lets a gross bug pass plainly, and none
 // makes a sound system fail.
+//
+// QUORATE_SEEDS chooses the systems, in the notation of --seeds: 100..199, or 60..60 for one.
+#include <iostream>
+
+#include "sim/commands/cli.h"
 #include "sim/program/system/system_keys.h"
 #include "sim/program/tests/generated_system_fixture.h"
 #include "sim/program/tests/programs_fixture.h"
@@ -23,19 +28,20 @@ class Sweeps : public Programs {
 
   void try_out(std::uint64_t seed) {
     const GeneratedSystem system(seed);
-    CAPTURE(seed);
+    INFO("to try this system alone: QUORATE_SEEDS=", seed, "..", seed);
     CAPTURE(system.buggy.dump());
     CAPTURE(system.scenario.dump());
     write("s.json", system.scenario.dump());
     REQUIRE(run("rm -rf known; mkdir known") == 0);
-    if (system.has_known_failure) mark_old_bug(system);
+    if (system.has_known_failure && !mark_old_bug(system)) return;
     CHECK_MESSAGE(sweep(system, system.sound) == 0, out.substr(0, 3000), err);
     const int code = sweep(system, system.buggy);
     CHECK_MESSAGE(is_exposed(system, code), code, ' ', out.substr(0, 3000), err);
   }
 
  private:
-  void mark_old_bug(const GeneratedSystem& system) {
+  // False if the sweep misses that bug, which fails the test but not the later systems.
+  bool mark_old_bug(const GeneratedSystem& system) {
     Json scenario = system.scenario;
     scenario["faults"] = {{{"at_ms", 10},
                            {"fault", "clock_step"},
@@ -44,10 +50,12 @@ class Sweeps : public Programs {
                            {"back", true}}};
     write("old.json", scenario.dump());
     write("system.json", system.sound.dump());
-    REQUIRE_MESSAGE(
-        run("$Q sweep old.json --system system.json --seeds 1 --jobs 1 --failures known") == 1, out,
-        err);
+    const int code =
+        run("$Q sweep old.json --system system.json --seeds 1 --jobs 1 --failures known");
+    CHECK_MESSAGE(code == 1, out, err);
+    if (code != 1) return false;
     REQUIRE(run(R"(sed -i 's/"known": false/"known": true/' known/*)") == 0);
+    return true;
   }
 
   int sweep(const GeneratedSystem& system, const Json& file) {
@@ -86,9 +94,15 @@ TEST_CASE("generated systems: those of a night have every key of a system file")
 }
 
 TEST_CASE_FIXTURE(Sweeps, "generated systems: a sound one passes, and a gross bug is exposed") {
-  for (std::uint64_t seed = 0; seed < (is_thorough() ? kSystemsPerNight : kSystemsPerChange);
-       ++seed)
+  const char* const chosen = std::getenv("QUORATE_SEEDS");
+  const cli::SeedRange seeds =
+      chosen != nullptr
+          ? cli::parse_seeds(chosen)
+          : cli::SeedRange{0, (is_thorough() ? kSystemsPerNight : kSystemsPerChange) - 1};
+  for (std::uint64_t seed = seeds.first; seed <= seeds.last; ++seed) {
+    std::cout << "generated system " << seed << '\n' << std::flush;  // where to resume
     try_out(seed);
+  }
 }
 
 }  // namespace quorate::sim::program::generated_systems_test

@@ -4,6 +4,7 @@
 //   saboteur serve BUG      speaks RESP and HTTP on port 7000
 //   saboteur forward ADDRESS passes both on to that store, and answers with errors without it
 //   saboteur client ADDRESS is a client of quorate's line protocol
+//   saboteur ping ADDRESS   ends once a read is answered
 //   saboteur test ADDRESS ID checks by itself that it reads what it has written
 //
 // The variable OLD_BUG adds an unrelated failure. TIMER lets the server wake up while it is idle.
@@ -262,9 +263,15 @@ static int be_test(const char* address, const char* id) {
   return 1;
 }
 
+static int ping(const char* address) {
+  while (ask(address, "GET", "k", "-") == NULL) sleep(1);
+  return 0;
+}
+
 int main(int argc, char** argv) {
   signal(SIGPIPE, SIG_IGN);
   if (argc == 4) return be_test(argv[2], argv[3]);
+  if (is(argv[1], "ping")) return ping(argv[2]);
   if (is(argv[1], "forward")) forward(argv[2]);
   bug = argv[2];
   is(argv[1], "serve") ? serve() : be_client(argv[2]);
