@@ -107,6 +107,8 @@ std::string body_label(std::string_view bytes, std::size_t size) {
   return std::string(end == bytes.npos ? bytes : bytes.substr(0, end + 1));
 }
 
+}  // namespace
+
 std::string without_colours(std::string_view line) {
   std::string plain;
   for (std::size_t at = 0; (at = line.find("\033[")) != line.npos;) {
@@ -117,8 +119,6 @@ std::string without_colours(std::string_view line) {
   }
   return plain.append(line);
 }
-
-}  // namespace
 
 std::string message_label(std::string_view bytes) {
   constexpr std::string_view kVersion = "HTTP/1.", kHeadEnd = "\r\n\r\n";

@@ -17,6 +17,9 @@ std::string message_label(std::string_view bytes);
 // only its colours.
 std::string log_label(std::string_view line);
 
+// Without the escape sequences that set colours on a terminal.
+std::string without_colours(std::string_view line);
+
 // Without a time at its beginning, or a date and time near it.
 std::string without_timestamp(std::string line);
 

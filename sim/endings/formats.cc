@@ -2,9 +2,24 @@
 
 #include <algorithm>
 
+#include "reports/labels.h"
 #include "sim/endings/readers.h"
 
 namespace quorate::sim::endings {
+
+namespace {
+
+// For a framework that may print in colours.
+template <auto read>
+void uncoloured(const Output& output, Causes& found) {
+  if (!output.find(0, {"\033["})) return read(output, found);
+  Lines plain;
+  for (std::size_t at = 0; at < output.size(); ++at)
+    plain.push_back(reports::without_colours(output[at]));
+  read(Output(plain), found);
+}
+
+}  // namespace
 
 std::span<const Format> formats() {
   static const Format kFormats[] = {
@@ -15,18 +30,23 @@ std::span<const Format> formats() {
       {"jvm", read_jvm, {"java.", "jdk.", "sun."}, {"Unexpected exception, exiting abnormally"}},
       {"node", read_node},
       {"python", read_tracebacks},
-      {"rust", read_rust_panics, {"core::"}},
+      // A method of a trait, "<T as Drop>::drop", is mostly of the standard library.
+      {"rust", read_rust_panics, {"core::", "alloc::alloc::", "alloc::raw_vec::", "<"}},
       {"sanitizers", read_sanitizers},
       // Test frameworks.
       {"cargo_test", read_cargo_test, {}, {"error: test failed, to rerun"}},
-      {"catch2", read_catch2, {"Catch::"}},
-      {"doctest", read_doctest, {"doctest::"}},
+      {"catch2", uncoloured<read_catch2>, {"Catch::"}},
+      {"doctest", uncoloured<read_doctest>, {"doctest::"}},
       {"go_test", read_go_test, {"testing."}, {"FAIL\t"}},
-      {"googletest", read_googletest, {"testing::", "void testing::", "bool testing::"}},
+      {"googletest",
+       uncoloured<read_googletest>,
+       {"testing::", "void testing::", "bool testing::"}},
       {"junit", read_junit, {"org.junit."}},
-      {"pytest", read_pytest},
+      {"junit_launcher", uncoloured<read_junit_launcher>},
+      {"node_test", uncoloured<read_node_spec>},
+      {"pytest", uncoloured<read_pytest>},
       {"tap", read_tap},
-      {"unittest", read_unittest},
+      {"unittest", uncoloured<read_unittest>},
       // Loggers, and servers with reports of their own.
       {"glog", read_glog, {"google::Log"}, {}, glog_level},
       {"mysql", read_mysql},

@@ -42,7 +42,8 @@ std::string described(const Causes& causes) {
             kKinds[static_cast<int>(cause.kind)] + (cause.test.empty() ? "" : " of " + cause.test) +
             " | " + cause.headline;
     if (!cause.frames.empty())
-      text += " | " + cause.frames.front().function + " at " + cause.frames.front().place;
+      text += " | " + cause.frames.front().function + " at " +
+              without_folder(cause.frames.front().place);
     text += '\n';
   }
   return text;

@@ -12,6 +12,8 @@ namespace {
 
 // False for a frame that only reports the crash, such as that of abort().
 bool is_own_frame(const CodeAddress& frame) {
+  // Nor does a call count that Go has inlined, as none does in native code.
+  if (frame.file.empty() && frame.address != 0) return false;
   for (const Format& format : formats())
     for (const std::string_view reporter : format.reporters)
       if (frame.function.starts_with(reporter)) return false;

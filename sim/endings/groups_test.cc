@@ -19,6 +19,12 @@ TEST_CASE("groups: only the program's own functions count") {
                      2) == ", in main.load, called by a+0x1f");
 }
 
+TEST_CASE("groups: a call that Go has inlined names none, as it did not in earlier releases") {
+  CHECK(in_functions(
+            {{"", 0x1f, "main.at", "/src/a.go:3"}, {"/a", 0x1f, "main.load", "/src/a.go:7"}}, 2) ==
+        ", in main.load");
+}
+
 TEST_CASE("groups: two messages from one line of a wrapper are two groups") {
   CHECK(group_of({.source = "src/must.rs:4", .message = "entry 1 is missing"}, {}) ==
         "must.rs:4: entry * is missing");

@@ -24,7 +24,7 @@ std::vector<CodeAddress> go_frames(const Output& output, std::size_t at) {
     frames.push_back(
         {.file = {},
          .function = std::string(call.substr(0, call.ends_with(')') ? call.rfind('(') : call.npos)),
-         .place = without_folder(between(output[at + 1], "\t", " +0x"))});
+         .place = between(output[at + 1], "\t", " +0x")});
   }
   return frames;
 }
@@ -59,23 +59,33 @@ std::optional<GoMessage> go_message(const Output& output, std::size_t at, const 
   return GoMessage{failed_check(test, source, message, at), is_from_testify};
 }
 
+// "=== RUN NAME" may follow what a test has printed without a newline. With -test.v=test2json each
+// line of the framework begins with a mark.
+std::string_view go_framework_line(std::string_view line) {
+  if (const std::size_t mark = line.rfind('\x16'); mark != line.npos) return line.substr(mark + 1);
+  for (const std::string_view word : {"=== RUN ", "=== CONT ", "=== NAME "})
+    if (has_any(line, {word})) return line.substr(line.find(word));
+  return line;
+}
+
 // Messages follow "--- FAIL: NAME", indented by one more level; with -v they follow "=== RUN NAME".
 std::map<std::string, GoTest> go_tests(const Output& output) {
   constexpr std::size_t kIndentation = 4;
   std::map<std::string, GoTest> tests;
   std::vector<std::string> open;  // by level
   for (std::size_t at = 0; at < output.size(); ++at) {
-    const std::string_view text = trimmed(output[at]);
-    const std::size_t level = output[at].find_first_not_of(' ') / kIndentation;
-    if (begins_with_any(text, {"=== RUN ", "=== CONT ", "=== NAME "})) {
-      open = {std::string(text.substr(text.rfind(' ') + 1))};
+    const std::string_view line = go_framework_line(output[at]), text = trimmed(line);
+    const std::size_t level = indentation_of(line) / kIndentation;
+    if (begins_with_any(line, {"=== RUN ", "=== CONT ", "=== NAME "})) {
+      open = {std::string(line.substr(line.rfind(' ') + 1))};
     } else if (begins_with_any(text, {"--- FAIL: ", "--- PASS: ", "--- SKIP: "})) {
       open.resize(level);
       const std::string name = open.emplace_back(between(text, ": ", " ("));
       if (!text.starts_with("--- FAIL")) continue;
       tests[name].failed_at = at;
-      tests[name].is_explained = output[at + 1].starts_with("panic: ");
-      if (level > 0) tests[open[level - 1]].is_explained = true;
+      if (output[at + 1].starts_with("panic: ")) tests[name].is_explained = true;
+      for (std::size_t slash = 0; (slash = name.find('/', slash + 1)) != name.npos;)
+        tests[name.substr(0, slash)].is_explained = true;
     } else if (level >= 1 && level <= open.size()) {
       if (std::optional<GoMessage> message = go_message(output, at, open[level - 1]))
         tests[open[level - 1]].messages.push_back(std::move(*message));

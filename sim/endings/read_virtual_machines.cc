@@ -1,4 +1,4 @@
-// The JVM with JUnit, and Node. Both print an exception, and then lines such as `at f(A.java:3)`.
+// The JVM and Node. Both print an exception, and then lines such as `at f(A.java:3)`.
 #include "sim/endings/log_lines.h"
 #include "sim/endings/readers.h"
 
@@ -67,18 +67,6 @@ void read_jvm(const Output& output, Causes& found) {
                        .may_abort = true,
                        .line = at,
                        .end = at + 1});
-}
-
-// "1) money(Bank)", the exception, and its calls.
-void read_junit(const Output& output, Causes& found) {
-  const std::optional<std::size_t> summary = output.find(0, {"FAILURES!!!"});
-  for (std::size_t at = 0, count = 0; at < summary.value_or(0); ++at) {
-    if (!output[at].starts_with(std::to_string(count + 1) + ") ") || !output[at].ends_with(')'))
-      continue;
-    ++count;
-    found.push_back(failed_check(between(output[at], ") ", "("), "", output.text(at + 1), at));
-    found.back().summary = summary;
-  }
 }
 
 void read_node(const Output& output, Causes& found) {

@@ -1,6 +1,8 @@
 // The readers of the table in formats.cc. Each adds all causes of its format that the output has.
 #pragma once
 
+#include <algorithm>
+
 #include "sim/endings/cause.h"
 #include "sim/endings/log_lines.h"
 #include "sim/endings/output.h"
@@ -15,8 +17,10 @@ void read_rust_panics(const Output& output, Causes& found);
 void read_cargo_test(const Output& output, Causes& found);
 // read_virtual_machines.cc
 void read_jvm(const Output& output, Causes& found);
-void read_junit(const Output& output, Causes& found);
 void read_node(const Output& output, Causes& found);
+// read_junit.cc
+void read_junit(const Output& output, Causes& found);
+void read_junit_launcher(const Output& output, Causes& found);
 // read_python.cc
 void read_tracebacks(const Output& output, Causes& found);
 void read_unittest(const Output& output, Causes& found);
@@ -29,8 +33,9 @@ void read_sanitizers(const Output& output, Causes& found);
 void read_googletest(const Output& output, Causes& found);
 void read_doctest(const Output& output, Causes& found);
 void read_catch2(const Output& output, Causes& found);
-// read_tap.cc
+// read_node_tests.cc
 void read_tap(const Output& output, Causes& found);
+void read_node_spec(const Output& output, Causes& found);
 // read_loggers.cc
 void read_glog(const Output& output, Causes& found);
 LogLevel glog_level(std::string_view line);
@@ -38,6 +43,10 @@ LogLevel redis_level(std::string_view line);
 void read_redis(const Output& output, Causes& found);
 void read_mysql(const Output& output, Causes& found);
 void read_usage(const Output& output, Causes& found);
+
+inline std::size_t indentation_of(std::string_view line) {
+  return std::min(line.find_first_not_of(' '), line.size());
+}
 
 // For the readers of test frameworks. Any of the three texts may be empty.
 inline Cause failed_check(std::string test, std::string source, std::string message,

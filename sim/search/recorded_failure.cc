@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "reports/utf8.h"
+#include "sim/endings/rust_names.h"
 #include "sim/run/broken_checks.h"
 #include "sim/search/failure_place.h"
 
@@ -72,11 +73,12 @@ std::string bare_words(std::string_view text) {
 // The phrases of a place end at its punctuation, and at each * that stands for data.
 bool has_phrases_of(std::string place, const std::string& text) {
   if (const std::size_t colon = colon_before_line(place); colon != place.npos) place[colon] = ' ';
+  place = endings::without_rust_escapes(place);  // which places had up to 0.4.0
   // Up to 0.4.0 places had these words, which no name or sentence has now.
   for (const std::string_view dropped : {" ends:", "SUMMARY:", "Thu Jan *", "Jan *"})
     if (const std::size_t at = place.find(dropped); at != place.npos)
       place.replace(at, dropped.size(), "*");
-  const std::string words = bare_words(text);
+  const std::string words = bare_words(endings::without_rust_escapes(text));
   for (std::size_t begin = 0, end = 0; begin < place.size(); begin = end + 1) {
     end = std::min(place.find_first_of(":,*", begin), place.size());
     if (words.find(bare_words(place.substr(begin, end - begin))) == words.npos) return false;

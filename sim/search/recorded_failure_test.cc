@@ -37,6 +37,18 @@ TEST_CASE("recorded failure: it follows its message to another line of the same 
   CHECK(taken(record, {failed_at("sum.cc:7", "with other values")}) == "Sums: sum.cc:7");
 }
 
+TEST_CASE("recorded failure: it follows a function of Rust whose name had escapes") {
+  const RecordedFailure record{
+      .check = reports::kTestCheck,
+      .place =
+          "Aborted, in kv::Log$LT$T$GT$::trim, called by kv::main::_$u7b$$u7b$closure$u7d$$u7d$",
+      .naming = shorter_names};
+  const std::string same = "Aborted, in kv::Log<T>::trim, called by kv::main::{{closure}}";
+  CHECK(taken(record, {{same, same}}) == same);
+  const std::string other = "Aborted, in kv::Log<T>::merge, called by kv::main::{{closure}}";
+  CHECK(taken(record, {{other, other}}).empty());
+}
+
 TEST_CASE("recorded failure: it takes no other message, file, test or ending") {
   RecordedFailure record = sum_is_wrong();
   const std::string same = "step == 1 fails for 0x7ffe10";
