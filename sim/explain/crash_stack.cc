@@ -8,11 +8,10 @@
 #include <algorithm>
 #include <array>
 #include <csignal>
-#include <cstdio>
 #include <filesystem>
-#include <memory>
 
-#include "reports/words.h"
+#include "sim/endings/output.h"
+#include "sim/explain/source_frames.h"
 #include "sim/json/wording.h"
 #include "sim/run/runner.h"
 #include "sim/run/runs.h"
@@ -28,11 +27,6 @@ struct ReturnAddresses {
 
   std::array<void*, kMost> innermost_first{};
   int count = 0;
-};
-
-struct StackFrame {
-  std::string function;
-  std::string place;  // "log.cc:12"; empty: not known
 };
 
 ReturnAddresses* addresses_of_crash = nullptr;
@@ -57,15 +51,6 @@ void catch_crashes(ReturnAddresses& to) {
     ::sigaction(signal, &action, nullptr);
 }
 
-std::vector<std::string> lines_printed_by(const std::string& command) {
-  const std::unique_ptr<FILE, int (*)(FILE*)> pipe(::popen(command.c_str(), "r"), ::pclose);
-  std::vector<std::string> lines(1);
-  for (int c = 0; pipe && (c = std::fgetc(pipe.get())) != EOF;)
-    c == '\n' ? void(lines.emplace_back()) : lines.back().push_back(static_cast<char>(c));
-  lines.pop_back();
-  return lines;
-}
-
 std::vector<CodeAddress> in_files(const ReturnAddresses& addresses) {
   constexpr int kOfTheHandler = 2;  // itself, and the kernel's way back from it
   std::vector<CodeAddress> stack;
@@ -87,32 +72,7 @@ std::vector<CodeAddress> in_files(const ReturnAddresses& addresses) {
   return stack;
 }
 
-// More than one where calls are inlined. None in a runtime, or outside of files.
-std::vector<StackFrame> frames_at(const CodeAddress& code) {
-  if (is_in_runtime(code)) return {};
-  if (!code.place.empty()) return {{code.function, code.place}};
-  const std::filesystem::path file = code.file;
-  if (file.empty()) return {};
-  const std::string offset = reports::hex_offset(code.address);
-  const std::string word = reports::shell_word(file.string());
-  const std::vector<std::string> said =
-      lines_printed_by("addr2line -Cfise " + word + ' ' + offset + " 2>/dev/null");
-  std::vector<StackFrame> frames;
-  for (std::size_t i = 0; i + 1 < said.size() && said[i] != "??"; i += 2) {
-    const std::string place = said[i + 1].substr(0, said[i + 1].find(" (discriminator"));
-    frames.push_back({said[i], place.ends_with('?') || place.ends_with(":0") ? "" : place});
-  }
-  // In a stripped file addr2line names the nearest exported function, which is mostly another.
-  // nm would tell that, too, but takes 40 ms where it loads the linker's plugins.
-  const auto is_stripped = [&word] {
-    return lines_printed_by("readelf -SW " + word + " 2>/dev/null | grep SYMTAB").empty();
-  };
-  if (frames.empty() || (frames.front().place.empty() && is_stripped()))
-    return {{code.function.empty() ? file.filename().string() + '+' + offset : code.function, ""}};
-  return frames;
-}
-
-bool is_in_namespace(const StackFrame& frame, std::string_view name) {
+bool is_in_namespace(const SourceFrame& frame, std::string_view name) {
   const std::string_view head =
       std::string_view(frame.function).substr(0, frame.function.find_first_of("<("));
   return head.substr(head.rfind(' ') + 1).starts_with(name);
@@ -125,16 +85,19 @@ std::vector<std::string> stack_lines(std::span<const CodeAddress> innermost_firs
   constexpr std::size_t kLongestFunction = 90;
   std::vector<std::string> lines;
   bool has_places = false;
-  for (const CodeAddress& code : innermost_first) {
-    if (lines.size() >= most) break;
-    const std::vector<StackFrame> frames = frames_at(code);
-    const bool is_simulator = !frames.empty() && is_in_namespace(frames.back(), "quorate::");
+  const std::vector<std::vector<SourceFrame>> all = source_frames_of(innermost_first);
+  for (std::size_t nth = 0; nth < all.size() && lines.size() < most; ++nth) {
+    const bool is_simulator = !all[nth].empty() && is_in_namespace(all[nth].back(), "quorate::");
     if (is_simulator && !lines.empty()) break;
-    for (const StackFrame& frame : frames) {
-      if (is_simulator || is_in_namespace(frame, "std::") || frame.function == "_start") continue;
-      has_places = has_places || !frame.place.empty();
+    const std::string& given = innermost_first[nth].place;  // may have a column, or no line
+    for (const SourceFrame& frame : all[nth]) {
+      if (is_simulator || is_in_namespace(frame, "std::") || is_in_rust_library(frame) ||
+          frame.function == "_start")
+        continue;
+      const std::string place = given.empty() ? frame.place() : endings::without_folder(given);
+      has_places = has_places || !place.empty();
       lines.push_back(reading::shown(frame.function, kLongestFunction) +
-                      (frame.place.empty() ? "" : " at " + frame.place));
+                      (place.empty() ? "" : " at " + place));
     }
   }
   if (!lines.empty() && !has_places && most == kCrashFrames)

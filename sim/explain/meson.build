@@ -1,7 +1,7 @@
 # sim/explain: the story, the picture and the page of a run.
 explain_sources = files(
   'crash_stack.cc', 'needed_holds.cc', 'picture.cc', 'replay.cc', 'run_page.cc',
-  'storyteller.cc')
+  'source_frames.cc', 'storyteller.cc')
 
 tests += {'sim/explain': ['harness', [
-  'storyteller']]}
+  'source_frames', 'storyteller']]}

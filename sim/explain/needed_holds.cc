@@ -2,6 +2,7 @@
 
 #include "reports/words.h"
 #include "sim/explain/crash_stack.h"
+#include "sim/explain/source_frames.h"
 #include "sim/json/wording.h"
 #include "sim/run/runs.h"
 
@@ -12,12 +13,9 @@ namespace {
 reports::Clue clue_of(const FailureDetails::Held& held, const Hold& listed) {
   constexpr std::size_t kMostOthers = 6;
   reports::Clue clue = held.clue;
-  const auto own = std::ranges::find_if(held.stack, [](const CodeAddress& code) {
-    return !code.function.empty() && !code.function.starts_with("std::") && !is_in_runtime(code);
-  });
+  const std::optional<OwnFrame> own = own_frame_of(held.stack);
   clue.words = "needs " + clue.words;
-  if (own != held.stack.end() && own->function != listed.code)
-    clue.words += ", in " + own->function;
+  if (own && own->is_users && own->function != listed.code) clue.words += ", in " + own->function;
   if (listed.count > 1) clue.words += " (the first of up to " + std::to_string(listed.count) + ')';
   clue.stack = stack_lines(held.stack);
   std::size_t others = 0;

@@ -1,7 +1,6 @@
 // Where the functions of an ELF file are, and their names, as far as the file says so.
 #pragma once
 
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -24,13 +23,5 @@ std::vector<FunctionRange> functions_named(const InstalledFile& file, std::strin
 // The name of the function at an address as it is linked, without its parameters. Empty: it has no
 // symbol. Throws CallFails.
 std::string symbol_at(const InstalledFile& file, std::uint64_t address);
-
-struct GoFrame {
-  std::string function;
-  std::string place;        // "log.go:12"
-  std::uint64_t bytes = 0;  // that the function has taken of the stack there
-};
-// Nothing unless it is code of Go 1.18 or later. Throws CallFails.
-std::optional<GoFrame> go_frame_at(const InstalledFile& file, std::uint64_t address);
 
 }  // namespace quorate::sim::program

@@ -2,5 +2,6 @@
 kernel_hot_sources = files('kernel.cc', 'network.cc', 'paths.cc')
 kernel_sources = files(
   'build_id.cc', 'code_sites.cc', 'contents.cc', 'extents.cc', 'file_system.cc', 'fresh_disk.cc',
-  'functions.cc', 'installed_files.cc', 'limits.cc', 'loader.cc', 'mirror.cc', 'processor_model.cc',
-  'shared_memo.cc', 'signals.cc', 'trapped_instructions.cc', 'unwinder.cc', 'watches.cc')
+  'functions.cc', 'go_table.cc', 'installed_files.cc', 'limits.cc', 'loader.cc', 'mirror.cc',
+  'processor_model.cc', 'shared_memo.cc', 'signals.cc', 'trapped_instructions.cc', 'unwinder.cc',
+  'watches.cc')

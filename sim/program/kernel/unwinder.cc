@@ -7,6 +7,7 @@
 
 #include "sim/program/kernel/errors.h"
 #include "sim/program/kernel/functions.h"
+#include "sim/program/kernel/go_table.h"
 #include "sim/program/kernel/signals.h"
 
 namespace quorate::sim::program {
@@ -195,11 +196,13 @@ Columns unwind(const Space& space, Address code, const Columns& columns,
   }
   const InstalledFile& file = *InstalledFile::at(object->path);
   const Address linked = code - object->moved_by;
-  if (const std::optional<GoFrame> go = go_frame_at(file, linked)) {
-    frames.push_back({object->path, linked, go->function, go->place});
+  if (const std::optional<GoFrame> go = GoTable(file).frame_at(linked)) {
+    for (const GoCall& inlined : go->inlined)
+      frames.push_back({"", linked, inlined.function, inlined.place});
+    frames.push_back({object->path, linked, go->call.function, go->call.place});
     // These begin a stack, or switch to another.
     for (const char* const last : {"goexit", "mstart", "mcall", "systemstack", "morestack"})
-      require(go->function != std::string("runtime.") + last, ENOENT);
+      require(go->call.function != std::string("runtime.") + last, ENOENT);
     return caller_beyond(space, columns, go->bytes);
   }
   frames.push_back({object->path, linked, symbol_at(file, linked)});

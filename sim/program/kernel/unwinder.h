@@ -11,6 +11,8 @@ namespace quorate::sim::program {
 
 // As far as it can be followed. Within the handler of a crash it begins at the code that has
 // crashed first: a handler that ends its process, or crashes itself, only passes that on.
+// Frames of Go have their places, with folders. A call that Go has inlined is a frame with the
+// address of its caller, and without a file.
 Stack stack_of(const Process& process, const Thread& thread);
 
 }  // namespace quorate::sim::program

@@ -29,11 +29,12 @@ struct Crasher : Programs {
           Json{{"nodes", 1}, {"run", command}, {"client", "resp://{address}:1"}}.dump());
     write("s.json", R"({"about": "A test."})");
     CHECK_MESSAGE(run("$Q replay s.json --system system.json --json") == 1, err);
-    const Json violation = Json::parse(out).at("violations").at(0);
+    violation = Json::parse(out).at("violations").at(0);
     sentence = violation.at("sentence");
     stack = violation.value("stack", Json::array({""})).at(0);
   }
 
+  Json violation;
   std::string sentence, stack;  // the latter's innermost frame
 };
 
@@ -239,6 +240,37 @@ TEST_CASE("crashes: Go, by its panic, and its waits have the names of its functi
   node.crash("./a waits");
   CHECK(node.says("has waited in pause() since"));
   CHECK(node.says("main.load at a.go:4"));
+}
+
+TEST_CASE("crashes: the stack of a stripped program in Go has each inlined call") {
+  Crasher node;
+  if (!node.prepare("go", "a.go", R"(package main
+    import "syscall"
+    func rest() { syscall.Pause() }
+    func serve() { rest() }
+    func main() { serve() })",
+                    "GOCACHE=$PWD/cache go build -ldflags='-s -w' a.go"))
+    return;
+  node.crash("./a");
+  CHECK(node.violation.at("waits").at(0).at("stack") ==
+        Json::array({"main.rest at a.go:3", "main.serve at a.go:4", "main.main at a.go:5"}));
+}
+
+TEST_CASE("crashes: the stack of Rust has inlined calls and readable names, in both schemes") {
+  for (const std::string scheme : {"", " -C symbol-mangling-version=v0"}) {
+    Crasher node;
+    if (!node.prepare("rustc", "a.rs", R"(struct Log(*mut u8);
+      impl Drop for Log { fn drop(&mut self) { unsafe { self.0.write_volatile(1) } } }
+      #[inline(never)] fn load(at: usize) { (|| drop(Log(at as *mut u8)))() }
+      fn main() { load(std::env::args().count()) })",
+                      "rustc -g -O a.rs" + scheme))
+      return;
+    node.crash("./a");
+    CHECK(node.stack == "<a::Log as core::ops::drop::Drop>::drop at a.rs:2");
+    CHECK(node.violation.at("stack").at(1) == "a::load::{{closure}} at a.rs:3");
+    CHECK(node.violation.at("stack").at(2) == "a::load at a.rs:3");
+    CHECK_MESSAGE(node.sentence.ends_with(", in a::load, called by a::main"), node.sentence);
+  }
 }
 
 TEST_CASE("crashes: Rust, by its panic") {

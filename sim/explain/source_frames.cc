@@ -1,0 +1,189 @@
+#include "sim/explain/source_frames.h"
+
+#include <cxxabi.h>
+
+#include <algorithm>
+#include <charconv>
+#include <cstdio>
+#include <cstdlib>
+#include <map>
+#include <memory>
+
+#include "reports/words.h"
+#include "sim/endings/go_names.h"
+#include "sim/endings/output.h"
+#include "sim/endings/rust_names.h"
+
+namespace quorate::sim {
+
+namespace {
+
+using Calls = std::vector<SourceFrame>;  // at one address
+
+std::vector<std::string> lines_printed_by(const std::string& command) {
+  const std::unique_ptr<FILE, int (*)(FILE*)> pipe(::popen(command.c_str(), "r"), ::pclose);
+  std::vector<std::string> lines(1);
+  for (int c = 0; pipe && (c = std::fgetc(pipe.get())) != EOF;)
+    c == '\n' ? void(lines.emplace_back()) : lines.back().push_back(static_cast<char>(c));
+  lines.pop_back();
+  return lines;
+}
+
+// addr2line would spell Rust's names differently in each of its versions.
+std::string name_of_symbol(const std::string& symbol) {
+  if (const std::optional<std::string> name = endings::rust_name_of(symbol)) return *name;
+  const std::unique_ptr<char, void (*)(void*)> plain(
+      symbol.starts_with("_Z") ? abi::__cxa_demangle(symbol.c_str(), nullptr, nullptr, nullptr)
+                               : nullptr,
+      std::free);
+  return plain ? plain.get() : symbol;
+}
+
+// `place`: "src/log.cc:12", and anything after that. Without a line it says nothing.
+SourceFrame frame_in(const std::string& function, const std::string& place) {
+  for (std::size_t colon = 0; (colon = place.find(':', colon + 1)) != place.npos;) {
+    std::uint32_t line = 0;
+    std::from_chars(place.data() + colon + 1, place.data() + place.size(), line);
+    if (line != 0) return {function, place.substr(0, colon), line};
+  }
+  return {function};
+}
+
+SourceFrame frame_without_line(const CodeAddress& code) {
+  return {code.function.empty()
+              ? endings::without_folder(code.file) + '+' + reports::hex_offset(code.address)
+              : code.function};
+}
+
+bool has_symbol(const SourceFrame& frame) { return !endings::has_any(frame.function, {"+0x"}); }
+
+// Of those addresses of the stack that are in the file. One process reads it for all of them.
+std::map<std::uint64_t, Calls> look_up(const std::string& file,
+                                       std::span<const CodeAddress> stack) {
+  const std::string word = reports::shell_word(file);
+  std::string command = "addr2line -afie " + word;
+  for (const CodeAddress& code : stack)
+    if (code.file == file) command += ' ' + reports::hex_offset(code.address);
+  const std::vector<std::string> said = lines_printed_by(command + " 2>/dev/null");
+  // Each address is followed by two lines for each of its calls: a symbol and a place.
+  std::map<std::uint64_t, Calls> found;
+  for (std::size_t at = 0; at < said.size();) {
+    Calls& calls = found[std::strtoull(said[at++].c_str(), nullptr, 16)] = {};
+    for (; at + 1 < said.size() && !said[at].starts_with("0x"); at += 2)
+      if (said[at] != "??") calls.push_back(frame_in(name_of_symbol(said[at]), said[at + 1]));
+  }
+  // In a stripped file addr2line names the nearest exported function, which is mostly another.
+  // nm would tell that, too, but takes 40 ms where it loads the linker's plugins.
+  const auto has_only_name = [](const auto& one) {
+    return !one.second.empty() && one.second.front().line == 0;
+  };
+  if (std::ranges::any_of(found, has_only_name) &&
+      lines_printed_by("readelf -SW " + word + " 2>/dev/null | grep SYMTAB").empty())
+    std::erase_if(found, has_only_name);
+  return found;
+}
+
+// "Log::at" of "int (anonymous namespace)::Log::at<int>(long) const". A lambda gets the name of the
+// function that has it.
+std::string bare_function(const SourceFrame& frame) {
+  std::string name = frame.function;
+  if (frame.file.ends_with(".rs") || name.starts_with('<') || endings::has_any(name, {".(", "{{"}))
+    return name;  // of Rust or Go
+  constexpr std::string_view kAnonymous = "(anonymous namespace)::";
+  for (std::size_t at = 0; (at = name.find(kAnonymous)) != name.npos;)
+    name.erase(at, kAnonymous.size());
+  std::string bare;
+  for (std::size_t at = 0, depth = 0; at < name.size(); ++at) {
+    if (bare.ends_with("operator")) return bare + name.substr(at, name.find('(', at + 1) - at);
+    if (depth == 0 && (name[at] == '(' || name.compare(at, 3, "::{") == 0)) break;
+    if (name[at] == '<') ++depth;
+    if (depth == 0) bare = name[at] == ' ' ? "" : bare + name[at];  // after the type of its result
+    if (name[at] == '>' && depth > 0) --depth;
+  }
+  return bare.empty() ? name : bare;
+}
+
+std::string_view folder_of(const SourceFrame& frame) {
+  return std::string_view(frame.file).substr(0, frame.file.rfind('/') + 1);
+}
+
+// The package under test is the user's, even if it is one of Go's own, or a fetched one.
+bool is_beside_go_test(const SourceFrame& frame, const Calls& all) {
+  return std::ranges::any_of(all, [&](const SourceFrame& other) {
+    return other.file.ends_with("_test.go") && folder_of(other) == folder_of(frame);
+  });
+}
+
+bool is_users_code(const SourceFrame& frame, const Calls& all) {
+  using endings::begins_with_any, endings::has_any;
+  const std::string& file = frame.file;
+  if (file.ends_with(".go") || file.ends_with(".s"))
+    return is_beside_go_test(frame, all) ||
+           (endings::is_own_go(frame.function) &&
+            !has_any(file, {"@v", "/vendor/", "/usr/share/gocode/", "_testmain.go"}));
+  if (is_in_rust_library(frame) || has_any(file, {"/.cargo/registry/", "<autogenerated>"}))
+    return false;
+  if (has_any(file, {"/usr/include/", "/include/c++/", "/usr/lib/", "/sysdeps/", "/gtest/",
+                     "/doctest.h", "/catch2/", "/catch.hpp"}))
+    return false;
+  const std::string name = bare_function(frame);
+  if (begins_with_any(name, {"std::", "__gnu_cxx::", "testing::", "doctest::", "Catch::"}))
+    return false;
+  // Without a line only the name tells, and these may be any C++ program's namespaces, too.
+  return frame.line != 0 ||
+         (has_symbol(frame) && !begins_with_any(name, {"_", "<", "core::", "alloc::", "test::"}));
+}
+
+}  // namespace
+
+std::string SourceFrame::place() const {
+  return line == 0 ? "" : endings::without_folder(file) + ':' + std::to_string(line);
+}
+
+std::vector<std::vector<SourceFrame>> source_frames_of(std::span<const CodeAddress> stack) {
+  std::map<std::string, std::map<std::uint64_t, Calls>> files;
+  std::vector<Calls> all;
+  for (const CodeAddress& code : stack) {
+    Calls& calls = all.emplace_back();
+    if (is_in_runtime(code) || (code.file.empty() && code.place.empty())) continue;
+    if (!code.place.empty()) {
+      calls = {frame_in(code.function, code.place)};
+      continue;
+    }
+    if (!files.contains(code.file)) files[code.file] = look_up(code.file, stack);
+    calls = files[code.file][code.address];
+    if (calls.empty()) calls = {frame_without_line(code)};
+  }
+  return all;
+}
+
+bool is_in_rust_library(const SourceFrame& frame) {
+  return frame.file.ends_with(".rs") &&
+         (endings::begins_with_any(frame.file, {"/rustc/", "/rust/deps/", "/usr/src/rustc-"}) ||
+          endings::has_any(frame.file, {"library/std/src/", "library/core/src/",
+                                        "library/alloc/src/", "library/test/src/"}));
+}
+
+std::optional<OwnFrame> own_frame_of(std::span<const CodeAddress> innermost_first) {
+  Calls all;
+  for (const Calls& calls : source_frames_of(innermost_first))
+    all.insert(all.end(), calls.begin(), calls.end());
+  Calls chosen;
+  std::ranges::copy_if(all, std::back_inserter(chosen),
+                       [&](const SourceFrame& frame) { return is_users_code(frame, all); });
+  const bool is_users = !chosen.empty();
+  if (!is_users) {
+    chosen = all;
+    for (const CodeAddress& code : innermost_first)
+      if (is_in_runtime(code) && !code.function.empty())
+        chosen.push_back(frame_in(code.function, code.place));
+  }
+  if (chosen.empty()) return {};
+  SourceFrame own = *std::ranges::max_element(chosen, {}, [](const SourceFrame& frame) {
+    return std::pair(frame.line != 0, has_symbol(frame));
+  });
+  own.function = bare_function(own);
+  return OwnFrame{own, is_users};
+}
+
+}  // namespace quorate::sim
