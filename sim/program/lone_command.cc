@@ -18,12 +18,9 @@ LoneResult run_to_end(LoneMachine& machine) {
     machine.advance();
     machine.kernel().calls = 0;  // it may take as long as it likes
   }
-  LoneResult result{*machine.status(), {gaps.missing_calls.begin(), gaps.missing_calls.end()}};
-  // Runtimes look for these at each start, and many real machines lack them, too.
-  for (const std::string& path : gaps.missing_paths)
-    if (!path.starts_with("/sys/kernel/mm/") && !path.starts_with("/sys/fs/cgroup/"))
-      result.missing.push_back(path);
-  return result;
+  if (const std::optional<std::string> limit = gaps.limit_met(); limit && machine.status() != 0)
+    throw CannotRun("the command has failed after " + *limit);
+  return {*machine.status(), gaps.lacking()};
 }
 
 }  // namespace

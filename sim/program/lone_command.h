@@ -1,6 +1,9 @@
 // Runs one command on one simulated machine, without faults or clients: `quorate run`.
 #pragma once
 
+#include <sys/resource.h>
+
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <string>
@@ -8,6 +11,21 @@
 #include <vector>
 
 namespace quorate::sim::program {
+
+// As `ulimit -n` shows it. A run may depend on it: Go and Node raise theirs if they can.
+struct OpenFilesLimit {
+  static constexpr std::uint64_t kMost = 1 << 20;  // Linux's usual fs.nr_open
+
+  std::uint64_t soft = 1024, hard = 65536;  // those of a cluster's nodes
+
+  static OpenFilesLimit of_caller() {
+    rlimit own{};
+    if (::getrlimit(RLIMIT_NOFILE, &own) != 0) return {};
+    return {std::min<std::uint64_t>(own.rlim_cur, kMost),
+            std::min<std::uint64_t>(own.rlim_max, kMost)};
+  }
+  friend bool operator==(const OpenFilesLimit&, const OpenFilesLimit&) = default;
+};
 
 struct LoneCommand {
   std::vector<std::string> words;
@@ -20,14 +38,16 @@ struct LoneCommand {
   bool is_input_at_hand = false;
   // Bytes of its standard output (1) or error (2). False: nobody reads them any more.
   std::function<bool(int, std::string_view)> write;
+  OpenFilesLimit open_files = OpenFilesLimit::of_caller();
 };
 
 struct LoneResult {
   int status = 0;                    // as wait() gives it
-  std::vector<std::string> missing;  // calls, and paths of /proc and /sys, that the simulator lacks
+  std::vector<std::string> missing;  // Gaps::lacking()
 };
 
-// In this process, whose signal handlers it takes over. Throws ScenarioError and CannotRun.
+// In this process, whose signal handlers it takes over. Throws ScenarioError and CannotRun; the
+// latter also if the command fails after it has met a limit of the simulator.
 LoneResult run_alone(const LoneCommand& lone);
 
 }  // namespace quorate::sim::program

@@ -34,12 +34,13 @@ void LoneMachine::start(const SystemCommand& command, FileSystem disk) {
   kernel_.attach(*this);
   kernel_.choice = Choice(lone_.seed);
   kernel_.settings.memory_bytes = lone_.memory_mib << 20;
+  kernel_.settings.follows_daemons = false;
   kernel_.network.nodes = 1;
+  kernel_.network.is_drawn = true;
   kernel_.counting_loops = exchanged_.counting_loops;
   machine_ = &kernel_.add_machine(1, std::move(disk));
   const Command once{command.path, command.words, command.environment, /*is_unique=*/true};
-  pid_ = Launcher().start(kernel_, *machine_, once, {}).pid;
-  Process& process = machine_->processes.at(pid_);
+  Process& process = machine_->processes.at(Launcher().start(kernel_, *machine_, once, {}).pid);
   process.directory = {make_folder(machine_->disk, lone_.folder)};
   for (int descriptor = STDIN_FILENO; descriptor <= STDERR_FILENO; ++descriptor) {
     const std::uint64_t number = ++machine_->numbers_given;
@@ -51,6 +52,7 @@ void LoneMachine::start(const SystemCommand& command, FileSystem disk) {
     kernel_.install(*machine_, process, file, false);
     if (descriptor == STDIN_FILENO) input_ = file.number;
   }
+  process.limits[RLIMIT_NOFILE] = {lone_.open_files.soft, lone_.open_files.hard};
 }
 
 Time LoneMachine::next_at() {

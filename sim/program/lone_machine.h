@@ -26,14 +26,14 @@ class LoneMachine : public GapCollector {
  public:
   // `exchanged` must outlive it.
   LoneMachine(LoneCommand lone, Exchanged& exchanged)
-      : lone_(std::move(lone)), exchanged_(exchanged) {}
+      : lone_(std::move(lone)), exchanged_(exchanged) {
+    gaps_.blames_probes = false;
+  }
 
   // Throws CannotRun.
   void start(const SystemCommand& command, FileSystem disk);
   // As wait() gives it, once the command has ended. A child that it leaves behind does not count.
-  std::optional<int> status() const {
-    return status_ || machine_->processes.contains(pid_) ? status_ : 0;
-  }
+  std::optional<int> status() const { return status_; }
   // Gives the command the input that it waits for. Time::never(): nothing will wake any thread.
   Time next_at();
   // Throws CannotRun, and RunAgain if the run must start over on a new machine.
@@ -64,7 +64,6 @@ class LoneMachine : public GapCollector {
   FileNumber input_ = 0;
   std::size_t pieces_fed_ = 0;
   std::optional<int> status_;
-  int pid_ = 0;
 };
 
 }  // namespace quorate::sim::program

@@ -1,6 +1,7 @@
 // The calls on descriptors as such: closing, duplicating, flags and locks. And pipes and eventfds.
 #include <fcntl.h>
 #include <linux/close_range.h>
+#include <linux/sockios.h>
 #include <sys/eventfd.h>
 #include <sys/file.h>
 #include <sys/ioctl.h>
@@ -8,6 +9,7 @@
 #include <sys/stat.h>
 
 #include <algorithm>
+#include <bit>
 #include <cstring>
 
 #include "reports/words.h"
@@ -156,6 +158,29 @@ long lock_record(Call& call, OpenFile& file, int command, Address at) {
 
 // ---- flags
 
+long resize_pipe(Call& call, Pipe& pipe, unsigned wanted) {
+  require(wanted <= 1U << 31, EINVAL);
+  const std::size_t size = std::bit_ceil(std::max<std::size_t>(wanted, kPage));
+  require(size <= Pipe::kLargestSize, EPERM);
+  require(size >= pipe.bytes.size(), EBUSY);
+  pipe.size = size;
+  ++pipe.news;
+  call.kernel.agenda.stir(call.machine.party);
+  return static_cast<long>(size);
+}
+
+long ask_for_notice(Call& call, OpenFile& file, std::uint32_t events) {
+  DiskFile* const directory = file.as<DiskFile>();
+  if ((events & ~DN_MULTISHOT) == 0) {
+    if (directory != nullptr) directory->notice = {};
+    return 0;
+  }
+  require(directory != nullptr && S_ISDIR(mode_of(call.disk, directory->file)), ENOTDIR);
+  directory->notice = {call.process.pid, directory->notice.events | events};
+  call.machine.has_watches = true;
+  return 0;
+}
+
 long sys_fcntl(Call& call, int descriptor, int command, Address argument) {
   constexpr int kChangeable = O_APPEND | O_NONBLOCK | O_DIRECT | O_NOATIME;
   OpenFile& file = call.file(descriptor);
@@ -181,10 +206,12 @@ long sys_fcntl(Call& call, int descriptor, int command, Address argument) {
     case F_OFD_SETLK:
     case F_OFD_SETLKW: return lock_record(call, file, command, argument);
     case F_GETPIPE_SZ:
-    case F_SETPIPE_SZ:
-      require(file.as<PipeEnd>() != nullptr, EBADF);
-      require(command == F_GETPIPE_SZ || argument <= Pipe::kSize, EPERM);
-      return Pipe::kSize;
+    case F_SETPIPE_SZ: {
+      Pipe& pipe = call.machine.pipes.at(call.file_as<PipeEnd>(descriptor, EBADF).pipe);
+      return command == F_GETPIPE_SZ ? static_cast<long>(pipe.size)
+                                     : resize_pipe(call, pipe, number);
+    }
+    case F_NOTIFY: return ask_for_notice(call, file, number);
     case F_SET_RW_HINT: return 0;
     default: call.lacks("fcntl(" + std::to_string(command) + ')', EINVAL);
   }
@@ -203,6 +230,7 @@ std::size_t readable_bytes(const Call& call, OpenFile& file) {
   require(file.as<SocketEnd>() != nullptr, ENOTTY);
   const Socket& socket = call.kernel.network[file.as<SocketEnd>()->socket];
   require(socket.state != Socket::State::listening, EINVAL);
+  if (socket.has_byte_out_of_band()) return socket.urgent->offset;
   return socket.datagrams.empty() ? socket.in.size() : socket.datagrams.front().bytes.size();
 }
 
@@ -220,6 +248,11 @@ long sys_ioctl(Call& call, int descriptor, unsigned request, Address argument) {
       const Socket& socket =
           call.kernel.network[call.file_as<SocketEnd>(descriptor, ENOTTY).socket];
       return call.put(argument, static_cast<int>(socket.sent_bytes));
+    }
+    case SIOCATMARK: {
+      const Socket& socket =
+          call.kernel.network[call.file_as<SocketEnd>(descriptor, ENOTTY).socket];
+      return call.put(argument, socket.urgent && socket.urgent->offset == 0 ? 1 : 0);
     }
     case FIOASYNC:
       if (call.get<int>(argument) != 0) call.lacks("ioctl(FIOASYNC)", ENOTTY);

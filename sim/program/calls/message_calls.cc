@@ -29,6 +29,15 @@ long receive_record(Call& call, Socket& socket, const Buffers& to, int flags, Re
   return static_cast<long>((flags & MSG_TRUNC) != 0 ? size : std::min(size, to.size()));
 }
 
+long receive_urgent_byte(Socket& socket, const Buffers& to, int flags) {
+  require(socket.has_byte_out_of_band() && !socket.urgent->is_read, EINVAL);
+  const std::string_view byte =
+      as_text(socket.in.bytes()).substr(socket.urgent->offset, std::min<std::size_t>(to.size(), 1));
+  to.scatter(0, byte);
+  socket.urgent->is_read = (flags & MSG_PEEK) == 0;
+  return std::ssize(byte);
+}
+
 long receive_stream(Call& call, const OpenFile& file, Socket& socket, const Buffers& to, int flags,
                     Receipt& receipt) {
   require(socket.state != SocketState::fresh && socket.state != SocketState::listening,
@@ -39,16 +48,22 @@ long receive_stream(Call& call, const OpenFile& file, Socket& socket, const Buff
   const bool peeks = (flags & MSG_PEEK) != 0;
   std::uint64_t& done = call.thread.wait.progress;
   if (peeks) done = 0;
-  std::size_t count = std::min(to.size() - done, socket.in.size());
+  // A read ends before an urgent byte, and the next one may leave that byte out.
+  const bool is_at_urgent = socket.urgent && socket.urgent->offset == 0;
+  if (is_at_urgent && done > 0) return static_cast<long>(done);
+  const std::size_t skipped = socket.skips_first_byte() ? 1 : 0;
+  const bool ends_at_urgent = socket.urgent && !is_at_urgent;
+  std::size_t count = std::min(to.size() - done,
+                               ends_at_urgent ? socket.urgent->offset : socket.in.size() - skipped);
   // A read ends with the bytes that came with files.
   Socket::Parcel* const parcel = socket.parcels.empty() ? nullptr : &socket.parcels.front();
   const bool has_files = parcel != nullptr && parcel->offset < count;
   if (has_files) count = std::min(count, parcel->offset + parcel->size);
-  to.scatter(done, as_text(socket.in.bytes().first(count)));
+  to.scatter(done, as_text(socket.in.bytes().subspan(skipped, count)));
   if (has_files && !peeks) receipt.files = std::move(parcel->files);
-  if (count > 0 && !peeks) call.kernel.network.consume(socket, count);
+  if (skipped + count > 0 && !peeks) call.kernel.network.consume(socket, skipped + count);
   done += count;
-  if (done == to.size() || has_files ||
+  if (done == to.size() || has_files || ends_at_urgent ||
       (done > 0 && ((flags & MSG_WAITALL) == 0 || socket.is_read_shut)))
     return static_cast<long>(done);
   // EPIPE stands for a reset after the end of the stream, and that end is what a reader gets.
@@ -69,7 +84,7 @@ long send_stream(Call& call, const OpenFile& file, Socket& socket, const Buffers
     if (error != 0 && error != EPIPE) return -error;
     return (flags & MSG_NOSIGNAL) != 0 ? -EPIPE : broken_pipe(call);
   }
-  require(!socket.keeps_records || from.size() <= socket.buffer_size(SO_SNDBUF), EMSGSIZE);
+  require(!socket.keeps_records || from.size() <= socket.largest_record(), EMSGSIZE);
   const std::size_t room = call.kernel.network.room(socket);
   std::size_t count =
       socket.keeps_records && room > 0 ? from.size() : std::min(from.size() - done, room);
@@ -80,7 +95,8 @@ long send_stream(Call& call, const OpenFile& file, Socket& socket, const Buffers
       if (count < from.size()) call.kernel.network.tell(socket);  // the edge that its writer awaits
     }
     call.kernel.network.send(socket, from.gather(done, count),
-                             done == 0 ? files : std::vector<FileNumber>());
+                             done == 0 ? files : std::vector<FileNumber>(),
+                             (flags & MSG_OOB) != 0 && done + count == from.size());
     if (done == 0) hold(call, files);
     done += count;
   }
@@ -157,8 +173,8 @@ long each_message(Call& call, int descriptor, Address at, unsigned count, int fl
 
 long receive(Call& call, OpenFile& file, const Buffers& to, int flags, Receipt& receipt) {
   if ((flags & MSG_ERRQUEUE) != 0) return -EAGAIN;
-  require((flags & MSG_OOB) == 0, EINVAL);
   Socket& socket = call.kernel.network[file.as<SocketEnd>()->socket];
+  if ((flags & MSG_OOB) != 0) return receive_urgent_byte(socket, to, flags);
   if (socket.is_stream) return receive_stream(call, file, socket, to, flags, receipt);
   if (socket.error != 0) return -std::exchange(socket.error, 0);
   if (socket.datagrams.empty())
@@ -184,8 +200,11 @@ long receive(Call& call, OpenFile& file, const Buffers& to, int flags, Endpoint*
 
 long send(Call& call, OpenFile& file, const Buffers& from, int flags, const Endpoint& to,
           const std::vector<FileNumber>& files) {
-  if ((flags & MSG_OOB) != 0) call.lacks("send(MSG_OOB)", EOPNOTSUPP);
   Socket& socket = call.kernel.network[file.as<SocketEnd>()->socket];
+  if ((flags & MSG_OOB) != 0) {
+    require(socket.is_stream && !socket.keeps_records, EOPNOTSUPP);
+    if (socket.is_unix) call.lacks("send(MSG_OOB) on a Unix socket", EOPNOTSUPP);
+  }
   if (socket.is_stream) return send_stream(call, file, socket, from, flags, files);
   if (socket.is_netlink) {
     std::string answer = answer_to_netlink(call, from.gather(0, from.size()));

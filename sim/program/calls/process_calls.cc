@@ -1,8 +1,10 @@
 // The lives of threads and processes, and futexes.
 #include <asm/prctl.h>
+#include <fcntl.h>
 #include <linux/futex.h>
 #include <linux/membarrier.h>
 #include <sched.h>
+#include <sys/mman.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
 
@@ -51,21 +53,44 @@ long wait_for_vfork(Call& call) {
   return is_held ? call.wait(Until::news_despite_signal) : pid;
 }
 
-long sys_clone(Call& call, std::uint64_t flags, Address stack, Address parent_id, Address child_id,
-               Address tls) {
+// The kernel's `struct clone_args`, as far as its first version goes.
+struct CloneArguments {
+  std::uint64_t flags = 0;
+  Address handle = 0, child_id = 0, parent_id = 0;
+  std::uint64_t exit_signal = 0;
+  Address stack = 0;
+  std::uint64_t stack_size = 0;
+  Address tls = 0;
+};
+
+// Only the parent gets the pidfd. If it can't, there is no child.
+Process& copy_process_with_handle(Call& call, int pid, std::uint64_t flags, Address handle_to) {
+  require(call.space().allows(handle_to, sizeof(int), PROT_WRITE), EFAULT);
+  const int handle = call.install(ProcessHandle{pid}, O_RDWR | O_CLOEXEC);
+  Process& child = copy_process(call, pid, flags);
+  call.kernel.close(call.machine, child, handle);
+  call.put(handle_to, handle);
+  return child;
+}
+
+long start_clone(Call& call, const CloneArguments& given) {
+  const auto [options, handle, child_id, parent_id, exit_signal, stack, stack_size, tls] = given;
+  const std::uint64_t flags = options | exit_signal;
   constexpr std::uint64_t kOfThreads = CLONE_THREAD | CLONE_FS | CLONE_FILES | CLONE_SIGHAND;
   constexpr std::uint64_t kKnown = CSIGNAL | kOfThreads | CLONE_VM | CLONE_VFORK | CLONE_SYSVSEM |
                                    CLONE_SETTLS | CLONE_PARENT_SETTID | CLONE_CHILD_SETTID |
-                                   CLONE_CHILD_CLEARTID | CLONE_DETACHED;
-  if (call.thread.wait.has_begun) return wait_for_vfork(call);
-  const bool is_thread = (flags & kOfThreads) != 0;
-  if ((flags & ~kKnown) != 0 || (flags & CSIGNAL) > kSignals ||
+                                   CLONE_CHILD_CLEARTID | CLONE_DETACHED | CLONE_PIDFD;
+  const bool is_thread = (flags & kOfThreads) != 0, has_handle = (flags & CLONE_PIDFD) != 0;
+  require(!has_handle || (flags & (CLONE_THREAD | CLONE_DETACHED)) == 0, EINVAL);
+  if ((flags & ~kKnown) != 0 || exit_signal > kSignals ||
       (is_thread && (~flags & (kOfThreads | CLONE_VM)) != 0))
     call.lacks("clone() for anything but a thread, fork() or vfork()", EINVAL);
   check_room_for_thread(call.machine);
   require((flags & CLONE_SETTLS) == 0 || tls < std::uint64_t{1} << 47, EPERM);
   const int id = ++call.machine.last_pid;
-  const Process& process = is_thread ? call.process : copy_process(call, id, flags);
+  const Process& process = is_thread    ? call.process
+                           : has_handle ? copy_process_with_handle(call, id, flags, handle)
+                                        : copy_process(call, id, flags);
   Thread& thread = call.machine.threads[id];
   thread.id = id;
   thread.pid = process.pid;
@@ -75,7 +100,7 @@ long sys_clone(Call& call, std::uint64_t flags, Address stack, Address parent_id
   thread.blocked = call.thread.blocked;
   thread.registers = call.thread.registers;
   thread.registers.rax = 0;
-  if (stack != 0) thread.registers.rsp = stack;
+  if (stack != 0) thread.registers.rsp = stack + stack_size;
   if (!is_thread) {
     thread.signal_stack = call.thread.signal_stack;
     thread.signal_stack_size = call.thread.signal_stack_size;
@@ -89,15 +114,49 @@ long sys_clone(Call& call, std::uint64_t flags, Address stack, Address parent_id
   call.thread.wait.progress = id;
   return (flags & CLONE_VFORK) != 0 ? wait_for_vfork(call) : id;
 }
+
+long sys_clone(Call& call, std::uint64_t flags, Address stack, Address parent_id, Address child_id,
+               Address tls) {
+  constexpr std::uint64_t kSharePointer = CLONE_PIDFD | CLONE_PARENT_SETTID;
+  if (call.thread.wait.has_begun) return wait_for_vfork(call);
+  require((flags & kSharePointer) != kSharePointer, EINVAL);
+  return start_clone(call, {.flags = flags & ~std::uint64_t{CSIGNAL},
+                            .handle = parent_id,
+                            .child_id = child_id,
+                            .parent_id = parent_id,
+                            .exit_signal = flags & CSIGNAL,
+                            .stack = stack,
+                            .tls = tls});
+}
+
+// For a thread, glibc goes on to clone(). So a hold after "clone" means the same with each libc.
+long sys_clone3(Call& call, Address at, std::size_t size) {
+  if (call.thread.wait.has_begun) return wait_for_vfork(call);
+  CloneArguments given;
+  if (size < sizeof given ||
+      !call.space().read(at, {reinterpret_cast<char*>(&given), sizeof given}) ||
+      (given.flags & CLONE_PIDFD) == 0)
+    return -ENOSYS;
+  require(size <= kPage, E2BIG);
+  require((given.flags & CSIGNAL) == 0 && given.exit_signal <= kSignals &&
+              (given.stack == 0) == (given.stack_size == 0),
+          EINVAL);
+  const std::vector<char> later_fields = call.get<char>(at + sizeof given, size - sizeof given);
+  if (std::ranges::any_of(later_fields, [](char byte) { return byte != 0; }))
+    call.lacks("a chosen pid or cgroup", EINVAL);
+  return start_clone(call, given);
+}
+
 long sys_fork(Call& call) { return sys_clone(call, SIGCHLD, 0, 0, 0, 0); }
 long sys_vfork(Call& call) { return sys_clone(call, CLONE_VM | CLONE_VFORK | SIGCHLD, 0, 0, 0, 0); }
 
 std::vector<std::string> get_words(const Call& call, Address list) {
-  constexpr std::size_t kLongestWord = 128 << 10, kMostWords = 1 << 16;
+  constexpr std::size_t kLongestWord = 128 << 10;
   std::vector<std::string> words;
-  for (; list != 0 && call.get<Address>(list) != 0; list += sizeof(Address)) {
-    require(words.size() < kMostWords, E2BIG);
+  for (std::size_t bytes = 0; list != 0 && call.get<Address>(list) != 0; list += sizeof(Address)) {
     words.push_back(call.text(call.get<Address>(list), kLongestWord, E2BIG));
+    bytes += sizeof(Address) + words.back().size();
+    require(bytes <= kMostArgumentBytes, E2BIG);
   }
   return words;
 }
@@ -120,7 +179,7 @@ long sys_execve(Call& call, Path path, Address words, Address environment) {
       call.kernel.close(call.machine, process, descriptor);
   for (SignalAction& action : process.actions)
     action = {action.handler == kIgnored ? kIgnored : kByDefault};
-  std::erase_if(process.timers, [](const auto& one) { return one.first != Process::kRealTimer; });
+  std::erase_if(process.timers, [](const auto& one) { return one.first > Process::kRealTimer; });
   process.aio.clear();
   process.holds_parent = false;
   call.thread.cleared_at_exit = call.thread.signal_stack = call.thread.signal_stack_size = 0;
@@ -202,13 +261,31 @@ long sys_wait4(Call& call, int pid, Address status, int options, Address usage) 
 }
 
 long sys_waitid(Call& call, int type, int id, Address to, int options, Address usage) {
-  require((type == P_ALL || type == P_PGID || (type == P_PID && id > 0)) &&
+  constexpr int kByHandle = 3;  // P_PIDFD, which glibc has only since 2.36
+  const bool is_handle = type == kByHandle && id >= 0;
+  require((type == P_ALL || type == P_PGID || (type == P_PID && id > 0) || is_handle) &&
               (options & (WEXITED | WSTOPPED | WCONTINUED)) != 0,
           EINVAL);
-  const auto told = take_status(call, type == P_ALL ? -1 : type == P_PID ? id : -id, options);
-  if (!told) return (options & WNOHANG) != 0 ? call.offer(to, siginfo_t{}) : call.wait(Until::news);
+  const int pid = is_handle       ? call.file_as<ProcessHandle>(id, EBADF).pid
+                  : type == P_ALL ? -1
+                  : type == P_PID ? id
+                                  : -id;
+  const auto told = take_status(call, pid, options);
+  if (!told && (options & WNOHANG) != 0) return call.offer(to, siginfo_t{});
+  if (!told)
+    return is_handle && (call.file(id).flags & O_NONBLOCK) != 0 ? -EAGAIN : call.wait(Until::news);
   call.offer(to, info_of(signal_of_child(told->first, told->second, SIGCHLD)));
   return call.offer(usage, rusage{});
+}
+
+long sys_pidfd_open(Call& call, int pid, int flags) {
+  require(pid > 0 && (flags & ~O_NONBLOCK) == 0, EINVAL);
+  const auto thread = call.machine.threads.find(pid);
+  const bool is_thread =
+      thread != call.machine.threads.end() && thread->second.state != Thread::State::ended;
+  require(pid == Process::kInit || call.machine.processes.contains(pid),
+          is_thread ? EINVAL : ESRCH);
+  return call.install(ProcessHandle{pid}, O_RDWR | O_CLOEXEC | flags);
 }
 
 // ---- groups and sessions
@@ -352,9 +429,9 @@ CallRows process_calls() {
           row<sys_membarrier>(SYS_membarrier),
           row<sys_sched_yield>(SYS_sched_yield),
           row<sys_set_robust_list>(SYS_set_robust_list),
-          row<returns<-ENOSYS>>(SYS_clone3),
-          row<returns<-ENOSYS>>(SYS_rseq),
-          row<returns<-ENOSYS>>(SYS_pidfd_open)};
+          row<sys_pidfd_open>(SYS_pidfd_open),
+          partial(row<sys_clone3>(SYS_clone3), "fails with ENOSYS, unless it is to make a pidfd"),
+          row<returns<-ENOSYS>>(SYS_rseq)};
 }
 
 }  // namespace quorate::sim::program

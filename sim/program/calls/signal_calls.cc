@@ -156,6 +156,14 @@ long sys_tgsigqueueinfo(Call& call, int pid, int id, int signal, Address info) {
   return pid <= 0 ? -EINVAL : send_to_thread(call, pid, id, queued_signal(call, signal, info));
 }
 
+long sys_pidfd_send_signal(Call& call, int descriptor, int signal, Address info, unsigned flags) {
+  require(flags == 0, EINVAL);
+  const int pid = call.file_as<ProcessHandle>(descriptor, EBADF).pid;
+  if (info == 0) return sys_kill(call, pid, signal);
+  require(call.get<siginfo_t>(info).si_signo == signal, EINVAL);
+  return sys_sigqueueinfo(call, pid, signal, info);
+}
+
 }  // namespace
 
 CallRows signal_calls() {
@@ -172,7 +180,8 @@ CallRows signal_calls() {
           row<sys_tkill>(SYS_tkill),
           row<sys_tgkill>(SYS_tgkill),
           row<sys_sigqueueinfo>(SYS_rt_sigqueueinfo),
-          row<sys_tgsigqueueinfo>(SYS_rt_tgsigqueueinfo)};
+          row<sys_tgsigqueueinfo>(SYS_rt_tgsigqueueinfo),
+          row<sys_pidfd_send_signal>(SYS_pidfd_send_signal)};
 }
 
 }  // namespace quorate::sim::program

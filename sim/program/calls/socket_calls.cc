@@ -221,7 +221,8 @@ CallRows socket_calls() {
           row<sys_getsockname>(SYS_getsockname),
           row<sys_getpeername>(SYS_getpeername),
           partial(row<sys_setsockopt>(SYS_setsockopt),
-                  "only options for addresses, buffers, timeouts, keepalives and lingering act"),
+                  "only options for addresses, buffers, timeouts, keepalives, lingering and "
+                  "urgent data act"),
           row<sys_getsockopt>(SYS_getsockopt)};
 }
 

@@ -1,4 +1,5 @@
 // What a process can learn about itself and its machine: one user, two processors, 4 GiB.
+#include <sched.h>
 #include <sys/prctl.h>
 #include <sys/random.h>
 #include <sys/resource.h>
@@ -71,6 +72,13 @@ long sys_times(Call& call, Address to) {
   return idly(call, call.clock_ns(CLOCK_MONOTONIC) / 10'000'000);
 }
 
+// The limits that a program may set, but that nothing enforces.
+constexpr std::pair<int, const char*> kIdleLimits[] = {{RLIMIT_AS, "RLIMIT_AS"},
+                                                       {RLIMIT_CPU, "RLIMIT_CPU"},
+                                                       {RLIMIT_DATA, "RLIMIT_DATA"},
+                                                       {RLIMIT_FSIZE, "RLIMIT_FSIZE"},
+                                                       {RLIMIT_NPROC, "RLIMIT_NPROC"}};
+
 long sys_prlimit(Call& call, int pid, int resource, Address from, Address old) {
   require(pid == 0 || pid == call.process.pid, ESRCH);
   require(resource >= 0 && resource < RLIM_NLIMITS, EINVAL);
@@ -80,6 +88,8 @@ long sys_prlimit(Call& call, int pid, int resource, Address from, Address old) {
     require(wanted.soft <= wanted.hard, EINVAL);
     require(wanted.hard <= before.hard, EPERM);
     call.process.limits[resource] = wanted;
+    for (const auto& [idle, name] : kIdleLimits)
+      if (resource == idle && wanted.soft < before.soft) call.kernel.hooks().misses(name);
   }
   return call.offer(old, before);
 }
@@ -161,7 +171,33 @@ long sys_sched_getaffinity(Call& call, int thread, unsigned size, Address to) {
   return idly(call, sizeof(std::uint64_t));
 }
 
-long sys_sched_getparam(Call& call, int /*thread*/, Address to) { return call.put(to, 0); }
+// ---- policies of scheduling. Each thread has SCHED_OTHER.
+
+long sys_sched_getscheduler(Call& call, int thread) {
+  require(thread >= 0, EINVAL);
+  thread_of(call, thread);
+  return SCHED_OTHER;
+}
+
+long sys_sched_getparam(Call& call, int thread, Address to) {
+  sys_sched_getscheduler(call, thread);
+  return call.put(to, 0);
+}
+
+long sys_sched_rr_get_interval(Call& call, int thread, Address to) {
+  constexpr std::int64_t kSliceNs = 4'000'000;  // one tick of a usual kernel
+  sys_sched_getscheduler(call, thread);
+  return call.put(to, timespec_of(kSliceNs));
+}
+
+template <long kOfRealTime>
+long priority_of_policy(Call& call, int policy) {
+  if (policy == SCHED_FIFO || policy == SCHED_RR) return idly(call, kOfRealTime);
+  require(policy == SCHED_OTHER || policy == SCHED_BATCH || policy == SCHED_IDLE ||
+              policy == SCHED_DEADLINE,
+          EINVAL);
+  return 0;
+}
 
 long sys_getcpu(Call& call, Address processor, Address node) {
   call.offer(processor, call.thread.processors == 0b10 ? 1 : 0);
@@ -207,11 +243,12 @@ CallRows system_calls() {
           row<sys_sched_getaffinity>(SYS_sched_getaffinity),
           partial(row<sys_sched_setaffinity>(SYS_sched_setaffinity), kOnlyKept),
           row<sys_sched_getparam>(SYS_sched_getparam),
-          partial(row<returns<0>>(SYS_sched_setparam), kNoEffect),
-          row<returns<0>>(SYS_sched_getscheduler),
-          partial(row<returns<0>>(SYS_sched_setscheduler), kNoEffect),
-          partial(row<returns<0>>(SYS_sched_get_priority_min), "always 0"),
-          partial(row<returns<0>>(SYS_sched_get_priority_max), "always 0"),
+          partial(row<sys_sched_getscheduler>(SYS_sched_setparam), kNoEffect),
+          row<sys_sched_getscheduler>(SYS_sched_getscheduler),
+          partial(row<sys_sched_getscheduler>(SYS_sched_setscheduler), kNoEffect),
+          row<priority_of_policy<1>>(SYS_sched_get_priority_min),
+          row<priority_of_policy<99>>(SYS_sched_get_priority_max),
+          row<sys_sched_rr_get_interval>(SYS_sched_rr_get_interval),
           row<sys_getpriority>(SYS_getpriority),
           partial(row<sys_setpriority>(SYS_setpriority), kOnlyKept),
           partial(row<returns<0>>(SYS_ioprio_set), kNoEffect),

@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "sim/json/wording.h"
+#include "sim/program/calls/timers.h"
 
 namespace quorate::sim::program {
 
@@ -104,6 +105,8 @@ long perform(Call& call) {
   }
   if (call.kernel.hooks().watches_calls && result != kWaits) [[unlikely]]
     call.kernel.hooks().called(call, number);
+  if (call.process.has_resting_timers && result != kWaits) [[unlikely]]
+    wake_resting_timers(call.kernel, call.machine, call.process);
   if (result != kWaits && call.thread.wait.held[0].file != 0)
     call.kernel.release_held_files(call.machine, call.thread);
   return result;

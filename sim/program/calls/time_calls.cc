@@ -120,11 +120,44 @@ itimerval in_microseconds(const itimerspec& state) {
           {state.it_value.tv_sec, state.it_value.tv_nsec / 1000}};
 }
 
-// The timers of processor time never expire: computing takes no time here.
+// ---- timers of processor time. As Linux does, they sample whether the process is computing.
+
+constexpr Duration kSampleTime = milliseconds(1);
+
+void plan_sample(const Kernel& kernel, Machine& machine, SignalTimer& timer) {
+  if (timer.left == Duration()) return;
+  timer.expires_at = kernel.now() + std::min(timer.left, kSampleTime);
+  machine.next_timer_at = std::min(machine.next_timer_at, timer.expires_at);
+}
+
+// Returns whether the timer has expired. That of an idle process rests, or it would keep the
+// machine busy for ever.
+bool take_sample(const Kernel& kernel, Machine& machine, Process& process, SignalTimer& timer) {
+  if (kernel.now() < timer.expires_at) return false;
+  timer.expires_at = Time::never();
+  const auto computes = [&](const Thread* thread) {
+    return thread->pid == process.pid && thread->state != Thread::State::waits &&
+           thread->state != Thread::State::ended;
+  };
+  if (std::ranges::none_of(machine.all_threads(), computes)) {
+    process.has_resting_timers = true;
+    return false;
+  }
+  timer.left = microseconds(std::max<std::int64_t>(timer.left.us() - kSampleTime.us(), 0));
+  const bool has_expired = timer.left == Duration();
+  if (has_expired) timer.left = timer.interval;
+  plan_sample(kernel, machine, timer);
+  return has_expired;
+}
+
+// ---- setitimer() and timer_create()
+
 long sys_getitimer(Call& call, int which, Address to) {
   require(which >= ITIMER_REAL && which <= ITIMER_PROF, EINVAL);
-  return call.put(
-      to, which == ITIMER_REAL ? in_microseconds(state_of(call, real_timer(call))) : itimerval{});
+  if (which == ITIMER_REAL) return call.put(to, in_microseconds(state_of(call, real_timer(call))));
+  const SignalTimer& timer = call.process.timers[Process::kRealTimer - which];
+  return call.put(to, in_microseconds({timespec_of(1000 * timer.interval.us()),
+                                       timespec_of(1000 * timer.left.us())}));
 }
 
 long sys_setitimer(Call& call, int which, Address from, Address old) {
@@ -133,10 +166,17 @@ long sys_setitimer(Call& call, int which, Address from, Address old) {
               static_cast<std::uint64_t>(interval.tv_usec | value.tv_usec) < 1U << 20,
           EINVAL);
   if (old != 0) sys_getitimer(call, which, old);
-  if (which == ITIMER_REAL)
-    set_signal_timer(
-        call, real_timer(call),
-        {{interval.tv_sec, 1000 * interval.tv_usec}, {value.tv_sec, 1000 * value.tv_usec}}, false);
+  const itimerspec wanted{{interval.tv_sec, 1000 * interval.tv_usec},
+                          {value.tv_sec, 1000 * value.tv_usec}};
+  if (which == ITIMER_REAL) {
+    set_signal_timer(call, real_timer(call), wanted, false);
+    return 0;
+  }
+  const SignalTimer timer{{.interval = call.duration_of(wanted.it_interval)},
+                          {which == ITIMER_PROF ? SIGPROF : SIGVTALRM, SI_KERNEL},
+                          0,
+                          call.duration_of(wanted.it_value)};
+  plan_sample(call.kernel, call.machine, call.process.timers[Process::kRealTimer - which] = timer);
   return 0;
 }
 
@@ -187,8 +227,9 @@ Time fire_due_timers(Kernel& kernel, Machine& machine, Process& process) {
   Time next = Time::never();
   std::vector<SignalTimer> fired;  // a signal may end the process, and its timers with it
   for (auto& [id, timer] : process.timers) {
-    if (timer.take_expirations(kernel.now()) > 0 && timer.signal.number != 0)
-      fired.push_back(timer);
+    const bool has_expired = id < Process::kRealTimer ? take_sample(kernel, machine, process, timer)
+                                                      : timer.take_expirations(kernel.now()) > 0;
+    if (has_expired && timer.signal.number != 0) fired.push_back(timer);
     next = std::min(next, timer.expires_at);
   }
   for (const SignalTimer& timer : fired) {
@@ -199,6 +240,12 @@ Time fire_due_timers(Kernel& kernel, Machine& machine, Process& process) {
       send_signal(kernel, machine, process, timer.signal, to);
   }
   return next;
+}
+
+void wake_resting_timers(const Kernel& kernel, Machine& machine, Process& process) {
+  process.has_resting_timers = false;
+  for (auto& [id, timer] : process.timers)
+    if (timer.expires_at == Time::never()) plan_sample(kernel, machine, timer);
 }
 
 CallRows time_calls() {
@@ -213,7 +260,8 @@ CallRows time_calls() {
           row<sys_timerfd_settime>(SYS_timerfd_settime),
           row<sys_alarm>(SYS_alarm),
           row<sys_getitimer>(SYS_getitimer),
-          partial(row<sys_setitimer>(SYS_setitimer), "timers of processor time never expire"),
+          partial(row<sys_setitimer>(SYS_setitimer),
+                  "processor time is the time in which a thread of the process does not wait"),
           row<sys_timer_create>(SYS_timer_create),
           row<sys_timer_settime>(SYS_timer_settime),
           row<sys_timer_gettime>(SYS_timer_gettime),

@@ -20,7 +20,8 @@ namespace {
 using Offset = std::optional<std::uint64_t>;  // none: the file's position
 
 constexpr std::size_t kLargestTransfer = 0x7fff'f000;
-constexpr std::size_t kLargestFromDevice = 1 << 20;
+constexpr std::size_t kLargestToDevice = 1 << 20;      // a writer expects short writes
+constexpr std::size_t kLargestFromDevice = 256 << 20;  // but `dd` takes a short read for a block
 
 long would_wait(const Call& call, const OpenFile& file) {
   return (file.flags & O_NONBLOCK) != 0 ? -EAGAIN : call.wait(Until::news);
@@ -49,6 +50,9 @@ std::string bytes_of_file(Call& call, const DiskFile& file, std::uint64_t at, st
     bytes.resize(std::min<std::uint64_t>(most, size - std::min(size, at)));
     bytes.resize(read_file(call.disk, file.file, at, bytes));
   } else if (special == Special::zero || special == Special::full || special == Special::random) {
+    if (most > kLargestFromDevice)
+      call.kernel.hooks().exceeds("more than " + std::to_string(kLargestFromDevice >> 20) +
+                                  " MiB in one read of a device");
     bytes.resize(std::min(most, kLargestFromDevice));
     if (special == Special::random) call.kernel.fill_randomly(call.machine, bytes);
   } else if (at < file.text.size()) {
@@ -58,7 +62,7 @@ std::string bytes_of_file(Call& call, const DiskFile& file, std::uint64_t at, st
 }
 
 void consume(Call& call, Pipe& pipe, std::size_t count) {
-  if (pipe.bytes.size() + PIPE_BUF > Pipe::kSize) {
+  if (pipe.is_full()) {
     ++pipe.news;
     call.kernel.agenda.stir(call.machine.party);
   }
@@ -123,7 +127,8 @@ long read_from(Call& call, int descriptor, const Buffers& to, Offset offset) {
   if (const SignalReader* const reader = file.as<SignalReader>())
     return read_signal(call, file, *reader, to);
   if (Watcher* const watcher = file.as<Watcher>()) return read_events(call, file, *watcher, to);
-  require(to.size() >= sizeof(std::uint64_t) && file.as<Epoll>() == nullptr, EINVAL);
+  require(file.as<Epoll>() == nullptr && file.as<ProcessHandle>() == nullptr, EINVAL);
+  require(to.size() >= sizeof(std::uint64_t), EINVAL);
   std::uint64_t count = 0;
   if (EventCounter* const counter = file.as<EventCounter>()) {
     if (counter->count == UINT64_MAX - 1) call.kernel.agenda.stir(call.machine.party);
@@ -144,7 +149,7 @@ long write_file(Call& call, OpenFile& file, const Buffers& from, Offset offset, 
   const InodeId inode = on_disk.file.inode;
   require(call.disk.at(inode).special != Special::full, ENOSPC);
   if (call.disk.at(inode).special == Special::assertions) {
-    const std::string bytes = from.gather(0, std::min(from.size(), kLargestFromDevice));
+    const std::string bytes = from.gather(0, std::min(from.size(), kLargestToDevice));
     call.kernel.write_assertions(call.machine, call.process, bytes);
     return std::ssize(bytes);
   }
@@ -166,7 +171,7 @@ long write_pipe(Call& call, const OpenFile& file, Pipe& pipe, const Buffers& fro
   std::uint64_t& done = call.thread.wait.progress;
   if (from.size() == 0) return 0;
   if (pipe.readers == 0) return done > 0 ? static_cast<long>(done) : broken_pipe(call);
-  const std::size_t room = Pipe::kSize - std::min(Pipe::kSize, pipe.bytes.size());
+  const std::size_t room = pipe.room();
   if (room >= std::min<std::size_t>(from.size() - done, PIPE_BUF)) {
     const std::string bytes = from.gather(done, std::min(room, from.size() - done));
     pipe.bytes.append(as_bytes(bytes));
@@ -203,7 +208,7 @@ long write_to(Call& call, int descriptor, const Buffers& from, Offset offset, in
     return write_counter(call, file, *counter, from);
   Log* const log = file.as<Log>();
   require(log != nullptr, EINVAL);
-  const std::string bytes = from.gather(0, std::min(from.size(), kLargestFromDevice));
+  const std::string bytes = from.gather(0, std::min(from.size(), kLargestToDevice));
   call.kernel.print(call.machine, call.process, *log, bytes);
   call.is_idle = true;
   return std::ssize(bytes);
@@ -281,7 +286,7 @@ long copy_from_file(Call& call, Side from, Side to, std::size_t size) {
 }
 
 long sys_sendfile(Call& call, int to, int from, Address offset, std::size_t size) {
-  return copy_from_file(call, {from, offset}, {to, 0}, std::min(size, Pipe::kSize));
+  return copy_from_file(call, {from, offset}, {to, 0}, std::min(size, Pipe::kUsualSize));
 }
 
 long sys_copy_file_range(Call& call, int from, Address from_offset, int to, Address to_offset,
@@ -322,8 +327,8 @@ long splice_bytes(Call& call, Side from, Side to, std::size_t size, unsigned fla
   };
   if (source != nullptr && source->bytes.empty()) return source->writers == 0 ? 0 : wait_for(in);
   if (target != nullptr && target->readers == 0) return broken_pipe(call);
-  if (target != nullptr && target->bytes.size() + PIPE_BUF > Pipe::kSize) return wait_for(out);
-  size = std::min(size, Pipe::kSize - (target == nullptr ? 0 : target->bytes.size()));
+  if (target != nullptr && target->is_full()) return wait_for(out);
+  size = std::min(size, target != nullptr ? target->room() : Pipe::kUsualSize);
   if (in.as<DiskFile>() != nullptr) return copy_from_file(call, from, to, size);
   std::string bytes(source == nullptr ? "" : as_text(source->bytes.bytes()).substr(0, size));
   if (source == nullptr) {

@@ -7,6 +7,7 @@
 #include <csignal>
 #include <utility>
 
+#include "sim/program/cpu/copied_code.h"
 #include "sim/program/cpu/low_memory.h"
 #include "sim/program/cpu/memory_use.h"
 #include "sim/run/cannot_run.h"
@@ -128,7 +129,8 @@ Space::Space(const Space& other, RealMemory memory)
       memory_(std::move(memory)),
       regions_(other.regions_),
       call_sites_(other.call_sites_),
-      switch_points_(other.switch_points_) {}
+      switch_points_(other.switch_points_),
+      has_had_switch_points_(other.has_had_switch_points_) {}
 
 Space::~Space() {
   if (!memory_.is_here()) return;
@@ -194,8 +196,9 @@ Stop Space::run(Registers& registers, ClockReadings& clock, std::uint64_t most_b
   if (stop.kind == Stop::Kind::fault && stop.signal == SIGSEGV && stop.code == SEGV_ACCERR &&
       region_at(stop.address) == regions_.end())
     stop.code = SEGV_MAPERR;  // it has hit a page of the simulator's
-  if (stop.kind == Stop::Kind::fault && stop.signal == SIGSEGV && stop.code == SI_KERNEL)
-    take_trap(registers.rip, stop);
+  if (stop.kind == Stop::Kind::fault && stop.signal == SIGSEGV && stop.code == SI_KERNEL &&
+      !take_trap(registers.rip, stop))
+    return run(registers, clock, most_bytes, loops);
   return stop;
 }
 
@@ -225,6 +228,7 @@ void Space::set_switch_point(Address at, char first_byte) {
     unprotect(begin, code);
     renew_version(begin, code);
   }
+  has_had_switch_points_ = true;
   switch_points_[at].first_byte = first_byte;
   toggle_switch_point(at, true);
 }
@@ -246,14 +250,32 @@ void Space::remove_switch_points() {
   }
 }
 
-void Space::take_trap(Address at, Stop& stop) {
+bool Space::take_trap(Address at, Stop& stop) {
   if (toggle_switch_point(at, false)) {
     ++switch_points_[at].stops;
     stop.kind = Stop::Kind::switch_point;
-  } else if (char byte = 0; !switch_points_.empty() && read(at, {&byte, 1}) && byte == kTrap[0] &&
+  } else if (char byte = 0; has_had_switch_points_ && read(at, {&byte, 1}) && byte == kTrap[0] &&
                             region_at(at)->second.traps == nullptr) {
-    throw CannotRun("a program runs a copy of its own code; test it without `preemption`");
+    return !repair_copy(at);
   }
+  return true;
+}
+
+// False: the trap is the program's own.
+bool Space::repair_copy(Address trap) {
+  constexpr std::uint64_t kReach = 2 << 20;  // to either side; V8 copies a little less than that
+  auto& [begin, region] = *std::prev(regions_.upper_bound(trap));
+  const Address from = trap - std::min(trap - begin, kReach);
+  std::string bytes(std::min(region.end, trap + kReach) - from, '\0');
+  const bool is_private = region.shared == 0 && region.path.empty();
+  const std::optional<CopiedCode> copy =
+      is_private && read(from, bytes) ? find_original(regions_, bytes, trap - from) : std::nullopt;
+  if (!copy) throw CannotRun("a program runs a copy of its own code; test it without `preemption`");
+  if (copy->original[trap - from - copy->at] == kTrap[0]) return false;
+  loop_traps_.clear(memory_);
+  memory_.files().write(to_copy(from + copy->at, copy->original.size()), copy->original);
+  renew_version(begin, region);
+  return true;
 }
 
 void Space::forget_switch_points(Address from, Address to) {

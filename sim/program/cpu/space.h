@@ -83,7 +83,7 @@ class Space {
 
   // A switch point is a trap in place of the first byte of an instruction, in pristine code. It
   // stops one thread, and is lifted by that. A fork inherits the points; make no image of them.
-  // Stores to such code do not fault.
+  // Stores to such code do not fault. If the program copies it, run() repairs the copy.
   void set_switch_point(Address at, char first_byte);
   // Sets it again, or lifts it. False: it is so already, or there is none.
   bool toggle_switch_point(Address at, bool is_set);
@@ -105,7 +105,9 @@ class Space {
   void move_to_helper();
   void claim_far(Address at, Address end) const;
   void unprotect(Address at, const Region& code);
-  void take_trap(Address at, Stop& stop);
+  // False: the thread has only met the copy of a switch point, which is gone now.
+  bool take_trap(Address at, Stop& stop);
+  bool repair_copy(Address trap);
   void forget_switch_points(Address from, Address to);
   void patch_call(const Registers& registers);
   void map_really(Address at, const Region& region, int protection);
@@ -134,6 +136,7 @@ class Space {
     std::int64_t stops = 0;
   };
   std::map<Address, SwitchPoint> switch_points_;
+  bool has_had_switch_points_ = false;
   mutable LoopTraps loop_traps_;
   std::uint64_t slices_since_fork_ = 0;
   int traps_ = 0;  // of calls, in a helper

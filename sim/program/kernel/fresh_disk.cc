@@ -2,7 +2,7 @@
 
 #include <sys/stat.h>
 
-#include "sim/program/kernel/network.h"
+#include "sim/program/kernel/open_file.h"
 
 namespace quorate::sim::program {
 
@@ -131,6 +131,7 @@ FileSystem fresh_disk(const std::string& host_name, std::string_view hosts,
   // Ids show, and draws depend on them, so those of later files must not tell the folders' depth.
   const InodeId first_free = disk.end() + kIdsForFolders;
   disk.edit(make_path(disk, kAssertionsFile, S_IFCHR | 0666)).special = Special::assertions;
+  put_file(disk, "/proc/sys/fs/pipe-max-size", std::to_string(Pipe::kLargestSize) + '\n');
   for (const std::string& folder : folders) {
     const std::string top = folder.substr(1, folder.find('/', 1) - 1);
     const Inode::Entries& own = disk.at(FileSystem::kRoot).entries;

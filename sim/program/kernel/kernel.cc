@@ -26,9 +26,14 @@ constexpr unsigned kReadable = POLLIN | POLLRDNORM, kWritable = POLLOUT | POLLWR
 unsigned poll_pipe(const Pipe& pipe, const PipeEnd& end, int access) {
   const bool hangs_up = pipe.writers == 0 && end.lonely_after != pipe.writers_ever;
   const unsigned for_reader = (pipe.bytes.empty() ? 0 : kReadable) | (hangs_up ? POLLHUP : 0);
-  const unsigned for_writer = (pipe.bytes.size() + PIPE_BUF <= Pipe::kSize ? kWritable : 0) |
-                              (pipe.readers == 0 ? POLLERR : 0);
+  const unsigned for_writer = (pipe.is_full() ? 0 : kWritable) | (pipe.readers == 0 ? POLLERR : 0);
   return (access != O_WRONLY ? for_reader : 0) | (access != O_RDONLY ? for_writer : 0);
+}
+
+bool has_ended(const Machine& machine, const ProcessHandle& handle) {
+  const auto found = machine.processes.find(handle.pid);
+  return found == machine.processes.end() ? handle.pid != Process::kInit
+                                          : found->second.status.has_value();
 }
 
 // Tells the main process of its command, if it has failed.
@@ -54,7 +59,7 @@ Limit limit_of(const Process& process, int resource) {
 
 void Kernel::attach(KernelHooks& hooks) {
   hooks_ = &hooks;
-  network.attach(agenda, hooks);
+  network.attach(agenda, hooks, choice);
 }
 
 Machine& Kernel::add_machine(Party party, FileSystem disk) {
@@ -103,7 +108,8 @@ int Kernel::install(Machine& machine, Process& process, OpenFile& file, bool clo
 void Kernel::close(Machine& machine, Process& process, int descriptor) {
   OpenFile& file = machine.files.at(std::exchange(process.descriptors[descriptor], {}).file);
   const bool is_last = --file.descriptors == 0;
-  if (const DiskFile* const on_disk = file.as<DiskFile>()) {
+  if (DiskFile* const on_disk = file.as<DiskFile>()) {
+    if (on_disk->notice.pid == process.pid) on_disk->notice = {};
     const auto is_released = [&](const FileLock& lock) {
       return lock.file == on_disk->file &&
              (lock.owner == static_cast<std::uint64_t>(process.pid) ||
@@ -178,6 +184,8 @@ unsigned Kernel::poll(Machine& machine, const Thread& asking, OpenFile& file) {
   }
   if (const Watcher* const watcher = file.as<Watcher>())
     return watcher->events.empty() ? 0 : kReadable;
+  if (const ProcessHandle* const handle = file.as<ProcessHandle>())
+    return has_ended(machine, *handle) ? kReadable : 0;
   return file.as<Log>() != nullptr ? kWritable : kReadable | kWritable;
 }
 
@@ -188,6 +196,8 @@ std::uint64_t Kernel::news_of(Machine& machine, const Thread& asking, OpenFile& 
   if (const Timer* const timer = file.as<Timer>()) return timer->expires_at.us();
   if (file.as<SignalReader>() != nullptr) return machine.numbers_given;  // each signal takes one
   if (const Watcher* const watcher = file.as<Watcher>()) return watcher->news;
+  if (const ProcessHandle* const handle = file.as<ProcessHandle>())
+    return has_ended(machine, *handle) ? 1 : 0;
   std::uint64_t sum = 0;
   if (const Epoll* const epoll = file.as<Epoll>())
     for (const auto& [key, interest] : epoll->interests)
@@ -363,11 +373,10 @@ void Kernel::tell_parent(Machine& machine, Process& process) {
                 signal_of_child(process.pid, *process.status, process.exit_signal));
 }
 
-// A process that ends well and leaves a descendant has started a daemon.
 void Kernel::end_command(Machine& machine, const Process& process) {
   for (auto& [pid, other] : machine.processes) {
-    if (*process.status != 0 || process.crash.signal != 0 || other.status ||
-        other.command != process.command)
+    if (!settings.follows_daemons || *process.status != 0 || process.crash.signal != 0 ||
+        other.status || other.command != process.command)
       continue;
     other.is_main = true;
     return;

@@ -46,7 +46,7 @@ struct Machine {
   std::map<std::uint64_t, Pipe> pipes;
   std::vector<FileLock> locks;
   std::map<int, FileLock> wanted_locks;  // by thread: the last one that it has waited for
-  bool has_watches = false;              // of inotify, ever
+  bool has_watches = false;              // of inotify or F_NOTIFY, ever
   std::map<InodeId, SharedSegment> segments;
   std::uint64_t numbers_given = 0;
   unsigned first_window = 0, end_of_windows = 0;  // those for its processes
@@ -85,12 +85,14 @@ struct Machine {
   }
 };
 
-// What a system file may say of all its machines.
+// What holds for all machines of a kernel.
 struct MachineSettings {
   std::int64_t epoch_seconds = 1'767'225'600;  // the wall clock at the kernel's time 0
   std::uint64_t memory_bytes = 2 * kGiB;
   std::int64_t most_calls = kMostEvents;  // of all machines together
   std::int64_t most_held_percent = 100;   // of the time, by the drawn holds of one fault
+  // A command that ends well and leaves a descendant has started a daemon, which takes its place.
+  bool follows_daemons = true;
 };
 
 // A counting loop that other processes of that program need not find again. Each new primary of

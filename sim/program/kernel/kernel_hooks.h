@@ -103,6 +103,9 @@ class KernelHooks {
   virtual void misses(const std::string& /*call*/) {}
   // Likewise, a path below /proc or /sys. A process's number is written as "PID".
   virtual void misses_path(const std::string& /*path*/) {}
+  // A program has been denied what Linux would have given, and goes on. `limit` says what it has
+  // asked for, as in "a stack of more than 8 MiB". Limits that end the run are in limits.h.
+  virtual void exceeds(const std::string& /*limit*/) {}
   // A line of the trace. Required only if `is_traced`.
   virtual void note(Party /*machine*/, const std::string& /*text*/, Topic /*topic*/) {}
   // Likewise: a failed sync, or else a power loss, has harmed a file.

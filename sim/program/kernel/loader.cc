@@ -18,7 +18,6 @@ namespace quorate::sim::program {
 namespace {
 
 constexpr int kMostInterpreters = 4;
-constexpr std::size_t kMostArgumentBytes = 2 << 20;
 
 struct Elf {
   FileRef file;

@@ -10,6 +10,9 @@
 
 namespace quorate::sim::program {
 
+// Of the words and variables of a command, with their pointers: a quarter of the stack.
+inline constexpr std::size_t kMostArgumentBytes = Window::kStackSize / 4;
+
 struct Command {
   std::string path;  // of an x86-64 ELF file, or of a script that begins with #!
   std::vector<std::string> words;

@@ -20,10 +20,11 @@ namespace {
 using State = Socket::State;
 
 constexpr int kDefaultBuffer = 64 << 10;     // of each direction; Linux doubles what it is given
-constexpr int kDefaultUdpBuffer = 212'992;   // net.core.rmem_default
+constexpr int kDefaultUdpBuffer = 212'992;   // net.core.rmem_default, and wmem_default
 constexpr std::size_t kMostDatagrams = 256;  // that wait in a Unix socket
 constexpr Duration kDialTimeout = milliseconds(127'000);  // tcp_syn_retries = 6
 constexpr int kSendTimeoutMs = 924'600;                   // tcp_retries2 = 15
+constexpr int kFirstPort = 32768, kPorts = 28232;         // ip_local_port_range
 
 bool is_loopback(Ip ip) { return static_cast<std::uint32_t>(ip) >> 24 == 127; }
 
@@ -35,6 +36,10 @@ bool overlap(const Endpoint& a, const Endpoint& b) {
   if (!a.path.empty()) return a.inode != 0 ? a.inode == b.inode : a.path == b.path;
   return a.port == b.port && meet(a.versions, b.versions) &&
          (a.ip == b.ip || a.ip == Ip::any || b.ip == Ip::any);
+}
+
+std::uint64_t number_for(const Endpoint& endpoint) {
+  return std::uint64_t{static_cast<std::uint32_t>(endpoint.ip)} << 16 | endpoint.port;
 }
 
 Duration keepalive_option(const Socket& socket, int name) {
@@ -86,9 +91,26 @@ std::size_t Socket::buffer_size(int name) const {
   return 2 * std::clamp<std::size_t>(option(SOL_SOCKET, name, kDefaultBuffer), kLeast, kMost);
 }
 
-void Network::attach(Agenda& agenda, KernelHooks& hooks) {
+std::size_t Socket::largest_record() const {
+  constexpr std::size_t kOverhead = 32;
+  const bool is_set = options.contains({SOL_SOCKET, SO_SNDBUF});
+  return (is_set ? buffer_size(SO_SNDBUF) : kDefaultUdpBuffer) - kOverhead;
+}
+
+bool Socket::has_byte_out_of_band() const {
+  return urgent && option(SOL_SOCKET, SO_OOBINLINE) == 0;
+}
+
+void Network::attach(Agenda& agenda, KernelHooks& hooks, const Choice& choice) {
   agenda_ = &agenda;
   hooks_ = &hooks;
+  choice_ = &choice;
+}
+
+// Nothing that is drawn is kept, so a copy that gets another seed follows that seed from then on.
+std::uint64_t Network::draw(Drawn what, std::uint64_t nth) const {
+  constexpr std::uint64_t kNoMachine = std::uint64_t{1} << 32;  // beyond each whom_of()
+  return choice_->draw(Purpose::program_dice, kNoMachine + static_cast<std::uint64_t>(what), nth);
 }
 
 void Network::tell(Socket& socket) {
@@ -132,12 +154,12 @@ Socket& Network::open(Party machine, bool is_unix, bool is_stream) {
 
 Socket* Network::bound_to(Party machine, bool is_stream, const Endpoint& endpoint,
                           const Endpoint& from) {
-  const auto rank = [&from](const Socket& socket) {
-    const std::uint64_t source =
-        std::uint64_t{static_cast<std::uint32_t>(from.ip)} << 16 | from.port;
+  const std::uint64_t source =
+      is_drawn ? draw(Drawn::shared_port, number_for(from)) : number_for(from) << 16;
+  const auto rank = [source](const Socket& socket) {
     const bool shares = socket.option(SOL_SOCKET, SO_REUSEPORT) != 0;
     return std::tuple(socket.state == State::open, socket.local.ip != Ip::any,
-                      shares ? mix(source << 16 ^ socket.number) : socket.number);
+                      shares ? mix(source ^ socket.number) : socket.number);
   };
   Socket* found = nullptr;
   for (auto& [number, socket] : sockets_) {
@@ -163,7 +185,24 @@ bool Network::is_taken(const Endpoint& place, const Socket& socket) const {
   });
 }
 
-void Network::bind(Socket& socket, Endpoint to) {
+// Linux gives UDP any port, and TCP's bind() any odd one. Its connect() takes even ones: each
+// destination has a start of its own, from which they rise in steps of 2 to 16.
+std::uint16_t Network::first_port_to_try(const Socket& socket, const Endpoint* destination) {
+  constexpr std::uint64_t kSteps = 8;
+  std::uint64_t offset = ports_given_++;
+  if (is_drawn && socket.is_stream && destination != nullptr) {
+    std::uint64_t& steps = port_steps_[number_for(*destination)];
+    steps += 1 + draw(Drawn::port_step, offset) % kSteps;
+    offset = 2 * (draw(Drawn::first_port, number_for(*destination)) % kPorts + steps);
+  } else if (is_drawn) {
+    offset = draw(Drawn::port, offset) | (socket.is_stream ? 1 : 0);
+  }
+  return static_cast<std::uint16_t>(kFirstPort + offset % kPorts);
+}
+
+void Network::bind(Socket& socket, Endpoint to) { bind(socket, std::move(to), nullptr); }
+
+void Network::bind(Socket& socket, Endpoint to, const Endpoint* destination) {
   require(!socket.local.is_set(), EINVAL);
   if (socket.is_ipv6 && socket.option(IPPROTO_IPV6, IPV6_V6ONLY) != 0) {
     require(to.versions != IpVersions::four, EINVAL);
@@ -173,11 +212,15 @@ void Network::bind(Socket& socket, Endpoint to) {
   require(to.ip == Ip::any || (is_loopback(to.ip) && (owner == 0 || owner == socket.machine)),
           EADDRNOTAVAIL);
   if (to.is_set()) require(!is_taken(to, socket), EADDRINUSE);
-  for (int tries = 0; !to.is_set() && !socket.is_unix; ++tries) {
-    constexpr int kFirstPort = 32768, kPorts = 28232;
-    require(tries < kPorts, EADDRINUSE);
-    to.port = static_cast<std::uint16_t>(kFirstPort + ports_given_++ % kPorts);
-    if (is_taken(to, socket)) to.port = 0;
+  if (!to.is_set() && !socket.is_unix) {
+    to.port = first_port_to_try(socket, destination);
+    for (int tries = 1; is_taken(to, socket); ++tries, ++ports_given_) {
+      // Linux uses one port for connections to different destinations.
+      if (tries == kPorts && socket.is_stream && destination != nullptr)
+        hooks_->exceeds("more than " + reports::grouped(kPorts) + " connections at once");
+      require(tries < kPorts, EADDRINUSE);
+      to.port = static_cast<std::uint16_t>(kFirstPort + (to.port + 1 - kFirstPort) % kPorts);
+    }
   }
   if (shares_localhost) owners_[{socket.is_stream, to.port, to.ip}] = socket.machine;
   socket.local = std::move(to);
@@ -196,7 +239,7 @@ Party Network::route(const Socket& socket, const Endpoint& to) const {
 // Gives the socket the address from which it reaches `to`.
 void Network::bind_for(Socket& socket, const Endpoint& to) {
   if (socket.is_unix) return;
-  if (socket.local.port == 0) bind(socket, socket.local);
+  if (socket.local.port == 0) bind(socket, socket.local, &to);
   require(meet(socket.local.versions, to.versions), ENETUNREACH);
   socket.local.versions = to.versions;
   if (socket.local.ip == Ip::any)
@@ -311,6 +354,7 @@ void Network::close(Socket& socket) {
       transmit(socket, Kind::end);
   }
   socket.in.clear();
+  socket.urgent.reset();
   for (const Socket::Parcel& parcel : std::exchange(socket.parcels, {}))
     unreceived_.insert(unreceived_.end(), parcel.files.begin(), parcel.files.end());
   for (const Datagram& datagram : std::exchange(socket.datagrams, {}))
@@ -345,7 +389,10 @@ std::size_t Network::room(const Socket& socket) const {
   const auto peer = sockets_.find(socket.peer);
   if (peer == sockets_.end()) return kDefaultBuffer;
   if (!socket.is_stream) return peer->second.datagrams.size() < kMostDatagrams ? kDefaultBuffer : 0;
-  const std::size_t all = socket.buffer_size(SO_SNDBUF) + peer->second.buffer_size(SO_RCVBUF);
+  std::size_t all = socket.buffer_size(SO_SNDBUF) + peer->second.buffer_size(SO_RCVBUF);
+  // On Linux it is no round number, so the last piece of a long write rarely fills it exactly.
+  constexpr std::size_t kSlackOneIn = 8;
+  if (is_drawn && !socket.is_unix) all += draw(Drawn::room, socket.number) % (all / kSlackOneIn);
   return all - std::min(all, socket.sent_bytes + peer->second.in.size());
 }
 
@@ -353,7 +400,9 @@ unsigned Network::poll(const Socket& socket) const {
   if (socket.state == State::listening) return socket.backlog.empty() ? 0 : POLLIN | POLLRDNORM;
   unsigned events = socket.error != 0 ? POLLERR : 0;
   if (socket.state == State::connecting) return events;
-  if (!socket.in.empty() || !socket.datagrams.empty()) events |= POLLIN | POLLRDNORM;
+  if (socket.in.size() > (socket.skips_first_byte() ? 1 : 0) || !socket.datagrams.empty())
+    events |= POLLIN | POLLRDNORM;
+  if (socket.urgent && !socket.urgent->is_read) events |= POLLPRI;
   if (socket.is_read_shut) events |= POLLIN | POLLRDNORM | POLLRDHUP;
   if (socket.is_write_shut || room(socket) > 0) events |= POLLOUT | POLLWRNORM;
   if ((socket.is_read_shut && socket.is_write_shut) ||
@@ -362,7 +411,8 @@ unsigned Network::poll(const Socket& socket) const {
   return events;
 }
 
-void Network::send(Socket& socket, std::string bytes, std::vector<FileNumber> files) {
+void Network::send(Socket& socket, std::string bytes, std::vector<FileNumber> files,
+                   bool is_urgent) {
   if (socket.keeps_records || !files.empty()) {
     Socket& peer = sockets_.at(socket.peer);
     peer.parcels.push_back({peer.in.size(), bytes.size(), std::move(files)});
@@ -378,14 +428,14 @@ void Network::send(Socket& socket, std::string bytes, std::vector<FileNumber> fi
           : hooks_->split(socket.machine, socket.remote_machine, bytes.size());
   if (ahead > 0) transmit(socket, Kind::data, bytes.substr(0, ahead));
   bytes.erase(0, ahead);
-  transmit(socket, Kind::data, std::move(bytes));
+  transmit(socket, Kind::data, std::move(bytes), is_urgent);
   if (ahead > 0) socket.sent.back().is_rest = true;
 }
 
 bool Network::send_datagram(Socket& socket, const Endpoint& to, std::string bytes,
                             std::vector<FileNumber> files) {
   constexpr std::size_t kLargestUdp = 65507;
-  require(bytes.size() <= (socket.is_unix ? 2 * kDefaultBuffer : kLargestUdp), EMSGSIZE);
+  require(bytes.size() <= (socket.is_unix ? socket.largest_record() : kLargestUdp), EMSGSIZE);
   if (socket.is_unix) {
     const auto peer = sockets_.find(socket.peer);
     Socket* const there = to.is_set()              ? bound_to(socket.machine, false, to)
@@ -458,6 +508,8 @@ void Network::consume(Socket& socket, std::size_t count) {
   const bool was_full = room(writer) == 0;
   if (hooks_->is_traced) note_part(socket, writer, count);
   socket.in.consume(count);
+  if (socket.urgent && socket.urgent->offset < count) socket.urgent.reset();
+  if (socket.urgent) socket.urgent->offset -= count;
   std::erase_if(socket.parcels, [count](const auto& parcel) { return parcel.offset < count; });
   for (Socket::Parcel& parcel : socket.parcels) parcel.offset -= count;
   if (was_full) tell(writer);
@@ -465,8 +517,9 @@ void Network::consume(Socket& socket, std::size_t count) {
 
 // ---- segments
 
-void Network::transmit(Socket& from, Kind kind, std::string bytes) {
+void Network::transmit(Socket& from, Kind kind, std::string bytes, bool is_urgent) {
   Socket::Segment segment{kind, agenda_->now, std::move(bytes)};
+  segment.is_urgent = is_urgent;
   const bool is_local = from.machine == from.remote_machine;
   if (!is_local) {
     segment.arrives_at = agenda_->now + hooks_->delay(from.machine, from.remote_machine);
@@ -553,19 +606,28 @@ void Network::receive(Socket& from, const Socket::Segment& segment) {
       options_changed(to);
       transmit(to, Kind::confirm);
       break;
-    case Kind::data: to.in.append(as_bytes(segment.bytes)); break;
+    case Kind::data: receive_data(to, segment); break;
     case Kind::end: to.is_read_shut = true; break;
     case Kind::reset:
       // What its own buffer has no room for has never left the other machine.
       if (const std::size_t most = to.buffer_size(SO_RCVBUF); to.in.size() > most && !to.is_unix) {
         const Buffer all = std::exchange(to.in, {});
         to.in.append(all.bytes().first(most));
+        if (to.urgent && to.urgent->offset >= most) to.urgent.reset();
       }
       return break_off(to, to.state == State::connecting ? ECONNREFUSED
                            : to.is_read_shut             ? EPIPE
                                                          : ECONNRESET);
   }
   tell(to);
+}
+
+// An earlier urgent byte becomes an ordinary one, unless the reader has just got to it.
+void Network::receive_data(Socket& to, const Socket::Segment& segment) {
+  const bool is_urgent = segment.is_urgent && !segment.bytes.empty();
+  if (is_urgent && to.skips_first_byte()) consume(to, 1);
+  to.in.append(as_bytes(segment.bytes));
+  if (is_urgent) to.urgent = Socket::UrgentByte{to.in.size() - 1};
 }
 
 // A socket is made even to refuse, as the reset has to travel.

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 #include <tuple>
 #include <utility>
@@ -15,6 +16,7 @@
 #include "sim/program/kernel/agenda.h"
 #include "sim/program/kernel/kernel_hooks.h"
 #include "sim/program/system/addresses.h"
+#include "sim/world/choice.h"
 
 namespace quorate::sim::program {
 
@@ -39,7 +41,14 @@ struct Socket {
     Time arrives_at;
     std::string bytes = {};
     std::uint64_t ticket = 0;
-    bool is_rest = false;  // of a message that the network has split
+    bool is_rest = false;    // of a message that the network has split
+    bool is_urgent = false;  // its last byte is
+  };
+
+  // The last byte that was sent with MSG_OOB, until the reader has gone past it.
+  struct UrgentByte {
+    std::size_t offset = 0;  // in `in`
+    bool is_read = false;    // with MSG_OOB
   };
 
   // Bytes of `in` that one call has sent on a Unix socket, as a record or with files.
@@ -63,6 +72,7 @@ struct Socket {
   std::map<std::pair<int, int>, std::string> options;  // by level and name, as they were set
 
   Buffer in;
+  std::optional<UrgentByte> urgent;
   std::vector<Parcel> parcels;
   std::vector<Datagram> datagrams;
   std::size_t charged = 0;  // UDP: the bytes of SO_RCVBUF that those take
@@ -93,14 +103,21 @@ struct Socket {
   int option(int level, int name, int otherwise = 0) const;
   int tcp_option(int name) const;           // with Linux's default
   std::size_t buffer_size(int name) const;  // SO_SNDBUF or SO_RCVBUF
+  std::size_t largest_record() const;       // or datagram, of a Unix socket
+  // Whether `in` has an urgent byte that ordinary reads leave out.
+  bool has_byte_out_of_band() const;
+  bool skips_first_byte() const { return has_byte_out_of_band() && urgent->offset == 0; }
 };
 
 class Network {
  public:
   // Required before anything else, and again for a copy.
-  void attach(Agenda& agenda, KernelHooks& hooks);
+  void attach(Agenda& agenda, KernelHooks& hooks, const Choice& choice);
   // All machines have one 127.0.0.1: a port there belongs to the machine that has bound it.
   bool shares_localhost = false;
+  // The seed draws ports, who gets a connection to a shared port, and the exact room of TCP's
+  // buffers. Otherwise all runs have the same.
+  bool is_drawn = false;
   std::uint32_t nodes = 0;
   Roles roles;  // the system's, which name the nodes
 
@@ -124,7 +141,8 @@ class Network {
   void tell(Socket& socket);  // that it has news
   std::size_t room(const Socket& socket) const;
   // Requires an open stream that has room for it.
-  void send(Socket& socket, std::string bytes, std::vector<FileNumber> files = {});
+  void send(Socket& socket, std::string bytes, std::vector<FileNumber> files = {},
+            bool is_urgent = false);
   // False: a Unix receiver has no room.
   bool send_datagram(Socket& socket, const Endpoint& to, std::string bytes,
                      std::vector<FileNumber> files);
@@ -144,6 +162,8 @@ class Network {
  private:
   using Kind = Socket::Segment::Kind;
 
+  enum class Drawn : std::uint8_t { port, first_port, port_step, shared_port, room };
+
   struct Flying {
     SocketNumber sender = 0;
     Party from = 0, to = 0;
@@ -152,11 +172,15 @@ class Network {
     std::uint64_t ticket = 0;
   };
 
+  std::uint64_t draw(Drawn what, std::uint64_t nth) const;
   Party route(const Socket& socket, const Endpoint& to) const;
   // Of those that share a port, `from` chooses one.
   Socket* bound_to(Party machine, bool is_stream, const Endpoint& endpoint,
                    const Endpoint& from = {});
   bool is_taken(const Endpoint& place, const Socket& socket) const;  // by another socket
+  // `destination`: that of the connect() which needs the port; null for any other call.
+  void bind(Socket& socket, Endpoint to, const Endpoint* destination);
+  std::uint16_t first_port_to_try(const Socket& socket, const Endpoint* destination);
   void bind_for(Socket& socket, const Endpoint& to);
   bool is_unpowered(Party machine) const {
     return machine <= kMaxNodes && (unpowered_ >> machine & 1) != 0;
@@ -164,10 +188,11 @@ class Network {
   void note(const Socket& socket, const char* what, bool is_reset = false) const;
   void note_part(Socket& reader, const Socket& writer, std::size_t count) const;
 
-  void transmit(Socket& from, Kind kind, std::string bytes = {});
+  void transmit(Socket& from, Kind kind, std::string bytes = {}, bool is_urgent = false);
   void deliver_due(Socket& from);
   bool hold(Socket& from);
   void receive(Socket& from, const Socket::Segment& segment);
+  void receive_data(Socket& to, const Socket::Segment& segment);
   void receive_dial(Socket& from);
   void admit(Socket& made);
   void await_answer(Socket& socket);
@@ -179,6 +204,7 @@ class Network {
 
   Agenda* agenda_ = nullptr;
   KernelHooks* hooks_ = nullptr;
+  const Choice* choice_ = nullptr;
   std::map<SocketNumber, Socket> sockets_;
   std::vector<std::uint32_t> changes_;
   std::map<std::uint64_t, Flying> flying_;
@@ -186,7 +212,8 @@ class Network {
   std::vector<FileNumber> unreceived_;
   std::uint64_t made_ = 0;
   std::uint32_t ports_given_ = 0;
-  std::uint32_t unpowered_ = 0;  // a bit for each node
+  std::map<std::uint64_t, std::uint64_t> port_steps_;  // their sum so far, by destination
+  std::uint32_t unpowered_ = 0;                        // a bit for each node
 };
 
 }  // namespace quorate::sim::program

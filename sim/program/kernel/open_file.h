@@ -1,6 +1,8 @@
 // What a descriptor can name. Descriptors that were duplicated or inherited share one OpenFile.
 #pragma once
 
+#include <algorithm>
+#include <climits>
 #include <map>
 #include <memory>
 #include <optional>
@@ -13,12 +15,20 @@
 
 namespace quorate::sim::program {
 
+// What F_NOTIFY has asked to be told about a directory.
+struct DirectoryNotice {
+  int pid = 0;                    // that gets the signal
+  std::uint32_t events = 0;       // DN_...
+  std::uint32_t last_cookie = 0;  // of a rename that has taken a name from it
+};
+
 // A regular file, a directory or a device.
 struct DiskFile {
   FileRef file;
   std::uint64_t position = 0;
   std::string text = {};  // of a special file in /proc, as it was when it was opened
   std::shared_ptr<const Listing> listing = {};  // of a directory, likewise
+  DirectoryNotice notice = {};
 };
 
 // The standard output and error of a node.
@@ -27,13 +37,18 @@ struct Log {
 };
 
 struct Pipe {
-  static constexpr std::size_t kSize = 64 << 10;
+  static constexpr std::size_t kUsualSize = 64 << 10;
+  static constexpr std::size_t kLargestSize = 1 << 20;             // fs.pipe-max-size
   static constexpr std::uint64_t kNamed = std::uint64_t{1} << 63;  // + its inode: its number
 
   Buffer bytes;
   int readers = 0, writers = 0;
   std::uint64_t readers_ever = 0, writers_ever = 0;  // of a named one
   std::uint64_t news = 0;
+  std::size_t size = kUsualSize;
+
+  std::size_t room() const { return size - std::min(size, bytes.size()); }
+  bool is_full() const { return room() < PIPE_BUF; }
 };
 struct PipeEnd {
   std::uint64_t pipe = 0;
@@ -71,6 +86,11 @@ struct SignalReader {
   std::uint64_t signals = 0;
 };
 
+// A pidfd. No pid is used twice while a descriptor is open.
+struct ProcessHandle {
+  int pid = 0;
+};
+
 struct Epoll {
   struct Interest {
     std::uint32_t events = 0;
@@ -102,7 +122,7 @@ struct Watcher {
 
 struct OpenFile {
   using What = std::variant<DiskFile, Log, PipeEnd, SocketEnd, EventCounter, Timer, SignalReader,
-                            Epoll, Watcher>;
+                            Epoll, Watcher, ProcessHandle>;
 
   What what;
   int flags = 0;  // as F_GETFL gives them

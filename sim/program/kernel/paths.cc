@@ -54,6 +54,8 @@ void tell_if_missing(const FileSystem& disk, const Viewpoint& from, const Found&
                      std::string_view rest) {
   if (from.hooks == nullptr || found.directory.inode == 0) return;
   const Inode& directory = disk.at(found.directory.inode);
+  if (found.name == "ptmx" && disk.path_of(found.directory.inode) == "/dev")
+    from.hooks->misses("terminals");
   if (directory.special == Special::none || is_numbered(directory, found.name)) return;
   std::string path = disk.path_of(found.directory.inode) + '/' + found.name + std::string(rest);
   if (path.starts_with("/proc/0/")) path.replace(path.find('0'), 1, "PID");
@@ -166,6 +168,7 @@ std::string target_of(const FileSystem& disk, FileRef link, const Viewpoint& fro
     return end->pipe >= Pipe::kNamed ? disk.path_of(static_cast<InodeId>(end->pipe))
                                      : "pipe:[" + std::to_string(end->pipe) + ']';
   if (std::holds_alternative<Log>(opened.what)) return "/dev/pts/0";
+  if (std::holds_alternative<ProcessHandle>(opened.what)) return "anon_inode:[pidfd]";
   return (std::holds_alternative<SocketEnd>(opened.what) ? "socket:[" : "anon_inode:[") +
          std::to_string(opened.number) + ']';
 }

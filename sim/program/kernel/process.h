@@ -117,6 +117,8 @@ struct Descriptor {
 struct SignalTimer : Timer {
   Signal signal;   // number 0: it sends none
   int thread = 0;  // 0: any
+  // Of a timer of processor time, whose `expires_at` is only its next sample. 0: it is not set.
+  Duration left = {};
 };
 
 struct AioContext {
@@ -138,7 +140,8 @@ struct Limit {
 
 struct Process {
   static constexpr int kInit = 1;
-  static constexpr int kRealTimer = -1;  // the id of that of setitimer()
+  // The ids of the timers of setitimer() count down from here. The others are of processor time.
+  static constexpr int kRealTimer = -1;
 
   int pid = 0;
   int parent = kInit;
@@ -179,6 +182,7 @@ struct Process {
   std::array<SignalAction, kSignals + 1> actions{};
   std::vector<Signal> pending;
   std::map<int, SignalTimer> timers;
+  bool has_resting_timers = false;  // of processor time; they go on after its next call
   std::map<Address, AioContext> aio;
 };
 

@@ -1,10 +1,12 @@
 #include "sim/program/kernel/signals.h"
 
+#include <sys/resource.h>
 #include <sys/wait.h>
 
 #include <algorithm>
 #include <cstring>
 
+#include "reports/words.h"
 #include "sim/program/kernel/fresh_disk.h"
 #include "sim/program/kernel/unwinder.h"
 
@@ -90,6 +92,15 @@ void crash(Kernel& kernel, Machine& machine, const Thread& thread, int signal) {
   kernel.end_process(machine, process, signal);
 }
 
+// Whether Linux would have let the first thread's stack grow to that address.
+bool is_room_for_stack(const Process& process, const Thread& thread, Address at) {
+  constexpr std::uint64_t kBelowPointer = 64 << 10;  // that a function touches before it moves rsp
+  const Address lowest = process.space->window().stack(), top = lowest + Window::kStackSize;
+  return thread.id == process.pid && at < lowest && lowest - at < kGiB &&
+         at + kBelowPointer >= thread.registers.rsp &&
+         top - at <= limit_of(process, RLIMIT_STACK).soft;
+}
+
 // `signal`: one that stops it, or SIGCONT.
 void stop_or_continue(Kernel& kernel, Machine& machine, Process& process, int signal) {
   constexpr int kContinued = 0xffff;
@@ -131,13 +142,19 @@ void send_signal(Kernel& kernel, Machine& machine, Process& process, const Signa
   std::vector<Signal>& pending = thread != nullptr ? thread->pending : process.pending;
   const auto count =
       static_cast<std::size_t>(std::ranges::count(pending, signal.number, &Signal::number));
-  if (count < (signal.number < kFirstQueued ? 1 : kMostQueued)) pending.push_back(signal);
+  if (count < (signal.number < kFirstQueued ? 1 : kMostQueued))
+    pending.push_back(signal);
+  else if (signal.number >= kFirstQueued)
+    kernel.hooks().exceeds("more than " + reports::grouped(kMostQueued) + " queued signals");
   ++machine.numbers_given;
   if (taker != nullptr && taker->state == Thread::State::waits) taker->state = Thread::State::calls;
 }
 
 void send_fault(Kernel& kernel, Machine& machine, Thread& thread, const Signal& signal) {
   Process& process = machine.processes.at(thread.pid);
+  if (signal.number == SIGSEGV && is_room_for_stack(process, thread, signal.value))
+    kernel.hooks().exceeds("a stack of more than " + std::to_string(Window::kStackSize >> 20) +
+                           " MiB");
   if ((thread.blocked & only(signal.number)) != 0 ||
       process.actions[signal.number].handler <= kIgnored)
     return crash(kernel, machine, thread, signal.number);

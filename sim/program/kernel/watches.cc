@@ -1,8 +1,11 @@
 #include "sim/program/kernel/watches.h"
 
+#include <fcntl.h>
 #include <sys/stat.h>
 
 #include <array>
+
+#include "sim/program/kernel/signals.h"
 
 namespace quorate::sim::program {
 
@@ -22,12 +25,31 @@ void queue_event(Watcher& watcher, int number, std::uint32_t mask, std::string_v
   ++watcher.news;
 }
 
+void give_notice(Kernel& kernel, Machine& machine, DirectoryNotice& notice, std::uint32_t mask,
+                 std::uint32_t cookie) {
+  constexpr std::pair<std::uint32_t, std::uint32_t> kEvents[] = {
+      {IN_ACCESS, DN_ACCESS},
+      {IN_MODIFY, DN_MODIFY},
+      {IN_ATTRIB, DN_ATTRIB},
+      {IN_CREATE | IN_MOVED_TO, DN_CREATE},
+      {IN_DELETE | IN_MOVED_FROM, DN_DELETE}};
+  std::uint32_t events = 0;
+  for (const auto& [of_inotify, event] : kEvents) events |= (mask & of_inotify) != 0 ? event : 0;
+  if (cookie != 0 && std::exchange(notice.last_cookie, cookie) == cookie) events |= DN_RENAME;
+  const auto process = machine.processes.find(notice.pid);
+  if ((events & notice.events) == 0 || process == machine.processes.end()) return;
+  if ((notice.events & DN_MULTISHOT) == 0) notice = {};
+  send_signal(kernel, machine, process->second, {SIGIO, SI_KERNEL});
+}
+
 }  // namespace
 
 void notify(Kernel& kernel, Machine& machine, InodeId watched, std::uint32_t mask,
             std::string_view name, std::uint32_t cookie) {
   if (!machine.has_watches) return;
   for (auto& [file_number, file] : machine.files) {
+    if (file.is_on(watched))
+      give_notice(kernel, machine, file.as<DiskFile>()->notice, mask, cookie);
     Watcher* const watcher = file.as<Watcher>();
     if (watcher == nullptr) continue;
     const std::uint64_t news = watcher->news;

@@ -1,4 +1,4 @@
-// The events of inotify. Masks are its IN_ constants.
+// The events of inotify and of F_NOTIFY. Masks are inotify's IN_ constants.
 #pragma once
 
 #include <sys/inotify.h>

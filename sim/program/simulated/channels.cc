@@ -66,7 +66,7 @@ class PipeChannel final : public Channel {
       machine().bytes_printed += count;
       check_output_and_files(machine());
     }
-    if (!is_answer || output().bytes.size() + PIPE_BUF > Pipe::kSize) tell_of(output());
+    if (!is_answer || output().is_full()) tell_of(output());
     output().bytes.consume(count);
   }
   State state() const override { return output().writers > 0 ? State::open : State::closed; }

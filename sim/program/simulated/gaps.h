@@ -1,6 +1,7 @@
 // What the programs have asked for, and the simulator has only in part or not at all.
 #pragma once
 
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -15,8 +16,19 @@ struct Gaps {
   std::set<std::string> missing_calls;
   std::set<std::string> missing_paths;  // of /proc and /sys, as the programs have spelled them
 
+  std::set<std::string> exceeded_limits;  // see KernelHooks::exceeds()
+  // Whether caveat() and add_to() present a probe, as for io_uring, as a possible cause of failure.
+  // A server may give up without it, but a test rarely does.
+  bool blames_probes = true;
+
   // See Machines::caveat().
   std::string caveat() const;
+  // The sorted names of the calls, features and paths that the programs have asked for in vain,
+  // without those that runtimes probe for and then do without.
+  std::vector<std::string> lacking() const;
+  // "a program has asked for ..., which is beyond the simulator's limits". A failure of such a run
+  // may be the simulator's, so it has no verdict; a pass stands.
+  std::optional<std::string> limit_met() const;
   // The limited calls and missing paths, each as "what: how it differs".
   std::vector<std::string> limits() const;
   void add_to(reports::Observations& all) const;
@@ -30,6 +42,7 @@ class GapCollector : public KernelHooks {
   void meets_limit(long call) override { gaps_.limited_calls.insert(call); }
   void misses(const std::string& call) override { gaps_.missing_calls.insert(call); }
   void misses_path(const std::string& path) override;
+  void exceeds(const std::string& limit) override { gaps_.exceeded_limits.insert(limit); }
 
  protected:
   Gaps gaps_;

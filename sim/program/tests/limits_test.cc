@@ -1,4 +1,6 @@
 // Nodes that use something up without end.
+#include <csignal>
+
 #include "sim/program/tests/programs_fixture.h"
 
 TEST_CASE("limits: the run ends without a verdict, and the node and its limit are named") {
@@ -78,4 +80,28 @@ TEST_CASE("limits: the warm-up and the run each have max_calls, which the messag
   CHECK(programs.says("in the warm-up, which is their limit (max_calls); the last is of node on"));
   CHECK(sweep(R"("max_calls": 3000, "warm_up_ms": 10)") == 0);
   CHECK(sweep(R"("max_calls": 5000)") == 0);
+}
+
+TEST_CASE("limits: a command that fails after it was denied what Linux gives has no verdict") {
+  Programs programs;
+  for (const auto& [body, limit] :
+       {std::pair{"setrlimit(3, (long[]){1 << 26, -1}); for (int n = 0; n < 4000; ++n) "
+                  "memset(__builtin_alloca(4096), 1, 4096);",
+                  "a stack of more than 8 MiB"},
+        {"return mmap(0, 1L << 45, PROT_NONE, MAP_PRIVATE | MAP_ANON, -1, 0) == MAP_FAILED;",
+         "more than 15 TiB of addresses"},
+        {"return mmap(0x7100L << 32, 1, 0, MAP_PRIVATE | MAP_ANON | MAP_FIXED, -1, 0) == -1;",
+         "a mapping at the simulator's own addresses"},
+        {"sighold(40); for (int n = 0; n < 5000; ++n) raise(40); return 1;",
+         "more than 4,096 queued signals"}}) {
+    const std::string takes = body;
+    INFO(takes);
+    programs.compile_main(takes);
+    CHECK(programs.run("$Q run -- ./node") == 4);
+    CHECK(programs.says(std::string(limit) + ", which is beyond the simulator's limits"));
+  }
+  programs.compile_main("mmap(0, 1L << 45, PROT_NONE, MAP_PRIVATE | MAP_ANON, -1, 0);");
+  CHECK(programs.run("$Q run -- ./node") == 0);
+  programs.compile_main("for (;;) memset(__builtin_alloca(4096), 1, 4096);");
+  CHECK(programs.run("$Q run -- ./node") == 128 + SIGSEGV);
 }

@@ -1,4 +1,8 @@
 // `quorate run`.
+#include <algorithm>
+#include <set>
+#include <sstream>
+
 #include "sim/program/tests/programs_fixture.h"
 
 TEST_CASE("run: input, output, errors and the exit code are the command's own") {
@@ -54,7 +58,7 @@ TEST_CASE("run: the seed decides, and a signal, a missing call and a hang are na
       "if (argc > 1) pause(); if (fork() == 0) pause(); syscall(101, 0);"
       "access(\"/proc/vmstat\", 0), abort();");
   CHECK(programs.run("$Q run -- ./node") == 134);
-  CHECK(programs.says("the simulator lacks: ptrace, /proc/vmstat"));
+  CHECK(programs.says("the simulator lacks: /proc/vmstat, ptrace"));
   CHECK(programs.says("ended by signal 6"));
   CHECK(programs.run("$Q run -- ./node waits") == 4);
   CHECK(programs.says("nothing will wake them"));
@@ -83,4 +87,70 @@ TEST_CASE("run: what is read-only can't be changed") {
   programs.run(R"($Q run -- sh -c 'cd /data; mkdir d; echo 1 >d/f; chmod a-w d d/f
     echo 2 >d/f || test -w d/f || rm -f d/f || mkdir d/e || cat d/f')");
   CHECK(programs.out == "1\n");
+}
+
+TEST_CASE("run: only the command's own status counts, not that of a child that it leaves") {
+  Programs programs;
+  programs.write("leaves.sh", "sleep 1000 & trap 'kill $!' EXIT; sleep 1");
+  CHECK(programs.run("for n in $(seq 8); do $Q run --seed $n -- sh leaves.sh || exit; done") == 0);
+  CHECK(programs.run("$Q test --jobs 1 --seeds 10 -- sh leaves.sh") == 0);
+}
+
+TEST_CASE("run: the limit of open files is the caller's") {
+  Programs programs;
+  programs.run("ulimit -Sn 300; ulimit -Hn 900; $Q run -- sh -c 'ulimit -Sn; ulimit -Hn'");
+  CHECK(programs.out == "300\n900\n");
+}
+
+TEST_CASE("run: the seed draws ports as Linux does, who gets a shared one, and a buffer's room") {
+  Programs programs;
+  programs.compile_main(R"(
+    struct sockaddr_in place = {AF_INET, 0, {htonl(INADDR_LOOPBACK)}}, from[3];
+    int listeners[2], client, accepted = 0;
+    for (int n = 0; n < 2; ++n) {
+      listeners[n] = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0);
+      setsockopt(listeners[n], SOL_SOCKET, SO_REUSEPORT, &(int){1}, sizeof(int));
+      bind(listeners[n], &place, sizeof place), listen(listeners[n], 8);
+      getsockname(listeners[n], &place, &(socklen_t){sizeof place});
+    }
+    for (int n = 0; n < 3; ++n) {
+      connect(client = socket(AF_INET, SOCK_STREAM, 0), &place, sizeof place);
+      getsockname(client, &from[n], &(socklen_t){sizeof place});
+    }
+    while (accept(listeners[0], 0, 0) >= 0) ++accepted;
+    static char bytes[1 << 20];
+    printf("%d %d %d %d %ld\n", ntohs(place.sin_port), ntohs(from[0].sin_port),
+           ntohs(from[1].sin_port), accepted, send(client, bytes, sizeof bytes, MSG_DONTWAIT));)");
+  constexpr std::size_t kSeeds = 40;
+  programs.run("for n in $(seq 40); do $Q run --seed $n -- ./node; done");
+  std::istringstream lines(programs.out);
+  std::set<int> bound_ports, first_ports, steps, shares, rooms;
+  for (int bound = 0, first = 0, second = 0, share = 0, room = 0;
+       lines >> bound >> first >> second >> share >> room;) {
+    CHECK((bound % 2 == 1 && bound >= 32768 && bound <= 60999));
+    CHECK((first % 2 == 0 && first >= 32768 && first <= 60999));
+    bound_ports.insert(bound);
+    first_ports.insert(first);
+    steps.insert(second - first);
+    shares.insert(share);
+    rooms.insert(room);
+  }
+  CHECK(std::min({bound_ports.size(), first_ports.size(), rooms.size()}) > kSeeds - 3);
+  CHECK(steps == std::set{2, 4, 6, 8, 10, 12, 14, 16});
+  CHECK(shares == std::set{0, 1, 2, 3});
+}
+
+TEST_CASE("run: what the simulator lacks is named, but not what runtimes only probe for") {
+  Programs programs;
+  programs.compile_main(R"(
+    syscall(425, 8, 0), access("/sys/fs/cgroup/cpu.max", R_OK), listxattr(".", 0, 0L);
+    if (argc > 1) posix_openpt(O_RDWR), setxattr(".", "user.a", "", 0L, 0);
+    if (argc > 1) setrlimit(1, (long[]){99, 99});
+    return 1;)");
+  CHECK(programs.run("$Q run -- ./node") == 1);
+  CHECK(programs.err.empty());
+  CHECK(programs.run("$Q run -- ./node needs") == 1);
+  CHECK(programs.says("the simulator lacks: RLIMIT_FSIZE, setxattr, terminals\n"));
+  CHECK(programs.run("$Q test --jobs 1 --seeds 1 -- ./node") == 1);
+  CHECK(programs.out.find("io_uring_setup") == std::string::npos);
 }

@@ -17,7 +17,7 @@ struct TwoMachines : KernelHooks {
   using State = Socket::State;
 
   TwoMachines() {
-    network.attach(agenda, *this);
+    network.attach(agenda, *this, choice);
     network.nodes = 2;
     listener = &listen();
   }
@@ -72,6 +72,7 @@ struct TwoMachines : KernelHooks {
 
   const Endpoint place{address_of(2), 80};
   Agenda agenda;
+  Choice choice;
   Network network;
   std::array<Time, 3> silent_until{};
   Socket* listener = nullptr;

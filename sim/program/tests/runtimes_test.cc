@@ -338,3 +338,34 @@ TEST_CASE("runtimes: Go collects garbage on two processors, in the same way each
   programs.write_scenario("");
   check_same_runs(programs, is_thorough() ? "s.json --seeds 4" : "s.json --seeds 2");
 }
+
+TEST_CASE("runtimes: a copy of a program's code runs under preemption") {
+  Programs programs;
+  programs.write("node.c", R"(
+    #define TEN(step) step step step step step step step step step step
+    __attribute__((section("copied"))) void add(volatile long* to) { TEN(TEN(*to += __COUNTER__;)) }
+    extern char __start_copied[], __stop_copied[];
+    void* rest(void* none) { return usleep(100000), none; }
+    int main(void) {
+      long own = 0, of_copy = 0;
+      pthread_create(&(pthread_t){0}, 0, rest, 0), usleep(2000);
+      char* const copy = mmap(0, 8192, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANON, -1, 0);
+      for (long n = 0; n < __stop_copied - __start_copied; ++n) copy[n] = __start_copied[n];
+      mprotect(copy, 8192, PROT_READ | PROT_EXEC);
+      add(&own), ((void (*)(long*))copy)(&of_copy);
+      return puts(memchr(copy + 20, 0xf4, 999) ? "broken" : own == of_copy ? "same" : "other"), 0;
+    })");
+  programs.compile("node", "node.c", std::string("-include string.h") + kHeaders);
+  programs.write("s.json", R"({"about": "A test.", "faults": [
+      {"at_ms": 0, "fault": "preemption", "node": "node-1", "for_ms": 500, "by_us": 100}]})");
+  const std::string replay = "$Q replay s.json --nodes 1 --client resp://{address}:1 --trace";
+  programs.run("for n in 1 2 3 4; do " + replay + " --seed $n -- ./node | grep -m1 -o 'node| .*'" +
+               "; done");
+  CHECK(programs.out == "node| same\nnode| same\nnode| same\nnode| same\n");
+}
+
+TEST_CASE("runtimes: Node's tests have a verdict, although V8 copies its code" * Needs{"node"}) {
+  Programs programs;
+  programs.write("sum.test.js", "require('node:test')('adds', () => {});");
+  CHECK(programs.run("$Q test --jobs 1 --whole --seeds 8 -- node sum.test.js") == 0);
+}
