@@ -27,6 +27,15 @@ void map_ascending(const JsonMapping& json, std::vector<std::uint64_t>& numbers,
       "the numbers are not in ascending order");
 }
 
+void map_needed_hold(const JsonMapping& json, NeededHold& hold) {
+  json["thread"].text(hold.thread);
+  json["for_us"].integer(hold.for_us);
+  if (json.has("place", !hold.place.empty())) json["place"].text(hold.place);
+  if (json.has("function", !hold.function.empty())) json["function"].text(hold.function);
+  if (json.has("moment", !hold.moment.empty())) json["moment"].text(hold.moment);
+  json["meanwhile"].texts(hold.meanwhile);
+}
+
 void map_violation(const JsonMapping& json, Violation& violation) {
   json["check"].text(violation.check);
   json["clause"].text(violation.clause);
@@ -44,10 +53,14 @@ void map_violation(const JsonMapping& json, Violation& violation) {
   if (json.has("cycle", !violation.cycle.empty())) map_cycle(json["cycle"], violation.cycle);
   if (json.has("holds", !violation.holds.empty())) map_clues(json["holds"], violation.holds);
   if (json.has("waits", !violation.waits.empty())) map_clues(json["waits"], violation.waits);
-  if (json.has("needed_speed", !violation.needed_speed.empty())) {
+  if (json.has("needed_holds", !violation.needed_holds.empty()))
+    json["needed_holds"].list(violation.needed_holds, map_needed_hold);
+  if (json.has("margin_us", violation.margin_us != 0))
+    json["margin_us"].integer(violation.margin_us);
+  if (json.has("needed_speed", !violation.needed_speed.empty()))
     json["needed_speed"].text(violation.needed_speed);
+  if (json.has("tolerated", violation.margin_us != 0 || !violation.needed_speed.empty()))
     json["tolerated"].flag(violation.is_tolerated);
-  }
   if (json.has("followed", !violation.followed.empty())) json["followed"].text(violation.followed);
   if (json.has("trail", !violation.trail.empty())) map_clues(json["trail"], violation.trail);
 }

@@ -15,6 +15,7 @@
 #include "reports/clue.h"
 #include "reports/confirmation.h"
 #include "reports/cycle.h"
+#include "reports/needed_hold.h"
 #include "reports/observation.h"
 #include "reports/promise_evidence.h"
 #include "reports/why_result.h"
@@ -44,6 +45,8 @@ struct Violation {
   std::vector<Clue> holds = {};                    // of threads, without which the run passes
   std::string needed_speed = {};  // "a very slow machine": that alone causes it, without any hold
   bool is_tolerated = false;      // such a failure does not fail this sweep
+  std::vector<NeededHold> needed_holds = {};  // of a test: `holds`, in the terms of its author
+  std::int64_t margin_us = 0;  // the least length of a long hold that causes it; 0: it needs none
 };
 
 // The check of `quorate test`. Such a failure belongs to one scenario, which is its test.

@@ -88,7 +88,7 @@ struct Failure {
   QuickestRun quickest = {};
   std::string shrunk = {};  // the quickest run as the text of a minimal scenario; may be empty
   bool is_rare = false;     // hardly any run near that one shows it; known once it is shrunk
-  std::uint64_t extreme_runs = 0;  // on a very fast or very slow machine
+  std::uint64_t extreme_runs = 0;  // with a speed or a hold that tests need not stand
   std::string message = {};        // its sentence in the shrunk run, or else in the quickest
 };
 

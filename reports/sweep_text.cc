@@ -269,7 +269,7 @@ class SweepText {
         (is_tolerated(failure) ? tolerated : failed) += failed_test_text(failure, sweep_);
     return (tolerated.empty()
                 ? ""
-                : "\nDependent on speed, and counted as known (--any-speed makes them fail):\n") +
+                : "\nDependent on speed, and counted as known (see --hold and --any-speed):\n") +
            tolerated + (failed.empty() ? "" : "\nFailed tests:\n") + failed;
   }
 

@@ -74,6 +74,14 @@ std::string virtual_time(std::int64_t us) {
          std::string(3 - thousandths.size(), '0') + thousandths + " ms";
 }
 
+std::string rough_time(std::int64_t us) {
+  if (us >= 10'000) return grouped(static_cast<std::uint64_t>(us + 500) / 1000) + " ms";
+  std::string text = fixed(static_cast<double>(us) / 1000, us >= 1000 ? 1 : us >= 100 ? 2 : 3);
+  text.erase(text.find_last_not_of('0') + 1);
+  if (text.ends_with('.')) text.pop_back();
+  return text + " ms";
+}
+
 std::string wall_time(double seconds) {
   if (!std::isfinite(seconds) || seconds < 0) return "-";
   if (seconds < 9.995) return digits_of(seconds, 2) + " s";

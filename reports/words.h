@@ -36,6 +36,9 @@ std::string hex_offset(std::uint64_t number);
 // Virtual microseconds as "1,234.567 ms", the unit in which scenarios are written.
 std::string virtual_time(std::int64_t us);
 
+// Likewise, as exact as a person wants: "0.15 ms", "1.5 ms", "12 ms".
+std::string rough_time(std::int64_t us);
+
 // Seconds of this machine, as exact as a person wants: "0.04 s", "12.3 s", "2 min 5 s",
 // "1 h 3 min". "-" for what is negative, not finite or beyond all sense.
 std::string wall_time(double seconds);

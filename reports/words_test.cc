@@ -58,6 +58,14 @@ TEST_CASE("reports: virtual time, milliseconds with every microsecond") {
   CHECK(virtual_time(std::numeric_limits<std::int64_t>::min()) == "-9,223,372,036,854,775.808 ms");
 }
 
+TEST_CASE("reports: a rough time has two digits, or whole milliseconds") {
+  CHECK(rough_time(7) == "0.007 ms");
+  CHECK(rough_time(100) == "0.1 ms");
+  CHECK(rough_time(4000) == "4 ms");
+  CHECK(rough_time(9990) == "10 ms");
+  CHECK(rough_time(1'234'567) == "1,235 ms");
+}
+
 TEST_CASE("reports: time of this machine, as exact as a person wants") {
   CHECK(wall_time(0) == "0.00 s");
   CHECK(wall_time(0.042) == "0.04 s");

@@ -37,7 +37,7 @@ struct Violated {
   std::string anomaly = {};       // "write skew", or the cause of a crash; sweeps group by it
   std::string missed_value = {};  // of the write that a read should have found
   bool is_passed_over = false;    // a known assertion, after which the run has passed all checks
-  bool is_at_extreme_speed = false;  // its machine was very fast or very slow
+  bool is_at_extreme_speed = false;  // it had a speed or a hold that tests need not stand
   std::vector<FurtherFailure> also = {};  // the run is known only if each of these is, too
   bool is_loss = false;                   // `missed_value` is gone, and not only missed by one read
   std::string cause_of_loss = {};         // "not synced"; sweeps group by it, too. Empty: not known

@@ -30,13 +30,20 @@ using sim::program::TestKind;
 
 struct TestArguments {
   TestKind kind;
-  std::string time_limit, files;
+  std::string time_limit, hold, files;
   std::string test, variables, folder;  // of `run`
 };
 
 template <class Value>
 Value& value_of(Command& command, const std::string& option) {
   return *std::get<Value*>(command.option(option).target);
+}
+
+Duration parse_hold(const std::string& text) {
+  const Duration hold = milliseconds(parse_duration_us(text, "--hold") / 1000);
+  if (hold < sim::program::kLongestShortHold || hold > milliseconds(10'000))
+    throw BadInput("--hold: " + reports::printable(text) + " is not between 4ms and 10s");
+  return hold;
 }
 
 TestKind& load_tests(Command& command) {
@@ -52,6 +59,7 @@ TestKind& load_tests(Command& command) {
   if (!given.time_limit.empty())
     given.kind.options.time_limit =
         microseconds(parse_duration_us(given.time_limit, "--time-limit"));
+  if (!given.hold.empty()) given.kind.options.demands.hold = parse_hold(given.hold);
   given.kind.load(words);
   return given.kind;
 }
@@ -162,6 +170,9 @@ void add_test_options(Command& command) {
   command.add("--time-limit DURATION", &to.time_limit,
               "fail a test that takes more virtual time than this (default: give the run up after "
               "1h, as undecided)");
+  command.add("--hold DURATION", &to.hold,
+              "fail a test that fails if one thread is held for up to this long; a failure that "
+              "needs a longer hold is only listed (default: 4ms)");
   command.add("--files FOLDER", &to.files, "copy the files that a test has written to this folder");
 }
 
@@ -205,7 +216,7 @@ void add_test(Program& program) {
        {"--seeds", "--for", "--first-seed", "--jobs", "--commit", "--failures", "--shard",
         "--results", "--details", "--json", "--junit", "--sarif"})
     command.options.push_back(sweep.option(name));
-  command.add("--any-speed", &kind.options.needs_any_speed,
+  command.add("--any-speed", &kind.options.demands.any_speed,
               "also count failures that need a very fast or very slow machine");
   add_test_options(command);
   command.options.emplace_back(program.command("run").option("--memory-mib")).target =

@@ -1,6 +1,6 @@
 # sim/explain: the story, the picture and the page of a run.
 explain_sources = files(
-  'crash_stack.cc', 'needed_holds.cc', 'picture.cc', 'replay.cc', 'run_page.cc',
+  'crash_stack.cc', 'hold_words.cc', 'needed_holds.cc', 'picture.cc', 'replay.cc', 'run_page.cc',
   'source_frames.cc', 'storyteller.cc')
 
 tests += {'sim/explain': ['harness', [

@@ -2,6 +2,7 @@
 
 #include "reports/words.h"
 #include "sim/explain/crash_stack.h"
+#include "sim/explain/hold_words.h"
 #include "sim/explain/source_frames.h"
 #include "sim/json/wording.h"
 #include "sim/run/runs.h"
@@ -28,10 +29,10 @@ reports::Clue clue_of(const FailureDetails::Held& held, const Hold& listed) {
   return clue;
 }
 
-}  // namespace
+using OnNeeded = std::function<void(const FailureDetails::Held&, const Hold& listed)>;
 
-std::vector<reports::Clue> needed_holds(const NodeKind& kind, const Scenario& scenario,
-                                        std::uint64_t seed) {
+std::vector<reports::Clue> find_needed_holds(const NodeKind& kind, const Scenario& scenario,
+                                             std::uint64_t seed, const OnNeeded& on_needed) {
   if (std::ranges::none_of(scenario.faults, [](auto& fault) { return fault.holds.has_value(); }))
     return {};
   const Scenario whole = pinned(kind, scenario, seed);  // whose faults are numbered as in the plan
@@ -41,21 +42,38 @@ std::vector<reports::Clue> needed_holds(const NodeKind& kind, const Scenario& sc
   options.on_event = [&times](const RunEvent& event) { times.push_back(event.at); };
   options.lists_holds = true;
   const RunResult run = run_one(kind, whole, whole.seed, options);
+  if (!run.violated) return {};
   const std::size_t tried = std::min(run.failure_details.holds.size(), FailureDetails::kMostHolds);
   std::vector<reports::Clue> clues;
   for (const FailureDetails::Held& held : std::span(run.failure_details.holds).last(tried)) {
     Scenario without = whole;
     std::vector<Hold>& list = without.faults.at(held.fault).holds.value();
-    reports::Clue clue = clue_of(held, list.at(held.nth));
-    if (clue.event > 0) clue.at_us = times.at(clue.event).us();
+    const Hold listed = list.at(held.nth);
     list.erase(list.begin() + held.nth);
     const RunResult other = run_one(kind, without, whole.seed, {.checks_repeats = false});
-    if (!other.violated && !other.is_given_up()) clues.push_back(std::move(clue));
+    if (other.violated || other.is_given_up()) continue;
+    reports::Clue& clue = clues.emplace_back(clue_of(held, listed));
+    if (clue.event > 0) clue.at_us = times.at(clue.event).us();
+    on_needed(held, listed);
   }
   if (!clues.empty() && run.holds.size() > tried)
     clues.push_back({"The run has " + reports::counted(run.holds.size() - tried, "more hold") +
                      ", which may only decide its timing."});
   return clues;
+}
+
+}  // namespace
+
+std::vector<reports::Clue> needed_holds(const NodeKind& kind, const Scenario& scenario,
+                                        std::uint64_t seed) {
+  return find_needed_holds(kind, scenario, seed, [](const auto&, const auto&) {});
+}
+
+void add_needed_holds(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed,
+                      reports::Violation& to) {
+  to.holds = find_needed_holds(kind, scenario, seed, [&to](const auto& held, const auto& listed) {
+    to.needed_holds.push_back(in_users_words(held, listed));
+  });
 }
 
 }  // namespace quorate::sim

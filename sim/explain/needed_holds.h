@@ -1,7 +1,7 @@
 // The holds of threads that a failure needs, for its report.
 #pragma once
 
-#include "reports/clue.h"
+#include "reports/result.h"
 #include "sim/run/node_kind.h"
 
 namespace quorate::sim {
@@ -11,5 +11,9 @@ namespace quorate::sim {
 // if the scenario lists no holds.
 std::vector<reports::Clue> needed_holds(const NodeKind& kind, const Scenario& scenario,
                                         std::uint64_t seed);
+
+// Sets Violation::holds to those, and Violation::needed_holds.
+void add_needed_holds(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed,
+                      reports::Violation& to);
 
 }  // namespace quorate::sim

@@ -134,6 +134,20 @@ bool is_users_code(const SourceFrame& frame, const Calls& all) {
          (has_symbol(frame) && !begins_with_any(name, {"_", "<", "core::", "alloc::", "test::"}));
 }
 
+Calls all_calls_of(std::span<const CodeAddress> stack) {
+  Calls all;
+  for (const Calls& calls : source_frames_of(stack))
+    all.insert(all.end(), calls.begin(), calls.end());
+  return all;
+}
+
+Calls users_calls_among(const Calls& all) {
+  Calls own;
+  std::ranges::copy_if(all, std::back_inserter(own),
+                       [&](const SourceFrame& frame) { return is_users_code(frame, all); });
+  return own;
+}
+
 }  // namespace
 
 std::string SourceFrame::place() const {
@@ -164,13 +178,17 @@ bool is_in_rust_library(const SourceFrame& frame) {
                                         "library/alloc/src/", "library/test/src/"}));
 }
 
+std::vector<SourceFrame> users_frames_of(std::span<const CodeAddress> innermost_first) {
+  Calls own = users_calls_among(all_calls_of(innermost_first));
+  const auto lacks_line = [](const SourceFrame& frame) { return frame.line == 0; };
+  if (!std::ranges::all_of(own, lacks_line)) std::erase_if(own, lacks_line);
+  for (SourceFrame& frame : own) frame.function = bare_function(frame);
+  return own;
+}
+
 std::optional<OwnFrame> own_frame_of(std::span<const CodeAddress> innermost_first) {
-  Calls all;
-  for (const Calls& calls : source_frames_of(innermost_first))
-    all.insert(all.end(), calls.begin(), calls.end());
-  Calls chosen;
-  std::ranges::copy_if(all, std::back_inserter(chosen),
-                       [&](const SourceFrame& frame) { return is_users_code(frame, all); });
+  const Calls all = all_calls_of(innermost_first);
+  Calls chosen = users_calls_among(all);
   const bool is_users = !chosen.empty();
   if (!is_users) {
     chosen = all;

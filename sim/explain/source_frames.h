@@ -29,6 +29,10 @@ std::vector<std::vector<SourceFrame>> source_frames_of(std::span<const CodeAddre
 // Whether it is in the standard library of Rust, or in libtest.
 bool is_in_rust_library(const SourceFrame& frame);
 
+// Those calls that are in the user's own code, the innermost first, and without their parameters.
+// If any has a line, all have.
+std::vector<SourceFrame> users_frames_of(std::span<const CodeAddress> innermost_first);
+
 struct OwnFrame : SourceFrame {
   bool is_users = true;  // false: the stack has no frame of the user's, and this stands in for one
 };

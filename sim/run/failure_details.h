@@ -22,6 +22,20 @@ struct FailureDetails {
     Stack stack = {};
   };
 
+  // A thread that is held, or that runs while another one is.
+  struct SeenThread {
+    std::string process;
+    std::string name;  // empty: it has none
+    int id = 0;
+    bool is_main = false;  // of its process
+    bool is_of_runtime = false;
+    bool has_ended = false;
+    // At its calls, in order. One that has not begun has the stack of its creator.
+    std::vector<Stack> stacks = {};
+    Duration slept = {};  // its longest sleep or timeout that has run out
+    Stack stack_of_sleep = {};
+  };
+
   // One of the last kMostHolds that a fault lists.
   struct Held {
     reports::Clue clue;  // "postgres [107] held for 3.000 ms after kill()"
@@ -30,6 +44,9 @@ struct FailureDetails {
     std::uint32_t machine = 0;
     Time until;  // by that machine's kernel
     std::map<std::string, std::vector<std::string>> calls_of_others = {};  // by thread
+    SeenThread thread = {};
+    bool was_woken = false;  // in the call after which it is held
+    std::vector<SeenThread> others = {};
   };
   static constexpr std::size_t kMostHolds = 3;
 

@@ -32,8 +32,13 @@ void members(Packing& each, After& of) { each(of.node, of.did, of.lsn, of.from_m
 void members(Packing& each, Opening& of) { each(of.at, of.after); }
 void members(Packing& each, CodeAddress& of) { each(of.file, of.address, of.function, of.place); }
 void members(Packing& each, FailureDetails::Wait& of) { each(of.clue, of.stack); }
+void members(Packing& each, FailureDetails::SeenThread& of) {
+  each(of.process, of.name, of.id, of.is_main, of.is_of_runtime, of.has_ended, of.stacks, of.slept,
+       of.stack_of_sleep);
+}
 void members(Packing& each, FailureDetails::Held& of) {
-  each(of.clue, of.stack, of.fault, of.nth, of.machine, of.until, of.calls_of_others);
+  each(of.clue, of.stack, of.fault, of.nth, of.machine, of.until, of.calls_of_others, of.thread,
+       of.was_woken, of.others);
 }
 void members(Packing& each, Hold& of) {
   each(of.wait_us, of.thread, of.call, of.code, of.for_us, of.count, of.is_whole);

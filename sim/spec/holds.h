@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 
 namespace quorate::sim {
 
@@ -10,6 +11,9 @@ inline constexpr std::int64_t kMostHolds = 10'000;  // of one fault
 
 // Over how many calls or instructions the drawn holds are spread.
 enum class Sites { many, few, one };
+
+// In place of a call: a new thread or process is held before its first instruction.
+inline constexpr std::string_view kThreadStart = "start";
 
 // It has either a call or code.
 struct Hold {

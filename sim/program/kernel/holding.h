@@ -4,12 +4,18 @@
 #include <quorate/units.h>
 
 #include <map>
+#include <optional>
 #include <set>
 
 #include "sim/program/cpu/registers.h"
+#include "sim/program/kernel/long_hold_aim.h"
+#include "sim/program/output/stack.h"
 #include "sim/spec/holds.h"
 
 namespace quorate::sim::program {
+
+// Go aligns stacks to this, so only the rest of a stack pointer tells the depth of the stack.
+inline constexpr std::uint64_t kStackAlignment = 2048;
 
 struct Holding {
   struct Listed {
@@ -26,6 +32,7 @@ struct Holding {
   std::int64_t made = 0;
   bool is_drawn = true;
   std::multimap<Time, Listed> listed;  // that are still to happen, by their earliest time
+  std::map<int, Stack> creators;       // for a report: by new thread, where it was started
 
   // The rest is for drawn holds.
   Sites sites = Sites::many;
@@ -34,6 +41,13 @@ struct Holding {
   Duration covered;                // by at least one hold, or no longer saved for one
   std::uint64_t aim = UINT64_MAX;  // the rank of the call or instruction that it aims at
   Time aim_seen_at;
+  std::optional<LongHoldAim> long_hold;  // it makes only that one, whatever its sites
+};
+
+// Likewise of a machine on which computing takes time, for simulated/computing.h.
+struct Computing {
+  std::uint64_t salt = 0;  // of the sample of instructions
+  Time paid_at;            // when its budget will be full again
 };
 
 }  // namespace quorate::sim::program

@@ -67,7 +67,8 @@ struct Machine {
   bool has_priorities = false;         // likewise
   Duration call_time = microseconds(1);
   Holding stall, preemption;
-  Time held_until;  // the end of its last hold of a thread
+  std::optional<Computing> computing;  // nothing: it takes no time
+  Time held_until;                     // the end of its last hold of a thread
   std::uint64_t draws = 0;
   std::uint64_t switches_drawn = 0;
 

@@ -85,6 +85,7 @@ struct Thread {
   State state = State::runs;
   bool has_slept = false;     // its last call was a nanosleep()
   std::uint8_t priority = 0;  // 0: it has none
+  bool has_begun = false;     // it has been chosen to run
   int id = 0;
   int pid = 0;
   Time held_until;  // by the fault `stall` or `preemption`

@@ -1,13 +1,14 @@
 #include "sim/program/simulated/holds.h"
 
-#include <sys/mman.h>
-
 #include "reports/words.h"
 #include "sim/explain/crash_stack.h"
 #include "sim/json/wording.h"
 #include "sim/program/calls/table.h"
 #include "sim/program/kernel/code_sites.h"
 #include "sim/program/kernel/unwinder.h"
+#include "sim/program/simulated/meanwhile.h"
+#include "sim/program/simulated/runtimes.h"
+#include "sim/program/simulated/switch_points.h"
 #include "sim/run/cannot_run.h"
 
 namespace quorate::sim::program {
@@ -41,8 +42,6 @@ constexpr std::int64_t kHoldsProcessOneIn = 4;  // the other holds stop only one
 // A stall at `few` sites or at `one` skips some of its chances, so that the same call is also made
 // without a hold.
 constexpr std::int64_t kSkipsAimedHoldOneIn = 8;
-// Go aligns stacks to this, so only the rest of a stack pointer tells the depth of the stack.
-constexpr std::uint64_t kStackAlignment = 2048;
 // An aim that is not met for this many of the longest holds is given up.
 constexpr std::int64_t kAimLastsHolds = 32;
 
@@ -71,7 +70,13 @@ constexpr Density kSparse{
 constexpr Density kAtOneSite{
     .one_in = 4, .most_points = 512, .free_stops = 3, .rest_percent = 100, .held_percent = 50};
 
-constexpr Density density_of(Sites sites) {
+// Only a point's first stops weigh much in the choice of a long hold, which has no budget.
+constexpr Density kForLongHold{
+    .one_in = 1, .most_points = 8192, .free_stops = 3, .rest_percent = 25, .held_percent = 0};
+
+Density density_of(const Holding& holding) {
+  if (holding.long_hold) return kForLongHold;
+  const Sites sites = holding.sites;
   return sites == Sites::many ? kDense : sites == Sites::one ? kAtOneSite : kSparse;
 }
 
@@ -98,27 +103,16 @@ bool wakes_another(const Thread& thread, long call, long result) {
 }
 
 void require_call(const std::string& name) {
+  if (name == kThreadStart) return;
   for (long call = 0; call < kCallNumbers; ++call)
     if (name_of_call(call) == name) return;
   throw FaultySystem("the scenario holds a thread after " + reading::in_quotes(name) +
                      ", which is no system call; `--trace --calls` shows their names");
 }
 
-bool can_have_points(const Region& region) {
-  return region.traps != nullptr && region.is_pristine && (region.protection & PROT_EXEC) != 0;
-}
-
-// `code` is the region at `at`, and the site is one of its file. Returns 0 if it is in another.
-Address set_point(Space& space, Address at, const Region& code, CodeSite site) {
-  const Address point = at + (site.offset - code.offset);
-  if (!is_within(point, 1, at, code.end)) return 0;
-  space.set_switch_point(point, site.first_byte);
-  return point;
-}
-
 }  // namespace
 
-void begin_holds(Kernel& kernel, Machine& machine, const PlannedFault& fault) {
+Holding& begin_holds(Kernel& kernel, Machine& machine, const PlannedFault& fault) {
   const bool preempts = fault.kind == FaultKind::preemption;
   Holding& holding = (preempts ? machine.preemption : machine.stall) = {};
   holding.began_at = kernel.now();
@@ -129,7 +123,8 @@ void begin_holds(Kernel& kernel, Machine& machine, const PlannedFault& fault) {
   holding.salt = kernel.choice.draw(Purpose::program_holds, 0, preempts ? 1 : 0);
   holding.draws = holding.salt ^ mix(kernel.now().us());
   holding.is_drawn = fault.holds == nullptr;
-  if (holding.is_drawn) return;
+  if (preempts) machine.computing.reset();  // it would use the same switch points
+  if (holding.is_drawn) return holding;
   std::set<std::string> calls;
   for (std::uint32_t nth = 0; const Hold& hold : *fault.holds) {
     if (!preempts && calls.insert(hold.call).second) require_call(hold.call);
@@ -137,6 +132,7 @@ void begin_holds(Kernel& kernel, Machine& machine, const PlannedFault& fault) {
     holding.listed.insert({kernel.now() + microseconds(hold.wait_us), {hold, nth++, is_named}});
     ++kernel.missed_holds;
   }
+  return holding;
 }
 
 // ---- choices
@@ -187,9 +183,37 @@ std::optional<Hold> Holder::take_listed(const std::function<bool(Holding::Listed
 
 // ---- after calls
 
-std::optional<Hold> Holder::after_call(long call, long result, bool was_woken) {
+std::optional<Hold> Holder::at_start() {
   if (!holding_.is_drawn)
+    return take_listed([](const auto& one) { return one.hold.call == kThreadStart; });
+  if (!holding_.long_hold || !long_hold_point().at_start()) return {};
+  return Hold{.call = std::string(kThreadStart), .for_us = long_hold_us()};
+}
+
+// A thread that has not begun has no stack, so its report shows that of its creator.
+void Holder::note_creator(int child) {
+  for (const auto& [from, one] : holding_.listed)
+    if (one.is_named && one.hold.call == kThreadStart &&
+        (one.hold.thread == 0 || one.hold.thread == child))
+      holding_.creators[child] = {stack_without_interpreter(process_, thread_)};
+}
+
+std::optional<Hold> Holder::after_call(const FinishedCall& finished) {
+  finished_ = finished;
+  const long call = finished.number;
+  if (!holding_.is_drawn) {
+    if (kernel_.hooks().is_traced && (call == SYS_clone || call == SYS_clone3 || call == SYS_fork))
+      note_creator(static_cast<int>(finished.result));
     return take_listed([call](const auto& one) { return one.hold.call == name_of_call(call); });
+  }
+  if (!holding_.long_hold)
+    return draw_stall(call, finished.result, finished.waited > Duration() && !thread_.has_slept);
+  if (!long_hold_point().after(finished)) return {};
+  return Hold{.call = name_of_call(call), .for_us = long_hold_us()};
+}
+
+// `was_woken`: the call has waited, and was no sleep.
+std::optional<Hold> Holder::draw_stall(long call, long result, bool was_woken) {
   if (result < 0) return {};
   const std::int64_t longest_us = holding_.longest.us();
   if (holding_.sites == Sites::many) {
@@ -218,15 +242,15 @@ std::optional<Hold> Holder::after_call(long call, long result, bool was_woken) {
 
 // Atomic instructions are few, so they get a sample of their own.
 void Holder::set_sample(Address at, const Region& code) {
-  const Density density = density_of(holding_.sites);
+  const Density density = density_of(holding_);
+  // The run that weighs the points for a long hold must have had as many.
+  const std::int64_t thinning = holding_.long_hold ? 0 : setting(kSampleShare, kSampleLevels);
   for (const bool only_atomic : {true, false}) {
     if (!only_atomic && is_in_runtime({code.path})) return;
     const auto sites = code_sites_in(*InstalledFile::at(code.path), only_atomic);
-    const std::size_t one_in = std::max(density.one_in << setting(kSampleShare, kSampleLevels),
-                                        sites.size() / density.most_points);
-    const auto gap = [&](std::size_t nth) { return setting(mix(nth), 2 * one_in - 1); };
-    for (std::size_t nth = gap(sites.size()); nth < sites.size(); nth += 1 + gap(nth))
-      set_point(*process_.space, at, code, sites[nth]);
+    const std::size_t one_in =
+        std::max(density.one_in << thinning, sites.size() / density.most_points);
+    set_sample_of_points(*process_.space, at, code, sites, one_in, holding_.salt);
   }
 }
 
@@ -265,14 +289,25 @@ void Holder::update_points() {
     process_.resting_points.clear();
     process_.preempted_by.reset();
   }
-  if (!is_active() || (holding_.is_drawn && machine_.threads.size() == 1 && !process_.preempted_by))
-    return;
+  // A short hold of the only thread changes nothing.
+  const bool is_in_vain = holding_.is_drawn && !holding_.long_hold && machine_.threads.size() == 1;
+  if (!is_active() || (is_in_vain && !process_.preempted_by)) return;
   const bool has_new_code = std::exchange(space.has_new_code, false) || !process_.preempted_by;
   process_.preempted_by = holding_.fault;
   holding_.is_drawn ? set_drawn_points(has_new_code) : set_listed_points(has_new_code);
   // A thread that has been held must get past its point.
   if (space.toggle_switch_point(thread_.registers.rip, false) && holding_.is_drawn)
     process_.resting_points.emplace(now_, thread_.registers.rip);
+}
+
+// After its first stops a point rests for ever longer, so their number grows only with the
+// logarithm of the time.
+void Holder::let_rest(Address point, bool is_wanted) {
+  const Density density = density_of(holding_);
+  std::int64_t rest_us = 0;
+  if (process_.space->stops_at(point) >= density.free_stops && !is_wanted)
+    rest_us = draw(kFirstRestUs + (now_ - holding_.began_at).us() * density.rest_percent / 100);
+  process_.resting_points.emplace(now_ + microseconds(rest_us), point);
 }
 
 std::optional<Hold> Holder::at_switch_point() {
@@ -282,20 +317,20 @@ std::optional<Hold> Holder::at_switch_point() {
     return take_listed([&](auto& one) { return one.points[process_.memory].contains(at); });
   const auto& [begin, code] = *process_.space->region_at(at);
   const std::uint64_t offset = code.offset + (at - begin);
+  if (holding_.long_hold) {
+    let_rest(at, /*is_wanted=*/false);
+    if (!long_hold_point().at_instruction()) return {};
+    return Hold{.code = name_of_site(code.path, offset), .for_us = long_hold_us()};
+  }
   const bool is_aimed = holding_.sites == Sites::one;
-  const Density density = density_of(holding_.sites);
   std::int64_t us = holding_.longest.us();
   if (!is_aimed)
     us >>= setting(kHoldScale, kScaleLevels) +
            (setting(kHasEvenHolds, 2) == 0 ? 0 : draw(kUnevenLevels));
   us = about(std::max<std::int64_t>(us, 1));
-  const bool may_hold = (!is_aimed || is_aim(offset)) && can_afford(us, density.held_percent);
-  // After its first stops a point rests for ever longer, so their number grows only with the
-  // logarithm of the time.
-  std::int64_t rest_us = 0;
-  if (process_.space->stops_at(at) >= density.free_stops && !(is_aimed && may_hold))
-    rest_us = draw(kFirstRestUs + (now_ - holding_.began_at).us() * density.rest_percent / 100);
-  process_.resting_points.emplace(now_ + microseconds(rest_us), at);
+  const bool may_hold =
+      (!is_aimed || is_aim(offset)) && can_afford(us, density_of(holding_).held_percent);
+  let_rest(at, is_aimed && may_hold);
   if (!may_hold || draw(1 << setting(kHoldChance, kChanceLevels)) != 0) return {};
   return Hold{.code = name_of_site(code.path, offset), .for_us = us};
 }
@@ -314,7 +349,8 @@ void Holder::hold(Hold hold) {
   hold.thread = thread_.id;
   hold.count = 1;
   ++holding_.made;
-  kernel_.hooks().held(machine_.party, hold);
+  if (holding_.long_hold) holding_.until = from;
+  if (hold.call != kThreadStart) kernel_.hooks().held(machine_.party, hold);
   kernel_.holds.push_back({holding_.fault, std::move(hold)});
 }
 
@@ -322,15 +358,22 @@ void Holder::tell(const Hold& hold) {
   // The longer a hold is, the more the story makes of it.
   constexpr std::int64_t kShortUs = 200, kLongUs = 50'000;
   KernelHooks& hooks = kernel_.hooks();
+  const bool is_at_start = hold.call == kThreadStart;
   const std::string who = hold.is_whole ? process_.name : name_of(process_, thread_);
   const std::string how = " held for " + reports::virtual_time(hold.for_us) +
-                          (hold.call.empty() ? " at " + hold.code : " after " + hold.call + "()");
+                          (hold.call.empty() ? " at " + hold.code
+                           : is_at_start     ? " at its start"
+                                             : " after " + hold.call + "()");
   hooks.note(machine_.party, who + " is" + how,
              named_                   ? Topic::trouble
              : hold.for_us < kShortUs ? Topic::routine
              : hold.for_us < kLongUs  ? Topic::detail
                                       : Topic::other);
   if (!named_) return;
+  FailureDetails::SeenThread seen = seen_thread(process_, thread_);
+  seen.stacks = {is_at_start ? holding_.creators[thread_.id].frames
+                             : stack_without_interpreter(process_, thread_)};
+  if (finished_.ends_sleep()) seen.slept = finished_.waited;
   kernel_.named_holds.push_back(
       {.clue = {who + (kernel_.network.nodes > 1 ? " on " + machine_.name : "") + how,
                 hooks.last_event(machine_.party)},
@@ -338,16 +381,9 @@ void Holder::tell(const Hold& hold) {
        .fault = holding_.fault,
        .nth = *named_,
        .machine = machine_.party,
-       .until = kernel_.now() + microseconds(hold.for_us)});
-}
-
-void note_meanwhile(Kernel& kernel, const Machine& machine, const Thread& thread) {
-  for (FailureDetails::Held& held : kernel.named_holds) {
-    if (held.machine != machine.party || kernel.now() >= held.until) continue;
-    auto& calls = held.calls_of_others[name_of(machine.processes.at(thread.pid), thread)];
-    const std::string call = name_of_call(static_cast<long>(thread.registers.rax));
-    if (std::ranges::count(calls, call) == 0) calls.push_back(call);
-  }
+       .until = kernel_.now() + microseconds(hold.for_us),
+       .thread = std::move(seen),
+       .was_woken = finished_.waited > Duration() && !finished_.has_timed_out});
 }
 
 }  // namespace quorate::sim::program

@@ -7,11 +7,12 @@
 
 #include "sim/fault/fault.h"
 #include "sim/program/kernel/kernel.h"
+#include "sim/program/simulated/long_hold.h"
 
 namespace quorate::sim::program {
 
 // The fault replaces the machine's earlier one of its kind. Throws FaultySystem.
-void begin_holds(Kernel& kernel, Machine& machine, const PlannedFault& fault);
+Holding& begin_holds(Kernel& kernel, Machine& machine, const PlannedFault& fault);
 
 // For one thread, at the end of a call or for one slice.
 class Holder {
@@ -25,8 +26,9 @@ class Holder {
            !process_.command.is_operators() && thread_.state != Thread::State::ended;
   }
 
-  // Requires is_active(). `was_woken`: the call has waited, and was no sleep.
-  std::optional<Hold> after_call(long call, long result, bool was_woken);
+  // These two require is_active().
+  std::optional<Hold> at_start();
+  std::optional<Hold> after_call(const FinishedCall& finished);
   // Before the slice. Each point stops the thread at most once in it.
   void set_switch_points() {
     if (process_.preempted_by || is_active()) update_points();
@@ -43,10 +45,15 @@ class Holder {
   bool is_aim(std::uint64_t key);
   bool can_afford(std::int64_t us, std::int64_t percent);
   std::optional<Hold> take_listed(const std::function<bool(Holding::Listed&)>& is_here);
+  std::optional<Hold> draw_stall(long call, long result, bool was_woken);
+  LongHoldPoint long_hold_point() const { return {machine_, holding_, thread_, now_}; }
+  std::int64_t long_hold_us() const { return holding_.long_hold->length.us(); }
+  void note_creator(int child);
   void update_points();
   void set_sample(Address at, const Region& code);
   void set_drawn_points(bool has_new_code);
   void set_listed_points(bool has_new_code);
+  void let_rest(Address point, bool is_wanted);
   void tell(const Hold& hold);
 
   Kernel& kernel_;
@@ -55,11 +62,9 @@ class Holder {
   Process& process_;
   Thread& thread_;
   const Time now_ = kernel_.now();
+  FinishedCall finished_;
   std::optional<std::uint32_t>
       named_;  // the listed hold that it has returned, if a report wants it
 };
-
-// For Kernel::named_holds: the thread has run up to a call.
-void note_meanwhile(Kernel& kernel, const Machine& machine, const Thread& thread);
 
 }  // namespace quorate::sim::program

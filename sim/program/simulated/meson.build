@@ -1,6 +1,6 @@
 # sim/program/simulated: machines on the simulated Linux.
 simulated_hot_sources = files('scheduler.cc')
 simulated_sources = files(
-  'breakpoints.cc', 'channels.cc', 'disk_export.cc', 'file_damage.cc', 'gaps.cc', 'holds.cc',
-  'launcher.cc', 'python_start.cc', 'run_hooks.cc', 'simulated_machines.cc', 'snapshot.cc',
-  'testbed.cc', 'value_trail.cc', 'waits.cc')
+  'breakpoints.cc', 'channels.cc', 'computing.cc', 'disk_export.cc', 'file_damage.cc', 'gaps.cc',
+  'holds.cc', 'launcher.cc', 'long_hold.cc', 'meanwhile.cc', 'python_start.cc', 'run_hooks.cc',
+  'runtimes.cc', 'simulated_machines.cc', 'snapshot.cc', 'testbed.cc', 'value_trail.cc', 'waits.cc')

@@ -11,7 +11,9 @@
 #include "sim/program/kernel/signals.h"
 #include "sim/program/kernel/trapped_instructions.h"
 #include "sim/program/simulated/breakpoints.h"
+#include "sim/program/simulated/computing.h"
 #include "sim/program/simulated/holds.h"
+#include "sim/program/simulated/meanwhile.h"
 #include "sim/run/cannot_run.h"
 
 namespace quorate::sim::program {
@@ -185,10 +187,18 @@ class Turn {
 
   bool must_end() const { return now_ >= ends_at_ || hooks_.interrupts(now_); }
 
+  bool is_held_at_start(Process& process, Thread& thread) {
+    Holder holder(kernel_, machine_, machine_.stall, process, thread);
+    std::optional<Hold> hold = holder.is_active() ? holder.at_start() : std::nullopt;
+    if (hold) holder.hold(*hold);
+    return hold.has_value();
+  }
+
   // Returns false if the turn must end. A thread that a more urgent one has overtaken stays behind
   // until either draws a new priority.
   bool run_for_a_while(Thread& thread) {
     Process& process = machine_.processes.at(thread.pid);
+    if (!std::exchange(thread.has_begun, true) && is_held_at_start(process, thread)) return true;
     const std::uint64_t calls_per_switch =
         machine_.has_priorities ? kCallsPerSwitchByPriority : kCallsPerSwitch;
     if (machine_.has_priorities && draw(kSwitchesPerPriority) == 0) thread.priority = 0;
@@ -219,25 +229,34 @@ class Turn {
     ClockReadings clock = clock_readings(kernel_, machine_, static_cast<std::int64_t>(readings));
     const std::int64_t first_ns = clock.next_ns;
     Holder holder(kernel_, machine_, machine_.preemption, process, thread);
-    holder.set_switch_points();
+    std::optional<ComputingSlice> computing;
+    if (machine_.computing)
+      computing.emplace(machine_, process, thread, now_);
+    else
+      holder.set_switch_points();
     quorate_thread_is_next(thread.registers.rip);
     std::optional<Hold> hold;
+    const auto ends_at_point = [&] {
+      return computing ? computing->at_switch_point()
+                       : (hold = holder.at_switch_point()).has_value();
+    };
     Stop stop;
     do stop = run_within_limit(kernel_, machine_, process, thread.registers, clock, loops);
-    while (stop.kind == Stop::Kind::switch_point && !(hold = holder.at_switch_point()));
+    while (stop.kind == Stop::Kind::switch_point && !ends_at_point());
     if (const std::int64_t read = (clock.next_ns - first_ns) / ClockReadings::kStepNs; read > 0) {
       process.cost->clock_readings += read;
       thread.idleness.has_read_clock(read, now_);
       now_ = machine_.when(machine_.clock_at(now_) + microseconds(read));
     }
+    if (computing) now_ = now_ + computing->spent();
     if (stop.kind == Stop::Kind::call) {
       thread.state = ThreadState::calls;
       thread.loop = 0;
       thread.has_looped = false;
       ++process.cost->calls;
       if (!kernel_.named_holds.empty()) note_meanwhile(kernel_, machine_, thread);
-    } else if (hold) {
-      holder.hold(std::move(*hold));
+    } else if (stop.kind == Stop::Kind::switch_point) {
+      if (hold) holder.hold(std::move(*hold));
     } else if (stop.kind == Stop::Kind::fault) {
       take_fault(process, thread, stop);
     } else {
@@ -296,6 +315,11 @@ class Turn {
     kernel_.digest.add(now_.us() ^ number << 48 ^ (result < 0 ? result << 36 : 0));
     Activity activity = result <= 0 || call.is_idle ? Activity::idle : Activity::progress;
     const bool has_waited = thread.wait.has_begun && now_ > thread.wait.began_at;
+    const FinishedCall finished{number, result,
+                                has_waited ? now_ - thread.wait.began_at : Duration(),
+                                has_waited && now_ >= thread.wait.deadline};
+    if (!kernel_.named_holds.empty() && finished.ends_sleep())
+      note_end_of_sleep(kernel_, machine_, thread, finished.waited);
     if (has_waited)
       thread.idleness.has_waited(thread.wait.began_at, now_);
     else if (call.polls || result == -EAGAIN || thread.wait.has_begun)
@@ -315,8 +339,7 @@ class Turn {
     nap(thread, length);
     if (call.yields) thread.priority = 0;
     if (Holder holder(kernel_, machine_, machine_.stall, process, thread); holder.is_active())
-      if (auto hold = holder.after_call(number, result, has_waited && !thread.has_slept))
-        holder.hold(std::move(*hold));
+      if (auto hold = holder.after_call(finished)) holder.hold(std::move(*hold));
     return thread.state == ThreadState::runs && !call.yields && !process.is_stopped &&
            thread.held_until <= now_;
   }

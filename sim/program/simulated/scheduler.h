@@ -2,8 +2,8 @@
 //
 // In a turn the machine's threads run one at a time, and the seed may switch to another at any
 // system call, at some readings of the clock, and where a thread is held (holds.h). Computing takes
-// no time, a reading a microsecond, and a call Machine::call_time. The turn ends when all threads
-// wait, or the machine has run too far ahead of the others.
+// no time (but see computing.h), a reading a microsecond, and a call Machine::call_time. The turn
+// ends when all threads wait, or the machine has run too far ahead of the others.
 #pragma once
 
 #include "sim/program/kernel/kernel.h"

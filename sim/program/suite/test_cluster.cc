@@ -5,7 +5,6 @@
 #include "sim/program/cluster/idle_server.h"
 #include "sim/program/simulated/breakpoints.h"
 #include "sim/program/simulated/disk_export.h"
-#include "sim/program/simulated/holds.h"
 #include "sim/program/simulated/waits.h"
 #include "sim/run/black_box_cluster.h"
 #include "sim/run/cannot_run.h"
@@ -25,16 +24,22 @@ class TestCluster final : public BlackBoxCluster, FormatFaults {
     if (run.attempt == 0) exchanged_ = {};
     failure_details_ = {};
     test_ = run.scenario->cluster.own.get<TestKeys>().test;
-    speed_ = &speed_of(*run.scenario, run.plan->world.seed);
     SystemCommand command = kind_.command().command;
     if (framework_ != nullptr) framework_->select(command.words, test_);
+    timing_.begin(*run.scenario, *run.plan, [&](Exchanged& exchanged) {
+      auto plain =
+          std::make_unique<TestMachine>(kind_.command(), 0, options_.memory_mib, exchanged);
+      plain->start(command, kind_.disk());
+      plain->draw_settings(kSpeeds[0]);
+      return plain;
+    });
     machine_ = std::make_unique<TestMachine>(kind_.command(), run.plan->world.seed,
                                              options_.memory_mib, exchanged_);
     if (options_.on_output) machine_->on_output = options_.on_output;
     machine_->is_traced = run.recorder != nullptr;
     machine_->kernel().mechanics.patches_calls = !options_.is_debugged;
     machine_->start(command, kind_.disk());
-    machine_->draw_settings(*speed_);
+    machine_->draw_settings(timing_.speed());
     return BlackBoxCluster::begin(run);
   }
   HeldServer make(const ServerSettings& /*settings*/) override {
@@ -48,7 +53,7 @@ class TestCluster final : public BlackBoxCluster, FormatFaults {
   void strike(World& /*world*/, const PlannedFault& fault, std::uint32_t /*index*/,
               Observer& /*observer*/) override {
     if (row_of(fault.kind).takes("holds"))
-      begin_holds(machine_->kernel(), machine_->machine(), fault);
+      timing_.strike(machine_->kernel(), machine_->machine(), fault);
   }
 
   void happened(const Happening& /*happening*/) override {
@@ -114,7 +119,7 @@ class TestCluster final : public BlackBoxCluster, FormatFaults {
                                  .sentence = failures.front().sentence + machine_->gaps().caveat(),
                                  .at = run().world->now(),
                                  .anomaly = failures.front().anomaly,
-                                 .is_at_extreme_speed = speed_->extreme != nullptr,
+                                 .is_at_extreme_speed = timing_.is_extreme(machine_->kernel()),
                                  .also = {failures.begin() + 1, failures.end()}});
   }
 
@@ -142,7 +147,7 @@ class TestCluster final : public BlackBoxCluster, FormatFaults {
   const TestOptions& options_;
   const Framework* const framework_;
   std::string test_;
-  const Speed* speed_ = nullptr;
+  RunTiming timing_{options_.demands, Time() + options_.time_limit.value_or(TestKind::kUsualLimit)};
   Exchanged exchanged_;
   std::unique_ptr<TestMachine> machine_;
   FailureDetails failure_details_;

@@ -4,63 +4,20 @@
 
 #include "core/base/bad_input.h"
 #include "reports/words.h"
-#include "sim/explain/needed_holds.h"
-#include "sim/json/wording.h"
 #include "sim/program/cpu/processor.h"
 #include "sim/program/output/output_tail.h"
+#include "sim/program/suite/diagnosis.h"
 #include "sim/program/suite/test_cluster.h"
 #include "sim/run/cannot_run.h"
 #include "sim/run/run_again.h"
 #include "sim/run/runs.h"
 #include "sim/scenario/scenario_format.h"
-#include "sim/scenario/scenario_keys.h"
 #include "sim/search/failure_place.h"
-#include "sim/search/shrink.h"
 #include "sim/workers/packing.h"
 
 namespace quorate::sim::program {
 
 void members(Packing& each, TestKind::Outcome& of) { each(of.status, of.lines, of.file); }
-
-namespace {
-
-// Holds also hide bugs, so two seeds in five have none.
-constexpr std::string_view kTestScenario = R"({
-  "about": "A test, with drawn speeds, priorities and holds.",
-  "cluster": {"nodes": 1},
-  "random_faults": {
-    "window_ms": 0,
-    "stall": {"chance_percent": 20, "for_ms": 3600000, "by_us": 4000,
-              "sites": ["many", "few", "one"]},
-    "preemption": {"chance_percent": 50, "for_ms": 3600000, "by_us": 4000,
-                   "sites": ["few", "few", "many", "one"]}}})";
-
-constexpr auto keys_of = [](auto& scenario) -> auto& {
-  return scenario.cluster.own.template get<TestKeys>();
-};
-
-ScenarioFormat::Keys test_keys() {
-  using namespace reading;
-  return {{inside<Scenario>(field("test", &TestKeys::test, text(1, TestMachine::kLongestLine)),
-                            keys_of),
-           inside<Scenario>(field("speed", &TestKeys::speed, text(1, 16)), keys_of),
-           inside<Scenario>(field("variables", &TestKeys::variables, text(1, 16)), keys_of)}};
-}
-
-bool shows_failure(const RunResult& run, const Violated& seen) {
-  return run.violated &&
-         std::ranges::count(failures_in(*run.violated), seen.anomaly, &Violated::anomaly) > 0;
-}
-
-}  // namespace
-
-const Speed& speed_of(const Scenario& scenario, std::uint64_t seed) {
-  const std::string& named = keys_of(scenario).speed;
-  std::int64_t drawn = Choice(seed).in(Range{0, 99}, Purpose::program_test, 0, 0);
-  for (const Speed& speed : kSpeeds)
-    if (named.empty() ? (drawn -= speed.percent) < 0 : speed.name == named) return speed;
-  throw FaultySystem("there is no speed " + reading::in_quotes(named));
-}
 
 TestKind::TestKind()
     : NodeKind("quorate", {.code = KindTraits::Code::loaded,
@@ -77,6 +34,7 @@ void TestKind::load(const Arguments& words) {
   if (tests_.empty() &&
       (!command_->framework->may_be_empty || !list_tests({given.front()}).empty()))
     throw BadInput("the command selects no test (--whole runs it as one)");
+  scenario_text_ = test_scenario_text({.demands = options.demands});
   // Only now, so that runs see the folder as a replay will: with the sweep's reports in it.
   installed_files_ = InstalledFile::share();
 }
@@ -142,22 +100,20 @@ const ScenarioFormat& TestKind::format() const {
 
 std::vector<NamedScenario> TestKind::scenarios() const {
   std::vector<NamedScenario> all;
-  for (const std::string& test : tests_) all.push_back({test, kTestScenario});
+  for (const std::string& test : tests_) all.push_back({test, scenario_text_});
   return all;
 }
 
 void TestKind::fit(Scenario& scenario) const {
-  if (keys_of(scenario).test.empty()) keys_of(scenario).test = scenario.file;
+  if (test_keys_of(scenario).test.empty()) test_keys_of(scenario).test = scenario.file;
 }
 
 void TestKind::pin(Scenario& scenario) const {
-  keys_of(scenario).speed = speed_of(scenario, scenario.seed).name;
-  keys_of(scenario).variables = command_->fingerprint();
+  pin_timing(scenario);
+  test_keys_of(scenario).variables = command_->fingerprint();
 }
 
-std::vector<ScenarioChange> TestKind::simplifications() const {
-  return {[](Scenario& of) { keys_of(of).speed = kSpeeds[0].name; }};
-}
+std::vector<ScenarioChange> TestKind::simplifications() const { return {set_usual_speed}; }
 
 std::unique_ptr<Cluster> TestKind::make_cluster() const { return make_test_cluster(*this); }
 
@@ -178,7 +134,7 @@ reports::SystemId TestKind::system_id() const {
   return {
       {},
       {},
-      std::string(options.needs_any_speed ? "test --any-speed" : "test") + run_arguments(words)};
+      std::string(options.demands.any_speed ? "test --any-speed" : "test") + run_arguments(words)};
 }
 
 std::string TestKind::run_arguments(const Arguments& words) const {
@@ -186,6 +142,8 @@ std::string TestKind::run_arguments(const Arguments& words) const {
   if (options.is_whole) line += " --whole";
   if (options.time_limit)
     line += " --time-limit " + std::to_string(options.time_limit->us() / 1000) + "ms";
+  if (options.demands.hold != Demands().hold)
+    line += " --hold " + std::to_string(options.demands.hold.us() / 1000) + "ms";
   if (options.memory_mib != TestOptions().memory_mib)
     line += " --memory-mib " + std::to_string(options.memory_mib);
   line += " --";
@@ -193,56 +151,10 @@ std::string TestKind::run_arguments(const Arguments& words) const {
   return line;
 }
 
-// Without holds it must be frequent at that seed's speed, and not show in twice as many runs at the
-// usual one. A failure that does not depend on speed passes this with a chance below 3^-kHits.
-bool TestKind::needs_only_speed(const Scenario& scenario, std::uint64_t seed,
-                                const Violated& seen) const {
-  constexpr std::size_t kHits = 5, kMostRuns = 40;
-  Scenario extreme = pinned(*this, scenario, seed);
-  extreme.faults.clear();
-  Scenario usual = extreme;
-  keys_of(usual).speed = kSpeeds[0].name;
-  std::size_t hits = 0;
-  const auto order = [&](std::size_t nth) {
-    return RunOrder{nth % 3 == 2 ? extreme : usual, seed + 1 + nth, {.checks_repeats = false}};
-  };
-  run_all(*this, 3 * kMostRuns, order, {}, [&](std::size_t, const RunResult& run) {
-    return !shows_failure(run, seen) || (run.violated->is_at_extreme_speed && ++hits < kHits);
-  });
-  return hits == kHits;
-}
-
-// Then a hold that one seed needs only shifts its timing.
-bool TestKind::is_common_without_holds(Scenario scenario, const Violated& seen) const {
-  constexpr std::size_t kRuns = 16;
-  scenario.random_faults = {};
-  keys_of(scenario).speed = kSpeeds[0].name;
-  bool has_failed = false;
-  const auto order = [&](std::size_t seed) {
-    return RunOrder{scenario, seed, {.checks_repeats = false}};
-  };
-  run_all(*this, kRuns, order, {}, [&](std::size_t, const RunResult& run) {
-    has_failed = shows_failure(run, seen);
-    return !has_failed;
-  });
-  return has_failed;
-}
-
 void TestKind::diagnose(const Scenario& scenario, const Violated& seen,
                         reports::ReplayResult& story) const {
-  constexpr std::uint64_t kRunsForHolds = 60;
   failed_seeds_.emplace(scenario.file, story.seed);
-  story.explain = story.shrink = "";
-  reports::Violation& violation = story.violations.front();
-  if (seen.is_at_extreme_speed && needs_only_speed(scenario, story.seed, seen)) {
-    violation.needed_speed = speed_of(scenario, story.seed).extreme;
-    violation.is_tolerated = !options.needs_any_speed;
-  } else if (story.faults > 0 && scenario.faults.empty() &&
-             !is_common_without_holds(scenario, seen)) {
-    if (const auto shrunk =
-            shrink(*this, scenario, story.seed, {.costly_runs = kRunsForHolds, .only_holds = true}))
-      violation.holds = needed_holds(*this, shrunk->scenario, story.seed);
-  }
+  diagnose_test(*this, options.demands, scenario, seen, story);
 }
 
 }  // namespace quorate::sim::program

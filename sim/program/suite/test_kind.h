@@ -10,22 +10,12 @@ struct TestOptions {
   bool is_whole = false;                    // the command is one test
   std::optional<Duration> time_limit = {};  // the user's, beyond which a test fails
   std::uint64_t memory_mib = LoneCommand().memory_mib;
-  bool needs_any_speed = false;
+  Demands demands = {};
   // These are for a single run.
   std::string files_to = {};
   std::function<void(int, std::string_view)> on_output = {};
   bool is_debugged = false;
 };
-
-// The scenario's own keys.
-struct TestKeys {
-  std::string test;
-  std::string speed;      // empty: the seed draws it
-  std::string variables;  // the fingerprint of those with which it has failed
-  friend bool operator==(const TestKeys&, const TestKeys&) = default;
-};
-
-const Speed& speed_of(const Scenario& scenario, std::uint64_t seed);
 
 class TestKind final : public NodeKind {
  public:
@@ -67,11 +57,10 @@ class TestKind final : public NodeKind {
   std::vector<std::string> list_tests(const Arguments& words) const;
   // The options that change a run, and the command, with a space before each.
   std::string run_arguments(const Arguments& words) const;
-  bool needs_only_speed(const Scenario& scenario, std::uint64_t seed, const Violated& seen) const;
-  bool is_common_without_holds(Scenario scenario, const Violated& seen) const;
 
   std::optional<TestCommand> command_;
   std::set<std::string> tests_;
+  std::string scenario_text_;
   std::shared_ptr<void> installed_files_;
   mutable std::optional<FileSystem> disk_;
   mutable std::map<std::string, std::uint64_t> failed_seeds_;

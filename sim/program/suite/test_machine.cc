@@ -85,19 +85,6 @@ TestMachine::TestMachine(const TestCommand& test, std::uint64_t seed, std::uint6
           exchanged),
       test_(test) {}
 
-void TestMachine::draw_settings(const Speed& speed) {
-  const auto drawn = [&](const Range& range, std::uint64_t nth) {
-    return kernel().choice.in(range, Purpose::program_test, 1, nth);
-  };
-  kernel().settings.most_held_percent = 15;  // tests have tight timeouts
-  machine().has_priorities = drawn({0, 2}, 0) == 0;
-  machine().call_time = microseconds(drawn(speed.call_us, 1));
-  name_time_ = microseconds(drawn(speed.name_us, 6));
-  sync_time_ = microseconds(drawn(speed.sync_us, 2));
-  loopback_delay_ = microseconds(drawn(speed.loopback_us, 3));
-  wall_step_ = milliseconds(drawn({0, 86'400'000}, 4)) + microseconds(drawn({0, 999}, 5));
-}
-
 void TestMachine::hear(std::string_view bytes) {
   constexpr std::size_t kKeptBytes = 4 << 20;
   machine().bytes_printed += bytes.size();

@@ -5,23 +5,10 @@
 #include "sim/program/lone_machine.h"
 #include "sim/program/output/ending.h"
 #include "sim/program/suite/test_command.h"
+#include "sim/program/suite/test_timing.h"
 #include "sim/run/failure_details.h"
 
 namespace quorate::sim::program {
-
-// A run draws each time once.
-struct Speed {
-  std::string_view name;
-  std::int64_t percent;  // of the seeds
-  Range call_us, name_us, sync_us, loopback_us;
-  const char* extreme;  // for reports; null for the usual speed
-};
-// Computing takes no time, so calls take longer than real ones. Linux delays loopback only under
-// load.
-inline constexpr Speed kSpeeds[] = {
-    {"usual", 76, {3, 8}, {60, 120}, {500, 2000}, {0, 0}, nullptr},
-    {"fast", 12, {1, 1}, {0, 0}, {10, 200}, {0, 0}, "a very fast machine"},
-    {"slow", 12, {16, 64}, {200, 800}, {4000, 16000}, {100, 2000}, "a very slow machine"}};
 
 class TestMachine final : public LoneMachine {
  public:
@@ -32,7 +19,9 @@ class TestMachine final : public LoneMachine {
               Exchanged& exchanged);
 
   // After start().
-  void draw_settings(const Speed& speed);
+  void draw_settings(const Speed& speed) {
+    times_ = draw_machine_settings(kernel(), machine(), speed);
+  }
   // The last of its output.
   Lines lines(bool hides_values = true) const;
   bool has_printed(std::string_view text) const { return output_.find(text) != output_.npos; }
@@ -46,10 +35,10 @@ class TestMachine final : public LoneMachine {
   // Adds all stacks. Go programs end by that, as they are made to print their goroutines.
   void add_stacks(FailureDetails& to);
 
-  Duration sync_time(Party /*machine*/) override { return sync_time_; }
-  Duration name_time() override { return name_time_; }
-  Duration loopback_delay() override { return loopback_delay_; }
-  Duration wall_step(Party /*machine*/) const override { return wall_step_; }
+  Duration sync_time(Party /*machine*/) override { return times_.sync; }
+  Duration name_time() override { return times_.name; }
+  Duration loopback_delay() override { return times_.loopback; }
+  Duration wall_step(Party /*machine*/) const override { return times_.wall_step; }
   void exited(Party party, const Exit& exit) override { LoneMachine::exited(party, exit_ = exit); }
 
   std::function<void(int, std::string_view)> on_output = [](int, std::string_view) {};
@@ -59,7 +48,7 @@ class TestMachine final : public LoneMachine {
   std::vector<FurtherFailure> named(const endings::Causes& checks) const;
 
   const TestCommand& test_;
-  Duration name_time_, sync_time_, loopback_delay_, wall_step_;
+  MachineTimes times_;
   std::string output_;
   Exit exit_;
 };

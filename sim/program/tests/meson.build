@@ -5,4 +5,4 @@ tests += {'sim/program/tests': ['program', [
   'installed_files', 'instruction_length', 'known', 'limits', 'lives', 'lone_command', 'machines',
   'network', 'own_checks', 'printed_commands', 'program_format', 'programs', 'real', 'recovery',
   'request_kinds', 'results', 'roles', 'runtimes', 'sabotage', 'searches', 'starts', 'swarms',
-  'system_file', 'test_command', 'warm_up', 'workloads']]}
+  'system_file', 'test_command', 'test_timing', 'warm_up', 'workloads']]}
