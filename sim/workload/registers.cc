@@ -43,7 +43,10 @@ void Registers::ask(const Choice& choice, std::uint64_t nth, Wish wish, Request&
   request.key = std::string_view(name, write_name(name, 'k', key));
   request.from.clear();
   request.value.clear();
-  if (request.op == OperationKind::cas) request.from = clients_[request.client].seen[key];
+  // A cas may be wished for where none is drawn, and then nothing is remembered.
+  if (const auto& seen = clients_[request.client].seen;
+      request.op == OperationKind::cas && key < seen.size())
+    request.from = seen[key];
   if (request.op == OperationKind::cas && request.from.empty()) request.op = OperationKind::set;
   if (request.has_value()) name_value(nth, request);
   edge_cases_.apply(choice, key, nth, request);

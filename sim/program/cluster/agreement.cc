@@ -102,8 +102,13 @@ bool Agreement::compare(bool is_overdue) {
   std::string problem;
   for (const Role& role : run_.system.roles)
     if (problem.empty()) problem = disagreement(role);
+  const bool is_void = !problem.empty() && is_cut_short();
+  rounds_cut_short_ += is_void ? 1 : 0;
   if (problem.empty()) {
     count_agreement();
+  } else if (is_overdue && is_void) {
+    of_any_role_.why_none = "a node ends each time before it is over, or is not there for it";
+    run_.remark("`agree` was not judged: " + of_any_role_.why_none);
   } else if (is_overdue) {
     has_hung_ = is_running;
     run_.checker.violate(kAgreesAtEnd, problem);
@@ -111,6 +116,15 @@ bool Agreement::compare(bool is_overdue) {
   round_at_ = now + microseconds((now - began_at_).us() / 2);
   statements_.clear();
   return problem.empty() || is_overdue;
+}
+
+// A command has not succeeded on a node that has ended meanwhile, or that has yet to start again.
+bool Agreement::is_cut_short() const {
+  return std::ranges::any_of(statements_, [this](const auto& entry) {
+    const NodeId node(entry.first);
+    return entry.second.error != "" && (run_.status.emptied_at(node) > round_at_ ||
+                                        run_.status.state(node) == NodeState::resting);
+  });
 }
 
 Agreement::Statements Agreement::statements_of(const Role& role) const {

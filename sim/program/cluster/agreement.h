@@ -27,6 +27,8 @@ class Agreement {
   void look(Party machine);
   // After look(). False: it is not the exit of `agree`.
   bool take(Party machine, const Exit& exit);
+  // Whether restarts of nodes keep ending its commands.
+  bool needs_quiet() const { return rounds_cut_short_ > 1; }
   // Whether it has failed the run by not ending.
   bool has_hung() const { return has_hung_; }
   // Whether two nodes of any role have printed the same.
@@ -45,11 +47,13 @@ class Agreement {
   void begin_round();
   Statements statements_of(const Role& role) const;
   std::string disagreement(const Role& role) const;
+  bool is_cut_short() const;
   void count_agreement();
 
   const ProgramRun run_;
   Time began_at_, round_at_;
   int round_ = 0;  // the number of its commands, by which late exits are known
+  int rounds_cut_short_ = 0;
   std::map<Party, Statement> statements_;
   bool has_hung_ = false;
   reports::PromiseEvidence of_any_role_{"comparison"};

@@ -35,6 +35,10 @@ class ClientMachines final : public Carrier {
     return run_.machines.paused_until(kFirstClient + client);
   }
 
+  // Requires that none has an open request.
+  void hang_up_all() {
+    for (std::uint32_t client = 0; client < clients_.size(); ++client) hang_up(client);
+  }
   // The node has sent it something. Throws CannotRun if an answer has no end.
   void heard_from(Party machine, NodeId node);
   // That machine has had a turn. Throws CannotRun if its client is faulty.

@@ -189,6 +189,13 @@ bool NodeLives::needs_load(NodeId node, Time load_began_at, Time faults_over_at)
          (life.steadiness.has_failed_repeatedly() && !is_steady(node, faults_over_at));
 }
 
+bool NodeLives::is_newly_loaded(NodeId node) const {
+  const Life& life = all_[node];
+  return !is(node, NodeState::up) ||
+         life.loaded_at <= life.steadiness.calm_since(run_.status.started_at(node)) ||
+         run_.world.now() < life.loaded_at + failover_;
+}
+
 // A halt counts as a fault, and so puts off the time by which the cluster must serve again. A rest
 // does not, or a node that ends at each start would never be found.
 void NodeLives::end_life(NodeId node, Judgement judgement, const Exit& exit) {

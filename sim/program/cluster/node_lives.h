@@ -48,6 +48,8 @@ class NodeLives {
   bool is_steady(NodeId node, Time faults_over_at) const;
   // Whether it has failed, and has not yet stayed up under the load that has begun then.
   bool needs_load(NodeId node, Time load_began_at, Time faults_over_at);
+  // After that: whether it has been under load for less than a failover since it last failed.
+  bool is_newly_loaded(NodeId node) const;
   // Whether `restarts` has excused an error or a crash on any node, at or after that time.
   bool has_failed_since(Time time) const { return failed_at_ >= time; }
   // Of the first exit that was a violation.

@@ -34,7 +34,7 @@ std::uint64_t OwnChecks::draw(std::uint64_t bound) {
 void OwnChecks::enter(Stage stage) {
   stage_ = stage;
   stage_began_at_ = now();
-  lives_.suspend_jobs(stage == Stage::agree);
+  lives_.suspend_jobs(false);
 }
 
 // So that goes_on() is asked even while all programs sleep.
@@ -163,23 +163,42 @@ bool OwnChecks::are_faults_past() {
                                      recovery_.nodes_needing_load(aftermath_.faults_over_at) != 0);
 }
 
-// Twice in a failover, each node gets each kind of request; one that clients do not ask is reached
-// through the others. A further write for any node shows that the system as a whole still serves.
+// Each node gets each kind of request; one that clients do not ask is reached through the others.
+// A further write for any node shows that the system as a whole still serves. But after a start
+// reads come first, or writes would replace the stored values that make the node fail.
+void OwnChecks::plan_extra_requests(NodeSet nodes) {
+  using enum ExtraLoad::Next;
+  bool are_reads_first = false;
+  for (const NodeId node : EachOf{nodes})
+    are_reads_first =
+        are_reads_first || (run_.status.role(node).is_asked && lives_.is_newly_loaded(node));
+  const bool writes = !are_reads_first || now() >= writes_again_at_;
+  if (writes) {
+    writes_again_at_ = now() + microseconds(recover_within_.us() / 4);
+    extra_requests_.push_back({write});
+  }
+  for (const NodeId node : EachOf{nodes}) {
+    const NodeId aim = run_.status.role(node).is_asked ? node : NodeId();
+    if (writes) extra_requests_.push_back({write, aim});
+    extra_requests_.push_back({read, aim});
+    for (const WriteKind& kind : writes ? other_writes_of(system_) : std::vector<WriteKind>())
+      extra_requests_.push_back({write, aim, kind.wish});
+  }
+}
+
+// A round of requests, twice in a failover.
 ExtraLoad OwnChecks::extra_load(Time faults_over_at) {
   using enum ExtraLoad::Next;
-  const NodeSet nodes = system_.has_client ? recovery_.nodes_needing_load(faults_over_at) : 0;
+  // Further writes could bring back what a drill has just taken.
+  if (!system_.has_client || drill_.has_struck_last()) return {};
+  const NodeSet nodes = recovery_.nodes_needing_load(faults_over_at);
   if (nodes == 0) return {};
   if (extra_requests_.empty()) {
     if (now() < loads_at_) return {wait};
+    if (loads_at_ == Time()) writes_again_at_ = now() + microseconds(recover_within_.us() / 4);
     loads_at_ = now() + microseconds(failover_.us() / 2);
     run_.world.set_alarm(loads_at_, World::kBackendAlarm);
-    extra_requests_.push_back({write});
-    for (const NodeId node : EachOf{nodes}) {
-      const NodeId aim = run_.status.role(node).is_asked ? node : NodeId();
-      extra_requests_.insert(extra_requests_.end(), {{write, aim}, {read, aim}});
-      for (const WriteKind& kind : other_writes_of(system_))
-        extra_requests_.push_back({write, aim, kind.wish});
-    }
+    plan_extra_requests(nodes);
   }
   const ExtraLoad next = extra_requests_.front();
   extra_requests_.pop_front();
@@ -196,10 +215,7 @@ bool OwnChecks::goes_on(const Aftermath& aftermath) {
   if (stage_ == Stage::last_copies) end_copies();
   if (stage_ == Stage::recovery) await_recovery();
   if (stage_ == Stage::finally) judge_finally();
-  if (stage_ == Stage::agree && agreement_.compare(has_waited(recover_within_))) {
-    if (agreement_.has_evidence()) count_survival();
-    enter(Stage::done);
-  }
+  if (stage_ == Stage::agree) judge_agreement();
   if (is_ending()) tick();
   return stage_ != Stage::done && run_.checker.verdict().sound();
 }
@@ -258,20 +274,29 @@ void OwnChecks::await_recovery() {
   }
   if (!has_last_checks) return enter(Stage::done);
   if (!has_waited(microseconds(FinalReads::kQuietFailovers * failover_.us()))) return;
-  if (system_.finally) return start_finally();
-  agreement_.begin();
-  enter(Stage::agree);
+  begin_last_checks();
 }
 
-// It is repeated while nodes fail under it, and they have `recover_within_ms` to stop that.
-void OwnChecks::start_finally() {
-  first_audit_at_ = std::min(first_audit_at_, now());
-  if (now() >= std::max(first_audit_at_, aftermath_.faults_over_at) + recover_within_)
+// They are repeated while nodes fail under them, which have `recover_within_ms` to stop that.
+void OwnChecks::begin_last_checks() {
+  first_last_check_at_ = std::min(first_last_check_at_, now());
+  if (now() >= std::max(first_last_check_at_, aftermath_.faults_over_at) + recover_within_)
     for (const NodeId node : EachOf{run_.status.healthy_nodes()})
       run_.status.set_overdue(node, true);
+  if (!system_.finally) {
+    agreement_.begin();
+    return enter(Stage::agree);
+  }
   audit_.reset();
   enter(Stage::finally);
   start(run_.world.stranger(), *system_.finally, ++last_id_);
+}
+
+bool OwnChecks::has_failure_spoiled(const char* check) {
+  if (!aftermath_.can_recover || !lives_.has_failed_since(stage_began_at_)) return false;
+  run_.machines.note(run_.world.stranger(),
+                     std::string("a node has failed while ") + check + " ran, so it is run again");
+  return true;
 }
 
 void OwnChecks::judge_finally() {
@@ -286,8 +311,7 @@ void OwnChecks::judge_finally() {
     if (judgement != Judgement::ordinary) run_.count_excuse(judgement, audit_->summary);
     stop(machine, "a late fault struck while `finally` ran, so it was run again");
     return enter(Stage::last_copies);
-  } else if (audit_ && aftermath_.can_recover && lives_.has_failed_since(stage_began_at_)) {
-    run_.machines.note(machine, "a node has failed while `finally` ran, so it is run again");
+  } else if (audit_ && has_failure_spoiled("`finally`")) {
     return enter(Stage::last_copies);
   } else if (audit_) {
     run_.count(audited_);
@@ -301,6 +325,15 @@ void OwnChecks::judge_finally() {
   }
   agreement_.begin();
   enter(system_.has_agree() && aftermath_.can_recover ? Stage::agree : Stage::done);
+}
+
+void OwnChecks::judge_agreement() {
+  // Only if need be: a server that ends with 0 now and then looks like a periodic job, too.
+  lives_.suspend_jobs(agreement_.needs_quiet());
+  if (!agreement_.compare(has_waited(recover_within_))) return;
+  if (has_failure_spoiled("`agree`")) return enter(Stage::last_copies);
+  if (agreement_.has_evidence()) count_survival();
+  enter(Stage::done);
 }
 
 void OwnChecks::add_coverage(Coverage& to) const {

@@ -41,6 +41,8 @@ class OwnChecks {
   // See Cluster::extra_load() and Cluster::goes_on_at_end().
   ExtraLoad extra_load(Time faults_over_at);
   bool goes_on(const Aftermath& aftermath);
+  // Whether a round of extra_load() is under way.
+  bool has_extra_requests() const { return !extra_requests_.empty(); }
   // Whether the faults are over, and the nodes are yet to be judged.
   bool is_ending() const { return stage_ != Stage::faults && stage_ != Stage::done; }
   // Whether `ready`, `finally` or `agree` has failed the run by not ending.
@@ -75,11 +77,14 @@ class OwnChecks {
   void count_copy(Party machine, bool has_ended);
   void count_survival();
   bool are_faults_past();
+  void plan_extra_requests(NodeSet nodes);
   void end_copies();
   void judge_serving();
   void await_recovery();
-  void start_finally();
+  void begin_last_checks();
   void judge_finally();
+  void judge_agreement();
+  bool has_failure_spoiled(const char* check);
 
   const ProgramRun run_;
   const System& system_;
@@ -91,9 +96,9 @@ class OwnChecks {
   Stage stage_ = Stage::faults;
   Aftermath aftermath_;  // a drill counts as a fault here
   Time judged_after_;    // the end of the faults, as it was when Stage::recovery began
-  Time first_audit_at_ = Time::never();
+  Time first_last_check_at_ = Time::never();
   bool has_hung_ = false;
-  Time stage_began_at_, ticks_at_, loads_at_;
+  Time stage_began_at_, ticks_at_, loads_at_, writes_again_at_;
   std::map<Party, Copy> copies_;
   std::uint64_t last_id_ = 0, draws_ = 0;
   std::deque<ExtraLoad> extra_requests_;  // of the present round

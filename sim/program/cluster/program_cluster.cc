@@ -149,6 +149,14 @@ void ProgramCluster::restart_before_last_checks() {
 }
 
 // The fault `stop` is not over before its node has ended.
+// Each round of it has new connections, since a node may fail when one begins or ends.
+ExtraLoad ProgramCluster::extra_load(Time faults_over_at) {
+  const bool begins_round = !own_checks_->has_extra_requests();
+  const ExtraLoad load = own_checks_->extra_load(faults_over_at);
+  if (begins_round && load.next > ExtraLoad::Next::wait) clients_->hang_up_all();
+  return load;
+}
+
 bool ProgramCluster::goes_on_at_end(const Aftermath& aftermath) {
   for (Party node = 1; node <= run().world->node_count(); ++node)
     if (status_->state(NodeId(node)) == NodeState::stopping) return true;

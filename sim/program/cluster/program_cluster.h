@@ -24,9 +24,7 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
   void equip(ClientsSettings& clients) override;
   FormatFaults* format_faults() override { return this; }
   void happened(const Happening& happening) override;
-  ExtraLoad extra_load(Time faults_over_at) override {
-    return own_checks_->extra_load(faults_over_at);
-  }
+  ExtraLoad extra_load(Time faults_over_at) override;
   bool goes_on_at_end(const Aftermath& aftermath) override;
   void add_coverage(Coverage& to) const override;
   std::string asked_words(const Request& request, bool is_try) const override;

@@ -29,6 +29,15 @@ const std::string kChecksOfRoles = R"("clients_ask": "front", "test": "./store t
     "finally": "./ask {address:db} 'read kept' 'ok yes'",
     "roles": {"db": {"init": "./ask {address} 'write kept yes' ok"}, "front": {},)";
 
+TEST_CASE_FIXTURE(Drills, "drills: a node that fails after its loss of data gets no extra load") {
+  write("system.json", R"({"restarts": true, "run":
+      "sh -c '[ -e once ] || { touch once; exit 1; }; exec {here}/store serve none'", )" +
+                           std::string(kClient) + '}');
+  CHECK(run("$Q replay drill_data_loss --system system.json --trace >trace") == 1);
+  run("sed -n '/DRILL: is/,/^VIOLATED/p' trace | grep -c 'SET.*gets OK'");
+  CHECK(out == "1\n");  // which shows that it serves again
+}
+
 TEST_CASE_FIXTURE(Drills, "drills: a built-in client notices both, in one run each") {
   REQUIRE(sweep(kClient, "--json --need-drills") == 0);
   const Json drills = Json::parse(out).at("drills");

@@ -98,6 +98,60 @@ TEST_CASE_FIXTURE(Recovery, "recovery: that load has each kind of request") {
   CHECK(says("node-1 keeps ending"));
 }
 
+TEST_CASE_FIXTURE(Recovery, "recovery: that load has a cas also where the scenario draws none") {
+  make_server(R"(if (open("once", O_CREAT | O_EXCL, 0644) >= 0) usleep(50000), abort();)",
+              R"(if (strstr(in, "GET")) answer = "-ERR\r\n")");
+  CHECK(replay(R"({"nodes": 1, "run": "./node", "client": "resp://{address}:6379",
+                   "restarts": true, "cas": true})",
+               "", R"(, "network": {"split_percent": 0},
+                   "workload": {"writes": 5, "cas_percent": 0})") == 0);
+}
+
+TEST_CASE_FIXTURE(Recovery, "recovery: that load ends its connections") {
+  make_server(R"(if (open("once", O_CREAT | O_EXCL, 0644) >= 0) usleep(50000), abort();)",
+              R"(if (strstr(in, "GET")) answer = "-ERR\r\n")");
+  run("sed -i 's/close(client);/abort();/' node.c");
+  compile("node", "node.c");
+  CHECK(replay(R"({"nodes": 1, "run": "./node", "client": "resp://{address}:6379",
+                   "restarts": true})",
+               "", R"(, "network": {"split_percent": 0}, "workload": {"clients": 1})") == 1);
+  CHECK(says("node-1 keeps ending"));
+}
+
+TEST_CASE_FIXTURE(Recovery, "recovery: that load reads stored values before it replaces them") {
+  compile("store", "tests/saboteur.c");
+  REQUIRE(replay(R"({"nodes": 1, "client": "resp://{address}:7000", "restarts": true, "run":
+      "sh -c '[ -e once ] || { touch once; exit 1; }; exec {here}/store serve none'"})",
+                 "", R"(, "workload": {"clients": 1, "writes": 8, "reads_percent": 50})") == 0);
+  run("$Q replay s.json --system system.json --trace | grep -o ' [GS]ET k0.*: gets' | cut -c2");
+  std::erase(out, '\n');
+  CHECK(out.ends_with("GGGSSGS"));  // three rounds of reads, a whole one, and the last write
+}
+
+TEST_CASE_FIXTURE(Recovery,
+                  "recovery: a server that ends with 0 now and then is there for `agree`") {
+  const auto with_requests = [this](const std::string& count) {
+    write("agree.sh", "for n in $(seq " + count + R"(); do
+        until exec 3<>/dev/tcp/$1/6379; do sleep 0.1; done; echo >&3; head -1 <&3; done)");
+    return replay(R"({"nodes": 2, "run": "./node", "restarts": true,
+        "finally": "bash {here}/agree.sh {node}", "agree": "bash {here}/agree.sh {address}"})",
+                  "");
+  };
+  make_server("int count = 0;", R"(if (++count == 5) send(client, "+OK\r\n", 5, 0), exit(0))");
+  CHECK(with_requests("3") == 0);
+  CHECK(out.find("`agree` was not judged") == out.npos);
+  CHECK(with_requests("7") == 0);
+  CHECK(says("`agree` was not judged"));
+}
+
+TEST_CASE_FIXTURE(Recovery, "recovery: a node must survive `agree`") {
+  make_server("", R"(send(client, "+OK\n", 4, 0), abort())");
+  CHECK(replay(R"({"nodes": 2, "run": "./node", "restarts": true,
+      "agree": "bash -c 'exec 3<>/dev/tcp/{address}/6379; echo >&3; head -1 <&3'"})",
+               "") == 1);
+  CHECK(says("keeps ending"));
+}
+
 TEST_CASE_FIXTURE(Recovery, "recovery: a periodic job does not cut `agree` short") {
   CHECK(replay(R"({"nodes": 2, "run": "sleep 0.1", "restarts": true,
                    "agree": "sh -c 'sleep 1; echo same'"})",
