@@ -205,8 +205,12 @@ Stop Space::run(Registers& registers, ClockReadings& clock, std::uint64_t most_b
 void Space::patch_call(const Registers& registers) {
   constexpr int kTrapsOfShortLife = 100;  // a patch in a helper costs as much as ten
   if (!memory_.is_here() && traps_ < kTrapsOfShortLife && ++traps_ > 0) return;
-  loop_traps_.clear(memory_);
+  // A patch in low memory costs several traps, and most sites of a short test are used once or
+  // twice. To wait saves a tenth of the time of a small test in Go.
+  constexpr int kTrapsBeforeLowPatch = 4;
   const Address site = registers.rip - 2;
+  if (site < kLowEnd && ++low_traps_[site] < kTrapsBeforeLowPatch) return;
+  loop_traps_.clear(memory_);
   const auto code = region_at(site);
   if (code != regions_.end() && code->second.is_pristine &&
       (site < kLowEnd || is_within(site, 2, window_.begin(), window_.mappings())))

@@ -139,7 +139,8 @@ class Space {
   bool has_had_switch_points_ = false;
   mutable LoopTraps loop_traps_;
   std::uint64_t slices_since_fork_ = 0;
-  int traps_ = 0;  // of calls, in a helper
+  int traps_ = 0;                     // of calls, in a helper
+  std::map<Address, int> low_traps_;  // by the site of the call
 };
 
 }  // namespace quorate::sim::program

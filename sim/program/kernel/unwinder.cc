@@ -57,6 +57,35 @@ struct Object {
   Address frames = 0, frames_end = 0;  // .eh_frame
 };
 
+// Each run with a long hold walks some stacks, so what the files say is remembered. That saves a
+// third of the time of a small test in Go.
+
+struct Layout {
+  std::vector<Elf64_Phdr> segments;
+  Elf64_Shdr frames;
+};
+
+const Layout& layout_of(const InstalledFile& file) {
+  static std::map<std::string, Layout> known;
+  if (const auto found = known.find(file.path); found != known.end()) return found->second;
+  return known[file.path] = {file.segments(), file.section(".eh_frame")};
+}
+
+struct CodeFacts {
+  std::optional<GoFrame> go;
+  std::string symbol;                 // unless it is Go's
+  std::optional<Address> entry = {};  // of entry_for(), as it is linked, once that has been found
+};
+
+CodeFacts& facts_of(const InstalledFile& file, Address linked) {
+  static std::map<std::pair<std::string, Address>, CodeFacts> known;
+  if (const auto found = known.find({file.path, linked}); found != known.end())
+    return found->second;
+  CodeFacts facts{GoTable(file).frame_at(linked), {}};
+  if (!facts.go) facts.symbol = symbol_at(file, linked);
+  return known[{file.path, linked}] = std::move(facts);
+}
+
 std::optional<Object> object_at(const Space& space, Address at) {
   const auto region = space.region_at(at);
   if (region == space.regions().end() || region->second.path.empty() || region->second.shared != 0)
@@ -64,10 +93,10 @@ std::optional<Object> object_at(const Space& space, Address at) {
   const std::uint64_t in_file = region->second.offset + (at - region->first);
   Object object{region->second.path};
   const InstalledFile& file = *InstalledFile::at(object.path);
-  for (const Elf64_Phdr& segment : file.segments())
+  const auto& [segments, frames] = layout_of(file);
+  for (const Elf64_Phdr& segment : segments)
     if (segment.p_type == PT_LOAD && in_file - segment.p_offset < segment.p_filesz)
       object.moved_by = at - (segment.p_vaddr + in_file - segment.p_offset);
-  const Elf64_Shdr frames = file.section(".eh_frame");
   object.frames = object.moved_by + frames.sh_addr;
   object.frames_end = object.frames + frames.sh_size;
   return object;
@@ -196,7 +225,8 @@ Columns unwind(const Space& space, Address code, const Columns& columns,
   }
   const InstalledFile& file = *InstalledFile::at(object->path);
   const Address linked = code - object->moved_by;
-  if (const std::optional<GoFrame> go = GoTable(file).frame_at(linked)) {
+  CodeFacts& facts = facts_of(file, linked);
+  if (const std::optional<GoFrame>& go = facts.go) {
     for (const GoCall& inlined : go->inlined)
       frames.push_back({"", linked, inlined.function, inlined.place});
     frames.push_back({object->path, linked, go->call.function, go->call.place});
@@ -205,8 +235,9 @@ Columns unwind(const Space& space, Address code, const Columns& columns,
       require(go->call.function != std::string("runtime.") + last, ENOENT);
     return caller_beyond(space, columns, go->bytes);
   }
-  frames.push_back({object->path, linked, symbol_at(file, linked)});
-  return Row(space, entry_for(space, *object, code), code).caller_of(space, columns);
+  frames.push_back({object->path, linked, facts.symbol});
+  if (!facts.entry) facts.entry = entry_for(space, *object, code) - object->moved_by;
+  return Row(space, *facts.entry + object->moved_by, code).caller_of(space, columns);
 }
 
 // Adds the frames from those registers on. Returns the last stack pointer that it has reached.
