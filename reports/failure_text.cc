@@ -25,45 +25,6 @@ std::vector<std::string> named_runs(const SweepResult& sweep, GivenUp SweptScena
   return texts;
 }
 
-std::string hold_text(const NeededHold& hold) {
-  return hold.thread + " is held for " + rough_time(hold.for_us) +
-         (hold.place.empty() ? "" : " at " + hold.place) +
-         (hold.function.empty() ? "" : " in `" + hold.function + '`') +
-         (hold.moment.empty() ? "" : (hold.place.empty() ? " " : ", ") + hold.moment);
-}
-
-// What the others did is told for the last hold, which is the nearest to the failure.
-std::vector<std::string> hold_lines(const Violation& violation, std::size_t most) {
-  std::vector<std::string> lines;
-  for (const NeededHold& hold : violation.needed_holds)
-    lines.push_back((lines.empty() ? "fails if " : "and if ") + hold_text(hold));
-  if (lines.empty())  // the results of older releases have only these
-    for (const Clue& hold : violation.holds) lines.push_back(hold.words);
-  else
-    for (const std::string& deeds : violation.needed_holds.back().meanwhile)
-      lines.push_back("meanwhile " + deeds);
-  lines.resize(std::min(lines.size(), most));
-  return lines;
-}
-
-// At most one line, on whether the failure needs a delay that tests need not stand.
-std::vector<std::string> verdict_on_delays(const Failure& failure, const Violation& first,
-                                           bool has_passed_runs) {
-  const bool is_extreme = failure.extreme_runs == runs_of(failure);
-  const std::string& speed = first.needed_speed;
-  if (!speed.empty() && !first.is_tolerated) return {"depends on speed: " + speed + " causes it"};
-  if (!speed.empty())
-    return {is_extreme ? "depends on speed: only " + speed + " shows it"
-                       : speed + " causes it, but it also shows at the usual speed"};
-  if (first.is_tolerated)
-    return {is_extreme ? "--hold " + std::to_string((first.margin_us + 999) / 1000) +
-                             "ms makes this fail the sweep"
-                       : "other seeds fail without so long a hold"};
-  if (is_extreme && has_passed_runs && first.holds.empty())
-    return {"so far only a long hold, or a very fast or very slow machine, has shown it"};
-  return {};
-}
-
 }  // namespace
 
 std::vector<std::string> given_up_runs(const SweepResult& sweep) {
@@ -89,28 +50,6 @@ std::string seeds_text(const BrokenSeeds& broken, std::size_t most) {
     if (next - first > 1) text += ".." + std::to_string(seeds[next - 1]);
   }
   return next < broken.runs ? text + " and " + grouped(broken.runs - next) + " more" : text;
-}
-
-std::string failed_test_text(const Failure& failure, const SweepResult& sweep) {
-  const SweptScenario& test = sweep.scenarios[failure.broken.front().scenario];
-  const std::uint64_t runs = runs_of(failure);
-  std::string text =
-      "  " + printable(test.file) + "   " +
-      (runs == test.runs && runs > 1 ? "fails with every seed (" + grouped(runs) + "): "
-                                     : grouped(runs) + " of " + counted(test.runs, "seed") +
-                                           (runs == 1 ? " fails: " : " fail: "));
-  if (!failure.first || failure.first->violations.empty())
-    return text + printable(failure.place) + '\n';
-  const Violation& first = failure.first->violations.front();
-  text += printable(first.sentence) + '\n';
-  // With the line above and the command, a failure has at most seven.
-  constexpr std::size_t kMostLines = 5;
-  std::vector<std::string> lines = verdict_on_delays(failure, first, runs < test.runs);
-  const std::vector<std::string> holds = hold_lines(first, kMostLines - lines.size());
-  lines.insert(lines.begin(), holds.begin(), holds.end());
-  lines.push_back(failure.first->repro);
-  for (const std::string& line : lines) text += "    " + printable(line) + '\n';
-  return text;
 }
 
 std::string nearby_text(const KeptFailure& kept, const SweepResult& sweep) {

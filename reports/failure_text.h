@@ -29,7 +29,4 @@ std::string missing_shards_text(const Shards& shards);
 // "no run reached sometimes_a, sometimes_b". Empty if all needed probes were reached.
 std::string missed_probes_text(const SweepResult& sweep);
 
-// A few lines on a failure of kTestCheck: its test, rate and message, its needs, and its command.
-std::string failed_test_text(const Failure& failure, const SweepResult& sweep);
-
 }  // namespace quorate::reports

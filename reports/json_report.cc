@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "reports/json_parts.h"
+#include "reports/test_outcome.h"
 #include "reports/violation_text.h"
 #include "sim/json/json_mapping.h"
 
@@ -202,7 +203,7 @@ void map_given_up(const JsonMapping& json, GivenUp& given_up) {
   });
 }
 
-void map_swept(const JsonMapping& json, SweptScenario& scenario) {
+void map_swept(const JsonMapping& json, SweptScenario& scenario, const SweepResult& sweep) {
   json["file"].text(scenario.file);
   json["about"].text(scenario.about);
   json["runs"].count(scenario.runs);
@@ -218,6 +219,14 @@ void map_swept(const JsonMapping& json, SweptScenario& scenario) {
     map_given_up(json["given_up"], scenario.given_up);
   if (json.has("unrepeated", scenario.unrepeated.runs > 0))
     map_given_up(json["unrepeated"], scenario.unrepeated);
+  if (json.has("together_of", scenario.together_of > 0))
+    json["together_of"].count(scenario.together_of);
+  if (json.has("skipped", scenario.skipped > 0)) {
+    json["skipped"].count(scenario.skipped, 0, scenario.runs);
+    json["skip_reason"].text(scenario.skip_reason);
+  }
+  if (!json.reads() && is_of_tests(sweep))
+    json.derived("outcome", to_text(outcome_of(scenario, sweep)));
   if (!json.has("events", scenario.events > 0)) return;
   json["events"].count(scenario.events);
   const JsonMapping longest = json["longest"];
@@ -239,6 +248,7 @@ void map_failure(const JsonMapping& json, Failure& failure, const SweepResult& s
   json["check"].text(failure.check);
   json["place"].text(failure.place);
   if (json.has("message", !failure.message.empty())) json["message"].text(failure.message);
+  if (json.has("test", !failure.test.empty())) json["test"].text(failure.test);
   json.derived("runs", runs_of(failure));
   if (json.has("extreme_runs", failure.extreme_runs > 0))
     json["extreme_runs"].count(failure.extreme_runs);
@@ -349,7 +359,7 @@ void map_sweep(const JsonMapping& json, SweepResult& sweep) {
   json["digest"].digest(sweep.digest);
   json["seconds"].seconds(sweep.seconds);
   const JsonMapping scenarios = json["scenarios"];
-  scenarios.list(sweep.scenarios, map_swept);
+  scenarios.list(sweep.scenarios, map_swept, sweep);
   scenarios.require(!sweep.scenarios.empty(), "the list is empty");
   map_coverage(json, sweep);
   json["shown_by"].text_or_null(sweep.unshown.shown_by);

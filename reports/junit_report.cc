@@ -8,6 +8,7 @@
 
 #include "reports/drill_text.h"
 #include "reports/failure_text.h"
+#include "reports/tests_text.h"
 #include "reports/violation_text.h"
 #include "reports/words.h"
 #include "reports/xml.h"
@@ -113,6 +114,17 @@ std::string failures_in(const SweepResult& sweep, std::size_t scenario,
   return text;
 }
 
+// For a test that has failed only together with the others.
+void add_failures_among_others(const SweepResult& sweep, TestCase& test) {
+  for (const Failure& failure : sweep.failures) {
+    if (failure.test != test.name || is_known(failure, sweep)) continue;
+    test.outcome = "failure";
+    test.type = failure.check;
+    test.message = failure.message.empty() ? failure.place : failure.message;
+    test.details += failed_test_text(failure, sweep);
+  }
+}
+
 TestCase scenario_case(const SweepResult& sweep, std::size_t index) {
   const SweptScenario& scenario = sweep.scenarios[index];
   TestCase test{.name = scenario.file, .file = scenario.path, .seconds = scenario.seconds};
@@ -127,12 +139,19 @@ TestCase scenario_case(const SweepResult& sweep, std::size_t index) {
     test.outcome = "skipped";
     test.message = "seed " + std::to_string(scenario.given_up.seed) + " was given up";
   }
+  if (scenario.skipped == scenario.runs) {
+    test.outcome = "skipped";
+    test.message = scenario.skip_reason.empty() ? "skipped" : scenario.skip_reason;
+  }
   const std::uint64_t known = known_runs(sweep, index);
   if (known > 0) test.output += "\nknown failures in " + counted(known, "run");
   for (const Failure& failure : sweep.failures)
     if (is_tolerated(failure) && failure.broken.front().scenario == index)
       test.output += '\n' + failed_test_text(failure, sweep);
-  if (scenario.violations == known) return test;
+  if (scenario.violations == known) {
+    add_failures_among_others(sweep, test);
+    return test;
+  }
   test.outcome = "failure";
   test.type = "violation";
   test.message =

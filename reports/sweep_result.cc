@@ -6,6 +6,7 @@
 #include <set>
 
 #include "reports/drill_text.h"
+#include "reports/test_outcome.h"
 #include "reports/utf8.h"
 #include "reports/words.h"
 
@@ -28,7 +29,8 @@ std::string all_that_failures_ended(const SweepResult& sweep) {
   std::set<std::size_t> tests;
   for (const Failure& failure : sweep.failures)
     if (const std::size_t test = failure.broken.front().scenario;
-        failure.check == kTestCheck && ended_runs(sweep, test) == sweep.scenarios[test].runs)
+        failure.check == kTestCheck && sweep.scenarios[test].together_of == 0 &&
+        ended_runs(sweep, test) == sweep.scenarios[test].runs)
       tests.insert(test);
 
   if (ended == sweep.runs) return "all runs";
@@ -38,6 +40,18 @@ std::string all_that_failures_ended(const SweepResult& sweep) {
   const RunsWithFaults& with_faults = sweep.runs_with_faults;
   return with_faults.ended_by_failure > 0 && with_faults.finished == 0 ? "all runs with faults"
                                                                        : "";
+}
+
+// Solves (1 - rate)^runs = 0.05; about 3 / runs.
+double rate_bound_after(std::uint64_t clean_runs) {
+  return -std::expm1(std::log(0.05) / static_cast<double>(clean_runs));
+}
+
+// The runs of one test say nothing about another, and a few say next to nothing.
+std::optional<double> bound_for_each_test(const SweepResult& sweep) {
+  constexpr std::uint64_t kFewestSeeds = 30;
+  const std::uint64_t seeds = fewest_seeds_of_passed_tests(sweep);
+  return seeds < kFewestSeeds ? std::nullopt : std::optional(rate_bound_after(seeds));
 }
 
 }  // namespace
@@ -147,7 +161,7 @@ Rates rates_of(const Failure* failure, const SweepResult& sweep) {
     rate.fingerprint = fingerprint;
   };
   if (failure != nullptr && failure->check == kTestCheck)
-    add_runs(sweep.scenarios[failure->broken.front().scenario], 0);
+    for (const BrokenSeeds& broken : failure->broken) add_runs(sweep.scenarios[broken.scenario], 0);
   else
     for (const SweptScenario& scenario : sweep.scenarios) add_runs(scenario, scenario.fingerprint);
   if (failure == nullptr) return rates;
@@ -268,7 +282,9 @@ std::string unjudged_text(const SweepResult& sweep) {
   std::string text;
   for (const auto& [promise, evidence] : sweep.evidence)
     if (evidence.is_needed && evidence.judged == 0)
-      text += (text.empty() ? "" : "; ") + promise + " has judged nothing: " + evidence.reason();
+      text += (text.empty() ? "" : "; ") +
+              (is_of_tests(sweep) ? "no test has passed: " : promise + " has judged nothing: ") +
+              evidence.reason();
   return printable(text);
 }
 
@@ -277,14 +293,14 @@ std::optional<double> failure_rate_bound(const SweepResult& sweep) {
   if (verdict == SweepVerdict::violated || verdict == SweepVerdict::worthless ||
       verdict == SweepVerdict::undecided)
     return {};
+  if (is_of_tests(sweep)) return bound_for_each_test(sweep);
   std::uint64_t runs = 0;
   for (const SweptScenario& scenario : sweep.scenarios)
     if (scenario.is_swarm) runs += scenario.runs;
   if (runs == 0) runs = sweep.runs;
   const std::uint64_t unchecked = sweep.not_judged + sweep.violations;
   if (runs <= unchecked) return {};
-  // Solves (1 - rate)^runs = 0.05; about 3 / runs.
-  return -std::expm1(std::log(0.05) / static_cast<double>(runs - unchecked));
+  return rate_bound_after(runs - unchecked);
 }
 
 }  // namespace quorate::reports

@@ -58,6 +58,10 @@ struct SweptScenario {
   LongestRun longest = {};
   GivenUp given_up = {};    // they have no verdict
   GivenUp unrepeated = {};  // they have passed, but the second run of always_repeats has not ended
+  // Of the tests of `quorate test`.
+  std::uint64_t together_of = 0;  // it runs that many scenarios before it as one command
+  std::uint64_t skipped = 0;      // runs
+  std::string skip_reason = {};   // of the first of those
 };
 
 // The runs of one scenario that failed in the same way.
@@ -90,6 +94,7 @@ struct Failure {
   bool is_rare = false;     // hardly any run near that one shows it; known once it is shrunk
   std::uint64_t extreme_runs = 0;  // with a speed or a hold that tests need not stand
   std::string message = {};        // its sentence in the shrunk run, or else in the quickest
+  std::string test = {};  // of `quorate test`, which may have run among others; none up to 0.4.0
 };
 
 // The runs of one scenario that had just these failures, two or more.
@@ -247,7 +252,7 @@ std::uint64_t runs_of(const Failure& failure);
 
 // The key of a scenario's rate, which does not depend on how its path was typed.
 const std::string& rate_name(const SweptScenario& scenario);
-// In each scenario that has runs, or in its own test. `failure` may be null.
+// In each scenario that has runs, or in those that run its test. `failure` may be null.
 Rates rates_of(const Failure* failure, const SweepResult& sweep);
 // Nothing for a part of a sweep.
 std::optional<Jump> jump_of(const KeptFailure& kept, const SweepResult& sweep);
@@ -290,7 +295,8 @@ std::string given_up_text(const SweepResult& sweep);
 std::string unjudged_text(const SweepResult& sweep);
 
 // The greatest failure rate at which this many clean runs still have a chance of 5 %. Where there
-// are swarms only their runs count. Nothing after a violation.
+// are swarms only their runs count. Of tests, it holds for each one that has passed. Nothing after
+// a violation.
 std::optional<double> failure_rate_bound(const SweepResult& sweep);
 
 }  // namespace quorate::reports

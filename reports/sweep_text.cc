@@ -11,6 +11,8 @@
 #include "reports/failover_text.h"
 #include "reports/failure_text.h"
 #include "reports/table.h"
+#include "reports/test_outcome.h"
+#include "reports/tests_text.h"
 #include "reports/text_report.h"
 #include "reports/untested_text.h"
 #include "reports/utf8.h"
@@ -52,6 +54,22 @@ class SweepText {
         idle_faults_.push_back(scenario.file + ": " + fault);
   }
 
+  // What failed comes first, and the simulator's own figures only on request.
+  std::string of_tests() const {
+    std::string text = failed_tests_text(sweep_) + kept_stories() +
+                       named("Runs without a verdict", given_up_runs(sweep_)) +
+                       named("Not checked whether they repeat", unrepeated_runs(sweep_)) +
+                       skipped_tests_text(sweep_, options_.details) +
+                       listed("Worth knowing", observed(Kind::remark)) + kept();
+    if (options_.details)
+      text += failures() + '\n' + rows() + totals() + details() + evidence() +
+              listed("Calls that failed because the simulator lacks them",
+                     observed(Kind::missing_call));
+    text += listed("Assertions that were declared, but met in no run", unmet_assertions_) +
+            objections() + '\n' + verdict_on_tests();
+    return text.substr(text.find_first_not_of('\n'));
+  }
+
   std::string whole() const {
     return rows() + totals() + (options_.details ? details() : "") +
            untested_text(sweep_, options_.columns) + evidence() +
@@ -63,7 +81,7 @@ class SweepText {
            ends_text(sweep_.observations, options_.details ? SIZE_MAX : kMostEnds) +
            named("Not checked whether they repeat", unrepeated_runs(sweep_)) +
            named("Runs without a verdict", given_up_runs(sweep_)) + failures() + kept_stories() +
-           kept() + failed_tests() + drills() + objections() + '\n' + verdict();
+           kept() + drills() + objections() + '\n' + verdict();
   }
 
  private:
@@ -90,6 +108,7 @@ class SweepText {
     if (scenario.given_up.runs > 0)
       return {"UNDECIDED in " + counted(scenario.given_up.runs, "run"), Paint::bad};
     if (scenario.runs == 0) return {"not run"};
+    if (scenario.skipped == scenario.runs) return {"skipped"};
     if (scenario.violations > 0)
       return {"known failures in " + counted(scenario.violations, "run")};
     const bool is_unfinished =
@@ -148,6 +167,25 @@ class SweepText {
     }
   }
 
+  std::string verdict_on_tests() const {
+    const SweepVerdict verdict = verdict_of(sweep_);
+    const std::string passed = painted("passed", Paint::good, options_.colour);
+    std::string text;
+    if (const std::optional<double> bound = failure_rate_bound(sweep_))
+      text = "Each test that has passed fails in fewer than 1 of " +
+             grouped(std::floor(1 / *bound), 0) + " such runs (95 % confidence).\n";
+    return text +
+           (verdict == SweepVerdict::passed        ? passed + ": "
+            : verdict == SweepVerdict::interrupted ? passed + " so far: "
+            : verdict == SweepVerdict::violated    ? alarm("FAILED")
+                                                   : alarm(word_for(verdict))) +
+           count_of_tests(sweep_) + (sweep_.stopped_early ? "; stopped at the first failure" : "") +
+           (std::ranges::any_of(sweep_.kept, &KeptFailure::fails_sweep)
+                ? "; a kept failure still fails"
+                : "") +
+           '\n';
+  }
+
   std::string totals() const {
     Table table;
     if (sweep_.interrupted) table.row("interrupted", "the result so far");
@@ -201,7 +239,8 @@ class SweepText {
     if (!idle_faults_.empty())
       table.row("too late",
                 counted(idle_faults_.size(), "fault") + " came after the last answer, or never");
-    if (const std::optional<double> bound = failure_rate_bound(sweep_); bound && *bound < 0.5)
+    if (const std::optional<double> bound = failure_rate_bound(sweep_);
+        bound && *bound < 0.5 && !is_of_tests(sweep_))
       table.row("bound", "fewer than 1 in " + grouped(std::floor(1 / *bound), 0) +
                              " such runs fail (95 % confidence)");
     if (!folds_rows() && (options_.details || details().empty())) return;
@@ -260,17 +299,6 @@ class SweepText {
     }
     // The story of a single broken run says it all.
     return runs > 1 && !list.empty() ? "\nThe seeds of each failure:\n" + list + stories : stories;
-  }
-
-  std::string failed_tests() const {
-    std::string failed, tolerated;
-    for (const Failure& failure : sweep_.failures)
-      if (failure.check == kTestCheck && (is_tolerated(failure) || !is_known(failure, sweep_)))
-        (is_tolerated(failure) ? tolerated : failed) += failed_test_text(failure, sweep_);
-    return (tolerated.empty()
-                ? ""
-                : "\nDependent on speed, and counted as known (see --hold and --any-speed):\n") +
-           tolerated + (failed.empty() ? "" : "\nFailed tests:\n") + failed;
   }
 
   // Of those that no seed of this sweep has shown.
@@ -347,7 +375,8 @@ class SweepText {
 }  // namespace
 
 void write_text(std::ostream& out, const SweepResult& sweep, TextOptions options) {
-  put(out, SweepText(sweep, options).whole());
+  const SweepText text(sweep, options);
+  put(out, is_of_tests(sweep) ? text.of_tests() : text.whole());
 }
 
 }  // namespace quorate::reports

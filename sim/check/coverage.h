@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -41,6 +42,7 @@ struct Coverage {
   reports::ProgramCosts costs;
   // What the run has cost besides its events, in their unit. It is the same on every machine.
   std::uint64_t work = 0;
+  std::optional<std::string> skip_reason;  // of a run that has skipped its test; may be empty
   DrillFate drill = DrillFate::pending;
 };
 

@@ -24,6 +24,7 @@ namespace quorate::sim {
 struct FurtherFailure {
   std::string anomaly;  // never empty
   std::string sentence;
+  std::string test = {};
 };
 
 struct Violated {
@@ -41,6 +42,7 @@ struct Violated {
   std::vector<FurtherFailure> also = {};  // the run is known only if each of these is, too
   bool is_loss = false;                   // `missed_value` is gone, and not only missed by one read
   std::string cause_of_loss = {};         // "not synced"; sweeps group by it, too. Empty: not known
+  std::string test = {};  // the user's test that has failed, which may have run among others
 };
 
 class Verdict {

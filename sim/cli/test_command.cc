@@ -7,6 +7,7 @@
 #include "reports/words.h"
 #include "sim/cli/commands.h"
 #include "sim/commands/debugger.h"
+#include "sim/commands/failure_folder.h"
 #include "sim/commands/out_file.h"
 #include "sim/explain/crash_stack.h"
 #include "sim/explain/replay.h"
@@ -17,6 +18,7 @@
 #include "sim/search/failure_file.h"
 #include "sim/search/scenario_source.h"
 #if QUORATE_RUNS_PROGRAMS
+#include "sim/program/suite/build_tool.h"
 #include "sim/program/suite/test_kind.h"
 #endif
 
@@ -31,6 +33,9 @@ using sim::program::TestKind;
 struct TestArguments {
   TestKind kind;
   std::string time_limit, hold, files;
+  std::vector<std::string> without;
+  bool fails_fast = false;
+  std::string notes;                    // see build_tool.h
   std::string test, variables, folder;  // of `run`
 };
 
@@ -46,7 +51,8 @@ Duration parse_hold(const std::string& text) {
   return hold;
 }
 
-TestKind& load_tests(Command& command) {
+// `stored`: as for TestKind::load().
+TestKind& load_tests(Command& command, const std::set<std::string>& stored) {
   auto& given = command.arguments<TestArguments>();
   const auto& words = command.arguments<CommandWords>();
   if (words.empty()) throw BadInput(command.name + ": a command must follow --");
@@ -60,21 +66,29 @@ TestKind& load_tests(Command& command) {
     given.kind.options.time_limit =
         microseconds(parse_duration_us(given.time_limit, "--time-limit"));
   if (!given.hold.empty()) given.kind.options.demands.hold = parse_hold(given.hold);
-  given.kind.load(words);
+  for (const std::string& word : given.without) {
+    if (word == "together")
+      given.kind.options.runs_together = false;
+    else
+      given.kind.options.without |=
+          bit_of(word == "stall" ? sim::FaultKind::stall : sim::FaultKind::preemption);
+  }
+  for (const std::string& notice : given.kind.load(words, stored))
+    complain(reports::printable(notice));
   return given.kind;
 }
 
 // From one more run, of all selected tests together.
-bool write_coverage(const TestKind& kind) {
-  const std::string inner = "/var/tmp/coverage", &profile = kind.command().cover_profile;
-  CommandWords words = kind.command().command.words;
-  words.insert(words.begin() + 1, "-test.coverprofile=" + inner);
-  const TestKind::Outcome run = kind.run_calmly(words, inner);
+bool write_coverage(const sim::program::TestProgram& program) {
+  if (!program.cover_profile()) return true;
+  const sim::program::Outputs run =
+      program.run_calmly_with("-test.coverprofile=" + sim::program::exchange_path("coverage"));
   for (const std::string& line : run.lines)
     if (line.starts_with("coverage: ")) std::cerr << reports::printable(line) << '\n';
-  if (run.file.empty()) complain("the run of all tests together has written no coverage");
-  return !run.file.empty() &&
-         (profile.empty() || write_file("-test.coverprofile", profile, run.file));
+  const std::string coverage(run.file("coverage")), &profile = *program.cover_profile();
+  if (coverage.empty()) complain("the run of all tests together has written no coverage");
+  return !coverage.empty() &&
+         (profile.empty() || write_file("-test.coverprofile", profile, coverage));
 }
 
 void print_to(int descriptor, std::string_view bytes) {
@@ -113,31 +127,53 @@ bool write_files_of_tests(TestKind& kind, const std::string& folder) {
   return is_written;
 }
 
-int sweep_tests(Command& command, const std::function<int()>& sweep) {
-  TestKind& kind = load_tests(command);
+// Such as `cargo nextest`, which asks its runner for the list of tests.
+void pass_on_listing(const CommandWords& words) {
+  if (words.empty()) return;
+  const sim::program::Framework* const framework =
+      sim::program::framework_of({words.front(), words}, sim::program::contents_of(words.front()));
+  if (framework != nullptr && framework->only_lists(words)) sim::program::run_natively(words);
+}
+
+int sweep_tests(Command& command, Command& sweep) {
+  const auto& given = command.arguments<TestArguments>();
+  const auto& words = command.arguments<CommandWords>();
+  if (!given.notes.empty() && !words.empty()) {
+    sim::program::note_program(given.notes, words);
+    return kFine;
+  }
+  pass_on_listing(words);
+  std::set<std::string> stored;
+  if (const auto& folder = value_of<std::string>(command, "--failures"); !folder.empty())
+    for (const sim::FailureFolder kept(folder); const auto& [path, file] : kept.files())
+      stored.insert(file.scenario);
+  TestKind& kind = load_tests(command, stored);
   if (kind.scenarios().empty()) {
     complain("this program has no tests");
     return kFine;
   }
-  const int verdict = sweep();
+  value_of<bool>(sweep, "--keep-going") = !given.fails_fast;
+  const int verdict = sweep.action();
   if (interrupted()) return verdict;
-  const std::string& files = command.arguments<TestArguments>().files;
-  const bool has_files = files.empty() || write_files_of_tests(kind, files);
-  return exit_code(verdict, (!kind.command().counts_coverage || write_coverage(kind)) && has_files);
+  bool is_written = given.files.empty() || write_files_of_tests(kind, given.files);
+  for (const sim::program::TestProgram& program : kind.programs())
+    if (!program.tests().empty()) is_written = write_coverage(program) && is_written;
+  return exit_code(verdict, is_written);
 }
 
 int run_one_test(Command& command) {
   auto& given = command.arguments<TestArguments>();
   given.kind.options.memory_mib = value_of<std::uint64_t>(command, "--memory-mib");
-  TestKind& kind = load_tests(command);
-  if (!kind.covers(given.test) && !sim::read_if_failure_file(given.test))
+  const std::optional<sim::FailureFile> kept = sim::read_if_failure_file(given.test);
+  TestKind& kind = load_tests(command, {kept ? kept->scenario : given.test});
+  if (!kind.covers(given.test) && !kept)
     throw BadInput("--test: the command has no test " + sim::reading::in_quotes(given.test));
   const sim::Scenario scenario = sim::find_scenario(kind, given.test);
   const std::uint64_t seed =
       RunArguments{{}, value_of<std::string>(command, "--seed"), {}}.seed_of(scenario);
   if (given.variables.empty())
     given.variables = scenario.cluster.own.get<sim::program::TestKeys>().variables;
-  if (!given.variables.empty() && given.variables != kind.command().fingerprint())
+  if (!given.variables.empty() && given.variables != kind.invocation().fingerprint())
     complain(
         "warning: the environment variables differ from those of the sweep, so the run may differ, "
         "too");
@@ -151,6 +187,10 @@ int run_one_test(Command& command) {
   };
   kind.options.files_to = given.files;
   const sim::RunResult run = run_in_new_process(kind, scenario, seed);
+  if (const auto& reason = run.coverage.skip_reason) {
+    complain(reports::printable("the test is skipped" + (reason->empty() ? "" : ": " + *reason)));
+    return kUndecided;
+  }
   if (!run.violated && !run.is_given_up()) return kFine;
   complain(reports::printable(
       run.violated
@@ -167,6 +207,12 @@ int run_one_test(Command& command) {
 void add_test_options(Command& command) {
   auto& to = command.arguments<TestArguments>();
   command.add("--whole", &to.kind.options.is_whole, "treat the whole command as one test");
+  command
+      .add("--without WHAT", &to.without,
+           "leave out the holds of threads after calls (stall) or before instructions "
+           "(preemption), or the runs of all tests together (together)")
+      .one_of({"stall", "preemption", "together"})
+      .comma_separated();
   command.add("--time-limit DURATION", &to.time_limit,
               "fail a test that takes more virtual time than this (default: give the run up after "
               "1h, as undecided)");
@@ -205,10 +251,10 @@ void add_test(Program& program) {
   TestKind& kind = command.arguments<TestArguments>().kind;
   add_sweep(command.arguments<Program>(), kind);
   Command& sweep = command.arguments<Program>().command("sweep");
-  value_of<bool>(sweep, "--keep-going") = true;
   sweep.option("--seeds").help =
       "the seeds to run each test with: a count, or a range such as 0..99 (default: 1000, for at "
       "most two minutes)";
+  sweep.option("--details").help = "also show each failed run in full, and each test's runs";
   sweep.option("--for").help = "run for this long in all, such as 30s, 10m or 2h";
   command.add("COMMAND", &command.arguments<CommandWords>(),
               "the test program and its arguments, after --");
@@ -216,17 +262,26 @@ void add_test(Program& program) {
        {"--seeds", "--for", "--first-seed", "--jobs", "--commit", "--failures", "--shard",
         "--results", "--details", "--json", "--junit", "--sarif"})
     command.options.push_back(sweep.option(name));
+  command
+      .add("--fail-fast", &command.arguments<TestArguments>().fails_fast,
+           "stop at the first failure")
+      .excludes("--failures")
+      .excludes("--shard")
+      .excludes("--results");
+  command.add("--note-in FOLDER", &command.arguments<TestArguments>().notes, "").hidden();
   command.add("--any-speed", &kind.options.demands.any_speed,
               "also count failures that need a very fast or very slow machine");
   add_test_options(command);
   command.options.emplace_back(program.command("run").option("--memory-mib")).target =
       &kind.options.memory_mib;
   command.footer =
-      "The tests of Go, Rust, GoogleTest, doctest and pytest run one by one; any other\n"
-      "command is one test. Each gets your environment and a copy of the project.\n"
+      "The tests of Go, Rust, GoogleTest, doctest, Catch2, pytest, unittest, node:test\n"
+      "and JUnit run one by one and all together; so do those of `go test` and `cargo\n"
+      "test`. Any other command is one test. Each gets your environment and a copy of\n"
+      "the project.\n"
       "Exit codes: 0 passed; 1 a test has failed; 2 bad input; 4 undecided.";
   command.prepare = sweep.prepare;
-  command.action = [&command, &sweep] { return sweep_tests(command, sweep.action); };
+  command.action = [&command, &sweep] { return sweep_tests(command, sweep); };
 }
 
 #else

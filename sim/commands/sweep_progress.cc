@@ -35,7 +35,8 @@ void SweepProgress::found(const reports::SweepResult& result) {
     if (!story || story->violations.empty()) return;
     if (!named_.insert(reports::failure_id(failure.check, failure.place)).second) return;
     const reports::Violation& violation = story->violations.front();
-    complain(reports::printable("found " + violation.check + " in " + story->scenario + ", seed " +
+    const std::string what = violation.check == reports::kTestCheck ? "a failure" : violation.check;
+    complain(reports::printable("found " + what + " in " + story->scenario + ", seed " +
                                 std::to_string(story->seed) + ": " + violation.sentence) +
              (story->repro.empty() ? "" : as_typed("\n  " + reports::printable(story->repro))));
   };

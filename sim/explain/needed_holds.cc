@@ -32,7 +32,8 @@ reports::Clue clue_of(const FailureDetails::Held& held, const Hold& listed) {
 using OnNeeded = std::function<void(const FailureDetails::Held&, const Hold& listed)>;
 
 std::vector<reports::Clue> find_needed_holds(const NodeKind& kind, const Scenario& scenario,
-                                             std::uint64_t seed, const OnNeeded& on_needed) {
+                                             std::uint64_t seed, const ShowsFailure& shows_failure,
+                                             const OnNeeded& on_needed) {
   if (std::ranges::none_of(scenario.faults, [](auto& fault) { return fault.holds.has_value(); }))
     return {};
   const Scenario whole = pinned(kind, scenario, seed);  // whose faults are numbered as in the plan
@@ -42,7 +43,7 @@ std::vector<reports::Clue> find_needed_holds(const NodeKind& kind, const Scenari
   options.on_event = [&times](const RunEvent& event) { times.push_back(event.at); };
   options.lists_holds = true;
   const RunResult run = run_one(kind, whole, whole.seed, options);
-  if (!run.violated) return {};
+  if (!shows_failure(run)) return {};
   const std::size_t tried = std::min(run.failure_details.holds.size(), FailureDetails::kMostHolds);
   std::vector<reports::Clue> clues;
   for (const FailureDetails::Held& held : std::span(run.failure_details.holds).last(tried)) {
@@ -51,7 +52,7 @@ std::vector<reports::Clue> find_needed_holds(const NodeKind& kind, const Scenari
     const Hold listed = list.at(held.nth);
     list.erase(list.begin() + held.nth);
     const RunResult other = run_one(kind, without, whole.seed, {.checks_repeats = false});
-    if (other.violated || other.is_given_up()) continue;
+    if (shows_failure(other) || other.is_given_up()) continue;
     reports::Clue& clue = clues.emplace_back(clue_of(held, listed));
     if (clue.event > 0) clue.at_us = times.at(clue.event).us();
     on_needed(held, listed);
@@ -66,14 +67,16 @@ std::vector<reports::Clue> find_needed_holds(const NodeKind& kind, const Scenari
 
 std::vector<reports::Clue> needed_holds(const NodeKind& kind, const Scenario& scenario,
                                         std::uint64_t seed) {
-  return find_needed_holds(kind, scenario, seed, [](const auto&, const auto&) {});
+  const auto fails = [](const RunResult& run) { return run.violated.has_value(); };
+  return find_needed_holds(kind, scenario, seed, fails, [](const auto&, const auto&) {});
 }
 
 void add_needed_holds(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed,
-                      reports::Violation& to) {
-  to.holds = find_needed_holds(kind, scenario, seed, [&to](const auto& held, const auto& listed) {
-    to.needed_holds.push_back(in_users_words(held, listed));
-  });
+                      const ShowsFailure& shows_failure, reports::Violation& to) {
+  to.holds = find_needed_holds(kind, scenario, seed, shows_failure,
+                               [&to](const auto& held, const auto& listed) {
+                                 to.needed_holds.push_back(in_users_words(held, listed));
+                               });
 }
 
 }  // namespace quorate::sim

@@ -3,6 +3,7 @@
 
 #include "reports/result.h"
 #include "sim/run/node_kind.h"
+#include "sim/run/run_result.h"
 
 namespace quorate::sim {
 
@@ -12,8 +13,11 @@ namespace quorate::sim {
 std::vector<reports::Clue> needed_holds(const NodeKind& kind, const Scenario& scenario,
                                         std::uint64_t seed);
 
-// Sets Violation::holds to those, and Violation::needed_holds.
+using ShowsFailure = std::function<bool(const RunResult&)>;
+
+// Sets Violation::holds to those, and Violation::needed_holds. A run that has only other failures
+// counts as passed.
 void add_needed_holds(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed,
-                      reports::Violation& to);
+                      const ShowsFailure& shows_failure, reports::Violation& to);
 
 }  // namespace quorate::sim

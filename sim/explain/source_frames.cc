@@ -87,6 +87,8 @@ std::map<std::uint64_t, Calls> look_up(const std::string& file,
 // function that has it.
 std::string bare_function(const SourceFrame& frame) {
   std::string name = frame.function;
+  if (frame.file.ends_with(".go"))  // without the path of its package
+    return name.substr(name.substr(0, name.find('[')).rfind('/') + 1);
   if (frame.file.ends_with(".rs") || name.starts_with('<') || endings::has_any(name, {".(", "{{"}))
     return name;  // of Rust or Go
   constexpr std::string_view kAnonymous = "(anonymous namespace)::";

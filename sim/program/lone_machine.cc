@@ -55,6 +55,27 @@ void LoneMachine::start(const SystemCommand& command, FileSystem disk) {
   process.limits[RLIMIT_NOFILE] = {lone_.open_files.soft, lone_.open_files.hard};
 }
 
+LoneMachine::Image LoneMachine::image() {
+  machine_->disk.sync_all(kernel_.now());
+  Image made{Snapshot::of(kernel_), gaps_};
+  for (const auto& [number, pipe] : machine_->pipes)
+    for (const int descriptor : {STDOUT_FILENO, STDERR_FILENO})
+      if (&pipe == pipes_[descriptor]) made.pipes[descriptor] = number;
+  return made;
+}
+
+void LoneMachine::resume(const Image& image) {
+  kernel_ = image.snapshot.restore();
+  kernel_.attach(*this);
+  kernel_.choice = Choice(lone_.seed);
+  kernel_.counting_loops = exchanged_.counting_loops;
+  kernel_.calls = kernel_.counted_passes = 0;
+  gaps_ = image.gaps;
+  machine_ = &kernel_.machines.at(1);
+  for (const int descriptor : {STDOUT_FILENO, STDERR_FILENO})
+    pipes_[descriptor] = &machine_->pipes.at(image.pipes[descriptor]);
+}
+
 Time LoneMachine::next_at() {
   feed();
   return kernel_.agenda.next_at();

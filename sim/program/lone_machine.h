@@ -6,6 +6,7 @@
 #include "sim/program/kernel/kernel.h"
 #include "sim/program/lone_command.h"
 #include "sim/program/simulated/gaps.h"
+#include "sim/program/simulated/snapshot.h"
 #include "sim/program/system/system_command.h"
 
 namespace quorate::sim::program {
@@ -24,6 +25,13 @@ FileSystem lone_disk(const SystemCommand& command, const std::string& folder,
 
 class LoneMachine : public GapCollector {
  public:
+  // A machine in the middle of its command, whose input has ended.
+  struct Image {
+    Snapshot snapshot;
+    Gaps gaps;
+    std::array<std::uint64_t, 3> pipes{};  // the numbers of those of its output, by descriptor
+  };
+
   // `exchanged` must outlive it.
   LoneMachine(LoneCommand lone, Exchanged& exchanged)
       : lone_(std::move(lone)), exchanged_(exchanged) {
@@ -34,6 +42,10 @@ class LoneMachine : public GapCollector {
   void start(const SystemCommand& command, FileSystem disk);
   // As wait() gives it, once the command has ended. A child that it leaves behind does not count.
   std::optional<int> status() const { return status_; }
+  // Requires Snapshot::is_possible(), and that the input has ended. Throws CannotRun.
+  Image image();
+  // In place of start(). From here on the run draws from its own seed.
+  void resume(const Image& image);
   // Gives the command the input that it waits for. Time::never(): nothing will wake any thread.
   Time next_at();
   // Throws CannotRun, and RunAgain if the run must start over on a new machine.

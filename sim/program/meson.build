@@ -9,6 +9,7 @@ subdir('kernel')
 subdir('calls')
 subdir('simulated')
 subdir('real')
+subdir('frameworks')
 subdir('suite')
 subdir('tests')
 program_sources = files(
@@ -25,5 +26,5 @@ program_dep = declare_dependency(dependencies: harness_dep, link_with: [
     simulated_hot_sources, kwargs: hot, cpp_args: program_args, dependencies: base_dep),
   static_library('program', system_sources, output_sources, clients_sources, cluster_sources,
     recorded_sources, cpu_sources, kernel_sources, calls_sources, simulated_sources,
-    program_sources, suite_sources, real_machines_sources, kwargs: program_effort,
-    cpp_args: program_args + version_arg, dependencies: base_dep)])
+    program_sources, frameworks_sources, suite_sources, real_machines_sources,
+    kwargs: program_effort, cpp_args: program_args + version_arg, dependencies: base_dep)])

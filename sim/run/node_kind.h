@@ -80,7 +80,7 @@ struct KindTraits {
   std::string_view scenario_noun = "scenario";  // in a sweep's report
   // A sweep that is not told when to stop ends early once each scenario has had this many seeds.
   std::optional<std::uint64_t> enough_seeds = {};
-  // A sweep drops a scenario whose first runs, this many, all have no verdict.
+  // A sweep drops a scenario whose first runs, this many, all are skipped or have no verdict.
   std::optional<std::uint64_t> most_undecided_runs = {};
 };
 
@@ -152,6 +152,11 @@ class NodeKind {
   }
   // False: the failures that were kept from this scenario are not run now.
   virtual bool covers(const std::string& /*scenario*/) const { return true; }
+  // Of a scenario that runs a user's whole command, which every sweep does with seed 0: how many of
+  // the scenarios before it in scenarios() are its single tests.
+  virtual std::optional<std::uint64_t> together_of(const Scenario& /*scenario*/) const {
+    return {};
+  }
   // Completes a scenario that has been read with what only runs of these nodes can tell.
   virtual void fit(Scenario& /*scenario*/) const {}
   // Writes down what the scenario's seed draws from the kind's own keys. The rest is pinned.

@@ -99,6 +99,7 @@ std::vector<Violated> failures_in(const Violated& violated) {
   for (const FurtherFailure& further : violated.also) {
     one.anomaly = further.anomaly;
     one.sentence = further.sentence;
+    one.test = further.test;
     all.push_back(one);
   }
   return all;

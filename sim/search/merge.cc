@@ -47,6 +47,8 @@ void add_scenario(reports::SweptScenario& sum, const reports::SweptScenario& par
   sum.digest += part.digest;
   sum.seconds += part.seconds;
   sum.events += part.events;
+  if (sum.skipped == 0) sum.skip_reason = part.skip_reason;
+  sum.skipped += part.skipped;
   add_given_up(sum.given_up, part.given_up);
   add_given_up(sum.unrepeated, part.unrepeated);
   add_longest(sum.longest, part.longest);

@@ -15,6 +15,9 @@ constexpr std::uint64_t kTestsPart = 10;  // regression tests get one part in te
 // A swarm with variations stands for many swarms: it gets a further share for this many of them.
 constexpr double kVariationsPerShare = 5;
 
+// Tests that run all together get one share for this many of them.
+constexpr double kTestsPerShare = 4;
+
 // The runs of each scenario from which its cost is estimated.
 constexpr std::uint64_t kFirstStage = 16;
 // In the first round of costly runs, a swarm gets one further run for this many shares.
@@ -73,13 +76,21 @@ Schedule::Schedule(const std::vector<Scenario>& scenarios, const SweepPlan& plan
     std::optional<std::uint64_t> own;
     if (plan.favours_swarms && !is_swarm(scenario)) own = scenario.seed;
     const bool is_test = own && has_swarms;
+    const bool is_together = plan.together_of.contains(lanes_.size());
+    if (is_together) own = 0;
     const std::uint64_t span = (plan.last_seed - plan.first_seed) / (is_test ? kTestsPart : 1);
     const Seeds seeds(lanes_.size(), own, plan.first_seed, plan.first_seed + span, plan.shard);
-    const double shares =
-        scenario.shares > 0
-            ? static_cast<double>(scenario.shares)
-            : 1 + static_cast<double>(scenario.variations.size()) / kVariationsPerShare;
-    lanes_.push_back({.seeds = seeds, .is_test = is_test, .shares = shares, .left = seeds.size()});
+    double shares = scenario.shares > 0
+                        ? static_cast<double>(scenario.shares)
+                        : 1 + static_cast<double>(scenario.variations.size()) / kVariationsPerShare;
+    if (is_together)
+      shares =
+          std::max(static_cast<double>(plan.together_of.at(lanes_.size())) / kTestsPerShare, 1.0);
+    lanes_.push_back({.seeds = seeds,
+                      .is_test = is_test,
+                      .is_together = is_together,
+                      .shares = shares,
+                      .left = seeds.size()});
   }
 }
 
@@ -111,9 +122,11 @@ std::vector<PlannedRun> Schedule::next_costly_round() const {
   std::vector<PlannedRun> round;
   std::uint64_t runs = 0;
   double swarms = 0, tests = 0;
+  for (std::size_t i = 0; i < lanes_.size(); ++i)
+    if (lanes_[i].is_together && lanes_[i].counted_runs == 0) add_runs(i, 1, round);
   for (std::size_t i = 0; i < lanes_.size(); ++i) {
     const Lane& lane = lanes_[i];
-    if (lane.counted_runs == 0)
+    if (lane.counted_runs == 0 && !lane.is_together)
       add_runs(i, 1 + static_cast<std::uint64_t>(lane.shares / kSharesPerFirstRun), round);
     runs += lane.counted_runs;
     (lane.is_test ? tests : swarms) += lane.shares;

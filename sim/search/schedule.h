@@ -16,6 +16,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -41,6 +42,8 @@ struct SweepPlan {
   bool favours_swarms = false;
   Shard shard = {};
   bool has_costly_runs = false;
+  // By scenario: NodeKind::together_of(). Such a one begins with seed 0, before all others.
+  std::map<std::size_t, std::uint64_t> together_of = {};
 };
 
 // All that the shards of one sweep must agree on.
@@ -94,7 +97,8 @@ class Schedule {
   struct Lane {
     Seeds seeds;
     bool is_test = false;  // and has to leave time to swarms
-    double shares = 1;     // of the time, among swarms or among tests
+    bool is_together = false;
+    double shares = 1;  // of the time, among swarms or among tests
     std::uint64_t left = 0;
     std::uint64_t runs = 0;
     double spent_us = 0;

@@ -13,8 +13,10 @@ namespace quorate::sim {
 
 namespace {
 
-SweepPlan plan_for(const NodeKind& kind, SweepPlan plan) {
+SweepPlan plan_for(const NodeKind& kind, const std::vector<Scenario>& scenarios, SweepPlan plan) {
   plan.has_costly_runs = !kind.shares_process();
+  for (std::size_t i = 0; i < scenarios.size(); ++i)
+    if (const auto tests = kind.together_of(scenarios[i])) plan.together_of[i] = *tests;
   return plan;
 }
 
@@ -25,7 +27,7 @@ Sweeper::Sweeper(const NodeKind& kind, const std::vector<Scenario>& scenarios,
     : kind_(kind),
       scenarios_(scenarios),
       options_(options),
-      plan_(plan_for(kind, options.plan)),
+      plan_(plan_for(kind, scenarios, options.plan)),
       schedule_(scenarios, plan_, std::max(options.jobs.count, 1)),
       tally_(kind, scenarios, options.known, options.history) {}
 
@@ -74,6 +76,13 @@ bool Sweeper::repeats(reports::SweepResult& earlier) const {
   return is_same;
 }
 
+// Of a run that the tally has. One at an extreme speed may be tolerated.
+bool Sweeper::fails(const RunResult& run) {
+  if (!run.violated || !run.violated->is_at_extreme_speed) return run.violated.has_value();
+  const reports::SweepResult sum = tally_.sum();
+  return sum.violations > known_runs(sum);
+}
+
 reports::SweepResult Sweeper::run() {
   constexpr double kLongestSeconds = 1e12;  // a damaged file may say more
   const auto earlier_us =
@@ -93,16 +102,17 @@ reports::SweepResult Sweeper::run() {
   const auto take = [&](std::size_t nth, const RunResult& outcome) {
     const PlannedRun& planned = round[nth];
     const bool is_costly = plan_.has_costly_runs;
+    const bool is_news = tally_.add(planned, outcome);
     const bool stops =
-        (outcome.violated || (outcome.is_given_up() && !is_costly)) && !options_.keep_going;
+        !options_.keep_going && (fails(outcome) || (outcome.is_given_up() && !is_costly));
     if (stops) schedule_.wind_down(planned.scenario);
     schedule_.played(planned, outcome.took_us, outcome.happenings + outcome.coverage.work);
-    const bool is_news = tally_.add(planned, outcome);
     const bool is_over = schedule_.is_out_of_time(elapsed_us());
     if (options_.checkpoint && (is_news || checkpoints.is_due(took_us_)))
       options_.checkpoint(so_far());
     const reports::SweptScenario& swept = tally_.swept(planned.scenario);
-    if (swept.given_up.runs == swept.runs && swept.runs == kind_.traits().most_undecided_runs) {
+    if (swept.given_up.runs + swept.skipped == swept.runs &&
+        swept.runs == kind_.traits().most_undecided_runs) {
       schedule_.drop(planned.scenario);
       return false;
     }
@@ -136,7 +146,7 @@ reports::SweepResult Sweeper::result(bool is_interrupted) {
   reports::SweepResult sum = tally_.sum();
   sum.interrupted = is_interrupted;
   const bool stops_undecided = !plan.has_costly_runs && !given_up_text(sum).empty();
-  sum.stopped_early = (sum.violations > 0 || stops_undecided) && !options_.keep_going;
+  sum.stopped_early = (sum.violations > known_runs(sum) || stops_undecided) && !options_.keep_going;
   sum.first_seed = plan.first_seed;
   sum.last_seed =
       plan.lasts_us || is_interrupted || is_spoiled_ ? schedule_.reached() : plan.last_seed;

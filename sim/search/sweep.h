@@ -56,6 +56,7 @@ class Sweeper {
 
  private:
   bool repeats(reports::SweepResult& earlier) const;
+  bool fails(const RunResult& run);
   reports::SweepResult result(bool is_interrupted);
 
   const NodeKind& kind_;

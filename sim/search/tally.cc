@@ -52,6 +52,7 @@ Tally::Tally(const NodeKind& kind, const std::vector<Scenario>& scenarios,
     swept.path = plain_path(scenario_path(kind, scenario.file));
     swept.fingerprint = reports::fingerprint_of(write_scenario(kind.format(), scenario));
     swept.is_swarm = is_swarm(scenario);
+    swept.together_of = kind.together_of(scenario).value_or(0);
     runs_by_kinds_[possible_faults(scenario)] = 0;  // these could meet
   }
 }
@@ -78,6 +79,8 @@ bool Tally::add(const PlannedRun& run, const RunResult& result) {
     if (swept.given_up.runs == 0) named.waits = clues_of(result.failure_details.waits);
     add_given_up(result.is_given_up() ? swept.given_up : swept.unrepeated, {1, run.seed, {named}});
   }
+  if (result.coverage.skip_reason && ++swept.skipped == 1)
+    swept.skip_reason = *result.coverage.skip_reason;
   spent_us_[run.scenario] += result.took_us;
 
   add_faults(run, result);
@@ -96,7 +99,8 @@ bool Tally::add_broken(const PlannedRun& run, const RunResult& result) {
                                 .broken = {{run.scenario, 1, {run.seed}}},
                                 .quickest = {result.happenings, run.scenario, run.seed},
                                 .extreme_runs = one.is_at_extreme_speed ? 1U : 0U,
-                                .message = one.sentence};
+                                .message = one.sentence,
+                                .test = one.test};
     if (!places.insert(part.place).second) continue;
     const reports::Failure& failure = add_failure(result_, part);
     for (const reports::BrokenSeeds& broken : failure.broken)

@@ -81,12 +81,17 @@ class Diagnosis {
     return has_failed;
   }
 
+  void add_holds_of(const Scenario& listing, reports::Violation& violation) const {
+    add_needed_holds(kind_, listing, whole_.seed, std::bind_front(&Diagnosis::shows_failure, this),
+                     violation);
+  }
+
   void add_short_holds(reports::Violation& violation) const {
     constexpr std::uint64_t kRunsForHolds = 60;
     if (is_common_without_holds(kRunsWithoutHolds)) return;
     if (const auto shrunk = shrink(kind_, scenario_, whole_.seed,
                                    {.costly_runs = kRunsForHolds, .only_holds = true}))
-      add_needed_holds(kind_, shrunk->scenario, whole_.seed, violation);
+      add_holds_of(shrunk->scenario, violation);
   }
 
   // ---- a long hold
@@ -149,7 +154,7 @@ class Diagnosis {
     whole_.faults.front().sites = FaultEntry().sites;
     const std::int64_t margin_us = find_margin().fails_us;
     long_hold().for_us = margin_us;
-    add_needed_holds(kind_, whole_, whole_.seed, violation);
+    add_holds_of(whole_, violation);
     if (violation.needed_holds.empty()) return;
     violation.margin_us = margin_us;
     violation.is_tolerated = margin_us > demands_.hold.us();

@@ -1,11 +1,13 @@
 #include "sim/program/suite/test_cluster.h"
 
 #include "reports/words.h"
+#include "sim/json/wording.h"
 #include "sim/program/cluster/end_rules.h"
 #include "sim/program/cluster/idle_server.h"
 #include "sim/program/simulated/breakpoints.h"
 #include "sim/program/simulated/disk_export.h"
 #include "sim/program/simulated/waits.h"
+#include "sim/program/suite/run_outcome.h"
 #include "sim/run/black_box_cluster.h"
 #include "sim/run/cannot_run.h"
 #include "sim/run/recorder.h"
@@ -14,32 +16,25 @@ namespace quorate::sim::program {
 
 namespace {
 
+constexpr const char* kAdviceOnTogether = "; --without together runs the tests only one by one";
+
 class TestCluster final : public BlackBoxCluster, FormatFaults {
  public:
-  explicit TestCluster(const TestKind& kind)
-      : kind_(kind), options_(kind.options), framework_(kind.command().framework) {}
+  TestCluster(const TestKind& kind, RunTiming::WeightsByTest& weights)
+      : kind_(kind), options_(kind.options), timing_(options_.demands, weights) {}
 
   Checker& begin(const RunContext& run) override {
     machine_.reset();
     if (run.attempt == 0) exchanged_ = {};
     failure_details_ = {};
-    test_ = run.scenario->cluster.own.get<TestKeys>().test;
-    SystemCommand command = kind_.command().command;
-    if (framework_ != nullptr) framework_->select(command.words, test_);
-    timing_.begin(*run.scenario, *run.plan, [&](Exchanged& exchanged) {
-      auto plain =
-          std::make_unique<TestMachine>(kind_.command(), 0, options_.memory_mib, exchanged);
-      plain->start(command, kind_.disk());
-      plain->draw_settings(kSpeeds[0]);
-      return plain;
-    });
-    machine_ = std::make_unique<TestMachine>(kind_.command(), run.plan->world.seed,
-                                             options_.memory_mib, exchanged_);
-    if (options_.on_output) machine_->on_output = options_.on_output;
+    skip_reason_.reset();
+    remarks_.clear();
+    test_ = &kind_.test_of(*run.scenario);
+    const TestProgram& program = *test_->program;
+    timing_.begin(*run.scenario, *run.plan, Time() + time_limit(),
+                  [&](Exchanged& exchanged) { return program.start_quietly(*test_, exchanged); });
+    machine_ = program.start(*test_, run.plan->world.seed, timing_.speed(), exchanged_);
     machine_->is_traced = run.recorder != nullptr;
-    machine_->kernel().mechanics.patches_calls = !options_.is_debugged;
-    machine_->start(command, kind_.disk());
-    machine_->draw_settings(timing_.speed());
     return BlackBoxCluster::begin(run);
   }
   HeldServer make(const ServerSettings& /*settings*/) override {
@@ -59,36 +54,26 @@ class TestCluster final : public BlackBoxCluster, FormatFaults {
   void happened(const Happening& /*happening*/) override {
     World& world = *run().world;
     const auto slices = machine_->kernel().slices;
-    try {
-      machine_->advance();
-    } catch (CannotRun& limit) {  // such as that of a loop without a call
-      add_waits(machine_->kernel(), machine_->machine(), failure_details_);
-      limit.waits = failure_details_.waits;
-      throw;
-    }
+    advance();
     world.digest_decision(machine_->kernel().digest.value());
     // gdb stops only at events, and only where code runs.
     if (run().recorder != nullptr && options_.is_debugged && machine_->kernel().slices != slices)
       run().recorder->note_routine(NodeId(1), "has a turn");
-    const Duration limit = options_.time_limit.value_or(TestKind::kUsualLimit);
-    if (!machine_->status() && machine_->next_at() <= Time() + limit && !is_too_busy())
+    if (!machine_->status() && machine_->next_at() <= Time() + time_limit() && !is_too_busy())
       return world.set_alarm(std::max(world.now(), machine_->next_at()), World::kBackendAlarm);
     if (!options_.files_to.empty())
-      export_changes(machine_->machine().disk, kind_.disk().end(), options_.files_to);
-    if (!machine_->status())
-      violate(hang(limit));
-    else if (judge_end(machine_->process_end(), {}) == Judgement::violation)
-      violate(machine_->failures(failure_details_));
+      export_changes(machine_->users_files(), test_->program->disk().end(), options_.files_to);
+    conclude();
   }
   bool goes_on_at_end(const Aftermath& /*aftermath*/) override { return !machine_->status(); }
   bool can_be_forked() const override { return false; }
 
   void add_coverage(Coverage& to) const override {
     InstalledFile::require_unchanged();
-    const bool is_skipped = framework_ != nullptr && machine_->status() == 0 &&
-                            machine_->has_printed(framework_->ran_nothing);
-    if (is_skipped) to.observations[{Observation::Kind::remark, test_ + " is skipped"}] = 1;
-    const std::uint64_t judged = is_skipped ? 0 : 1;
+    to.skip_reason = skip_reason_;
+    for (const std::string& remark : remarks_)
+      to.observations[{Observation::Kind::remark, remark}] = 1;
+    const std::uint64_t judged = skip_reason_ ? 0 : 1;
     to.evidence["test"] = {"passed run", judged, machine_->kernel().holds.empty() ? 0 : judged,
                            "all tests are skipped"};
     to.evidence["test"].faults_are_holds = true;
@@ -106,57 +91,123 @@ class TestCluster final : public BlackBoxCluster, FormatFaults {
   }
 
  private:
+  void advance() try {
+    const std::uint64_t printed = machine_->machine().bytes_printed;
+    machine_->advance();
+    // The limit on busy loops is meant for one test, and a framework prints between its tests.
+    if (test_->together_of() > 0 && machine_->machine().bytes_printed > printed)
+      machine_->kernel().counted_passes = 0;
+  } catch (CannotRun& limit) {  // such as that of a loop without a call
+    add_waits(machine_->kernel(), machine_->machine(), failure_details_);
+    limit.waits = failure_details_.waits;
+    if (test_->together_of() == 0 || dynamic_cast<CannotRunAny*>(&limit) != nullptr ||
+        dynamic_cast<FaultySystem*>(&limit) != nullptr)
+      throw;
+    CannotRun advised(limit.what() + std::string(kAdviceOnTogether));
+    advised.waits = limit.waits;
+    throw CannotRun(advised);
+  }
+
   // The other half of the simulator's limit is left for Go to print its goroutines.
   bool is_too_busy() const {
     return std::max(machine_->kernel().calls, run().world->happenings()) > kMostEvents / 2;
   }
 
+  // The user's limit is for each test.
+  Duration time_limit() const {
+    const auto tests = std::max(static_cast<std::int64_t>(test_->together_of()), std::int64_t{1});
+    if (!options_.time_limit) return test_->program->time_limit().value_or(kUsualTimeLimit);
+    return microseconds(std::min(options_.time_limit->us(), INT64_MAX / 2 / tests) * tests);
+  }
+
+  void conclude() {
+    const Framework* const framework = test_->program->framework();
+    const Outputs outputs = machine_->outputs();
+    const TestResults results = framework != nullptr ? framework->results(outputs) : TestResults();
+    if (!machine_->status()) return violate(blame(*test_, results, hang(time_limit())));
+    if (test_->scope == Test::Scope::together && run().plan->world.seed == 0)
+      remarks_ = differences_from_list(*test_->program, results);
+
+    const bool has_failed = judge_end(machine_->process_end(), {}) == Judgement::violation;
+    const RunOutcome outcome = outcome_of(*test_, outputs, results, has_failed);
+    const std::string reason = test_->program->invocation().without_values(outcome.reason);
+    switch (outcome.kind) {
+      case RunOutcome::Kind::passed: return;
+      case RunOutcome::Kind::undecided: throw CannotRun(reason);
+      case RunOutcome::Kind::skipped: skip_reason_ = with_gaps(reason); return;
+      case RunOutcome::Kind::failed:
+        return violate(
+            blame(*test_, results,
+                  machine_->failures(framework != nullptr ? framework->traits.failure_exit_code : 0,
+                                     failure_details_)));
+    }
+  }
+
+  std::string with_gaps(const std::string& skip_reason) const {
+    constexpr std::size_t kLongestReason = 200;
+    std::string text = reading::shown(skip_reason, kLongestReason);
+    const auto add = [&text](const std::string& more) {
+      text += (text.empty() ? "" : "; ") + more;
+    };
+    if (const std::vector<std::string> lacking = machine_->gaps().lacking(); !lacking.empty())
+      add("the simulator lacks what it has asked for: " +
+          reading::joined(reading::Words(lacking.begin(), lacking.end())));
+    if (const std::optional<std::string> limit = machine_->gaps().limit_met()) add(*limit);
+    return text;
+  }
+
   // The gravest comes first.
   void violate(std::vector<FurtherFailure> failures) {
-    for (FurtherFailure& failure : failures) failure.anomaly.insert(0, test_ + ": ");
+    if (const std::optional<std::string> limit = machine_->gaps().limit_met())
+      throw CannotRun("it has failed after " + *limit);
     checker().verdict().violate({.check = std::string(reports::kTestCheck),
                                  .clause = {},
                                  .sentence = failures.front().sentence + machine_->gaps().caveat(),
                                  .at = run().world->now(),
                                  .anomaly = failures.front().anomaly,
                                  .is_at_extreme_speed = timing_.is_extreme(machine_->kernel()),
-                                 .also = {failures.begin() + 1, failures.end()}});
+                                 .also = {failures.begin() + 1, failures.end()},
+                                 .test = failures.front().test});
   }
 
-  std::vector<FurtherFailure> hang(Duration limit) {
+  std::vector<SeenFailure> hang(Duration limit) {
     const bool is_deadlock = machine_->is_deadlocked(), is_busy = is_too_busy();
-    std::vector<FurtherFailure> failures = machine_->failed_checks();
+    std::vector<SeenFailure> failures = machine_->failed_checks();
     machine_->add_stacks(failure_details_);
     const std::string spent = is_busy ? reports::counted(kMostEvents / 2, "system call")
                                       : reports::virtual_time(limit.us()) + " of virtual time";
-    const FurtherFailure hang =
+    const SeenFailure hang =
         is_deadlock
-            ? FurtherFailure{"deadlock", "deadlock: all threads wait, and nothing will wake them"}
-            : FurtherFailure{"time limit", "it has not ended after " + spent};
-    if (is_deadlock || (options_.time_limit && !is_busy)) {
+            ? SeenFailure{"deadlock", "deadlock: all threads wait, and nothing will wake them"}
+            : SeenFailure{"time limit", "it has not ended after " + spent};
+    if (is_deadlock || ((options_.time_limit || test_->program->time_limit()) && !is_busy)) {
       failures.insert(failures.begin(), hang);
       return failures;
     }
     CannotRun endless(hang.sentence + machine_->gaps().caveat() +
-                      "; --time-limit sets a limit at which it fails");
+                      (test_->scope == Test::Scope::together
+                           ? kAdviceOnTogether
+                           : "; --time-limit sets a limit at which it fails"));
     endless.waits = failure_details_.waits;
     throw CannotRun(endless);
   }
 
   const TestKind& kind_;
   const TestOptions& options_;
-  const Framework* const framework_;
-  std::string test_;
-  RunTiming timing_{options_.demands, Time() + options_.time_limit.value_or(TestKind::kUsualLimit)};
+  const Test* test_ = nullptr;
+  RunTiming timing_;
   Exchanged exchanged_;
   std::unique_ptr<TestMachine> machine_;
   FailureDetails failure_details_;
+  std::optional<std::string> skip_reason_;
+  std::vector<std::string> remarks_;
 };
 
 }  // namespace
 
-std::unique_ptr<Cluster> make_test_cluster(const TestKind& kind) {
-  return std::make_unique<TestCluster>(kind);
+std::unique_ptr<Cluster> make_test_cluster(const TestKind& kind,
+                                           RunTiming::WeightsByTest& weights) {
+  return std::make_unique<TestCluster>(kind, weights);
 }
 
 }  // namespace quorate::sim::program

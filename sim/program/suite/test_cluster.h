@@ -6,7 +6,7 @@
 
 namespace quorate::sim::program {
 
-// `kind` must outlive it.
-std::unique_ptr<Cluster> make_test_cluster(const TestKind& kind);
+// Both must outlive it.
+std::unique_ptr<Cluster> make_test_cluster(const TestKind& kind, RunTiming::WeightsByTest& weights);
 
 }  // namespace quorate::sim::program

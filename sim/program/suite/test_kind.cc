@@ -1,94 +1,78 @@
 #include "sim/program/suite/test_kind.h"
 
-#include <sys/wait.h>
-
-#include "core/base/bad_input.h"
+#include "reports/test_outcome.h"
 #include "reports/words.h"
+#include "sim/json/wording.h"
 #include "sim/program/cpu/processor.h"
-#include "sim/program/output/output_tail.h"
+#include "sim/program/suite/build_tool.h"
 #include "sim/program/suite/diagnosis.h"
 #include "sim/program/suite/test_cluster.h"
 #include "sim/run/cannot_run.h"
-#include "sim/run/run_again.h"
 #include "sim/run/runs.h"
 #include "sim/scenario/scenario_format.h"
 #include "sim/search/failure_place.h"
-#include "sim/workers/packing.h"
 
 namespace quorate::sim::program {
 
-void members(Packing& each, TestKind::Outcome& of) { each(of.status, of.lines, of.file); }
-
 TestKind::TestKind()
     : NodeKind("quorate", {.code = KindTraits::Code::loaded,
-                           .scenario_noun = "test",
+                           .scenario_noun = reports::kTestNoun,
                            .enough_seeds = 1000,
                            .most_undecided_runs = 2}) {}
 
 // ---- the tests
 
-void TestKind::load(const Arguments& words) {
-  const Arguments& given = command_.emplace(words, options.is_whole).command.words;
+std::vector<std::string> TestKind::load(const Arguments& words,
+                                        const std::set<std::string>& stored) {
+  invocation_ = Invocation::here(words);
+  options.workers = worker_settings(*this, {});
+  const TestProgram& typed = programs_.emplace_back(*invocation_, "", options);
   if (const std::string missing = missing_mechanism(); !missing.empty()) throw CannotRun(missing);
-  for (const std::string& test : list_tests(given)) tests_.insert(test);
-  if (tests_.empty() &&
-      (!command_->framework->may_be_empty || !list_tests({given.front()}).empty()))
-    throw BadInput("the command selects no test (--whole runs it as one)");
-  scenario_text_ = test_scenario_text({.demands = options.demands});
+
+  std::vector<std::string> notices;
+  const bool is_tool = is_build_tool(words);
+  const bool was_one_test =
+      is_tool || (typed.framework() && typed.framework()->traits.was_one_test);
+  if (was_one_test && !options.is_whole && stored.contains(typed.file_name())) {
+    options.is_whole = true;
+    notices.push_back(
+        "the command runs as one test, as with --whole, since a stored failure names it so: " +
+        typed.file_name());
+  }
+  if (options.is_whole)
+    programs_.front().take_as_one_test();
+  else if (is_tool)
+    notices = load_built_programs();
+  else
+    programs_.front().list_tests(/*may_select_none=*/false);
+
+  for (const TestProgram& program : programs_)
+    for (const Test& test : program.tests()) tests_[test.name] = &test;
+  scenario_text_ = test_scenario_text({options.demands, options.without});
   // Only now, so that runs see the folder as a replay will: with the sweep's reports in it.
   installed_files_ = InstalledFile::share();
+  return notices;
 }
 
-std::vector<std::string> TestKind::list_tests(const Arguments& words) const {
-  if (command_->framework == nullptr) return {std::filesystem::path(words.front()).filename()};
-  return command_->framework->list(words, [&](const Arguments& more) {
-    constexpr int kNoneCollected = 5;
-    const bool is_pytest = command_->framework->marks.empty();
-    Arguments all = words;
-    // Go reads no options after the first other word.
-    all.insert(is_pytest ? all.end() : all.begin() + 1, more.begin(), more.end());
-    const Outcome listed = run_calmly(all);
-    if (listed.status == 0 || (is_pytest && WEXITSTATUS(listed.status) == kNoneCollected))
-      return Lines(listed.lines.begin(), listed.lines.end());
-    OutputTail tail;
-    for (const std::string& line : listed.lines) tail.hear("", command_->without_values(line));
-    throw BadInput("the command fails to list its tests (--whole runs it as one test)" +
-                   tail.text());
-  });
+std::vector<std::string> TestKind::load_built_programs() {
+  Built built = build_tests(*invocation_);
+  programs_.clear();
+  bool has_tests = false;
+  for (BuiltProgram& one : built.programs) {
+    TestProgram& program = programs_.emplace_back(std::move(one.invocation), one.prefix, options);
+    program.list_tests(/*may_select_none=*/true);
+    has_tests = has_tests || !program.tests().empty();
+  }
+  if (!has_tests) throw CannotRun("the command has no test to run");
+  if (built.native_doctests == 0) return {};
+  return {"not swept: " + reports::counted(built.native_doctests, "doctest") +
+          " that rustdoc builds separately; each has run once, outside of the simulator"};
 }
 
-const FileSystem& TestKind::disk() const {
-  return disk_ ? *disk_ : disk_.emplace(command_->disk());
-}
-
-TestKind::Outcome TestKind::run_calmly(const Arguments& words, const std::string& file) const {
-  const auto run = [&](std::uint64_t) {
-    for (Exchanged exchanged;;) {
-      try {
-        TestMachine alone(*command_, 0, options.memory_mib, exchanged);
-        alone.start({command_->command.path, words, command_->command.environment}, disk());
-        alone.draw_settings(kSpeeds[0]);
-        while (!alone.status() && alone.next_at() < Time() + kUsualLimit) alone.advance();
-        if (!alone.status()) throw CannotRun("it does not end");
-        const Lines lines = alone.lines(/*hides_values=*/false);
-        const FileSystem& files = alone.machine().disk;
-        const FileRef written = file.empty() ? FileRef() : find_path(files, {}, file, true).file;
-        std::string bytes(written ? size_of(files, written) : 0, '\0');
-        if (written) read_file(files, written, 0, bytes);
-        return packed(Outcome{*alone.status(), {lines.begin(), lines.end()}, bytes});
-      } catch (const RunAgain&) {  // `exchanged` has what the next attempt needs
-      } catch (const CannotRun& why) {
-        return packed(Outcome{-1, {why.what()}, {}});
-      }
-    }
-  };
-  Outcome outcome{-1, {}, {}};
-  const auto take = [&outcome](JobResult&& job) {
-    outcome = job.death ? Outcome{-1, {sim::words(*job.death)}, {}} : unpacked<Outcome>(job.answer);
-    return false;
-  };
-  run_in_workers(1, run, take, worker_settings(*this, {}));
-  return outcome;
+const Test& TestKind::test_of(const Scenario& scenario) const {
+  const auto found = tests_.find(test_keys_of(scenario).test);
+  if (found != tests_.end()) return *found->second;
+  throw FaultySystem("the command has no test " + reading::in_quotes(test_keys_of(scenario).test));
 }
 
 // ---- their scenarios
@@ -100,8 +84,15 @@ const ScenarioFormat& TestKind::format() const {
 
 std::vector<NamedScenario> TestKind::scenarios() const {
   std::vector<NamedScenario> all;
-  for (const std::string& test : tests_) all.push_back({test, scenario_text_});
+  for (const TestProgram& program : programs_)
+    for (const Test& test : program.tests()) all.push_back({test.name, scenario_text_});
   return all;
+}
+
+std::optional<std::uint64_t> TestKind::together_of(const Scenario& scenario) const {
+  const Test& test = test_of(scenario);
+  if (test.scope != Test::Scope::together && test.scope != Test::Scope::only) return {};
+  return test.together_of();
 }
 
 void TestKind::fit(Scenario& scenario) const {
@@ -110,25 +101,33 @@ void TestKind::fit(Scenario& scenario) const {
 
 void TestKind::pin(Scenario& scenario) const {
   pin_timing(scenario);
-  test_keys_of(scenario).variables = command_->fingerprint();
+  test_keys_of(scenario).variables = invocation_->fingerprint();
 }
 
 std::vector<ScenarioChange> TestKind::simplifications() const { return {set_usual_speed}; }
 
-std::unique_ptr<Cluster> TestKind::make_cluster() const { return make_test_cluster(*this); }
+std::unique_ptr<Cluster> TestKind::make_cluster() const {
+  return make_test_cluster(*this, weights_);
+}
 
 // ---- their failures
 
+// Without the files that `go test -cover` has named.
+const Arguments& TestKind::typed_words() const {
+  return is_build_tool(invocation_->words) ? invocation_->words
+                                           : programs_.front().invocation().words;
+}
+
 std::string TestKind::repro(const std::string& file, std::uint64_t seed) const {
   std::string line = program() + " run --test " + reports::shell_word(file) + " --seed " +
-                     std::to_string(seed) + " --variables " + command_->fingerprint();
-  if (command_->has_moved) line += " --in " + reports::shell_word(command_->folder);
-  return line + run_arguments(command_->shown);
+                     std::to_string(seed) + " --variables " + invocation_->fingerprint();
+  if (invocation_->has_moved) line += " --in " + reports::shell_word(invocation_->folder);
+  return line + run_arguments(typed_words());
 }
 
 // Shards may have the project in different folders.
 reports::SystemId TestKind::system_id() const {
-  Arguments words = command_->shown;
+  Arguments words = typed_words();
   for (std::string& word : words)
     if (word.starts_with('/') || word.starts_with('.')) word = plain_path(word);
   return {
@@ -140,6 +139,10 @@ reports::SystemId TestKind::system_id() const {
 std::string TestKind::run_arguments(const Arguments& words) const {
   std::string line;
   if (options.is_whole) line += " --whole";
+  std::string without = options.runs_together ? "" : ",together";
+  for (const FaultRow& row : kFaultRows)
+    if ((options.without & bit_of(row.kind)) != 0) without += ',' + std::string(row.word);
+  if (!without.empty()) line += " --without " + without.substr(1);
   if (options.time_limit)
     line += " --time-limit " + std::to_string(options.time_limit->us() / 1000) + "ms";
   if (options.demands.hold != Demands().hold)

@@ -1,41 +1,22 @@
-// A user's test program as a kind of node: each of its tests is a scenario, on one machine.
+// A user's test programs as a kind of node: each of their tests is a scenario, on one machine.
 #pragma once
 
-#include "sim/program/suite/test_machine.h"
+#include "sim/program/suite/test_program.h"
 #include "sim/run/node_kind.h"
 
 namespace quorate::sim::program {
 
-struct TestOptions {
-  bool is_whole = false;                    // the command is one test
-  std::optional<Duration> time_limit = {};  // the user's, beyond which a test fails
-  std::uint64_t memory_mib = LoneCommand().memory_mib;
-  Demands demands = {};
-  // These are for a single run.
-  std::string files_to = {};
-  std::function<void(int, std::string_view)> on_output = {};
-  bool is_debugged = false;
-};
-
 class TestKind final : public NodeKind {
  public:
-  static constexpr Duration kUsualLimit = milliseconds(3'600'000);
-
-  struct Outcome {
-    int status = 0;
-    std::vector<std::string> lines;
-    std::string file;
-  };
-
   TestKind();
-  // Lists the tests. Throws BadInput, ScenarioError and CannotRun.
-  void load(const Arguments& words);
+  // Builds and lists the tests. `stored`: the tests that kept failures or --test name. Returns what
+  // the user should be told. Throws BadInput, ScenarioError and CannotRun.
+  std::vector<std::string> load(const Arguments& words, const std::set<std::string>& stored);
 
-  const TestCommand& command() const { return *command_; }
-  const FileSystem& disk() const;
-  // Runs the program with those arguments, without holds, and reads a file that it may have
-  // written.
-  Outcome run_calmly(const Arguments& words, const std::string& file = {}) const;
+  const Invocation& invocation() const { return *invocation_; }
+  const std::deque<TestProgram>& programs() const { return programs_; }
+  // Throws FaultySystem if the command has no such test.
+  const Test& test_of(const Scenario& scenario) const;
   // Of the first failure that diagnose() has seen in that test; otherwise 0.
   std::uint64_t telling_seed(const std::string& test) const { return failed_seeds_[test]; }
 
@@ -47,6 +28,7 @@ class TestKind final : public NodeKind {
   const ScenarioFormat& format() const override;
   std::vector<NamedScenario> scenarios() const override;
   bool covers(const std::string& test) const override { return tests_.contains(test); }
+  std::optional<std::uint64_t> together_of(const Scenario& scenario) const override;
   void fit(Scenario& scenario) const override;
   void pin(Scenario& scenario) const override;
   std::vector<ScenarioChange> simplifications() const override;
@@ -54,15 +36,17 @@ class TestKind final : public NodeKind {
   TestOptions options;
 
  private:
-  std::vector<std::string> list_tests(const Arguments& words) const;
+  std::vector<std::string> load_built_programs();
+  const Arguments& typed_words() const;
   // The options that change a run, and the command, with a space before each.
   std::string run_arguments(const Arguments& words) const;
 
-  std::optional<TestCommand> command_;
-  std::set<std::string> tests_;
+  std::optional<Invocation> invocation_;
+  std::deque<TestProgram> programs_;
+  std::map<std::string, const Test*> tests_;  // by name
   std::string scenario_text_;
   std::shared_ptr<void> installed_files_;
-  mutable std::optional<FileSystem> disk_;
+  mutable RunTiming::WeightsByTest weights_;  // of this worker: each run has a new cluster
   mutable std::map<std::string, std::uint64_t> failed_seeds_;
 };
 

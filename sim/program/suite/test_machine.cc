@@ -1,12 +1,13 @@
 #include "sim/program/suite/test_machine.h"
 
 #include <csignal>
-#include <sstream>
 
+#include "reports/labels.h"
 #include "reports/words.h"
 #include "sim/endings/formats.h"
 #include "sim/endings/groups.h"
 #include "sim/json/wording.h"
+#include "sim/program/kernel/fresh_disk.h"
 #include "sim/program/kernel/signals.h"
 #include "sim/program/kernel/unwinder.h"
 #include "sim/program/simulated/waits.h"
@@ -19,7 +20,7 @@ namespace {
 constexpr std::size_t kLongestOutputLine = 240;
 
 // The lines around that one.
-std::vector<std::string> excerpt_of(const Lines& lines, std::size_t line) {
+std::vector<std::string> excerpt_of(const endings::Lines& lines, std::size_t line) {
   constexpr std::size_t kLines = 16, kAfter = 5;
   const std::size_t end = std::min(line + 1 + kAfter, lines.size());
   std::vector<std::string> excerpt;
@@ -31,7 +32,7 @@ std::vector<std::string> excerpt_of(const Lines& lines, std::size_t line) {
   return excerpt;
 }
 
-void add_goroutines(const Lines& lines, FailureDetails& to) {
+void add_goroutines(const endings::Lines& lines, FailureDetails& to) {
   std::map<std::string, std::pair<endings::Cause, std::uint64_t>> groups;  // by state and stack
   for (endings::Cause& one : endings::goroutines_in(endings::Output(lines))) {
     std::erase_if(one.frames, [](const CodeAddress& code) {
@@ -47,12 +48,13 @@ void add_goroutines(const Lines& lines, FailureDetails& to) {
          group.first.frames});
 }
 
-FurtherFailure failure_of_test(const endings::LastWords& said, endings::Termination end,
-                               const std::vector<CodeAddress>& frames) {
-  FurtherFailure failure{endings::group_of_end(said, end, frames), said.quote};
+SeenFailure failure_of_test(const endings::LastWords& said, endings::Termination end,
+                            const std::vector<CodeAddress>& frames) {
+  SeenFailure failure{endings::group_of_end(said, end, frames), said.quote};
   if (said.cause && said.is_certain) {
     if (!said.cause->source.empty())
       failure = {said.cause->place(), said.cause->place() + ": " + said.cause->message};
+    failure.test = said.cause->test;
   } else if (end.signal != 0) {
     failure.sentence = failure.anomaly + (said.message.empty() ? "" : ": " + said.message);
   } else {
@@ -69,21 +71,79 @@ bool is_go_monitor(const Process& process, const Thread& thread) {
                             &CodeAddress::function) > 0;
 }
 
+std::vector<SeenFailure> seen_in(const endings::Causes& checks) {
+  std::vector<SeenFailure> failures;
+  for (const endings::Cause& check : checks)
+    failures.push_back(
+        {check.source.empty() ? endings::without_numbers(check.message) : check.place(),
+         reading::shown(check.place() + check.headline.substr(check.source.size()),
+                        kLongestOutputLine),
+         check.test, /*is_check=*/true});
+  return failures;
+}
+
+endings::Lines cut_lines(const std::string& text) {
+  endings::Lines lines = endings::split_lines(text);
+  for (std::string& line : lines) line.resize(std::min(line.size(), TestMachine::kLongestLine));
+  return lines;
+}
+
+void put_files(FileSystem& disk, const Launch& launch) {
+  make_folder(disk, kExchangeFolder);
+  for (const auto& [name, text] : launch.files) put_file(disk, exchange_path(name), text);
+}
+
 }  // namespace
 
-TestMachine::TestMachine(const TestCommand& test, std::uint64_t seed, std::uint64_t memory_mib,
-                         Exchanged& exchanged)
-    : LoneMachine(
-          {.words = {},
-           .folder = test.folder,
-           .seed = seed,
-           .memory_mib = memory_mib,
-           .read = [] { return ""; },
-           .is_input_at_hand = true,
-           .write = [this](int descriptor,
-                           std::string_view bytes) { return on_output(descriptor, bytes), true; }},
-          exchanged),
-      test_(test) {}
+TestMachine::TestMachine(const Invocation& invocation, std::uint64_t seed,
+                         const TestOptions& options, Exchanged& exchanged)
+    : LoneMachine({.words = {},
+                   .folder = invocation.folder,
+                   .seed = seed,
+                   .memory_mib = options.memory_mib,
+                   .read = [] { return ""; },
+                   .is_input_at_hand = true,
+                   .write =
+                       [this](int descriptor, std::string_view bytes) {
+                         on_output(descriptor, without_hidden_bytes(std::string(bytes)));
+                         return true;
+                       }},
+                  exchanged),
+      invocation_(invocation) {
+  kernel().mechanics.patches_calls = !options.is_debugged;
+}
+
+void TestMachine::start(const Launch& launch, FileSystem disk) {
+  SystemCommand command{launch.path, launch.words};
+  for (const auto& [name, value] : launch.variables)
+    command.environment.push_back(std::string(name).append("=").append(value));
+  put_files(disk, launch);
+  LoneMachine::start(command, std::move(disk));
+}
+
+void TestMachine::resume(const TestImage& image, const Launch& launch) {
+  LoneMachine::resume(image.machine);
+  output_ = image.output;
+  images_wall_step_ = image.wall_step;
+  put_files(machine().disk, launch);
+  for (auto& [pid, process] : machine().processes)
+    if (process.is_stopped) send_signal(kernel(), machine(), process, {SIGCONT});
+}
+
+bool TestMachine::has_stopped() const {
+  return std::ranges::any_of(machine().processes, [](auto& one) { return one.second.is_stopped; });
+}
+
+std::optional<TestImage> TestMachine::image() {
+  if (status() || !Snapshot::is_possible(kernel())) return {};
+  return TestImage{LoneMachine::image(), output_, times_.wall_step};
+}
+
+// The clock must not jump between an import and its test.
+void TestMachine::draw_settings(const Speed& speed) {
+  times_ = draw_machine_settings(kernel(), machine(), speed);
+  times_.wall_step = images_wall_step_.value_or(times_.wall_step);
+}
 
 void TestMachine::hear(std::string_view bytes) {
   constexpr std::size_t kKeptBytes = 4 << 20;
@@ -93,47 +153,54 @@ void TestMachine::hear(std::string_view bytes) {
   output_ += bytes;
 }
 
-Lines TestMachine::lines(bool hides_values) const {
-  Lines all;
-  std::istringstream text(hides_values ? test_.without_values(output_) : output_);
-  for (std::string line; std::getline(text, line);) all.push_back(line.substr(0, kLongestLine));
-  return all;
+std::string TestMachine::without_hidden_bytes(std::string text) const {
+  std::erase_if(text, [this](char c) { return hidden_bytes.find(c) != hidden_bytes.npos; });
+  return text;
+}
+
+endings::Lines TestMachine::lines() const {
+  return cut_lines(invocation_.without_values(without_hidden_bytes(output_)));
+}
+
+Outputs TestMachine::outputs() const {
+  Outputs left{status().value_or(0), endings::split_lines(output_)};
+  for (std::string& line : left.lines) line = reports::without_colours(line);
+  const FileSystem& disk = machine().disk;
+  const FileRef folder = find_path(disk, {}, kExchangeFolder, true).file;
+  if (!folder) return left;
+  for (const auto& [name, file] : list_directory(disk, folder)) {
+    if (!S_ISREG(mode_of(disk, file))) continue;
+    std::string& bytes = left.files[name] = std::string(size_of(disk, file), '\0');
+    read_file(disk, file, 0, bytes);
+  }
+  return left;
+}
+
+FileSystem TestMachine::users_files() const {
+  FileSystem disk = machine().disk;
+  const Found folder = find_path(disk, {}, kExchangeFolder, true);
+  if (folder.file) disk.unlink(folder.directory.inode, folder.name, {});
+  return disk;
 }
 
 ProcessEnd TestMachine::process_end() const { return {Owner::test, ending_of(exit_, {})}; }
 
-std::vector<FurtherFailure> TestMachine::named(const endings::Causes& checks) const {
-  std::vector<FurtherFailure> failures;
-  for (const endings::Cause& check : checks) {
-    // A test that runs alone has its name already.
-    const bool is_named = test_.framework != nullptr && check.test.find('/') == std::string::npos;
-    const std::string part = is_named ? "" : check.test;
-    FurtherFailure failure{
-        (part.empty() ? "" : part + ": ") +
-            (check.source.empty() ? endings::without_numbers(check.message) : check.place()),
-        reading::shown(check.place() + check.headline.substr(check.source.size()),
-                       kLongestOutputLine) +
-            (part.empty() ? "" : " (in " + reading::shown(part, kLongestOutputLine) + ')')};
-    if (std::ranges::count(failures, failure.anomaly, &FurtherFailure::anomaly) == 0)
-      failures.push_back(std::move(failure));
-  }
-  return failures;
+std::vector<SeenFailure> TestMachine::failed_checks() const {
+  const endings::Lines all = lines();
+  return seen_in(endings::failed_checks_in(endings::Output(all, invocation_.folder)));
 }
 
-std::vector<FurtherFailure> TestMachine::failed_checks() const {
-  const Lines all = lines();
-  return named(endings::failed_checks_in(endings::Output(all, test_.folder)));
-}
-
-std::vector<FurtherFailure> TestMachine::failures(FailureDetails& failure_details) const {
-  const Lines all = lines();
-  const endings::Output output(all, test_.folder);
+std::vector<SeenFailure> TestMachine::failures(int usual_exit_code,
+                                               FailureDetails& failure_details) const {
+  const endings::Lines all = lines();
+  const endings::Output output(all, invocation_.folder);
   const endings::Termination end = termination_of(exit_);
   const endings::LastWords said = endings::last_words(output, end, endings::Speaker::test);
-  std::vector<FurtherFailure> failures = named(said.failed_checks);
+  std::vector<SeenFailure> failures = seen_in(said.failed_checks);
   std::size_t line = all.size();
   if (end.signal != 0) failure_details.crash_stack = exit_.crash.frames;
-  if (said.are_checks_all) {
+  const bool has_usual_code = usual_exit_code == 0 || end.exit_code == usual_exit_code;
+  if ((said.are_checks_all && has_usual_code) || (status() == 0 && !failures.empty())) {
     line = said.failed_checks.front().line;
   } else {
     failures.insert(failures.begin(), failure_of_test(said, end, exit_.crash.frames));
@@ -159,7 +226,7 @@ bool TestMachine::is_deadlocked() {
 }
 
 void TestMachine::add_stacks(FailureDetails& to) {
-  const Lines before = lines();
+  const endings::Lines before = lines();
   to.output = excerpt_of(before, before.size());
   add_waits(kernel(), machine(), to);
   std::set<int> of_go;

@@ -1,36 +1,59 @@
 // The machine of one run of a test: its speed, its output, and how the test has ended.
 #pragma once
 
-#include "sim/check/verdict.h"
+#include "sim/program/frameworks/framework.h"
 #include "sim/program/lone_machine.h"
 #include "sim/program/output/ending.h"
-#include "sim/program/suite/test_command.h"
-#include "sim/program/suite/test_timing.h"
+#include "sim/program/suite/invocation.h"
+#include "sim/program/suite/test_options.h"
 #include "sim/run/failure_details.h"
 
 namespace quorate::sim::program {
+
+// A test program that has loaded its tests, and waits for the choice of one.
+struct TestImage {
+  LoneMachine::Image machine;
+  std::string output;
+  Duration wall_step;
+};
+
+// A failure as the output or the end of a process shows it.
+struct SeenFailure {
+  std::string anomaly, sentence;  // as in Violated
+  std::string test = {};          // as the output names it
+  bool is_check = false;          // otherwise it is the end of the process
+};
 
 class TestMachine final : public LoneMachine {
  public:
   static constexpr std::size_t kLongestLine = 4000;
 
-  // `test` and `exchanged` must outlive it.
-  TestMachine(const TestCommand& test, std::uint64_t seed, std::uint64_t memory_mib,
+  // All three must outlive it.
+  TestMachine(const Invocation& invocation, std::uint64_t seed, const TestOptions& options,
               Exchanged& exchanged);
 
-  // After start().
-  void draw_settings(const Speed& speed) {
-    times_ = draw_machine_settings(kernel(), machine(), speed);
-  }
-  // The last of its output.
-  Lines lines(bool hides_values = true) const;
-  bool has_printed(std::string_view text) const { return output_.find(text) != output_.npos; }
+  // Call one of these two, and then draw_settings(). An image gets only the files of the launch.
+  void start(const Launch& launch, FileSystem disk);
+  void resume(const TestImage& image, const Launch& launch);
+  void draw_settings(const Speed& speed);
+
+  // A process waits for the choice of a test.
+  bool has_stopped() const;
+  // Nothing unless it has stopped, and can be copied.
+  std::optional<TestImage> image();
+
+  // So far. Only the last of a long output is kept.
+  std::string_view printed() const { return output_; }
+  Outputs outputs() const;
+  // Its disk, without what quorate and the framework have exchanged.
+  FileSystem users_files() const;
   // Of a command that has ended.
   ProcessEnd process_end() const;
-  // Of a command that has failed: at least one, and the gravest first.
-  std::vector<FurtherFailure> failures(FailureDetails& failure_details) const;
+  // Of a command that has failed: at least one, and the gravest first. `usual_exit_code`: as
+  // FrameworkTraits::failure_exit_code.
+  std::vector<SeenFailure> failures(int usual_exit_code, FailureDetails& failure_details) const;
   // These two are of a command that has not ended.
-  std::vector<FurtherFailure> failed_checks() const;
+  std::vector<SeenFailure> failed_checks() const;
   bool is_deadlocked();
   // Adds all stacks. Go programs end by that, as they are made to print their goroutines.
   void add_stacks(FailureDetails& to);
@@ -42,12 +65,16 @@ class TestMachine final : public LoneMachine {
   void exited(Party party, const Exit& exit) override { LoneMachine::exited(party, exit_ = exit); }
 
   std::function<void(int, std::string_view)> on_output = [](int, std::string_view) {};
+  std::string_view hidden_bytes;  // as in FrameworkTraits
 
  private:
   void hear(std::string_view bytes) override;
-  std::vector<FurtherFailure> named(const endings::Causes& checks) const;
+  std::string without_hidden_bytes(std::string text) const;
+  // As a report may show them.
+  endings::Lines lines() const;
 
-  const TestCommand& test_;
+  const Invocation& invocation_;
+  std::optional<Duration> images_wall_step_;
   MachineTimes times_;
   std::string output_;
   Exit exit_;

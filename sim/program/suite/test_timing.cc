@@ -58,7 +58,7 @@ bool is_plain_run(const Scenario& scenario, std::uint64_t seed) {
   return seed == 0 && test_keys_of(scenario).speed.empty();
 }
 
-bool plans_long_hold(const PlannedFault& fault) {
+bool draws_long_hold(const PlannedFault& fault) {
   return row_of(fault.kind).takes("holds") && fault.holds == nullptr &&
          fault.by > kLongestShortHold;
 }
@@ -74,7 +74,7 @@ const Speed& speed_in(const Scenario& scenario, const Plan& plan) {
   const TestKeys& keys = test_keys_of(scenario);
   if (!keys.speed.empty()) return speed_named(keys.speed);
   if (is_plain_run(scenario, plan.world.seed) ||
-      std::ranges::any_of(plan.faults, [](auto& fault) { return plans_long_hold(fault); }))
+      std::ranges::any_of(plan.faults, [](auto& fault) { return draws_long_hold(fault); }))
     return kSpeeds[0];
   std::int64_t drawn = Choice(plan.world.seed).in(Range{0, 99}, Purpose::program_test, 0, 0);
   for (const Speed& speed : kSpeeds) {
@@ -91,9 +91,8 @@ const Speed& speed_in(const Scenario& scenario, const Plan& plan) {
 std::string test_scenario_text(const TestScenarioShape& shape) {
   const bool is_preemptible = (shape.without & bit_of(FaultKind::preemption)) == 0;
   return R"({"about": "A test, with drawn speeds and holds.", "cluster": {"nodes": 1})" +
-         std::string(is_preemptible ? "" : R"(, "preemptible": false)") +
-         (shape.shares == 0 ? "" : R"(, "shares": )" + std::to_string(shape.shares)) +
-         (shape.has_random_faults ? drawn_holds_text(shape) : "") + '}';
+         std::string(is_preemptible ? "" : R"(, "preemptible": false)") + drawn_holds_text(shape) +
+         '}';
 }
 
 ScenarioFormat::Keys test_keys() {
@@ -144,13 +143,14 @@ MachineTimes draw_machine_settings(Kernel& kernel, Machine& machine, const Speed
 
 // ---- the run
 
-void RunTiming::begin(const Scenario& scenario, const Plan& plan,
+void RunTiming::begin(const Scenario& scenario, const Plan& plan, Time limit,
                       const StartPlainRun& start_plain_run) {
+  limit_ = limit;
   test_ = test_keys_of(scenario).test;
   speed_ = &speed_in(scenario, plan);
   is_plain_ = is_plain_run(scenario, plan.world.seed);
   for (const PlannedFault& fault : plan.faults)
-    if (!is_plain_ && plans_long_hold(fault) && !weights_.contains({test_, fault.kind}))
+    if (!is_plain_ && draws_long_hold(fault) && !weights_.contains({test_, fault.kind}))
       weights_.emplace(std::pair(test_, fault.kind), weigh_points(fault, start_plain_run));
 }
 
@@ -194,7 +194,7 @@ Duration RunTiming::draw_length(const Choice& choice, Duration longest) const {
 void RunTiming::strike(Kernel& kernel, Machine& machine, const PlannedFault& fault) const {
   if (is_plain_ && fault.holds == nullptr) return;
   Holding& holding = begin_holds(kernel, machine, fault);
-  if (plans_long_hold(fault))
+  if (draws_long_hold(fault))
     holding.long_hold = aim_long_hold(kernel.choice, weights_.at({test_, fault.kind}),
                                       draw_length(kernel.choice, fault.by));
 }

@@ -30,8 +30,6 @@ struct Demands {
 struct TestScenarioShape {
   Demands demands = {};
   FaultKindSet without = 0;  // without `preemption`, computing takes no time either
-  std::int64_t shares = 0;   // 0: the scenario has none
-  bool has_random_faults = true;
 };
 
 std::string test_scenario_text(const TestScenarioShape& shape);
@@ -89,18 +87,21 @@ MachineTimes draw_machine_settings(Kernel& kernel, Machine& machine, const Speed
 
 // ---- the run
 
-// For one run after the other.
 class RunTiming {
  public:
-  // Gives a machine that has the test started as for seed 0, and that shows no output.
+  // Gives a machine that has the test started at the usual speed, and that shows no output.
   using StartPlainRun = std::function<std::unique_ptr<LoneMachine>(Exchanged&)>;
 
-  // A run without an end is given up at `limit`, by its kernel's clock.
-  RunTiming(Demands demands, Time limit) : demands_(demands), limit_(limit) {}
+  using WeightsByTest = std::map<std::pair<std::string, FaultKind>, LongHoldAim::Weights>;
+
+  // `weights` must outlive it. It keeps what the plain runs have told, for all later runs.
+  RunTiming(Demands demands, WeightsByTest& weights) : demands_(demands), weights_(weights) {}
 
   // While no other machine exists. A test's first run with a long hold of each kind is preceded by
-  // a plain run, which tells where the hold can be. Throws FaultySystem.
-  void begin(const Scenario& scenario, const Plan& plan, const StartPlainRun& start_plain_run);
+  // a plain run, which tells where the hold can be. That is given up at `limit`, by its kernel's
+  // clock. Throws FaultySystem.
+  void begin(const Scenario& scenario, const Plan& plan, Time limit,
+             const StartPlainRun& start_plain_run);
   const Speed& speed() const { return *speed_; }
   // For a fault that takes `holds`.
   void strike(Kernel& kernel, Machine& machine, const PlannedFault& fault) const;
@@ -112,8 +113,8 @@ class RunTiming {
   Duration draw_length(const Choice& choice, Duration longest) const;
 
   const Demands demands_;
-  const Time limit_;
-  std::map<std::pair<std::string, FaultKind>, LongHoldAim::Weights> weights_;  // by test
+  Time limit_;
+  WeightsByTest& weights_;
   std::string test_;
   const Speed* speed_ = nullptr;
   bool is_plain_ = false;

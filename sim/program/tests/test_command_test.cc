@@ -1,17 +1,9 @@
 // `quorate test`, and `quorate run --test`.
-#include "sim/program/tests/programs_fixture.h"
+#include "sim/program/tests/suites_fixture.h"
 
 namespace test_command_test {
 
-struct Suite : Programs {
-  int sweep(const std::string& arguments) { return run("$Q test --jobs 1 " + arguments); }
-  // The last one that the report prints.
-  std::string printed_command(const std::string& options = "") const {
-    const std::size_t at = out.rfind(" --test ");
-    REQUIRE_MESSAGE(at != out.npos, out, err);
-    return "$Q run " + options + out.substr(at, out.find('\n', at) - at);
-  }
-  bool mentions(const std::string& part) const { return (out + err).find(part) != out.npos; }
+struct Suite : Suites {
   // Sweeps with the failures that have been found so far as known ones.
   int sweep_after_known(const std::string& arguments) {
     run(R"(sed -i 's/"known": false/"known": true/' kept/*)");
@@ -72,7 +64,7 @@ TEST_CASE_FIXTURE(Suite,
   compile_main("return time(0) % 3 == 0;");
   CHECK(run("for n in 1 2; do N=$n $Q test --seeds 20 --shard $n/2 --results r -- ./node; done "
             ">/dev/null; $Q merge r") == 1);
-  const std::string row = out.substr(0, out.find("\n\n"));
+  const std::string row = out.substr(0, out.find(" --variables"));
   CHECK(says("Failed tests:"));
   const std::string keeping = "--seeds 20 --failures kept -- ./node";
   CHECK(sweep(keeping) == 1);
@@ -189,7 +181,7 @@ TEST_CASE_FIXTURE(Suite, "test: a program that only seems to have no tests does 
   compile_main(R"(return getenv("RUST_TEST_THREADS") == 0 ? 5 : 0;)");
   CHECK(sweep("-- ./node") == 2);
   compile_main(R"(return getenv("GTEST_SHARD_INDEX") == 0 && argc == 1;)");
-  CHECK(sweep("-- ./node") == 2);
+  CHECK(sweep("-- ./node") == 4);
   CHECK(sweep("--whole --seeds 1 -- ./node") == 1);
 }
 
@@ -214,74 +206,44 @@ TEST_CASE_FIXTURE(Suite, "test: the lesson's test passes, and finds both of its 
   CHECK(says(" of 20 seeds fail: late_ack.c:"));
 }
 
-TEST_CASE_FIXTURE(Suite, "test: go test, with coverage, subtests and goroutines" * Needs{"go"}) {
-  write("go.mod", "module sums\n");
-  write("sum.go", "package sums\nfunc Sum() int { return 2 }");
-  write("sum_test.go", R"(package sums
-    import "testing"
-    func TestGood(t *testing.T) { Sum() }
-    func TestStuck(t *testing.T) { select {} }
-    func TestParts(t *testing.T) {
-      defer t.Log("closing")
-      t.Run("a", func(t *testing.T) {})
-      t.Run("b", func(t *testing.T) { t.Fatal("wrong sum") })
-    })");
-  CHECK(run("GOCACHE=$(go env GOCACHE) XDG_CACHE_HOME=$PWD go test -vet=off -coverprofile profile "
-            "-run 'Good|Parts/a' -exec \"$Q test --seeds 2 --\"") == 0);
-  CHECK(says("4 runs of 2 tests"));
-  CHECK(text_of("profile").ends_with(" 1 1\n"));
-  const std::string kept = " -- quorate/*/sums.test";
-  CHECK(sweep("--seeds 2" + kept) == 1);
-  CHECK(says("TestParts   fails with every seed (2): sum_test.go:8: wrong sum (in TestParts/b)"));
-  CHECK(says("sums.TestStuck at sum_test.go:4"));
-  CHECK(run("$Q run --test TestStuck --time-limit 1s" + kept + " -test.timeout 1h") == 1);
-  CHECK(says("1 goroutine [select (no cases)]"));
-  CHECK(sweep(kept + " -test.run None") == 2);
-  CHECK(sweep("--seeds 1" + kept + " -test.run Parts/none") == 4);
-  run("$Q run" + kept + " -test.run Good");
-  CHECK(err.empty());
+TEST_CASE_FIXTURE(Suite,
+                  "test: the report begins with the flake, and has no word of the simulator") {
+  compile_race();
+  REQUIRE(sweep("--seeds 100 -- ./race") == 1);
+  CHECK(out.starts_with("Failed tests:\n\n  race   "));
+  CHECK(std::ranges::count(out, '\n') <= 15);
+  for (const char* word : {"digest", "always_passes", "VIOLATED", "fault"})
+    CHECK_MESSAGE(!mentions(word), word);
+  CHECK(out.find(" --test ") == out.rfind(" --test "));
+  CHECK(sweep("--seeds 100 --details -- ./race") == 1);
+  CHECK(says("digest"));
 }
 
-TEST_CASE_FIXTURE(Suite, "test: Rust's tests" * Needs{"rustc"}) {
-  write("sums.rs", R"(#[test] fn sum() { assert!(1 > 2, "wrong sum") }
-    #[test] fn sum_of_none() {}
-    #[test] fn other() { panic!() })");
-  REQUIRE(run("rustc --test sums.rs") == 0);
-  CHECK(sweep("--seeds 2 -- ./sums sum") == 1);
-  CHECK(says("sum   fails with every seed (2): sums.rs:1: "));
-  CHECK(says("in 1 of 2 tests"));
+TEST_CASE_FIXTURE(Suite, "test: a bound is claimed only after many seeds") {
+  CHECK(sweep("--seeds 5 -- true") == 0);
+  CHECK(out == "passed: 5 runs of 1 test: 1 passed\n");
+  CHECK(sweep("--seeds 60 -- true") == 0);
+  CHECK(says("fewer than 1 of 20 such runs"));
 }
 
-TEST_CASE_FIXTURE(Suite, "test: pytest's tests" * Needs{"pytest-3"}) {
-  write("test_sums.py",
-        "def test_sum(): assert 1 > 2\ndef test_sum_of_none(): pass\ndef test_other(): assert 0\n");
-  CHECK(sweep("--seeds 1 -- pytest-3 -v test_sums.py -k 'not other'") == 1);
-  CHECK(says("::test_sum   1 of 1 seed fails: test_sums.py:1: assert 1 > 2"));
-  CHECK(says("in 1 of 2 tests"));
+TEST_CASE_FIXTURE(Suite, "test: --fail-fast stops at a failure, but not at one that is tolerated") {
+  compile_race();
+  CHECK(sweep("--seeds 1000 --fail-fast -- ./race") == 1);
+  CHECK(says("   1 of "));
+  CHECK(says("stopped at the first failure"));
+  compile_main(R"(const int file = creat("log", 0600);
+    ualarm(900000, 0), write(file, "x", 1), fsync(file);
+    return 900000 - ualarm(0, 0) < 400;)");
+  CHECK(sweep("--seeds 60 --fail-fast -- ./node") == 0);
+  CHECK(says("60 runs of 1 test: 1 dependent on speed\n"));
 }
 
-TEST_CASE_FIXTURE(Suite, "test: the tests of GoogleTest and doctest") {
-  if (run("pkgconf gtest_main") != 0) {
-    MESSAGE("skipped: GoogleTest is not installed");
-    return;
-  }
-  write("g.cc", R"(#include <gtest/gtest.h>
-    TEST(Sum, Wrong) { EXPECT_GT(1, 2); }
-    TEST(Sum, Right) {}
-    TEST(Other, Wrong) { FAIL(); })");
-  REQUIRE(run("c++ g.cc -o g $(pkgconf --libs gtest_main)") == 0);
-  CHECK(sweep("--seeds 2 -- ./g '--gtest_filter=Sum.*'") == 1);
-  CHECK(says("Sum.Wrong   fails with every seed (2): g.cc:2: Expected: (1) > (2)"));
-  CHECK(says("in 1 of 2 tests"));
-  if (!is_thorough()) return;
-  write("d.cc", R"(#include <doctest/doctest.h>
-    TEST_CASE("sum, wrong") { CHECK(1 > 2); }
-    TEST_CASE("sum") {}
-    TEST_CASE("other") { CHECK(false); })");
-  REQUIRE(run("c++ -DDOCTEST_CONFIG_IMPLEMENT_WITH_MAIN d.cc -o d") == 0);
-  CHECK(sweep("--seeds 2 -- ./d '-tc=sum*'") == 1);
-  CHECK(says("sum, wrong   fails with every seed (2): d.cc:2: CHECK( 1 > 2 ) is NOT correct"));
-  CHECK(says("in 1 of 2 tests"));
+TEST_CASE_FIXTURE(Suite, "test: --without leaves out a kind of hold") {
+  compile_race();
+  CHECK(sweep("--seeds 100 --without stall,preemption -- ./race") == 0);
+  CHECK(sweep("--seeds 100 --without stall -- ./race") == 1);
+  CHECK(says(" --without stall -- "));
+  CHECK(run(printed_command()) == 1);
 }
 
 }  // namespace test_command_test

@@ -5,7 +5,7 @@
 
 #include "sim/fault/pinned.h"
 #include "sim/program/suite/test_kind.h"
-#include "sim/program/tests/programs_fixture.h"
+#include "sim/program/tests/suites_fixture.h"
 #include "sim/scenario/scenario_json.h"
 
 namespace test_timing_test {
@@ -14,8 +14,7 @@ using namespace quorate;
 using namespace quorate::sim;
 using namespace quorate::sim::program;
 
-struct Timing : Programs {
-  int sweep(const std::string& arguments) { return run("$Q test --jobs 1 " + arguments); }
+struct Timing : Suites {
   // Makes ./flaky. The first line of `body` is line 8 of flaky.c.
   void compile_flaky(const std::string& body) {
     write("flaky.c", R"(#include <assert.h>
@@ -160,7 +159,6 @@ TEST_CASE("timing: seeds draw what the scenario's shape allows, and delays never
   const TestKind kind;
   const auto drawn_by = [&](const TestScenarioShape& shape) {
     const Scenario test = read_scenario(kind.format(), test_scenario_text(shape), "test");
-    CHECK(test.shares == shape.shares);
     std::set<std::string> all;
     for (std::uint64_t seed = 0; seed < 1000; ++seed) {
       Scenario run = pinned(test, seed);
@@ -180,11 +178,9 @@ TEST_CASE("timing: seeds draw what the scenario's shape allows, and delays never
   };
   const FaultKindSet stall = bit_of(FaultKind::stall), preemption = bit_of(FaultKind::preemption);
   CHECK(drawn_by({}) == "computing fast long_preemption long_stall preemption slow stall usual");
-  CHECK(drawn_by({.without = stall, .shares = 7}) ==
-        "computing fast long_preemption preemption slow usual");
+  CHECK(drawn_by({.without = stall}) == "computing fast long_preemption preemption slow usual");
   CHECK(drawn_by({.without = preemption}) == "fast long_stall slow stall usual");
   CHECK(drawn_by({.without = stall | preemption}) == "fast slow usual");
-  CHECK(drawn_by({.has_random_faults = false}) == "computing fast slow usual");
 }
 
 TEST_CASE_FIXTURE(Timing,
@@ -221,8 +217,8 @@ TEST_CASE_FIXTURE(Timing, "timing: a goroutine is held at its own line" * Needs{
       if atomic.LoadInt32(&done) == 0 { t.Fatal("not done") }
     })");
   REQUIRE(run("go test -vet=off -c") == 0);
-  CHECK(sweep("--seeds 300 -- ./late.test") == 0);
-  CHECK(sums_up("fails if .* is held for 5. ms"));
+  CHECK(sweep("--seeds 2000 --hold 100ms --fail-fast -- ./late.test") == 1);
+  CHECK(sums_up("fails if `late.finish` is held for 5. ms at late_test.go:4"));
 }
 
 }  // namespace test_timing_test

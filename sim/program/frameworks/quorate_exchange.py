@@ -1,0 +1,61 @@
+"""The files by which quorate and an adapter for a test framework of Python talk.
+
+quorate writes its choice of tests: "all", "none", "wait", or [number, name]. The adapter writes the
+events of adapter_events.h. Tests patch modules, so this binds what it needs when it is imported.
+"""
+import gc
+import os
+import random
+import signal
+from json import dumps, loads
+from os import close, getpid, write
+from os import open as open_file
+from typing import Any, List, Optional
+
+FOLDER = os.path.dirname(__file__)
+EVENTS = os.path.join(FOLDER, "events")
+FOR_APPENDING = os.O_WRONLY | os.O_CREAT | os.O_APPEND
+OWN_PID = getpid()
+FIRST_RANDOM_STATE = random.getstate()
+
+
+def tell(event: str, test: str = "", reason: str = "") -> None:
+    if getpid() != OWN_PID:  # a child of a test may go on to run the framework
+        return
+    line = dumps({"event": event, "test": test, "reason": reason}, ensure_ascii=False) + "\n"
+    descriptor = open_file(EVENTS, FOR_APPENDING, 0o644)
+    write(descriptor, line.encode("utf-8", "replace"))
+    close(descriptor)
+
+
+def choice() -> Any:
+    with open(os.path.join(FOLDER, "choice"), encoding="utf-8") as file:
+        return loads(file.read())
+
+
+def wait_for_choice() -> None:
+    """quorate makes an image of the stopped process, and starts each run from that."""
+    has_used_random = random.getstate() != FIRST_RANDOM_STATE
+    gc.collect()
+    gc.freeze()  # or each run would walk through all modules, and copy their pages
+    os.kill(OWN_PID, signal.SIGSTOP)
+    if not has_used_random:  # otherwise the tests may have seeded it
+        random.seed()
+
+
+def choose(names: List[str]) -> Optional[int]:
+    """The number of the one test that is to run; None: all. Call it when all are loaded."""
+    if choice() == "none":
+        for name in names:
+            tell("listed", name)
+        tell("done")
+        os._exit(0)
+    if choice() == "wait":
+        wait_for_choice()
+    chosen = choice()
+    if chosen == "all":
+        return None
+    # A name may have a random part, and the order may be that of a set.
+    number, name = chosen
+    is_elsewhere = names[number:number + 1] != [name] and name in names
+    return names.index(name) if is_elsewhere else int(number)

@@ -1,0 +1,91 @@
+"""quorate's plugin for pytest: it runs the chosen test, and tells how each test has ended."""
+import os
+import sys
+from typing import Any, Dict, Generator, Tuple
+
+import pytest
+import quorate_exchange as exchange
+
+
+def leave(variable: str, separator: str) -> None:
+    """So that tests see the user's variables, and a pytest that they start has no plugin."""
+    _, has_rest, rest = os.environ.pop(variable).partition(separator)
+    if has_rest:
+        os.environ[variable] = rest
+
+
+def reason_of(report: Any) -> str:
+    if hasattr(report, "wasxfail"):
+        return str(report.wasxfail)
+    text = str(report.longrepr[-1] if isinstance(report.longrepr, (tuple, list)) else "")
+    return text.replace("Skipped: ", "", 1)
+
+
+class Plugin:
+    def __init__(self, config: Any) -> None:
+        self.config = config
+        self.chosen_name = ""  # as in the list, whatever its name is in this process
+        self.skipped_files: Dict[str, str] = {}  # each counts as a test; with the reason
+        self.ends: Dict[str, Tuple[str, str]] = {}  # the event and the reason, by pytest's id
+
+    def name_of(self, node_id: str) -> str:
+        return self.chosen_name or str(self.config.cwd_relative_nodeid(node_id))
+
+    def narrow(self, session: Any) -> None:
+        names = [self.name_of(item.nodeid) for item in session.items] + list(self.skipped_files)
+        number = exchange.choose(names)
+        if number is not None:
+            session.items[:] = session.items[number:number + 1]
+            self.chosen_name = exchange.choice()[1]
+        for name, reason in self.skipped_files.items():
+            if self.chosen_name in ("", name):
+                exchange.tell("skipped", name, reason)
+
+    @pytest.hookimpl(hookwrapper=True, tryfirst=True)
+    def pytest_runtestloop(self, session: Any) -> Generator[None, None, None]:
+        goes_on = not session.testsfailed or self.config.option.continue_on_collection_errors
+        if goes_on:
+            self.narrow(session)
+        if self.chosen_name:  # the whole command answers for these
+            session.testsfailed = 0
+        yield
+        if goes_on:
+            exchange.tell("done")
+
+    def pytest_collectreport(self, report: Any) -> None:
+        if report.skipped:
+            self.skipped_files[self.name_of(report.nodeid)] = reason_of(report)
+
+    def pytest_runtest_logstart(self, nodeid: str) -> None:
+        exchange.tell("running", self.name_of(nodeid))
+
+    def pytest_runtest_logreport(self, report: Any) -> None:
+        """For the set-up, the call and the tear-down. A test that fails as expected has run."""
+        if report.failed:
+            self.ends[report.nodeid] = ("failed", "")
+        elif report.skipped and not (hasattr(report, "wasxfail") and report.when == "call"):
+            self.ends.setdefault(report.nodeid, ("skipped", reason_of(report)))
+        elif report.when == "call" and report.outcome != "rerun":
+            self.ends.setdefault(report.nodeid, ("passed", ""))
+
+    def pytest_runtest_logfinish(self, nodeid: str) -> None:
+        event, reason = self.ends.get(nodeid, ("skipped", "pytest has not called it"))
+        exchange.tell(event, self.name_of(nodeid), reason)
+
+
+@pytest.hookimpl(hookwrapper=True, tryfirst=True)
+def pytest_cmdline_main(config: Any) -> Generator[None, None, None]:
+    if exchange.choice() != "all":
+        # One test needs no workers of xdist, and can't reach the coverage of all.
+        if hasattr(config.option, "numprocesses"):
+            config.option.numprocesses, config.option.dist, config.option.tx = None, "no", []
+        coverage = config.pluginmanager.get_plugin("_cov")
+        if coverage is not None:
+            coverage.options.cov_fail_under = 0
+    config.pluginmanager.register(Plugin(config))
+    yield
+
+
+leave("PYTHONPATH", ":")
+leave("PYTEST_PLUGINS", ",")
+sys.path.remove(exchange.FOLDER)

@@ -1,0 +1,198 @@
+#include "sim/program/suite/build_tool.h"
+
+#include <fcntl.h>
+#include <spawn.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstring>
+#include <fstream>
+#include <set>
+
+#include "core/base/bad_input.h"
+#include "reports/words.h"
+#include "sim/json/json_text.h"
+#include "sim/program/frameworks/recognisers.h"
+#include "sim/program/output/output_tail.h"
+#include "sim/workers/packing.h"
+
+namespace quorate::sim::program {
+
+void members(Packing& each, Invocation& of) {
+  each(of.words, of.folder, of.variables, of.has_moved, of.is_of_build_tool);
+}
+
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr std::string_view kDoctestsName = "doctests";
+
+struct ToolWords {
+  std::size_t program = 0;  // after `env` and NAME=VALUE
+  std::size_t options = 0;  // after "test"; 0: it is no build tool
+  bool is_go = false;
+};
+
+ToolWords tool_words(const Arguments& words) {
+  ToolWords found;
+  while (found.program + 1 < words.size() &&
+         (words[found.program] == "env" || words[found.program].find('=') != std::string::npos))
+    ++found.program;
+  const std::string name = fs::path(words[found.program]).filename();
+  found.is_go = name == "go";
+  if (!found.is_go && name != "cargo") return found;
+  std::size_t at = found.program + 1;
+  while (at < words.size() && endings::begins_with_any(words[at], {"-", "+"}))
+    at += std::set<std::string>{"-C", "-Z", "--config", "--color"}.contains(words[at]) ? 2 : 1;
+  if (at < words.size() && (words[at] == "test" || words[at] == "t")) found.options = at + 1;
+  if (found.is_go && found.options > 0 && at + 2 < words.size() && words[at + 1] == "-C")
+    found.options += 2;  // which must come first
+  return found;
+}
+
+// A folder that only this user can read: the notes have the values of variables.
+class NotesFolder {
+ public:
+  NotesFolder() : path_(fs::temp_directory_path() / "quorate-XXXXXX") {
+    if (::mkdtemp(path_.data()) == nullptr)
+      throw BadInput("can't make the folder " + path_ + ": " + std::strerror(errno));
+  }
+  ~NotesFolder() {
+    std::error_code none;
+    fs::remove_all(path_, none);
+  }
+  NotesFolder(const NotesFolder&) = delete;
+  NotesFolder& operator=(const NotesFolder&) = delete;
+
+  const std::string& path() const { return path_; }
+
+ private:
+  std::string path_;
+};
+
+std::size_t count_notes(const std::string& notes, std::string_view extension) {
+  return std::ranges::count_if(fs::directory_iterator(notes), [&](const auto& entry) {
+    return entry.path().extension() == extension;
+  });
+}
+
+Arguments with_runner(Arguments words, const std::string& notes) {
+  const ToolWords tool = tool_words(words);
+  const Arguments runner{fs::read_symlink("/proc/self/exe"), "test", "--note-in", notes, "--"};
+  const auto has = [&words](const std::string& option) {
+    Arguments rest = words;
+    return !take_option(rest, option).empty();
+  };
+  Arguments added;
+  if (tool.is_go) {
+    for (const char* const option : {"-exec", "-coverprofile"})
+      if (has(option))
+        throw BadInput(std::string("with ") + option +
+                       ", let `go test` start quorate: go test -exec 'quorate test --' ...");
+    std::string& line = added.emplace_back("-exec=");
+    for (const std::string& word : runner) line += '"' + word + "\" ";
+    if (!has("-ldflags")) added.emplace_back("-ldflags=-s=false -w=false");  // for gdb
+  } else {
+    added = {"--config", "target.'cfg(all())'.runner=" + reading::json_line(runner)};
+  }
+  words.insert(words.begin() + static_cast<std::ptrdiff_t>(tool.options), added.begin(),
+               added.end());
+  if (tool.program > 0 && words.front() != "env") words.insert(words.begin(), "env");
+  return words;
+}
+
+std::vector<char*> pointers_to(Arguments& words) {
+  std::vector<char*> pointers;
+  for (std::string& word : words) pointers.push_back(word.data());
+  pointers.push_back(nullptr);
+  return pointers;
+}
+
+// Its standard output goes to that file, since it would call the tests "ok". Compilers' messages
+// go to standard error.
+bool run_tool(Arguments words, const std::string& output) {
+  posix_spawn_file_actions_t actions;
+  ::posix_spawn_file_actions_init(&actions);
+  ::posix_spawn_file_actions_addopen(&actions, STDOUT_FILENO, output.c_str(), O_WRONLY | O_CREAT,
+                                     S_IRUSR | S_IWUSR);
+  pid_t pid = 0;
+  const int error = ::posix_spawnp(&pid, words.front().c_str(), &actions, nullptr,
+                                   pointers_to(words).data(), environ);
+  ::posix_spawn_file_actions_destroy(&actions);
+  if (error != 0) throw BadInput("can't start " + words.front() + ": " + std::strerror(error));
+  int status = 0;
+  while (::waitpid(pid, &status, 0) < 0)
+    if (errno != EINTR) return false;
+  return status == 0;
+}
+
+// The folder of a package of Go, or the package and target of Cargo.
+std::string prefix_of(const Invocation& program, const Invocation& tool) {
+  const auto package = program.variables.find("CARGO_PKG_NAME");
+  if (tool_words(tool.words).is_go || package == program.variables.end()) {
+    const std::string folder = fs::path(program.folder).lexically_relative(tool.folder);
+    return folder == "." ? "" : folder + '.';
+  }
+  std::string target = fs::path(program.words.front()).filename(), crate = package->second;
+  target = target.substr(0, target.rfind('-'));  // without its hash
+  std::ranges::replace(crate, '-', '_');
+  return (target == crate ? crate : crate + '/' + target) + "::";
+}
+
+}  // namespace
+
+bool is_build_tool(const Arguments& words) { return tool_words(words).options > 0; }
+
+Built build_tests(const Invocation& tool) {
+  const NotesFolder notes;
+  const std::string output = notes.path() + "/output";
+  if (!run_tool(with_runner(tool.words, notes.path()), output)) {
+    OutputTail tail;
+    for (const std::string& line : endings::split_lines(contents_of(output))) tail.hear("", line);
+    throw BadInput(
+        "the command fails outside of the simulator, where it only builds the tests" +
+        std::string(count_notes(notes.path(), ".native") > 0 ? " and runs doctests" : "") +
+        tail.text());
+  }
+  // Cargo starts one program after the other, so those with the same prefix keep their order.
+  std::map<std::pair<std::string, std::string>, Invocation> sorted;
+  for (const fs::directory_entry& note : fs::directory_iterator(notes.path()))
+    if (note.path().extension() == ".program") {
+      auto program = unpacked<Invocation>(contents_of(note));
+      sorted[{prefix_of(program, tool), note.path()}] = std::move(program);
+    }
+  Built built{{}, count_notes(notes.path(), ".native")};
+  std::map<std::string, int> uses;
+  for (auto& [key, program] : sorted) {
+    const int use = ++uses[key.first];
+    built.programs.push_back(
+        {use == 1 ? key.first : key.first + std::to_string(use) + "::", std::move(program)});
+  }
+  return built;
+}
+
+void note_program(const std::string& notes, const Arguments& words) {
+  Invocation program = Invocation::here(words);
+  const std::size_t earlier = count_notes(notes, ".program");
+  const std::string note = notes + '/' + reports::hex16(earlier) + '-' + std::to_string(::getpid());
+  if (fs::path(words.front()).parent_path().filename().string().starts_with("rustdoctest")) {
+    // Before the edition 2024 each is a nameless program, and only rustdoc knows how it should end.
+    if (as_rust(contents_of(words.front())) == nullptr) {
+      std::ofstream(note + ".native").put('\n');
+      run_natively(words);
+    }
+    program.keep_program(std::string(kDoctestsName) + '-' + std::to_string(earlier));
+  }
+  if (!(std::ofstream(note + ".program") << packed(program)).flush())
+    throw BadInput("--note-in: can't write to " + notes);
+}
+
+void run_natively(const Arguments& words) {
+  Arguments copy = words;
+  ::execvp(copy.front().c_str(), pointers_to(copy).data());
+  throw BadInput("can't start " + words.front() + ": " + std::strerror(errno));
+}
+
+}  // namespace quorate::sim::program
