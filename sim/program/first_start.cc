@@ -6,6 +6,7 @@ namespace quorate::sim::program {
 
 namespace {
 
+constexpr const char* kReadyKey = "`ready`";
 constexpr Duration kLeastForStep = milliseconds(60'000);
 constexpr std::int64_t kFailoversForStep = 40;
 constexpr Duration kLongestStepPause = milliseconds(2000);
@@ -65,7 +66,7 @@ void FirstStart::plan_stages() {
         steps.push_back({node.value(), &command, "`init`"});
     for (const NodeId node : EachOf{role.founders})
       if (const auto& ready = system_.nodes[node.value() - 1].ready)
-        steps.push_back({node.value(), &*ready, "`ready`"});
+        steps.push_back({node.value(), &*ready, kReadyKey});
     if (steps.empty() && (awaited & role.nodes) != 0) steps.emplace_back();
   }
   stages_.push_back({0, founders});
@@ -105,7 +106,9 @@ Time FirstStart::advance(Stage& stage) {
 // A try ends when its command exits, or when its node does.
 void FirstStart::end_try(Stage& stage, const Exit& exit) {
   Step& step = stage.steps.front();
-  if (!exit.command.is_of_node() && exit.status == 0) return stage.steps.pop_front();
+  // A periodic job that has done its work has shown what `ready` was to show.
+  if (exit.status == 0 && (!exit.command.is_of_node() || step.key == kReadyKey))
+    return stage.steps.pop_front();
   step.tries_at = now() + step.pause;
   if (step.tries_at + step.pause > step.limit)
     complain(step.node,

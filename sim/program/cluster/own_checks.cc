@@ -10,6 +10,15 @@
 
 namespace quorate::sim::program {
 
+namespace {
+
+// An idle end costs at most as much as a few runs, so a sweep hardly notices it.
+constexpr std::uint64_t kSeedsPerIdleRun = 16;
+constexpr Duration kIdleTime = milliseconds(90'000);  // more than the usual timers of a minute
+constexpr std::uint64_t kMostIdleEvents = 10'000;
+
+}  // namespace
+
 OwnChecks::OwnChecks(const ProgramRun& run, NodeLives& lives, Drill& drill)
     : run_(run),
       system_(run.system),
@@ -216,6 +225,7 @@ bool OwnChecks::goes_on(const Aftermath& aftermath) {
   if (stage_ == Stage::recovery) await_recovery();
   if (stage_ == Stage::finally) judge_finally();
   if (stage_ == Stage::agree) judge_agreement();
+  if (stage_ == Stage::idle) idle();
   if (is_ending()) tick();
   return stage_ != Stage::done && run_.checker.verdict().sound();
 }
@@ -272,7 +282,7 @@ void OwnChecks::await_recovery() {
       run_.remark("too few nodes were left to recover, so nothing was checked at the end");
     return enter(Stage::done);
   }
-  if (!has_last_checks) return enter(Stage::done);
+  if (!has_last_checks) return end_checks();
   if (!has_waited(microseconds(FinalReads::kQuietFailovers * failover_.us()))) return;
   begin_last_checks();
 }
@@ -323,8 +333,9 @@ void OwnChecks::judge_finally() {
                                      "`finally` does not end within " +
                                          std::to_string(run_.scenario.recover_within_ms) + " ms"));
   }
+  if (!system_.has_agree() || !aftermath_.can_recover) return end_checks();
   agreement_.begin();
-  enter(system_.has_agree() && aftermath_.can_recover ? Stage::agree : Stage::done);
+  enter(Stage::agree);
 }
 
 void OwnChecks::judge_agreement() {
@@ -333,7 +344,22 @@ void OwnChecks::judge_agreement() {
   if (!agreement_.compare(has_waited(recover_within_))) return;
   if (has_failure_spoiled("`agree`")) return enter(Stage::last_copies);
   if (agreement_.has_evidence()) count_survival();
-  enter(Stage::done);
+  end_checks();
+}
+
+// Most runs are over within seconds, but a node may fail when a timer runs out much later.
+void OwnChecks::end_checks() {
+  const bool idles =
+      aftermath_.can_recover && run_.plan.world.seed % kSeedsPerIdleRun == kSeedsPerIdleRun - 1;
+  enter(idles ? Stage::idle : Stage::done);
+  idle_from_event_ = run_.world.happenings();
+  if (idles) run_.world.set_alarm(now() + kIdleTime, World::kBackendAlarm);
+}
+
+void OwnChecks::idle() {
+  if (now() >= stage_began_at_ + kIdleTime ||
+      run_.world.happenings() > idle_from_event_ + kMostIdleEvents)
+    enter(Stage::done);
 }
 
 void OwnChecks::add_coverage(Coverage& to) const {

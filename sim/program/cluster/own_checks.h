@@ -4,7 +4,7 @@
 // Copies of `test` run during the faults, and after those a node must answer one more copy. Then
 // the nodes must be up and ready, and get a few failovers of quiet. Then `finally` runs, and then
 // `agree`. A fault that waits for an event may strike even then; all that follows the faults is
-// then repeated.
+// then repeated. Last, a few seeds leave the nodes alone for a while.
 #pragma once
 
 #include <deque>
@@ -44,14 +44,23 @@ class OwnChecks {
   // Whether a round of extra_load() is under way.
   bool has_extra_requests() const { return !extra_requests_.empty(); }
   // Whether the faults are over, and the nodes are yet to be judged.
-  bool is_ending() const { return stage_ != Stage::faults && stage_ != Stage::done; }
+  bool is_ending() const { return stage_ != Stage::faults && stage_ < Stage::idle; }
   // Whether `ready`, `finally` or `agree` has failed the run by not ending.
   bool has_hung() const { return has_hung_ || recovery_.has_hung() || agreement_.has_hung(); }
   void add_coverage(Coverage& to) const;
 
  private:
   using Failure = ObservedOutput::Failure;
-  enum class Stage : std::uint8_t { faults, last_copies, serving, recovery, finally, agree, done };
+  enum class Stage : std::uint8_t {
+    faults,
+    last_copies,
+    serving,
+    recovery,
+    finally,
+    agree,
+    idle,
+    done
+  };
   // On a client's machine.
   struct Copy {
     Time starts_at = Time::never();
@@ -84,6 +93,8 @@ class OwnChecks {
   void begin_last_checks();
   void judge_finally();
   void judge_agreement();
+  void end_checks();
+  void idle();
   bool has_failure_spoiled(const char* check);
 
   const ProgramRun run_;
@@ -98,6 +109,7 @@ class OwnChecks {
   Time judged_after_;    // the end of the faults, as it was when Stage::recovery began
   Time first_last_check_at_ = Time::never();
   bool has_hung_ = false;
+  std::uint64_t idle_from_event_ = 0;
   Time stage_began_at_, ticks_at_, loads_at_, writes_again_at_;
   std::map<Party, Copy> copies_;
   std::uint64_t last_id_ = 0, draws_ = 0;

@@ -148,7 +148,6 @@ void ProgramCluster::restart_before_last_checks() {
           "is stopped by an operator before the last checks: its disk has had an error");
 }
 
-// The fault `stop` is not over before its node has ended.
 // Each round of it has new connections, since a node may fail when one begins or ends.
 ExtraLoad ProgramCluster::extra_load(Time faults_over_at) {
   const bool begins_round = !own_checks_->has_extra_requests();
@@ -157,6 +156,7 @@ ExtraLoad ProgramCluster::extra_load(Time faults_over_at) {
   return load;
 }
 
+// The fault `stop` is not over before its node has ended.
 bool ProgramCluster::goes_on_at_end(const Aftermath& aftermath) {
   for (Party node = 1; node <= run().world->node_count(); ++node)
     if (status_->state(NodeId(node)) == NodeState::stopping) return true;

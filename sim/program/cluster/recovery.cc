@@ -38,8 +38,11 @@ bool Recovery::is_ready(NodeId node, bool is_overdue) {
   const std::optional<SystemCommand>& ready = run_.system.nodes[node.value() - 1].ready;
   if (!ready) return true;
   Readiness& own = readiness_[node.value()];
-  if (const Time began_at = run_.status.started_at(node); own.life_began_at != began_at)
-    own = {began_at, {}, own.has_succeeded && lives_.is_periodic_job(node), std::move(own.failure)};
+  if (const Time began_at = run_.status.started_at(node); own.life_began_at != began_at) {
+    // The end of a periodic job also ends its `ready`, which may need longer than the job.
+    const bool is_excused = own.has_succeeded || (own.was_tried && !own.failure);
+    own = {began_at, {}, is_excused && lives_.is_periodic_job(node), std::move(own.failure)};
+  }
   if (own.has_succeeded) return true;
   const Time now = run_.world.now();
   const std::int64_t limit_ms = run_.scenario.recover_within_ms;
@@ -53,6 +56,7 @@ bool Recovery::is_ready(NodeId node, bool is_overdue) {
                                                   std::to_string(limit_ms) + " ms: "));
   } else if (now >= own.tries_at) {
     own.tries_at = now + milliseconds(limit_ms / 4);  // if this try hangs
+    own.was_tried = true;
     run_.machines.note(node.value(), "starts `ready`");
     run_.machines.start(node.value(), *ready, {CommandKind::step, ++last_try_});
     run_.machines.arm();

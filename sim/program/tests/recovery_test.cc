@@ -152,6 +152,19 @@ TEST_CASE_FIXTURE(Recovery, "recovery: a node must survive `agree`") {
   CHECK(says("keeps ending"));
 }
 
+TEST_CASE_FIXTURE(Recovery, "recovery: some seeds wait for a node's late timer") {
+  const std::string system =
+      R"({"nodes": 1, "run": "sh -c 'sleep 60; exit 1'", "finally": "true"})";
+  CHECK(replay(system, "", R"(, "seed": 15)") == 1);
+  CHECK(replay(system, "") == 0);
+}
+
+TEST_CASE_FIXTURE(Recovery, "recovery: a periodic job may end before its `ready` does") {
+  CHECK(replay(R"({"nodes": 1, "run": "sleep 0.01", "restarts": true, "ready": "sleep 0.5",
+                   "finally": "true"})",
+               "") == 0);
+}
+
 TEST_CASE_FIXTURE(Recovery, "recovery: a periodic job does not cut `agree` short") {
   CHECK(replay(R"({"nodes": 2, "run": "sleep 0.1", "restarts": true,
                    "agree": "sh -c 'sleep 1; echo same'"})",
