@@ -31,6 +31,19 @@ bool is_of_loading(long call) {
   return std::ranges::count(kCalls, call) > 0;
 }
 
+// On a socket. A timer for the answer mostly follows, and no call shows that of an event loop
+// before it is too late for a hold.
+bool has_sent(Machine& machine, const Thread& thread, const FinishedCall& call) {
+  constexpr long kCalls[] = {SYS_write, SYS_writev, SYS_sendto, SYS_sendmsg};
+  const auto& descriptors = machine.processes.at(thread.pid).descriptors;
+  const auto descriptor = static_cast<std::uint32_t>(thread.registers.rdi);
+  if (call.result <= 0 || std::ranges::count(kCalls, call.number) == 0 ||
+      descriptor >= descriptors.size())
+    return false;
+  const auto file = machine.files.find(descriptors[descriptor].file);
+  return file != machine.files.end() && file->second.as<SocketEnd>() != nullptr;
+}
+
 }  // namespace
 
 LongHoldAim aim_long_hold(const Choice& choice, const LongHoldAim::Weights& whole,
@@ -65,6 +78,15 @@ bool LongHoldPoint::is_beside_timer() {
   });
 }
 
+// An event loop has found work, and its timeout shows that one of its timers is about to run out.
+bool LongHoldPoint::has_own_timer(const FinishedCall& call) const {
+  const bool is_epoll = call.number == SYS_epoll_wait || call.number == SYS_epoll_pwait;
+  if ((!is_epoll && call.number != SYS_poll) || call.result <= 0) return false;
+  const auto timeout_ms =
+      static_cast<int>(is_epoll ? thread_.registers.r10 : thread_.registers.rdx);
+  return timeout_ms > 0 && milliseconds(timeout_ms) <= longest_;
+}
+
 bool LongHoldPoint::pass(LongHoldAim::Kind kind, std::uint64_t place, std::int64_t weight) {
   auto& [count, last] = aim_.visits[mix(place) + kind];
   const Duration since = std::min(now_ - std::exchange(last, now_), kPlaceIsNewAfter);
@@ -86,7 +108,8 @@ bool LongHoldPoint::after(const FinishedCall& call) {
       kWeightOfNewPlace * std::min(call.waited, kWeightySleep).us() / kWeightySleep.us();
   const bool is_loading = thread_.id == thread_.pid && !has_waited && is_of_loading(call.number);
   return (call.ends_sleep() && pass(LongHoldAim::kEndOfSleep, place, weight_of_sleep)) ||
-         (is_beside_timer() && pass(LongHoldAim::kBesideTimer, place, kWeightOfNewPlace)) ||
+         ((is_beside_timer() || has_own_timer(call) || has_sent(machine_, thread_, call)) &&
+          pass(LongHoldAim::kBesideTimer, place, kWeightOfNewPlace)) ||
          (has_waited && !call.has_timed_out &&
           pass(LongHoldAim::kWakeUp, place, kWeightOfNewPlace)) ||
          pass(LongHoldAim::kAnywhere, place, is_loading ? kWeightOfLoading : kWeightOfNewPlace);

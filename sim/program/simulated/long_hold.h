@@ -42,6 +42,7 @@ class LongHoldPoint {
  private:
   bool is_of_runtime(const Thread& thread, bool has_waited);
   bool is_beside_timer();
+  bool has_own_timer(const FinishedCall& call) const;
   bool pass(LongHoldAim::Kind kind, std::uint64_t place, std::int64_t weight);
 
   Machine& machine_;

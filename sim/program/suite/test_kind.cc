@@ -48,7 +48,9 @@ std::vector<std::string> TestKind::load(const Arguments& words,
 
   for (const TestProgram& program : programs_)
     for (const Test& test : program.tests()) tests_[test.name] = &test;
-  scenario_text_ = test_scenario_text({options.demands, options.without});
+  const bool has_jit =
+      std::set<std::string>{"node", "nodejs", "java"}.contains(programs_.front().file_name());
+  scenario_text_ = test_scenario_text({options.demands, options.without, has_jit});
   // Only now, so that runs see the folder as a replay will: with the sweep's reports in it.
   installed_files_ = InstalledFile::share();
   return notices;

@@ -27,6 +27,10 @@ struct DrawnHolds {
 constexpr DrawnHolds kDrawnHolds[] = {
     {FaultKind::stall, 20, R"(["many", "few", "one"])", 17},
     {FaultKind::preemption, 50, R"(["few", "few", "many", "one"])", 15}};
+// The code that a JIT has compiled has no switch points, and those in its runtime are costly.
+constexpr DrawnHolds kDrawnHoldsWithJit[] = {
+    {FaultKind::stall, 60, R"(["many", "few", "one"])", 45},
+    {FaultKind::preemption, 10, R"(["few"])", 3}};
 
 // A member of `random_faults`, with a comma before it.
 std::string random_fault_text(FaultKind fault, int percent, Duration by, std::string_view sites) {
@@ -40,13 +44,14 @@ std::string drawn_holds_text(const TestScenarioShape& shape) {
   const Duration longest = std::max(kLongestLongHold, shape.demands.hold);
   const std::string begin = R"(, "random_faults": {"window_ms": 0)";
   std::string short_holds, variations;
-  for (const DrawnHolds& one : kDrawnHolds) {
+  const auto& all = shape.has_jit ? kDrawnHoldsWithJit : kDrawnHolds;
+  for (const DrawnHolds& one : all) {
     if ((shape.without & bit_of(one.fault)) != 0) continue;
     short_holds += random_fault_text(one.fault, one.short_percent, kLongestShortHold, one.sites);
     variations += std::string(variations.empty() ? "" : ", ") + R"({"name": "one long )" +
                   std::string(row_of(one.fault).word) + R"(", "alone": true, "chance_percent": )" +
                   std::to_string(one.long_percent) + begin;
-    for (const DrawnHolds& other : kDrawnHolds)
+    for (const DrawnHolds& other : all)
       variations += random_fault_text(other.fault, &other == &one ? 100 : 0, longest, R"(["one"])");
     variations += "}}";
   }
@@ -89,7 +94,8 @@ const Speed& speed_in(const Scenario& scenario, const Plan& plan) {
 // ---- the scenario
 
 std::string test_scenario_text(const TestScenarioShape& shape) {
-  const bool is_preemptible = (shape.without & bit_of(FaultKind::preemption)) == 0;
+  const bool is_preemptible =
+      (shape.without & bit_of(FaultKind::preemption)) == 0 && !shape.has_jit;
   return R"({"about": "A test, with drawn speeds and holds.", "cluster": {"nodes": 1})" +
          std::string(is_preemptible ? "" : R"(, "preemptible": false)") + drawn_holds_text(shape) +
          '}';

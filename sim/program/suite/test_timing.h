@@ -30,6 +30,7 @@ struct Demands {
 struct TestScenarioShape {
   Demands demands = {};
   FaultKindSet without = 0;  // without `preemption`, computing takes no time either
+  bool has_jit = false;
 };
 
 std::string test_scenario_text(const TestScenarioShape& shape);

@@ -205,6 +205,36 @@ assert balance == 10000 if sys.argv[1] == "sum" else time.monotonic() - began < 
   CHECK(out.find("AssertionError") == out.npos);
 }
 
+TEST_CASE_FIXTURE(Timing,
+                  "timing: a thread of Python is late between two lines" * Needs{"python3"}) {
+  write("late.py", R"(import threading, time, unittest
+class Late(unittest.TestCase):
+    def test_it(self):
+        started, done = threading.Event(), []
+        def work(): time.sleep(1); started.set(); [time.time() for _ in range(99)]; done.append(1)
+        threading.Thread(target=work).start()
+        started.wait(); time.sleep(0.01)
+        self.assertTrue(done)
+unittest.main()
+)");
+  CHECK(
+      sweep(
+          "--seeds 500 --hold 50ms --without preemption --fail-fast -- /usr/bin/python3 late.py") ==
+      1);
+}
+
+TEST_CASE_FIXTURE(Timing, "timing: an event loop is late for its own timer") {
+  compile_flaky(R"(#include <poll.h>
+      int main(void) {
+        int ends[2]; pipe(ends);
+        for (int n = 0; n < 2000; ++n) getppid();
+        const long began = now_ms();
+        write(ends[1], "x", 1), poll(&(struct pollfd){ends[0], POLLIN}, 1, 10);
+        assert(now_ms() < began + 10);
+      })");
+  CHECK(margin_ms("--seeds 30 -- ./flaky") >= 10);
+}
+
 TEST_CASE_FIXTURE(Timing, "timing: a goroutine is held at its own line" * Needs{"go"}) {
   write("go.mod", "module late\n");
   write("late_test.go", R"(package late
