@@ -54,7 +54,9 @@ std::vector<std::string> verdict_on_delays(const Failure& failure, const Violati
     return {is_extreme ? "--hold " + std::to_string((first.margin_us + 999) / 1000) +
                              "ms makes this fail the sweep"
                        : "other seeds fail without so long a hold"};
-  if (is_extreme && has_passed_runs && first.holds.empty())
+  constexpr std::uint64_t kFewestTellingRuns = 3;
+  if (is_extreme && has_passed_runs && first.holds.empty() &&
+      runs_of(failure) >= kFewestTellingRuns)
     return {"so far only a long hold, or a very fast or very slow machine, has shown it"};
   return {};
 }
@@ -102,6 +104,11 @@ TextLines circumstances_of(const Violation& violation) {
   return lines;
 }
 
+bool have_same_story(const Failure& one, const Failure& other) {
+  return one.first && other.first && one.test == other.test &&
+         one.first->repro == other.first->repro && is_tolerated(one) == is_tolerated(other);
+}
+
 }  // namespace
 
 std::string failed_test_text(const Failure& failure, const SweepResult& sweep) {
@@ -129,9 +136,17 @@ std::string failed_test_text(const Failure& failure, const SweepResult& sweep) {
 
 std::string failed_tests_text(const SweepResult& sweep) {
   std::string failed, tolerated;
-  for (const Failure& failure : sweep.failures)
-    if (is_tolerated(failure) || !is_known(failure, sweep))
-      (is_tolerated(failure) ? tolerated : failed) += '\n' + failed_test_text(failure, sweep);
+  const Failure* last = nullptr;
+  for (const Failure& failure : sweep.failures) {
+    if (!is_tolerated(failure) && is_known(failure, sweep)) continue;
+    std::string& text = is_tolerated(failure) ? tolerated : failed;
+    const std::string own = failed_test_text(failure, sweep);
+    if (last != nullptr && have_same_story(*last, failure))
+      text += "    also in that run:" + own.substr(1, own.find('\n'));
+    else
+      text += '\n' + own;
+    last = &failure;
+  }
   return (failed.empty() ? "" : "\nFailed tests:\n" + failed) +
          (tolerated.empty() ? ""
                             : "\nTests that depend on speed, which does not fail the sweep (see "

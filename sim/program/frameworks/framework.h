@@ -100,8 +100,9 @@ class Framework {
   virtual TestResults results(const Outputs& outputs) const = 0;
 
   // In place of select(): the process stops itself when it has loaded all tests. Before SIGCONT it
-  // must be given the files that select() adds.
-  virtual void wait_for_choice(Launch& /*launch*/) const {}
+  // must be given the files that select() adds. `switches_often`: its runtime then lets another
+  // thread run as soon as one wants to.
+  virtual void wait_for_choice(Launch& /*launch*/, bool /*switches_often*/) const {}
   // The user's arguments ask for the list of tests, and for no run.
   virtual bool only_lists(const Arguments& /*words*/) const { return false; }
 

@@ -148,7 +148,7 @@ class GoTests final : public Framework {
 
 const Framework* as_go(std::string_view contents) {
   static const GoTests kPlain(false), kMarked(true);
-  if (!endings::has_any(contents, {"testing.(*M).Run"})) return nullptr;
+  if (!endings::has_any(contents, {"testing.(*M).Run", "testing.MainStart"})) return nullptr;
   return endings::has_any(contents, {"testing.(*chattyFlag).Set"}) ? &kMarked : &kPlain;
 }
 

@@ -7,3 +7,5 @@ configure_file(input: 'adapters.h.in', output: 'adapters.h',
   configuration: {'exchange': fs.read('quorate_exchange.py'), 'pytest': fs.read('quorate_pytest.py'),
                   'unittest': fs.read('quorate_unittest.py'),
                   'reporter': fs.read('quorate_reporter.js')})
+
+tests += {'sim/program/frameworks': ['program', ['framework']]}

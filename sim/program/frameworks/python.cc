@@ -44,7 +44,9 @@ class PythonTests : public Framework {
   void select(Launch& launch, const ListedTest& test) const override {
     launch.files[kChoice] = test.selector;
   }
-  void wait_for_choice(Launch& launch) const override { launch.files[kChoice] = R"("wait")"; }
+  void wait_for_choice(Launch& launch, bool switches_often) const override {
+    launch.files[kChoice] = switches_often ? R"("wait and switch")" : R"("wait")";
+  }
   TestResults results(const Outputs& outputs) const override {
     return AdapterEvents(outputs).results;
   }

@@ -1,12 +1,14 @@
 """The files by which quorate and an adapter for a test framework of Python talk.
 
-quorate writes its choice of tests: "all", "none", "wait", or [number, name]. The adapter writes the
-events of adapter_events.h. Tests patch modules, so this binds what it needs when it is imported.
+quorate writes its choice of tests: "all", "none", "wait", "wait and switch", or [number, name]. The
+adapter writes the events of adapter_events.h. Tests patch modules, so this binds what it needs when
+it is imported.
 """
 import gc
 import os
 import random
 import signal
+import sys
 from json import dumps, loads
 from os import close, getpid, write
 from os import open as open_file
@@ -17,6 +19,9 @@ EVENTS = os.path.join(FOLDER, "events")
 FOR_APPENDING = os.O_WRONLY | os.O_CREAT | os.O_APPEND
 OWN_PID = getpid()
 FIRST_RANDOM_STATE = random.getstate()
+# In seconds. On a busy machine a thread may lose Python's lock at any line; in simulated time the
+# usual interval hardly ever runs out.
+USUAL_SWITCH_INTERVAL, SHORT_SWITCH_INTERVAL = 0.005, 0.000001
 
 
 def tell(event: str, test: str = "", reason: str = "") -> None:
@@ -33,11 +38,24 @@ def choice() -> Any:
         return loads(file.read())
 
 
+def thaw(_phase: str, collection: Any) -> None:
+    """A test may expect gc.collect() to free what an import has made."""
+    if collection["generation"] == 2:
+        gc.unfreeze()
+
+
+def finish() -> None:
+    tell("done")
+    if thaw in gc.callbacks:
+        gc.callbacks.remove(thaw)
+
+
 def wait_for_choice() -> None:
     """quorate makes an image of the stopped process, and starts each run from that."""
     has_used_random = random.getstate() != FIRST_RANDOM_STATE
     gc.collect()
     gc.freeze()  # or each run would walk through all modules, and copy their pages
+    gc.callbacks.append(thaw)
     os.kill(OWN_PID, signal.SIGSTOP)
     if not has_used_random:  # otherwise the tests may have seeded it
         random.seed()
@@ -50,7 +68,9 @@ def choose(names: List[str]) -> Optional[int]:
             tell("listed", name)
         tell("done")
         os._exit(0)
-    if choice() == "wait":
+    if choice() == "wait and switch" and sys.getswitchinterval() == USUAL_SWITCH_INTERVAL:
+        sys.setswitchinterval(SHORT_SWITCH_INTERVAL)
+    if choice() in ("wait", "wait and switch"):
         wait_for_choice()
     chosen = choice()
     if chosen == "all":

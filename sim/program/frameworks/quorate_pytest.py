@@ -32,7 +32,8 @@ class Plugin:
         return self.chosen_name or str(self.config.cwd_relative_nodeid(node_id))
 
     def narrow(self, session: Any) -> None:
-        names = [self.name_of(item.nodeid) for item in session.items] + list(self.skipped_files)
+        items = getattr(session, "items", [])  # with xdist only its workers have them
+        names = [self.name_of(item.nodeid) for item in items] + list(self.skipped_files)
         number = exchange.choose(names)
         if number is not None:
             session.items[:] = session.items[number:number + 1]
@@ -41,7 +42,7 @@ class Plugin:
             if self.chosen_name in ("", name):
                 exchange.tell("skipped", name, reason)
 
-    @pytest.hookimpl(hookwrapper=True, tryfirst=True)
+    @pytest.hookimpl(hookwrapper=True, tryfirst=True)  # type: ignore[misc]
     def pytest_runtestloop(self, session: Any) -> Generator[None, None, None]:
         goes_on = not session.testsfailed or self.config.option.continue_on_collection_errors
         if goes_on:
@@ -50,7 +51,7 @@ class Plugin:
             session.testsfailed = 0
         yield
         if goes_on:
-            exchange.tell("done")
+            exchange.finish()
 
     def pytest_collectreport(self, report: Any) -> None:
         if report.skipped:
@@ -66,14 +67,15 @@ class Plugin:
         elif report.skipped and not (hasattr(report, "wasxfail") and report.when == "call"):
             self.ends.setdefault(report.nodeid, ("skipped", reason_of(report)))
         elif report.when == "call" and report.outcome != "rerun":
-            self.ends.setdefault(report.nodeid, ("passed", ""))
+            if self.ends.get(report.nodeid) != ("failed", ""):  # subtests have reports, too
+                self.ends[report.nodeid] = ("passed", "")
 
     def pytest_runtest_logfinish(self, nodeid: str) -> None:
         event, reason = self.ends.get(nodeid, ("skipped", "pytest has not called it"))
         exchange.tell(event, self.name_of(nodeid), reason)
 
 
-@pytest.hookimpl(hookwrapper=True, tryfirst=True)
+@pytest.hookimpl(hookwrapper=True, tryfirst=True)  # type: ignore[misc]
 def pytest_cmdline_main(config: Any) -> Generator[None, None, None]:
     if exchange.choice() != "all":
         # One test needs no workers of xdist, and can't reach the coverage of all.

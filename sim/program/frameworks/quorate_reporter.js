@@ -2,27 +2,30 @@
 //
 // A test is one that is inside of nothing but suites. Node selects tests by their own name alone,
 // so those of one file that have the same name count as one.
-"use strict";
+'use strict';
 
-const fs = require("fs");
-const path = require("path");
+const fs = require('fs');
+const path = require('path');
 
 /**
- * @typedef {{name: string, nesting: number, file?: string, skip?: string | boolean,
- *            todo?: string | boolean, details?: {type?: string}}} Data
+ * @typedef {{name: string, nesting: number, file?: string, line?: number,
+ *            skip?: string | boolean, todo?: string | boolean,
+ *            details?: {type?: string}}} Data
  * @typedef {{event: string, test: string, reason: string}} End
  */
 
-const GRAVITY = ["skipped", "passed", "failed"];
-const NOT_SELECTED = ["test name does not match pattern", "'only' option not set"];
-const EVENTS = path.join(__dirname, "events");
+const GRAVITY = ['skipped', 'passed', 'running', 'failed'];
+const NOT_SELECTED = ['test name does not match pattern', '\'only\' option not set'];
+const EVENTS = path.join(__dirname, 'events');
 const FOLDER = process.cwd();
-const HAS_PATTERN = process.execArgv.some((word) => word.startsWith("--test-name-pattern"));
+const HAS_PATTERN = process.execArgv.some((word) => word.startsWith('--test-name-pattern'));
 
 /** @type {Set<string | undefined>} The files that `node --test` has started. */
 const started = new Set();
 /** @type {End[][]} By depth: the tests whose parent has not ended yet. */
 const ended = [];
+/** @type {Map<string, Data>} The tests that have begun and not ended, by their places. */
+const running = new Map();
 /** @type {Map<string, string>} The last event of each test. */
 const told = new Map();
 
@@ -38,7 +41,7 @@ function isFile(data) {
 function tell(end) {
   if (GRAVITY.indexOf(end.event) < GRAVITY.indexOf(told.get(end.test) ?? end.event)) return;
   told.set(end.test, end.event);
-  fs.appendFileSync(EVENTS, JSON.stringify(end) + "\n");
+  fs.appendFileSync(EVENTS, JSON.stringify(end) + '\n');
 }
 
 /**
@@ -47,12 +50,12 @@ function tell(end) {
  * @returns {End}
  */
 function endOf(data, hasPassed) {
-  const file = started.has(data.file) ? path.relative(FOLDER, data.file ?? "") + "::" : "";
+  const file = started.has(data.file) ? path.relative(FOLDER, data.file ?? '') + '::' : '';
   const skip = data.skip ?? data.todo ?? false;
   return {
-    event: skip !== false ? "skipped" : hasPassed ? "passed" : "failed",
+    event: skip !== false ? 'skipped' : hasPassed ? 'passed' : 'failed',
     test: isFile(data) ? file : file + data.name,
-    reason: typeof skip === "string" ? skip : data.todo === true ? "todo" : "",
+    reason: typeof skip === 'string' ? skip : data.todo === true ? 'todo' : '',
   };
 }
 
@@ -63,22 +66,29 @@ function endOf(data, hasPassed) {
 function add(data, hasPassed) {
   const parts = ended.splice(data.nesting + 1).flat();
   let own = endOf(data, hasPassed);
-  if (own.event === "passed" && parts.length > 0 && parts.every((one) => one.event === "skipped"))
+  if (own.event === 'passed' && parts.length > 0 && parts.every((one) => one.event === 'skipped'))
     own = { ...parts[0], test: own.test };
-  const isSuite = data.details?.type === "suite";
-  const isEmpty = own.event === "passed" && (isSuite || (isFile(data) && HAS_PATTERN));
+  if (own.event === 'passed' && isFile(data) && fs.readFileSync(data.name).includes('node:test'))
+    own = { ...own, event: 'skipped', reason: 'it has reported no test; it may have exited early' };
+  const isSuite = data.details?.type === 'suite';
+  const isEmpty = hasPassed && (isFile(data) ? HAS_PATTERN : isSuite && own.event === 'passed');
   const ownEnds = isEmpty || NOT_SELECTED.includes(own.reason) ? [] : [own];
   const ends = isSuite && parts.length > 0 ? parts : ownEnds;
   if (data.nesting === 0) ends.forEach(tell);
-  else (ended[data.nesting] ??= []).push(...ends);
+  else ended[data.nesting] = [...(ended[data.nesting] ?? []), ...ends];
 }
 
 /** @param {AsyncIterable<{type: string, data: Data}>} source */
 module.exports = async function* (source) {
   for await (const { type, data } of source) {
-    if (type === "test:enqueue" && isFile(data)) started.add(data.file);
-    if (type === "test:pass" || type === "test:fail") add(data, type === "test:pass");
+    if (type === 'test:enqueue' && isFile(data)) started.add(data.file);
+    const place = `${data.file}:${data.line}:${data.name}`;
+    if (type === 'test:dequeue' && !isFile(data)) running.set(place, data);
+    if (type !== 'test:pass' && type !== 'test:fail') continue;
+    running.delete(place);
+    add(data, type === 'test:pass');
   }
-  tell({ event: "done", test: "", reason: "" });
-  yield "";
+  for (const data of running.values()) tell({ ...endOf(data, true), event: 'running' });
+  tell({ event: 'done', test: '', reason: '' });
+  yield '';
 };

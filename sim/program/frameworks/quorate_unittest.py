@@ -79,7 +79,7 @@ class WatchedSuite(unittest.TestSuite):
             self.watch(result, method, lambda *_, event=event: event)
         self.watch(result, "addSubTest", lambda _, error: "failed" if error else "passed")
         super().run(result, debug)
-        exchange.tell("done")
+        exchange.finish()
         return result
 
 

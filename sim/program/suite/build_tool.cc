@@ -164,6 +164,11 @@ Built build_tests(const Invocation& tool) {
       sorted[{prefix_of(program, tool), note.path()}] = std::move(program);
     }
   Built built{{}, count_notes(notes.path(), ".native")};
+  if (sorted.empty() && built.native_doctests == 0 &&
+      endings::has_any(contents_of(output), {"test result: ok. "}) && !tool_words(tool.words).is_go)
+    throw BadInput(
+        "Cargo has run the tests by itself, since its configuration has a runner; set "
+        "CARGO_TARGET_X86_64_UNKNOWN_LINUX_GNU_RUNNER='quorate test --' instead");
   std::map<std::string, int> uses;
   for (auto& [key, program] : sorted) {
     const int use = ++uses[key.first];

@@ -31,58 +31,31 @@ const TestResult* gravest_result(const Test& test, const TestResults& results) {
   return gravest;
 }
 
-std::vector<std::string> names_in(const TestResults& results, TestState state) {
-  std::vector<std::string> names;
-  for (const TestResult& one : results.tests)
-    if (one.state == state && !one.name.empty()) names.push_back(one.name);
-  return names;
+int exit_code_in(const Outputs& outputs) {
+  return WIFEXITED(outputs.status) ? WEXITSTATUS(outputs.status) : -1;
 }
 
-// The output may have "Sums.test_one" for "sums.py::Sums::test_one", "Sums#one(int)/[2]" for a
-// method with other spellings of its parameters, and "suite/one" for "sums.js::one".
-bool is_short_for(const std::string& printed, std::string name) {
-  if (const std::size_t method = name.find('#'); method != name.npos)
-    if (name.substr(0, name.find('(', method)) == printed.substr(0, printed.find_first_of("(/")))
-      return true;
-  if (const std::size_t file = name.find("::"); file != name.npos)
-    if (('/' + printed + '/').find('/' + name.substr(file + 2) + '/') != std::string::npos)
-      return true;
-  for (std::size_t at = 0; (at = name.find("::", at)) != name.npos;) name.replace(at, 2, ".");
-  return name.ends_with('.' + printed) || printed.ends_with('/' + name) ||
-         printed.starts_with("__main__." + name);
+// Some frameworks have an exit code for that.
+bool has_only_skipped(const FrameworkTraits& traits, const Outputs& outputs,
+                      const TestResults& results) {
+  return exit_code_in(outputs) == traits.nothing_ran_exit_code && results.is_complete &&
+         std::ranges::all_of(results.tests,
+                             [](auto& one) { return one.state == TestState::skipped; });
 }
 
-// The one of those tests that the output means. Empty if that is not certain.
-std::string test_meant_by(const std::string& printed, const std::vector<std::string>& names) {
-  std::vector<std::string> meant;
-  for (const std::string& name : names) {
-    if (name == printed) return name;
-    if (printed.starts_with(name + '/') || is_short_for(printed, name)) meant.push_back(name);
-  }
-  return meant.size() == 1 ? meant.front() : "";
-}
-
-// The framework's name of the test of each failure in a run of several. Empty if it is not known.
-std::vector<std::string> culprits_of(const TestProgram& program, const TestResults& results,
-                                     const std::vector<SeenFailure>& seen) {
-  std::vector<std::string> failed = names_in(results, TestState::failed), all, culprits;
-  const std::vector<std::string> running = names_in(results, TestState::running);
-  for (const Test& test : program.tests())
-    if (test.is_listed()) all.push_back(test.listed.name);
-  for (const SeenFailure& one : seen) {
-    std::string culprit = one.test.empty() ? "" : test_meant_by(one.test, failed);
-    if (culprit.empty() && !one.test.empty()) culprit = test_meant_by(one.test, all);
-    if (culprit.empty() && one.is_check && failed.size() == 1 && running.empty())
-      culprit = failed.front();
-    culprits.push_back(culprit);
-  }
-  // The end of the process is of the one test that has failed for no other reason, or still runs.
-  std::erase_if(failed, [&](auto& name) { return std::ranges::count(culprits, name) > 0; });
-  const std::vector<std::string>& suspects = failed.empty() ? running : failed;
-  for (std::size_t nth = 0; nth < seen.size(); ++nth)
-    if (!seen[nth].is_check && culprits[nth].empty() && suspects.size() == 1)
-      culprits[nth] = suspects.front();
-  return culprits;
+// It is the test's, unless quorate's own arguments may have caused it.
+RunOutcome outcome_of_failure(const Test& test, const Outputs& outputs,
+                              const TestResults& results) {
+  using enum RunOutcome::Kind;
+  const FrameworkTraits& traits = test.program->framework()->traits;
+  const bool is_selected = test.scope == Test::Scope::selected;
+  if (is_selected && traits.selects_by_pattern && results.tests.size() > 1)
+    return {skipped, "its name selects other tests, too, so it runs only together with the others"};
+  if ((is_selected || test.scope == Test::Scope::whole) && results.tests.empty() &&
+      std::ranges::count(traits.usage_exit_codes, exit_code_in(outputs)) > 0)
+    return {undecided, "its framework refuses the arguments (--whole adds none to yours)" +
+                           last_line_of(outputs)};
+  return {failed};
 }
 
 std::string some_of(const std::vector<std::string>& names) {
@@ -105,20 +78,8 @@ RunOutcome outcome_of(const Test& test, const Outputs& outputs, const TestResult
   }
   const FrameworkTraits& traits = test.program->framework()->traits;
   const TestResult* const result = gravest_result(test, results);
-  const int code = WIFEXITED(outputs.status) ? WEXITSTATUS(outputs.status) : -1;
-  const bool has_run_nothing = std::ranges::all_of(
-      results.tests, [](const TestResult& one) { return one.state == TestState::skipped; });
-  if (has_failed &&
-      !(code == traits.nothing_ran_exit_code && results.is_complete && has_run_nothing)) {
-    const bool is_refused = test.scope == Test::Scope::selected && results.tests.empty() &&
-                            std::ranges::count(traits.usage_exit_codes, code) > 0;
-    if (test.scope == Test::Scope::selected && traits.selects_by_pattern &&
-        results.tests.size() > 1)
-      return {skipped,
-              "its name selects other tests, too, so it runs only together with the others"};
-    if (!is_refused) return {failed};
-    return {undecided, "its framework refuses to run it alone" + last_line_of(outputs)};
-  }
+  if (has_failed && !has_only_skipped(traits, outputs, results))
+    return outcome_of_failure(test, outputs, results);
 
   const bool has_ended = result == nullptr ? results.is_complete
                                            : result->state != TestState::running &&
@@ -135,45 +96,6 @@ RunOutcome outcome_of(const Test& test, const Outputs& outputs, const TestResult
                                                          : "the program has run no test"};
   if (result->state == TestState::skipped) return {skipped, result->skip_reason};
   return {result->state == TestState::failed ? failed : passed};
-}
-
-std::vector<FurtherFailure> blame(const Test& test, const TestResults& results,
-                                  const std::vector<SeenFailure>& seen) {
-  const TestProgram& program = *test.program;
-  const bool is_of_several = !test.is_listed() && program.framework() != nullptr;
-  const std::vector<std::string> culprits =
-      is_of_several
-          ? culprits_of(program, results, seen)
-          : std::vector(seen.size(), test.listed.name.substr(0, test.listed.name.find('/')));
-  const std::vector<std::string> passed = names_in(results, TestState::passed),
-                                 failed = names_in(results, TestState::failed);
-  std::vector<FurtherFailure> failures;
-  const auto add = [&failures](FurtherFailure one) {
-    one.anomaly.insert(0, one.test + ": ");
-    if (std::ranges::count(failures, one.anomaly, &FurtherFailure::anomaly) == 0)
-      failures.push_back(std::move(one));
-  };
-  for (std::size_t nth = 0; nth < seen.size(); ++nth) {
-    const SeenFailure& one = seen[nth];
-    const std::string& culprit = culprits[nth];
-    const std::string name =
-        is_of_several && !culprit.empty() ? program.name_of(culprit) : test.name;
-    if (is_of_several && one.is_check && !failed.empty() && std::ranges::count(passed, culprit) > 0)
-      continue;  // it should fail
-    // A subtest, or a test that has no scenario, is a part of the name.
-    const bool names_part =
-        one.is_check && !one.test.empty() &&
-        (culprit.empty() ? !test.is_listed()
-                         : one.test.starts_with(culprit + '/') && !name.ends_with(one.test));
-    add({(names_part ? one.test + ": " : "") + one.anomaly,
-         one.sentence + (names_part ? " (in " + reading::shown(one.test, kLongestQuote) + ')' : ""),
-         name});
-  }
-  if (is_of_several && std::ranges::count(culprits, "") == 0)
-    for (const std::string& name : failed)
-      if (std::ranges::count(culprits, name) == 0)
-        add({"no message", "it fails without a message", program.name_of(name)});
-  return failures;
 }
 
 std::vector<std::string> differences_from_list(const TestProgram& program,

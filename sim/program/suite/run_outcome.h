@@ -1,7 +1,6 @@
 // What a run of a test has shown, by its exit status and by the results of its framework.
 #pragma once
 
-#include "sim/check/verdict.h"
 #include "sim/program/suite/test_program.h"
 
 namespace quorate::sim::program {
@@ -16,11 +15,6 @@ struct RunOutcome {
 // Of a command that has ended. Whatever the results say, a command that has failed never passes.
 RunOutcome outcome_of(const Test& test, const Outputs& outputs, const TestResults& results,
                       bool has_failed);
-
-// Gives each failure its test, and the same name whether that has run alone or with the others.
-// Adds the failed tests of which the output tells nothing.
-std::vector<FurtherFailure> blame(const Test& test, const TestResults& results,
-                                  const std::vector<SeenFailure>& seen);
 
 // Of a run of all tests together: a sentence on each way in which it differs from their list.
 std::vector<std::string> differences_from_list(const TestProgram& program,

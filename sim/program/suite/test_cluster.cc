@@ -7,6 +7,7 @@
 #include "sim/program/simulated/breakpoints.h"
 #include "sim/program/simulated/disk_export.h"
 #include "sim/program/simulated/waits.h"
+#include "sim/program/suite/blame.h"
 #include "sim/program/suite/run_outcome.h"
 #include "sim/run/black_box_cluster.h"
 #include "sim/run/cannot_run.h"

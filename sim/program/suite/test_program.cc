@@ -23,6 +23,8 @@ namespace {
 // Each image has its own seed of Python's hash(), time of day and results of imports. Each costs
 // every worker one start of the program.
 constexpr std::uint64_t kImagesPerProgram = 8;
+// Of a command with one test. Such a start costs as much as ten to thirty runs from an image.
+constexpr std::uint64_t kSeedsPerNewStart = 32;
 constexpr std::size_t kLongestTestName = 1000;
 constexpr int kNoStatus = -1;  // of a run that could not be made; its only line says why
 
@@ -41,8 +43,7 @@ TestProgram::TestProgram(Invocation invocation, std::string prefix, const TestOp
   command_ = find_command(invocation_.words, variables, {}, invocation_.folder,
                           reading::Place("the command line").key("test"));
   launch_ = {command_.path, command_.words};
-  // With a timer of its own that runs for so long, no deadlock would be seen as one.
-  if (std::erase(launch_.words, "-test.timeout=10m0s") > 0) time_limit_ = milliseconds(600'000);
+
   // A test may look at its own name.
   if (const std::string& typed =
           invocation_.words[invocation_.words.size() - command_.words.size()];
@@ -53,6 +54,10 @@ TestProgram::TestProgram(Invocation invocation, std::string prefix, const TestOp
 
   const std::string contents = contents_of(command_.path);
   framework_ = framework_of(launch_, contents);
+  // With Go's own timer no deadlock would be seen as one. But a test may ask when that runs out.
+  if (!endings::has_any(contents, {"testing.(*T).Deadline"}) &&
+      std::erase(launch_.words, "-test.timeout=10m0s") > 0)
+    time_limit_ = milliseconds(600'000);
   // Before Go 1.20, -cover alone adds no argument.
   if (!(profile + cover_folder).empty() || endings::has_any(contents, {"main.coverRegisterFile"}))
     cover_profile_ = profile;
@@ -177,7 +182,7 @@ const TestImage* TestProgram::image_for(std::uint64_t seed) const {
   if (is_new) try {
       Launch launch = launch_;
       framework_->ask_for_results(launch);
-      framework_->wait_for_choice(launch);
+      framework_->wait_for_choice(launch, /*switches_often=*/entry->first % 2 == 1);
       Exchanged exchanged;
       entry->second = run_plainly(launch, entry->first, /*is_for_image=*/true, exchanged)->image();
     } catch (const CannotRun&) {
@@ -190,7 +195,7 @@ std::unique_ptr<TestMachine> TestProgram::make_machine(const Test& test, std::ui
                                                        Exchanged& exchanged) const {
   // Whole commands start anew, and so meet all that a seed can draw for imports.
   const bool is_whole_run =
-      !test.is_listed() || (test.scope == Test::Scope::only && seed % kImagesPerProgram == 0);
+      !test.is_listed() || (test.scope == Test::Scope::only && seed % kSeedsPerNewStart == 0);
   const TestImage* const image =
       !is_whole_run && framework_->traits.can_wait ? image_for(seed) : nullptr;
   Launch launch = launch_;

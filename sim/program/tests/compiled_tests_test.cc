@@ -146,6 +146,12 @@ TEST_CASE_FIXTURE(GoTests, "go: `go test` is one sweep of all its packages" * Ne
   CHECK(says("a_test.go:3: wrong"));
   CHECK_FALSE(mentions("variables differ"));
   CHECK(run(kCaches + "$Q test -- go test -vet=off ./none") == 4);
+  write_package("none",
+                "func TestMain(m *testing.M) {}; func TestNever(t *testing.T) { t.Fail() }");
+  CHECK(run(kCaches + "$Q test -- go test -vet=off ./none") == 4);
+  write_package("none",
+                "func TestAsks(t *testing.T) { if _, has := t.Deadline(); !has { t.Fail() } }");
+  CHECK(run(kCaches + "$Q test --seeds 1 -- go test -vet=off ./none") == 0);
   write_package("none", "not Go");
   CHECK(run(kCaches + "$Q test -- go test ./none") == 2);
   CHECK(sweep(R"(--seeds 1 -- printf 'ok  \tsums\t(cached)\n')") == 4);
@@ -178,6 +184,8 @@ TEST_CASE_FIXTURE(Suites, "rust: `cargo test` is one sweep of all its targets" *
         "exit 1; the_sums/whole::wrong failed; the_sums::unit passed");
   CHECK(run(cache + "$Q test --seeds 2 -- cargo test --offline wrong") == 1);
   CHECK(run(cache + printed_command()) == 1);
+  CHECK(run("CARGO_TARGET_X86_64_UNKNOWN_LINUX_GNU_RUNNER=env $Q test -- cargo test --lib") == 2);
+  CHECK(says("its configuration has a runner"));
 }
 
 TEST_CASE_FIXTURE(Suites, "googletest: filters, skips, shards and an early exit") {

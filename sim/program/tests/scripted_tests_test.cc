@@ -57,6 +57,18 @@ def test_second(): seen and pytest.exit("enough", returncode=0)
   CHECK(says("exits with 0 before its tests are over"));
 }
 
+TEST_CASE_FIXTURE(Suites,
+                  "pytest: only the whole command has workers of xdist" * Needs{"pytest-3"}) {
+  if (run("/usr/bin/python3 -c 'import xdist'") != 0) {
+    MESSAGE("skipped: pytest-xdist is not installed");
+    return;
+  }
+  write("test_two.py", "def test_a(worker_id): assert worker_id == 'master'\ndef test_b(): pass\n");
+  CHECK(sweep("--seeds 1 -- pytest-3 -n 1") == 1);
+  CHECK(says("test_two.py::test_a   1 of 1 seed fails"));
+  CHECK(says("only together with the other tests"));
+}
+
 TEST_CASE_FIXTURE(Suites, "unittest: modules and scripts" * Needs{"/usr/bin/python3"}) {
   write("test_sums.py", R"(import unittest
 class Sums(unittest.TestCase):
@@ -77,6 +89,14 @@ if __name__ == "__main__": unittest.main()
   CHECK(nlohmann::json::parse(out).at("failures").size() == 1);
   CHECK(outcomes("-- /usr/bin/python3 -W error test_sums.py Stored") ==
         "exit 4; Stored.test_load skipped (no database)");
+  write("cycle.py", R"(import gc, unittest, weakref
+class Cycle(unittest.TestCase): pass
+cycle = Cycle(); cycle.own = cycle; seen = weakref.ref(cycle)
+class Frees(unittest.TestCase):
+    def test_it(self): del globals()["cycle"]; gc.collect(); self.assertIsNone(seen())
+unittest.main()
+)");
+  CHECK(sweep("--seeds 2 -- /usr/bin/python3 cycle.py") == 0);
   write("plain.py", "# unittest.main()\n");
   CHECK(outcomes("--seeds 1 -- /usr/bin/python3 plain.py") == "exit 0; python3 passed");
 }
@@ -98,6 +118,8 @@ TEST_CASE_FIXTURE(Suites, "node:test: files, suites and subtests" * Needs{"node"
   CHECK(sweep("--seeds 1 -- node --test b.test.js c.test.js") == 1);
   write("c.test.js", "require('assert').ok(true);");
   CHECK(outcomes("--seeds 1 -- node --test c.test.js") == "exit 0; c.test.js:: passed");
+  write("c.test.js", R"(require("node:test").test("leaves", () => process.exit(0));)");
+  CHECK(sweep("--seeds 1 -- node --test c.test.js") == 4);
   CHECK(outcomes("--seeds 2 -- node b.test.js") == "exit 0; wrong passed");
 }
 
