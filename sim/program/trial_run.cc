@@ -117,6 +117,14 @@ class TrialRun {
   bool is_confirmed_ = false, is_answered_ = false, doubts_date_ = false;
 };
 
+// A crash is no limit on the size of values, even if `restarts` excuses it.
+bool has_further_excuse(const RunResult& run, const RunResult& other) {
+  return std::ranges::any_of(run.coverage.observations, [&](const auto& one) {
+    return one.first.kind == Observation::Kind::excused_end &&
+           !other.coverage.observations.contains(one.first);
+  });
+}
+
 }  // namespace
 
 ValueSizes try_value_sizes(const NodeKind& kind, Scenario calm) {
@@ -135,11 +143,15 @@ ValueSizes try_value_sizes(const NodeKind& kind, Scenario calm) {
   try {
     for (const std::int64_t bytes : {std::int64_t{1000}, kLargeValueBytes}) {
       const RunResult run = run_with(kMargin * bytes);
-      if (has_crashed(run) && !has_crashed(run_with(1))) return {kLargeValueBytes, kMargin * bytes};
-      if (run.has_ended_by_failure() || run.is_given_up() ||
-          std::cmp_less(run.answers.ok, calm.workload.writes.max))
-        break;
-      sizes.longest = bytes;
+      if (!run.has_ended_by_failure() && !run.is_given_up() &&
+          std::cmp_greater_equal(run.answers.ok, calm.workload.writes.max)) {
+        sizes.longest = bytes;
+        continue;
+      }
+      const RunResult plain = run_with(1);
+      if ((has_crashed(run) && !has_crashed(plain)) || has_further_excuse(run, plain))
+        return {kLargeValueBytes, kMargin * bytes};
+      break;
     }
   } catch (const CannotRun&) {
     return sizes;  // the next run says why

@@ -175,7 +175,8 @@ bool NodeLives::is_steady(NodeId node, Time faults_over_at) const {
 // A test may sleep between its requests, so time counts only from the first that the node gets. But
 // clients that choose their node themselves may never come back to this one.
 bool NodeLives::needs_load(NodeId node, Time load_began_at, Time faults_over_at) {
-  constexpr std::int64_t kFailoversOfLoad = 2;  // several requests, even if each starts a program
+  // Several requests, even if each starts a program. A client only reads in the first failover.
+  const std::int64_t failovers = run_.system.has_client ? 3 : 2;
   Life& life = all_[node];
   if (!life.steadiness.has_failed()) return false;
   if (!is(node, NodeState::up)) return true;
@@ -185,7 +186,7 @@ bool NodeLives::needs_load(NodeId node, Time load_began_at, Time faults_over_at)
   if (life.loaded_at <= since && asked_at > since) life.loaded_at = *asked_at;
   const Duration patience = milliseconds(asked_at ? run_.scenario.recover_within_ms / 4 : 0);
   const Time from = life.loaded_at > since ? life.loaded_at : since + patience;
-  return run_.world.now() < from + microseconds(kFailoversOfLoad * failover_.us()) ||
+  return run_.world.now() < from + microseconds(failovers * failover_.us()) ||
          (life.steadiness.has_failed_repeatedly() && !is_steady(node, faults_over_at));
 }
 

@@ -43,6 +43,7 @@ std::uint64_t OwnChecks::draw(std::uint64_t bound) {
 void OwnChecks::enter(Stage stage) {
   stage_ = stage;
   stage_began_at_ = now();
+  has_tried_again_ = false;
   lives_.suspend_jobs(false);
 }
 
@@ -200,6 +201,7 @@ ExtraLoad OwnChecks::extra_load(Time faults_over_at) {
   using enum ExtraLoad::Next;
   // Further writes could bring back what a drill has just taken.
   if (!system_.has_client || drill_.has_struck_last()) return {};
+  if (std::exchange(asks_after_idling_, false)) return {read};
   const NodeSet nodes = recovery_.nodes_needing_load(faults_over_at);
   if (nodes == 0) return {};
   if (extra_requests_.empty()) {
@@ -215,7 +217,8 @@ ExtraLoad OwnChecks::extra_load(Time faults_over_at) {
 }
 
 bool OwnChecks::goes_on(const Aftermath& aftermath) {
-  aftermath_ = {std::max(aftermath.faults_over_at, drill_.struck_at()), aftermath.can_recover};
+  aftermath_ = {std::max({aftermath.faults_over_at, drill_.struck_at(), idled_until_}),
+                aftermath.can_recover};
   // `finally` is left to end first, so that it leaves nothing half done.
   const bool is_outdated = stage_ >= Stage::recovery && stage_ != Stage::finally &&
                            aftermath_.faults_over_at > judged_after_;
@@ -258,6 +261,8 @@ void OwnChecks::end_copies() {
 
 // The nodes have answered the test before, but not since the last fault.
 void OwnChecks::judge_serving() {
+  if (aftermath_.faults_over_at > stage_began_at_)
+    return enter(Stage::last_copies);  // a late fault
   if (aftermath_.can_recover && answered_at_ < aftermath_.faults_over_at) {
     if (!has_waited(recover_within_)) return;
     if (has_tried_again_)
@@ -349,17 +354,21 @@ void OwnChecks::judge_agreement() {
 
 // Most runs are over within seconds, but a node may fail when a timer runs out much later.
 void OwnChecks::end_checks() {
-  const bool idles =
-      aftermath_.can_recover && run_.plan.world.seed % kSeedsPerIdleRun == kSeedsPerIdleRun - 1;
+  const bool idles = idled_until_ == Time() && aftermath_.can_recover &&
+                     run_.plan.world.seed % kSeedsPerIdleRun == kSeedsPerIdleRun - 1;
   enter(idles ? Stage::idle : Stage::done);
   idle_from_event_ = run_.world.happenings();
   if (idles) run_.world.set_alarm(now() + kIdleTime, World::kBackendAlarm);
 }
 
+// A node may also hang by then. So a client asks once more, and all checks are repeated.
 void OwnChecks::idle() {
-  if (now() >= stage_began_at_ + kIdleTime ||
-      run_.world.happenings() > idle_from_event_ + kMostIdleEvents)
-    enter(Stage::done);
+  if (now() < stage_began_at_ + kIdleTime &&
+      run_.world.happenings() <= idle_from_event_ + kMostIdleEvents)
+    return;
+  aftermath_.faults_over_at = idled_until_ = now();
+  asks_after_idling_ = true;
+  enter(Stage::last_copies);
 }
 
 void OwnChecks::add_coverage(Coverage& to) const {

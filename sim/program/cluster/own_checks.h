@@ -4,7 +4,7 @@
 // Copies of `test` run during the faults, and after those a node must answer one more copy. Then
 // the nodes must be up and ready, and get a few failovers of quiet. Then `finally` runs, and then
 // `agree`. A fault that waits for an event may strike even then; all that follows the faults is
-// then repeated. Last, a few seeds leave the nodes alone for a while.
+// then repeated. Last, a few seeds leave the nodes alone for a while, which has that effect, too.
 #pragma once
 
 #include <deque>
@@ -110,6 +110,8 @@ class OwnChecks {
   Time first_last_check_at_ = Time::never();
   bool has_hung_ = false;
   std::uint64_t idle_from_event_ = 0;
+  Time idled_until_;  // counts as the end of a fault; 0: the nodes have not been left alone yet
+  bool asks_after_idling_ = false;
   Time stage_began_at_, ticks_at_, loads_at_, writes_again_at_;
   std::map<Party, Copy> copies_;
   std::uint64_t last_id_ = 0, draws_ = 0;

@@ -157,6 +157,19 @@ TEST_CASE_FIXTURE(Recovery, "recovery: some seeds wait for a node's late timer")
       R"({"nodes": 1, "run": "sh -c 'sleep 60; exit 1'", "finally": "true"})";
   CHECK(replay(system, "", R"(, "seed": 15)") == 1);
   CHECK(replay(system, "") == 0);
+  for (const int hang_s : {30, 999}) {
+    make_server("const time_t began = time(0);",
+                "while (time(0) > began + " + std::to_string(hang_s) + ") pause()");
+    CHECK(replay(text_of("system.json"), "", R"(, "seed": 15, "network": {"split_percent": 0},
+        "workload": {"writes": 5})") == (hang_s == 30 ? 1 : 0));
+  }
+}
+
+TEST_CASE_FIXTURE(Recovery, "recovery: `restarts` does not make a crash a limit on values") {
+  make_server("",
+              R"(if (strstr(in, "GET")) answer = "-ERR\r\n"; else if (strlen(in) == 98) abort())",
+              R"(, "restarts": true)");
+  CHECK(run("$Q sweep system.json --seeds 2 --jobs 1") == 1);
 }
 
 TEST_CASE_FIXTURE(Recovery, "recovery: a periodic job may end before its `ready` does") {
