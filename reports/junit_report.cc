@@ -131,6 +131,7 @@ TestCase scenario_case(const SweepResult& sweep, std::size_t index) {
   if (scenario.runs == 0) {
     test.outcome = "skipped";
     test.message = sweep.interrupted ? "not run: the sweep was interrupted" : "not run";
+    add_failures_among_others(sweep, test);
     return test;
   }
   test.output = scenario.about + (scenario.about.empty() ? "" : "\n") +

@@ -106,20 +106,23 @@ class GoTests final : public Framework {
 
   TestResults results(const Outputs& outputs) const override {
     GoLog log;
-    bool is_complete = false, has_run_none = false;
+    std::string_view summary;
+    bool has_run_none = false;
     for (const std::string& line : outputs.lines) {
       const std::string_view own = own_part(line);
       log.read(line, own);
-      is_complete = is_complete || own == "PASS" || own == "FAIL";
+      if (own == "PASS" || own == "FAIL") summary = own;
       has_run_none = has_run_none || line == "testing: warning: no tests to run";
     }
     TestResults results = log.results();
-    results.is_complete = is_complete;
-    // Then it was a child's, which has the same output.
-    if (is_complete) results.set_count(TestResult::State::running, 0);
-    for (TestResult& test : results.tests)
+    results.is_complete = !summary.empty();
+    // What contradicts the summary was printed by a child of a test.
+    if (results.is_complete) results.set_count(TestResult::State::running, 0);
+    for (TestResult& test : results.tests) {
+      if (summary == "PASS") test.state = std::min(test.state, TestResult::State::passed);
       if (has_run_none && test.state == TestResult::State::passed)
         test = {test.name, TestResult::State::skipped, "the filter selects none of its subtests"};
+    }
     return results;
   }
 

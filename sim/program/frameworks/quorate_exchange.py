@@ -23,6 +23,8 @@ FIRST_RANDOM_STATE = random.getstate()
 # usual interval hardly ever runs out.
 USUAL_SWITCH_INTERVAL, SHORT_SWITCH_INTERVAL = 0.005, 0.000001
 
+has_waited = False  # this process is a copy of an image
+
 
 def tell(event: str, test: str = "", reason: str = "") -> None:
     if getpid() != OWN_PID:  # a child of a test may go on to run the framework
@@ -38,24 +40,18 @@ def choice() -> Any:
         return loads(file.read())
 
 
-def thaw(_phase: str, collection: Any) -> None:
-    """A test may expect gc.collect() to free what an import has made."""
-    if collection["generation"] == 2:
-        gc.unfreeze()
-
-
 def finish() -> None:
     tell("done")
-    if thaw in gc.callbacks:
-        gc.callbacks.remove(thaw)
+    if has_waited:
+        gc.freeze()  # or the end of each run would walk through all modules, and copy their pages
 
 
 def wait_for_choice() -> None:
     """quorate makes an image of the stopped process, and starts each run from that."""
+    global has_waited
+    has_waited = True
     has_used_random = random.getstate() != FIRST_RANDOM_STATE
     gc.collect()
-    gc.freeze()  # or each run would walk through all modules, and copy their pages
-    gc.callbacks.append(thaw)
     os.kill(OWN_PID, signal.SIGSTOP)
     if not has_used_random:  # otherwise the tests may have seeded it
         random.seed()

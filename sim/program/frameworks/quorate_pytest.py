@@ -1,7 +1,7 @@
 """quorate's plugin for pytest: it runs the chosen test, and tells how each test has ended."""
 import os
 import sys
-from typing import Any, Dict, Generator, Tuple
+from typing import Any, Dict, Generator, Set, Tuple
 
 import pytest
 import quorate_exchange as exchange
@@ -27,6 +27,7 @@ class Plugin:
         self.chosen_name = ""  # as in the list, whatever its name is in this process
         self.skipped_files: Dict[str, str] = {}  # each counts as a test; with the reason
         self.ends: Dict[str, Tuple[str, str]] = {}  # the event and the reason, by pytest's id
+        self.given_up: Set[str] = set()  # by pytest.xfail(), which is a skip
 
     def name_of(self, node_id: str) -> str:
         return self.chosen_name or str(self.config.cwd_relative_nodeid(node_id))
@@ -60,11 +61,17 @@ class Plugin:
     def pytest_runtest_logstart(self, nodeid: str) -> None:
         exchange.tell("running", self.name_of(nodeid))
 
+    @pytest.hookimpl(tryfirst=True)  # type: ignore[misc]
+    def pytest_runtest_makereport(self, item: Any, call: Any) -> None:
+        if call.excinfo is not None and call.excinfo.errisinstance(pytest.xfail.Exception):
+            self.given_up.add(item.nodeid)
+
     def pytest_runtest_logreport(self, report: Any) -> None:
         """For the set-up, the call and the tear-down. A test that fails as expected has run."""
+        is_expected = hasattr(report, "wasxfail") and report.nodeid not in self.given_up
         if report.failed:
             self.ends[report.nodeid] = ("failed", "")
-        elif report.skipped and not (hasattr(report, "wasxfail") and report.when == "call"):
+        elif report.skipped and not (is_expected and report.when == "call"):
             self.ends.setdefault(report.nodeid, ("skipped", reason_of(report)))
         elif report.when == "call" and report.outcome != "rerun":
             if self.ends.get(report.nodeid) != ("failed", ""):  # subtests have reports, too

@@ -92,7 +92,8 @@ std::optional<std::uint64_t> GoTable::function_data() const {
   const std::array beginning{section_.sh_addr, section_.sh_addr + header_.names};
   for (const char* const name : {".go.module", ".noptrdata"}) {
     const auto words = items_of<std::uint64_t>(file_, file_.section(name));
-    const std::span module(std::ranges::search(words, beginning).begin(), words.end());
+    const std::span module(
+        std::search(words.begin(), words.end(), beginning.begin(), beginning.end()), words.end());
     if (module.size_bytes() <= format().data_in_module) continue;
     const std::uint64_t address = module[format().data_in_module / sizeof(std::uint64_t)];
     for (const Elf64_Phdr& segment : file_.segments())

@@ -129,6 +129,17 @@ TEST_CASE_FIXTURE(GoTests, "go: what fails beside the checks of the tests counts
   CHECK(says("has not ended after 600,000.000 ms"));
 }
 
+TEST_CASE_FIXTURE(GoTests, "go: the results of a test's child are not its own" * Needs{"go"}) {
+  build(R"(import ("os"; "os/exec")
+    func TestCrash(t *testing.T) {
+      if os.Getenv("CHILD") != "" { t.Fatal("child") }
+      child := exec.Command(os.Args[0], "-test.v")
+      child.Env, child.Stdout = []string{"CHILD=1"}, os.Stdout
+      if child.Run() == nil { t.Fail() }
+    })");
+  CHECK(outcomes("--seeds 1 -- ./p.test") == "exit 0; TestCrash passed");
+}
+
 TEST_CASE_FIXTURE(GoTests, "go: `go test` is one sweep of all its packages" * Needs{"go"}) {
   write_package("one", R"(import "os"
     func TestFolder(t *testing.T) { if _, e := os.Stat("a_test.go"); e != nil { t.Fatal(e) } })");

@@ -24,6 +24,8 @@ def test_other(): assert 0
   CHECK(run(printed_command()) == 1);
   CHECK(outcomes("--seeds 1 -- pytest-3 ../test_skips.py", "cd data;") ==
         "exit 4; ../test_skips.py::test_db skipped (no database)");
+  write("test_skips.py", "import pytest\ndef test_db(): pytest.xfail('later')\n");
+  CHECK(sweep("--seeds 1 -- pytest-3 test_skips.py") == 4);
 }
 
 TEST_CASE_FIXTURE(Suites, "pytest: a run begins after the collection, with its own chance" *
@@ -93,7 +95,9 @@ if __name__ == "__main__": unittest.main()
 class Cycle(unittest.TestCase): pass
 cycle = Cycle(); cycle.own = cycle; seen = weakref.ref(cycle)
 class Frees(unittest.TestCase):
-    def test_it(self): del globals()["cycle"]; gc.collect(); self.assertIsNone(seen())
+    def test_it(self):
+        self.assertIn(id(cycle), map(id, gc.get_objects()))
+        del globals()["cycle"]; gc.collect(); self.assertIsNone(seen())
 unittest.main()
 )");
   CHECK(sweep("--seeds 2 -- /usr/bin/python3 cycle.py") == 0);

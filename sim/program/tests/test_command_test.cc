@@ -121,10 +121,10 @@ TEST_CASE_FIXTURE(Suite, "test: what needs only an extreme speed is listed apart
   compile_main(R"(const int file = creat("log", 0600);
     ualarm(900000, 0), write(file, "x", 1), fsync(file);
     return 900000 - ualarm(0, 0) < 400;)");
-  CHECK(sweep("--seeds 30 --failures kept -- ./node") == 0);
+  CHECK(sweep("--seeds 120 --failures kept -- ./node") == 0);
   CHECK(says("depends on speed: only a very fast machine shows it"));
   CHECK(std::filesystem::is_empty(path() / "kept"));
-  CHECK(sweep("--seeds 30 --any-speed -- ./node") == 1);
+  CHECK(sweep("--seeds 120 --any-speed -- ./node") == 1);
 }
 
 TEST_CASE_FIXTURE(Suite, "test: a deadlock fails, and so does a test beyond its user's limit") {

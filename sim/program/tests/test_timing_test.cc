@@ -206,21 +206,19 @@ assert balance == 10000 if sys.argv[1] == "sum" else time.monotonic() - began < 
 }
 
 TEST_CASE_FIXTURE(Timing,
-                  "timing: a thread of Python is late between two lines" * Needs{"python3"}) {
+                  "timing: a thread of Python is overtaken between two lines" * Needs{"python3"}) {
   write("late.py", R"(import threading, time, unittest
 class Late(unittest.TestCase):
     def test_it(self):
         started, done = threading.Event(), []
         def work(): time.sleep(1); started.set(); [time.time() for _ in range(99)]; done.append(1)
         threading.Thread(target=work).start()
-        started.wait(); time.sleep(0.01)
+        started.wait()
         self.assertTrue(done)
 unittest.main()
 )");
-  CHECK(
-      sweep(
-          "--seeds 500 --hold 50ms --without preemption --fail-fast -- /usr/bin/python3 late.py") ==
-      1);
+  CHECK(sweep("--seeds 300 --without stall,preemption --fail-fast -- /usr/bin/python3 late.py") ==
+        1);
 }
 
 TEST_CASE_FIXTURE(Timing, "timing: an event loop is late for its own timer") {
