@@ -26,7 +26,7 @@ TEST_CASE("own frame: a package of Go's own is the user's if its test runs") {
              {"database/sql.(*DB).Close", "/go/src/database/sql/sql.go:900"},
              {"database/sql.TestClose", "/go/src/database/sql/sql_test.go:7"},
              {"testing.tRunner", "/go/src/testing/testing.go:1446"}}) ==
-        "database/sql.(*DB).Close at sql.go:900");
+        "sql.(*DB).Close at sql.go:900");
 }
 
 TEST_CASE("own frame: in Rust it is outside of the standard library and of fetched crates") {

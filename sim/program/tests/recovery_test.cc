@@ -125,7 +125,7 @@ TEST_CASE_FIXTURE(Recovery, "recovery: that load reads stored values before it r
                  "", R"(, "workload": {"clients": 1, "writes": 8, "reads_percent": 50})") == 0);
   run("$Q replay s.json --system system.json --trace | grep -o ' [GS]ET k0.*: gets' | cut -c2");
   std::erase(out, '\n');
-  CHECK(out.ends_with("GGGSSGS"));  // three rounds of reads, a whole one, and the last write
+  CHECK(out.ends_with("GGGSSGSSGSSGS"));  // rounds: three of reads, three whole; the last write
 }
 
 TEST_CASE_FIXTURE(Recovery,
