@@ -118,11 +118,12 @@ std::string violation_text(const ReplayResult& run) {
     out += "\nEach of these transactions must come before the next:\n" + cycle_text(first.cycle);
   out += listed("The stack", first.stack);
   out += holds_text(first.holds);
-  out += waits_text(first.waits);
+  if (first.followed.empty()) out += waits_text(first.waits);
   const std::string text = first.followed.empty() ? "The missing value" : printable(first.followed);
   out += clues_text(text + " on the disks", first.trail);
   if (run.why) out += why_text(*run.why);
   out += listed("What led to it", first.last_lines);
+  if (!first.followed.empty()) out += waits_text(first.waits);
   out += listed("The states of the nodes", first.standings);
   std::vector<std::string> others;
   for (std::size_t i = 1; i < run.violations.size(); ++i) {

@@ -31,7 +31,8 @@ struct AlwaysLinearizable : Check {
                      .cycle = std::move(finding.cycle),
                      .anomaly = std::move(finding.name),
                      .missed_value = std::move(finding.missed_value),
-                     .is_loss = finding.is_loss});
+                     .is_loss = finding.is_loss,
+                     .waited = finding.is_loss ? verdict.waited_for_writes : Duration()});
   }
 };
 

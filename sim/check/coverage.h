@@ -38,6 +38,7 @@ struct Coverage {
   // A sentence each. A sweep reports those that all its runs have in common.
   std::vector<std::string> not_looked_at;
   // Of programs, on request: "ID PATH" for each program and library.
+  std::vector<std::string> excused_errors;  // the kinds of end, other than a success
   std::vector<std::string> build_ids;
   reports::ProgramCosts costs;
   // What the run has cost besides its events, in their unit. It is the same on every machine.

@@ -15,6 +15,15 @@ using workload::Sequel;
 // One node may lag, and a stream may need several polls to start. So a write is lost only if each
 // node misses it in several visits.
 constexpr std::uint32_t kMissesPerVisit = 3, kVisitsPerNode = 3;
+// How long they look on: job queues take a stalled job back after a minute or two. The events bound
+// the cost in a busy system to that of a few runs.
+constexpr Duration kLeastLookingOn = milliseconds(120'000);
+constexpr std::int64_t kLimitsOfLookingOn = 3;
+constexpr std::uint64_t kMostEventsOfLookingOn = 20'000;
+
+Duration longest_wait(Duration limit) {
+  return std::max(kLeastLookingOn, microseconds(kLimitsOfLookingOn * limit.us()));
+}
 
 }  // namespace
 
@@ -31,6 +40,10 @@ void FinalReads::on(const event::Settling& settling) {
 void FinalReads::plan(const event::Settling& settling) {
   faults_over_at_ = settling.faults_over_at;
   within_ = settling.within;
+  began_at_ = now();
+  had_faults_ = settling.had_faults;
+  overdue_.reset();
+  verdict().waited_for_writes = {};
   answers_of_each_ = comparisons_ = 0;
   tasks_.clear();
   nodes_ = evidence().nodes;
@@ -92,21 +105,71 @@ void FinalReads::hear_of_any(const Answer& answer) {
     if (must_be_answered_ && misses_ == 0 && now() > overdue_at_)
       report(EventuallyServes::kAbout, "no read succeeds for", EventuallyServes::kGroup);
     else if (must_be_answered_ ? now() > overdue_at_ : failures_ >= kTriesPerNode * nodes_.size())
-      tasks_.clear();
+      give_up();
     return;
   }
-  switch (evidence().workload->sequel(next_.read, answer)) {
-    case Sequel::none: return next_task();
-    case Sequel::more:
-      overdue_at_ = std::max(now(), settled_at_) + within_;
-      misses_ = 0;
-      return;
-    case Sequel::again: break;
-  }
-  if (++misses_ == kMissesPerVisit * kVisitsPerNode * nodes_.size()) return tasks_.clear();
-  next_.at = std::max(now() + microseconds(settings_.failover.us() / 16), settled_at_);
-  next_.starts_anew = misses_ % kMissesPerVisit == 0;
+  const Sequel sequel = evidence().workload->sequel(next_.read, answer);
+  if (sequel == Sequel::again) return hear_of_miss();
+  if (overdue_) return hear_of_find();
+  const bool watches = settings_.waits_for_writes && had_faults_ && now() < began_at_ + within_ &&
+                       evidence().workload->may_fail_later();
+  if (sequel == Sequel::none && !watches) return next_task();
+  // A cheap wait needs few reads, and a report that is near its cause needs more than one.
+  if (watches)
+    next_.at = std::min(now() + (now() - began_at_) + settings_.failover, began_at_ + within_);
+  overdue_at_ = std::max(next_.at, settled_at_) + within_;
+  misses_ = 0;
+}
+
+void FinalReads::hear_of_miss() {
+  const bool has_tried_all = ++misses_ >= kMissesPerVisit * kVisitsPerNode * nodes_.size();
+  if (has_tried_all && !is_worth_waiting()) return give_up();
+  next_.at = std::max(
+      now() + (has_tried_all ? pause() : microseconds(settings_.failover.us() / 16)), settled_at_);
+  // A new start is costly for a client program, and a lone node needs only a few.
+  next_.starts_anew = misses_ % kMissesPerVisit == 0 && (!has_tried_all || nodes_.size() > 1);
   if (next_.starts_anew) node_ = (node_ + 1) % nodes_.size();
+}
+
+bool FinalReads::is_worth_waiting() {
+  if (!settings_.waits_for_writes) return false;
+  if (now() < began_at_ + within_) return true;
+  if (!settings_.looks_on) return false;
+  if (!overdue_) {
+    overdue_ = evidence().workload->finding(/*is_whole=*/true);
+    overdue_from_event_ = world().happenings();
+  }
+  return overdue_->is_loss && now() < began_at_ + longest_wait(within_) &&
+         world().happenings() < overdue_from_event_ + kMostEventsOfLookingOn;
+}
+
+// It grows with the wait, so that a long one stays cheap. One read falls on each limit.
+Duration FinalReads::pause() const {
+  constexpr std::int64_t kPartsOfWait = 8;
+  const Duration waited = now() - began_at_;
+  const Duration grown = microseconds(std::max(waited, settings_.failover).us() / kPartsOfWait);
+  return std::min(grown, began_at_ + (waited < within_ ? within_ : longest_wait(within_)) - now());
+}
+
+void FinalReads::give_up() {
+  if (misses_ > 0 && settings_.waits_for_writes) verdict().waited_for_writes = now() - began_at_;
+  tasks_.clear();
+}
+
+// After the limit. The checker has the last word if something is still wrong.
+void FinalReads::hear_of_find() {
+  if (evidence().workload->finding(/*is_whole=*/true).is_violation()) return give_up();
+  verdict().violate(
+      {.check = kInTime.name,
+       .clause = kInTime.clause,
+       .sentence = format("\"{}\" still lacked {} after {} ms; it appeared after {} s",
+                          shown(text_of(next_.read)), shown(overdue_->missed_value),
+                          within_.us() / 1000, (now() - began_at_).us() / 1'000'000),
+       .at = now(),
+       .requests = overdue_->operations,
+       .anomaly = "a write appears too late",
+       .missed_value = overdue_->missed_value});
+  tasks_.clear();
 }
 
 void FinalReads::hear_of_each(const Answer& answer) {

@@ -3,8 +3,12 @@
 // First each of the workload's final reads is asked of any node, and the workload checks the
 // answers. Then, where that is promised, all nodes must give the same answers. The reads are asked
 // one at a time, and each try is a request of its own. A later fault or request restarts them.
+//
+// Where that is asked for, a missing write has `recover_within_ms` to appear. They then look on for
+// a while, as a write that is late needs another remedy than one that is lost.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -20,6 +24,8 @@ struct FinalReadsSettings {
   bool every_node_serves = false;  // the promises
   bool replicas_agree = false;
   Duration failover = {};
+  bool waits_for_writes = false;  // otherwise each node gets only a few tries
+  bool looks_on = false;
 };
 
 class FinalReads : public Check {
@@ -28,6 +34,8 @@ class FinalReads : public Check {
                                     "each node answers again when the faults are over"};
   static constexpr About kAgree{"eventually_replicas_agree", "L1", kAnyLeader,
                                 "the final reads give the same on every node"};
+  static constexpr About kInTime{"eventually_readable", "", kAnyLeader,
+                                 "each confirmed write shows within `recover_within_ms`"};
 
   // After the last fault. A deposed leader may serve that long, with what the others have lost.
   static constexpr std::int64_t kQuietFailovers = 6;
@@ -55,6 +63,11 @@ class FinalReads : public Check {
   void begin_task();
   void next_task();
   void hear_of_any(const Answer& answer);
+  void hear_of_miss();
+  void hear_of_find();
+  bool is_worth_waiting();
+  Duration pause() const;
+  void give_up();
   void hear_of_each(const Answer& answer);
   void compare();
   void report(const About& check, const std::string& sentence, const char* group = "");
@@ -62,6 +75,10 @@ class FinalReads : public Check {
   FinalReadsSettings settings_;
   Time faults_over_at_ = Time::never();  // when they were planned; never: they are to be planned
   Duration within_;
+  Time began_at_;
+  bool had_faults_ = false;
+  std::optional<workload::Finding> overdue_;  // what was missing at the limit
+  std::uint64_t overdue_from_event_ = 0;
   Time settled_at_;            // an earlier read that fails, or misses a write, is repeated then
   std::vector<NodeId> nodes_;  // the voters that are not gone
   NodeSet excused_ = 0;

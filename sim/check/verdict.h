@@ -43,6 +43,7 @@ struct Violated {
   bool is_loss = false;                   // `missed_value` is gone, and not only missed by one read
   std::string cause_of_loss = {};         // "not synced"; sweeps group by it, too. Empty: not known
   std::string test = {};  // the user's test that has failed, which may have run among others
+  Duration waited = {};   // in vain, for `missed_value` or for a user's check to end
 };
 
 class Verdict {
@@ -75,6 +76,7 @@ class Verdict {
   void clear() { violated_.reset(); }
 
   std::span<const std::string> known_assertions;  // of several that fail, the first listed counts
+  Duration waited_for_writes;   // by the final reads, in vain
   std::string_view not_judged;  // the check that had too much to search; empty: none
   bool is_final = false;        // the run must not go on after this violation, even on request
 

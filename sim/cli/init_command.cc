@@ -1,4 +1,4 @@
-// quorate init [--out FILE] [--nodes N] -- COMMAND
+// quorate init [--out FILE] [--nodes N] -- COMMAND, and quorate init [--out FILE] COMPOSE-FILE
 #include <algorithm>
 #include <filesystem>
 
@@ -6,6 +6,7 @@
 #include "reports/words.h"
 #include "sim/cli/client_skeleton.h"
 #include "sim/cli/commands.h"
+#include "sim/cli/init_compose.h"
 #include "sim/cli/system_options.h"
 #include "sim/commands/as_typed.h"
 #include "sim/commands/cli.h"
@@ -99,10 +100,15 @@ std::vector<std::string> assumptions_of(const Survey& found) {
   using namespace sim::reading;
   constexpr std::uint64_t kCallsOfSlowStart = 400;  // less than Python, Node and Java make
   constexpr std::int64_t kSlowStartMs = 200, kLeastFailoverMs = 100;
-  if (words.empty()) throw BadInput("init: a command must follow --");
+  if (words.empty()) throw BadInput("init: a command must follow --, or name a compose file");
   if (given.file == "-") throw BadInput("init: --out must name a file");
   if (is_taken(given.file))
     throw BadInput("init: " + given.file + " is there already; --out names another file");
+  if (words.size() == 1 && is_compose_file(words.front())) {
+    if (given.nodes != 0)
+      throw BadInput("init: a compose file says itself how many nodes there are");
+    return init_from_compose(words.front(), given.file);
+  }
   OutFile out("--out", given.file);
   const fs::path folder = fs::weakly_canonical(fs::absolute(given.file)).parent_path();
   const std::string run = run_line(words, folder);
@@ -159,10 +165,11 @@ std::vector<std::string> assumptions_of(const Survey& found) {
 }  // namespace
 
 void add_init(Program& program) {
-  Command& command = program.add("init", "Try out a server's command, and write its system file");
+  Command& command =
+      program.add("init", "Write a system file, for a server's command or a compose file");
   auto& given = command.arguments<InitArguments>();
   auto& words = command.arguments<CommandWords>();
-  command.add("COMMAND", &words, "the server and its arguments, after --");
+  command.add("COMMAND", &words, "the server and its arguments, after --; or a compose file");
   command.add("--out FILE", &given.file,
               "the file to write, which must be new (default: system.json)");
   command
@@ -174,7 +181,9 @@ void add_init(Program& program) {
       "The command runs only in the simulator, in an empty folder; {here} stands for\n"
       "the folder of the system file. quorate sees where the server listens, and tries\n"
       "a write and a read in RESP and HTTP. If neither works, it also writes a client\n"
-      "in Python for you to fill in.";
+      "in Python for you to fill in.\n"
+      "A compose file (.yaml or .yml) is read by `docker compose`, and nothing is run.\n"
+      "The output of `docker compose config --format json` (.json) needs no docker.";
   command.action = [&] {
 #if QUORATE_RUNS_PROGRAMS
     return init(given, words);

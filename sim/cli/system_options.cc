@@ -13,6 +13,7 @@
 #include "sim/json/json_text.h"
 #include "sim/json/wording.h"
 #include "sim/program/program_kind.h"
+#include "sim/program/system/role_files.h"
 
 namespace quorate::cli {
 
@@ -43,7 +44,8 @@ bool is_yaml(const std::string& file, const std::string& bytes) {
   return false;
 }
 
-// A system file has the key "run", "node-1" or "roles", which no other file of quorate has.
+// A system file has the key "run", "node-1", "roles" or "image", which no other file of quorate
+// has.
 bool is_system_file(const std::string& word) {
   using namespace sim::reading;
   std::error_code none;
@@ -51,11 +53,13 @@ bool is_system_file(const std::string& word) {
   std::string bytes;
   try {
     bytes = bytes_of_json_file(word);
-    if (!has_part(bytes, "\"run\"") && !has_part(bytes, "\"roles\"") && !is_yaml(word, bytes))
+    if (!has_part(bytes, "\"run\"") && !has_part(bytes, "\"roles\"") &&
+        !has_part(bytes, "\"image\"") && !is_yaml(word, bytes))
       return false;
     const JsonValue whole = parse_json(bytes, word);
     const auto has = [&](const char* key) { return find(*whole.object(), key) != nullptr; };
-    return whole.object() != nullptr && (has("run") || has("node-1") || has("roles"));
+    return whole.object() != nullptr &&
+           (has("run") || has("node-1") || has("roles") || has("image"));
   } catch (const sim::ScenarioError&) {
     // Of any other file the reader of scenarios says what is wrong.
     const auto has = [&](std::string_view key) { return has_part(bytes, key); };
@@ -92,12 +96,9 @@ sim::reading::JsonValue read_system_file(const std::string& file) {
     return parse_json(bytes, file);
   } catch (const sim::ScenarioError&) {
     if (!is_yaml(file, bytes)) throw;
-    throw BadInput(
-        file +
-        ": this looks like YAML, but a system file is JSON, and names programs rather "
-        "than containers. Make each service a role (see Roles in the manual):\n"
-        R"(  {"roles": {"db": {"run": "./db"}, "api": {"run": "./api db", "after": "db"}}, )"
-        R"("test": "./test api"})");
+    throw BadInput(file +
+                   ": this looks like YAML, but a system file is JSON. For a compose file, " +
+                   "this writes one:\n  quorate init " + reports::shell_word(file));
   }
 }
 
@@ -115,8 +116,9 @@ sim::reading::JsonValue read_system_file(const std::string& file) {
   sim::program::System system;
   if (!given.file.empty()) {
     repeat("--system", given.file);
-    const JsonValue keys = read_system_file(given.file);
     const std::filesystem::path folder = std::filesystem::absolute(given.file).parent_path();
+    const JsonValue keys =
+        sim::program::with_role_files(read_system_file(given.file), Place(given.file), folder);
     system = sim::program::read_system(keys, given.file, folder);
     options.id.fingerprint = fingerprint_of_system(keys, folder);
   } else {

@@ -13,7 +13,7 @@ void read_undefined_behaviour(const Output& output, std::size_t at, Causes& foun
   while (output.is_indented(finding.end) || output[finding.end].starts_with("SUMMARY: Undefined"))
     ++finding.end;
   found.push_back(finding);
-  finding.kind = Cause::Kind::error;
+  finding.kind = Cause::Kind::memory_fault;
   finding.certainty = Certainty::possible;
   finding.exit_code = 1;
   found.push_back(finding);

@@ -50,7 +50,7 @@ RunResult add_violations(const NodeKind& kind, const Scenario& scenario, const R
   first.holds = needed_holds(kind, scenario, result.seed);
   first.followed = followed;
   first.trail = recorded.failure_details.trail;
-  first.sentence += kind.remark_on(scenario, result.seed);
+  first.sentence += kind.remark_on(scenario, result.seed, *run.violated);
   for (const Violated& further : run.further_violations)
     result.violations.push_back(violation_of(kind, further));
   result.explain = command_for(kind, "why", scenario.file, result.seed) + " --page why.html";

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "reports/words.h"
+#include "sim/check/always_alive.h"
 #include "sim/json/wording.h"
 #include "sim/run/trace.h"
 
@@ -244,23 +245,35 @@ void Storyteller::forget_old_lines() {
   std::erase_if(firsts_, [this](const auto& first) { return !lines_.contains(first.second); });
 }
 
+// A socket may take a message in two parts. What is kept is too short to have the text itself.
+std::string Storyteller::with_end_of_last_send(const RunEvent& send) {
+  if (followed_.text().empty()) return {};
+  std::string& end = ends_of_sends_[{send.party, send.peer}];
+  std::string bytes = end + send.bytes;
+  end = bytes.substr(bytes.size() - std::min(bytes.size(), followed_.text().size() - 1));
+  return bytes;
+}
+
 // Such lines are not folded: that something was done twice is often the point.
 void Storyteller::follow_text(const RunEvent& event) {
   const bool is_send = event.type == RunEvent::Type::send;
   if (!is_send && event.type != RunEvent::Type::note) return;
-  const std::optional<std::size_t> at = followed_.find_in(is_send ? event.bytes : event.text);
+  const std::string bytes = is_send ? with_end_of_last_send(event) : "";
+  const std::optional<std::size_t> at = followed_.find_in(is_send ? bytes : event.text);
   if (!at) return;
   RunEvent told = event;
   told.bytes.clear();
   if (!followed_.find_in(event.words().substr(0, kLongestStoryLine / 2)))
     told.text = is_send ? "sends to " + name_of(event.peer, scenario_) + ": " +
-                              followed_.excerpt(event.bytes, *at)
+                              followed_.excerpt(bytes, *at)
                         : followed_.excerpt(event.text, *at);
   firsts_.erase(event_words(event, scenario_));
   Line& line = line_of(told);
   line.event = std::move(told);
   line.weight += kFollowed;
   has_met_followed_ = line.has_followed_text = true;
+  if (!is_client(event.party) && (is_send ? !is_client(event.peer) : event.is_logged))
+    last_seen_in_ = event.number;
 }
 
 void Storyteller::follow_request(const RunEvent& event) {
@@ -414,7 +427,9 @@ void Storyteller::tell(reports::Violation& violation, std::uint64_t cause) {
     focus = last.number;
     if (!is_liveness(violated_) && !has_met_followed_) stress_causes(last, kLastTurn);
   }
-  if (is_liveness(violated_) && !lines_.empty()) {
+  // Unlike a crash, a loss or a repetition is noticed long after it has happened.
+  const bool opens_at_text = last_seen_in_ != 0 && violated_.check != AlwaysAlive::kAbout.name;
+  if (is_liveness(violated_) && !lines_.empty() && !opens_at_text) {
     const auto stop = lines_.lower_bound(last_progress());
     Line& line = (stop == lines_.end() ? std::prev(stop) : stop)->second;
     line.weight += kInvolved;
@@ -422,6 +437,7 @@ void Storyteller::tell(reports::Violation& violation, std::uint64_t cause) {
     violation.stalled_at_us = line.event.at.us();
   }
   if (cause != 0) focus = cause;
+  if (opens_at_text) focus = last_seen_in_;
   weigh_words();
   weigh_nearness(focus);
   violation.event = focus;

@@ -69,6 +69,7 @@ class Storyteller {
   void offer(const RunEvent& event, std::int64_t weight);
   Line& line_of(const RunEvent& event);
   void forget_old_lines();
+  std::string with_end_of_last_send(const RunEvent& send);
   void follow_text(const RunEvent& event);
   void follow_request(const RunEvent& event);
   const RunEvent* recent(std::uint64_t number) const;
@@ -83,7 +84,9 @@ class Storyteller {
   const Scenario& scenario_;
   Violated violated_;
   SoughtText followed_;
+  std::map<std::pair<Party, Party>, std::string> ends_of_sends_;
   bool has_met_followed_ = false;
+  std::uint64_t last_seen_in_ = 0;  // the last message between nodes, or log line, that has it
   bool is_over_ = false;
   std::deque<RunEvent> recent_;
   std::map<std::uint64_t, Line> lines_;          // by number

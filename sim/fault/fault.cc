@@ -81,6 +81,20 @@ void keep_ends_apart(const World& world, PlannedFault& fault) {
   fault.peer = nth_of(peers, count_of(peers & first_nodes(fault.node.value())));
 }
 
+// If the near end has had no partner, any other node will do. False: there is none.
+bool find_partner(const World& world, PlannedFault& fault) {
+  const NodeSet side = candidates_for(fault.node);
+  const NodeSet others = exposed_to(world.roles(), fault.kind) & world.nodes() & ~side;
+  if (others == 0) return false;
+  NodeSet partners = 0;
+  for (const NodeId node : EachOf{side}) partners |= world.servers().partners(node) & others;
+  const auto whom = static_cast<std::uint64_t>(fault.at.us());
+  const NodeId partner =
+      nth_of(partners != 0 ? partners : others, world.choice().draw(Purpose::fault_role, whom, 1));
+  fault.peer = fault.peer == kPartner ? partner : group_of(world.peers_of(partner));
+  return true;
+}
+
 template <class Act>
 void each_link(World& world, const PlannedFault& fault, Direction direction, Act act) {
   each_pair(world, fault, [&](NodeId node, NodeId peer) {
@@ -291,6 +305,7 @@ bool Faults::strike(World& world, std::uint32_t index, Observer& observer) {
   const bool is_for_leader = means_leader(fault.node);
   if (fault.node == kWhoWrites && !find_writer(world, fault)) return false;
   find_leader(world, fault);
+  if (means_partner(fault.peer) && !find_partner(world, fault)) return false;
   if (waits_for_moment(world, index)) return false;
   if (fault.kind == FaultKind::action && !prepare_action(world, index, is_for_leader, observer))
     return false;

@@ -101,8 +101,9 @@ class Drawer {
       if (fault.after && fault.node == kWhoActed &&
           (to.size() > before + 1 || !suits_any_writer(fault)))
         fault.after->node = group_of(role.nodes);
-      if (row_of(fault.kind).takes("peer") && fault.group == 1)
-        draw_other_end(fault, role, exposed & ~role.nodes, nth);
+      if (!row_of(fault.kind).takes("peer") || fault.group != 1) continue;
+      draw_other_end(fault, role, exposed & ~role.nodes, nth);
+      if (exposed != role.nodes) prefer_used_link(fault, nth);
     }
   }
 
@@ -125,6 +126,16 @@ class Drawer {
       fault.peer = group_of(role_of(scenario_.roles, fault.peer).nodes);
       if (how % 4 > 1) fault.node = group_of(own);
     }
+  }
+
+  // Many machines of an application never talk to each other. The other faults are for links whose
+  // first bytes are yet to come.
+  void prefer_used_link(PlannedFault& fault, std::uint64_t nth) const {
+    constexpr std::uint32_t kFaultsPerOtherFault = 16;
+    if (fault.kind == FaultKind::power_cut || fault.peer.is_none() || means_leader(fault.peer) ||
+        fault.companions != 0 || below(kFaultsPerOtherFault, Purpose::fault_role, 3000 + nth) == 0)
+      return;
+    fault.peer = means_group(fault.peer) ? kPartnersRole : kPartner;
   }
 
   NodeId any_of(NodeSet nodes, std::uint64_t nth) const {

@@ -131,7 +131,10 @@ std::string missing_reads(const sim::workload::History& history, bool keeps_writ
 }
 
 reports::CheckedWorkload check_requests(const HistoryFile& file, sim::workload::Promises promises) {
-  if (promises.empty()) promises.emplace(file.workload == "log" ? "keeps_writes" : "serializable");
+  if (promises.empty())
+    promises.emplace(file.workload == "log"    ? "keeps_writes"
+                     : file.workload == "jobs" ? "at_least_once"
+                                               : "serializable");
   const sim::workload::Finding found =
       text_workload(file.workload, promises)->check(file.requests, true);
   reports::CheckedWorkload result{std::string(file.workload), {promises.begin(), promises.end()}};

@@ -171,8 +171,11 @@ std::string_view workload_of(const JsonValue& event) {
   if (text_in(fields, "process") == "nemesis" || type == "fail" || type == "info") return {};
   if (is_about_consumer(f)) return "log";
   const JsonValue* value = find(fields, "value");
-  if (is_missing(value) && f.empty() && find(fields, "request") != nullptr)
-    return text_in(fields, "request").starts_with("txn") ? "transactions" : "log";
+  if (is_missing(value) && f.empty() && find(fields, "request") != nullptr) {
+    const std::string_view request = text_in(fields, "request");
+    if (request == "list" || request.starts_with("submit ")) return "jobs";
+    return request.starts_with("txn") ? "transactions" : "log";
+  }
   if (value == nullptr || value->list() == nullptr || !is_missing(find(fields, "key")))
     return "registers";
   std::string_view workload = value->list()->size() > 1 ? "transactions" : "";

@@ -44,9 +44,9 @@ SuccessByKind successes_of_registers(const linear::History& history) {
 }
 
 SuccessByKind successes_of_requests(const HistoryFile& file) {
-  const bool is_log = file.workload == "log";
-  const std::string_view read = is_log ? "poll" : "read-only transaction";
-  const std::string_view write = is_log ? "send" : "writing transaction";
+  const bool is_log = file.workload == "log", is_jobs = file.workload == "jobs";
+  const std::string_view read = is_log ? "poll" : is_jobs ? "list" : "read-only transaction";
+  const std::string_view write = is_log ? "send" : is_jobs ? "submit" : "writing transaction";
   const auto workload = text_workload(file.workload, {});
   SuccessByKind successes;
   for (const sim::workload::Operation& op : file.requests) {

@@ -8,6 +8,7 @@
 #include "sim/history/history_line.h"
 #include "sim/json/parse_number.h"
 #include "sim/json/wording.h"
+#include "sim/workload/jobs.h"
 #include "sim/workload/transaction_text.h"
 
 namespace quorate::cli {
@@ -79,6 +80,13 @@ bool parse_log_request(std::string_view text, std::vector<sim::workload::txn::St
   steps = {{text.starts_with("send "), text.substr(5, blank - 5), text.substr(blank + 1)}};
   return steps[0].is_append ||
          (text.starts_with("poll ") && sim::parse_number<std::uint64_t>(steps[0].text));
+}
+
+// A submit has the form of an append to the one key "jobs".
+bool parse_job_request(std::string_view text, std::vector<sim::workload::txn::Step>& steps) {
+  const std::string_view job = sim::workload::Jobs::submitted_by(text);
+  steps = {{!job.empty(), "jobs", job}};
+  return !job.empty() || text == "list";
 }
 
 Request request_of(const ToldOperation& told, std::string text) {
@@ -227,12 +235,16 @@ const JsonList& RequestReader::steps_of(const JsonObject& event, std::string_vie
 void RequestReader::add(std::string request, const Place& at) {
   const ToldOperation& told = file_.told.back();
   std::vector<sim::workload::txn::Step> steps;
-  if (std::ranges::any_of(request, [](unsigned char c) { return c < ' '; }) ||
-      !(is_log_ ? parse_log_request : sim::workload::txn::parse_request)(request, steps))
+  if (file_.workload == "jobs") {
+    if (!parse_job_request(request, steps))
+      at.complain("expected `submit job-NUMBER` or `list`, not " + in_quotes(request));
+  } else if (std::ranges::any_of(request, [](unsigned char c) { return c < ' '; }) ||
+             !(is_log_ ? parse_log_request : sim::workload::txn::parse_request)(request, steps)) {
     at.complain(
         "expected either transactions such as `txn read k1 append k2 7`, or `send TOPIC VALUE` and "
         "`poll TOPIC OFFSET`, not " +
         in_quotes(request));
+  }
   for (const sim::workload::txn::Step& step : steps) {
     keys_.number(step.key);
     if (!step.is_append) continue;

@@ -90,7 +90,7 @@ std::string package_of(const std::string& file) try {
 std::set<std::string> jars_of(const System& system) {
   std::set<std::string> jars;
   for (const System::Node& node : system.nodes)
-    for (const auto* const texts : {&node.run.front().words, &node.run.front().environment})
+    for (const auto* const texts : {&node.main().words, &node.main().environment})
       for (const std::string& text : *texts) {
         std::istringstream paths(text.substr(text.find('=') + 1));
         for (std::string path; std::getline(paths, path, ':');)
@@ -174,7 +174,7 @@ reports::Setting setting_of(const ProgramKind& kind, const reports::ReplayResult
   for (Party node = 1; node <= system.nodes.size(); ++node) {
     const std::string name = system.name_of(node) + " (" + to_text(address_of(node)) + "): ";
     for (const auto& [path, text] : system.nodes[node - 1].files) setting.files[name + path] = text;
-    for (const std::string& variable : system.nodes[node - 1].run.front().environment)
+    for (const std::string& variable : system.nodes[node - 1].main().environment)
       setting.files[name + "environment"] += variable + '\n';
   }
   for (const About& check : kind.checks())

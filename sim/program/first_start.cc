@@ -1,15 +1,27 @@
 #include "sim/program/first_start.h"
 
+#include "reports/words.h"
+#include "sim/json/wording.h"
 #include "sim/run/cannot_run.h"
+#include "sim/workers/call_site.h"
 
 namespace quorate::sim::program {
 
 namespace {
 
 constexpr const char* kReadyKey = "`ready`";
+constexpr const char* kOneTimeJob =
+    R"(; a one-time job belongs in `init`, or in a role with "once": true)";
 constexpr Duration kLeastForStep = milliseconds(60'000);
 constexpr std::int64_t kFailoversForStep = 40;
 constexpr Duration kLongestStepPause = milliseconds(2000);
+// An entry script may start a server only to fill its database, and a health check may take that
+// for the real one. So a container must first be silent for a while.
+constexpr Duration kSilenceOfContainer = milliseconds(2000), kLongestEntry = milliseconds(15'000);
+
+Duration limit_of_step(const System& system) {
+  return std::max(kLeastForStep, milliseconds(kFailoversForStep * system.failover_ms));
+}
 
 }  // namespace
 
@@ -55,19 +67,21 @@ void FirstStart::warm_up() {
 
 // `init` comes before `ready`, since it may form the cluster that `ready` asks about.
 void FirstStart::plan_stages() {
-  NodeSet founders = 0, awaited = 0;
-  for (const auto& [role, settings] : system_.role_settings) awaited |= settings.after;
+  NodeSet founders = 0;
   for (const Role& role : system_.roles) {
     founders |= role.founders;
     stages_.push_back({role.founders, system_.role_settings.at(role.name).after});
     std::deque<Step>& steps = stages_.back().steps;
     for (const NodeId node : EachOf{role.founders})
       for (const SystemCommand& command : system_.nodes[node.value() - 1].init)
-        steps.push_back({node.value(), &command, "`init`"});
+        steps.push_back(
+            {node.value(), &command, system_.settings_of(node).is_once ? "`run`" : "`init`"});
     for (const NodeId node : EachOf{role.founders})
       if (const auto& ready = system_.nodes[node.value() - 1].ready)
         steps.push_back({node.value(), &*ready, kReadyKey});
-    if (steps.empty() && (awaited & role.nodes) != 0) steps.emplace_back();
+    const System::Node& first = system_.nodes[first_of(role.nodes).value() - 1];
+    if ((steps.empty() && system_.has_roles) || (first.container && !first.run.empty()))
+      steps.push_front({first_of(role.nodes).value()});
   }
   stages_.push_back({0, founders});
   for (const SystemCommand& command : system_.last_init)
@@ -82,35 +96,50 @@ Time FirstStart::advance(Stage& stage) {
     for (const NodeId node : EachOf{stage.nodes}) start(node.value());
   for (const Time now = this->now(); !stage.steps.empty(); stage.steps.pop_front()) {
     Step& step = stage.steps.front();
+    step.began_at = std::min(step.began_at, now);
     if (step.command == nullptr) {
-      step.limit = std::min(step.limit, now + milliseconds(system_.failover_ms));
-      if (now < step.limit) return step.limit;
+      if (const Time end = end_of_wait(stage, step.began_at); now < end) return end;
       continue;
     }
-    if (step.limit == Time::never())
-      step.limit =
-          now + std::max(kLeastForStep, milliseconds(kFailoversForStep * system_.failover_ms));
-    if (now >= step.limit)
+    const Time limit = step.began_at + limit_of_step(system_);
+    if (now >= limit)
       complain(step.node, "in " + step.key + ", " + step.command->path + " does not end");
     if (now >= step.tries_at) {
       step.tries_at = Time::never();
       nodes_[step.node].step_lines = {};
       start_step(step.node, *step.command);
     }
-    return std::min(step.tries_at, step.limit);
+    return std::min(step.tries_at, limit);
   }
   ready_ |= stage.nodes;
   return Time::never();
+}
+
+Time FirstStart::end_of_wait(const Stage& stage, Time began_at) const {
+  Time end = began_at + milliseconds(system_.failover_ms);
+  for (const NodeId node : EachOf{stage.nodes})
+    if (system_.container_of(node.value()) != nullptr)
+      end = std::max(end, std::min(std::max(nodes_.at(node.value()).printed_at, began_at) +
+                                       kSilenceOfContainer,
+                                   began_at + kLongestEntry));
+  return end;
 }
 
 // A try ends when its command exits, or when its node does.
 void FirstStart::end_try(Stage& stage, const Exit& exit) {
   Step& step = stage.steps.front();
   // A periodic job that has done its work has shown what `ready` was to show.
-  if (exit.status == 0 && (!exit.command.is_of_node() || step.key == kReadyKey))
+  if (exit.status == 0 && (!exit.command.is_of_node() || step.key == kReadyKey)) {
+    call_site->set_obstacle("");
     return stage.steps.pop_front();
+  }
+  call_site->set_obstacle(reading::shown(step.key + " of " + system_.name_of(step.node) +
+                                             " has failed " +
+                                             reports::counted(++step.failures, "time") + ": " +
+                                             nodes_[step.node].output.summary_of(step.node, exit),
+                                         CallSite::kMostMessage - 10));
   step.tries_at = now() + step.pause;
-  if (step.tries_at + step.pause > step.limit)
+  if (step.tries_at + step.pause > step.began_at + limit_of_step(system_))
     complain(step.node,
              step.key + " fails again and again: " + end_of(step.node, exit, system_.roles));
   step.pause = std::min(step.pause + step.pause, kLongestStepPause);
@@ -145,7 +174,8 @@ void FirstStart::take_exit(Party node, const Exit& exit) {
       const bool is_in_init =
           !stages_.empty() && !system_.has_roles && !system_.nodes[node - 1].ready;
       complain(node, (is_in_init ? "during `init`, " : "in the warm-up, ") +
-                         end_of(node, exit, system_.roles));
+                         end_of(node, exit, system_.roles) +
+                         (exit.status == 0 && system_.has_roles ? kOneTimeJob : ""));
     }
     Node& own = nodes_[node];
     reported_.exits.push_back({node, exit, own.output});
@@ -170,9 +200,10 @@ void FirstStart::complain(Party node, const std::string& problem) {
 // ---- what the programs do
 
 void FirstStart::exited(Party machine, const Exit& exit) {
-  if (!exit.is_child)
-    ended_.emplace_back(machine, exit);
-  else if (exit.crash.signal != 0)
+  if (!exit.is_child) return void(ended_.emplace_back(machine, exit));
+  const Ending ending = nodes_[machine].output.process_end(machine, exit).ending;
+  if (exit.crash.signal != 0 || ending == Ending::memory_fault ||
+      ending == Ending::failed_assertion)
     reported_.exits.push_back({machine, exit, nodes_[machine].output});
 }
 
@@ -182,6 +213,7 @@ void FirstStart::printed(Party machine, CommandId command, std::string_view proc
     reported_.leaders.emplace_back(machine);
   Node& node = nodes_[machine];
   (command.is_of_node() ? node.own_lines : node.step_lines).hear(process, line);
+  if (command.is_of_node()) node.printed_at = now();
   node.output.hear(machine, command, process, line);
 }
 

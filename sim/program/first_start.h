@@ -24,6 +24,7 @@ class FirstStart : public ProgramEvents {
   void warm_up();
 
   const WarmUp& reported() const { return reported_; }
+  void transmitted(Party from, Party to) { reported_.partners.add(from, to); }
 
   void exited(Party machine, const Exit& exit) override;
   void printed(Party machine, CommandId command, std::string_view process,
@@ -51,11 +52,12 @@ class FirstStart : public ProgramEvents {
   // A command that is tried, with growing pauses, until it succeeds.
   struct Step {
     Party node = 0;
-    const SystemCommand* command = nullptr;  // null: it only waits for a failover
+    const SystemCommand* command = nullptr;  // null: it only waits (see end_of_wait())
     std::string key = {};
     Duration pause = milliseconds(10);
-    Time limit = Time::never();  // never: it has not begun
-    Time tries_at = {};          // never: it runs
+    Time began_at = Time::never();
+    Time tries_at = {};  // never: it runs
+    std::uint64_t failures = 0;
   };
   // The start of one role, or the `init` that follows all roles.
   struct Stage {
@@ -72,13 +74,14 @@ class FirstStart : public ProgramEvents {
   struct Node {
     OutputTail own_lines, step_lines;
     ObservedOutput output;
-    Time started_at;
+    Time started_at, printed_at;
     Time restarts_at = Time::never();
     int restarts = 0;
   };
 
   void plan_stages();
   Time advance(Stage& stage);
+  Time end_of_wait(const Stage& stage, Time began_at) const;
   void start(Party node);
   void take_exit(Party node, const Exit& exit);
   void end_try(Stage& stage, const Exit& exit);

@@ -75,6 +75,20 @@ class MachineEvents : public ProgramEvents {
   virtual bool is_ending() const = 0;
 };
 
+// Which nodes have exchanged bytes.
+class Partners {
+ public:
+  void add(Party from, Party to) {
+    if (is_client(from) || is_client(to) || from == to) return;
+    sets_[NodeId(from)] |= bit(NodeId(to));
+    sets_[NodeId(to)] |= bit(NodeId(from));
+  }
+  NodeSet of(NodeId node) const { return sets_[node]; }
+
+ private:
+  PerNode<NodeSet> sets_{};
+};
+
 // What the programs have reported before time 0.
 struct WarmUp {
   struct End {
@@ -88,6 +102,7 @@ struct WarmUp {
   // Of the nodes that may still keep ending: how long their last start had lasted when it failed.
   std::map<Party, Duration> failed_after;
   std::vector<End> exits;  // that have not ended the warm-up, and are yet to be judged
+  Partners partners;
 };
 
 class Machines {
@@ -118,8 +133,10 @@ class Machines {
   // otherwise null.
   virtual std::unique_ptr<Channel> start(Party machine, const SystemCommand& command,
                                          CommandId id) = 0;
-  // These two concern all processes of the node's own commands.
-  virtual void signal(NodeId node, int number) = 0;
+  // SIGTERM for all processes of the node's own commands, as systemd sends it. A container's stop
+  // signal goes only to the first process of each.
+  virtual void ask_to_stop(NodeId node) = 0;
+  // Whether one of those has a process.
   virtual bool is_running(NodeId node) const = 0;
   // Ends all its processes, and reports no exits.
   virtual void kill(Party machine) = 0;

@@ -42,9 +42,7 @@ class ScriptedMachines : public Machines {
                                  CommandId /*id*/) override {
     return connect(machine, {});
   }
-  void signal(NodeId node, int number) override {
-    record(node.value(), "signal " + std::to_string(number));
-  }
+  void ask_to_stop(NodeId node) override { record(node.value(), "signal 15"); }
   bool is_running(NodeId node) const override { return running.contains(node.value()); }
   void kill(Party machine) override { running.erase(machine); }
 

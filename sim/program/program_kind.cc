@@ -40,12 +40,13 @@ void ProgramKind::load(System system, ProgramOptions options) {
                                      "always_understood", "always_invariant", "eventually_agrees"};
     return std::ranges::count(of_replicas, check.name) > 0;
   });
-  checks_.insert(checks_.end(), {kAnswersInTime, FinalReads::kEveryNode, FinalReads::kAgree});
+  checks_.insert(checks_.end(),
+                 {kAnswersInTime, FinalReads::kEveryNode, FinalReads::kAgree, FinalReads::kInTime});
   if (!system_.has_client)
     std::erase_if(checks_, [](const About& check) {
       return std::ranges::count(reading::Words{"always_alive", "always_repeats"}, check.name) == 0;
     });
-  if (system_.test) checks_.insert(checks_.end(), {kTestPasses, EventuallyServes::kAbout});
+  if (system_.has_test()) checks_.insert(checks_.end(), {kTestPasses, EventuallyServes::kAbout});
   if (system_.finally) checks_.push_back(kFinallyPasses);
   if (system_.has_agree()) checks_.push_back(kAgreesAtEnd);
   checks_.insert(checks_.end(), {kEventuallyUp, kAssertionsHold});
@@ -59,10 +60,10 @@ void ProgramKind::plan_drills() {
                                                       {kEventuallyUp.name, kEventuallyUp.name}};
   std::vector<std::string> passing;
   if (system_.has_client) passing.emplace_back("the client's requests still succeed");
-  if (system_.test || system_.finally)
-    passing.emplace_back(!system_.finally ? "`test` still exits with 0"
-                         : !system_.test  ? "`finally` still exits with 0"
-                                          : "`test` and `finally` still exit with 0");
+  if (system_.has_test() || system_.finally)
+    passing.emplace_back(!system_.finally      ? "`test` still exits with 0"
+                         : !system_.has_test() ? "`finally` still exits with 0"
+                                               : "`test` and `finally` still exit with 0");
   if (system_.has_agree()) passing.emplace_back("the nodes still `agree`");
   std::string unnoticed;
   for (const std::string& clause : passing)
@@ -96,6 +97,7 @@ bool ProgramKind::adds_to_default(const std::string& scenario) const {
 }
 
 void ProgramKind::fit(Scenario& scenario) const {
+  if (system_.recover_within_ms > 0) scenario.recover_within_ms = system_.recover_within_ms;
   if (adds_to_default(scenario.file))
     scenario.workload.value_bytes = {*value_sizes().crashing, *value_sizes().crashing};
   if (std::ranges::count(scenario.variations, "large_values", &Variation::name) > 0)
@@ -131,7 +133,21 @@ bool ProgramKind::allows_events(std::uint64_t count) const {
                   " events, which is its limit (max_calls)");
 }
 
-std::string ProgramKind::remark_on(const Scenario& scenario, std::uint64_t seed) const {
+std::string ProgramKind::remark_on(const Scenario& scenario, std::uint64_t seed,
+                                   const Violated& violated) const {
+  std::string remark;
+  const auto seconds = [](std::int64_t ms) {
+    return ms < 10'000 ? reports::grouped(ms) + " ms" : reports::grouped(ms / 1000) + " s";
+  };
+  if (violated.waited > Duration())
+    remark = "; quorate has waited " + seconds(violated.waited.us() / 1000);
+  if (!remark.empty() || violated.check.starts_with("eventually_"))
+    remark += "; the limit is " + seconds(scenario.recover_within_ms) +
+              ", and the system file's `recover_within_ms` sets it";
+  return remark + remark_on_disk(scenario, seed);
+}
+
+std::string ProgramKind::remark_on_disk(const Scenario& scenario, std::uint64_t seed) const {
   if (!system_.has_strict_disk(scenario.disk.is_strict)) return {};
   ProgramKind on_ext4(program());
   on_ext4.load(system_, options_);

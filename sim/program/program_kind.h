@@ -56,13 +56,14 @@ class ProgramKind final : public NodeKind {
   bool any_majority_suffices() const override {
     return system_.survives_minority || system_.may_lose_nodes();
   }
-  std::string remark_on(const Scenario& scenario, std::uint64_t seed) const override;
+  std::string remark_on(const Scenario& scenario, std::uint64_t seed,
+                        const Violated& violated) const override;
   std::string followed_in(const std::string& sentence) const override;
   const ScenarioFormat& format() const override;
   std::vector<NamedScenario> scenarios() const override;
   // Keeps the values of a shipped swarm, or of a copy of one, as short as the programs need them.
   // If a long value has crashed them, `calm` gets values of that size, and the default sweep has
-  // it.
+  // it. The system's `recover_within_ms` replaces the scenario's.
   void fit(Scenario& scenario) const override;
   bool adds_to_default(const std::string& scenario) const override;
   std::vector<ScenarioChange> simplifications() const override;
@@ -75,6 +76,7 @@ class ProgramKind final : public NodeKind {
   Scenario calm() const;
   const ValueSizes& value_sizes() const;
   void plan_drills();
+  std::string remark_on_disk(const Scenario& scenario, std::uint64_t seed) const;
 
   System system_;
   ProgramOptions options_;

@@ -64,7 +64,7 @@ RealRun make_real_run(const ProgramKind& kind, const RealPlan& plan, Duration li
         real::real_now() < begin + kTimeForWarmUps && !plan.scenario.faults.empty();
     const std::optional<std::string> answer =
         real::run_in_sandbox([&] { return run_here(kind, plan, needs_same_leader); },
-                             end - real::real_now(), interrupted);
+                             end - real::real_now(), interrupted, kind.system().has_containers());
     if (!answer) return {without_verdict("it has not ended in time")};
     if (!answer->empty()) return unpacked<RealRun>(*answer);
   }

@@ -28,6 +28,9 @@ std::string line_of(const SystemCommand& command) {
 
 void add_starts(const System& system, Steps& to) {
   using Node = System::Node;
+  for (Party node = 1; node <= system.nodes.size(); ++node)
+    if (const Container* const container = system.container_of(node))
+      to.push_back("give " + system.name_of(node) + " the image " + container->image->name);
   for (const auto& [verb, commands] :
        {std::pair("set up ", &Node::setup), {"start ", &Node::run}, {"run on ", &Node::init}})
     for (const Role& role : system.roles)
@@ -167,7 +170,7 @@ Steps steps_of(const System& system, const RealPlan& plan) {
         ", and sync all disks");
   }
   if (system.has_client) steps.push_back(clients_step(system, plan));
-  if (system.test) steps.push_back("run the test: " + line_of(*system.test));
+  for (const SystemCommand& test : system.tests) steps.push_back("run the test: " + line_of(test));
   for (auto& [at, step] : fault_steps(system, plan)) steps.push_back(std::move(step));
   if (system.has_client) steps.emplace_back("let the clients finish, and read their data back");
   if (system.finally) steps.push_back("run: " + line_of(*system.finally));

@@ -3,6 +3,7 @@
 #include <filesystem>
 
 #include "reports/result.h"
+#include "sim/json/wording.h"
 #include "sim/program/cpu/processor.h"
 #include "sim/program/kernel/fresh_disk.h"
 #include "sim/program/kernel/signals.h"
@@ -142,6 +143,11 @@ void SimulatedCluster::add_coverage(Coverage& to) const {
     if (std::string why = wrong_address(hooks_->kernel(), hooks_->last_refusal()); !why.empty())
       to.observations[{Observation::Kind::remark, std::move(why)}] = 1;
   hooks_->gaps().add_to(to.observations);
+  if (const std::string& path = hooks_->missed_file_of_test(); !path.empty())
+    to.observations[{Observation::Kind::remark,
+                     "`finally` has looked for " + reading::shown(path, 200) +
+                         ", which a copy of `test` has written on another machine; only {shared} "
+                         "is the same folder for both"}] = 1;
   if (hooks_->kernel().missed_holds > 0)
     to.observations[{Observation::Kind::remark, "no thread has reached a listed hold"}] = 1;
   to.costs = program_costs();
@@ -150,7 +156,11 @@ void SimulatedCluster::add_coverage(Coverage& to) const {
   if (options_.files_to.empty() || run().scenario->file == kTrialOfValues) return;
   for (const auto& [party, machine] : hooks_->kernel().machines) {
     if (is_client(party)) continue;
-    export_data(machine.disk, std::filesystem::path(options_.files_to) / machine.name);
+    const std::filesystem::path folder = std::filesystem::path(options_.files_to) / machine.name;
+    if (system().container_of(party) == nullptr)
+      export_data(machine.disk, folder);
+    else
+      export_changes(machine.disk, bed_->first_new_file(party), folder);
   }
 }
 

@@ -96,7 +96,7 @@ class TrialRun {
               ". The system file can set another, such as the day after it was made: "
               R"("date": "YYYY-MM-DD".)";
     for (const std::string& remark : remarks_) text += "\n\n" + remark + '.';
-    if (system_.test && !is_answered_ && !last_lines_.empty())
+    if (system_.has_test() && !is_answered_ && !last_lines_.empty())
       text += "\n\nA test must expect nodes that are down or still starting, and then exit with 0.";
     for (const std::string& hint : system_.hints) text += "\n\n" + hint;
     return text;
@@ -119,9 +119,8 @@ class TrialRun {
 
 // A crash is no limit on the size of values, even if `restarts` excuses it.
 bool has_further_excuse(const RunResult& run, const RunResult& other) {
-  return std::ranges::any_of(run.coverage.observations, [&](const auto& one) {
-    return one.first.kind == Observation::Kind::excused_end &&
-           !other.coverage.observations.contains(one.first);
+  return std::ranges::any_of(run.coverage.excused_errors, [&](const std::string& one) {
+    return std::ranges::count(other.coverage.excused_errors, one) == 0;
   });
 }
 

@@ -125,7 +125,8 @@ class NodeKind {
   // Before a sweep or an exploration. Throws BadInput or CannotRun if those would be in vain.
   virtual void try_out() const {}
   // Ends the sentence of a violation that is reported in full: what further runs tell about it.
-  virtual std::string remark_on(const Scenario& /*scenario*/, std::uint64_t /*seed*/) const {
+  virtual std::string remark_on(const Scenario& /*scenario*/, std::uint64_t /*seed*/,
+                                const Violated& /*violated*/) const {
     return {};
   }
   // Adds what a search can tell about a run that has failed in a sweep.

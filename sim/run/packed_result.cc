@@ -26,7 +26,8 @@ namespace quorate::sim {
 void members(Packing& each, FurtherFailure& of) { each(of.anomaly, of.sentence, of.test); }
 void members(Packing& each, Violated& of) {
   each(of.check, of.clause, of.sentence, of.at, of.requests, of.cycle, of.anomaly, of.missed_value,
-       of.is_passed_over, of.is_at_extreme_speed, of.also, of.is_loss, of.cause_of_loss, of.test);
+       of.is_passed_over, of.is_at_extreme_speed, of.also, of.is_loss, of.cause_of_loss, of.test,
+       of.waited);
 }
 void members(Packing& each, After& of) { each(of.node, of.did, of.lsn, of.from_ms, of.wait_us); }
 void members(Packing& each, Opening& of) { each(of.at, of.after); }
@@ -50,7 +51,7 @@ void members(Packing& each, FailureDetails& of) {
 
 void members(Packing& each, Coverage& of) {
   each(of.probe_counts, of.reached, of.requests, of.observations, of.evidence, of.not_looked_at,
-       of.build_ids, of.costs, of.work, of.skip_reason, of.drill);
+       of.excused_errors, of.build_ids, of.costs, of.work, of.skip_reason, of.drill);
 }
 void members(Packing& each, RunEvent& of) {
   each(of.type, of.at, of.party, of.peer, of.text, of.caption, of.is_damaged, of.is_routine,

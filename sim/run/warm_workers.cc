@@ -251,11 +251,13 @@ void WarmWorkers::tell_progress(const Slot& slot) const {
   const std::int64_t seconds = task ? (looked_at_us_ - task->began_us) / 1'000'000 : 0;
   const CallSite now = slot.worker->call_site_now();
   if (seconds < (now.is_in_set_up ? kLongWarmUpS : kLongRunS)) return;
-  Supervisor::tell((now.is_in_set_up ? "warming up"
-                                     : "still running " + task->order.file + ", seed " +
-                                           std::to_string(task->order.seed)) +
-                   ", after " + std::to_string(seconds) + " s, at " +
-                   std::to_string(now.at_us / 1000) + " ms of virtual time");
+  Supervisor::tell(
+      (now.is_in_set_up
+           ? "warming up"
+           : "still running " + task->order.file + ", seed " + std::to_string(task->order.seed)) +
+      ", after " + std::to_string(seconds) + " s, at " + std::to_string(now.at_us / 1000) +
+      " ms of virtual time" +
+      (now.is_in_set_up && now.obstacle[0] != 0 ? std::string("; ") + now.obstacle : ""));
 }
 
 // Without a job: the worker has ended between two runs.

@@ -29,8 +29,12 @@ std::optional<Objection> objection_to(const FaultEntry& fault, const Topology& t
   const NodeId struck =
       node == kWhoActed && fault.after ? topology.node_named(fault.after->node) : node;
   for (const auto& [key, end] : {std::pair{"node", node}, {peer_key, peer}}) {
-    if (means_group(end) && (!takes_roles(fault.fault) || fault.group > 1))
-      return {{key, "this takes one machine, such as " + topology.name_of(end) + "-1"}};
+    if (means_partner(end) && (end == node || is_action))
+      return {{key, "only the `peer` of a link can be a partner"}};
+    if ((means_group(end) || end == kPartnersRole) &&
+        (!takes_roles(fault.fault) || fault.group > 1))
+      return {{key, "this takes one machine, such as " +
+                        topology.name_of(first_of(candidates_for(end)))}};
     if (end == kWhoWrites && (end == peer || is_action))
       return {{key, R"(this takes a machine's name, and not "writer")"}};
     if (std::string cause = why_not(fault, end == node ? struck : end, topology.roles);

@@ -38,7 +38,8 @@ class NodeNames {
   // Where it must be known beforehand which one is meant.
   void check_numbered(const std::string& name, const Place& at) const {
     check(name, at);
-    if (const NodeId id = topology_.node_named(name); means_leader(id) || id == kWhoWrites)
+    if (const NodeId id = topology_.node_named(name);
+        means_leader(id) || id == kWhoWrites || means_partner(id))
       at.complain("the " + name + " is not known in advance here: name a node by its number");
   }
 

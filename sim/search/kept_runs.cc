@@ -22,11 +22,11 @@ namespace {
 // A mended failure stays as a regression test, which has to be quick.
 constexpr std::uint64_t kRunsNearMended = 96;
 
-// The searches near so many failures share half of a sweep's time, or a second.
-std::optional<std::int64_t> search_us(const SweepOptions& options, std::size_t failures) {
-  const auto sweep_us = options.plan.lasts_us;
-  if (!sweep_us) return {};
-  return std::max<std::int64_t>(*sweep_us / 2, 1'000'000) / static_cast<std::int64_t>(failures);
+// The part of one of so many failures.
+std::optional<std::int64_t> share_us(const SweepOptions& options, std::size_t failures) {
+  const std::optional<std::int64_t> all_us = follow_up_us(options);
+  if (!all_us) return {};
+  return *all_us / static_cast<std::int64_t>(failures);
 }
 
 RecordedFailure::Naming naming_of(const NodeKind& kind, const FailureFile& file) {
@@ -62,7 +62,8 @@ SoughtFailure sought_by(const NodeKind& kind, const std::string& path, const Fai
   SoughtFailure sought{{file.check, file.place, file.message, naming_of(kind, file)}, {}, {}};
   if (!kind.covers(file.scenario)) return sought;
   try {
-    if (!file.shrunk.empty()) sought.shrunk = read_scenario(kind.format(), file.shrunk, path);
+    if (!file.shrunk.empty())
+      kind.fit(sought.shrunk.emplace(read_scenario(kind.format(), file.shrunk, path)));
   } catch (const ScenarioError&) {
     if (has_left_out_fault(kind.format(), reading::parse_json(file.shrunk, path))) return sought;
     throw;
@@ -79,13 +80,15 @@ SoughtFailure sought_by(const NodeKind& kind, const std::string& path, const Fai
 }
 
 std::optional<Shrunk> shrunk_run(const NodeKind& kind, const Scenario& failing,
-                                 const std::string& check, const Jobs& jobs, const Doing& doing) {
+                                 const std::string& check, const Jobs& jobs,
+                                 std::optional<std::int64_t> lasts_us, const Doing& doing) {
   // A copy of a wrong expectation would go on failing after the scenario has been corrected.
   if (is_expectation(check) || jobs.is_interrupted()) return {};
   const auto tell = [&](const std::string& is, std::uint64_t /*runs*/) {
     doing("shrinking a failure of " + check + ": " + is + " left");
   };
-  return shrink(kind, failing, failing.seed, {jobs.interrupted, tell});
+  return shrink(kind, failing, failing.seed,
+                {.interrupted = jobs.interrupted, .progress = tell, .lasts_us = lasts_us});
 }
 
 // The sought failure, as a shrunk run shows it.
@@ -110,7 +113,7 @@ class KeptRuns {
   void replay(const std::vector<KeptRuns>& folder) {
     if (!can_run()) return;
     doing_("running " + kept_.file);
-    sought_.search_us = search_us(options_, folder.size());
+    sought_.search_us = share_us(options_, folder.size());
     for (const KeptRuns& other : folder)
       if (&other != this && names_line(file_.place) && sought_.record.is_twin_of(other.record()))
         sought_.record.places_of_twins.push_back(other.kept_.place);
@@ -201,7 +204,8 @@ class KeptRuns {
     // Before 0.2.0 an interrupted sweep wrote as `shrunk` whatever it had by then.
     if (!own_ || (has_failing_shrunk_ && !file_.version.empty())) return false;
     const Jobs& jobs = options_.jobs;
-    std::optional<Shrunk> shrunk = shrunk_run(kind_, own_->run.scenario, file_.check, jobs, doing_);
+    std::optional<Shrunk> shrunk =
+        shrunk_run(kind_, own_->run.scenario, file_.check, jobs, sought_.search_us, doing_);
     if (!shrunk || (has_failing_shrunk_ && shrunk->is == shrunk->was)) return false;
     sought_.shrunk = shrunk->scenario;
     const bool is_seldom = is_rare(kind_, sought_, jobs, doing_);
@@ -239,6 +243,11 @@ class KeptRuns {
 };
 
 }  // namespace
+
+std::optional<std::int64_t> follow_up_us(const SweepOptions& options) {
+  if (!options.plan.lasts_us) return {};
+  return std::max<std::int64_t>(*options.plan.lasts_us / 2, 1'000'000);
+}
 
 reports::KeptFailure kept_entry(const std::string& path, const FailureFile& file) {
   return {.file = path,
@@ -294,10 +303,11 @@ void shrink_failures(const NodeKind& kind, const std::vector<Scenario>& scenario
         with_seed(scenarios[failure.quickest.scenario], failure.quickest.seed);
     const auto [entry, is_new] = by_run.try_emplace(failure.quickest);
     std::optional<Shrunk>& shrunk = entry->second;
-    if (is_new) shrunk = shrunk_run(kind, original, failure.check, options.jobs, doing);
+    const std::optional<std::int64_t> lasts_us = share_us(options, result.failures.size());
+    if (is_new) shrunk = shrunk_run(kind, original, failure.check, options.jobs, lasts_us, doing);
     if (!shrunk) continue;
     SoughtFailure sought{{failure.check, failure.place}, shrunk->scenario, original};
-    sought.search_us = search_us(options, result.failures.size());
+    sought.search_us = lasts_us;
     const bool is_seldom = is_rare(kind, sought, options.jobs, doing);
     if (options.jobs.is_interrupted()) return;  // a file that is half shrunk would stay so
     failure.shrunk = write_scenario(kind.format(), shrunk->scenario);

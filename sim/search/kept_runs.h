@@ -29,4 +29,8 @@ std::vector<reports::KeptFailure> run_kept(
 void shrink_failures(const NodeKind& kind, const std::vector<Scenario>& scenarios,
                      reports::SweepResult& result, const SweepOptions& options, const Doing& doing);
 
+// The time for shrinking all failures, and again for searching near them: half of the sweep's, or a
+// second. Nothing: the sweep has no limit of time.
+std::optional<std::int64_t> follow_up_us(const SweepOptions& options);
+
 }  // namespace quorate::sim

@@ -224,7 +224,8 @@ void numbered_leaders(const NodeKind&, const Scenario& from, const Attempt& atte
   Changed changed(from, attempt);
   const Topology topology = topology_of(from);
   const auto is_open = [&](const std::string& name) {
-    return means_leader(topology.node_named(name)) || topology.node_named(name) == kWhoWrites;
+    const NodeId id = topology.node_named(name);
+    return means_leader(id) || id == kWhoWrites || means_partner(id);
   };
   // The names that are tried in place of that one: those of its role.
   const auto names_for = [&](const std::string& name) {
@@ -236,6 +237,8 @@ void numbered_leaders(const NodeKind&, const Scenario& from, const Attempt& atte
     std::vector<std::string> names;
     for (const NodeId node : EachOf{nodes_where(from.roles, has_it) & all})
       names.push_back(topology.name_of(node));
+    if (id == kPartnersRole)
+      for (const Role& role : from.roles) names.push_back(role.name);
     return names;
   };
   for (std::size_t i = 0; i < from.faults.size(); ++i) {

@@ -47,6 +47,9 @@ inline constexpr NodeId kWhoLeads{1000};
 inline constexpr NodeId kWhoActed{1001};
 // Stands for one of the nodes that have written to their disks when a fault strikes.
 inline constexpr NodeId kWhoWrites{1002};
+// At the far end of a link: a node that has exchanged bytes with the near end by then, and the
+// whole role of such a node.
+inline constexpr NodeId kPartner{1003}, kPartnersRole{1004};
 
 // These stand for all nodes of a set, and for the leader among them. The set is in the low bits.
 constexpr NodeId group_of(NodeSet set) {
@@ -57,6 +60,7 @@ constexpr NodeId leader_among(NodeSet set) {
 }
 constexpr bool means_group(NodeId id) { return id.value() >> kMaxNodes == 1; }
 constexpr bool means_leader(NodeId id) { return id == kWhoLeads || id.value() >> kMaxNodes == 2; }
+constexpr bool means_partner(NodeId id) { return id == kPartner || id == kPartnersRole; }
 // The nodes that an id can turn out to mean. None means any.
 constexpr NodeSet candidates_for(NodeId id) {
   if (id.value() >> kMaxNodes != 0) return id.value() & first_nodes(kMaxNodes);

@@ -37,6 +37,7 @@ struct Topology {
       return means_leader(node) ? role.name + "-leader" : role.name_of(node);
     }
     if (node == kWhoWrites) return "writer";
+    if (means_partner(node)) return node == kPartner ? "a partner" : "a partner's role";
     if (node == leader) return has_fixed_leader() ? "leader" : "the leader";
     return std::string(noun) + '-' + std::to_string(node.value() - uncounted());
   }
@@ -45,7 +46,8 @@ struct Topology {
     if (name == "leader") return roles.empty() ? leader : leader_among(asked_nodes(roles));
     if (name == "actor") return kWhoActed;
     for (const Role& role : roles) {
-      for (const NodeId id : {group_of(role.nodes), leader_among(role.nodes), kWhoWrites})
+      for (const NodeId id :
+           {group_of(role.nodes), leader_among(role.nodes), kWhoWrites, kPartner, kPartnersRole})
         if (name == name_of(id)) return id;
       if (const std::uint32_t number = number_in(name, role.name, count_of(role.nodes)))
         return nth_of(role.nodes, number - 1);

@@ -25,8 +25,12 @@ struct CallSite {
   bool is_in_set_up = false;      // in Cluster::begin(), which is the same for every run
   std::uint64_t slices = 0;       // the times that a thread of a program has run
   std::uint64_t message_bytes = 0;
-  char message[kMostMessage] = {};  // the beginning of the message or request
+  char message[kMostMessage] = {};   // the beginning of the message or request
+  char obstacle[kMostMessage] = {};  // what holds up the set-up, for the progress line
 
+  void set_obstacle(std::string_view words) {
+    obstacle[words.copy(obstacle, kMostMessage - 1)] = 0;
+  }
   // `what` is a literal: the parent reads it by its address.
   void enter(std::uint32_t whose, std::int64_t when_us, const char* what,
              std::string_view about = {}, std::uint32_t sender = 0) {

@@ -4,6 +4,7 @@
 
 #include "core/base/bad_input.h"
 #include "sim/json/wording.h"
+#include "sim/workload/jobs.h"
 #include "sim/workload/kept_writes.h"
 #include "sim/workload/log.h"
 #include "sim/workload/transactions.h"
@@ -56,6 +57,16 @@ std::vector<Entry>& catalogue() {
        [](const Promises& /*promises*/) { return std::make_unique<Log>(); },
        {100, 400},
        8},
+      {"jobs",
+       {Jobs::kAtLeastOnce, Jobs::kAtMostOnce},
+       {{"eventually_at_least_once", "each accepted job is done, if `at_least_once` is promised"},
+        {"always_at_most_once", "no job is done twice, if `at_most_once` is promised"},
+        {"always_jobs_were_submitted", "only a job that was submitted, and not refused, is done"}},
+       [](const Promises& promises) {
+         const bool at_most_once = promises.contains(Jobs::kAtMostOnce);
+         return std::make_unique<Jobs>(promises.contains(Jobs::kAtLeastOnce) || !at_most_once,
+                                       at_most_once);
+       }},
   };
   return entries;
 }

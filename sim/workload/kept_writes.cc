@@ -23,6 +23,7 @@ void KeptWrites::prepare(const Choice& choice, const Demand& demand) {
   shared_keys_ = is_linearizable_ ? demand.keys : 0;
   writes_.clear();
   damage_ = {};
+  is_reading_finally_ = false;
 }
 
 void KeptWrites::ask(const Choice& choice, std::uint64_t nth, Wish wish, Request& request) {
@@ -39,6 +40,10 @@ void KeptWrites::ask(const Choice& choice, std::uint64_t nth, Wish wish, Request
 void KeptWrites::ended(const Request& request, const Answer& answer, Time at) {
   const auto own = writes_.find(request.key);
   Registers::ended(request, own == writes_.end() ? answer : Answer{Outcome::error}, at);
+  // The run goes on, so what the final reads have found may still be lost.
+  if (std::exchange(is_reading_finally_, request.is_final) && !request.is_final)
+    for (auto& [key, earlier] : writes_)
+      earlier = {earlier.value, earlier.confirmed_at, earlier.number};
   if (own == writes_.end()) return;
   Write& write = own->second;
   if (request.is_write()) write.number = request.number;

@@ -35,6 +35,7 @@ class KeptWrites final : public Registers {
   };
 
   bool is_linearizable_;
+  bool is_reading_finally_ = false;
   Finding damage_;  // a read of a value that nobody wrote
   std::uint64_t shared_keys_ = 0;
   std::map<std::string, Write> writes_;  // by their own keys

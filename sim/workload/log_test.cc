@@ -5,42 +5,17 @@
 #include <doctest/doctest.h>
 
 #include "core/base/mix.h"
+#include "sim/workload/steps_fixture.h"
 
 namespace quorate::sim::workload {
 namespace {
 
-struct LogStep {
-  std::string request;  // "final poll ..." is a final request
-  std::string answer;   // or "fail", or "unknown"
-};
-
-// One operation after the other. Operation n is of process n, and stands in line n + 1.
-History log_history(const std::vector<LogStep>& steps) {
-  History history;
-  for (const auto& [request, answer] : steps) {
-    const std::uint64_t n = history.size();
-    const bool is_final = request.starts_with("final ");
-    const Fate fate = answer == "fail"      ? Fate::failed
-                      : answer == "unknown" ? Fate::unknown
-                                            : Fate::ok;
-    history.push_back({.client = n,
-                       .request = request.substr(is_final ? 6 : 0),
-                       .answer = fate == Fate::ok ? answer : "",
-                       .fate = fate,
-                       .is_final = is_final,
-                       .began = 2 * n,
-                       .ended = 2 * n + 1,
-                       .line = n + 1});
-  }
-  return history;
+Finding log_finding(const std::vector<TextStep>& steps) {
+  return Log().check(history_of_steps(steps), true);
 }
 
-Finding log_finding(const std::vector<LogStep>& steps) {
-  return Log().check(log_history(steps), true);
-}
-
-std::string log_follow_up(const std::vector<LogStep>& steps) {
-  const History history = log_history(steps);
+std::string log_follow_up(const std::vector<TextStep>& steps) {
+  const History history = history_of_steps(steps);
   return Log().follow_up(history, history.back());
 }
 
@@ -89,14 +64,15 @@ TEST_CASE("a value at two offsets of a log is a duplicate") {
 TEST_CASE("a log shows only values that were sent to that topic, and not refused") {
   CHECK(log_finding({{"send t0 1", "fail"}, {"poll t0 0", "0:1"}}).name == "refused value");
   CHECK(log_finding({{"send t1 1", "0"}, {"poll t0 0", "0:1"}}).name == "value that nobody sent");
-  History history = log_history({{"poll t0 0", "0:1"}, {"send t0 1", "0"}});
+  History history = history_of_steps({{"poll t0 0", "0:1"}, {"send t0 1", "0"}});
   CHECK(Log().check(history, true).name == "value from the future");
   std::swap(history[0].ended, history[1].began);
   CHECK(Log().check(history, true).name == "");
 }
 
 TEST_CASE("a client's later send has a higher offset, unless the two were open together") {
-  History history = log_history({{"send t0 1", "8"}, {"send t0 2", "3"}, {"poll t0 0", "3:2 8:1"}});
+  History history =
+      history_of_steps({{"send t0 1", "8"}, {"send t0 2", "3"}, {"poll t0 0", "3:2 8:1"}});
   CHECK(Log().check(history, true).sentence == "");
   history[1].client = history[0].client;
   CHECK(Log().check(history, true).name == "send that goes back");
@@ -112,15 +88,15 @@ TEST_CASE("a finding in a log shortens long topics and values") {
 }
 
 TEST_CASE("a poll must not go back") {
-  for (const LogStep& poll :
-       {LogStep{"poll t0 1", "0:1 1:2"}, {"poll t0 0", "1:2 0:1"}, {"poll t0 0", "0:1 0:1"}})
+  for (const TextStep& poll :
+       {TextStep{"poll t0 1", "0:1 1:2"}, {"poll t0 0", "1:2 0:1"}, {"poll t0 0", "0:1 0:1"}})
     CHECK(log_finding({{"send t0 1", "0"}, {"send t0 2", "1"}, poll}).name ==
           "poll that goes back");
 }
 
 TEST_CASE("a poll must not skip an offset that any answer shows, even a later one") {
-  const LogStep first{"send t0 1", "3"}, second{"send t0 2", "unknown"}, third{"send t0 3", "7"};
-  const LogStep gap{"poll t0 0", "3:1 7:3"};
+  const TextStep first{"send t0 1", "3"}, second{"send t0 2", "unknown"}, third{"send t0 3", "7"};
+  const TextStep gap{"poll t0 0", "3:1 7:3"};
   CHECK(log_finding({first, second, third, gap}).name == "");
   CHECK(log_finding({first, third, {"poll t0 3", "7:3"}}).name == "skipped offset");
   const Finding finding = log_finding({first, second, third, gap, {"poll t0 4", "5:2"}});
@@ -131,14 +107,14 @@ TEST_CASE("a poll must not skip an offset that any answer shows, even a later on
 }
 
 TEST_CASE("an entry that the final polls lack is lost") {
-  const LogStep first{"send t0 1", "0"}, second{"send t0 2", "5"};
-  const LogStep start{"final poll t0 0", "0:1"}, end{"final poll t0 1", ""};
+  const TextStep first{"send t0 1", "0"}, second{"send t0 2", "5"};
+  const TextStep start{"final poll t0 0", "0:1"}, end{"final poll t0 1", ""};
   const Finding finding = log_finding({first, second, start, end});
   CHECK(finding.check == "always_keeps_writes");
   CHECK(finding.sentence ==
         "lost write: \"send t0 2\" (process 1, line 2) shows the value 2 at offset 5, but the "
         "final \"poll t0 1\" (process 3, line 4) finds nothing");
-  CHECK(Log().check(log_history({first, second, start, end}), false).name == "");
+  CHECK(Log().check(history_of_steps({first, second, start, end}), false).name == "");
   CHECK(log_finding({first, second, {"final poll t0 0", "5:2"}}).check == "always_keeps_writes");
   CHECK(
       log_finding({{"send t0 1", "unknown"}, {"poll t0 0", "0:1"}, {"final poll t0 0", ""}}).name ==
@@ -146,8 +122,8 @@ TEST_CASE("an entry that the final polls lack is lost") {
 }
 
 TEST_CASE("final polls that get no answer, or ask a node that is behind, show no loss") {
-  const LogStep first{"send t0 1", "0"}, second{"send t0 2", "1"};
-  const LogStep behind{"final poll t0 0", ""}, start{"final poll t0 0", "0:1"};
+  const TextStep first{"send t0 1", "0"}, second{"send t0 2", "1"};
+  const TextStep behind{"final poll t0 0", ""}, start{"final poll t0 0", "0:1"};
   const Finding finding =
       log_finding({first, {"final poll t0 0", "unknown"}, {"final poll t0 0", "fail"}});
   CHECK((finding.is_undecided && !finding.is_violation()));
@@ -157,9 +133,9 @@ TEST_CASE("final polls that get no answer, or ask a node that is behind, show no
 
 TEST_CASE("the final polls read each topic to its end, and wait for what is missing") {
   CHECK(Log().final_requests(
-            log_history({{"send t1 1", "0"}, {"send t0 2", "fail"}, {"send t1 3", "1"}})) ==
+            history_of_steps({{"send t1 1", "0"}, {"send t0 2", "fail"}, {"send t1 3", "1"}})) ==
         std::vector<std::string>{"poll t0 0", "poll t1 0"});
-  const LogStep send{"send t0 1", "4"};
+  const TextStep send{"send t0 1", "4"};
   CHECK(log_follow_up({send, {"final poll t0 0", "4:1"}}) == "poll t0 5");
   CHECK(log_follow_up({send, {"final poll t0 5", ""}}) == "");
   CHECK(log_follow_up({send, {"final poll t0 4", ""}}) == "poll t0 4");

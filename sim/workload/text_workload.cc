@@ -38,6 +38,10 @@ void TextWorkload::clear() {
 }
 
 void TextWorkload::began(const Request& request) {
+  // The run goes on, so what the final reads have found may still be lost.
+  for (auto last = history_.rbegin();
+       !request.is_final && last != history_.rend() && last->is_final; ++last)
+    last->is_final = false;
   ends_.push_back(request.began_at);
   history_.push_back({.client = request.client + 1,
                       .request = request.value,

@@ -79,6 +79,8 @@ class Workload {
   virtual std::vector<Request> final_reads() const { return {}; }
   // After ended(). With Sequel::more it changes `read` to the next one.
   virtual Sequel sequel(Request& /*read*/, const Answer& /*answer*/) const { return Sequel::none; }
+  // Whether a final read that is right now may be wrong later, without any further request.
+  virtual bool may_fail_later() const { return false; }
   // Without `is_whole` the run goes on, and no later answer may undo what is found.
   virtual Finding finding(bool is_whole) const = 0;
   virtual std::vector<Promise> promises() const { return {{"linearizable"}}; }

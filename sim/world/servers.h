@@ -45,6 +45,8 @@ class Servers {
   virtual NodeSet voters(NodeId /*node*/) { return 0; }
   // For a kind with roles: whether the node has ever changed its disk.
   virtual bool has_written(NodeId /*node*/) const { return true; }
+  // The nodes with which it has exchanged bytes.
+  virtual NodeSet partners(NodeId /*node*/) const { return 0; }
 };
 
 }  // namespace quorate::sim

@@ -76,7 +76,6 @@ int Call::install(OpenFile::What what, int flags) const {
 Found Call::find(int directory, Path path, int flags) const {
   const std::string name = text(path);
   Viewpoint from = viewpoint();
-  from.copies_to = &disk;
   if (directory != AT_FDCWD && !name.starts_with('/'))
     from.directory = file_as<DiskFile>(directory, ENOTDIR).file;
   if (name.empty() && (flags & AT_EMPTY_PATH) != 0) return {from.directory, ".", from.directory};
@@ -89,15 +88,19 @@ FileRef Call::find_existing(int directory, Path path, int flags) const {
   return found;
 }
 
-// Its directory may have been renamed, so the real path does not lead there.
+// Whoever has the file or a folder above it open gets the copy, too.
 FileRef Call::for_change(FileRef file) const {
-  if (file.installed == nullptr) return file;
-  const std::string name = file.installed->path.substr(file.installed->path.rfind('/') + 1);
-  for (InodeId id = FileSystem::kRoot; id < disk.end(); ++id)
-    if (const Inode& above = disk.at(id); above.copies_on_write && !above.copied.contains(name) &&
-                                          above.under->path + '/' + name == file.installed->path)
-      return {disk.copy_up(id, name)};
-  return file;
+  const InodeId copy = file.installed == nullptr ? 0 : disk.copy_up(*file.installed);
+  if (copy == 0) return file;
+  const auto follow = [this](FileRef& held) {
+    if (const InodeId id = held.installed == nullptr ? 0 : disk.copy_of(*held.installed))
+      held = {id};
+  };
+  for (auto& [number, open] : machine.files)
+    if (DiskFile* const on_disk = open.as<DiskFile>()) follow(on_disk->file);
+  for (auto& [pid, one] : machine.processes) follow(one.directory);
+  for (FileLock& lock : machine.locks) follow(lock.file);
+  return {copy};
 }
 
 // ---- time

@@ -100,6 +100,7 @@ class Call {
   FileRef find_existing(int directory, Path path, int flags) const;
   // For a call that is about to change the file: copies it up, if its directory allows that.
   Found for_change(Found found) const {
+    found.directory = for_change(found.directory);
     found.file = for_change(found.file);
     return found;
   }

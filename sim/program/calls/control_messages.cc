@@ -2,9 +2,15 @@
 
 #include <algorithm>
 
-#include "sim/program/kernel/fresh_disk.h"
-
 namespace quorate::sim::program {
+
+// One that has ended is taken to have had the caller's.
+ucred credentials_of(const Call& call, int pid) {
+  const auto found = call.machine.processes.find(pid);
+  const FileOwner ids =
+      (found == call.machine.processes.end() ? call.process : found->second).credentials.owner();
+  return {pid, ids.user, ids.group};
+}
 
 std::vector<FileNumber> get_passed_files(const Call& call, const msghdr& message) {
   constexpr std::size_t kMostFiles = 253, kLargestControl = 20480;  // SCM_MAX_FD, optmem_max
@@ -22,7 +28,9 @@ std::vector<FileNumber> get_passed_files(const Call& call, const msghdr& message
     if (header.cmsg_level == SOL_SOCKET && header.cmsg_type == SCM_CREDENTIALS) {
       require(header.cmsg_len == CMSG_LEN(sizeof(ucred)), EINVAL);
       const auto claim = call.get<ucred>(control + at + sizeof header);
-      require(claim.pid == call.process.pid && claim.uid == kUser && claim.gid == kUser, EPERM);
+      const Credentials& own = call.process.credentials;
+      require(claim.pid == call.process.pid && own.user.has(claim.uid) && own.group.has(claim.gid),
+              EPERM);
     }
     at += CMSG_ALIGN(header.cmsg_len);
   }
@@ -44,7 +52,7 @@ void put_control_messages(const Call& call, msghdr& message, int sender,
   if (sender != 0 && room() < sizeof(ucred))
     message.msg_flags |= MSG_CTRUNC;
   else if (sender != 0)
-    add(SCM_CREDENTIALS, as_string(ucred{sender, kUser, kUser}));
+    add(SCM_CREDENTIALS, as_string(credentials_of(call, sender)));
   std::string descriptors;
   for (const FileNumber file : files) {
     try {

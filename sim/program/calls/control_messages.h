@@ -16,4 +16,7 @@ std::vector<FileNumber> get_passed_files(const Call& call, const msghdr& message
 void put_control_messages(const Call& call, msghdr& message, int sender,
                           const std::vector<FileNumber>& files, bool closes_at_exec);
 
+// Of a process of the caller's machine.
+ucred credentials_of(const Call& call, int pid);
+
 }  // namespace quorate::sim::program

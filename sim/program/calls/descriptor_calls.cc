@@ -62,27 +62,32 @@ long sys_dup2(Call& call, int descriptor, int copy) {
 
 // ---- locks
 
-const FileLock* lock_in_the_way(const Machine& machine, const FileLock& wanted) {
-  const auto found = std::ranges::find_if(machine.locks, [&](const FileLock& held) {
-    return held.file == wanted.file && held.is_flock == wanted.is_flock &&
-           held.owner != wanted.owner && held.begin < wanted.end && wanted.begin < held.end &&
-           (held.is_exclusive || wanted.is_exclusive);
-  });
-  return found == machine.locks.end() ? nullptr : &*found;
+const FileLock* lock_in_the_way(const Call& call, const FileLock& wanted) {
+  for (const auto& [party, machine] : call.kernel.machines) {
+    const bool is_own = party == call.machine.party;
+    if (!is_own && !FileSystem::is_shared(wanted.file.inode)) continue;
+    for (const FileLock& held : machine.locks)
+      if (held.file == wanted.file && held.is_flock == wanted.is_flock &&
+          (!is_own || held.owner != wanted.owner) && held.begin < wanted.end &&
+          wanted.begin < held.end && (held.is_exclusive || wanted.is_exclusive))
+        return &held;
+  }
+  return nullptr;
 }
 
 // Whether the holder of that lock waits, through others, for one of the caller's. As on Linux, only
-// the record locks of processes count, and only short circles are found.
+// the record locks of processes count, and only short circles on one machine are found.
 bool closes_circle(const Call& call, const FileLock* held) {
   constexpr int kLongestCircle = 10;
   for (int step = 0; held != nullptr && step <= kLongestCircle; ++step) {
+    if (FileSystem::is_shared(held->file.inode)) return false;
     const std::uint64_t holder = std::exchange(held, nullptr)->owner;
     if (holder == static_cast<std::uint64_t>(call.process.pid)) return true;
     for (const auto& [id, thread] : call.machine.threads) {
       const auto wanted = call.machine.wanted_locks.find(id);
       if (held == nullptr && thread.wait.has_begun && thread.registers.rax == SYS_fcntl &&
           wanted != call.machine.wanted_locks.end() && wanted->second.owner == holder)
-        held = lock_in_the_way(call.machine, wanted->second);
+        held = lock_in_the_way(call, wanted->second);
     }
   }
   return false;
@@ -90,7 +95,7 @@ bool closes_circle(const Call& call, const FileLock* held) {
 
 // What the owner holds of that range is given up first.
 long set_lock(Call& call, const FileLock& wanted, bool unlocks, bool waits) {
-  if (const FileLock* const held = unlocks ? nullptr : lock_in_the_way(call.machine, wanted)) {
+  if (const FileLock* const held = unlocks ? nullptr : lock_in_the_way(call, wanted)) {
     if (!waits) return -EAGAIN;
     require(wanted.owner >= FileLock::kOfOpenFile || !closes_circle(call, held), EDEADLK);
     call.machine.wanted_locks[call.thread.id] = wanted;
@@ -107,7 +112,7 @@ long set_lock(Call& call, const FileLock& wanted, bool unlocks, bool waits) {
   }
   if (!unlocks) locks.push_back(wanted);
   call.machine.locks = std::move(locks);
-  call.kernel.agenda.stir(call.machine.party);
+  call.kernel.locks_changed(call.machine);
   return 0;
 }
 
@@ -146,7 +151,7 @@ long lock_record(Call& call, OpenFile& file, int command, Address at) {
                     command == F_SETLKW || command == F_OFD_SETLKW);
   }
   given.l_type = F_UNLCK;
-  if (const FileLock* const held = lock_in_the_way(call.machine, wanted)) {
+  if (const FileLock* const held = lock_in_the_way(call, wanted)) {
     given.l_type = held->is_exclusive ? F_WRLCK : F_RDLCK;
     given.l_whence = SEEK_SET;
     given.l_start = static_cast<off_t>(held->begin);
@@ -176,6 +181,7 @@ long ask_for_notice(Call& call, OpenFile& file, std::uint32_t events) {
     return 0;
   }
   require(directory != nullptr && S_ISDIR(mode_of(call.disk, directory->file)), ENOTDIR);
+  directory->file = call.for_change(directory->file);
   directory->notice = {call.process.pid, directory->notice.events | events};
   call.machine.has_watches = true;
   return 0;

@@ -102,29 +102,35 @@ std::string path_in(const Call& call, const Found& found) {
   return directory + (directory == "/" ? "" : "/") + found.name;
 }
 
-void require_writable(const Call& call, InodeId file) {
-  const Inode& inode = call.disk.at(file);
-  require((inode.mode & S_IWUSR) != 0 || inode.special != Special::none, EACCES);
+void require_writable(const Call& call, FileRef file) {
+  require(file.installed == nullptr || call.disk.may_change(*file.installed), EROFS);
+  require(call.process.credentials.may_write(owner_of(call.disk, file), mode_of(call.disk, file)) ||
+              (file.inode != 0 && call.disk.at(file.inode).special != Special::none),
+          EACCES);
 }
 
 void require_changeable(const Call& call, const Found& found) {
   require(found.directory.inode != 0 && found.file.installed == nullptr, EROFS);
   const Inode& directory = call.disk.at(found.directory.inode);
   require(directory.links > 0 && directory.special == Special::none, ENOENT);
-  require_writable(call, found.directory.inode);
+  require_writable(call, found.directory);
   require(!found.file || call.disk.at(found.file.inode).special != Special::assertions, EBUSY);
 }
 
 InodeId create_unnamed(Call& call, InodeId directory, std::uint32_t mode) {
-  const InodeId id = call.disk.create(mode & ~call.process.umask);
+  const InodeId id = call.disk.create(mode & ~call.process.umask, directory);
+  call.disk.edit(id).owner = call.process.credentials.owner();
+  if (const Inode& above = call.disk.at(directory); (above.mode & S_ISGID) != 0)
+    call.disk.edit(id).owner.group = above.owner.group;
   call.disk.edit(id).is_in_memory = call.disk.at(directory).is_in_memory;
   touch(call, id);
   call.disk.edit(id).accessed_ns = call.disk.at(id).modified_ns;
   return id;
 }
 
-InodeId create_on_disk(Call& call, const Found& found, std::uint32_t mode) {
-  require(!found.file, EEXIST);
+InodeId create_on_disk(Call& call, const Found& place, std::uint32_t mode) {
+  require(!place.file, EEXIST);
+  const Found found = call.for_change(place);
   require_changeable(call, found);
   const InodeId directory = found.directory.inode;
   take_room(call, directory, room_for_name(found) + (S_ISDIR(mode) ? kPage : 0));

@@ -8,7 +8,7 @@
 namespace quorate::sim::program {
 
 // Gives a new file the name that was not found. The umask is applied.
-InodeId create_on_disk(Call& call, const Found& found, std::uint32_t mode);
+InodeId create_on_disk(Call& call, const Found& place, std::uint32_t mode);
 // Without a name. It would get one in that directory.
 InodeId create_unnamed(Call& call, InodeId directory, std::uint32_t mode);
 void link_on_disk(Call& call, const Found& place, InodeId file);
@@ -38,7 +38,7 @@ bool finish_sync(Kernel& kernel, Machine& machine, const FileSystem::Mark& mark)
 // Fails unless a name can be made or removed there.
 void require_changeable(const Call& call, const Found& found);
 // Of the permissions of the node's own files, only those to write and to execute are enforced.
-void require_writable(const Call& call, InodeId file);
+void require_writable(const Call& call, FileRef file);
 std::string path_in(const Call& call, const Found& found);
 
 }  // namespace quorate::sim::program

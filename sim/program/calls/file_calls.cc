@@ -15,7 +15,6 @@
 #include "sim/program/calls/disk_changes.h"
 #include "sim/program/calls/generated_files.h"
 #include "sim/program/calls/table.h"
-#include "sim/program/kernel/fresh_disk.h"
 #include "sim/program/kernel/watches.h"
 
 namespace quorate::sim::program {
@@ -27,6 +26,10 @@ bool is_for_assertions(const Call& call, int descriptor) {
   const DiskFile* const on_disk = call.file(descriptor).as<DiskFile>();
   return on_disk != nullptr && on_disk->file.inode != 0 &&
          call.disk.at(on_disk->file.inode).special == Special::assertions;
+}
+
+void tell_of_miss(const Call& call, const Found& found) {
+  if (call.process.command == kFinally) call.kernel.hooks().finally_misses(path_in(call, found));
 }
 
 // ---- opening
@@ -71,6 +74,7 @@ long open_temporary(Call& call, FileRef directory, int flags, mode_t mode) {
   require((flags & O_ACCMODE) != O_RDONLY && (flags & O_CREAT) == 0, EINVAL);
   require(static_cast<bool>(directory), ENOENT);
   require(S_ISDIR(mode_of(call.disk, directory)), ENOTDIR);
+  directory = call.for_change(directory);
   require_changeable(call, {directory, {}, {}});
   const InodeId id = create_unnamed(call, directory.inode, S_IFREG | (mode & 07777));
   if ((flags & O_EXCL) == 0) call.disk.edit(id).parent = directory.inode;
@@ -87,7 +91,10 @@ long sys_openat(Call& call, int directory, Path path, int flags, mode_t mode) {
       directory, path, is_exclusive || (flags & O_NOFOLLOW) != 0 ? AT_SYMLINK_NOFOLLOW : 0);
   if ((flags & O_TMPFILE) == O_TMPFILE) return open_temporary(call, found.file, flags, mode);
   require(!found.file || !is_exclusive, EEXIST);
-  if (!found.file && (flags & O_CREAT) == 0) return -ENOENT;  // too frequent to be thrown
+  if (!found.file && (flags & O_CREAT) == 0) {
+    tell_of_miss(call, found);
+    return -ENOENT;  // too frequent to be thrown
+  }
   require(found.file || !found.must_be_directory, EISDIR);
   DiskFile opened{found.file ? found.file
                              : FileRef{create_on_disk(call, found, S_IFREG | (mode & 07777))}};
@@ -101,9 +108,8 @@ long sys_openat(Call& call, int directory, Path path, int flags, mode_t mode) {
     require(type != S_IFSOCK, ENXIO);
     require(type != S_IFDIR || !(writes || (flags & O_CREAT) != 0), EISDIR);
     if (found.file && (writes || (flags & O_TRUNC) != 0)) {
+      require_writable(call, found.file);
       opened.file = call.for_change(found.file);
-      require(opened.file.inode != 0, EROFS);
-      require_writable(call, opened.file.inode);
     }
     if (type == S_IFIFO && opened.file.inode != 0)
       return open_pipe(call, Pipe::kNamed + opened.file.inode, flags & ~kOnlyForOpening);
@@ -127,6 +133,7 @@ long sys_creat(Call& call, Path path, mode_t mode) {
 long sys_memfd_create(Call& call, Address /*name*/, unsigned flags) {
   const FileRef file{call.disk.create(S_IFREG | 0777)};
   call.disk.edit(file.inode).is_in_memory = true;
+  call.disk.edit(file.inode).owner = call.process.credentials.owner();
   return call.install(DiskFile{file}, O_RDWR | ((flags & MFD_CLOEXEC) != 0 ? O_CLOEXEC : 0));
 }
 
@@ -138,6 +145,7 @@ constexpr dev_t kTerminal = 136 << 8;
 
 std::uint64_t number_of(const FileSystem& disk, FileRef file) {
   if (file.installed != nullptr) return file.installed->number;
+  if (const InstalledFile* const origin = disk.at(file.inode).origin) return origin->number;
   return disk.at(file.inode).number + (std::uint64_t{1} << 32) * file.pid;
 }
 
@@ -148,21 +156,28 @@ struct stat status_of(const Call& call, FileRef file) {
   status.st_size = static_cast<off_t>(size_of(call.disk, file));
   status.st_blksize = kPage;
   status.st_blocks = static_cast<blkcnt_t>(page_up(status.st_size) / 512);
+  const auto process = call.machine.processes.find(file.pid);
+  const FileOwner owner = process == call.machine.processes.end()
+                              ? owner_of(call.disk, file)
+                              : process->second.credentials.owner();
+  status.st_uid = owner.user;
+  status.st_gid = owner.group;
   if (file.installed != nullptr) {
-    status.st_dev = 1;
+    status.st_dev = call.disk.may_change(*file.installed) ? 2 : 1;
     status.st_nlink = 1;
     status.st_atim.tv_sec = status.st_mtim.tv_sec = file.installed->modified_s;
   } else {
     const Inode& inode = call.disk.at(file.inode);
-    status.st_dev = inode.is_in_memory ? 4 : 2;
+    status.st_dev = FileSystem::is_shared(file.inode) ? 5 : inode.is_in_memory ? 4 : 2;
     if (inode.special == Special::assertions) status.st_rdev = kTerminal;
     if (S_ISREG(inode.mode) && !inode.mirror)
       status.st_blocks = static_cast<blkcnt_t>(page_up(inode.extents.bytes_within()) / 512);
     status.st_nlink = inode.links;
-    status.st_uid = status.st_gid = kUser;
     const std::int64_t epoch_ns = call.kernel.settings.epoch_seconds * 1'000'000'000;
     status.st_mtim = timespec_of(epoch_ns + inode.modified_ns);
     status.st_atim = timespec_of(epoch_ns + inode.accessed_ns);
+    if (inode.origin != nullptr && inode.modified_ns == 0)
+      status.st_atim.tv_sec = status.st_mtim.tv_sec = inode.origin->modified_s;
   }
   status.st_ctim = status.st_mtim;
   return status;
@@ -182,7 +197,8 @@ struct stat status_of(const Call& call, OpenFile& file) {
   status.st_dev = 3;
   status.st_ino = end != nullptr ? end->pipe : file.number;
   status.st_nlink = 1;
-  status.st_uid = status.st_gid = kUser;
+  status.st_uid = call.process.credentials.user.effective;
+  status.st_gid = call.process.credentials.group.effective;
   status.st_blksize = kPage;
   return status;
 }
@@ -192,8 +208,12 @@ std::optional<struct stat> status_at(const Call& call, int directory, Path path,
   require((flags & ~(AT_SYMLINK_NOFOLLOW | AT_EMPTY_PATH | AT_NO_AUTOMOUNT)) == 0, EINVAL);
   if ((flags & AT_EMPTY_PATH) != 0 && directory != AT_FDCWD && call.text(path).empty())
     return status_of(call, call.file(directory));
-  const FileRef file = call.find(directory, path, flags).file;
-  if (!file) return {};
+  const Found found = call.find(directory, path, flags);
+  const FileRef file = found.file;
+  if (!file) {
+    tell_of_miss(call, found);
+    return {};
+  }
   const OpenFile* const opened = file.pid == 0 || (flags & AT_SYMLINK_NOFOLLOW) != 0
                                      ? nullptr
                                      : opened_as(call.disk, file, call.viewpoint());
@@ -225,7 +245,8 @@ long sys_statx(Call& call, int directory, Path path, int flags, unsigned wanted,
   status.stx_mask = STATX_BASIC_STATS;
   status.stx_blksize = kPage;
   status.stx_nlink = static_cast<std::uint32_t>(old->st_nlink);
-  status.stx_uid = status.stx_gid = old->st_uid;
+  status.stx_uid = old->st_uid;
+  status.stx_gid = old->st_gid;
   status.stx_mode = static_cast<std::uint16_t>(old->st_mode);
   status.stx_ino = old->st_ino;
   status.stx_size = old->st_size;
@@ -332,10 +353,10 @@ bool can_be_imported(const std::string& name, const InstalledFile& file, int dep
 
 // Python lists the folder of its script at its first import. Each further name there, such as that
 // of a report, would move its heap and so change the run.
-void hide_unrelated_files(Process& process, Listing& all) {
+void hide_unrelated_files(const FileSystem& disk, Process& process, Listing& all) {
   const auto is_script = [&](const Listing::value_type& entry) {
     return entry.second.installed != nullptr && S_ISREG(entry.second.installed->mode) &&
-           process.command_line.find('\0' + entry.second.installed->path + '\0') !=
+           process.command_line.find('\0' + path_of(disk, entry.second) + '\0') !=
                std::string::npos;
   };
   if (process.has_listed_its_folder ||
@@ -352,7 +373,7 @@ void hide_unrelated_files(Process& process, Listing& all) {
 // ext4 orders names by a hash, with a secret of the file system's own.
 Listing listing_of(const Call& call, FileRef directory) {
   Listing all = list_directory(call.disk, directory, call.viewpoint());
-  hide_unrelated_files(call.process, all);
+  hide_unrelated_files(call.disk, call.process, all);
   const auto hash = [&](const Listing::value_type& entry) {
     Digest digest;
     digest.add(as_bytes(entry.first));

@@ -22,7 +22,7 @@ std::string formatted(const char* format, Values... values) {
   return text.data();
 }
 
-std::string text_of_mappings(const Space& space) {
+std::string text_of_mappings(const FileSystem& disk, const Space& space) {
   std::string text;
   for (auto next = space.regions().begin(); next != space.regions().end();) {
     auto [at, region] = *next++;
@@ -38,7 +38,10 @@ std::string text_of_mappings(const Space& space) {
                   (region.protection & PROT_EXEC) != 0 ? 'x' : '-', region.shared != 0 ? 's' : 'p',
                   region.path.empty() ? 0 : region.offset, region.path.empty() ? 0 : 1);
     const bool is_stack = at == space.window().stack();
-    text += (is_stack ? "[stack]" : region.shared != 0 ? "" : region.path) + '\n';
+    text += (is_stack             ? "[stack]"
+             : region.shared != 0 ? ""
+                                  : path_of_real(disk, region.path)) +
+            '\n';
   }
   return text;
 }
@@ -64,6 +67,11 @@ std::string text_of_limits(const Process& process) {
   return text;
 }
 
+std::string line_of_ids(const char* name, const Credentials::Ids& ids) {
+  return formatted("%s:\t%u\t%u\t%u\t%u\n", name, ids.real, ids.effective, ids.saved,
+                   ids.effective);
+}
+
 // `id`: that of the process, or of one of its threads.
 std::string text_of_process(const Call& call, const Process& process, int id,
                             const std::string& name) {
@@ -76,7 +84,7 @@ std::string text_of_process(const Call& call, const Process& process, int id,
                                 : thread->second.name.value_or(process.name);
   if (name == "comm") return title + '\n';
   if (name == "limits") return text_of_limits(process);
-  if (name == "maps") return process.space ? text_of_mappings(*process.space) : "";
+  if (name == "maps") return process.space ? text_of_mappings(call.disk, *process.space) : "";
   std::uint64_t pages = 0;
   if (process.space)
     for (const auto& [at, region] : process.space->regions()) pages += (region.end - at) / kPage;
@@ -94,8 +102,8 @@ std::string text_of_process(const Call& call, const Process& process, int id,
                "Name:\t%s\nUmask:\t%04o\nState:\t%s\nTgid:\t%d\nPid:\t%d\nPPid:\t%d\nTracerPid:"
                "\t0\n",
                title.c_str(), process.umask, state, process.pid, id, process.parent) +
-           formatted("Uid:\t%1$d\t%1$d\t%1$d\t%1$d\nGid:\t%1$d\t%1$d\t%1$d\t%1$d\nGroups:\t\n",
-                     kUser) +
+           line_of_ids("Uid", process.credentials.user) +
+           line_of_ids("Gid", process.credentials.group) + "Groups:\t\n" +
            formatted(
                "VmPeak:\t%1$8lu kB\nVmSize:\t%1$8lu kB\nVmHWM:\t%2$8lu kB\nVmRSS:\t%2$8lu kB\n"
                "VmSwap:\t       0 kB\nThreads:\t%3$ld\nCpus_allowed_list:\t0-1\n",

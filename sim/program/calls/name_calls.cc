@@ -1,6 +1,6 @@
 // The calls that make, change and remove names, and those on a file's attributes.
 //
-// There is one user, who may do everything to the simulated files, and only read installed ones.
+// Permissions are checked for writing and executing, but everybody may read.
 #include <fcntl.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -9,7 +9,6 @@
 
 #include "sim/program/calls/disk_changes.h"
 #include "sim/program/calls/table.h"
-#include "sim/program/kernel/fresh_disk.h"
 #include "sim/program/kernel/watches.h"
 
 namespace quorate::sim::program {
@@ -19,6 +18,10 @@ namespace {
 constexpr int kNoFollow = AT_SYMLINK_NOFOLLOW;
 
 bool is_dots(const Found& found) { return found.name == "." || found.name == ".."; }
+
+void require_same_sharing(FileRef one, FileRef other) {
+  require(FileSystem::is_shared(one.inode) == FileSystem::is_shared(other.inode), EXDEV);
+}
 
 // ---- new names
 
@@ -57,10 +60,11 @@ long sys_linkat(Call& call, int old_directory, Path old_path, int directory, Pat
   const FileRef file = call.for_change(call.find_existing(
       old_directory, old_path,
       (flags & AT_EMPTY_PATH) | ((flags & AT_SYMLINK_FOLLOW) != 0 ? 0 : kNoFollow)));
-  const Found place = call.find(directory, path, kNoFollow);
+  const Found place = call.for_change(call.find(directory, path, kNoFollow));
   require(!place.file, EEXIST);
   require_changeable(call, place);
   require(file.inode != 0 && file.pid == 0, EXDEV);
+  require_same_sharing(file, place.directory);
   const Inode& inode = call.disk.at(file.inode);
   require(!S_ISDIR(inode.mode), EPERM);
   const bool is_temporary = inode.parent != 0 && inode.name.empty();  // by O_TMPFILE
@@ -106,6 +110,7 @@ long sys_renameat2(Call& call, int old_directory, Path old_path, int directory, 
   require(!to.file || flags != RENAME_NOREPLACE, EEXIST);
   require_changeable(call, from);
   require_changeable(call, to);
+  require_same_sharing(from.file, to.directory);
   if (from.file == to.file) return 0;
   const bool is_directory = S_ISDIR(mode_of(call.disk, from.file));
   require(is_directory || exchanges || !to.must_be_directory, ENOTDIR);
@@ -129,12 +134,10 @@ long sys_rename(Call& call, Path old_path, Path path) {
 
 long sys_faccessat2(Call& call, int directory, Path path, int wanted, int flags) {
   require((wanted & ~(R_OK | W_OK | X_OK)) == 0, EINVAL);
-  FileRef file = call.find(directory, path, flags).file;
+  const FileRef file = call.find(directory, path, flags).file;
   if (!file) return -ENOENT;
-  if ((wanted & W_OK) != 0) file = call.for_change(file);
-  require((wanted & W_OK) == 0 || file.inode != 0, EROFS);
+  if ((wanted & W_OK) != 0) require_writable(call, file);
   require((wanted & X_OK) == 0 || (mode_of(call.disk, file) & 0111) != 0, EACCES);
-  if ((wanted & W_OK) != 0) require_writable(call, file.inode);
   return 0;
 }
 long sys_faccessat(Call& call, int directory, Path path, int wanted) {
@@ -184,6 +187,8 @@ long sys_getcwd(Call& call, Address to, std::size_t size) {
 long set_mode(Call& call, FileRef file, mode_t mode) {
   file = call.for_change(file);
   require(file.inode != 0, EROFS);
+  const Credentials& own = call.process.credentials;
+  require(own.is_privileged || owner_of(call.disk, file).user == own.user.effective, EPERM);
   call.disk.edit(file.inode).mode = (mode_of(call.disk, file) & S_IFMT) | (mode & 07777);
   notify_of_file(call.kernel, call.machine, file.inode, IN_ATTRIB);
   return 0;
@@ -199,12 +204,24 @@ long sys_fchmod(Call& call, int descriptor, mode_t mode) {
   return file == nullptr ? 0 : set_mode(call, file->file, mode);
 }
 
-long keep_owner(int user, int group) {
-  return (user == -1 || user == kUser) && (group == -1 || group == kUser) ? 0 : -EPERM;
+// -1 leaves an id as it is. Without `file` it is a pipe or the like, whose owner is the caller.
+long set_owner(Call& call, FileRef file, int user, int group) {
+  const Credentials& own = call.process.credentials;
+  const bool is_kept = file && (file.installed == nullptr || call.disk.may_change(*file.installed));
+  const FileOwner old = is_kept ? owner_of(call.disk, file) : own.owner();
+  const FileOwner wanted{user == -1 ? old.user : user, group == -1 ? old.group : group};
+  require(own.is_privileged || (user == -1 && group == -1) ||
+              (old.user == own.user.effective && wanted.user == old.user &&
+               (wanted.group == old.group || own.is_in(wanted.group))),
+          EPERM);
+  if (!is_kept || wanted == old) return 0;
+  file = call.for_change(file);
+  call.disk.edit(file.inode).owner = wanted;
+  notify_of_file(call.kernel, call.machine, file.inode, IN_ATTRIB);
+  return 0;
 }
 long sys_fchownat(Call& call, int directory, Path path, int user, int group, int flags) {
-  call.find_existing(directory, path, flags);
-  return keep_owner(user, group);
+  return set_owner(call, call.find_existing(directory, path, flags), user, group);
 }
 long sys_chown(Call& call, Path path, int user, int group) {
   return sys_fchownat(call, AT_FDCWD, path, user, group, 0);
@@ -213,8 +230,8 @@ long sys_lchown(Call& call, Path path, int user, int group) {
   return sys_fchownat(call, AT_FDCWD, path, user, group, kNoFollow);
 }
 long sys_fchown(Call& call, int descriptor, int user, int group) {
-  call.file(descriptor);
-  return keep_owner(user, group);
+  const DiskFile* const file = call.file(descriptor).as<DiskFile>();
+  return set_owner(call, file == nullptr ? FileRef() : file->file, user, group);
 }
 
 std::int64_t file_time(Call& call, timespec given, std::int64_t old_ns) {

@@ -274,7 +274,7 @@ long sys_waitid(Call& call, int type, int id, Address to, int options, Address u
   if (!told && (options & WNOHANG) != 0) return call.offer(to, siginfo_t{});
   if (!told)
     return is_handle && (call.file(id).flags & O_NONBLOCK) != 0 ? -EAGAIN : call.wait(Until::news);
-  call.offer(to, info_of(signal_of_child(told->first, told->second, SIGCHLD)));
+  call.offer(to, info_of(signal_of_child(told->first, told->second, SIGCHLD), call.process));
   return call.offer(usage, rusage{});
 }
 

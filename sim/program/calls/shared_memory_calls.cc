@@ -74,7 +74,8 @@ long sys_shmctl(Call& call, InodeId id, int command, Address to) {
   if (command != IPC_STAT) call.lacks("shmctl(" + std::to_string(command) + ')', EINVAL);
   shmid_ds status{};
   status.shm_perm.__key = segment.key;
-  status.shm_perm.uid = status.shm_perm.gid = status.shm_perm.cuid = status.shm_perm.cgid = kUser;
+  status.shm_perm.uid = status.shm_perm.cuid = call.process.credentials.user.effective;
+  status.shm_perm.gid = status.shm_perm.cgid = call.process.credentials.group.effective;
   status.shm_perm.mode = call.disk.at(id).mode & 0777;
   status.shm_segsz = call.disk.at(id).data.size();
   status.shm_cpid = segment.creator;

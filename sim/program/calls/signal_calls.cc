@@ -89,7 +89,7 @@ long sys_sigtimedwait(Call& call, Address among, Address to, Address timeout, st
   const std::optional<Signal> signal =
       take_signal(call.machine, call.thread, get_set(call, among, size));
   if (!signal) return call.wait(Until::news_or_stop, deadline, -EAGAIN);
-  call.offer(to, info_of(*signal));
+  call.offer(to, info_of(*signal, call.process));
   return signal->number;
 }
 

@@ -9,10 +9,10 @@
 
 #include <climits>
 
+#include "sim/program/calls/control_messages.h"
 #include "sim/program/calls/disk_changes.h"
 #include "sim/program/calls/sockets.h"
 #include "sim/program/calls/table.h"
-#include "sim/program/kernel/fresh_disk.h"
 
 namespace quorate::sim::program {
 
@@ -187,7 +187,7 @@ std::string value_of_option(const Call& call, Socket& socket, int level, int nam
       case SO_PROTOCOL:
         return as_string<int>(socket.is_unix ? 0 : socket.is_stream ? +IPPROTO_TCP : +IPPROTO_UDP);
       case SO_ACCEPTCONN: return as_string(socket.state == SocketState::listening ? 1 : 0);
-      case SO_PEERCRED: return as_string(ucred{peer_pid(call, socket), kUser, kUser});
+      case SO_PEERCRED: return as_string(credentials_of(call, peer_pid(call, socket)));
       case SO_SNDBUF:
       case SO_RCVBUF: return as_string(static_cast<int>(socket.buffer_size(name)));
       default: break;

@@ -1,4 +1,4 @@
-// What a process can learn about itself and its machine: one user, two processors, 4 GiB.
+// What a process can learn about itself and its machine: two processors, 4 GiB.
 #include <sched.h>
 #include <sys/prctl.h>
 #include <sys/random.h>
@@ -10,7 +10,6 @@
 #include <cstring>
 
 #include "sim/program/calls/table.h"
-#include "sim/program/kernel/fresh_disk.h"
 
 namespace quorate::sim::program {
 
@@ -24,26 +23,6 @@ long idly(Call& call, long result) {
 long sys_getpid(Call& call) { return idly(call, call.process.pid); }
 long sys_getppid(Call& call) { return idly(call, call.process.parent); }
 long sys_gettid(Call& call) { return idly(call, call.thread.id); }
-
-template <class... Ids>
-long keep_user(Call& /*call*/, Ids... ids) {
-  return ((ids == -1 || ids == kUser) && ...) ? 0 : -EPERM;
-}
-
-long sys_getresuid(Call& call, Address real, Address effective, Address saved) {
-  for (const Address to : {real, effective, saved}) call.put(to, kUser);
-  return 0;
-}
-
-long sys_capget(Call& call, Address /*header*/, Address to) {
-  return call.offer(to, std::array<std::uint32_t, 6>{});
-}
-
-// It has no capabilities, and can get none.
-long sys_capset(Call& call, Address /*header*/, Address from) {
-  return call.get<std::array<std::uint32_t, 3>>(from) == std::array<std::uint32_t, 3>{} ? 0
-                                                                                        : -EPERM;
-}
 
 long sys_uname(Call& call, Address to) {
   utsname names{"Linux", "", "6.1.0", "#1 SMP quorate", "x86_64", "(none)"};
@@ -109,6 +88,7 @@ long sys_getrandom(Call& call, Address to, std::size_t size, unsigned flags) {
 }
 
 long sys_prctl(Call& call, int what, Address value) {
+  constexpr Address kLastCapability = 40;
   std::array<char, 16> name{};
   switch (what) {
     case PR_SET_NAME:  // the trace keeps the name of the program
@@ -117,7 +97,6 @@ long sys_prctl(Call& call, int what, Address value) {
         *call.thread.name += call.get<char>(value++);
       return 0;
     case PR_SET_DUMPABLE:
-    case PR_SET_KEEPCAPS:
     case PR_SET_TIMERSLACK:
     case PR_SET_THP_DISABLE:
     case PR_SET_NO_NEW_PRIVS:
@@ -126,6 +105,10 @@ long sys_prctl(Call& call, int what, Address value) {
     case PR_GET_NO_NEW_PRIVS:
     case PR_CAP_AMBIENT: return 0;
     case PR_GET_DUMPABLE: return 1;
+    case PR_SET_KEEPCAPS: call.process.credentials.keeps_privilege = value != 0; return 0;
+    case PR_GET_KEEPCAPS: return call.process.credentials.keeps_privilege ? 1 : 0;
+    case PR_CAPBSET_DROP:
+    case PR_SET_SECUREBITS: return call.process.credentials.is_privileged ? 0 : -EPERM;
     case PR_GET_NAME:
       call.thread.name.value_or(call.process.name).copy(name.data(), name.size() - 1);
       return call.put(value, name);
@@ -135,6 +118,7 @@ long sys_prctl(Call& call, int what, Address value) {
       return 0;
     case PR_GET_PDEATHSIG: return call.put(value, call.process.parent_death_signal);
     case PR_CAPBSET_READ:
+      return call.process.credentials.is_privileged && value <= kLastCapability ? 1 : -EINVAL;
     case PR_SET_VMA: return -EINVAL;
     default: call.lacks("prctl(" + std::to_string(what) + ')', EINVAL);
   }
@@ -212,23 +196,6 @@ CallRows system_calls() {
   return {row<sys_getpid>(SYS_getpid),
           row<sys_getppid>(SYS_getppid),
           row<sys_gettid>(SYS_gettid),
-          row<returns<kUser>>(SYS_getuid),
-          row<returns<kUser>>(SYS_geteuid),
-          row<returns<kUser>>(SYS_getgid),
-          row<returns<kUser>>(SYS_getegid),
-          row<sys_getresuid>(SYS_getresuid),
-          row<sys_getresuid>(SYS_getresgid),
-          row<keep_user<int>>(SYS_setuid),
-          row<keep_user<int>>(SYS_setgid),
-          row<keep_user<int, int>>(SYS_setreuid),
-          row<keep_user<int, int>>(SYS_setregid),
-          row<keep_user<int, int, int>>(SYS_setresuid),
-          row<keep_user<int, int, int>>(SYS_setresgid),
-          row<returns<0>>(SYS_getgroups),
-          row<returns<-EPERM>>(SYS_setgroups),
-          row<returns<-EPERM>>(SYS_chroot),
-          row<sys_capget>(SYS_capget),
-          row<sys_capset>(SYS_capset),
           row<sys_uname>(SYS_uname),
           partial(row<sys_sysinfo>(SYS_sysinfo), "the free memory is constant"),
           partial(row<sys_getrusage>(SYS_getrusage), "all figures are 0"),

@@ -66,7 +66,7 @@ const CallRow* row_of_call(long number) {
     for (const auto family :
          {aio_calls, descriptor_calls, file_calls, memory_calls, message_calls, name_calls,
           poll_calls, process_calls, shared_memory_calls, signal_calls, socket_calls, system_calls,
-          time_calls, transfer_calls, watch_calls})
+          time_calls, transfer_calls, user_calls, watch_calls})
       for (const CallRow& one : family()) table.at(one.number) = one;
     return table;
   }();

@@ -81,6 +81,7 @@ CallRows socket_calls();
 CallRows system_calls();
 CallRows time_calls();
 CallRows transfer_calls();
+CallRows user_calls();
 CallRows watch_calls();
 
 const CallRow* row_of_call(long number);  // null: it has none

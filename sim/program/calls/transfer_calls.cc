@@ -85,7 +85,7 @@ long read_signal(Call& call, const OpenFile& file, const SignalReader& reader, c
   info.ssi_signo = signal->number;
   info.ssi_code = signal->code;
   info.ssi_pid = signal->sender;
-  info.ssi_uid = info_of(*signal).si_uid;
+  info.ssi_uid = info_of(*signal, call.process).si_uid;
   info.ssi_status = info.ssi_int = static_cast<int>(signal->value);
   info.ssi_ptr = signal->value;
   return give(to, info);

@@ -18,8 +18,9 @@ long sys_inotify_init(Call& call) { return sys_inotify_init1(call, 0); }
 long sys_inotify_add_watch(Call& call, int descriptor, Path path, std::uint32_t mask) {
   require(mask != 0, EINVAL);
   auto& watcher = call.file_as<Watcher>(descriptor, EINVAL);
-  const FileRef file =
-      call.find_existing(AT_FDCWD, path, (mask & IN_DONT_FOLLOW) != 0 ? AT_SYMLINK_NOFOLLOW : 0);
+  // Only an inode can change, and so only it can be watched.
+  const FileRef file = call.for_change(
+      call.find_existing(AT_FDCWD, path, (mask & IN_DONT_FOLLOW) != 0 ? AT_SYMLINK_NOFOLLOW : 0));
   require((mask & IN_ONLYDIR) == 0 || S_ISDIR(mode_of(call.disk, file)), ENOTDIR);
   call.machine.has_watches = true;
   for (auto& [number, watch] : watcher.watches) {

@@ -1,3 +1,4 @@
+#include <cstring>
 #include <sstream>
 
 #include "sim/json/json_text.h"
@@ -5,6 +6,7 @@
 #include "sim/program/clients/connection.h"
 #include "sim/program/clients/http_response.h"
 #include "sim/program/system/placeholders.h"
+#include "sim/workload/jobs.h"
 
 namespace quorate::sim::program {
 
@@ -46,6 +48,16 @@ Reply value_at(const std::string& path, const std::string& body) try {
   return {Reply::Kind::unknown, "the path `value` needs JSON, but the answer is " + body};
 }
 
+// Lines, or a JSON list of texts. The workload refuses anything else, such as a list of objects.
+Reply as_list_of_jobs(Reply reply) {
+  if (!reply.unmatched.empty())
+    return {Reply::Kind::unknown, "the path `value` finds nothing in " + reply.unmatched};
+  if (reply.kind == Reply::Kind::ok && reply.text)
+    std::ranges::replace_if(
+        *reply.text, [](char one) { return std::strchr("[]\"\r\n\t", one) != nullptr; }, ' ');
+  return reply;
+}
+
 // Each request has a new connection. On a kept one that the server is closing, a write would end
 // as unknown, and a server with one thread would serve no other client.
 class HttpTransport final : public ClientTransport {
@@ -75,7 +87,7 @@ class HttpTransport final : public ClientTransport {
     if (!request_->is_write() && is_among(system_.statuses.missing)) return Reply();
     const std::optional<HttpRequest> next =
         response_.redirect_of(http_, request_->is_write(), system_.roles);
-    if (!next) return meaning();
+    if (!next) return system_.has_jobs() ? as_list_of_jobs(meaning()) : meaning();
     if (++redirects_ > kMostRedirects) return Reply{Reply::Kind::unknown, "too many redirects"};
     http_ = *next;
     send();
@@ -88,7 +100,9 @@ class HttpTransport final : public ClientTransport {
  private:
   void send() {
     response_ = {};
-    connection_.send(http_.server, http_.bytes(request_->key, request_->value));
+    const std::string job(workload::Jobs::submitted_by(request_->value));
+    connection_.send(http_.server,
+                     http_.bytes(system_.has_jobs() ? job : request_->key, request_->value));
   }
 
   bool is_among(const std::vector<std::int64_t>& statuses) const {

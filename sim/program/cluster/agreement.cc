@@ -1,4 +1,5 @@
 #include "sim/program/cluster/agreement.h"
+#include "sim/endings/groups.h"
 
 #include <algorithm>
 
@@ -99,9 +100,8 @@ bool Agreement::compare(bool is_overdue) {
   if (statements_.empty() ||
       (is_running && now < round_at_ + milliseconds(run_.scenario.recover_within_ms)))
     return false;
-  std::string problem;
-  for (const Role& role : run_.system.roles)
-    if (problem.empty()) problem = disagreement(role);
+  const ObservedOutput::Failure failure = disagreements();
+  const std::string& problem = failure.sentence;
   const bool is_void = !problem.empty() && is_cut_short();
   rounds_cut_short_ += is_void ? 1 : 0;
   if (problem.empty()) {
@@ -111,7 +111,7 @@ bool Agreement::compare(bool is_overdue) {
     run_.remark("`agree` was not judged: " + of_any_role_.why_none);
   } else if (is_overdue) {
     has_hung_ = is_running;
-    run_.checker.violate(kAgreesAtEnd, problem);
+    run_.violate(kAgreesAtEnd, failure);
   }
   round_at_ = now + microseconds((now - began_at_).us() / 2);
   statements_.clear();
@@ -131,6 +131,26 @@ Agreement::Statements Agreement::statements_of(const Role& role) const {
   Statements all;
   for (const auto& [node, statement] : statements_)
     if (contains(role.nodes, NodeId(node))) all.emplace_back(node, &statement);
+  return all;
+}
+
+// Each role's is a failure of its own, or a known one would hide the others.
+ObservedOutput::Failure Agreement::disagreements() const {
+  ObservedOutput::Failure all;
+  for (const Role& role : run_.system.roles) {
+    const std::string sentence = disagreement(role);
+    if (sentence.empty()) continue;
+    if (!run_.system.has_roles) return {sentence, ""};
+    const bool has_outputs = std::ranges::all_of(
+        statements_of(role), [](const auto& one) { return one.second->error == ""; });
+    const std::string group =
+        role.name + ": " +
+        (has_outputs ? "the nodes disagree" : endings::without_numbers(sentence));
+    if (all.sentence.empty())
+      all = {sentence, group};
+    else
+      all.also.push_back({group, sentence});
+  }
   return all;
 }
 

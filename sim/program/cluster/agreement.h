@@ -46,6 +46,7 @@ class Agreement {
 
   void begin_round();
   Statements statements_of(const Role& role) const;
+  ObservedOutput::Failure disagreements() const;
   std::string disagreement(const Role& role) const;
   bool is_cut_short() const;
   void count_agreement();

@@ -23,8 +23,9 @@ Drill::Drill(const ProgramRun& run, NodeLives& lives)
   for (const Role& role : system.roles)
     if (named.empty() || named == role.name) nodes_ |= role.founders;
   const bool is_turn_of_last = (run.plan.world.seed - run.scenario.seed) % 2 == 0;
-  is_last_ = kind_ == DrillKind::data_loss && (system.test ? system.finally && is_turn_of_last
-                                                           : !system.has_client || is_turn_of_last);
+  is_last_ =
+      kind_ == DrillKind::data_loss && (system.has_test() ? system.finally && is_turn_of_last
+                                                          : !system.has_client || is_turn_of_last);
   copies_work_until_ =
       Time() + failover_ +
       microseconds(run.world.choice().in(Range{0, failover_.us()}, Purpose::program_test, 2, 0));
@@ -47,7 +48,7 @@ bool Drill::is_due(bool has_node_answered) const {
            (kind_ == DrillKind::cut_off || 2 * evidence.answers.ok >= run_.plan.writes);
   }
   if (is_last_) return false;
-  return !run_.system.test || (has_node_answered && run_.world.now() >= copies_work_until_);
+  return !run_.system.has_test() || (has_node_answered && run_.world.now() >= copies_work_until_);
 }
 
 void Drill::look(bool has_node_answered) {
@@ -68,7 +69,7 @@ void Drill::strike_at_last() {
 }
 
 bool Drill::needs_copies() const {
-  if (!kind_ || !run_.system.test) return false;
+  if (!kind_ || !run_.system.has_test()) return false;
   const Time from = is_pending() ? copies_work_until_ : struck_at_;
   return run_.world.now() < from + microseconds(kFailoversAfterDrill * failover_.us());
 }

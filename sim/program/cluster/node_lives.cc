@@ -1,7 +1,5 @@
 #include "sim/program/cluster/node_lives.h"
 
-#include <csignal>
-
 #include "sim/check/always_alive.h"
 #include "sim/run/cannot_run.h"
 
@@ -75,11 +73,10 @@ void NodeLives::halt(NodeId node, const std::string& why) {
 
 // ---- faults and actions
 
-// To all its processes, as systemd does.
 void NodeLives::stop(NodeId node) {
   if (!is(node, NodeState::up) && !is(node, NodeState::resting)) return;
   enter(node, NodeState::stopping, microseconds(kFailoversToStop * failover_.us()));
-  run_.machines.signal(node, SIGTERM);
+  run_.machines.ask_to_stop(node);
   run_.machines.arm();
 }
 
@@ -147,6 +144,7 @@ Judgement NodeLives::judge(Party machine, const Exit& exit, const ObservedOutput
     run_.violate(judgement == Judgement::violation ? AlwaysAlive::kAbout : kEventuallyUp, crash);
   } else if (judgement != Judgement::ordinary) {
     run_.count_excuse(judgement, output.summary_of(machine, exit));
+    if (end.ending != Ending::success) excused_errors_.insert(output.summary_of(machine, exit));
   }
   return judgement;
 }

@@ -54,6 +54,7 @@ class NodeLives {
   bool has_failed_since(Time time) const { return failed_at_ >= time; }
   // Of the first exit that was a violation.
   const std::vector<CodeAddress>& crash_stack() const { return crash_stack_; }
+  const std::set<std::string>& excused_errors() const { return excused_errors_; }
 
  private:
   struct Life {
@@ -78,6 +79,7 @@ class NodeLives {
   std::optional<Time> failed_at_;
   bool are_jobs_suspended_ = false;
   std::vector<CodeAddress> crash_stack_;
+  std::set<std::string> excused_errors_;  // as summaries
 };
 
 }  // namespace quorate::sim::program

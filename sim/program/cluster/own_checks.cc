@@ -31,7 +31,8 @@ OwnChecks::OwnChecks(const ProgramRun& run, NodeLives& lives, Drill& drill)
 
 void OwnChecks::begin(std::uint32_t copies) {
   copies = std::min(std::max(copies, 2U), static_cast<std::uint32_t>(system_.max_clients));
-  for (Party machine = kFirstClient; system_.test && machine < kFirstClient + copies; ++machine)
+  for (Party machine = kFirstClient; system_.has_test() && machine < kFirstClient + copies;
+       ++machine)
     start_later(copies_[machine], 1000);
   wake();
 }
@@ -71,8 +72,15 @@ void OwnChecks::wake() {
   for (auto& [machine, copy] : copies_) {
     if ((stage_ != Stage::faults && stage_ != Stage::serving) || copy.starts_at > now()) continue;
     copy = {.id = ++last_id_};
-    start(machine, *system_.test, copy.id);
+    copy.command = draw_command();
+    start(machine, system_.tests[copy.command], copy.id);
   }
+}
+
+// The first copies take the commands in turn, so that a few runs have evidence for each.
+std::size_t OwnChecks::draw_command() {
+  const std::size_t count = system_.tests.size();
+  return last_id_ <= count || count == 1 ? (run_.plan.world.seed + last_id_) % count : draw(count);
 }
 
 void OwnChecks::start(Party machine, const SystemCommand& command, std::uint64_t id) {
@@ -114,11 +122,14 @@ OwnChecks::Failure OwnChecks::failure_of(Party machine, const Exit& exit,
 
 // A copy that has tried the network in vain has only seen that the nodes are down.
 void OwnChecks::count_copy(Party machine, bool has_ended) {
-  if (copies_.at(machine).was_answered || (has_ended && !run_.machines.has_used_network(machine))) {
+  const Copy& copy = copies_.at(machine);
+  reports::PromiseEvidence& own = tested_by_command_[copy.command];
+  if (copy.was_answered || (has_ended && !run_.machines.has_used_network(machine))) {
     run_.count(tested_);
+    run_.count(own);
     count_survival();
   } else if (has_ended) {
-    tested_.why_none =
+    own.why_none = tested_.why_none =
         "no node has sent it a byte; is its port right, or do they need a `warm_up_ms`?";
   }
 }
@@ -169,7 +180,7 @@ bool OwnChecks::are_faults_past() {
   const auto is_past = [&](const PlannedFault& fault) { return now() >= fault.at + failover_; };
   if (!system_.has_own_checks()) return true;
   if (now() < Time() + failover_ || !std::ranges::all_of(run_.plan.faults, is_past)) return false;
-  return !drill_.needs_copies() && !(system_.test && aftermath_.can_recover &&
+  return !drill_.needs_copies() && !(system_.has_test() && aftermath_.can_recover &&
                                      recovery_.nodes_needing_load(aftermath_.faults_over_at) != 0);
 }
 
@@ -201,7 +212,7 @@ ExtraLoad OwnChecks::extra_load(Time faults_over_at) {
   using enum ExtraLoad::Next;
   // Further writes could bring back what a drill has just taken.
   if (!system_.has_client || drill_.has_struck_last()) return {};
-  if (std::exchange(asks_after_idling_, false)) return {read};
+  if (requests_after_idling_ > 0) return {--requests_after_idling_ > 0 ? read : write};
   const NodeSet nodes = recovery_.nodes_needing_load(faults_over_at);
   if (nodes == 0) return {};
   if (extra_requests_.empty()) {
@@ -246,7 +257,7 @@ void OwnChecks::end_copies() {
     for (auto& [machine, copy] : copies_) start_later(copy, 1000);
   };
   // Further copies could write again what a drill has just taken.
-  if (system_.test && aftermath_.can_recover && !drill_.has_struck_last()) {
+  if (system_.has_test() && aftermath_.can_recover && !drill_.has_struck_last()) {
     if (recovery_.nodes_needing_load(aftermath_.faults_over_at) != 0)
       return start_more(Stage::faults);
     if (answered_at_.value_or(Time::never()) < aftermath_.faults_over_at)
@@ -336,7 +347,8 @@ void OwnChecks::judge_finally() {
     run_.violate(kFinallyPasses,
                  run_.output.hang_of(machine, kFinally,
                                      "`finally` does not end within " +
-                                         std::to_string(run_.scenario.recover_within_ms) + " ms"));
+                                         std::to_string(run_.scenario.recover_within_ms) + " ms"),
+                 recover_within_);
   }
   if (!system_.has_agree() || !aftermath_.can_recover) return end_checks();
   agreement_.begin();
@@ -361,23 +373,26 @@ void OwnChecks::end_checks() {
   if (idles) run_.world.set_alarm(now() + kIdleTime, World::kBackendAlarm);
 }
 
-// A node may also hang by then. So a client asks once more, and all checks are repeated.
+// A node may also hang by then. So a client reads and writes once more, and all checks are
+// repeated.
 void OwnChecks::idle() {
   if (now() < stage_began_at_ + kIdleTime &&
       run_.world.happenings() <= idle_from_event_ + kMostIdleEvents)
     return;
   aftermath_.faults_over_at = idled_until_ = now();
-  asks_after_idling_ = true;
+  requests_after_idling_ = 2;
   enter(Stage::last_copies);
 }
 
 void OwnChecks::add_coverage(Coverage& to) const {
-  if (system_.test) to.evidence["test"] = tested_;
+  if (system_.has_test()) to.evidence["test"] = tested_;
+  for (std::size_t nth = 0; system_.tests.size() > 1 && nth < system_.tests.size(); ++nth)
+    to.evidence["test (command " + std::to_string(nth + 1) + ')'] = tested_by_command_[nth];
   if (system_.finally) to.evidence["finally"] = audited_;
   if (system_.has_agree()) agreement_.add_evidence(to.evidence);
-  if (system_.test && !answered_at_)
+  if (system_.has_test() && !answered_at_)
     to.not_looked_at.emplace_back("what the test asks: no node has sent it a byte");
-  if (system_.test && !system_.finally)
+  if (system_.has_test() && !system_.finally)
     to.not_looked_at.emplace_back(
         "that the system serves again: even an error counts as an answer to `test`; add a "
         "`finally` that must succeed");

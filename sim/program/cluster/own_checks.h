@@ -66,6 +66,7 @@ class OwnChecks {
     Time starts_at = Time::never();
     std::uint64_t id = 0;  // 0: it does not run
     bool was_answered = false;
+    std::size_t command = 0;  // in System::tests
   };
   // Of `finally`. It is judged once no fault is in force.
   struct Audit {
@@ -80,6 +81,7 @@ class OwnChecks {
   void tick();
   bool has_waited(Duration so_long) const;
   void start_later(Copy& copy, std::int64_t most_us);
+  std::size_t draw_command();
   void start(Party machine, const SystemCommand& command, std::uint64_t id);
   void stop(Party machine, const std::string& remark);
   Failure failure_of(Party machine, const Exit& exit, const std::string& whose);
@@ -111,7 +113,7 @@ class OwnChecks {
   bool has_hung_ = false;
   std::uint64_t idle_from_event_ = 0;
   Time idled_until_;  // counts as the end of a fault; 0: the nodes have not been left alone yet
-  bool asks_after_idling_ = false;
+  int requests_after_idling_ = 0;  // that are yet to come
   Time stage_began_at_, ticks_at_, loads_at_, writes_again_at_;
   std::map<Party, Copy> copies_;
   std::uint64_t last_id_ = 0, draws_ = 0;
@@ -120,6 +122,7 @@ class OwnChecks {
   bool has_tried_again_ = false;          // a copy has used the network in Stage::serving
   std::optional<Audit> audit_;            // nothing: it has not ended
   reports::PromiseEvidence tested_{"start", 0, 0, "no copy has ended, or got a byte from a node"};
+  std::vector<reports::PromiseEvidence> tested_by_command_{system_.tests.size(), tested_};
   reports::PromiseEvidence audited_{"check"};
   std::uint64_t checks_after_loss_ = 0, checks_after_damage_ = 0;
 };

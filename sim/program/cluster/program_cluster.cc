@@ -49,7 +49,9 @@ Checker& ProgramCluster::begin(const RunContext& run) {
        .need_no_majority = system.promises.contains("keeps_writes") && system.has_registers(),
        .every_node_serves = system.promises.contains("every_node_serves"),
        .replicas_agree = system.promises.contains("replicas_agree"),
-       .failover = milliseconds(system.failover_ms)});
+       .failover = milliseconds(system.failover_ms),
+       .waits_for_writes = true,
+       .looks_on = !drill_of(*run.scenario)});
   output_ = ObservedOutput(system.roles);
   observations_.clear();
   assertions_ = machines_->warm_up().assertions;
@@ -68,6 +70,7 @@ Checker& ProgramCluster::begin(const RunContext& run) {
     leaders_[first_of(role.nodes)] = {
         {status_->leader(role), status_->term(role)}, {}, status_->leader(role)};
   have_nodes_talked_ = has_node_answered_ = false;
+  partners_ = machines_->warm_up().partners;
   for (const WarmUp::End& end : machines_->warm_up().exits)
     lives_->judge(end.machine, end.exit, end.output);
   judge_assertions();  // of the set-up and the warm-up
@@ -185,7 +188,7 @@ void ProgramCluster::transmitted(Party from, Party to) {
   if (is_client(from) && !is_client(to)) status_->asked_by_client(NodeId(to));
   if (is_client(from)) return;
   (is_client(to) ? has_node_answered_ : have_nodes_talked_) = true;
-  if (!is_client(to)) return;
+  if (!is_client(to)) return partners_.add(from, to);
   own_checks_->answered(to);
   status_->answered_client(NodeId(from));
   clients_->heard_from(to, NodeId(from));
@@ -264,7 +267,8 @@ void ProgramCluster::add_what_was_left_out(std::vector<std::string>& to) const {
   };
   add(!have_nodes_talked_ && system.nodes.size() > 1,
       "replication: no node has sent a byte to another");
-  for (const Role& role : system.roles) add_what_was_left_out(role, to);
+  for (const Role& role : system.roles)
+    if (!system.role_settings.at(role.name).is_once) add_what_was_left_out(role, to);
   const std::int64_t longest = run().scenario->offers.most_value_bytes;
   add(longest < kLargeValueBytes,
       "values of more than " + reports::counted(longest, "byte") +
@@ -319,6 +323,7 @@ void ProgramCluster::add_coverage(Coverage& to) const {
   if (std::ranges::any_of(leaders_, &Leaders::has_changed)) to.reached["a new leader"] = 1;
   to.observations.merge(Observations(observations_));
   to.observations.merge(Observations(assertions_.observations));
+  to.excused_errors.assign(lives_->excused_errors().begin(), lives_->excused_errors().end());
   clients_->add_coverage(to);
   own_checks_->add_coverage(to);
   to.drill = drill_->fate();

@@ -39,6 +39,7 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
   void act(NodeId node, Server& server, Env& env, const Action& action) override;
   NodeSet voters(NodeId node) override { return status_->voters(node); }
   bool has_written(NodeId node) const override { return machines_->has_written(node); }
+  NodeSet partners(NodeId node) const override { return partners_.of(node); }
 
  protected:
   // For run(). They must stay until the next call.
@@ -101,6 +102,7 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
   std::vector<std::pair<Party, Exit>> exits_;  // these two wait for the end of the turn
   std::vector<Party> crashed_clients_;
   PerNode<Leaders> leaders_{};  // by the first node of each role
+  Partners partners_;
   bool have_nodes_talked_ = false, has_node_answered_ = false;
 };
 

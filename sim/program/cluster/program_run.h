@@ -39,13 +39,15 @@ struct ProgramRun {
     ++evidence.judged;
     evidence.after_fault += world.now() >= checker.evidence().faults_from ? 1 : 0;
   }
-  void violate(const About& check, const ObservedOutput::Failure& failure) const {
+  void violate(const About& check, const ObservedOutput::Failure& failure,
+               Duration waited = {}) const {
     checker.verdict().violate({.check = check.name,
                                .clause = check.clause,
                                .sentence = failure.sentence,
                                .at = world.now(),
                                .anomaly = failure.group,
-                               .also = failure.also});
+                               .also = failure.also,
+                               .waited = waited});
   }
 };
 

@@ -146,6 +146,7 @@ FileSystem::FileSystem() : inodes_(1) {
 }
 
 Inode& FileSystem::edit(InodeId id) {
+  if (is_shared(id)) return (*shared_)[id - kSharedRoot];
   if (inodes_[id].use_count() > 1) inodes_[id] = std::make_shared<Inode>(*inodes_[id]);
   return *inodes_[id];
 }
@@ -160,7 +161,15 @@ std::string FileSystem::path_of(InodeId id) const {
 
 // ---- names
 
-InodeId FileSystem::create(std::uint32_t mode) {
+InodeId FileSystem::create(std::uint32_t mode, InodeId directory) {
+  if (is_shared(directory)) {
+    const auto id = static_cast<InodeId>(kSharedRoot + shared_->size());
+    Inode& inode = shared_->emplace_back();
+    inode.mode = mode;
+    inode.number = id;
+    inode.is_in_memory = true;
+    return id;
+  }
   Inode& inode = *inodes_.emplace_back(std::make_shared<Inode>());
   inode.mode = mode;
   inode.number =
@@ -168,28 +177,22 @@ InodeId FileSystem::create(std::uint32_t mode) {
   return end() - 1;
 }
 
-InodeId FileSystem::copy_up(InodeId directory, const std::string& name) {
-  const InstalledFile& real = *at(directory).under->find(name);
-  if (real.size > kMostWritten) throw CannotRun(real.path + " is too large to be changed in a run");
-  const std::vector<char> bytes =
-      S_ISREG(real.mode) ? real.items<char>(0, real.size) : std::vector<char>();
-  const InodeId id = create(real.mode);
-  Inode &copy = edit(id), &parent = edit(directory);
-  copy.links = 1;
-  copy.parent = directory;
-  copy.name = name;
-  copy.target = real.target;
-  copy.data.write(0, {bytes.data(), bytes.size()});
-  copy.durable_data = copy.data;
-  copy.copies_on_write = S_ISDIR(real.mode);
-  if (copy.copies_on_write) copy.under = &real;
-  parent.copied.insert(name);
-  return parent.entries[name] = parent.durable_entries[name] = id;
+void FileSystem::share(std::shared_ptr<SharedFiles> files, InodeId directory,
+                       const std::string& name) {
+  shared_ = std::move(files);
+  if (shared_->empty()) {
+    Inode& root = edit(create(S_IFDIR | 0777, kSharedRoot));
+    root.links = 1;
+    root.parent = directory;
+    root.name = name;
+  }
+  edit(directory).entries[name] = kSharedRoot;
 }
 
 // On the strict disk its name may come back beside the next file with that number. A mapped file
 // and a working directory may still be in use.
 void FileSystem::release(InodeId id) {
+  if (is_shared(id)) return;  // another machine may have it open
   edit(id).extents = {};
   if (!is_strict && !at(id).mirror && !S_ISDIR(at(id).mode)) free_numbers_.insert(at(id).number);
 }
@@ -245,7 +248,7 @@ void FileSystem::change_name(Record record) {
   }
   if (record.to != 0) give(record.to, record.new_name, record.id);
   if (record.exchanged != 0) give(record.from, record.old_name, record.exchanged);
-  journal_.push_back(std::move(record));
+  if (!is_shared(record.id)) journal_.push_back(std::move(record));
 }
 
 // ---- bytes
@@ -301,7 +304,7 @@ void FileSystem::change_data(InodeId id, Inode::Change change) {
   const std::int64_t tick = change.at.us() / kKernelTick.us();
   change.has_new_time = std::exchange(file.changed_in_tick, tick) != tick;
   add_failed_pages(file, change);
-  file.unsynced.push_back(std::move(change));
+  if (!is_shared(id)) file.unsynced.push_back(std::move(change));
 }
 
 // ---- mapped files
@@ -404,6 +407,7 @@ void FileSystem::settle(const Record& record) {
 }
 
 void FileSystem::add_to_journal(const Mark& data, Time now) {
+  if (is_shared(data.file)) return;
   if (!is_strict) journal_.push_back({changes_made_, now, data.file, 0, 0, {}, {}, data});
 }
 

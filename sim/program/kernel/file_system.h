@@ -4,12 +4,13 @@
 // the disk in the order of one journal, which syncs commit. The strict disk has no journal: each
 // file and each directory needs a sync of its own. sim/docs/machine.md says what a power loss
 // leaves of the rest. Copies of a file system are cheap, and share only the mirrors of mapped
-// files.
+// files and the SharedFiles.
 #pragma once
 
 #include <quorate/units.h>
 #include <sys/stat.h>
 
+#include <deque>
 #include <map>
 #include <memory>
 #include <optional>
@@ -25,6 +26,8 @@
 namespace quorate::sim::program {
 
 using InodeId = std::uint32_t;  // 0: none
+
+inline constexpr std::uint32_t kUser = 1000;  // and group, on a machine without an image
 
 // The files of /dev, /proc and /sys that are not plain text.
 enum class Special : std::uint8_t {
@@ -55,6 +58,7 @@ struct Inode {
   using Entries = std::map<std::string, InodeId, std::less<>>;
 
   std::uint32_t mode = 0;
+  FileOwner owner{kUser, kUser};
   std::uint32_t links = 0;
   InodeId number = 0;  // that programs see; unlike an id it is used again
   InodeId parent = 0;  // these two: of its latest name
@@ -78,9 +82,10 @@ struct Inode {
   std::set<std::uint64_t> untold;
 
   Entries entries, durable_entries;
-  const InstalledFile* under = nullptr;  // a real directory, whose names show where it has none
-  bool is_in_memory = false;             // as in /run: takes no room, and goes with the power
-  bool copies_on_write = false;          // so the files of `under` can be changed
+  const InstalledFile* under = nullptr;   // a real directory, whose names show where it has none
+  const InstalledFile* origin = nullptr;  // that it is a copy of, and whose number it shows
+  bool is_in_memory = false;              // as in /run: takes no room, and goes with the power
+  bool copies_on_write = false;           // so the files of `under` can be changed
   std::set<std::string, std::less<>> copied;  // names of `under` that no longer show
 
   // A file on the disk that a program has written, unlike those that a machine begins with.
@@ -132,8 +137,10 @@ class FileSystem {
 
   FileSystem();
 
-  const Inode& at(InodeId id) const { return *inodes_[id]; }
-  // The ids run from kRoot to below this. An inode stays when its last name is gone.
+  const Inode& at(InodeId id) const {
+    return is_shared(id) ? (*shared_)[id - kSharedRoot] : *inodes_[id];
+  }
+  // Its own ids run from kRoot to below this. An inode stays when its last name is gone.
   InodeId end() const { return static_cast<InodeId>(inodes_.size()); }
   // For what is durable at once: modes and times.
   Inode& edit(InodeId id);
@@ -141,9 +148,8 @@ class FileSystem {
 
   // ---- names. These check nothing.
 
-  InodeId create(std::uint32_t mode);  // without a name
-  // Replaces a file of Inode::under by a durable copy.
-  InodeId copy_up(InodeId directory, const std::string& name);
+  // Without a name. It is shared if `directory` is.
+  InodeId create(std::uint32_t mode, InodeId directory = 0);
   // For one that has lost its last name, and is not open. Its room and its number are free again.
   void release(InodeId id);
   void link(InodeId directory, const std::string& name, InodeId id, Time now);
@@ -152,6 +158,27 @@ class FileSystem {
               Time now);
   void exchange(InodeId from, const std::string& old_name, InodeId to, const std::string& new_name,
                 Time now);
+
+  // ---- real files
+
+  // Makes that inode show a real folder's files, or have a real file's bytes.
+  void mount(InodeId id, const InstalledFile& real, bool copies_on_write);
+  // The inode that stands for that file. 0: none does.
+  InodeId copy_of(const InstalledFile& real) const;
+  // Likewise, or else for the nearest folder above it.
+  InodeId nearest_copy(const InstalledFile& real) const;
+  bool may_change(const InstalledFile& real) const;
+  // Replaces it, and the folders above it, by durable copies. 0: it may not change.
+  InodeId copy_up(const InstalledFile& real);
+  const std::vector<InodeId>& mounts() const { return mounts_; }
+
+  // ---- a folder in memory that several machines have. No fault touches it.
+
+  using SharedFiles = std::deque<Inode>;
+  static bool is_shared(InodeId id) { return id >= kSharedRoot; }
+  // Gives that folder a name. All that share it must have the same id for `directory`.
+  void share(std::shared_ptr<SharedFiles> files, InodeId directory, const std::string& name);
+  bool has_shared_files() const { return shared_ != nullptr; }
 
   // ---- bytes
 
@@ -192,6 +219,8 @@ class FileSystem {
   bool is_strict = false;  // change it only while all is synced
 
  private:
+  static constexpr InodeId kSharedRoot = 1 << 30;
+
   // Takes a name away, gives one, or both at once. Or neither: then it changes a file's size or
   // blocks.
   struct Record {
@@ -224,6 +253,9 @@ class FileSystem {
   std::vector<Record> journal_;                // unsynced
   std::map<std::uint64_t, Mark> drive_cache_;  // direct overwrites, by the number of their end
   std::set<InodeId> free_numbers_;
+  std::map<std::uint64_t, InodeId> copies_;  // by InstalledFile::number
+  std::vector<InodeId> mounts_;
+  std::shared_ptr<SharedFiles> shared_;
   std::uint64_t changes_made_ = 0;
   std::uint64_t written_ = 0;
   bool has_mirrors_ = false;

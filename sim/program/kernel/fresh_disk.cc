@@ -2,7 +2,10 @@
 
 #include <sys/stat.h>
 
+#include "sim/program/kernel/errors.h"
 #include "sim/program/kernel/open_file.h"
+#include "sim/program/kernel/paths.h"
+#include "sim/run/cannot_run.h"
 
 namespace quorate::sim::program {
 
@@ -85,6 +88,30 @@ constexpr std::string_view kGeneratedFiles[] = {"/proc/0/cmdline",
                                                 "/proc/sys/kernel/random/boot_id",
                                                 "/proc/sys/kernel/random/uuid"};
 
+// In a directory that is copied on write, a real folder is copied up, and a link to one is
+// followed, as from /var/run to /run. 0: there is neither.
+InodeId existing_folder(FileSystem& disk, InodeId directory, const std::string& name) {
+  if (!disk.at(directory).copies_on_write) return 0;
+  try {
+    const FileRef found = find_path(disk, {{directory}}, name + '/', /*follows=*/true).file;
+    return found.installed != nullptr ? disk.copy_up(*found.installed) : found.inode;
+  } catch (const CallFails&) {
+    return 0;
+  }
+}
+
+// Replaces what has that name.
+InodeId make_entry(FileSystem& disk, InodeId directory, const std::string& name,
+                   std::uint32_t mode) {
+  const InodeId id = disk.create(mode);
+  disk.edit(id).owner = disk.at(directory).owner;
+  if (disk.at(directory).special != Special::none && S_ISDIR(mode))
+    disk.edit(id).special = Special::generated;
+  if (disk.at(directory).copies_on_write) disk.edit(directory).copied.insert(name);
+  disk.link(directory, name, id, {});
+  return id;
+}
+
 // Finds or makes it, and the directories above it. A new directory that hides a real one shows its
 // files.
 InodeId make_path(FileSystem& disk, std::string_view path, std::uint32_t mode) {
@@ -93,15 +120,15 @@ InodeId make_path(FileSystem& disk, std::string_view path, std::uint32_t mode) {
   const InodeId directory = make_path(disk, path.substr(0, slash), S_IFDIR | 0755);
   const std::string name(path.substr(slash + 1));
   if (name.empty() || name == ".") return directory;
+  if (const InodeId folder = S_ISDIR(mode) ? existing_folder(disk, directory, name) : 0)
+    return folder;
   if (const auto there = disk.at(directory).entries.find(name);
       there != disk.at(directory).entries.end())
     return there->second;
-  const InodeId id = disk.create(mode);
-  if (const InstalledFile* const above = disk.at(directory).under; above && S_ISDIR(mode))
-    disk.edit(id).under = above->find(name);
-  if (disk.at(directory).special != Special::none && S_ISDIR(mode))
-    disk.edit(id).special = Special::generated;
-  disk.link(directory, name, id, {});
+  const InodeId id = make_entry(disk, directory, name, mode);
+  if (const Inode& above = disk.at(directory);
+      above.under && !above.copies_on_write && S_ISDIR(mode))
+    disk.edit(id).under = above.under->find(name);
   return id;
 }
 
@@ -109,18 +136,69 @@ Inode& make_directory(FileSystem& disk, std::string_view path) {
   return disk.edit(make_path(disk, path, S_IFDIR | 0755));
 }
 
+void add_special_files(FileSystem& disk) {
+  for (const SpecialFile& file : kSpecialFiles)
+    disk.edit(make_path(disk, file.path, file.type | (S_ISCHR(file.type) ? 0666 : 0555))).special =
+        file.special;
+  for (const std::string_view path : kGeneratedFiles)
+    disk.edit(make_path(disk, path, S_IFREG | 0444)).special = Special::generated;
+}
+
+void add_late_files(FileSystem& disk) {
+  disk.edit(make_path(disk, kAssertionsFile, S_IFCHR | 0666)).special = Special::assertions;
+  put_file(disk, "/proc/sys/fs/pipe-max-size", std::to_string(Pipe::kLargestSize) + '\n');
+}
+
+void add_mount(FileSystem& disk, const std::string& place, const std::string& real, FileOwner owner,
+               bool copies_on_write) {
+  const InstalledFile* const top = InstalledFile::top(real, place + ':');
+  if (top == nullptr) throw CannotRun(real + " is gone");
+  const std::size_t slash = place.rfind('/');
+  const InodeId directory = make_path(disk, place.substr(0, slash), S_IFDIR | 0755);
+  const InodeId id = make_entry(disk, directory, place.substr(slash + 1), top->mode);
+  disk.edit(id).owner = owner;
+  disk.mount(id, *top, copies_on_write);
+}
+
 }  // namespace
+
+FileSystem fresh_disk(const Container& container) {
+  const auto is_of_kernel = [](std::string_view path) {
+    return !path.starts_with("/etc") && !path.starts_with("/var");
+  };
+  FileSystem disk;
+  disk.edit(FileSystem::kRoot).owner = {};
+  Inode& memory = make_directory(disk, "/dev/shm");
+  memory.is_in_memory = true;
+  memory.mode |= 01777;
+  add_special_files(disk);
+  for (const auto& [path, target] : kMachineLinks)
+    if (is_of_kernel(path)) disk.edit(make_path(disk, path, S_IFLNK | 0777)).target = target;
+  for (const auto& [path, text] : kPlainFiles)
+    if (is_of_kernel(path)) put_file(disk, path, text);
+  add_late_files(disk);
+  put_file(disk, "/proc/sys/kernel/cap_last_cap", "40\n");
+  const InstalledFile* const root = InstalledFile::top(container.image->root, ":", container.image);
+  if (root == nullptr) throw CannotRun(container.image->root + " is gone");
+  disk.mount(FileSystem::kRoot, *root, /*copies_on_write=*/true);
+  if (root->find("tmp") == nullptr) make_directory(disk, "/tmp").mode |= 01777;
+  add_mount(disk, std::string(kHereFolder), container.here, {}, /*copies_on_write=*/false);
+  for (const auto& [place, real] : container.mounts)
+    add_mount(disk, place, real, container.user.ids, /*copies_on_write=*/true);
+  for (const std::string& volume : container.volumes) {
+    const InodeId first_new = disk.end(), id = make_folder(disk, volume);
+    if (id >= first_new && disk.at(id).origin == nullptr) disk.edit(id).owner = container.user.ids;
+  }
+  disk.sync_all({});
+  return disk;
+}
 
 FileSystem fresh_disk(const std::string& host_name, std::string_view hosts,
                       const std::vector<std::string>& folders) {
   FileSystem disk;
   for (const char* own : kDiskFolders) make_directory(disk, own);
   for (const char* in_memory : kMemoryFolders) make_directory(disk, in_memory).is_in_memory = true;
-  for (const SpecialFile& file : kSpecialFiles)
-    disk.edit(make_path(disk, file.path, file.type | (S_ISCHR(file.type) ? 0666 : 0555))).special =
-        file.special;
-  for (const std::string_view path : kGeneratedFiles)
-    disk.edit(make_path(disk, path, S_IFREG | 0444)).special = Special::generated;
+  add_special_files(disk);
   for (const auto& [path, target] : kMachineLinks)
     disk.edit(make_path(disk, path, S_IFLNK | 0777)).target = target;
   disk.edit(FileSystem::kRoot).under = &InstalledFile::root();
@@ -130,8 +208,7 @@ FileSystem fresh_disk(const std::string& host_name, std::string_view hosts,
   put_file(disk, "/etc/hostname", host_name + '\n');
   // Ids show, and draws depend on them, so those of later files must not tell the folders' depth.
   const InodeId first_free = disk.end() + kIdsForFolders;
-  disk.edit(make_path(disk, kAssertionsFile, S_IFCHR | 0666)).special = Special::assertions;
-  put_file(disk, "/proc/sys/fs/pipe-max-size", std::to_string(Pipe::kLargestSize) + '\n');
+  add_late_files(disk);
   for (const std::string& folder : folders) {
     const std::string top = folder.substr(1, folder.find('/', 1) - 1);
     const Inode::Entries& own = disk.at(FileSystem::kRoot).entries;
@@ -148,18 +225,17 @@ InodeId make_folder(FileSystem& disk, std::string_view absolute_path) {
 }
 
 void make_private(FileSystem& disk, const std::string& absolute_path) {
-  Inode& folder = make_directory(disk, absolute_path);
-  if (folder.under == nullptr) return;
-  folder.copies_on_write = true;
-  for (const auto& [name, id] : folder.entries) {
-    folder.copied.insert(name);
+  const InodeId folder = make_folder(disk, absolute_path);
+  if (disk.at(folder).under == nullptr || disk.at(folder).copies_on_write) return;
+  for (const auto& [name, id] : Inode::Entries(disk.at(folder).entries))
     if (S_ISDIR(disk.at(id).mode)) make_private(disk, absolute_path + '/' + name);
-  }
+  disk.mount(folder, *disk.at(folder).under, /*copies_on_write=*/true);
 }
 
 void put_file(FileSystem& disk, std::string_view absolute_path, std::string_view text) {
   const InodeId id =
       make_path(disk, absolute_path, S_IFREG | (text.starts_with("#!") ? 0755 : 0644));
+  disk.edit(id).origin = nullptr;
   disk.resize(id, 0, {});
   disk.write(id, 0, std::string(text), {});
 }

@@ -9,17 +9,20 @@
 #include <vector>
 
 #include "sim/program/kernel/file_system.h"
+#include "sim/program/system/container.h"
 #include "sim/program/system/machine_paths.h"
 
 namespace quorate::sim::program {
-
-inline constexpr int kUser = 1000;  // and group, of all processes and simulated files
 
 // `hosts`: the text of /etc/hosts.
 // `folders`: real ones that must show although they lie within the disk's own. They are absolute,
 // and without symbolic links.
 FileSystem fresh_disk(const std::string& host_name, std::string_view hosts,
                       const std::vector<std::string>& folders);
+
+// Of a machine with an image: only /dev, /proc and /sys are its own, and the rest is copied on
+// write. It needs System::files_of().
+FileSystem fresh_disk(const Container& container);
 
 // Makes a folder the disk's own, so that it takes new files. The real ones in it still show.
 InodeId make_folder(FileSystem& disk, std::string_view absolute_path);

@@ -57,7 +57,8 @@ std::shared_ptr<void> InstalledFile::share() {
   return memo;
 }
 
-std::unique_ptr<InstalledFile> InstalledFile::look_at(const std::string& path) {
+std::unique_ptr<InstalledFile> InstalledFile::look_at(const std::string& path, const Tree& tree,
+                                                      const InstalledFile* parent) {
   const std::string_view seen =
       first_seen().get("status " + path, [&] { return real_status(path); });
   if (seen.empty()) return nullptr;
@@ -70,15 +71,35 @@ std::unique_ptr<InstalledFile> InstalledFile::look_at(const std::string& path) {
   file->size = S_ISDIR(status.mode) ? 4096 : status.size;
   file->modified_s = S_ISDIR(status.mode) ? 0 : status.modified.tv_sec;
   file->target = seen.substr(sizeof status);
+  file->parent = parent;
+  file->tree_ = &tree;
+  const std::string inner = path.substr(tree.top_size);
+  if (tree.image) {
+    const auto own = tree.image->attributes.find(inner);
+    const bool is_plain = own == tree.image->attributes.end();
+    file->owner = is_plain ? FileOwner() : own->second.owner;
+    if (!is_plain) file->mode = (file->mode & S_IFMT) | own->second.permissions;
+  }
   Digest digest;
-  digest.add(as_bytes(path));
+  digest.add(as_bytes(tree.label + inner));
   file->number = digest.value() >> 1;
   return file;
 }
 
 const InstalledFile& InstalledFile::root() {
-  static const std::unique_ptr<InstalledFile> kRoot = look_at("");
+  static const InstalledFile* const kRoot = top("", "");
   return *kRoot;
+}
+
+const InstalledFile* InstalledFile::top(const std::string& path, const std::string& label,
+                                        const std::shared_ptr<const ContainerImage>& image) {
+  static std::map<std::pair<std::string, std::string>,
+                  std::pair<Tree, std::unique_ptr<InstalledFile>>>
+      trees;
+  const auto [entry, is_new] = trees.try_emplace({path, label});
+  auto& [tree, file] = entry->second;
+  if (is_new) file = look_at(path, tree = {path.size(), label, image}, nullptr);
+  return file.get();
 }
 
 const InstalledFile* InstalledFile::at(std::string_view path) {
@@ -111,7 +132,7 @@ void InstalledFile::watch() const {
 const InstalledFile* InstalledFile::find(std::string_view name) const {
   auto known = entries_.find(name);
   if (known == entries_.end())
-    known = entries_.emplace(name, look_at(path + '/' + std::string(name))).first;
+    known = entries_.emplace(name, look_at(path + '/' + std::string(name), *tree_, this)).first;
   return known->second.get();
 }
 

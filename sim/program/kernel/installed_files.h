@@ -17,6 +17,8 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/program/image/container_image.h"
+
 namespace quorate::sim::program {
 
 class InstalledFile {
@@ -24,6 +26,10 @@ class InstalledFile {
   using Entries = std::map<std::string, const InstalledFile*>;
 
   static const InstalledFile& root();
+  // A real file or folder as the top of a tree of its own, whose numbers do not tell where the host
+  // has it. `label` tells the trees of one machine apart. Null: there is none.
+  static const InstalledFile* top(const std::string& path, const std::string& label,
+                                  const std::shared_ptr<const ContainerImage>& image = {});
   // By an absolute path without symbolic links. Null: there is none.
   static const InstalledFile* at(std::string_view path);
   // While the result is held, all processes that are forked from now on see the same files.
@@ -53,7 +59,11 @@ class InstalledFile {
   // Calls `make` only if no process that shares the files has done so for that key.
   std::string_view derived(const std::string& key, const std::function<std::string()>& make) const;
 
-  std::string path;  // without symbolic links; empty for the root
+  std::string name() const { return path.substr(path.rfind('/') + 1); }
+
+  std::string path;                       // on the host, without symbolic links; empty for the root
+  const InstalledFile* parent = nullptr;  // null: it is the top of its tree
+  std::optional<FileOwner> owner;         // in its image
   std::uint32_t mode = 0;
   std::uint64_t size = 0;
   std::uint64_t number = 0;     // in place of its inode's
@@ -61,10 +71,18 @@ class InstalledFile {
   std::string target;           // of a link
 
  private:
-  static std::unique_ptr<InstalledFile> look_at(const std::string& path);
+  struct Tree {
+    std::size_t top_size = 0;  // of the path of its top
+    std::string label = {};
+    std::shared_ptr<const ContainerImage> image = {};
+  };
+
+  static std::unique_ptr<InstalledFile> look_at(const std::string& path, const Tree& tree,
+                                                const InstalledFile* parent);
   void require_same() const;
   std::size_t read_real(std::uint64_t offset, std::span<char> to) const;
 
+  const Tree* tree_ = nullptr;
   std::string_view status_;                       // as it was first seen
   mutable std::optional<std::string_view> kept_;  // all of its bytes, or none
   mutable std::map<std::string, std::unique_ptr<InstalledFile>, std::less<>> entries_;

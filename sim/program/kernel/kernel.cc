@@ -115,7 +115,7 @@ void Kernel::close(Machine& machine, Process& process, int descriptor) {
              (lock.owner == static_cast<std::uint64_t>(process.pid) ||
               (is_last && lock.owner == FileLock::kOfOpenFile + file.number));
     };
-    if (std::erase_if(machine.locks, is_released) > 0) agenda.stir(machine.party);
+    if (std::erase_if(machine.locks, is_released) > 0) locks_changed(machine);
   }
   if (!is_last) return;
   if (Log* const log = file.as<Log>(); log != nullptr && !log->unfinished_line.empty())
@@ -132,7 +132,14 @@ void Kernel::release(Machine& machine, FileNumber file) {
 
 void Kernel::unlock(Machine& machine, std::uint64_t owner) {
   if (std::erase_if(machine.locks, [&](const FileLock& lock) { return lock.owner == owner; }) > 0)
-    agenda.stir(machine.party);
+    locks_changed(machine);
+}
+
+void Kernel::locks_changed(const Machine& machine) {
+  agenda.stir(machine.party);
+  if (!machine.disk.has_shared_files()) return;
+  for (const auto& [party, other] : machines)
+    if (other.disk.has_shared_files()) agenda.stir(party);
 }
 
 void Kernel::close_file(Machine& machine, OpenFile& file) {
@@ -375,8 +382,8 @@ void Kernel::tell_parent(Machine& machine, Process& process) {
 
 void Kernel::end_command(Machine& machine, const Process& process) {
   for (auto& [pid, other] : machine.processes) {
-    if (!settings.follows_daemons || *process.status != 0 || process.crash.signal != 0 ||
-        other.status || other.command != process.command)
+    if (!settings.follows_daemons || process.command == kFinally || *process.status != 0 ||
+        process.crash.signal != 0 || other.status || other.command != process.command)
       continue;
     other.is_main = true;
     return;

@@ -129,6 +129,8 @@ class Kernel {
   void release(Machine& machine, FileNumber file);
   // Gives its room back if it has no name, and is not open.
   void release_if_unused(Machine& machine, InodeId id);
+  // Wakes those who may wait for a lock of that machine.
+  void locks_changed(const Machine& machine);
   // The poll() events that hold.
   unsigned poll(Machine& machine, const Thread& asking, OpenFile& file);
   // Changes whenever epoll has an edge to report.

@@ -95,6 +95,8 @@ class KernelHooks {
   virtual void child_failed(Party /*machine*/, const Exit& /*exit*/) {}
   // Nothing listens where it has tried to connect.
   virtual void refused(Party /*machine*/, const Endpoint& /*to*/) {}
+  // The command `finally` has looked for a file that is not there.
+  virtual void finally_misses(const std::string& /*path*/) {}
   // A call has returned. Required only if `watches_calls`.
   virtual void called(const Call& /*call*/, long /*number*/) {}
   // A call whose row is partial or refused.

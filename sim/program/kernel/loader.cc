@@ -10,7 +10,6 @@
 #include <numeric>
 
 #include "sim/program/kernel/errors.h"
-#include "sim/program/kernel/fresh_disk.h"
 #include "sim/program/kernel/trapped_instructions.h"
 
 namespace quorate::sim::program {
@@ -145,10 +144,10 @@ Address fill_stack(Space& space, const Process& process, const Command& command,
       {AT_BASE, linker.base},
       {AT_PAGESZ, kPage},
       {AT_CLKTCK, 100},
-      {AT_UID, kUser},
-      {AT_EUID, kUser},
-      {AT_GID, kUser},
-      {AT_EGID, kUser},
+      {AT_UID, process.credentials.user.real},
+      {AT_EUID, process.credentials.user.effective},
+      {AT_GID, process.credentials.group.real},
+      {AT_EGID, process.credentials.group.effective},
       {AT_SECURE, 0},
       {AT_MINSIGSTKSZ, 2048},
       {AT_SYSINFO_EHDR, kVdso},
@@ -195,6 +194,10 @@ std::vector<unsigned> free_windows(const Kernel& kernel, const Machine& machine)
 
 void map_privately(Space& space, const FileSystem& disk, FileRef file, std::uint64_t offset,
                    Address at, std::uint64_t size, int protection) {
+  // A copy that only chmod() or chown() has made keeps the traps and the symbols of the real file.
+  if (file.inode != 0 && disk.at(file.inode).origin != nullptr &&
+      disk.at(file.inode).modified_ns == 0)
+    file = {0, disk.at(file.inode).origin};
   // The installation of any library replaces the linker's cache, so programs get a copy of it.
   if (file.installed != nullptr && !file.installed->path.ends_with("/ld.so.cache")) {
     file.installed->watch();
@@ -232,6 +235,7 @@ void load(Kernel& kernel, Machine& machine, Process& process, Thread& thread, Co
   process.space = std::make_shared<Space>(
       window, window.number == 0 ? Mechanics{.shares_process = false} : kernel.mechanics);
   process.memory = ++machine.numbers_given;
+  process.credentials.renew();
   process.counting_loops.clear();
   process.shared_loops_seen = 0;
   process.tries_addresses = false;

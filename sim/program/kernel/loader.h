@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "sim/program/kernel/kernel.h"
+#include "sim/program/system/container.h"
 
 namespace quorate::sim::program {
 
@@ -17,7 +18,8 @@ struct Command {
   std::string path;  // of an x86-64 ELF file, or of a script that begins with #!
   std::vector<std::string> words;
   std::vector<std::string> environment;
-  bool is_unique = false;  // no other start has these words, so it is worth no image
+  bool is_unique = false;                // no other start has these words, so it is worth no image
+  const Container* container = nullptr;  // of its machine, for the first process of a command
 };
 
 // Sets the thread's registers. Throws CallFails before it has changed anything.

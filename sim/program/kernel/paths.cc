@@ -68,6 +68,8 @@ FileRef entry_of(const FileSystem& disk, FileRef directory, std::string_view nam
   if (directory.installed != nullptr) {
     const std::string& path = directory.installed->path;
     if (name != "..") return {0, directory.installed->find(name)};
+    if (const InstalledFile& above = *directory.installed->parent; disk.nearest_copy(above) != 0)
+      return disk.copy_of(above) != 0 ? FileRef{disk.copy_of(above)} : FileRef{0, &above};
     return find_path(disk, from, path.substr(0, path.rfind('/') + 1), true).file;
   }
   const Inode& inode = disk.at(directory.inode);
@@ -83,10 +85,7 @@ FileRef entry_of(const FileSystem& disk, FileRef directory, std::string_view nam
   if (const auto entry = inode.entries.find(name); entry != inode.entries.end())
     return {entry->second, nullptr, directory.pid, directory.item};
   if (inode.under == nullptr || inode.copied.contains(name)) return {};
-  const InstalledFile* const real = inode.under->find(name);
-  if (inode.copies_on_write && from.copies_to != nullptr && real != nullptr && S_ISDIR(real->mode))
-    return {from.copies_to->copy_up(directory.inode, std::string(name))};
-  return {0, real};
+  return {0, inode.under->find(name)};
 }
 
 Found walk(const FileSystem& disk, const Viewpoint& from, FileRef start, std::string_view path,
@@ -138,8 +137,35 @@ std::uint64_t size_of(const FileSystem& disk, FileRef file) {
   return S_ISDIR(inode.mode) ? kPage : inode.data.size() + inode.target.size();
 }
 
+// The host's files belong to root, unless they may change.
+FileOwner owner_of(const FileSystem& disk, FileRef file) {
+  if (file.installed == nullptr) return disk.at(file.inode).owner;
+  if (file.installed->owner || !disk.may_change(*file.installed))
+    return file.installed->owner.value_or(FileOwner());
+  return disk.at(disk.nearest_copy(*file.installed)).owner;
+}
+
+std::string path_of_real(const FileSystem& disk, const std::string& real) {
+  std::string path = real;
+  std::size_t longest = 0;
+  for (const InodeId id : disk.mounts()) {
+    const Inode& mount = disk.at(id);
+    const InstalledFile* const top = mount.under != nullptr ? mount.under : mount.origin;
+    if (top == nullptr || top->path.size() < longest || !(real + '/').starts_with(top->path + '/'))
+      continue;
+    longest = top->path.size();
+    path = (id == FileSystem::kRoot ? "" : disk.path_of(id)) + real.substr(longest);
+  }
+  return path;
+}
+
 std::string path_of(const FileSystem& disk, FileRef file) {
-  if (file.installed != nullptr) return file.installed->path;
+  if (const InstalledFile* const real = file.installed) {
+    if (disk.nearest_copy(*real) == 0) return real->path;
+    if (const InodeId copy = disk.copy_of(*real)) return disk.path_of(copy);
+    const std::string above = path_of(disk, {0, real->parent});
+    return (above == "/" ? "" : above) + '/' + real->name();
+  }
   std::string path = disk.path_of(file.inode);
   return file.pid == 0 ? path : path.replace(path.find(kAnyNumber), 1, std::to_string(file.pid));
 }

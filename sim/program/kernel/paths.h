@@ -42,9 +42,6 @@ struct Viewpoint {
   int pid = 0;
   const Machine* machine = nullptr;  // null: /proc shows no processes
   KernelHooks* hooks = nullptr;      // hears of the paths that /proc and /sys lack
-  // The disk itself, if the look-up may copy up the directories on its way
-  // (Inode::copies_on_write).
-  FileSystem* copies_to = nullptr;
 };
 
 // `follows`: whether a symbolic link at the end is followed. Throws CallFails for what is wrong
@@ -53,7 +50,10 @@ Found find_path(const FileSystem& disk, const Viewpoint& from, std::string_view 
 
 std::uint32_t mode_of(const FileSystem& disk, FileRef file);
 std::uint64_t size_of(const FileSystem& disk, FileRef file);
+FileOwner owner_of(const FileSystem& disk, FileRef file);
 std::string path_of(const FileSystem& disk, FileRef file);
+// Where the machine sees a file that the host has at that path.
+std::string path_of_real(const FileSystem& disk, const std::string& real);
 std::string target_of(const FileSystem& disk, FileRef link, const Viewpoint& from);
 // The open file that a link in /proc/PID/fd refers to. Null for any other file.
 const OpenFile* opened_as(const FileSystem& disk, FileRef link, const Viewpoint& from);

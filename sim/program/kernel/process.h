@@ -10,6 +10,7 @@
 
 #include "reports/program_cost.h"
 #include "sim/program/cpu/space.h"
+#include "sim/program/kernel/credentials.h"
 #include "sim/program/kernel/idleness.h"
 #include "sim/program/kernel/open_file.h"
 #include "sim/program/output/command_id.h"
@@ -174,6 +175,7 @@ struct Process {
   reports::ProgramCost* cost = nullptr;   // in program_costs()
   std::string command_line, environment;  // each word ends with a zero byte
 
+  Credentials credentials;
   FileRef directory;
   bool has_listed_its_folder = false;  // that of its Python script
   std::uint32_t umask = 022;

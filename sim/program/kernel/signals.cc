@@ -7,7 +7,6 @@
 #include <cstring>
 
 #include "reports/words.h"
-#include "sim/program/kernel/fresh_disk.h"
 #include "sim/program/kernel/unwinder.h"
 
 namespace quorate::sim::program {
@@ -60,7 +59,7 @@ bool enter_handler(Process& process, Thread& thread, const Signal& signal) {
               .registers = registers,
               .floating_point = at + offsetof(Frame, floating_point_copy),
               .blocked = std::exchange(thread.blocked_after_call, {}).value_or(thread.blocked),
-              .info = info_of(signal)};
+              .info = info_of(signal, process)};
   if (!process.space->write(at, bytes_of(frame))) return false;
   // A handler that has left by longjmp() never returns.
   std::erase_if(thread.interruptions, [at](const auto& earlier) { return earlier.frame == at; });
@@ -196,7 +195,7 @@ void interrupt_by_stop(Thread& thread) {
   thread.state = Thread::State::calls;
 }
 
-siginfo_t info_of(const Signal& signal) {
+siginfo_t info_of(const Signal& signal, const Process& receiver) {
   siginfo_t info;
   std::memset(&info, 0, sizeof info);
   info.si_signo = signal.number;
@@ -206,7 +205,8 @@ siginfo_t info_of(const Signal& signal) {
     return info;
   }
   info.si_pid = signal.sender;
-  info.si_uid = signal.code == SI_TIMER || signal.code == SI_KERNEL ? 0 : kUser;
+  info.si_uid =
+      signal.code == SI_TIMER || signal.code == SI_KERNEL ? 0 : receiver.credentials.user.real;
   info.si_ptr = pointer_to(signal.value);  // si_status is at the same place
   return info;
 }

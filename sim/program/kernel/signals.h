@@ -27,7 +27,7 @@ std::optional<Signal> take_signal(Machine& machine, Thread& thread, SignalSet am
 Signal signal_of_child(int pid, int status, int number);
 // What a stop of its process does to the thread's call.
 void interrupt_by_stop(Thread& thread);
-siginfo_t info_of(const Signal& signal);
+siginfo_t info_of(const Signal& signal, const Process& receiver);
 
 // Acts on all that are pending and not blocked. `restarts`: the number of the call that they have
 // interrupted, if SA_RESTART applies to it.

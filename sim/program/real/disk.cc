@@ -77,7 +77,8 @@ void write_pages(const Fd& file, const std::vector<std::uint64_t>& offsets, cons
 
 }  // namespace
 
-Disk::Disk(fs::path folder, bool is_ext4) : folder_(std::move(folder)) {
+Disk::Disk(fs::path folder, bool is_ext4, const std::string& top)
+    : folder_(std::move(folder)), top_(top.empty() ? folder_ : folder_ / top) {
   fs::create_directories(folder_);
   if (is_ext4) {
     image_ = empty_image();
@@ -111,9 +112,9 @@ void Disk::sync() const { must(::syncfs(opened(folder_, O_RDONLY).get()), "sync 
 
 std::vector<std::pair<fs::path, std::string>> Disk::files() const {
   std::vector<std::pair<fs::path, std::string>> all;
-  for (const fs::directory_entry& entry : fs::recursive_directory_iterator(folder_))
+  for (const fs::directory_entry& entry : fs::recursive_directory_iterator(top_))
     if (fs::is_regular_file(entry.symlink_status()))
-      all.emplace_back(entry, path_pattern(entry.path().string().substr(folder_.string().size())));
+      all.emplace_back(entry, path_pattern(entry.path().string().substr(top_.size())));
   std::ranges::sort(all);
   return all;
 }
@@ -136,7 +137,7 @@ void Disk::lose_power(const HarmedFiles& torn) {
     copy = sparse_copy(image_);
   } while (statistics() != before);
   for (const HarmedFile& file : torn)
-    write_pages(opened(folder_.string() + file.path, O_RDONLY), file.kept_pages, copy);
+    write_pages(opened(top_ + file.path, O_RDONLY), file.kept_pages, copy);
   must(::umount2(folder_.c_str(), MNT_DETACH), "unmount a disk");
   image_ = std::move(copy);
   mount_image();

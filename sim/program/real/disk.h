@@ -9,8 +9,8 @@ namespace quorate::sim::program::real {
 // Its functions throw CannotRun.
 class Disk {
  public:
-  // Mounts an empty one. ext4 needs root.
-  Disk(fs::path folder, bool is_ext4);
+  // Mounts an empty one. ext4 needs root. `top`: its folder that is the machine's /; empty: itself.
+  Disk(fs::path folder, bool is_ext4, const std::string& top = {});
 
   const fs::path& folder() const { return folder_; }
   void sync() const;
@@ -33,6 +33,7 @@ class Disk {
   std::vector<std::pair<fs::path, std::string>> files() const;  // with their patterns
 
   fs::path folder_;
+  std::string top_;  // absolute
   Fd image_;
   std::string device_;  // "loop3"
 };

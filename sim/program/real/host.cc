@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <sys/mman.h>
+#include <sys/mount.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 
@@ -46,6 +47,11 @@ void put_text(const fs::path& file, std::string_view text) {
   const Fd out(::open(file.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC,
                       text.starts_with("#!") ? 0755 : 0644));
   must(out ? ::write(out.get(), text.data(), text.size()) : -1, "write " + file.string());
+}
+
+void bind_at(const fs::path& from, const fs::path& to) {
+  must(::mount(from.c_str(), to.c_str(), nullptr, MS_BIND | MS_REC, nullptr),
+       "mount " + from.string());
 }
 
 Fd handle_of(pid_t process) { return Fd(static_cast<int>(::syscall(SYS_pidfd_open, process, 0))); }

@@ -27,6 +27,9 @@ std::vector<int> numbers_in(const fs::path& folder);
 // Makes its folders, too.
 void put_text(const fs::path& file, std::string_view text);
 
+// With the mounts within it.
+void bind_at(const fs::path& from, const fs::path& to);
+
 inline fs::path proc_of(int task) { return "/proc/" + std::to_string(task); }
 // The file that a descriptor of this process names.
 inline fs::path path_to(const Fd& own) {

@@ -1,6 +1,7 @@
 #include "sim/program/real/machine.h"
 
 #include <fcntl.h>
+#include <grp.h>
 #include <sched.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
@@ -28,6 +29,7 @@ struct PipeEnds {
     must(::pipe2(ends.data(), O_CLOEXEC), "make a pipe");
     reader = Fd(ends[0]);
     writer = Fd(ends[1]);
+    ::fchmod(ends[0], 0666);  // any user of an image may open /dev/stderr
   }
 
   Fd reader, writer;
@@ -56,17 +58,44 @@ pid_t fork_into_machine(Fd errors, const std::function<void()>& child) {
   ::_exit(127);
 }
 
+// Only the parent can give it more users than its own, so it stops until that has.
+void become_user_of(const Container& container) {
+  ::raise(SIGSTOP);
+  const ImageUser& user = container.user;
+  const std::string action = "become the user " + std::to_string(user.ids.user);
+  must(::setgroups(user.further_groups.size(), user.further_groups.data()), action);
+  must(::setgid(user.ids.group), action);
+  std::error_code removed;
+  fs::current_path(container.folder, removed);
+  must(::setuid(user.ids.user), action);
+  ::prctl(PR_SET_DUMPABLE, 1L);  // or the parent could not take its listener
+}
+
+void give_all_users(pid_t stopped) {
+  int status = 0;
+  ::waitpid(stopped, &status, WUNTRACED);
+  if (!WIFSTOPPED(status)) return;
+  // A range must lie within one of the sandbox's own.
+  for (const char* const map : {"uid_map", "gid_map"})
+    put_text(proc_of(stopped) / map, "0 0 1\n1 1 " + std::to_string(kUsersOfSandbox - 1));
+  ::kill(stopped, SIGCONT);
+}
+
 // The sandbox's /proc is the working folder meanwhile, as the machine's own is read-only.
-void become_program(const Fd& init, const Fd& network) {
+void become_program(const Fd& init, const Fd& network, const Container* container) {
   const Fd self(::open("/proc/self", O_RDONLY));
   join(network, CLONE_NEWNET);
   join(init, CLONE_NEWNS | CLONE_NEWIPC | CLONE_NEWUTS);
   const uid_t user = ::geteuid();
   const gid_t group = ::getegid();
   must(::unshare(CLONE_NEWUSER), "make a user namespace (see the sysctl user.max_user_namespaces)");
-  must(::fchdir(self.get()), "enter /proc");
-  map_user(".", kProgramsUser, user, group);
-  fs::current_path(kDataFolder);
+  if (container != nullptr) {
+    become_user_of(*container);
+  } else {
+    must(::fchdir(self.get()), "enter /proc");
+    map_user(".", kProgramsUser, user, group);
+    fs::current_path(kDataFolder);
+  }
   ::setpgid(0, 0);
   ::prctl(PR_SET_NO_NEW_PRIVS, 1L, 0L, 0L, 0L);
   const rlimit no_core{0, 0};
@@ -79,21 +108,25 @@ void become_program(const Fd& init, const Fd& network) {
 Machine::Machine(const System& system, Party of, bool can_lose_power)
     : party(of),
       name(system.name_of(of)),
-      disk(fs::path(kWorkFolder) / std::to_string(of) / "disk", can_lose_power),
-      root(system, of, disk.folder().parent_path() / "root", disk.folder()) {
+      disk(fs::path(kWorkFolder) / std::to_string(of) / "disk", can_lose_power,
+           system.container_of(of) == nullptr ? "" : kChangedFiles),
+      root(system, of, disk.folder().parent_path() / "root", disk.folder()),
+      container_(system.container_of(of)),
+      has_shared_folder_(system.has_shared_folder) {
   const fs::path pipe = root.outside(kAssertionsFile);
   fs::create_directories(pipe.parent_path());
   must(::mkfifo(pipe.c_str(), 0666), "make a pipe");
+  fs::permissions(pipe, fs::perms(0666));
   assertions.in = Fd(::open(pipe.c_str(), O_RDWR | O_NONBLOCK | O_CLOEXEC));
 }
 
-void Machine::boot() {
+void Machine::boot(bool has_shared_folder) {
   PipeEnds errors;
   must(::unshare(CLONE_NEWPID), "make a PID namespace");
-  init = fork_into_machine(std::move(errors.writer), [this] {
+  init = fork_into_machine(std::move(errors.writer), [&] {
     must(::unshare(CLONE_NEWNS | CLONE_NEWIPC | CLONE_NEWUTS), "make a machine's namespaces");
     must(::sethostname(name.data(), name.size()), "name a machine");
-    root.enter();
+    root.enter(has_shared_folder);
     std::signal(SIGCHLD, SIG_IGN);  // which reaps orphans
     ::syscall(SYS_close_range, 0, ~0U, 0);
     for (;;) ::pause();
@@ -105,13 +138,13 @@ void Machine::boot() {
 
 Machine::Command& Machine::start(const SystemCommand& command, CommandId id, const Fd& network,
                                  const std::set<long>& trapped) {
-  if (init == 0) boot();
+  if (init == 0) boot(has_shared_folder_ && id.kind == CommandKind::test);
   const bool takes_requests = id.has_input_channel(), has_channel = id.has_output_channel();
   PipeEnds input, output, log;
   const Fd spaces = handle_of(init);
   join(spaces, CLONE_NEWPID);
   const pid_t pid = fork_into_machine(std::move(log.writer), [&] {
-    become_program(spaces, network);
+    become_program(spaces, network, container_);
     ::dup2(takes_requests ? input.reader.get() : ::open("/dev/null", O_RDONLY), STDIN_FILENO);
     ::dup2(has_channel ? output.writer.get() : STDERR_FILENO, STDOUT_FILENO);
     ::syscall(SYS_close_range, kFirstFree, ~0U, 0);
@@ -123,6 +156,7 @@ Machine::Command& Machine::start(const SystemCommand& command, CommandId id, con
   });
   Command& started = commands.emplace_back();
   started.log.in = without_waits(log.reader);
+  if (container_ != nullptr) give_all_users(pid);
   int status = 0;
   ::waitpid(pid, &status, WUNTRACED);
   if (!WIFSTOPPED(status)) {
@@ -155,6 +189,13 @@ std::vector<pid_t> Machine::processes(bool only_own) const {
 
 void Machine::signal(int number, bool only_own) const {
   for (const pid_t pid : processes(only_own)) ::kill(pid, number);
+}
+
+void Machine::ask_to_stop() const {
+  if (container_ == nullptr) return signal(SIGTERM, /*only_own=*/true);
+  for (const Command& command : commands)
+    if (command.pid != 0 && command.exit.command.is_of_node())
+      ::kill(command.pid, container_->image->stop_signal);
 }
 
 bool Machine::is_busy(const std::set<pid_t>& held) const {

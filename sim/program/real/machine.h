@@ -1,6 +1,7 @@
 // One real machine: a disk, and commands that share PID, mount, IPC and UTS namespaces.
 //
-// Each command has a user namespace, in which it is not root, and by which its processes are known.
+// Each command has a user namespace, by which its processes are known. Only with an image can it be
+// root there.
 #pragma once
 
 #include <list>
@@ -33,6 +34,8 @@ class Machine {
   // Of all commands, or of the node's own.
   std::vector<pid_t> processes(bool only_own = false) const;
   void signal(int number, bool only_own = false) const;
+  // See Machines::ask_to_stop().
+  void ask_to_stop() const;
   // Whether a thread computes or waits for a disk, other than those.
   bool is_busy(const std::set<pid_t>& held) const;
 
@@ -47,7 +50,10 @@ class Machine {
   Stream assertions;  // from kAssertionsFile
 
  private:
-  void boot();
+  void boot(bool has_shared_folder);
+
+  const Container* container_;
+  bool has_shared_folder_;
 };
 
 }  // namespace quorate::sim::program::real

@@ -137,7 +137,8 @@ std::set<Party> Rack::report(ProgramEvents& to) {
         to.printed(party, command.exit.command, command.exit.name, line);
         heard.insert(party);
       }
-      const bool has_ended = command.pid == 0 && (command.exit.status != 0 || !command.listener);
+      const bool has_ended = command.pid == 0 && (command.exit.status != 0 || !command.listener ||
+                                                  command.exit.command == kFinally);
       if (!has_ended || std::exchange(command.is_reported, true)) continue;
       if (command.channel) command.channel->receive();
       to.exited(party, command.exit);

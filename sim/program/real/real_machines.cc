@@ -67,7 +67,9 @@ RealMachines::RealMachines(const System& system, const RealPlan& plan, World& wo
     first.warm_up();
   }
   for (Party node = 1; node <= system.nodes.size(); ++node) rack_.at(node).disk.sync();
+  const Partners partners = warm_up_.partners;
   warm_up_ = first.reported();
+  warm_up_.partners = partners;
   rack_.reset_clock();
   moved_at_ = real_now();
   is_warm_ = true;
@@ -158,6 +160,7 @@ std::unique_ptr<Channel> RealMachines::connect(Party client, const Endpoint& to)
 
 std::optional<Deadline> RealMachines::admit(Party from, Party to, bool has_data, bool is_udp) {
   states_[from].has_sent = true;
+  if (!is_warm_ && has_data) warm_up_.partners.add(from, to);
   if (!is_warm_ || !has_data) return Deadline(rack_.now(), {});
   events_.transmitted(from, to);
   if (is_client(from) || is_client(to)) rack_.has_started(from);

@@ -30,7 +30,7 @@ class RealMachines final : public Machines, Rack::Owner {
   std::unique_ptr<Channel> start_client(Party client, NodeId node) override;
   std::unique_ptr<Channel> start(Party machine, const SystemCommand& command,
                                  CommandId id) override;
-  void signal(NodeId node, int number) override { rack_.at(node.value()).signal(number, true); }
+  void ask_to_stop(NodeId node) override { rack_.at(node.value()).ask_to_stop(); }
   bool is_running(NodeId node) const override { return rack_.is_running(node.value()); }
   void kill(Party machine) override;
 

@@ -3,6 +3,7 @@
 #include <sys/mount.h>
 #include <sys/syscall.h>
 
+#include "sim/program/real/sandbox.h"
 #include "sim/program/system/machine_paths.h"
 
 namespace quorate::sim::program::real {
@@ -19,11 +20,6 @@ bool is_in(const std::string& path, std::span<const char* const> folders) {
 
 bool is_hidden(const fs::path& path) {
   return is_in(path, kOnDisk) || is_in(path, kMemoryFolders) || is_in(path, kOfKernel);
-}
-
-void bind_at(const fs::path& from, const fs::path& to) {
-  must(::mount(from.c_str(), to.c_str(), nullptr, MS_BIND | MS_REC, nullptr),
-       "mount " + from.string());
 }
 
 // Binds a file that the sandbox has made read-only. Sockets and pipes lead to the host, and are
@@ -45,11 +41,13 @@ void show_read_only(const fs::path& from, const fs::path& to) {
 
 RootFolder::RootFolder(const System& system, Party machine, fs::path root, fs::path disk)
     : system_(system), root_(std::move(root)), disk_(std::move(disk)) {
-  if (!is_client(machine)) files_ = system.nodes[machine - 1].files;
-  files_.emplace(kHostsFile, is_client(machine) ? system.client_hosts : system.hosts);
-  files_.emplace("/etc/hostname", system.name_of(machine) + '\n');
-  files_.emplace("/etc/host.conf", "multi on\n");
-  for (const auto& [path, text] : kSettingsFiles) files_.emplace(path, text);
+  if (const Container* const container = system.container_of(machine)) {
+    image_.emplace(*container, system.files_of(machine), root_, disk_, is_client(machine));
+  } else {
+    files_ = system.files_of(machine);
+    for (const auto& [path, text] : kSettingsFiles) files_.emplace(path, text);
+  }
+  fs::create_directories(root_ / "dev");
   for (const auto& [path, text] : files_) put_text(outside(path), text);
   empty();
   for (const char* const folder : {"data", "tmp", "var", "proc"})
@@ -57,7 +55,7 @@ RootFolder::RootFolder(const System& system, Party machine, fs::path root, fs::p
   for (const char* const path : {"/dev/null", "/dev/zero", "/dev/full", "/dev/random",
                                  "/dev/urandom", "/sys/devices/system/cpu"})
     show_read_only(path, outside(path));
-  show_host("/");
+  if (!image_) show_host("/");
 }
 
 fs::path RootFolder::outside(const fs::path& path) const {
@@ -78,6 +76,7 @@ void RootFolder::show_host(const fs::path& folder) const {
 }
 
 void RootFolder::empty() const {
+  if (image_) image_->empty();
   for (const char* const folder : kOnDisk) fs::remove_all(outside(folder));
   for (const char* const folder : kDiskFolders) fs::create_directories(outside(folder));
   for (const auto& [path, text] : files_)
@@ -91,12 +90,13 @@ void RootFolder::empty_memory() const {
   for (const char* const folder : kMemoryFolders) {
     fs::remove_all(outside(folder));
     fs::create_directories(outside(folder));
+    if (image_) fs::permissions(outside(folder), fs::perms(01777));
   }
   for (const auto& [path, text] : files_)
     if (is_in(path, kMemoryFolders)) put_text(outside(path), text);
 }
 
-void RootFolder::enter() const {
+fs::path RootFolder::mount_host() const {
   const auto inside = [this](const fs::path& path) { return root_ / path.relative_path(); };
   bind_at(root_, root_);
   for (const char* const folder : kOnDisk) bind_at(outside(folder), inside(folder));
@@ -109,13 +109,27 @@ void RootFolder::enter() const {
       for (const fs::directory_entry& entry : fs::directory_iterator(folder))
         if (!files_.contains(entry.path())) show_read_only(entry, inside(entry));
   }
+  return root_;
+}
+
+void RootFolder::enter(bool has_shared_folder) const {
+  const fs::path root = image_ ? image_->mount() : mount_host();
+  const auto inside = [&](const fs::path& path) { return root / path.relative_path(); };
+  if (has_shared_folder) {
+    const fs::path shared = fs::path(kWorkFolder) / "shared";
+    for (const fs::path& folder : {shared, inside(kSharedFolder)}) fs::create_directories(folder);
+    fs::permissions(shared, fs::perms::all);
+    bind_at(shared, inside(kSharedFolder));
+  }
   // If root runs quorate, a writable /proc would let programs change the host's settings.
   must(::mount("proc", inside("/proc").c_str(), "proc",
                MS_RDONLY | MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr),
        "mount /proc");
-  fs::current_path(root_);
+  fs::current_path(root);
   must(::syscall(SYS_pivot_root, ".", "."), "change the root");
   must(::umount2(".", MNT_DETACH), "leave the host's root");
+  fs::current_path("/");
+  if (image_) image_->furnish();
 }
 
 }  // namespace quorate::sim::program::real

@@ -1,7 +1,7 @@
-// The files that a real machine sees: its own, and the host's, which are read-only.
+// The files that a real machine sees: its own, and an image's or the host's, which are read-only.
 #pragma once
 
-#include "sim/program/real/host.h"
+#include "sim/program/real/image_root.h"
 #include "sim/program/system/system.h"
 
 namespace quorate::sim::program::real {
@@ -16,16 +16,18 @@ class RootFolder {
   void empty() const;
   void empty_memory() const;
   // Makes it the root of this process, which must have new mount and PID namespaces.
-  void enter() const;
+  void enter(bool has_shared_folder) const;
   // Where the sandbox sees that absolute path of the machine.
   fs::path outside(const fs::path& path) const;
 
  private:
   void show_host(const fs::path& folder) const;
+  fs::path mount_host() const;
 
   const System& system_;
   fs::path root_, disk_;
-  TextsByName files_;
+  TextsByName files_;  // empty with an image
+  std::optional<ImageRoot> image_;
 };
 
 }  // namespace quorate::sim::program::real

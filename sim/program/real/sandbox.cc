@@ -1,6 +1,8 @@
 #include "sim/program/real/sandbox.h"
 
+#include <pwd.h>
 #include <sched.h>
+#include <sys/eventfd.h>
 #include <sys/mman.h>
 #include <sys/mount.h>
 #include <sys/prctl.h>
@@ -9,6 +11,7 @@
 #include <sys/wait.h>
 
 #include <csignal>
+#include <sstream>
 
 #include "sim/run/cannot_run.h"
 
@@ -41,6 +44,41 @@ void furnish_sandbox(const Fd& parent) {
   must(::mount("tmpfs", kWorkFolder, "tmpfs", 0, "size=1g"), kMakeNamespaces);
 }
 
+// As rootless podman does. `kind` is "uid" or "gid".
+void map_further_ids(pid_t child, const std::string& kind, std::uint32_t own) {
+  const passwd* const user = ::getpwuid(::geteuid());
+  std::istringstream lines(text_of_file("/etc/sub" + kind));
+  for (std::string name, first, count;
+       std::getline(std::getline(std::getline(lines >> std::ws, name, ':'), first, ':'), count);) {
+    if ((name != std::to_string(::geteuid()) && (user == nullptr || name != user->pw_name)) ||
+        std::atol(count.c_str()) < kUsersOfSandbox - 1)
+      continue;
+    run_tool({"new" + kind + "map", std::to_string(child), "0", std::to_string(own), "1", "1",
+              first, std::to_string(kUsersOfSandbox - 1)},
+             "uidmap");
+    return;
+  }
+  throw CannotRun(
+      "real runs of images need their users: run as root, or give yourself 65,536 ids "
+      "in /etc/subuid and /etc/subgid (usermod --add-subuids and --add-subgids)");
+}
+
+// The child waits for the event.
+void map_users(pid_t child, const Fd& event) try {
+  map_further_ids(child, "uid", ::geteuid());
+  map_further_ids(child, "gid", ::getegid());
+  ::eventfd_write(event.get(), 1);
+} catch (const CannotRun&) {
+  ::kill(child, SIGKILL);
+  TEMP_FAILURE_RETRY(::waitpid(child, nullptr, 0));
+  throw;
+}
+
+void await_users(const Fd& event, const Fd& parent) {
+  pollfd ends[] = {{event.get(), POLLIN, 0}, {parent.get(), POLLIN, 0}};
+  TEMP_FAILURE_RETRY(::poll(ends, 2, -1));
+}
+
 }  // namespace
 
 void map_user(const fs::path& self, uid_t id, uid_t outer_user, gid_t outer_group) {
@@ -50,10 +88,11 @@ void map_user(const fs::path& self, uid_t id, uid_t outer_user, gid_t outer_grou
 }
 
 std::optional<std::string> run_in_sandbox(const std::function<std::string()>& job, Duration limit,
-                                          const std::atomic<bool>* interrupted) {
+                                          const std::atomic<bool>* interrupted, bool has_users) {
   constexpr int kFlags = CLONE_NEWPID | CLONE_NEWNS | CLONE_NEWNET | SIGCHLD;
   const Fd answer(::memfd_create("answer", MFD_CLOEXEC)), parent = handle_of(::getpid());
   must(parent.get(), kMakeNamespaces);
+  const Fd is_mapped(::eventfd(0, EFD_CLOEXEC));
   const uid_t user = ::geteuid();
   const gid_t group = ::getegid();
   const auto clone_with = [](long flags) { return ::syscall(SYS_clone, flags, 0L, 0L, 0L, 0L); };
@@ -67,7 +106,7 @@ std::optional<std::string> run_in_sandbox(const std::function<std::string()>& jo
     try {
       if (as_root < 0) {
         must(::unshare(CLONE_NEWUTS), kMakeNamespaces);  // AppArmor may withhold all capabilities
-        map_user("/proc/self", 0, user, group);
+        has_users ? await_users(is_mapped, parent) : map_user("/proc/self", 0, user, group);
       }
       furnish_sandbox(parent);
       end_with(0, job());
@@ -75,6 +114,7 @@ std::optional<std::string> run_in_sandbox(const std::function<std::string()>& jo
       end_with(1, error.what());
     }
   }
+  if (as_root < 0 && has_users) map_users(child, is_mapped);
   const Fd handle = handle_of(child);
   const Time end = real_now() + limit;
   bool has_ended = false;

@@ -14,10 +14,14 @@ namespace quorate::sim::program::real {
 // A tmpfs in the sandbox. It covers a folder that every host has, and that holds no programs.
 inline constexpr const char* kWorkFolder = "/sys/fs";
 
+// The ids of users and of groups that it has if `has_users` is asked for.
+inline constexpr std::uint32_t kUsersOfSandbox = 65'536;
+
 // Returns what the job returns there, or nothing if it is interrupted or takes too long. An
 // exception of the job becomes a CannotRun. Requires that this process has one thread.
 std::optional<std::string> run_in_sandbox(const std::function<std::string()>& job, Duration limit,
-                                          const std::atomic<bool>* interrupted = nullptr);
+                                          const std::atomic<bool>* interrupted = nullptr,
+                                          bool has_users = false);
 
 // In a new user namespace: makes this process the user and group `id`. `self` is its folder in
 // /proc.

@@ -57,6 +57,18 @@ bool is_generated(const Call& call, const std::string& path) {
   }
 }
 
+// What is in {shared} differs from start to start. And the run is to hear of a file that `finally`
+// misses on its own disk, as a test may have written it on another.
+bool may_be_of_tests(const Call& call, const std::string& path) try {
+  if (path.find(kSharedFolder) != path.npos) return true;
+  if (call.process.command != kFinally) return false;
+  const Found found = find_path(call.disk, call.viewpoint(), path, true);
+  const std::string folder = path_of(call.disk, found.directory);
+  return !found.file && (folder == kDataFolder || folder == "/tmp");
+} catch (const CallFails&) {
+  return false;
+}
+
 // Whether the call finds the same, and changes only its own process, whenever the command starts.
 bool is_preparation(Call& call, bool with_sockets) {
   const bool of_client = is_client(call.machine.party);
@@ -65,8 +77,8 @@ bool is_preparation(Call& call, bool with_sockets) {
   const auto first = static_cast<int>(argument(0));
   const auto is_constant = [&](int directory, std::size_t nth) {
     const Path path{argument(nth)};
-    if (of_client || call.text(path).empty() || call.text(path) == "/etc/ld.so.preload")
-      return true;
+    if (of_client) return !may_be_of_tests(call, call.text(path));
+    if (call.text(path).empty() || call.text(path) == "/etc/ld.so.preload") return true;
     // Only the part of the path that exists counts: ld.so looks into many missing folders.
     for (std::string name = call.text(path); directory == AT_FDCWD && name.starts_with('/');) {
       try {
@@ -208,7 +220,8 @@ Started open_standard_files(Kernel& kernel, Machine& machine, Process& process, 
 std::string why_not_executed(const Machine& machine, const std::string& path, int error) {
   if (error == ENOEXEC) return "it is neither a program for Linux on x86-64 nor a script with #!";
   if (error != ENOENT) return std::strerror(error);
-  if (path.starts_with('/') && !file_at(machine, path) && ::access(path.c_str(), X_OK) == 0)
+  if (path.starts_with('/') && machine.disk.mounts().empty() && !file_at(machine, path) &&
+      ::access(path.c_str(), X_OK) == 0)
     return "a link on the way to it lies in a folder that nodes do not see; use its real path";
   return "it, or its interpreter, is not there";
 }
@@ -219,7 +232,15 @@ Started start_anew(Kernel& kernel, Machine& machine, const Command& command, Com
   Thread& thread = machine.threads[pid];
   process.pid = process.group = thread.pid = thread.id = pid;
   process.session = Process::kInit;
+  process.command = id;
   process.directory = file_at(machine, kDataFolder);
+  if (command.container != nullptr) {
+    const auto& [user, group] = command.container->user.ids;
+    process.directory = file_at(machine, command.container->folder);
+    process.credentials = {
+        {user, user, user}, {group, group, group}, command.container->user.further_groups};
+    if (!process.directory) process.directory = {FileSystem::kRoot};  // a program has removed it
+  }
   try {
     load(kernel, machine, process, thread, command);
   } catch (const CallFails& failure) {
@@ -306,8 +327,10 @@ const Launcher::Prepared& Launcher::image_for(const Recipe& recipe) {
 Started Launcher::start(Kernel& kernel, Machine& machine, const Command& command, CommandId id,
                         Party aim) {
   Started started;
-  // An action starts with any pid, so its images would rarely be used twice.
+  // An action starts with any pid, so its images would rarely be used twice. A container may have
+  // changed any of its files.
   if (command.is_unique || id.kind == CommandKind::agree || id.is_operators() ||
+      (command.container != nullptr && !is_client(machine.party)) ||
       !command.path.starts_with('/') || file_at(machine, command.path).installed == nullptr) {
     started = start_anew(kernel, machine, command, id);
   } else {

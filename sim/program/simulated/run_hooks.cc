@@ -361,6 +361,22 @@ void RunHooks::did(Party machine, Moment what) {
   if (world_.triggers().has_moments()) world_.moment(NodeId(machine), what);
 }
 
+void RunHooks::remember_files_of_tests(const Testbed& bed, Party machine, CommandId id) {
+  if (id.kind != CommandKind::test || !bed.system.finally) return;
+  for (const Party party : machines_of_tests_) {
+    if (party != machine && id != kFinally) continue;
+    const FileSystem& disk = kernel_.machines.at(party).disk;
+    for (InodeId file = bed.first_new_file(party); file < disk.end(); ++file)
+      if (disk.at(file).is_stored() && disk.at(file).links > 0)
+        files_of_tests_.insert(disk.path_of(file));
+  }
+  if (id != kFinally) machines_of_tests_.insert(machine);
+}
+
+void RunHooks::finally_misses(const std::string& path) {
+  if (files_of_tests_.contains(path)) missed_file_of_test_ = path;
+}
+
 void RunHooks::called(const Call& call, long number) {
   if (call.process.command.is_of_node())
     run_recorder_->called(world_.now(), call.machine.party,

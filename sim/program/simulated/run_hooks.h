@@ -41,6 +41,10 @@ class RunHooks final : public GapCollector {
   void disturb(Party client, FaultKind how, Duration lasts);
   // Permanently.
   void cut_off(NodeId node);
+  // Before a command starts on that machine.
+  void remember_files_of_tests(const Testbed& bed, Party machine, CommandId id);
+  // Empty: `finally` has missed no file that a copy of `test` has written.
+  const std::string& missed_file_of_test() const { return missed_file_of_test_; }
   // By the world's time.
   Time held_until(Party client) const;
   Time in_world(Time of_kernel) const { return Time() + (of_kernel - origin_); }
@@ -99,6 +103,7 @@ class RunHooks final : public GapCollector {
   Duration wall_step(Party machine) const override;
   void did(Party machine, Moment what) override;
   void called(const Call& call, long number) override;
+  void finally_misses(const std::string& path) override;
   void held(Party machine, const Hold& hold) override;
   bool interrupts(Time at) const override;
   bool may_skip_time() const override { return !events_.is_timed(); }
@@ -158,6 +163,9 @@ class RunHooks final : public GapCollector {
   Connections last_connections_;
   std::optional<ValueTrail> trail_;
   RunRecorder* run_recorder_ = nullptr;
+  std::set<Party> machines_of_tests_;
+  std::set<std::string> files_of_tests_;
+  std::string missed_file_of_test_;
 };
 
 }  // namespace quorate::sim::program

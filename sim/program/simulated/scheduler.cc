@@ -37,12 +37,12 @@ constexpr std::size_t kMostCountingLoops = 8;
 constexpr std::uint64_t kMostCountedPasses = 50'000;  // then the loop is taken to be endless
 
 // FILE+OFFSET, which addr2line takes if code is at the same offset in the file as in memory.
-std::string place_of(const Process& process, const Thread& thread) {
+std::string place_of(const FileSystem& disk, const Process& process, const Thread& thread) {
   const Address rip = thread.registers.rip;
   const auto region = process.space->region_at(rip);
   const bool is_in_file = region != process.space->regions().end() && !region->second.path.empty();
   if (!is_in_file) return reports::hex_offset(rip);
-  return region->second.path + '+' +
+  return path_of_real(disk, region->second.path) + '+' +
          reports::hex_offset(rip - region->first + region->second.offset);
 }
 
@@ -272,7 +272,7 @@ class Turn {
       if (hooks_.is_traced)
         hooks_.note(machine_.party,
                     process.name + (is_handled ? " handles a fault at " : " faults at ") +
-                        place_of(process, thread) + ": " + ::strsignal(fault.signal),
+                        place_of(machine_.disk, process, thread) + ": " + ::strsignal(fault.signal),
                     is_handled ? Topic::routine : Topic::other);
       send_fault(kernel_, machine_, thread, {fault.signal, fault.code, 0, fault.address});
     }
@@ -413,7 +413,7 @@ class Turn {
 void throw_spins(const Machine& machine, const Process& process, const Thread& thread) {
   throw CannotRun(process.name + " on " + machine.name + " loops or computes for more than " +
                   std::to_string(kSpinSeconds) + " seconds without a system call, at " +
-                  place_of(process, thread) + ", which is the simulator's limit");
+                  place_of(machine.disk, process, thread) + ", which is the simulator's limit");
 }
 
 Party step(Kernel& kernel) {

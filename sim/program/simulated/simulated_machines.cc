@@ -26,14 +26,17 @@ std::unique_ptr<Channel> SimulatedMachines::start_client(Party client, NodeId no
 
 std::unique_ptr<Channel> SimulatedMachines::start(Party machine, const SystemCommand& command,
                                                   CommandId id) {
+  hooks_.remember_files_of_tests(bed_, machine, id);
   const Started started = bed_.start_own(kernel(), machine, command, id);
   return started.output == 0 ? nullptr : pipe_channel(hooks_, machine, started);
 }
 
-void SimulatedMachines::signal(NodeId node, int number) {
+void SimulatedMachines::ask_to_stop(NodeId node) {
+  const Container* const container = bed_.system.container_of(node.value());
+  const int number = container == nullptr ? SIGTERM : container->image->stop_signal;
   Machine& machine = at(node.value());
   for (auto& [pid, process] : machine.processes)
-    if (runs_for_node(process))
+    if (runs_for_node(process) && (container == nullptr || process.is_main))
       send_signal(kernel(), machine, process, {number, SI_USER, Process::kInit});
   wake(node.value());
 }
@@ -66,6 +69,7 @@ void SimulatedMachines::wipe(NodeId node) {
   const bool is_strict = disk.is_strict;
   disk = bed_.blank_disk(node.value());
   disk.is_strict = is_strict;
+  at(node.value()).segments.clear();  // they are files of the old disk
   hooks_.tell_of_damage(node, "has an empty disk now");
 }
 

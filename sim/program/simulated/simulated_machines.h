@@ -23,7 +23,7 @@ class SimulatedMachines final : public Machines {
   std::unique_ptr<Channel> start_client(Party client, NodeId node) override;
   std::unique_ptr<Channel> start(Party machine, const SystemCommand& command,
                                  CommandId id) override;
-  void signal(NodeId node, int number) override;
+  void ask_to_stop(NodeId node) override;
   bool is_running(NodeId node) const override;
   void kill(Party machine) override { kernel().kill_all(at(machine)); }
 

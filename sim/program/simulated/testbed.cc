@@ -15,11 +15,30 @@ namespace quorate::sim::program {
 
 namespace {
 
-FileSystem disk_of(const System& system, const std::string& name, std::string_view hosts) {
-  FileSystem disk = fresh_disk(name, hosts, system.folders);
+FileSystem disk_of(const System& system, Party machine) {
+  const Container* const container = system.container_of(machine);
+  if (container != nullptr) {
+    FileSystem disk = fresh_disk(*container);
+    for (const auto& [path, text] : system.files_of(machine)) {
+      put_file(disk, path, text);
+      disk.edit(find_path(disk, {}, path, true).file.inode).owner =
+          path.starts_with("/etc/") ? FileOwner() : container->user.ids;
+    }
+    return disk;
+  }
+  const bool of_client = is_client(machine);
+  FileSystem disk = fresh_disk(of_client ? "client" : system.name_of(machine),
+                               of_client ? system.client_hosts : system.hosts, system.folders);
   // Otherwise glibc finds only the first machine of a role.
   if (system.has_roles) put_file(disk, "/etc/host.conf", "multi on\n");
+  if (!of_client)
+    for (const auto& [path, text] : system.nodes[machine - 1].files) put_file(disk, path, text);
   return disk;
+}
+
+Command command_on(const System& system, Party machine, const SystemCommand& command) {
+  return {command.path, command.words, command.environment, command.is_unique,
+          system.container_of(machine)};
 }
 
 class SimulatedFirstStart final : public FirstStart, public GapCollector {
@@ -38,6 +57,11 @@ class SimulatedFirstStart final : public FirstStart, public GapCollector {
   }
   void asserted(Party machine, const std::string& process, std::string_view line) override {
     FirstStart::asserted(machine, process, line);
+  }
+
+  std::uint64_t sends(Party from, Party to, std::string& /*bytes*/) override {
+    transmitted(from, to);
+    return 0;
   }
 
   Time now() const override { return kernel_.now(); }
@@ -74,11 +98,12 @@ class SimulatedFirstStart final : public FirstStart, public GapCollector {
 }  // namespace
 
 Testbed::Testbed(const System& of, Mechanics mechanics)
-    : system(of), mechanics_(mechanics), client_disk_(disk_of(of, "client", of.client_hosts)) {
+    : system(of), mechanics_(mechanics), client_disk_(disk_of(of, kFirstClient)) {
   claim_processor();
 }
 
 Kernel Testbed::begin_run() {
+  shared_files_ = std::make_shared<FileSystem::SharedFiles>();
   if (warm_) return warm_->restore();
   Kernel kernel = make_warm_kernel();
   warm_ = Snapshot::of(kernel);
@@ -109,12 +134,10 @@ void Testbed::set_up(Kernel& kernel) {
   kernel.network.roles = system.roles;
   kernel.network.shares_localhost = system.shares_localhost;
   for (Party node = 1; node <= count; ++node) {
-    Machine& machine =
-        kernel.add_machine(node, disk_of(system, system.name_of(node), system.hosts));
-    for (const auto& [path, text] : system.nodes[node - 1].files)
-      put_file(machine.disk, path, text);
+    Machine& machine = kernel.add_machine(node, disk_of(system, node));
+    first_new_files_[node] = machine.disk.end();
     for (const SystemCommand& command : system.nodes[node - 1].setup) {
-      launcher_.start(kernel, machine, {command.path, command.words, command.environment}, {});
+      launcher_.start(kernel, machine, command_on(system, node, command), {});
       first.finish_setup(node, command);
       kernel.kill_all(machine);
     }
@@ -138,7 +161,7 @@ void Testbed::start_node(Kernel& kernel, Party node, const std::vector<SystemCom
   machine.last_pid = Kernel::kFirstPid - 1 + machine.starts++ % 2 * kPidsApart;
   int number = 0;
   for (const SystemCommand& command : commands)
-    launcher_.start(kernel, machine, {command.path, command.words, command.environment},
+    launcher_.start(kernel, machine, command_on(system, node, command),
                     {CommandKind::node, number++});
 }
 
@@ -148,6 +171,7 @@ Machine& Testbed::fresh_client(Kernel& kernel, Party client) const {
   kernel.kill_all(machine);
   machine.disk = client_disk_;
   machine.pipes.clear();
+  machine.segments.clear();
   machine.has_used_network = false;
   return machine;
 }
@@ -155,14 +179,18 @@ Machine& Testbed::fresh_client(Kernel& kernel, Party client) const {
 Started Testbed::start_own(Kernel& kernel, Party party, const SystemCommand& command,
                            CommandId id) {
   Machine& machine = is_client(party) ? fresh_client(kernel, party) : kernel.machines.at(party);
-  return launcher_.start(kernel, machine,
-                         {command.path, command.words, command.environment, command.is_unique}, id);
+  if (id.kind == CommandKind::test && system.has_shared_folder) {
+    const std::filesystem::path place = kSharedFolder;
+    machine.disk.share(shared_files_, make_folder(machine.disk, place.parent_path().string()),
+                       place.filename());
+  }
+  return launcher_.start(kernel, machine, command_on(system, party, command), id);
 }
 
 Started Testbed::start_client(Kernel& kernel, Party client, Party node) {
   Machine& machine = fresh_client(kernel, client);
   const SystemCommand command = filled_late(system.client, "node", to_text(address_of(node)));
-  return launcher_.start(kernel, machine, {command.path, command.words, command.environment},
+  return launcher_.start(kernel, machine, command_on(system, client, command),
                          {CommandKind::client}, node);
 }
 

@@ -27,6 +27,10 @@ class Testbed {
   void start_node(Kernel& kernel, Party node, const std::vector<SystemCommand>& commands);
   // As its set-up has left it.
   const FileSystem& blank_disk(Party node) const { return blank_disks_.at(node); }
+  // The id of the first file that a program can have made or changed on that machine.
+  InodeId first_new_file(Party machine) const {
+    return is_client(machine) ? client_disk_.end() : first_new_files_.at(machine);
+  }
   // On a machine that is new, or whose processes are gone. `node`: the value of {node}, or 0.
   Started start_client(Kernel& kernel, Party client, Party node);
   // A client's machine starts afresh.
@@ -44,6 +48,8 @@ class Testbed {
   Mechanics mechanics_;
   FileSystem client_disk_;
   std::map<Party, FileSystem> blank_disks_;
+  std::map<Party, InodeId> first_new_files_;
+  std::shared_ptr<FileSystem::SharedFiles> shared_files_;  // of the present run
   Launcher launcher_;
   std::optional<Snapshot> warm_;
   WarmUp warm_up_;

@@ -24,7 +24,9 @@ std::string promise_of_data(const System& system) {
   if (!system.has_client) return {};
   if (system.is_linearizable) return "linearizable";
   if (system.workload == "log") return "log";
-  return system.promises.contains("keeps_writes") ? "keeps_writes" : "";
+  for (const char* const promise : {"keeps_writes", "at_least_once"})
+    if (system.promises.contains(promise)) return promise;
+  return {};
 }
 
 // `role`: null for the whole system.
@@ -51,7 +53,8 @@ Swarm scenario_of(const System& system, const reports::Drill& drill, const Swarm
           (drill.kind == DrillKind::cut_off ? " are cut off for good." : " lose their data."));
   set_member(keys, "drill", kind);
   if (!drill.role.empty()) set_member(keys, "drill_role", drill.role);
-  if (drill.kind == DrillKind::cut_off && !drill.promise.empty())
+  // The same run without the drill must pass, and jobs may take their time.
+  if (drill.kind == DrillKind::cut_off && !drill.promise.empty() && !system.has_jobs())
     set_member(keys, "recover_within_ms", kFailoversOfHopelessWait * system.failover_ms);
   if (system.has_client) {
     auto& workload =

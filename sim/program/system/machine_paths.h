@@ -9,6 +9,10 @@ namespace quorate::sim::program {
 
 inline constexpr std::string_view kDataFolder = "/data";
 inline constexpr std::string_view kHostsFile = "/etc/hosts";
+// {shared}: the same folder on the machines of all copies of `test`, and of `finally`.
+inline constexpr std::string_view kSharedFolder = "/dev/shm/shared";
+// {here} on a machine with an image.
+inline constexpr std::string_view kHereFolder = "/here";
 // A device: what is written to it is read as assertions, and never reaches the disk.
 inline constexpr const char* kAssertionsFile = "/dev/antithesis/sdk.jsonl";
 

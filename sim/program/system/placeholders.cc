@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "sim/program/system/machine_paths.h"
 #include "sim/program/system/role_reader.h"
 
 namespace quorate::sim::program {
@@ -24,7 +25,23 @@ std::string_view placeholder_like(std::string_view name) {
   return name.size() + 1 >= near.size() && name.size() > 1 && name[0] != '"' ? near : "";
 }
 
+// Whether a backslash before that name is dropped. Scripts of earlier releases may have variables
+// that resemble the later placeholders, so these must be spelled exactly.
+bool can_be_escaped(std::string_view name) {
+  return !placeholder_like(name).empty() || name == "shared" || name.starts_with("folder_of:");
+}
+
 }  // namespace
+
+std::string without_placeholders(std::string text) {
+  for (std::size_t open = 0; (open = text.find('{', open)) != text.npos; ++open) {
+    const std::size_t close = text.find_first_of("{}", open + 1);
+    if (close != text.npos && text[close] == '}' &&
+        can_be_escaped(std::string_view(text).substr(open + 1, close - open - 1)))
+      text.insert(open + 1, "\\");
+  }
+  return text;
+}
 
 std::string Placeholders::filled(std::string_view text, int id, const reading::Place& at) {
   std::string result;
@@ -38,7 +55,7 @@ std::string Placeholders::filled(std::string_view text, int id, const reading::P
     const std::string_view name = is_closed ? text.substr(0, end - 1) : "";
     std::optional<std::string> value;
     if (name.starts_with('\\') &&
-        (!placeholder_like(name.substr(1)).empty() || std::ranges::count(late, name.substr(1)) > 0))
+        (can_be_escaped(name.substr(1)) || std::ranges::count(late, name.substr(1)) > 0))
       value = '{' + std::string(name.substr(1)) + '}';
     else if (!result.ends_with('$'))
       value = value_of(name, id, at);
@@ -49,7 +66,7 @@ std::string Placeholders::filled(std::string_view text, int id, const reading::P
 }
 
 std::string Placeholders::with_folder(std::string text) const {
-  return filled_late(std::move(text), "here", folder_);
+  return filled_late(std::move(text), "here", container == nullptr ? folder_ : kHereFolder);
 }
 
 std::optional<std::string> Placeholders::value_of(std::string_view name, int id,
@@ -57,7 +74,16 @@ std::optional<std::string> Placeholders::value_of(std::string_view name, int id,
   const Role& own = role_of(system_.roles, NodeId(id));
   if (name == "here" || std::ranges::count(late, name) > 0) return mark_of(name);
   if (name == "id") return std::to_string(own.number_of(NodeId(id)));
-  if (name == "data") return "/data";
+  if (name == "data") return container == nullptr ? std::string(kDataFolder) : container->folder;
+  if (name == "shared" && has_shared_folder) {
+    has_used_shared_folder = true;
+    return std::string(kSharedFolder);
+  }
+  if (name.starts_with("folder_of:")) {
+    if (container != nullptr)
+      at.complain(in_braces(name) + " is a folder of the host, but this machine has an image");
+    return programs.insert(program_called(std::string(name.substr(10)), at)).first->parent_path();
+  }
   if (name == "address") return address_named(std::to_string(own.number_of(NodeId(id))), own, at);
   if (subject != 0 && name == "subject") return value_of("id", subject, at);
   if (subject != 0 && name == "address:subject") return value_of("address", subject, at);

@@ -26,11 +26,14 @@ class Placeholders {
   std::string filled(std::string_view text, int id, const reading::Place& at);
   std::string with_folder(std::string text) const;
 
-  bool lists_spares = false;          // in {each} and {addresses}
-  bool has_used_own_role = false;     // some address was not of a role that its placeholder names
-  int subject = 0;                    // of the action that is being read; 0: none is
-  reading::Words late;                // names that filled() leaves to filled_late()
-  std::set<std::string> near_misses;  // a sentence each
+  bool lists_spares = false;       // in {each} and {addresses}
+  bool has_used_own_role = false;  // some address was not of a role that its placeholder names
+  int subject = 0;                 // of the action that is being read; 0: none is
+  reading::Words late;             // names that filled() leaves to filled_late()
+  const Container* container = nullptr;  // of the machine that is being read
+  bool has_shared_folder = false, has_used_shared_folder = false;
+  std::set<std::filesystem::path> programs;  // that {folder_of:NAME} has found
+  std::set<std::string> near_misses;         // a sentence each
 
  private:
   std::optional<std::string> value_of(std::string_view name, int id, const reading::Place& at);
@@ -45,6 +48,9 @@ class Placeholders {
   const System& system_;
   std::string folder_;
 };
+
+// The text in a form that filled() turns into that text again.
+std::string without_placeholders(std::string text);
 
 // Gives one of Placeholders::late its value: in a text, or in a command's words and variables.
 std::string filled_late(std::string text, std::string_view name, std::string_view value);

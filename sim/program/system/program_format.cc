@@ -171,7 +171,7 @@ void ProgramFormat::check_fault(const FaultEntry& fault, const Scenario& scenari
   if (fault.among_last != 0) at.key("among_last").complain(kHasNoRecords);
   // There are at least two copies of a test.
   const std::int64_t clients =
-      std::min(std::max<std::int64_t>(scenario.workload.clients.max, system_.test ? 2 : 1),
+      std::min(std::max<std::int64_t>(scenario.workload.clients.max, system_.has_test() ? 2 : 1),
                system_.max_clients);
   if (fault.client > clients)
     at.key("client").complain("the last client is " + std::to_string(clients));

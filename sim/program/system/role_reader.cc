@@ -49,8 +49,13 @@ class RoleReader {
     system_.sizes = {std::ssize(system_.nodes), std::ssize(system_.nodes)};
     system_.most_spares = 0;
     const Given ask = file_["clients_ask"];
-    const Role& asked =
-        ask ? role_called(*ask.value->text(), system_.roles, ask.at) : system_.roles.back();
+    const auto serves = [&](const Role& role) {
+      return !system_.role_settings.at(role.name).is_once;
+    };
+    const auto last = std::find_if(system_.roles.rbegin(), system_.roles.rend(), serves);
+    if (last == system_.roles.rend()) all.at.complain(R"(at least one role must not be "once")");
+    const Role& asked = ask ? role_called(*ask.value->text(), system_.roles, ask.at) : *last;
+    if (!serves(asked)) ask.at.complain(R"(a role that is "once" takes no requests)");
     for (Role& role : system_.roles) {
       role.is_asked = &role == &asked;
       read_budget(role);
@@ -68,12 +73,10 @@ class RoleReader {
   }
 
   static void check_name(const std::string& name, const Place& at) {
-    static const LinePattern taken(
-        "-([0-9]*|leader)$|^(leader|actor|writer|subject|client|localhost)$");
     if (!is_role_name(name))
       at.complain("a role's name is a host name: up to " + std::to_string(kLongestRoleName) +
                   " small letters, digits, - and _, the first a letter");
-    if (taken.is_in(name))
+    if (!can_name_role(name))
       at.complain("this name would be ambiguous in scenarios or addresses; choose another");
   }
 
@@ -104,7 +107,20 @@ class RoleReader {
     for (const std::string& fault : file_["roles"][role.name]["without"].texts())
       if (fault.starts_with("client_"))
         without.at.complain(in_quotes(fault) + " strikes no role; leave it out at the top");
+    read(role, "once", settings.is_once);
+    if (settings.is_once) make_one_time_job(role, settings);
     system_.roles.push_back(std::move(role));
+  }
+
+  // Its work is done before the faults begin.
+  void make_one_time_job(Role& role, RoleSettings& settings) const {
+    const Given own = file_["roles"][role.name];
+    for (const char* const key : {"restarts", "ready", "agree", "actions", "upgrade", "drills"})
+      if (own[key]) own[key].at.complain(R"(a role that is "once" can't have this)");
+    if (count_of(role.nodes) > 1) own["once"].at.complain(R"(this needs "nodes": 1)");
+    const Words faults = faults_to_leave_out();
+    leave_out({faults.begin(), faults.end()}, own.at, role.offers);
+    settings.drills.clear();
   }
 
   void read_drills(const Given& drills, RoleSettings& to) const {
@@ -154,7 +170,6 @@ class RoleReader {
       const Role& earlier = role_called(name, system_.roles, after.at);
       read_after(earlier, waiting);
       all |= earlier.founders;
-      system_.starts_early = true;
     }
   }
 
@@ -189,7 +204,7 @@ Given key_of_role(const Given& file, const Role& role, std::string_view key) {
 }
 
 void read_roles(const Given& file, std::int64_t founders, System& system) {
-  system.has_roles = static_cast<bool>(file["roles"]);
+  system.starts_early = system.has_roles = static_cast<bool>(file["roles"]);
   RoleReader reader(file, system);
   system.has_roles ? reader.read_named() : reader.read_peers(founders);
   system.hosts = "127.0.0.1 localhost\n";
@@ -206,6 +221,12 @@ void read_roles(const Given& file, std::int64_t founders, System& system) {
 bool is_role_name(std::string_view name) {
   return !name.empty() && name.size() <= kLongestRoleName && name[0] >= 'a' &&
          name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-_") == name.npos;
+}
+
+bool can_name_role(const std::string& name) {
+  static const LinePattern taken(
+      "-([0-9]*|leader)$|^(leader|actor|writer|subject|client|localhost)$");
+  return is_role_name(name) && !taken.is_in(name);
 }
 
 const Role& role_called(std::string_view name, Roles roles, const Place& at) {

@@ -31,6 +31,8 @@ void read_roles(const Given& file, std::int64_t founders, System& system);
 
 // By its characters.
 bool is_role_name(std::string_view name);
+// Also by its meaning in scenarios.
+bool can_name_role(const std::string& name);
 const Role& role_called(std::string_view name, Roles roles, const reading::Place& at);
 
 }  // namespace quorate::sim::program

@@ -40,7 +40,7 @@ TEST_CASE("roles: placeholders count within the role, unless they name another")
                                               "127.0.1.2"});
   CHECK(system.nodes[4].setup[0].words == Texts{"true", "db-1=127.0.1.1;db-2=127.0.1.2",
                                                 "http://api-1,http://api-2", "{addresses(x)}"});
-  CHECK(system.test.value().words == Texts{"true", "127.0.1.1", "127.0.1.1,127.0.1.2"});
+  CHECK(system.tests.at(0).words == Texts{"true", "127.0.1.1", "127.0.1.1,127.0.1.2"});
   CHECK(to_text(shop().nodes[15].server) == "127.0.1.16:1");
 }
 

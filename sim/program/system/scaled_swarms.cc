@@ -14,7 +14,7 @@ using namespace reading;
 
 // The swarms are written for registers, with this many requests and clients.
 constexpr std::int64_t kUsualRequests = 50, kUsualClients = 4;
-// The time in which a cluster must recover, in failovers and within these limits.
+// The default of the time in which a cluster must recover, in failovers and within these limits.
 constexpr std::int64_t kFailoversToRecover = 40;
 constexpr std::int64_t kLeastRecoveryMs = 30'000, kMostRecoveryMs = 600'000;
 // The delays of network and disk never end, so they grow with failover_ms only up to here, and stay
@@ -68,21 +68,23 @@ class Scaler {
   // How many requests of the system's workload stand for one of the swarm's. Anomalies of isolation
   // take thousands of transactions, but only where threads are late are those worth their time.
   std::int64_t requests_for_one(const std::string& swarm) const {
-    constexpr std::int64_t kDivisorWithoutLateThreads = 8, kLeastWithoutRegisters = 4;
+    constexpr std::int64_t kDivisorWithoutLateThreads = 8, kLeastOfLongRuns = 4;
     const std::int64_t per =
         swarm == "contention" || swarm == "late_threads" ? 1 : kDivisorWithoutLateThreads;
-    return swarm == "calm"
-               ? 1
-               : std::max<std::int64_t>(entry_.requests.max / kUsualRequests / per,
-                                        system_.has_registers() ? 1 : kLeastWithoutRegisters);
+    return swarm == "calm" ? 1
+                           : std::max<std::int64_t>(
+                                 entry_.requests.max / kUsualRequests / per,
+                                 entry_.requests.max == kUsualRequests ? 1 : kLeastOfLongRuns);
   }
 
   // A swarm, or one of its variations. `more`: see requests_for_one().
   void scale(JsonObject& all, std::int64_t more) const {
     for (auto& [key, value] : all) {
       if (key == "recover_within_ms")
-        value = std::clamp<std::int64_t>(kFailoversToRecover * system_.failover_ms,
-                                         kLeastRecoveryMs, kMostRecoveryMs);
+        value = system_.recover_within_ms > 0
+                    ? system_.recover_within_ms
+                    : std::clamp<std::int64_t>(kFailoversToRecover * system_.failover_ms,
+                                               kLeastRecoveryMs, kMostRecoveryMs);
       if (auto* const variations = std::get_if<JsonList>(&value.held))
         for (JsonValue& one : *variations) scale(std::get<JsonObject>(one.held), more);
       auto* const part = std::get_if<JsonObject>(&value.held);

@@ -11,12 +11,15 @@
 #include "sim/json/place.h"
 #include "sim/json/read_value.h"
 #include "sim/json/wording.h"
+#include "sim/program/system/container_reader.h"
 #include "sim/program/system/line_pattern.h"
 #include "sim/program/system/machine_paths.h"
 #include "sim/program/system/placeholders.h"
+#include "sim/program/system/role_files.h"
 #include "sim/program/system/role_reader.h"
 #include "sim/program/system/system_keys.h"
 #include "sim/scenario/scenario_keys.h"
+#include "sim/workload/jobs.h"
 
 namespace quorate::sim::program {
 
@@ -77,7 +80,8 @@ class SystemReader {
           "the server listen on {address} or 0.0.0.0, and the client ask {address}.");
     system_.starts_early =
         system_.starts_early || system_.warm_up_ms > 0 || !system_.last_init.empty();
-    system_.warnings = placeholders_.near_misses;
+    system_.warnings.merge(placeholders_.near_misses);
+    for (const fs::path& program : placeholders_.programs) add_folders_of(program, system_.folders);
     check_for_idle_keys();
     return system_;
   }
@@ -94,7 +98,7 @@ class SystemReader {
       at_.key("follow").complain("this is no POSIX extended regular expression: " + problem);
     if (system_.has_cas) check_operation("cas");
     if (system_.has_deletes) check_operation("deletes");
-    if (system_.speaks_http && !system_.has_registers())
+    if (system_.speaks_http && !system_.has_registers() && !system_.has_jobs())
       at_.key("workload").complain("this needs a client program");
   }
 
@@ -113,6 +117,9 @@ class SystemReader {
       if (const Given exactly = file_["roles"][role.name]["agree_exactly"];
           exactly && !system_.nodes[first_of(role.nodes).value() - 1].agree)
         exactly.at.complain(R"(this needs "agree")");
+    if (system_.client_container && system_.client.words.empty() && !system_.has_test() &&
+        !system_.finally)
+      at_.key("client_image").complain(R"(this needs a client program, "test" or "finally")");
     if (given("agree_exactly") != nullptr && !system_.has_agree())
       at_.key("agree_exactly").complain(R"(this needs "agree")");
     if (system_.max_value_bytes > 0 && !system_.has_registers())
@@ -147,6 +154,12 @@ class SystemReader {
   SystemCommand command_of(const std::string& line, int id, const Place& at,
                            const TextsByName& variables) {
     const TextsByName& files = system_.nodes[id - 1].files;
+    if (!placeholders_.has_shared_folder && line.find("{shared}") != line.npos)
+      system_.warnings.insert(
+          "only `test` and `finally` have {shared}; elsewhere it stays as it is");
+    if (placeholders_.container != nullptr)
+      return find_command(*placeholders_.container, words_of(line, id, at, false), variables, files,
+                          at);
     SystemCommand command =
         find_command(words_of(line, id, at, false), variables, files, folder_, at);
     if (command.path.starts_with('/')) add_folders_of(command.path, system_.folders);
@@ -187,21 +200,27 @@ class SystemReader {
     }
   }
 
-  void read_commands(const Given& commands, int id, std::vector<SystemCommand>& to) {
+  static std::vector<std::string> lines_of(const Given& commands) {
     const Place& at = commands.at;
     const std::vector<std::string> lines = commands.texts();
     if (lines.size() > 1 && lines.front().find(' ') == std::string::npos)
       for (const std::string& line : lines)
-        if (line.starts_with('-') || line.starts_with("{a") || line == "{id}")
+        if (line.starts_with('-') || line.starts_with("{a") || line == "{id}" || line == "{node}")
           at.complain("a list is several commands, and " + in_quotes(line) +
                       " is none; write a command with its arguments as one text");
-    for (const std::string& line : lines) to.push_back(command_of(line, id, at, variables_[id]));
+    return lines;
+  }
+
+  void read_commands(const Given& commands, int id, std::vector<SystemCommand>& to) {
+    for (const std::string& line : lines_of(commands))
+      to.push_back(command_of(line, id, commands.at, variables_[id]));
   }
 
   void read_files(const Given& files, int id, TextsByName& to) {
     if (!files) return;
     for (const auto& [name, value] : *files.value->object()) {
-      const fs::path path = (fs::path("/data") / filled(name, id, files.at)).lexically_normal();
+      const fs::path path = (fs::path(filled("{data}", id, files.at)) / filled(name, id, files.at))
+                                .lexically_normal();
       if (!path.has_filename()) files.at.complain(in_quotes(name) + " is not the name of a file");
       std::string& text = to[path] = system_.has_roles && path == kHostsFile ? system_.hosts : "";
       for (const std::string& line : files[name].texts())
@@ -223,13 +242,16 @@ class SystemReader {
     const Role& role = role_of(system_.roles, NodeId(id));
     const Given of_role = file_["roles"][role.name], of_peers = of_role.or_else(file_);
     const Given own = of_peers["node-" + std::to_string(role.number_of(NodeId(id)))];
+    const auto nearest = [&](const char* key) {
+      return own[key].or_else(key_of_role(file_, role, key));
+    };
+    node.container = read_container(nearest, folder_, system_.warnings);
+    placeholders_.container = system_.container_of(id);
+    if (node.container) variables_[id]["HOSTNAME"] = system_.name_of(id);
     for (const Given& keys : {file_, of_role, own}) {
       read_files(keys["files"], id, node.files);
       read_variables(keys["env"].value, id, keys["env"].at, variables_[id]);
     }
-    const auto nearest = [&](const char* key) {
-      return own[key].or_else(key_of_role(file_, role, key));
-    };
     read_commands(nearest("setup"), id, node.setup);
     read_commands(nearest("run"), id, node.run);
     read_commands(nearest("join"), id, node.join);
@@ -238,6 +260,7 @@ class SystemReader {
     read_commands(own["init"], id, node.init);
     if (const Given ready = nearest("ready"))
       node.ready = command_of(*ready.value->text(), id, ready.at, variables_[id]);
+    if (node.container) add_commands_of_image(id, nearest("image").at);
     placeholders_.lists_spares = true;
     if (const Given agree = nearest("agree"))
       node.agree = command_of(*agree.value->text(), id, agree.at, variables_[id]);
@@ -247,6 +270,20 @@ class SystemReader {
       of_peers.at.complain(system_.name_of(id) + " has nothing to run: the key \"run\" is missing");
     if (of_role["agree"] && count_of(role.nodes) == 1)
       of_role["agree"].at.complain("this takes two or more nodes");
+    if (!system_.settings_of(NodeId(id)).is_once) return;
+    node.init.insert(node.init.begin(), node.run.begin(), node.run.end());
+    node.run.clear();
+    node.ready = node.agree = std::nullopt;
+  }
+
+  void add_commands_of_image(int id, const Place& at) {
+    System::Node& node = system_.nodes[id - 1];
+    const Container& container = *system_.container_of(id);
+    if (node.run.empty()) node.run = {command_of("{entrypoint} {cmd}", id, at, variables_[id])};
+    if (!node.ready && !container.image->health_check.empty())
+      node.ready =
+          find_command(container, container.image->health_check, variables_[id], node.files, at);
+    system_.starts_early = true;
   }
 
   // Reads all keys whose placeholders refer to the role that clients ask.
@@ -256,7 +293,13 @@ class SystemReader {
     for (const std::string& line : hosts.texts())
       system_.client_hosts += filled(line, first_asked(), hosts.at) + '\n';
     placeholders_.has_used_own_role = false;
+    placeholders_.container = system_.container_of(first_asked());
     if (system_.has_roles) read_commands(file_["init"], first_asked(), system_.last_init);
+    const auto key_of_client = [this](std::string_view key) {
+      return key == "image" ? file_["client_image"] : Given{nullptr, at_};
+    };
+    system_.client_container = read_container(key_of_client, folder_, system_.warnings);
+    placeholders_.container = system_.container_of(kFirstClient);
     placeholders_.lists_spares = true;
     read_own_checks();
     if (system_.has_client) read_client();
@@ -305,9 +348,16 @@ class SystemReader {
     if (const JsonValue* const headers = find(*client.object(), "headers"))
       for (const JsonMember& header : *headers->object())
         all += request.headers[header.key] = header_text(header, id);
-    if (filled_late(all, "key", "") == all) at.complain("{key} is missing");
-    if ((filled_late(all, "value", "") == all) == (verb == "write"))
-      at.complain("a write must have {value}, and a read can't");
+    const bool has_key = filled_late(all, "key", "") != all, is_write = verb == "write";
+    const bool has_value = filled_late(all, "value", "") != all;
+    if (system_.has_jobs()) {
+      if (has_value || has_key != is_write)
+        at.complain(
+            "for jobs, a write must have {key}, the job's name; a read lists all jobs, and neither "
+            "has {value}");
+    } else if (!has_key || has_value != is_write) {
+      at.complain(has_key ? "a write must have {value}, and a read can't" : "{key} is missing");
+    }
     return request;
   }
 
@@ -318,6 +368,9 @@ class SystemReader {
       if (std::ranges::count(statuses.confirmed, status) > 0)
         at.key("refused").complain(std::to_string(status) + R"( is also in "confirmed")");
     system_.speaks_http = true;
+    if (system_.has_jobs()) statuses.confirmed.push_back(202);
+    if (system_.has_jobs() && find(*client.object(), "missing") == nullptr)
+      statuses.missing.clear();
     placeholders_.late = {"key", "value"};
     for (int id = first_asked(); id < end_of_asked(); ++id) {
       System::Node& node = system_.nodes[id - 1];
@@ -331,6 +384,7 @@ class SystemReader {
         at.key("value").complain(R"(this must be a path in the answer, such as "/node/value")");
     }
     placeholders_.late.clear();
+    if (system_.has_jobs()) return;
     system_.hints.insert(
         R"(A read must get 404 for a missing key, or a status that the client lists in "missing". )"
         R"(For a value within JSON, give the client a path such as "value": "/node/value".)");
@@ -338,7 +392,8 @@ class SystemReader {
 
   void read_client() {
     const Place at = at_.key("client");
-    if (given("client") == nullptr) at_.complain(R"(the key "client" is missing)");
+    if (given("client") == nullptr)
+      at_.complain(R"(the key "client" is missing; or add a "test" or "finally" of your own)");
     if (given("client")->object() != nullptr) return read_http_client(*given("client"), at);
     const std::string client = text("client");
     if (!client.starts_with("resp://")) {
@@ -358,15 +413,21 @@ class SystemReader {
   }
 
   void read_own_checks() {
-    for (const auto& [key, to] :
-         {std::pair{"test", &system_.test}, {"finally", &system_.finally}}) {
-      if (given(key) == nullptr) continue;
-      *to = client_command_of(text(key), at_.key(key), {"id", "node"});
-      if (filled_late(**to, "node", "") != **to)
+    const auto check_of = [this](const std::string& line, const Place& at) {
+      const SystemCommand command = client_command_of(line, at, {"id", "node"});
+      if (filled_late(command, "node", "") != command)
         names_addresses_ = placeholders_.has_used_own_role = true;
-    }
+      return command;
+    };
+    placeholders_.has_shared_folder = true;
+    for (const std::string& line : lines_of(file_["test"]))
+      system_.tests.push_back(check_of(line, at_.key("test")));
+    if (file_["test"] && !system_.has_test()) at_.key("test").complain("the list is empty");
+    if (file_["finally"]) system_.finally = check_of(text("finally"), at_.key("finally"));
+    placeholders_.has_shared_folder = false;
+    system_.has_shared_folder = placeholders_.has_used_shared_folder;
     system_.has_client = given("client") != nullptr || !system_.has_own_checks();
-    if (system_.has_client && system_.test)
+    if (system_.has_client && system_.has_test())
       at_.key("test").complain(R"(a system has either "test" or "client": remove one of them)");
   }
 
@@ -395,7 +456,7 @@ class SystemReader {
 
   void read_actions(Role& role) {
     const Given all = key_of_role(file_, role, "actions");
-    if (!all) return;
+    if (!all || system_.role_settings.at(role.name).is_once) return;
     for (const auto& [name, value] : *all.value->object()) {
       const Place at = all[name].at;
       read_value(name, at, reading::text(1, kLongestAction, TextForm::sentence),
@@ -404,6 +465,7 @@ class SystemReader {
         for (const NodeId subject : EachOf{role.nodes}) {
           const auto id = static_cast<int>(node.value());
           placeholders_.subject = static_cast<int>(subject.value());
+          placeholders_.container = system_.container_of(id);
           system_.nodes[id - 1].actions[name].push_back(action_of(value, id, at));
         }
     }
@@ -466,6 +528,10 @@ class SystemReader {
     if (system_.has_registers() && all.contains("survives_minority") &&
         !all.contains("linearizable"))
       all.insert("keeps_writes");
+    if (system_.has_jobs()) {
+      if (!all.contains(workload::Jobs::kAtMostOnce)) all.insert(workload::Jobs::kAtLeastOnce);
+      if (system_.follow.empty()) system_.follow = workload::Jobs::kPattern;
+    }
     system_.survives_damage = all.contains("survives_damage");
     system_.serves_without_minority = all.contains("serves_without_minority");
     system_.survives_minority =
@@ -526,7 +592,8 @@ void leave_out(const std::vector<std::string>& names, const Place& at, System& s
   for (Role& role : system.roles) leave_out(names, at, role.offers);
 }
 
-System read_system(const JsonValue& whole, const std::string& name, const std::string& folder) {
+System read_system(const JsonValue& file, const std::string& name, const std::string& folder) {
+  const JsonValue whole = with_role_files(file, Place(name), folder);
   System system = SystemReader(whole, name, folder, 0, 0).read();
   system.read_again = [=](std::int64_t founders, std::int64_t spares) {
     return SystemReader(whole, name, folder, founders, spares).read();
@@ -535,6 +602,15 @@ System read_system(const JsonValue& whole, const std::string& name, const std::s
   if (system.sizes.max > system.sizes.min) system.read_again(system.sizes.max, 0);
   if (system.most_spares > 0) system.read_again(system.sizes.min, system.most_spares);
   return system;
+}
+
+TextsByName System::files_of(Party machine) const {
+  TextsByName all = is_client(machine) ? TextsByName() : nodes[machine - 1].files;
+  all.emplace(kHostsFile, is_client(machine) ? client_hosts : hosts);
+  all.emplace("/etc/hostname", name_of(machine) + '\n');
+  all.emplace("/etc/host.conf", "multi on\n");  // or glibc finds only the first machine of a role
+  all.emplace("/etc/resolv.conf", "");
+  return all;
 }
 
 System System::resized(std::int64_t count, std::int64_t with_spares) const {

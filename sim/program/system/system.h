@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "sim/json/json_value.h"
+#include "sim/program/system/container.h"
 #include "sim/program/system/drill_keys.h"
 #include "sim/program/system/http.h"
 #include "sim/program/system/system_command.h"
@@ -35,7 +36,8 @@ struct RoleSettings {
   std::string leader;  // a POSIX extended regular expression
   bool restarts = false;
   bool agrees_exactly = false;
-  NodeSet after = 0;  // these nodes are ready before its first start
+  bool is_once = false;  // its `run` is in Node::init, and its machine then idles
+  NodeSet after = 0;     // these nodes are ready before its first start
   std::set<DrillKind> drills{kDrillKinds.begin(), kDrillKinds.end()};
 };
 
@@ -49,6 +51,9 @@ struct System {
     std::map<std::string, std::vector<SystemCommand>, std::less<>> actions;
     Endpoint server;  // where built-in clients reach it
     HttpRequest http_write, http_read;
+    std::optional<Container> container;  // nothing: it sees the host's files
+
+    const SystemCommand& main() const { return (run.empty() ? init : run).front(); }
   };
 
   std::vector<Node> nodes;  // with the spares, which are the last of their role
@@ -67,7 +72,10 @@ struct System {
 
   std::string follow;  // a POSIX extended regular expression
   bool has_client = true;
-  std::optional<SystemCommand> test, finally;  // need filled_late() for {id} and {node}
+  std::vector<SystemCommand> tests;  // these two need filled_late() for {id} and {node}
+  std::optional<SystemCommand> finally;
+  bool has_shared_folder = false;
+  std::optional<Container> client_container;  // for all commands on clients' machines
   SystemCommand client;            // without words: built in; needs filled_late() for {node}
   bool client_takes_node = false;  // it has {node}
   bool speaks_http = false;
@@ -86,6 +94,7 @@ struct System {
   std::int64_t memory_mib = 2048;    // of each machine
   std::int64_t max_calls = kMostEvents;
   std::int64_t failover_ms = 300;
+  std::int64_t recover_within_ms = 0;  // 0: each scenario has its own
   std::int64_t warm_up_ms = 0;
   std::string date = "2026-01-01";  // on which the machines start,
   std::int64_t date_seconds = 0;    // and its midnight as time() gives it
@@ -99,7 +108,7 @@ struct System {
   std::int64_t answers_within_ms = 0;  // 0: no promise
   Offers offers;  // by the `without` at the top, which decides the faults of clients
 
-  bool starts_early = false;       // before time 0: it has a warm-up, `init`, `ready` or `after`
+  bool starts_early = false;  // before time 0: it has roles, an image, a warm-up, `init` or `ready`
   std::set<std::string> warnings;  // for its author, a sentence each
   std::set<std::string> hints;     // likewise, but only if the system does not work
 
@@ -114,16 +123,29 @@ struct System {
   // Whether quorate decides which node a request goes to.
   bool aims_clients() const { return client.words.empty() || client_takes_node; }
   bool has_registers() const { return workload == "registers"; }
+  bool has_jobs() const { return workload == "jobs"; }
   bool has_agree() const {
     return std::ranges::any_of(nodes, [](const Node& node) { return node.agree.has_value(); });
   }
-  bool has_own_checks() const { return test || finally || has_agree(); }
+  bool has_test() const { return !tests.empty(); }
+  bool has_own_checks() const { return has_test() || finally || has_agree(); }
+  // Null: it sees the host's files.
+  const Container* container_of(Party machine) const {
+    const auto& own = is_client(machine) ? client_container : nodes[machine - 1].container;
+    return own ? &*own : nullptr;
+  }
+  bool has_containers() const {
+    return client_container ||
+           std::ranges::any_of(nodes, [](const Node& node) { return node.container.has_value(); });
+  }
+  // The files that it begins with, by absolute path, besides kSettingsFiles.
+  TextsByName files_of(Party machine) const;
   // `by_default`: what the scenario asks for.
   bool has_strict_disk(bool by_default) const { return !fsync_keeps_name.value_or(!by_default); }
 };
 
 // `name` begins each message, and "./x" is looked for in `folder`. Throws ScenarioError.
-System read_system(const reading::JsonValue& whole, const std::string& name,
+System read_system(const reading::JsonValue& file, const std::string& name,
                    const std::string& folder);
 
 // The names that leave_out() knows.

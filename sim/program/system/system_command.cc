@@ -53,10 +53,18 @@ std::string find_on(const std::string& path, const std::string& name) {
   return shim;
 }
 
+// With the folders of servers, which are seldom on it. Of Debian's PostgreSQL the newest comes
+// first.
 std::string users_path() {
   const char* const variable = std::getenv("PATH");
-  return std::string(variable == nullptr ? "" : variable) +
-         ":/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin";
+  std::map<int, std::string, std::greater<>> versions;
+  std::error_code none;
+  for (const fs::directory_entry& entry : fs::directory_iterator("/usr/lib/postgresql", none))
+    versions[std::atoi(entry.path().filename().c_str())] = entry.path() / "bin";
+  std::string path = std::string(variable == nullptr ? "" : variable) +
+                     ":/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin";
+  for (const auto& [version, folder] : versions) path += ':' + folder;
+  return path;
 }
 
 // Programs such as Python look for their first word on the PATH, and load the libraries that lie
@@ -83,17 +91,6 @@ std::string why_not_found(const std::string& name, const fs::path& folder) {
   if (fs::is_regular_file(folder / name, none))
     return shown(name, 200) + " is not executable; chmod +x makes it so";
   return problem + " in " + folder.string();
-}
-
-// Editors on Windows save scripts that Linux can't start. After an option a \r may be harmless.
-void check_script(const std::string& path, const Place& at) {
-  std::string line(256, '\0');
-  std::ifstream(path, std::ios::binary).read(line.data(), std::ssize(line));
-  line = line.substr(0, line.find('\n'));
-  if (line.starts_with("\xEF\xBB\xBF#!"))
-    at.complain(shown(path, 200) + " has a byte order mark before its #!; save it without one");
-  if (line.starts_with("#!") && line.ends_with('\r') && line.find(" -") == line.npos)
-    at.complain(shown(path, 200) + " has the line ends of Windows (CRLF); save it with LF");
 }
 
 }  // namespace
@@ -127,22 +124,10 @@ std::vector<std::string> split_command(const std::string& line, const Place& at,
 
 SystemCommand find_command(std::vector<std::string> words, TextsByName variables,
                            const TextsByName& files, const fs::path& folder, const Place& at) {
-  for (; words.size() > 1 && is_assignment(words.front()); words.erase(words.begin())) {
-    const std::size_t sign = words.front().find('=');
-    variables[words.front().substr(0, sign)] = words.front().substr(sign + 1);
-  }
+  words = without_assignments(std::move(words), variables);
   const bool has_own_path = variables.contains("PATH");
-  // LD_BIND_NOW moves the linker's work into the image from which each start begins.
-  variables.insert({{"PATH", "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"},
-                    {"HOME", "/data"},
-                    {"USER", "quorate"},
-                    {"TZ", "UTC0"},
-                    {"LD_BIND_NOW", "1"},
-                    {"PYTHONUNBUFFERED", "1"},
-                    {"PYTHONDONTWRITEBYTECODE", "1"},
-                    {"ANTITHESIS_SDK_LOCAL_OUTPUT", kAssertionsFile},
-                    {"ANTITHESIS_OUTPUT_DIR", fs::path(kAssertionsFile).parent_path()},
-                    {"ASAN_OPTIONS", "detect_leaks=0"}});
+  variables.insert({{"HOME", "/data"}, {"USER", "quorate"}, {"TZ", "UTC0"}});
+  add_usual_variables(variables);
   const std::string name = words.front();
   const bool is_own = files.contains((fs::path("/data") / name).lexically_normal());
   const bool is_bare = name.find('/') == name.npos;
@@ -157,9 +142,51 @@ SystemCommand find_command(std::vector<std::string> words, TextsByName variables
       command.words.front() = command.path;
     if (!has_own_path) add_to_path(fs::path(command.path).parent_path(), variables.at("PATH"));
   }
-  for (const auto& [variable, value] : variables)
-    command.environment.push_back(std::string(variable).append("=").append(value));
+  command.environment = environment_of(variables);
   return command;
+}
+
+fs::path program_called(const std::string& name, const Place& at) {
+  const std::string found = find_on(users_path(), name);
+  if (found.empty()) at.complain("there is no executable file " + in_quotes(name) + " on the PATH");
+  return fs::canonical(found);
+}
+
+std::vector<std::string> without_assignments(std::vector<std::string> words,
+                                             TextsByName& variables) {
+  for (; words.size() > 1 && is_assignment(words.front()); words.erase(words.begin())) {
+    const std::size_t sign = words.front().find('=');
+    variables[words.front().substr(0, sign)] = words.front().substr(sign + 1);
+  }
+  return words;
+}
+
+// LD_BIND_NOW moves the linker's work into the image from which each start begins.
+void add_usual_variables(TextsByName& variables) {
+  variables.insert({{"PATH", "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"},
+                    {"LD_BIND_NOW", "1"},
+                    {"PYTHONUNBUFFERED", "1"},
+                    {"PYTHONDONTWRITEBYTECODE", "1"},
+                    {"ANTITHESIS_SDK_LOCAL_OUTPUT", kAssertionsFile},
+                    {"ANTITHESIS_OUTPUT_DIR", fs::path(kAssertionsFile).parent_path()},
+                    {"ASAN_OPTIONS", "detect_leaks=0"}});
+}
+
+std::vector<std::string> environment_of(const TextsByName& variables) {
+  std::vector<std::string> all;
+  for (const auto& [name, value] : variables) all.push_back(std::string(name).append("=") += value);
+  return all;
+}
+
+// Editors on Windows save scripts that Linux can't start. After an option a \r may be harmless.
+void check_script(const std::string& path, const Place& at) {
+  std::string line(256, '\0');
+  std::ifstream(path, std::ios::binary).read(line.data(), std::ssize(line));
+  line = line.substr(0, line.find('\n'));
+  if (line.starts_with("\xEF\xBB\xBF#!"))
+    at.complain(shown(path, 200) + " has a byte order mark before its #!; save it without one");
+  if (line.starts_with("#!") && line.ends_with('\r') && line.find(" -") == line.npos)
+    at.complain(shown(path, 200) + " has the line ends of Windows (CRLF); save it with LF");
 }
 
 // A program in `bin` has its libraries beside that, as in a venv or a conda environment.

@@ -33,6 +33,22 @@ SystemCommand find_command(std::vector<std::string> words, TextsByName variables
                            const TextsByName& files, const std::filesystem::path& folder,
                            const reading::Place& at);
 
+// Where the caller has that program, without links. Throws ScenarioError.
+std::filesystem::path program_called(const std::string& name, const reading::Place& at);
+
+// ---- the parts of find_command()
+
+// Moves the leading NAME=VALUE to `variables`.
+std::vector<std::string> without_assignments(std::vector<std::string> words,
+                                             TextsByName& variables);
+// Those of every machine, unless they are set.
+void add_usual_variables(TextsByName& variables);
+std::vector<std::string> environment_of(const TextsByName& variables);
+// Throws ScenarioError if that real file is a script that Linux can't start.
+void check_script(const std::string& path, const reading::Place& at);
+
+// ---- folders
+
 // Adds the real folders that a node must see in order to use that file.
 void add_folders_of(const std::filesystem::path& file, std::vector<std::string>& to);
 // Adds that folder, and those to which its links lead, such as an environment with libraries.

@@ -44,8 +44,8 @@ Shape object_with(std::vector<KeyShape> keys) {
 Fields<System> keys_of_nodes() {
   return {
       described("run", some_texts(),
-                {"Required. The [command](#commands) that starts a node, or a list of commands "
-                 "that run side by side on its machine.",
+                {"The [command](#commands) that starts a node, or a list of commands that run side "
+                 "by side on its machine. Required, unless `image` has one.",
                  kOfNode}),
       field("nodes", &System::sizes, range(1, kMaxNodes),
             {R"(The number of nodes. With `{"min": 3, "max": 5}` each run has 3 to 5.)", kOfRole}),
@@ -83,6 +83,9 @@ Fields<System> keys_of_nodes() {
             "How long the system takes to serve again after it loses its leader. The length of "
             "faults and the timeouts of clients [scale with it](#time-limits). A sweep measures "
             "the real time, and warns if this value is off by a factor of three."),
+      field("recover_within_ms", &System::recover_within_ms, whole(1, kLongestMs),
+            "[The limit](#time-limits) of all that must happen eventually, once the faults are "
+            "over. By default it is 40 × `failover_ms`, but from 30 s to 600 s."),
       field("warm_up_ms", &System::warm_up_ms, whole(0, kLongestSystemMs),
             "How long the nodes run after `init` before clients and faults begin. This warm-up is "
             "the same for every seed, and the disks are synced at its end."),
@@ -93,6 +96,26 @@ Fields<System> keys_of_nodes() {
       field("max_calls", &System::max_calls, whole(1000, 1'000'000'000'000),
             "The [limit](#limits) on the system calls of one run, for all programs together. The "
             "warm-up has the same limit, and is counted separately.")};
+}
+
+Fields<System> keys_of_images() {
+  return {
+      described(
+          "image", a_text(),
+          {"A [container image](images.md), which is then the node's whole file system.", kOfNode}),
+      described("user", a_text(),
+                {"With `image`: `USER` or `USER:GROUP`, in place of the image's User.", kOfNode}),
+      described("workdir", a_text(),
+                {"With `image`: the folder in which commands start, in place of its WorkingDir.",
+                 kOfNode}),
+      described(
+          "mounts", map_of(a_text()),
+          {"With `image`: for each path, a file or folder of the host that shows there.", kOfNode}),
+      described("volumes", some_texts(),
+                {"With `image`: folders that are made if it lacks them.", kOfNode}),
+      described("client_image", a_text(),
+                "The image for your own client, `test` and `finally`. By default these see the "
+                "host's files.")};
 }
 
 Fields<System> keys_of_clients() {
@@ -107,9 +130,9 @@ Fields<System> keys_of_clients() {
                 "How requests reach the system: [`resp://HOST:PORT`](#resp), two [HTTP "
                 "requests](#http), or the command of [your own client](#your-own-client). Required "
                 "unless there is `test`, `finally` or `agree`."),
-      described("test", a_text(),
-                "The command of [your own test](workloads.md#your-own-test). Several copies of it "
-                "run during the faults, in place of clients."),
+      described("test", some_texts(),
+                "The command of [your own test](workloads.md#your-own-test), or a list from which "
+                "each start draws one. Several copies run during the faults, in place of clients."),
       described("finally", a_text(),
                 "A command that runs after the faults, and must exit with 0. It is run again if "
                 "a late fault strikes meanwhile, so it must be safe to repeat."),
@@ -130,7 +153,7 @@ Fields<System> keys_of_clients() {
             "failure's message has such an id, the report [follows "
             "it](failures.md#following-a-text) through messages, logs and disks."),
       field("workload", &System::workload, a_text(workloads),
-            {"[What the clients ask](workloads.md): `registers`, `transactions` or `log`.",
+            {"[What the clients ask](workloads.md): `registers`, `transactions`, `log` or `jobs`.",
              kWithClient}),
       field("cas", &System::has_cas, a_flag(),
             {"`true`: the clients also send compare-and-set requests. Only for linearizable "
@@ -197,7 +220,7 @@ Fields<System> keys_of_roles() {
 std::vector<KeyShape> keys_within(Scope scope) {
   std::vector<KeyShape> keys;
   for (const Fields<System>& part :
-       {keys_of_nodes(), keys_of_clients(), keys_of_faults(), keys_of_roles()})
+       {keys_of_nodes(), keys_of_images(), keys_of_clients(), keys_of_faults(), keys_of_roles()})
     for (const AnyField& one : part.fields)
       if ((one.key.use.scope & scope) != 0) keys.push_back(one.key);
   return keys;
@@ -206,7 +229,8 @@ std::vector<KeyShape> keys_within(Scope scope) {
 Field<System> first_node_key() {
   return described("node-1", object_with(keys_within(kOfNode)),
                    "Settings for node 1 alone; `node-2` and so on work alike. Its `run`, `setup`, "
-                   "`ready`, `join` and `upgrade` replace the common ones. Its `files`, `env` and "
+                   "`ready`, `join`, `upgrade` and keys of images replace the common ones. Its "
+                   "`files`, `env` and "
                    "`init` are added to them.");
 }
 
@@ -227,7 +251,7 @@ const Fields<System>& system_keys() {
   static const Fields<System> table = [] {
     Fields<System> all;
     for (const Fields<System>& part :
-         {keys_of_nodes(), keys_of_clients(), keys_of_faults(), keys_of_roles()})
+         {keys_of_nodes(), keys_of_images(), keys_of_clients(), keys_of_faults(), keys_of_roles()})
       all.fields.insert(all.fields.end(), part.fields.begin(), part.fields.end());
     all.add(
         described("roles", map_of(role_shape()), "[Different kinds of nodes](roles.md), by name."));
@@ -271,6 +295,11 @@ const Shape& role_shape() {
         "The number of the role's machines. The default is the top-level `nodes`, or else 1."};
     keys.push_back(
         {"after", some_texts(), "The roles that must be ready before this role first starts."});
+    keys.push_back(
+        {"once", a_flag(),
+         "`true`: `run` is a one-time job, and the role is ready when that has succeeded."});
+    keys.push_back(
+        {"from", a_text(), "`postgresql`, `redis`, or a file with further keys of the role."});
     keys.push_back({"about", of_kind(ShapeKind::any), "A comment."});
     keys.push_back(first_node_key().key);
     return object_with_all_nodes(std::move(keys));

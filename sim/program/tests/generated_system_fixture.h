@@ -163,8 +163,14 @@ class GeneratedSystem {
           R"("leader": "serves")", R"("failover_ms": 200)", R"("date": "2030-01-01")",
           R"("memory_mib": 64)", R"("max_calls": 5000000)", R"("follow": "k[0-9]+")",
           R"("max_clients": 2)", R"("without": "pause")", R"("corrupts": true)",
-          R"("fsync_keeps_name": false)", R"("env": {"TIMER": "1"})"})
+          R"("fsync_keeps_name": false)", R"("env": {"TIMER": "1"})",
+          R"("recover_within_ms": 7000)"})
       if (is_drawn(12)) add(sound, keys);
+    if (sound.contains("test") && is_drawn(30))
+      sound["test"] = {sound["test"], "touch {shared}/{id}"};
+    if (is_drawn(12))
+      add(sound, R"("image": "./root", "workdir": "/data", "user": "7", "volumes": "/store",
+          "mounts": {"/usr": "/usr", "/data/saboteur": "saboteur", "/data/ping": "ping"})");
     if (is_drawn(40)) sound["env"]["NOISY"] = "1";
     has_known_failure = is_drawn(30);
     if (has_known_failure) sound["env"]["OLD_BUG"] = one_of<std::string>({"assertion", "crash"});

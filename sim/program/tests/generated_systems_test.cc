@@ -19,6 +19,7 @@ class Sweeps : public Programs {
  public:
   Sweeps() {
     compile("saboteur", "tests/saboteur.c");
+    make_root_for_host();
     write(
         "ping",
         "#!/bin/sh\n"

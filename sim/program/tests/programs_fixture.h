@@ -97,6 +97,11 @@ class Programs : public Shell {
         out.find("UNDECIDED: linearizable has judged nothing: no read has succeeded\n");
     return code == 4 && at != out.npos && at == out.find("UNDECIDED") ? 0 : code;
   }
+  // The image ./root, which has the host's programs if its machine has kMountsOfHost.
+  static constexpr const char* kMountsOfHost = R"("image": "./root", "mounts": {"/usr": "/usr"})";
+  void make_root_for_host() {
+    REQUIRE(run("mkdir root && for one in bin lib lib64; do ln -s usr/$one root; done") == 0);
+  }
   void copy_example(const std::string& name) {
     REQUIRE(run("cp '" QUORATE_SOURCE_ROOT "/sim/program/examples/" + name + "' .") == 0);
   }

@@ -118,6 +118,62 @@ TEST_CASE_FIXTURE(Recovery, "recovery: that load ends its connections") {
   CHECK(says("node-1 keeps ending"));
 }
 
+TEST_CASE_FIXTURE(Recovery, "recovery: a server that forgets or refuses writes when idle fails") {
+  write("s.json", R"({"about": "A test.", "workload": {"writes": 3}})");
+  for (const auto& [late, check] :
+       {std::pair{"memset(values, 0, sizeof values);", "always_keeps_writes"},
+        {"refuses = 1;", "eventually_serves"}}) {
+    std::string store = kStore;
+    store.replace(store.find("if (count == 3) strcpy"), 0, "if (count == 3 && refuses) continue;");
+    write("node.c",
+          "int refuses;\n" + store + "void* later(void* none) { sleep(60); " + late +
+              "} int main() { pthread_t one; pthread_create(&one, 0, later, 0), serve(); }");
+    compile("node", "node.c");
+    write("system.json", R"({"nodes": 1, "run": "./node", "client": "resp://{address}:6379",
+        "promises": "keeps_writes"})");
+    CHECK(run("$Q replay s.json system.json --seed 14") == 0);
+    CHECK(run("$Q replay s.json system.json --seed 15") == 1);
+    CHECK(says(check));
+  }
+}
+
+TEST_CASE_FIXTURE(Recovery,
+                  "recovery: a sanitizer's report of a child counts, also in the warm-up") {
+  write("node.c", "int main(int argc) { return argc + 0x7fffffff; }");
+  compile("node", "node.c", "-fsanitize=undefined -fno-sanitize-recover");
+  for (const std::string keys : {"", R"(, "warm_up_ms": 100)"})
+    CHECK(replay(R"({"nodes": 1, "run": "sh -c '{here}/node; exec sleep 999'", "finally": "true")" +
+                     keys + '}',
+                 "") == 1);
+}
+
+TEST_CASE_FIXTURE(Recovery,
+                  "recovery: `finally` is over when it exits, whatever it leaves behind") {
+  CHECK(replay(R"({"nodes": 1, "run": "sleep 9999", "finally": "sh -c 'sleep 9999 &'"})", "") == 0);
+}
+
+TEST_CASE_FIXTURE(Recovery, "recovery: a known disagreement of one role does not hide another's") {
+  const auto sweep = [&](const std::string& of_db) {
+    write("system.json", R"({"run": "sleep 9999", "nodes": 2, "roles": {
+        "cache": {"agree": "expr {id} + 5"}, "db": {"agree": ")" +
+                             of_db + R"("}}})");
+    return run("$Q sweep calm system.json --seeds 1 --failures kept");
+  };
+  REQUIRE(sweep("echo same") == 1);
+  run(R"(sed -i 's/"known": false/"known": true/' kept/*)");
+  CHECK(sweep("echo same") != 1);
+  CHECK(sweep("expr {id} + 5") == 1);
+}
+
+TEST_CASE_FIXTURE(Recovery,
+                  "recovery: a periodic job does not make a refusal of long values a crash") {
+  make_server("", R"(if (strlen(in) > 90) answer = "-ERR too long\r\n")");
+  write("system.json", R"({"client": "resp://{address}:6379", "clients_ask": "db", "roles": {
+      "db": {"run": "./node"}, "job": {"run": "sleep 20", "restarts": true}}})");
+  run("$Q sweep calm system.json --seeds 1");
+  CHECK(out.find("VIOLATED") == std::string::npos);
+}
+
 TEST_CASE_FIXTURE(Recovery, "recovery: that load reads stored values before it replaces them") {
   compile("store", "tests/saboteur.c");
   REQUIRE(replay(R"({"nodes": 1, "client": "resp://{address}:7000", "restarts": true, "run":

@@ -84,6 +84,11 @@ const std::vector<Column> kColumns{
     {R"("nodes": 3, "may_lose": 1, "roles": {"node": {}})",
      R"({"at_ms": 50, "fault": "crash", "node": "node-2"})"},
     {R"("warm_up_ms": 100)"},
+    {R"("recover_within_ms": 2000)"},
+    {R"("client": null, "test": ["true {shared}", "./saboteur test {address:1} {id}"])"},
+    {std::string(Programs::kMountsOfHost) + R"(, "run": "{here}/saboteur serve BUG", "user": "7",
+        "workdir": "/app", "volumes": "/store")"},
+    {R"("client_image": "./static", "client": "/saboteur client {address:1}")"},
     {R"("restarts": true)", "", {{"aborts_at_sigterm", "under `restarts`"}}},
     {R"("leader": "serves")"},
     {R"("failover_ms": 100)"},
@@ -126,6 +131,9 @@ class Table : public Programs {
  public:
   Table() {
     compile("saboteur", "tests/saboteur.c");
+    make_root_for_host();
+    run("mkdir static");
+    compile("static/saboteur", "tests/saboteur.c", "-static");
     write("old.json", kScenarioOfOldBug);
   }
 

@@ -1,0 +1,36 @@
+// The files of a real machine with an image: an overlay, whose changes are on the machine's disk.
+#pragma once
+
+#include "sim/program/real/host.h"
+#include "sim/program/system/container.h"
+
+namespace quorate::sim::program::real {
+
+// The folder of such a disk that has the machine's changed files.
+inline constexpr const char* kChangedFiles = "files";
+
+// Its functions throw CannotRun or filesystem_error.
+class ImageRoot {
+ public:
+  // `own` has the machine's /dev and /sys. The container must outlive it.
+  ImageRoot(const Container& container, TextsByName files, fs::path own, fs::path disk,
+            bool is_short_lived);
+
+  // Drops all changes.
+  void empty() const;
+  // In a new mount namespace. Returns the folder that is to be the root.
+  fs::path mount() const;
+  // Once that is the root, so that no link of the image can lead to the host: on a disk that is
+  // empty, adds the mounts and `files`, and gives all files their owners.
+  void furnish() const;
+
+ private:
+  void give_owners() const;
+
+  const Container& container_;
+  TextsByName files_;
+  fs::path own_, disk_;
+  bool is_short_lived_;
+};
+
+}  // namespace quorate::sim::program::real

@@ -1,0 +1,24 @@
+// Translates a compose file, as `docker compose config --format json` gives it, into a system file.
+#pragma once
+
+#include <filesystem>
+#include <string>
+#include <vector>
+
+#include "sim/json/json_value.h"
+#include "sim/json/place.h"
+
+namespace quorate::sim::program {
+
+// Its sentences name services, keys and paths, but no values of variables.
+struct Translation {
+  reading::JsonObject system;         // it lacks a client or a test
+  std::vector<std::string> left_out;  // "ports of api, web: ...", one for each key and reason
+  std::vector<std::string> notes;     // what was assumed, and what the user must do
+};
+
+// Paths become relative to `folder`, which is to have the system file. Throws ScenarioError.
+Translation translate_compose(const reading::JsonValue& project, const reading::Place& at,
+                              const std::filesystem::path& folder);
+
+}  // namespace quorate::sim::program

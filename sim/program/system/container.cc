@@ -1,0 +1,87 @@
+#include "sim/program/system/container.h"
+
+#include <algorithm>
+#include <sstream>
+
+#include "sim/json/wording.h"
+#include "sim/program/system/machine_paths.h"
+
+namespace quorate::sim::program {
+
+namespace {
+
+namespace fs = std::filesystem;
+using namespace reading;
+
+// Empty if the container has no such file.
+std::string real_path_in(const Container& container, const std::string& path) {
+  TextsByName mounts = container.mounts;
+  mounts.emplace(kHereFolder, container.here);
+  for (auto mount = mounts.rbegin(); mount != mounts.rend(); ++mount)  // inner ones first
+    if ((path + '/').starts_with(mount->first + '/'))
+      return mount->second + path.substr(mount->first.size());
+  return container.image->real_path(path);
+}
+
+bool is_program_in(const Container& container, const TextsByName& files, const std::string& path) {
+  std::error_code none;
+  const fs::file_status status = fs::status(real_path_in(container, path), none);
+  return files.contains(path) ||
+         (fs::is_regular_file(status) && (static_cast<int>(status.permissions()) & 0111) != 0);
+}
+
+std::string why_not_in(const Container& container, const std::string& name,
+                       const std::string& path) {
+  const std::string problem = "the image " + in_quotes(container.image->name) +
+                              " has no executable file " + in_quotes(name);
+  std::error_code none;
+  if (name.starts_with(kHereFolder))
+    return "there is no executable file " + shown(real_path_in(container, name), 200);
+  if (name.starts_with('/')) return problem;
+  const std::string where = name.find('/') == name.npos ? " on its PATH, " + shown(path, 200)
+                                                        : " in " + shown(container.folder, 200);
+  return problem + where +
+         (fs::is_regular_file(fs::path(container.here) / name, none)
+              ? "; the one beside the system file is {here}/" +
+                    shown(fs::path(name).lexically_normal().string(), 200)
+              : "");
+}
+
+}  // namespace
+
+bool is_machines_own(const std::string& path) {
+  const std::string top = path.substr(0, path.find('/', 1));
+  return std::ranges::count(Words{"/", "/dev", "/proc", "/sys", kHereFolder}, top) > 0;
+}
+
+SystemCommand find_command(const Container& container, const std::vector<std::string>& words,
+                           TextsByName variables, const TextsByName& files, const Place& at) {
+  const ContainerImage& image = *container.image;
+  SystemCommand command;
+  for (const std::string& word : without_assignments(words, variables)) {
+    const std::vector<std::string>& meant = word == "{entrypoint}" ? image.entrypoint
+                                            : word == "{cmd}"      ? image.cmd
+                                                                   : std::vector{word};
+    command.words.insert(command.words.end(), meant.begin(), meant.end());
+  }
+  if (command.words.empty())
+    at.complain("the image " + in_quotes(image.name) +
+                R"( has no command, so "run" must name one)");
+  for (const std::string& variable : image.environment)
+    if (const std::size_t sign = variable.find('='); sign != variable.npos)
+      variables.emplace(variable.substr(0, sign), variable.substr(sign + 1));
+  variables.emplace("HOME", container.user.home);
+  add_usual_variables(variables);
+  command.environment = environment_of(variables);
+  const std::string& name = command.words.front();
+  std::istringstream folders(name.find('/') == name.npos ? variables.at("PATH") : ".");
+  for (std::string folder; std::getline(folders, folder, ':');) {
+    command.path = (fs::path(container.folder) / folder / name).lexically_normal();
+    if (!is_program_in(container, files, command.path)) continue;
+    if (!files.contains(command.path)) check_script(real_path_in(container, command.path), at);
+    return command;
+  }
+  at.complain(why_not_in(container, name, variables.at("PATH")));
+}
+
+}  // namespace quorate::sim::program

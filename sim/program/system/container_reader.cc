@@ -1,0 +1,79 @@
+#include "sim/program/system/container_reader.h"
+
+#include "core/base/bad_input.h"
+#include "sim/json/wording.h"
+#include "sim/program/image/open_image.h"
+
+namespace quorate::sim::program {
+
+namespace {
+
+namespace fs = std::filesystem;
+using namespace reading;
+
+// Absolute, and without dots or a final slash.
+std::string path_in_container(const std::string& given) {
+  const fs::path path = (fs::path("/") / given).lexically_normal();
+  return path.has_filename() ? path : path.parent_path();
+}
+
+std::string checked_place(const std::string& given, const Place& at) {
+  const std::string path = path_in_container(given);
+  if (!given.starts_with('/')) at.complain(in_quotes(given) + " must be an absolute path");
+  if (is_machines_own(path)) at.complain(in_quotes(given) + " is the machine's own");
+  return path;
+}
+
+TextsByName read_mounts(const Given& mounts, const fs::path& folder) {
+  TextsByName all;
+  if (!mounts) return all;
+  for (const auto& [place, source] : *mounts.value->object()) {
+    std::error_code none;
+    const fs::path real = fs::canonical(folder / *source.text(), none);
+    if (!fs::is_regular_file(real, none) && !fs::is_directory(real, none))
+      mounts[place].at.complain("there is no file or folder " + in_quotes(*source.text()) + " in " +
+                                folder.string());
+    all[checked_place(place, mounts[place].at)] = real;
+  }
+  return all;
+}
+
+}  // namespace
+
+std::optional<Container> read_container(const std::function<Given(const char*)>& key,
+                                        const fs::path& folder, std::set<std::string>& warnings) {
+  const Given image = key("image"), user = key("user"), workdir = key("workdir");
+  if (!image) {
+    for (const char* const other : {"user", "workdir", "mounts", "volumes"})
+      if (key(other)) key(other).at.complain(R"(this needs "image")");
+    return {};
+  }
+  const std::string& name = *image.value->text();
+  Container container;
+  try {
+    container.image = open_image(name, folder);
+  } catch (const std::runtime_error& problem) {
+    image.at.complain(shown(name, 200) + ": " + problem.what());
+  }
+  try {
+    container.user = user_of(*container.image, user ? *user.value->text() : container.image->user);
+  } catch (const BadInput& problem) {
+    user.or_else(image).at.complain(problem.what());
+  }
+  container.folder =
+      path_in_container(workdir ? *workdir.value->text() : container.image->working_folder);
+  container.mounts = read_mounts(key("mounts"), folder);
+  for (const std::string& volume : container.image->volumes)
+    container.volumes.push_back(path_in_container(volume));
+  for (const std::string& volume : key("volumes").texts())
+    container.volumes.push_back(checked_place(volume, key("volumes").at));
+  container.volumes.push_back(container.folder);
+  container.here = folder;
+  if (!container.image->unreadable.empty())
+    warnings.insert("you can't read " + shown(container.image->unreadable, 200) + " in " +
+                    shown(name, 200) +
+                    ", and perhaps other files there, so its programs can't either");
+  return container;
+}
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,109 @@
+// Machines with an image: their files and users, in the simulator and with real processes.
+#include "sim/program/tests/images_fixture.h"
+#include "sim/program/tests/sandbox_fixture.h"
+
+namespace quorate::sim::program::containers_test {
+
+constexpr const char* kRoot = R"("image": "./root")";
+
+// As an entry script does.
+constexpr const char* kBecomesUser = R"sh(
+    test $(id -u) = 0; test "$(pwd) $HOME $HOSTNAME" = "/ /root node-1"; test ! -e /usr/bin/cc
+    mkdir /srv/store; chown app:app /srv/store; echo x >>/etc/passwd
+    su app -c 'set -e; test "$(id -u) $(id -G)" = "70 71 50"; echo 1 >/srv/store/a; echo 2 >/dev/stderr
+               ! touch /srv/b; ! touch /etc/group; ! chown root /srv/store/a; ! su root -c true </dev/null'
+    test $(stat -c %u:%g /srv/store/a) = 70:71; test ! -e /srv/b)sh";
+
+// Links and dots stay within the image, and names that are open follow their copies.
+constexpr const char* kChangesFiles = R"sh(
+    test ! -e /srv/up/system.json; test -e /srv/up/etc/passwd; test -e /../../etc/group
+    cd /etc; exec 3</etc/group; before=$(stat -c %i .); echo new >made; test -e /etc/made
+    test $(stat -c %i .) = $before; rm group; test ! -e /etc/group; cat <&3
+    test "$(cat /conf/a /one)" = "$(echo a; echo a)"; echo b >/conf/a; rm /conf/a; test ! -e /srv/hidden/old
+    ! touch /here/check.sh; test -d /store)sh";
+
+struct Containers : Images {
+  std::string keys_with_mounts() {
+    run("ln -s ../../.. root/srv/up; mkdir conf root/srv/hidden; echo a >conf/a; touch "
+        "root/srv/hidden/old");
+    return kRoot +
+           std::string(
+               R"(, "volumes": "/store", "mounts": {"/conf": "conf", "/one": "conf/a", "/srv/hidden": "conf"})");
+  }
+};
+
+TEST_CASE_FIXTURE(Containers, "containers: root gives a folder away, and becomes another user" *
+                                  Needs{"busybox"}) {
+  CHECK(check(kRoot, kBecomesUser) == 0);
+  CHECK(check(kRoot + std::string(R"(, "user": "app:staff", "workdir": "/new")"),
+              R"sh(test "$(id -u) $(id -G) $(pwd) $HOME" = "70 50 /new /srv"; touch here)sh") == 0);
+}
+
+TEST_CASE_FIXTURE(Containers, "containers: all files can change, and none of the host does" *
+                                  Needs{"busybox"}) {
+  CHECK(check(keys_with_mounts(), kChangesFiles, "--files copy") == 0);
+  CHECK(text_of("conf/a") == "a\n");
+  CHECK(run("test -e root/etc/group && test ! -e root/etc/made") == 0);
+  CHECK(text_of("copy/node-1/etc/made") == "new\n");
+}
+
+TEST_CASE_FIXTURE(Containers, "containers: real ones do the same" * Needs{"busybox"}) {
+  if (!can_make_namespaces()) return;
+  if (::geteuid() != 0 && run("command -v newuidmap && grep ^$(id -un): /etc/subuid") != 0) {
+    MESSAGE("skipped: no privilege to have further users");
+    return;
+  }
+  const std::string keys = keys_with_mounts() + R"(, "failover_ms": 10, "client_image": "./root",
+      "test": "sh -c 'echo {id} >{shared}/id'")";
+  write("both.sh", "set -ex\n(" + std::string(kBecomesUser) + "\n)\n" + kChangesFiles);
+  write("system.json", R"({"nodes": 1, "run": "sleep 99", "setup": "sh {here}/both.sh",
+      "finally": "cat {shared}/id", )" +
+                           keys + '}');
+  CHECK_MESSAGE(run("$Q replay s.json system.json --real --tries 1") == 0, out, err);
+  CHECK(text_of("conf/a") == "a\n");
+}
+
+TEST_CASE_FIXTURE(Containers,
+                  "containers: what is written into the image needs a sync" * Needs{"busybox"}) {
+  write("root/srv/count", "0\n");
+  write("s.json",
+        R"({"about": "A test.", "faults": [{"at_ms": 2000, "fault": "crash", "node": "node-1",
+      "survives_percent": 0, "restart_after_ms": 1}]})");
+  for (const auto& [sync, found] : {std::pair{"true", "found 0"}, {"sync", "found 0 1"}}) {
+    write("system.json", R"({"nodes": 1, "image": "./root", "finally": "true", "run":
+        "sh -c 'echo found $(cat /srv/count).; sleep 3; echo 1 >>/srv/count; )" +
+                             std::string(sync) + R"(; sleep 999'"})");
+    CHECK(run("$Q replay s.json system.json --trace") == 0);
+    CHECK(says(found + std::string(".")));
+  }
+}
+
+TEST_CASE_FIXTURE(Containers,
+                  "containers: a run does not depend on where the image is" * Needs{"busybox"}) {
+  write("system.json",
+        R"({"nodes": 1, "image": "./root", "client_image": "./root", "run": "sleep 999",
+      "finally": "sh -c 'stat -c %i /bin/busybox /here/s.json; cat /proc/self/maps'"})");
+  CHECK(run("mkdir -p far/away && cp -a root s.json system.json far/away && $Q replay s.json "
+            "system.json --trace >near.txt && "
+            "cd far/away && $Q replay s.json system.json --trace | diff - ../../near.txt") == 0);
+}
+
+TEST_CASE_FIXTURE(Containers, "containers: a mistake in their keys is named" * Needs{"busybox"}) {
+  write("tool", "");
+  for (const auto& [keys, words] : std::map<std::string, std::string>{
+           {R"("image": "./root")", R"(has no command, so "run" must name one)"},
+           {R"("image": "./root", "run": "./tool")",
+            "the one beside the system file is {here}/tool"},
+           {R"("image": "./root", "run": "cc")", R"(no executable file "cc" on its PATH)"},
+           {R"("image": "./root", "user": "www")", R"(/etc/passwd has no "www")"},
+           {R"("image": "./root", "mounts": {"/a": "gone"})", R"(no file or folder "gone")"},
+           {R"("image": "./root", "mounts": {"/dev/a": "tool"})", "is the machine's own"},
+           {R"("image": "./gone.tar")", "there is no such file"},
+           {R"("run": "true", "user": "app")", R"(this needs "image")"}}) {
+    write("system.json", R"({"finally": "true", )" + keys + '}');
+    CHECK(run("$Q sweep system.json") == 2);
+    CHECK(says(words));
+  }
+}
+
+}  // namespace quorate::sim::program::containers_test
