@@ -1,4 +1,6 @@
 // What takes the place of unpack.cc in a build without libarchive.
+#ifndef QUORATE_HAS_LIBARCHIVE
+
 #include "core/base/bad_input.h"
 #include "sim/program/image/unpack.h"
 
@@ -16,3 +18,5 @@ ContainerImage unpack_saved(const std::string& /*id*/,
 }
 
 }  // namespace quorate::sim::program
+
+#endif

@@ -169,7 +169,7 @@ class GeneratedSystem {
     if (sound.contains("test") && is_drawn(30))
       sound["test"] = {sound["test"], "touch {shared}/{id}"};
     if (is_drawn(12))
-      add(sound, R"("image": "./root", "workdir": "/data", "user": "7", "volumes": "/store",
+      add(sound, R"("image": "./root", "workdir": "/data", "user": "root", "volumes": "/store",
           "mounts": {"/usr": "/usr", "/data/saboteur": "saboteur", "/data/ping": "ping"})");
     if (is_drawn(40)) sound["env"]["NOISY"] = "1";
     has_known_failure = is_drawn(30);

@@ -90,8 +90,10 @@ TEST_CASE("generated systems: those of a night have every key of a system file")
   std::string all;
   for (std::uint64_t seed = 0; seed < kSystemsPerNight; ++seed)
     all += GeneratedSystem(seed).buggy.dump();
+  // That image would need the test's programs, since clients have no `mounts`.
   for (const auto& field : system_keys().fields)
-    CHECK_MESSAGE(all.find('"' + std::string(field.key.key) + "\":") != all.npos, field.key.key);
+    if (field.key.key != "client_image")
+      CHECK_MESSAGE(all.find('"' + std::string(field.key.key) + "\":") != all.npos, field.key.key);
 }
 
 TEST_CASE_FIXTURE(Sweeps, "generated systems: a sound one passes, and a gross bug is exposed") {

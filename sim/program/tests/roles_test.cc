@@ -60,7 +60,7 @@ TEST_CASE_FIXTURE(Deployment, "roles: one that is never ready is bad input, with
 
 TEST_CASE_FIXTURE(Deployment,
                   "roles: every machine resolves roles, machines, and the names of a hosts file") {
-  CHECK(replay(R"("run": "sh -c 'echo node-1 is not $(uname -n); sleep 9999'",
+  CHECK(replay(R"("run": "sh -c 'while sleep 1; do echo node-1 is not $(uname -n); done'",
       "roles": {"api": {"nodes": 14}, "db": {"nodes": 2}},
       "files": {"/etc/hosts": "{address:api-3} shop"},
       "finally": "getent ahostsv4 db api-12 shop")") == 0);
@@ -89,14 +89,19 @@ TEST_CASE_FIXTURE(Deployment,
     struct sockaddr_in place = {AF_INET, htons(53), {inet_addr(argv[1])}};
     const int own = socket(AF_INET, SOCK_DGRAM, 0);
     int seen[100] = {0}, count = 0;
-    if (bind(own, (void*)&place, 16) != 0)
+    if (bind(own, (void*)&place, 16) != 0 && open("started", O_CREAT | O_EXCL, 0644) < 0)
       for (int n = 0; n < 100; ++n) usleep(1000), sendto(own, &n, 4, 0, (void*)&place, 16);
     for (int n, last = 0; recv(own, &n, 4, 0) == 4; last = n > last ? n : last) {
       if (seen[n]++ > 0) dprintf(1, "repeated\n");
       else if (++count, n < last) dprintf(1, "reordered\n");
       if (count == 100) dprintf(1, "complete\n");
     })");
-  const auto seen = [&](const std::string& scenario, const std::string& of_role = "") {
+  // The sender's first start is a part of the warm-up, so it sends only after its second one.
+  const auto seen = [&](std::string scenario, const std::string& of_role = "",
+                        const std::string& fault = "") {
+    scenario +=
+        R"(, "faults": [{"at_ms": 0, "fault": "stop", "node": "a-1", "restart_after_ms": 1})" +
+        fault + ']';
     REQUIRE(replay(R"("run": "./node {address:b}", "finally": "true", "roles": {"a": {}, "b": {)" +
                        of_role + "}}",
                    scenario) == 0);
@@ -111,8 +116,9 @@ TEST_CASE_FIXTURE(Deployment,
   CHECK(seen(R"(, "network": {"lost_percent": 20})").empty());
   CHECK(seen(R"(, "network": {"lost_percent": 20})", R"("without": "drop")") == " complete");
   for (const std::string fault : {"drop", "partition"})
-    CHECK(seen(R"(, "faults": [{"at_ms": 10, "for_ms": 50, "node": "a", "peer": "b", "fault": ")" +
-               fault + "\"}]")
+    CHECK(seen("", "",
+               R"(, {"at_ms": 10, "for_ms": 50, "node": "a", "peer": "b", "fault": ")" + fault +
+                   "\"}")
               .empty());
 }
 
@@ -121,7 +127,7 @@ TEST_CASE_FIXTURE(Deployment, "roles: a compose file is refused with a pointer t
     write(file,
           "\xEF\xBB\xBF# see \"a/b\"\r\n---\r\nservices:\r\n  db:\r\n    image: postgres\r\n");
     CHECK(run("$Q sweep " + file) == 2);
-    CHECK((says("looks like YAML") && says(R"({"roles": )")));
+    CHECK((says("looks like YAML") && says("init " + file)));
   }
 }
 

@@ -65,7 +65,7 @@ TEST_CASE("system file: a misspelt placeholder is named") {
 TEST_CASE("system file: a role in the wrong place of a placeholder, or in capitals, is named") {
   Programs programs;
   const auto trace = [&](const std::string& words) {
-    trace_with(programs, R"("roles": {"db": {"run": "echo )" + words + R"("}})");
+    trace_with(programs, R"("roles": {"db": {"run": "sh -c 'sleep 9999' )" + words + R"("}})");
   };
   for (const auto& [words, meant] : {std::pair{"{db:address}", "{address:db}"},
                                      {"{DB-1.address}", "{address:db-1}"},
