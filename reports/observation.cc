@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <sstream>
 
+#include "reports/utf8.h"
 #include "reports/words.h"
 
 namespace quorate::reports {
@@ -14,13 +15,10 @@ struct KindRow {
   std::string_view probe_prefix;
 };
 constexpr KindRow kKindRows[] = {  // by Observation::Kind
-    {"missing_call", "missing: "},
-    {"known_limit", "limited: "},
-    {"remark", "remark: "},
-    {"client_failure", "a client has failed: "},
-    {"assertion", "assertion: "},
-    {"failover", "a failover of about "},
-    {"excused_end", ""}};
+    {"missing_call", "missing: "}, {"known_limit", "limited: "},
+    {"remark", "remark: "},        {"client_failure", "a client has failed: "},
+    {"assertion", "assertion: "},  {"failover", "a failover of about "},
+    {"excused_end", ""},           {"site", ""}};
 
 std::string most_frequent(const Observations& all, Observation::Kind kind, const std::string& title,
                           std::size_t most_lines) {
@@ -78,6 +76,32 @@ std::optional<Observation> observation_named(std::string_view probe) {
     if (!probe.empty() && probe_name(one) == probe) return one;
   }
   return {};
+}
+
+std::string struck_sites_text(const Observations& all) {
+  struct Count {
+    std::uint64_t seen = 0, struck = 0;
+  };
+  std::map<std::string, Count> by_fault;
+  for (const auto& [one, runs] : all) {
+    if (one.kind != Observation::Kind::site) continue;
+    ++by_fault[one.fault].seen;
+    by_fault[one.fault].struck += runs > 0 ? 1 : 0;
+  }
+  std::string text;
+  for (const auto& [fault, count] : by_fault)
+    text += (text.empty() ? "" : ", ") + printable(fault) + ' ' + grouped(count.struck) + " of " +
+            grouped(count.seen);
+  return text;
+}
+
+std::vector<std::string> unstruck_sites(const Observations& all) {
+  std::vector<std::string> lines;
+  for (const auto& [one, runs] : all)
+    if (one.kind == Observation::Kind::site && runs == 0)
+      lines.push_back(one.fault + ": " + one.text);
+  std::ranges::sort(lines);
+  return lines;
 }
 
 std::string ends_text(const Observations& all, std::size_t most_lines) {

@@ -22,6 +22,7 @@ struct Observation {
     assertion,       // text: the message of one that must be met; with a count of 0 it is declared
     failover,        // see failover_text.h
     excused_end,     // text: why the end of a process is no violation
+    site,            // text: its name; counted for each run in which `fault` has struck there
   };
 
   Kind kind = Kind::remark;
@@ -29,6 +30,7 @@ struct Observation {
   std::string last_words = {};  // of an excused end, without what varies from run to run
   std::uint32_t took_ms = 0;    // of a failover, rounded
   std::uint32_t stated_ms = 0;  // the system's failover_ms
+  std::string fault = {};       // of a site: the kind that aims at it
 
   friend auto operator<=>(const Observation&, const Observation&) = default;
 };
@@ -45,6 +47,12 @@ std::vector<std::string> texts_of(const Observations& all, Observation::Kind kin
 std::string probe_name(const Observation& observation);
 // For the results of those releases.
 std::optional<Observation> observation_named(std::string_view probe);
+
+// "crash 20 of 31, stall 40 of 77": the sites that each fault has struck. Empty if none aims at
+// any.
+std::string struck_sites_text(const Observations& all);
+// "crash: NAME"
+std::vector<std::string> unstruck_sites(const Observations& all);
 
 // Paragraphs on the most frequent ends of clients and of nodes. Empty if there are none.
 std::string ends_text(const Observations& all, std::size_t most_lines);

@@ -236,6 +236,8 @@ class SweepText {
     if (!sweep_.fault_pairs.empty())
       table.row("faults", reached_of(sweep_.fault_pairs.size(), unmet_pairs_.size()) +
                               " pairs of kinds have struck in the same run");
+    if (const std::string sites = struck_sites_text(sweep_.observations); !sites.empty())
+      table.row("sites", "struck by " + sites);
     if (!idle_faults_.empty())
       table.row("too late",
                 counted(idle_faults_.size(), "fault") + " came after the last answer, or never");
@@ -262,7 +264,8 @@ class SweepText {
     if (!pairs.empty() && sweep_.violations == 0)
       text += "\nKinds of fault that never struck in the same run:\n" +
               wrapped(pairs, 2, options_.columns);
-    return text + unused;
+    return text + listed("Sites that were never struck", unstruck_sites(sweep_.observations)) +
+           unused;
   }
 
   std::string evidence() const {

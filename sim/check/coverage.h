@@ -10,6 +10,7 @@
 #include "reports/observation.h"
 #include "reports/program_cost.h"
 #include "reports/promise_evidence.h"
+#include "sim/spec/site.h"
 
 namespace quorate::sim {
 
@@ -45,6 +46,7 @@ struct Coverage {
   std::uint64_t work = 0;
   std::optional<std::string> skip_reason;  // of a run that has skipped its test; may be empty
   DrillFate drill = DrillFate::pending;
+  std::vector<Site> sites;  // of programs, on request
 };
 
 }  // namespace quorate::sim

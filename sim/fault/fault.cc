@@ -112,7 +112,22 @@ void block(World& world, const PlannedFault& fault, bool is_lossy) {
 
 // Whether messages pile up for its node until it is over.
 bool holds_up_messages(FaultKind kind) {
-  return kind == FaultKind::partition || kind == FaultKind::pause || kind == FaultKind::freeze;
+  return kind == FaultKind::partition || kind == FaultKind::pause || kind == FaultKind::freeze ||
+         kind == FaultKind::late_news;
+}
+
+// After a plain pause the node gets its whole backlog at once, and a deposed leader steps down
+// before any client can ask it. This way the messages of each peer keep their spacing.
+void pause_with_late_news(World& world, const PlannedFault& fault) {
+  if (!world.is_up(fault.node)) return;
+  world.pause(fault.node, world.now() + fault.lasts);
+  const auto whom = static_cast<std::uint64_t>(fault.lasts.us());
+  for (const NodeId peer : EachOf{world.peers_of(fault.node) & world.nodes() & ~bit(fault.node)}) {
+    Link& link = world.link(peer.value(), fault.node.value());
+    link.slow_until = world.now() + fault.lasts + fault.by;
+    link.slow_us = fault.lasts.us() + world.choice().in(Range{0, fault.by.us()}, Purpose::late_news,
+                                                        whom, peer.value());
+  }
 }
 
 void tell_event(World& world, NodeSet nodes, Moment event) {
@@ -184,7 +199,7 @@ void Faults::await_event(World& world, std::uint32_t index) {
   Tracked& fault = faults_[index];
   ArmedMoment moment = *fault.after;
   moment.what = index;
-  moment.dooms = fault.kind == FaultKind::crash && fault.wait == Duration() &&
+  moment.dooms = fault.kind == FaultKind::crash && fault.wait == Duration() && fault.site.empty() &&
                  (fault.node == moment.node || fault.node == kWhoActed) && !fault.is_spared;
   if (means_leader(moment.node)) moment.node = leader_now(world, candidates_for(moment.node));
   const auto may_suffer = [&](const Role& role) {
@@ -272,7 +287,10 @@ bool Faults::waits_for_moment(World& world, std::uint32_t index) {
   if (fault.is_armed) return false;
   ArmedMoment moment;
   moment.what = index;
-  if (fault.kind == FaultKind::crash && fault.at_next_append) {
+  if (!fault.site.empty() && fault.kind != FaultKind::stall && fault.kind != FaultKind::fail_call) {
+    of_format_->watch_site(fault);
+    moment = moment_of_site(fault);
+  } else if (fault.kind == FaultKind::crash && fault.at_next_append) {
     if (!world.roles().empty() && !world.servers().has_written(fault.node)) return false;
     moment.node = fault.node;
     moment.did = Moment::append;
@@ -313,6 +331,8 @@ bool Faults::strike(World& world, std::uint32_t index, Observer& observer) {
       fault.kind == FaultKind::fail_read || fault.kind == FaultKind::fail_write;
   if (is_io_error && !pay_for(world, fault)) return false;
   if (fault.kind == FaultKind::strand && !prepare_strand(world, fault)) return false;
+  if (fault.kind == FaultKind::kill_process && !of_format_->can_kill_process(fault.node))
+    return false;
   if (fault.group > 1) fault.companions = draw_companions(world, fault);
   fault.at = world.now();
   fault.has_struck = true;
@@ -369,6 +389,10 @@ void Faults::take_effect(World& world, PlannedFault& fault, Observer& observer) 
       world.pause(fault.node, until);
       world.servers().freeze(fault.node, fault.lasts);
       break;
+    case FaultKind::late_news:
+      pause_with_late_news(world, fault);
+      lasts_until(until + fault.by + fault.lasts + fault.by);
+      break;
     case FaultKind::slow_disk:
       world.disk(fault.node).slow_until = until;
       world.disk(fault.node).slow_us = fault.by.us();
@@ -412,6 +436,8 @@ void Faults::take_effect(World& world, PlannedFault& fault, Observer& observer) 
     case FaultKind::upgrade: stop(world, fault, observer); break;
     case FaultKind::preemption:
     case FaultKind::stall: lasts_until(until + fault.by); [[fallthrough]];
+    case FaultKind::fail_call:
+    case FaultKind::kill_process:
     case FaultKind::client_pause:
     case FaultKind::client_partition:
     case FaultKind::client_crash: of_format_->strike(world, fault, index, observer); break;
@@ -562,6 +588,7 @@ void Faults::crash(World& world, std::uint32_t index, Observer& observer) {
   PlannedFault& fault = faults_[index];
   if (!world.is_up(fault.node)) return;
   if (fault.kills) {
+    if (fault.torn) of_format_->strike(world, fault, index, observer);
     world.kill(fault.node, observer);
   } else {
     const std::uint64_t unsynced = world.disk(fault.node).unsynced().value();
@@ -633,12 +660,18 @@ const PlannedFault* Faults::failed_sync(World& world, NodeId node) const {
   return world.disk(node).lost ? last : nullptr;
 }
 
+bool Faults::keeps_cache(NodeId node) const {
+  return std::ranges::any_of(faults_, [node](const Tracked& fault) {
+    return fault.keeps_cache && fault.has_struck && fault.node == node;
+  });
+}
+
 void Faults::restart(World& world, NodeId node, Observer& observer) {
   if (world.is_up(node) || contains(down_for_good_, node)) return;
   stops_.erase(node);
   // A failed sync has left bytes in memory that no disk has: only a restart of the machine clears
   // them (sim/docs/faults.md, fail_sync).
-  if (world.disk(node).lost) {
+  if (world.disk(node).lost && !keeps_cache(node)) {
     world.servers().loses_power(node, 0, false, 0);
     world.lose_power(node, ByteCount(), 0, 0, observer);
   }

@@ -56,6 +56,10 @@ struct PlannedFault {
   std::uint32_t client = 0;     // from 1, in place of `node`
   Sites sites = Sites::many;
   const std::vector<Hold>* holds = nullptr;  // in the scenario; null: they are drawn
+  std::string_view site;                     // likewise; empty: none
+  std::int64_t nth = 1;
+  CallError error = CallError::eio;
+  bool keeps_cache = false;
   bool is_spared = false;                    // it keeps its place in the plan, and never strikes
   std::uint32_t index = 0;                   // that place; Faults::begin() sets it
 
@@ -65,6 +69,10 @@ struct PlannedFault {
     return after && (after->did == Moment::recovery || after->since == Moment::recovery);
   }
 };
+
+inline ArmedMoment moment_of_site(const PlannedFault& fault) {
+  return {fault.node, Moment::site, Lsn(fault.index + 1), fault.index};
+}
 
 // One line about it, for the trace. `names_leader`: the nodes are known to have a leader.
 std::string describe(const PlannedFault& fault, const Topology& topology, bool names_leader = true);
@@ -82,6 +90,11 @@ class FormatFaults {
   virtual ~FormatFaults() = default;
   // The moment that the fault waits for once its time has come, if any.
   virtual std::optional<ArmedMoment> moment_for(const PlannedFault& /*fault*/) const { return {}; }
+  // From now on: once its node has made the call that the fault waits for, that is a Moment::site
+  // with the LSN that moment_of_site() has.
+  virtual void watch_site(const PlannedFault& /*fault*/) {}
+  // False: its node has only one process.
+  virtual bool can_kill_process(NodeId /*node*/) const { return false; }
   // For `explore`: adds what that node has done in its last turn, if a crash can follow at once.
   virtual void add_moments(const World& /*world*/, NodeId /*node*/,
                            std::vector<After>& /*to*/) const {}
@@ -128,6 +141,11 @@ class Faults {
   // When the last fault known so far is over; what waits for a moment that has not come is not
   // counted.
   Time over_at() const { return over_at_; }
+  // A fault, or what it has held up, is not over before that time.
+  void lasts_until(Time at) {
+    over_at_ = std::max(over_at_, at);
+    struck_over_at_ = std::max(struck_over_at_, at);
+  }
   std::uint64_t struck() const { return struck_; }
   // Has that one of the plan?
   bool has_struck(std::size_t index) const { return faults_[index].has_struck; }
@@ -177,11 +195,8 @@ class Faults {
   // False: the budget forbids that damage.
   bool pay_for(const World& world, const PlannedFault& damage);
   const PlannedFault* failed_sync(World& world, NodeId node) const;
+  bool keeps_cache(NodeId node) const;
   void restart(World& world, NodeId node, Observer& observer);
-  void lasts_until(Time at) {
-    over_at_ = std::max(over_at_, at);
-    struck_over_at_ = std::max(struck_over_at_, at);
-  }
 
   std::vector<Tracked> faults_;
   std::vector<AwaitsLeader> await_leader_;

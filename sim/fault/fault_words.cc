@@ -67,6 +67,7 @@ std::string filled_in(std::string_view blank, const PlannedFault& fault, const T
   }
   if (blank == "action")
     return std::string(fault.action) + (fault.peer.is_none() ? "" : " " + peer);
+  if (blank == "error") return fault.error == CallError::eio ? "EIO" : "ENOSPC";
   if (blank == "forward") return fault.is_back ? "back" : "forward";
   if (blank == "part") return part_text(fault.part);
   if (blank == "goes down") return fault.kills ? "is killed" : "loses power";
@@ -75,6 +76,15 @@ std::string filled_in(std::string_view blank, const PlannedFault& fault, const T
   QUORATE_CHECK(blank == "is full", "the trace of a fault's row has only known blanks");
   if (fault.room.is_none()) return "is full";
   return "has room for only " + std::to_string(fault.room.value()) + " bytes";
+}
+
+std::string site_text(const PlannedFault& fault) {
+  constexpr std::size_t kLongest = 160;
+  if (fault.site.empty()) return {};
+  const std::string site = reading::shown(fault.site, kLongest);
+  if (fault.kind == FaultKind::stall) return ", only after " + site;
+  if (fault.kind != FaultKind::fail_call) return ", right after " + site;
+  return ": " + (fault.nth > 1 ? "number " + std::to_string(fault.nth) + " of " : "the next ") + site;
 }
 
 std::string sides_text(const Sides& sides, const Topology& topology) {
@@ -102,7 +112,8 @@ std::string describe(const PlannedFault& fault, const Topology& topology, bool n
     text.replace(open, size, filled);
     open += filled.size();  // the name of an action may have braces
   }
-  return text;
+  return text + site_text(fault) +
+         (fault.keeps_cache ? "; a restart after that keeps the page cache" : "");
 }
 
 }  // namespace quorate::sim

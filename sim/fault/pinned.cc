@@ -34,12 +34,14 @@ FaultEntry entry_of(const PlannedFault& fault, const Topology& topology) {
   entry.node = name_of(fault.node, topology);
   const std::int64_t for_ms = fault.lasts.us() / 1000;
   if (fault.restart_after) entry.restart_after_ms = fault.restart_after->us() / 1000;
+  entry.site = fault.site;
+  entry.nth = fault.nth;
+  entry.torn = fault.torn;
   if (fault.kind == FaultKind::crash) {
     if (fault.of_next_leader) entry.next_leader = NextLeader{for_ms, fault.by.us()};
     entry.kills = fault.kills;
     entry.at_next_append = fault.at_next_append;
     entry.survives_percent = fault.kills ? 0 : fault.survives_percent;
-    entry.torn = fault.torn;
     return entry;
   }
   if (row_of(fault.kind).takes("peer") || row_of(fault.kind).takes("subject"))
@@ -50,6 +52,8 @@ FaultEntry entry_of(const PlannedFault& fault, const Topology& topology) {
   entry.sites = fault.sites;
   if (fault.holds != nullptr) entry.holds = *fault.holds;
   entry.client = fault.client;
+  entry.error = fault.error;
+  entry.keeps_cache = fault.keeps_cache;
   entry.for_ms = for_ms;
   entry.by_us = fault.by.us();
   entry.direction = fault.direction;
@@ -95,6 +99,7 @@ Scenario pinned(const Scenario& scenario, std::uint64_t seed) {
   result.faults.clear();
   for (const PlannedFault& fault : plan.faults) result.faults.push_back(entry_of(fault, topology));
   result.random_faults = {};
+  result.offers.sites.clear();
   result.shares = 0;
   return result;
 }

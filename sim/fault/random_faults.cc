@@ -5,6 +5,7 @@
 #include <span>
 #include <utility>
 
+#include "sim/fault/site_faults.h"
 #include "sim/spec/topology.h"
 
 namespace quorate::sim {
@@ -63,10 +64,18 @@ class Drawer {
     const std::int64_t count = choice_.in(spec_.count, Purpose::fault_count, whom_, 0);
     const bool has_role = !scenario_.roles.empty() && row_of(spec_.fault).names_node();
     for (std::uint64_t nth = 0; nth < static_cast<std::uint64_t>(count); ++nth)
-      has_role ? one_in_role(nth, to) : one(nth, to);
+      if (spec_.site_percent == 0 || !aims_at_site(nth, to))
+        has_role ? one_in_role(nth, to) : one(nth, to);
   }
 
  private:
+  // False: it is drawn as usual. If no site suits a failed call or a kill, neither would strike.
+  [[gnu::noinline]] bool aims_at_site(std::uint64_t nth, std::vector<PlannedFault>& to) const {
+    return choice_.percent(spec_.site_percent, Purpose::fault_site, whom_, nth) &&
+           (draw_site_fault(scenario_, spec_, choice_, nodes_, draw_time(nth), nth, to) ||
+            spec_.fault == FaultKind::fail_call || spec_.fault == FaultKind::kill_process);
+  }
+
   // ---- roles
 
   // Draws a role, and then the fault as if that role were the whole cluster.
@@ -172,6 +181,12 @@ class Drawer {
       case FaultKind::black_hole:
       case FaultKind::partition: return partition(fault, nth, to);
       case FaultKind::pause: next_leader(fault, nth, to); break;
+      case FaultKind::late_news: strike_amid_requests(fault); break;
+      case FaultKind::fail_call:
+        if (!offers_.has_fault(FaultKind::fail_sync) ||
+            (offers_.has_fault(FaultKind::disk_full) && below(2, Purpose::fault_detail, nth) == 0))
+          fault.error = CallError::enospc;
+        break;
       case FaultKind::corrupt: draw_corruption(fault, leader, some_follower, nth); break;
       case FaultKind::inject_ack:
         fault.ack = static_cast<InjectedAck>(below(4, Purpose::fault_detail, nth));
@@ -217,6 +232,16 @@ class Drawer {
       return Time(choice_.in(window_us_, Purpose::fault_at, whom_, nth));
     const std::uint32_t within = 400'000u >> below(11, Purpose::fault_at, 2000 + nth);
     return bunch_ + microseconds(offers_.slowed(below(within, Purpose::fault_at, nth)));
+  }
+
+  // The leader has answered a client, and has just sent something for the next request.
+  static void strike_amid_requests(PlannedFault& fault) {
+    constexpr Duration kRestOfRound = microseconds(50);
+    if (fault.after) return;
+    fault.node = kWhoLeads;
+    fault.at = Time() + milliseconds(fault.at.us() / 1000);
+    fault.after = {.node = kWhoLeads, .did = Moment::ship, .lsn = {}, .since = Moment::reply};
+    fault.wait = kRestOfRound;
   }
 
   // One node after the other, spread over the window.
@@ -459,6 +484,8 @@ class Drawer {
     fault.kills = kind == 0;
     fault.torn = kind == 1;
     fault.at_next_append = fault.torn && !fault.after;
+    if (fault.kills && offers_.has_files && fault.after && fault.after->did == Moment::append)
+      fault.torn = true;
     fault.survives_percent =
         kind == 2 ? 0 : static_cast<std::int64_t>(below(101, Purpose::survives, nth));
     if (elects_ &&
@@ -499,7 +526,12 @@ class Drawer {
   // For a fault that may end its node, `for_ms` is the time until the restart.
   void add_halt(PlannedFault fault, std::uint64_t nth, std::vector<PlannedFault>& to) const {
     fault.restart_after = std::exchange(fault.lasts, Duration());
+    constexpr std::uint32_t kKeepsCacheOneIn = 4;
+    fault.keeps_cache = fault.kind == FaultKind::fail_sync && offers_.has_files &&
+                        offers_.may_keep_cache &&
+                        below(kKeepsCacheOneIn, Purpose::fault_detail, 1000 + nth) == 0;
     to.push_back(fault);
+    fault.keeps_cache = false;
     if (!spec_.then_loses_power) return;
     // The node has time to clean up after a failed sync, but mostly not to try again.
     const Duration later = milliseconds(5 + below(75, Purpose::fault_detail, nth));

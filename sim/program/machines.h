@@ -40,7 +40,7 @@ class Channel {
   virtual void close() = 0;
 };
 
-enum class DiskError : std::uint8_t { full, failed_sync, failed_transfer };
+enum class DiskError : std::uint8_t { full, failed_sync, failed_call, failed_transfer };
 
 // Of a client's try. `abandoned`: it has had no answer.
 enum class TryEnd : std::uint8_t { succeeded, failed, abandoned };
@@ -138,6 +138,10 @@ class Machines {
   virtual void ask_to_stop(NodeId node) = 0;
   // Whether one of those has a process.
   virtual bool is_running(NodeId node) const = 0;
+  // How many processes those have.
+  virtual std::size_t count_processes(NodeId node) const = 0;
+  // Ends what is left of that one of them, reports no exits, and starts it again.
+  virtual void restart_command(NodeId node, const SystemCommand& command, CommandId id) = 0;
   // Ends all its processes, and reports no exits.
   virtual void kill(Party machine) = 0;
 
@@ -166,6 +170,16 @@ class Machines {
   virtual void cut_off(NodeId node) = 0;
   // The fault `stall` or `preemption`.
   virtual void hold_threads(const PlannedFault& fault) = 0;
+  // As in FormatFaults.
+  virtual void watch_site(const PlannedFault& /*fault*/) {}
+  virtual void fail_call(const PlannedFault& fault) = 0;
+  // Before a kill: undoes the later pages of a write that the node is just making, if it is.
+  virtual void tear_write(NodeId /*node*/, std::uint64_t /*noise*/) {}
+  // SIGKILL for the process that has met the fault's site, or else for any of the node's own.
+  // Returns its command.
+  virtual CommandId kill_process(const PlannedFault& fault, std::uint64_t noise) = 0;
+  // As in Cluster.
+  virtual Time connections_resume_at() const { return {}; }
   // A client's fault, which sets in at one of that client's next messages.
   virtual void disturb(Party client, FaultKind how, Duration lasts) = 0;
   // The end of the client's last pause.

@@ -44,6 +44,10 @@ class ScriptedMachines : public Machines {
   }
   void ask_to_stop(NodeId node) override { record(node.value(), "signal 15"); }
   bool is_running(NodeId node) const override { return running.contains(node.value()); }
+  std::size_t count_processes(NodeId node) const override { return running.count(node.value()); }
+  void restart_command(NodeId node, const SystemCommand& command, CommandId /*id*/) override {
+    record(node.value(), "restarts " + command.words.back());
+  }
   void kill(Party machine) override { running.erase(machine); }
 
   std::unique_ptr<Channel> connect(Party client, const Endpoint& to) override {
@@ -59,6 +63,10 @@ class ScriptedMachines : public Machines {
   void damage(NodeId, Damage, std::span<const std::string>, std::uint64_t) override {}
   void cut_off(NodeId node) override { record(node.value(), "is cut off"); }
   void hold_threads(const PlannedFault&) override {}
+  void fail_call(const PlannedFault& /*fault*/) override {}
+  CommandId kill_process(const PlannedFault& /*fault*/, std::uint64_t /*noise*/) override {
+    return {};
+  }
   void disturb(Party, FaultKind, Duration) override {}
   Time paused_until(Party /*client*/) const override { return {}; }
   void note(Party /*machine*/, const std::string& /*text*/) override {}

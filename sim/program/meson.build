@@ -14,7 +14,8 @@ subdir('frameworks')
 subdir('suite')
 subdir('tests')
 program_sources = files(
-  'bench.cc', 'calm_cluster.cc', 'confirm.cc', 'first_start.cc', 'lone_command.cc',
+  'bench.cc', 'calm_cluster.cc', 'confirm.cc', 'first_start.cc', 'learn_sites.cc',
+  'lone_command.cc',
   'lone_machine.cc', 'program_kind.cc', 'real_run.cc', 'real_steps.cc', 'simulated_cluster.cc',
   'survey.cc', 'trial_run.cc')
 

@@ -2,6 +2,7 @@
 
 #include "reports/words.h"
 #include "sim/check/eventually_serves.h"
+#include "sim/fault/site_faults.h"
 #include "sim/program/cpu/processor.h"
 #include "sim/program/kernel/installed_files.h"
 #include "sim/program/simulated_cluster.h"
@@ -82,7 +83,29 @@ Scenario ProgramKind::calm() const {
   return read_scenario(format(), scenarios_.front().text, scenarios_.front().name);
 }
 
-void ProgramKind::try_out() const { make_trial_run(*this, system_, calm()); }
+std::vector<Scenario> ProgramKind::with_each_choice(const Scenario& scenario) const {
+  std::vector<Scenario> all;
+  for (const TextsByName& chosen : combinations_of(system_.choices)) {
+    // With a seed that draws it, so that the scenario's name and seed replay the run.
+    Scenario& one = all.emplace_back(scenario);
+    while (chosen_in(system_.choices, one, one.seed + one.salt) != chosen) ++one.seed;
+    extras_of(one).chosen = chosen;
+  }
+  return all;
+}
+
+void ProgramKind::try_out() const {
+  for (const Scenario& scenario : with_each_choice(calm()))
+    make_trial_run(*this, system_, scenario);
+}
+
+const LearnedSites& ProgramKind::learned_sites() const {
+  if (learned_sites_) return *learned_sites_;
+  const Swarm& swarm = *std::ranges::find(scenarios_, kTourOfSites, &Swarm::name);
+  Scenario tour = read_scenario(format(), swarm.text, swarm.name);
+  fit(tour);
+  return learned_sites_.emplace(learn_sites(*this, with_each_choice(tour)));
+}
 
 const ValueSizes& ProgramKind::value_sizes() const {
   const bool are_open =
@@ -93,19 +116,33 @@ const ValueSizes& ProgramKind::value_sizes() const {
 }
 
 bool ProgramKind::adds_to_default(const std::string& scenario) const {
+  if (scenario == kTourOfSites) return learned_sites().has_failed;
+  if (scenario == "lost_processes")
+    return std::ranges::any_of(learned_sites().sites, [this](const Site& site) {
+      return site.suits(FaultKind::kill_process) &&
+             (site.nodes & exposed_to(system_.roles, FaultKind::kill_process)) != 0;
+    });
   return scenario == scenarios_.front().name && value_sizes().crashing;
 }
 
 void ProgramKind::fit(Scenario& scenario) const {
   if (system_.recover_within_ms > 0) scenario.recover_within_ms = system_.recover_within_ms;
-  if (adds_to_default(scenario.file))
+  if (aims_at_sites(scenario)) scenario.offers.sites = learned_sites().sites;
+  if (scenario.file == scenarios_.front().name && value_sizes().crashing)
     scenario.workload.value_bytes = {*value_sizes().crashing, *value_sizes().crashing};
   if (std::ranges::count(scenario.variations, "large_values", &Variation::name) > 0)
     scenario.offers.most_value_bytes = value_sizes().longest;
 }
 
+void ProgramKind::pin(Scenario& scenario) const {
+  extras_of(scenario).chosen = chosen_in(system_.choices, scenario, scenario.seed + scenario.salt);
+}
+
 std::vector<ScenarioChange> ProgramKind::simplifications() const {
   std::vector<ScenarioChange> changes;
+  for (const auto& first : system_.chosen)
+    changes.emplace_back(
+        [first](Scenario& of) { extras_of(of).chosen[first.first] = first.second; });
   for (const auto key :
        {&NetworkSpec::lost_percent, &NetworkSpec::late_percent, &NetworkSpec::twice_percent})
     changes.emplace_back([key](Scenario& of) { of.network.*key = 0; });
@@ -117,11 +154,14 @@ std::unique_ptr<Cluster> ProgramKind::make_cluster() const { return make_cluster
 std::unique_ptr<Cluster> ProgramKind::make_cluster(RunRecorder* run_recorder) const {
   return std::make_unique<SimulatedCluster>(
       system_, options_,
-      [this](const WorldSettings& world) -> Testbed& {
-        std::unique_ptr<Size>& size = sizes_[{world.nodes, world.spares}];
+      [this](const RunContext& run) -> Testbed& {
+        const WorldSettings& world = run.plan->world;
+        const TextsByName chosen = chosen_in(system_.choices, *run.scenario, world.seed);
+        std::unique_ptr<Size>& size = sizes_[{world.nodes, world.spares, chosen}];
         if (!size)
-          size = std::make_unique<Size>(system_.resized(world.nodes - world.spares, world.spares),
-                                        Mechanics{options_.patches_calls, options_.shares_process});
+          size = std::make_unique<Size>(
+              system_.resized(world.nodes - world.spares, world.spares, chosen),
+              Mechanics{options_.patches_calls, options_.shares_process});
         return size->testbed;
       },
       run_recorder);
@@ -144,7 +184,19 @@ std::string ProgramKind::remark_on(const Scenario& scenario, std::uint64_t seed,
   if (!remark.empty() || violated.check.starts_with("eventually_"))
     remark += "; the limit is " + seconds(scenario.recover_within_ms) +
               ", and the system file's `recover_within_ms` sets it";
-  return remark + remark_on_disk(scenario, seed);
+  if (!system_.choices.empty())
+    remark +=
+        "; with " + words_of_choice(chosen_in(system_.choices, scenario, seed + scenario.salt));
+  return remark + remark_on_cache(scenario, seed) + remark_on_disk(scenario, seed);
+}
+
+std::string ProgramKind::remark_on_cache(const Scenario& scenario, std::uint64_t seed) const {
+  Scenario rebooted = pinned(*this, scenario, seed);
+  if (std::ranges::none_of(rebooted.faults, &FaultEntry::keeps_cache)) return {};
+  for (FaultEntry& fault : rebooted.faults) fault.keeps_cache = false;
+  const RunResult run = run_one(*this, rebooted, seed, {.checks_repeats = false});
+  if (run.violated || !run.cannot_run.empty()) return {};
+  return R"(; this needs a restart without a reboot after a failed sync, which "without": "kept_cache" leaves out)";
 }
 
 std::string ProgramKind::remark_on_disk(const Scenario& scenario, std::uint64_t seed) const {

@@ -6,6 +6,7 @@
 #include <memory>
 #include <string>
 
+#include "sim/program/learn_sites.h"
 #include "sim/program/system/system.h"
 #include "sim/program/trial_run.h"
 #include "sim/run/node_kind.h"
@@ -63,9 +64,10 @@ class ProgramKind final : public NodeKind {
   std::vector<NamedScenario> scenarios() const override;
   // Keeps the values of a shipped swarm, or of a copy of one, as short as the programs need them.
   // If a long value has crashed them, `calm` gets values of that size, and the default sweep has
-  // it. The system's `recover_within_ms` replaces the scenario's.
+  // it. The system's `recover_within_ms` replaces the scenario's. One that aims at sites gets them.
   void fit(Scenario& scenario) const override;
   bool adds_to_default(const std::string& scenario) const override;
+  void pin(Scenario& scenario) const override;
   std::vector<ScenarioChange> simplifications() const override;
   std::span<const About> checks() const override { return checks_; }
   std::vector<PlannedDrill> drills() const override { return drills_; }
@@ -75,7 +77,11 @@ class ProgramKind final : public NodeKind {
 
   Scenario calm() const;
   const ValueSizes& value_sizes() const;
+  const LearnedSites& learned_sites() const;
+  // That scenario, once for each combination of the settings.
+  std::vector<Scenario> with_each_choice(const Scenario& scenario) const;
   void plan_drills();
+  std::string remark_on_cache(const Scenario& scenario, std::uint64_t seed) const;
   std::string remark_on_disk(const Scenario& scenario, std::uint64_t seed) const;
 
   System system_;
@@ -86,8 +92,10 @@ class ProgramKind final : public NodeKind {
   std::vector<About> checks_;
   std::vector<PlannedDrill> drills_;
   mutable std::optional<ValueSizes> value_sizes_;  // once they have been tried out
-  // By nodes and spares. Only in a worker.
-  mutable std::map<std::pair<std::uint32_t, std::uint32_t>, std::unique_ptr<Size>> sizes_;
+  mutable std::optional<LearnedSites> learned_sites_;
+  // By nodes, spares and settings. Only in a worker.
+  mutable std::map<std::tuple<std::uint32_t, std::uint32_t, TextsByName>, std::unique_ptr<Size>>
+      sizes_;
 };
 
 }  // namespace quorate::sim::program

@@ -112,6 +112,15 @@ std::string refusal_words(const RecordedRun& recorded) {
   return "; ENOSPC is returned by " + reading::joined(reading::Words(calls.begin(), calls.end()));
 }
 
+std::string failure_words(const RecordedRun::FailedCall& call, bool keeps_cache) {
+  const std::string next = "let the next " + words_of(call.what);
+  if (call.result > 0) return next + " write only " + reports::counted(call.result, "byte");
+  return next + (call.error == CallError::eio ? " fail with EIO" : " fail with ENOSPC") +
+         (!call.what.is_sync() ? ""
+          : keeps_cache        ? ", and lose its pages; do not reboot before the next start"
+                               : ", and lose its pages; reboot before the next start");
+}
+
 // The steps that repeat the faults, by their times.
 std::multimap<Time, std::string> fault_steps(const System& system, const RealPlan& plan) {
   std::multimap<Time, std::string> steps;
@@ -124,6 +133,11 @@ std::multimap<Time, std::string> fault_steps(const System& system, const RealPla
     const std::string when = anchor != plan.anchors.end() && (anchor->last || anchor->answers > 0)
                                  ? moment_of(*anchor)
                                  : ", from " + reports::virtual_time(fault.at.us() - 1) + " on";
+    if (const auto failed = plan.failed_calls.find(nth); failed != plan.failed_calls.end()) {
+      steps.emplace(fault.at, "on " + topology.name_of(fault.node) + when + ", " +
+                                  failure_words(failed->second, fault.keeps_cache));
+      continue;
+    }
     if (fault.kind != FaultKind::crash) {
       steps.emplace(
           fault.at,

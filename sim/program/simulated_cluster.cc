@@ -3,6 +3,7 @@
 #include <filesystem>
 
 #include "reports/result.h"
+#include "sim/fault/site_faults.h"
 #include "sim/json/wording.h"
 #include "sim/program/cpu/processor.h"
 #include "sim/program/kernel/fresh_disk.h"
@@ -21,6 +22,9 @@ namespace {
 
 // Searches of the disks for a written value that may all fail, before holds() gives up.
 constexpr int kSearchesPerNode = 8;
+
+// To parse, sum and copy this many bytes of a message costs a program about as much as one call.
+constexpr std::uint64_t kBytesPerCall = 256;
 
 // Why a client is refused at that address. Empty if the cause is not known.
 std::string wrong_address(Kernel& kernel, const Endpoint& asked) {
@@ -50,7 +54,7 @@ std::string wrong_address(Kernel& kernel, const Endpoint& asked) {
 Machines& SimulatedCluster::make_machines(MachineEvents& events) {
   hooks_.reset();
   searches_left_ = kSearchesPerNode * static_cast<int>(run().plan->world.nodes);
-  bed_ = &testbeds_(run().plan->world);
+  bed_ = &testbeds_(run());
   hooks_ = std::make_unique<RunHooks>(*bed_, run(), events, options_.traces_calls);
   if (run_recorder_ != nullptr) {
     *run_recorder_ = {};
@@ -135,6 +139,19 @@ void SimulatedCluster::add_unused_parts_of_disks(std::vector<std::string>& to) c
     to.emplace_back("recovery: no node has read its files after a restart");
 }
 
+void SimulatedCluster::add_sites(Coverage& to) const {
+  const SiteWatcher& watcher = hooks_->sites();
+  if (run().lists_sites) to.sites = watcher.sites();
+  for (const RandomFault& spec : run().scenario->random_faults.faults) {
+    if (spec.site_percent == 0 || spec.chance_percent == 0) continue;
+    for (const Site* const site : sites_for(spec.fault, *run().scenario))
+      to.observations[{.kind = Observation::Kind::site,
+                       .text = site->name,
+                       .fault = std::string(row_of(spec.fault).word)}] =
+          watcher.strikes().count({spec.fault, site->name});
+  }
+}
+
 void SimulatedCluster::add_coverage(Coverage& to) const {
   InstalledFile::require_unchanged();
   ProgramCluster::add_coverage(to);
@@ -151,7 +168,8 @@ void SimulatedCluster::add_coverage(Coverage& to) const {
   if (hooks_->kernel().missed_holds > 0)
     to.observations[{Observation::Kind::remark, "no thread has reached a listed hold"}] = 1;
   to.costs = program_costs();
-  to.work = hooks_->kernel().calls;
+  to.work = hooks_->kernel().calls + hooks_->bytes_sent() / kBytesPerCall;
+  add_sites(to);
   if (run().lists_build_ids) to.build_ids = bed_->build_ids(hooks_->kernel());
   if (options_.files_to.empty() || run().scenario->file == kTrialOfValues) return;
   for (const auto& [party, machine] : hooks_->kernel().machines) {

@@ -12,7 +12,7 @@ namespace quorate::sim::program {
 
 class SimulatedCluster final : public ProgramCluster {
  public:
-  using Testbeds = std::function<Testbed&(const WorldSettings&)>;  // for that many nodes
+  using Testbeds = std::function<Testbed&(const RunContext&)>;  // for its nodes and settings
 
   // The options must outlive it, and so must `run_recorder`, which may be null.
   SimulatedCluster(const System& system, const ProgramOptions& options, Testbeds testbeds,
@@ -44,6 +44,7 @@ class SimulatedCluster final : public ProgramCluster {
 
  private:
   Machines& make_machines(MachineEvents& events) override;
+  void add_sites(Coverage& to) const;
   void add_unused_parts_of_disks(std::vector<std::string>& to) const;
 
   const ProgramOptions& options_;

@@ -91,6 +91,8 @@ class TrialRun {
 
   std::string hints(const std::string& problem) const {
     std::string text;
+    if (const TextsByName& chosen = extras_of(calm_).chosen; !chosen.empty())
+      text += "\n\nThis is with " + words_of_choice(chosen) + '.';
     if (doubts_date_ || doubts_date(problem))
       text += "\n\nA certificate is not valid on the simulated date, " + system_.date +
               ". The system file can set another, such as the day after it was made: "

@@ -29,6 +29,7 @@ struct RunContext {
   std::string followed_value = {};  // these two as in RunOptions
   bool lists_build_ids = false;
   std::span<const std::string> known_assertions = {};  // as in NodeKind
+  bool lists_sites = false;                            // as in RunOptions
 };
 
 // What the faults have left. A late fault, which waits for an event, changes it again.
@@ -65,6 +66,8 @@ class Cluster {
   virtual void happened(const Happening& /*happening*/) {}
   // For `explore`: times within the last step, if that has taken time, at which a fault may strike.
   virtual std::span<const Time> instants() const { return {}; }
+  // When the last connection that a partition has held up will resume. Asked when faults end.
+  virtual Time connections_resume_at() const { return {}; }
   // Called before goes_on_at_end(), and before the checker's own last requests, if the cluster must
   // serve.
   virtual ExtraLoad extra_load(Time /*faults_over_at*/) { return {}; }

@@ -13,7 +13,7 @@ void members(sim::Packing& each, CycleStep& of) {
 }
 void members(sim::Packing& each, Clue& of) { each(of.words, of.event, of.at_us, of.stack); }
 void members(sim::Packing& each, Observation& of) {
-  each(of.kind, of.text, of.last_words, of.took_ms, of.stated_ms);
+  each(of.kind, of.text, of.last_words, of.took_ms, of.stated_ms, of.fault);
 }
 void members(sim::Packing& each, PromiseEvidence& of) {
   each(of.unit, of.judged, of.after_fault, of.why_none, of.is_needed, of.runs, of.faults_are_holds);
@@ -51,7 +51,7 @@ void members(Packing& each, FailureDetails& of) {
 
 void members(Packing& each, Coverage& of) {
   each(of.probe_counts, of.reached, of.requests, of.observations, of.evidence, of.not_looked_at,
-       of.excused_errors, of.build_ids, of.costs, of.work, of.skip_reason, of.drill);
+       of.excused_errors, of.build_ids, of.costs, of.work, of.skip_reason, of.drill, of.sites);
 }
 void members(Packing& each, RunEvent& of) {
   each(of.type, of.at, of.party, of.peer, of.text, of.caption, of.is_damaged, of.is_routine,
@@ -68,7 +68,8 @@ void members(Packing& each, Branch& of) { each(of.after, of.dice, of.spared); }
 void members(Packing& each, RunOptions& of) {
   each(of.goes_on, of.records_events, of.explains_messages, of.records_history, of.lists_openings,
        of.records_bytes, of.branch, of.most_happenings, of.wants_failure_details,
-       of.lists_build_ids, of.followed_value, of.lists_holds, of.finds_cause_of_loss);
+       of.lists_build_ids, of.followed_value, of.lists_holds, of.finds_cause_of_loss,
+       of.lists_sites);
 }
 
 RunResult result_of(const JobResult& job) {

@@ -66,6 +66,7 @@ struct RunOptions {
   // A run that loses a value is made again, to follow that value and set Violated::cause_of_loss.
   // Never with `goes_on` or `records_events`.
   bool finds_cause_of_loss = true;
+  bool lists_sites = false;
 };
 
 struct RunResult {

@@ -81,10 +81,11 @@ bool Runner::set_up() {
   call_site->is_in_set_up = true;
   checker_ = &cluster_->begin({scenario_, &plan_, &world_, recorder_ ? &*recorder_ : nullptr,
                                attempt_, options_.followed_value, options_.lists_build_ids,
-                               kind_.known_assertions()});
+                               kind_.known_assertions(), options_.lists_sites});
   call_site->is_in_set_up = false;
   clients_done_ = has_gone_on_at_end_ = is_given_up_ = false;
   broken_.clear();
+  connections_awaited_after_ = Time();
   is_before_branch_ = options_.branch.has_value();
   if (is_before_branch_ && options_.branch->after < Time()) change_dice();
   guarded([this] { start_all(); });
@@ -309,6 +310,7 @@ void Runner::tell_client(const Happening& happening) {
   if (world_.is_of_stranger(happening)) [[unlikely]] {
     cluster_->happened(happening);
     turns_over();
+    await_connections();
   } else {
     clients_.happened(happening);
   }
@@ -357,6 +359,17 @@ void Runner::tell_end_of_faults() {
   const Duration within = milliseconds(scenario_->recover_within_ms);
   checker_->writes_must_succeed_from(must ? faults_.over_at() + within : Time::never(), within);
   clients_.be_patient(faults_.over_at(), microseconds(within.us() / 2), must);
+}
+
+// TCP resumes only when its timer fires, which may take as long again as the partition has.
+void Runner::await_connections() {
+  const Time over_at = faults_.over_at();
+  if (world_.now() < over_at || std::exchange(connections_awaited_after_, over_at) == over_at)
+    return;
+  const Time resume_at = cluster_->connections_resume_at();
+  if (resume_at <= world_.now()) return;
+  faults_.lasts_until(resume_at);
+  tell_end_of_faults();
 }
 
 void Runner::strike(std::uint32_t alarm) {
@@ -420,6 +433,7 @@ bool Runner::adds_extra_load() {
 // Requires that the clients are done.
 bool Runner::is_over() {
   using Next = event::Settling::Next;
+  await_connections();
   if (world_.now() < faults_.over_at()) {
     // A far timer must not use up the time that the nodes have for their last answers.
     const Time late = faults_.over_at() + milliseconds(scenario_->recover_within_ms / 4);

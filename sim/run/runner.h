@@ -86,6 +86,7 @@ class Runner {
   bool can_recover() const;
   void require_writes();
   void tell_end_of_faults();
+  void await_connections();
   [[gnu::noinline]] void step_ended();
   void list_openings();
   bool goes_on_after_violation();
@@ -124,6 +125,7 @@ class Runner {
   BrokenChecks broken_;      // those after which the run went on
   Happening last_;
   Time clients_done_at_;
+  Time connections_awaited_after_;  // the end of the faults, when await_connections() last asked
   bool clients_done_ = false;
   bool is_given_up_ = false;
 };

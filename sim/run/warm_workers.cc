@@ -26,13 +26,14 @@ namespace quorate::sim {
 struct WarmOrder {
   std::string file;
   std::string scenario;               // as JSON
-  std::int64_t most_value_bytes = 0;  // from NodeKind::fit(); JSON has no key for it
+  std::int64_t most_value_bytes = 0;  // these two are from NodeKind::fit(), and have no key
+  std::vector<Site> sites;
   std::uint64_t seed = 0;
   RunOptions options;
 };
 
 void members(Packing& each, WarmOrder& of) {
-  each(of.file, of.scenario, of.most_value_bytes, of.seed, of.options);
+  each(of.file, of.scenario, of.most_value_bytes, of.sites, of.seed, of.options);
 }
 
 namespace {
@@ -44,6 +45,7 @@ std::string faithful_text(const ScenarioFormat& format, const Scenario& scenario
   std::string text = write_scenario(format, scenario);
   Scenario read = read_scenario(format, text, scenario.file);
   read.offers.most_value_bytes = scenario.offers.most_value_bytes;
+  read.offers.sites = scenario.offers.sites;
   QUORATE_CHECK(read == scenario, "a worker gets all of a scenario");
   return text;
 }
@@ -74,6 +76,7 @@ void serve(Worker& self, int socket, const NodeKind& kind, const std::atomic<boo
     const auto [entry, is_new] = known.try_emplace({order.file, order.scenario});
     if (is_new) entry->second = read_scenario(kind.format(), order.scenario, order.file);
     entry->second.offers.most_value_bytes = order.most_value_bytes;
+    entry->second.offers.sites = std::move(order.sites);
     order.options.on_event = [](const RunEvent& event) { send_part(packed(event)); };
     order.options.is_abandoned = &is_abandoned;
     return packed(brancher.run({entry->second, order.seed, order.options}));
@@ -154,8 +157,8 @@ std::shared_ptr<WarmWorkers::Task> WarmWorkers::task_for(const RunOrder& order) 
   if (known == texts_.end())
     known = texts_.emplace(known, order.scenario, faithful_text(kind_.format(), order.scenario));
   return std::make_shared<Task>(
-      Task{{order.scenario.file, known->second, order.scenario.offers.most_value_bytes, order.seed,
-            order.options}});
+      Task{{order.scenario.file, known->second, order.scenario.offers.most_value_bytes,
+            order.scenario.offers.sites, order.seed, order.options}});
 } catch (const ScenarioError& error) {  // a search has left the limits of a key
   return std::make_shared<Task>(Task{.order = {}, .result = without_verdict(error.what())});
 }

@@ -8,6 +8,7 @@ namespace quorate::sim::reading {
 namespace {
 
 constexpr std::int64_t kMostRandomFaults = 1000;  // of one kind
+constexpr std::int64_t kLongestSite = 2000;
 constexpr std::int64_t kMostRoomBytes = 1'000'000'000;
 
 Shape node_name() { return text(1, 40, TextForm::node); }
@@ -103,7 +104,8 @@ const Fields<FaultEntry>& all_keys() {
       field("survives_percent", &FaultEntry::survives_percent, whole(0, 100),
             "how much of the unsynced bytes survives"),
       field("torn", &FaultEntry::torn, of_kind(ShapeKind::flag),
-            "whether the last surviving bytes are damaged"),
+            "whether the last surviving bytes are damaged; for a kill of programs, whether it ends a "
+            "write between two pages"),
       field("kills", &FaultEntry::kills, of_kind(ShapeKind::flag),
             "whether only the process ends: its machine keeps everything that was written, synced "
             "or not"),
@@ -145,6 +147,17 @@ const Fields<FaultEntry>& all_keys() {
       field("sites", &FaultEntry::sites, words(words_of<Sites>()),
             "over how many calls or instructions the thread holds are spread; see the fault model"),
       holds_key(),
+      field("site", &FaultEntry::site, text(1, kLongestSite),
+            {"the call at which it strikes, or the first words of its name, such as `fsync "
+             "wal/*.log`; see the fault model",
+             kProcesses}),
+      field("nth", &FaultEntry::nth, whole(1, kMostEvents),
+            {"it strikes at this call at its `site`, counted from its time on", kProcesses}),
+      field("error", &FaultEntry::error, words(words_of<CallError>()), "what the call returns"),
+      field("keeps_cache", &FaultEntry::keeps_cache, of_kind(ShapeKind::flag),
+            {"whether the node restarts without a reboot after the failed sync, and so still reads "
+             "the lost bytes",
+             kProcesses}),
   };
   return table;
 }
@@ -223,10 +236,16 @@ Fields<RandomFault> random_keys_of(const FaultRow& kind) {
                      "are permanent, so that only a majority is left; they spare node-1, which may "
                      "be a fixed leader",
                      kElectedLeader}));
-  if (kind.kind == FaultKind::crash || kind.kind == FaultKind::fail_sync)
+  if (kind.takes("site"))
+    table.add(field("site_percent", &RandomFault::site_percent, whole(0, 100),
+                    {"percentage of the faults that aim at a site, each site equally often",
+                     kProcesses}));
+  if (kind.kind == FaultKind::crash || kind.takes("keeps_cache") ||
+      kind.kind == FaultKind::kill_process)
     table.add(field("relapses", &RandomFault::then_loses_power, of_kind(ShapeKind::flag),
                     {"for `crash`: the node is killed, restarts, answers 1 to 6 requests, and then "
-                     "loses power; for `fail_sync`: the node is killed 5 to 80 ms later",
+                     "loses power; for `fail_sync`: the node is killed 5 to 80 ms later; at a site: it "
+                     "crashes a few steps later",
                      kUsersCode}));
   if (kind.kind != FaultKind::inject_ack && !kind.needs_cause)
     table.add(field("after", &RandomFault::after, some_of<Moment>(),

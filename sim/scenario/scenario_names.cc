@@ -31,11 +31,12 @@ std::string_view to_text(InjectedAck ack) {
 }
 std::string_view to_text(Damage how) { return word_of(how, {"bit", "zeros", "tail"}); }
 std::string_view to_text(Sites sites) { return word_of(sites, {"many", "few", "one"}); }
+std::string_view to_text(CallError error) { return word_of(error, {"EIO", "ENOSPC"}); }
 std::string_view to_text(Moment moment) {
   return word_of(moment,
                  {"append",   "sync",       "ship",      "ack",      "reply",   "commit",  "vote",
                   "election", "truncation", "snapshot",  "transfer", "install", "start",   "repair",
-                  "action",   "probe",      "candidacy", "syncing",  "fault",   "recovery"});
+                  "action",   "probe",      "candidacy", "syncing",  "fault",   "recovery", "error"});
 }
 
 }  // namespace quorate::sim

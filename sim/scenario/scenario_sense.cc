@@ -81,13 +81,20 @@ void check_scopes(const JsonValue& value, const Shape& shape, const Place& at,
 }
 
 // Its keys that mean something only beside others, or only without them.
-void check_crash(const FaultEntry& crash, const Place& at, const Topology& topology) {
+void check_crash(const FaultEntry& crash, const Place& at, const Topology& topology,
+                 bool has_files) {
   const auto refuse = [&at](bool is_so, const char* key, const char* cause) {
     if (is_so) at.key(key).complain(cause);
   };
-  refuse(crash.kills && (crash.survives_percent > 0 || crash.torn || crash.at_next_append), "kills",
+  refuse(crash.kills && !has_files &&
+             (crash.survives_percent > 0 || crash.torn || crash.at_next_append),
+         "kills",
          "a process that is killed loses nothing that it has written: leave out survives_percent, "
          "torn and at_next_append");
+  refuse(crash.kills && crash.survives_percent > 0, "kills",
+         "a process that is killed loses nothing that it has written: leave out survives_percent");
+  refuse(!crash.site.empty() && (crash.at_next_append || crash.next_leader), "site",
+         "the crash waits either for a site, or for an append, or for the next leader");
   refuse(crash.at_next_append && crash.after, "at_next_append",
          "has no effect together with `after`; leave out one of them");
   refuse(crash.next_leader && (!means_leader(topology.node_named(crash.node)) || crash.after),
@@ -114,14 +121,18 @@ void check_holds(const FaultEntry& fault, const Place& at) {
 }
 
 void check_fault(const FaultEntry& fault, const Place& at, const NodeNames& nodes,
-                 const Topology& topology) {
+                 const Topology& topology, bool has_files) {
   if (fault.after) check_after(*fault.after, at.key("after"), nodes, topology);
   if (!row_of(fault.fault).names_node()) return;
   if (fault.node != "actor")
     nodes.check(fault.node, at.key("node"));
   else if (!fault.after)
     at.key("node").complain("\"actor\" is the node that did what `after` names; add `after`");
-  if (fault.fault == FaultKind::crash) check_crash(fault, at, topology);
+  if (fault.fault == FaultKind::crash) check_crash(fault, at, topology, has_files);
+  if (fault.nth > 1 && fault.site.empty() && fault.fault != FaultKind::fail_call)
+    at.key("nth").complain("has no effect without `site`");
+  if (!fault.site.empty() && (fault.holds || fault.sites != Sites::many))
+    at.key("site").complain("has no effect together with `holds` or `sites`; leave out one of them");
   if (fault.holds && fault.sites != Sites::many)
     at.key("sites").complain("has no effect together with `holds`; leave out one of them");
   if (fault.holds) check_holds(fault, at.key("holds"));
@@ -209,6 +220,7 @@ Words visible_events(Features features) {
   if (has_all(features, kNamedFiles)) seen.insert(seen.end(), {"truncation", "syncing"});
   if (has_all(features, kCalledCode)) seen.insert(seen.end(), {"probe", "snapshot", "candidacy"});
   seen.insert(seen.end(), {"fault", "recovery"});
+  if (has_all(features, kProcesses)) seen.emplace_back("error");
   return seen;
 }
 
@@ -233,7 +245,8 @@ void check_sense(const ScenarioFormat& format, const Scenario& scenario, const P
       nodes.check_numbered(node, operations.item(i).key("node"));
   const Place faults = whole.key("faults");
   for (std::size_t i = 0; i < scenario.faults.size(); ++i) {
-    check_fault(scenario.faults[i], faults.item(i), nodes, topology_of(scenario));
+    check_fault(scenario.faults[i], faults.item(i), nodes, topology_of(scenario),
+                has_all(features, kNamedFiles));
     check_offered(scenario.faults[i], faults.item(i), scenario.offers);
     if (const auto objection = objection_to(scenario.faults[i], topology_of(scenario)))
       faults.item(i).key(objection->key).complain(objection->cause);

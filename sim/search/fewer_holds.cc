@@ -15,8 +15,10 @@ struct HoldReducer {
   bool take(std::vector<MadeHold> tried) {
     Scenario copy = scenario;
     for (FaultEntry& fault : copy.faults) {
-      if (row_of(fault.fault).takes("holds")) fault.holds.emplace();
+      if (!row_of(fault.fault).takes("holds")) continue;
+      fault.holds.emplace();
       fault.sites = FaultEntry().sites;
+      fault.site.clear();
     }
     for (const auto& [fault, hold] : tried) copy.faults.at(fault).holds->push_back(hold);
     if (!fails(copy)) return false;

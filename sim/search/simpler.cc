@@ -314,6 +314,8 @@ void plainer_faults(const NodeKind&, const Scenario& from, const Attempt& attemp
         with([us](FaultEntry& copy) { copy.next_leader->after_us = us; });
     lowered(&FaultEntry::survives_percent, 0);
     with([](FaultEntry& copy) { copy.torn = false; });
+    with([](FaultEntry& copy) { copy.keeps_cache = false; });
+    lowered(&FaultEntry::nth, 1);
     with([](FaultEntry& copy) { copy.at_next_append = false; });
     with([](FaultEntry& copy) { copy.direction = Direction::both; });
     with([](FaultEntry& copy) { copy.count = 1; });

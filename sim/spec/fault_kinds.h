@@ -49,6 +49,9 @@ enum class FaultKind {
   client_partition,
   client_crash,
   preemption,
+  fail_call,
+  kill_process,
+  late_news,
 };
 
 struct FaultRow {
@@ -127,7 +130,7 @@ inline constexpr auto kFaultRows = std::to_array<FaultRow>({
      .word = "crash",
      .about = "a node loses its memory, and everything that its disk had not synced",
      .optional = {"restart_after_ms", "survives_percent", "torn", "kills", "at_next_append",
-                  "next_leader"},
+                  "next_leader", "site", "nth"},
      .trace = "{node} {goes down}{restart}",
      .real_by = "SIGKILL: the power failure loses no bytes here, so it has the same effect"},
     {.kind = FaultKind::pause,
@@ -152,7 +155,7 @@ inline constexpr auto kFaultRows = std::to_array<FaultRow>({
     {.kind = FaultKind::fail_sync,
      .word = "fail_sync",
      .about = "the next sync fails, and what it should have kept is lost",
-     .optional = {"restart_after_ms"},
+     .optional = {"restart_after_ms", "keeps_cache"},
      .trace = "the next sync of {node} will fail",
      .not_real = "a real disk can't be made to fail a sync and lose the data"},
     {.kind = FaultKind::damage_disk,
@@ -174,7 +177,7 @@ inline constexpr auto kFaultRows = std::to_array<FaultRow>({
      .word = "power_cut",
      .about = "several machines lose power at one moment: the node and its peer, or all",
      .required = {"for_ms"},
-     .optional = {"peer"},
+     .optional = {"peer", "site", "nth"},
      .trace = "{node} and {peer} lose power for {for}",
      .not_real = "a real machine keeps what a killed process has not synced"},
     {.kind = FaultKind::black_hole,
@@ -268,7 +271,7 @@ inline constexpr auto kFaultRows = std::to_array<FaultRow>({
      .word = "stall",
      .about = "for a while, single threads and processes are held at a call for up to `by_us`",
      .required = {"for_ms", "by_us"},
-     .optional = {"sites", "holds"},
+     .optional = {"sites", "holds", "site"},
      .trace = "for {for} threads of {node} are held at their calls, each time for up to {by}",
      .not_real = kOnlyOfPrograms,
      .features = kProcesses},
@@ -324,6 +327,29 @@ inline constexpr auto kFaultRows = std::to_array<FaultRow>({
      .not_real = kOnlyOfPrograms,
      .features = kProcesses,
      .strikes_real_programs = false},
+    {.kind = FaultKind::fail_call,
+     .word = "fail_call",
+     .about = "one call on a file fails with an error of the disk",
+     .optional = {"error", "site", "nth", "keeps_cache"},
+     .trace = "a call of {node} will fail with {error}",
+     .not_real = kOnlyOfPrograms,
+     .features = kProcesses},
+    {.kind = FaultKind::kill_process,
+     .word = "kill_process",
+     .about = "one of a node's processes is killed, and the node has `for_ms` to replace it",
+     .required = {"for_ms"},
+     .optional = {"site", "nth", "torn"},
+     .trace = "one process of {node} is killed",
+     .not_real = kOnlyOfPrograms,
+     .features = kProcesses},
+    {.kind = FaultKind::late_news,
+     .word = "late_news",
+     .about =
+         "a node is paused, and then hears each peer late: by the pause, and up to `by_us` more",
+     .required = {"for_ms", "by_us"},
+     .trace = "{node} is paused for {for}, and then hears each peer that late, or up to {by} later",
+     .not_real = "the store's relay can't follow a pause",
+     .features = kUsersCode},
 });
 
 inline constexpr int kFaultKinds = static_cast<int>(kFaultRows.size());
@@ -336,14 +362,14 @@ constexpr const FaultRow& row_of(FaultKind kind) {
 constexpr bool needs_others(FaultKind kind) {
   return (row_of(kind).takes("peer") && kind != FaultKind::power_cut) || kind == FaultKind::churn ||
          kind == FaultKind::seesaw || kind == FaultKind::freeze || kind == FaultKind::damage_disk ||
-         kind == FaultKind::wipe_disk;
+         kind == FaultKind::wipe_disk || kind == FaultKind::late_news;
 }
 
 // Whether it has no effect on a node that stores nothing.
 constexpr bool is_of_disk(FaultKind kind) {
   return kind == FaultKind::slow_disk || kind == FaultKind::disk_full ||
          kind == FaultKind::fail_sync || kind == FaultKind::fail_write ||
-         row_of(kind).shows_at_start;
+         kind == FaultKind::fail_call || row_of(kind).shows_at_start;
 }
 
 // Whether its `node` and its `peer` may each be a whole role.

@@ -9,6 +9,7 @@
 
 #include "sim/spec/fault_kinds.h"
 #include "sim/spec/node_set.h"
+#include "sim/spec/site.h"
 
 namespace quorate::sim {
 
@@ -23,7 +24,11 @@ struct Offers {
   bool has_files = false;               // so a drawn damage_disk also draws `how`
   bool rejoins = false;                 // a node that has left may be added again
   std::int64_t slowness_percent = 100;  // of their failover, against what the swarms expect
+  bool may_keep_cache =
+      true;  // with `has_files`: a restart after a failed sync need not be a reboot
+  // These two come from NodeKind::fit(), and only a whole scenario has them.
   std::int64_t most_value_bytes = INT64_MAX;
+  std::vector<Site> sites = {};  // by name
 
   bool has_action(std::string_view name) const { return std::ranges::count(actions, name) > 0; }
   bool has_fault(FaultKind kind) const {

@@ -160,6 +160,8 @@ enum class Moment {
   syncing,
   fault,
   recovery,
+  error,
+  site,  // no word: a fault's own key `site` waits for it
 };
 
 // Strikes right after `node` did that to that LSN, within the same turn: what the node still wanted
@@ -212,6 +214,10 @@ struct FaultEntry {
   std::int64_t client = 0;
   Sites sites = Sites::many;
   std::optional<std::vector<Hold>> holds = {};  // nothing: they are drawn
+  std::string site = {};
+  std::int64_t nth = 1;
+  CallError error = CallError::eio;
+  bool keeps_cache = false;
 
   std::int64_t time_us() const { return at_ms * 1000 + at_us; }
   friend bool operator==(const FaultEntry&, const FaultEntry&) = default;
@@ -235,6 +241,7 @@ struct RandomFault {
   std::vector<Sites> sites = {};
   std::int64_t chained_percent = 0;
   bool then_loses_power = false;
+  std::int64_t site_percent = 0;
   friend bool operator==(const RandomFault&, const RandomFault&) = default;
 };
 

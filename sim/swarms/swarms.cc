@@ -18,6 +18,7 @@ struct SwarmRow {
   std::string_view name;
   std::int64_t shares = 0;    // in the default sweep of costly runs
   bool is_for_cheap = false;  // it is in the other default sweep
+  bool is_on_demand = false;  // see NodeKind::adds_to_default()
 };
 
 // Simple ones come first: what they find is quickly read.
@@ -25,9 +26,14 @@ constexpr SwarmRow kSwarmRows[] = {
     {"calm"},
     {"small", 0, true},
     {"early_crashes", 3},
+    {"struck_sites", 10},
     {"slow_links", 2},
-    {"suffering_clients", 3},
-    {"contention", 19},
+    {"suffering_clients", 2},
+    {"contention", 14},
+    {"held_sites", 4},
+    {"busy_operators", 3},
+    {"lost_processes", 3, false, true},
+    {"deposed_leaders", 3},
     {"crashes", 3},
     {"lagging_nodes", 5},
     {"dense", 4},
@@ -52,6 +58,7 @@ constexpr SwarmRow kSwarmRows[] = {
     {"loose_messages"},
     {"quick_restarts"},
     {"mixed"},
+    {"tour", 1, false, true},
 };
 
 JsonObject file_called(std::string_view name) {
@@ -121,6 +128,7 @@ class Trimmer {
   bool has(std::string_view word) const {
     if (word == "candidacy" || word == "truncation" || word == "syncing")
       return std::ranges::count(events_, word) > 0;
+    if (word == "programs") return has_all(features_, kProcesses);
     if (word == "loose_messages") return has_all(features_, kLooseMessages);
     const std::optional<FaultKind> kind = from_text<FaultKind>(word);
     return (!kind || has_all(features_, row_of(*kind).features)) && (!uses_ || uses_(word));
@@ -177,12 +185,14 @@ std::vector<Swarm> trimmed_swarms(
   for (const SwarmRow& row : kSwarmRows) {
     const std::string name(row.name);
     JsonObject swarm = file_called(name);
-    if (is_costly && name != "calm") make_costly(row, variations_of(shapes), swarm);
+    if (is_costly && name != "calm")
+      make_costly(row, name == "tour" ? JsonList() : variations_of(shapes), swarm);
     const bool has_point = trimmer.trim(swarm, format.shape());
     if (!has_point && !is_costly) continue;
     if (adapt) adapt(name, swarm);
     swarms.push_back(
-        {name, json_text(swarm), has_point && (is_costly ? row.shares > 0 : row.is_for_cheap)});
+        {name, json_text(swarm),
+         has_point && (is_costly ? row.shares > 0 && !row.is_on_demand : row.is_for_cheap)});
   }
   return swarms;
 }

@@ -20,8 +20,21 @@ namespace quorate::sim::program {
 
 namespace {
 
+// With SO_LINGER, the last close waits for that long until the peer has all bytes.
+bool lingers(Call& call, const OpenFile& file) {
+  const auto* const end = std::get_if<SocketEnd>(&file.what);
+  if (end == nullptr || (file.descriptors > 1 && !call.thread.wait.has_begun)) return false;
+  Socket& socket = call.kernel.network[end->socket];
+  const int seconds = socket.linger_seconds().value_or(0);
+  socket.is_lingering = seconds > 0 && call.kernel.network.unacknowledged(socket) > 0;
+  return socket.is_lingering &&
+         call.wait(Until::news, call.after(milliseconds(1000L * seconds))) == kWaits;
+}
+
 long sys_close(Call& call, int descriptor) {
-  if (call.find_file(descriptor) == nullptr) return -EBADF;  // daemons try thousands
+  const OpenFile* const file = call.find_file(descriptor);
+  if (file == nullptr) return -EBADF;  // daemons try thousands
+  if (lingers(call, *file)) return kWaits;
   call.kernel.close(call.machine, call.process, descriptor);
   return 0;
 }
@@ -33,7 +46,7 @@ long sys_close_range(Call& call, unsigned first, unsigned last, unsigned flags) 
     if ((flags & CLOSE_RANGE_CLOEXEC) != 0)
       call.process.descriptors[one].closes_at_exec = true;
     else
-      sys_close(call, static_cast<int>(one));
+      call.kernel.close(call.machine, call.process, static_cast<int>(one));
   }
   return 0;
 }
@@ -121,8 +134,13 @@ long sys_flock(Call& call, int descriptor, int how) {
   const int type = how & ~LOCK_NB;
   require(type == LOCK_SH || type == LOCK_EX || type == LOCK_UN, EINVAL);
   const std::uint64_t owner = FileLock::kOfOpenFile + call.file(descriptor).number;
-  return set_lock(call, {file, true, owner, 0, UINT64_MAX, type == LOCK_EX}, type == LOCK_UN,
-                  (how & LOCK_NB) == 0);
+  const FileLock wanted{file, true, owner, 0, UINT64_MAX, type == LOCK_EX};
+  // Unlike with a record lock, a conversion first gives up the old lock, even if it then fails.
+  const auto is_converted = [&](const FileLock& held) {
+    return held.is_flock && held.owner == owner && held.is_exclusive != wanted.is_exclusive;
+  };
+  if (std::erase_if(call.machine.locks, is_converted) > 0) call.kernel.locks_changed(call.machine);
+  return set_lock(call, wanted, type == LOCK_UN, (how & LOCK_NB) == 0);
 }
 
 long lock_record(Call& call, OpenFile& file, int command, Address at) {
@@ -253,7 +271,7 @@ long sys_ioctl(Call& call, int descriptor, unsigned request, Address argument) {
     case TIOCOUTQ: {
       const Socket& socket =
           call.kernel.network[call.file_as<SocketEnd>(descriptor, ENOTTY).socket];
-      return call.put(argument, static_cast<int>(socket.sent_bytes));
+      return call.put(argument, static_cast<int>(call.kernel.network.unacknowledged(socket)));
     }
     case SIOCATMARK: {
       const Socket& socket =

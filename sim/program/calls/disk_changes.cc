@@ -35,12 +35,26 @@ void fail_sync(Machine& machine, const FileSystem::Mark& mark) {
   inode.untold.insert({mark.opened_as, inode.mapped_by});
   for (const auto& [number, file] : machine.files)
     if (file.is_on(mark.file)) inode.untold.insert(number);
+  for (const auto& [number, file] : machine.files) machine.untold_of_disk.insert(number);
+}
+
+// Whether the fault `fail_call` strikes this call, which is about to use that file or directory.
+bool is_struck(const Call& call, InodeId id, CallError error) {
+  KernelHooks& hooks = call.kernel.hooks();
+  return hooks.watches_calls && !call.disk.at(id).is_in_memory && hooks.fails_call(call, error);
 }
 
 void take_room(const Call& call, InodeId in, std::uint64_t bytes) {
   require(
       call.disk.at(in).is_in_memory || call.kernel.hooks().takes_room(call.machine.party, bytes),
       ENOSPC);
+}
+
+// Before a name is made in that directory.
+void take_room_for_name(const Call& call, InodeId directory, std::uint64_t bytes) {
+  require(!is_struck(call, directory, CallError::eio), EIO);
+  require(bytes == 0 || !is_struck(call, directory, CallError::enospc), ENOSPC);
+  take_room(call, directory, bytes);
 }
 
 std::uint64_t room_for_name(const Found& place) { return place.file ? 0 : 8 + place.name.size(); }
@@ -54,6 +68,11 @@ std::size_t part_that_fits(const Call& call, InodeId file, std::uint64_t offset,
     const auto [begin, end] = inode.extent_of(offset, count);
     return end - begin - inode.extents.bytes_within(begin, end);
   };
+  if (hooks.watches_calls && needed(size) > 0 && is_struck(call, file, CallError::enospc)) {
+    const std::uint64_t last_page = page_down(offset + size - 1);
+    require(last_page > offset && hooks.takes_part(call), ENOSPC);
+    return last_page - offset;
+  }
   const std::optional<std::uint64_t> room = hooks.room(call.machine.party);
   if (!room || inode.is_in_memory || hooks.takes_room(call.machine.party, needed(size)))
     return size;
@@ -133,7 +152,7 @@ InodeId create_on_disk(Call& call, const Found& place, std::uint32_t mode) {
   const Found found = call.for_change(place);
   require_changeable(call, found);
   const InodeId directory = found.directory.inode;
-  take_room(call, directory, room_for_name(found) + (S_ISDIR(mode) ? kPage : 0));
+  take_room_for_name(call, directory, room_for_name(found) + (S_ISDIR(mode) ? kPage : 0));
   const InodeId id = create_unnamed(call, directory, mode);
   if (S_ISDIR(mode)) call.disk.edit(id).extents.add(0, kPage);
   call.disk.link(directory, found.name, id, call.now());
@@ -144,7 +163,7 @@ InodeId create_on_disk(Call& call, const Found& place, std::uint32_t mode) {
 }
 
 void link_on_disk(Call& call, const Found& place, InodeId file) {
-  take_room(call, place.directory.inode, room_for_name(place));
+  take_room_for_name(call, place.directory.inode, room_for_name(place));
   if (call.is_traced())
     call.note("links " + call.disk.path_of(file) + " to " + path_in(call, place));
   call.disk.link(place.directory.inode, place.name, file, call.now());
@@ -154,6 +173,7 @@ void link_on_disk(Call& call, const Found& place, InodeId file) {
 }
 
 void unlink_on_disk(Call& call, const Found& found) {
+  require(!is_struck(call, found.directory.inode, CallError::eio), EIO);
   call.disk.unlink(found.directory.inode, found.name, call.now());
   if (call.is_traced()) call.note("removes " + path_in(call, found));
   has_lost_name(call, found.file.inode);
@@ -163,7 +183,7 @@ void unlink_on_disk(Call& call, const Found& found) {
 }
 
 void rename_on_disk(Call& call, const Found& from, const Found& to, bool exchanges) {
-  take_room(call, to.directory.inode, room_for_name(to));
+  take_room_for_name(call, to.directory.inode, room_for_name(to));
   (call.disk.*(exchanges ? &FileSystem::exchange : &FileSystem::rename))(
       from.directory.inode, from.name, to.directory.inode, to.name, call.now());
   if (call.is_traced())
@@ -210,7 +230,9 @@ void resize_on_disk(Call& call, InodeId file, std::uint64_t size) {
 
 void reserve_on_disk(Call& call, InodeId file, std::uint64_t begin, std::uint64_t end) {
   require(end < kLargestFile, EFBIG);
-  take_room(call, file, end - begin - call.disk.at(file).extents.bytes_within(begin, end));
+  const std::uint64_t needed = end - begin - call.disk.at(file).extents.bytes_within(begin, end);
+  require(needed == 0 || !is_struck(call, file, CallError::enospc), ENOSPC);
+  take_room(call, file, needed);
   call.disk.edit(file).extents.add(begin, end);
 }
 
@@ -242,6 +264,7 @@ long sync_to_disk(Call& call, const FileSystem::Mark& mark, FileNumber opened_as
   wait.progress = result;
   wait.mark = mark;
   wait.mark.opened_as = opened_as;
+  wait.mark.is_doomed = is_struck(call, mark.file, CallError::eio);
   call.did(Moment::syncing);
   return await_sync(call);
 }
@@ -255,7 +278,8 @@ long await_sync(Call& call) {
 
 bool finish_sync(Kernel& kernel, Machine& machine, const FileSystem::Mark& mark) {
   KernelHooks& hooks = kernel.hooks();
-  const bool fails = !machine.disk.at(mark.file).is_in_memory && hooks.fails_sync(machine.party);
+  const bool fails =
+      !machine.disk.at(mark.file).is_in_memory && hooks.fails_sync(machine.party, mark.is_doomed);
   fails ? fail_sync(machine, mark) : machine.disk.sync(mark);
   const bool is_told = machine.disk.edit(mark.file).untold.erase(mark.opened_as) > 0;
   if (hooks.is_traced && fails)

@@ -81,6 +81,15 @@ long open_temporary(Call& call, FileRef directory, int flags, mode_t mode) {
   return call.install(DiskFile{{id}}, flags & ~(O_EXCL | O_TRUNC));
 }
 
+// Only what the programs have changed on the disk.
+bool fails_to_open(const Call& call, FileRef file) {
+  KernelHooks& hooks = call.kernel.hooks();
+  if (!hooks.watches_calls || file.inode == 0) return false;
+  const Inode& inode = call.disk.at(file.inode);
+  return (S_ISREG(inode.mode) || S_ISDIR(inode.mode)) && inode.modified_ns != 0 &&
+         !inode.is_in_memory && inode.special == Special::none && hooks.fails_open(call);
+}
+
 long sys_openat(Call& call, int directory, Path path, int flags, mode_t mode) {
   constexpr int kOnlyForOpening = O_CREAT | O_EXCL | O_TRUNC | O_NOCTTY;
   if (call.thread.wait.has_begun)
@@ -107,6 +116,7 @@ long sys_openat(Call& call, int directory, Path path, int flags, mode_t mode) {
     require(type != S_IFLNK, ELOOP);
     require(type != S_IFSOCK, ENXIO);
     require(type != S_IFDIR || !(writes || (flags & O_CREAT) != 0), EISDIR);
+    require(!found.file || !fails_to_open(call, found.file), EIO);
     if (found.file && (writes || (flags & O_TRUNC) != 0)) {
       require_writable(call, found.file);
       opened.file = call.for_change(found.file);
@@ -438,8 +448,20 @@ long sys_sync(Call& call) {
 }
 
 long sys_syncfs(Call& call, int descriptor) {
-  if (!call.thread.wait.has_begun) call.file(descriptor);
-  return sys_sync(call);
+  const FileNumber file = call.file(descriptor).number;
+  if (sys_sync(call) == kWaits) return kWaits;
+  return call.machine.untold_of_disk.erase(file) > 0 ? -EIO : 0;
+}
+
+// The cache matters only where a failed sync has left it different from the disk.
+long sys_fadvise(Call& call, int descriptor, long offset, long length, int advice) {
+  const InodeId file = call.file_as<DiskFile>(descriptor, ESPIPE).file.inode;
+  require(length >= 0, EINVAL);
+  const auto begin = static_cast<std::uint64_t>(offset);
+  if (advice == POSIX_FADV_DONTNEED && file != 0)
+    call.disk.drop_failed_pages(file,
+                                {.begin = begin, .end = length == 0 ? UINT64_MAX : begin + length});
+  return 0;
 }
 
 // It makes nothing durable, as its manual says.
@@ -471,7 +493,7 @@ CallRows file_calls() {
           row<sys_sync>(SYS_sync),
           row<sys_syncfs>(SYS_syncfs),
           row<sys_sync_file_range>(SYS_sync_file_range),
-          row<sys_sync_file_range>(SYS_fadvise64),
+          row<sys_fadvise>(SYS_fadvise64),
           row<sys_sync_file_range>(SYS_readahead),
           row<sys_statx>(SYS_statx),
           row<returns<-ENOSYS>>(SYS_openat2)};

@@ -123,9 +123,7 @@ long sys_recvmsg(Call& call, int descriptor, Address at, int flags) {
   const long count = receive(call, call.file(descriptor), to, flags, receipt);
   if (count < 0) return count;
   message.msg_flags = (receipt.whole_size > to.size() ? MSG_TRUNC : 0) | (flags & MSG_CMSG_CLOEXEC);
-  const bool tells_sender = socket.is_unix && socket.option(SOL_SOCKET, SO_PASSCRED) != 0;
-  put_control_messages(call, message, tells_sender ? receipt.sender : 0, receipt.files,
-                       (flags & MSG_CMSG_CLOEXEC) != 0);
+  put_control_messages(call, socket, message, receipt, (flags & MSG_CMSG_CLOEXEC) != 0);
   call.put(at, message);
   put_sized(call, reinterpret_cast<Address>(message.msg_name), at + offsetof(msghdr, msg_namelen),
             receipt.from.is_set() ? bytes_of_endpoint(socket, receipt.from) : "");
@@ -148,12 +146,10 @@ long sys_sendto(Call& call, int descriptor, Address from, std::size_t size, int 
 long sys_sendmsg(Call& call, int descriptor, Address at, int flags) {
   const auto message = call.get<msghdr>(at);
   const Socket& socket = socket_of(call, descriptor);
-  const bool may_pass = socket.is_unix && !socket.is_netlink;
   const Buffers from = Buffers::of_vector(call, reinterpret_cast<Address>(message.msg_iov),
                                           static_cast<long>(message.msg_iovlen));
   return send_to(call, descriptor, from, flags, reinterpret_cast<Address>(message.msg_name),
-                 message.msg_namelen,
-                 may_pass ? get_passed_files(call, message) : std::vector<FileNumber>());
+                 message.msg_namelen, get_passed_files(call, socket, message));
 }
 
 // Only the first message may wait.
@@ -182,7 +178,7 @@ long receive(Call& call, OpenFile& file, const Buffers& to, int flags, Receipt& 
   Datagram& datagram = socket.datagrams.front();
   const std::size_t size = datagram.bytes.size();
   to.scatter(0, std::string_view(datagram.bytes).substr(0, to.size()));
-  receipt = {datagram.from, size, datagram.sender, {}};
+  receipt = {datagram.from, datagram.to, size, datagram.sender, {}};
   if ((flags & MSG_PEEK) == 0) {
     receipt.files = std::move(datagram.files);
     call.kernel.network.consume(socket, size);

@@ -1,15 +1,11 @@
-// The calls that make, connect and set up sockets. sim/program/kernel/network.h has what happens
+// The calls that make and connect sockets. sim/program/kernel/network.h has what happens
 // between sockets.
 #include <fcntl.h>
 #include <linux/netlink.h>
 #include <netinet/in.h>
-#include <netinet/tcp.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 
-#include <climits>
-
-#include "sim/program/calls/control_messages.h"
 #include "sim/program/calls/disk_changes.h"
 #include "sim/program/calls/sockets.h"
 #include "sim/program/calls/table.h"
@@ -139,74 +135,6 @@ long sys_getpeername(Call& call, int descriptor, Address to, Address size_at) {
   return put_sized(call, to, size_at, bytes_of_endpoint(socket, socket.remote));
 }
 
-// ---- options. All are kept; those that change anything are read where they do.
-
-void require_level(const Socket& socket, int level, int error) {
-  if (level == SOL_NETLINK && socket.is_netlink) return;
-  require(level == SOL_SOCKET || !socket.is_unix, EOPNOTSUPP);
-  require(level == SOL_SOCKET || level == IPPROTO_IP || (level == IPPROTO_IPV6 && socket.is_ipv6) ||
-              level == (socket.is_stream ? +IPPROTO_TCP : +IPPROTO_UDP),
-          error);
-}
-
-std::size_t size_of_option(int level, int name) {
-  if (level == SOL_SOCKET && (name == SO_RCVTIMEO || name == SO_SNDTIMEO)) return sizeof(timeval);
-  if (level == IPPROTO_TCP && name == TCP_INFO) return sizeof(tcp_info);
-  return level == SOL_SOCKET && name == SO_LINGER ? sizeof(linger) : sizeof(int);
-}
-
-long sys_setsockopt(Call& call, int descriptor, int level, int name, Address from, int size) {
-  Socket& socket = socket_of(call, descriptor);
-  require_level(socket, level, ENOPROTOOPT);
-  if ((level == IPPROTO_IP && name == IP_ADD_MEMBERSHIP) ||
-      (level == IPPROTO_IPV6 && name == IPV6_JOIN_GROUP))
-    call.lacks("multicast", ENODEV);
-  require(level != IPPROTO_IPV6 || name != IPV6_V6ONLY || !socket.local.is_set(), EINVAL);
-  std::string value(size_of_option(level, name), '\0');
-  require(size >= (level == IPPROTO_IP ? 1 : std::ssize(value)), EINVAL);
-  call.read(from, std::span(value).first(std::min<std::size_t>(size, value.size())));
-  if (level == IPPROTO_TCP && name >= TCP_KEEPIDLE && name <= TCP_KEEPCNT)
-    require(call.get<int>(from) >= 1 && call.get<int>(from) <= SHRT_MAX, EINVAL);
-  if (value.size() == sizeof(timeval))
-    require(static_cast<std::uint64_t>(call.get<timeval>(from).tv_usec) < 1'000'000, EDOM);
-  socket.options[{level, name}] = std::move(value);
-  call.kernel.network.options_changed(socket);
-  return 0;
-}
-
-std::string value_of_option(const Call& call, Socket& socket, int level, int name) {
-  if (level == SOL_SOCKET) {
-    switch (name) {
-      case SO_ERROR: return as_string(std::exchange(socket.error, 0));
-      case SO_TYPE:
-        return as_string<int>(socket.keeps_records ? SOCK_SEQPACKET
-                              : socket.is_stream   ? SOCK_STREAM
-                                                   : SOCK_DGRAM);
-      case SO_DOMAIN:
-        return as_string(socket.is_unix ? AF_UNIX : socket.is_ipv6 ? AF_INET6 : AF_INET);
-      case SO_PROTOCOL:
-        return as_string<int>(socket.is_unix ? 0 : socket.is_stream ? +IPPROTO_TCP : +IPPROTO_UDP);
-      case SO_ACCEPTCONN: return as_string(socket.state == SocketState::listening ? 1 : 0);
-      case SO_PEERCRED: return as_string(credentials_of(call, peer_pid(call, socket)));
-      case SO_SNDBUF:
-      case SO_RCVBUF: return as_string(static_cast<int>(socket.buffer_size(name)));
-      default: break;
-    }
-  }
-  if (const auto set = socket.options.find({level, name}); set != socket.options.end())
-    return set->second;
-  std::string value(size_of_option(level, name), '\0');
-  if (level == IPPROTO_TCP && name == TCP_INFO) value[0] = static_cast<char>(tcp_state_of(socket));
-  return level == IPPROTO_TCP && name != TCP_INFO ? as_string(socket.tcp_option(name)) : value;
-}
-
-long sys_getsockopt(Call& call, int descriptor, int level, int name, Address to, Address size_at) {
-  Socket& socket = socket_of(call, descriptor);
-  require_level(socket, level, EOPNOTSUPP);
-  const int room = call.get<int>(size_at);
-  return put_sized(call, to, size_at, value_of_option(call, socket, level, name).substr(0, room));
-}
-
 }  // namespace
 
 CallRows socket_calls() {
@@ -219,11 +147,7 @@ CallRows socket_calls() {
           row<sys_accept4>(SYS_accept4),
           row<sys_shutdown>(SYS_shutdown),
           row<sys_getsockname>(SYS_getsockname),
-          row<sys_getpeername>(SYS_getpeername),
-          partial(row<sys_setsockopt>(SYS_setsockopt),
-                  "only options for addresses, buffers, timeouts, keepalives, lingering and "
-                  "urgent data act"),
-          row<sys_getsockopt>(SYS_getsockopt)};
+          row<sys_getpeername>(SYS_getpeername)};
 }
 
 }  // namespace quorate::sim::program

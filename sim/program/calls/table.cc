@@ -65,8 +65,8 @@ const CallRow* row_of_call(long number) {
     std::array<CallRow, kCallNumbers> table;
     for (const auto family :
          {aio_calls, descriptor_calls, file_calls, memory_calls, message_calls, name_calls,
-          poll_calls, process_calls, shared_memory_calls, signal_calls, socket_calls, system_calls,
-          time_calls, transfer_calls, user_calls, watch_calls})
+          option_calls, poll_calls, process_calls, shared_memory_calls, signal_calls, socket_calls,
+          system_calls, time_calls, transfer_calls, user_calls, watch_calls})
       for (const CallRow& one : family()) table.at(one.number) = one;
     return table;
   }();
@@ -104,7 +104,7 @@ long perform(Call& call) {
     result = -failure.error;
   }
   if (call.kernel.hooks().watches_calls && result != kWaits) [[unlikely]]
-    call.kernel.hooks().called(call, number);
+    call.kernel.hooks().called(call, number, result);
   if (call.process.has_resting_timers && result != kWaits) [[unlikely]]
     wake_resting_timers(call.kernel, call.machine, call.process);
   if (result != kWaits && call.thread.wait.held[0].file != 0)

@@ -73,6 +73,7 @@ CallRows file_calls();
 CallRows memory_calls();
 CallRows message_calls();
 CallRows name_calls();
+CallRows option_calls();
 CallRows poll_calls();
 CallRows process_calls();
 CallRows shared_memory_calls();

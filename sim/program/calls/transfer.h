@@ -41,7 +41,7 @@ class Buffers {
 
 // What is known of received bytes besides.
 struct Receipt {
-  Endpoint from;                  // of a datagram
+  Endpoint from, to;              // of a datagram
   std::size_t whole_size = 0;     // of a datagram or a record
   int sender = 0;                 // on a Unix socket: its pid,
   std::vector<FileNumber> files;  // and what it has passed, which the caller must release

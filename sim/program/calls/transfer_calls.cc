@@ -108,13 +108,14 @@ long read_from(Call& call, int descriptor, const Buffers& to, Offset offset) {
   require((file.flags & O_ACCMODE) != O_WRONLY && (file.flags & O_PATH) == 0, EBADF);
   if (DiskFile* const on_disk = file.as<DiskFile>()) {
     const std::uint64_t at = offset.value_or(on_disk->position);
-    const std::string bytes = bytes_of_file(call, *on_disk, at, to.size());
+    std::string bytes = bytes_of_file(call, *on_disk, at, to.size());
     if (bytes.empty()) return 0;
     require_aligned(file, at, to.size());
     const InodeId inode = on_disk->file.inode;
     require(inode == 0 || !call.disk.at(inode).is_stored() ||
                 !call.kernel.hooks().fails_read(call.machine.party),
             EIO);
+    if ((file.flags & O_DIRECT) != 0 && inode != 0) call.disk.show_disk(inode, at, bytes);
     to.scatter(0, bytes);
     if (call.machine.has_watches) notify_of_file(call.kernel, call.machine, inode, IN_ACCESS);
     if (!offset) on_disk->position += bytes.size();
@@ -143,6 +144,13 @@ long read_from(Call& call, int descriptor, const Buffers& to, Offset offset) {
 
 // ---- writing
 
+// Whether a kill could end that write early.
+bool can_be_torn(const Call& call, OpenFile& file, std::uint64_t at, std::size_t size) {
+  const InodeId inode = file.as<DiskFile>()->file.inode;
+  return page_down(at) != page_down(at + size - 1) && (file.flags & (O_DIRECT | O_DSYNC)) == 0 &&
+         !FileSystem::is_shared(inode) && call.disk.at(inode).failed_pages.empty();
+}
+
 // `own_flags`: RWF_...
 long write_file(Call& call, OpenFile& file, const Buffers& from, Offset offset, int own_flags) {
   DiskFile& on_disk = *file.as<DiskFile>();
@@ -158,7 +166,14 @@ long write_file(Call& call, OpenFile& file, const Buffers& from, Offset offset, 
   const std::uint64_t at = (file.flags & O_APPEND) != 0 ? call.disk.at(inode).data.size()
                                                         : offset.value_or(on_disk.position);
   require_aligned(file, at, from.size());
+  const bool may_tear =
+      call.kernel.hooks().may_tear_writes && can_be_torn(call, file, at, from.size());
+  Contents before = may_tear ? call.disk.at(inode).data : Contents();
   const long size = write_to_disk(call, inode, at, from.gather(0, from.size()));
+  if (may_tear && std::cmp_equal(size, from.size()) && (own_flags & (RWF_DSYNC | RWF_SYNC)) == 0)
+    call.machine.last_write = {
+        call.process.pid,  inode, at, from.size(), std::move(before), call.kernel.calls,
+        call.kernel.slices};
   if (!offset) on_disk.position = at + size;
   const auto scope = scope_of_write(file.flags, own_flags, at, size);
   if (!scope && (file.flags & O_DIRECT) != 0)

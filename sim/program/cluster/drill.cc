@@ -19,7 +19,7 @@ Drill::Drill(const ProgramRun& run, NodeLives& lives)
       failover_(milliseconds(run.system.failover_ms)) {
   if (!kind_) return;
   const System& system = run.system;
-  const std::string& named = drill_keys_of(run.scenario).role;
+  const std::string& named = extras_of(run.scenario).drill_role;
   for (const Role& role : system.roles)
     if (named.empty() || named == role.name) nodes_ |= role.founders;
   const bool is_turn_of_last = (run.plan.world.seed - run.scenario.seed) % 2 == 0;

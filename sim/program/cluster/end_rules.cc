@@ -10,6 +10,7 @@ Judgement judge_node(Owner owner, Ending ending, const Circumstances& node) {
   if (node.is_stopping && (ending == Ending::success || ending == Ending::killed))
     return Judgement::ordinary;
   if (node.is_damaged) return Judgement::damage;
+  if (node.has_lost_process && ending != Ending::memory_fault) return Judgement::lost_process;
   if (ending == Ending::memory_fault || ending == Ending::broken_pipe) return Judgement::violation;
   if (node.is_stopping && !is_assertion) return Judgement::sigterm;
   if (node.may_be_removed) return Judgement::removal;
@@ -53,6 +54,7 @@ std::string_view reason_of(Judgement excuse) {
     case Judgement::removal: return "after a removal that may have happened";
     case Judgement::newcomer: return "while it was joining";
     case Judgement::disk_error: return "after an error of its disk";
+    case Judgement::lost_process: return "after the kill of one of its processes";
     case Judgement::restarts: return "under `restarts`";
     case Judgement::late_fault: return "during a late fault, and was repeated";
     case Judgement::ordinary:

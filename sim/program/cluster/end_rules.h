@@ -28,6 +28,8 @@ struct Circumstances {
   bool is_newcomer = false;
   // Until its next start.
   bool had_disk_error = false;
+  // The fault kill_process has struck it. Until its next start.
+  bool has_lost_process = false;
   // The key. Until it is overdue.
   bool restarts = false;
   // It has not stayed up within `recover_within_ms` after the faults. This is no excuse.
@@ -49,6 +51,7 @@ enum class Judgement : std::uint8_t {
   removal,
   newcomer,
   disk_error,
+  lost_process,
   restarts,
   late_fault,
 };

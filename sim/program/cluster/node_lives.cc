@@ -17,6 +17,8 @@ NodeLives::NodeLives(const ProgramRun& run)
     all_[spare].is_invited = false;
   for (const NodeId node : EachOf{run.world.nodes()})
     all_[node].steadiness = {failover_, milliseconds(run.scenario.recover_within_ms / 2)};
+  for (const NodeId node : EachOf{run.world.nodes()})
+    all_[node].commands = &run.system.nodes[node.value() - 1].run;
   for (const auto& [node, interval] : run.machines.warm_up().failed_after)
     all_[NodeId(node)].steadiness.failed_after(interval);
 }
@@ -41,7 +43,10 @@ void NodeLives::launch(NodeId node) {
   run_.machines.note(node.value(), std::string("starts") + (joins ? " with `join`" : "") +
                                        (is_upgraded ? ", upgraded" : ""));
   run_.output.forget(node.value());
-  run_.machines.start_node(node, is_upgraded ? upgraded : joins ? own.join : own.run);
+  life.commands = &(is_upgraded ? upgraded : joins ? own.join : own.run);
+  life.bereft.reset();
+  life.replaced_by = Time::never();
+  run_.machines.start_node(node, *life.commands);
   run_.machines.arm();
 }
 
@@ -80,6 +85,25 @@ void NodeLives::stop(NodeId node) {
   run_.machines.arm();
 }
 
+void NodeLives::kill_process(const PlannedFault& fault, std::uint64_t noise) {
+  Life& life = all_[fault.node];
+  life.processes = run_.machines.count_processes(fault.node);
+  life.replaced_by = run_.world.now() + fault.lasts;
+  run_.world.set_alarm(life.replaced_by, World::kBackendAlarm);
+  run_.status.lost_process(fault.node);
+  life.bereft = run_.machines.kill_process(fault, noise);
+  run_.machines.arm();
+}
+
+// No system promises to replace its processes. A start script with `a & b` does not, for one.
+void NodeLives::await_replacement(NodeId node) {
+  Life& life = all_[node];
+  if (run_.world.now() < life.replaced_by) return;
+  life.replaced_by = Time::never();
+  if (is(node, NodeState::up) && run_.machines.count_processes(node) < life.processes)
+    halt(node, "is stopped by an operator: it has fewer processes than before the kill");
+}
+
 void NodeLives::wipe(NodeId node) {
   end_processes(node);
   run_.machines.wipe(node);
@@ -102,7 +126,11 @@ void NodeLives::invite(NodeId node, Duration within) {
 }
 
 void NodeLives::restart_after_error(NodeId node, Time before, const std::string& why) {
-  if (is(node, NodeState::up) && run_.status.disk_error_at(node) <= before) halt(node, why);
+  if (!is(node, NodeState::up)) return;
+  if (run_.status.disk_error_at(node) <= before)
+    halt(node, why + "its disk has had an error");
+  else if (run_.status.lost_process_at(node) <= before)
+    halt(node, why + "it has lost a process");
 }
 
 // ---- events
@@ -111,6 +139,7 @@ void NodeLives::look() {
   for (Party n = 1; n <= run_.world.node_count(); ++n) {
     const NodeId node(n);
     const Life& life = all_[node];
+    await_replacement(node);
     if (life.due == Time::never()) continue;
     const bool is_due = run_.world.now() >= life.due;
     if (is(node, NodeState::resting) && is_due) {
@@ -202,6 +231,12 @@ void NodeLives::end_life(NodeId node, Judgement judgement, const Exit& exit) {
   Life& life = all_[node];
   const std::string words = run_.output.words_of(node.value(), exit);
   if (!is(node, NodeState::up)) return run_.machines.note(node.value(), words);
+  if (judgement == Judgement::lost_process && life.commands->size() > 1 &&
+      std::exchange(life.bereft, {}) == exit.command) {
+    run_.machines.note(node.value(), words + "; that command is started again");
+    run_.machines.restart_command(node, life.commands->at(exit.command.number), exit.command);
+    return run_.machines.arm();
+  }
   if (judgement == Judgement::restarts && exit.status != 0) failed_at_ = run_.world.now();
   if (judgement == Judgement::restarts || judgement == Judgement::newcomer)
     life.steadiness.ended(run_.status.started_at(node), run_.world.now(),
@@ -209,7 +244,7 @@ void NodeLives::end_life(NodeId node, Judgement judgement, const Exit& exit) {
   else
     life.steadiness.forget();
   if (judgement == Judgement::violation || judgement == Judgement::keeps_ending ||
-      judgement == Judgement::disk_error ||
+      judgement == Judgement::disk_error || judgement == Judgement::lost_process ||
       (judgement == Judgement::restarts && ++life.restarts <= kRestartsAsFaults))
     return halt(node, words);
   run_.machines.note(node.value(), words);

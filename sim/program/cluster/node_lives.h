@@ -20,6 +20,8 @@ class NodeLives {
 
   // Sends SIGTERM, if the node is up. It halts when its processes have ended, or are overdue.
   void stop(NodeId node);
+  // The fault kill_process. Requires that the node is up, and has several.
+  void kill_process(const PlannedFault& fault, std::uint64_t noise);
   // From its next start on.
   void upgrade(NodeId node) { all_[node].is_upgraded = true; }
   // Leaves the files of its set-up. From then on it runs `join`.
@@ -31,7 +33,8 @@ class NodeLives {
   // While they are suspended, periodic jobs are not started again. Each start of a node kills all
   // else on its machine.
   void suspend_jobs(bool is_so) { are_jobs_suspended_ = is_so; }
-  // Halts the node, if it has had an error of its disk at or before that time.
+  // Halts the node, if it has had an error of its disk, or lost a process, at or before that time.
+  // `why` begins the line of the trace.
   void restart_after_error(NodeId node, Time before, const std::string& why);
 
   // ---- events
@@ -64,11 +67,17 @@ class NodeLives {
     int rests = 0, restarts = 0;
     Steadiness steadiness;
     Time loaded_at;  // see needs_load()
+    const std::vector<SystemCommand>* commands = nullptr;
+    // After kill_process: whose process it was, and by when the node must have as many as before.
+    std::optional<CommandId> bereft;
+    std::size_t processes = 0;
+    Time replaced_by = Time::never();
   };
 
   bool is(NodeId node, NodeState state) const { return run_.status.state(node) == state; }
   void launch(NodeId node);
   void end_processes(NodeId node);
+  void await_replacement(NodeId node);
   void enter(NodeId node, NodeState state, Duration lasts);
   void end_life(NodeId node, Judgement judgement, const Exit& exit);
   void halt(NodeId node, const std::string& why);

@@ -19,7 +19,7 @@ void NodeStatus::enter(NodeId node, NodeState state) {
   all_[node].state = state;
   if (state != NodeState::up) return;
   all_[node].started_at = world_.now();
-  all_[node].disk_error_at = Time::never();
+  all_[node].disk_error_at = all_[node].lost_process_at = Time::never();
 }
 
 Duration NodeStatus::present_life(NodeId node) const {
@@ -82,6 +82,7 @@ bool NodeStatus::is_well_since(NodeId node, Time since) const {
   const Node& own = all_[node];
   const SimDisk& disk = world_.disk(node);
   return world_.is_up(node) && !own.is_damaged && !own.joins &&
+         own.lost_process_at == Time::never() &&
          since >=
              std::max({own.started_at + milliseconds(system_.failover_ms), own.delayed_until,
                        world_.paused_until(node), disk.slow_until + microseconds(disk.slow_us)});
@@ -144,6 +145,7 @@ Circumstances NodeStatus::circumstances(Party machine) const {
           .may_be_removed = own.may_be_removed,
           .is_newcomer = is_newcomer(node),
           .had_disk_error = own.disk_error_at != Time::never(),
+          .has_lost_process = own.lost_process_at != Time::never(),
           .restarts = system_.settings_of(node).restarts,
           .is_overdue = own.is_overdue,
           .may_need_io_uring = may_need_io_uring(node)};

@@ -70,6 +70,7 @@ class NodeStatus {
   // ---- excuses: Circumstances has the event that ends each
 
   void disk_error(NodeId node, DiskError error);
+  void lost_process(NodeId node) { all_[node].lost_process_at = world_.now(); }
   void damaged(NodeId node) { all_[node].is_damaged = true; }
   // A fault has wiped its disk. It counts as lost, since it may refuse to rejoin.
   void lost_data(NodeId node) { all_[node].has_lost_data = true; }
@@ -82,6 +83,7 @@ class NodeStatus {
 
   // The last one of its present life; Time::never(): none.
   Time disk_error_at(NodeId node) const { return all_[node].disk_error_at; }
+  Time lost_process_at(NodeId node) const { return all_[node].lost_process_at; }  // likewise
   // Whether it has had no reason to be slow from then on.
   bool is_well_since(NodeId node, Time since) const;
   bool has_final_read_begun() const { return has_final_read_begun_; }
@@ -101,7 +103,7 @@ class NodeStatus {
   struct Node {
     NodeState state = NodeState::down;
     Time started_at, emptied_at, delayed_until;
-    Time disk_error_at = Time::never();
+    Time disk_error_at = Time::never(), lost_process_at = Time::never();
     std::optional<Time> asked_at;
     Duration longest_life;  // that has ended, since it was last wiped
     bool joins = false;

@@ -73,6 +73,8 @@ Checker& ProgramCluster::begin(const RunContext& run) {
   partners_ = machines_->warm_up().partners;
   for (const WarmUp::End& end : machines_->warm_up().exits)
     lives_->judge(end.machine, end.exit, end.output);
+  if (!system.chosen.empty())
+    machines_->note(1, "the settings are " + words_of_choice(system.chosen));
   judge_assertions();  // of the set-up and the warm-up
   return checker();
 }
@@ -109,19 +111,20 @@ void ProgramCluster::strike(World& world, const PlannedFault& fault, std::uint32
                             Observer& /*observer*/) {
   const NodeId node = fault.node;
   const Party client = kFirstClient + fault.client - 1;
+  // Not keyed by the fault's place in the plan, so that `shrink` can drop other faults.
+  const std::uint64_t noise = world.choice().draw(Purpose::damage_at, node.value(), fault.at.us());
   switch (fault.kind) {
+    case FaultKind::crash: return machines_->tear_write(node, noise);
+    case FaultKind::fail_call: return machines_->fail_call(fault);
+    case FaultKind::kill_process: return lives_->kill_process(fault, noise);
     case FaultKind::preemption:
     case FaultKind::stall: return machines_->hold_threads(fault);
     case FaultKind::upgrade: lives_->upgrade(node); [[fallthrough]];
     case FaultKind::stop: return lives_->stop(node);
     case FaultKind::wipe_disk: lives_->wipe(node); return status_->lost_data(node);
-    case FaultKind::damage_disk: {
+    case FaultKind::damage_disk:
       status_->damaged(node);
-      // Not keyed by the fault's place in the plan, so that `shrink` can drop other faults.
-      const std::uint64_t noise =
-          world.choice().draw(Purpose::damage_at, node.value(), fault.at.us());
       return machines_->damage(node, fault.how, clients_->confirmed_values(), noise);
-    }
     default:
       if (client != world.stranger() && !(client == Operator::kMachine && system().has_requests))
         machines_->disturb(client, fault.kind, fault.lasts);
@@ -146,9 +149,8 @@ void ProgramCluster::happened(const Happening& /*happening*/) {
 void ProgramCluster::restart_before_last_checks() {
   for (const NodeId node : EachOf{run().world->nodes()})
     if (system().has_own_checks() || system().nodes[node.value() - 1].ready)
-      lives_->restart_after_error(
-          node, run().world->now(),
-          "is stopped by an operator before the last checks: its disk has had an error");
+      lives_->restart_after_error(node, run().world->now(),
+                                  "is stopped by an operator before the last checks: ");
 }
 
 // Each round of it has new connections, since a node may fail when one begins or ends.
@@ -252,9 +254,8 @@ void ProgramCluster::restart_wedged_nodes() {
   const Time before(run().world->now().us() - patience.us() - 1);
   for (Party node = 1; clients_->failing_since() <= before && node <= run().world->node_count();
        ++node)
-    lives_->restart_after_error(
-        NodeId(node), before,
-        "is stopped by an operator: requests fail, and its disk has had an error");
+    lives_->restart_after_error(NodeId(node), before,
+                                "is stopped by an operator: requests fail, and ");
 }
 
 // ---- reports
@@ -273,6 +274,8 @@ void ProgramCluster::add_what_was_left_out(std::vector<std::string>& to) const {
   add(longest < kLargeValueBytes,
       "values of more than " + reports::counted(longest, "byte") +
           ": much longer ones fail even without faults; see max_value_bytes");
+  add(!system.fails_opens && run().scenario->offers.has_fault(FaultKind::fail_sync),
+      R"(files that can't be opened: "fails_opens": true)");
   add(!system.has_strict_disk(run().scenario->disk.is_strict),
       R"(a disk that is stricter than ext4: "fsync_keeps_name": false)");
 }
@@ -310,6 +313,7 @@ void ProgramCluster::add_what_was_left_out(const Role& role, std::vector<std::st
       "the system does not promise `survives_damage`");
   reading::Words without;
   if (!role.offers.has_power_losses) without.emplace_back("power_loss");
+  if (!role.offers.may_keep_cache) without.emplace_back("kept_cache");
   for (const FaultRow& row : kFaultRows)
     if ((row.needs("client") ? system.offers : role.offers).without.contains(row.kind))
       without.push_back(row.word);

@@ -26,6 +26,7 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
   void happened(const Happening& happening) override;
   ExtraLoad extra_load(Time faults_over_at) override;
   bool goes_on_at_end(const Aftermath& aftermath) override;
+  Time connections_resume_at() const override { return machines_->connections_resume_at(); }
   void add_coverage(Coverage& to) const override;
   std::string asked_words(const Request& request, bool is_try) const override;
   bool names_leader(NodeId node) const override { return status_->announces_lead(node); }
@@ -65,6 +66,10 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
   };
 
   Cost cost_of(FaultKind /*damage*/) const override { return Cost::node; }
+  void watch_site(const PlannedFault& fault) override { machines_->watch_site(fault); }
+  bool can_kill_process(NodeId node) const override {
+    return status_->state(node) == NodeState::up && machines_->count_processes(node) > 1;
+  }
   void strike(World& world, const PlannedFault& fault, std::uint32_t index,
               Observer& observer) override;
 

@@ -42,14 +42,18 @@ void keep_in_order(Inode& file, InodeId id, const PowerLoss& loss) {
 }
 
 // The size is as it was at some point, and each block as it was at a point of its own. What was
-// written after a lost truncation went to other blocks. Only the first `committed` changes can have
-// new blocks or a new size.
+// written after a lost truncation, unlike a lost extension, went to other blocks. Only the first
+// `committed` changes can have new blocks or a new size.
 void keep_in_any_order(Inode& file, InodeId id, const PowerLoss& loss, std::size_t committed) {
   const std::size_t count = file.unsynced.size(), sized = survivors(loss, id, committed);
   const std::uint64_t unit = loss.unordered_bytes;
-  std::uint64_t size = file.durable_data.size();
+  std::uint64_t size = file.durable_data.size(), seen_size = size;  // the latter by readers
   for (std::size_t i = 0; i < count; ++i) {
     const Inode::Change& change = file.unsynced[i];
+    const bool extends = change.is_resize && change.offset >= seen_size;
+    seen_size =
+        change.is_resize ? change.offset : std::max(seen_size, change.offset + change.bytes.size());
+    if (extends && i >= sized) continue;
     if (change.is_resize && i >= sized) {
       // It has cleared the rest of its last page in place.
       if (survivors(loss, ~std::uint64_t{id} << 1, 1) > 0)
@@ -273,6 +277,20 @@ void FileSystem::resize(InodeId id, std::uint64_t size, Time now) {
   add_to_journal({.file = id, .changes = changes_made_, .scope = {.end = 0}}, now);  // no bytes
 }
 
+void FileSystem::shorten_last_write(InodeId id, std::uint64_t kept, Contents before) {
+  Inode& file = edit(id);
+  Inode::Change& write = file.unsynced.back();
+  const std::uint64_t cut = write.offset + kept, end = write.offset + write.bytes.size();
+  write.bytes.resize(kept);
+  apply(write, before);
+  file.data = std::move(before);
+  if (!file.mirror) return;
+  std::string old(std::clamp(file.data.size(), cut, end) - cut, '\0');
+  file.data.read(cut, old);
+  file.mirror->write(cut, old);
+  file.mirror->resize(file.data.size());
+}
+
 // Whole pages are taken from the file by the journal. The edges are written like any other bytes.
 void FileSystem::fill_with_zeros(InodeId id, std::uint64_t begin, std::uint64_t end, Time now) {
   collect_mapped_writes(id, now);
@@ -464,6 +482,31 @@ void FileSystem::fail_sync(const Mark& up_to) {
   settle(up_to, true);
   Inode& file = edit(up_to.file);
   for (Inode::Change& later : file.unsynced) add_failed_pages(file, later);
+}
+
+void FileSystem::show_disk(InodeId id, std::uint64_t offset, std::span<char> bytes) const {
+  const Inode& file = at(id);
+  const std::uint64_t end = offset + bytes.size();
+  for (auto page = file.failed_pages.lower_bound(page_down(offset));
+       page != file.failed_pages.end() && *page < end; ++page) {
+    const std::uint64_t from = std::max(*page, offset), to = std::min(*page + kPage, end);
+    const std::span<char> part = bytes.subspan(from - offset, to - from);
+    std::ranges::fill(part, '\0');
+    file.durable_data.read(from, part.first(std::clamp(file.durable_data.size(), from, to) - from));
+  }
+}
+
+// Linux keeps the pages that are mapped.
+void FileSystem::drop_failed_pages(InodeId id, Scope scope) {
+  if (at(id).mirror) return;
+  for (const std::uint64_t page : std::set(at(id).failed_pages)) {
+    const std::uint64_t end = std::min(page + kPage, at(id).data.size());
+    if (page < scope.begin || end > scope.end || page >= end) continue;
+    std::string bytes(end - page, '\0');
+    show_disk(id, page, bytes);
+    edit(id).data.write(page, bytes);
+    edit(id).failed_pages.erase(page);
+  }
 }
 
 void FileSystem::sync_all(Time now) {

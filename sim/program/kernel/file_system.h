@@ -133,6 +133,7 @@ class FileSystem {
     Scope scope = {};
     std::uint64_t opened_as = 0;  // the number of the open file that asks for it
     Time began_at = {};
+    bool is_doomed = false;  // a fault has chosen it to fail
   };
 
   FileSystem();
@@ -186,6 +187,8 @@ class FileSystem {
   // Throws CannotRun beyond kMostWritten.
   void write(InodeId id, std::uint64_t offset, std::string bytes, Time now);
   void resize(InodeId id, std::uint64_t size, Time now);
+  // Keeps only that many bytes of the file's last change, a write. `before`: the file without it.
+  void shorten_last_write(InodeId id, std::uint64_t kept, Contents before);
   // Does not change the size.
   void fill_with_zeros(InodeId id, std::uint64_t begin, std::uint64_t end, Time now);
 
@@ -212,6 +215,10 @@ class FileSystem {
   void close(InodeId id, Time now);
   // Readers still see these changes, but only a later write to their page takes them to the disk.
   void fail_sync(const Mark& up_to);
+  // Puts what the disk has in place of those changes: into bytes that were read from that offset,
+  // or for all readers, as when the cache drops those pages.
+  void show_disk(InodeId id, std::uint64_t offset, std::span<char> bytes) const;
+  void drop_failed_pages(InodeId id, Scope scope);
   void sync_all(Time now);
   // Requires drop_mirrors(). Returns a sentence for each thing that is lost.
   std::vector<Loss> lose_power(const PowerLoss& loss, Time now);

@@ -36,7 +36,9 @@ struct Holding {
 
   // The rest is for drawn holds.
   Sites sites = Sites::many;
-  std::uint64_t salt = 0;  // of the choices that are the same throughout the run
+  bool has_site = false;    // it holds threads only there,
+  bool is_at_site = false;  // and the machine's last call was
+  std::uint64_t salt = 0;   // of the choices that are the same throughout the run
   std::uint64_t draws = 0;
   Duration covered;                // by at least one hold, or no longer saved for one
   std::uint64_t aim = UINT64_MAX;  // the rank of the call or instruction that it aims at

@@ -35,6 +35,15 @@ struct SharedSegment {
   bool is_removed = false;
 };
 
+// A write to the page cache that spans several pages.
+struct LastWrite {
+  int pid = 0;
+  InodeId file = 0;
+  std::uint64_t offset = 0, size = 0;
+  Contents before;
+  std::uint64_t calls = 0, slices = 0;  // of the kernel, then
+};
+
 struct Machine {
   Party party = 0;
   std::string name;
@@ -53,6 +62,8 @@ struct Machine {
   int last_pid = 0;
   int starts = 0;            // of its node
   bool has_written = false;  // to its disk, since the set-up
+  std::optional<LastWrite> last_write;
+  std::set<FileNumber> untold_of_disk;  // open files through which syncfs() reports a failed sync
   std::uint64_t lines_printed = 0, bytes_printed = 0;
   std::map<int, std::string> unfinished_assertions;  // by pid
 

@@ -58,7 +58,16 @@ class KernelHooks {
   virtual Duration sync_time(Party /*machine*/) { return microseconds(200); }
   // What a call takes in addition for each name that it makes or removes.
   virtual Duration name_time() { return {}; }
-  virtual bool fails_sync(Party /*machine*/) { return false; }
+  // At its end. `is_doomed`: fails_call() has chosen it.
+  virtual bool fails_sync(Party /*machine*/, bool /*is_doomed*/) { return false; }
+  // Asked just before a call does something to the disk for which Linux may return that error.
+  // Required only if `watches_calls`.
+  virtual bool fails_call(const Call& /*call*/, CallError /*error*/) { return false; }
+  // Likewise for EIO, before it opens a file that exists.
+  virtual bool fails_open(const Call& /*call*/) { return false; }
+  // Of a write that has just been chosen for ENOSPC: whether a part of it still fits. If so, the
+  // attempt to write the rest fails.
+  virtual bool takes_part(const Call& /*call*/) { return false; }
   // Asked at each read and write of a file that the programs have stored.
   virtual bool fails_read(Party /*machine*/) { return false; }
   virtual bool fails_write(Party /*machine*/) { return false; }
@@ -98,7 +107,7 @@ class KernelHooks {
   // The command `finally` has looked for a file that is not there.
   virtual void finally_misses(const std::string& /*path*/) {}
   // A call has returned. Required only if `watches_calls`.
-  virtual void called(const Call& /*call*/, long /*number*/) {}
+  virtual void called(const Call& /*call*/, long /*number*/, long /*result*/) {}
   // A call whose row is partial or refused.
   virtual void meets_limit(long /*call*/) {}
   // A call, or a use of one, that the simulator does not have. The program gets an error.
@@ -123,6 +132,7 @@ class KernelHooks {
   bool is_traced = false;
   bool traces_calls = false;
   bool watches_calls = false;
+  bool may_tear_writes = false;  // so machines keep their Machine::last_write
 };
 
 }  // namespace quorate::sim::program

@@ -25,6 +25,21 @@ constexpr std::size_t kMostDatagrams = 256;  // that wait in a Unix socket
 constexpr Duration kDialTimeout = milliseconds(127'000);  // tcp_syn_retries = 6
 constexpr int kSendTimeoutMs = 924'600;                   // tcp_retries2 = 15
 constexpr int kFirstPort = 32768, kPorts = 28232;         // ip_local_port_range
+constexpr Duration kTimeWait = milliseconds(60'000);
+// Linux's least retransmission timeout of 200 ms with the rounding of its timers, and the longest.
+constexpr Duration kFirstRetry = milliseconds(208), kLongestRetry = milliseconds(120'000);
+constexpr Duration kFirstRedial = milliseconds(1000);
+
+// The first retransmission from `earliest` on, of a segment that was first sent at `sent_at`. The
+// pauses double, except for the second one of data, which follows a probe of the tail.
+Time retransmission_of(Time sent_at, Time earliest, bool is_dial) {
+  Duration pause = is_dial ? kFirstRedial + kFirstRedial : kFirstRetry;
+  Time at = sent_at + (is_dial ? kFirstRedial : kFirstRetry);
+  for (; at < earliest && pause < kLongestRetry; pause = pause + pause) at = at + pause;
+  const std::int64_t late_us = std::max<std::int64_t>((earliest - at).us(), 0);
+  return at +
+         microseconds((late_us + kLongestRetry.us() - 1) / kLongestRetry.us() * kLongestRetry.us());
+}
 
 bool is_loopback(Ip ip) { return static_cast<std::uint32_t>(ip) >> 24 == 127; }
 
@@ -81,6 +96,13 @@ int Socket::tcp_option(int name) const {
       {TCP_KEEPIDLE, 7200}, {TCP_KEEPINTVL, 75}, {TCP_KEEPCNT, 9}, {TCP_MAXSEG, 1448}};
   const auto* const usual = std::ranges::find(kDefaults, name, &std::pair<int, int>::first);
   return option(IPPROTO_TCP, name, usual == std::end(kDefaults) ? 0 : usual->second);
+}
+
+std::optional<int> Socket::linger_seconds() const {
+  linger value{};
+  if (const auto set = options.find({SOL_SOCKET, SO_LINGER}); set != options.end())
+    std::memcpy(&value, set->second.data(), sizeof value);
+  return value.l_onoff != 0 ? std::optional(value.l_linger) : std::nullopt;
 }
 
 std::size_t Socket::buffer_size(int name) const {
@@ -185,6 +207,26 @@ bool Network::is_taken(const Endpoint& place, const Socket& socket) const {
   });
 }
 
+// Both the old socket and the new one must have had the option.
+bool Network::is_kept(const Endpoint& place, const Socket& socket) const {
+  const bool reuses_address = socket.option(SOL_SOCKET, SO_REUSEADDR) != 0;
+  const bool reuses_port = socket.option(SOL_SOCKET, SO_REUSEPORT) != 0;
+  return socket.is_stream && std::ranges::any_of(kept_ports_, [&](const auto& entry) {
+           const KeptPort& kept = entry.second;
+           return kept.machine == socket.machine && agenda_->now < kept.until &&
+                  overlap(place, kept.local) && !(reuses_address && kept.reuses_address) &&
+                  !(reuses_port && kept.reuses_port);
+         });
+}
+
+void Network::keep_port(const Socket& socket) {
+  while (!kept_ports_.empty() && kept_ports_.begin()->second.until <= agenda_->now)
+    kept_ports_.erase(kept_ports_.begin());
+  kept_ports_[socket.number] = {socket.machine, socket.local, agenda_->now + kTimeWait,
+                                socket.option(SOL_SOCKET, SO_REUSEADDR) != 0,
+                                socket.option(SOL_SOCKET, SO_REUSEPORT) != 0};
+}
+
 // Linux gives UDP any port, and TCP's bind() any odd one. Its connect() takes even ones: each
 // destination has a start of its own, from which they rise in steps of 2 to 16.
 std::uint16_t Network::first_port_to_try(const Socket& socket, const Endpoint* destination) {
@@ -212,6 +254,15 @@ void Network::bind(Socket& socket, Endpoint to, const Endpoint* destination) {
   require(to.ip == Ip::any || (is_loopback(to.ip) && (owner == 0 || owner == socket.machine)),
           EADDRNOTAVAIL);
   if (to.is_set()) require(!is_taken(to, socket), EADDRINUSE);
+  if (to.port != 0 && is_kept(to, socket)) {
+    if (hooks_->is_traced)
+      hooks_->note(
+          socket.machine,
+          "can't bind to port " + std::to_string(to.port) +
+              ": a closed connection keeps it for 60 s, unless the server sets SO_REUSEADDR",
+          Topic::trouble);
+    fail(EADDRINUSE);
+  }
   if (!to.is_set() && !socket.is_unix) {
     to.port = first_port_to_try(socket, destination);
     for (int tries = 1; is_taken(to, socket); ++tries, ++ports_given_) {
@@ -334,9 +385,6 @@ void Network::close(Socket& socket) {
   if (socket.state == State::listening) shut_down(socket, true, true);
   socket.is_closed = true;
   ++changes_[socket.number];
-  linger lingers{};
-  if (const auto set = socket.options.find({SOL_SOCKET, SO_LINGER}); set != socket.options.end())
-    std::memcpy(&lingers, set->second.data(), sizeof lingers);
   if (socket.has_lost_power || !socket.is_stream) {
     socket.peer = socket.is_stream ? socket.peer : 0;
   } else if (socket.state == State::connecting) {
@@ -348,7 +396,7 @@ void Network::close(Socket& socket) {
     tell(peer);
   } else if (socket.state == State::open) {
     note(socket, "is closed");
-    if (!socket.in.empty() || (lingers.l_onoff != 0 && lingers.l_linger == 0))
+    if (!socket.in.empty() || socket.linger_seconds() == 0)
       transmit(socket, Kind::reset);
     else if (!socket.is_write_shut)
       transmit(socket, Kind::end);
@@ -394,6 +442,14 @@ std::size_t Network::room(const Socket& socket) const {
   constexpr std::size_t kSlackOneIn = 8;
   if (is_drawn && !socket.is_unix) all += draw(Drawn::room, socket.number) % (all / kSlackOneIn);
   return all - std::min(all, socket.sent_bytes + peer->second.in.size());
+}
+
+std::size_t Network::unacknowledged(const Socket& socket) const {
+  const auto peer = sockets_.find(socket.peer);
+  if (socket.is_unix || !socket.is_stream || socket.state != State::open || peer == sockets_.end())
+    return 0;
+  const std::size_t arrived = peer->second.in.size();
+  return socket.sent_bytes + arrived - std::min(arrived, peer->second.buffer_size(SO_RCVBUF));
 }
 
 unsigned Network::poll(const Socket& socket) const {
@@ -457,6 +513,7 @@ bool Network::send_datagram(Socket& socket, const Endpoint& to, std::string byte
   bind_for(socket, to);
   Flying flying{socket.number, socket.machine, machine, to};
   flying.datagram.from = socket.local;
+  flying.datagram.to = to;
   flying.datagram.bytes = std::move(bytes);
   if (socket.state != State::open) socket.local = bound;
   const auto fly = [&](Duration delay) {
@@ -513,6 +570,9 @@ void Network::consume(Socket& socket, std::size_t count) {
   std::erase_if(socket.parcels, [count](const auto& parcel) { return parcel.offset < count; });
   for (Socket::Parcel& parcel : socket.parcels) parcel.offset -= count;
   if (was_full) tell(writer);
+  if (writer.is_lingering) agenda_->stir(writer.machine);
+  if (std::exchange(writer.gives_up_at, Time::never()) != Time::never())
+    watch_window(writer, socket);
 }
 
 // ---- segments
@@ -520,6 +580,8 @@ void Network::consume(Socket& socket, std::size_t count) {
 void Network::transmit(Socket& from, Kind kind, std::string bytes, bool is_urgent) {
   Socket::Segment segment{kind, agenda_->now, std::move(bytes)};
   segment.is_urgent = is_urgent;
+  if (kind == Kind::end && from.is_accepted && !from.has_peer_ended) keep_port(from);
+  if (kind == Kind::reset) kept_ports_.erase(from.number);
   const bool is_local = from.machine == from.remote_machine;
   if (!is_local) {
     segment.arrives_at = agenda_->now + hooks_->delay(from.machine, from.remote_machine);
@@ -543,6 +605,8 @@ void Network::happen(const Due& due) {
   if (found == sockets_.end()) return;
   Socket& socket = found->second;
   if (due.kind == Due::Kind::keepalive && socket.keepalive_at == due.at) probe(socket);
+  if (due.kind == Due::Kind::keepalive && socket.gives_up_at == due.at)
+    break_off(socket, ETIMEDOUT);
   if (due.kind == Due::Kind::segment && !socket.sent.empty() &&
       socket.sent.front().arrives_at == due.at)
     deliver_due(socket);
@@ -555,6 +619,8 @@ void Network::deliver_due(Socket& from) {
     from.sent.erase(from.sent.begin());
     from.sent_bytes -= segment.bytes.size();
     from.held_since = Time::never();
+    if (segment.kind == Kind::data) await_acknowledgement(from);
+    if (from.is_lingering) agenda_->stir(from.machine);
     receive(from, segment);
   }
   if (!from.sent.empty())
@@ -570,8 +636,11 @@ bool Network::hold(Socket& from) {
   const Time blocked = to == from.machine ? Time() : hooks_->blocked_until(from.machine, to);
   const Socket* const listener = knocks ? bound_to(to, true, from.remote, from.local) : nullptr;
   const bool is_full = listener != nullptr && listener->backlog.size() >= listener->most_backlog;
-  if (blocked <= now && !is_unpowered(to) && !is_full) return false;
-  from.held_since = std::min(from.held_since, now);
+  // After a timeout, TCP sends nothing new until it hears of the old.
+  const bool awaits_peer =
+      now < from.acknowledged_at && now > from.unacknowledged_since + kFirstRetry;
+  if (blocked <= now && !awaits_peer && !is_unpowered(to) && !is_full) return false;
+  from.held_since = std::min(from.held_since, awaits_peer ? from.unacknowledged_since : now);
   const Time gives_up_at = from.held_since + patience_of(from);
   if (from.has_lost_power || now >= gives_up_at) {
     break_off(from, ETIMEDOUT);
@@ -579,9 +648,30 @@ bool Network::hold(Socket& from) {
   }
   // The wait doubles, as that of a retransmission does.
   const Duration wait = std::clamp(now - from.held_since, milliseconds(200), milliseconds(3200));
-  const Time again = blocked > now ? blocked + hooks_->delay(from.machine, to) : now + wait;
+  const bool is_dial = from.sent.front().kind == Kind::dial;
+  const Time again = blocked > now ? retransmission_of(from.held_since, blocked, is_dial)
+                     : awaits_peer ? from.acknowledged_at
+                                   : now + wait;
+  if ((blocked > now || awaits_peer) && again < gives_up_at) from.resumes_at = again;
   from.sent.front().arrives_at = std::min(again, gives_up_at);
   return true;
+}
+
+// Its data has just arrived.
+void Network::await_acknowledgement(Socket& from) {
+  if (from.machine == from.remote_machine) return;
+  const Time now = agenda_->now, blocked = hooks_->blocked_until(from.remote_machine, from.machine);
+  if (blocked <= now) return;
+  if (now >= from.acknowledged_at) from.unacknowledged_since = now;
+  from.acknowledged_at = retransmission_of(from.unacknowledged_since, blocked, /*is_dial=*/false);
+}
+
+void Network::watch_window(Socket& from, const Socket& to) {
+  if (from.gives_up_at != Time::never() || to.in.size() <= to.buffer_size(SO_RCVBUF)) return;
+  const int timeout_ms = from.tcp_option(TCP_USER_TIMEOUT);
+  if (timeout_ms <= 0) return;
+  from.gives_up_at = agenda_->now + milliseconds(timeout_ms);
+  agenda_->add(from.gives_up_at, Due::Kind::keepalive, from.number);
 }
 
 void Network::receive(Socket& from, const Socket::Segment& segment) {
@@ -590,6 +680,7 @@ void Network::receive(Socket& from, const Socket::Segment& segment) {
   if (segment.kind == Kind::confirm && !to.has_lost_power) admit(to);
   const bool is_gone = to.is_closed || to.state == State::broken || to.has_lost_power;
   if (segment.ticket != 0) hooks_->carried(segment.ticket, !is_gone, to.is_queued);
+  if (segment.kind == Kind::reset) kept_ports_.erase(to.number);
   if (is_gone) {
     const bool resets = segment.kind != Kind::end && segment.kind != Kind::reset;
     if (resets && (to.sent.empty() || to.sent.back().kind != Kind::reset))
@@ -606,8 +697,11 @@ void Network::receive(Socket& from, const Socket::Segment& segment) {
       options_changed(to);
       transmit(to, Kind::confirm);
       break;
-    case Kind::data: receive_data(to, segment); break;
-    case Kind::end: to.is_read_shut = true; break;
+    case Kind::data:
+      receive_data(to, segment);
+      watch_window(from, to);
+      break;
+    case Kind::end: to.is_read_shut = to.has_peer_ended = true; break;
     case Kind::reset:
       // What its own buffer has no room for has never left the other machine.
       if (const std::size_t most = to.buffer_size(SO_RCVBUF); to.in.size() > most && !to.is_unix) {
@@ -651,6 +745,7 @@ void Network::admit(Socket& made) {
   if (listener == nullptr) return;
   made.is_closed = false;
   made.is_queued = true;
+  made.is_accepted = !made.is_unix;
   made.pid = listener->pid;
   made.keeps_records = listener->keeps_records;
   made.is_ipv6 = listener->is_ipv6;
@@ -665,6 +760,7 @@ void Network::drop_sent(Socket& socket) {
     if (segment.ticket != 0) hooks_->carried(segment.ticket, false, false);
   socket.sent_bytes = 0;
   socket.held_since = Time::never();
+  socket.resumes_at = Time();
 }
 
 void Network::break_off(Socket& socket, int error) {
@@ -702,13 +798,17 @@ void Network::probe(Socket& socket) {
     socket.keepalive_at = (socket.sent.empty() ? socket.heard_at : now) + idle;
   } else if (is_unpowered(there) || hooks_->blocked_until(socket.machine, there) > now ||
              hooks_->blocked_until(there, socket.machine) > now) {
-    if (socket.unanswered_probes++ >= socket.tcp_option(TCP_KEEPCNT))
+    const int timeout_ms = socket.tcp_option(TCP_USER_TIMEOUT);  // overrides the count of probes
+    const int probes = socket.unanswered_probes++;
+    if (timeout_ms > 0 ? probes > 0 && now >= socket.heard_at + milliseconds(timeout_ms)
+                       : probes >= socket.tcp_option(TCP_KEEPCNT))
       return break_off(socket, ETIMEDOUT);
     socket.keepalive_at = now + keepalive_option(socket, TCP_KEEPINTVL);
   } else {
     const Socket& peer = sockets_.at(socket.peer);
     if (peer.has_lost_power || peer.state == State::broken) return break_off(socket, ECONNRESET);
     socket.unanswered_probes = 0;
+    socket.heard_at = now;
     socket.keepalive_at = now + idle;
   }
   agenda_->add(socket.keepalive_at, Due::Kind::keepalive, socket.number);
@@ -723,7 +823,19 @@ void Network::cut(Party a, Party b) {
       break_off(socket, ECONNRESET);
 }
 
+Time Network::resumes_at() const {
+  Time last;
+  for (const auto& [number, socket] : sockets_) last = std::max(last, socket.resumes_at);
+  return last;
+}
+
+void Network::free_ports(Party machine) {
+  std::erase_if(kept_ports_,
+                [machine](const auto& entry) { return entry.second.machine == machine; });
+}
+
 void Network::lose_power(Party machine) {
+  free_ports(machine);
   unpowered_ |= 1U << machine;
   for (auto& [number, socket] : sockets_) {
     if (socket.machine != machine) continue;

@@ -24,6 +24,7 @@ using FileNumber = std::uint64_t;  // of an OpenFile; never used twice on a mach
 
 struct Datagram {
   Endpoint from;
+  Endpoint to;  // of UDP
   std::string bytes;
   int sender = 0;                      // on a Unix socket: its pid,
   std::vector<FileNumber> files = {};  // and what it passes
@@ -87,12 +88,19 @@ struct Socket {
   std::vector<Segment> sent;  // and not arrived
   std::size_t sent_bytes = 0;
   Time held_since = Time::never();    // the first of those can't get through
+  Time resumes_at;                    // and its timer lets it through then, after a partition
+  Time unacknowledged_since;          // the way back is cut: ...
+  Time acknowledged_at;               // ... and it hears of its bytes only then
+  Time gives_up_at = Time::never();   // by TCP_USER_TIMEOUT, as the peer's window is closed
   Time heard_at;                      // while it connects: when it began to
   Time keepalive_at = Time::never();  // while it connects: when it looks for the answer
   int unanswered_probes = 0;
   // It only finishes sending, and resets what arrives. So does one whose handshake is incomplete.
   bool is_closed = false;
   bool has_lost_power = false;
+  bool is_accepted = false;  // it has the port of a listener
+  bool has_peer_ended = false;
+  bool is_lingering = false;   // its close() waits
   bool is_queued = false;      // in the backlog of a listener
   bool has_read_part = false;  // its last read ended within a message that the network has split
 
@@ -101,9 +109,10 @@ struct Socket {
     local.versions = IpVersions::both;
   }
   int option(int level, int name, int otherwise = 0) const;
-  int tcp_option(int name) const;           // with Linux's default
-  std::size_t buffer_size(int name) const;  // SO_SNDBUF or SO_RCVBUF
-  std::size_t largest_record() const;       // or datagram, of a Unix socket
+  int tcp_option(int name) const;             // with Linux's default
+  std::optional<int> linger_seconds() const;  // nothing: SO_LINGER is off
+  std::size_t buffer_size(int name) const;    // SO_SNDBUF or SO_RCVBUF
+  std::size_t largest_record() const;         // or datagram, of a Unix socket
   // Whether `in` has an urgent byte that ordinary reads leave out.
   bool has_byte_out_of_band() const;
   bool skips_first_byte() const { return has_byte_out_of_band() && urgent->offset == 0; }
@@ -140,6 +149,8 @@ class Network {
   std::uint32_t changes_of(SocketNumber number) const { return changes_[number]; }
   void tell(Socket& socket);  // that it has news
   std::size_t room(const Socket& socket) const;
+  // Of TCP: the bytes that are on their way, or that the peer's own buffer has no room for.
+  std::size_t unacknowledged(const Socket& socket) const;
   // Requires an open stream that has room for it.
   void send(Socket& socket, std::string bytes, std::vector<FileNumber> files = {},
             bool is_urgent = false);
@@ -155,6 +166,10 @@ class Network {
   // The files that were passed to sockets which have been closed since the last call.
   std::vector<FileNumber> take_unreceived() { return std::exchange(unreceived_, {}); }
   void cut(Party a, Party b);
+  // When the last connection that a partition has held up sends again.
+  Time resumes_at() const;
+  // As after a reboot, no closed connection keeps a port of that machine.
+  void free_ports(Party machine);
   // Before its processes end.
   void lose_power(Party machine);
   void power_on(Party machine) { unpowered_ &= ~(1U << machine); }
@@ -172,12 +187,22 @@ class Network {
     std::uint64_t ticket = 0;
   };
 
+  // A connection that its server has closed first keeps the port, in FIN_WAIT or TIME_WAIT.
+  struct KeptPort {
+    Party machine = 0;
+    Endpoint local;
+    Time until;
+    bool reuses_address = false, reuses_port = false;
+  };
+
   std::uint64_t draw(Drawn what, std::uint64_t nth) const;
   Party route(const Socket& socket, const Endpoint& to) const;
   // Of those that share a port, `from` chooses one.
   Socket* bound_to(Party machine, bool is_stream, const Endpoint& endpoint,
                    const Endpoint& from = {});
   bool is_taken(const Endpoint& place, const Socket& socket) const;  // by another socket
+  bool is_kept(const Endpoint& place, const Socket& socket) const;   // by a closed connection
+  void keep_port(const Socket& socket);
   // `destination`: that of the connect() which needs the port; null for any other call.
   void bind(Socket& socket, Endpoint to, const Endpoint* destination);
   std::uint16_t first_port_to_try(const Socket& socket, const Endpoint* destination);
@@ -191,6 +216,8 @@ class Network {
   void transmit(Socket& from, Kind kind, std::string bytes = {}, bool is_urgent = false);
   void deliver_due(Socket& from);
   bool hold(Socket& from);
+  void await_acknowledgement(Socket& from);
+  void watch_window(Socket& from, const Socket& to);
   void receive(Socket& from, const Socket::Segment& segment);
   void receive_data(Socket& to, const Socket::Segment& segment);
   void receive_dial(Socket& from);
@@ -209,6 +236,7 @@ class Network {
   std::vector<std::uint32_t> changes_;
   std::map<std::uint64_t, Flying> flying_;
   std::map<std::tuple<bool, std::uint16_t, Ip>, Party> owners_;  // of the shared localhost's ports
+  std::map<SocketNumber, KeptPort> kept_ports_;
   std::vector<FileNumber> unreceived_;
   std::uint64_t made_ = 0;
   std::uint32_t ports_given_ = 0;

@@ -71,21 +71,6 @@ const Layout& layout_of(const InstalledFile& file) {
   return known[file.path] = {file.segments(), file.section(".eh_frame")};
 }
 
-struct CodeFacts {
-  std::optional<GoFrame> go;
-  std::string symbol;                 // unless it is Go's
-  std::optional<Address> entry = {};  // of entry_for(), as it is linked, once that has been found
-};
-
-CodeFacts& facts_of(const InstalledFile& file, Address linked) {
-  static std::map<std::pair<std::string, Address>, CodeFacts> known;
-  if (const auto found = known.find({file.path, linked}); found != known.end())
-    return found->second;
-  CodeFacts facts{GoTable(file).frame_at(linked), {}};
-  if (!facts.go) facts.symbol = symbol_at(file, linked);
-  return known[{file.path, linked}] = std::move(facts);
-}
-
 std::optional<Object> object_at(const Space& space, Address at) {
   const auto region = space.region_at(at);
   if (region == space.regions().end() || region->second.path.empty() || region->second.shared != 0)
@@ -199,13 +184,28 @@ class Row {
     }
   }
 
-  const Address code_;
+  Address code_;
   Address location_ = 0;
   std::uint64_t code_unit_ = 0, data_unit_ = 0;
   Rules rules_;
   Columns initial_{};
   std::vector<Rules> remembered_;
 };
+
+struct CodeFacts {
+  std::optional<GoFrame> go;
+  std::string symbol;           // unless it is Go's
+  std::optional<Row> row = {};  // once it has been needed
+};
+
+CodeFacts& facts_of(const InstalledFile& file, Address linked) {
+  static std::map<std::pair<std::string, Address>, CodeFacts> known;
+  if (const auto found = known.find({file.path, linked}); found != known.end())
+    return found->second;
+  CodeFacts facts{GoTable(file).frame_at(linked), {}};
+  if (!facts.go) facts.symbol = symbol_at(file, linked);
+  return known.emplace(std::pair(file.path, linked), std::move(facts)).first->second;
+}
 
 // For a function that has taken that many bytes of the stack, below the way back.
 Columns caller_beyond(const Space& space, Columns columns, std::uint64_t bytes) {
@@ -236,16 +236,16 @@ Columns unwind(const Space& space, Address code, const Columns& columns,
     return caller_beyond(space, columns, go->bytes);
   }
   frames.push_back({object->path, linked, facts.symbol});
-  if (!facts.entry) facts.entry = entry_for(space, *object, code) - object->moved_by;
-  return Row(space, *facts.entry + object->moved_by, code).caller_of(space, columns);
+  if (!facts.row) facts.row = Row(space, entry_for(space, *object, code), code);
+  return facts.row->caller_of(space, columns);
 }
 
 // Adds the frames from those registers on. Returns the last stack pointer that it has reached.
-Address walk(const Space& space, const Thread& thread, Columns columns, Stack& stack) {
-  constexpr int kMostFrames = 48;
+Address walk(const Space& space, const Thread& thread, Columns columns, Stack& stack,
+             std::size_t most_frames) {
   try {
     // After a call, the way back may be in the next line.
-    for (Address back = 0, frames = 0; frames < kMostFrames; ++frames) {
+    for (Address back = 0, frames = 0; frames < most_frames; ++frames) {
       columns =
           unwind(space, columns[kReturnAddress] - std::exchange(back, 1), columns, stack.frames);
       if (const auto interrupted = interrupted_by(space, thread, columns[kStackPointer])) {
@@ -261,12 +261,13 @@ Address walk(const Space& space, const Thread& thread, Columns columns, Stack& s
 
 }  // namespace
 
-Stack stack_of(const Process& process, const Thread& thread) {
+Stack stack_of(const Process& process, const Thread& thread, std::size_t most_frames) {
   Stack stack;
-  const Address reached = walk(*process.space, thread, columns_of(thread.registers), stack);
+  const Address reached =
+      walk(*process.space, thread, columns_of(thread.registers), stack, most_frames);
   if (const std::optional<Interrupted> first = crash_above(process, thread, reached)) {
     stack = {{}, first->crash};
-    walk(*process.space, thread, columns_of(first->registers), stack);
+    walk(*process.space, thread, columns_of(first->registers), stack, most_frames);
   }
   return stack;
 }

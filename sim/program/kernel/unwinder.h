@@ -13,6 +13,6 @@ namespace quorate::sim::program {
 // crashed first: a handler that ends its process, or crashes itself, only passes that on.
 // Frames of Go have their places, with folders. A call that Go has inlined is a frame with the
 // address of its caller, and without a file.
-Stack stack_of(const Process& process, const Thread& thread);
+Stack stack_of(const Process& process, const Thread& thread, std::size_t most_frames = 48);
 
 }  // namespace quorate::sim::program

@@ -1,5 +1,8 @@
 #include "sim/program/real/call_pacer.h"
 
+#include <linux/kcmp.h>
+#include <sys/syscall.h>
+
 namespace quorate::sim::program::real {
 
 namespace {
@@ -80,30 +83,69 @@ void CallPacer::perform(const Waiting& waiting) {
   if (call.what.is_on_file()) last_call_at_ = real_now();
   if (call.what.is_write()) writers_ |= bit(NodeId(call.node));
   if (Aim* const aim = aim_at(call.node)) ++count_in(aim->made, call.what);
-  const int error = error_for(call);
-  if (call.what.is_on_file()) listener_(call.node, call.what, error);
+  const auto [error, room] = trouble_for(call);
+  if (call.what.is_on_file()) {
+    last_callers_[NodeId(call.node)] = call.process;
+    listener_(call.node, call.what, error);
+  }
+  if (room > 0 && call.write_part(room)) return;
   if (error != 0) return call.resume(error);
   hold_after(call);
   if (waiting.returns_after > Duration()) stop_after(call, false, waiting.returns_after);
   call.resume();
 }
 
-int CallPacer::error_for(const TrappedCall& call) {
+void CallPacer::fail_next(const PlannedFault& fault) {
+  failing_.emplace_back(fault.node.value(), plan_.failed_calls.at(fault.index));
+}
+
+// The kernel knows nothing of this error, so it would tell no other descriptor of the file.
+void CallPacer::fail_sync(const TrappedCall& call) {
+  Machine& machine = rack_.at(call.node);
+  world_.disk(NodeId(call.node)).lost = true;
+  machine.disk.drop_dirty_pages(call.file());
+  const auto link_of = [](pid_t pid, int number) {
+    return target_of(proc_of(pid) / "fd" / std::to_string(number));
+  };
+  const std::string path = link_of(call.process, call.descriptor());
+  for (const pid_t pid : machine.processes(/*only_own=*/true))
+    for (const int number : numbers_in(proc_of(pid) / "fd"))
+      if (link_of(pid, number) == path &&
+          ::syscall(SYS_kcmp, call.process, pid, KCMP_FILE, call.descriptor(), number) > 0)
+        untold_.emplace(pid, number);
+  events_.disk_error(NodeId(call.node), DiskError::failed_sync);
+}
+
+CallPacer::Trouble CallPacer::trouble_for(const TrappedCall& call) {
   const NodeId node(call.node);
   SimDisk& disk = world_.disk(node);
-  if (call.what.is_sync() && std::exchange(disk.fails_next_sync, false)) {
-    disk.lost = true;
-    rack_.at(call.node).disk.drop_dirty_pages(call.file());
-    events_.disk_error(node, DiskError::failed_sync);
-    return EIO;
+  if (call.what.is_sync() && untold_.erase({call.process, call.descriptor()}) > 0) return {EIO};
+  const auto aimed = std::ranges::find_if(failing_, [&](const auto& one) {
+    return one.first == call.node && one.second.what == call.what;
+  });
+  std::optional<RecordedRun::FailedCall> failed;
+  if (aimed != failing_.end()) {
+    failed = aimed->second;
+    failing_.erase(aimed);
+  }
+  if (call.what.is_sync() && (failed || std::exchange(disk.fails_next_sync, false))) {
+    fail_sync(call);
+    return {EIO};
+  }
+  if (failed) {
+    events_.disk_error(node, DiskError::failed_call);
+    return failed->error == CallError::eio ? Trouble{EIO} : Trouble{ENOSPC, failed->result};
   }
   if (call.what.is_write() && std::exchange(disk.fails_next_write, false)) {
     events_.disk_error(node, DiskError::failed_transfer);
-    return EIO;
+    return {EIO};
   }
-  if (rack_.now() >= disk.full_until || !plan_.lacks_room_for(call.what)) return 0;
+  const RecordedRun::Call* const refusal = plan_.refusal_of(call.what);
+  if (rack_.now() >= disk.full_until || refusal == nullptr) return {};
   events_.disk_error(node, DiskError::full);
-  return ENOSPC;
+  const bool has_room = call.what.is_write() && refusal->result > 0 &&
+                        std::exchange(filled_until_[node], disk.full_until) != disk.full_until;
+  return {ENOSPC, has_room ? refusal->result : 0};
 }
 
 // Loose holds have drawn lengths, as equal ones would keep the threads in their order. Many are

@@ -35,6 +35,10 @@ class CallPacer {
   Time limit(const ClientsNeed& clients, Duration stood);
   // The fault `stall` lasts until then.
   void stall(NodeId node, Time until) { stalled_until_[node] = until; }
+  // The fault `fail_call`.
+  void fail_next(const PlannedFault& fault);
+  // The process that has made the node's last call on a file; 0: none has.
+  pid_t last_caller(NodeId node) const { return last_callers_[node]; }
   // Its processes are gone.
   void forget(Party node);
 
@@ -62,11 +66,17 @@ class CallPacer {
     bool is_held = false;    // by an anchor
   };
 
+  struct Trouble {
+    int error = 0;  // 0: none
+    long room = 0;  // with ENOSPC: the bytes that a write may still put
+  };
+
   Aim* aim_at(Party node);
   bool must_hold(const TrappedCall& call);
   void perform(const Waiting& waiting);
-  // Lets a fault of the disk strike the call. 0: none does.
-  int error_for(const TrappedCall& call);
+  // Lets a fault of the disk strike the call.
+  Trouble trouble_for(const TrappedCall& call);
+  void fail_sync(const TrappedCall& call);
   void hold_after(const TrappedCall& call);
   void stop_after(const TrappedCall& call, bool is_whole, Duration lasts);
   Time limit_of(Aim& aim, const ClientsNeed& clients, Duration stood);
@@ -82,6 +92,11 @@ class CallPacer {
   std::list<Waiting> waiting_;
   std::list<std::pair<pid_t, Deadline>> stopped_;
   PerNode<Time> stalled_until_{};
+  std::list<std::pair<Party, RecordedRun::FailedCall>> failing_;
+  // Processes and their descriptors, whose next sync learns of one that has failed.
+  std::set<std::pair<pid_t, int>> untold_;
+  PerNode<Time> filled_until_{};  // the full disk whose last room a write has taken
+  PerNode<pid_t> last_callers_{};
   Time last_call_at_;  // in real time
   NodeSet writers_ = 0;
   std::uint64_t draws_ = 0;

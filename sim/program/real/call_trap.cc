@@ -34,11 +34,13 @@ class TrappedThread final : public Caller {
     return path.starts_with('/') ? path.substr(0, path.rfind(" (deleted)")) : "";
   }
   Party peer_of(int descriptor) const override {
+    return peer_of_socket(descriptor_of(process(), descriptor), node_);
+  }
+  pid_t process() const {
     constexpr std::string_view kKey = "\nTgid:";
     const std::string status = text_of_file(folder_ / "status");
     const std::size_t at = status.find(kKey);
-    if (at == status.npos) return 0;
-    return peer_of_socket(descriptor_of(std::atoi(&status[at + kKey.size()]), descriptor), node_);
+    return at == status.npos ? 0 : std::atoi(&status[at + kKey.size()]);
   }
 
  private:
@@ -91,7 +93,8 @@ std::optional<TrappedCall> TrappedCall::take(const Fd& listener, Party node) {
                      static_cast<pid_t>(call.pid),
                      node,
                      classify(call.data.nr, caller),
-                     static_cast<int>(call.data.args[0])};
+                     caller.process(),
+                     {call.data.args[0], call.data.args[1], call.data.args[2], call.data.args[3]}};
 }
 
 void TrappedCall::resume(int error) const {
@@ -110,8 +113,24 @@ std::vector<pid_t> TrappedCall::stop_after(bool is_whole) const {
   return threads;
 }
 
+bool TrappedCall::write_part(std::size_t most) const {
+  if ((what.number != SYS_write && what.number != SYS_pwrite64) || arguments[2] < 2) return false;
+  std::string bytes(std::min<std::uint64_t>(most, arguments[2] - 1), '\0');
+  const Fd memory(::open((proc_of(thread) / "mem").c_str(), O_RDONLY | O_CLOEXEC));
+  if (::pread(memory.get(), bytes.data(), bytes.size(), static_cast<off_t>(arguments[1])) <= 0)
+    return false;
+  const Fd own = descriptor_of(process, descriptor());
+  const ssize_t count = what.number == SYS_write ? ::write(own.get(), bytes.data(), bytes.size())
+                                                 : ::pwrite(own.get(), bytes.data(), bytes.size(),
+                                                            static_cast<off_t>(arguments[3]));
+  if (count <= 0) return false;
+  seccomp_notif_resp answer{id, count, 0, 0};
+  ::ioctl(listener, SECCOMP_IOCTL_NOTIF_SEND, &answer);
+  return true;
+}
+
 Fd TrappedCall::file() const {
-  const fs::path link = proc_of(thread) / "fd" / std::to_string(descriptor);
+  const fs::path link = proc_of(thread) / "fd" / std::to_string(descriptor());
   return Fd(::open(link.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
 }
 

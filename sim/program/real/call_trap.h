@@ -19,6 +19,9 @@ struct TrappedCall {
   void resume(int error = 0) const;
   // Before resume(): makes its thread, or all of its process, stop after the call. Returns them.
   std::vector<pid_t> stop_after(bool is_whole) const;
+  // In place of resume(), for write() and pwrite(): writes fewer bytes than the program has asked
+  // for, and at most that many. False: it is another call, or too short, and is still waiting.
+  bool write_part(std::size_t most) const;
   // For a call on a descriptor: that file, opened for reading.
   Fd file() const;
 
@@ -27,7 +30,10 @@ struct TrappedCall {
   pid_t thread = 0;
   Party node = 0;
   CallClass what;
-  int descriptor = -1;  // its first argument
+  pid_t process = 0;
+  std::array<std::uint64_t, 4> arguments{};
+
+  int descriptor() const { return static_cast<int>(arguments[0]); }
 };
 
 // False: the thread has yet to stop.

@@ -180,11 +180,16 @@ std::vector<pid_t> Machine::processes(bool only_own) const {
   if (commands.empty()) return {};
   std::vector<pid_t> all = numbers_in("/proc");
   std::erase_if(all, [&](pid_t pid) {
-    const auto command =
-        std::ranges::find(commands, target_of(proc_of(pid) / "ns/user"), &Command::user_space);
-    return command == commands.end() || (only_own && !command->exit.command.is_of_node());
+    const Command* const command = command_of(pid);
+    return command == nullptr || (only_own && !command->exit.command.is_of_node());
   });
   return all;
+}
+
+const Machine::Command* Machine::command_of(pid_t process) const {
+  const auto found =
+      std::ranges::find(commands, target_of(proc_of(process) / "ns/user"), &Command::user_space);
+  return found == commands.end() ? nullptr : &*found;
 }
 
 void Machine::signal(int number, bool only_own) const {

@@ -33,6 +33,8 @@ class Machine {
                  const std::set<long>& trapped);
   // Of all commands, or of the node's own.
   std::vector<pid_t> processes(bool only_own = false) const;
+  // The command of which that is a process; null: none.
+  const Command* command_of(pid_t process) const;
   void signal(int number, bool only_own = false) const;
   // See Machines::ask_to_stop().
   void ask_to_stop() const;

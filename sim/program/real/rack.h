@@ -34,6 +34,9 @@ class Rack {
   void start_node(Party node, const std::vector<SystemCommand>& commands);
   // Whether one of its own commands has a process, or an exit that is not reported yet.
   bool is_running(Party node) const;
+  std::vector<pid_t> processes_of(Party node) const {
+    return machines_.at(node).processes(/*only_own=*/true);
+  }
   void kill(Party machine);
   // `harmed` is for the Disk; null: nothing is written back.
   void power_off(Party node, const HarmedFiles* harmed);

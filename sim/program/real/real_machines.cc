@@ -2,6 +2,7 @@
 
 #include <csignal>
 
+#include "core/base/mix.h"
 #include "sim/program/first_start.h"
 #include "sim/program/system/drill_keys.h"
 #include "sim/program/system/placeholders.h"
@@ -135,6 +136,38 @@ void RealMachines::kill(Party machine) {
   calls_.forget(machine);
 }
 
+std::size_t RealMachines::count_processes(NodeId node) const {
+  return rack_.processes_of(node.value()).size();
+}
+
+void RealMachines::restart_command(NodeId node, const SystemCommand& command, CommandId id) {
+  const Machine& machine = rack_.at(node.value());
+  for (const pid_t pid : machine.processes(/*only_own=*/true))
+    if (const auto* const own = machine.command_of(pid); own != nullptr && own->exit.command == id)
+      ::kill(pid, SIGKILL);
+  rack_.start(node.value(), command, id);
+}
+
+// One with the name of the simulated victim: if possible, that which has made the last call.
+CommandId RealMachines::kill_process(const PlannedFault& fault, std::uint64_t noise) {
+  std::string name;
+  for (const RecordedRun::Change& change : plan_.recorded->changes)
+    if (change.kind == RecordedRun::Change::Kind::lost_process && change.at < now())
+      name = change.process;
+  const Machine& machine = rack_.at(fault.node.value());
+  const auto rank = [&](pid_t pid) {
+    return std::tuple(text_of_file(proc_of(pid) / "comm") == name + '\n',
+                      pid == calls_.last_caller(fault.node), mix(noise + pid));
+  };
+  const std::vector<pid_t> all = machine.processes(/*only_own=*/true);
+  const auto victim = std::ranges::max_element(all, {}, rank);
+  const Machine::Command* const command =
+      victim == all.end() ? nullptr : machine.command_of(*victim);
+  if (command == nullptr) return {};
+  ::kill(*victim, SIGKILL);
+  return command->exit.command;
+}
+
 void RealMachines::note_try(Party client, const Request& request) {
   answered_.erase(client);
   clients_.began(now(), client, request);
@@ -161,6 +194,13 @@ std::unique_ptr<Channel> RealMachines::connect(Party client, const Endpoint& to)
 std::optional<Deadline> RealMachines::admit(Party from, Party to, bool has_data, bool is_udp) {
   states_[from].has_sent = true;
   if (!is_warm_ && has_data) warm_up_.partners.add(from, to);
+  if (const Time until = blocked_until(from, to); is_warm_ && now() < until) {
+    // The pauses of TCP double, from 0.2 s, or from 1 s for a new connection.
+    constexpr Duration kFirstPause = milliseconds(1000);
+    if (!is_udp && until != Time::never())
+      resume_at_ = std::max(resume_at_, until + (until - now()) + kFirstPause);
+    return {};
+  }
   if (!is_warm_ || !has_data) return Deadline(rack_.now(), {});
   events_.transmitted(from, to);
   if (is_client(from) || is_client(to)) rack_.has_started(from);
@@ -168,18 +208,17 @@ std::optional<Deadline> RealMachines::admit(Party from, Party to, bool has_data,
   const auto draw = [&](const auto& range) {
     return world_.choice().in(range, Purpose::delay, link.whom, link.messages++);
   };
-  if (is_udp && (is_blocked(from, to) || (now() < link.lossy_until && draw(Range{0, 2}) == 0)))
-    return {};
+  if (is_udp && now() < link.lossy_until && draw(Range{0, 2}) == 0) return {};
   const std::int64_t us = draw(world_.settings().network.delay) + std::exchange(link.hold_us, 0) +
                           (now() < link.slow_until ? link.slow_us : 0);
   return Deadline(clients_.sent(now(), from, to), microseconds(us));
 }
 
-bool RealMachines::is_blocked(Party from, Party to) const {
+Time RealMachines::blocked_until(Party from, Party to) const {
   const State sender = state_of(from), receiver = state_of(to);
   const Link& link =
       world_.link(sender.side == 0 ? from : sender.side, receiver.side == 0 ? to : receiver.side);
-  return now() < std::max({link.blocked_until, sender.cut_off_until, receiver.cut_off_until});
+  return std::max({link.blocked_until, sender.cut_off_until, receiver.cut_off_until});
 }
 
 // ---- faults

@@ -32,6 +32,8 @@ class RealMachines final : public Machines, Rack::Owner {
                                  CommandId id) override;
   void ask_to_stop(NodeId node) override { rack_.at(node.value()).ask_to_stop(); }
   bool is_running(NodeId node) const override { return rack_.is_running(node.value()); }
+  std::size_t count_processes(NodeId node) const override;
+  void restart_command(NodeId node, const SystemCommand& command, CommandId id) override;
   void kill(Party machine) override;
 
   std::unique_ptr<Channel> connect(Party client, const Endpoint& to) override;
@@ -49,6 +51,9 @@ class RealMachines final : public Machines, Rack::Owner {
   void hold_threads(const PlannedFault& fault) override {
     calls_.stall(fault.node, now() + fault.lasts);
   }
+  void fail_call(const PlannedFault& fault) override { calls_.fail_next(fault); }
+  CommandId kill_process(const PlannedFault& fault, std::uint64_t noise) override;
+  Time connections_resume_at() const override { return resume_at_; }
   // At once: the plan has the time at which it has set in.
   void disturb(Party client, FaultKind how, Duration lasts) override;
   Time paused_until(Party machine) const override;
@@ -65,11 +70,12 @@ class RealMachines final : public Machines, Rack::Owner {
   };
 
   std::optional<Deadline> admit(Party from, Party to, bool has_data, bool is_udp) override;
-  bool is_blocked(Party from, Party to) const override;
+  bool is_blocked(Party from, Party to) const override { return now() < blocked_until(from, to); }
   void trapped(const TrappedCall& call) override { is_warm_ ? calls_.take(call) : call.resume(); }
   void channel_changed(Party machine, bool is_input) override;
   std::set<pid_t> held_threads() const override { return calls_.held_threads(); }
 
+  Time blocked_until(Party from, Party to) const;
   State state_of(Party machine) const;
   void follow_pauses();
   bool deliver_news();
@@ -86,7 +92,8 @@ class RealMachines final : public Machines, Rack::Owner {
   bool is_warm_ = false;
   std::map<Party, State> states_;
   std::set<Party> woken_, answered_;
-  Time moved_at_;  // the real time at which the clock last had no reason to wait
+  Time moved_at_;   // the real time at which the clock last had no reason to wait
+  Time resume_at_;  // the latest at which a dropped packet of TCP can be sent again
   std::size_t damages_ = 0;
 };
 

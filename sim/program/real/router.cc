@@ -144,7 +144,8 @@ Duration Router::forward(Time now) {
   Duration next = kLongestPoll;
   for (auto& [link, queue] : queues_) {
     for (Packet& packet : queue) packet.due.left(now);  // so that their real times run together
-    for (; !queue.empty() && !links_.is_blocked(link.first, link.second); queue.pop_front()) {
+    if (links_.is_blocked(link.first, link.second)) queue.clear();
+    for (; !queue.empty(); queue.pop_front()) {
       auto& [frame, due] = queue.front();
       if (const Duration left = due.left(now); left > Duration()) {
         next = std::min(next, left);

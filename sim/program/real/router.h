@@ -1,6 +1,6 @@
 // The network of real machines: each has a namespace, whose only link ends in this process.
 //
-// The router copies frames from link to link, so it can delay or hold any of them, and there is no
+// The router copies frames from link to link, so it can delay or drop any of them, and there is no
 // way to another network.
 #pragma once
 

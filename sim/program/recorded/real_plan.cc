@@ -73,6 +73,9 @@ class RealPlanner {
       take_fault(simulated_.faults.at(event.fault), event);
     while (refusals_ < recorded_.refusals.size() && recorded_.refusals[refusals_].at <= event.at)
       add_full_disk(recorded_.refusals[refusals_++]);
+    while (failures_ < recorded_.failed_calls.size() &&
+           recorded_.failed_calls[failures_].at <= event.at)
+      add_failed_call(recorded_.failed_calls[failures_++]);
   }
 
  private:
@@ -81,13 +84,21 @@ class RealPlanner {
 
   bool has_real_form(FaultKind kind) const {
     const bool is_of_links = (row_of(kind).takes("peer") && kind != power_cut) ||
-                             is_among(kind, {churn, client_partition});
+                             is_among(kind, {churn, client_partition, late_news});
     return !(is_of_links && system_.shares_localhost) && row_of(kind).strikes_real_programs;
   }
 
   void take_fault(FaultEntry fault, const RunEvent& event) {
     if (fault.holds && fault.holds->empty()) return;
     if (!has_real_form(fault.fault)) return plan_.left_out.push_back(event.text);
+    if (fault.fault == fail_call) {
+      keeps_cache_[NodeId(event.peer)] = fault.keeps_cache;
+      return;
+    }
+    if (const Change* const torn =
+            recorded_.next_change(Change::Kind::torn_write, event.peer, event.at);
+        torn != nullptr && torn->at == event.at)
+      plan_.left_out.emplace_back("the write that a kill has ended between two pages");
     if (fault.fault == disk_full) {
       full_until_[NodeId(event.peer)] = event.at + milliseconds(fault.for_ms);
       return;
@@ -130,6 +141,18 @@ class RealPlanner {
     add(fault, node, Time(std::max<std::int64_t>(refused.at.us() - 1, 0)));
   }
 
+  // A real run does not see the calls that only open a file.
+  void add_failed_call(const RecordedRun::FailedCall& failed) {
+    if (!failed.what.is_on_file())
+      return void(plan_.left_out.emplace_back("the error of a call that only opens a file"));
+    FaultEntry fault;
+    fault.fault = fail_call;
+    fault.error = failed.error;
+    fault.keeps_cache = keeps_cache_[NodeId(failed.node)];
+    plan_.failed_calls[plan_.scenario.faults.size()] = failed;
+    add(fault, NodeId(failed.node), Time(std::max<std::int64_t>(failed.at.us() - 1, 0)));
+  }
+
   // A real run mostly begins with the same leaders, but later elections go their own way.
   NodeId meaning_of(NodeId node) const {
     if (system_.settings_of(node).leader.empty() || terms_[node] == 0) return node;
@@ -144,13 +167,16 @@ class RealPlanner {
       const NodeId meant = meaning_of(node);
       fault.node = meant == kWhoLeads ? "leader" : topology_of(simulated_).name_of(meant);
       const bool ends_calls =
-          is_among(fault.fault, {crash, pause, stop, disk_full, fail_sync, fail_write});
+          is_among(fault.fault, {crash, pause, stop, disk_full, fail_sync, fail_write, fail_call,
+                                 kill_process, late_news});
       if ((fault.after || ends_calls) && counted_from_[node] <= at)
         plan_.anchors.push_back(anchor_for(node, at));
     }
     fault.after.reset();
     fault.next_leader.reset();
     fault.at_next_append = false;
+    fault.site.clear();
+    fault.nth = 1;
     strike_at(fault, at + microseconds(1));
     plan_.scenario.faults.push_back(fault);
   }
@@ -208,9 +234,9 @@ class RealPlanner {
   RealPlan& plan_;
   std::set<std::uint32_t> struck_;
   PerNode<std::uint64_t> terms_{};
-  PerNode<bool> is_down_{};
+  PerNode<bool> is_down_{}, keeps_cache_{};
   PerNode<Time> counted_from_{}, full_until_{};
-  std::size_t refusals_ = 0;  // of the recorded run, so far
+  std::size_t refusals_ = 0, failures_ = 0;  // of the recorded run, so far
 };
 
 // A failure is a race if all its faults only slow things down.
@@ -248,13 +274,18 @@ std::vector<RecordedRun::HeldCall> last_holds(const RecordedRun& recorded) {
 
 // After a failed sync the machine is restarted.
 bool RealPlan::has_power_loss() const {
-  return std::ranges::any_of(scenario.faults, [](const FaultEntry& fault) {
-    return (fault.fault == FaultKind::crash && !fault.kills) || fault.fault == FaultKind::fail_sync;
-  });
+  return std::ranges::any_of(scenario.faults,
+                             [](const FaultEntry& fault) {
+                               return (fault.fault == FaultKind::crash && !fault.kills) ||
+                                      fault.fault == FaultKind::fail_sync;
+                             }) ||
+         std::ranges::any_of(failed_calls,
+                             [](const auto& one) { return one.second.what.is_sync(); });
 }
 
-bool RealPlan::lacks_room_for(const CallClass& call) const {
-  return std::ranges::count(recorded->refusals, call, &RecordedRun::Call::what) > 0;
+const RecordedRun::Call* RealPlan::refusal_of(const CallClass& call) const {
+  const auto found = std::ranges::find(recorded->refusals, call, &RecordedRun::Call::what);
+  return found == recorded->refusals.end() ? nullptr : &*found;
 }
 
 const HarmedFiles* RealPlan::unwritten_files(NodeId node, Time at) const {
@@ -269,7 +300,8 @@ const HarmedFiles* RealPlan::unwritten_files(NodeId node, Time at) const {
 System system_of(const System& system, const Scenario& scenario) {
   Plan plan;
   draw_plan(scenario, scenario.seed, plan);
-  return system.resized(plan.world.nodes - plan.world.spares, plan.world.spares);
+  return system.resized(plan.world.nodes - plan.world.spares, plan.world.spares,
+                        chosen_in(system.choices, scenario, plan.world.seed));
 }
 
 RealPlan plan_real_run(const System& system, const Scenario& scenario, const RecordedRun& recorded,

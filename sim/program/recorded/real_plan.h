@@ -40,11 +40,13 @@ struct RealPlan {
   Scenario scenario = {};  // each of its faults has a time
   std::vector<Anchor> anchors = {};
   std::vector<RecordedRun::HeldCall> holds = {};
+  std::map<std::size_t, RecordedRun::FailedCall> failed_calls = {};  // by their fault in `scenario`
   std::vector<std::string> left_out = {};  // the faults that have no real form, in words
 
   bool has_power_loss() const;
   // While a disk is full, it refuses the calls that a simulated one has refused.
-  bool lacks_room_for(const CallClass& call) const;
+  // Returns the first of those, or null.
+  const RecordedRun::Call* refusal_of(const CallClass& call) const;
   // For the power loss at that time: the files that are not written back. Null: all of them.
   const HarmedFiles* unwritten_files(NodeId node, Time at) const;
 };

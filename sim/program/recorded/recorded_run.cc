@@ -38,12 +38,14 @@ void RunRecorder::sent(Time at, Party from, Party to) {
     recorded.tries[open->second].turns.push_back(at);
 }
 
-void RunRecorder::called(Time at, Party node, const CallClass& call) {
-  last_call_ = {at, node, call};
-  ++count_in(counts_[node], call);
-  if (call.object != CallClass::Object::none) recorded.calls.push_back(last_call_);
+void RunRecorder::called(const RecordedRun::Call& call, int thread) {
+  last_call_ = call;
+  ++count_in(counts_[call.node], call.what);
+  if (call.what.object != CallClass::Object::none) recorded.calls.push_back(call);
+  if (failing_ && failing_->first == thread)
+    recorded.failed_calls.push_back({call, std::exchange(failing_, {})->second});
   // The call of an action is not reported here, so its refusal may still be noted.
-  if (std::exchange(is_refused_, false) && call.is_on_file())
+  if (std::exchange(is_refused_, false) && call.what.is_on_file())
     recorded.refusals.push_back(last_call_);
 }
 

@@ -59,6 +59,11 @@ struct RecordedRun {
     Time at;
     Party node = 0;
     CallClass what;
+    long result = 0;
+  };
+  // By the fault `fail_call`. With a result above 0, it is a write that is cut short.
+  struct FailedCall : Call {
+    CallError error = CallError::eio;
   };
   // A thread is held after its node's nth such call since the latest try of any client began.
   struct HeldCall : Call {
@@ -68,14 +73,22 @@ struct RecordedRun {
     bool is_whole = false;  // so are the other threads of its process
   };
   struct Change {
-    enum class Kind : std::uint8_t { start, power_loss, damage, disturbance };
+    enum class Kind : std::uint8_t {
+      start,
+      power_loss,
+      damage,
+      disturbance,
+      lost_process,
+      torn_write
+    };
 
     Kind kind = Kind::start;
     Time at;
     Party machine = 0;
     HarmedFiles harmed = {};
     FileDamage damage = {};
-    Time until = {};  // the end of a client's fault, which has just set in
+    Time until = {};           // the end of a client's fault, which has just set in
+    std::string process = {};  // the name of one that is lost
     std::size_t calls_before = 0;
   };
 
@@ -83,6 +96,7 @@ struct RecordedRun {
   std::vector<Try> tries;
   std::vector<Call> calls;
   std::vector<Call> refusals;  // those of them that have found the disk full
+  std::vector<FailedCall> failed_calls;
   std::vector<HeldCall> holds;
   std::vector<Change> changes;
 
@@ -99,12 +113,14 @@ class RunRecorder {
   void began(Time at, Party client, const Request& request);
   void ended(Time at, Party client, TryEnd end);
   void sent(Time at, Party from, Party to);
-  void called(Time at, Party node, const CallClass& call);
+  void called(const RecordedRun::Call& call, int thread);
   void changed(const RecordedRun::Change& change) {
     recorded.changes.emplace_back(change).calls_before = recorded.calls.size();
   }
   // The call that is being made finds the disk full.
   void refuses() { is_refused_ = true; }
+  // The call that this thread is making fails by `fail_call`.
+  void fails(int thread, CallError error) { failing_ = {thread, error}; }
   // After the last call.
   void held(Duration lasts, bool is_whole);
 
@@ -116,6 +132,7 @@ class RunRecorder {
   std::map<Party, CallCounts> counts_;  // since the latest try began
   RecordedRun::Call last_call_;
   bool is_refused_ = false;
+  std::optional<std::pair<int, CallError>> failing_;
 };
 
 // For sim/workers/packing.h.
@@ -127,15 +144,18 @@ void members(auto& each, HarmedFile& of) { each(of.path, of.kept_pages); }
 void members(auto& each, RecordedRun::Try& of) {
   each(of.client, of.request, of.words, of.began, of.ended, of.end, of.turns);
 }
-void members(auto& each, RecordedRun::Call& of) { each(of.at, of.node, of.what); }
+void members(auto& each, RecordedRun::Call& of) { each(of.at, of.node, of.what, of.result); }
+void members(auto& each, RecordedRun::FailedCall& of) {
+  each(of.at, of.node, of.what, of.result, of.error);
+}
 void members(auto& each, RecordedRun::HeldCall& of) {
   each(of.at, of.node, of.what, of.since, of.nth, of.lasts, of.is_whole);
 }
 void members(auto& each, RecordedRun::Change& of) {
-  each(of.kind, of.at, of.machine, of.harmed, of.damage, of.until, of.calls_before);
+  each(of.kind, of.at, of.machine, of.harmed, of.damage, of.until, of.process, of.calls_before);
 }
 void members(auto& each, RecordedRun& of) {
-  each(of.first_leaders, of.tries, of.calls, of.refusals, of.holds, of.changes);
+  each(of.first_leaders, of.tries, of.calls, of.refusals, of.failed_calls, of.holds, of.changes);
 }
 
 }  // namespace quorate::sim::program

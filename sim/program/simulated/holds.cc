@@ -120,6 +120,7 @@ Holding& begin_holds(Kernel& kernel, Machine& machine, const PlannedFault& fault
   holding.fault = fault.index;
   holding.longest = fault.by;
   holding.sites = fault.sites;
+  holding.has_site = !fault.site.empty();
   holding.salt = kernel.choice.draw(Purpose::program_holds, 0, preempts ? 1 : 0);
   holding.draws = holding.salt ^ mix(kernel.now().us());
   holding.is_drawn = fault.holds == nullptr;
@@ -216,6 +217,12 @@ std::optional<Hold> Holder::after_call(const FinishedCall& finished) {
 std::optional<Hold> Holder::draw_stall(long call, long result, bool was_woken) {
   if (result < 0) return {};
   const std::int64_t longest_us = holding_.longest.us();
+  if (holding_.has_site) {
+    if (!holding_.is_at_site || draw(kSkipsAimedHoldOneIn) == 0) return {};
+    const std::int64_t us = about(longest_us);
+    if (!can_afford(us, kAimedStallPercent)) return {};
+    return Hold{.call = name_of_call(call), .for_us = us};
+  }
   if (holding_.sites == Sites::many) {
     const std::int64_t one_in =
         is_handover(call) || was_woken ? kHoldsHandoverOneIn : kHoldsOtherCallOneIn;

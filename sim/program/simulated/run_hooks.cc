@@ -31,38 +31,6 @@ Time time_of(const std::map<Party, Time>& times, Party party) {
 
 std::uint64_t whom_of_link(Party from, Party to) { return whom_of(from) << 16 | whom_of(to); }
 
-class SimulatedCaller final : public Caller {
- public:
-  explicit SimulatedCaller(const Call& call) : call_(call) {}
-
-  std::uint64_t argument(std::size_t nth) const override {
-    return argument_of(call_.thread.registers, nth);
-  }
-  std::string text_at(std::uint64_t address) const override try {
-    return call_.text(Path{address});
-  } catch (const CallFails&) {
-    return {};
-  }
-  std::string path_of(int descriptor) const override {
-    const auto* const open = find<DiskFile>(descriptor);
-    return open == nullptr ? "" : program::path_of(call_.disk, open->file);
-  }
-  Party peer_of(int descriptor) const override {
-    const auto* const end = find<SocketEnd>(descriptor);
-    const Party peer = end == nullptr ? 0 : call_.kernel.network[end->socket].remote_machine;
-    return peer == call_.machine.party ? 0 : peer;
-  }
-
- private:
-  template <class Kind>
-  const Kind* find(int descriptor) const {
-    OpenFile* const file = call_.find_file(descriptor);
-    return file == nullptr ? nullptr : file->as<Kind>();
-  }
-
-  const Call& call_;
-};
-
 }  // namespace
 
 RunHooks::RunHooks(Testbed& bed, const RunContext& run, MachineEvents& events, bool shows_calls)
@@ -72,11 +40,17 @@ RunHooks::RunHooks(Testbed& bed, const RunContext& run, MachineEvents& events, b
       kernel_(bed.begin_run()),
       origin_(kernel_.now()),
       lossy_(nodes_where(bed.system.roles, has_lossy_udp)),
-      failover_(milliseconds(bed.system.failover_ms)) {
+      failover_(milliseconds(bed.system.failover_ms)),
+      fails_opens_(bed.system.fails_opens) {
   gaps_ = bed.gaps();
   is_traced = run.recorder != nullptr;
   traces_calls = is_traced && shows_calls;
   if (is_traced && !run.followed_value.empty()) trail_.emplace(run.followed_value, bed.system);
+  may_tear_writes = std::ranges::any_of(run.plan->faults, [](const PlannedFault& fault) {
+    return fault.torn && (fault.kills || fault.kind == FaultKind::kill_process);
+  });
+  watches_calls = run.lists_sites;
+  if (run.lists_sites) sites_.list_all(bed.system.starts_early ? world_.founders() : 0);
   kernel_.attach(*this);
   kernel_.choice = world_.choice();
   for (auto& [node, machine] : kernel_.machines) {
@@ -147,7 +121,13 @@ std::uint64_t RunHooks::draw(Party machine, std::uint64_t bound) {
 
 void RunHooks::hold_threads(const PlannedFault& fault) {
   begin_holds(kernel(), kernel_.machines.at(fault.node.value()), fault);
+  watch_site(fault);
   events_.delayed(fault.node, world_.now() + fault.lasts + fault.by);
+}
+
+void RunHooks::watch_site(const PlannedFault& fault) {
+  sites_.watch(fault);
+  watches_calls = watches_calls || !fault.site.empty() || fault.kind == FaultKind::fail_call;
 }
 
 // Applies the fault slow_node after a node's turn.
@@ -259,6 +239,8 @@ std::uint64_t RunHooks::sends(Party from, Party to, std::string& bytes) {
   did(from, is_client(to) ? Moment::reply : Moment::ship);
   if (!disturbances_.empty()) count_message(is_client(from) ? from : to);
   events_.transmitted(from, to);
+  bytes_sent_ += bytes.size();
+  if (!is_client(from)) sites_.has_sent(NodeId(from));
   if (run_recorder_ != nullptr) run_recorder_->sent(world_.now(), from, to);
   if (!is_client(from) && !is_client(to) && world_.triggers().has_corruptions()) {
     Stream stream;
@@ -286,11 +268,36 @@ Duration RunHooks::sync_time(Party machine) {
                       (world_.now() < disk.slow_until ? disk.slow_us : 0));
 }
 
-bool RunHooks::fails_sync(Party machine) {
+void RunHooks::tell_of_error(Party machine, DiskError error) {
+  events_.disk_error(NodeId(machine), error);
+  if (world_.triggers().has_moments()) world_.moment(NodeId(machine), Moment::error);
+}
+
+// Once the last checks have begun, a request that fails would be taken for a violation.
+bool RunHooks::fails_call(const Call& call, CallError error) {
+  if (!call.process.command.is_of_node() || events_.is_ending() || !sites_.fails(call, error))
+    return false;
+  const Party machine = call.machine.party;
+  tell_of_error(machine, error == CallError::eio ? DiskError::failed_call : DiskError::full);
+  if (run_recorder_ != nullptr) run_recorder_->fails(call.thread.id, error);
+  if (is_traced)
+    note(machine,
+         call.process.name + (error == CallError::eio ? " gets EIO for " : " gets ENOSPC for ") +
+             words_of_call(call),
+         Topic::trouble);
+  return true;
+}
+
+bool RunHooks::fails_open(const Call& call) {
+  return fails_opens_ && fails_call(call, CallError::eio);
+}
+
+bool RunHooks::fails_sync(Party machine, bool is_doomed) {
   if (is_client(machine)) return false;
   SimDisk& disk = world_.disk(NodeId(machine));
+  if (is_doomed) return disk.lost = true;
   if (!std::exchange(disk.fails_next_sync, false)) return false;
-  events_.disk_error(NodeId(machine), DiskError::failed_sync);
+  tell_of_error(machine, DiskError::failed_sync);
   return disk.lost = true;
 }
 
@@ -309,7 +316,7 @@ bool RunHooks::fails_write(Party machine) {
 
 bool RunHooks::fails_with_error(Party machine, bool& is_armed, const char* verb) {
   if (!std::exchange(is_armed, false)) return false;
-  events_.disk_error(NodeId(machine), DiskError::failed_transfer);
+  tell_of_error(machine, DiskError::failed_transfer);
   tell(machine, std::string("gets EIO for a ") + verb, Topic::trouble);
   return true;
 }
@@ -336,7 +343,7 @@ bool RunHooks::takes_room(Party machine, std::uint64_t bytes) {
     rooms_[NodeId(machine)].bytes -= bytes;
     return true;
   }
-  events_.disk_error(NodeId(machine), DiskError::full);
+  tell_of_error(machine, DiskError::full);
   if (run_recorder_ != nullptr) run_recorder_->refuses();
   tell(machine, "finds its disk full", Topic::trouble);
   return false;
@@ -377,15 +384,22 @@ void RunHooks::finally_misses(const std::string& path) {
   if (files_of_tests_.contains(path)) missed_file_of_test_ = path;
 }
 
-void RunHooks::called(const Call& call, long number) {
-  if (call.process.command.is_of_node())
-    run_recorder_->called(world_.now(), call.machine.party,
-                          classify(number, SimulatedCaller(call)));
+void RunHooks::called(const Call& call, long number, long result) {
+  is_last_caller_node_ = call.process.command.is_of_node();
+  if (!is_last_caller_node_) {
+    call.machine.stall.is_at_site = false;
+    return;
+  }
+  sites_.called(call, number, result);
+  if (run_recorder_ != nullptr)
+    run_recorder_->called({world_.now(), call.machine.party, class_of(call, number), result},
+                          call.thread.id);
 }
 
-void RunHooks::held(Party /*machine*/, const Hold& hold) {
-  if (run_recorder_ != nullptr && hold.code.empty())
-    run_recorder_->held(microseconds(hold.for_us), hold.is_whole);
+void RunHooks::held(Party machine, const Hold& hold) {
+  if (!hold.code.empty() || !is_last_caller_node_) return;
+  sites_.held(NodeId(machine));
+  if (run_recorder_ != nullptr) run_recorder_->held(microseconds(hold.for_us), hold.is_whole);
 }
 
 bool RunHooks::interrupts(Time at) const {

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "sim/program/recorded/recorded_run.h"
+#include "sim/program/simulated/site_watcher.h"
 #include "sim/program/simulated/testbed.h"
 #include "sim/program/simulated/value_trail.h"
 #include "sim/run/cluster.h"
@@ -37,6 +38,9 @@ class RunHooks final : public GapCollector {
   void place_client(Party client, Party node) { homes_[client] = node; }
   // The fault `stall` or `preemption`.
   void hold_threads(const PlannedFault& fault);
+  // A fault with a site, or `fail_call`.
+  void watch_site(const PlannedFault& fault);
+  SiteWatcher& sites() { return sites_; }
   // A client's fault, which sets in at one of that client's next messages.
   void disturb(Party client, FaultKind how, Duration lasts);
   // Permanently.
@@ -51,6 +55,7 @@ class RunHooks final : public GapCollector {
 
   // ---- for reports
 
+  std::uint64_t bytes_sent() const { return bytes_sent_; }
   // Whether a node has shortened, renamed or removed a file.
   bool has_shortened_file() const { return has_shortened_file_; }
   // Whether a node has read its files after a restart.
@@ -93,7 +98,10 @@ class RunHooks final : public GapCollector {
   std::uint64_t sends(Party from, Party to, std::string& bytes) override;
   void carried(std::uint64_t ticket, bool has_arrived, bool is_queued) override;
   Duration sync_time(Party machine) override;
-  bool fails_sync(Party machine) override;
+  bool fails_sync(Party machine, bool is_doomed) override;
+  bool fails_call(const Call& call, CallError error) override;
+  bool fails_open(const Call& call) override;
+  bool takes_part(const Call& call) override { return sites_.takes_part(call); }
   bool fails_read(Party machine) override;
   bool fails_write(Party machine) override;
   std::optional<std::uint64_t> room(Party machine) override;
@@ -102,7 +110,7 @@ class RunHooks final : public GapCollector {
   Time paused_until(Party machine) const override;
   Duration wall_step(Party machine) const override;
   void did(Party machine, Moment what) override;
-  void called(const Call& call, long number) override;
+  void called(const Call& call, long number, long result) override;
   void finally_misses(const std::string& path) override;
   void held(Party machine, const Hold& hold) override;
   bool interrupts(Time at) const override;
@@ -131,6 +139,7 @@ class RunHooks final : public GapCollector {
   void set_clocks_apart();
   void keep_busy(NodeId node, std::uint64_t nth);
   void count_message(Party client);
+  void tell_of_error(Party machine, DiskError error);
   bool fails_with_error(Party machine, bool& is_armed, const char* verb);
 
   const RunContext run_;
@@ -140,6 +149,7 @@ class RunHooks final : public GapCollector {
   const Time origin_;
   const NodeSet lossy_;  // the nodes with has_lossy_udp()
   const Duration failover_;
+  const bool fails_opens_;  // as in System
   Time armed_for_ = Time::never();
   Time collects_stores_at_;
   PerNode<Duration> skews_{};
@@ -150,7 +160,9 @@ class RunHooks final : public GapCollector {
   };
   std::map<Party, Disturbance> disturbances_;         // that have not set in yet
   std::map<Party, Time> held_until_, cut_off_until_;  // by the world's time
-  std::uint64_t draws_ = 0;
+  SiteWatcher sites_{world_};
+  bool is_last_caller_node_ = false;
+  std::uint64_t draws_ = 0, bytes_sent_ = 0;
   PerNode<std::uint64_t> syncs_{};
   struct Room {
     Time until;  // of the fault that has left it

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "sim/endings/go_names.h"
+#include "sim/program/kernel/code_sites.h"
 #include "sim/program/kernel/unwinder.h"
 
 namespace quorate::sim::program {
@@ -31,7 +33,40 @@ bool has_any_part(const std::string& text, std::span<const std::string_view> par
   return std::ranges::any_of(parts, [&](auto part) { return text.find(part) != text.npos; });
 }
 
+// Without the arguments of templates, and the folders of a Go package.
+std::string plain_name_of(const CodeAddress& code) {
+  if (code.function.empty()) return name_of_site(code.file, code.address);
+  std::string name;
+  int depth = 0;
+  for (const char letter : code.function) {
+    // Rust's "<Type as Trait>::method" begins with a bracket that is no template's.
+    if (!name.empty() && (letter == '<' || letter == '[')) ++depth;
+    if (depth == 0 && letter != '<' && letter != '>') name += letter;
+    if (depth > 0 && (letter == '>' || letter == ']')) --depth;
+  }
+  return name.substr(name.rfind('/') + 1);
+}
+
+bool is_own(const CodeAddress& code) {
+  if (!code.place.empty()) return endings::is_own_go(code.function);
+  constexpr std::string_view kLibraries[] = {"std::", "core::", "alloc::", "_start"};
+  const std::string_view name =
+      std::string_view(code.function).substr(code.function.starts_with('<') ? 1 : 0);
+  return !code.file.empty() && !is_in_runtime(code) &&
+         !has_any_part(code.file, kInterpreterFiles) &&
+         std::ranges::none_of(kLibraries, [&](auto library) { return name.starts_with(library); });
+}
+
 }  // namespace
+
+std::vector<std::string> own_callers(const Process& process, const Thread& thread,
+                                     std::size_t most) {
+  constexpr std::size_t kMostForeignFrames = 10;
+  std::vector<std::string> names;
+  for (const CodeAddress& code : stack_of(process, thread, most + kMostForeignFrames).frames)
+    if (names.size() < most && is_own(code)) names.push_back(plain_name_of(code));
+  return names;
+}
 
 bool has_runtime_name(const Thread& thread) {
   return thread.name && std::ranges::any_of(kRuntimeThreadNames, [&](std::string_view name) {

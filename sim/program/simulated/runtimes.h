@@ -13,4 +13,8 @@ bool has_runtime_stack(const Process& process, const Thread& thread);
 // Without the frames of an interpreter or a virtual machine, which tell nothing of its program.
 std::vector<CodeAddress> stack_without_interpreter(const Process& process, const Thread& thread);
 
+// The names of the first frames that are the program's own, not of a runtime or standard library.
+std::vector<std::string> own_callers(const Process& process, const Thread& thread,
+                                     std::size_t most);
+
 }  // namespace quorate::sim::program

@@ -3,6 +3,7 @@
 #include "sim/program/kernel/signals.h"
 #include "sim/program/simulated/channels.h"
 #include "sim/program/simulated/file_damage.h"
+#include "sim/program/simulated/torn_write.h"
 
 namespace quorate::sim::program {
 
@@ -16,6 +17,7 @@ bool runs_for_node(const Process& process) {
 
 void SimulatedMachines::start_node(NodeId node, const std::vector<SystemCommand>& commands) {
   hooks_.forget_connections(node);
+  hooks_.sites().started(node);
   hooks_.record({RecordedRun::Change::Kind::start, now(), node.value()});
   bed_.start_node(kernel(), node.value(), commands);
 }
@@ -41,9 +43,51 @@ void SimulatedMachines::ask_to_stop(NodeId node) {
   wake(node.value());
 }
 
-bool SimulatedMachines::is_running(NodeId node) const {
-  return std::ranges::any_of(at(node.value()).processes,
-                             [](const auto& entry) { return runs_for_node(entry.second); });
+std::size_t SimulatedMachines::count_processes(NodeId node) const {
+  return std::ranges::count_if(at(node.value()).processes,
+                               [](const auto& entry) { return runs_for_node(entry.second); });
+}
+
+void SimulatedMachines::restart_command(NodeId node, const SystemCommand& command, CommandId id) {
+  Machine& machine = at(node.value());
+  for (auto& [pid, process] : machine.processes) {
+    if (process.command != id) continue;
+    process.is_main = false;
+    kernel().end_process(machine, process, SIGKILL);
+  }
+  Kernel::bury(machine);
+  bed_.start_own(kernel(), node.value(), command, id);
+}
+
+void SimulatedMachines::tear_write(NodeId node, std::uint64_t noise) {
+  const std::string words = tear_last_write(kernel(), at(node.value()), noise);
+  if (words.empty()) return;
+  hooks_.tell(node.value(), words, Topic::trouble);
+  hooks_.record({RecordedRun::Change::Kind::torn_write, now(), node.value()});
+}
+
+CommandId SimulatedMachines::kill_process(const PlannedFault& fault, std::uint64_t noise) {
+  Machine& machine = at(fault.node.value());
+  std::vector<Process*> own;
+  for (auto& [pid, process] : machine.processes)
+    if (runs_for_node(process)) own.push_back(&process);
+  const auto caller = std::ranges::find(own, hooks_.sites().last_caller(), &Process::pid);
+  Process& victim = fault.site.empty() || caller == own.end() ? *own[noise % own.size()] : **caller;
+  if (fault.torn && machine.last_write && machine.last_write->pid == victim.pid)
+    tear_write(fault.node, noise);
+  hooks_.tell(machine.party, victim.name + " [" + std::to_string(victim.pid) + "] gets SIGKILL",
+              Topic::trouble);
+  hooks_.record({.kind = RecordedRun::Change::Kind::lost_process,
+                 .at = now(),
+                 .machine = machine.party,
+                 .process = victim.name});
+  kernel().end_process(machine, victim, SIGKILL);
+  return victim.command;
+}
+
+Time SimulatedMachines::connections_resume_at() const {
+  const Time at = kernel().network.resumes_at();
+  return at <= kernel().now() ? Time() : hooks_.in_world(at);
 }
 
 std::unique_ptr<Channel> SimulatedMachines::connect(Party client, const Endpoint& to) {

@@ -24,7 +24,9 @@ class SimulatedMachines final : public Machines {
   std::unique_ptr<Channel> start(Party machine, const SystemCommand& command,
                                  CommandId id) override;
   void ask_to_stop(NodeId node) override;
-  bool is_running(NodeId node) const override;
+  bool is_running(NodeId node) const override { return count_processes(node) > 0; }
+  std::size_t count_processes(NodeId node) const override;
+  void restart_command(NodeId node, const SystemCommand& command, CommandId id) override;
   void kill(Party machine) override { kernel().kill_all(at(machine)); }
 
   std::unique_ptr<Channel> connect(Party client, const Endpoint& to) override;
@@ -40,6 +42,11 @@ class SimulatedMachines final : public Machines {
               std::uint64_t noise) override;
   void cut_off(NodeId node) override { hooks_.cut_off(node); }
   void hold_threads(const PlannedFault& fault) override { hooks_.hold_threads(fault); }
+  void watch_site(const PlannedFault& fault) override { hooks_.watch_site(fault); }
+  void fail_call(const PlannedFault& fault) override { hooks_.watch_site(fault); }
+  void tear_write(NodeId node, std::uint64_t noise) override;
+  CommandId kill_process(const PlannedFault& fault, std::uint64_t noise) override;
+  Time connections_resume_at() const override;
   void disturb(Party client, FaultKind how, Duration lasts) override {
     hooks_.disturb(client, how, lasts);
   }

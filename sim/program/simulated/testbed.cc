@@ -141,6 +141,7 @@ void Testbed::set_up(Kernel& kernel) {
       first.finish_setup(node, command);
       kernel.kill_all(machine);
     }
+    kernel.network.free_ports(node);
     machine.has_written = false;
     (blank_disks_[node] = machine.disk).sync_all(kernel.now());
   }
@@ -169,6 +170,7 @@ Machine& Testbed::fresh_client(Kernel& kernel, Party client) const {
   if (!kernel.machines.contains(client)) kernel.add_machine(client, {});
   Machine& machine = kernel.machines.at(client);
   kernel.kill_all(machine);
+  kernel.network.free_ports(client);
   machine.disk = client_disk_;
   machine.pipes.clear();
   machine.segments.clear();

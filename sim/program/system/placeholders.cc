@@ -55,7 +55,8 @@ std::string Placeholders::filled(std::string_view text, int id, const reading::P
     const std::string_view name = is_closed ? text.substr(0, end - 1) : "";
     std::optional<std::string> value;
     if (name.starts_with('\\') &&
-        (can_be_escaped(name.substr(1)) || std::ranges::count(late, name.substr(1)) > 0))
+        (can_be_escaped(name.substr(1)) || system_.choices.contains(name.substr(1)) ||
+         std::ranges::count(late, name.substr(1)) > 0))
       value = '{' + std::string(name.substr(1)) + '}';
     else if (!result.ends_with('$'))
       value = value_of(name, id, at);
@@ -73,6 +74,7 @@ std::optional<std::string> Placeholders::value_of(std::string_view name, int id,
                                                   const reading::Place& at) {
   const Role& own = role_of(system_.roles, NodeId(id));
   if (name == "here" || std::ranges::count(late, name) > 0) return mark_of(name);
+  if (system_.choices.contains(name)) return system_.chosen.at(*used_choices.emplace(name).first);
   if (name == "id") return std::to_string(own.number_of(NodeId(id)));
   if (name == "data") return container == nullptr ? std::string(kDataFolder) : container->folder;
   if (name == "shared" && has_shared_folder) {

@@ -33,7 +33,8 @@ class Placeholders {
   const Container* container = nullptr;  // of the machine that is being read
   bool has_shared_folder = false, has_used_shared_folder = false;
   std::set<std::filesystem::path> programs;  // that {folder_of:NAME} has found
-  std::set<std::string> near_misses;         // a sentence each
+  std::set<std::string> used_choices;
+  std::set<std::string> near_misses;  // a sentence each
 
  private:
   std::optional<std::string> value_of(std::string_view name, int id, const reading::Place& at);

@@ -17,18 +17,32 @@ constexpr const char* kHasNoRecords =
 
 namespace {
 
+Field<Scenario> chosen_key() {
+  return {{"choose", map_of(of_kind(ShapeKind::any)),
+           "a value for settings of the system's `choose`; the seed draws the others"},
+          [](const JsonValue& value, const Place& at, Scenario& into) {
+            for (const auto& [name, one] : need_object(value, at, of_kind(ShapeKind::object)))
+              extras_of(into).chosen[name] = text_of_choice(one, at.key(name));
+          },
+          [](const Scenario& from, bool) -> std::optional<JsonValue> {
+            JsonObject all;
+            for (const auto& [name, value] : extras_of(from).chosen) all.push_back({name, value});
+            if (all.empty()) return {};
+            return JsonValue{std::move(all)};
+          }};
+}
+
 std::vector<Field<Scenario>> scenario_keys_of_programs() {
-  const auto of_drill = [](auto& scenario) -> auto& {
-    return scenario.cluster.own.template get<DrillKeys>();
-  };
+  const auto of_drill = [](auto& scenario) -> auto& { return extras_of(scenario); };
   return {field("reads_at_end", &Scenario::reads_at_end, of_kind(ShapeKind::flag),
                 "whether a client ends the run by reading the written keys and a missing one"),
-          inside<Scenario>(field("drill", &DrillKeys::drill, text(0, kUnlimited),
+          inside<Scenario>(field("drill", &ScenarioExtras::drill, text(0, kUnlimited),
                                  "breaks the system on purpose: `cut_off` or `data_loss`"),
                            of_drill),
-          inside<Scenario>(field("drill_role", &DrillKeys::role, text(0, kUnlimited),
+          inside<Scenario>(field("drill_role", &ScenarioExtras::drill_role, text(0, kUnlimited),
                                  "the role that `drill` strikes; by default all machines"),
-                           of_drill)};
+                           of_drill),
+          chosen_key()};
 }
 
 }  // namespace
@@ -72,7 +86,7 @@ std::string ProgramFormat::why_ignored(std::string_view key, const Scenario& sce
       std::ranges::none_of(system_.roles, has_lossy_udp))
     return "the system is tested without `drop` or `partition`";
   if (!system_.aims_clients() &&
-      (key.ends_with("_leader_percent") || key == "workload.stays_percent"))
+      (key == "workload.asks_leader_percent" || key == "workload.stays_percent"))
     return "the client has no {node}, so it chooses the node itself";
   if (!system_.has_registers() && key == "workload.value_bytes")
     return "the workload draws its own values";
@@ -125,6 +139,7 @@ Offers ProgramFormat::offers() const {
   Offers all = offers_of(system_.roles.empty() ? Role() : system_.roles.front());
   for (const Role& role : roles()) {
     std::erase_if(all.without, [&](const auto& one) { return role.offers.has_fault(one.first); });
+    all.may_keep_cache = all.may_keep_cache || role.offers.may_keep_cache;
     all.rejoins = all.rejoins || role.offers.rejoins;
     all.has_power_losses = all.has_power_losses || role.offers.has_power_losses;
     for (const std::string& name : role.offers.actions)
@@ -148,6 +163,9 @@ std::string ProgramFormat::refusal(Features missing) const {
 void ProgramFormat::check(const Scenario& scenario, const Place& whole) const {
   check_keys(scenario, scenario.file, whole);
   check_drill(scenario, whole);
+  for (const auto& [name, value] : extras_of(scenario).chosen)
+    if (!system_.choices.contains(name))
+      warn_of(scenario.file, "choose." + shown(name, 200), "the system has no such setting");
   for (std::size_t i = 0; i < scenario.faults.size(); ++i)
     check_fault(scenario.faults[i], scenario, whole.key("faults").item(i));
   for (std::size_t i = 0; i < scenario.variations.size(); ++i) {
@@ -160,14 +178,21 @@ void ProgramFormat::check(const Scenario& scenario, const Place& whole) const {
 }
 
 void ProgramFormat::check_drill(const Scenario& scenario, const Place& whole) const {
-  const DrillKeys& keys = drill_keys_of(scenario);
-  if (keys == DrillKeys()) return;
+  const ScenarioExtras& keys = extras_of(scenario);
+  if (keys.drill.empty() && keys.drill_role.empty()) return;
   if (!drill_of(scenario)) whole.key("drill").complain(R"(must be "cut_off" or "data_loss")");
-  if (!keys.role.empty()) role_called(keys.role, system_.roles, whole.key("drill_role"));
+  if (!keys.drill_role.empty())
+    role_called(keys.drill_role, system_.roles, whole.key("drill_role"));
 }
 
 void ProgramFormat::check_fault(const FaultEntry& fault, const Scenario& scenario,
                                 const Place& at) const {
+  const bool is_eio = fault.error == CallError::eio;
+  if (fault.fault == FaultKind::fail_call &&
+      !scenario.offers.has_fault(is_eio ? FaultKind::fail_sync : FaultKind::disk_full))
+    at.key("error").complain(std::string("the system is tested without ") +
+                             (is_eio ? "`fail_sync`" : "`disk_full`") +
+                             ", and so without this error");
   if (fault.among_last != 0) at.key("among_last").complain(kHasNoRecords);
   // There are at least two copies of a test.
   const std::int64_t clients =

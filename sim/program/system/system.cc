@@ -46,7 +46,7 @@ class SystemReader {
  public:
   // `founders`: 0 for the fewest that the file allows.
   SystemReader(const JsonValue& whole, const std::string& name, const std::string& folder,
-               std::int64_t founders, std::int64_t spares)
+               std::int64_t founders, std::int64_t spares, const TextsByName& chosen)
       : whole_(whole),
         at_(name),
         file_{&whole, at_},
@@ -55,6 +55,8 @@ class SystemReader {
         founders_(static_cast<int>(founders > 0 ? founders : system_.sizes.min)),
         placeholders_(system_, folder_) {
     system_.spares = spares;
+    system_.choices = read_choices(file_["choose"].value, at_.key("choose"));
+    system_.chosen = with_first_values(system_.choices, chosen);
   }
 
   System read() {
@@ -109,6 +111,10 @@ class SystemReader {
   }
 
   void check_for_idle_keys() {
+    for (const auto& [name, values] : system_.choices)
+      if (!placeholders_.used_choices.contains(name))
+        system_.warnings.insert("`choose` has no effect on " + in_quotes(name) +
+                                ": no command, file or variable has {" + name + '}');
     const std::string idle = " has no effect: the system does not promise `linearizable`";
     if (system_.has_cas && !system_.is_linearizable) system_.warnings.insert("`cas`" + idle);
     if (system_.has_deletes && !system_.is_linearizable)
@@ -557,7 +563,7 @@ class SystemReader {
 }  // namespace
 
 Words faults_to_leave_out() {
-  Words known{"power_loss"};
+  Words known{"power_loss", "kept_cache"};
   for (const FaultRow& row : kFaultRows) known.push_back(row.word);
   return known;
 }
@@ -570,6 +576,8 @@ void leave_out(const std::vector<std::string>& names, const Place& at, Offers& o
     const auto row = std::ranges::find(kFaultRows, name, &FaultRow::word);
     if (name == known.front())
       offers.has_power_losses = false;
+    else if (name == known[1])
+      offers.may_keep_cache = false;
     else if (row != kFaultRows.end())
       all.insert(row->kind);
     else
@@ -578,9 +586,12 @@ void leave_out(const std::vector<std::string>& names, const Place& at, Offers& o
   }
   // After an error of its disk a node may exit, or be restarted by an operator.
   if (all.contains(crash))
-    all.insert({disk_full, stop, upgrade, damage_disk, wipe_disk, fail_read, fail_write});
+    all.insert(
+        {disk_full, stop, upgrade, damage_disk, wipe_disk, fail_read, fail_write, kill_process});
   if (all.contains(crash) || !offers.has_power_losses)
     all.insert({power_cut, strand, seesaw, fail_sync});
+  if (all.contains(fail_sync) && all.contains(disk_full)) all.insert(fail_call);
+  if (all.contains(pause) || all.contains(delay)) all.insert(late_news);
   if (all.contains(pause)) all.insert({stall, slow_node, client_pause});
   if (all.contains(stall)) all.insert(preemption);
   if (all.contains(partition)) all.insert({black_hole, churn, strand, seesaw, client_partition});
@@ -594,13 +605,15 @@ void leave_out(const std::vector<std::string>& names, const Place& at, System& s
 
 System read_system(const JsonValue& file, const std::string& name, const std::string& folder) {
   const JsonValue whole = with_role_files(file, Place(name), folder);
-  System system = SystemReader(whole, name, folder, 0, 0).read();
-  system.read_again = [=](std::int64_t founders, std::int64_t spares) {
-    return SystemReader(whole, name, folder, founders, spares).read();
+  System system = SystemReader(whole, name, folder, 0, 0, {}).read();
+  system.read_again = [=](std::int64_t founders, std::int64_t spares, const TextsByName& chosen) {
+    return SystemReader(whole, name, folder, founders, spares, chosen).read();
   };
   // Finds the errors in the keys of the further nodes.
-  if (system.sizes.max > system.sizes.min) system.read_again(system.sizes.max, 0);
-  if (system.most_spares > 0) system.read_again(system.sizes.min, system.most_spares);
+  if (system.sizes.max > system.sizes.min) system.read_again(system.sizes.max, 0, {});
+  if (system.most_spares > 0) system.read_again(system.sizes.min, system.most_spares, {});
+  for (const TextsByName& chosen : combinations_of(system.choices))
+    if (chosen != system.chosen) system.read_again(0, 0, chosen);
   return system;
 }
 
@@ -613,11 +626,14 @@ TextsByName System::files_of(Party machine) const {
   return all;
 }
 
-System System::resized(std::int64_t count, std::int64_t with_spares) const {
-  if (count + spares == std::ssize(nodes) && with_spares == spares) return *this;
-  System other = read_again(count, with_spares);
+System System::resized(std::int64_t count, std::int64_t with_spares,
+                       const TextsByName& values) const {
+  if (count + spares == std::ssize(nodes) && with_spares == spares &&
+      with_first_values(choices, values) == chosen)
+    return *this;
+  System other = read_again(count, with_spares, values);
   other.offers = offers;  // a caller may have changed these
-  other.roles.front().offers = roles.front().offers;
+  for (std::size_t nth = 0; nth < roles.size(); ++nth) other.roles[nth].offers = roles[nth].offers;
   other.fsync_keeps_name = fsync_keeps_name;
   return other;
 }

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "sim/json/json_value.h"
+#include "sim/program/system/choices.h"
 #include "sim/program/system/container.h"
 #include "sim/program/system/drill_keys.h"
 #include "sim/program/system/http.h"
@@ -65,7 +66,11 @@ struct System {
   // What the file allows. As it is read, a system has the fewest founders, and no spares.
   Range sizes{3, 3};
   std::int64_t most_spares = 0;
-  std::function<System(std::int64_t founders, std::int64_t spares)> read_again;  // see resized()
+  Choices choices;
+  TextsByName chosen;  // as it is read: the first value of each
+  // See resized().
+  std::function<System(std::int64_t founders, std::int64_t spares, const TextsByName& chosen)>
+      read_again;
   // With roles, the `init` at the top: for the first node that clients ask.
   std::vector<SystemCommand> last_init;
   std::string hosts, client_hosts;  // for /etc/hosts, unless a node's `files` have that
@@ -87,6 +92,7 @@ struct System {
   bool has_cas = false;
   bool has_deletes = false;
   bool corrupts = false;
+  bool fails_opens = false;
   std::optional<bool> fsync_keeps_name;
   std::int64_t max_clients = 4;
   std::int64_t max_writes = 3000;
@@ -112,7 +118,9 @@ struct System {
   std::set<std::string> warnings;  // for its author, a sentence each
   std::set<std::string> hints;     // likewise, but only if the system does not work
 
-  System resized(std::int64_t founders, std::int64_t with_spares) const;
+  // `values`: of `choose`; a name that it lacks gets its first one.
+  System resized(std::int64_t founders, std::int64_t with_spares,
+                 const TextsByName& values = {}) const;
   std::string name_of(Party machine) const { return host_name_of(machine, roles); }
   const Role& asked_role() const { return role_of(roles, first_of(asked_nodes(roles))); }
   const RoleSettings& settings_of(NodeId node) const {

@@ -70,6 +70,9 @@ Fields<System> keys_of_nodes() {
       described(
           "env", map_of(a_text()),
           {"Environment variables. The programs do not inherit those of your shell.", kOfNode}),
+      described("choose", map_of(list(of_kind(ShapeKind::any), 0, kUnlimited)),
+                "[Settings that the seeds draw](#settings-that-vary): for each name a list of "
+                "values, one of which replaces `{name}`."),
       of_role("restarts", &RoleSettings::restarts, a_flag(),
               {"`true`: a node that [exits or aborts](#how-a-process-may-end) is started again, as "
                "by a supervisor. Otherwise its end violates `always_alive`.",
@@ -190,6 +193,8 @@ Fields<System> keys_of_faults() {
           {"[Faults that the system does not claim to survive](#leaving-out-faults).", kOfRole}),
       field("corrupts", &System::corrupts, a_flag(),
             "`true`: the swarms also flip bits in messages between nodes."),
+      field("fails_opens", &System::fails_opens, a_flag(),
+            "`true`: the opening of a file that exists may [fail with EIO](faults.md#disks), too."),
       field("fsync_keeps_name", &System::fsync_keeps_name, a_flag(),
             "`false` selects [the strict disk](machine.md#disks), which guarantees only what POSIX "
             "does. By default disks behave like ext4."),

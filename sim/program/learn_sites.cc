@@ -1,0 +1,49 @@
+#include "sim/program/learn_sites.h"
+
+#include <map>
+
+#include "sim/run/cannot_run.h"
+#include "sim/run/runs.h"
+
+namespace quorate::sim::program {
+
+namespace {
+
+// Every command that aims at sites pays for these runs, a replay too. So a costly system gets only
+// one for each combination of its settings, and a cheap one a few more.
+constexpr std::uint64_t kMostRuns = 4;
+constexpr std::uint64_t kEnoughWork = 100'000;  // as in Coverage
+
+void add_site(Site& sum, const Site& part) {
+  sum.name = part.name;
+  sum.nodes |= part.nodes;
+  sum.most_calls = std::max(sum.most_calls, part.most_calls);
+  for (const auto flag : {&Site::has_effect, &Site::is_sync, &Site::can_get_eio,
+                          &Site::can_get_enospc, &Site::is_of_serving, &Site::has_company})
+    sum.*flag = sum.*flag || part.*flag;
+}
+
+}  // namespace
+
+LearnedSites learn_sites(const NodeKind& kind, const std::vector<Scenario>& tours) {
+  LearnedSites learned;
+  std::map<std::string, Site> by_name;
+  RunOptions options{.checks_repeats = false};
+  options.finds_cause_of_loss = false;
+  options.lists_sites = true;
+  try {
+    for (std::uint64_t seed = 0, work = 0;
+         seed < tours.size() || (seed < kMostRuns && work < kEnoughWork); ++seed) {
+      const RunResult run = run_one(kind, tours[seed % tours.size()], seed, options);
+      work += run.is_given_up() ? kEnoughWork : run.coverage.work;
+      learned.has_failed = learned.has_failed || run.violated;
+      for (const Site& site : run.coverage.sites) add_site(by_name[site.name], site);
+    }
+  } catch (const CannotRun&) {
+    return {};  // the next run says why
+  }
+  for (auto& [name, site] : by_name) learned.sites.push_back(std::move(site));
+  return learned;
+}
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,80 @@
+// The sites of the nodes' calls in one run: it counts them, and tells when a fault's site is met.
+//
+// A site's name is the call, what it is made on, and the program's own functions that have led to
+// it: "fsync wal/*.log < Log::sync < Server::commit". Stacks are walked only where needed.
+#pragma once
+
+#include <list>
+#include <map>
+#include <set>
+
+#include "sim/fault/fault.h"
+#include "sim/program/calls/call.h"
+#include "sim/program/recorded/call_class.h"
+
+namespace quorate::sim::program {
+
+// Of a call that has been tried, and whose registers are still as the program has set them.
+CallClass class_of(const Call& call, long number);
+
+class SiteWatcher {
+ public:
+  // The kind of a fault, and the site that it has named.
+  using Strikes = std::set<std::pair<FaultKind, std::string>>;
+
+  explicit SiteWatcher(World& world) : world_(world) {}
+
+  // From now on it counts every site. The nodes that run already are serving.
+  void list_all(NodeSet running);
+  // Throws FaultySystem if its site begins with no call. A stall replaces its node's earlier one.
+  void watch(const PlannedFault& fault);
+
+  // ---- what the nodes do
+
+  void started(NodeId node);
+  void has_sent(NodeId node) { serving_ |= bit(node); }
+  // Sets off the faults that wait for it, and sets Holding::is_at_site.
+  void called(const Call& call, long number, long result);
+  // As in KernelHooks.
+  bool fails(const Call& call, CallError error);
+  bool takes_part(const Call& call);
+  void held(NodeId node);
+
+  // The process whose call has last set off a fault.
+  int last_caller() const { return last_caller_; }
+  const Strikes& strikes() const { return strikes_; }
+  std::vector<Site> sites() const;
+
+ private:
+  struct Watch {
+    PlannedFault fault;
+    std::string site;
+    long number = -1;  // of its call; -1: any
+    std::int64_t left = 1;
+    bool is_of_rest = false;  // of a write that was cut short
+  };
+  struct Seen {
+    Site site;
+    PerNode<std::uint32_t> calls{};  // since each node's start
+  };
+  // Calls from one instruction, at one depth of the stack. Mostly they have the same site.
+  struct Alike {
+    std::uint64_t calls = 0;
+    Seen* seen = nullptr;
+  };
+
+  static bool is_met(const Watch& watch, const Call& call, long number);
+  Seen& seen_in(const Call& call, long number, const CallClass& what);
+  void count(const Call& call, long number);
+
+  World& world_;
+  std::list<Watch> watches_;
+  Strikes strikes_;
+  int last_caller_ = 0;
+  bool lists_all_ = false, has_failed_rest_ = false;
+  NodeSet serving_ = 0;
+  std::map<std::string, Seen> seen_;
+  std::map<std::tuple<long, CallClass::Object, Address, Address>, Alike> alike_;
+};
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,26 @@
+// The values of the keys that only the scenarios of programs have.
+#pragma once
+
+#include <string>
+
+#include "sim/program/system/system_command.h"
+#include "sim/spec/scenario.h"
+
+namespace quorate::sim::program {
+
+struct ScenarioExtras {
+  std::string drill;       // empty: none
+  std::string drill_role;  // empty: the whole system
+  TextsByName chosen;      // of the system's `choose`; the seed draws the others
+
+  friend bool operator==(const ScenarioExtras&, const ScenarioExtras&) = default;
+};
+
+inline const ScenarioExtras& extras_of(const Scenario& scenario) {
+  return scenario.cluster.own.get<ScenarioExtras>();
+}
+inline ScenarioExtras& extras_of(Scenario& scenario) {
+  return scenario.cluster.own.get<ScenarioExtras>();
+}
+
+}  // namespace quorate::sim::program
